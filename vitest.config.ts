@@ -6,13 +6,21 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 const ALL = ["{packages,examples,bench,research}/*/test/**/*.test.ts", "test/**/*.test.ts"];
 
 /**
- * Tests that start whole clusters or workers, with six processes each. At most three of these files run at a time, after all other tests. With more, elections
- * would time out although the code is correct. New files of this kind belong into a folder `integration` or into this list.
+ * Tests that start whole clusters or workers, with six processes each. At most three of these files
+ * run at a time, after all other tests. With more, elections would time out although the code is
+ * correct. New files of this kind belong into a folder `integration` or into this list.
  */
-const PROCESSES = ["**/test/cluster.test.ts", "packages/agent-worker/test/worker.test.ts", "**/test/integration/**/*.test.ts"];
+const PROCESSES = [
+  "**/test/cluster.test.ts",
+  "packages/agent-worker/test/worker.test.ts",
+  "**/test/integration/**/*.test.ts",
+];
 
 /** Experiments and scored runs, which are no part of the product: `scripts/test experiments`. */
-const EXPERIMENTS = ["research/experiments/test/**/*.test.ts", "research/solver/test/integration/**/*.test.ts"];
+const EXPERIMENTS = [
+  "research/experiments/test/**/*.test.ts",
+  "research/solver/test/integration/**/*.test.ts",
+];
 
 /** Upgrades from releases before the previous one: `scripts/test released`. */
 const RELEASED = ["test/released/*.test.ts"];
@@ -20,33 +28,58 @@ const RELEASED = ["test/released/*.test.ts"];
 /** Check that the tests detect wrong changes of the code: `scripts/test mutants`. */
 const MUTANTS = ["**/test/**/mutants.test.ts"];
 
-/** One real cluster from end to end. It is the only one that `scripts/test` starts; `scripts/test slow` starts the others. */
+/**
+ * One real cluster from end to end. It is the only one that `scripts/test` starts;
+ * `scripts/test slow` starts the others.
+ */
 const END_TO_END = ["test/integration/path.test.ts"];
 
 const ELSEWHERE = [...PROCESSES, ...MUTANTS, ...EXPERIMENTS, ...RELEASED];
 
 /** The names by which a test starts a process. */
-const STARTS_PROCESS = /node:child_process|run-triad\.ts|NatsServer\b|\bSupervisor\b|\bInstallation\b/;
+const STARTS_PROCESS =
+  /node:child_process|run-triad\.ts|NatsServer\b|\bSupervisor\b|\bInstallation\b/;
 
-/** Tests that start single processes, such as a command or a nats-server. They belong to `scripts/test slow`. */
+/**
+ * Tests that start single processes, such as a command or a nats-server. They belong to
+ * `scripts/test slow`.
+ */
 const COMMANDS = globSync(ALL, { cwd: import.meta.dirname }).filter((file) =>
   STARTS_PROCESS.test(readFileSync(join(import.meta.dirname, file), "utf8")),
 );
 
 /**
- * The files that start first. Among those with clusters, long ones come first, or one of them might run alone at the end. Files that keep the processors busy
- * alternate with files that mostly wait.
+ * The files that start first. Among those with clusters, long ones come first, or one of them might
+ * run alone at the end. Files that keep the processors busy alternate with files that mostly wait.
  */
 const ORDER = [
   // The project `commands`. These files wait much, and at the beginning the tarballs use that time.
-  ...["dev", "start", "submit", "doctor", "supervisor", "check-team", "source-watch", "raw-http", "agent-worker/test/main"],
+  ...[
+    "dev",
+    "start",
+    "submit",
+    "doctor",
+    "supervisor",
+    "check-team",
+    "source-watch",
+    "raw-http",
+    "agent-worker/test/main",
+  ],
   // The project `processes`.
   ...["large", "upgrade", "dashboard"],
   ...["members", "orders", "cli/test/cluster"],
   ...["cluster", "effects", "worker", "dashboard-states"],
   ...["bad-input", "examples", "dashboard-questions", "access"],
   ...["stored-data", "client-transports", "outages", "people"],
-  ...["nats-cluster", "versions", "prometheus", "ensemble", "coming-back", "large-team", "protocols"],
+  ...[
+    "nats-cluster",
+    "versions",
+    "prometheus",
+    "ensemble",
+    "coming-back",
+    "large-team",
+    "protocols",
+  ],
 ];
 
 class InOrder extends BaseSequencer {
@@ -59,42 +92,107 @@ class InOrder extends BaseSequencer {
   }
 }
 
-/** For tests that hang. Everything that a test waits for has its own shorter limit and error message. Long enough for a busy machine. */
-const timeouts = { testTimeout: 240_000, hookTimeout: 240_000, expect: { poll: { timeout: 60_000 } } };
+/**
+ * For tests that hang. Everything that a test waits for has its own shorter limit and error
+ * message. Long enough for a busy machine.
+ */
+const timeouts = {
+  testTimeout: 240_000,
+  hookTimeout: 240_000,
+  expect: { poll: { timeout: 60_000 } },
+};
 
 const setupFiles = ["./test/seed.ts"];
 
-/** For the processes and threads that tests start. The tests themselves always import the source (packages/testkit/src/bundles.ts). */
+/**
+ * For the processes and threads that tests start. The tests themselves always import the source
+ * (packages/testkit/src/bundles.ts).
+ */
 const { TESTS_BUNDLES_OPTION: option, NODE_OPTIONS = "" } = process.env;
 const env = option === undefined ? {} : { NODE_OPTIONS: `${NODE_OPTIONS} ${option}`.trim() };
 
 /**
- * Node loads the modules itself. Through Vite, each call of an imported function is slower, which costs a sixth of the time. No test replaces a module, so
- * vitest's own loader is not needed either.
+ * Node loads the modules itself. Through Vite, each call of an imported function is slower, which
+ * costs a sixth of the time. No test replaces a module, so vitest's own loader is not needed
+ * either.
  */
 const experimental = { viteModuleRunner: false, nodeLoader: false };
 
 /** Fewer garbage collections in processes that run hundreds of files. */
-const LARGE_HEAP = ["--min-semi-space-size=64", "--max-semi-space-size=64", "--initial-old-space-size=700"];
+const LARGE_HEAP = [
+  "--min-semi-space-size=64",
+  "--max-semi-space-size=64",
+  "--initial-old-space-size=700",
+];
 
-/** Loads each module once per worker instead of once per file, which saves a third of the time. So tests must restore every global that they change. */
+/**
+ * Loads each module once per worker instead of once per file, which saves a third of the time. So
+ * tests must restore every global that they change.
+ */
 const shared = { ...timeouts, setupFiles, env, experimental, isolate: false };
 
-/** Each further worker would load and optimize the same code again. `scripts/test` runs the types or the tarballs beside them. */
-const withoutCluster = { ...shared, maxWorkers: 2, execArgv: LARGE_HEAP, sequence: { groupOrder: 0 } };
+/**
+ * Each further worker would load and optimize the same code again. `scripts/test` runs the types or
+ * the tarballs beside them.
+ */
+const withoutCluster = {
+  ...shared,
+  maxWorkers: 2,
+  execArgv: LARGE_HEAP,
+  sequence: { groupOrder: 0 },
+};
 const withCluster = { ...shared, maxWorkers: 3, sequence: { groupOrder: 1 } };
 
 export default defineConfig({
   test: {
     sequence: { sequencer: InOrder },
     projects: [
-      { test: { ...withoutCluster, name: "cores", include: ALL, exclude: [...ELSEWHERE, ...COMMANDS] } },
+      {
+        test: {
+          ...withoutCluster,
+          name: "cores",
+          include: ALL,
+          exclude: [...ELSEWHERE, ...COMMANDS],
+        },
+      },
       { test: { ...withoutCluster, name: "commands", include: COMMANDS, exclude: ELSEWHERE } },
       { test: { ...withCluster, name: "end-to-end", include: END_TO_END } },
-      { test: { ...withCluster, name: "processes", include: PROCESSES, exclude: ["**/node_modules/**", ...EXPERIMENTS, ...END_TO_END] } },
-      { test: { ...timeouts, name: "released", experimental, include: RELEASED, maxWorkers: 1, sequence: { groupOrder: 4 } } },
-      { test: { ...timeouts, name: "mutants", include: MUTANTS, maxWorkers: 2, sequence: { groupOrder: 2 } } },
-      { test: { ...timeouts, name: "experiments", include: EXPERIMENTS, maxWorkers: 1, sequence: { groupOrder: 3 } } },
+      {
+        test: {
+          ...withCluster,
+          name: "processes",
+          include: PROCESSES,
+          exclude: ["**/node_modules/**", ...EXPERIMENTS, ...END_TO_END],
+        },
+      },
+      {
+        test: {
+          ...timeouts,
+          name: "released",
+          experimental,
+          include: RELEASED,
+          maxWorkers: 1,
+          sequence: { groupOrder: 4 },
+        },
+      },
+      {
+        test: {
+          ...timeouts,
+          name: "mutants",
+          include: MUTANTS,
+          maxWorkers: 2,
+          sequence: { groupOrder: 2 },
+        },
+      },
+      {
+        test: {
+          ...timeouts,
+          name: "experiments",
+          include: EXPERIMENTS,
+          maxWorkers: 1,
+          sequence: { groupOrder: 3 },
+        },
+      },
     ],
   },
 });

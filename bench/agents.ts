@@ -1,4 +1,7 @@
-/** Measures agents under real work, beside other products: `scripts/triad bench agents --help`. Exit codes: 1 failed, 2 wrong usage, 130 interrupted. */
+/**
+ * Measures agents under real work, beside other products: `scripts/triad bench agents --help`. Exit
+ * codes: 1 failed, 2 wrong usage, 130 interrupted.
+ */
 import { accessSync, constants, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { AGENTS_HELP, type AgentsOptions, readAgentsOptions } from "./agents/options.ts";
@@ -14,14 +17,26 @@ function complain(error: unknown): void {
 }
 
 async function measure(options: AgentsOptions): Promise<number> {
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => interruption.abort(new Error("interrupted")));
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
+    process.on(signal, () => interruption.abort(new Error("interrupted")));
   try {
-    if (process.platform !== "linux") throw new Error("this benchmark needs Linux, because it reads /proc");
-    const results = await runAgents(options, ["bench agents", ...args].join(" "), interruption.signal, progressLine);
+    if (process.platform !== "linux")
+      throw new Error("this benchmark needs Linux, because it reads /proc");
+    const results = await runAgents(
+      options,
+      ["bench agents", ...args].join(" "),
+      interruption.signal,
+      progressLine,
+    );
     if (process.stderr.isTTY) progressLine("");
     process.stdout.write(renderAgentsReport(results));
-    if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify(results, undefined, 1)}\n`);
-    return results.series.some(({ system, failure }) => failure !== undefined && (system === "dev" || system === "cluster")) ? 1 : 0;
+    if (options.json !== undefined)
+      writeFileSync(options.json, `${JSON.stringify(results, undefined, 1)}\n`);
+    return results.series.some(
+      ({ system, failure }) => failure !== undefined && (system === "dev" || system === "cluster"),
+    )
+      ? 1
+      : 0;
   } catch (error) {
     if (process.stderr.isTTY) progressLine("");
     complain(error);

@@ -1,6 +1,7 @@
 /**
- * Measures what a call of another agent costs compared with a hand-off, and how long a fan-out to a hundred agents takes compared with the slowest of them.
- * Runs on a cluster of three coordinators: `scripts/triad bench calls [--rounds 5]`. Checks no limits.
+ * Measures what a call of another agent costs compared with a hand-off, and how long a fan-out to a
+ * hundred agents takes compared with the slowest of them. Runs on a cluster of three coordinators:
+ * `scripts/triad bench calls [--rounds 5]`. Checks no limits.
  */
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
@@ -16,7 +17,9 @@ const { values } = parseArgs({ options: { rounds: { type: "string", default: "5"
 const STEPS = 30;
 const SLOWEST_MS = 2_000;
 
-await using cluster = await TestCluster.start({ team: join(import.meta.dirname, "teams", "calls.ts") });
+await using cluster = await TestCluster.start({
+  team: join(import.meta.dirname, "teams", "calls.ts"),
+});
 
 async function timeOf(skill: string, input: string): Promise<number> {
   const start = performance.now();
@@ -30,7 +33,11 @@ const [handOffs, calls, fanOuts]: [number[], number[], number[]] = [[], [], []];
 // The first round is a warm-up.
 for (let round = 0; round <= Number(values.rounds); round++) {
   process.stderr.write(`round ${round} of ${values.rounds}\n`);
-  const times = [await timeOf("ping", `${STEPS}`), await timeOf("caller", `${STEPS}`), await timeOf("lead", `${SLOWEST_MS}`)] as const;
+  const times = [
+    await timeOf("ping", `${STEPS}`),
+    await timeOf("caller", `${STEPS}`),
+    await timeOf("lead", `${SLOWEST_MS}`),
+  ] as const;
   if (round === 0) continue;
   handOffs.push(times[0] / STEPS);
   calls.push(times[1] / STEPS);
@@ -40,7 +47,9 @@ for (let round = 0; round <= Number(values.rounds); round++) {
 const inHandOffs = calls.map((ms, round) => ms / (handOffs[round] ?? Number.NaN));
 const inSlowest = fanOuts.map((ms) => ms / SLOWEST_MS);
 console.log(`a hand-off              ${medianAndRange(handOffs, 1)} ms`);
-console.log(`a call                  ${medianAndRange(calls, 1)} ms, ${medianAndRange(inHandOffs, 1)} hand-offs`);
+console.log(
+  `a call                  ${medianAndRange(calls, 1)} ms, ${medianAndRange(inHandOffs, 1)} hand-offs`,
+);
 console.log(
   `${READERS} calls at once        ${medianAndRange(fanOuts)} ms until their joined answer, ${medianAndRange(inSlowest, 2)} times the slowest (${SLOWEST_MS} ms)`,
 );

@@ -1,6 +1,7 @@
 /**
- * Measures a page of the list of chats and an opened chat, with few and with many stored chats: `scripts/triad bench chats [CHATS]`. One user has them all,
- * and each has 20 messages. It runs the coordinator's own code on a state on disk, in one thread and without HTTP.
+ * Measures a page of the list of chats and an opened chat, with few and with many stored chats:
+ * `scripts/triad bench chats [CHATS]`. One user has them all, and each has 20 messages. It runs the
+ * coordinator's own code on a state on disk, in one thread and without HTTP.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -22,7 +23,8 @@ import { medianAndRange } from "./shared/statistics.ts";
 const FEW = 100;
 const TASKS = 10;
 const READS = 300;
-const TEXT = "A message of a hundred characters, which is about as long as a short answer of an assistant would be.";
+const TEXT =
+  "A message of a hundred characters, which is about as long as a short answer of an assistant would be.";
 const caller = { who: "web", space: "", can: [] };
 const nothing = (): (() => void) => () => undefined;
 
@@ -42,19 +44,53 @@ function commit(state: StateStore, commands: readonly Command[]): void {
 function message(state: StateStore, id: string, task: string): Command {
   const chat = new StoredChat({ state: state.history, sha256 }, caller, "ada", id);
   const head = chat.record()?.head;
-  const place = { ...chat.names(TEXT), ...(head && { head }), message: task, form: `{"parts":[{"type":"text","text":${TEXT.length}}]}` };
+  const place = {
+    ...chat.names(TEXT),
+    ...(head && { head }),
+    message: task,
+    form: `{"parts":[{"type":"text","text":${TEXT.length}}]}`,
+  };
   const routing = { score: 0, runnerUp: null, candidates: [], reason: "best" } as const;
-  const pick = { task, step: 1, member: 0, agent: "ping", worker: "w", workerToken: state.worker("w")?.token ?? 0, requires: {}, routing };
+  const pick = {
+    task,
+    step: 1,
+    member: 0,
+    agent: "ping",
+    worker: "w",
+    workerToken: state.worker("w")?.token ?? 0,
+    requires: {},
+    routing,
+  };
   return {
-    ...{ type: "OpenTask", task, conversation: id, requestDigest: "", input: TEXT, observations: [], facts: {}, user: "ada", to: "ping" },
-    ...{ strategy: { kind: "single" }, maxTransitions: 0, sender: { digest: task, chat: task, place }, assign: [pick] },
+    type: "OpenTask",
+    task,
+    conversation: id,
+    requestDigest: "",
+    input: TEXT,
+    observations: [],
+    facts: {},
+    user: "ada",
+    to: "ping",
+    strategy: { kind: "single" },
+    maxTransitions: 0,
+    sender: { digest: task, chat: task, place },
+    assign: [pick],
   };
 }
 
 function answer(state: StateStore, task: string): Command {
   const step = { task, step: 1, member: 0, fence: state.task(task)?.step?.members[0]?.fence ?? 0 };
   const usage = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
-  return { type: "StepFinished", ...step, output: TEXT, facts: {}, usage, serviceMs: 1, next: { kind: "finish" }, assign: [] };
+  return {
+    type: "StepFinished",
+    ...step,
+    output: TEXT,
+    facts: {},
+    usage,
+    serviceMs: 1,
+    next: { kind: "finish" },
+    assign: [],
+  };
 }
 
 async function filled(folder: string, chats: number): Promise<StateStore> {
@@ -64,7 +100,9 @@ async function filled(folder: string, chats: number): Promise<StateStore> {
   const manifest = manifestOf(team);
   const digest = digestOf(manifest, sha256);
   commit(state, [{ type: "RegisterTeam", manifest, digest }]);
-  commit(state, [{ type: "RegisterWorker", worker: "w", bootId: "b", digest, pid: 1, threads: 2, http: "" }]);
+  commit(state, [
+    { type: "RegisterWorker", worker: "w", bootId: "b", digest, pid: 1, threads: 2, http: "" },
+  ]);
   for (let first = 0; first < chats; first += FEW) {
     const ids = Array.from({ length: FEW }, (_, n) => `c${first + n}`);
     for (let n = 0; n < TASKS; n++) {
@@ -84,8 +122,19 @@ async function filled(folder: string, chats: number): Promise<StateStore> {
 }
 
 async function timeMs(state: StateStore, operation: string, chat: number): Promise<number> {
-  const ports = { state: state.history, sha256, reads: { current: nothing }, onApplied: nothing, messenger: { onLiveEvents: nothing } };
-  const request = { caller, headers: { "triad-user": "ada" }, query: {}, params: { chat: `c${chat}` } };
+  const ports = {
+    state: state.history,
+    sha256,
+    reads: { current: nothing },
+    onApplied: nothing,
+    messenger: { onLiveEvents: nothing },
+  };
+  const request = {
+    caller,
+    headers: { "triad-user": "ada" },
+    query: {},
+    params: { chat: `c${chat}` },
+  };
   const read = chatsAdapter(ports as unknown as AdapterPorts).operations[operation];
   const startMs = performance.now();
   JSON.stringify(await read?.({ request, reply: { header: nothing } } as unknown as AdapterCall));
@@ -99,18 +148,23 @@ try {
     const state = await filled(mkdtempSync(join(folder, "state")), chats);
     cases.push({ chats, state, listed: [] as number[], opened: [] as number[] });
   }
-  // In turns, so that both get the same compiled code and the same load. Each opens 100 of its chats, three times.
+  // In turns, so that both get the same compiled code and the same load. Each opens 100 of its
+  // chats, three times.
   for (let n = 0; n < READS; n++) {
     for (const { chats, state, listed, opened } of cases) {
       listed.push(await timeMs(state, "listChats", 0));
       opened.push(await timeMs(state, "getChat", ((n % FEW) * chats) / FEW));
     }
   }
-  console.log("| chats | a page of 50 | an opened chat | state on disk |\n| --- | --- | --- | --- |");
+  console.log(
+    "| chats | a page of 50 | an opened chat | state on disk |\n| --- | --- | --- | --- |",
+  );
   for (const { chats, state, listed, opened } of cases) {
     const { stateBytes, stateFreeBytes } = state.sizes();
     const mib = ((stateBytes - stateFreeBytes) / 2 ** 20).toFixed(0);
-    console.log(`| ${chats} | ${medianAndRange(listed, 1)} ms | ${medianAndRange(opened, 1)} ms | ${mib} MiB |`);
+    console.log(
+      `| ${chats} | ${medianAndRange(listed, 1)} ms | ${medianAndRange(opened, 1)} ms | ${mib} MiB |`,
+    );
     await state.close();
   }
 } finally {

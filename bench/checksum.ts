@@ -1,6 +1,7 @@
 /**
- * Compares checksums for the log's records: the native CRC-32 of node:zlib, and CRC-32C in JavaScript (slicing by 8, the fastest way without an add-on). Prints
- * time and throughput by record size.
+ * Compares checksums for the log's records: the native CRC-32 of node:zlib, and CRC-32C in
+ * JavaScript (slicing by 8, the fastest way without an add-on). Prints time and throughput by
+ * record size.
  *
  *     scripts/triad bench checksum
  */
@@ -17,11 +18,13 @@ const SIZES: readonly number[] = [128, 1024, 8192, 65_536];
 const tables: readonly Uint32Array[] = (() => {
   const first = Uint32Array.from({ length: 256 }, (_, byte) => {
     let remainder = byte;
-    for (let bit = 0; bit < 8; bit++) remainder = (remainder & 1) === 1 ? CASTAGNOLI ^ (remainder >>> 1) : remainder >>> 1;
+    for (let bit = 0; bit < 8; bit++)
+      remainder = (remainder & 1) === 1 ? CASTAGNOLI ^ (remainder >>> 1) : remainder >>> 1;
     return remainder;
   });
   const all = [first];
-  for (let k = 1; k < 8; k++) all.push(all[k - 1]!.map((before) => (before >>> 8) ^ first[before & 255]!));
+  for (let k = 1; k < 8; k++)
+    all.push(all[k - 1]!.map((before) => (before >>> 8) ^ first[before & 255]!));
   return all;
 })();
 
@@ -41,7 +44,8 @@ function crc32c(bytes: Uint8Array): number {
   for (; at + 8 <= bytes.length; at += 8) {
     crc ^= bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
     const low = t7[crc & 255]! ^ t6[(crc >>> 8) & 255]! ^ t5[(crc >>> 16) & 255]! ^ t4[crc >>> 24]!;
-    crc = low ^ t3[bytes[at + 4]!]! ^ t2[bytes[at + 5]!]! ^ t1[bytes[at + 6]!]! ^ t0[bytes[at + 7]!]!;
+    crc =
+      low ^ t3[bytes[at + 4]!]! ^ t2[bytes[at + 5]!]! ^ t1[bytes[at + 6]!]! ^ t0[bytes[at + 7]!]!;
   }
   for (; at < bytes.length; at++) crc = t0[(crc ^ bytes[at]!) & 255]! ^ (crc >>> 8);
   return (crc ^ 0xffffffff) >>> 0;
@@ -49,7 +53,8 @@ function crc32c(bytes: Uint8Array): number {
 
 // The published check values of the two polynomials.
 const check = new TextEncoder().encode("123456789");
-if (crc32(check) !== 0xcbf43926 || crc32c(check) !== 0xe3069283) throw new Error("a checksum is wrong");
+if (crc32(check) !== 0xcbf43926 || crc32c(check) !== 0xe3069283)
+  throw new Error("a checksum is wrong");
 
 function microseconds(checksum: (bytes: Uint8Array) => number, size: number): number {
   const record = new Uint8Array(size).map((_, i) => (i * 31) & 255);

@@ -1,14 +1,29 @@
-/** Measures how a cluster grows, shrinks and bears overload, with agents of 50 rounds and a simulated model that takes seconds. Exits with 1 if a target is missed. */
+/**
+ * Measures how a cluster grows, shrinks and bears overload, with agents of 50 rounds and a
+ * simulated model that takes seconds. Exits with 1 if a target is missed.
+ */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { freePorts, TestCluster } from "@triad/testkit";
 import { SimulatedModel } from "./agents/simulated-model.ts";
 import { Jobs } from "./elastic/jobs.ts";
-import { deletion, killedLeader, overload, type Row, scaleDown, scaleUp, type Trial } from "./elastic/trials.ts";
+import {
+  deletion,
+  killedLeader,
+  overload,
+  type Row,
+  scaleDown,
+  scaleUp,
+  type Trial,
+} from "./elastic/trials.ts";
 import { describeMachine } from "./shared/machine.ts";
 
-const PARTS = { scale: [scaleUp, scaleDown], deletion: [deletion], overload: [overload, killedLeader] } as const;
+const PARTS = {
+  scale: [scaleUp, scaleDown],
+  deletion: [deletion],
+  overload: [overload, killedLeader],
+} as const;
 type Part = keyof typeof PARTS;
 
 const HELP = `bench elastic [PART…] [options]
@@ -28,12 +43,18 @@ Options
 
 function optionsOf() {
   const number = (fallback: string) => ({ type: "string", default: fallback }) as const;
-  const numbers = { think: number("2"), tasks: number("30"), long: number("10000"), seconds: number("20") };
+  const numbers = {
+    think: number("2"),
+    tasks: number("30"),
+    long: number("10000"),
+    seconds: number("20"),
+  };
   const options = { ...numbers, json: { type: "string" }, help: { type: "boolean" } } as const;
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
   const known = Object.keys(PARTS) as Part[];
   const unknown = positionals.find((name) => !Object.hasOwn(PARTS, name));
-  if (unknown !== undefined) throw new Error(`unknown part "${unknown}"; choose from ${known.join(", ")}`);
+  if (unknown !== undefined)
+    throw new Error(`unknown part "${unknown}"; choose from ${known.join(", ")}`);
   const parts = known.filter((name) => positionals.length === 0 || positionals.includes(name));
   const positive = (name: keyof typeof numbers): number => {
     const value = Number(values[name]);
@@ -51,20 +72,32 @@ function optionsOf() {
   };
 }
 
-async function measure(parts: readonly Part[], settings: Omit<Trial, "cluster" | "jobs" | "say">): Promise<readonly Row[]> {
+async function measure(
+  parts: readonly Part[],
+  settings: Omit<Trial, "cluster" | "jobs" | "say">,
+): Promise<readonly Row[]> {
   using model = new SimulatedModel();
   const jobs = new Jobs();
   model.script = jobs.script;
   const env = { BENCH_MODEL_URL: await model.listen(await freePorts(1)) };
-  await using cluster = await TestCluster.start({ team: join(import.meta.dirname, "teams/elastic.ts"), workers: 1, env });
+  await using cluster = await TestCluster.start({
+    team: join(import.meta.dirname, "teams/elastic.ts"),
+    workers: 1,
+    env,
+  });
   const say = (line: string): void => void process.stderr.write(`${line}\n`);
   // The cluster runs detached, so a signal must not end this process before it.
   const stopped = new Promise<never>((_resolve, reject) => {
-    for (const name of ["SIGINT", "SIGTERM"]) process.once(name, () => reject(new Error("interrupted")));
+    for (const name of ["SIGINT", "SIGTERM"])
+      process.once(name, () => reject(new Error("interrupted")));
   });
   const rows: Row[] = [];
   for (const trial of parts.flatMap((name) => PARTS[name])) {
-    const row = await Promise.race([trial({ ...settings, cluster, jobs, say }), model.failed, stopped]);
+    const row = await Promise.race([
+      trial({ ...settings, cluster, jobs, say }),
+      model.failed,
+      stopped,
+    ]);
     say(`${row.what}: ${row.measured}`);
     rows.push(row);
   }
@@ -86,14 +119,25 @@ async function main(): Promise<number> {
     return 0;
   }
   const rows = await measure(parts, settings);
-  const lines = rows.map(({ what, target, measured, isMet }) => `| ${what} | ${target} | ${measured} | ${isMet ? "yes" : "no"} |`);
-  process.stdout.write(`${["| | target | measured | met |", "| --- | --- | --- | --- |", ...lines].join("\n")}\n`);
-  if (json !== undefined) writeFileSync(json, `${JSON.stringify({ machine: describeMachine(), settings, rows }, undefined, 1)}\n`);
+  const lines = rows.map(
+    ({ what, target, measured, isMet }) =>
+      `| ${what} | ${target} | ${measured} | ${isMet ? "yes" : "no"} |`,
+  );
+  process.stdout.write(
+    `${["| | target | measured | met |", "| --- | --- | --- | --- |", ...lines].join("\n")}\n`,
+  );
+  if (json !== undefined)
+    writeFileSync(
+      json,
+      `${JSON.stringify({ machine: describeMachine(), settings, rows }, undefined, 1)}\n`,
+    );
   return rows.every(({ isMet }) => isMet) ? 0 : 1;
 }
 
 const code = await main().catch((error: unknown) => {
-  process.stderr.write(`bench elastic: ${error instanceof Error ? error.message : String(error)}\n`);
+  process.stderr.write(
+    `bench elastic: ${error instanceof Error ? error.message : String(error)}\n`,
+  );
   return 1;
 });
 // A trial that was interrupted still has its timers.

@@ -1,6 +1,7 @@
 /**
- * Measures what files cost in `triad dev`, with a simulated model: `scripts/triad bench files`. It uploads 100 MB and watches the process's memory. Then it
- * sends 520 photos in one conversation. With TRIAD_FILES, the bytes go to that store. Linux only.
+ * Measures what files cost in `triad dev`, with a simulated model: `scripts/triad bench files`. It
+ * uploads 100 MB and watches the process's memory. Then it sends 520 photos in one conversation.
+ * With TRIAD_FILES, the bytes go to that store. Linux only.
  */
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -16,8 +17,14 @@ import { anonymousMib, cpuUs, rssMib } from "./shared/processes.ts";
 import { medianAndRange } from "./shared/statistics.ts";
 
 const ROOT = join(import.meta.dirname, "..");
-/** The header of a JPEG of 1,024 by 768 pixels. Without a size, each photo would be sent to the converter. */
-const JPEG = Buffer.from("ffd8ffe000104a46494600010100000100010000ffc00011080300040003012200021101031101", "hex");
+/**
+ * The header of a JPEG of 1,024 by 768 pixels. Without a size, each photo would be sent to the
+ * converter.
+ */
+const JPEG = Buffer.from(
+  "ffd8ffe000104a46494600010100000100010000ffc00011080300040003012200021101031101",
+  "hex",
+);
 const PHOTO_BYTES = 200_000;
 /** Old pictures drop out ten at once, so each range has whole tens. */
 const RANGES = [20, 100, 500];
@@ -32,7 +39,8 @@ async function upload(client: TriadClient, pid: number): Promise<string> {
   const samples = [first];
   const watch = setInterval(() => samples.push(read()), 5);
   await client.files.upload(content, "large").finally(() => clearInterval(watch));
-  const rise = (kind: 0 | 1): string => (Math.max(...samples.map((sample) => sample[kind])) - first[kind]).toFixed(0);
+  const rise = (kind: 0 | 1): string =>
+    (Math.max(...samples.map((sample) => sample[kind])) - first[kind]).toFixed(0);
   return `resident memory by ${rise(0)} MiB, and anonymous memory by ${rise(1)} MiB`;
 }
 
@@ -41,31 +49,51 @@ async function chat(client: TriadClient, pid: number, count: number): Promise<re
   const times: number[] = [];
   for (let n = 0; n < count; n++) {
     const before = cpuUs(pid);
-    const file = await client.files.upload(Buffer.concat([JPEG, randomBytes(PHOTO_BYTES)]), `${n}.jpg`);
-    const { output } = await (await client.submit({ input: "Look.", conversation: "photos", files: [file] })).result();
-    if (output?.includes("image/jpeg") !== true) throw new Error(`the model did not see photo ${n}: ${output}`);
+    const file = await client.files.upload(
+      Buffer.concat([JPEG, randomBytes(PHOTO_BYTES)]),
+      `${n}.jpg`,
+    );
+    const { output } = await (
+      await client.submit({ input: "Look.", conversation: "photos", files: [file] })
+    ).result();
+    if (output?.includes("image/jpeg") !== true)
+      throw new Error(`the model did not see photo ${n}: ${output}`);
     times.push((cpuUs(pid) - before) / 1000);
   }
   return times;
 }
 
 if (parseArgs({ options: { help: { type: "boolean" } } }).values.help === true) {
-  console.log("bench files\n\nMeasures the memory of an upload of 100 MB, and the processor time of a message with a photo.");
+  console.log(
+    "bench files\n\nMeasures the memory of an upload of 100 MB, and the processor time of a message with a photo.",
+  );
   process.exit(0);
 }
 const folder = mkdtempSync(join(tmpdir(), "triad-bench-files-"));
-const args = ["dev", join(ROOT, "test", "integration", "teams", "parcels.ts"), "--data-dir", folder];
-const dev = spawn(process.execPath, [join(ROOT, "packages", "cli", "src", "main.ts"), ...args], { stdio: ["ignore", "pipe", "inherit"] });
+const args = [
+  "dev",
+  join(ROOT, "test", "integration", "teams", "parcels.ts"),
+  "--data-dir",
+  folder,
+];
+const dev = spawn(process.execPath, [join(ROOT, "packages", "cli", "src", "main.ts"), ...args], {
+  stdio: ["ignore", "pipe", "inherit"],
+});
 try {
   const client = await TriadClient.connect({ url: await urlOf(dev.stdout) });
   dev.stdout.resume();
   const { pid = 0 } = dev;
   console.log(JSON.stringify(describeMachine()));
-  await (await client.submit({ input: "Look.", files: [await client.files.upload("warm", "warm")] })).result();
-  for (let i = 0; i < UPLOADS; i++) console.log(`an upload of 100 MB raises ${await upload(client, pid)}`);
+  await (
+    await client.submit({ input: "Look.", files: [await client.files.upload("warm", "warm")] })
+  ).result();
+  for (let i = 0; i < UPLOADS; i++)
+    console.log(`an upload of 100 MB raises ${await upload(client, pid)}`);
   const times = await chat(client, pid, Math.max(...RANGES) + RANGE);
   for (const from of RANGES)
-    console.log(`photos ${from + 1} to ${from + RANGE}: ${medianAndRange(times.slice(from, from + RANGE))} ms a message`);
+    console.log(
+      `photos ${from + 1} to ${from + RANGE}: ${medianAndRange(times.slice(from, from + RANGE))} ms a message`,
+    );
 } finally {
   if (dev.kill("SIGKILL")) await once(dev, "exit");
   rmSync(folder, { recursive: true, force: true });

@@ -1,7 +1,8 @@
 /**
- * Shows how long each stage of a hop takes. Every process of a cluster records when messages leave and arrive, and when flushes begin and end
- * (path/hop-probe.ts). This program then follows each hop of a conversation through these records. The probe itself costs a few per cent, so
- * use `bench path` for total times.
+ * Shows how long each stage of a hop takes. Every process of a cluster records when messages leave
+ * and arrive, and when flushes begin and end (path/hop-probe.ts). This program then follows each
+ * hop of a conversation through these records. The probe itself costs a few per cent, so use
+ * `bench path` for total times.
  *
  *     scripts/triad bench hop-trace [CHAINS]
  */
@@ -40,7 +41,9 @@ async function run(folder: string): Promise<Run> {
   const before = pids.map(({ pid }) => cpuUs(pid));
   const done: (readonly Step[])[] = [];
   for (let n = 0; n < chains; n++) done.push(await chain(load));
-  const used = pids.map(({ id, pid }, i) => [id, (cpuUs(pid) - (before[i] ?? 0)) / (chains * LONG_HOPS)] as const);
+  const used = pids.map(
+    ({ id, pid }, i) => [id, (cpuUs(pid) - (before[i] ?? 0)) / (chains * LONG_HOPS)] as const,
+  );
   return { leader: view.leader ?? "", chains: done, cpuUs: Object.fromEntries(used) };
 }
 
@@ -50,7 +53,9 @@ async function chain(load: Load): Promise<readonly Step[]> {
   const { task } = await load.submit(LONG_HOPS, { url });
   await load.starts(task, { url });
   const { text } = await load.ask("GET", `${url}/v1/tasks/${task}`);
-  const { steps } = JSON.parse(text) as { readonly steps: readonly { readonly output: string; readonly worker: string }[] };
+  const { steps } = JSON.parse(text) as {
+    readonly steps: readonly { readonly output: string; readonly worker: string }[];
+  };
   return steps.map(({ output, worker }) => ({ worker, atMs: Number(output) / 1e6 }));
 }
 
@@ -59,13 +64,19 @@ function readNotes(folder: string): Map<string, Notes> {
   for (const file of readdirSync(folder)) {
     const lines = readFileSync(join(folder, file), "utf8").split("\n");
     const times = lines.map((line) => Number(line.slice(0, line.indexOf(" "))));
-    notes.set(file.slice(0, file.indexOf(".")), { times, events: lines.map((line) => line.slice(line.indexOf(" ") + 1)) });
+    notes.set(file.slice(0, file.indexOf(".")), {
+      times,
+      events: lines.map((line) => line.slice(line.indexOf(" ") + 1)),
+    });
   }
   return notes;
 }
 
 /** Counts the messages and file writes of each kind of process per hop while chains ran. */
-function countsOf(notes: ReadonlyMap<string, Notes>, { chains: ran, leader }: Run): ReadonlyMap<string, number> {
+function countsOf(
+  notes: ReadonlyMap<string, Notes>,
+  { chains: ran, leader }: Run,
+): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   const hops = ran.reduce((sum, steps) => sum + steps.length - 1, 0);
   for (const [name, { times, events }] of notes) {
@@ -74,7 +85,12 @@ function countsOf(notes: ReadonlyMap<string, Notes>, { chains: ran, leader }: Ru
       const [from, to] = [steps[0]?.atMs ?? 0, steps.at(-1)?.atMs ?? 0];
       for (const [i, event] of events.entries()) {
         const at = times[i] ?? 0;
-        if (at < from || at > to || !(event === "write" || event === "sync" || event.startsWith("out "))) continue;
+        if (
+          at < from ||
+          at > to ||
+          !(event === "write" || event === "sync" || event.startsWith("out "))
+        )
+          continue;
         const key = `${role} ${classOf(event)}`;
         counts.set(key, (counts.get(key) ?? 0) + 1 / hops);
       }
@@ -94,12 +110,18 @@ const folder = mkdtempSync(join(tmpdir(), "triad-hop-trace-"));
 try {
   const ran = await run(folder);
   const notes = readNotes(folder);
-  const hops = ran.chains.flatMap((steps) => steps.slice(1).map((to, n) => followHop(notes, ran.leader, steps[n] ?? to, to)));
+  const hops = ran.chains.flatMap((steps) =>
+    steps.slice(1).map((to, n) => followHop(notes, ran.leader, steps[n] ?? to, to)),
+  );
   const whole = hops.filter((hop) => hop !== undefined);
-  const total = ran.chains.flatMap((steps) => steps.slice(1).map((to, n) => to.atMs - (steps[n]?.atMs ?? 0)));
+  const total = ran.chains.flatMap((steps) =>
+    steps.slice(1).map((to, n) => to.atMs - (steps[n]?.atMs ?? 0)),
+  );
   const line = (name: string, samples: readonly number[]): string =>
     `| ${name} | ${median(samples).toFixed(2)} | ${quantile(samples, 0.9).toFixed(2)} |`;
-  console.log(`${whole.length} of ${total.length} hops could be followed\n\n| stage | p50 ms | p90 ms |\n| --- | --- | --- |`);
+  console.log(
+    `${whole.length} of ${total.length} hops could be followed\n\n| stage | p50 ms | p90 ms |\n| --- | --- | --- |`,
+  );
   for (const [i, stage] of STAGES.entries())
     console.log(
       line(
@@ -114,9 +136,12 @@ try {
       whole.map((hop) => hop.ownFlushMs),
     )}\n\n| a hop | |\n| --- | --- |`,
   );
-  for (const [key, count] of [...countsOf(notes, ran)].toSorted()) if (count >= 0.05) console.log(`| ${key} | ${count.toFixed(2)} |`);
+  for (const [key, count] of [...countsOf(notes, ran)].toSorted())
+    if (count >= 0.05) console.log(`| ${key} | ${count.toFixed(2)} |`);
   for (const [name, us] of Object.entries(ran.cpuUs))
-    console.log(`| processor, ${name}${name === ran.leader ? " (leader)" : ""} | ${us.toFixed(0)} µs |`);
+    console.log(
+      `| processor, ${name}${name === ran.leader ? " (leader)" : ""} | ${us.toFixed(0)} µs |`,
+    );
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

@@ -1,6 +1,8 @@
 /**
- * Measures what a large team costs: its manifest, its registration on one coordinator, and the leader's decisions with 1,000 running tasks, for each way to
- * choose a step's agent. Runs in one process and thread without a network. Results are medians of processor time, so they are also valid on a busy machine.
+ * Measures what a large team costs: its manifest, its registration on one coordinator, and the
+ * leader's decisions with 1,000 running tasks, for each way to choose a step's agent. Runs in one
+ * process and thread without a network. Results are medians of processor time, so they are also
+ * valid on a busy machine.
  *
  *     scripts/triad bench large-team [AGENTS…]
  */
@@ -40,9 +42,13 @@ const DECISIONS = 500;
 /** Leaves out the first decisions, while code is compiled and caches are filled. */
 const WARM = 100;
 const WORDS =
-  "train hotel taxi museum dinner church north south cheap quiet early late two five people parking star pool garden river".split(" ");
+  "train hotel taxi museum dinner church north south cheap quiet early late two five people parking star pool garden river".split(
+    " ",
+  );
 const sentence = (n: number): string =>
-  [n, n * 7, n * 13, n * 29, n * 31].map((x, i) => `${WORDS[(x + i) % WORDS.length]}${Math.floor(x / 97) % 50}`).join(" ");
+  [n, n * 7, n * 13, n * 29, n * 31]
+    .map((x, i) => `${WORDS[(x + i) % WORDS.length]}${Math.floor(x / 97) % 50}`)
+    .join(" ");
 
 /** Every agent can `work`, one in a hundred knows each subject, and one in ten has an example. */
 function manifestWith(agents: number): TeamManifest {
@@ -53,7 +59,10 @@ function manifestWith(agents: number): TeamManifest {
     negotiation: { alpha: "auto", lambda: 1, beta: 0.2, weights: "uniform", stepPolicy: "reject" },
     agents: names.map((name, n) => ({
       name,
-      prompt: { template: `You are ${name} and know subject ${n % 100}.\nFacts: {{facts:json}}\n{{input:text:required}}`, version: 1 },
+      prompt: {
+        template: `You are ${name} and know subject ${n % 100}.\nFacts: {{facts:json}}\n{{input:text:required}}`,
+        version: 1,
+      },
       capabilities: { work: 0.9, [`subject-${n % 100}`]: 0.8 },
       examples: n % 10 === 0 ? [sentence(n)] : [],
       timeoutMs: 60_000,
@@ -64,12 +73,16 @@ function manifestWith(agents: number): TeamManifest {
     })),
     idf: new Uint8Array(0),
     prototypes: Object.fromEntries(
-      names.flatMap((name, n) => (n % 10 === 0 ? [[name, [quantiseRouting(embedText(sentence(n), ROUTING_DIM))]]] : [])),
+      names.flatMap((name, n) =>
+        n % 10 === 0 ? [[name, [quantiseRouting(embedText(sentence(n), ROUTING_DIM))]]] : [],
+      ),
     ),
   };
 }
 
-/** The processor time of this thread in milliseconds. Other work on the machine does not affect it. */
+/**
+ * The processor time of this thread in milliseconds. Other work on the machine does not affect it.
+ */
 function used(): number {
   const { user, system } = process.threadCpuUsage();
   return (user + system) / 1_000;
@@ -84,7 +97,12 @@ async function measure(agents: number): Promise<Record<string, string>> {
   const checkpoints = new Checkpoints(state, sha256);
   const index = LiveIndex.of(state);
   const load = new Load(index, new WaitingQueue());
-  const planner = new Planner(state, new Router({ index, load, directory: new WorkerDirectory(), rng: Math.random }), sha256, Math.random);
+  const planner = new Planner(
+    state,
+    new Router({ index, load, directory: new WorkerDirectory(), rng: Math.random }),
+    sha256,
+    Math.random,
+  );
   const apply = (commands: readonly Command[]): void => {
     const applied = applyEntry(state, commands, Date.now(), sha256);
     const refused = applied.results.find(({ outcome }) => outcome !== "ok");
@@ -100,8 +118,16 @@ async function measure(agents: number): Promise<Record<string, string>> {
   };
   const open = (n: number, more: object): Command => ({
     type: "OpenTask",
-    ...{ task: `t_${n}`, conversation: `c_${n}`, requestDigest: "d", input: "hello", observations: [] },
-    ...{ strategy: { kind: "single" }, facts: {}, maxTransitions: 10_000, assign: [], ...more },
+    task: `t_${n}`,
+    conversation: `c_${n}`,
+    requestDigest: "d",
+    input: "hello",
+    observations: [],
+    strategy: { kind: "single" },
+    facts: {},
+    maxTransitions: 10_000,
+    assign: [],
+    ...more,
   });
 
   const manifest = manifestWith(agents);
@@ -110,7 +136,8 @@ async function measure(agents: number): Promise<Record<string, string>> {
   const registering = used();
   apply([{ type: "RegisterTeam", manifest, digest }]);
   const registeredMs = used() - registering;
-  for (const worker of ["w1", "w2"]) apply([{ type: "RegisterWorker", worker, bootId: "b", digest, pid: 1, threads: 2, http: "" }]);
+  for (const worker of ["w1", "w2"])
+    apply([{ type: "RegisterWorker", worker, bootId: "b", digest, pid: 1, threads: 2, http: "" }]);
   await new Promise((resolve) => setTimeout(resolve, 300));
   for (let n = 0; n < UNDER_WAY; n++) apply([planned(open(n, { requires: { work: 1 } }))]);
 
@@ -121,7 +148,10 @@ async function measure(agents: number): Promise<Record<string, string>> {
     for (const command of commands.slice(WARM)) planned(command);
     return ((used() - started) / (DECISIONS - WARM)).toFixed(3);
   };
-  /** Plans, applies, hashes and stores hand-offs, one entry each: all work of the leader's thread except messages. */
+  /**
+   * Plans, applies, hashes and stores hand-offs, one entry each: all work of the leader's thread
+   * except messages.
+   */
   const steps = (): string => {
     let started = 0;
     for (let n = 0; n < UNDER_WAY; n++) {
@@ -134,8 +164,16 @@ async function measure(agents: number): Promise<Record<string, string>> {
     const member = index.workingTasks().get(`t_${n}`)!.step!.members[0]!;
     return {
       type: "StepFinished",
-      ...{ task: `t_${n}`, step: 1, member: 0, fence: member.fence, output: "", facts: {} },
-      ...{ usage: { tokensIn: 0, tokensOut: 0, costUsd: 0 }, serviceMs: 1, next, assign: [] },
+      task: `t_${n}`,
+      step: 1,
+      member: 0,
+      fence: member.fence,
+      output: "",
+      facts: {},
+      usage: { tokensIn: 0, tokensOut: 0, costUsd: 0 },
+      serviceMs: 1,
+      next,
+      assign: [],
     };
   };
   const firstText = (): string => {
@@ -151,7 +189,9 @@ async function measure(agents: number): Promise<Record<string, string>> {
     openBySkill: timed((n) => open(1e6 + n, { requires: { work: 1 } })),
     openByRareSkill: timed((n) => open(1e6 + n, { requires: { [`subject-${n % 100}`]: 1 } })),
     firstTextMs: firstText(),
-    openByText: timed((n) => open(1e6 + n, { embedding: index.texts.embedding(state, { input: sentence(n * 10) }) })),
+    openByText: timed((n) =>
+      open(1e6 + n, { embedding: index.texts.embedding(state, { input: sentence(n * 10) }) }),
+    ),
     handoffNamed: timed((n) => finish(n, { kind: "handoff", to: `agent-${agents - 1}` })),
     handoffBySkill: timed((n) => finish(n, { kind: "handoff", requires: { work: 1 } })),
     wholeStep: steps(),

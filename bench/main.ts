@@ -1,6 +1,7 @@
 /**
- * Runs a benchmark by name: `node bench/main.ts NAME …`. `path` measures the whole system. Every other file in this folder measures one part or decision. Data
- * goes to stdout, progress to stderr. Exit codes: 1 failed, 2 wrong usage.
+ * Runs a benchmark by name: `node bench/main.ts NAME …`. `path` measures the whole system. Every
+ * other file in this folder measures one part or decision. Data goes to stdout, progress to stderr.
+ * Exit codes: 1 failed, 2 wrong usage.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -29,7 +30,9 @@ async function path(args: readonly string[]): Promise<number> {
   try {
     options = readOptions(args);
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n\n${PATH_HELP}`);
+    process.stderr.write(
+      `${error instanceof Error ? error.message : String(error)}\n\n${PATH_HELP}`,
+    );
     return USAGE;
   }
   if (options === undefined) {
@@ -40,18 +43,23 @@ async function path(args: readonly string[]): Promise<number> {
   try {
     results = await runPath(options, ["bench path", ...args].join(" "), progressLine);
   } catch (error) {
-    process.stderr.write(`\nbench path: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.stderr.write(
+      `\nbench path: ${error instanceof Error ? error.message : String(error)}\n`,
+    );
     return FAILED;
   }
   if (process.stderr.isTTY) process.stderr.write("\r\x1b[K");
-  if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify(results, undefined, 1)}\n`);
+  if (options.json !== undefined)
+    writeFileSync(options.json, `${JSON.stringify(results, undefined, 1)}\n`);
   process.stdout.write(renderReport(results));
   return 0;
 }
 
 /** Waits until the benchmark has cleaned up. The terminal sends SIGINT to both processes. */
 async function other(name: string, args: readonly string[]): Promise<number> {
-  const child = spawn(process.execPath, [join(import.meta.dirname, `${name}.ts`), ...args], { stdio: "inherit" });
+  const child = spawn(process.execPath, [join(import.meta.dirname, `${name}.ts`), ...args], {
+    stdio: "inherit",
+  });
   process.on("SIGINT", () => undefined).on("SIGTERM", () => child.kill("SIGTERM"));
   await once(child, "exit");
   return child.exitCode ?? FAILED;

@@ -1,6 +1,7 @@
 /**
- * Measures how long a coordinator takes to start with a large log. Creates a log and an applied state of the given size in a temporary folder, then opens them
- * as a start does. `scripts/triad bench recovery [--mb 1024] [--behind 10000] [--json FILE]`. Only measures, checks nothing.
+ * Measures how long a coordinator takes to start with a large log. Creates a log and an applied
+ * state of the given size in a temporary folder, then opens them as a start does. `scripts/triad
+ * bench recovery [--mb 1024] [--behind 10000] [--json FILE]`. Only measures, checks nothing.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, cpus, tmpdir } from "node:os";
@@ -24,7 +25,9 @@ const ENTRY_BYTES = 1_024;
 const BATCH_ENTRIES = 256;
 const RECORD_BYTES = 1_024;
 const IDENTITY = {
-  ...{ cluster: "bench", node: "bench-1", raftId: 1 },
+  cluster: "bench",
+  node: "bench-1",
+  raftId: 1,
   confState: { voters: [1], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false },
 };
 
@@ -34,7 +37,10 @@ function fail(error: Error): never {
 
 function open(folder: string, bootstrap: boolean): DataDir {
   return openDataDir({
-    ...{ disk: new NodeDisk(), folder, cluster: IDENTITY.cluster, node: IDENTITY.node },
+    disk: new NodeDisk(),
+    folder,
+    cluster: IDENTITY.cluster,
+    node: IDENTITY.node,
     onFatal: fail,
     bootstrap: bootstrap ? IDENTITY : undefined,
   });
@@ -44,10 +50,15 @@ async function makeLog(folder: string, entries: number): Promise<void> {
   const { log, close } = open(folder, true);
   const data = new Uint8Array(ENTRY_BYTES).fill(7);
   for (let index = 1; index <= entries; index += BATCH_ENTRIES) {
-    const batch = Array.from({ length: BATCH_ENTRIES }, (_, i): Entry => ({ index: index + i, term: 1, type: "EntryNormal", data }));
+    const batch = Array.from(
+      { length: BATCH_ENTRIES },
+      (_, i): Entry => ({ index: index + i, term: 1, type: "EntryNormal", data }),
+    );
     await new Promise<void>((resolve, reject) => {
       const commit = index + BATCH_ENTRIES - 1;
-      log.append({ entries: batch, hardState: { term: 1, vote: 1, commit } }, (error) => (error === null ? resolve() : reject(error)));
+      log.append({ entries: batch, hardState: { term: 1, vote: 1, commit } }, (error) =>
+        error === null ? resolve() : reject(error),
+      );
     });
   }
   await close();
@@ -95,8 +106,13 @@ async function timeStart(folder: string, mib: number): Promise<Figures> {
   }
   const endMs = performance.now();
   const figures: Figures = {
-    ...{ logMiB: Math.round(dataDir.log.bytes / 1024 / 1024), stateMiB: mib, entriesToApply: read },
-    ...{ openLogMs: logMs - startedMs, openStateMs: stateMs - logMs, readEntriesMs: endMs - stateMs, totalMs: endMs - startedMs },
+    logMiB: Math.round(dataDir.log.bytes / 1024 / 1024),
+    stateMiB: mib,
+    entriesToApply: read,
+    openLogMs: logMs - startedMs,
+    openStateMs: stateMs - logMs,
+    readEntriesMs: endMs - stateMs,
+    totalMs: endMs - startedMs,
   };
   await store.close();
   await dataDir.close();
@@ -116,15 +132,24 @@ async function main(): Promise<void> {
   const applied = Math.max(1, entries - Number(values.behind));
   const folder = mkdtempSync(join(tmpdir(), "triad-recovery-"));
   try {
-    console.log(`creating a log and a state of ${mib} MiB each (${entries} entries of ${ENTRY_BYTES} bytes) …`);
+    console.log(
+      `creating a log and a state of ${mib} MiB each (${entries} entries of ${ENTRY_BYTES} bytes) …`,
+    );
     await makeLog(folder, entries);
     await makeState(folder, Math.ceil((mib * 1024 * 1024) / RECORD_BYTES), applied);
     const figures = await timeStart(folder, mib);
     const rows = Object.entries(figures).map(
-      ([name, value]) => `  ${name.padEnd(16)}${Number.isInteger(value) ? value : value.toFixed(1)}`,
+      ([name, value]) =>
+        `  ${name.padEnd(16)}${Number.isInteger(value) ? value : value.toFixed(1)}`,
     );
-    console.log([`start-up times on ${availableParallelism()} × ${cpus()[0]?.model ?? "?"}, files in the page cache:`, ...rows].join("\n"));
-    if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(figures, undefined, 2)}\n`);
+    console.log(
+      [
+        `start-up times on ${availableParallelism()} × ${cpus()[0]?.model ?? "?"}, files in the page cache:`,
+        ...rows,
+      ].join("\n"),
+    );
+    if (values.json !== undefined)
+      writeFileSync(values.json, `${JSON.stringify(figures, undefined, 2)}\n`);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

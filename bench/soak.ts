@@ -1,7 +1,8 @@
 /**
- * Tests whether a cluster's resource use stays constant over a long run. Runs a real cluster under steady load, with a retention of 1/12 of the run, and
- * samples disk, memory, file descriptors and tasks. If something still grows in the last half of the run, it is named and the exit code is 1. Prints a
- * table to stdout, progress to stderr.
+ * Tests whether a cluster's resource use stays constant over a long run. Runs a real cluster under
+ * steady load, with a retention of 1/12 of the run, and samples disk, memory, file descriptors and
+ * tasks. If something still grows in the last half of the run, it is named and the exit code is 1.
+ * Prints a table to stdout, progress to stderr.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -34,7 +35,11 @@ const RETENTION_MS_MIN = 30_000;
 const RETENTION_SHARE = 1 / 12;
 const TEAM = join(import.meta.dirname, "teams", "soak.ts");
 /** Small limits, so that the log is truncated many times even in the shortest run. */
-const LOG_ENVIRONMENT = { TRIAD_LOG_TAIL_ENTRIES: "1000", TRIAD_LOG_TAIL_BYTES: "2097152", TRIAD_LOG_SEGMENT_BYTES: "1048576" } as const;
+const LOG_ENVIRONMENT = {
+  TRIAD_LOG_TAIL_ENTRIES: "1000",
+  TRIAD_LOG_TAIL_BYTES: "2097152",
+  TRIAD_LOG_SEGMENT_BYTES: "1048576",
+} as const;
 const FAILED = 1;
 const USAGE = 2;
 
@@ -69,7 +74,12 @@ async function soak(minutes: number, command: string, interrupted: AbortSignal):
     const seconds = Math.round((performance.now() - startedMs) / 100) / 10;
     const ids = view.coordinators.map(({ id }) => id);
     const processes = processesOf(cluster.info, view);
-    const tasks = tasksOf(await work.kept(), work.ended.length, samples, seconds - retentionMs / 1000);
+    const tasks = tasksOf(
+      await work.kept(),
+      work.ended.length,
+      samples,
+      seconds - retentionMs / 1000,
+    );
     const sample = { ...diskMib(cluster.dataDir, ids), ...processCurves(processes), ...tasks };
     samples.push({ seconds, ...sample });
     progressLine(
@@ -82,21 +92,43 @@ async function soak(minutes: number, command: string, interrupted: AbortSignal):
   const verdicts = curvesOf(samples)
     .filter(({ name }) => !LOAD.has(name))
     .map(judge);
-  return { command, machine, minutes, retentionMs, tasks: work.ended.length, rule: RULE, verdicts, samples };
+  return {
+    command,
+    machine,
+    minutes,
+    retentionMs,
+    tasks: work.ended.length,
+    rule: RULE,
+    verdicts,
+    samples,
+  };
 }
 
-/** Not checked for growth: these depend on the load, which other work on the machine can slow down. "tasks kept past their time" does not. */
+/**
+ * Not checked for growth: these depend on the load, which other work on the machine can slow down.
+ * "tasks kept past their time" does not.
+ */
 const LOAD: ReadonlySet<string> = new Set(["tasks kept", "tasks ended"]);
 
 function tasksOf(kept: number, ended: number, samples: readonly Sample[], sinceSeconds: number) {
   const before = samples.findLast(({ seconds }) => seconds <= sinceSeconds)?.["tasks ended"] ?? 0;
-  return { "tasks kept": kept, "tasks ended": ended, "tasks kept past their time": kept - (ended - before) };
+  return {
+    "tasks kept": kept,
+    "tasks ended": ended,
+    "tasks kept past their time": kept - (ended - before),
+  };
 }
 
 function curvesOf(samples: readonly Sample[]): readonly Curve[] {
-  const names = [...new Set(samples.flatMap((sample) => Object.keys(sample)))].filter((name) => name !== "seconds");
+  const names = [...new Set(samples.flatMap((sample) => Object.keys(sample)))].filter(
+    (name) => name !== "seconds",
+  );
   const seconds = samples.map((sample) => sample.seconds);
-  return names.map((name) => ({ name, seconds, values: samples.map((sample) => sample[name] ?? Number.NaN) }));
+  return names.map((name) => ({
+    name,
+    seconds,
+    values: samples.map((sample) => sample[name] ?? Number.NaN),
+  }));
 }
 
 function pictureOf({ minutes, samples, retentionMs, machine }: Results): Picture {
@@ -118,7 +150,8 @@ function pictureOf({ minutes, samples, retentionMs, machine }: Results): Picture
   });
   return {
     title: `bench soak, ${minutes} min`,
-    description: "Disk, memory, descriptors and kept tasks of a cluster under steady load, over time.",
+    description:
+      "Disk, memory, descriptors and kept tasks of a cluster under steady load, over time.",
     caption:
       `3 coordinators with fsync, 2 workers, ${CLIENTS} clients with a task of ${HOPS} hops every ${PERIOD_MS / 1000} s, ` +
       `retention ${retentionMs / 1000} s; ${machine.cores} × ${machine.cpu}, ${machine.fileSystem}, commit ${machine.commit}`,
@@ -132,7 +165,15 @@ function pictureOf({ minutes, samples, retentionMs, machine }: Results): Picture
   };
 }
 
-function render({ command, machine, minutes, retentionMs, tasks, rule, verdicts }: Results): string {
+function render({
+  command,
+  machine,
+  minutes,
+  retentionMs,
+  tasks,
+  rule,
+  verdicts,
+}: Results): string {
   const rows = verdicts.map((verdict) => [
     verdict.name,
     number(verdict.firstThird),
@@ -179,7 +220,9 @@ function readOptions(args: readonly string[]): Options | undefined {
   if (values.help === true) return undefined;
   const minutes = Number(values.minutes);
   if (!(minutes >= MINUTES_MIN && minutes <= 10_000))
-    throw new Error(`--minutes must be a number of at least ${MINUTES_MIN}, not "${values.minutes}"`);
+    throw new Error(
+      `--minutes must be a number of at least ${MINUTES_MIN}, not "${values.minutes}"`,
+    );
   return { minutes, json: values.json, svg: values.svg };
 }
 
@@ -197,21 +240,31 @@ async function main(args: readonly string[]): Promise<number> {
   }
   const interrupted = new AbortController();
   // On a signal, the cluster still stops in order, and the samples so far are shown.
-  for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => interrupted.abort());
+  for (const signal of ["SIGINT", "SIGTERM"] as const)
+    process.on(signal, () => interrupted.abort());
   let results: Results;
   try {
-    results = await soak(options.minutes, ["node bench/main.ts soak", ...args].join(" "), interrupted.signal);
+    results = await soak(
+      options.minutes,
+      ["node bench/main.ts soak", ...args].join(" "),
+      interrupted.signal,
+    );
   } catch (error) {
-    process.stderr.write(`\nbench soak: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.stderr.write(
+      `\nbench soak: ${error instanceof Error ? error.message : String(error)}\n`,
+    );
     return FAILED;
   }
   if (process.stderr.isTTY) process.stderr.write("\r\x1b[K");
-  if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify(results, undefined, 1)}\n`);
+  if (options.json !== undefined)
+    writeFileSync(options.json, `${JSON.stringify(results, undefined, 1)}\n`);
   if (options.svg !== undefined) writeFileSync(options.svg, drawPicture(pictureOf(results)));
   process.stdout.write(render(results));
   const growing = results.verdicts.filter(({ flat }) => !flat);
   for (const { name, growth, allowed } of growing) {
-    process.stderr.write(`bench soak: ${name} grew by ${number(growth)} in the last half of the run, more than ${number(allowed)}\n`);
+    process.stderr.write(
+      `bench soak: ${name} grew by ${number(growth)} in the last half of the run, more than ${number(allowed)}\n`,
+    );
   }
   if (interrupted.signal.aborted) process.stderr.write("bench soak: interrupted\n");
   return growing.length > 0 || interrupted.signal.aborted ? FAILED : 0;

@@ -1,7 +1,9 @@
 /**
- * Measures what tasks cost that wait for a person: `scripts/triad bench waiting [--submitted N] [COUNT…]`. It submits the first 100,000 to `triad dev`, all
- * in one space, and adds the others to its state as copies. At each count it ends the process with SIGKILL, starts it again, and times what people do then, three
- * times. At last it reads the memory. Linux only.
+ * Measures what tasks cost that wait for a person:
+ * `scripts/triad bench waiting [--submitted N] [COUNT…]`. It submits the first 100,000 to
+ * `triad dev`, all in one space, and adds the others to its state as copies. At each count it ends
+ * the process with SIGKILL, starts it again, and times what people do then, three times. At last it
+ * reads the memory. Linux only.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -40,9 +42,13 @@ interface Dev {
 
 async function start(folder: string): Promise<Dev> {
   const args = ["dev", join(ROOT, "bench", "teams", "survey.ts"), "--data-dir", folder];
-  const child = spawn(process.execPath, [join(ROOT, "packages", "cli", "src", "main.ts"), ...args], {
-    stdio: ["ignore", "pipe", "inherit"],
-  });
+  const child = spawn(
+    process.execPath,
+    [join(ROOT, "packages", "cli", "src", "main.ts"), ...args],
+    {
+      stdio: ["ignore", "pipe", "inherit"],
+    },
+  );
   process.once("exit", () => child.kill("SIGKILL"));
   const url = await urlOf(child.stdout, START_MS_MAX);
   child.stdout.resume();
@@ -56,11 +62,16 @@ async function kill({ child }: Dev): Promise<void> {
 /** Without the client, which would take as much processor time as the server. */
 async function submit(url: string, agent: Agent, n: number): Promise<void> {
   const headers = { "content-type": "application/json", "idempotency-key": `order-${n}` };
-  const body = JSON.stringify({ to: "asker", input: `order ${n}`, conversation: `order-${n}@acme` });
+  const body = JSON.stringify({
+    to: "asker",
+    input: `order ${n}`,
+    conversation: `order-${n}@acme`,
+  });
   for (let tries = 1; ; tries++) {
-    const [response] = (await once(request(`${url}/v1/tasks`, { method: "POST", agent, headers }).end(body), "response")) as [
-      IncomingMessage,
-    ];
+    const [response] = (await once(
+      request(`${url}/v1/tasks`, { method: "POST", agent, headers }).end(body),
+      "response",
+    )) as [IncomingMessage];
     const answer = await text(response);
     if ((response.statusCode ?? 500) < 300) return;
     // On a busy machine, a request may time out.
@@ -91,26 +102,36 @@ async function secondsOf(work: () => Promise<unknown>): Promise<number> {
 }
 
 function diskMib(folder: string): number {
-  const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) => name.includes("state"));
+  const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) =>
+    name.includes("state"),
+  );
   return files.reduce((sum, name) => sum + statSync(join(folder, name)).blocks * 512, 0) / 2 ** 20;
 }
 
-const options = { submitted: { type: "string", default: "100000" }, help: { type: "boolean" } } as const;
+const options = {
+  submitted: { type: "string", default: "100000" },
+  help: { type: "boolean" },
+} as const;
 const { values, positionals } = parseArgs({ allowPositionals: true, options });
 const submitted = Number(values.submitted);
 const counts = positionals.length > 0 ? positionals.map(Number) : COUNTS;
-const isValid = submitted >= 1 && counts.every((count, i) => Number.isInteger(count) && count >= (counts[i - 1] ?? 0));
+const isValid =
+  submitted >= 1 &&
+  counts.every((count, i) => Number.isInteger(count) && count >= (counts[i - 1] ?? 0));
 if (!isValid || values.help === true) {
   process.stderr.write(
     `bench waiting [--submitted N] [COUNT…]: the numbers of waiting tasks, in rising order (default ${COUNTS.join(" ")})\n`,
   );
   process.exit(isValid ? 0 : 2);
 }
-const row = (cells: readonly (string | number)[]): unknown => process.stdout.write(`| ${cells.join(" | ")} |\n`);
+const row = (cells: readonly (string | number)[]): unknown =>
+  process.stdout.write(`| ${cells.join(" | ")} |\n`);
 const folder = mkdtempSync(join(tmpdir(), "triad bench "));
 let dev = await start(folder);
-const memory = (): string => `${[anonymousMib, rssMib].map((read) => Math.round(read(dev.child.pid ?? 0))).join(" / ")} MiB`;
-const chat = async (): Promise<unknown> => (await dev.client.submit({ to: "clerk", input: "Hello" })).ended();
+const memory = (): string =>
+  `${[anonymousMib, rssMib].map((read) => Math.round(read(dev.child.pid ?? 0))).join(" / ")} MiB`;
+const chat = async (): Promise<unknown> =>
+  (await dev.client.submit({ to: "clerk", input: "Hello" })).ended();
 const read = (path: string) => async (): Promise<void> => {
   const response = await fetch(`${dev.url}/v1/${path}`);
   if (!response.ok) throw new Error(`${path}: ${await response.text()}`);
@@ -125,7 +146,8 @@ async function restart(): Promise<readonly number[]> {
     await chat();
   });
   const times = [started, cpuUs(dev.child.pid ?? 0) / 1e6];
-  for (const work of [chat, read("tasks"), read("questions"), read("questions")]) times.push(await secondsOf(work));
+  for (const work of [chat, read("tasks"), read("questions"), read("questions")])
+    times.push(await secondsOf(work));
   return times;
 }
 
@@ -140,12 +162,19 @@ try {
     // The copies must not come before entries of the log that the state lacks.
     if (count > submitted) await sleep(CHECKPOINTED_MS);
     await kill(dev);
-    if (count > submitted) await copyTasks(join(folder, "c1", "state"), Math.max(before, submitted), count);
+    if (count > submitted)
+      await copyTasks(join(folder, "c1", "state"), Math.max(before, submitted), count);
     const repeats: (readonly number[])[] = [];
     while (repeats.length < REPEATS) repeats.push(await restart());
     await sleep(SETTLE_MS);
     const columns = timed.map((_, column) => repeats.map((times) => times[column] ?? Number.NaN));
-    row([count, loaded, ...columns.map((times) => medianAndRange(times, 2)), memory(), `${Math.round(diskMib(folder))} MiB`]);
+    row([
+      count,
+      loaded,
+      ...columns.map((times) => medianAndRange(times, 2)),
+      memory(),
+      `${Math.round(diskMib(folder))} MiB`,
+    ]);
   }
 } finally {
   await kill(dev);

@@ -1,10 +1,12 @@
 /**
- * Creates the secrets of a cluster in containers: its identity, its API token and its NATS passwords.
+ * Creates the secrets of a cluster in containers: its identity, its API token and its NATS
+ * passwords.
  *
  *     scripts/triad --version && node_modules/.bin/node deploy/prepare.ts compose
  *     node_modules/.bin/node deploy/prepare.ts kubernetes [--namespace triad]
  *
- * P1: existing values are never overwritten, because the names of a cluster and its coordinators are permanent. Files of variables only get the missing ones.
+ * P1: existing values are never overwritten, because the names of a cluster and its coordinators
+ * are permanent. Files of variables only get the missing ones.
  * P2: no secret is printed.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
@@ -24,7 +26,12 @@ const MOUNTED_MODE = 0o644;
 const PRIVATE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
 
-function writeOnce(folder: string, name: string, text: () => string, mode: number = PRIVATE_MODE): void {
+function writeOnce(
+  folder: string,
+  name: string,
+  text: () => string,
+  mode: number = PRIVATE_MODE,
+): void {
   const file = join(folder, name);
   if (existsSync(file)) {
     process.stdout.write(`${file}: kept\n`);
@@ -35,9 +42,13 @@ function writeOnce(folder: string, name: string, text: () => string, mode: numbe
   process.stdout.write(`${file}: written\n`);
 }
 
-const identity = (urls: readonly string[]): string => `${JSON.stringify(mintIdentity(urls), undefined, 1)}\n`;
+const identity = (urls: readonly string[]): string =>
+  `${JSON.stringify(mintIdentity(urls), undefined, 1)}\n`;
 
-/** Adds the missing variables to a file with one variable per line, so that a file of an earlier version still works. */
+/**
+ * Adds the missing variables to a file with one variable per line, so that a file of an earlier
+ * version still works.
+ */
 function completeVariables(
   folder: string,
   name: string,
@@ -45,7 +56,9 @@ function completeVariables(
 ): void {
   const file = join(folder, name);
   const before = existsSync(file) ? readFileSync(file, "utf8") : "";
-  const known = new Map([...before.matchAll(/^(\S+?)=(.*)$/gm)].map(([, key = "", value = ""]) => [key, value]));
+  const known = new Map(
+    [...before.matchAll(/^(\S+?)=(.*)$/gm)].map(([, key = "", value = ""]) => [key, value]),
+  );
   const added = Object.entries(missing(known)).filter(([key]) => !known.has(key));
   if (added.length === 0) {
     process.stdout.write(`${file}: kept\n`);
@@ -56,28 +69,46 @@ function completeVariables(
   const text = `${before}${end}${added.map(([key, value]) => `${key}=${value}\n`).join("")}`;
   writeFileSync(`${file}.new`, text, { mode: PRIVATE_MODE });
   renameSync(`${file}.new`, file);
-  process.stdout.write(`${file}: ${before === "" ? "written" : `added ${added.map(([key]) => key).join(", ")}`}\n`);
+  process.stdout.write(
+    `${file}: ${before === "" ? "written" : `added ${added.map(([key]) => key).join(", ")}`}\n`,
+  );
 }
 
-/** The addresses are those that the host publishes, so that the page in a browser can switch to another coordinator. */
+/**
+ * The addresses are those that the host publishes, so that the page in a browser can switch to
+ * another coordinator.
+ */
 function prepareCompose(folder: string): void {
   const secrets = join(folder, "secrets");
-  writeOnce(secrets, "cluster.json", () => identity(numbers.map((i) => `http://127.0.0.1:${FIRST_PORT + i}`)), MOUNTED_MODE);
+  writeOnce(
+    secrets,
+    "cluster.json",
+    () => identity(numbers.map((i) => `http://127.0.0.1:${FIRST_PORT + i}`)),
+    MOUNTED_MODE,
+  );
   writeOnce(secrets, "api-token", secret, MOUNTED_MODE);
   // Without a flag, Compose reads variables only from .env.
-  completeVariables(folder, ".env", () => ({ TRIAD_NATS_PASSWORD: secret(), TRIAD_NATS_WORKER_PASSWORD: secret() }));
+  completeVariables(folder, ".env", () => ({
+    TRIAD_NATS_PASSWORD: secret(),
+    TRIAD_NATS_WORKER_PASSWORD: secret(),
+  }));
 }
 
 function prepareKubernetes(folder: string, namespace: string): void {
-  const pod = (i: number): string => `http://triad-coordinator-${i}.triad-coordinators.${namespace}.svc:${FIRST_PORT}`;
+  const pod = (i: number): string =>
+    `http://triad-coordinator-${i}.triad-coordinators.${namespace}.svc:${FIRST_PORT}`;
   writeOnce(folder, "cluster.json", () => identity(numbers.map(pod)));
   writeOnce(folder, "api-token", secret);
   completeVariables(folder, "nats.env", (known) => {
     const password = known.get("password") ?? secret();
     const workerPassword = known.get("worker-password") ?? secret();
-    const url = (user: string, of: string): string => `nats://${user}:${of}@triad-nats.${namespace}.svc:4222`;
+    const url = (user: string, of: string): string =>
+      `nats://${user}:${of}@triad-nats.${namespace}.svc:4222`;
     return {
-      ...{ password, url: url("triad", password), "worker-password": workerPassword, "worker-url": url("worker", workerPassword) },
+      password,
+      url: url("triad", password),
+      "worker-password": workerPassword,
+      "worker-url": url("worker", workerPassword),
       "route-password": secret(),
     };
   });
@@ -92,9 +123,14 @@ function main(args: readonly string[]): number {
   const [target] = positionals;
   if (target === "compose") prepareCompose(values.out ?? join(import.meta.dirname, "compose"));
   else if (target === "kubernetes")
-    prepareKubernetes(values.out ?? join(import.meta.dirname, "kubernetes", "cluster", "secrets"), values.namespace);
+    prepareKubernetes(
+      values.out ?? join(import.meta.dirname, "kubernetes", "cluster", "secrets"),
+      values.namespace,
+    );
   else {
-    process.stderr.write("usage: prepare.ts compose|kubernetes [--namespace NAME] [--out FOLDER]\n");
+    process.stderr.write(
+      "usage: prepare.ts compose|kubernetes [--namespace NAME] [--out FOLDER]\n",
+    );
     return EXIT_USAGE;
   }
   return 0;

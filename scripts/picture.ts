@@ -1,4 +1,7 @@
-/** Makes the README's picture of the dashboard: `node scripts/picture.ts`. It runs the team of `triad init` with its simulated model, and needs a Chromium. */
+/**
+ * Makes the README's picture of the dashboard: `node scripts/picture.ts`. It runs the team of
+ * `triad init` with its simulated model, and needs a Chromium.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -11,19 +14,30 @@ const PICTURE = join(root, "docs", "dashboard.png");
 
 /** Runs a refund with its approval, and returns its conversation. */
 async function converse(triad: Triad): Promise<string> {
-  const task = await triad.submit({ input: "My order 7 arrived broken. I want my money back.", conversation: "ada" });
-  for await (const { event } of task.events()) if (event === "waiting") await triad.client.answer(task.id, "yes", { by: "Grace" });
+  const task = await triad.submit({
+    input: "My order 7 arrived broken. I want my money back.",
+    conversation: "ada",
+  });
+  for await (const { event } of task.events())
+    if (event === "waiting") await triad.client.answer(task.id, "yes", { by: "Grace" });
   await task.result();
   return task.conversation;
 }
 
 const executablePath = findProgram("chromium-headless-shell") ?? findProgram("chromium");
-if (executablePath === undefined) throw new Error("the picture needs a Chromium: sudo apt-get install chromium");
+if (executablePath === undefined)
+  throw new Error("the picture needs a Chromium: sudo apt-get install chromium");
 const folder = mkdtempSync(join(tmpdir(), "triad-picture-"));
-const triad = await startTriad({ team: join(root, "packages", "cli", "template", "team.ts"), folder });
+const triad = await startTriad({
+  team: join(root, "packages", "cli", "template", "team.ts"),
+  folder,
+});
 try {
   const conversation = await converse(triad);
-  await using browser = await chromium.launch({ executablePath, args: process.getuid?.() === 0 ? ["--no-sandbox"] : [] });
+  await using browser = await chromium.launch({
+    executablePath,
+    args: process.getuid?.() === 0 ? ["--no-sandbox"] : [],
+  });
   const page = await browser.newPage({ viewport: { width: 1200, height: 720 } });
   await page.goto(`${triad.url}/#/conversations/${conversation}`);
   await page.getByText("We have paid back").first().waitFor();

@@ -1,6 +1,7 @@
 /**
- * Tests what an operator meets, one thing after another on the same cluster: a new version of the team, a full disk, a state that differs, and damaged files.
- * The order matters: the last test leaves one coordinator stopped.
+ * Tests what an operator meets, one thing after another on the same cluster: a new version of the
+ * team, a full disk, a state that differs, and damaged files. The order matters: the last test
+ * leaves one coordinator stopped.
  */
 import { join } from "node:path";
 import { TestCluster } from "@triad/testkit";
@@ -16,7 +17,10 @@ let cluster: TestCluster;
 
 beforeAll(async () => {
   // Small segments of the log fit on the small disk.
-  cluster = await TestCluster.start({ team: TEAM, env: { TRIAD_LOG_SEGMENT_BYTES: String(64 * 1024) } });
+  cluster = await TestCluster.start({
+    team: TEAM,
+    env: { TRIAD_LOG_SEGMENT_BYTES: String(64 * 1024) },
+  });
   await cluster.steady();
 }, START_MS);
 

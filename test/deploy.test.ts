@@ -1,10 +1,21 @@
 /**
- * Tests the files in deploy/ as far as possible without Docker and Kubernetes. They are parsed as YAML 1.2 and checked by nats-server and kubectl if
- * those are installed. Names that must agree are compared between files and with the sources. test/integration/prometheus.test.ts checks the files for
- * Prometheus and runs the image's entry.
+ * Tests the files in deploy/ as far as possible without Docker and Kubernetes. They are parsed as
+ * YAML 1.2 and checked by nats-server and kubectl if those are installed. Names that must agree are
+ * compared between files and with the sources. test/integration/prometheus.test.ts checks the files
+ * for Prometheus and runs the image's entry.
  */
 import { spawnSync } from "node:child_process";
-import { chmodSync, cpSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  globSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { DRAIN_MS, natsPermissions } from "@triad/protocol/words";
@@ -25,15 +36,25 @@ beforeAll(() => {
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 function prepare(target: string, out: string): string {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [join(deploy, "prepare.ts"), target, "--out", out], { encoding: "utf8" });
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [join(deploy, "prepare.ts"), target, "--out", out],
+    { encoding: "utf8" },
+  );
   if (status !== 0) throw new Error(stderr);
   return stdout;
 }
 
 /** Variables that our sources or the image's entry read. */
 const READ_VARIABLES: ReadonlySet<string> = new Set(
-  [...globSync("packages/{cli,coordinator,agent-worker}/src/**/*.ts", { cwd: root }), "deploy/docker/entry"].flatMap(
-    (file) => readFileSync(join(root, file), "utf8").match(/\b(?:TRIAD_[A-Z_]+|OPENAI_API_KEY|HOSTNAME)\b/g) ?? [],
+  [
+    ...globSync("packages/{cli,coordinator,agent-worker}/src/**/*.ts", { cwd: root }),
+    "deploy/docker/entry",
+  ].flatMap(
+    (file) =>
+      readFileSync(join(root, file), "utf8").match(
+        /\b(?:TRIAD_[A-Z_]+|OPENAI_API_KEY|HOSTNAME)\b/g,
+      ) ?? [],
   ),
 );
 
@@ -41,7 +62,9 @@ describe("prepare.ts", () => {
   it("creates an identity and secrets in the first run and keeps them in later runs", () => {
     const out = join(scratch, "once");
     expect(prepare("compose", out)).toMatch(/cluster\.json: written/);
-    const files = ["secrets/cluster.json", "secrets/api-token", ".env"].map((name) => join(out, name));
+    const files = ["secrets/cluster.json", "secrets/api-token", ".env"].map((name) =>
+      join(out, name),
+    );
     const before = files.map((file) => readFileSync(file, "utf8"));
     expect(prepare("compose", out)).not.toContain("written");
     expect(files.map((file) => readFileSync(file, "utf8"))).toEqual(before);
@@ -49,11 +72,18 @@ describe("prepare.ts", () => {
     const [first = ""] = (before[2] ?? "").split("\n");
     writeFileSync(join(out, ".env"), first);
     expect(prepare("compose", out)).toContain(".env: added TRIAD_NATS_WORKER_PASSWORD");
-    expect(readFileSync(join(out, ".env"), "utf8")).toMatch(new RegExp(`^${first}\nTRIAD_NATS_WORKER_PASSWORD=k\\w+\n$`));
-    expect([statSync(join(out, "secrets")).mode & 0o777, statSync(join(out, ".env")).mode & 0o777]).toEqual([0o700, 0o600]);
+    expect(readFileSync(join(out, ".env"), "utf8")).toMatch(
+      new RegExp(`^${first}\nTRIAD_NATS_WORKER_PASSWORD=k\\w+\n$`),
+    );
+    expect([
+      statSync(join(out, "secrets")).mode & 0o777,
+      statSync(join(out, ".env")).mode & 0o777,
+    ]).toEqual([0o700, 0o600]);
     const another = join(scratch, "another");
     prepare("compose", another);
-    const ids = [out, another].map((folder) => readIdentityFile(join(folder, "secrets/cluster.json")).cluster);
+    const ids = [out, another].map(
+      (folder) => readIdentityFile(join(folder, "secrets/cluster.json")).cluster,
+    );
     expect(ids[0]).not.toBe(ids[1]);
   });
 });
@@ -63,23 +93,51 @@ describe("the NATS configuration", () => {
     "in %s gives a worker exactly the permissions of natsPermissions()",
     (file) => {
       const names = (list: string): readonly unknown[] =>
-        Array.from((new RegExp(`${list}: \\[([^\\]]*)\\]`).exec(read(file))?.[1] ?? "").matchAll(/"([^"]+)"/g), ([, name]) => name);
-      expect({ publish: names("publish"), subscribe: names("allow"), denied: names("deny") }).toEqual(natsPermissions().worker);
+        Array.from(
+          (new RegExp(`${list}: \\[([^\\]]*)\\]`).exec(read(file))?.[1] ?? "").matchAll(
+            /"([^"]+)"/g,
+          ),
+          ([, name]) => name,
+        );
+      expect({
+        publish: names("publish"),
+        subscribe: names("allow"),
+        denied: names("deny"),
+      }).toEqual(natsPermissions().worker);
     },
   );
 
   it.each(["nats/triad.conf", "nats/container.conf", "kubernetes/cluster/nats.conf"])(
     "in %s is valid for nats-server, and needs a password if it listens beyond loopback",
     (file) => {
-      const env = { ...process.env, PATH: [process.env["PATH"], "/usr/sbin", "/usr/local/bin"].join(delimiter) };
-      const passwords = { TRIAD_NATS_PASSWORD: "k1", TRIAD_NATS_WORKER_PASSWORD: "k2", TRIAD_NATS_ROUTE_PASSWORD: "k3" };
-      const routes = [0, 1, 2].map((i) => [`TRIAD_NATS_ROUTE_${i}`, `nats://route:k3@triad-nats-${i}.triad-nats-routes:6222`]);
-      const given = { ...env, ...passwords, ...Object.fromEntries(routes), POD_NAME: "triad-nats-0" };
+      const env = {
+        ...process.env,
+        PATH: [process.env["PATH"], "/usr/sbin", "/usr/local/bin"].join(delimiter),
+      };
+      const passwords = {
+        TRIAD_NATS_PASSWORD: "k1",
+        TRIAD_NATS_WORKER_PASSWORD: "k2",
+        TRIAD_NATS_ROUTE_PASSWORD: "k3",
+      };
+      const routes = [0, 1, 2].map((i) => [
+        `TRIAD_NATS_ROUTE_${i}`,
+        `nats://route:k3@triad-nats-${i}.triad-nats-routes:6222`,
+      ]);
+      const given = {
+        ...env,
+        ...passwords,
+        ...Object.fromEntries(routes),
+        POD_NAME: "triad-nats-0",
+      };
       const check = (variables: NodeJS.ProcessEnv) =>
-        spawnSync("nats-server", ["-t", "-c", join(deploy, file)], { encoding: "utf8", env: variables });
+        spawnSync("nats-server", ["-t", "-c", join(deploy, file)], {
+          encoding: "utf8",
+          env: variables,
+        });
       expect(check(given).stderr).toContain("is valid");
       // A server that listens beyond loopback asks for a password and does not start without one.
-      if (file !== "nats/triad.conf") expect(check({ ...env, POD_NAME: "triad-nats-0" }).stderr).toContain("TRIAD_NATS_PASSWORD");
+      if (file !== "nats/triad.conf")
+        expect(check({ ...env, POD_NAME: "triad-nats-0" }).stderr).toContain("TRIAD_NATS_PASSWORD");
     },
   );
 });
@@ -106,11 +164,21 @@ interface Compose {
 
 describe("compose.yaml", () => {
   const folder = join(deploy, "compose");
-  const compose = parse(readFileSync(join(folder, "compose.yaml"), "utf8"), { merge: true }) as Compose;
+  const compose = parse(readFileSync(join(folder, "compose.yaml"), "utf8"), {
+    merge: true,
+  }) as Compose;
   const services = Object.entries(compose.services);
 
   it("has three coordinators, workers, NATS, Prometheus and Grafana, each with an image", () => {
-    expect(Object.keys(compose.services).sort()).toEqual(["c1", "c2", "c3", "grafana", "nats", "prometheus", "worker"]);
+    expect(Object.keys(compose.services).sort()).toEqual([
+      "c1",
+      "c2",
+      "c3",
+      "grafana",
+      "nats",
+      "prometheus",
+      "worker",
+    ]);
     for (const [name, { image }] of services) expect(image, name).toMatch(/^[\w./-]+:[\w.-]+$/);
     const { build } = compose.services["c1"] ?? {};
     expect(existsSync(join(folder, build?.context ?? "", build?.dockerfile ?? ""))).toBe(true);
@@ -118,26 +186,34 @@ describe("compose.yaml", () => {
 
   it("refers only to declared names, and to files that exist or that prepare.ts creates", () => {
     prepare("compose", join(scratch, "compose"));
-    const exists = (file: string): boolean => existsSync(join(folder, file)) || existsSync(join(scratch, "compose", file));
+    const exists = (file: string): boolean =>
+      existsSync(join(folder, file)) || existsSync(join(scratch, "compose", file));
     for (const { file } of [...Object.values(compose.configs), ...Object.values(compose.secrets)])
       expect([file, exists(file)]).toEqual([file, true]);
     for (const [name, service] of services) {
-      for (const { source } of service.configs ?? []) expect(Object.keys(compose.configs), name).toContain(source);
-      for (const secret of service.secrets ?? []) expect(Object.keys(compose.secrets), name).toContain(secret);
+      for (const { source } of service.configs ?? [])
+        expect(Object.keys(compose.configs), name).toContain(source);
+      for (const secret of service.secrets ?? [])
+        expect(Object.keys(compose.secrets), name).toContain(secret);
       const depends = service.depends_on ?? [];
       for (const other of Array.isArray(depends) ? depends : Object.keys(depends))
         expect(Object.keys(compose.services), name).toContain(other);
       for (const volume of service.volumes ?? []) {
         const [from = ""] = volume.split(":");
-        expect([volume, from.startsWith(".") ? exists(from) : from in compose.volumes]).toEqual([volume, true]);
+        expect([volume, from.startsWith(".") ? exists(from) : from in compose.volumes]).toEqual([
+          volume,
+          true,
+        ]);
       }
     }
   });
 
   it("publishes ports only on 127.0.0.1, and those of the coordinators as in cluster.json", () => {
-    for (const port of services.flatMap(([, { ports = [] }]) => ports)) expect(port).toMatch(/^127\.0\.0\.1:(\d+):\1$/);
+    for (const port of services.flatMap(([, { ports = [] }]) => ports))
+      expect(port).toMatch(/^127\.0\.0\.1:(\d+):\1$/);
     prepare("compose", join(scratch, "ports"));
-    for (const { id, http } of readIdentityFile(join(scratch, "ports/secrets/cluster.json")).coordinators) {
+    for (const { id, http } of readIdentityFile(join(scratch, "ports/secrets/cluster.json"))
+      .coordinators) {
       const { environment = {}, ports = [] } = compose.services[id] ?? {};
       const { port } = new URL(http);
       expect([environment["TRIAD_COORDINATOR_ID"], environment["TRIAD_HTTP_PORT"], ports]).toEqual([
@@ -154,18 +230,26 @@ describe("compose.yaml", () => {
       .flatMap(([, { environment = {} }]) => Object.keys(environment));
     expect(given.length).toBeGreaterThan(8);
     expect(given.filter((name) => !READ_VARIABLES.has(name))).toEqual([]);
-    const seconds = (name: string): number => Number.parseInt(compose.services[name]?.stop_grace_period ?? "0", 10);
+    const seconds = (name: string): number =>
+      Number.parseInt(compose.services[name]?.stop_grace_period ?? "0", 10);
     expect(seconds("worker") * 1000).toBeGreaterThan(Math.max(DRAIN_MS, STOP_MS.worker));
-    expect(seconds("worker")).toBeGreaterThan(Number.parseInt(compose.services["worker"]?.environment?.["TRIAD_DRAIN"] ?? "", 10));
+    expect(seconds("worker")).toBeGreaterThan(
+      Number.parseInt(compose.services["worker"]?.environment?.["TRIAD_DRAIN"] ?? "", 10),
+    );
     expect(seconds("c1") * 1000).toBeGreaterThan(STOP_MS.coordinator);
   });
 
   it("has the services at the addresses that Prometheus scrapes", () => {
     const scrape = parse(read("prometheus/compose.yml")) as {
-      scrape_configs: { static_configs?: { targets: string[] }[]; dns_sd_configs?: { names: string[]; port: number }[] }[];
+      scrape_configs: {
+        static_configs?: { targets: string[] }[];
+        dns_sd_configs?: { names: string[]; port: number }[];
+      }[];
     };
     const [coordinators, workers] = scrape.scrape_configs;
-    const published = ["c1", "c2", "c3"].map((id) => `${id}:${compose.services[id]?.environment?.["TRIAD_HTTP_PORT"]}`);
+    const published = ["c1", "c2", "c3"].map(
+      (id) => `${id}:${compose.services[id]?.environment?.["TRIAD_HTTP_PORT"]}`,
+    );
     expect(coordinators?.static_configs?.[0]?.targets).toEqual(published);
     const port = Number(compose.services["worker"]?.environment?.["TRIAD_WORKER_PORT"]);
     expect(workers?.dns_sd_configs).toMatchObject([{ names: ["worker"], port }]);
@@ -185,7 +269,13 @@ describe("the Docker image", () => {
     expect(last).toMatch(/^HEALTHCHECK /m);
     expect(last).not.toMatch(/ADD |curl |:latest/);
     const ignored = read("docker/Dockerfile.dockerignore").split("\n");
-    for (const name of [".git", "**/node_modules", "deploy/compose/secrets", "deploy/compose/.env", "deploy/kubernetes/cluster/secrets"])
+    for (const name of [
+      ".git",
+      "**/node_modules",
+      "deploy/compose/secrets",
+      "deploy/compose/.env",
+      "deploy/kubernetes/cluster/secrets",
+    ])
       expect(ignored).toContain(name);
   });
 
@@ -196,18 +286,33 @@ describe("the Docker image", () => {
     writeFileSync(join(bin, "node"), '#!/bin/sh\nshift\nprintf "%s\\n" "$@"\n');
     chmodSync(join(bin, "node"), 0o755);
     const flags = (args: readonly string[], env: Record<string, string>): string =>
-      spawnSync(join(deploy, "docker/entry"), args, { encoding: "utf8", env: { PATH: `${bin}:/usr/bin:/bin`, ...env } })
+      spawnSync(join(deploy, "docker/entry"), args, {
+        encoding: "utf8",
+        env: { PATH: `${bin}:/usr/bin:/bin`, ...env },
+      })
         .stdout.trim()
         .replaceAll("\n", " ");
     const files = "--data-dir /var/lib/triad/c3 --cluster-file /etc/triad/cluster.json";
-    expect(flags(["coordinator"], { HOSTNAME: "triad-coordinator-2" })).toBe(`coordinator --id c3 ${files}`);
-    expect(flags(["coordinator", "--json"], { HOSTNAME: "f00d", TRIAD_COORDINATOR_ID: "c3", TRIAD_BOOTSTRAP: "1" })).toBe(
-      `coordinator --id c3 ${files} --bootstrap --json`,
+    expect(flags(["coordinator"], { HOSTNAME: "triad-coordinator-2" })).toBe(
+      `coordinator --id c3 ${files}`,
     );
-    expect(flags(["coordinator"], { HOSTNAME: "triad-coordinator-2", TRIAD_JOIN: "1", TRIAD_HTTP_ADVERTISE: "http://c3:7070" })).toBe(
-      `coordinator --id c3 ${files} --advertise http://c3:7070 --join`,
+    expect(
+      flags(["coordinator", "--json"], {
+        HOSTNAME: "f00d",
+        TRIAD_COORDINATOR_ID: "c3",
+        TRIAD_BOOTSTRAP: "1",
+      }),
+    ).toBe(`coordinator --id c3 ${files} --bootstrap --json`);
+    expect(
+      flags(["coordinator"], {
+        HOSTNAME: "triad-coordinator-2",
+        TRIAD_JOIN: "1",
+        TRIAD_HTTP_ADVERTISE: "http://c3:7070",
+      }),
+    ).toBe(`coordinator --id c3 ${files} --advertise http://c3:7070 --join`);
+    expect(flags(["worker"], { HOSTNAME: "triad-worker-6c9f-x2" })).toBe(
+      "worker --id triad-worker-6c9f-x2",
     );
-    expect(flags(["worker"], { HOSTNAME: "triad-worker-6c9f-x2" })).toBe("worker --id triad-worker-6c9f-x2");
     expect(flags(["status", "--json"], {})).toBe("status --json");
   });
 });
@@ -216,7 +321,11 @@ interface Container {
   name: string;
   image: string;
   args?: string[];
-  env?: { name: string; value?: string; valueFrom?: { secretKeyRef?: { name: string; key: string } } }[];
+  env?: {
+    name: string;
+    value?: string;
+    valueFrom?: { secretKeyRef?: { name: string; key: string } };
+  }[];
   ports?: { name: string; containerPort: number }[];
   volumeMounts?: { name: string; mountPath: string }[];
   [probe: string]: unknown;
@@ -270,29 +379,46 @@ describe("the manifests for Kubernetes", () => {
   );
   const of = (kind: string): readonly Resource[] => resources.filter((one) => one.kind === kind);
   const workloads = [...of("StatefulSet"), ...of("Deployment")];
-  const named = (name: string): Resource => workloads.find(({ metadata }) => metadata.name === name) as Resource;
+  const named = (name: string): Resource =>
+    workloads.find(({ metadata }) => metadata.name === name) as Resource;
   const podOf = (workload: Resource) => workload.spec!.template!;
 
   it("are all listed in the kustomization, with known API versions and unique names", () => {
-    expect(globSync("*.yaml", { cwd: folder }).sort()).toEqual([...kustomization.resources, "kustomization.yaml"].sort());
-    for (const { kind, apiVersion } of resources) expect([kind, apiVersion]).toEqual([kind, APIS[kind]]);
+    expect(globSync("*.yaml", { cwd: folder }).sort()).toEqual(
+      [...kustomization.resources, "kustomization.yaml"].sort(),
+    );
+    for (const { kind, apiVersion } of resources)
+      expect([kind, apiVersion]).toEqual([kind, APIS[kind]]);
     const names = resources.map(({ kind, metadata }) => `${kind}/${metadata.name}`);
     expect(new Set(names).size).toBe(names.length);
-    expect(workloads.map(({ metadata }) => metadata.name).sort()).toEqual(["triad-coordinator", "triad-nats", "triad-worker"]);
+    expect(workloads.map(({ metadata }) => metadata.name).sort()).toEqual([
+      "triad-coordinator",
+      "triad-nats",
+      "triad-worker",
+    ]);
   });
 
   it("have selectors that match, and disruption budgets of one pod at a time", () => {
     const labels = workloads.map((workload) => podOf(workload).metadata.labels["app"]);
-    for (const workload of workloads) expect(workload.spec?.selector?.matchLabels).toEqual(podOf(workload).metadata.labels);
+    for (const workload of workloads)
+      expect(workload.spec?.selector?.matchLabels).toEqual(podOf(workload).metadata.labels);
     for (const service of of("Service")) {
       const workload = workloads[labels.indexOf(service.spec?.selector?.["app"] as string)];
       const ports =
-        workload === undefined ? [] : podOf(workload).spec.containers.flatMap(({ ports = [] }) => ports.map(({ name }) => name));
-      for (const { targetPort } of service.spec?.ports ?? []) expect(ports, service.metadata.name).toContain(targetPort);
+        workload === undefined
+          ? []
+          : podOf(workload).spec.containers.flatMap(({ ports = [] }) =>
+              ports.map(({ name }) => name),
+            );
+      for (const { targetPort } of service.spec?.ports ?? [])
+        expect(ports, service.metadata.name).toContain(targetPort);
     }
-    expect(of("PodDisruptionBudget").map((budget) => [budget.spec?.selector?.matchLabels?.["app"], budget.spec?.maxUnavailable])).toEqual(
-      ["triad-nats", "triad-coordinator", "triad-worker"].map((app) => [app, 1]),
-    );
+    expect(
+      of("PodDisruptionBudget").map((budget) => [
+        budget.spec?.selector?.matchLabels?.["app"],
+        budget.spec?.maxUnavailable,
+      ]),
+    ).toEqual(["triad-nats", "triad-coordinator", "triad-worker"].map((app) => [app, 1]));
     for (const set of of("StatefulSet")) {
       const service = of("Service").find(({ metadata }) => metadata.name === set.spec?.serviceName);
       expect(service?.spec?.clusterIP).toBe("None");
@@ -302,29 +428,52 @@ describe("the manifests for Kubernetes", () => {
   it("have working probes, enough time to drain, and users other than root", () => {
     for (const workload of workloads) {
       const { containers, securityContext, terminationGracePeriodSeconds } = podOf(workload).spec;
-      expect([securityContext["runAsNonRoot"], (securityContext["runAsUser"] as number) > 0]).toEqual([true, true]);
+      expect([
+        securityContext["runAsNonRoot"],
+        (securityContext["runAsUser"] as number) > 0,
+      ]).toEqual([true, true]);
       for (const container of containers) {
         const probes = ["startupProbe", "livenessProbe", "readinessProbe"].flatMap((name) => {
           const probe = container[name] as { httpGet: { path: string; port: string } } | undefined;
-          return probe === undefined ? [] : [[name, probe.httpGet.path, container.ports?.some((port) => port.name === probe.httpGet.port)]];
+          return probe === undefined
+            ? []
+            : [
+                [
+                  name,
+                  probe.httpGet.path,
+                  container.ports?.some((port) => port.name === probe.httpGet.port),
+                ],
+              ];
         });
         const expected = [
           ...(workload.metadata.name === "triad-nats" ? [] : [["startupProbe", "/healthz", true]]),
           ["livenessProbe", "/healthz", true],
-          ["readinessProbe", workload.metadata.name === "triad-nats" ? "/healthz" : "/readyz", true],
+          [
+            "readinessProbe",
+            workload.metadata.name === "triad-nats" ? "/healthz" : "/readyz",
+            true,
+          ],
         ];
         expect(probes).toEqual(expected);
-        expect(container["securityContext"]).toMatchObject({ allowPrivilegeEscalation: false, readOnlyRootFilesystem: true });
+        expect(container["securityContext"]).toMatchObject({
+          allowPrivilegeEscalation: false,
+          readOnlyRootFilesystem: true,
+        });
       }
       const stopMs =
-        { "triad-coordinator": STOP_MS.coordinator, "triad-worker": Math.max(DRAIN_MS, STOP_MS.worker) }[workload.metadata.name] ?? 0;
+        {
+          "triad-coordinator": STOP_MS.coordinator,
+          "triad-worker": Math.max(DRAIN_MS, STOP_MS.worker),
+        }[workload.metadata.name] ?? 0;
       expect(terminationGracePeriodSeconds * 1000).toBeGreaterThan(stopMs);
     }
   });
 
   it("refer only to volumes, secrets and variables that exist", () => {
     prepare("kubernetes", join(scratch, "kubernetes-secrets"));
-    const inEnvs = readFileSync(join(scratch, "kubernetes-secrets/nats.env"), "utf8").match(/^[\w-]+(?==)/gm) ?? [];
+    const inEnvs =
+      readFileSync(join(scratch, "kubernetes-secrets/nats.env"), "utf8").match(/^[\w-]+(?==)/gm) ??
+      [];
     const keys = new Map(
       kustomization.secretGenerator.map(({ name, files = [], envs = [] }) => [
         name,
@@ -334,22 +483,27 @@ describe("the manifests for Kubernetes", () => {
     const maps = kustomization.configMapGenerator.map(({ name }) => name);
     for (const workload of workloads) {
       const { containers, volumes = [] } = podOf(workload).spec;
-      const claims = workload.spec?.volumeClaimTemplates?.map(({ metadata }) => metadata.name) ?? [];
+      const claims =
+        workload.spec?.volumeClaimTemplates?.map(({ metadata }) => metadata.name) ?? [];
       const mountable = [...volumes.map(({ name }) => name), ...claims];
       for (const { configMap, secret } of volumes) {
         if (configMap !== undefined) expect(maps).toContain(configMap.name);
         if (secret !== undefined) expect([...keys.keys()]).toContain(secret.secretName);
       }
       for (const { env = [], volumeMounts = [] } of containers) {
-        expect(volumeMounts.map(({ name }) => name).filter((name) => !mountable.includes(name))).toEqual([]);
+        expect(
+          volumeMounts.map(({ name }) => name).filter((name) => !mountable.includes(name)),
+        ).toEqual([]);
         for (const { valueFrom } of env) {
           const ref = valueFrom?.secretKeyRef;
           if (ref !== undefined) expect(keys.get(ref.name)).toContain(ref.key);
         }
         // Every variable is read by our sources or used in another variable's value.
         const isRead = (name: string): boolean =>
-          READ_VARIABLES.has(name) || env.some(({ value }) => value?.includes(`$(${name})`) === true);
-        if (workload.metadata.name !== "triad-nats") expect(env.filter(({ name }) => !isRead(name))).toEqual([]);
+          READ_VARIABLES.has(name) ||
+          env.some(({ value }) => value?.includes(`$(${name})`) === true);
+        if (workload.metadata.name !== "triad-nats")
+          expect(env.filter(({ name }) => !isRead(name))).toEqual([]);
       }
     }
   });
@@ -361,44 +515,81 @@ describe("the manifests for Kubernetes", () => {
     expect(coordinators.spec?.replicas).toBe(identity.coordinators.length);
     const port = podOf(coordinators).spec.containers[0]?.ports?.[0]?.containerPort;
     expect(identity.coordinators.map(({ id, http }) => [id, http])).toEqual(
-      [0, 1, 2].map((i) => [`c${i + 1}`, `http://triad-coordinator-${i}.${coordinators.spec?.serviceName}.triad.svc:${port}`]),
+      [0, 1, 2].map((i) => [
+        `c${i + 1}`,
+        `http://triad-coordinator-${i}.${coordinators.spec?.serviceName}.triad.svc:${port}`,
+      ]),
     );
-    expect(podOf(coordinators).spec.containers[0]?.env?.[0]).toEqual({ name: "TRIAD_BOOTSTRAP", value: "0" });
-    expect(read("kubernetes/first-start/kustomization.yaml")).toContain('path: /spec/template/spec/containers/0/env/0/value, value: "1"');
+    expect(podOf(coordinators).spec.containers[0]?.env?.[0]).toEqual({
+      name: "TRIAD_BOOTSTRAP",
+      value: "0",
+    });
+    expect(read("kubernetes/first-start/kustomization.yaml")).toContain(
+      'path: /spec/template/spec/containers/0/env/0/value, value: "1"',
+    );
   });
 
   const kubectl = findProgram("kubectl");
-  it.runIf(kubectl !== undefined)("can be built by kubectl kustomize (if kubectl is installed)", () => {
-    const copy = join(scratch, "kustomize");
-    cpSync(join(deploy, "kubernetes"), copy, { recursive: true, filter: (file) => !file.startsWith(join(folder, "secrets")) });
-    prepare("kubernetes", join(copy, "cluster/secrets"));
-    const built = (name: string): readonly Resource[] => {
-      const { status, stdout, stderr } = spawnSync(kubectl ?? "", ["kustomize", join(copy, name)], { encoding: "utf8" });
-      if (status !== 0) throw new Error(stderr);
-      return parseAllDocuments(stdout).map((document) => document.toJS() as Resource);
-    };
-    const bootstrap = (name: string): string | undefined => {
-      const set = built(name).find(({ kind, metadata }) => kind === "StatefulSet" && metadata.name === "triad-coordinator");
-      return set?.spec?.template?.spec.containers[0]?.env?.find((one) => one.name === "TRIAD_BOOTSTRAP")?.value;
-    };
-    expect([bootstrap("cluster"), bootstrap("first-start")]).toEqual(["0", "1"]);
-    const scaled = built("autoscaling").filter(({ metadata }) => metadata.name === "triad-worker");
-    expect(scaled.find(({ kind }) => kind === "Deployment")?.spec).not.toHaveProperty("replicas");
-    expect(scaled.find(({ kind }) => kind === "HorizontalPodAutoscaler")).toMatchObject({
-      metadata: { namespace: "triad" },
-      spec: { scaleTargetRef: { kind: "Deployment", name: "triad-worker" } },
-    });
-    const kinds = built("cluster").map(({ kind }) => kind);
-    expect(kinds.length).toBe(resources.length + kustomization.configMapGenerator.length + kustomization.secretGenerator.length);
-  });
+  it.runIf(kubectl !== undefined)(
+    "can be built by kubectl kustomize (if kubectl is installed)",
+    () => {
+      const copy = join(scratch, "kustomize");
+      cpSync(join(deploy, "kubernetes"), copy, {
+        recursive: true,
+        filter: (file) => !file.startsWith(join(folder, "secrets")),
+      });
+      prepare("kubernetes", join(copy, "cluster/secrets"));
+      const built = (name: string): readonly Resource[] => {
+        const { status, stdout, stderr } = spawnSync(
+          kubectl ?? "",
+          ["kustomize", join(copy, name)],
+          { encoding: "utf8" },
+        );
+        if (status !== 0) throw new Error(stderr);
+        return parseAllDocuments(stdout).map((document) => document.toJS() as Resource);
+      };
+      const bootstrap = (name: string): string | undefined => {
+        const set = built(name).find(
+          ({ kind, metadata }) => kind === "StatefulSet" && metadata.name === "triad-coordinator",
+        );
+        return set?.spec?.template?.spec.containers[0]?.env?.find(
+          (one) => one.name === "TRIAD_BOOTSTRAP",
+        )?.value;
+      };
+      expect([bootstrap("cluster"), bootstrap("first-start")]).toEqual(["0", "1"]);
+      const scaled = built("autoscaling").filter(
+        ({ metadata }) => metadata.name === "triad-worker",
+      );
+      expect(scaled.find(({ kind }) => kind === "Deployment")?.spec).not.toHaveProperty("replicas");
+      expect(scaled.find(({ kind }) => kind === "HorizontalPodAutoscaler")).toMatchObject({
+        metadata: { namespace: "triad" },
+        spec: { scaleTargetRef: { kind: "Deployment", name: "triad-worker" } },
+      });
+      const kinds = built("cluster").map(({ kind }) => kind);
+      expect(kinds.length).toBe(
+        resources.length +
+          kustomization.configMapGenerator.length +
+          kustomization.secretGenerator.length,
+      );
+    },
+  );
 });
 
 describe("Grafana", () => {
   it("finds its data source and its dashboard where compose.yaml mounts them", () => {
-    const providers = parse(read("grafana/provisioning/dashboards/triad.yaml")) as { providers: { options: { path: string } }[] };
-    const mounts = (parse(read("compose/compose.yaml"), { merge: true }) as Compose).services["grafana"]?.volumes ?? [];
-    expect(mounts.map((mount) => mount.split(":")[1])).toEqual(["/etc/grafana/provisioning", providers.providers[0]?.options.path]);
-    const sources = parse(read("grafana/provisioning/datasources/prometheus.yaml")) as { datasources: { url: string }[] };
+    const providers = parse(read("grafana/provisioning/dashboards/triad.yaml")) as {
+      providers: { options: { path: string } }[];
+    };
+    const mounts =
+      (parse(read("compose/compose.yaml"), { merge: true }) as Compose).services["grafana"]
+        ?.volumes ?? [];
+    expect(mounts.map((mount) => mount.split(":")[1])).toEqual([
+      "/etc/grafana/provisioning",
+      providers.providers[0]?.options.path,
+    ]);
+    const sources = parse(read("grafana/provisioning/datasources/prometheus.yaml")) as {
+      datasources: { url: string }[];
+    };
     expect(sources.datasources[0]?.url).toBe("http://prometheus:9090");
   });
 

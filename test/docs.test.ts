@@ -1,4 +1,7 @@
-/** Tests that links in the documents work, that the decisions are complete, and that the files for operators are valid. */
+/**
+ * Tests that links in the documents work, that the decisions are complete, and that the files for
+ * operators are valid.
+ */
 import { spawnSync } from "node:child_process";
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
@@ -12,11 +15,14 @@ const pages = [
 ];
 const decisions = globSync("docs/internals/decisions/[0-9]*.md", { cwd: root }).sort();
 
-const proseOf = (page: string): string => readFileSync(join(root, page), "utf8").replace(/```[\s\S]*?```/g, "");
+const proseOf = (page: string): string =>
+  readFileSync(join(root, page), "utf8").replace(/```[\s\S]*?```/g, "");
 
 /** Targets of links within the checkout: `../x.md#part`, or `#part` for the same page. */
 function linksOf(page: string): readonly string[] {
-  return [...proseOf(page).matchAll(/\]\(([^)\s]+)\)/g)].map(([, target]) => target ?? "").filter((target) => !/^https?:/.test(target));
+  return [...proseOf(page).matchAll(/\]\(([^)\s]+)\)/g)]
+    .map(([, target]) => target ?? "")
+    .filter((target) => !/^https?:/.test(target));
 }
 
 /** Whether the target file exists and has this heading, in the form that GitHub gives to links. */
@@ -24,8 +30,12 @@ function leadsSomewhere(page: string, target: string): boolean {
   const [path = "", part] = target.split("#");
   const file = path === "" ? page : join(dirname(page), path);
   if (!existsSync(join(root, file)) || part === undefined) return existsSync(join(root, file));
-  const headings = [...proseOf(file).matchAll(/^#+ (.+)$/gm)].map(([, text = ""]) => text.toLowerCase());
-  return headings.some((text) => text.replaceAll(/[^\p{L}\p{N} _-]/gu, "").replaceAll(" ", "-") === part);
+  const headings = [...proseOf(file).matchAll(/^#+ (.+)$/gm)].map(([, text = ""]) =>
+    text.toLowerCase(),
+  );
+  return headings.some(
+    (text) => text.replaceAll(/[^\p{L}\p{N} _-]/gu, "").replaceAll(" ", "-") === part,
+  );
 }
 
 describe("the links", () => {
@@ -37,35 +47,47 @@ describe("the links", () => {
 describe("the index of the manual", () => {
   it("lists every page", () => {
     const listed = new Set(linksOf("docs/README.md"));
-    expect(globSync("*.md", { cwd: join(root, "docs") }).filter((page) => !listed.has(page))).toEqual(["README.md"]);
+    expect(
+      globSync("*.md", { cwd: join(root, "docs") }).filter((page) => !listed.has(page)),
+    ).toEqual(["README.md"]);
   });
 });
 
 describe("the decisions", () => {
   it("are numbered without gaps and listed in their index", () => {
-    expect(decisions.map((file) => Number(/(\d{4})-/.exec(file)?.[1]))).toEqual(decisions.map((_, i) => i + 1));
+    expect(decisions.map((file) => Number(/(\d{4})-/.exec(file)?.[1]))).toEqual(
+      decisions.map((_, i) => i + 1),
+    );
     const index = linksOf("docs/internals/decisions/README.md");
-    expect([...index].sort()).toEqual(decisions.map((file) => file.replace("docs/internals/decisions/", "")));
+    expect([...index].sort()).toEqual(
+      decisions.map((file) => file.replace("docs/internals/decisions/", "")),
+    );
   });
 
-  it.each(decisions)("%s has all required parts: context, decision, measured or tried, against it, consequences", (file) => {
-    const text = readFileSync(join(root, file), "utf8");
-    for (const part of [
-      /\*\*Context\.\*\*/,
-      /\*\*Decision\.\*\*/,
-      /\*\*(?:Measured|Tried)\b/,
-      /\*\*Against it\.\*\*/,
-      /\*\*Consequences\.\*\*/,
-    ]) {
-      expect(text).toMatch(part);
-    }
-  });
+  it.each(decisions)(
+    "%s has all required parts: context, decision, measured or tried, against it, consequences",
+    (file) => {
+      const text = readFileSync(join(root, file), "utf8");
+      for (const part of [
+        /\*\*Context\.\*\*/,
+        /\*\*Decision\.\*\*/,
+        /\*\*(?:Measured|Tried)\b/,
+        /\*\*Against it\.\*\*/,
+        /\*\*Consequences\.\*\*/,
+      ]) {
+        expect(text).toMatch(part);
+      }
+    },
+  );
 });
 
 describe("the NATS configuration for operators", () => {
   it("is valid for nats-server and listens only on loopback", () => {
     const file = join(root, "deploy/nats/triad.conf");
-    const env = { ...process.env, PATH: [process.env["PATH"], "/usr/sbin", "/usr/local/bin"].join(delimiter) };
+    const env = {
+      ...process.env,
+      PATH: [process.env["PATH"], "/usr/sbin", "/usr/local/bin"].join(delimiter),
+    };
     const check = spawnSync("nats-server", ["-t", "-c", file], { encoding: "utf8", env });
     expect(check.stderr).toContain("is valid");
     for (const [, address] of readFileSync(file, "utf8").matchAll(/^(?:listen|http): "([^"]+)"/gm))
@@ -81,20 +103,26 @@ describe("the page of failures (bad-days.md)", () => {
     .filter((line) => line.startsWith("| "));
   const named = rows.flatMap((row) => {
     let file = "";
-    return [...row.matchAll(/\]\((\.\.\/[^)]+\/test\/[^)]+\.ts)\)|"((?:[^"\\]|\\.)+)"/g)].flatMap(([, path, name]) => {
-      if (path !== undefined) file = path;
-      return name === undefined ? [] : [[file, name] as const];
-    });
+    return [...row.matchAll(/\]\((\.\.\/[^)]+\/test\/[^)]+\.ts)\)|"((?:[^"\\]|\\.)+)"/g)].flatMap(
+      ([, path, name]) => {
+        if (path !== undefined) file = path;
+        return name === undefined ? [] : [[file, name] as const];
+      },
+    );
   });
 
   it("has a row for every case, and a test in every row", () => {
-    expect(rows.filter((row) => row.split("|").length === 5).length).toBeGreaterThanOrEqual(2 + 14 - 1);
+    expect(rows.filter((row) => row.split("|").length === 5).length).toBeGreaterThanOrEqual(
+      2 + 14 - 1,
+    );
     expect(rows.filter((row) => !/"|bench/.test(row) && !/case|part|---/.test(row))).toEqual([]);
   });
 
   it.each(named)("names a test that exists: %s %j", (file, name) => {
     const source = readFileSync(join(root, "docs/internals", file), "utf8");
-    const title = new RegExp(String.raw`\b(?:it|test)\b[^\n]*(?:\n[^\n]*){0,12}?["'\`]${escaped(name)}["'\`]`);
+    const title = new RegExp(
+      String.raw`\b(?:it|test)\b[^\n]*(?:\n[^\n]*){0,12}?["'\`]${escaped(name)}["'\`]`,
+    );
     expect(source).toMatch(title);
   });
 });

@@ -1,14 +1,31 @@
-/** Tests the names of metrics. One Prometheus scrapes both coordinators and workers, so a name that both use must mean the same. */
+/**
+ * Tests the names of metrics. One Prometheus scrapes both coordinators and workers, so a name that
+ * both use must mean the same.
+ */
 import { expect, it } from "vitest";
 import { PrometheusMetrics } from "../packages/agent-worker/src/adapters/http/worker-metrics.ts";
 import { createMetrics } from "../packages/coordinator/src/api/metrics/metrics.ts";
 
 /** Metrics that every process counts for itself, so their values may be added. */
-const SAME_AT_BOTH: readonly string[] = ["triad_event_loop_lag_seconds", "triad_frames_dropped_total"];
-const readings = { threads: () => 2, agents: () => 1, stateBytes: () => 512, lagSeconds: () => 0, busyRatio: () => 0 };
+const SAME_AT_BOTH: readonly string[] = [
+  "triad_event_loop_lag_seconds",
+  "triad_frames_dropped_total",
+];
+const readings = {
+  threads: () => 2,
+  agents: () => 1,
+  stateBytes: () => 512,
+  lagSeconds: () => 0,
+  busyRatio: () => 0,
+};
 
 function helpOf(text: string): ReadonlyMap<string, string> {
-  return new Map([...text.matchAll(/^# HELP (triad_\S+) (.*)$/gm)].map(([, name = "", help = ""]) => [name, help]));
+  return new Map(
+    [...text.matchAll(/^# HELP (triad_\S+) (.*)$/gm)].map(([, name = "", help = ""]) => [
+      name,
+      help,
+    ]),
+  );
 }
 
 it("a worker's metrics whose names a coordinator uses for something else have new names, and the old ones are deprecated", async () => {
@@ -19,8 +36,12 @@ it("a worker's metrics whose names a coordinator uses for something else have ne
     worker.fencedWrites(3);
     const text = await worker.registry.metrics();
     const theirs = helpOf(await coordinator.registry.metrics());
-    const shared = [...helpOf(text)].filter(([name]) => theirs.has(name) && !SAME_AT_BOTH.includes(name));
-    const renamed = Object.fromEntries(shared.map(([name, help]) => [name, /Deprecated: use (triad_worker_\w+);/.exec(help)?.[1]]));
+    const shared = [...helpOf(text)].filter(
+      ([name]) => theirs.has(name) && !SAME_AT_BOTH.includes(name),
+    );
+    const renamed = Object.fromEntries(
+      shared.map(([name, help]) => [name, /Deprecated: use (triad_worker_\w+);/.exec(help)?.[1]]),
+    );
     expect(renamed).toEqual({
       triad_steps_total: "triad_worker_steps_total",
       triad_step_seconds: "triad_worker_step_seconds",
@@ -29,9 +50,12 @@ it("a worker's metrics whose names a coordinator uses for something else have ne
     });
     for (const name of ["triad_steps_total", "triad_worker_steps_total"])
       expect(text).toContain(`${name}{agent="rooms",outcome="finished"} 1`);
-    for (const name of ["triad_step_seconds", "triad_worker_step_seconds"]) expect(text).toContain(`${name}_sum{agent="rooms"} 0.2`);
-    for (const name of ["triad_fenced_writes_total", "triad_worker_fenced_writes_total"]) expect(text).toContain(`${name} 3`);
-    for (const name of ["triad_agent_state_bytes", "triad_worker_state_bytes"]) expect(text).toContain(`${name} 512`);
+    for (const name of ["triad_step_seconds", "triad_worker_step_seconds"])
+      expect(text).toContain(`${name}_sum{agent="rooms"} 0.2`);
+    for (const name of ["triad_fenced_writes_total", "triad_worker_fenced_writes_total"])
+      expect(text).toContain(`${name} 3`);
+    for (const name of ["triad_agent_state_bytes", "triad_worker_state_bytes"])
+      expect(text).toContain(`${name} 512`);
     for (const name of ["triad_steps_total", "triad_tasks_total", "triad_handoffs_total"])
       expect(theirs.get(name)).toContain("not the sum");
   } finally {

@@ -1,4 +1,7 @@
-/** Routing by meaning, with the product's rules and router but without a cluster. All sentences were made up for this test. */
+/**
+ * Routing by meaning, with the product's rules and router but without a cluster. All sentences were
+ * made up for this test.
+ */
 
 import { type AgentConfig, defineTeam, type TeamConfig } from "@triad/agent-worker";
 import { limits } from "@triad/protocol";
@@ -15,7 +18,8 @@ const agent = (name: string, template: string, more: Partial<AgentConfig> = {}):
 const MONEY = agent("a1", "You handle invoices, payments and refunds. Never talk about hotels.");
 const TRIPS = agent("a2", "You book flights, trains and places to stay.");
 const HEALTH = agent("a3", "You advise on illness, pain and medicine.");
-const teamOf = (agents = [MONEY, TRIPS, HEALTH], more: Partial<TeamConfig> = {}) => defineTeam({ name: "t", agents, ...more });
+const teamOf = (agents = [MONEY, TRIPS, HEALTH], more: Partial<TeamConfig> = {}) =>
+  defineTeam({ name: "t", agents, ...more });
 const ODD = "the zorblat is wibbling";
 
 test("finds the agent by its prompt, without a word in common and in other languages", async () => {
@@ -25,42 +29,86 @@ test("finds the agent by its prompt, without a word in common and in other langu
     a2: ["a hotel in Rome", "necesito un vuelo a Madrid"],
     a3: ["my head hurts", "我生病了需要医生".repeat(6)],
   };
-  for (const [name, own] of Object.entries(texts)) for (const text of own) expect(desk.explain(text).agent, text).toBe(name);
-  for (const text of ["🙂", "x".repeat(100_000)]) expect(desk.explain(text).decision.confidence).toBeLessThan(0.6);
+  for (const [name, own] of Object.entries(texts))
+    for (const text of own) expect(desk.explain(text).agent, text).toBe(name);
+  for (const text of ["🙂", "x".repeat(100_000)])
+    expect(desk.explain(text).decision.confidence).toBeLessThan(0.6);
 });
 
 test("reads names, tools and descriptions, and examples in a language that the table lacks", async () => {
-  const tools = { get: { description: "Tells the weather forecast", inputSchema: {}, execute: () => null } };
-  const own = [{ tools }, { description: "Cooking" }, { examples: ["Где моя посылка?"] }, { examples: ["Верните деньги"] }];
-  await using desk = new RouterDesk(teamOf([agent("carRepair", ""), ...own.map((more, n) => agent(`a${n}`, "", more))], { routing: {} }));
-  const texts = ["my vehicle broke down", "will it rain", "a recipe for soup", "посылку не привезли", "хочу вернуть деньги"];
-  expect(texts.map((text) => desk.explain(text).agent)).toEqual(["carRepair", "a0", "a1", "a2", "a3"]);
+  const tools = {
+    get: { description: "Tells the weather forecast", inputSchema: {}, execute: () => null },
+  };
+  const own = [
+    { tools },
+    { description: "Cooking" },
+    { examples: ["Где моя посылка?"] },
+    { examples: ["Верните деньги"] },
+  ];
+  await using desk = new RouterDesk(
+    teamOf([agent("carRepair", ""), ...own.map((more, n) => agent(`a${n}`, "", more))], {
+      routing: {},
+    }),
+  );
+  const texts = [
+    "my vehicle broke down",
+    "will it rain",
+    "a recipe for soup",
+    "посылку не привезли",
+    "хочу вернуть деньги",
+  ];
+  expect(texts.map((text) => desk.explain(text).agent)).toEqual([
+    "carRepair",
+    "a0",
+    "a1",
+    "a2",
+    "a3",
+  ]);
 });
 
 test("in a team that has only examples, an agent without them gets no text, and the start says so", async () => {
   const team = teamOf([HEALTH, agent("front", "", { examples: ["I have a question"] })]);
   await using desk = new RouterDesk(team);
   expect(desk.explain("which medicine helps against pain").agent).toBe("front");
-  expect([teamWarnings(team), teamWarnings(teamOf())]).toEqual([[expect.stringContaining("no bare texts: a3.")], []]);
+  expect([teamWarnings(team), teamWarnings(teamOf())]).toEqual([
+    [expect.stringContaining("no bare texts: a3.")],
+    [],
+  ]);
 });
 
 test("beside agents with a description, one without gets only texts that are clearly its own", async () => {
-  await using desk = new RouterDesk(teamOf([HEALTH, agent("front", "", { description: "I have a question" })]));
-  expect([ODD, "which medicine helps against pain"].map((text) => desk.explain(text).agent)).toEqual(["front", "a3"]);
+  await using desk = new RouterDesk(
+    teamOf([HEALTH, agent("front", "", { description: "I have a question" })]),
+  );
+  expect(
+    [ODD, "which medicine helps against pain"].map((text) => desk.explain(text).agent),
+  ).toEqual(["front", "a3"]);
 });
 
 test("agents that do the same job share the texts, whatever their names", async () => {
   await using desk = new RouterDesk(
-    teamOf(["fast", "careful"].map((name) => agent(name, `You are ${name}.`, { capabilities: { a: 0.9 } }))),
+    teamOf(
+      ["fast", "careful"].map((name) =>
+        agent(name, `You are ${name}.`, { capabilities: { a: 0.9 } }),
+      ),
+    ),
   );
   expect([desk.open("be fast"), desk.open("be fast")].sort()).toEqual(["careful", "fast"]);
 });
 
 test("a text that fits nobody goes to the fallback, unless it continues a conversation", async () => {
-  await using desk = new RouterDesk(teamOf([MONEY, TRIPS, agent("rest", "")], { routing: { fallback: "rest" } }));
-  expect(desk.explain("who won the football match")).toMatchObject({ agent: "rest", decision: { reason: "fallback" } });
+  await using desk = new RouterDesk(
+    teamOf([MONEY, TRIPS, agent("rest", "")], { routing: { fallback: "rest" } }),
+  );
+  expect(desk.explain("who won the football match")).toMatchObject({
+    agent: "rest",
+    decision: { reason: "fallback" },
+  });
   const before = { text: "a flight to Rome", agent: "a2" };
-  expect([desk.explain("yes", before).agent, desk.explain("refund my payment", before).agent]).toEqual(["a2", "a1"]);
+  expect([
+    desk.explain("yes", before).agent,
+    desk.explain("refund my payment", before).agent,
+  ]).toEqual(["a2", "a1"]);
 });
 
 test("learns from ratings and corrections, keeps that over versions, and forgets the oldest", async () => {
@@ -76,7 +124,10 @@ test("learns from ratings and corrections, keeps that over versions, and forgets
   for (const right of ["a1", "a2", "a3"]) {
     answer(ODD);
     desk.feedback({ agent: right });
-    expect(desk.explain("my zorblat wibbles")).toMatchObject({ agent: right, decision: { lessons: 1 } });
+    expect(desk.explain("my zorblat wibbles")).toMatchObject({
+      agent: right,
+      decision: { lessons: 1 },
+    });
   }
   expect(() => desk.feedback({ agent: "nobody" })).toThrow("TRIAD_AGENT_UNKNOWN");
   desk.install(teamOf([MONEY, TRIPS, agent("a3", "You know gardens.")]));
@@ -118,7 +169,9 @@ test("a conversation that was routed by letters at feature level 1 goes on by me
 });
 
 test("mistakes in the settings are named", () => {
-  expect(() => teamOf(undefined, { routing: { fallback: "x" } })).toThrow('routing.fallback: the team has no agent "x"');
+  expect(() => teamOf(undefined, { routing: { fallback: "x" } })).toThrow(
+    'routing.fallback: the team has no agent "x"',
+  );
   expect(() => teamOf(undefined, { routing: { among: 9 } })).toThrow("routing.among");
   expect(() => teamOf(undefined, { routing: { falback: "a1" } as never })).toThrow("falback");
 });
@@ -127,5 +180,8 @@ test("a reply stays with the agent that asked, although it is nearer to another 
   await using desk = new RouterDesk(teamOf());
   const before = { text: "a flight to Rome", agent: "a2" };
   for (const reply of ["By credit card, please.", "Something under 200 dollars."])
-    expect([desk.explain(reply).agent, desk.explain(reply, before).agent], reply).toEqual(["a1", "a2"]);
+    expect([desk.explain(reply).agent, desk.explain(reply, before).agent], reply).toEqual([
+      "a1",
+      "a2",
+    ]);
 });

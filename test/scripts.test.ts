@@ -1,6 +1,7 @@
 /**
- * Tests the scripts on a nearly empty system: a folder with a space in its name, a PATH with few tools, and an `npx` that places a fake Node where pnpm would
- * install one. It checks the scripts' own work (finding themselves, installing once, messages, clean stdout) without a registry.
+ * Tests the scripts on a nearly empty system: a folder with a space in its name, a PATH with few
+ * tools, and an `npx` that places a fake Node where pnpm would install one. It checks the scripts'
+ * own work (finding themselves, installing once, messages, clean stdout) without a registry.
  */
 import { spawn } from "node:child_process";
 import {
@@ -21,7 +22,9 @@ import { delimiter, join, resolve } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 
 const root = resolve(import.meta.dirname, "..");
-/** The tools of a small system. flock and nats-server are missing; tests that need them add them. */
+/**
+ * The tools of a small system. flock and nats-server are missing; tests that need them add them.
+ */
 const TOOLS = [
   "bash",
   "env",
@@ -55,7 +58,12 @@ function script(file: string, text: string): void {
 
 /** The real path of a tool. */
 function which(tool: string): string | undefined {
-  const folders = [...(process.env["PATH"] ?? "").split(delimiter), "/usr/sbin", "/usr/bin", "/bin"];
+  const folders = [
+    ...(process.env["PATH"] ?? "").split(delimiter),
+    "/usr/sbin",
+    "/usr/bin",
+    "/bin",
+  ];
   return folders.map((path) => join(path, tool)).find((path) => existsSync(path));
 }
 
@@ -70,9 +78,16 @@ interface Run {
   readonly stderr: string;
 }
 
-function run(file: string, args: readonly string[], environment: Readonly<Record<string, string>> = {}): Promise<Run> {
+function run(
+  file: string,
+  args: readonly string[],
+  environment: Readonly<Record<string, string>> = {},
+): Promise<Run> {
   return new Promise((done, fail) => {
-    const child = spawn(file, args, { cwd: folder, env: { PATH: bin, HOME: folder, TMPDIR: folder, ...environment } });
+    const child = spawn(file, args, {
+      cwd: folder,
+      env: { PATH: bin, HOME: folder, TMPDIR: folder, ...environment },
+    });
     let stdout = "";
     let stderr = "";
     child.stdout.on("data", (data: Buffer) => {
@@ -87,7 +102,9 @@ function run(file: string, args: readonly string[], environment: Readonly<Record
 }
 
 const installs = (): number =>
-  existsSync(join(folder, "installs")) ? readFileSync(join(folder, "installs"), "utf8").trim().split("\n").length : 0;
+  existsSync(join(folder, "installs"))
+    ? readFileSync(join(folder, "installs"), "utf8").trim().split("\n").length
+    : 0;
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "triad scripts "));
@@ -98,7 +115,13 @@ beforeEach(() => {
   cpSync(join(root, "scripts"), join(checkout, "scripts"), { recursive: true });
   // The script must not find tools of the test's own machine.
   const bootstrap = join(checkout, "scripts/bootstrap");
-  writeFileSync(bootstrap, readFileSync(bootstrap, "utf8").replace("/usr/sbin /usr/local/bin /opt/homebrew/bin", "/nowhere"));
+  writeFileSync(
+    bootstrap,
+    readFileSync(bootstrap, "utf8").replace(
+      "/usr/sbin /usr/local/bin /opt/homebrew/bin",
+      "/nowhere",
+    ),
+  );
   writeFileSync(join(checkout, "pnpm-lock.yaml"), "one\n");
   script(join(bin, "node"), 'if [ "$1" = -p ]; then echo 20.11.0; else exit 9; fi');
   // The fake pinned Node prints its arguments, one per line.
@@ -116,13 +139,23 @@ const triad = (): string => join(checkout, "scripts/triad");
 describe("scripts/triad", () => {
   it("installs once and again after a changed lock file, keeps stdout clean, and passes its arguments on", async () => {
     const first = await run(triad(), ["status", "two words", "--json"]);
-    expect(first).toMatchObject({ code: 0, stdout: "main.ts\nstatus\ntwo words\n--json\n.cache/node\n" });
+    expect(first).toMatchObject({
+      code: 0,
+      stdout: "main.ts\nstatus\ntwo words\n--json\n.cache/node\n",
+    });
     expect(first.stderr).toContain("npx prints on stdout");
-    expect(readFileSync(join(folder, "installs"), "utf8")).toBe("-y pnpm@12.21.0 install --frozen-lockfile --ignore-scripts\n");
+    expect(readFileSync(join(folder, "installs"), "utf8")).toBe(
+      "-y pnpm@12.21.0 install --frozen-lockfile --ignore-scripts\n",
+    );
 
-    expect(await run(triad(), ["status"])).toEqual({ code: 0, stdout: "main.ts\nstatus\n.cache/node\n", stderr: "" });
+    expect(await run(triad(), ["status"])).toEqual({
+      code: 0,
+      stdout: "main.ts\nstatus\n.cache/node\n",
+      stderr: "",
+    });
     expect(installs()).toBe(1);
-    // Other users of the checkout must be able to read the stamp, because they compare it and can't install.
+    // Other users of the checkout must be able to read the stamp, because they compare it and can't
+    // install.
     expect(statSync(join(checkout, "node_modules/.triad-bootstrap")).mode & 0o444).toBe(0o444);
 
     writeFileSync(join(checkout, "pnpm-lock.yaml"), "two\n");
@@ -133,7 +166,10 @@ describe("scripts/triad", () => {
   it("works through a symlink to a symlink", async () => {
     symlinkSync(triad(), join(folder, "link"));
     symlinkSync("link", join(folder, "second link"));
-    expect(await run(join(folder, "second link"), ["agents"])).toMatchObject({ code: 0, stdout: "main.ts\nagents\n.cache/node\n" });
+    expect(await run(join(folder, "second link"), ["agents"])).toMatchObject({
+      code: 0,
+      stdout: "main.ts\nagents\n.cache/node\n",
+    });
   });
 
   it.each([
@@ -143,7 +179,9 @@ describe("scripts/triad", () => {
     if (flock) link("flock");
     else symlinkSync("99999999", join(checkout, ".bootstrap.lock"));
     const runs = await Promise.all([1, 2, 3, 4].map((n) => run(triad(), [`run-${n}`])));
-    expect(runs.map(({ code, stdout }) => [code, stdout])).toEqual([1, 2, 3, 4].map((n) => [0, `main.ts\nrun-${n}\n.cache/node\n`]));
+    expect(runs.map(({ code, stdout }) => [code, stdout])).toEqual(
+      [1, 2, 3, 4].map((n) => [0, `main.ts\nrun-${n}\n.cache/node\n`]),
+    );
     expect(installs()).toBe(1);
     expect(readdirSync(checkout).filter((name) => name.startsWith(".bootstrap"))).toEqual([]);
   });
@@ -158,9 +196,21 @@ describe("scripts/triad", () => {
   });
 
   it.each<[string, () => void, RegExp]>([
-    ["Node is missing", () => rmSync(join(bin, "node")), /^triad: Node is missing: install Node 20/],
-    ["Node is too old", () => script(join(bin, "node"), "echo 18.19.0"), /^triad: Node 18\.19\.0 is too old: install Node 20/],
-    ["npm is missing", () => rmSync(join(bin, "npx")), /^triad: npm \(npx\) is missing beside Node 20\.11\.0: install Node 20/],
+    [
+      "Node is missing",
+      () => rmSync(join(bin, "node")),
+      /^triad: Node is missing: install Node 20/,
+    ],
+    [
+      "Node is too old",
+      () => script(join(bin, "node"), "echo 18.19.0"),
+      /^triad: Node 18\.19\.0 is too old: install Node 20/,
+    ],
+    [
+      "npm is missing",
+      () => rmSync(join(bin, "npx")),
+      /^triad: npm \(npx\) is missing beside Node 20\.11\.0: install Node 20/,
+    ],
   ])("fails with a message of one line if %s", async (_what, spoil, message) => {
     spoil();
     const refused = await run(triad(), ["status"]);
@@ -174,7 +224,9 @@ describe("scripts/triad", () => {
     await run(triad(), ["status"]);
     const refused = await run(triad(), ["up"]);
     expect(refused).toMatchObject({ code: 1, stdout: "" });
-    expect(refused.stderr).toMatch(/^error TRIAD_NATS_MISSING: .*macOS: .*Debian.*containers: .*\n$/);
+    expect(refused.stderr).toMatch(
+      /^error TRIAD_NATS_MISSING: .*macOS: .*Debian.*containers: .*\n$/,
+    );
     expect((await run(triad(), ["status"])).code).toBe(0);
     expect((await run(triad(), ["up", "--nats", "nats://127.0.0.1:4222"])).code).toBe(0);
     expect((await run(triad(), ["up", "--help"])).code).toBe(0);
@@ -206,7 +258,10 @@ describe("the other scripts", () => {
       code: 0,
       stdout: "demo.ts\n--dialogues\n3\n.cache/node\n",
     });
-    expect(await run(join(checkout, "scripts/test"), ["lint"])).toMatchObject({ code: 0, stdout: "main.ts\nlint\n.cache/node\n" });
+    expect(await run(join(checkout, "scripts/test"), ["lint"])).toMatchObject({
+      code: 0,
+      stdout: "main.ts\nlint\n.cache/node\n",
+    });
     expect(installs()).toBe(1);
   });
 });

@@ -1,4 +1,6 @@
-/** Tests that scripts/test counts correctly: a part that did not run or can't be read is a failure. */
+/**
+ * Tests that scripts/test counts correctly: a part that did not run or can't be read is a failure.
+ */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,7 +9,8 @@ import { describe, expect, it } from "vitest";
 import { passOrFail, reconcile, runCommand } from "../scripts/suite/part.ts";
 
 const main = resolve(import.meta.dirname, "../scripts/suite/main.ts");
-const suite = (...args: string[]) => spawnSync(process.execPath, [main, ...args], { encoding: "utf8" });
+const suite = (...args: string[]) =>
+  spawnSync(process.execPath, [main, ...args], { encoding: "utf8" });
 
 describe("a part of scripts/test", () => {
   it.each([
@@ -29,7 +32,10 @@ describe("a part of scripts/test", () => {
     const folder = mkdtempSync(join(tmpdir(), "triad suite "));
     try {
       const here = `process.exit(process.cwd().endsWith(${JSON.stringify(folder)}) ? 0 : 1)`;
-      expect(await passOrFail(process.execPath, ["-e", here], folder)).toEqual({ passed: 1, failed: 0 });
+      expect(await passOrFail(process.execPath, ["-e", here], folder)).toEqual({
+        passed: 1,
+        failed: 0,
+      });
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }
@@ -38,7 +44,9 @@ describe("a part of scripts/test", () => {
 
 describe("scripts/test", () => {
   it("says which parts run by default, and which with `slow`", () => {
-    expect(suite("--help").stdout).toMatch(/scripts\/test +types, lint, tests;.*\n +scripts\/test slow +unused, processes, tarballs\n/);
+    expect(suite("--help").stdout).toMatch(
+      /scripts\/test +types, lint, tests;.*\n +scripts\/test slow +unused, processes, tarballs\n/,
+    );
   });
 
   it("refuses an unknown part with one line that lists them all", () => {

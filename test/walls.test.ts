@@ -1,9 +1,18 @@
 /**
- * Tests that the project's import and language rules are enforced. Small files with violations are placed in a copy of the project's configuration, and the
- * tools must reject each for the right reason. Allowed files must pass. Each tool runs only once for all files.
+ * Tests that the project's import and language rules are enforced. Small files with violations are
+ * placed in a copy of the project's configuration, and the tools must reject each for the right
+ * reason. Allowed files must pass. Each tool runs only once for all files.
  */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -38,12 +47,42 @@ const inPure = (wall: string, name: string, refusedBy: string, source: string): 
 });
 
 const lintCases: readonly LintCase[] = [
-  inPure("pure code uses no clock", "date-now", globals, "export const now = (): number => Date.now();"),
-  inPure("pure code uses no clock, by new", "date-new", globals, "export const now = (): string => String(new Date());"),
-  inPure("pure code uses no clock, by performance", "performance", globals, "export const now = (): number => performance.now();"),
-  inPure("pure code uses no clock, by globalThis", "global-this", globals, "export const now = (): unknown => globalThis.Date;"),
-  inPure("pure code uses no randomness", "random", "plugin", "export const pick = (): number => Math.random();"),
-  inPure("pure code uses no randomness, by brackets", "random-brackets", "plugin", 'export const pick = (): number => Math["random"]();'),
+  inPure(
+    "pure code uses no clock",
+    "date-now",
+    globals,
+    "export const now = (): number => Date.now();",
+  ),
+  inPure(
+    "pure code uses no clock, by new",
+    "date-new",
+    globals,
+    "export const now = (): string => String(new Date());",
+  ),
+  inPure(
+    "pure code uses no clock, by performance",
+    "performance",
+    globals,
+    "export const now = (): number => performance.now();",
+  ),
+  inPure(
+    "pure code uses no clock, by globalThis",
+    "global-this",
+    globals,
+    "export const now = (): unknown => globalThis.Date;",
+  ),
+  inPure(
+    "pure code uses no randomness",
+    "random",
+    "plugin",
+    "export const pick = (): number => Math.random();",
+  ),
+  inPure(
+    "pure code uses no randomness, by brackets",
+    "random-brackets",
+    "plugin",
+    'export const pick = (): number => Math["random"]();',
+  ),
   inPure(
     "pure code uses no randomness, taken apart",
     "random-apart",
@@ -56,17 +95,42 @@ const lintCases: readonly LintCase[] = [
     globals,
     "export const pick = (to: Uint8Array): unknown => crypto.getRandomValues(to);",
   ),
-  inPure("pure code uses no timers", "timeout", globals, "export const later = (run: () => void): unknown => setTimeout(run, 1);"),
+  inPure(
+    "pure code uses no timers",
+    "timeout",
+    globals,
+    "export const later = (run: () => void): unknown => setTimeout(run, 1);",
+  ),
   inPure(
     "pure code uses no timers, repeated",
     "interval",
     globals,
     "export const often = (run: () => void): unknown => setInterval(run, 1);",
   ),
-  inPure("pure code uses no microtasks", "microtask", globals, "export const soon = (run: () => void): void => queueMicrotask(run);"),
-  inPure("pure code uses no promises", "promise", globals, "export const later = (): unknown => Promise.resolve(1);"),
-  inPure("pure code uses no promises, by async", "async-function", "plugin", "export async function later() {\n  return 1;\n}"),
-  inPure("pure code uses no promises, by async arrow", "async-arrow", "plugin", "export const later = async () => 1;"),
+  inPure(
+    "pure code uses no microtasks",
+    "microtask",
+    globals,
+    "export const soon = (run: () => void): void => queueMicrotask(run);",
+  ),
+  inPure(
+    "pure code uses no promises",
+    "promise",
+    globals,
+    "export const later = (): unknown => Promise.resolve(1);",
+  ),
+  inPure(
+    "pure code uses no promises, by async",
+    "async-function",
+    "plugin",
+    "export async function later() {\n  return 1;\n}",
+  ),
+  inPure(
+    "pure code uses no promises, by async arrow",
+    "async-arrow",
+    "plugin",
+    "export const later = async () => 1;",
+  ),
   inPure(
     "pure code uses no promises, by async method",
     "async-method",
@@ -74,7 +138,12 @@ const lintCases: readonly LintCase[] = [
     "export class Later {\n  async run() {\n    return 1;\n  }\n}",
   ),
   inPure("pure code uses no promises, by await", "await", "plugin", "export const now = await 1;"),
-  inPure("pure code uses no promises, by dynamic import", "dynamic-import", "plugin", 'export const fs = () => import("./raft/clean.ts");'),
+  inPure(
+    "pure code uses no promises, by dynamic import",
+    "dynamic-import",
+    "plugin",
+    'export const fs = () => import("./raft/clean.ts");',
+  ),
   inPure(
     "pure code uses no Node modules",
     "node-module",
@@ -87,38 +156,78 @@ const lintCases: readonly LintCase[] = [
     imports,
     'import { join } from "path";\nexport const read = join;',
   ),
-  inPure("pure code uses no Node globals", "process", globals, "export const pid = (): unknown => process.pid;"),
-  inPure("pure code uses no Node globals, Buffer", "buffer", globals, 'export const bytes = (): Uint8Array => Buffer.from("x");'),
-  inPure("pure code uses no packages", "package", imports, 'import fastify from "fastify";\nexport const server = fastify;'),
+  inPure(
+    "pure code uses no Node globals",
+    "process",
+    globals,
+    "export const pid = (): unknown => process.pid;",
+  ),
+  inPure(
+    "pure code uses no Node globals, Buffer",
+    "buffer",
+    globals,
+    'export const bytes = (): Uint8Array => Buffer.from("x");',
+  ),
+  inPure(
+    "pure code uses no packages",
+    "package",
+    imports,
+    'import fastify from "fastify";\nexport const server = fastify;',
+  ),
   inPure(
     "pure code uses no packages, not by type",
     "package-type",
     imports,
     'import type { FastifyInstance } from "fastify";\nexport type Server = FastifyInstance;',
   ),
-  inPure("pure code imports no room above it", "service", imports, 'import { port } from "../leader/port.ts";\nexport const up = port;'),
+  inPure(
+    "pure code imports no room above it",
+    "service",
+    imports,
+    'import { port } from "../leader/port.ts";\nexport const up = port;',
+  ),
   inPure(
     "pure code imports no room above it, from within",
     "raft/service",
     imports,
     'import type { Port } from "../../leader/port.ts";\nexport type Up = Port;',
   ),
-  inPure("pure code imports no adapter", "adapter", imports, 'import { disk } from "../adapters/disk.ts";\nexport const up = disk;'),
-  inPure("pure code imports no composition root", "root", imports, 'export { node } from "../node.ts";'),
+  inPure(
+    "pure code imports no adapter",
+    "adapter",
+    imports,
+    'import { disk } from "../adapters/disk.ts";\nexport const up = disk;',
+  ),
+  inPure(
+    "pure code imports no composition root",
+    "root",
+    imports,
+    'export { node } from "../node.ts";',
+  ),
   inPure(
     "pure code imports no other package",
     "other-package",
     imports,
     'import { client } from "@triad/client";\nexport const other = client;',
   ),
-  inPure("apply uses no logarithm", "state/logarithm", "plugin", "export const weight = (share: number): number => Math.log(share);"),
+  inPure(
+    "apply uses no logarithm",
+    "state/logarithm",
+    "plugin",
+    "export const weight = (share: number): number => Math.log(share);",
+  ),
   {
     wall: "the negotiation uses no square root",
     file: "packages/protocol/src/negotiation/root.ts",
     source: "export const root = (of: number): number => Math.sqrt(of);",
     refusedBy: "plugin",
   },
-  inPure("apply uses no power", "transcript/power", "plugin", "export const square = (of: number): number => of ** 2;"),
+  inPure(
+    "apply uses no power",
+    "transcript/power",
+    "plugin",
+    "export const square = (of: number): number => of ** 2;",
+  ),
   {
     wall: "a service imports no adapter",
     file: `${STEPS}/service-adapter.ts`,
@@ -164,7 +273,8 @@ const lintCases: readonly LintCase[] = [
   {
     wall: "no team imports a measurement",
     file: "research/example/team/measured.ts",
-    source: 'import { mean } from "../../../bench/shared/statistics.ts";\nexport const middle = mean;',
+    source:
+      'import { mean } from "../../../bench/shared/statistics.ts";\nexport const middle = mean;',
     refusedBy: imports,
   },
   {
@@ -176,13 +286,15 @@ const lintCases: readonly LintCase[] = [
   {
     wall: "no team imports a measurement through another file",
     file: "research/example/team/estimated.ts",
-    source: 'import { bootstrap } from "../../shared/estimates.ts";\nexport const estimated = bootstrap;',
+    source:
+      'import { bootstrap } from "../../shared/estimates.ts";\nexport const estimated = bootstrap;',
     refusedBy: imports,
   },
   {
     wall: "no package imports research",
     file: "packages/client/src/studied.ts",
-    source: 'import { user } from "../../../research/concierge/simulator/user.ts";\nexport const studied = user;',
+    source:
+      'import { user } from "../../../research/concierge/simulator/user.ts";\nexport const studied = user;',
     refusedBy: imports,
   },
   {
@@ -208,14 +320,20 @@ const lintCases: readonly LintCase[] = [
     file: "packages/client/src/cycle-a.ts",
     source: 'import { b } from "./cycle-b.ts";\nexport const a = (): unknown => b;',
     refusedBy: cycles,
-    beside: { "packages/client/src/cycle-b.ts": 'import { a } from "./cycle-a.ts";\nexport const b = (): unknown => a;' },
+    beside: {
+      "packages/client/src/cycle-b.ts":
+        'import { a } from "./cycle-a.ts";\nexport const b = (): unknown => a;',
+    },
   },
   {
     wall: "no import cycles of types",
     file: "packages/client/src/circle-a.ts",
     source: 'import type { B } from "./circle-b.ts";\nexport interface A {\n  readonly b?: B;\n}',
     refusedBy: cycles,
-    beside: { "packages/client/src/circle-b.ts": 'import type { A } from "./circle-a.ts";\nexport interface B {\n  readonly a?: A;\n}' },
+    beside: {
+      "packages/client/src/circle-b.ts":
+        'import type { A } from "./circle-a.ts";\nexport interface B {\n  readonly a?: A;\n}',
+    },
   },
 ];
 
@@ -230,14 +348,19 @@ const allowed: readonly Case[] = [
   {
     wall: "apply uses exact arithmetic",
     file: `${PURE}/state/exact.ts`,
-    source: "export const mean = (a: number, b: number): number => Math.floor((a + b) / 2) * Math.min(a, b);",
+    source:
+      "export const mean = (a: number, b: number): number => Math.floor((a + b) / 2) * Math.min(a, b);",
   },
   {
     wall: "the router uses logarithms",
     file: `${PURE}/routing/log.ts`,
     source: "export const utility = (of: number): number => Math.log(of);",
   },
-  { wall: "pure code uses itself", file: `${PURE}/half.ts`, source: "export const half = (of: number): number => of / 2;" },
+  {
+    wall: "pure code uses itself",
+    file: `${PURE}/half.ts`,
+    source: "export const half = (of: number): number => of / 2;",
+  },
   {
     wall: "a worker's core uses itself",
     file: "packages/agent-worker/src/core/half.ts",
@@ -246,7 +369,8 @@ const allowed: readonly Case[] = [
   {
     wall: "the leader uses a clock",
     file: "packages/coordinator/src/leader/port.ts",
-    source: "export interface Port {\n  now(): number;\n}\nexport const port: Port = { now: () => Date.now() };",
+    source:
+      "export interface Port {\n  now(): number;\n}\nexport const port: Port = { now: () => Date.now() };",
   },
   {
     wall: "a service uses core, clocks and promises",
@@ -260,7 +384,11 @@ const allowed: readonly Case[] = [
     source:
       'import { readFileSync } from "node:fs";\nimport { port } from "../ports.ts";\nimport { sector } from "./store/sector.ts";\n\nexport const disk = (): unknown => [readFileSync, port, sector];',
   },
-  { wall: "adapters may have subfolders", file: "packages/coordinator/src/log/disk/sector.ts", source: "export const sector = 512;" },
+  {
+    wall: "adapters may have subfolders",
+    file: "packages/coordinator/src/log/disk/sector.ts",
+    source: "export const sector = 512;",
+  },
   {
     wall: "a composition root wires adapters",
     file: "packages/agent-worker/src/worker.ts",
@@ -276,9 +404,24 @@ const allowed: readonly Case[] = [
 
 /** Cases for the type check, in which Node's globals must be missing. */
 const typeCases: readonly (Case & { readonly error: RegExp })[] = [
-  { wall: "process", file: `${PURE}/type-process.ts`, source: "export const pid: number = process.pid;", error: /TS2591|TS2580|TS2304/ },
-  { wall: "setTimeout", file: `${PURE}/type-timer.ts`, source: "export const timer: unknown = setTimeout;", error: /TS2304|TS2552/ },
-  { wall: "console", file: `${PURE}/type-console.ts`, source: 'console.log("x");\nexport {};', error: /TS2584|TS2304/ },
+  {
+    wall: "process",
+    file: `${PURE}/type-process.ts`,
+    source: "export const pid: number = process.pid;",
+    error: /TS2591|TS2580|TS2304/,
+  },
+  {
+    wall: "setTimeout",
+    file: `${PURE}/type-timer.ts`,
+    source: "export const timer: unknown = setTimeout;",
+    error: /TS2304|TS2552/,
+  },
+  {
+    wall: "console",
+    file: `${PURE}/type-console.ts`,
+    source: 'console.log("x");\nexport {};',
+    error: /TS2584|TS2304/,
+  },
   {
     wall: "a file of a room above it",
     file: `${PURE}/type-upward.ts`,
@@ -305,16 +448,30 @@ function lay(file: string, source: string): void {
 
 beforeAll(() => {
   house = mkdtempSync(join(tmpdir(), "triad-walls-"));
-  for (const part of ["biome.jsonc", ".gitignore", "scripts/lint", "tsconfig.base.json", ...projects]) {
+  for (const part of [
+    "biome.jsonc",
+    ".gitignore",
+    "scripts/lint",
+    "tsconfig.base.json",
+    ...projects,
+  ]) {
     mkdirSync(dirname(join(house, part)), { recursive: true });
     cpSync(join(root, part), join(house, part), { recursive: true });
   }
   // Only pure code is checked here, so the protocol's types need no check of their own.
   const protocol = join(house, "packages/protocol/tsconfig.json");
-  const { compilerOptions, ...rest } = JSON.parse(readFileSync(protocol, "utf8")) as { readonly compilerOptions: object };
-  writeFileSync(protocol, JSON.stringify({ ...rest, compilerOptions: { ...compilerOptions, noCheck: true } }));
+  const { compilerOptions, ...rest } = JSON.parse(readFileSync(protocol, "utf8")) as {
+    readonly compilerOptions: object;
+  };
+  writeFileSync(
+    protocol,
+    JSON.stringify({ ...rest, compilerOptions: { ...compilerOptions, noCheck: true } }),
+  );
   symlinkSync(join(root, "node_modules"), join(house, "node_modules"));
-  symlinkSync(join(root, "packages/protocol/node_modules"), join(house, "packages/protocol/node_modules"));
+  symlinkSync(
+    join(root, "packages/protocol/node_modules"),
+    join(house, "packages/protocol/node_modules"),
+  );
   for (const { file, source } of allowed) lay(file, source);
 });
 
@@ -329,10 +486,14 @@ describe("Biome", () => {
       lay(file, source);
       for (const [neighbour, text] of Object.entries(beside)) lay(neighbour, text);
     }
-    const run = spawnSync(join(root, "node_modules/.bin/biome"), ["lint", "--reporter=json", "--max-diagnostics=none"], {
-      cwd: house,
-      encoding: "utf8",
-    });
+    const run = spawnSync(
+      join(root, "node_modules/.bin/biome"),
+      ["lint", "--reporter=json", "--max-diagnostics=none"],
+      {
+        cwd: house,
+        encoding: "utf8",
+      },
+    );
     const report = JSON.parse(run.stdout) as {
       readonly diagnostics: readonly {
         readonly category: string;
@@ -360,10 +521,14 @@ describe("TypeScript", () => {
   beforeAll(() => {
     for (const { file } of lintCases) rmSync(join(house, file), { force: true });
     for (const { file, source } of typeCases) lay(file, source);
-    const run = spawnSync(join(root, "node_modules/.bin/tsc"), ["-b", PURE, "--checkers", "1", "--pretty", "false"], {
-      cwd: house,
-      encoding: "utf8",
-    });
+    const run = spawnSync(
+      join(root, "node_modules/.bin/tsc"),
+      ["-b", PURE, "--checkers", "1", "--pretty", "false"],
+      {
+        cwd: house,
+        encoding: "utf8",
+      },
+    );
     output = run.stdout;
   });
 

@@ -1,4 +1,7 @@
-/** The HTTP client of the simulated customers. It never repeats a request, so that a reset connection is noticed. */
+/**
+ * The HTTP client of the simulated customers. It never repeats a request, so that a reset
+ * connection is noticed.
+ */
 import { Agent, type IncomingMessage, request } from "node:http";
 import { text as readText } from "node:stream/consumers";
 import { createParser, type EventSourceMessage } from "eventsource-parser";
@@ -18,7 +21,11 @@ export class Refusal extends Error {
 /** Sends a POST if there is a body, and else a GET. */
 async function send(url: string, body?: unknown, signal?: AbortSignal): Promise<IncomingMessage> {
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
-  const sending = request(url, { agent, signal, method: body === undefined ? "GET" : "POST" }, resolve).on("error", reject);
+  const sending = request(
+    url,
+    { agent, signal, method: body === undefined ? "GET" : "POST" },
+    resolve,
+  ).on("error", reject);
   if (body !== undefined) sending.setHeader("content-type", "application/json");
   sending.end(JSON.stringify(body));
   const response = await promise;

@@ -23,25 +23,44 @@ export interface Launch {
 /** The system's ports, and one for the model. */
 export const TRIAL_PORTS = SYSTEM_PORTS + 1;
 
-export async function launch(trial: Trial, { peers, port, profile, signal, say }: Launch): Promise<Outcome> {
+export async function launch(
+  trial: Trial,
+  { peers, port, profile, signal, say }: Launch,
+): Promise<Outcome> {
   const firstPort = port ?? (await freePorts(TRIAL_PORTS));
   const folder = mkdtempSync(join(tmpdir(), "triad bench "));
   const order: TrialOrder = {
     ...trial,
-    place: { folder, peers, port: firstPort, profile: profile && join(profile, `${trial.part}-${trial.system}`) },
+    place: {
+      folder,
+      peers,
+      port: firstPort,
+      profile: profile && join(profile, `${trial.part}-${trial.system}`),
+    },
   };
   // Restate would ask GitHub for its latest version, and no setting prevents that.
   const offline = trial.system === "restate" ? OFFLINE : [];
-  const [command = "", ...args] = [...offline, process.execPath, join(import.meta.dirname, "trial-process.ts"), JSON.stringify(order)];
+  const [command = "", ...args] = [
+    ...offline,
+    process.execPath,
+    join(import.meta.dirname, "trial-process.ts"),
+    JSON.stringify(order),
+  ];
   const mark = randomUUID();
   // LangChain must send no traces, whatever the environment says.
-  const env = markedEnvironment(mark, { LANGSMITH_TRACING: "false", LANGCHAIN_TRACING_V2: "false" });
+  const env = markedEnvironment(mark, {
+    LANGSMITH_TRACING: "false",
+    LANGCHAIN_TRACING_V2: "false",
+  });
   const child = spawn(command, args, { env, detached: true, stdio: ["pipe", "pipe", "inherit"] });
   const late = AbortSignal.timeout(trial.limitSeconds * 1_000);
   let outcome: Outcome | undefined;
   let progress = "starting";
   try {
-    for await (const text of createInterface({ input: child.stdout, signal: AbortSignal.any([signal, late]) })) {
+    for await (const text of createInterface({
+      input: child.stdout,
+      signal: AbortSignal.any([signal, late]),
+    })) {
       const line = JSON.parse(text) as TrialLine;
       if ("progress" in line) {
         progress = line.progress;
@@ -53,5 +72,9 @@ export async function launch(trial: Trial, { peers, port, profile, signal, say }
     rmSync(folder, { recursive: true, force: true });
   }
   signal.throwIfAborted();
-  return outcome ?? { failure: `${late.aborted ? `no result within ${trial.limitSeconds} s` : "the trial's process ended"} (${progress})` };
+  return (
+    outcome ?? {
+      failure: `${late.aborted ? `no result within ${trial.limitSeconds} s` : "the trial's process ended"} (${progress})`,
+    }
+  );
 }

@@ -9,7 +9,9 @@ import { chatOf } from "./workload.ts";
 const CHATS_AT_ONCE = 16;
 const TOKEN_MS = 5;
 const WARM_ROUNDS = 60;
-/** Work that a system puts off counts too, such as a checkpoint. So does its idle work in this time. */
+/**
+ * Work that a system puts off counts too, such as a checkpoint. So does its idle work in this time.
+ */
 const AFTERMATH_MS = 1_000;
 
 async function cpuMsOf(system: System, work: () => Promise<void>): Promise<number> {
@@ -19,7 +21,9 @@ async function cpuMsOf(system: System, work: () => Promise<void>): Promise<numbe
   return system.usage().cpuMs - before;
 }
 
-/** Returns the share of the answers that arrived whole as a stream. Throws if an answer is wrong. */
+/**
+ * Returns the share of the answers that arrived whole as a stream. Throws if an answer is wrong.
+ */
 async function holdChats(system: System, count: number): Promise<number> {
   const waiting = Array.from({ length: count }, (_, chat) => chatOf(chat));
   const wereStreamed: boolean[] = [];
@@ -27,7 +31,9 @@ async function holdChats(system: System, count: number): Promise<number> {
     for (let chat = waiting.shift(); chat !== undefined; chat = waiting.shift()) {
       const conversation = randomUUID();
       for (const { input, replies } of chat) {
-        wereStreamed.push(await system.ask({ to: "support", conversation, input }, replies.at(-1)?.text ?? ""));
+        wereStreamed.push(
+          await system.ask({ to: "support", conversation, input }, replies.at(-1)?.text ?? ""),
+        );
       }
     }
   };
@@ -61,7 +67,10 @@ export async function measureChat({ system, model, size, say }: Stage): Promise<
 }
 
 /** @param to the agent that does the task */
-export async function measureTask({ system, model, size, say }: Stage, to: string): Promise<Figures> {
+export async function measureTask(
+  { system, model, size, say }: Stage,
+  to: string,
+): Promise<Figures> {
   const run = async (task: LongTask): Promise<void> => {
     model.script = (request) => task.reply(request);
     await system.ask({ to, conversation: randomUUID(), input: "A test fails." }, FINAL_ANSWER);

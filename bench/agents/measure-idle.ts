@@ -5,7 +5,10 @@ import { cpuUs } from "../shared/processes.ts";
 import type { TriadSystem } from "./triad-system.ts";
 import type { Figures, Stage } from "./trial.ts";
 
-/** The processes first settle for as long as they are then measured, because V8 compiles and frees memory after a start. */
+/**
+ * The processes first settle for as long as they are then measured, because V8 compiles and frees
+ * memory after a start.
+ */
 export async function measureIdle({ system, size, say }: Stage<TriadSystem>): Promise<Figures> {
   await system.start();
   await system.send({ to: "support", conversation: randomUUID(), input: "Hello." });
@@ -17,7 +20,9 @@ export async function measureIdle({ system, size, say }: Stage<TriadSystem>): Pr
   const from = performance.now();
   await pause(size * 1_000);
   const elapsedUs = (performance.now() - from) * 1_000;
-  const shares = new Map([...before].map(([pid, us]) => [pid, (100 * (cpuUs(pid) - us)) / elapsedUs]));
+  const shares = new Map(
+    [...before].map(([pid, us]) => [pid, (100 * (cpuUs(pid) - us)) / elapsedUs]),
+  );
   const share = (processes: readonly { readonly pid: number }[]): number =>
     processes.reduce((sum, { pid }) => sum + (shares.get(pid) ?? 0), 0);
   const all = share([...shares.keys()].map((pid) => ({ pid })));
@@ -27,5 +32,10 @@ export async function measureIdle({ system, size, say }: Stage<TriadSystem>): Pr
     "the workers": share(workers),
     "nats-server and the supervisor": all - share([...coordinators, ...workers]),
   };
-  return { "% of a core": all, ...ofRoles, MiB: system.usage().rssMib, "anonymous MiB": system.usage().anonymousMib };
+  return {
+    "% of a core": all,
+    ...ofRoles,
+    MiB: system.usage().rssMib,
+    "anonymous MiB": system.usage().anonymousMib,
+  };
 }

@@ -1,4 +1,7 @@
-/** One task of thousands of rounds in Triad: whether late rounds cost more, its memory, how fast it can be read, and how fast it goes on after `kill -9`. */
+/**
+ * One task of thousands of rounds in Triad: whether late rounds cost more, its memory, how fast it
+ * can be read, and how fast it goes on after `kill -9`.
+ */
 import { randomUUID } from "node:crypto";
 import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -8,16 +11,29 @@ import { FINAL_ANSWER, LongTask } from "./scripts.ts";
 import type { TriadSystem } from "./triad-system.ts";
 import type { Figures, Stage } from "./trial.ts";
 
-/** Rounds are compared in groups of this size. It is a multiple of the distances between approvals and between large files. */
+/**
+ * Rounds are compared in groups of this size. It is a multiple of the distances between approvals
+ * and between large files.
+ */
 export const HUNDRED = 100;
 const REPEATS = 7;
 const READ_MS_MAX = 10_000;
-/** If the rounds take more than this share of the time limit, the task ends at the next full hundred. */
+/**
+ * If the rounds take more than this share of the time limit, the task ends at the next full
+ * hundred.
+ */
 const ROUNDS_SHARE = 0.8;
 
-const message = (): Parameters<TriadSystem["submit"]>[0] => ({ to: "coder", conversation: randomUUID(), input: "A test fails." });
+const message = (): Parameters<TriadSystem["submit"]>[0] => ({
+  to: "coder",
+  conversation: randomUUID(),
+  input: "A test fails.",
+});
 
-/** Lets the task work until the model has the result of its round `task.rounds`. That request never gets an answer. */
+/**
+ * Lets the task work until the model has the result of its round `task.rounds`. That request never
+ * gets an answer.
+ */
 function workUntilHeld({ model }: Stage, task: LongTask, onRequest?: () => void): Promise<number> {
   return new Promise((resolve) => {
     model.script = (request) => {
@@ -30,7 +46,10 @@ function workUntilHeld({ model }: Stage, task: LongTask, onRequest?: () => void)
   });
 }
 
-/** Starts with empty data, while the task's data is put aside. Returns the times until the system is ready, and until a new task has reached the model. */
+/**
+ * Starts with empty data, while the task's data is put aside. Returns the times until the system is
+ * ready, and until a new task has reached the model.
+ */
 async function bareStart(stage: Stage<TriadSystem>): Promise<readonly [number, number]> {
   const [data, aside] = [join(stage.folder, "data"), join(stage.folder, "aside")];
   renameSync(data, aside);
@@ -53,7 +72,10 @@ interface Restart {
   readonly killedTaskMs: number;
 }
 
-/** Kills the system while the task waits for the model. A bare start comes right before the new one, because a machine's speed changes within minutes. */
+/**
+ * Kills the system while the task waits for the model. A bare start comes right before the new one,
+ * because a machine's speed changes within minutes.
+ */
 async function restart(stage: Stage<TriadSystem>, task: LongTask): Promise<Restart> {
   await stage.system.kill();
   const [bareMs, askedMs] = await bareStart(stage);
@@ -65,7 +87,11 @@ async function restart(stage: Stage<TriadSystem>, task: LongTask): Promise<Resta
   const from = performance.now();
   await stage.system.start();
   await held;
-  return { bareMs, newTaskMs: askedMs - bareMs, killedTaskMs: (askedAt ?? Number.NaN) - from - bareMs };
+  return {
+    bareMs,
+    newTaskMs: askedMs - bareMs,
+    killedTaskMs: (askedAt ?? Number.NaN) - from - bareMs,
+  };
 }
 
 async function readFigures(name: string, url: string): Promise<Figures> {
@@ -83,12 +109,18 @@ async function readFigures(name: string, url: string): Promise<Figures> {
 async function timelineFigures(url: string): Promise<Figures> {
   const { conversation } = await askJson<{ readonly conversation: string }>(url);
   const timeline = new URL(`/v1/conversations/${conversation}/timeline`, url).href;
-  return { ...(await readFigures("its first timeline", timeline)), ...(await readFigures("its next timeline", timeline)) };
+  return {
+    ...(await readFigures("its first timeline", timeline)),
+    ...(await readFigures("its next timeline", timeline)),
+  };
 }
 
 interface Worked {
   readonly url: string;
-  /** For each hundred: the processor time of a round, and the memory without the pages of files at its end. */
+  /**
+   * For each hundred: the processor time of a round, and the memory without the pages of files at
+   * its end.
+   */
   readonly roundMs: readonly number[];
   readonly anonymousMib: readonly number[];
 }
@@ -104,11 +136,16 @@ async function work(stage: Stage<TriadSystem>, task: LongTask): Promise<Worked> 
     roundMs.push((now.cpuMs - before.cpuMs) / HUNDRED);
     anonymousMib.push(now.anonymousMib);
     before = now;
-    say(`round ${task.done}: ${roundMs.at(-1)?.toFixed(1)} ms a round, ${now.rssMib.toFixed(0)} MiB`);
-    if (process.uptime() > limitSeconds * ROUNDS_SHARE) task.rounds = Math.min(task.rounds, task.done + HUNDRED);
+    say(
+      `round ${task.done}: ${roundMs.at(-1)?.toFixed(1)} ms a round, ${now.rssMib.toFixed(0)} MiB`,
+    );
+    if (process.uptime() > limitSeconds * ROUNDS_SHARE)
+      task.rounds = Math.min(task.rounds, task.done + HUNDRED);
   });
   const url = await system.submit(message());
-  const ended = system.follow(url).then(() => Promise.reject(new Error(`the task ended after ${task.done} rounds`)));
+  const ended = system
+    .follow(url)
+    .then(() => Promise.reject(new Error(`the task ended after ${task.done} rounds`)));
   await Promise.race([held, ended]);
   return { url, roundMs, anonymousMib };
 }
@@ -143,8 +180,12 @@ export async function measureLong(stage: Stage<TriadSystem>): Promise<Figures> {
   return {
     ...ofRounds,
     "ms of a bare start": median(restarts.map(({ bareMs }) => bareMs)),
-    "ms beyond it until a new task asks the model": median(restarts.map(({ newTaskMs }) => newTaskMs)),
-    "ms beyond it until the killed task asks the model": median(restarts.map(({ killedTaskMs }) => killedTaskMs)),
+    "ms beyond it until a new task asks the model": median(
+      restarts.map(({ newTaskMs }) => newTaskMs),
+    ),
+    "ms beyond it until the killed task asks the model": median(
+      restarts.map(({ killedTaskMs }) => killedTaskMs),
+    ),
     ...(await readFigures("all events", `${url}/events`)),
     ...(await readFigures("all parts", `${url}/parts`)),
     "peak MiB after these reads": system.usage().peakMib,

@@ -1,4 +1,7 @@
-/** Thousands of conversations that wait for a slow model at the same time. The model holds every answer back until no more requests arrive. */
+/**
+ * Thousands of conversations that wait for a slow model at the same time. The model holds every
+ * answer back until no more requests arrive.
+ */
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { Refusal } from "./http.ts";
@@ -11,14 +14,19 @@ const ARRIVAL_MS = 2;
 /** If no request has reached the model for this long, the system lets no more through. */
 const QUIET_MS = 4_000;
 const LOOK_MS = 250;
-/** The shares of the time limit after which the model answers in any case, and after which open conversations count as unfinished. */
+/**
+ * The shares of the time limit after which the model answers in any case, and after which open
+ * conversations count as unfinished.
+ */
 const HOLD_SHARE = 0.6;
 const WAIT_SHARE = 0.9;
 
 function outcomeOf(error: unknown): string {
   if (error instanceof Refusal) return `refused ${error.code}`;
   const { code, message } = error as NodeJS.ErrnoException;
-  return code === "ECONNRESET" || code === "EPIPE" ? "reset" : `failed ${code ?? message.slice(0, 80)}`;
+  return code === "ECONNRESET" || code === "EPIPE"
+    ? "reset"
+    : `failed ${code ?? message.slice(0, 80)}`;
 }
 
 /** The outcomes of one kind, such as "12 TRIAD_QUEUE_FULL", or 0. */
@@ -30,9 +38,18 @@ function listed(outcomes: readonly string[], kind: string): string | 0 {
   return [...groups].map(([what, { length }]) => `${length}${what}`).join(", ") || 0;
 }
 
-export async function measureMany({ system, model, size, limitSeconds, say }: Stage): Promise<Figures> {
+export async function measureMany({
+  system,
+  model,
+  size,
+  limitSeconds,
+  say,
+}: Stage): Promise<Figures> {
   const converse = (): Promise<boolean> =>
-    system.ask({ to: "support", conversation: randomUUID(), input: "Where is my suitcase?" }, ANSWER);
+    system.ask(
+      { to: "support", conversation: randomUUID(), input: "Where is my suitcase?" },
+      ANSWER,
+    );
   await system.start();
   model.script = () => ({ text: ANSWER });
   await Promise.all(Array.from({ length: Math.min(size, WARM_CONVERSATIONS) }, converse));
@@ -53,11 +70,17 @@ export async function measureMany({ system, model, size, limitSeconds, say }: St
   const arrivedAt = performance.now() + size * ARRIVAL_MS;
   const waitWhile = async (isSo: () => boolean, share: number): Promise<void> => {
     for (let looks = 1; isSo() && process.uptime() < limitSeconds * share; looks++) {
-      if (looks % 8 === 0) say(`${model.open} wait for the model, ${outcomes.length} of ${size} have ended`);
+      if (looks % 8 === 0)
+        say(`${model.open} wait for the model, ${outcomes.length} of ${size} have ended`);
       await pause(LOOK_MS);
     }
   };
-  await waitWhile(() => model.open + outcomes.length < size && performance.now() < Math.max(arrivedAt, askedAt) + QUIET_MS, HOLD_SHARE);
+  await waitWhile(
+    () =>
+      model.open + outcomes.length < size &&
+      performance.now() < Math.max(arrivedAt, askedAt) + QUIET_MS,
+    HOLD_SHARE,
+  );
   const [open, held] = [model.open, system.usage()];
   release.resolve();
   await waitWhile(() => outcomes.length < size, WAIT_SHARE);

@@ -18,11 +18,39 @@ interface Plan {
 const COMPARED = ["ai-sdk", "restate", "langgraph", "dev"] as const;
 
 const PLANS: Readonly<Record<Part, Plan>> = {
-  chat: { systems: COMPARED, others: ["cluster"], sizeOption: "chats", sizes: [32], repeats: 3, limitSeconds: 90 },
-  task: { systems: COMPARED, others: ["cluster"], sizeOption: "rounds", sizes: [200, 1_000], repeats: 3, limitSeconds: 120 },
+  chat: {
+    systems: COMPARED,
+    others: ["cluster"],
+    sizeOption: "chats",
+    sizes: [32],
+    repeats: 3,
+    limitSeconds: 90,
+  },
+  task: {
+    systems: COMPARED,
+    others: ["cluster"],
+    sizeOption: "rounds",
+    sizes: [200, 1_000],
+    repeats: 3,
+    limitSeconds: 120,
+  },
   // A step has at most 256 effects, and a round takes two.
-  steps: { systems: ["dev"], others: ["cluster"], sizeOption: "rounds", sizes: [100], repeats: 3, limitSeconds: 90 },
-  long: { systems: ["dev"], others: ["cluster"], sizeOption: "rounds", sizes: [10_000], repeats: 1, limitSeconds: 480 },
+  steps: {
+    systems: ["dev"],
+    others: ["cluster"],
+    sizeOption: "rounds",
+    sizes: [100],
+    repeats: 3,
+    limitSeconds: 90,
+  },
+  long: {
+    systems: ["dev"],
+    others: ["cluster"],
+    sizeOption: "rounds",
+    sizes: [10_000],
+    repeats: 1,
+    limitSeconds: 480,
+  },
   many: {
     systems: ["dev", "cluster"],
     others: ["ai-sdk", "langgraph"],
@@ -31,7 +59,14 @@ const PLANS: Readonly<Record<Part, Plan>> = {
     repeats: 1,
     limitSeconds: 90,
   },
-  idle: { systems: ["cluster"], others: ["dev"], sizeOption: "seconds", sizes: [60], repeats: 1, limitSeconds: 240 },
+  idle: {
+    systems: ["cluster"],
+    others: ["dev"],
+    sizeOption: "seconds",
+    sizes: [60],
+    repeats: 1,
+    limitSeconds: 240,
+  },
 };
 
 export const AGENTS_HELP = `bench agents [PART…] [options]
@@ -82,7 +117,8 @@ function wholeNumber(option: string, text: string, max = 1_000_000): number {
 
 function oneOf<T extends string>(what: string, known: readonly T[], text: string): T {
   const found = known.find((name) => name === text);
-  if (found === undefined) throw new Error(`unknown ${what} "${text}"; choose from ${known.join(", ")}`);
+  if (found === undefined)
+    throw new Error(`unknown ${what} "${text}"; choose from ${known.join(", ")}`);
   return found;
 }
 
@@ -107,18 +143,35 @@ export function readAgentsOptions(args: readonly string[]): AgentsOptions | unde
   if (values.help === true) return undefined;
   const number = (option: "repeats" | "limit" | "port", max?: number): number | undefined =>
     values[option] === undefined ? undefined : wholeNumber(option, values[option], max);
-  const chosen = values.systems?.split(",").map((name) => oneOf("system", Object.keys(SYSTEM_TITLES) as SystemName[], name));
-  const parts = (positionals.length === 0 ? ["chat", "task"] : positionals).map((name) => oneOf("part", PARTS, name));
+  const chosen = values.systems
+    ?.split(",")
+    .map((name) => oneOf("system", Object.keys(SYSTEM_TITLES) as SystemName[], name));
+  const parts = (positionals.length === 0 ? ["chat", "task"] : positionals).map((name) =>
+    oneOf("part", PARTS, name),
+  );
   const trials = [...new Set(parts)].flatMap((part) => {
     const plan = PLANS[part];
     const possible = [...plan.systems, ...plan.others];
-    const systems = chosen === undefined ? plan.systems : possible.filter((name) => chosen.includes(name));
+    const systems =
+      chosen === undefined ? plan.systems : possible.filter((name) => chosen.includes(name));
     if (systems.length === 0) throw new Error(`${part} measures only ${possible.join(", ")}`);
-    const sizes = values[plan.sizeOption]?.split(",").map((size) => wholeNumber(plan.sizeOption, size)) ?? plan.sizes;
+    const sizes =
+      values[plan.sizeOption]?.split(",").map((size) => wholeNumber(plan.sizeOption, size)) ??
+      plan.sizes;
     if (part === "long" && sizes.some((size) => size < 2 * HUNDRED || size % HUNDRED !== 0))
       throw new Error("long takes whole hundreds of --rounds, at least 200");
-    const [repeats, limitSeconds] = [number("repeats") ?? plan.repeats, number("limit") ?? plan.limitSeconds];
-    return sizes.flatMap((size) => systems.map((system) => ({ part, system, size, repeats, limitSeconds })));
+    const [repeats, limitSeconds] = [
+      number("repeats") ?? plan.repeats,
+      number("limit") ?? plan.limitSeconds,
+    ];
+    return sizes.flatMap((size) =>
+      systems.map((system) => ({ part, system, size, repeats, limitSeconds })),
+    );
   });
-  return { trials, port: number("port", 65_530), profile: values.profile && resolve(values.profile), json: values.json };
+  return {
+    trials,
+    port: number("port", 65_530),
+    profile: values.profile && resolve(values.profile),
+    json: values.json,
+  };
 }

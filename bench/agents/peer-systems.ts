@@ -42,7 +42,10 @@ export class RestateSystem extends System {
 
   async start(): Promise<void> {
     const { peers, folder, port } = this.place;
-    const { stdout } = this.run(process.execPath, [join(peers, "agents", "peers", "restate.mjs"), String(port + SERVICE)]);
+    const { stdout } = this.run(process.execPath, [
+      join(peers, "agents", "peers", "restate.mjs"),
+      String(port + SERVICE),
+    ]);
     if (stdout !== null) createInterface(stdout).on("line", (line) => this.#approve(line));
     const server = join(
       peers,
@@ -71,6 +74,9 @@ export class RestateSystem extends System {
 
   #approve(line: string): void {
     const id = /^awakeable (\S+)$/.exec(line)?.[1];
-    if (id !== undefined) askText(`${this.url(INGRESS)}/restate/awakeables/${id}/resolve`, true).catch(this.#approvalFailed.reject);
+    if (id !== undefined)
+      askText(`${this.url(INGRESS)}/restate/awakeables/${id}/resolve`, true).catch(
+        this.#approvalFailed.reject,
+      );
   }
 }

@@ -1,4 +1,7 @@
-/** The tables of `bench agents`, in Markdown: one for each part and size, with a column for each system. */
+/**
+ * The tables of `bench agents`, in Markdown: one for each part and size, with a column for each
+ * system.
+ */
 import { median } from "../shared/statistics.ts";
 import type { AgentsResults, Series } from "./run.ts";
 import { type Part, SYSTEM_TITLES } from "./trial.ts";
@@ -16,7 +19,10 @@ const TITLES: Readonly<Record<Part, string>> = {
 const COMPARED = /^(processor ms a (model call|round)|uncached KB a round)$/;
 
 const shown = (value: number): string =>
-  value.toLocaleString("en-US", Math.abs(value) >= 100 ? { maximumFractionDigits: 0 } : { maximumSignificantDigits: 3 });
+  value.toLocaleString(
+    "en-US",
+    Math.abs(value) >= 100 ? { maximumFractionDigits: 0 } : { maximumSignificantDigits: 3 },
+  );
 
 const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
 
@@ -28,7 +34,11 @@ function cell(series: Series, name: string): string {
   const texts = series.figures.map((one) => one[name]).filter((value) => typeof value === "string");
   const [low, high] = [shown(Math.min(...numbers)), shown(Math.max(...numbers))];
   const range = numbers.length > 1 && low !== high ? ` (${low} to ${high})` : "";
-  return [...(numbers.length > 0 ? [shown(median(numbers)) + range] : []), ...new Set(texts)].join("; ") || "–";
+  return (
+    [...(numbers.length > 0 ? [shown(median(numbers)) + range] : []), ...new Set(texts)].join(
+      "; ",
+    ) || "–"
+  );
 }
 
 /** The median of the ratios of trials that ran one after the other. */
@@ -41,21 +51,34 @@ function ratio(own: Series, other: Series, name: string): string {
 }
 
 function table(title: string, columns: readonly Series[]): string {
-  const names = new Set(columns.flatMap(({ figures }) => figures.flatMap((one) => Object.keys(one))));
+  const names = new Set(
+    columns.flatMap(({ figures }) => figures.flatMap((one) => Object.keys(one))),
+  );
   const own = columns.length > 1 ? columns.find(({ system }) => system === "dev") : undefined;
   const rows = [...names].flatMap((name) => [
     [name, ...columns.map((one) => cell(one, name))],
-    ...(own !== undefined && COMPARED.test(name) ? [["  triad dev ÷ this system", ...columns.map((one) => ratio(own, one, name))]] : []),
+    ...(own !== undefined && COMPARED.test(name)
+      ? [["  triad dev ÷ this system", ...columns.map((one) => ratio(own, one, name))]]
+      : []),
   ]);
   const head = [title, ...columns.map(({ system }) => SYSTEM_TITLES[system])];
   const trials = ["trials", ...columns.map(({ figures }) => String(figures.length))];
-  const failures = columns.flatMap(({ system, failure }) => (failure === undefined ? [] : [`\n${SYSTEM_TITLES[system]}: ${failure}`]));
+  const failures = columns.flatMap(({ system, failure }) =>
+    failure === undefined ? [] : [`\n${SYSTEM_TITLES[system]}: ${failure}`],
+  );
   return [...[head, head.map(() => "---"), ...rows, trials].map(row), ...failures].join("\n");
 }
 
-export function renderAgentsReport({ command, machine, series, wallSeconds }: AgentsResults): string {
+export function renderAgentsReport({
+  command,
+  machine,
+  series,
+  wallSeconds,
+}: AgentsResults): string {
   const { cores, cpu, node, commit, loadAverage } = machine;
-  const tables = [...Map.groupBy(series, ({ part, size }) => `${part}: ${shown(size)} ${TITLES[part]}`)];
+  const tables = [
+    ...Map.groupBy(series, ({ part, size }) => `${part}: ${shown(size)} ${TITLES[part]}`),
+  ];
   const about = `${command}: ${wallSeconds} s on ${cores} cores (${cpu}), Node ${node}, commit ${commit}, load ${loadAverage} at the start.`;
   return `${[`${about}\nThe model is simulated. Figures are medians of the trials, with their ranges.`, ...tables.map((one) => table(...one))].join("\n\n")}\n`;
 }

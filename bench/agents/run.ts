@@ -1,4 +1,7 @@
-/** Runs the trials of `bench agents`. A shared machine changes its speed, so the systems of a part take turns. */
+/**
+ * Runs the trials of `bench agents`. A shared machine changes its speed, so the systems of a part
+ * take turns.
+ */
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -26,9 +29,13 @@ const CACHE = cacheOf("triad-bench-agents-peers");
 /** What the programs of the installed peers import, below `bench`. */
 const PEER_FILES = ["agents/peers", "agents/workload.ts", "peers/node-sqlite.mjs"] as const;
 
-const needsPackages = ({ system }: Trial): boolean => system === "restate" || system === "langgraph";
+const needsPackages = ({ system }: Trial): boolean =>
+  system === "restate" || system === "langgraph";
 
-/** Puts the peers' programs beside their packages, in `folder`: Node runs no TypeScript below node_modules. Returns the reason if that fails. */
+/**
+ * Puts the peers' programs beside their packages, in `folder`: Node runs no TypeScript below
+ * node_modules. Returns the reason if that fails.
+ */
 async function preparePeers(folder: string, signal: AbortSignal): Promise<string | undefined> {
   try {
     await installPeers(join(import.meta.dirname, "peers"), CACHE, signal);
@@ -36,7 +43,8 @@ async function preparePeers(folder: string, signal: AbortSignal): Promise<string
     signal.throwIfAborted();
     return `can't be installed: ${error instanceof Error ? error.message : String(error)}`;
   }
-  for (const file of PEER_FILES) cpSync(join(import.meta.dirname, "..", file), join(folder, file), { recursive: true });
+  for (const file of PEER_FILES)
+    cpSync(join(import.meta.dirname, "..", file), join(folder, file), { recursive: true });
   cpSync(join(CACHE, "package.json"), join(folder, "package.json"));
   symlinkSync(join(CACHE, "node_modules"), join(folder, "node_modules"));
   return undefined;
@@ -45,7 +53,9 @@ async function preparePeers(folder: string, signal: AbortSignal): Promise<string
 function obstacleOf({ part, system }: Trial): string | undefined {
   if (system !== "restate") return undefined;
   if (part === "chat") return "does not stream";
-  return canBeOffline() ? undefined : "can't create a network namespace, which keeps Restate's server offline";
+  return canBeOffline()
+    ? undefined
+    : "can't create a network namespace, which keeps Restate's server offline";
 }
 
 export async function runAgents(
@@ -72,8 +82,12 @@ export async function runAgents(
       for (let repeat = 1; ofPart.some(({ repeats }) => repeat <= repeats); repeat++) {
         for (const one of ofPart.filter(({ failure }) => failure === undefined)) {
           const { part, system, size, limitSeconds, repeats } = one;
-          const sayOfTrial = (text: string): void => say(`${part}, ${system}, ${repeat} of ${repeats}: ${text}`);
-          const outcome = await launch({ part, system, size, limitSeconds }, { ...options, peers, signal, say: sayOfTrial });
+          const sayOfTrial = (text: string): void =>
+            say(`${part}, ${system}, ${repeat} of ${repeats}: ${text}`);
+          const outcome = await launch(
+            { part, system, size, limitSeconds },
+            { ...options, peers, signal, say: sayOfTrial },
+          );
           if ("figures" in outcome) one.figures.push(outcome.figures);
           else {
             one.failure = outcome.failure;
@@ -85,5 +99,10 @@ export async function runAgents(
   } finally {
     rmSync(peers, { recursive: true, force: true });
   }
-  return { command, machine, series, wallSeconds: Math.round((performance.now() - startedMs) / 1_000) };
+  return {
+    command,
+    machine,
+    series,
+    wallSeconds: Math.round((performance.now() - startedMs) / 1_000),
+  };
 }

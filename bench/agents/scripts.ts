@@ -1,33 +1,51 @@
-/** What the simulated model answers in a support chat and in the long task, and what a provider's prompt cache could serve of its requests. */
+/**
+ * What the simulated model answers in a support chat and in the long task, and what a provider's
+ * prompt cache could serve of its requests.
+ */
 import type { ChatRequest, ScriptedReply } from "./simulated-model.ts";
 import { chatOf, RESULT_MARK, type Reply, roundOf } from "./workload.ts";
 
 const RESULT = new RegExp(`^.{0,40}?${RESULT_MARK}(\\d+)`);
 
-/** The number in the last message if that is the result of a tool. Throws if the tool has failed. */
+/**
+ * The number in the last message if that is the result of a tool. Throws if the tool has failed.
+ */
 function lastResult({ messages }: ChatRequest): number | undefined {
   const { role, content } = messages.at(-1) ?? {};
   if (role !== "tool") return undefined;
   const text = typeof content === "string" ? content : JSON.stringify(content);
   const number = RESULT.exec(text)?.[1];
-  if (number === undefined) throw new Error(`the model got this instead of a tool's result: ${text.slice(0, 200)}`);
+  if (number === undefined)
+    throw new Error(`the model got this instead of a tool's result: ${text.slice(0, 200)}`);
   return Number(number);
 }
 
-/** The next reply to the customer's last message. Throws if the request lacks a part of the conversation, which would make it cheaper. */
+/**
+ * The next reply to the customer's last message. Throws if the request lacks a part of the
+ * conversation, which would make it cheaper.
+ */
 export function supportReply(request: ChatRequest): Reply {
   lastResult(request);
   const { messages } = request;
-  const tag = /#(\d+)\.(\d+) /.exec(JSON.stringify(messages.findLast(({ role }) => role === "user")?.content ?? ""));
+  const tag = /#(\d+)\.(\d+) /.exec(
+    JSON.stringify(messages.findLast(({ role }) => role === "user")?.content ?? ""),
+  );
   if (tag === null) throw new Error("the model got a request without a customer's message");
   const chat = chatOf(Number(tag[1]));
   const earlier = chat.slice(0, Number(tag[2])).flatMap(({ replies }) => replies).length;
-  const reply = chat[Number(tag[2])]?.replies[messages.filter(({ role }) => role === "assistant").length - earlier];
-  if (reply === undefined) throw new Error(`the request for ${tag[0]}does not have the model's earlier replies`);
+  const reply =
+    chat[Number(tag[2])]?.replies[
+      messages.filter(({ role }) => role === "assistant").length - earlier
+    ];
+  if (reply === undefined)
+    throw new Error(`the request for ${tag[0]}does not have the model's earlier replies`);
   return reply;
 }
 
-/** A provider keeps the beginnings of recent prompts. A request for a summary comes between two rounds, so one prompt would be too few. */
+/**
+ * A provider keeps the beginnings of recent prompts. A request for a summary comes between two
+ * rounds, so one prompt would be too few.
+ */
 const PROMPTS_CACHED = 4;
 
 /** The length of the longest beginning that both texts have. */
@@ -62,14 +80,20 @@ export class LongTask {
   reply(request: ChatRequest): ScriptedReply {
     const prompt = JSON.stringify(request.tools ?? []) + JSON.stringify(request.messages);
     this.promptBytes += prompt.length;
-    this.uncachedBytes += prompt.length - Math.max(0, ...this.#prompts.map((cached) => sharedLength(cached, prompt)));
+    this.uncachedBytes +=
+      prompt.length - Math.max(0, ...this.#prompts.map((cached) => sharedLength(cached, prompt)));
     this.#prompts = [prompt, ...this.#prompts].slice(0, PROMPTS_CACHED);
     // A summary may replace the newest result, so the results before the request for it count too.
-    const messages = request.messages.slice(0, request.messages.findLastIndex(({ role }) => role === "tool") + 1);
+    const messages = request.messages.slice(
+      0,
+      request.messages.findLastIndex(({ role }) => role === "tool") + 1,
+    );
     this.done = Math.max(this.done, lastResult({ messages }) ?? 0);
     if (request.tool_choice === "none" || (request.tools ?? []).length === 0) {
       this.summaries++;
-      return { text: `Rounds 1 to ${this.done} are done. `.padEnd(1_000, "The cause is not found yet. ") };
+      return {
+        text: `Rounds 1 to ${this.done} are done. `.padEnd(1_000, "The cause is not found yet. "),
+      };
     }
     return this.done >= this.rounds ? { text: FINAL_ANSWER } : roundOf(this.done + 1);
   }

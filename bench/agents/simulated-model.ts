@@ -1,4 +1,7 @@
-/** A simulated model behind OpenAI's chat completions API. It streams, and refuses a request beyond its context window. A script chooses its replies. */
+/**
+ * A simulated model behind OpenAI's chat completions API. It streams, and refuses a request beyond
+ * its context window. A script chooses its replies.
+ */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { text as readText } from "node:stream/consumers";
@@ -28,7 +31,10 @@ const HEAD = { id: "simulated", created: 0, model: "simulated" } as const;
 export class SimulatedModel implements Disposable {
   script: Script = () => ({ text: "Hello." });
   readonly #failure = Promise.withResolvers<never>();
-  /** Rejects if a script throws: the system has then done other work than it should, and its figures would mean nothing. */
+  /**
+   * Rejects if a script throws: the system has then done other work than it should, and its figures
+   * would mean nothing.
+   */
   readonly failed: Promise<never> = this.#failure.promise;
   /** Streams that have begun and not ended. */
   open = 0;
@@ -56,25 +62,41 @@ export class SimulatedModel implements Disposable {
     const body = await readText(request);
     const tokensIn = Math.ceil(body.length / TOKEN_CHARACTERS);
     if (tokensIn > WINDOW_TOKENS) {
-      const error = { code: "context_length_exceeded", message: `The request has ${tokensIn} tokens, and the window ${WINDOW_TOKENS}.` };
+      const error = {
+        code: "context_length_exceeded",
+        message: `The request has ${tokensIn} tokens, and the window ${WINDOW_TOKENS}.`,
+      };
       return sendJson(response, 400, { error });
     }
     const asked = JSON.parse(body) as ChatRequest;
     const reply = await this.script(asked);
     const deltas = deltasOf(reply);
     const head = { ...HEAD, id: `simulated-${++this.#answers}` };
-    const usage = { prompt_tokens: tokensIn, completion_tokens: deltas.length, total_tokens: tokensIn + deltas.length };
+    const usage = {
+      prompt_tokens: tokensIn,
+      completion_tokens: deltas.length,
+      total_tokens: tokensIn + deltas.length,
+    };
     const finish_reason = reply.call === undefined ? "stop" : "tool_calls";
     if (asked.stream !== true) {
-      const calls = reply.call && { tool_calls: [callOf(reply.call, JSON.stringify(reply.call.input))] };
+      const calls = reply.call && {
+        tool_calls: [callOf(reply.call, JSON.stringify(reply.call.input))],
+      };
       const message = { role: "assistant", content: reply.text, ...calls };
-      return sendJson(response, 200, { ...head, object: "chat.completion", choices: [{ index: 0, message, finish_reason }], usage });
+      return sendJson(response, 200, {
+        ...head,
+        object: "chat.completion",
+        choices: [{ index: 0, message, finish_reason }],
+        usage,
+      });
     }
     const chunk = (choice: object, more?: object): string =>
       `data: ${JSON.stringify({ ...head, object: "chat.completion.chunk", choices: [{ index: 0, ...choice }], ...more })}\n\n`;
     this.open++;
     response.once("close", () => this.open--);
-    response.writeHead(200, { "content-type": "text/event-stream" }).write(chunk({ delta: { role: "assistant", content: "" } }));
+    response
+      .writeHead(200, { "content-type": "text/event-stream" })
+      .write(chunk({ delta: { role: "assistant", content: "" } }));
     await reply.heldUntil;
     for (const delta of deltas) {
       if (reply.tokenMs !== undefined) await pause(reply.tokenMs);
@@ -102,6 +124,8 @@ function tokensOf(text: string): readonly string[] {
 function deltasOf({ text, call }: Reply): readonly object[] {
   const ofText = tokensOf(text).map((content) => ({ content }));
   if (call === undefined) return ofText;
-  const ofInput = tokensOf(JSON.stringify(call.input)).map((token) => ({ tool_calls: [{ index: 0, function: { arguments: token } }] }));
+  const ofInput = tokensOf(JSON.stringify(call.input)).map((token) => ({
+    tool_calls: [{ index: 0, function: { arguments: token } }],
+  }));
   return [...ofText, { tool_calls: [callOf(call, "")] }, ...ofInput];
 }

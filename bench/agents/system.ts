@@ -48,7 +48,10 @@ export abstract class System {
   /** Resolves when the system takes messages. After `kill`, it starts with the same data. */
   abstract start(): Promise<void>;
 
-  /** Sends a message. Returns whether the whole answer arrived as a stream. Throws if the answer is not the expected one. */
+  /**
+   * Sends a message. Returns whether the whole answer arrived as a stream. Throws if the answer is
+   * not the expected one.
+   */
   async ask(message: Message, expected: string): Promise<boolean> {
     const answer = await this.send(message);
     if (answer.streamed.endsWith(expected)) return true;
@@ -57,7 +60,10 @@ export abstract class System {
     return false;
   }
 
-  /** Sends a message, approves what the agent asks for, and waits for the answer. Throws if the agent fails. */
+  /**
+   * Sends a message, approves what the agent asks for, and waits for the answer. Throws if the
+   * agent fails.
+   */
   abstract send(message: Message): Promise<Answer>;
 
   /** Also the processes that the system has started itself. */
@@ -66,15 +72,28 @@ export abstract class System {
   }
 
   /** The sums over all processes. Processor time counts from their start. */
-  usage(): { readonly cpuMs: number; readonly rssMib: number; readonly peakMib: number; readonly anonymousMib: number } {
+  usage(): {
+    readonly cpuMs: number;
+    readonly rssMib: number;
+    readonly peakMib: number;
+    readonly anonymousMib: number;
+  } {
     this.#requireRunning();
     const pids = this.pids();
-    const sum = (read: (pid: number) => number): number => pids.reduce((total, pid) => total + read(pid), 0);
-    return { cpuMs: sum(cpuUs) / 1_000, rssMib: sum(rssMib), peakMib: sum(peakRssMib), anonymousMib: sum(anonymousMib) };
+    const sum = (read: (pid: number) => number): number =>
+      pids.reduce((total, pid) => total + read(pid), 0);
+    return {
+      cpuMs: sum(cpuUs) / 1_000,
+      rssMib: sum(rssMib),
+      peakMib: sum(peakRssMib),
+      anonymousMib: sum(anonymousMib),
+    };
   }
 
   async kill(): Promise<void> {
-    const isOver = (): boolean => this.pids().filter((pid) => strike(pid, "SIGKILL")).length === 0 && this.#children.every(hasEnded);
+    const isOver = (): boolean =>
+      this.pids().filter((pid) => strike(pid, "SIGKILL")).length === 0 &&
+      this.#children.every(hasEnded);
     await eventually("the processes end", isOver);
     this.#children = [];
   }
@@ -92,10 +111,22 @@ export abstract class System {
     return `http://127.0.0.1:${this.place.port + offset}`;
   }
 
-  protected run(command: string, args: readonly string[], more: Readonly<Record<string, string>> = {}): ChildProcess {
+  protected run(
+    command: string,
+    args: readonly string[],
+    more: Readonly<Record<string, string>> = {},
+  ): ChildProcess {
     const { folder, modelUrl, profile } = this.place;
-    const profiling = profile !== undefined && { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${JSON.stringify(profile)}` };
-    const env = { ...process.env, ...profiling, ...more, BENCH_MODEL_URL: modelUrl, [SYSTEM_MARK]: this.#mark };
+    const profiling = profile !== undefined && {
+      NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${JSON.stringify(profile)}`,
+    };
+    const env = {
+      ...process.env,
+      ...profiling,
+      ...more,
+      BENCH_MODEL_URL: modelUrl,
+      [SYSTEM_MARK]: this.#mark,
+    };
     const child = spawn(command, args, { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"] });
     const keep = (text: Buffer | Error): void => {
       this.#tail = (this.#tail + String(text)).slice(-TAIL_CHARACTERS);
@@ -117,7 +148,10 @@ export abstract class System {
 
   #requireRunning(): void {
     const ended = this.#children.find(hasEnded);
-    if (ended !== undefined) throw new Hopeless(`a process ended with ${ended.exitCode ?? ended.signalCode}: ${this.#tail.trim()}`);
+    if (ended !== undefined)
+      throw new Hopeless(
+        `a process ended with ${ended.exitCode ?? ended.signalCode}: ${this.#tail.trim()}`,
+      );
   }
 }
 

@@ -1,4 +1,7 @@
-/** The agents of `bench agents` in Triad. All settings are the defaults, apart from `roundsMax` and the time limit of the hand-written step. */
+/**
+ * The agents of `bench agents` in Triad. All settings are the defaults, apart from `roundsMax` and
+ * the time limit of the hand-written step.
+ */
 import { defineAgent, defineTeam, defineTool } from "triad";
 import { AGENTS, type WorkAgent } from "./workload.ts";
 
@@ -20,14 +23,23 @@ export default defineTeam({
   model: `openai-compatible:${process.env["BENCH_MODEL_URL"]}#simulated`,
   agents: [
     defineAgent({ name: "support", instructions: support.instructions, tools: toolsOf(support) }),
-    defineAgent({ name: "coder", instructions: coder.instructions, tools: toolsOf(coder), roundsMax: ROUNDS_MAX }),
+    defineAgent({
+      name: "coder",
+      instructions: coder.instructions,
+      tools: toolsOf(coder),
+      roundsMax: ROUNDS_MAX,
+    }),
     defineAgent({
       name: "coder-by-hand",
       prompt: { template: "{{input:text:required}}" },
       tools: toolsOf(coder),
       timeoutMs: 3_600_000,
       async step(turn) {
-        const { text } = await turn.generate({ system: coder.instructions, stream: true, roundsMax: 100_000 });
+        const { text } = await turn.generate({
+          system: coder.instructions,
+          stream: true,
+          roundsMax: 100_000,
+        });
         return turn.finish({ output: text });
       },
     }),

@@ -1,4 +1,7 @@
-/** Triad as `triad dev`, or as the cluster of `triad up`, with default options. A customer submits a task and follows its events. */
+/**
+ * Triad as `triad dev`, or as the cluster of `triad up`, with default options. A customer submits a
+ * task and follows its events.
+ */
 import { join } from "node:path";
 import type { ClusterView } from "@triad/testkit";
 import { askEvents, askJson } from "./http.ts";
@@ -29,8 +32,19 @@ export class TriadSystem extends System {
 
   async start(): Promise<void> {
     const { args, workers } = this.#shape;
-    this.run(process.execPath, [MAIN, ...args, "--http", String(this.place.port), "--data-dir", join(this.place.folder, "data")]);
-    await this.ready(async () => (await this.view()).workers.filter(({ state, agents }) => state === "up" && agents > 0).length >= workers);
+    this.run(process.execPath, [
+      MAIN,
+      ...args,
+      "--http",
+      String(this.place.port),
+      "--data-dir",
+      join(this.place.folder, "data"),
+    ]);
+    await this.ready(
+      async () =>
+        (await this.view()).workers.filter(({ state, agents }) => state === "up" && agents > 0)
+          .length >= workers,
+    );
   }
 
   view(): Promise<ClusterView> {
@@ -53,9 +67,18 @@ export class TriadSystem extends System {
     for await (const { event, data } of askEvents(`${task}/events`)) {
       last = { ...(JSON.parse(data) as TaskEvent), event };
       if (event === "delta") streamed += last.text;
-      if (event === "waiting") await askJson(`${task}/effects/${last.n}`, { answer: "yes", step: last.step });
+      if (event === "waiting")
+        await askJson(`${task}/effects/${last.n}`, { answer: "yes", step: last.step });
     }
-    if (last.event === "completed") return { streamed, output: async () => (await askJson<{ readonly output: string }>(task)).output };
-    throw new Error(last.error === undefined ? `the events ended with "${last.event}"` : `${last.error.code}: ${last.error.message}`);
+    if (last.event === "completed")
+      return {
+        streamed,
+        output: async () => (await askJson<{ readonly output: string }>(task)).output,
+      };
+    throw new Error(
+      last.error === undefined
+        ? `the events ended with "${last.event}"`
+        : `${last.error.code}: ${last.error.message}`,
+    );
   }
 }

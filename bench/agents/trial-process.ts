@@ -11,8 +11,10 @@ import { TriadSystem } from "./triad-system.ts";
 import type { Figures, Part, Stage, SystemName, TrialLine, TrialOrder } from "./trial.ts";
 
 function systemOf(name: SystemName, place: Place): System {
-  if (name === "ai-sdk") return new LibrarySystem(place, join(import.meta.dirname, "peers", "ai-sdk.ts"));
-  if (name === "langgraph") return new LibrarySystem(place, join(place.peers, "agents", "peers", "langgraph.mjs"));
+  if (name === "ai-sdk")
+    return new LibrarySystem(place, join(import.meta.dirname, "peers", "ai-sdk.ts"));
+  if (name === "langgraph")
+    return new LibrarySystem(place, join(place.peers, "agents", "peers", "langgraph.mjs"));
   return name === "restate" ? new RestateSystem(place) : new TriadSystem(place, name);
 }
 
@@ -28,13 +30,29 @@ function measure(part: Part, stage: Stage): Promise<Figures> {
 
 const print = (line: TrialLine): void => void process.stdout.write(`${JSON.stringify(line)}\n`);
 
-const { part, size, limitSeconds, place, system: name } = JSON.parse(process.argv[2] ?? "") as TrialOrder;
+const {
+  part,
+  size,
+  limitSeconds,
+  place,
+  system: name,
+} = JSON.parse(process.argv[2] ?? "") as TrialOrder;
 const model = new SimulatedModel();
-const system = systemOf(name, { ...place, modelUrl: await model.listen(place.port + SYSTEM_PORTS) });
+const system = systemOf(name, {
+  ...place,
+  modelUrl: await model.listen(place.port + SYSTEM_PORTS),
+});
 // The input ends if the benchmark itself is killed.
 process.stdin.resume().once("end", () => void system.kill().finally(() => process.exit(1)));
 try {
-  const stage = { system, model, size, limitSeconds, folder: place.folder, say: (progress: string) => print({ progress }) };
+  const stage = {
+    system,
+    model,
+    size,
+    limitSeconds,
+    folder: place.folder,
+    say: (progress: string) => print({ progress }),
+  };
   print({ figures: await Promise.race([measure(part, stage), model.failed]) });
 } catch (error) {
   print({ failure: error instanceof Error ? error.message : String(error) });

@@ -1,4 +1,7 @@
-/** A trial is one measurement of one system, which starts with empty data. It has a process of its own, with the simulated model and the customers. */
+/**
+ * A trial is one measurement of one system, which starts with empty data. It has a process of its
+ * own, with the simulated model and the customers.
+ */
 import type { SimulatedModel } from "./simulated-model.ts";
 import type { Place, System } from "./system.ts";
 
@@ -28,11 +31,16 @@ export interface TrialOrder extends Trial {
   readonly place: Omit<Place, "modelUrl">;
 }
 
-/** The figures by their names in the tables. A text says why there is no number, or lists errors. */
+/**
+ * The figures by their names in the tables. A text says why there is no number, or lists errors.
+ */
 export type Figures = Readonly<Record<string, number | string>>;
 
 /** Each line that a trial's process prints is one of these, as JSON. */
-export type TrialLine = { readonly progress: string } | { readonly figures: Figures } | { readonly failure: string };
+export type TrialLine =
+  | { readonly progress: string }
+  | { readonly figures: Figures }
+  | { readonly failure: string };
 
 /** What a measurement works with. The system is not started yet. */
 export interface Stage<S extends System = System> extends Pick<Trial, "size" | "limitSeconds"> {

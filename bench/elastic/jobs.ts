@@ -1,4 +1,7 @@
-/** The tasks of `bench elastic`, and the script of its simulated model. The model counts all rounds, so no figure relies on the cluster's own word. */
+/**
+ * The tasks of `bench elastic`, and the script of its simulated model. The model counts all rounds,
+ * so no figure relies on the cluster's own word.
+ */
 import { setTimeout as pause } from "node:timers/promises";
 import type { TestCluster } from "@triad/testkit";
 import type { ChatRequest, ScriptedReply } from "../agents/simulated-model.ts";
@@ -42,20 +45,32 @@ export class Jobs {
     // Real rounds don't end in step with each other.
     if (job.thinkMs > 0) await pause(job.thinkMs * (0.5 + Math.random()));
     job.isAnswered = round >= job.rounds;
-    return job.isAnswered ? { text: "Done." } : { text: "", call: { id: `c${round}`, name: "read", input: { job: job.id, page: round } } };
+    return job.isAnswered
+      ? { text: "Done." }
+      : { text: "", call: { id: `c${round}`, name: "read", input: { job: job.id, page: round } } };
   };
 
   get open(): readonly Job[] {
     return this.all.filter(({ isAnswered }) => !isAnswered);
   }
 
-  async submit(cluster: TestCluster, count: number, rounds: number, thinkMs: number): Promise<readonly Job[]> {
+  async submit(
+    cluster: TestCluster,
+    count: number,
+    rounds: number,
+    thinkMs: number,
+  ): Promise<readonly Job[]> {
     const jobs = Array.from({ length: count }, (_, n): Job => {
       return { id: this.all.length + n, thinkMs, rounds, asked: 0, isAnswered: false, task: "" };
     });
     for (const job of jobs) this.all.push(job);
     await inTurns(jobs, async (job) => {
-      job.task = (await cluster.submit({ input: `Read job ${job.id} page 0.`, conversation: conversationOf(job) })).task;
+      job.task = (
+        await cluster.submit({
+          input: `Read job ${job.id} page 0.`,
+          conversation: conversationOf(job),
+        })
+      ).task;
     });
     return jobs;
   }

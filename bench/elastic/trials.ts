@@ -1,4 +1,7 @@
-/** The trials of `bench elastic`. They run in this order on one cluster, which begins with one worker. Each gives one row of the table. */
+/**
+ * The trials of `bench elastic`. They run in this order on one cluster, which begins with one
+ * worker. Each gives one row of the table.
+ */
 import { setTimeout as pause } from "node:timers/promises";
 import { eventually, type TestCluster } from "@triad/testkit";
 import { median, medianAndRange } from "../shared/statistics.ts";
@@ -28,22 +31,40 @@ const ROUNDS = 50;
 const HOUR_MS = 3_600_000;
 /** The load is doubled until the rounds per second grow by less than this. */
 const GAIN_MIN = 1.15;
-/** The best load and the overload take turns, because the speed of a shared host changes within minutes. */
+/**
+ * The best load and the overload take turns, because the speed of a shared host changes within
+ * minutes.
+ */
 const TURNS = 3;
-/** A later round costs more, because its prompt is longer. So both loads begin with new tasks, and the same rounds of them are measured. */
+/**
+ * A later round costs more, because its prompt is longer. So both loads begin with new tasks, and
+ * the same rounds of them are measured.
+ */
 const COMPARED = { from: 5, to: 20 } as const;
 
-async function triad({ cluster }: Trial, ...args: readonly string[]): Promise<{ readonly cut?: number }> {
-  const { code, stdout, stderr } = await cluster.cli([...args, "--data-dir", cluster.dataDir, "--json"], HOUR_MS);
+async function triad(
+  { cluster }: Trial,
+  ...args: readonly string[]
+): Promise<{ readonly cut?: number }> {
+  const { code, stdout, stderr } = await cluster.cli(
+    [...args, "--data-dir", cluster.dataDir, "--json"],
+    HOUR_MS,
+  );
   if (code !== 0) throw new Error(`triad ${args.join(" ")} failed: ${stderr}`);
   return JSON.parse(stdout) as { readonly cut?: number };
 }
 
-const until = (what: string, isSo: () => boolean): Promise<unknown> => eventually(what, isSo, { withinMs: HOUR_MS });
+const until = (what: string, isSo: () => boolean): Promise<unknown> =>
+  eventually(what, isSo, { withinMs: HOUR_MS });
 
 /** Keeps this many tasks open while `work` runs. */
-async function underLoad<T>({ cluster, jobs, thinkMs }: Trial, count: number, work: () => Promise<T>): Promise<T> {
-  const fill = (): Promise<unknown> => jobs.submit(cluster, Math.max(0, count - jobs.open.length), ROUNDS, thinkMs);
+async function underLoad<T>(
+  { cluster, jobs, thinkMs }: Trial,
+  count: number,
+  work: () => Promise<T>,
+): Promise<T> {
+  const fill = (): Promise<unknown> =>
+    jobs.submit(cluster, Math.max(0, count - jobs.open.length), ROUNDS, thinkMs);
   let isOver = false;
   await fill();
   const filling = async (): Promise<void> => {
@@ -64,7 +85,9 @@ export async function scaleUp(trial: Trial): Promise<Row> {
   jobs.onRound = (job, worker) => {
     if (since(job) >= 8 && since(job) <= 10) counts.set(worker, (counts.get(worker) ?? 0) + 1);
   };
-  await until("each task has made 10 rounds", () => own.every((job) => since(job) >= 10 || job.isAnswered));
+  await until("each task has made 10 rounds", () =>
+    own.every((job) => since(job) >= 10 || job.isAnswered),
+  );
   const sum = [...counts.values()].reduce((a, b) => a + b, 0);
   const shares = [...counts.values(), 0, 0, 0].slice(0, 3).map((count) => count / sum);
   return {
@@ -82,7 +105,9 @@ export function scaleDown(trial: Trial): Promise<Row> {
     const { cut: byScale = 0 } = await triad(trial, "scale", "workers", "1", "--drain", "5m");
     const { cut: byRestart = 0 } = await triad(trial, "restart", "--drain", "5m");
     const begun = jobs.open.map((job) => [job, job.asked] as const);
-    await until("each task has gone on", () => begun.every(([job, asked]) => job.asked > asked || job.isAnswered));
+    await until("each task has gone on", () =>
+      begun.every(([job, asked]) => job.asked > asked || job.isAnswered),
+    );
     const [cut, twice] = [byScale + byRestart, jobs.repeated - before];
     return {
       what: "from 3 workers to 1, and `triad restart`, with a drain of 5 minutes",
@@ -94,7 +119,10 @@ export function scaleDown(trial: Trial): Promise<Row> {
 }
 
 /** The milliseconds of each round that ends while `work` runs, and of the next two. */
-async function roundsDuring({ jobs }: Trial, work: () => Promise<unknown>): Promise<readonly number[]> {
+async function roundsDuring(
+  { jobs }: Trial,
+  work: () => Promise<unknown>,
+): Promise<readonly number[]> {
   const times: number[] = [];
   let lastMs = performance.now();
   jobs.onRound = () => {
@@ -112,13 +140,18 @@ async function roundsDuring({ jobs }: Trial, work: () => Promise<unknown>): Prom
 async function besideTasks<T>({ cluster, jobs }: Trial, work: () => Promise<T>): Promise<T> {
   let isOver = false;
   const running = async (): Promise<void> => {
-    while (!isOver) for (const { task } of await jobs.submit(cluster, 1, ROUNDS, 0)) await cluster.outcome(task, HOUR_MS);
+    while (!isOver)
+      for (const { task } of await jobs.submit(cluster, 1, ROUNDS, 0))
+        await cluster.outcome(task, HOUR_MS);
   };
   const [result] = await Promise.all([work().finally(() => (isOver = true)), running()]);
   return result;
 }
 
-/** The longest time between two rounds of the other tasks is the stall. They then run as long again, which shows the noise of the machine. */
+/**
+ * The longest time between two rounds of the other tasks is the stall. They then run as long again,
+ * which shows the noise of the machine.
+ */
 export async function deletion(trial: Trial): Promise<Row> {
   const { cluster, jobs, longRounds } = trial;
   await jobs.finish(cluster);
@@ -130,7 +163,9 @@ export async function deletion(trial: Trial): Promise<Row> {
     await until("the other tasks are under way", () => jobs.rounds > warm);
     const sinceMs = performance.now();
     const during = await roundsDuring(trial, async () => {
-      const { status } = await cluster.ask("DELETE", `/v1/conversations/${conversationOf(long)}`, { tryMs: HOUR_MS });
+      const { status } = await cluster.ask("DELETE", `/v1/conversations/${conversationOf(long)}`, {
+        tryMs: HOUR_MS,
+      });
       if (status >= 300) throw new Error(`the deletion was answered with ${status}`);
     });
     const tookMs = performance.now() - sinceMs;
@@ -180,7 +215,9 @@ async function rateOfNewTasks(trial: Trial, count: number): Promise<number> {
   );
 }
 
-/** The number of open tasks at which the cluster makes the most rounds a second, and those rounds. */
+/**
+ * The number of open tasks at which the cluster makes the most rounds a second, and those rounds.
+ */
 async function bestLoad(trial: Trial): Promise<{ readonly count: number; readonly rate: number }> {
   let best = { count: 0, rate: 0 };
   for (let count = trial.tasks, before = -1; best.rate > before * GAIN_MIN; count *= 2) {
@@ -196,7 +233,10 @@ async function bestLoad(trial: Trial): Promise<{ readonly count: number; readonl
   return best;
 }
 
-/** The cluster can carry the tasks that it serves at its best without a wait. Leaves ten times as many open. */
+/**
+ * The cluster can carry the tasks that it serves at its best without a wait. Leaves ten times as
+ * many open.
+ */
 export async function overload(trial: Trial): Promise<Row> {
   const { cluster, jobs, thinkMs } = trial;
   await triad(trial, "scale", "workers", "2");

@@ -1,6 +1,7 @@
 /**
- * Measures durable commits, one at a time. The leader's metric `triad_commit_seconds` covers the time from appending a proposal to its commit on a majority, as
- * precisely as the histogram's buckets allow. The client's time also includes HTTP, checks and the reply.
+ * Measures durable commits, one at a time. The leader's metric `triad_commit_seconds` covers the
+ * time from appending a proposal to its commit on a majority, as precisely as the histogram's
+ * buckets allow. The client's time also includes HTTP, checks and the reply.
  */
 import type { Load } from "../shared/load.ts";
 import { quantile } from "../shared/statistics.ts";
@@ -19,7 +20,8 @@ export interface Commit {
 export async function measureCommit(load: Load, leader: string, submits: number): Promise<Commit> {
   const one = async (): Promise<number> => {
     const chain = await load.submit(1, { url: leader });
-    await load.starts(chain.task, { url: leader }); // wait for its step's commit too, so that nothing else is in flight
+    // Wait for its step's commit too, so that nothing else is in flight.
+    await load.starts(chain.task, { url: leader });
     return chain.submitMs;
   };
   for (let n = 0; n < submits / 5; n++) await one(); // warm-up

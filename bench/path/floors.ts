@@ -1,6 +1,6 @@
 /**
- * Measures the lower bound for a commit on this machine: a request and its answer through nats-server, and a flush of a file. Each runs alone, with a
- * minimal client, before anything else.
+ * Measures the lower bound for a commit on this machine: a request and its answer through
+ * nats-server, and a flush of a file. Each runs alone, with a minimal client, before anything else.
  */
 import { closeSync, fdatasyncSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { connect, type Socket } from "node:net";
@@ -20,7 +20,10 @@ const PAYLOAD = Buffer.alloc(256, "x");
 const FLUSH_BYTES = 1024;
 const FILE_BYTES = 4 * 1024 * 1024;
 
-const floorOf = (samples: readonly number[]): Floor => ({ p50Ms: quantile(samples, 0.5), p99Ms: quantile(samples, 0.99) });
+const floorOf = (samples: readonly number[]): Floor => ({
+  p50Ms: quantile(samples, 0.5),
+  p99Ms: quantile(samples, 0.99),
+});
 
 /** Writes 1 KiB into a file whose blocks are already allocated, then calls fdatasync. */
 export function flushFloor(rounds: number): Floor {
@@ -44,7 +47,10 @@ export function flushFloor(rounds: number): Floor {
   }
 }
 
-/** Measures one request at a time between two threads with a connection each: client → server → responder and back. */
+/**
+ * Measures one request at a time between two threads with a connection each: client → server →
+ * responder and back.
+ */
 export async function natsFloor(rounds: number): Promise<Floor> {
   await using server = await NatsServer.start();
   const responder = new Worker(new URL(import.meta.url), { workerData: { natsPort: server.port } });

@@ -1,7 +1,9 @@
 /**
- * Records when each NATS message leaves and arrives, when a flush of the log begins and ends, and when a message goes to a step thread. It is preloaded into
- * every process of a cluster (`NODE_OPTIONS=--import=…`), so the product's code does not change. Times come from CLOCK_MONOTONIC, which all processes of a
- * machine share. Records stay in memory until the process ends, so that they cause no I/O during the measurement.
+ * Records when each NATS message leaves and arrives, when a flush of the log begins and ends, and
+ * when a message goes to a step thread. It is preloaded into every process of a cluster
+ * (`NODE_OPTIONS=--import=…`), so the product's code does not change. Times come from
+ * CLOCK_MONOTONIC, which all processes of a machine share. Records stay in memory until the process
+ * ends, so that they cause no I/O during the measurement.
  */
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
@@ -9,8 +11,8 @@ import { Socket } from "node:net";
 import { isMainThread, MessagePort } from "node:worker_threads";
 
 /**
- * The folder for the records: one file per process, with a line `<milliseconds> <event>` each. Events: `out SUBJECT`, `in SUBJECT`,
- * `write`, `sync`, `synced`, `post`.
+ * The folder for the records: one file per process, with a line `<milliseconds> <event>` each.
+ * Events: `out SUBJECT`, `in SUBJECT`, `write`, `sync`, `synced`, `post`.
  */
 const folder = process.env["HOP_PROBE_FOLDER"];
 /** Coordinators and workers have an id. Other processes are not part of a hop. */
@@ -32,7 +34,10 @@ function note(event: string): void {
 const PUBLISH = Buffer.from("PUB ");
 const LINE_END = 10;
 
-/** Records the NATS subjects in bytes that begin with a command. Clients always write whole commands. */
+/**
+ * Records the NATS subjects in bytes that begin with a command. Clients always write whole
+ * commands.
+ */
 function noteSent(bytes: Buffer): void {
   for (let at = bytes.indexOf(PUBLISH); at >= 0; ) {
     const end = bytes.indexOf(LINE_END, at);
@@ -100,7 +105,10 @@ function watchSockets(): void {
 
 function watchFlushes(): void {
   const { fdatasync, fdatasyncSync } = fs;
-  fs.fdatasync = ((descriptor: number, done: (error: NodeJS.ErrnoException | null) => void): void => {
+  fs.fdatasync = ((
+    descriptor: number,
+    done: (error: NodeJS.ErrnoException | null) => void,
+  ): void => {
     note("sync");
     fdatasync(descriptor, (error) => {
       note("synced");
@@ -117,7 +125,10 @@ function watchFlushes(): void {
 
 function watchThreads(): void {
   const { postMessage } = MessagePort.prototype;
-  MessagePort.prototype.postMessage = function (this: MessagePort, ...args: Parameters<typeof postMessage>): void {
+  MessagePort.prototype.postMessage = function (
+    this: MessagePort,
+    ...args: Parameters<typeof postMessage>
+  ): void {
     note("post");
     postMessage.apply(this, args);
   } as typeof postMessage;
@@ -128,6 +139,9 @@ if (folder !== undefined && isOnTheWay) {
   watchFlushes();
   watchThreads();
   process.on("exit", () => {
-    fs.writeFileSync(`${folder}/${name}.${process.pid}`, times.map((at, n) => `${at.toFixed(4)} ${events[n]}`).join("\n"));
+    fs.writeFileSync(
+      `${folder}/${name}.${process.pid}`,
+      times.map((at, n) => `${at.toFixed(4)} ${events[n]}`).join("\n"),
+    );
   });
 }

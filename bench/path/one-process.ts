@@ -1,6 +1,6 @@
 /**
- * Runs `triad dev` with the benchmark's team: one process and one disk, like the products it is compared with. Every step is on
- * disk before the next one begins.
+ * Runs `triad dev` with the benchmark's team: one process and one disk, like the products it is
+ * compared with. Every step is on disk before the next one begins.
  */
 import { spawn } from "node:child_process";
 import { join } from "node:path";
@@ -13,32 +13,68 @@ import { measureThroughput } from "./throughput.ts";
 const ROOT = join(import.meta.dirname, "..", "..");
 const READY_MS_MAX = 60_000;
 
-export async function measureOneProcess(folder: string, widths: readonly number[], amounts: Amounts): Promise<Peer> {
-  const args = ["dev", join(ROOT, "bench", "shared", "noop-team.ts"), "--data-dir", join(folder, "one-process")];
-  const child = spawn(process.execPath, [join(ROOT, "packages", "cli", "src", "main.ts"), ...args], {
-    stdio: ["ignore", "pipe", "ignore"],
-  });
+export async function measureOneProcess(
+  folder: string,
+  widths: readonly number[],
+  amounts: Amounts,
+): Promise<Peer> {
+  const args = [
+    "dev",
+    join(ROOT, "bench", "shared", "noop-team.ts"),
+    "--data-dir",
+    join(folder, "one-process"),
+  ];
+  const child = spawn(
+    process.execPath,
+    [join(ROOT, "packages", "cli", "src", "main.ts"), ...args],
+    {
+      stdio: ["ignore", "pipe", "ignore"],
+    },
+  );
   const ended = new Promise<void>((resolve) => child.once("close", () => resolve()));
   try {
     const url = await urlOf(child.stdout);
     child.stdout.resume(); // discard the line that it prints for each task
     using load = new Load([url]);
-    const { p50Ms, p99Ms, hop200OverHop2 } = await measureHandOff(load, amounts.peerChains, () => undefined);
+    const { p50Ms, p99Ms, hop200OverHop2 } = await measureHandOff(
+      load,
+      amounts.peerChains,
+      () => undefined,
+    );
     const stepsPerSecond: Record<string, number> = {};
-    const windows = { ...amounts, repetitions: 1, warmMs: amounts.peerWindowMs, windowMs: amounts.peerWindowMs };
+    const windows = {
+      ...amounts,
+      repetitions: 1,
+      warmMs: amounts.peerWindowMs,
+      windowMs: amounts.peerWindowMs,
+    };
     for (const width of widths)
-      stepsPerSecond[width] = (await measureThroughput(load, url, [{ name: "triad", pid: child.pid ?? 0 }], width, windows)).stepsPerSecond;
-    return { name: "Triad, triad dev (one process, one disk)", stepsPerSecond, hopP50Ms: p50Ms, hopP99Ms: p99Ms, hop200OverHop2 };
+      stepsPerSecond[width] = (
+        await measureThroughput(load, url, [{ name: "triad", pid: child.pid ?? 0 }], width, windows)
+      ).stepsPerSecond;
+    return {
+      name: "Triad, triad dev (one process, one disk)",
+      stepsPerSecond,
+      hopP50Ms: p50Ms,
+      hopP99Ms: p99Ms,
+      hop200OverHop2,
+    };
   } finally {
     child.kill("SIGTERM");
     await ended;
   }
 }
 
-export function urlOf(output: NodeJS.ReadableStream, withinMs: number = READY_MS_MAX): Promise<string> {
+export function urlOf(
+  output: NodeJS.ReadableStream,
+  withinMs: number = READY_MS_MAX,
+): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = "";
-    const late = setTimeout(() => reject(new Error(`triad dev was not ready within ${withinMs} ms`)), withinMs);
+    const late = setTimeout(
+      () => reject(new Error(`triad dev was not ready within ${withinMs} ms`)),
+      withinMs,
+    );
     const read = (piece: Buffer): void => {
       text += piece.toString("utf8");
       const url = /http:\S+/.exec(text)?.[0];

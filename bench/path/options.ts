@@ -74,5 +74,11 @@ export function readOptions(args: readonly string[]): PathOptions | undefined {
     },
   });
   if (values.help === true) return undefined;
-  return { quick: values.quick, json: values.json, peers: values.peers, failover: values.failover, amounts: values.quick ? QUICK : WHOLE };
+  return {
+    quick: values.quick,
+    json: values.json,
+    peers: values.peers,
+    failover: values.failover,
+    amounts: values.quick ? QUICK : WHOLE,
+  };
 }

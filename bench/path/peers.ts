@@ -1,7 +1,8 @@
 /**
- * Runs the benchmark's steps on one process of Triad, LangGraph.js and Restate. A shared machine changes its speed, so they take turns several times. The other
- * products' packages are not part of the workspace. `npm ci` installs them once into a cache folder from their own lockfile, without running install scripts. If that fails,
- * the result contains the reason.
+ * Runs the benchmark's steps on one process of Triad, LangGraph.js and Restate. A shared machine
+ * changes its speed, so they take turns several times. The other products' packages are not part of
+ * the workspace. `npm ci` installs them once into a cache folder from their own lockfile, without
+ * running install scripts. If that fails, the result contains the reason.
  */
 import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +15,9 @@ import { measureOneProcess } from "./one-process.ts";
 import type { Amounts } from "./options.ts";
 import type { Peer } from "./peer.ts";
 
-export type Peers = { readonly kind: "measured"; readonly peers: readonly Peer[] } | { readonly kind: "missing"; readonly why: string };
+export type Peers =
+  | { readonly kind: "measured"; readonly peers: readonly Peer[] }
+  | { readonly kind: "missing"; readonly why: string };
 
 const FROM = join(import.meta.dirname, "..", "peers");
 const CACHE = cacheOf("triad-bench-peers");
@@ -26,21 +29,41 @@ interface Program {
   /** Where LangGraph.js stores its checkpoints. */
   readonly saver?: string;
   readonly name: string;
-  /** Whether to run without a network. Restate would ask GitHub for its latest version, and no setting prevents that. */
+  /**
+   * Whether to run without a network. Restate would ask GitHub for its latest version, and no
+   * setting prevents that.
+   */
   readonly offline?: boolean;
 }
 
 const LANGGRAPH: readonly Program[] = [
-  { file: "langgraph.mjs", saver: "memory", name: "LangGraph.js, memory saver (one process, nothing on disk)" },
-  { file: "langgraph.mjs", saver: "sqlite-normal", name: "LangGraph.js, SQLite saver (one process, WAL, no fsync a step)" },
   {
-    ...{ file: "langgraph.mjs", saver: "sqlite-full" },
+    file: "langgraph.mjs",
+    saver: "memory",
+    name: "LangGraph.js, memory saver (one process, nothing on disk)",
+  },
+  {
+    file: "langgraph.mjs",
+    saver: "sqlite-normal",
+    name: "LangGraph.js, SQLite saver (one process, WAL, no fsync a step)",
+  },
+  {
+    file: "langgraph.mjs",
+    saver: "sqlite-full",
     name: "LangGraph.js, SQLite saver, synchronous=FULL, durability sync (one process, one disk)",
   },
 ];
-const RESTATE: Program = { file: "restate.mjs", name: "Restate, steps journaled by its server (two processes, one disk)", offline: true };
+const RESTATE: Program = {
+  file: "restate.mjs",
+  name: "Restate, steps journaled by its server (two processes, one disk)",
+  offline: true,
+};
 
-export async function measurePeers(widths: readonly number[], amounts: Amounts, say: (text: string) => void): Promise<Peers> {
+export async function measurePeers(
+  widths: readonly number[],
+  amounts: Amounts,
+  say: (text: string) => void,
+): Promise<Peers> {
   const folder = mkdtempSync(join(tmpdir(), "triad bench "));
   try {
     say("npm ci");
@@ -49,7 +72,9 @@ export async function measurePeers(widths: readonly number[], amounts: Amounts, 
     const own: Peer[] = [];
     const hasRestate = canBeOffline();
     if (!hasRestate) say(`skipped: can't create a network namespace: ${RESTATE.name}`);
-    const others = new Map([...LANGGRAPH, ...(hasRestate ? [RESTATE] : [])].map((program) => [program, [] as Peer[]]));
+    const others = new Map(
+      [...LANGGRAPH, ...(hasRestate ? [RESTATE] : [])].map((program) => [program, [] as Peer[]]),
+    );
     for (let round = 1; round <= amounts.repetitions; round++) {
       const fresh = mkdtempSync(join(folder, "round "));
       say(`round ${round} of ${amounts.repetitions}: triad dev`);
@@ -69,10 +94,16 @@ export async function measurePeers(widths: readonly number[], amounts: Amounts, 
 
 /** One peer with the medians of its rounds, or none if there was no round. */
 function medianOf(rounds: readonly Peer[]): readonly Peer[] {
-  const middle = (of: (peer: Peer) => number | undefined): number => median(rounds.map((peer) => of(peer) ?? Number.NaN));
+  const middle = (of: (peer: Peer) => number | undefined): number =>
+    median(rounds.map((peer) => of(peer) ?? Number.NaN));
   return rounds.slice(0, 1).map(({ name, stepsPerSecond }) => ({
     name,
-    stepsPerSecond: Object.fromEntries(Object.keys(stepsPerSecond).map((width) => [width, middle((peer) => peer.stepsPerSecond[width])])),
+    stepsPerSecond: Object.fromEntries(
+      Object.keys(stepsPerSecond).map((width) => [
+        width,
+        middle((peer) => peer.stepsPerSecond[width]),
+      ]),
+    ),
     rounds: rounds.map((peer) => peer.stepsPerSecond),
     hopP50Ms: middle((peer) => peer.hopP50Ms),
     hopP99Ms: middle((peer) => peer.hopP99Ms),
@@ -97,12 +128,23 @@ async function measureOne(
     widths: widths.flatMap((width) => [width, width]),
     windowMs: amounts.peerWindowMs,
   };
-  const [command = "", ...args] = [...(offline ? OFFLINE : []), process.execPath, file, JSON.stringify(order)];
+  const [command = "", ...args] = [
+    ...(offline ? OFFLINE : []),
+    process.execPath,
+    file,
+    JSON.stringify(order),
+  ];
   const output = await runIn(CACHE, command, args, RUN_MS_MAX);
   const { hopsMs, stepsPerSecond } = JSON.parse(output.trim().split("\n").at(-1) ?? "") as {
     readonly hopsMs: readonly (readonly number[])[];
     readonly stepsPerSecond: Readonly<Record<string, number>>;
   };
   const all = hopsMs.flat();
-  return { name, stepsPerSecond, hopP50Ms: quantile(all, 0.5), hopP99Ms: quantile(all, 0.99), hop200OverHop2: windowRatio(hopsMs) };
+  return {
+    name,
+    stepsPerSecond,
+    hopP50Ms: quantile(all, 0.5),
+    hopP99Ms: quantile(all, 0.99),
+    hop200OverHop2: windowRatio(hopsMs),
+  };
 }

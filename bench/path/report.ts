@@ -22,7 +22,15 @@ export function renderReport(results: PathResults): string {
   return `${[head.join("\n"), ...parts].join("\n\n")}\n`;
 }
 
-function mainTable({ floors, commit, handOff, throughput, watched, failover, busyFailover }: PathResults): string {
+function mainTable({
+  floors,
+  commit,
+  handOff,
+  throughput,
+  watched,
+  failover,
+  busyFailover,
+}: PathResults): string {
   const floor = (one: Floor): string => `p50 ${number(one.p50Ms)} · p99 ${number(one.p99Ms)}`;
   const rows = [
     ["floor: NATS request and answer, ms", floor(floors.nats), ""],
@@ -37,7 +45,11 @@ function mainTable({ floors, commit, handOff, throughput, watched, failover, bus
       `p50 ${number(commit.flush.p50Ms)} · p99 ${number(commit.flush.p99Ms)}`,
       "",
     ],
-    ["  ÷ (NATS p50 + fdatasync p50)", number(commit.inProcess.p50Ms / (floors.nats.p50Ms + floors.flush.p50Ms)), ""],
+    [
+      "  ÷ (NATS p50 + fdatasync p50)",
+      number(commit.inProcess.p50Ms / (floors.nats.p50Ms + floors.flush.p50Ms)),
+      "",
+    ],
     [
       `submit to 202 over HTTP at the leader, ms (${commit.submits})`,
       `p50 ${number(commit.submitP50Ms)} · p99 ${number(commit.submitP99Ms)}`,
@@ -48,7 +60,11 @@ function mainTable({ floors, commit, handOff, throughput, watched, failover, bus
       `p50 ${number(handOff.p50Ms)} · p99 ${number(handOff.p99Ms)}`,
       atMost(handOff.p50Ms, TARGETS.hopMs, "p50"),
     ],
-    ["hop 200 ÷ hop 2 (medians of 10 hops each)", number(handOff.hop200OverHop2), atMost(handOff.hop200OverHop2, TARGETS.hopRatio)],
+    [
+      "hop 200 ÷ hop 2 (medians of 10 hops each)",
+      number(handOff.hop200OverHop2),
+      atMost(handOff.hop200OverHop2, TARGETS.hopRatio),
+    ],
     ...[...throughput, watched].map((one) => [
       `steps/s, ${one.conversations} conversation${one.conversations === 1 ? "" : "s"}${one === watched ? WATCHED : ""} (median of ${one.windows.length})`,
       `${whole(one.stepsPerSecond)} · hop p50 ${number(one.hopP50Ms)} p99 ${number(one.hopP99Ms)} ms · ${number(one.commandsPerEntry)} commands per entry${one.elections === 0 ? "" : ` · ${one.elections} elections`}`,
@@ -69,7 +85,11 @@ function cpuTable({ throughput, watched }: PathResults): string {
   const names = Object.keys(throughput[0]?.cpuUsPerStep ?? {});
   const rows = [...throughput, watched].map((one: Throughput) => {
     const cells = names.map((name) => one.cpuUsPerStep[name] ?? Number.NaN);
-    return [`${one.conversations}${one === watched ? WATCHED : ""}`, ...cells.map(whole), whole(cells.reduce((a, b) => a + b, 0))];
+    return [
+      `${one.conversations}${one === watched ? WATCHED : ""}`,
+      ...cells.map(whole),
+      whole(cells.reduce((a, b) => a + b, 0)),
+    ];
   });
   return table(["CPU µs per step, by conversations", ...names, "all"], rows);
 }
@@ -82,7 +102,9 @@ function memoryTable({ rssIdleMib, anonymousIdleMib, throughput }: PathResults):
   ];
   const rows = [
     row("idle", rssIdleMib, anonymousIdleMib),
-    ...throughput.map(({ conversations, rssMib, anonymousMib }) => row(`after ${conversations} conversations`, rssMib, anonymousMib)),
+    ...throughput.map(({ conversations, rssMib, anonymousMib }) =>
+      row(`after ${conversations} conversations`, rssMib, anonymousMib),
+    ),
   ];
   return table(["RSS / anonymous MiB", ...names], rows);
 }
@@ -93,7 +115,9 @@ function peerTable({ peers, throughput, handOff }: PathResults): string {
   const widths = throughput.map(({ conversations }) => String(conversations));
   const own: Peer = {
     name: "Triad (3 coordinators, 2 workers, fsync on a majority)",
-    stepsPerSecond: Object.fromEntries(throughput.map(({ conversations, stepsPerSecond }) => [conversations, stepsPerSecond])),
+    stepsPerSecond: Object.fromEntries(
+      throughput.map(({ conversations, stepsPerSecond }) => [conversations, stepsPerSecond]),
+    ),
     hopP50Ms: handOff.p50Ms,
     hopP99Ms: handOff.p99Ms,
     hop200OverHop2: handOff.hop200OverHop2,
@@ -105,7 +129,16 @@ function peerTable({ peers, throughput, handOff }: PathResults): string {
     number(peer.hopP99Ms),
     number(peer.hop200OverHop2),
   ]);
-  return table(["same graph", ...widths.map((width) => `steps/s at ${width}`), "hop p50 ms", "p99", "hop 200 ÷ 2"], rows);
+  return table(
+    [
+      "same graph",
+      ...widths.map((width) => `steps/s at ${width}`),
+      "hop p50 ms",
+      "p99",
+      "hop 200 ÷ 2",
+    ],
+    rows,
+  );
 }
 
 function atMost(value: number, target: number, which = ""): string {
@@ -124,7 +157,14 @@ function whole(value: number): string {
 
 /** A Markdown table with padded cells, readable as plain text too. */
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const widths = head.map((_, column) => Math.max(...[head, ...rows].map((row) => (row[column] ?? "").length)));
-  const line = (row: readonly string[]): string => `| ${widths.map((width, column) => (row[column] ?? "").padEnd(width)).join(" | ")} |`;
-  return [line(head), `| ${widths.map((width) => "-".repeat(width)).join(" | ")} |`, ...rows.map(line)].join("\n");
+  const widths = head.map((_, column) =>
+    Math.max(...[head, ...rows].map((row) => (row[column] ?? "").length)),
+  );
+  const line = (row: readonly string[]): string =>
+    `| ${widths.map((width, column) => (row[column] ?? "").padEnd(width)).join(" | ")} |`;
+  return [
+    line(head),
+    `| ${widths.map((width) => "-".repeat(width)).join(" | ")} |`,
+    ...rows.map(line),
+  ].join("\n");
 }

@@ -1,4 +1,7 @@
-/** Runs all of `bench path` in an order that avoids interference: the lower bounds alone, then the cluster, then the other products. */
+/**
+ * Runs all of `bench path` in an order that avoids interference: the lower bounds alone, then the
+ * cluster, then the other products.
+ */
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { type ClusterView, TestCluster } from "@triad/testkit";
@@ -35,7 +38,11 @@ const TEAM = join(import.meta.dirname, "..", "shared", "noop-team.ts");
 const COORDINATORS = 3;
 const WORKERS = 2;
 
-export async function runPath(options: PathOptions, command: string, say: (text: string) => void): Promise<PathResults> {
+export async function runPath(
+  options: PathOptions,
+  command: string,
+  say: (text: string) => void,
+): Promise<PathResults> {
   const { amounts } = options;
   const startedMs = performance.now();
   const machine = describeMachine();
@@ -44,19 +51,35 @@ export async function runPath(options: PathOptions, command: string, say: (text:
   say("floors: NATS");
   const nats = await natsFloor(amounts.floorRounds);
   const cluster = await measureCluster(options, say);
-  const peers = options.peers ? await measurePeers(WIDTHS, amounts, (text) => say(`peers: ${text}`)) : null;
+  const peers = options.peers
+    ? await measurePeers(WIDTHS, amounts, (text) => say(`peers: ${text}`))
+    : null;
   const wallSeconds = Math.round((performance.now() - startedMs) / 1000);
   return { command, machine, floors: { nats, flush }, ...cluster, peers, wallSeconds };
 }
 
 type ClusterResults = Pick<
   PathResults,
-  "rssIdleMib" | "anonymousIdleMib" | "commit" | "handOff" | "throughput" | "watched" | "failover" | "busyFailover"
+  | "rssIdleMib"
+  | "anonymousIdleMib"
+  | "commit"
+  | "handOff"
+  | "throughput"
+  | "watched"
+  | "failover"
+  | "busyFailover"
 >;
 
-async function measureCluster({ amounts, failover }: PathOptions, say: (text: string) => void): Promise<ClusterResults> {
+async function measureCluster(
+  { amounts, failover }: PathOptions,
+  say: (text: string) => void,
+): Promise<ClusterResults> {
   say("starting the cluster");
-  await using cluster = await TestCluster.start({ team: TEAM, coordinators: COORDINATORS, workers: WORKERS });
+  await using cluster = await TestCluster.start({
+    team: TEAM,
+    coordinators: COORDINATORS,
+    workers: WORKERS,
+  });
   using load = new Load(cluster.info.http);
   const view = await cluster.steady();
   await pause(amounts.settleMs);
@@ -66,7 +89,9 @@ async function measureCluster({ amounts, failover }: PathOptions, say: (text: st
   const leader = view.coordinators.find(({ id }) => id === view.leader)?.http ?? "";
   say("commits with one in flight");
   const commit = await measureCommit(load, leader, amounts.submits);
-  const handOff = await measureHandOff(load, amounts.longChains, (text) => say(`hand-offs: ${text}`));
+  const handOff = await measureHandOff(load, amounts.longChains, (text) =>
+    say(`hand-offs: ${text}`),
+  );
   const throughput: Throughput[] = [];
   for (const width of WIDTHS) {
     say(`steps/s with ${width} conversations`);
@@ -74,12 +99,19 @@ async function measureCluster({ amounts, failover }: PathOptions, say: (text: st
   }
   say(`steps/s with ${WIDEST} conversations, a dashboard and Prometheus`);
   const follower = view.coordinators.find(({ id }) => id !== view.leader)?.http ?? "";
-  const watched = await whileWatched(follower, cluster.info.http, () => measureThroughput(load, leader, processes, WIDEST, amounts));
+  const watched = await whileWatched(follower, cluster.info.http, () =>
+    measureThroughput(load, leader, processes, WIDEST, amounts),
+  );
   const kill = (kills: number, conversations: number): Promise<Failover> | null =>
     failover
-      ? measureFailover(cluster, kills, conversations, (text) => say(`failover with ${conversations} conversations: ${text}`))
+      ? measureFailover(cluster, kills, conversations, (text) =>
+          say(`failover with ${conversations} conversations: ${text}`),
+        )
       : null;
-  const failovers = { failover: await kill(amounts.kills, 0), busyFailover: await kill(amounts.kills / 2, WIDEST) };
+  const failovers = {
+    failover: await kill(amounts.kills, 0),
+    busyFailover: await kill(amounts.kills / 2, WIDEST),
+  };
   say("stopping the cluster");
   return { rssIdleMib, anonymousIdleMib, commit, handOff, throughput, watched, ...failovers };
 }
@@ -91,7 +123,9 @@ function processesOf(cluster: TestCluster, view: ClusterView): readonly NamedPro
     { name: "nats", pid: pids.nats },
     ...view.coordinators
       .map(({ id, pid }) => ({ name: id === view.leader ? `leader ${id}` : `follower ${id}`, pid }))
-      .toSorted((a, b) => Number(b.name.startsWith("leader")) - Number(a.name.startsWith("leader"))),
+      .toSorted(
+        (a, b) => Number(b.name.startsWith("leader")) - Number(a.name.startsWith("leader")),
+      ),
     ...view.workers.map(({ id, pid }) => ({ name: `worker ${id}`, pid })),
     { name: "supervisor", pid: pids.supervisor },
   ];

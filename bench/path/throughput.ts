@@ -1,6 +1,7 @@
 /**
- * Measures committed steps per second for a number of concurrent conversations, and each process's processor time per step. The steps come from the
- * coordinators' own counter (`triad_steps_total`, which follows the log), not from the client.
+ * Measures committed steps per second for a number of concurrent conversations, and each process's
+ * processor time per step. The steps come from the coordinators' own counter (`triad_steps_total`,
+ * which follows the log), not from the client.
  */
 import { type Metrics, parseMetrics, total } from "@triad/client/metrics";
 import { CHAIN_HOPS, type Load } from "../shared/load.ts";
@@ -60,7 +61,10 @@ export async function measureThroughput(
     windows.push(((stepsOf(next) - stepsOf(last)) / (next.atMs - last.atMs)) * 1000);
     last = next;
   }
-  const memory = { rssMib: byName(processes, rssMib), anonymousMib: byName(processes, anonymousMib) };
+  const memory = {
+    rssMib: byName(processes, rssMib),
+    anonymousMib: byName(processes, anonymousMib),
+  };
   const hops = await busy.stop();
   const steps = stepsOf(last) - stepsOf(first);
   const commit = histogramGain(first.scrape, last.scrape, "triad_commit_seconds");
@@ -70,10 +74,13 @@ export async function measureThroughput(
     windows,
     hopP50Ms: quantile(hops, 0.5),
     hopP99Ms: quantile(hops, 0.99),
-    elections: (total(last.scrape, "triad_raft_term") ?? 0) - (total(first.scrape, "triad_raft_term") ?? 0),
+    elections:
+      (total(last.scrape, "triad_raft_term") ?? 0) - (total(first.scrape, "triad_raft_term") ?? 0),
     commandsPerEntry: steps / commit.count,
     commitP50Ms: commit.p50Ms,
-    cpuUsPerStep: Object.fromEntries(Object.entries(last.cpu).map(([name, us]) => [name, (us - (first.cpu[name] ?? 0)) / steps])),
+    cpuUsPerStep: Object.fromEntries(
+      Object.entries(last.cpu).map(([name, us]) => [name, (us - (first.cpu[name] ?? 0)) / steps]),
+    ),
     ...memory,
   };
 }

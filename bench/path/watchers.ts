@@ -4,7 +4,11 @@ import { setTimeout as pause } from "node:timers/promises";
 const SCRAPE_MS = 1_000;
 
 /** Rejects if one of the readers fails. */
-export async function whileWatched<T>(dashboard: string, scraped: readonly string[], measure: () => Promise<T>): Promise<T> {
+export async function whileWatched<T>(
+  dashboard: string,
+  scraped: readonly string[],
+  measure: () => Promise<T>,
+): Promise<T> {
   const ending = new AbortController();
   const { signal } = ending;
   const read = async (url: string): Promise<void> => {
@@ -17,7 +21,11 @@ export async function whileWatched<T>(dashboard: string, scraped: readonly strin
     throw new Error("the dashboard's events have ended");
   };
   const scrape = async (): Promise<never> => {
-    for (;;) await Promise.all([pause(SCRAPE_MS, undefined, { signal }), ...scraped.map((url) => read(`${url}/metrics`))]);
+    for (;;)
+      await Promise.all([
+        pause(SCRAPE_MS, undefined, { signal }),
+        ...scraped.map((url) => read(`${url}/metrics`)),
+      ]);
   };
   try {
     return await Promise.race([measure(), look(), scrape()]);

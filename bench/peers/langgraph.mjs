@@ -1,10 +1,12 @@
 /**
- * The benchmark's graph in LangGraph.js: two nodes that hand over to each other and set one fact each, with a checkpointer that writes after every step. Plain
- * JavaScript that runs in the cache folder with its packages, because nothing in the workspace may depend on them.
+ * The benchmark's graph in LangGraph.js: two nodes that hand over to each other and set one fact
+ * each, with a checkpointer that writes after every step. Plain JavaScript that runs in the cache
+ * folder with its packages, because nothing in the workspace may depend on them.
  *
  *     node langgraph.mjs '{"saver":"memory"|"sqlite-normal"|"sqlite-full","folder":…,"facts":16,"hops":100,"widths":[1,16],"windowMs":4000}'
  *
- * Prints one line of JSON: steps/s by width, the hop times of single chains, and hop 200 compared with hop 2.
+ * Prints one line of JSON: steps/s by width, the hop times of single chains, and hop 200 compared
+ * with hop 2.
  */
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
@@ -19,7 +21,10 @@ const State = Annotation.Root({
   facts: Annotation({ reducer: (before, delta) => ({ ...before, ...delta }), default: () => ({}) }),
 });
 
-/** When each step of a chain began. Kept outside the graph's state, so that it does not slow down the checkpoints. */
+/**
+ * When each step of a chain began. Kept outside the graph's state, so that it does not slow down
+ * the checkpoints.
+ */
 const starts = new Map();
 
 function graphOf(saver, hops) {
@@ -41,17 +46,23 @@ function graphOf(saver, hops) {
 const saverOf = (name) => {
   if (name === "memory") return new MemorySaver();
   const synchronous = name === "sqlite-full" ? "FULL" : "NORMAL";
-  return new SqliteSaver(new NodeSqlite(join(order.folder, `${name}-${randomUUID()}.db`), synchronous));
+  return new SqliteSaver(
+    new NodeSqlite(join(order.folder, `${name}-${randomUUID()}.db`), synchronous),
+  );
 };
 
-// With synchronous FULL, a step is on disk before the next one begins, as in Triad. Otherwise LangGraph's default.
+// With synchronous FULL, a step is on disk before the next one begins, as in Triad. Otherwise
+// LangGraph's default.
 const durability = order.saver === "sqlite-full" ? "sync" : "async";
 
 async function chain(graph, hops) {
   const thread = randomUUID();
   const began = [];
   starts.set(thread, began);
-  await graph.invoke({}, { configurable: { thread_id: thread }, recursionLimit: hops + 10, durability });
+  await graph.invoke(
+    {},
+    { configurable: { thread_id: thread }, recursionLimit: hops + 10, durability },
+  );
   starts.delete(thread);
   return began;
 }
@@ -78,4 +89,9 @@ const chains = [];
 for (let i = 0; i < order.longChains; i++) chains.push(await chain(long, order.longHops));
 const stepsPerSecond = {};
 for (const width of order.widths) stepsPerSecond[width] = await throughput(width);
-console.log(JSON.stringify({ hopsMs: chains.map((began) => began.slice(1).map((at, i) => at - began[i])), stepsPerSecond }));
+console.log(
+  JSON.stringify({
+    hopsMs: chains.map((began) => began.slice(1).map((at, i) => at - began[i])),
+    stepsPerSecond,
+  }),
+);

@@ -1,6 +1,9 @@
 import { DatabaseSync } from "node:sqlite";
 
-/** The parts of better-sqlite3 that SqliteSaver uses, on top of Node's own SQLite. Needs no native build, so it installs anywhere. */
+/**
+ * The parts of better-sqlite3 that SqliteSaver uses, on top of Node's own SQLite. Needs no native
+ * build, so it installs anywhere.
+ */
 export class NodeSqlite {
   #db;
   constructor(file, synchronous) {

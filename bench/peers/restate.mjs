@@ -1,10 +1,13 @@
 /**
- * The benchmark's steps in Restate: one handler whose steps set one fact each. The server writes each step to its journal on disk before the next one begins.
- * This is Restate's fastest way; a call to another service for each step would cost more. Plain JavaScript that runs in the cache folder with its packages.
+ * The benchmark's steps in Restate: one handler whose steps set one fact each. The server writes
+ * each step to its journal on disk before the next one begins. This is Restate's fastest way; a
+ * call to another service for each step would cost more. Plain JavaScript that runs in the cache
+ * folder with its packages.
  *
  *     node restate.mjs '{"folder":…,"facts":16,"hops":100,"longHops":210,"longChains":5,"widths":[1,16],"windowMs":4000}'
  *
- * Prints one line of JSON, like langgraph.mjs. The server listens only on loopback and sends no usage data.
+ * Prints one line of JSON, like langgraph.mjs. The server listens only on loopback and sends no
+ * usage data.
  */
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
@@ -45,20 +48,31 @@ const freePort = () =>
     });
   });
 
-const [ingress, admin, fabric, service] = [await freePort(), await freePort(), await freePort(), await freePort()];
-const serverPackage = createRequire(import.meta.url).resolve(`@restatedev/restate-server-${process.platform}-${process.arch}/package.json`);
-const server = spawn(join(serverPackage, "..", "bin", "restate-server"), ["--base-dir", join(order.folder, "restate")], {
-  env: {
-    PATH: process.env.PATH,
-    RESTATE_DISABLE_TELEMETRY: "true",
-    RESTATE_LISTEN_MODE: "tcp",
-    RESTATE_BIND_ADDRESS: `127.0.0.1:${fabric}`,
-    RESTATE_INGRESS__BIND_ADDRESS: `127.0.0.1:${ingress}`,
-    RESTATE_ADMIN__BIND_ADDRESS: `127.0.0.1:${admin}`,
-    RUST_LOG: "error",
+const [ingress, admin, fabric, service] = [
+  await freePort(),
+  await freePort(),
+  await freePort(),
+  await freePort(),
+];
+const serverPackage = createRequire(import.meta.url).resolve(
+  `@restatedev/restate-server-${process.platform}-${process.arch}/package.json`,
+);
+const server = spawn(
+  join(serverPackage, "..", "bin", "restate-server"),
+  ["--base-dir", join(order.folder, "restate")],
+  {
+    env: {
+      PATH: process.env.PATH,
+      RESTATE_DISABLE_TELEMETRY: "true",
+      RESTATE_LISTEN_MODE: "tcp",
+      RESTATE_BIND_ADDRESS: `127.0.0.1:${fabric}`,
+      RESTATE_INGRESS__BIND_ADDRESS: `127.0.0.1:${ingress}`,
+      RESTATE_ADMIN__BIND_ADDRESS: `127.0.0.1:${admin}`,
+      RUST_LOG: "error",
+    },
+    stdio: ["ignore", "ignore", "inherit"],
   },
-  stdio: ["ignore", "ignore", "inherit"],
-});
+);
 process.once("exit", () => server.kill("SIGKILL"));
 
 async function untilReady() {
@@ -115,5 +129,10 @@ const chains = [];
 for (let i = 0; i < order.longChains; i++) chains.push(await run(order.longHops));
 const stepsPerSecond = {};
 for (const width of order.widths) stepsPerSecond[width] = await throughput(width);
-console.log(JSON.stringify({ hopsMs: chains.map((began) => began.slice(1).map((at, i) => at - began[i])), stepsPerSecond }));
+console.log(
+  JSON.stringify({
+    hopsMs: chains.map((began) => began.slice(1).map((at, i) => at - began[i])),
+    stepsPerSecond,
+  }),
+);
 process.exit(0);

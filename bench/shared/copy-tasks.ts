@@ -1,20 +1,39 @@
-/** Adds copies of a waiting task to the state of a coordinator that does not run. That takes a tenth of the time of submitting them. */
+/**
+ * Adds copies of a waiting task to the state of a coordinator that does not run. That takes a tenth
+ * of the time of submitting them.
+ */
 import { spaceOf } from "@triad/protocol";
 import { StateCheckpoints } from "../../packages/coordinator/src/leader/state-checkpoints.ts";
 import { StateStore } from "../../packages/coordinator/src/log/disk/state-store.ts";
 import { addToShare } from "../../packages/coordinator/src/rules/state/accounts/shares.ts";
 import { spaceAt } from "../../packages/coordinator/src/rules/state/accounts/spaces.ts";
 import { keys } from "../../packages/coordinator/src/rules/state/records/keys.ts";
-import type { StateRecord, TaskRecord } from "../../packages/coordinator/src/rules/state/records/records.ts";
+import type {
+  StateRecord,
+  TaskRecord,
+} from "../../packages/coordinator/src/rules/state/records/records.ts";
 import { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
 import { sha256 } from "../../packages/coordinator/src/sha256.ts";
 
 const PER_CHECKPOINT = 2_000;
 
-function recordsOf(state: StateStore, { id, conversation, key }: TaskRecord): readonly (readonly [string, StateRecord])[] {
-  const single = [keys.task(id), keys.rest(id), keys.input(id), keys.taskEventPage(id, 0), keys.journal(id, 1, 0)];
+function recordsOf(
+  state: StateStore,
+  { id, conversation, key }: TaskRecord,
+): readonly (readonly [string, StateRecord])[] {
+  const single = [
+    keys.task(id),
+    keys.rest(id),
+    keys.input(id),
+    keys.taskEventPage(id, 0),
+    keys.journal(id, 1, 0),
+  ];
   single.push(keys.conversation(conversation), keys.idempotency(key ?? ""));
-  const listed = [keys.allEffects(id), keys.events(conversation), keys.conversationTasks(conversation)];
+  const listed = [
+    keys.allEffects(id),
+    keys.events(conversation),
+    keys.conversationTasks(conversation),
+  ];
   const found = single.map((name) => [name, state.get(name) ?? missing(name)] as const);
   return [...found, ...listed.flatMap((prefix) => [...state.list(prefix)])];
 }
@@ -45,16 +64,26 @@ export async function copyTasks(folder: string, from: number, to: number): Promi
     const count = Math.min(PER_CHECKPOINT, to - n);
     for (const end = n + count; n < end; n++) {
       const number = `${String(n).padStart(26, "0")}@${space}`;
-      const names = new Map([task.id, task.conversation, task.key ?? ""].map((name, i) => [name, `${"tck"[i]}-${number}`]));
+      const names = new Map(
+        [task.id, task.conversation, task.key ?? ""].map((name, i) => [
+          name,
+          `${"tck"[i]}-${number}`,
+        ]),
+      );
       const pairs = [...names];
       for (const [key, record] of records) {
-        const [before, after] = pairs.findLast(([name]) => key.includes(`/${name}`)) ?? missing(key);
+        const [before, after] =
+          pairs.findLast(([name]) => key.includes(`/${name}`)) ?? missing(key);
         tx.put(key.replace(before, after), renamed(record, names));
       }
     }
     const meta = tx.meta();
     const own = spaceAt(tx, space, meta.at);
-    tx.put(keys.meta, { ...meta, running: meta.running + count, resting: (meta.resting ?? 0) + count });
+    tx.put(keys.meta, {
+      ...meta,
+      running: meta.running + count,
+      resting: (meta.resting ?? 0) + count,
+    });
     tx.put(keys.space(space), { ...own, tasks: own.tasks + count });
     addToShare(tx, space, { open: count, resting: count, forPeople: count });
     state.commit(tx.writes(), state.applied);

@@ -1,6 +1,6 @@
 /**
- * Generates load through the HTTP API over persistent connections. Each conversation is a chain of no-op steps. The chains are long, so that there is only one
- * HTTP request per hundred steps or so.
+ * Generates load through the HTTP API over persistent connections. Each conversation is a chain of
+ * no-op steps. The chains are long, so that there is only one HTTP request per hundred steps or so.
  */
 import { randomUUID } from "node:crypto";
 import { Agent, request } from "node:http";
@@ -56,8 +56,8 @@ export class Load implements Disposable {
   }
 
   /**
-   * Sends a request. A coordinator may close an idle connection just as it is reused. Then this repeats the request once, which is safe here because
-   * every write has an idempotency key.
+   * Sends a request. A coordinator may close an idle connection just as it is reused. Then this
+   * repeats the request once, which is safe here because every write has an idempotency key.
    */
   async ask(method: string, url: string, options: AskOptions = {}): Promise<HttpAnswer> {
     try {
@@ -81,49 +81,81 @@ export class Load implements Disposable {
     sent.once("response", (answer) => {
       const chunks: Buffer[] = [];
       answer.on("data", (chunk: Buffer) => chunks.push(chunk));
-      answer.once("end", () => resolve({ status: answer.statusCode ?? 0, text: Buffer.concat(chunks).toString("utf8") }));
+      answer.once("end", () =>
+        resolve({ status: answer.statusCode ?? 0, text: Buffer.concat(chunks).toString("utf8") }),
+      );
       answer.once("error", reject);
     });
-    sent.once("timeout", () => sent.destroy(new Error(`${method} ${url}: no answer in ${REQUEST_MS_MAX} ms`)));
+    sent.once("timeout", () =>
+      sent.destroy(new Error(`${method} ${url}: no answer in ${REQUEST_MS_MAX} ms`)),
+    );
     sent.once("error", reject);
     sent.end(body === undefined ? undefined : JSON.stringify(body));
     return promise;
   }
 
   /** Submits a chain, in a new conversation unless one is given. */
-  async submit(hops: number, options: { readonly url?: string; readonly conversation?: string } = {}): Promise<Chain> {
+  async submit(
+    hops: number,
+    options: { readonly url?: string; readonly conversation?: string } = {},
+  ): Promise<Chain> {
     const { url = this.nextUrl(), conversation } = options;
     const order: NoopOrder = { hops, facts: FACTS };
-    const given = { input: JSON.stringify(order), requires: { passing: 1 }, maxTransitions: hops, idempotencyKey: randomUUID() };
+    const given = {
+      input: JSON.stringify(order),
+      requires: { passing: 1 },
+      maxTransitions: hops,
+      idempotencyKey: randomUUID(),
+    };
     const body = conversation === undefined ? given : { ...given, conversation };
     const from = performance.now();
     let answer = await this.ask("POST", `${url}/v1/tasks`, { body });
-    // If the leader is lost under load, the answer is only late. The idempotency key makes a retry safe.
+    // If the leader is lost under load, the answer is only late. The idempotency key makes a retry
+    // safe.
     while (answer.status === 503 && performance.now() - from < RETRY_MS_MAX) {
       await new Promise((resolve) => setTimeout(resolve, RETRY_PAUSE_MS));
       answer = await this.ask("POST", `${this.nextUrl()}/v1/tasks`, { body });
     }
     const submitMs = performance.now() - from;
-    if (answer.status !== 202 && answer.status !== 200) throw new Error(`submit: ${answer.status} ${answer.text.slice(0, 300)}`);
-    const accepted = JSON.parse(answer.text) as { readonly task: string; readonly conversation: string };
+    if (answer.status !== 202 && answer.status !== 200)
+      throw new Error(`submit: ${answer.status} ${answer.text.slice(0, 300)}`);
+    const accepted = JSON.parse(answer.text) as {
+      readonly task: string;
+      readonly conversation: string;
+    };
     return { task: accepted.task, conversation: accepted.conversation, submitMs };
   }
 
   /** Waits for the end of the task and returns when each committed step began, in nanoseconds. */
-  async starts(task: string, options: { readonly url?: string; readonly signal?: AbortSignal } = {}): Promise<readonly bigint[]> {
+  async starts(
+    task: string,
+    options: { readonly url?: string; readonly signal?: AbortSignal } = {},
+  ): Promise<readonly bigint[]> {
     const { url = this.nextUrl(), signal } = options;
     for (;;) {
-      const answer = await this.ask("GET", `${url}/v1/tasks/${task}?wait=60s`, signal === undefined ? {} : { signal });
+      const answer = await this.ask(
+        "GET",
+        `${url}/v1/tasks/${task}?wait=60s`,
+        signal === undefined ? {} : { signal },
+      );
       if (answer.status === 503) continue;
-      if (answer.status !== 200) throw new Error(`task ${task}: ${answer.status} ${answer.text.slice(0, 300)}`);
-      const view = JSON.parse(answer.text) as { readonly status: string; readonly steps: readonly { readonly output: string }[] };
+      if (answer.status !== 200)
+        throw new Error(`task ${task}: ${answer.status} ${answer.text.slice(0, 300)}`);
+      const view = JSON.parse(answer.text) as {
+        readonly status: string;
+        readonly steps: readonly { readonly output: string }[];
+      };
       if (view.status === "running") continue;
-      if (view.status !== "completed") throw new Error(`task ${task} ended as ${view.status}: ${answer.text.slice(0, 300)}`);
+      if (view.status !== "completed")
+        throw new Error(`task ${task} ended as ${view.status}: ${answer.text.slice(0, 300)}`);
       return view.steps.map((step) => BigInt(step.output));
     }
   }
 
-  /** Keeps this many conversations busy with one chain after the other until `stop()`, which cancels the running chains. */
+  /**
+   * Keeps this many conversations busy with one chain after the other until `stop()`, which cancels
+   * the running chains.
+   */
   keepBusy(conversations: number, hops: number): Busy {
     const stopping = new AbortController();
     const hopsMs: number[] = [];

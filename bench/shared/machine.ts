@@ -12,7 +12,10 @@ export interface Machine {
   readonly natsServer: string;
   /** The file system of the data folders. */
   readonly fileSystem: string;
-  /** The number of runnable processes over the last minute before the benchmark began. Other work slows down every result. */
+  /**
+   * The number of runnable processes over the last minute before the benchmark began. Other work
+   * slows down every result.
+   */
   readonly loadAverage: number;
   readonly commit: string;
   readonly at: string;
@@ -35,7 +38,11 @@ export function describeMachine(): Machine {
 }
 
 function firstLine(command: string, args: readonly string[], path: string): string {
-  const { stdout } = spawnSync(command, args, { cwd: import.meta.dirname, encoding: "utf8", env: { ...process.env, PATH: path } });
+  const { stdout } = spawnSync(command, args, {
+    cwd: import.meta.dirname,
+    encoding: "utf8",
+    env: { ...process.env, PATH: path },
+  });
   return stdout?.split("\n")[0]?.trim() || "unknown";
 }
 

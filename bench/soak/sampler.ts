@@ -1,4 +1,7 @@
-/** Measures a running cluster's resources from outside: the files in its folder, and its processes in /proc (Linux). */
+/**
+ * Measures a running cluster's resources from outside: the files in its folder, and its processes
+ * in /proc (Linux).
+ */
 import { type Dirent, lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterInfo, ClusterView } from "@triad/testkit";
@@ -9,13 +12,25 @@ export type Sample = { readonly seconds: number } & Readonly<Record<string, numb
 
 const MIB = 1024 * 1024;
 const BLOCK_BYTES = 512;
-/** The folders of a coordinator with their own curve. Everything else is `other`: process logs, identity, pid files. */
+/**
+ * The folders of a coordinator with their own curve. Everything else is `other`: process logs,
+ * identity, pid files.
+ */
 const PARTS = ["log", "state", "chunks"] as const;
 
-/** Disk use in MiB by part, over all coordinators. Counts blocks, not file lengths, because LMDB's file is sparse. */
-export function diskMib(dataDir: string, coordinators: readonly string[]): Readonly<Record<string, number>> {
+/**
+ * Disk use in MiB by part, over all coordinators. Counts blocks, not file lengths, because LMDB's
+ * file is sparse.
+ */
+export function diskMib(
+  dataDir: string,
+  coordinators: readonly string[],
+): Readonly<Record<string, number>> {
   const total = bytesOf(dataDir);
-  const parts = PARTS.map((part) => [part, coordinators.reduce((sum, id) => sum + bytesOf(join(dataDir, id, part)), 0)] as const);
+  const parts = PARTS.map(
+    (part) =>
+      [part, coordinators.reduce((sum, id) => sum + bytesOf(join(dataDir, id, part)), 0)] as const,
+  );
   const other = total - parts.reduce((sum, [, bytes]) => sum + bytes, 0);
   const all = [["total", total], ...parts, ["other", other]] as const;
   return Object.fromEntries(all.map(([part, bytes]) => [`disk ${part}, MiB`, bytes / MIB]));
@@ -39,7 +54,8 @@ function entriesOf(folder: string): readonly Dirent[] {
   }
 }
 
-const isGone = (error: unknown): boolean => error instanceof Error && "code" in error && error.code === "ENOENT";
+const isGone = (error: unknown): boolean =>
+  error instanceof Error && "code" in error && error.code === "ENOENT";
 
 export function processesOf(info: ClusterInfo, view: ClusterView): readonly NamedProcess[] {
   return [
@@ -51,9 +67,15 @@ export function processesOf(info: ClusterInfo, view: ClusterView): readonly Name
 }
 
 /** Memory and open file descriptors of each process. */
-export function processCurves(processes: readonly NamedProcess[]): Readonly<Record<string, number>> {
+export function processCurves(
+  processes: readonly NamedProcess[],
+): Readonly<Record<string, number>> {
   const rss = processes.map(({ name, pid }) => [`RSS ${name}, MiB`, rssMib(pid)] as const);
-  const anonymous = processes.map(({ name, pid }) => [`anonymous ${name}, MiB`, anonymousMib(pid)] as const);
-  const open = processes.map(({ name, pid }) => [`descriptors ${name}`, entriesOf(`/proc/${pid}/fd`).length] as const);
+  const anonymous = processes.map(
+    ({ name, pid }) => [`anonymous ${name}, MiB`, anonymousMib(pid)] as const,
+  );
+  const open = processes.map(
+    ({ name, pid }) => [`descriptors ${name}`, entriesOf(`/proc/${pid}/fd`).length] as const,
+  );
   return Object.fromEntries([...rss, ...anonymous, ...open]);
 }

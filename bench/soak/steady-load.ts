@@ -1,6 +1,7 @@
 /**
- * Generates a constant load for hours. Each client runs one task at a time and starts them at a fixed interval, so a slow machine does not increase the load. A
- * conversation has a few tasks and is then left to retention. Some tasks have an idempotency key, some a large output.
+ * Generates a constant load for hours. Each client runs one task at a time and starts them at a
+ * fixed interval, so a slow machine does not increase the load. A conversation has a few tasks and
+ * is then left to retention. Some tasks have an idempotency key, some a large output.
  */
 import { randomUUID } from "node:crypto";
 import type { Load } from "../shared/load.ts";
@@ -55,7 +56,11 @@ export class SteadyLoad {
     }
   }
 
-  async #task(conversation: string | undefined, outputBytes: number, keyed: boolean): Promise<string> {
+  async #task(
+    conversation: string | undefined,
+    outputBytes: number,
+    keyed: boolean,
+  ): Promise<string> {
     const order: SoakOrder = { hops: HOPS, outputBytes };
     const accepted = (await this.#asked("POST", "/v1/tasks", {
       input: JSON.stringify(order),
@@ -70,9 +75,13 @@ export class SteadyLoad {
       };
       if (view.status === "running") continue;
       if (view.status !== "completed")
-        throw new Error(`task ${accepted.task} ended as ${view.status}: ${JSON.stringify(view).slice(0, 300)}`);
+        throw new Error(
+          `task ${accepted.task} ended as ${view.status}: ${JSON.stringify(view).slice(0, 300)}`,
+        );
       if ((view.output?.length ?? 0) < outputBytes)
-        throw new Error(`task ${accepted.task}: an output of ${view.output?.length} bytes, not ${outputBytes}`);
+        throw new Error(
+          `task ${accepted.task}: an output of ${view.output?.length} bytes, not ${outputBytes}`,
+        );
       this.ended.push(accepted.task);
       return accepted.conversation;
     }
@@ -82,7 +91,11 @@ export class SteadyLoad {
   async #asked(method: string, path: string, body?: object): Promise<unknown> {
     const fromMs = performance.now();
     for (;;) {
-      const answer = await this.#load.ask(method, `${this.#load.nextUrl()}${path}`, body === undefined ? {} : { body });
+      const answer = await this.#load.ask(
+        method,
+        `${this.#load.nextUrl()}${path}`,
+        body === undefined ? {} : { body },
+      );
       if (answer.status === 200 || answer.status === 202) return JSON.parse(answer.text);
       const again = answer.status === 503 || answer.status === 429;
       if (!again || performance.now() - fromMs > RETRY_MS_MAX)
@@ -92,8 +105,8 @@ export class SteadyLoad {
   }
 
   /**
-   * The number of ended tasks that the cluster still has. Retention removes the oldest first, so a binary search finds the first one left. Answers of a
-   * follower can be slightly outdated.
+   * The number of ended tasks that the cluster still has. Retention removes the oldest first, so a
+   * binary search finds the first one left. Answers of a follower can be slightly outdated.
    */
   async kept(): Promise<number> {
     const ended = this.ended.length;
@@ -101,7 +114,10 @@ export class SteadyLoad {
     let there = ended;
     while (gone < there) {
       const middle = Math.floor((gone + there) / 2);
-      const { status, text } = await this.#load.ask("GET", `${this.#load.nextUrl()}/v1/tasks/${this.ended[middle]}`);
+      const { status, text } = await this.#load.ask(
+        "GET",
+        `${this.#load.nextUrl()}/v1/tasks/${this.ended[middle]}`,
+      );
       if (status === 404) gone = middle + 1;
       else if (status === 200) there = middle;
       else if (status === 503) await sleep(RETRY_PAUSE_MS);

@@ -1,5 +1,6 @@
 /**
- * Decides whether a curve keeps growing, based on the last half of the run. Before that, caches fill up and LMDB's file, which never shrinks, reaches its size.
+ * Decides whether a curve keeps growing, based on the last half of the run. Before that, caches
+ * fill up and LMDB's file, which never shrinks, reaches its size.
  */
 
 export interface Curve {
@@ -13,7 +14,9 @@ export interface Verdict {
   /** The mean values. */
   readonly firstThird: number;
   readonly lastThird: number;
-  /** The slope of the least-squares line through the last half, multiplied by that half's duration. */
+  /**
+   * The slope of the least-squares line through the last half, multiplied by that half's duration.
+   */
   readonly growth: number;
   /** The largest growth that counts as flat; see RULE. */
   readonly allowed: number;
@@ -24,7 +27,10 @@ export interface Verdict {
 const SHARE_MAX = 0.1;
 /** Second, a multiple of the samples' standard deviation about the line. */
 const SCATTER_MAX = 2;
-/** Third, an absolute limit by the start of the curve's name: a segment of the log, the garbage between two full collections, or a few connections. */
+/**
+ * Third, an absolute limit by the start of the curve's name: a segment of the log, the garbage
+ * between two full collections, or a few connections.
+ */
 const FLOORS: readonly (readonly [prefix: string, floor: number])[] = [
   ["disk", 2],
   ["RSS nats", 8],
@@ -58,7 +64,10 @@ export function judge({ name, seconds, values }: Curve): Verdict {
   };
 }
 
-function line(x: readonly number[], y: readonly number[]): { readonly slope: number; readonly scatter: number } {
+function line(
+  x: readonly number[],
+  y: readonly number[],
+): { readonly slope: number; readonly scatter: number } {
   const [mx, my] = [mean(x), mean(y)];
   const spread = sum(x.map((one) => (one - mx) ** 2));
   const slope = spread === 0 ? 0 : sum(x.map((one, i) => (one - mx) * ((y[i] ?? 0) - my))) / spread;

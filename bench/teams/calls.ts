@@ -1,5 +1,15 @@
-/** The team of `bench calls`: two agents hand over to each other, one calls another again and again, and one calls a hundred at once. */
-import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition, type Turn } from "@triad/agent-worker";
+/**
+ * The team of `bench calls`: two agents hand over to each other, one calls another again and again,
+ * and one calls a hundred at once.
+ */
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type TeamDefinition,
+  type Turn,
+} from "@triad/agent-worker";
 
 export const READERS = 100;
 
@@ -14,7 +24,9 @@ const agent = (name: string, step: (turn: Turn) => StepResult | Promise<StepResu
   });
 
 const pass = (other: string) => (turn: Turn) =>
-  turn.step < Number(turn.input) ? turn.handoff({ to: other, output: "on" }) : turn.finish({ output: "done" });
+  turn.step < Number(turn.input)
+    ? turn.handoff({ to: other, output: "on" })
+    : turn.finish({ output: "done" });
 
 /** The input is the number of calls, one after the other. */
 async function call(turn: Turn): Promise<StepResult> {
@@ -22,9 +34,15 @@ async function call(turn: Turn): Promise<StepResult> {
   return turn.finish({ output: "done" });
 }
 
-/** The input is the time in milliseconds that the slowest reader takes. The others take less, evenly spread. */
+/**
+ * The input is the time in milliseconds that the slowest reader takes. The others take less, evenly
+ * spread.
+ */
 async function askAll(turn: Turn): Promise<StepResult> {
-  const calls = Array.from({ length: READERS }, (_, i) => ({ to: `reader-${i}`, input: `${(Number(turn.input) * (i + 1)) / READERS}` }));
+  const calls = Array.from({ length: READERS }, (_, i) => ({
+    to: `reader-${i}`,
+    input: `${(Number(turn.input) * (i + 1)) / READERS}`,
+  }));
   const answers = await turn.fanOut(calls, { atOnce: READERS });
   return turn.finish({ output: String(answers.length) });
 }

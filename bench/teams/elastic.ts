@@ -1,4 +1,6 @@
-/** The team of `bench elastic`: one agent with instructions. Its tool says which worker has run it. */
+/**
+ * The team of `bench elastic`: one agent with instructions. Its tool says which worker has run it.
+ */
 import { defineAgent, defineTeam, defineTool, type TeamDefinition } from "@triad/agent-worker";
 import { z } from "zod";
 
@@ -11,6 +13,13 @@ const read = defineTool({
 const team: TeamDefinition = defineTeam({
   name: "elastic",
   model: `openai-compatible:${process.env["BENCH_MODEL_URL"]}#simulated`,
-  agents: [defineAgent({ name: "reader", instructions: "Read all pages.", tools: { read }, roundsMax: 1_000_000 })],
+  agents: [
+    defineAgent({
+      name: "reader",
+      instructions: "Read all pages.",
+      tools: { read },
+      roundsMax: 1_000_000,
+    }),
+  ],
 });
 export default team;

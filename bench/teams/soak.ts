@@ -1,8 +1,16 @@
 /**
- * The team of `bench soak`: two agents that hand over and set one fact, as in `bench path`. The last step can return a large text, which is stored in chunks.
- * All large texts differ, so that each has its own chunk.
+ * The team of `bench soak`: two agents that hand over and set one fact, as in `bench path`. The
+ * last step can return a large text, which is stored in chunks. All large texts differ, so that
+ * each has its own chunk.
  */
-import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition, type Turn } from "@triad/agent-worker";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type TeamDefinition,
+  type Turn,
+} from "@triad/agent-worker";
 
 /** A task's input, as JSON. */
 export interface SoakOrder {
@@ -32,5 +40,9 @@ const agent = (name: string, other: string): AgentConfig =>
     step: (turn) => pass(turn, other),
   });
 
-const team: TeamDefinition = defineTeam({ name: "soak", skills: ["passing"], agents: [agent("ping", "pong"), agent("pong", "ping")] });
+const team: TeamDefinition = defineTeam({
+  name: "soak",
+  skills: ["passing"],
+  agents: [agent("ping", "pong"), agent("pong", "ping")],
+});
 export default team;

@@ -7,7 +7,9 @@ const team: TeamDefinition = defineTeam({
   name: "survey",
   agents: [
     defineAgent({
-      ...{ name: "asker", prompt, concurrency: 1_024 },
+      name: "asker",
+      prompt,
+      concurrency: 1_024,
       step: async (turn) => turn.finish({ output: await turn.ask(`How was ${turn.input}?`) }),
     }),
     defineAgent({ name: "clerk", prompt, step: (turn) => turn.finish({ output: "Hello." }) }),

@@ -93,7 +93,12 @@ services:
   prometheus:
     image: prom/prometheus:v3.5.0
     restart: unless-stopped
-    command: ["--config.file=/etc/prometheus/compose.yml", "--storage.tsdb.path=/prometheus", "--storage.tsdb.retention.time=15d"]
+    command:
+      [
+        "--config.file=/etc/prometheus/compose.yml",
+        "--storage.tsdb.path=/prometheus",
+        "--storage.tsdb.retention.time=15d",
+      ]
     ports: ["127.0.0.1:9090:9090"]
     secrets: [api-token]
     configs:

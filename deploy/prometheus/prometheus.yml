@@ -28,4 +28,9 @@ scrape_configs:
       # A worker keeps its name when it starts again on another port.
       - { source_labels: [__meta_triad_id], target_label: instance }
       # One line for each cell.
-      - { source_labels: [__meta_url], regex: "http://127.0.0.1:7070/.*", target_label: cluster, replacement: main }
+      - {
+          source_labels: [__meta_url],
+          regex: "http://127.0.0.1:7070/.*",
+          target_label: cluster,
+          replacement: main,
+        }

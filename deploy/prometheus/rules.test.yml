@@ -9,19 +9,58 @@ tests:
       - { series: 'up{job="triad-coordinator",instance="c1"}', values: 1x240 }
       - { series: 'up{job="triad-coordinator",instance="c2"}', values: 1x240 }
       - { series: 'up{job="triad-worker",instance="w1"}', values: 1x240 }
-      - { series: 'triad_raft_is_leader{job="triad-coordinator",instance="c1"}', values: 0x100 1x140 }
-      - { series: 'triad_raft_is_leader{job="triad-coordinator",instance="c2"}', values: 1x100 0x140 }
-      - { series: 'triad_state_differences_total{job="triad-coordinator",instance="c1"}', values: 0x240 }
-      - { series: 'triad_fenced_writes_total{job="triad-coordinator",instance="c1"}', values: 3x120 4x120 }
-      - { series: 'triad_commit_seconds_bucket{job="triad-coordinator",instance="c1",le="0.01"}', values: 0+100x240 }
-      - { series: 'triad_commit_seconds_bucket{job="triad-coordinator",instance="c1",le="+Inf"}', values: 0+100x240 }
-      - { series: 'triad_fsync_seconds_bucket{job="triad-coordinator",instance="c1",le="0.01"}', values: 0+100x240 }
-      - { series: 'triad_fsync_seconds_bucket{job="triad-coordinator",instance="c1",le="+Inf"}', values: 0+100x240 }
-      - { series: 'triad_event_loop_lag_seconds{job="triad-coordinator",instance="c1"}', values: 0.01x100 0.9x12 0.01x127 }
-      - { series: 'triad_tasks_waiting{job="triad-coordinator",instance="c1",for="worker"}', values: 0x50 500x10 3x180 }
-      - { series: 'triad_tasks_waiting{job="triad-coordinator",instance="c1",for="person"}', values: 0x50 1x60 0x130 }
-      - { series: 'triad_tasks_total{job="triad-coordinator",instance="c1",status="completed"}', values: 0+99x240 }
-      - { series: 'triad_tasks_total{job="triad-coordinator",instance="c1",status="failed"}', values: 0+1x240 }
+      - {
+          series: 'triad_raft_is_leader{job="triad-coordinator",instance="c1"}',
+          values: 0x100 1x140,
+        }
+      - {
+          series: 'triad_raft_is_leader{job="triad-coordinator",instance="c2"}',
+          values: 1x100 0x140,
+        }
+      - {
+          series: 'triad_state_differences_total{job="triad-coordinator",instance="c1"}',
+          values: 0x240,
+        }
+      - {
+          series: 'triad_fenced_writes_total{job="triad-coordinator",instance="c1"}',
+          values: 3x120 4x120,
+        }
+      - {
+          series: 'triad_commit_seconds_bucket{job="triad-coordinator",instance="c1",le="0.01"}',
+          values: 0+100x240,
+        }
+      - {
+          series: 'triad_commit_seconds_bucket{job="triad-coordinator",instance="c1",le="+Inf"}',
+          values: 0+100x240,
+        }
+      - {
+          series: 'triad_fsync_seconds_bucket{job="triad-coordinator",instance="c1",le="0.01"}',
+          values: 0+100x240,
+        }
+      - {
+          series: 'triad_fsync_seconds_bucket{job="triad-coordinator",instance="c1",le="+Inf"}',
+          values: 0+100x240,
+        }
+      - {
+          series: 'triad_event_loop_lag_seconds{job="triad-coordinator",instance="c1"}',
+          values: 0.01x100 0.9x12 0.01x127,
+        }
+      - {
+          series: 'triad_tasks_waiting{job="triad-coordinator",instance="c1",for="worker"}',
+          values: 0x50 500x10 3x180,
+        }
+      - {
+          series: 'triad_tasks_waiting{job="triad-coordinator",instance="c1",for="person"}',
+          values: 0x50 1x60 0x130,
+        }
+      - {
+          series: 'triad_tasks_total{job="triad-coordinator",instance="c1",status="completed"}',
+          values: 0+99x240,
+        }
+      - {
+          series: 'triad_tasks_total{job="triad-coordinator",instance="c1",status="failed"}',
+          values: 0+1x240,
+        }
     promql_expr_test:
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 9m, exp_samples: [] }
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 9m25s, exp_samples: [] }
@@ -32,7 +71,10 @@ tests:
     input_series:
       - { series: 'up{job="triad-coordinator",instance="c1"}', values: 1x11 0x60 }
       - { series: 'up{job="triad-coordinator",instance="c2"}', values: 1x72 }
-      - { series: 'triad_raft_is_leader{job="triad-coordinator",instance="c1"}', values: 1x11 stale }
+      - {
+          series: 'triad_raft_is_leader{job="triad-coordinator",instance="c1"}',
+          values: 1x11 stale,
+        }
       - { series: 'triad_raft_is_leader{job="triad-coordinator",instance="c2"}', values: 0x40 1x31 }
     alert_rule_test:
       - { eval_time: 1m10s, alertname: TriadCoordinatorDown, exp_alerts: [] }
@@ -46,7 +88,11 @@ tests:
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing",alertname=~"TriadNoLeader|TriadCoordinatorDown"})
         eval_time: 2m
-        exp_samples: [{ labels: '{alertname="TriadNoLeader"}', value: 1 }, { labels: '{alertname="TriadCoordinatorDown"}', value: 1 }]
+        exp_samples:
+          [
+            { labels: '{alertname="TriadNoLeader"}', value: 1 },
+            { labels: '{alertname="TriadCoordinatorDown"}', value: 1 },
+          ]
       - expr: count by (alertname) (ALERTS{alertstate="firing",alertname=~"TriadNoLeader|TriadCoordinatorDown"})
         eval_time: 4m
         exp_samples: [{ labels: '{alertname="TriadCoordinatorDown"}', value: 1 }]
@@ -57,7 +103,11 @@ tests:
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 2m
-        exp_samples: [{ labels: '{alertname="TriadNoLeader"}', value: 1 }, { labels: '{alertname="TriadNoWorker"}', value: 1 }]
+        exp_samples:
+          [
+            { labels: '{alertname="TriadNoLeader"}', value: 1 },
+            { labels: '{alertname="TriadNoWorker"}', value: 1 },
+          ]
 
   - name: everything else that can be wrong
     interval: 5s
@@ -65,21 +115,66 @@ tests:
       - { series: 'triad_raft_is_leader{job="triad-coordinator",instance="c1"}', values: 1x240 }
       - { series: 'up{job="triad-worker",instance="w1"}', values: 1x240 }
       - { series: 'up{job="triad-worker",instance="w2"}', values: 0x240 }
-      - { series: 'triad_state_differences_total{job="triad-coordinator",instance="c1"}', values: 0x200 1x40 }
-      - { series: 'triad_clock_offset_seconds{job="triad-coordinator",instance="c1"}', values: -90x240 }
-      - { series: 'triad_fenced_writes_total{job="triad-coordinator",instance="c1"}', values: 0+1x240 }
-      - { series: 'triad_commit_seconds_bucket{job="triad-coordinator",instance="c1",le="0.25"}', values: 0+90x240 }
-      - { series: 'triad_commit_seconds_bucket{job="triad-coordinator",instance="c1",le="0.5"}', values: 0+100x240 }
-      - { series: 'triad_commit_seconds_bucket{job="triad-coordinator",instance="c1",le="+Inf"}', values: 0+100x240 }
-      - { series: 'triad_fsync_seconds_bucket{job="triad-coordinator",instance="c1",le="0.1"}', values: 0+90x240 }
-      - { series: 'triad_fsync_seconds_bucket{job="triad-coordinator",instance="c1",le="0.25"}', values: 0+100x240 }
-      - { series: 'triad_fsync_seconds_bucket{job="triad-coordinator",instance="c1",le="+Inf"}', values: 0+100x240 }
-      - { series: 'triad_event_loop_lag_seconds{job="triad-coordinator",instance="c1"}', values: 0.5x240 }
-      - { series: 'triad_tasks_waiting{job="triad-coordinator",instance="c1",for="worker"}', values: 60x240 }
-      - { series: 'triad_tasks_waiting{job="triad-coordinator",instance="c1",for="person"}', values: 1x240 }
-      - { series: 'triad_tasks_total{job="triad-coordinator",instance="c1",status="completed"}', values: 0+8x240 }
-      - { series: 'triad_tasks_total{job="triad-coordinator",instance="c1",status="failed"}', values: 0+1x240 }
-      - { series: 'triad_tasks_total{job="triad-coordinator",instance="c1",status="expired"}', values: 0+1x240 }
+      - {
+          series: 'triad_state_differences_total{job="triad-coordinator",instance="c1"}',
+          values: 0x200 1x40,
+        }
+      - {
+          series: 'triad_clock_offset_seconds{job="triad-coordinator",instance="c1"}',
+          values: -90x240,
+        }
+      - {
+          series: 'triad_fenced_writes_total{job="triad-coordinator",instance="c1"}',
+          values: 0+1x240,
+        }
+      - {
+          series: 'triad_commit_seconds_bucket{job="triad-coordinator",instance="c1",le="0.25"}',
+          values: 0+90x240,
+        }
+      - {
+          series: 'triad_commit_seconds_bucket{job="triad-coordinator",instance="c1",le="0.5"}',
+          values: 0+100x240,
+        }
+      - {
+          series: 'triad_commit_seconds_bucket{job="triad-coordinator",instance="c1",le="+Inf"}',
+          values: 0+100x240,
+        }
+      - {
+          series: 'triad_fsync_seconds_bucket{job="triad-coordinator",instance="c1",le="0.1"}',
+          values: 0+90x240,
+        }
+      - {
+          series: 'triad_fsync_seconds_bucket{job="triad-coordinator",instance="c1",le="0.25"}',
+          values: 0+100x240,
+        }
+      - {
+          series: 'triad_fsync_seconds_bucket{job="triad-coordinator",instance="c1",le="+Inf"}',
+          values: 0+100x240,
+        }
+      - {
+          series: 'triad_event_loop_lag_seconds{job="triad-coordinator",instance="c1"}',
+          values: 0.5x240,
+        }
+      - {
+          series: 'triad_tasks_waiting{job="triad-coordinator",instance="c1",for="worker"}',
+          values: 60x240,
+        }
+      - {
+          series: 'triad_tasks_waiting{job="triad-coordinator",instance="c1",for="person"}',
+          values: 1x240,
+        }
+      - {
+          series: 'triad_tasks_total{job="triad-coordinator",instance="c1",status="completed"}',
+          values: 0+8x240,
+        }
+      - {
+          series: 'triad_tasks_total{job="triad-coordinator",instance="c1",status="failed"}',
+          values: 0+1x240,
+        }
+      - {
+          series: 'triad_tasks_total{job="triad-coordinator",instance="c1",status="expired"}',
+          values: 0+1x240,
+        }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 19m
@@ -99,10 +194,16 @@ tests:
     interval: 5s
     input_series:
       - { series: 'up{job="triad-coordinator",cluster="well",instance="c1"}', values: 1x60 }
-      - { series: 'triad_raft_is_leader{job="triad-coordinator",cluster="well",instance="c1"}', values: 1x60 }
+      - {
+          series: 'triad_raft_is_leader{job="triad-coordinator",cluster="well",instance="c1"}',
+          values: 1x60,
+        }
       - { series: 'up{job="triad-worker",cluster="well",instance="w1"}', values: 1x60 }
       - { series: 'up{job="triad-coordinator",cluster="split",instance="c2"}', values: 1x60 }
-      - { series: 'triad_raft_is_leader{job="triad-coordinator",cluster="split",instance="c2"}', values: 0x60 }
+      - {
+          series: 'triad_raft_is_leader{job="triad-coordinator",cluster="split",instance="c2"}',
+          values: 0x60,
+        }
       - { series: 'up{job="triad-worker",cluster="split",instance="w1"}', values: 1x60 }
       - { series: 'up{job="triad-coordinator",cluster="gone",instance="c3"}', values: 0x60 }
     promql_expr_test:
@@ -118,13 +219,31 @@ tests:
     input_series:
       - { series: 'triad_raft_is_leader{job="triad-coordinator",instance="c1"}', values: 1x90 }
       - { series: 'up{job="triad-worker",instance="w1"}', values: 1x90 }
-      - { series: 'triad_worker_busy_ratio{job="triad-worker",instance="w1"}', values: 0.5x30 0.9x60 }
-      - { series: 'triad_leader_queue_seconds{job="triad-coordinator",instance="c1"}', values: 0.1x30 0.4x60 }
-      - { series: 'triad_model_calls_waiting{job="triad-coordinator",instance="c1",model="m"}', values: _x30 7x60 }
+      - {
+          series: 'triad_worker_busy_ratio{job="triad-worker",instance="w1"}',
+          values: 0.5x30 0.9x60,
+        }
+      - {
+          series: 'triad_leader_queue_seconds{job="triad-coordinator",instance="c1"}',
+          values: 0.1x30 0.4x60,
+        }
+      - {
+          series: 'triad_model_calls_waiting{job="triad-coordinator",instance="c1",model="m"}',
+          values: _x30 7x60,
+        }
       - { series: 'triad_files_stuck{job="triad-coordinator",instance="c1"}', values: 0x30 1x60 }
-      - { series: 'triad_disk_room_bytes{job="triad-coordinator",instance="c1"}', values: 10000-10x90 }
-      - { series: 'triad_disk_room_bytes{job="triad-coordinator",instance="c2"}', values: 10000-100x5 9500x85 }
-      - { series: 'triad_disk_room_bytes{job="triad-coordinator",instance="c3"}', values: _x80 -5x10 }
+      - {
+          series: 'triad_disk_room_bytes{job="triad-coordinator",instance="c1"}',
+          values: 10000-10x90,
+        }
+      - {
+          series: 'triad_disk_room_bytes{job="triad-coordinator",instance="c2"}',
+          values: 10000-100x5 9500x85,
+        }
+      - {
+          series: 'triad_disk_room_bytes{job="triad-coordinator",instance="c3"}',
+          values: _x80 -5x10,
+        }
     promql_expr_test:
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 29m, exp_samples: [] }
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
@@ -140,7 +259,10 @@ tests:
   - name: a stall at the start of a coordinator raises nothing
     interval: 5s
     input_series:
-      - { series: 'triad_event_loop_lag_seconds{job="triad-coordinator",instance="c1"}', values: 0.8x12 0.01x24 }
+      - {
+          series: 'triad_event_loop_lag_seconds{job="triad-coordinator",instance="c1"}',
+          values: 0.8x12 0.01x24,
+        }
     alert_rule_test:
       - { eval_time: 30s, alertname: TriadEventLoopLag, exp_alerts: [] }
       - { eval_time: 2m, alertname: TriadEventLoopLag, exp_alerts: [] }
@@ -148,7 +270,10 @@ tests:
   - name: short pauses do not hide busy workers, and short bursts raise nothing
     interval: 10s
     input_series:
-      - { series: 'triad_worker_busy_ratio{job="triad-worker",cluster="busy",instance="w1"}', values: 1x10 0 1x10 0 1x10 0 1x10 0 1x10 0 }
+      - {
+          series: 'triad_worker_busy_ratio{job="triad-worker",cluster="busy",instance="w1"}',
+          values: 1x10 0 1x10 0 1x10 0 1x10 0 1x10 0,
+        }
       - {
           series: 'triad_worker_busy_ratio{job="triad-worker",cluster="calm",instance="w1"}',
           values: 0x9 1 1 0x9 1 1 0x9 1 1 0x9 1 1 0x9 1 1,

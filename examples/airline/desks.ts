@@ -1,4 +1,7 @@
-/** The airline's six desks: what each is for, what it does, its tools, and where it may send a customer. */
+/**
+ * The airline's six desks: what each is for, what it does, its tools, and where it may send a
+ * customer.
+ */
 import {
   assistedSeat,
   bookFlight,

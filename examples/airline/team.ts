@@ -6,7 +6,11 @@ import { desks } from "./desks.ts";
 /** A guardrail that asks the model one question about the customer's message. */
 const refuseIf = (question: string) => async (turn: Turn) => {
   const system = `You check a message to an airline. ${question}`;
-  const { output } = await turn.generate({ system, prompt: turn.input, schema: z.object({ yes: z.boolean() }) });
+  const { output } = await turn.generate({
+    system,
+    prompt: turn.input,
+    schema: z.object({ yes: z.boolean() }),
+  });
   return output.yes ? "I can only help with your trip." : undefined;
 };
 
@@ -22,7 +26,8 @@ export default defineTeam({
   agents: desks.map(({ job, ...desk }) =>
     defineAgent({
       ...desk,
-      instructions: ({ facts }) => `You are an airline's ${desk.name} desk. ${job}\nBooking: ${JSON.stringify(facts)}`,
+      instructions: ({ facts }) =>
+        `You are an airline's ${desk.name} desk. ${job}\nBooking: ${JSON.stringify(facts)}`,
     }),
   ),
 });

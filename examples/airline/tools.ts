@@ -1,4 +1,7 @@
-/** The airline's tools. All data is made up. The customer's booking is kept in the facts of the conversation. */
+/**
+ * The airline's tools. All data is made up. The customer's booking is kept in the facts of the
+ * conversation.
+ */
 import { defineTool } from "triad";
 import { z } from "zod";
 
@@ -20,11 +23,13 @@ const RULES = {
 
 /** The model reads these errors, and can ask the customer or correct its call. */
 function bookedFlight(facts: Readonly<Record<string, unknown>>): string {
-  if (typeof facts["flight"] !== "string") throw new Error("No flight is booked. Triage finds a booking by its code.");
+  if (typeof facts["flight"] !== "string")
+    throw new Error("No flight is booked. Triage finds a booking by its code.");
   return facts["flight"];
 }
 const othersOf = (flight: string): readonly string[] => FLIGHTS.get(flight)?.instead ?? [];
-const statusOf = (flight: string): string => `${flight}: ${FLIGHTS.get(flight)?.status ?? "there is no such flight"}.`;
+const statusOf = (flight: string): string =>
+  `${flight}: ${FLIGHTS.get(flight)?.status ?? "there is no such flight"}.`;
 
 export const findTrip = defineTool({
   description: "Finds a booking by its code.",
@@ -53,7 +58,8 @@ export const bookFlight = defineTool({
   description: "Moves the booking to another flight.",
   inputSchema: z.object({ flight: z.string() }),
   execute({ flight }, { facts }) {
-    if (!othersOf(bookedFlight(facts)).includes(flight)) throw new Error(`${flight} can't replace the booked flight.`);
+    if (!othersOf(bookedFlight(facts)).includes(flight))
+      throw new Error(`${flight} can't replace the booked flight.`);
     Object.assign(facts, { flight, seat: "9D" });
     return `Booked ${flight}, seat 9D.`;
   },

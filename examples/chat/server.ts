@@ -1,4 +1,7 @@
-/** Serves the page, and passes its chats on to Triad. It decides who the user is, and which agent answers. It stores nothing. */
+/**
+ * Serves the page, and passes its chats on to Triad. It decides who the user is, and which agent
+ * answers. It stores nothing.
+ */
 import { readFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { join } from "node:path";
@@ -10,7 +13,9 @@ import { chatListener } from "triad/client";
 const { PORT = "3000", TRIAD_URL, TRIAD_KEY } = process.env;
 const here = (file: string): string => join(import.meta.dirname, file);
 
-/** Anybody can sign in under any name here. A real application asks its own sign-in who the user is. */
+/**
+ * Anybody can sign in under any name here. A real application asks its own sign-in who the user is.
+ */
 const userOf = (cookies: string | null | undefined): string | undefined =>
   new URLSearchParams(cookies?.replaceAll("; ", "&")).get("lumen-user") || undefined;
 
@@ -22,13 +27,20 @@ async function signIn(request: IncomingMessage, response: ServerResponse): Promi
 }
 
 const { outputFiles } = await build({
-  ...{ entryPoints: ["page.tsx", "page.css", "thread.css"].map((file) => here(`page/${file}`)), outdir: "/" },
-  ...{ bundle: true, minify: true, jsx: "automatic", write: false },
+  entryPoints: ["page.tsx", "page.css", "thread.css"].map((file) => here(`page/${file}`)),
+  outdir: "/",
+  bundle: true,
+  minify: true,
+  jsx: "automatic",
+  write: false,
 });
 const files = new Map(outputFiles.map(({ path, contents }) => [path, contents]));
 const page = readFileSync(here("page/index.html"));
 
-const triad = TRIAD_URL === undefined ? await startTriad({ team: here("team.ts"), folder: here(".triad") }) : undefined;
+const triad =
+  TRIAD_URL === undefined
+    ? await startTriad({ team: here("team.ts"), folder: here(".triad") })
+    : undefined;
 const chat = chatListener({
   urls: (triad?.url ?? TRIAD_URL ?? "").split(","),
   ...(TRIAD_KEY === undefined ? {} : { token: TRIAD_KEY }),
@@ -40,10 +52,15 @@ const chat = chatListener({
 createServer((request, response) => {
   const { url = "/", method, headers } = request;
   const send = (type: string, body: Uint8Array | string | undefined): unknown =>
-    response.writeHead(200, { "content-type": `${type}; charset=utf-8`, "cache-control": "no-store" }).end(body);
+    response
+      .writeHead(200, { "content-type": `${type}; charset=utf-8`, "cache-control": "no-store" })
+      .end(body);
   if (url.startsWith("/api/chat")) void chat(request, response);
-  else if (url === "/api/me") send("application/json", JSON.stringify({ user: userOf(headers.cookie) }));
-  else if (url === "/sign-in" && method === "POST") signIn(request, response).catch((error: Error) => response.destroy(error));
-  else if (files.has(url)) send(url.endsWith(".css") ? "text/css" : "text/javascript", files.get(url));
+  else if (url === "/api/me")
+    send("application/json", JSON.stringify({ user: userOf(headers.cookie) }));
+  else if (url === "/sign-in" && method === "POST")
+    signIn(request, response).catch((error: Error) => response.destroy(error));
+  else if (files.has(url))
+    send(url.endsWith(".css") ? "text/css" : "text/javascript", files.get(url));
   else send("text/html", page);
 }).listen(Number(PORT), "127.0.0.1", () => process.stdout.write(`http://127.0.0.1:${PORT}\n`));

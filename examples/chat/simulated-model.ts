@@ -1,9 +1,15 @@
-/** A simulated model, so that the example needs no key. It follows a script, and writes slowly enough for a reload in the middle. */
+/**
+ * A simulated model, so that the example needs no key. It follows a script, and writes slowly
+ * enough for a reload in the middle.
+ */
 import { simulateReadableStream } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { lampPicture } from "./lamp-picture.ts";
 
-type Chunk = Awaited<ReturnType<MockLanguageModelV4["doStream"]>>["stream"] extends ReadableStream<infer Part> ? Part : never;
+type Chunk =
+  Awaited<ReturnType<MockLanguageModelV4["doStream"]>>["stream"] extends ReadableStream<infer Part>
+    ? Part
+    : never;
 
 const written = (type: "text" | "reasoning", text: string): Chunk[] => [
   { type: `${type}-start`, id: type },
@@ -13,49 +19,102 @@ const written = (type: "text" | "reasoning", text: string): Chunk[] => [
 const think = (text: string): Chunk[] => written("reasoning", text);
 const say = (text: string): Chunk[] => written("text", text);
 const call = (toolName: string, input: object = {}): Chunk => ({
-  ...{ type: "tool-call", toolCallId: crypto.randomUUID() },
-  ...{ toolName, input: JSON.stringify(input) },
+  type: "tool-call",
+  toolCallId: crypto.randomUUID(),
+  toolName,
+  input: JSON.stringify(input),
 });
-const source = (id: string, title: string): Chunk => ({ type: "source", sourceType: "url", id, title, url: `https://example.com/${id}` });
+const source = (id: string, title: string): Chunk => ({
+  type: "source",
+  sourceType: "url",
+  id,
+  title,
+  url: `https://example.com/${id}`,
+});
 
 const GREETING =
   "I am a simulated model, and I write slowly. Reload this page while I do, and you will still get my whole answer, once. " +
   "Then ask me where your lamp is, or for a refund.";
 
-/** @param order as the instructions name it @param results of the tools since the request, as JSON */
+/**
+ * @param order as the instructions name it
+ * @param results of the tools since the request, as JSON
+ */
 function script(request: string, order: string | undefined, results: string): Chunk[] {
   if (/refund/i.test(request)) {
-    if (results.includes('"refund"')) return say(results.includes("receipt") ? `Order **${order}** is paid back.` : "Nothing was paid.");
+    if (results.includes('"refund"'))
+      return say(
+        results.includes("receipt") ? `Order **${order}** is paid back.` : "Nothing was paid.",
+      );
     if (order === undefined) return [...say("Let me look at your orders."), call("chooseOrder")];
-    return [...think("A refund moves money, so the customer must approve it."), ...say("I can pay that back."), call("refund", { order })];
+    return [
+      ...think("A refund moves money, so the customer must approve it."),
+      ...say("I can pay that back."),
+      call("refund", { order }),
+    ];
   }
   if (/lamp/i.test(request)) {
     if (results === "[]")
-      return [...think("The customer asks about a lamp. I should find the order first."), call("findOrder", { item: "lamp" })];
-    const picture: Chunk = { type: "file", mediaType: "image/png", data: { type: "data", data: lampPicture() } };
-    return [...say("Your **Arc desk lamp** is on its way, and arrives on Thursday."), source("shipping", "Shipping times"), picture];
+      return [
+        ...think("The customer asks about a lamp. I should find the order first."),
+        call("findOrder", { item: "lamp" }),
+      ];
+    const picture: Chunk = {
+      type: "file",
+      mediaType: "image/png",
+      data: { type: "data", data: lampPicture() },
+    };
+    return [
+      ...say("Your **Arc desk lamp** is on its way, and arrives on Thursday."),
+      source("shipping", "Shipping times"),
+      picture,
+    ];
   }
-  if (/order/i.test(request)) return say(order === undefined ? "I don't know your order yet." : `We are talking about order **${order}**.`);
+  if (/order/i.test(request))
+    return say(
+      order === undefined
+        ? "I don't know your order yet."
+        : `We are talking about order **${order}**.`,
+    );
   return say(/thank/i.test(request) ? "You are welcome." : GREETING);
 }
 
 const end = {
   finishReason: { unified: "stop", raw: undefined },
-  usage: { inputTokens: { total: 0, noCache: 0, cacheRead: 0, cacheWrite: 0 }, outputTokens: { total: 0, text: 0, reasoning: 0 } },
+  usage: {
+    inputTokens: { total: 0, noCache: 0, cacheRead: 0, cacheWrite: 0 },
+    outputTokens: { total: 0, text: 0, reasoning: 0 },
+  },
 } as const;
 
 export const simulatedModel = new MockLanguageModelV4({
   async doStream({ prompt }) {
     const [request, ...later] = prompt.slice(prompt.findLastIndex(({ role }) => role === "user"));
-    const texts = request?.role === "user" ? request.content.flatMap((part) => (part.type === "text" ? [part.text] : [])) : [];
+    const texts =
+      request?.role === "user"
+        ? request.content.flatMap((part) => (part.type === "text" ? [part.text] : []))
+        : [];
     const order = /A-\d+/.exec(JSON.stringify(prompt[0]))?.[0];
-    const chunks = script(texts.at(-1) ?? "", order, JSON.stringify(later.filter(({ role }) => role === "tool")));
-    return { stream: simulateReadableStream({ chunks: [...chunks, { type: "finish", ...end }], chunkDelayInMs: 100 }) };
+    const chunks = script(
+      texts.at(-1) ?? "",
+      order,
+      JSON.stringify(later.filter(({ role }) => role === "tool")),
+    );
+    return {
+      stream: simulateReadableStream({
+        chunks: [...chunks, { type: "finish", ...end }],
+        chunkDelayInMs: 100,
+      }),
+    };
   },
   /** Writes a chat's title. */
   async doGenerate({ prompt }) {
     const chat = JSON.stringify(prompt.at(-1));
-    const text = chat.includes("simulated") ? "Getting started" : /refund/i.test(chat) ? "Refund request" : "Lamp delivery";
+    const text = chat.includes("simulated")
+      ? "Getting started"
+      : /refund/i.test(chat)
+        ? "Refund request"
+        : "Lamp delivery";
     return { content: [{ type: "text", text }], ...end, warnings: [] };
   },
 });

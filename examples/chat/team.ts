@@ -1,4 +1,7 @@
-/** A shop's assistant. One tool notes the order as a fact, one asks the customer, and one needs an approval. */
+/**
+ * A shop's assistant. One tool notes the order as a fact, one asks the customer, and one needs an
+ * approval.
+ */
 import { defineAgent, defineTeam, defineTool } from "triad";
 import { z } from "zod";
 import { simulatedModel } from "./simulated-model.ts";

@@ -1,5 +1,14 @@
-/** Books a journey: a flight, a hotel and a car. A person approves the price. Unless all of it works, nothing stays booked. */
-import { defineAgent, defineTeam, type StepResult, type TeamDefinition, type Turn } from "@triad/agent-worker";
+/**
+ * Books a journey: a flight, a hotel and a car. A person approves the price. Unless all of it
+ * works, nothing stays booked.
+ */
+import {
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type TeamDefinition,
+  type Turn,
+} from "@triad/agent-worker";
 import { z } from "zod";
 
 const TRAVEL_URL = process.env["TRAVEL_URL"] ?? "http://127.0.0.1:8083";
@@ -7,9 +16,18 @@ const prompt = { template: "{{input:text:required}}", version: 1 };
 const booking = z.object({ id: z.string(), usd: z.number() });
 type Booking = z.infer<typeof booking>;
 
-async function send(method: "POST" | "DELETE", path: string, key: string, body: object = {}): Promise<unknown> {
+async function send(
+  method: "POST" | "DELETE",
+  path: string,
+  key: string,
+  body: object = {},
+): Promise<unknown> {
   const headers = { "content-type": "application/json", "idempotency-key": key };
-  const response = await fetch(`${TRAVEL_URL}/${path}`, { method, headers, body: JSON.stringify(body) });
+  const response = await fetch(`${TRAVEL_URL}/${path}`, {
+    method,
+    headers,
+    body: JSON.stringify(body),
+  });
   if (!response.ok) throw new Error(`${method} /${path}: the answer has status ${response.status}`);
   return response.json();
 }
@@ -25,7 +43,8 @@ const seller = (name: "flights" | "hotels") =>
     name,
     prompt,
     capabilities: { [name]: 0.9 },
-    step: async (turn): Promise<StepResult> => turn.finish({ output: await book(turn, name, { to: turn.input }) }),
+    step: async (turn): Promise<StepResult> =>
+      turn.finish({ output: await book(turn, name, { to: turn.input }) }),
   });
 
 const planner = defineAgent({
@@ -40,13 +59,25 @@ const planner = defineAgent({
       book(turn, "cars", { to }),
     ]);
     const usd = flight.output.usd + hotel.output.usd + car.usd;
-    const answer = await turn.ask(`Pay ${usd} USD for the journey to ${to}?`, { choices: ["yes", "no"] });
+    const answer = await turn.ask(`Pay ${usd} USD for the journey to ${to}?`, {
+      choices: ["yes", "no"],
+    });
     // An error, because a task that completes keeps its bookings.
     if (answer === "no") throw new Error("the traveller did not approve the price");
     const payment = await book(turn, "payments", { to, usd });
-    return turn.finish({ output: { flight: flight.output.id, hotel: hotel.output.id, car: car.id, payment: payment.id } });
+    return turn.finish({
+      output: {
+        flight: flight.output.id,
+        hotel: hotel.output.id,
+        car: car.id,
+        payment: payment.id,
+      },
+    });
   },
 });
 
-const team: TeamDefinition = defineTeam({ name: "journey", agents: [planner, seller("flights"), seller("hotels")] });
+const team: TeamDefinition = defineTeam({
+  name: "journey",
+  agents: [planner, seller("flights"), seller("hotels")],
+});
 export default team;

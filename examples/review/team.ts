@@ -1,4 +1,7 @@
-/** Two critics review a text at the same time. An editor chooses the review that the author gets, and gives a reason. */
+/**
+ * Two critics review a text at the same time. An editor chooses the review that the author gets,
+ * and gives a reason.
+ */
 import { defineAgent, defineTeam } from "triad";
 
 const model = `openai-compatible:${process.env["REVIEW_MODEL_URL"] ?? "http://127.0.0.1:8080/v1"}#review`;
@@ -18,4 +21,7 @@ const editor = defineAgent({
   capabilities: { editing: 0.9 },
 });
 
-export default defineTeam({ name: "review", agents: [critic("logic", "reasoning"), critic("style", "wording"), editor] });
+export default defineTeam({
+  name: "review",
+  agents: [critic("logic", "reasoning"), critic("style", "wording"), editor],
+});

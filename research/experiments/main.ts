@@ -1,6 +1,7 @@
 /**
- * Runs an experiment: `node research/experiments/main.ts NAME`, or `scripts/triad experiment NAME`. Prints tables and a summary to stdout, progress to stderr.
- * Exit codes: 0 done; 1 failed, or a check does not hold; 2 wrong usage; 130 stopped by Ctrl-C (the same command resumes).
+ * Runs an experiment: `node research/experiments/main.ts NAME`, or `scripts/triad experiment NAME`.
+ * Prints tables and a summary to stdout, progress to stderr. Exit codes: 0 done; 1 failed, or a
+ * check does not hold; 2 wrong usage; 130 stopped by Ctrl-C (the same command resumes).
  */
 import { mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -28,12 +29,18 @@ const COMMON = {
 } as const;
 
 async function general(): Promise<string> {
-  const lines = await Promise.all(experimentNames().map(async (name) => `  ${name.padEnd(10)} ${(await experimentByName(name)).asks}`));
+  const lines = await Promise.all(
+    experimentNames().map(
+      async (name) => `  ${name.padEnd(10)} ${(await experimentByName(name)).asks}`,
+    ),
+  );
   return `experiment NAME [options]; use --help after a name for its options\n\n${lines.join("\n")}\n`;
 }
 
 function helpOf(experiment: Experiment): string {
-  const own = Object.entries(experiment.flags ?? {}).map(([name, flag]) => `  --${name}`.padEnd(16) + flag.help);
+  const own = Object.entries(experiment.flags ?? {}).map(
+    ([name, flag]) => `  --${name}`.padEnd(16) + flag.help,
+  );
   return `experiment ${experiment.name} [options]: ${experiment.title}
 
 ${experiment.asks}
@@ -54,24 +61,43 @@ interface Asked extends Omit<RunOptions, "signal"> {
 
 /** Returns undefined if help was requested. Throws if the arguments are invalid. */
 function readOptions(experiment: Experiment, args: readonly string[]): Asked | undefined {
-  const own = Object.fromEntries(Object.entries(experiment.flags ?? {}).map(([name, { help: _, ...flag }]) => [name, flag]));
+  const own = Object.fromEntries(
+    Object.entries(experiment.flags ?? {}).map(([name, { help: _, ...flag }]) => [name, flag]),
+  );
   const { values: parsed } = parseArgs({ args: [...args], options: { ...own, ...COMMON } });
   const values: Readonly<Record<string, string | boolean | undefined>> = parsed;
   if (values["help"] === true) return undefined;
-  if (values["quick"] === true && values["full"] === true) throw new Error("--quick and --full can't be combined");
-  const profile: Profile = values["quick"] === true ? "quick" : values["full"] === true ? "full" : "default";
+  if (values["quick"] === true && values["full"] === true)
+    throw new Error("--quick and --full can't be combined");
+  const profile: Profile =
+    values["quick"] === true ? "quick" : values["full"] === true ? "full" : "default";
   const seeds = values["seeds"] === undefined ? experiment.seeds[profile] : Number(values["seeds"]);
   if (!(Number.isInteger(seeds) && seeds >= 1 && seeds <= SEEDS_MAX)) {
-    throw new Error(`--seeds must be a whole number from 1 to ${SEEDS_MAX}, not "${values["seeds"]}"`);
+    throw new Error(
+      `--seeds must be a whole number from 1 to ${SEEDS_MAX}, not "${values["seeds"]}"`,
+    );
   }
   const folder = resolve(typeof values["out"] === "string" ? values["out"] : FOLDER_DEFAULT);
   const flags = Object.fromEntries(Object.keys(own).map((name) => [name, values[name]]));
   // Leaves out options that do not affect the result.
   const shown = args.filter(
-    (arg, i) => !["--out", "--json", "--fresh"].includes(arg) && args[i - 1] !== "--out" && !arg.startsWith("--out="),
+    (arg, i) =>
+      !["--out", "--json", "--fresh"].includes(arg) &&
+      args[i - 1] !== "--out" &&
+      !arg.startsWith("--out="),
   );
-  const command = ["scripts/triad experiment", experiment.name, ...shown.map(withoutPlace)].join(" ");
-  return { profile, seeds, folder, command, flags, json: values["json"] === true, fresh: values["fresh"] === true };
+  const command = ["scripts/triad experiment", experiment.name, ...shown.map(withoutPlace)].join(
+    " ",
+  );
+  return {
+    profile,
+    seeds,
+    folder,
+    command,
+    flags,
+    json: values["json"] === true,
+    fresh: values["fresh"] === true,
+  };
 }
 
 async function run(experiment: Experiment, asked: Asked): Promise<number> {
@@ -87,11 +113,17 @@ async function run(experiment: Experiment, asked: Asked): Promise<number> {
     return STOPPED;
   }
   const { result } = outcome.finished;
-  process.stdout.write(asked.json ? `${JSON.stringify(result, undefined, 1)}\n` : renderForTerminal(result));
-  process.stderr.write(`written: ${asked.folder}/${experiment.name}.{json,svg} and ${result.raw}\n`);
+  process.stdout.write(
+    asked.json ? `${JSON.stringify(result, undefined, 1)}\n` : renderForTerminal(result),
+  );
+  process.stderr.write(
+    `written: ${asked.folder}/${experiment.name}.{json,svg} and ${result.raw}\n`,
+  );
   const broken = result.summary.checks.filter(({ holds }) => !holds);
   for (const { what, expected, measured } of broken) {
-    process.stderr.write(`experiment ${experiment.name}: "${what}" does not hold: ${measured}, expected ${expected}\n`);
+    process.stderr.write(
+      `experiment ${experiment.name}: "${what}" does not hold: ${measured}, expected ${expected}\n`,
+    );
   }
   return broken.length === 0 ? 0 : FAILED;
 }
@@ -110,7 +142,9 @@ async function main([name, ...args]: readonly string[]): Promise<number> {
   try {
     asked = readOptions(experiment, args);
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n\n${helpOf(experiment)}`);
+    process.stderr.write(
+      `${error instanceof Error ? error.message : String(error)}\n\n${helpOf(experiment)}`,
+    );
     return USAGE;
   }
   if (asked === undefined) {
@@ -124,6 +158,8 @@ try {
   process.exitCode = await main(process.argv.slice(2));
 } catch (error) {
   const isUsage = error instanceof UsageError;
-  process.stderr.write(`${isUsage ? "error TRIAD_USAGE" : "experiment"}: ${error instanceof Error ? error.message : String(error)}\n`);
+  process.stderr.write(
+    `${isUsage ? "error TRIAD_USAGE" : "experiment"}: ${error instanceof Error ? error.message : String(error)}\n`,
+  );
   process.exitCode = isUsage ? USAGE : FAILED;
 }

@@ -1,6 +1,6 @@
 /**
- * Generates the pages of the committed results: docs/experiments.md with one line for each, NAME.md beside the result with its tables, and index.json for the
- * dashboard's page #/experiments.
+ * Generates the pages of the committed results: docs/experiments.md with one line for each, NAME.md
+ * beside the result with its tables, and index.json for the dashboard's page #/experiments.
  *
  *     node research/experiments/page.ts                 from research/results
  *     node research/experiments/page.ts --from DIR      first copies results, charts and raw rows from DIR
@@ -39,29 +39,52 @@ export function overviewOf(folder: string): string {
     const { title, summary } = readResult(folder, name);
     return `| [${name}](../research/results/${name}.md) | ${title} | ${firstOf(summary.sentence)} |`;
   });
-  return [HEAD, ["| | topic | main result |", "| --- | --- | --- |", ...rows].join("\n"), `${READING}\n`].join("\n\n");
+  return [
+    HEAD,
+    ["| | topic | main result |", "| --- | --- | --- |", ...rows].join("\n"),
+    `${READING}\n`,
+  ].join("\n\n");
 }
 
-const firstOf = (sentence: string): string => `${sentence.split(/; |\. (?=[A-Z])/)[0]?.replaceAll("|", "\\|")}.`;
+const firstOf = (sentence: string): string =>
+  `${sentence.split(/; |\. (?=[A-Z])/)[0]?.replaceAll("|", "\\|")}.`;
 
 /** The index for the dashboard. The chart files are in the same folder. */
 export function indexOf(folder: string): string {
   const entries = resultsIn(folder).map((name) => {
     const { title, summary } = readResult(folder, name);
-    return { name, title, sentence: summary.sentence, caption: summary.picture.caption, svg: `${name}.svg` };
+    return {
+      name,
+      title,
+      sentence: summary.sentence,
+      caption: summary.picture.caption,
+      svg: `${name}.svg`,
+    };
   });
   return `${JSON.stringify(entries, undefined, 1)}\n`;
 }
 
-/** Copies the results of a folder. Stores the raw rows gzipped, one file per experiment, and leaves out rows that do not belong to the result. */
+/**
+ * Copies the results of a folder. Stores the raw rows gzipped, one file per experiment, and leaves
+ * out rows that do not belong to the result.
+ */
 async function takeOver(from: string, to: string): Promise<void> {
   for (const name of resultsIn(from)) {
     const result = readResult(from, name);
     const experiment = await experimentByName(name);
     const raw = `${name}.jsonl.gz`;
-    const rows = rowsOfCells(readRows(join(from, result.raw)), (await experiment.plan(result)).cells);
-    writeFileSync(join(to, raw), gzipSync(rows.map((row) => `${JSON.stringify(row)}\n`).join(""), { level: 9 }));
-    writeFileSync(join(to, `${name}.json`), `${JSON.stringify({ ...result, raw }, undefined, 1)}\n`);
+    const rows = rowsOfCells(
+      readRows(join(from, result.raw)),
+      (await experiment.plan(result)).cells,
+    );
+    writeFileSync(
+      join(to, raw),
+      gzipSync(rows.map((row) => `${JSON.stringify(row)}\n`).join(""), { level: 9 }),
+    );
+    writeFileSync(
+      join(to, `${name}.json`),
+      `${JSON.stringify({ ...result, raw }, undefined, 1)}\n`,
+    );
     writeFileSync(join(to, `${name}.svg`), readFileSync(join(from, `${name}.svg`)));
   }
 }
@@ -69,7 +92,10 @@ async function takeOver(from: string, to: string): Promise<void> {
 async function makeAgain(folder: string): Promise<void> {
   for (const name of resultsIn(folder)) {
     const result = readResult(folder, name);
-    writeResult(folder, finished(await experimentByName(name), result, readRows(join(folder, result.raw))));
+    writeResult(
+      folder,
+      finished(await experimentByName(name), result, readRows(join(folder, result.raw))),
+    );
   }
 }
 
@@ -81,9 +107,13 @@ Writes docs/experiments.md and the pages in research/results from the published 
   --again      first creates the tables, texts and pictures again from the published rows
 `;
 
-function readArguments(): { readonly from?: string | undefined; readonly again: boolean } | undefined {
+function readArguments():
+  | { readonly from?: string | undefined; readonly again: boolean }
+  | undefined {
   try {
-    return parseArgs({ options: { from: { type: "string" }, again: { type: "boolean", default: false } } }).values;
+    return parseArgs({
+      options: { from: { type: "string" }, again: { type: "boolean", default: false } },
+    }).values;
   } catch {
     process.stderr.write(USAGE);
     process.exitCode = 2;
@@ -96,6 +126,7 @@ if (values !== undefined) {
   if (values.from !== undefined) await takeOver(resolve(values.from), PUBLISHED);
   if (values.again) await makeAgain(PUBLISHED);
   writeFileSync(join(PUBLISHED, "index.json"), indexOf(PUBLISHED));
-  for (const name of resultsIn(PUBLISHED)) writeFileSync(join(PUBLISHED, `${name}.md`), renderPage(readResult(PUBLISHED, name)));
+  for (const name of resultsIn(PUBLISHED))
+    writeFileSync(join(PUBLISHED, `${name}.md`), renderPage(readResult(PUBLISHED, name)));
   writeFileSync(PAGE, overviewOf(PUBLISHED));
 }

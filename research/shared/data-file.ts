@@ -3,4 +3,5 @@ import { join } from "node:path";
 
 const FOLDER_DEFAULT = join(import.meta.dirname, "../../../shared/data");
 
-export const dataFile = (name: string): string => join(process.env["TRIAD_DATA_DIR"] || FOLDER_DEFAULT, name);
+export const dataFile = (name: string): string =>
+  join(process.env["TRIAD_DATA_DIR"] || FOLDER_DEFAULT, name);

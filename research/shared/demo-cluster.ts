@@ -1,6 +1,6 @@
 /**
- * The cluster for a team's demo. It is started and stopped with the same commands that users have. Without nats-server, the team runs in
- * this process, like `triad dev`.
+ * The cluster for a team's demo. It is started and stopped with the same commands that users have.
+ * Without nats-server, the team runs in this process, like `triad dev`.
  */
 import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
@@ -52,7 +52,9 @@ export const teamFile = (team: string): string => join(root, "teams", team, "tea
 
 export const hasNats = (): boolean =>
   (process.env["TRIAD_NATS_URL"] ?? "") !== "" ||
-  (process.env["PATH"] ?? "").split(delimiter).some((folder) => existsSync(join(folder, "nats-server")));
+  (process.env["PATH"] ?? "")
+    .split(delimiter)
+    .some((folder) => existsSync(join(folder, "nats-server")));
 
 export class DemoCluster {
   readonly info: ClusterInfo;
@@ -77,7 +79,11 @@ export class DemoCluster {
   }
 
   /** @param team the name of its folder in `teams/` */
-  static async up(team: string, folder: string, env: Readonly<Record<string, string>>): Promise<DemoCluster> {
+  static async up(
+    team: string,
+    folder: string,
+    env: Readonly<Record<string, string>>,
+  ): Promise<DemoCluster> {
     if (!hasNats()) return DemoCluster.within(team, folder, env);
     process.stderr.write("starting 3 coordinators, 2 workers and nats-server\n");
     const base = await freeBase();
@@ -92,7 +98,11 @@ export class DemoCluster {
     return new DemoCluster(JSON.parse(stdout) as ClusterInfo, folder);
   }
 
-  private static async within(team: string, folder: string, env: Readonly<Record<string, string>>): Promise<DemoCluster> {
+  private static async within(
+    team: string,
+    folder: string,
+    env: Readonly<Record<string, string>>,
+  ): Promise<DemoCluster> {
     process.stderr.write(
       "no nats-server is installed, so the team runs in this process; a cluster, --keep and --chaos need a nats-server\n",
     );
@@ -100,7 +110,12 @@ export class DemoCluster {
     const dataDir = join(folder, "data");
     const triad = await startTriad({ team: teamFile(team), folder: dataDir, threads: 2 });
     const { cluster } = await triad.client.cluster();
-    const pids = { supervisor: null, nats: null, coordinators: [process.pid], workers: [process.pid] };
+    const pids = {
+      supervisor: null,
+      nats: null,
+      coordinators: [process.pid],
+      workers: [process.pid],
+    };
     return new DemoCluster({ cluster, nats: "", http: [triad.url], dataDir, pids }, folder, triad);
   }
 
@@ -111,7 +126,9 @@ export class DemoCluster {
 
   /** Stops the cluster of the folder's data directory, if one is running. */
   static async stop(folder: string): Promise<void> {
-    await run(process.execPath, [CLI, "down", "--data-dir", join(folder, "data")], { timeout: UP_TIMEOUT_MS });
+    await run(process.execPath, [CLI, "down", "--data-dir", join(folder, "data")], {
+      timeout: UP_TIMEOUT_MS,
+    });
   }
 
   static removeFolder(folder: string): void {

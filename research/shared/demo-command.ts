@@ -1,6 +1,6 @@
 /**
- * The common part of every team's demo command: flags with a list of all problems, a cluster that Ctrl-C also stops, and errors in one line. Exit codes: 2
- * wrong usage, 1 failed, 130 stopped.
+ * The common part of every team's demo command: flags with a list of all problems, a cluster that
+ * Ctrl-C also stops, and errors in one line. Exit codes: 2 wrong usage, 1 failed, 130 stopped.
  */
 import { TriadError } from "@triad/protocol";
 import { DemoCluster } from "./demo-cluster.ts";
@@ -8,10 +8,18 @@ import { UsageError } from "./usage-error.ts";
 
 const STOPPED = 130;
 
-export type ParsedFlags<Flags> = { readonly flags: Flags } | { readonly help: true } | { readonly problems: readonly string[] };
+export type ParsedFlags<Flags> =
+  | { readonly flags: Flags }
+  | { readonly help: true }
+  | { readonly problems: readonly string[] };
 
 /** Parses a flag as a whole number from 1 to `most`. Adds an invalid value to the problems. */
-export function wholeNumber(text: string | undefined, name: string, most: number, problems: string[]): number | undefined {
+export function wholeNumber(
+  text: string | undefined,
+  name: string,
+  most: number,
+  problems: string[],
+): number | undefined {
   if (text === undefined) return undefined;
   const value = Number(text);
   if (/^\d+$/.test(text) && value >= 1 && value <= most) return value;
@@ -31,19 +39,28 @@ export interface DemoCommand<Flags extends { readonly keep: boolean }> {
 }
 
 /** Runs the demo with this process's arguments and sets the exit code. */
-export async function runCommand<Flags extends { readonly keep: boolean }>(command: DemoCommand<Flags>): Promise<void> {
+export async function runCommand<Flags extends { readonly keep: boolean }>(
+  command: DemoCommand<Flags>,
+): Promise<void> {
   try {
     process.exitCode = await outcomeOf(command, process.argv.slice(2));
   } catch (error) {
     const usage = error instanceof UsageError;
-    const code = error instanceof TriadError ? error.code : usage ? "TRIAD_USAGE" : "TRIAD_UP_FAILED";
-    const text = error instanceof Error ? (error as { stderr?: string }).stderr?.trim() || error.message : String(error);
+    const code =
+      error instanceof TriadError ? error.code : usage ? "TRIAD_USAGE" : "TRIAD_UP_FAILED";
+    const text =
+      error instanceof Error
+        ? (error as { stderr?: string }).stderr?.trim() || error.message
+        : String(error);
     process.stderr.write(`error ${code}: ${text}\n`);
     process.exitCode = usage ? 2 : 1;
   }
 }
 
-async function outcomeOf<Flags extends { readonly keep: boolean }>(command: DemoCommand<Flags>, argv: readonly string[]): Promise<number> {
+async function outcomeOf<Flags extends { readonly keep: boolean }>(
+  command: DemoCommand<Flags>,
+  argv: readonly string[],
+): Promise<number> {
   const parsed = command.parse(argv);
   if ("help" in parsed) {
     process.stdout.write(`${command.help}\n`);

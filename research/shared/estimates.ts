@@ -1,6 +1,8 @@
 /**
- * Estimates with intervals. The intervals are percentile bootstraps, corrected for small samples (small-samples.ts). They resample whole seeds, because runs of
- * the same seed share their random numbers and are not independent. The resampling has a fixed seed, so the same rows always give the same digits.
+ * Estimates with intervals. The intervals are percentile bootstraps, corrected for small samples
+ * (small-samples.ts). They resample whole seeds, because runs of the same seed share their random
+ * numbers and are not independent. The resampling has a fixed seed, so the same rows always give
+ * the same digits.
  */
 import { SeededRandom } from "@triad/testkit";
 import { mean, quantileOfSorted } from "../../bench/shared/statistics.ts";
@@ -16,32 +18,46 @@ export interface Estimate {
 const RESAMPLES = 2_000;
 const RESAMPLING_SEED = 20_260_101;
 
-/** Calculates a statistic of the units (one per seed) and its interval from resampling the units. */
-export function bootstrap<Unit>(units: readonly Unit[], statistic: (sample: readonly Unit[]) => number): Estimate {
+/**
+ * Calculates a statistic of the units (one per seed) and its interval from resampling the units.
+ */
+export function bootstrap<Unit>(
+  units: readonly Unit[],
+  statistic: (sample: readonly Unit[]) => number,
+): Estimate {
   const random = new SeededRandom(RESAMPLING_SEED);
   const found: number[] = [];
-  const sample = [...units]; // filled again for each resample, because a new array for each would take most of the time
+  // Filled again for each resample, because a new array for each would take most of the time.
+  const sample = [...units];
   for (let i = 0; i < RESAMPLES; i++) {
-    for (let at = 0; at < sample.length; at++) sample[at] = units[random.integer(0, units.length - 1)]!;
+    for (let at = 0; at < sample.length; at++)
+      sample[at] = units[random.integer(0, units.length - 1)]!;
     const value = statistic(sample);
-    // Skips resamples for which the statistic is undefined, such as a slope if all points have the same x.
+    // Skips resamples for which the statistic is undefined, such as a slope if all points have the
+    // same x.
     if (Number.isFinite(value)) found.push(value);
   }
   const tail = tailOf(units.length);
   const sorted = Float64Array.from(found).sort();
-  return { value: statistic(units), low: quantileOfSorted(sorted, tail), high: quantileOfSorted(sorted, 1 - tail) };
+  return {
+    value: statistic(units),
+    low: quantileOfSorted(sorted, tail),
+    high: quantileOfSorted(sorted, 1 - tail),
+  };
 }
 
 /**
- * Compares two arms that had the same random numbers. Resamples the seeds in pairs, so that a seed's effect on both arms cancels out. Default: the
- * difference of means, first minus second.
+ * Compares two arms that had the same random numbers. Resamples the seeds in pairs, so that a
+ * seed's effect on both arms cancels out. Default: the difference of means, first minus second.
  */
 export function pairedBootstrap(
   first: readonly number[],
   second: readonly number[],
-  compare: (first: readonly number[], second: readonly number[]) => number = (a, b) => mean(a) - mean(b),
+  compare: (first: readonly number[], second: readonly number[]) => number = (a, b) =>
+    mean(a) - mean(b),
 ): Estimate {
-  if (first.length !== second.length) throw new Error(`pairs of ${first.length} and ${second.length} values`);
+  if (first.length !== second.length)
+    throw new Error(`pairs of ${first.length} and ${second.length} values`);
   const pairs = first.map((value, i) => [value, second[i]!] as const);
   return bootstrap(pairs, (sample) =>
     compare(
@@ -93,7 +109,10 @@ export function leastSquares(points: readonly PlanePoint[]): {
   const meanX = mean(points.map(({ x }) => x));
   const meanY = mean(points.map(({ y }) => y));
   const spread = points.reduce((sum, { x }) => sum + (x - meanX) ** 2, 0);
-  const slope = spread === 0 ? Number.NaN : points.reduce((sum, { x, y }) => sum + (x - meanX) * (y - meanY), 0) / spread;
+  const slope =
+    spread === 0
+      ? Number.NaN
+      : points.reduce((sum, { x, y }) => sum + (x - meanX) * (y - meanY), 0) / spread;
   return { slope, intercept: meanY - slope * meanX };
 }
 

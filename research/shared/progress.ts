@@ -1,9 +1,15 @@
-/** Shows progress on stderr. A terminal gets a bar with a status text. Elsewhere, there is a line for every 10 % and after 15 s without one. */
+/**
+ * Shows progress on stderr. A terminal gets a bar with a status text. Elsewhere, there is a line
+ * for every 10 % and after 15 s without one.
+ */
 import { styleText } from "node:util";
 
 const BAR_CELLS = 28;
 const REDRAW_MS = 120;
-/** A small model on the processor can take minutes for 10 %. A line in between shows that the run is still alive. */
+/**
+ * A small model on the processor can take minutes for 10 %. A line in between shows that the run is
+ * still alive.
+ */
 const SILENCE_MS = 15_000;
 
 export class Progress {
@@ -59,7 +65,8 @@ export class Progress {
     if (!force && now - this.lastDrawMs < REDRAW_MS) return;
     this.lastDrawMs = now;
     const cells = Math.round(share * BAR_CELLS);
-    const bar = styleText("cyan", "█".repeat(cells)) + styleText("dim", "░".repeat(BAR_CELLS - cells));
+    const bar =
+      styleText("cyan", "█".repeat(cells)) + styleText("dim", "░".repeat(BAR_CELLS - cells));
     process.stderr.write(`\r\u001b[K${bar} ${this.done}/${this.total}  ${this.line}`);
   }
 }

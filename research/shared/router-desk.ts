@@ -1,4 +1,7 @@
-/** A team with the product's rules, planner and router, but without a cluster. The caller plays the agents. */
+/**
+ * A team with the product's rules, planner and router, but without a cluster. The caller plays the
+ * agents.
+ */
 import { hash } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -29,7 +32,9 @@ export class RouterDesk implements AsyncDisposable {
   readonly #state = StateStore.open(this.#folder, (error) => {
     throw error;
   });
-  readonly #index = new LiveIndex(new TeamTexts((tx) => (tx.level() < 2 ? new LetterMatch(tx) : new MeaningMatch(tx))));
+  readonly #index = new LiveIndex(
+    new TeamTexts((tx) => (tx.level() < 2 ? new LetterMatch(tx) : new MeaningMatch(tx))),
+  );
   readonly #router: Router;
   readonly #planner: Planner;
   #tasks = 0;
@@ -38,7 +43,12 @@ export class RouterDesk implements AsyncDisposable {
   constructor(team: TeamDefinition, level: number = FEATURE_LEVEL) {
     const index = this.#index;
     const rng = (): number => 0.5;
-    this.#router = new Router({ index, load: new Load(index, new WaitingQueue()), directory: new WorkerDirectory(), rng });
+    this.#router = new Router({
+      index,
+      load: new Load(index, new WaitingQueue()),
+      directory: new WorkerDirectory(),
+      rng,
+    });
     this.#planner = new Planner(this.#state, this.#router, sha256, rng, () => this.#rules);
     this.setLevel(level);
     this.install(team);
@@ -52,13 +62,26 @@ export class RouterDesk implements AsyncDisposable {
     const manifest = manifestOf(team);
     const digest = digestOf(manifest);
     this.#propose({ type: "RegisterTeam", manifest, digest });
-    this.#propose({ type: "RegisterWorker", worker: "w", bootId: digest, digest, pid: 1, threads: 1, http: "" });
+    this.#propose({
+      type: "RegisterWorker",
+      worker: "w",
+      bootId: digest,
+      digest,
+      pid: 1,
+      threads: 1,
+      http: "",
+    });
   }
 
   /** The decision for a text. It teaches nothing. @param before the conversation's last turn */
   explain(input: string, before?: { readonly text: string; readonly agent: string }): RoutedAgent {
     const lastTurn = (before && this.#embedding(before.text)) ?? null;
-    const text = { input, embedding: this.#embedding(input) ?? null, lastTurn, incumbent: before?.agent ?? null };
+    const text = {
+      input,
+      embedding: this.#embedding(input) ?? null,
+      lastTurn,
+      incumbent: before?.agent ?? null,
+    };
     return this.#router.explain(this.#state, undefined, text)!;
   }
 
@@ -68,8 +91,16 @@ export class RouterDesk implements AsyncDisposable {
     const embedding = this.#embedding(input);
     this.#propose({
       type: "OpenTask",
-      ...{ task: this.#task, conversation, requestDigest: "d", input, ...(embedding && { embedding }) },
-      ...{ observations: [], strategy: { kind: "single" }, facts: {}, maxTransitions: 8, assign: [] },
+      task: this.#task,
+      conversation,
+      requestDigest: "d",
+      input,
+      ...(embedding && { embedding }),
+      observations: [],
+      strategy: { kind: "single" },
+      facts: {},
+      maxTransitions: 8,
+      assign: [],
     });
     return this.#state.task(this.#task)!.firstAgent!;
   }
@@ -78,11 +109,25 @@ export class RouterDesk implements AsyncDisposable {
     const { n: step, members } = this.#state.task(this.#task)!.step!;
     const place = { task: this.#task, step, member: 0, fence: members[0]!.fence };
     const usage = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
-    this.#propose({ type: "StepFinished", ...place, output, facts: {}, usage, serviceMs: 1, next, assign: [] });
+    this.#propose({
+      type: "StepFinished",
+      ...place,
+      output,
+      facts: {},
+      usage,
+      serviceMs: 1,
+      next,
+      assign: [],
+    });
   }
 
   feedback(given: FeedbackRequest): void {
-    for (const command of this.#index.texts.feedback(this.#state, this.#task, given, `r${this.#state.applied.index}`))
+    for (const command of this.#index.texts.feedback(
+      this.#state,
+      this.#task,
+      given,
+      `r${this.#state.applied.index}`,
+    ))
       this.#propose(command);
   }
 

@@ -1,4 +1,7 @@
-/** The processes that run the story's team: a cluster, or `triad dev` if there is no nats-server. The story kills one of them. */
+/**
+ * The processes that run the story's team: a cluster, or `triad dev` if there is no nats-server.
+ * The story kills one of them.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
@@ -25,7 +28,8 @@ async function cluster(folder: string, env: Environment, keep: boolean): Promise
     urls: running.info.http,
     async kill(worker, client, say) {
       const pid = (await client.cluster()).workers.find(({ id }) => id === worker)?.pid;
-      if (pid === undefined || pid <= 0) throw new Error(`the cluster does not know the process of worker ${worker}`);
+      if (pid === undefined || pid <= 0)
+        throw new Error(`the cluster does not know the process of worker ${worker}`);
       process.kill(pid, "SIGKILL");
       say(`kills worker ${worker} in the middle of the answer: kill -9 ${pid}`);
     },
@@ -34,20 +38,38 @@ async function cluster(folder: string, env: Environment, keep: boolean): Promise
 }
 
 async function oneProcess(folder: string, env: Environment): Promise<Stage> {
-  process.stderr.write("no nats-server is installed, so the story runs in one process, with `triad dev`\n");
+  process.stderr.write(
+    "no nats-server is installed, so the story runs in one process, with `triad dev`\n",
+  );
   const port = await freeBase();
-  const args = [CLI, "dev", teamFile("shop"), "--host", "127.0.0.1", "--http", String(port), "--data-dir", join(folder, "data")];
+  const args = [
+    CLI,
+    "dev",
+    teamFile("shop"),
+    "--host",
+    "127.0.0.1",
+    "--http",
+    String(port),
+    "--data-dir",
+    join(folder, "data"),
+  ];
   let child: ChildProcess;
   const start = (): Promise<void> =>
     new Promise((resolve, reject) => {
-      child = spawn(process.execPath, args, { cwd: folder, env: { ...process.env, ...env }, stdio: ["ignore", "pipe", "pipe"] });
+      child = spawn(process.execPath, args, {
+        cwd: folder,
+        env: { ...process.env, ...env },
+        stdio: ["ignore", "pipe", "pipe"],
+      });
       let printed = "";
       for (const stream of [child.stdout, child.stderr])
         stream?.on("data", (piece) => {
           printed += String(piece);
           if (printed.includes("serves the dashboard")) resolve();
         });
-      child.once("error", reject).once("close", () => reject(new Error(`triad dev ended: ${printed.trim()}`)));
+      child
+        .once("error", reject)
+        .once("close", () => reject(new Error(`triad dev ended: ${printed.trim()}`)));
     });
   const end = async (signal: NodeJS.Signals): Promise<void> => {
     if (child.kill(signal)) await once(child, "exit");
@@ -59,7 +81,9 @@ async function oneProcess(folder: string, env: Environment): Promise<Stage> {
     urls: [`http://127.0.0.1:${port}`],
     async kill(_worker, _client, say) {
       await end("SIGKILL");
-      say(`kills the process in the middle of the answer, and starts it again: kill -9 ${child.pid}`);
+      say(
+        `kills the process in the middle of the answer, and starts it again: kill -9 ${child.pid}`,
+      );
       await start();
     },
     [Symbol.asyncDispose]: () => end("SIGTERM"),

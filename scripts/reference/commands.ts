@@ -1,4 +1,7 @@
-/** Generates the reference of all commands with their arguments and options, with the texts of `--help`. */
+/**
+ * Generates the reference of all commands with their arguments and options, with the texts of
+ * `--help`.
+ */
 import { buildProgram } from "../../packages/cli/src/program.ts";
 import { code, table } from "./markdown.ts";
 
@@ -22,7 +25,9 @@ function leavesOf(command: Command, before: string): readonly Leaf[] {
   const words = `${before}${command.name()}`;
   if (command.commands.length === 0) return [{ words, command }];
   const visible = command.createHelp().visibleCommands(command);
-  return command.commands.filter((one) => visible.includes(one)).flatMap((one) => leavesOf(one, `${words} `));
+  return command.commands
+    .filter((one) => visible.includes(one))
+    .flatMap((one) => leavesOf(one, `${words} `));
 }
 
 function sectionOf({ words, command }: Leaf): string {
@@ -30,12 +35,19 @@ function sectionOf({ words, command }: Leaf): string {
     const name = one.variadic ? `${one.name()}...` : one.name();
     return one.required ? ` <${name}>` : ` [${name}]`;
   });
-  const given = command.registeredArguments.map((one): readonly string[] => [code(one.name()), one.description]);
+  const given = command.registeredArguments.map((one): readonly string[] => [
+    code(one.name()),
+    one.description,
+  ]);
   const shown = command.options.filter(({ hidden }) => !hidden);
   const isClient = CLIENT_FLAGS.every((flag) => shown.some(({ long }) => long === flag));
   const own = shown.filter(({ long }) => !isClient || !CLIENT_FLAGS.includes(long ?? ""));
   const options = own.map((option): readonly string[] => [code(option.flags), saidOf(option)]);
-  const rows = [...given, ...options, ...(isClient ? [[CLIENT_FLAGS.map(code).join(", "), "see above"]] : [])];
+  const rows = [
+    ...given,
+    ...options,
+    ...(isClient ? [[CLIENT_FLAGS.map(code).join(", "), "see above"]] : []),
+  ];
   return [
     `### \`${words}${usage.join("")}\``,
     `${sentence(command.description())}`,
@@ -44,7 +56,8 @@ function sectionOf({ words, command }: Leaf): string {
 }
 
 function saidOf(option: Option): string {
-  const choices = option.argChoices === undefined ? "" : `: ${option.argChoices.map(code).join(", ")}`;
+  const choices =
+    option.argChoices === undefined ? "" : `: ${option.argChoices.map(code).join(", ")}`;
   return `${option.description}${choices}`;
 }
 

@@ -16,7 +16,8 @@ interface Named {
   readonly name: string;
 }
 
-const nameOf = (name: ModuleExportName): string => (name.type === "Literal" ? name.value : name.name);
+const nameOf = (name: ModuleExportName): string =>
+  name.type === "Literal" ? name.value : name.name;
 const sources = new Map<string, SourceFile>();
 
 export class SourceFile {
@@ -47,15 +48,22 @@ export class SourceFile {
       if (statement.type === "ImportDeclaration") {
         for (const one of statement.specifiers)
           if (one.type === "ImportSpecifier")
-            this.imported.set(one.local.name, { from: statement.source.value, name: nameOf(one.imported) });
+            this.imported.set(one.local.name, {
+              from: statement.source.value,
+              name: nameOf(one.imported),
+            });
       } else if (statement.type === "ExportAllDeclaration") this.stars.push(statement.source.value);
-      else if (statement.type !== "ExportNamedDeclaration") this.add(statement as Declaration, statement);
+      else if (statement.type !== "ExportNamedDeclaration")
+        this.add(statement as Declaration, statement);
       else if (statement.declaration !== null) {
         const name = this.add(statement.declaration, statement);
         this.exported.set(name, { from: undefined, name });
       } else
         for (const { local, exported } of statement.specifiers)
-          this.exported.set(nameOf(exported), { from: statement.source?.value, name: nameOf(local) });
+          this.exported.set(nameOf(exported), {
+            from: statement.source?.value,
+            name: nameOf(local),
+          });
     }
   }
 
@@ -74,7 +82,9 @@ export class SourceFile {
     return this.comments.get(start) ?? "";
   }
 
-  /** By the names under which they are exported. Those of other packages than Triad's are left out. */
+  /**
+   * By the names under which they are exported. Those of other packages than Triad's are left out.
+   */
   exports(): ReadonlyMap<string, Declared> {
     const starred = this.stars.flatMap((from) => [...(this.other(from)?.exports() ?? [])]);
     const own = [...this.exported].flatMap(([name, named]) => {
@@ -96,19 +106,32 @@ export class SourceFile {
 
   private findExport(name: string): Declared | undefined {
     const named = this.exported.get(name);
-    return named === undefined ? this.stars.map((from) => this.follow({ from, name })).find(Boolean) : this.follow(named);
+    return named === undefined
+      ? this.stars.map((from) => this.follow({ from, name })).find(Boolean)
+      : this.follow(named);
   }
 
   private other(from: string): SourceFile | undefined {
-    return /^(?:\.|@triad\/)/.test(from) ? SourceFile.at(createRequire(this.path).resolve(from)) : undefined;
+    return /^(?:\.|@triad\/)/.test(from)
+      ? SourceFile.at(createRequire(this.path).resolve(from))
+      : undefined;
   }
 
   /** Returns its name, which is empty if the statement declares nothing. */
   private add(node: Declaration, statement: Span): string {
-    const id = node.type === "VariableDeclaration" ? node.declarations[0]?.id : "id" in node ? node.id : undefined;
+    const id =
+      node.type === "VariableDeclaration"
+        ? node.declarations[0]?.id
+        : "id" in node
+          ? node.id
+          : undefined;
     if (id?.type !== "Identifier") return "";
     const { nodes = [] } = this.declared.get(id.name) ?? {};
-    this.declared.set(id.name, { name: id.name, source: this, nodes: [...nodes, { node, comment: this.commentOf(statement) }] });
+    this.declared.set(id.name, {
+      name: id.name,
+      source: this,
+      nodes: [...nodes, { node, comment: this.commentOf(statement) }],
+    });
     return id.name;
   }
 }

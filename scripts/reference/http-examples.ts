@@ -1,14 +1,25 @@
-/** The arguments after `curl -s` in the example of each route. CI runs them in this order, on a cluster with the README's team. */
+/**
+ * The arguments after `curl -s` in the example of each route. CI runs them in this order, on a
+ * cluster with the README's team.
+ */
 
 const AT = "http://127.0.0.1:7070";
-const json = (path: string, body: object): string => `${AT}${path} -H 'content-type: application/json' -d '${JSON.stringify(body)}'`;
+const json = (path: string, body: object): string =>
+  `${AT}${path} -H 'content-type: application/json' -d '${JSON.stringify(body)}'`;
 
 export const HTTP_EXAMPLES: Readonly<Record<string, string>> = {
-  "POST /v1/tasks": json("/v1/tasks", { input: "a book about bees", requires: { find: 1 }, idempotencyKey: "order 17" }),
+  "POST /v1/tasks": json("/v1/tasks", {
+    input: "a book about bees",
+    requires: { find: 1 },
+    idempotencyKey: "order 17",
+  }),
   "GET /v1/tasks": `'${AT}/v1/tasks?status=running,waiting&limit=20'`,
   "GET /v1/tasks/{id}": `'${AT}/v1/tasks/ID?wait=30s'`,
   "DELETE /v1/tasks/{id}": `-X DELETE ${AT}/v1/tasks/ID`,
-  "POST /v1/tasks/{id}/feedback": json("/v1/tasks/ID/feedback", { quality: 0.9, idempotencyKey: "rating 4" }),
+  "POST /v1/tasks/{id}/feedback": json("/v1/tasks/ID/feedback", {
+    quality: 0.9,
+    idempotencyKey: "rating 4",
+  }),
   "POST /v1/tasks/{id}/effects/{n}": json("/v1/tasks/ID/effects/1", { done: true, by: "Ann" }),
   "POST /v1/tasks/{id}/retry": json("/v1/tasks/ID/retry", { idempotencyKey: "again 1" }),
   "GET /v1/tasks/{id}/events": `-N ${AT}/v1/tasks/ID/events`,

@@ -1,5 +1,8 @@
 /** Generates the reference of all HTTP routes from /openapi.json: fields, an example and errors. */
-import { createHttpServer, type HttpServerOptions } from "../../packages/coordinator/src/api/http/server.ts";
+import {
+  createHttpServer,
+  type HttpServerOptions,
+} from "../../packages/coordinator/src/api/http/server.ts";
 import { createMetrics } from "../../packages/coordinator/src/api/metrics/metrics.ts";
 import { HTTP_EXAMPLES } from "./http-examples.ts";
 import { code, table } from "./markdown.ts";
@@ -30,7 +33,12 @@ interface Operation {
   readonly "x-right"?: string;
   readonly "x-in-spaces"?: boolean;
   readonly "x-for-users"?: boolean;
-  readonly parameters?: readonly { readonly in: string; readonly name: string; readonly schema: Schema; readonly description?: string }[];
+  readonly parameters?: readonly {
+    readonly in: string;
+    readonly name: string;
+    readonly schema: Schema;
+    readonly description?: string;
+  }[];
   readonly requestBody?: Content;
   readonly responses: Readonly<Record<string, Content & { readonly description: string }>>;
 }
@@ -44,7 +52,8 @@ const FIRST_ERROR = 400;
 export async function openApiOf(): Promise<OpenApi> {
   const metrics = createMetrics();
   const log = { level: "silent" } as Record<string, unknown>;
-  for (const level of ["fatal", "error", "warn", "info", "debug", "trace", "silent"]) log[level] = () => undefined;
+  for (const level of ["fatal", "error", "warn", "info", "debug", "trace", "silent"])
+    log[level] = () => undefined;
   log["child"] = () => log;
   // The document depends only on the routes, so the server needs no working parts.
   const server = createHttpServer({ guard: {}, metrics, log } as unknown as HttpServerOptions);
@@ -56,17 +65,33 @@ export async function openApiOf(): Promise<OpenApi> {
   }
 }
 
-export async function httpReference(): Promise<{ readonly routes: string; readonly answers: string }> {
+export async function httpReference(): Promise<{
+  readonly routes: string;
+  readonly answers: string;
+}> {
   const { paths, components } = await openApiOf();
   const operations = Object.entries(paths).flatMap(([path, methods]) =>
-    Object.entries(methods).map(([method, operation]) => [`${method.toUpperCase()} ${path}`, operation] as const),
+    Object.entries(methods).map(
+      ([method, operation]) => [`${method.toUpperCase()} ${path}`, operation] as const,
+    ),
   );
-  const common = codesOfAll(operations.filter(([name]) => name.includes(" /v1/")).map(([, operation]) => operation));
+  const common = codesOfAll(
+    operations.filter(([name]) => name.includes(" /v1/")).map(([, operation]) => operation),
+  );
   const head = `Any of these routes may answer ${common.map(([status, one]) => `${status} ${code(one)}`).join(", ")}.`;
-  const routes = [head, ...operations.map(([name, operation]) => sectionOf(name, operation, new Set(common.map(([, one]) => one))))];
+  const routes = [
+    head,
+    ...operations.map(([name, operation]) =>
+      sectionOf(name, operation, new Set(common.map(([, one]) => one))),
+    ),
+  ];
   const named = Object.entries(components.schemas).sort(([a], [b]) => (a < b ? -1 : 1));
   const answers = named.map(([name, schema]) =>
-    [`### ${name}`, ...(schema.description === undefined ? [] : [schema.description, ""]), fieldsOf(schema)].join("\n"),
+    [
+      `### ${name}`,
+      ...(schema.description === undefined ? [] : [schema.description, ""]),
+      fieldsOf(schema),
+    ].join("\n"),
   );
   return { routes: routes.join("\n\n"), answers: answers.join("\n\n") };
 }
@@ -76,35 +101,60 @@ type Refusal = readonly [status: string, code: string];
 function errorsOf({ responses }: Operation): readonly Refusal[] {
   return Object.entries(responses)
     .filter(([status]) => Number(status) >= FIRST_ERROR)
-    .flatMap(([status, { description }]) => description.split(" · ").map((one): Refusal => [status, one]));
+    .flatMap(([status, { description }]) =>
+      description.split(" · ").map((one): Refusal => [status, one]),
+    );
 }
 
 function codesOfAll(operations: readonly Operation[]): readonly Refusal[] {
   const [first, ...others] = operations.map(errorsOf);
-  return (first ?? []).filter(([, one]) => others.every((errors) => errors.some(([, other]) => other === one)));
+  return (first ?? []).filter(([, one]) =>
+    others.every((errors) => errors.some(([, other]) => other === one)),
+  );
 }
 
 function sectionOf(name: string, operation: Operation, common: ReadonlySet<string>): string {
   const { summary, description, parameters = [], requestBody, responses } = operation;
   const body = schemaOf(requestBody);
-  const asked = parameters.map((one): readonly string[] => [code(one.name), one.in, typeOf(one.schema), one.description ?? ""]);
-  const fields = body === undefined ? [] : Object.entries(body.properties ?? {}).map((field) => rowOf(field, body.required, "body"));
+  const asked = parameters.map((one): readonly string[] => [
+    code(one.name),
+    one.in,
+    typeOf(one.schema),
+    one.description ?? "",
+  ]);
+  const fields =
+    body === undefined
+      ? []
+      : Object.entries(body.properties ?? {}).map((field) => rowOf(field, body.required, "body"));
   const example = HTTP_EXAMPLES[name];
   const fine = Object.entries(responses).filter(([status]) => Number(status) < FIRST_ERROR);
   const errors = errorsOf(operation).filter(([, one]) => !common.has(one));
   return [
     `### \`${name}\``,
     [summary, description, needsOf(operation)].filter((text) => text !== undefined).join(" "),
-    ...(asked.length + fields.length === 0 ? [] : ["", table(["field", "in", "type", ""], [...asked, ...fields])]),
+    ...(asked.length + fields.length === 0
+      ? []
+      : ["", table(["field", "in", "type", ""], [...asked, ...fields])]),
     ...(example === undefined ? [] : ["", "```sh", `curl -s ${example}`, "```"]),
     "",
     ...fine.map(([status, answer]) => `${status}: ${answerOf(answer)}`),
-    ...(errors.length === 0 ? [] : ["", `Errors: ${errors.map(([status, one]) => `${status} ${code(one)}`).join(", ")}.`]),
+    ...(errors.length === 0
+      ? []
+      : ["", `Errors: ${errors.map(([status, one]) => `${status} ${code(one)}`).join(", ")}.`]),
   ].join("\n");
 }
 
-function needsOf({ "x-right": right, "x-in-spaces": inSpaces, "x-for-users": forUsers }: Operation): string | undefined {
-  const more = inSpaces !== true ? " and a key without a space" : forUsers === true ? `, or ${code("chat")} for one person` : "";
+function needsOf({
+  "x-right": right,
+  "x-in-spaces": inSpaces,
+  "x-for-users": forUsers,
+}: Operation): string | undefined {
+  const more =
+    inSpaces !== true
+      ? " and a key without a space"
+      : forUsers === true
+        ? `, or ${code("chat")} for one person`
+        : "";
   return right === undefined ? undefined : `Needs the right ${code(right)}${more}.`;
 }
 
@@ -114,8 +164,11 @@ function schemaOf(content: Content | undefined): Schema | undefined {
 
 function answerOf(answer: Content & { readonly description: string }): string {
   const schema = schemaOf(answer);
-  if (schema?.contentSchema !== undefined) return `${answer.description}\n\n${eventsOf(schema.contentSchema)}`;
-  return schema === undefined || schema.type === "string" ? answer.description : `${typeOf(schema)}. ${answer.description}`;
+  if (schema?.contentSchema !== undefined)
+    return `${answer.description}\n\n${eventsOf(schema.contentSchema)}`;
+  return schema === undefined || schema.type === "string"
+    ? answer.description
+    : `${typeOf(schema)}. ${answer.description}`;
 }
 
 /** The fields of each event of a stream. An optional one ends in `?`, as in TypeScript. */
@@ -136,14 +189,31 @@ function fieldsOf(schema: Schema): string {
 }
 
 /** The fields of a schema, including those of the schemas that it combines. */
-function propertiesOf({ properties = {}, allOf = [], anyOf = [], oneOf = [] }: Schema): readonly (readonly [string, Schema])[] {
-  const all = [...Object.entries(properties), ...[...allOf, ...anyOf, ...oneOf].flatMap(propertiesOf)];
+function propertiesOf({
+  properties = {},
+  allOf = [],
+  anyOf = [],
+  oneOf = [],
+}: Schema): readonly (readonly [string, Schema])[] {
+  const all = [
+    ...Object.entries(properties),
+    ...[...allOf, ...anyOf, ...oneOf].flatMap(propertiesOf),
+  ];
   return [...new Map(all)];
 }
 
-function rowOf([name, schema]: readonly [string, Schema], required: readonly string[] = [], place?: string): readonly string[] {
+function rowOf(
+  [name, schema]: readonly [string, Schema],
+  required: readonly string[] = [],
+  place?: string,
+): readonly string[] {
   const isNeeded = place !== undefined && required.includes(name) ? "required. " : "";
-  return [code(name), ...(place === undefined ? [] : [place]), typeOf(schema), `${isNeeded}${schema.description ?? ""}`.trim()];
+  return [
+    code(name),
+    ...(place === undefined ? [] : [place]),
+    typeOf(schema),
+    `${isNeeded}${schema.description ?? ""}`.trim(),
+  ];
 }
 
 function typeOf(schema: Schema): string {
@@ -151,10 +221,13 @@ function typeOf(schema: Schema): string {
     const name = schema.$ref.slice(schema.$ref.lastIndexOf("/") + 1);
     return `[${name}](#${name.toLowerCase()})`;
   }
-  if (schema.enum !== undefined) return schema.enum.map((value) => code(JSON.stringify(value))).join(", ");
+  if (schema.enum !== undefined)
+    return schema.enum.map((value) => code(JSON.stringify(value))).join(", ");
   const several = schema.anyOf ?? schema.oneOf;
   if (several !== undefined) return [...new Set(several.map(typeOf))].join(" or ");
-  if (schema.type === "array") return `list of ${schema.items === undefined ? "anything" : typeOf(schema.items)}`;
-  if (schema.type === "object" && schema.properties !== undefined) return `{ ${Object.keys(schema.properties).join(", ")} }`;
+  if (schema.type === "array")
+    return `list of ${schema.items === undefined ? "anything" : typeOf(schema.items)}`;
+  if (schema.type === "object" && schema.properties !== undefined)
+    return `{ ${Object.keys(schema.properties).join(", ")} }`;
   return [schema.type ?? "any JSON"].flat().join(" or ");
 }

@@ -5,7 +5,10 @@ import { type Declared, SourceFile } from "./declarations.ts";
 import { code, table } from "./markdown.ts";
 
 const ENTRIES = resolve(import.meta.dirname, "../../packages/triad/src");
-/** A type in these places is described even if nothing exports it. The HTTP API's page has the answers of a cluster. */
+/**
+ * A type in these places is described even if nothing exports it. The HTTP API's page has the
+ * answers of a cluster.
+ */
 const PUBLIC =
   /agent-worker\/src\/(?:authoring\/|testing\/(?:step-run|conversation-types)|model\.ts)|client\/src\/types|protocol\/src\/(?:parts|shown)\.ts/;
 const OF_HTTP = /protocol\/src\/api-types/;
@@ -16,7 +19,10 @@ interface Shown {
   readonly members: readonly Span[];
 }
 
-const upToBody = (node: Span & { readonly body?: Span | null }): Span => ({ start: node.start, end: node.body?.start ?? node.end });
+const upToBody = (node: Span & { readonly body?: Span | null }): Span => ({
+  start: node.start,
+  end: node.body?.start ?? node.end,
+});
 
 function shownOf(node: Declaration, source: SourceFile): Shown {
   switch (node.type) {
@@ -24,8 +30,18 @@ function shownOf(node: Declaration, source: SourceFile): Shown {
       return { head: source.code(upToBody(node)), members: node.body.body };
     case "ClassDeclaration": {
       const members = node.body.body.flatMap((member) => {
-        if (!("key" in member) || member.key.type === "PrivateIdentifier" || member.accessibility != null) return [];
-        const value = member.type === "MethodDefinition" ? member.value.body : member.type === "PropertyDefinition" ? member.value : null;
+        if (
+          !("key" in member) ||
+          member.key.type === "PrivateIdentifier" ||
+          member.accessibility != null
+        )
+          return [];
+        const value =
+          member.type === "MethodDefinition"
+            ? member.value.body
+            : member.type === "PropertyDefinition"
+              ? member.value
+              : null;
         return [{ start: member.start, end: value?.start ?? member.end }];
       });
       return { head: source.code(upToBody(node)), members };
@@ -33,7 +49,10 @@ function shownOf(node: Declaration, source: SourceFile): Shown {
     case "FunctionDeclaration":
       return { head: source.code(upToBody(node)), members: [] };
     case "VariableDeclaration":
-      return { head: source.code({ start: node.start, end: node.declarations[0]?.id.end ?? node.end }), members: [] };
+      return {
+        head: source.code({ start: node.start, end: node.declarations[0]?.id.end ?? node.end }),
+        members: [],
+      };
     default:
       return { head: source.code(node), members: [] };
   }
@@ -55,20 +74,33 @@ const inline = (text: string): string => {
 };
 
 /** @returns the section, and the code in it */
-function sectionOf(name: string, { source, nodes }: Declared): { readonly text: string; readonly codes: readonly string[] } {
+function sectionOf(
+  name: string,
+  { source, nodes }: Declared,
+): { readonly text: string; readonly codes: readonly string[] } {
   // The function that has the body of overloads is no signature.
-  const signatures = nodes.filter(({ node }) => nodes.length === 1 || node.type !== "FunctionDeclaration");
+  const signatures = nodes.filter(
+    ({ node }) => nodes.length === 1 || node.type !== "FunctionDeclaration",
+  );
   const codes: string[] = [];
   const blocks = signatures.flatMap(({ node, comment }) => {
     const { head, members } = shownOf(node, source);
     codes.push(head, ...members.map((member) => source.code(member)));
-    const rows = members.map((member) => [inline(source.code(member)), prose(source.commentOf(member))]);
-    return [inline(head), prose(comment), rows.length === 0 ? "" : table(["member", "meaning"], rows)];
+    const rows = members.map((member) => [
+      inline(source.code(member)),
+      prose(source.commentOf(member)),
+    ]);
+    return [
+      inline(head),
+      prose(comment),
+      rows.length === 0 ? "" : table(["member", "meaning"], rows),
+    ];
   });
   return { text: `### ${name}\n${blocks.filter((block) => block !== "").join("\n\n")}`, codes };
 }
 
-const isType = ({ nodes }: Declared): boolean => nodes.every(({ node }) => /^TS(?:Interface|TypeAlias)/.test(node.type));
+const isType = ({ nodes }: Declared): boolean =>
+  nodes.every(({ node }) => /^TS(?:Interface|TypeAlias)/.test(node.type));
 
 /** `export type *` names functions too, which nobody can call. */
 async function exportsOf(file: string): Promise<[string, Declared][]> {
@@ -80,7 +112,10 @@ async function exportsOf(file: string): Promise<[string, Declared][]> {
 
 export async function libraryReference(): Promise<string> {
   const seen = new Set<Declared>();
-  const entries = { triad: await exportsOf("index.ts"), "triad/testing": await exportsOf("testing.ts") };
+  const entries = {
+    triad: await exportsOf("index.ts"),
+    "triad/testing": await exportsOf("testing.ts"),
+  };
   const chapters = Object.entries(entries).map(([title, left]) => {
     const sections: { readonly order: string; readonly text: string }[] = [];
     // The list grows by the types that its entries use.
@@ -91,7 +126,8 @@ export async function libraryReference(): Promise<string> {
       sections.push({ order: `${isType(declared) ? 1 : 0} ${name.toLowerCase()}`, text });
       for (const word of new Set(codes.join(" ").match(/\b[A-Z]\w+/g))) {
         const used = declared.source.find(word);
-        if (used !== undefined && isType(used) && PUBLIC.test(used.source.path)) left.push([word, used]);
+        if (used !== undefined && isType(used) && PUBLIC.test(used.source.path))
+          left.push([word, used]);
       }
     }
     sections.sort((a, b) => (a.order < b.order ? -1 : 1));

@@ -1,4 +1,7 @@
-/** Updates the generated parts of docs/, and the dashboard: `node scripts/reference/main.ts`. A test fails if they are out of date. */
+/**
+ * Updates the generated parts of docs/, and the dashboard: `node scripts/reference/main.ts`. A test
+ * fails if they are out of date.
+ */
 import { writeFileSync } from "node:fs";
 import { referencePages } from "./pages.ts";
 

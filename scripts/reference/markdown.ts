@@ -11,7 +11,10 @@ export const code = (text: string): string => `\`${text}\``;
 
 const BLOCK = /<!-- from the code: ([\w-]+) -->\n[\s\S]*?<!-- end -->/g;
 
-/** Returns the page with each marked part written again. @throws Error if no text exists for a part, or if the page has no part */
+/**
+ * Returns the page with each marked part written again.
+ * @throws Error if no text exists for a part, or if the page has no part
+ */
 export function filled(page: string, blocks: Readonly<Record<string, string>>): string {
   if (page.search(BLOCK) < 0) throw new Error("this page has no generated part");
   return page.replaceAll(BLOCK, (_, name: string) => {

@@ -11,7 +11,9 @@ export interface Metric {
 }
 
 interface Registry {
-  getMetricsAsJSON(): Promise<readonly { readonly name: string; readonly help: string; readonly type: unknown }[]>;
+  getMetricsAsJSON(): Promise<
+    readonly { readonly name: string; readonly help: string; readonly type: unknown }[]
+  >;
   getSingleMetric(name: string): unknown;
 }
 
@@ -26,7 +28,10 @@ export async function coordinatorMetrics(): Promise<readonly Metric[]> {
 
 export function workerMetrics(): Promise<readonly Metric[]> {
   const zero = (): number => 0;
-  const metrics = new PrometheusMetrics({ threads: zero, agents: zero, stateBytes: zero, lagSeconds: zero, busyRatio: zero }, []);
+  const metrics = new PrometheusMetrics(
+    { threads: zero, agents: zero, stateBytes: zero, lagSeconds: zero, busyRatio: zero },
+    [],
+  );
   return metricsOf(metrics.registry as Registry);
 }
 
@@ -35,13 +40,20 @@ async function metricsOf(registry: Registry): Promise<readonly Metric[]> {
   const own = (await registry.getMetricsAsJSON()).filter(({ name }) => name.startsWith("triad_"));
   return own
     .map(({ name, type, help }): Metric => {
-      const { labelNames = [] } = registry.getSingleMetric(name) as { readonly labelNames?: readonly string[] };
+      const { labelNames = [] } = registry.getSingleMetric(name) as {
+        readonly labelNames?: readonly string[];
+      };
       return { name, type: String(type), labels: labelNames, help };
     })
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 export function metricTable(metrics: readonly Metric[]): string {
-  const rows = metrics.map(({ name, type, labels, help }) => [code(name), type, labels.map(code).join(", "), help]);
+  const rows = metrics.map(({ name, type, labels, help }) => [
+    code(name),
+    type,
+    labels.map(code).join(", "),
+    help,
+  ]);
   return table(["metric", "type", "labels", ""], rows);
 }

@@ -13,7 +13,14 @@ import { coordinatorMetrics, metricTable, workerMetrics } from "./metrics.ts";
 import { settingsReference } from "./settings.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
-const PAGES = ["api.md", "command-line.md", "configuration.md", "ensembles.md", "http-api.md", "metrics.md"];
+const PAGES = [
+  "api.md",
+  "command-line.md",
+  "configuration.md",
+  "ensembles.md",
+  "http-api.md",
+  "metrics.md",
+];
 const DASHBOARD = "deploy/grafana/dashboards/triad.json";
 
 export interface Page {

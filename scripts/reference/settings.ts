@@ -1,4 +1,7 @@
-/** Generates the reference of the settings that have a flag, an environment variable and a name in the configuration file. */
+/**
+ * Generates the reference of the settings that have a flag, an environment variable and a name in
+ * the configuration file.
+ */
 import type { Setting } from "../../packages/cli/src/configuration.ts";
 import { buildProgram } from "../../packages/cli/src/program.ts";
 import * as settings from "../../packages/cli/src/settings.ts";
@@ -7,7 +10,12 @@ import { code, table } from "./markdown.ts";
 export function settingsReference(): string {
   const rows = (Object.values(settings) as readonly unknown[])
     .filter(isSetting)
-    .map(({ flag, env, key }): readonly string[] => [code(flag), code(env), code(key), saidOf(flag)])
+    .map(({ flag, env, key }): readonly string[] => [
+      code(flag),
+      code(env),
+      code(key),
+      saidOf(flag),
+    ])
     .toSorted(([a = ""], [b = ""]) => (a < b ? -1 : 1));
   return table(["flag", "variable", "in `triad.config.ts`", ""], rows);
 }

@@ -37,18 +37,36 @@ export const adk: Part = {
 
 async function callAgents(root: string): Promise<Counts> {
   const python = join(await pythonProgram(`google-adk[a2a]==${VERSION}`), "python");
-  const [, manual = ""] = /```python\n(.*?)```/s.exec(readFileSync(join(root, "docs/a2a.md"), "utf8")) ?? [];
+  const [, manual = ""] =
+    /```python\n(.*?)```/s.exec(readFileSync(join(root, "docs/a2a.md"), "utf8")) ?? [];
   const team = join(import.meta.dirname, "teams/clients.ts");
-  await using cluster = await TestCluster.start({ team, coordinators: 1, workers: 1, env: { TRIAD_API_TOKEN: TOKEN } });
-  const chats = Object.entries(CHATS).map(([agent, turns]) => [agent, ...turns.map(([text]) => text)]);
+  await using cluster = await TestCluster.start({
+    team,
+    coordinators: 1,
+    workers: 1,
+    env: { TRIAD_API_TOKEN: TOKEN },
+  });
+  const chats = Object.entries(CHATS).map(([agent, turns]) => [
+    agent,
+    ...turns.map(([text]) => text),
+  ]);
   const program = manual + readFileSync(join(import.meta.dirname, "adk-chat.py"), "utf8");
   const args = ["-c", program, cluster.info.http[0] ?? "", TOKEN, JSON.stringify(chats)];
-  const printed = execFileSync(python, args, { env: { ...process.env, ...NO_TELEMETRY }, encoding: "utf8", timeout: 300_000 });
-  const results: readonly { readonly description: string; readonly answers: readonly string[] }[] = JSON.parse(printed);
+  const printed = execFileSync(python, args, {
+    env: { ...process.env, ...NO_TELEMETRY },
+    encoding: "utf8",
+    timeout: 300_000,
+  });
+  const results: readonly { readonly description: string; readonly answers: readonly string[] }[] =
+    JSON.parse(printed);
   const checks = new Checks();
-  await checks.check("the agent's description", async () => assert.match(results[0]?.description ?? "", /Says hello\./));
+  await checks.check("the agent's description", async () =>
+    assert.match(results[0]?.description ?? "", /Says hello\./),
+  );
   for (const [at, [agent, turns]] of Object.entries(CHATS).entries())
     for (const [n, [text, answer]] of turns.entries())
-      await checks.check(`${agent}: ${text}`, async () => assert.match(results[at]?.answers[n] ?? "", answer));
+      await checks.check(`${agent}: ${text}`, async () =>
+        assert.match(results[at]?.answers[n] ?? "", answer),
+      );
   return checks;
 }

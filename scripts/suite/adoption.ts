@@ -1,6 +1,7 @@
 /**
- * Uses Triad as the developer of a web application would: installs it with npm from the checkout's git repository, builds a Next.js app with it, and asks its
- * agents from a page in a real browser and from a route on the server.
+ * Uses Triad as the developer of a web application would: installs it with npm from the checkout's
+ * git repository, builds a Next.js app with it, and asks its agents from a page in a real browser
+ * and from a route on the server.
  */
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -55,7 +56,10 @@ async function answered(url: string): Promise<void> {
 async function askInBrowser(url: string): Promise<string> {
   const executablePath = findProgram("chromium-headless-shell") ?? findProgram("chromium");
   assert(executablePath !== undefined, "there is no Chromium: sudo apt-get install chromium");
-  await using browser = await chromium.launch({ executablePath, args: process.getuid?.() === 0 ? ["--no-sandbox"] : [] });
+  await using browser = await chromium.launch({
+    executablePath,
+    args: process.getuid?.() === 0 ? ["--no-sandbox"] : [],
+  });
   const page = await browser.newPage();
   await page.goto(url);
   await page.getByRole("button").click();
@@ -68,15 +72,25 @@ async function useApp(outside: OutsideProject, project: string, checks: Checks):
   const [api, web] = [`http://127.0.0.1:${port}`, `http://localhost:${port + 1}`];
   const next = join(project, "node_modules", "next", "dist", "bin", "next");
   const isBuilt = await checks.check("next build", async () => {
-    const ran = await outside.run("/usr/bin/env", [`NEXT_PUBLIC_TRIAD=${api}`, process.execPath, next, "build"], project);
+    const ran = await outside.run(
+      "/usr/bin/env",
+      [`NEXT_PUBLIC_TRIAD=${api}`, process.execPath, next, "build"],
+      project,
+    );
     assert(ran.code === 0, "next build", ran);
   });
   if (!isBuilt) return;
   const dev = ["npx", "triad", "dev", "team.ts", "--http", String(port)];
   const stops = [
     // npx does not pass a signal on to the command that it runs.
-    outside.start("/usr/bin/env", [`TRIAD_HTTP_ORIGINS=${web}`, ...dev], project, { withChildren: true }),
-    outside.start(process.execPath, [next, "start", "--hostname", "127.0.0.1", "--port", String(port + 1)], project),
+    outside.start("/usr/bin/env", [`TRIAD_HTTP_ORIGINS=${web}`, ...dev], project, {
+      withChildren: true,
+    }),
+    outside.start(
+      process.execPath,
+      [next, "start", "--hostname", "127.0.0.1", "--port", String(port + 1)],
+      project,
+    ),
   ];
   try {
     await checks.check("a page on another port uses triad dev", async () => {
@@ -103,17 +117,32 @@ async function adopt(root: string, outside: OutsideProject): Promise<Counts> {
   const isThere =
     (await checks.check(`npm install ${repository}, and Next.js`, async () => {
       const wanted = [repository, "next@16", "react", "react-dom"];
-      const ran = await outside.run("npm", ["install", "--no-audit", "--no-fund", "--loglevel=error", ...wanted], project, INSTALL_MS_MAX);
-      assert(ran.code === 0 && existsSync(join(project, "node_modules", ".bin", "triad")), "npm install", ran);
+      const ran = await outside.run(
+        "npm",
+        ["install", "--no-audit", "--no-fund", "--loglevel=error", ...wanted],
+        project,
+        INSTALL_MS_MAX,
+      );
+      assert(
+        ran.code === 0 && existsSync(join(project, "node_modules", ".bin", "triad")),
+        "npm install",
+        ran,
+      );
     })) &&
     (await checks.check("npx triad init takes the same commit", async () => {
       const ran = await outside.run("npx", ["triad", "init", made], project);
       assert(ran.code === 0, "triad init", ran);
-      const { dependencies } = JSON.parse(readFileSync(join(made, "package.json"), "utf8")) as { dependencies: Record<string, string> };
-      assert(/^git\+file:.*#[0-9a-f]{40}$/.test(dependencies["triad"] ?? ""), JSON.stringify(dependencies));
+      const { dependencies } = JSON.parse(readFileSync(join(made, "package.json"), "utf8")) as {
+        dependencies: Record<string, string>;
+      };
+      assert(
+        /^git\+file:.*#[0-9a-f]{40}$/.test(dependencies["triad"] ?? ""),
+        JSON.stringify(dependencies),
+      );
     }));
   if (isThere) {
-    for (const file of ["team.ts", "simulated-model.ts"]) cpSync(join(made, file), join(project, file));
+    for (const file of ["team.ts", "simulated-model.ts"])
+      cpSync(join(made, file), join(project, file));
     for (const [name, text] of Object.entries(APP)) {
       mkdirSync(dirname(join(project, name)), { recursive: true });
       writeFileSync(join(project, name), text);

@@ -1,4 +1,6 @@
-/** Uses examples/chat in a real browser. The example of a release has a page without stored chats. */
+/**
+ * Uses examples/chat in a real browser. The example of a release has a page without stored chats.
+ */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -20,14 +22,34 @@ export const chatExample: Part = {
 
 async function useExample(root: string, folder: string, checks: Checks): Promise<void> {
   const { openPage, startBrowser } = await import("../../test/integration/support/page-browser.ts");
-  await using cluster = await TestCluster.start({ team: join(folder, "team.ts"), coordinators: 3, workers: 1 });
-  const env = { ...process.env, PORT: String(await freePorts(1)), TRIAD_URL: cluster.info.http.join() };
-  using server = spawn(process.execPath, ["server.ts"], { cwd: folder, env, stdio: ["ignore", "pipe", "inherit"] });
+  await using cluster = await TestCluster.start({
+    team: join(folder, "team.ts"),
+    coordinators: 3,
+    workers: 1,
+  });
+  const env = {
+    ...process.env,
+    PORT: String(await freePorts(1)),
+    TRIAD_URL: cluster.info.http.join(),
+  };
+  using server = spawn(process.execPath, ["server.ts"], {
+    cwd: folder,
+    env,
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   const [address] = await once(server.stdout, "data", { signal: AbortSignal.timeout(60_000) });
   await using browser = await startBrowser();
   if (existsSync(join(folder, "page/thread.tsx"))) {
     const { useStoredChats } = await import("./chat-product.ts");
-    await useStoredChats({ browser, address: String(address).trim(), cluster, screenshots: join(root, ".screenshots") }, checks);
+    await useStoredChats(
+      {
+        browser,
+        address: String(address).trim(),
+        cluster,
+        screenshots: join(root, ".screenshots"),
+      },
+      checks,
+    );
     return;
   }
   const { page, mistakes } = await openPage(browser, String(address).trim());
@@ -48,7 +70,10 @@ async function chat(page: Page, cluster: TestCluster, checks: Checks): Promise<v
   };
   const isWhole = async (): Promise<void> => {
     await see("for a refund.");
-    assert.match((await answer.textContent()) ?? "", /^I am a simulated model, and I write slowly\. Reload[^.]+\. Then[^.]+\.$/);
+    assert.match(
+      (await answer.textContent()) ?? "",
+      /^I am a simulated model, and I write slowly\. Reload[^.]+\. Then[^.]+\.$/,
+    );
   };
   await checks.check("a reload in the middle of an answer", async () => {
     await say("Hello", "I am a");
@@ -74,10 +99,17 @@ async function chat(page: Page, cluster: TestCluster, checks: Checks): Promise<v
     await say("Goodbye", "I am a");
     await click("Stop");
     const client = await TriadClient.connect({ urls: cluster.info.http });
-    await eventually("the task is cancelled", async () => (await client.tasks({ status: ["cancelled"] })).tasks.length === 1);
+    await eventually(
+      "the task is cancelled",
+      async () => (await client.tasks({ status: ["cancelled"] })).tasks.length === 1,
+    );
     const { tasks } = await client.tasks();
     assert.deepEqual(
-      [tasks.length, new Set(tasks.map(({ conversation }) => conversation)).size, await page.locator("article").count()],
+      [
+        tasks.length,
+        new Set(tasks.map(({ conversation }) => conversation)).size,
+        await page.locator("article").count(),
+      ],
       [4, 1, 8],
     );
   });

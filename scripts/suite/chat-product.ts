@@ -1,10 +1,19 @@
-/** Uses examples/chat in real browsers: Ada chats, the cluster restarts, and she goes on elsewhere. Bob gets nothing of it. */
+/**
+ * Uses examples/chat in real browsers: Ada chats, the cluster restarts, and she goes on elsewhere.
+ * Bob gets nothing of it.
+ */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
 import { eventually, type TestCluster } from "@triad/testkit";
 import type { Browser, Locator, Page } from "playwright-core";
-import { LOOKS, type Look, overflow, violations, WIDE } from "../../test/integration/support/page-browser.ts";
+import {
+  LOOKS,
+  type Look,
+  overflow,
+  violations,
+  WIDE,
+} from "../../test/integration/support/page-browser.ts";
 import type { Checks } from "./checks.ts";
 
 export interface ChatSite {
@@ -32,7 +41,13 @@ class Visitor {
     const page = await site.browser.newPage({ viewport: WIDE, reducedMotion: "reduce" });
     page.setDefaultTimeout(60_000);
     page.on("pageerror", (error) => mistakes.push(error.message));
-    page.on("console", (line) => line.type() === "error" && !line.text().startsWith("Failed to load") && mistakes.push(line.text()));
+    page.on(
+      "console",
+      (line) =>
+        line.type() === "error" &&
+        !line.text().startsWith("Failed to load") &&
+        mistakes.push(line.text()),
+    );
     page.on("dialog", (dialog) => void dialog.accept());
     const visitor = new Visitor(site, page);
     await page.goto(site.address);
@@ -61,15 +76,31 @@ class Visitor {
   /** Also checks that everybody can use what is shown. */
   async look(name: string, look: Look = WIDE): Promise<void> {
     const { page } = this;
-    await Promise.all([page.setViewportSize(look), page.emulateMedia({ colorScheme: look.scheme })]);
-    await page.screenshot({ path: join(this.site.screenshots, `chat-${name}-${look.width}-${look.scheme}.png`) });
+    await Promise.all([
+      page.setViewportSize(look),
+      page.emulateMedia({ colorScheme: look.scheme }),
+    ]);
+    await page.screenshot({
+      path: join(this.site.screenshots, `chat-${name}-${look.width}-${look.scheme}.png`),
+    });
     assert.deepEqual([await violations(page, look), await overflow(page)], [[], 0]);
-    await Promise.all([page.setViewportSize(WIDE), page.emulateMedia({ colorScheme: WIDE.scheme })]);
+    await Promise.all([
+      page.setViewportSize(WIDE),
+      page.emulateMedia({ colorScheme: WIDE.scheme }),
+    ]);
   }
 
   statusOf(method: string, path: string): Promise<number> {
-    const init = { method, ...(method === "PATCH" ? { headers: { "content-type": "application/json" }, body: "{}" } : {}) };
-    return this.page.evaluate(async ([url, own]) => (await fetch(url, own)).status, [path, init] as const);
+    const init = {
+      method,
+      ...(method === "PATCH"
+        ? { headers: { "content-type": "application/json" }, body: "{}" }
+        : {}),
+    };
+    return this.page.evaluate(async ([url, own]) => (await fetch(url, own)).status, [
+      path,
+      init,
+    ] as const);
   }
 }
 
@@ -86,15 +117,26 @@ export async function useStoredChats(site: ChatSite, checks: Checks): Promise<vo
     await site.cluster.up();
   });
   const laptop = await Visitor.signIn(site, "Ada", mistakes);
-  await checks.check("a second browser opens it with thoughts, sources, a picture and the approval", () => open(laptop));
+  await checks.check(
+    "a second browser opens it with thoughts, sources, a picture and the approval",
+    () => open(laptop),
+  );
   const bob = await Visitor.signIn(site, "Bob", mistakes);
   await checks.check("Bob gets none of it", () => keepOut(bob, laptop));
-  await checks.check("she approves, and edits a message without losing the facts", () => edit(laptop, phone));
+  await checks.check("she approves, and edits a message without losing the facts", () =>
+    edit(laptop, phone),
+  );
   await checks.check("she renames, archives and deletes it", () => remove(site, laptop, phone));
-  await checks.check("a reload, a killed coordinator, a question, a file and Stop", () => interrupt(site, bob));
+  await checks.check("a reload, a killed coordinator, a question, a file and Stop", () =>
+    interrupt(site, bob),
+  );
   await checks.check("the pages stored nothing, and had no errors", async () => {
-    const stored = async () => localStorage.length + sessionStorage.length + (await indexedDB.databases()).length;
-    assert.deepEqual([await Promise.all([phone, laptop, bob].map(({ page }) => page.evaluate(stored))), mistakes], [[0, 0, 0], []]);
+    const stored = async () =>
+      localStorage.length + sessionStorage.length + (await indexedDB.databases()).length;
+    assert.deepEqual(
+      [await Promise.all([phone, laptop, bob].map(({ page }) => page.evaluate(stored))), mistakes],
+      [[0, 0, 0], []],
+    );
   });
 }
 
@@ -104,8 +146,13 @@ async function open(ada: Visitor): Promise<void> {
   await ada.see("Refund needs your approval");
   await page.getByText("Thoughts").first().click();
   await page.getByText("I should find the order first.").waitFor();
-  assert.equal(await page.getByRole("link", { name: "Shipping times" }).getAttribute("href"), "https://example.com/shipping");
-  await page.waitForFunction(() => document.querySelector<HTMLImageElement>(".picture")?.naturalWidth === 640);
+  assert.equal(
+    await page.getByRole("link", { name: "Shipping times" }).getAttribute("href"),
+    "https://example.com/shipping",
+  );
+  await page.waitForFunction(
+    () => document.querySelector<HTMLImageElement>(".picture")?.naturalWidth === 640,
+  );
   await ada.look("opened", { ...WIDE, height: 1200 });
   for (const look of LOOKS.slice(1)) await ada.look("opened", look);
 }
@@ -115,9 +162,17 @@ async function keepOut(bob: Visitor, { page }: Visitor): Promise<void> {
   const picture = (await page.locator(".picture").getAttribute("src")) ?? "";
   await bob.page.goto(page.url());
   await bob.page.reload();
-  await Promise.all(["No chats yet.", "Hello, Bob"].map((text) => bob.page.getByText(text).waitFor()));
-  const tries = [...["GET", "PATCH", "DELETE"].map((method) => bob.statusOf(method, chat)), bob.statusOf("GET", picture)];
-  assert.deepEqual(await Promise.all([...tries, bob.statusOf("POST", `${chat}/stop`)]), [404, 404, 404, 404, 404]);
+  await Promise.all(
+    ["No chats yet.", "Hello, Bob"].map((text) => bob.page.getByText(text).waitFor()),
+  );
+  const tries = [
+    ...["GET", "PATCH", "DELETE"].map((method) => bob.statusOf(method, chat)),
+    bob.statusOf("GET", picture),
+  ];
+  assert.deepEqual(
+    await Promise.all([...tries, bob.statusOf("POST", `${chat}/stop`)]),
+    [404, 404, 404, 404, 404],
+  );
   assert.equal(await bob.statusOf("GET", `${chat}/stream`), 204);
 }
 
@@ -128,7 +183,10 @@ async function edit(ada: Visitor, other: Visitor): Promise<void> {
   await ada.page.getByLabel("Edited message").fill("What is my order?");
   await ada.look("editing");
   await ada.click("Update");
-  await Promise.all([ada.see("talking about order A-1042"), other.see("talking about order A-1042")]);
+  await Promise.all([
+    ada.see("talking about order A-1042"),
+    other.see("talking about order A-1042"),
+  ]);
   await ada.page.getByText("2 / 2").waitFor();
   assert.equal(await ada.page.locator(".message").count(), 4);
   await ada.look("edited");
@@ -162,7 +220,10 @@ async function interrupt({ cluster }: ChatSite, bob: Visitor): Promise<void> {
   const { page } = bob;
   const isWhole = async (): Promise<void> => {
     await bob.see("for a refund.");
-    assert.match((await bob.answer.textContent()) ?? "", /^I am a simulated model, and I write slowly\. Reload[^.]+\. Then[^.]+\.$/);
+    assert.match(
+      (await bob.answer.textContent()) ?? "",
+      /^I am a simulated model, and I write slowly\. Reload[^.]+\. Then[^.]+\.$/,
+    );
   };
   await bob.say("Hello", "I am a");
   await page.reload();
@@ -174,14 +235,27 @@ async function interrupt({ cluster }: ChatSite, bob: Visitor): Promise<void> {
   await bob.click("bulbs");
   await bob.see("needs your approval");
   await bob.say("no", "Nothing was paid.");
-  const [chooser] = await Promise.all([page.waitForEvent("filechooser"), bob.click("Attach a file")]);
-  await chooser.setFiles({ name: "note.txt", mimeType: "text/plain", buffer: Buffer.from("a note") });
+  const [chooser] = await Promise.all([
+    page.waitForEvent("filechooser"),
+    bob.click("Attach a file"),
+  ]);
+  await chooser.setFiles({
+    name: "note.txt",
+    mimeType: "text/plain",
+    buffer: Buffer.from("a note"),
+  });
   await bob.say("Goodbye", "I am a");
   await bob.click("Stop");
   await page.getByRole("button", { name: "Send", exact: true }).waitFor();
   await page.reload();
   await bob.see("I am a");
-  assert.equal(await bob.statusOf("GET", (await page.getByRole("link", { name: "note.txt" }).getAttribute("href")) ?? ""), 200);
+  assert.equal(
+    await bob.statusOf(
+      "GET",
+      (await page.getByRole("link", { name: "note.txt" }).getAttribute("href")) ?? "",
+    ),
+    200,
+  );
   assert.equal(await page.locator(".message").count(), 10);
   await bob.look("stopped");
 }

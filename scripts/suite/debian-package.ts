@@ -1,12 +1,15 @@
 /**
- * Finds programs that tests need besides Node, npm and nats-server. A missing program is installed with apt-get if possible. Otherwise the tests that need
- * it are skipped, with a message.
+ * Finds programs that tests need besides Node, npm and nats-server. A missing program is installed
+ * with apt-get if possible. Otherwise the tests that need it are skipped, with a message.
  */
 import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
 import { runCommand } from "./part.ts";
 
-/** Searched in addition to PATH, because Debian installs servers in folders that a user's PATH may not contain. */
+/**
+ * Searched in addition to PATH, because Debian installs servers in folders that a user's PATH may
+ * not contain.
+ */
 const FURTHER_FOLDERS = ["/usr/bin", "/usr/sbin", "/usr/local/bin"];
 /** In seconds. Another installation may hold the package manager's lock. */
 const LOCK_SECONDS = 300;
@@ -52,19 +55,35 @@ async function install(names: readonly string[]): Promise<boolean> {
 
 const mayInstall = (): boolean => process.getuid?.() === 0 && findProgram("apt-get") !== undefined;
 
-/** Installs the packages of all missing programs at once, which takes less time than one by one. `debianPackage` then says which are still missing. */
-export async function installMissing(wanted: readonly Pick<DebianPackage, "binary" | "package">[]): Promise<void> {
-  const missing = wanted.filter(({ binary }) => findProgram(binary) === undefined).map(({ package: name }) => name);
+/**
+ * Installs the packages of all missing programs at once, which takes less time than one by one.
+ * `debianPackage` then says which are still missing.
+ */
+export async function installMissing(
+  wanted: readonly Pick<DebianPackage, "binary" | "package">[],
+): Promise<void> {
+  const missing = wanted
+    .filter(({ binary }) => findProgram(binary) === undefined)
+    .map(({ package: name }) => name);
   if (missing.length > 1 && mayInstall()) await install(missing);
 }
 
-/** The path of a program, after installing it if necessary. If that fails, prints which tests are skipped and returns undefined. */
-export async function debianPackage({ binary, package: name, usedBy }: DebianPackage): Promise<string | undefined> {
+/**
+ * The path of a program, after installing it if necessary. If that fails, prints which tests are
+ * skipped and returns undefined.
+ */
+export async function debianPackage({
+  binary,
+  package: name,
+  usedBy,
+}: DebianPackage): Promise<string | undefined> {
   const found = findProgram(binary);
   if (found !== undefined) return found;
   const installed = mayInstall() && (await install([name])) ? findProgram(binary) : undefined;
   if (installed === undefined) {
-    const why = mayInstall() ? `apt-get could not install ${name}` : `${binary} is not installed; run sudo apt-get install ${name}`;
+    const why = mayInstall()
+      ? `apt-get could not install ${name}`
+      : `${binary} is not installed; run sudo apt-get install ${name}`;
     process.stdout.write(`skipped: ${usedBy}, ${why}\n`);
   }
   return installed;
@@ -72,4 +91,6 @@ export async function debianPackage({ binary, package: name, usedBy }: DebianPac
 
 /** The headless shell needs half the CPU time of the full browser and is enough for the tests. */
 export const BROWSER: string =
-  findProgram("chromium-headless-shell") === undefined && findProgram("chromium") !== undefined ? "chromium" : "chromium-headless-shell";
+  findProgram("chromium-headless-shell") === undefined && findProgram("chromium") !== undefined
+    ? "chromium"
+    : "chromium-headless-shell";

@@ -1,4 +1,7 @@
-/** Runs the agents of examples/other-frameworks with and without Triad, disturbs them, and compares what happened with docs/bring-your-agents.md. */
+/**
+ * Runs the agents of examples/other-frameworks with and without Triad, disturbs them, and compares
+ * what happened with docs/bring-your-agents.md.
+ */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -40,7 +43,8 @@ export const frameworks: Part = {
   name: "frameworks",
   does: "only if named: installs the OpenAI Agents SDK, Mastra and LangGraph.js, and kills and deploys their agents; takes some minutes",
   onRequest: true,
-  run: (root) => withExample(root, "other-frameworks", (folder, checks) => compare(root, folder, checks)),
+  run: (root) =>
+    withExample(root, "other-frameworks", (folder, checks) => compare(root, folder, checks)),
 };
 
 /** One request of a customer, with one trouble. */
@@ -68,7 +72,10 @@ class Trial {
     this.#questions++;
     if (this.#disturbs(this.trouble.deploys === true)) {
       const file = join(this.#folder, "airline.ts");
-      writeFileSync(file, readFileSync(file, "utf8").replace("You change seats.", "You change seats. Be brief."));
+      writeFileSync(
+        file,
+        readFileSync(file, "utf8").replace("You change seats.", "You change seats. Be brief."),
+      );
       await deploy();
     }
     return this.trouble.refuses === true ? "no" : "yes";
@@ -76,8 +83,14 @@ class Trial {
 
   /** Fees, questions, changes and model calls. */
   counts(output: string): string {
-    assert.match(output, this.trouble.refuses === true ? /not allow|not approved/ : /Result: .*changed the seat to 12A/);
-    const deeds = (word: string): number => readFileSync(join(this.#folder, "airline.log"), "utf8").split(word).length - 1;
+    assert.match(
+      output,
+      this.trouble.refuses === true
+        ? /not allow|not approved/
+        : /Result: .*changed the seat to 12A/,
+    );
+    const deeds = (word: string): number =>
+      readFileSync(join(this.#folder, "airline.log"), "utf8").split(word).length - 1;
     return [deeds("charged"), this.#questions, deeds("changed"), this.#modelCalls].join(", ");
   }
 
@@ -97,10 +110,20 @@ async function compare(root: string, folder: string, checks: Checks): Promise<vo
     latest = JSON.stringify(messages);
     return trial?.modelIsAsked(results);
   }).listen(port, "127.0.0.1");
-  const env = { ...NO_TELEMETRY, MODEL_URL: `http://127.0.0.1:${port}/v1`, AIRLINE_LOG: join(folder, "airline.log") };
+  const env = {
+    ...NO_TELEMETRY,
+    MODEL_URL: `http://127.0.0.1:${port}/v1`,
+    AIRLINE_LOG: join(folder, "airline.log"),
+  };
   for (const name of FRAMEWORKS) {
     const team = join(folder, name, "team.ts");
-    await using cluster = await TestCluster.start({ team, coordinators: 1, workers: 1, threads: 1, env });
+    await using cluster = await TestCluster.start({
+      team,
+      coordinators: 1,
+      workers: 1,
+      threads: 1,
+      env,
+    });
     for (const trouble of TROUBLES) {
       await checks.check(`${name}: ${trouble.name}`, async () => {
         trial = new Trial(trouble, folder);
@@ -108,21 +131,29 @@ async function compare(root: string, folder: string, checks: Checks): Promise<vo
         trial = new Trial(trouble, folder);
         const within = await inTriad(cluster, team, trial);
         const row = `| ${trouble.name} | ${without} | ${within} |`;
-        assert(trouble.refuses === true ? within === without && within.startsWith("1, 1, 0") : page.includes(row), `seen: ${row}`);
+        assert(
+          trouble.refuses === true
+            ? within === without && within.startsWith("1, 1, 0")
+            : page.includes(row),
+          `seen: ${row}`,
+        );
       });
     }
     // The examples of earlier releases pass only the last message.
     if (!readFileSync(team, "utf8").includes("turn.messages()")) continue;
-    await checks.check(`${name}: the model gets the earlier message, and its thoughts back`, async () => {
-      for (const input of ["I am Ada.", "Once more, please."]) {
-        trial = new Trial({ name: "nothing" }, folder);
-        await inTriad(cluster, team, trial, { input, conversation: "ada" });
-      }
-      assert.match(
-        latest,
-        /"user".*I am Ada.*"assistant".*Result: .*Once more, please.*"reasoning_content":"I need charge_fee.*I need change_seat/,
-      );
-    });
+    await checks.check(
+      `${name}: the model gets the earlier message, and its thoughts back`,
+      async () => {
+        for (const input of ["I am Ada.", "Once more, please."]) {
+          trial = new Trial({ name: "nothing" }, folder);
+          await inTriad(cluster, team, trial, { input, conversation: "ada" });
+        }
+        assert.match(
+          latest,
+          /"user".*I am Ada.*"assistant".*Result: .*Once more, please.*"reasoning_content":"I need charge_fee.*I need change_seat/,
+        );
+      },
+    );
   }
 }
 
@@ -153,12 +184,16 @@ async function inTriad(
 ): Promise<string> {
   const client = await TriadClient.connect({ urls: cluster.info.http });
   const deploy = async (): Promise<void> => {
-    const { code, stderr } = await cluster.cli(["deploy", team, "--data-dir", cluster.info.dataDir], RUN_MS);
+    const { code, stderr } = await cluster.cli(
+      ["deploy", team, "--data-dir", cluster.info.dataDir],
+      RUN_MS,
+    );
     assert.equal(code, 0, stderr);
   };
   trial.kill = () => cluster.killWorker();
   const task = await client.submit(order);
   for await (const part of task.parts({ signal: AbortSignal.timeout(RUN_MS) }))
-    if (part.type === "question") await client.answer(part.task, await trial.personIsAsked(deploy), part);
+    if (part.type === "question")
+      await client.answer(part.task, await trial.personIsAsked(deploy), part);
   return trial.counts((await task.result()).output);
 }

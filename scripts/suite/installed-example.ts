@@ -1,5 +1,16 @@
-/** A copy of an example whose packages the workspace does not have. It lies in the checkout, like the example itself. */
-import { cpSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+/**
+ * A copy of an example whose packages the workspace does not have. It lies in the checkout, like
+ * the example itself.
+ */
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { RELEASES, ReleasedPrograms } from "../../test/released/programs/released-programs.ts";
 import { assert, Checks } from "./checks.ts";
@@ -25,22 +36,51 @@ export async function withExample(root: string, name: string, use: Use): Promise
 
 /** The names and contents of an example's code. */
 function programOf(example: string): string {
-  const files = globSync(["**/*.{ts,tsx,html}", "**/package.json"], { cwd: example, exclude: ["**/node_modules"] });
-  return JSON.stringify(files.sort().map((file) => [file, readFileSync(join(example, file), "utf8")]));
+  const files = globSync(["**/*.{ts,tsx,html}", "**/package.json"], {
+    cwd: example,
+    exclude: ["**/node_modules"],
+  });
+  return JSON.stringify(
+    files.sort().map((file) => [file, readFileSync(join(example, file), "utf8")]),
+  );
 }
 
 /** Installs a copy, checks the types of its project, runs `use`, and removes it. */
-async function withCopy(root: string, example: string, title: string, checks: Checks, use: Use): Promise<void> {
+async function withCopy(
+  root: string,
+  example: string,
+  title: string,
+  checks: Checks,
+  use: Use,
+): Promise<void> {
   const folder = mkdtempSync(join(root, ".examples-"));
   try {
-    cpSync(example, folder, { recursive: true, filter: (path) => basename(path) !== "node_modules" });
+    cpSync(example, folder, {
+      recursive: true,
+      filter: (path) => basename(path) !== "node_modules",
+    });
     const [manifest] = globSync("**/package.json", { cwd: folder });
     assert(manifest !== undefined, `${title} has no package.json`);
     const project = join(folder, dirname(manifest));
     const run = (command: string, ...args: readonly string[]): Promise<boolean> =>
-      checks.check(`${title}: ${command}`, async () => assert((await runCommand(command, args, project)) === 0, "it failed"));
-    if (!(await run("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"))) return;
-    writeFileSync(join(project, "tsconfig.json"), JSON.stringify(typeSettings(join(root, "packages/triad"))));
+      checks.check(`${title}: ${command}`, async () =>
+        assert((await runCommand(command, args, project)) === 0, "it failed"),
+      );
+    if (
+      !(await run(
+        "npm",
+        "install",
+        "--ignore-scripts",
+        "--no-audit",
+        "--no-fund",
+        "--loglevel=error",
+      ))
+    )
+      return;
+    writeFileSync(
+      join(project, "tsconfig.json"),
+      JSON.stringify(typeSettings(join(root, "packages/triad"))),
+    );
     await run("tsc", "-b");
     await use(folder, checks);
   } finally {
@@ -50,8 +90,14 @@ async function withCopy(root: string, example: string, title: string, checks: Ch
 
 const typeSettings = (triad: string): object => ({
   compilerOptions: {
-    ...{ noEmit: true, strict: true, skipLibCheck: true, allowImportingTsExtensions: true, module: "nodenext", jsx: "react-jsx" },
-    ...{ types: ["node"], paths: { triad: [join(triad, "src/index.ts")], "triad/*": [join(triad, "src/*.ts")] } },
+    noEmit: true,
+    strict: true,
+    skipLibCheck: true,
+    allowImportingTsExtensions: true,
+    module: "nodenext",
+    jsx: "react-jsx",
+    types: ["node"],
+    paths: { triad: [join(triad, "src/index.ts")], "triad/*": [join(triad, "src/*.ts")] },
   },
   references: [{ path: triad }],
 });

@@ -1,5 +1,6 @@
 /**
- * An empty npm registry on loopback that records all requests. A request for one of our names means that npm would install a stranger's package of that name.
+ * An empty npm registry on loopback that records all requests. A request for one of our names means
+ * that npm would install a stranger's package of that name.
  */
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";

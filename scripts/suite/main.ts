@@ -1,6 +1,6 @@
 /**
- * Runs the parts of scripts/test, all of them even if some fail, and ends with a line that says how many checks passed. `scripts/test
- * lint types` runs only those two.
+ * Runs the parts of scripts/test, all of them even if some fail, and ends with a line that says how
+ * many checks passed. `scripts/test lint types` runs only those two.
  */
 import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
@@ -30,11 +30,15 @@ ${PARTS.map((part) => `  ${part.name.padEnd(11)} ${part.does}`).join("\n")}
 
 /** The parts that the arguments name, or a text that says what is wrong with them. */
 function chosenParts(args: readonly string[]): readonly Part[] | string {
-  const names = args.filter((argument) => argument !== "--fast"); // accepted for compatibility: slow parts run only on request
+  // Accepted for compatibility: slow parts run only on request.
+  const names = args.filter((argument) => argument !== "--fast");
   const unknown = names.find((name) => name !== SLOW && !PARTS.some((part) => part.name === name));
-  if (unknown !== undefined) return `"${unknown}" is not a part of the tests; the parts are ${SLOW}, ${namesOf(PARTS)}`;
+  if (unknown !== undefined)
+    return `"${unknown}" is not a part of the tests; the parts are ${SLOW}, ${namesOf(PARTS)}`;
   if (names.length === 0) return quickParts;
-  return PARTS.filter((part) => names.includes(part.name) || (names.includes(SLOW) && slowParts.includes(part)));
+  return PARTS.filter(
+    (part) => names.includes(part.name) || (names.includes(SLOW) && slowParts.includes(part)),
+  );
 }
 
 async function runParts(parts: readonly Part[], root: string): Promise<readonly PartResult[]> {
@@ -46,12 +50,16 @@ async function runParts(parts: readonly Part[], root: string): Promise<readonly 
     for (const part of some) {
       await prepared.get(part);
       const reason = part.leftOut?.(root);
-      process.stdout.write(`\n== ${part.name}${reason === undefined ? "" : `: skipped, ${reason}`}\n`);
+      process.stdout.write(
+        `\n== ${part.name}${reason === undefined ? "" : `: skipped, ${reason}`}\n`,
+      );
       if (reason === undefined) results.push(await timed(part, root));
     }
   };
   const usual = parts.filter((part) => !part.onRequest);
-  const background = usual.every((part) => part.inBackground) ? [] : usual.filter((part) => part.inBackground);
+  const background = usual.every((part) => part.inBackground)
+    ? []
+    : usual.filter((part) => part.inBackground);
   const backgroundEnded = (async () => {
     for (const part of background) results.push(await runApart(part));
   })();
@@ -77,13 +85,18 @@ async function main(args: readonly string[]): Promise<number> {
   process.stdout.write("\n");
   for (const result of results) {
     const counts = `${String(result.passed).padStart(6)} passed ${String(result.failed).padStart(4)} failed`;
-    process.stdout.write(`${result.name.padEnd(12)}${counts} ${result.seconds.toFixed(1).padStart(7)} s\n`);
+    process.stdout.write(
+      `${result.name.padEnd(12)}${counts} ${result.seconds.toFixed(1).padStart(7)} s\n`,
+    );
   }
   process.stdout.write(`\n${passed} passed, ${failed} failed\n`);
   return failed === 0 && passed > 0 ? 0 : EXIT_FAILED;
 }
 
-/** Test clusters run in their own sessions and get no signal from this one. So if the tests are stopped, their clusters must be stopped too. */
+/**
+ * Test clusters run in their own sessions and get no signal from this one. So if the tests are
+ * stopped, their clusters must be stopped too.
+ */
 function endAllWhenStopped(): void {
   const variable = "TESTS_OF_RUN";
   const run = randomUUID();

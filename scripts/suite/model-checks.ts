@@ -1,7 +1,9 @@
 /**
- * Tests agents that ask a model, in an installed project. The first model is simulated behind the OpenAI interface, which counts its calls. The second is a
- * small real model on this machine's processor, installed with the commands in the project's README. If the hub does not have its file, the file is converted
- * from the model's published weights. If that fails too, the check is skipped with a message.
+ * Tests agents that ask a model, in an installed project. The first model is simulated behind the
+ * OpenAI interface, which counts its calls. The second is a small real model on this machine's
+ * processor, installed with the commands in the project's README. If the hub does not have its
+ * file, the file is converted from the model's published weights. If that fails too, the check is
+ * skipped with a message.
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -35,10 +37,15 @@ export default defineTeam({
 `;
 
 /** Checks an agent whose model is set in one line: streaming, token counts and cost. */
-export async function checkModel(outside: OutsideProject, project: string, checks: Checks): Promise<void> {
+export async function checkModel(
+  outside: OutsideProject,
+  project: string,
+  checks: Checks,
+): Promise<void> {
   await using model = await ModelServer.start(SAID);
   writeFileSync(join(project, "talk.ts"), talkTeam(`openai-compatible:${model.url}#stand-in`));
-  const triad = (...args: readonly string[]): Promise<Ran> => outside.run(join(project, "node_modules", ".bin", "triad"), args, project);
+  const triad = (...args: readonly string[]): Promise<Ran> =>
+    outside.run(join(project, "node_modules", ".bin", "triad"), args, project);
   await checkCluster(outside, project, "./talk.ts", checks, async () => {
     await checks.check("an agent whose model is one line: triad submit --stream", async () => {
       const ran = await triad("submit", "what time is it?", "--require", "talk=1", "--stream");
@@ -47,11 +54,18 @@ export async function checkModel(outside: OutsideProject, project: string, check
     await checks.check("the step has its tokens and cost", async () => {
       const ran = await triad("submit", "what time is it?", "--require", "talk=1", "--json");
       assert(ran.code === 0, "triad submit", ran);
-      const { steps } = JSON.parse(ran.out) as { readonly steps: readonly { readonly usage?: object }[] };
-      // The simulated model reports eleven input tokens and one output token per word, each for one US dollar.
+      const { steps } = JSON.parse(ran.out) as {
+        readonly steps: readonly { readonly usage?: object }[];
+      };
+      // The simulated model reports eleven input tokens and one output token per word, each for one
+      // US dollar.
       const words = SAID.join("").split(" ").length;
       const wanted = { tokensIn: 11, tokensOut: words, costUsd: 11 + words };
-      assert(JSON.stringify(steps[0]?.usage) === JSON.stringify(wanted), JSON.stringify(steps[0]?.usage), ran);
+      assert(
+        JSON.stringify(steps[0]?.usage) === JSON.stringify(wanted),
+        JSON.stringify(steps[0]?.usage),
+        ran,
+      );
     });
   });
 }
@@ -73,7 +87,9 @@ const CONVERSION: readonly string[] = [
   `PYTHONPATH=models/python python3 "${join(import.meta.dirname, "to-gguf.py")}" models/source models/converted.gguf`,
 ];
 
-/** Gets a model file for the project while other checks run. Returns the file, or why there is none. */
+/**
+ * Gets a model file for the project while other checks run. Returns the file, or why there is none.
+ */
 export async function localModel(
   outside: OutsideProject,
   project: string,
@@ -91,7 +107,9 @@ export async function localModel(
     }
   }
   const file = readdirSync(join(project, "models")).find((name) => name.endsWith(".gguf"));
-  return file === undefined ? { missing: "the README's commands did not download a model file" } : { file };
+  return file === undefined
+    ? { missing: "the README's commands did not download a model file" }
+    : { file };
 }
 
 export async function checkLocalModel(
@@ -106,12 +124,20 @@ export async function checkLocalModel(
   }
   writeFileSync(join(project, "small.ts"), talkTeam(`local:models/${model.file}`));
   await checkCluster(outside, project, "./small.ts", checks, async () => {
-    await checks.check("an agent with a small real model on the processor: triad submit --stream", async () => {
-      const command = join(project, "node_modules", ".bin", "triad");
-      const ran = await outside.run(command, ["submit", "What is the capital of France?", "--stream"], project);
-      assert(ran.code === 0 && ran.out.includes("Paris"), "triad submit --stream", ran);
-    });
+    await checks.check(
+      "an agent with a small real model on the processor: triad submit --stream",
+      async () => {
+        const command = join(project, "node_modules", ".bin", "triad");
+        const ran = await outside.run(
+          command,
+          ["submit", "What is the capital of France?", "--stream"],
+          project,
+        );
+        assert(ran.code === 0 && ran.out.includes("Paris"), "triad submit --stream", ran);
+      },
+    );
   });
 }
 
-const failed = (command: string, { err }: Ran): string => `\`${command}\` failed: ${err.trim().split("\n").at(-1)}`;
+const failed = (command: string, { err }: Ran): string =>
+  `\`${command}\` failed: ${err.trim().split("\n").at(-1)}`;

@@ -17,11 +17,22 @@ const TOKEN = "open-webui";
 const START_MS = 300_000;
 /** It talks to nobody but Triad, and needs no model of its own. */
 const OFFLINE = {
-  ...{ OFFLINE_MODE: "true", HF_HUB_OFFLINE: "1", ENABLE_VERSION_UPDATE_CHECK: "false", ENABLE_OLLAMA_API: "false" },
-  ...{ ANONYMIZED_TELEMETRY: "false", DO_NOT_TRACK: "true", SCARF_NO_ANALYTICS: "true", ENABLE_COMMUNITY_SHARING: "false" },
-  ...{ BYPASS_EMBEDDING_AND_RETRIEVAL: "true", RAG_EMBEDDING_MODEL: "", WEBUI_AUTH: "false" },
+  OFFLINE_MODE: "true",
+  HF_HUB_OFFLINE: "1",
+  ENABLE_VERSION_UPDATE_CHECK: "false",
+  ENABLE_OLLAMA_API: "false",
+  ANONYMIZED_TELEMETRY: "false",
+  DO_NOT_TRACK: "true",
+  SCARF_NO_ANALYTICS: "true",
+  ENABLE_COMMUNITY_SHARING: "false",
+  BYPASS_EMBEDDING_AND_RETRIEVAL: "true",
+  RAG_EMBEDDING_MODEL: "",
+  WEBUI_AUTH: "false",
 };
-const PICTURE = Buffer.from("iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGP4z8AAAAMBAQDJ/pLvAAAAAElFTkSuQmCC", "base64");
+const PICTURE = Buffer.from(
+  "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGP4z8AAAAMBAQDJ/pLvAAAAAElFTkSuQmCC",
+  "base64",
+);
 
 export const openWebUi: Part = {
   name: "open-webui",
@@ -31,7 +42,9 @@ export const openWebUi: Part = {
 };
 
 function settingsOfManual(root: string, url: string): NodeJS.Dict<string> {
-  const [, block = ""] = /## Open WebUI.*?```sh\n(.*?)```/s.exec(readFileSync(join(root, "docs/openai.md"), "utf8")) ?? [];
+  const [, block = ""] =
+    /## Open WebUI.*?```sh\n(.*?)```/s.exec(readFileSync(join(root, "docs/openai.md"), "utf8")) ??
+    [];
   return parseEnv(block.replace("http://127.0.0.1:7070", url).replace("=KEY", `=${TOKEN}`));
 }
 
@@ -39,19 +52,31 @@ async function useWindow(root: string, folder: string): Promise<Counts> {
   const { startBrowser } = await import("../../test/integration/support/page-browser.ts");
   const bin = await pythonProgram(`open-webui==${VERSION}`);
   const team = join(import.meta.dirname, "teams/clients.ts");
-  await using cluster = await TestCluster.start({ team, coordinators: 1, workers: 1, env: { TRIAD_API_TOKEN: TOKEN } });
+  await using cluster = await TestCluster.start({
+    team,
+    coordinators: 1,
+    workers: 1,
+    env: { TRIAD_API_TOKEN: TOKEN },
+  });
   const [url = ""] = cluster.info.http;
   const port = await freePorts(1);
   const env = { ...process.env, ...OFFLINE, ...settingsOfManual(root, url), DATA_DIR: folder };
   const log = openSync(join(folder, "log"), "w");
   const args = ["serve", "--host", "127.0.0.1", "--port", String(port)];
-  const server = spawn(join(bin, "open-webui"), args, { cwd: folder, env, stdio: ["ignore", log, log] });
+  const server = spawn(join(bin, "open-webui"), args, {
+    cwd: folder,
+    env,
+    stdio: ["ignore", log, log],
+  });
   const ended = once(server, "exit");
   const checks = new Checks();
   try {
     const address = `http://127.0.0.1:${port}`;
-    const isUp = async (): Promise<boolean> => (await fetch(`${address}/health`).catch(() => undefined))?.ok === true;
-    await eventually("Open WebUI answers", async () => server.exitCode !== null || isUp(), { withinMs: START_MS });
+    const isUp = async (): Promise<boolean> =>
+      (await fetch(`${address}/health`).catch(() => undefined))?.ok === true;
+    await eventually("Open WebUI answers", async () => server.exitCode !== null || isUp(), {
+      withinMs: START_MS,
+    });
     assert.equal(server.exitCode, null, readFileSync(join(folder, "log"), "utf8"));
     await using browser = await startBrowser();
     const page = await browser.newPage({ baseURL: address });
@@ -59,7 +84,12 @@ async function useWindow(root: string, folder: string): Promise<Counts> {
       (to) => to.origin !== address,
       (route) => route.abort(),
     );
-    const window = new ChatWindow(page, await TriadClient.connect({ url, token: TOKEN }), checks, join(root, ".screenshots"));
+    const window = new ChatWindow(
+      page,
+      await TriadClient.connect({ url, token: TOKEN }),
+      checks,
+      join(root, ".screenshots"),
+    );
     await page.goto("/");
     await page.getByRole("button", { name: "Okay, Let's Go!" }).click({ timeout: START_MS });
     await withInstructions(window);
@@ -92,7 +122,9 @@ class ChatWindow {
       await this.page.goto(`/?model=${encodeURIComponent(model)}`);
       await use();
     });
-    await this.page.screenshot({ path: join(this.#screenshots, `open-webui-${name.replaceAll(/\W+/g, "-")}.png`) });
+    await this.page.screenshot({
+      path: join(this.#screenshots, `open-webui-${name.replaceAll(/\W+/g, "-")}.png`),
+    });
   }
 
   /** Those of this chat. */
@@ -101,14 +133,19 @@ class ChatWindow {
   }
 
   async conversation(): Promise<string> {
-    return JSON.stringify(await this.#client.conversation((await this.tasks())[0]?.conversation ?? ""));
+    return JSON.stringify(
+      await this.#client.conversation((await this.tasks())[0]?.conversation ?? ""),
+    );
   }
 
   async hasRun(tasks: number, conversations: number): Promise<void> {
     // The window asks for titles and suggestions after the answer.
     await this.page.waitForTimeout(2_000);
     const all = await this.tasks();
-    assert.deepEqual([all.length, new Set(all.map(({ conversation }) => conversation)).size], [tasks, conversations]);
+    assert.deepEqual(
+      [all.length, new Set(all.map(({ conversation }) => conversation)).size],
+      [tasks, conversations],
+    );
   }
 
   async type(text: string): Promise<void> {
@@ -123,13 +160,18 @@ class ChatWindow {
 
   async shows(text: string): Promise<void> {
     await this.page.locator(".chat-assistant").last().getByText(text).first().waitFor();
-    await this.page.getByRole("button", { name: "Stop", exact: true }).waitFor({ state: "detached" });
+    await this.page
+      .getByRole("button", { name: "Stop", exact: true })
+      .waitFor({ state: "detached" });
   }
 
   async attach(name: string, mimeType: string, buffer: Buffer): Promise<void> {
     await this.page.locator("#chat-input").waitFor();
     const uploaded = this.page.waitForResponse(/\/api\/v1\/files\/(?:\?|$)/);
-    await this.page.locator("input[type=file][multiple]").first().setInputFiles({ name, mimeType, buffer });
+    await this.page
+      .locator("input[type=file][multiple]")
+      .first()
+      .setInputFiles({ name, mimeType, buffer });
     await uploaded;
     await this.page.waitForTimeout(2_000);
   }
@@ -183,6 +225,9 @@ async function withSteps(window: ChatWindow, folder: string): Promise<void> {
     await window.type(join(folder, "never"));
     await window.page.getByText("Soon").waitFor();
     await window.page.getByRole("button", { name: "Stop", exact: true }).click();
-    await eventually("the task is cancelled", async () => (await window.tasks())[0]?.status === "cancelled");
+    await eventually(
+      "the task is cancelled",
+      async () => (await window.tasks())[0]?.status === "cancelled",
+    );
   });
 }

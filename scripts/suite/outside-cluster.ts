@@ -24,7 +24,10 @@ export interface Up {
   readonly pids: Readonly<Record<string, number | readonly number[]>>;
 }
 
-/** Starts a cluster with the project's team, runs `use` on it, and stops it, all with the installed command. */
+/**
+ * Starts a cluster with the project's team, runs `use` on it, and stops it, all with the installed
+ * command.
+ */
 export async function checkCluster(
   outside: OutsideProject,
   project: string,
@@ -33,7 +36,8 @@ export async function checkCluster(
   use: (up: Up) => Promise<void>,
   more: readonly string[] = [],
 ): Promise<void> {
-  const triad = (...args: readonly string[]): Promise<Ran> => outside.run("npx", ["triad", ...args], project);
+  const triad = (...args: readonly string[]): Promise<Ran> =>
+    outside.run("npx", ["triad", ...args], project);
   let up: Up | undefined;
   try {
     await checks.check(`npx triad up ${["--team", team, ...more].join(" ")} --detach`, async () => {

@@ -1,4 +1,7 @@
-/** A folder outside the checkout, like a user's: it uses the machine's own Node and npm, and its environment contains nothing of the checkout. */
+/**
+ * A folder outside the checkout, like a user's: it uses the machine's own Node and npm, and its
+ * environment contains nothing of the checkout.
+ */
 import { spawn } from "node:child_process";
 import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -28,9 +31,20 @@ export class OutsideProject implements Disposable {
   }
 
   /** Runs a command as the user would. Never rejects. */
-  run(command: string, args: readonly string[], cwd: string, limitMs: number = STEP_MS): Promise<Ran> {
-    // The command gets its own process group, so that everything it started can be killed too. Otherwise those processes would keep the pipes open.
-    const child = spawn(command, args, { cwd, env: this.#env, stdio: ["ignore", "pipe", "pipe"], detached: true });
+  run(
+    command: string,
+    args: readonly string[],
+    cwd: string,
+    limitMs: number = STEP_MS,
+  ): Promise<Ran> {
+    // The command gets its own process group, so that everything it started can be killed too.
+    // Otherwise those processes would keep the pipes open.
+    const child = spawn(command, args, {
+      cwd,
+      env: this.#env,
+      stdio: ["ignore", "pipe", "pipe"],
+      detached: true,
+    });
     let out = "";
     let err = "";
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
@@ -53,12 +67,24 @@ export class OutsideProject implements Disposable {
   }
 
   /**
-   * Starts a long-running command. The returned function stops it and resolves with its exit code, or null if it had to be killed. With `withChildren`, the
-   * command's children get SIGTERM too.
+   * Starts a long-running command. The returned function stops it and resolves with its exit code,
+   * or null if it had to be killed. With `withChildren`, the command's children get SIGTERM too.
    */
-  start(command: string, args: readonly string[], cwd: string, { withChildren = false } = {}): () => Promise<number | null> {
-    const child = spawn(command, args, { cwd, env: this.#env, stdio: "ignore", detached: withChildren });
-    const ended = new Promise<number | null>((resolve) => child.once("error", () => resolve(null)).once("exit", (code) => resolve(code)));
+  start(
+    command: string,
+    args: readonly string[],
+    cwd: string,
+    { withChildren = false } = {},
+  ): () => Promise<number | null> {
+    const child = spawn(command, args, {
+      cwd,
+      env: this.#env,
+      stdio: "ignore",
+      detached: withChildren,
+    });
+    const ended = new Promise<number | null>((resolve) =>
+      child.once("error", () => resolve(null)).once("exit", (code) => resolve(code)),
+    );
     return () => {
       if (withChildren && child.pid !== undefined) killGroup(child.pid, "SIGTERM");
       else child.kill("SIGTERM");
@@ -81,9 +107,14 @@ function killGroup(leader: number, signal: NodeJS.Signals = "SIGKILL"): void {
   }
 }
 
-/** The caller's environment without the checkout's commands on PATH and without variables that affect Triad, Node or npm. NODE_EXTRA_CA_CERTS stays. */
+/**
+ * The caller's environment without the checkout's commands on PATH and without variables that
+ * affect Triad, Node or npm. NODE_EXTRA_CA_CERTS stays.
+ */
 function usersEnvironment(root: string): NodeJS.ProcessEnv {
-  const kept = Object.entries(process.env).filter(([name]) => !/^(?:TRIAD_|NODE_(?!EXTRA_CA_CERTS$)|npm_)/i.test(name));
+  const kept = Object.entries(process.env).filter(
+    ([name]) => !/^(?:TRIAD_|NODE_(?!EXTRA_CA_CERTS$)|npm_)/i.test(name),
+  );
   const path = (process.env["PATH"] ?? "")
     .split(delimiter)
     .filter((folder) => folder !== "" && !`${folder}${sep}`.startsWith(`${root}${sep}`));

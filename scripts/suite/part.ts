@@ -28,7 +28,10 @@ export interface Part {
   readonly prepare?: (root: string) => Promise<void>;
   /** Runs the part; `root` is the checkout. */
   run(root: string): Promise<Counts>;
-  /** The part runs beside the others, and uses the processor time that they leave. Only one such part runs at a time. */
+  /**
+   * The part runs beside the others, and uses the processor time that they leave. Only one such
+   * part runs at a time.
+   */
   readonly inBackground?: true;
   /** The part belongs to `scripts/test slow`. */
   readonly isSlow?: true;
@@ -38,7 +41,10 @@ export interface Part {
   leftOut?(root: string): string | undefined;
 }
 
-/** Runs a command that shares this process's output. Resolves with its exit code, or null if it could not start or a signal ended it. */
+/**
+ * Runs a command that shares this process's output. Resolves with its exit code, or null if it
+ * could not start or a signal ended it.
+ */
 export function runCommand(
   command: string,
   args: readonly string[],
@@ -46,7 +52,11 @@ export function runCommand(
   environment: NodeJS.ProcessEnv = {},
 ): Promise<number | null> {
   return new Promise((resolve) => {
-    const child = spawn(command, args, { cwd, env: { ...process.env, ...environment }, stdio: ["ignore", "inherit", "inherit"] });
+    const child = spawn(command, args, {
+      cwd,
+      env: { ...process.env, ...environment },
+      stdio: ["ignore", "inherit", "inherit"],
+    });
     child.once("error", (error) => {
       process.stderr.write(`${command}: ${error.message}\n`);
       resolve(null);
@@ -56,8 +66,15 @@ export function runCommand(
 }
 
 /** Runs a tool that counts as one check. */
-export async function passOrFail(command: string, args: readonly string[], cwd: string, env: NodeJS.ProcessEnv = {}): Promise<Counts> {
-  return (await runCommand(command, args, cwd, env)) === 0 ? { passed: 1, failed: 0 } : { passed: 0, failed: 1 };
+export async function passOrFail(
+  command: string,
+  args: readonly string[],
+  cwd: string,
+  env: NodeJS.ProcessEnv = {},
+): Promise<Counts> {
+  return (await runCommand(command, args, cwd, env)) === 0
+    ? { passed: 1, failed: 0 }
+    : { passed: 0, failed: 1 };
 }
 
 /** Runs `use` with a temporary folder and always removes it afterwards. */
@@ -70,7 +87,10 @@ export async function withScratch(use: (folder: string) => Promise<Counts>): Pro
   }
 }
 
-/** Corrects a tool's counts by its exit code: a tool that exited with an error or ran nothing has at least one failure. */
+/**
+ * Corrects a tool's counts by its exit code: a tool that exited with an error or ran nothing has at
+ * least one failure.
+ */
 export function reconcile(counted: Counts, exitCode: number | null): Counts {
   const failedAtAll = exitCode !== 0 || counted.passed + counted.failed === 0;
   return failedAtAll && counted.failed === 0 ? { passed: counted.passed, failed: 1 } : counted;
@@ -79,9 +99,12 @@ export function reconcile(counted: Counts, exitCode: number | null): Counts {
 /** Runs a part in its own process, and prints its output in one piece when it has ended. */
 export function runApart({ name }: Part): Promise<PartResult> {
   const start = performance.now();
-  const child = spawn(process.execPath, [join(import.meta.dirname, "main.ts"), name], { stdio: ["ignore", "pipe", "pipe"] });
+  const child = spawn(process.execPath, [join(import.meta.dirname, "main.ts"), name], {
+    stdio: ["ignore", "pipe", "pipe"],
+  });
   let said = "";
-  for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", (text: string) => (said += text));
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding("utf8").on("data", (text: string) => (said += text));
   return new Promise((resolve) => {
     child.once("error", (error) => (said += `${name}: ${error.message}\n`));
     child.once("close", (exitCode) => {

@@ -1,4 +1,7 @@
-/** The parts of scripts/test. Lint and unused code come before the tests, which write files into the checkout. */
+/**
+ * The parts of scripts/test. Lint and unused code come before the tests, which write files into the
+ * checkout.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { bundle, bundlesOption } from "@triad/testkit";
@@ -24,7 +27,8 @@ const types: Part = {
   name: "types",
   does: "tsc -b: every package, the tests and the teams",
   inBackground: true,
-  // Each further checker repeats much of the work. With one, and fewer garbage collections, it takes as long on two cores, but leaves one of them free.
+  // Each further checker repeats much of the work. With one, and fewer garbage collections, it
+  // takes as long on two cores, but leaves one of them free.
   run: (root) => passOrFail("tsc", ["-b", "--checkers", "1"], root, { GOGC: "400" }),
 };
 
@@ -40,11 +44,19 @@ function readJson(file: string): unknown {
   return JSON.parse(readFileSync(file, "utf8"));
 }
 
-const PAGE_TESTS = ["dashboard", "dashboard-states", "dashboard-questions", "dashboard-rounds", "dashboard-team", "files"].map(
-  (name) => `test/integration/${name}.test.ts`,
-);
+const PAGE_TESTS = [
+  "dashboard",
+  "dashboard-states",
+  "dashboard-questions",
+  "dashboard-rounds",
+  "dashboard-team",
+  "files",
+].map((name) => `test/integration/${name}.test.ts`);
 
-/** Tests that need a program which neither npm nor the set-up installs. Without `files`, only some tests of a file need it, and they skip themselves. */
+/**
+ * Tests that need a program which neither npm nor the set-up installs. Without `files`, only some
+ * tests of a file need it, and they skip themselves.
+ */
 const NEEDING = [
   { files: PAGE_TESTS, what: "the page's tests", binary: BROWSER, package: BROWSER },
   {
@@ -63,18 +75,27 @@ const NEEDING = [
   { files: [], what: "completion in fish", binary: "fish", package: "fish" },
 ];
 
-/** Excludes the tests whose program is missing and can't be installed, and prints a message for each. */
+/**
+ * Excludes the tests whose program is missing and can't be installed, and prints a message for
+ * each.
+ */
 async function leftOutTests(): Promise<readonly string[]> {
   const excluded: string[] = [];
   for (const { files, what, ...program } of NEEDING) {
     const usedBy = [what, ...files].join(", ");
-    if ((await debianPackage({ ...program, usedBy })) === undefined) excluded.push(...files.flatMap((file) => ["--exclude", file]));
+    if ((await debianPackage({ ...program, usedBy })) === undefined)
+      excluded.push(...files.flatMap((file) => ["--exclude", file]));
   }
   return excluded;
 }
 
 /** Runs the tests of the given projects of vitest.config.ts. */
-function vitest(root: string, projects: readonly string[], more: readonly string[] = [], env: NodeJS.ProcessEnv = {}): Promise<Counts> {
+function vitest(
+  root: string,
+  projects: readonly string[],
+  more: readonly string[] = [],
+  env: NodeJS.ProcessEnv = {},
+): Promise<Counts> {
   return withScratch(async (folder) => {
     const report = join(folder, "vitest.json");
     const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${report}`];
@@ -84,7 +105,10 @@ function vitest(root: string, projects: readonly string[], more: readonly string
       root,
       env,
     );
-    const { numPassedTests = 0, numFailedTests = 0 } = (readJson(report) ?? {}) as { numPassedTests?: number; numFailedTests?: number };
+    const { numPassedTests = 0, numFailedTests = 0 } = (readJson(report) ?? {}) as {
+      numPassedTests?: number;
+      numFailedTests?: number;
+    };
     return reconcile({ passed: numPassedTests, failed: numFailedTests }, exitCode);
   });
 }
@@ -99,9 +123,15 @@ const processes: Part = {
   name: "processes",
   does: "vitest run: all other tests, which start commands, clusters and a browser",
   isSlow: true,
-  prepare: async (root) => void (await Promise.all([installMissing(NEEDING), bundle(join(root, "packages"), process.env)])),
+  prepare: async (root) =>
+    void (await Promise.all([
+      installMissing(NEEDING),
+      bundle(join(root, "packages"), process.env),
+    ])),
   run: async (root) =>
-    vitest(root, ["commands", "processes"], await leftOutTests(), { TESTS_BUNDLES_OPTION: bundlesOption(join(root, "packages")) }),
+    vitest(root, ["commands", "processes"], await leftOutTests(), {
+      TESTS_BUNDLES_OPTION: bundlesOption(join(root, "packages")),
+    }),
 };
 
 const mutants: Part = {
@@ -119,18 +149,26 @@ const experiments: Part = {
 };
 
 /** The black-box suite, which may lie beside the checkout. */
-const acceptanceSuite = (root: string): string => resolve(root, "..", "shared", "acceptance", "run.mjs");
+const acceptanceSuite = (root: string): string =>
+  resolve(root, "..", "shared", "acceptance", "run.mjs");
 
 const acceptance: Part = {
   name: "acceptance",
   does: "only if named: the black-box checks of ../shared/acceptance that are marked `path`",
   onRequest: true,
-  leftOut: (root) => (existsSync(acceptanceSuite(root)) ? undefined : "no ../shared/acceptance beside this checkout"),
+  leftOut: (root) =>
+    existsSync(acceptanceSuite(root)) ? undefined : "no ../shared/acceptance beside this checkout",
   run: (root) =>
     withScratch(async (folder) => {
       const report = join(folder, "acceptance.json");
-      const exitCode = await runCommand(process.execPath, [acceptanceSuite(root), "--tag", "path", "--json", report], root);
-      const { results = [] } = (readJson(report) ?? {}) as { results?: readonly { readonly ok: boolean }[] };
+      const exitCode = await runCommand(
+        process.execPath,
+        [acceptanceSuite(root), "--tag", "path", "--json", report],
+        root,
+      );
+      const { results = [] } = (readJson(report) ?? {}) as {
+        results?: readonly { readonly ok: boolean }[];
+      };
       const passed = results.filter((result) => result.ok).length;
       return reconcile({ passed, failed: results.length - passed }, exitCode);
     }),
@@ -141,7 +179,12 @@ const released: Part = {
   does: "only if named: upgrades from each release, runs its programs, and opens all stored data in ../shared/release; takes some minutes",
   onRequest: true,
   run: (root) => {
-    const files = [...["upgrade", "stored-data", "released-programs"].map((name) => `test/integration/${name}.test.ts`), "test/released/"];
+    const files = [
+      ...["upgrade", "stored-data", "released-programs"].map(
+        (name) => `test/integration/${name}.test.ts`,
+      ),
+      "test/released/",
+    ];
     return vitest(root, ["processes", "released"], files, { TRIAD_TEST_RELEASED: "all" });
   },
 };
@@ -150,7 +193,10 @@ const bucket: Part = {
   name: "bucket",
   does: "only if named: runs the tests of files against SeaweedFS; needs its program `weed` on the PATH",
   onRequest: true,
-  run: (root) => withBucket((address) => vitest(root, ["processes"], ["test/integration/files.test.ts"], { TESTS_BUCKET: address })),
+  run: (root) =>
+    withBucket((address) =>
+      vitest(root, ["processes"], ["test/integration/files.test.ts"], { TESTS_BUCKET: address }),
+    ),
 };
 
 export const PARTS: readonly Part[] = [

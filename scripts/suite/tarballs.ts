@@ -1,9 +1,18 @@
 /**
- * Tests the published packages as a new user would use them. It packs them with pnpm, creates a project with `triad init`, installs it with npm on the
- * machine's own Node, and runs its team in one process and on a cluster. This finds errors that a checkout hides: undeclared dependencies, files missing from a
- * package, broken exports, and a Node that only the checkout has.
+ * Tests the published packages as a new user would use them. It packs them with pnpm, creates a
+ * project with `triad init`, installs it with npm on the machine's own Node, and runs its team in
+ * one process and on a cluster. This finds errors that a checkout hides: undeclared dependencies,
+ * files missing from a package, broken exports, and a Node that only the checkout has.
  */
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { assert, Checks } from "./checks.ts";
 import { LookoutRegistry } from "./lookout-registry.ts";
@@ -44,12 +53,25 @@ function specifiers(root: string): string[] {
 async function pack(root: string, into: string): Promise<boolean> {
   mkdirSync(into);
   const filters = publicPackages(root).flatMap(({ name }) => ["--filter", name]);
-  return (await runCommand(join(root, "scripts", "pnpm"), ["--silent", "-r", ...filters, "pack", "--pack-destination", into], root)) === 0;
+  return (
+    (await runCommand(
+      join(root, "scripts", "pnpm"),
+      ["--silent", "-r", ...filters, "pack", "--pack-destination", into],
+      root,
+    )) === 0
+  );
 }
 
-/** Generates a module that uses the types of every package, for a check with the strictest settings. */
+/**
+ * Generates a module that uses the types of every package, for a check with the strictest settings.
+ */
 function typesOf(names: readonly string[]): string {
-  return names.map((name, i) => `import * as part${i} from ${JSON.stringify(name)};\nexport const kept${i}: object = part${i};\n`).join("");
+  return names
+    .map(
+      (name, i) =>
+        `import * as part${i} from ${JSON.stringify(name)};\nexport const kept${i}: object = part${i};\n`,
+    )
+    .join("");
 }
 
 /** A program that uses the client, with the connection options as its argument. */
@@ -101,8 +123,13 @@ await server.close();
 `;
 
 /** Checks that need no cluster. */
-async function checkProject(outside: OutsideProject, project: string, checks: Checks): Promise<void> {
-  const run = (command: string, args: readonly string[]): Promise<Ran> => outside.run(command, args, project);
+async function checkProject(
+  outside: OutsideProject,
+  project: string,
+  checks: Checks,
+): Promise<void> {
+  const run = (command: string, args: readonly string[]): Promise<Ran> =>
+    outside.run(command, args, project);
   await checks.check("npm test: conversations with the team, without a cluster", async () => {
     const ran = await run("npm", ["test"]);
     assert(ran.code === 0 && /# pass 2|pass 2/.test(ran.out), "npm test", ran);
@@ -118,36 +145,66 @@ async function checkProject(outside: OutsideProject, project: string, checks: Ch
   });
   await checks.check("triad test fails if there is no test", async () => {
     mkdirSync(outside.path("untested"));
-    const ran = await outside.run(join(project, "node_modules", ".bin", "triad"), ["test"], outside.path("untested"));
+    const ran = await outside.run(
+      join(project, "node_modules", ".bin", "triad"),
+      ["test"],
+      outside.path("untested"),
+    );
     assert(ran.code === 2 && ran.err.includes("there is no test"), "triad test", ran);
   });
   await checks.check("triad init, from the installed package, refuses to overwrite", async () => {
     const ran = await run("npx", ["triad", "init"]);
     assert(ran.code === 2 && ran.err.includes("does not overwrite"), "triad init", ran);
   });
-  await checks.check("triad init, from the installed package, takes the tarball that it came in", async () => {
-    const ran = await run("npx", ["triad", "init", outside.path("another")]);
-    assert(ran.code === 0, "triad init", ran);
-    const { dependencies } = JSON.parse(readFileSync(outside.path("another", "package.json"), "utf8")) as {
-      dependencies: Record<string, string>;
-    };
-    assert(/^file:\.\.\/tarballs\/triad-[\d.]+\.tgz$/.test(dependencies["triad"] ?? ""), JSON.stringify(dependencies));
-  });
+  await checks.check(
+    "triad init, from the installed package, takes the tarball that it came in",
+    async () => {
+      const ran = await run("npx", ["triad", "init", outside.path("another")]);
+      assert(ran.code === 0, "triad init", ran);
+      const { dependencies } = JSON.parse(
+        readFileSync(outside.path("another", "package.json"), "utf8"),
+      ) as {
+        dependencies: Record<string, string>;
+      };
+      assert(
+        /^file:\.\.\/tarballs\/triad-[\d.]+\.tgz$/.test(dependencies["triad"] ?? ""),
+        JSON.stringify(dependencies),
+      );
+    },
+  );
   await checks.check("the command says which Node it needs if none can be installed", async () => {
-    const [node = "", version = ""] = (await run("node", ["-p", "[process.execPath, process.versions.node].join('\\n')"])).out.split("\n");
+    const [node = "", version = ""] = (
+      await run("node", ["-p", "[process.execPath, process.versions.node].join('\\n')"])
+    ).out.split("\n");
     const bin = join(project, "node_modules", "triad", "lib", "cli", "bin", "triad.js");
     // Without npm on its PATH and without a Node that an earlier run installed.
-    const ran = await run("/usr/bin/env", ["PATH=/nowhere", `XDG_CACHE_HOME=${outside.path("cache")}`, node, bin, "--version"]);
+    const ran = await run("/usr/bin/env", [
+      "PATH=/nowhere",
+      `XDG_CACHE_HOME=${outside.path("cache")}`,
+      node,
+      bin,
+      "--version",
+    ]);
     const isOld = Number(version.split(".")[0]) < 22;
-    assert(isOld ? ran.code === 1 && ran.err.includes(`Node ${version} is too old: install Node 22.18`) : ran.code === 0, version, ran);
+    assert(
+      isOld
+        ? ran.code === 1 && ran.err.includes(`Node ${version} is too old: install Node 22.18`)
+        : ran.code === 0,
+      version,
+      ran,
+    );
   });
 }
 
 /**
- * Checks a server in the project that runs the team. It runs on this process's Node, because Node 20 can't run TypeScript. @returns
- * the id of the task that it ran
+ * Checks a server in the project that runs the team. It runs on this process's Node, because Node
+ * 20 can't run TypeScript. @returns the id of the task that it ran
  */
-async function checkServer(outside: OutsideProject, project: string, checks: Checks): Promise<string> {
+async function checkServer(
+  outside: OutsideProject,
+  project: string,
+  checks: Checks,
+): Promise<string> {
   let task = "";
   await checks.check("startTriad in a server with Fastify", async () => {
     writeFileSync(join(project, "server.ts"), SERVER);
@@ -157,32 +214,61 @@ async function checkServer(outside: OutsideProject, project: string, checks: Che
     assert(output.startsWith("Take a book about moths with you"), "server.ts", ran);
     task = id;
   });
-  await checks.check("startTriad says which Node it needs if the machine's own is too old", async () => {
-    const script = `import("triad").then(({ startTriad }) => startTriad({ team: "team.ts" })).catch(({ message }) => console.log(message))`;
-    const ran = await outside.run("node", ["--eval", script], project);
-    const isOld = Number((await outside.run("node", ["-p", "parseInt(process.versions.node)"], project)).out) < 22;
-    assert(ran.out.startsWith(isOld ? "startTriad needs Node 22.18 or newer" : "startTriad: `folder` must be"), "node --eval", ran);
-  });
+  await checks.check(
+    "startTriad says which Node it needs if the machine's own is too old",
+    async () => {
+      const script = `import("triad").then(({ startTriad }) => startTriad({ team: "team.ts" })).catch(({ message }) => console.log(message))`;
+      const ran = await outside.run("node", ["--eval", script], project);
+      const isOld =
+        Number(
+          (await outside.run("node", ["-p", "parseInt(process.versions.node)"], project)).out,
+        ) < 22;
+      assert(
+        ran.out.startsWith(
+          isOld ? "startTriad needs Node 22.18 or newer" : "startTriad: `folder` must be",
+        ),
+        "node --eval",
+        ran,
+      );
+    },
+  );
   return task;
 }
 
 /** Checks the separate packages that the `triad` package consists of, in the same project. */
-async function checkParts(root: string, outside: OutsideProject, project: string, tarballs: string, checks: Checks): Promise<void> {
-  const run = (command: string, args: readonly string[]): Promise<Ran> => outside.run(command, args, project);
-  const isInstalled = await checks.check("npm install of every package, with overrides", async () => {
-    const file = join(project, "package.json");
-    const manifest = JSON.parse(readFileSync(file, "utf8")) as { dependencies: Record<string, string>; overrides?: Record<string, string> };
-    const names = publicPackages(root)
-      .map(({ name }) => name)
-      .filter((name) => name !== "triad");
-    const fileOf = (name: string): string | undefined =>
-      readdirSync(tarballs).find((file) => file.startsWith(`triad-${name.slice("@triad/".length)}-`));
-    for (const name of names) manifest.dependencies[name] = `file:${join(tarballs, fileOf(name) ?? "")}`;
-    // The packages depend on each other. Without overrides, npm would look up their names in the registry.
-    manifest.overrides = Object.fromEntries(names.map((name) => [name, `$${name}`]));
-    writeFileSync(file, JSON.stringify(manifest));
-    await install(outside, project);
-  });
+async function checkParts(
+  root: string,
+  outside: OutsideProject,
+  project: string,
+  tarballs: string,
+  checks: Checks,
+): Promise<void> {
+  const run = (command: string, args: readonly string[]): Promise<Ran> =>
+    outside.run(command, args, project);
+  const isInstalled = await checks.check(
+    "npm install of every package, with overrides",
+    async () => {
+      const file = join(project, "package.json");
+      const manifest = JSON.parse(readFileSync(file, "utf8")) as {
+        dependencies: Record<string, string>;
+        overrides?: Record<string, string>;
+      };
+      const names = publicPackages(root)
+        .map(({ name }) => name)
+        .filter((name) => name !== "triad");
+      const fileOf = (name: string): string | undefined =>
+        readdirSync(tarballs).find((file) =>
+          file.startsWith(`triad-${name.slice("@triad/".length)}-`),
+        );
+      for (const name of names)
+        manifest.dependencies[name] = `file:${join(tarballs, fileOf(name) ?? "")}`;
+      // The packages depend on each other. Without overrides, npm would look up their names in the
+      // registry.
+      manifest.overrides = Object.fromEntries(names.map((name) => [name, `$${name}`]));
+      writeFileSync(file, JSON.stringify(manifest));
+      await install(outside, project);
+    },
+  );
   if (!isInstalled) return;
   await checks.check("the project's scripts run on the machine's own Node", async () => {
     const own = await run("node", ["--version"]);
@@ -203,7 +289,11 @@ async function checkParts(root: string, outside: OutsideProject, project: string
   });
   await checks.check(`${NEEDS_PEER} names its optional dependency, and works with it`, async () => {
     const load = (): Promise<Ran> =>
-      run(process.execPath, ["--input-type=module", "--eval", `import { TurnChatModel } from "${NEEDS_PEER}"`]);
+      run(process.execPath, [
+        "--input-type=module",
+        "--eval",
+        `import { TurnChatModel } from "${NEEDS_PEER}"`,
+      ]);
     const without = await load();
     assert(without.code === 1 && without.err.includes("@langchain/core"), "import", without);
     await run("npm", ["pkg", "set", "dependencies.@langchain/core=1.5.1"]);
@@ -216,79 +306,133 @@ async function checkParts(root: string, outside: OutsideProject, project: string
 /** Installs with the machine's own npm, which must not ask a registry for any of our names. */
 async function install(outside: OutsideProject, project: string): Promise<void> {
   await using registry = await LookoutRegistry.open();
-  const quiet = ["--no-audit", "--no-fund", "--loglevel=error", "--prefer-offline", `--@triad:registry=${registry.url}`];
+  const quiet = [
+    "--no-audit",
+    "--no-fund",
+    "--loglevel=error",
+    "--prefer-offline",
+    `--@triad:registry=${registry.url}`,
+  ];
   const ran = await outside.run("npm", ["install", ...quiet], project);
   assert(ran.code === 0, "npm install", ran);
   assert(registry.asked.length === 0, `npm looked up ${registry.asked.join(", ")}`);
 }
 
-async function useCluster(outside: OutsideProject, project: string, { http, nats }: Up, checks: Checks): Promise<void> {
+async function useCluster(
+  outside: OutsideProject,
+  project: string,
+  { http, nats }: Up,
+  checks: Checks,
+): Promise<void> {
   const command = join(project, "node_modules", ".bin", "triad");
   const triad = (...args: readonly string[]): Promise<Ran> => outside.run(command, args, project);
   const answer = /^Take a book about \w+ with you; back by /;
   await checks.check("npx triad submit", async () => {
-    const ran = await outside.run("npx", ["triad", "submit", "a book about bees", "--require", "find=1"], project);
+    const ran = await outside.run(
+      "npx",
+      ["triad", "submit", "a book about bees", "--require", "find=1"],
+      project,
+    );
     assert(ran.code === 0 && answer.test(ran.out), "triad submit", ran);
   });
   await checks.check("triad submit --nats, on the machine's own Node", async () => {
     const ran = await triad("submit", "a book about ants", "--nats", nats, "--json");
-    assert(ran.code === 0 && answer.test((JSON.parse(ran.out) as { output: string }).output), "triad submit --nats", ran);
+    assert(
+      ran.code === 0 && answer.test((JSON.parse(ran.out) as { output: string }).output),
+      "triad submit --nats",
+      ran,
+    );
   });
   writeFileSync(join(project, "client.ts"), CLIENT);
   for (const [way, options] of Object.entries({ HTTP: { urls: http }, NATS: { servers: nats } })) {
     await checks.check(`the client over ${way}`, async () => {
-      const ran = await outside.run(process.execPath, ["client.ts", JSON.stringify(options)], project);
+      const ran = await outside.run(
+        process.execPath,
+        ["client.ts", JSON.stringify(options)],
+        project,
+      );
       assert(ran.code === 0, "client.ts", ran);
       const { output, ...rest } = JSON.parse(ran.out) as { readonly output: string };
-      const wanted = { agents: ["finder", "lender"], last: "completed", verified: true, code: "TRIAD_TASK_NOT_FOUND" };
-      assert(answer.test(output) && JSON.stringify(rest) === JSON.stringify(wanted), "what it saw", ran);
+      const wanted = {
+        agents: ["finder", "lender"],
+        last: "completed",
+        verified: true,
+        code: "TRIAD_TASK_NOT_FOUND",
+      };
+      assert(
+        answer.test(output) && JSON.stringify(rest) === JSON.stringify(wanted),
+        "what it saw",
+        ran,
+      );
     });
   }
   await useCommands(project, triad, checks);
   await checks.check("a coordinator serves the page", async () => {
     const answer = await fetch(new URL("/", http[0]));
-    assert(answer.ok && (await answer.text()).includes("<script"), `GET / answered ${answer.status}`);
-  });
-  await checks.check("a worker with a lone team file, far from any node_modules, joins", async () => {
-    mkdirSync(outside.path("lone"));
-    cpSync(join(project, "library.ts"), outside.path("lone", "team.ts"));
-    const stop = outside.start(
-      command,
-      ["worker", "--id", "lone", "--nats", nats, "--team", outside.path("lone", "team.ts")],
-      outside.path("lone"),
+    assert(
+      answer.ok && (await answer.text()).includes("<script"),
+      `GET / answered ${answer.status}`,
     );
-    try {
-      const endMs = performance.now() + 60_000;
-      for (;;) {
-        const ran = await triad("status", "--json");
-        const workers = (JSON.parse(ran.out) as { workers: readonly { id: string; state: string }[] }).workers;
-        if (workers.some(({ id, state }) => id === "lone" && state === "up")) break;
-        assert(performance.now() < endMs, "the worker did not join", ran);
-        await new Promise((resolve) => setTimeout(resolve, 200));
-      }
-    } finally {
-      // The stop sends SIGTERM, which the command forwards: the worker drains and exits with 0.
-      const code = await stop();
-      assert(code === 0, `the worker ended with ${code}`);
-    }
   });
+  await checks.check(
+    "a worker with a lone team file, far from any node_modules, joins",
+    async () => {
+      mkdirSync(outside.path("lone"));
+      cpSync(join(project, "library.ts"), outside.path("lone", "team.ts"));
+      const stop = outside.start(
+        command,
+        ["worker", "--id", "lone", "--nats", nats, "--team", outside.path("lone", "team.ts")],
+        outside.path("lone"),
+      );
+      try {
+        const endMs = performance.now() + 60_000;
+        for (;;) {
+          const ran = await triad("status", "--json");
+          const workers = (
+            JSON.parse(ran.out) as { workers: readonly { id: string; state: string }[] }
+          ).workers;
+          if (workers.some(({ id, state }) => id === "lone" && state === "up")) break;
+          assert(performance.now() < endMs, "the worker did not join", ran);
+          await new Promise((resolve) => setTimeout(resolve, 200));
+        }
+      } finally {
+        // The stop sends SIGTERM, which the command forwards: the worker drains and exits with 0.
+        const code = await stop();
+        assert(code === 0, `the worker ended with ${code}`);
+      }
+    },
+  );
 }
 
 /** Checks the commands that inspect a cluster, and `triad run`. */
-async function useCommands(project: string, triad: (...args: readonly string[]) => Promise<Ran>, checks: Checks): Promise<void> {
-  await checks.check("triad run: one result per line, and no line twice when it is run again", async () => {
-    const orders = ["bees", "ants", "moths"].map((what) =>
-      JSON.stringify({ id: what, input: `a book about ${what}`, requires: { find: 1 } }),
-    );
-    writeFileSync(join(project, "orders.jsonl"), `${orders.join("\n")}\n`);
-    for (const time of ["first", "second"]) {
-      const ran = await triad("run", "orders.jsonl", "--out", "results.jsonl", "--concurrency", "2");
-      assert(ran.code === 0, `triad run, the ${time} time`, ran);
-    }
-    const results = readFileSync(join(project, "results.jsonl"), "utf8").trimEnd().split("\n");
-    const ids = results.map((line) => (JSON.parse(line) as { id: string }).id);
-    assert(ids.toSorted().join() === "ants,bees,moths", ids.join());
-  });
+async function useCommands(
+  project: string,
+  triad: (...args: readonly string[]) => Promise<Ran>,
+  checks: Checks,
+): Promise<void> {
+  await checks.check(
+    "triad run: one result per line, and no line twice when it is run again",
+    async () => {
+      const orders = ["bees", "ants", "moths"].map((what) =>
+        JSON.stringify({ id: what, input: `a book about ${what}`, requires: { find: 1 } }),
+      );
+      writeFileSync(join(project, "orders.jsonl"), `${orders.join("\n")}\n`);
+      for (const time of ["first", "second"]) {
+        const ran = await triad(
+          "run",
+          "orders.jsonl",
+          "--out",
+          "results.jsonl",
+          "--concurrency",
+          "2",
+        );
+        assert(ran.code === 0, `triad run, the ${time} time`, ran);
+      }
+      const results = readFileSync(join(project, "results.jsonl"), "utf8").trimEnd().split("\n");
+      const ids = results.map((line) => (JSON.parse(line) as { id: string }).id);
+      assert(ids.toSorted().join() === "ants,bees,moths", ids.join());
+    },
+  );
   for (const [args, says] of [
     [["doctor"], /nats/i],
     [["top", "--once"], /finder/],
@@ -309,19 +453,35 @@ interface Installed {
   readonly checks: Checks;
 }
 
-async function withProject(root: string, use: (installed: Installed) => Promise<void>): Promise<Counts> {
+async function withProject(
+  root: string,
+  use: (installed: Installed) => Promise<void>,
+): Promise<Counts> {
   using outside = new OutsideProject(root);
   const checks = new Checks();
   const tarballs = outside.path("tarballs");
   const project = outside.path("my library");
   const isThere =
-    (await checks.check("every package packs", async () => assert(await pack(root, tarballs), "pnpm pack"))) &&
+    (await checks.check("every package packs", async () =>
+      assert(await pack(root, tarballs), "pnpm pack"),
+    )) &&
     (await checks.check("triad init DIR --from TARBALLS, on the machine's own Node", async () => {
       const bin = join(root, "packages", "cli", "bin", "triad.js");
-      const ran = await outside.run("node", [bin, "init", project, "--from", tarballs, "--json"], outside.scratch);
-      assert(ran.code === 0 && (JSON.parse(ran.out) as { files: readonly string[] }).files.includes(".gitignore"), "triad init", ran);
+      const ran = await outside.run(
+        "node",
+        [bin, "init", project, "--from", tarballs, "--json"],
+        outside.scratch,
+      );
+      assert(
+        ran.code === 0 &&
+          (JSON.parse(ran.out) as { files: readonly string[] }).files.includes(".gitignore"),
+        "triad init",
+        ran,
+      );
     })) &&
-    (await checks.check("npm install, with the machine's own npm", () => install(outside, project)));
+    (await checks.check("npm install, with the machine's own npm", () =>
+      install(outside, project),
+    ));
   if (isThere) await use({ root, outside, project, tarballs, checks });
   return checks;
 }
@@ -338,7 +498,11 @@ async function useProject({ root, outside, project, tarballs, checks }: Installe
     async (up) => {
       await checks.check("the cluster has the data that startTriad kept", async () => {
         const ran = await outside.run("npx", ["triad", "tasks", "show", task], project);
-        assert(up.http.length === 3 && ran.code === 0 && ran.out.includes("a book about moths"), up.http.join(), ran);
+        assert(
+          up.http.length === 3 && ran.code === 0 && ran.out.includes("a book about moths"),
+          up.http.join(),
+          ran,
+        );
       });
       await useCluster(outside, project, up, checks);
     },

@@ -1,4 +1,7 @@
-/** The team of the story that `scripts/demo` tells. It has no entry agent, so the router chooses the first one. */
+/**
+ * The team of the story that `scripts/demo` tells. It has no entry agent, so the router chooses the
+ * first one.
+ */
 import { appendFileSync, existsSync, rmSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { wrapLanguageModel } from "ai";
@@ -13,7 +16,10 @@ const inputSchema = z.object({ order: z.number() });
 const findOrder = defineTool({
   description: "Finds an order by its number.",
   inputSchema,
-  execute: ({ order }) => (order === 7 ? "Order 7 is a kettle for 40 euros. It is delivered." : `There is no order ${order}.`),
+  execute: ({ order }) =>
+    order === 7
+      ? "Order 7 is a kettle for 40 euros. It is delivered."
+      : `There is no order ${order}.`,
 });
 
 const refund = defineTool({
@@ -22,7 +28,8 @@ const refund = defineTool({
   needsApproval: true,
   execute({ order }) {
     if (order !== 7) throw new Error(`There is no order ${order}.`);
-    // The simulated bank is a file with one line per payment. It ignores idempotency keys, so a repeated call would pay twice.
+    // The simulated bank is a file with one line per payment. It ignores idempotency keys, so a
+    // repeated call would pay twice.
     const bank = process.env["TRIAD_SHOP_BANK"];
     if (bank === undefined) throw new Error("TRIAD_SHOP_BANK must name the file for the payments.");
     appendFileSync(bank, "40 euros for order 7\n");
@@ -31,8 +38,9 @@ const refund = defineTool({
 });
 
 /**
- * The story kills a worker in the middle of the answer, and must not be too late for that. While the file TRIAD_SHOP_STUCK exists, the first answer after a
- * payment removes it, and then repeats its first word until its process ends.
+ * The story kills a worker in the middle of the answer, and must not be too late for that. While
+ * the file TRIAD_SHOP_STUCK exists, the first answer after a payment removes it, and then repeats
+ * its first word until its process ends.
  */
 const simulated = wrapLanguageModel({
   model: simulatedModel(WORD_MS),
@@ -43,7 +51,11 @@ const simulated = wrapLanguageModel({
       const stuck = process.env["TRIAD_SHOP_STUCK"];
       const repeating = new TransformStream({
         async transform(part, controller) {
-          const isStuck = part.type === "text-delta" && part.delta === "We" && stuck !== undefined && existsSync(stuck);
+          const isStuck =
+            part.type === "text-delta" &&
+            part.delta === "We" &&
+            stuck !== undefined &&
+            existsSync(stuck);
           if (isStuck) rmSync(stuck);
           do controller.enqueue(part);
           while (isStuck && (await pause(WORD_MS, true, { signal: params.abortSignal })));
@@ -61,7 +73,8 @@ export default defineTeam({
     defineAgent({
       name: "orders",
       description: "Orders, deliveries, and goods that arrived broken.",
-      instructions: "You work for a shop. Look up the customer's order. If they want their money back, transfer them to refunds.",
+      instructions:
+        "You work for a shop. Look up the customer's order. If they want their money back, transfer them to refunds.",
       tools: { findOrder },
       handoffs: ["refunds"],
     }),

@@ -1,8 +1,18 @@
 /**
- * Tests damage to a synced store: a flipped bit in the last batch of the log, and damaged pages of the state. The coordinator must refuse to start with one line
- * and a code, even if native code crashes. The others go on, and restoring the bytes brings it back.
+ * Tests damage to a synced store: a flipped bit in the last batch of the log, and damaged pages of
+ * the state. The coordinator must refuse to start with one line and a code, even if native code
+ * crashes. The others go on, and restoring the bytes brings it back.
  */
-import { closeSync, cpSync, mkdtempSync, openSync, readdirSync, readFileSync, readSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  cpSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  writeSync,
+} from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { TriadError } from "@triad/protocol";
 import { eventually, type TestCluster } from "@triad/testkit";
@@ -12,7 +22,10 @@ import { readLog } from "../../packages/coordinator/src/log/disk/wal-reader.ts";
 const PAGE_BYTES = 4_096;
 const NEEDLE = "needle-in-the-last-batch";
 
-/** Changes a file in place. The change goes through the page cache, so the running process sees it too. */
+/**
+ * Changes a file in place. The change goes through the page cache, so the running process sees it
+ * too.
+ */
 function change(path: string, edit: (bytes: Buffer) => void): void {
   const bytes = readFileSync(path);
   const before = Buffer.from(bytes);
@@ -21,7 +34,8 @@ function change(path: string, edit: (bytes: Buffer) => void): void {
   try {
     for (let at = 0; at < bytes.length; at += PAGE_BYTES) {
       const page = bytes.subarray(at, at + PAGE_BYTES);
-      if (!page.equals(before.subarray(at, at + PAGE_BYTES))) writeSync(handle, page, 0, page.length, at);
+      if (!page.equals(before.subarray(at, at + PAGE_BYTES)))
+        writeSync(handle, page, 0, page.length, at);
     }
     readSync(handle, Buffer.alloc(1), 0, 1, 0);
   } finally {
@@ -36,11 +50,15 @@ export function damageSuite(shared: () => TestCluster): void {
     cluster = shared();
   });
 
-  const logOf = (name: string): string => readFileSync(join(cluster.dataDir, "logs", `${name}.log`), "utf8");
+  const logOf = (name: string): string =>
+    readFileSync(join(cluster.dataDir, "logs", `${name}.log`), "utf8");
   const supervisorSays = (text: string): boolean => logOf("supervisor").includes(text);
 
   async function work(filler = ""): Promise<void> {
-    const { task } = await cluster.submit({ input: JSON.stringify({ hops: 2, waitMs: 0, filler }), requires: { relaying: 1 } });
+    const { task } = await cluster.submit({
+      input: JSON.stringify({ hops: 2, waitMs: 0, filler }),
+      requires: { relaying: 1 },
+    });
     expect((await cluster.outcome(task)).status).toBe("completed");
   }
 
@@ -59,7 +77,10 @@ export function damageSuite(shared: () => TestCluster): void {
     return found;
   }
 
-  /** The position of the newest record with this text. Its batch is the last one in the log, except for the seal. */
+  /**
+   * The position of the newest record with this text. Its batch is the last one in the log, except
+   * for the seal.
+   */
   function lastPlace(id: string): { readonly path: string; readonly at: number } {
     const folder = join(cluster.dataDir, id, "log");
     const files = readdirSync(folder)
@@ -73,7 +94,10 @@ export function damageSuite(shared: () => TestCluster): void {
     throw new Error(`the log of ${id} has no needle`);
   }
 
-  /** Whether a later batch, such as a seal, proves that this byte was synced. Until then, damage to it counts as an unfinished write. */
+  /**
+   * Whether a later batch, such as a seal, proves that this byte was synced. Until then, damage to
+   * it counts as an unfinished write.
+   */
   function isSealed(path: string, at: number): boolean {
     const copy = mkdtempSync(join(cluster.folder, "log-"));
     cpSync(dirname(path), copy, { recursive: true });
@@ -101,7 +125,9 @@ export function damageSuite(shared: () => TestCluster): void {
         bytes[at]! ^= 0x10;
       });
       process.kill(pid, "SIGKILL");
-      await eventually("it refuses", () => logOf(id).includes("error TRIAD_STORE_CORRUPT: "), { withinMs: 60_000 });
+      await eventually("it refuses", () => logOf(id).includes("error TRIAD_STORE_CORRUPT: "), {
+        withinMs: 60_000,
+      });
       expect(logOf(id)).toMatch(/error TRIAD_STORE_CORRUPT: [^\n]*damaged at byte/);
       await work();
       change(path, (bytes) => {
@@ -109,7 +135,10 @@ export function damageSuite(shared: () => TestCluster): void {
       });
       await eventually(
         "it is back",
-        async () => (await cluster.view()).coordinators.some((one) => one.id === id && one.pid !== pid && one.role === "follower"),
+        async () =>
+          (await cluster.view()).coordinators.some(
+            (one) => one.id === id && one.pid !== pid && one.role === "follower",
+          ),
         {
           withinMs: 60_000,
         },
@@ -120,9 +149,14 @@ export function damageSuite(shared: () => TestCluster): void {
       const before = await cluster.steady();
       const leader = before.coordinators.find(({ id }) => id === before.leader);
       if (leader === undefined) throw new Error("nobody leads");
-      const running = await cluster.submit({ input: JSON.stringify({ hops: 20, waitMs: 50 }), requires: { relaying: 1 } });
+      const running = await cluster.submit({
+        input: JSON.stringify({ hops: 20, waitMs: 50 }),
+        requires: { relaying: 1 },
+      });
       process.kill(leader.pid, "SIGSEGV");
-      await eventually("the supervisor says what it was", () => supervisorSays(`${leader.id} died (SIGSEGV: a fault in native code)`));
+      await eventually("the supervisor says what it was", () =>
+        supervisorSays(`${leader.id} died (SIGSEGV: a fault in native code)`),
+      );
       expect((await cluster.outcome(running.task)).status).toBe("completed");
       const after = await cluster.steady();
       expect(after.coordinators.find(({ id }) => id === leader.id)?.pid).not.toBe(leader.pid);
@@ -143,17 +177,29 @@ export function damageSuite(shared: () => TestCluster): void {
       // It must not write sound pages over the damaged ones.
       process.kill(pid, "SIGSTOP");
       change(join(cluster.dataDir, id, "state", "data.mdb"), (bytes) => {
-        for (let page = 2 * PAGE_BYTES; page < bytes.length; page += PAGE_BYTES) for (let at = 8; at < 40; at++) bytes[page + at]! ^= 0x5a;
+        for (let page = 2 * PAGE_BYTES; page < bytes.length; page += PAGE_BYTES)
+          for (let at = 8; at < 40; at++) bytes[page + at]! ^= 0x5a;
       });
       process.kill(pid, "SIGKILL");
-      await eventually("it refuses with a code", () => /error TRIAD_STORE_CORRUPT: The applied state in /.test(logOf(id)), {
-        withinMs: 90_000,
-      }).catch((error: unknown) => {
-        throw new Error(`supervisor: ${logOf("supervisor").slice(-1_500)}\n${id}: ${logOf(id).slice(-1_500)}`, { cause: error });
+      await eventually(
+        "it refuses with a code",
+        () => /error TRIAD_STORE_CORRUPT: The applied state in /.test(logOf(id)),
+        {
+          withinMs: 90_000,
+        },
+      ).catch((error: unknown) => {
+        throw new Error(
+          `supervisor: ${logOf("supervisor").slice(-1_500)}\n${id}: ${logOf(id).slice(-1_500)}`,
+          { cause: error },
+        );
       });
-      expect(logOf(id)).toMatch(/error TRIAD_STORE_CORRUPT: The applied state in [^\n]* is damaged: [^\n]*The other coordinators go on/);
+      expect(logOf(id)).toMatch(
+        /error TRIAD_STORE_CORRUPT: The applied state in [^\n]* is damaged: [^\n]*The other coordinators go on/,
+      );
       // It logs the reason before it exits, and the supervisor then sees the exit.
-      await eventually("the supervisor says how it ended", () => supervisorSays(`${id} died (exit 78)`));
+      await eventually("the supervisor says how it ended", () =>
+        supervisorSays(`${id} died (exit 78)`),
+      );
       await work();
       expect((await cluster.view()).leader).not.toBe(id);
     });

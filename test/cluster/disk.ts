@@ -1,6 +1,7 @@
 /**
- * Tests a really full disk: one coordinator's folder is on its own small file system. Its process must end before it confirms anything that it could not write.
- * The others go on, and it comes back when there is space. Needs root, for the mount.
+ * Tests a really full disk: one coordinator's folder is on its own small file system. Its process
+ * must end before it confirms anything that it could not write. The others go on, and it comes back
+ * when there is space. Needs root, for the mount.
  */
 import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -24,7 +25,9 @@ function fill(file: string): void {
   }
 }
 
-/** The coordinator stays on the small disk. `release` must be called after the cluster has ended. */
+/**
+ * The coordinator stays on the small disk. `release` must be called after the cluster has ended.
+ */
 export function diskSuite(shared: () => TestCluster): { release(): Promise<void> } {
   const able = canMount();
   let cluster: TestCluster;
@@ -33,7 +36,9 @@ export function diskSuite(shared: () => TestCluster): { release(): Promise<void>
   async function load(): Promise<void> {
     const input = JSON.stringify({ hops: 4, waitMs: 0, filler: "x".repeat(4_000) });
     const tasks = await Promise.all(
-      Array.from({ length: 12 }, () => cluster.submit({ input, requires: { relaying: 1 }, maxTransitions: 6 })),
+      Array.from({ length: 12 }, () =>
+        cluster.submit({ input, requires: { relaying: 1 }, maxTransitions: 6 }),
+      ),
     );
     for (const { task } of tasks) expect((await cluster.outcome(task)).status).toBe("completed");
   }

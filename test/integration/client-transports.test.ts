@@ -1,6 +1,16 @@
-/** Tests the client on a real cluster, with the same list of tests over HTTP and over NATS. Tests for only one of them are at the end. */
+/**
+ * Tests the client on a real cluster, with the same list of tests over HTTP and over NATS. Tests
+ * for only one of them are at the end.
+ */
 import { randomUUID } from "node:crypto";
-import { type ConnectOptions, type Task, type TaskEvent, TaskFailedError, TriadClient, TriadError } from "@triad/client";
+import {
+  type ConnectOptions,
+  type Task,
+  type TaskEvent,
+  TaskFailedError,
+  TriadClient,
+  TriadError,
+} from "@triad/client";
 import { decodeMessage, encodeMessage, limits, subjectsOf } from "@triad/protocol";
 import { eventually, NatsServer, strike, TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -24,7 +34,10 @@ const WAYS: Readonly<Record<string, () => ConnectOptions>> = {
   NATS: () => ({ servers: cluster.natsOf("client") }),
 };
 
-/** Also the client's limit for the handshake with the nats-server, so it must outlast a stall of the machine. */
+/**
+ * Also the client's limit for the handshake with the nats-server, so it must outlast a stall of the
+ * machine.
+ */
 const unreachableMs = 3_000;
 
 const errand = (what: Errand): string => JSON.stringify(what);
@@ -39,7 +52,10 @@ async function errorOf(promise: Promise<unknown>): Promise<TriadError> {
   throw new Error("nothing was thrown");
 }
 
-async function all(task: Task, each: (event: TaskEvent) => Promise<void> | void = () => undefined): Promise<TaskEvent[]> {
+async function all(
+  task: Task,
+  each: (event: TaskEvent) => Promise<void> | void = () => undefined,
+): Promise<TaskEvent[]> {
   const events: TaskEvent[] = [];
   for await (const event of task.events()) {
     events.push(event);
@@ -56,20 +72,30 @@ function expectWhole(events: readonly TaskEvent[], steps: number): void {
   expect(committed.at(-1)?.event).toBe("completed");
 }
 
-/** Opens a task's stream after the step's text, but before the step's end. Returns the live events as one text. */
+/**
+ * Opens a task's stream after the step's text, but before the step's end. Returns the live events
+ * as one text.
+ */
 async function readAfterItSpoke(client: TriadClient, follow: boolean): Promise<string> {
   using gate = new Gate();
-  // This listens at the nats-server, because a first stream at the coordinator would take the kept events.
+  // This listens at the nats-server, because a first stream at the coordinator would take the kept
+  // events.
   await using nats = await PlainNats.connect(cluster.info.nats);
   const spoken = new Map<string, string>();
   nats.subscribe(`triad.${cluster.info.cluster}.task.*.events`, ({ data }) => {
     const { message } = decodeMessage(data);
-    if (message.kind === "live" && message.event === "delta") spoken.set(message.task, (spoken.get(message.task) ?? "") + message.text);
+    if (message.kind === "live" && message.event === "delta")
+      spoken.set(message.task, (spoken.get(message.task) ?? "") + message.text);
   });
   await nats.flush();
-  const task = await client.submit({ input: errand({ kind: "relay", hops: 1, waitMs: 0, waitFor: gate.file }) }, { follow });
+  const task = await client.submit(
+    { input: errand({ kind: "relay", hops: 1, waitMs: 0, waitFor: gate.file }) },
+    { follow },
+  );
   await eventually("the step has spoken", () => spoken.get(task.id)?.endsWith("speaks"));
-  const live = (await all(task, () => gate.open())).filter(({ event }) => event === "delta" || event === "started");
+  const live = (await all(task, () => gate.open())).filter(
+    ({ event }) => event === "delta" || event === "started",
+  );
   return live.map(({ data }) => (data as { text?: string }).text ?? "started:").join("");
 }
 
@@ -82,21 +108,33 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
 
   it("submits one task per idempotency key and returns its result", async () => {
     const user = `ada over ${way}`;
-    const request = { input: errand({ kind: "relay", hops: 3, waitMs: 0 }), idempotencyKey: randomUUID(), user };
+    const request = {
+      input: errand({ kind: "relay", hops: 3, waitMs: 0 }),
+      idempotencyKey: randomUUID(),
+      user,
+    };
     const task = await client.submit(request);
     expect((await client.submit(request)).id).toBe(task.id);
     const other = await errorOf(client.submit({ ...request, input: "{}" }));
-    expect([other.code, other.retryable, other.status]).toEqual(["TRIAD_IDEMPOTENCY_CONFLICT", false, 409]);
+    expect([other.code, other.retryable, other.status]).toEqual([
+      "TRIAD_IDEMPOTENCY_CONFLICT",
+      false,
+      409,
+    ]);
     const result = await task.result();
     expect(result).toMatchObject({ status: "completed", output: "hop 3", user });
-    expect((await client.tasks({ user })).tasks.map((row) => [row.task, row.user])).toEqual([[task.id, user]]);
+    expect((await client.tasks({ user })).tasks.map((row) => [row.task, row.user])).toEqual([
+      [task.id, user],
+    ]);
     expect(result.steps?.map(({ agent }) => agent)).toHaveLength(3);
     expect((await (await client.follow(task.id)).result()).output).toBe("hop 3");
   });
 
   it("streams committed and live events in order, and continues after a given event", async () => {
     using gate = new Gate();
-    const task = await client.submit({ input: errand({ kind: "relay", hops: 3, waitMs: 100, waitFor: gate.file }) });
+    const task = await client.submit({
+      input: errand({ kind: "relay", hops: 3, waitMs: 100, waitFor: gate.file }),
+    });
     // The later hops speak only when the stream is open.
     const events = await all(task, () => gate.open());
     expectWhole(events, 3);
@@ -119,9 +157,13 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
     expect([bad.code, bad.retryable, bad.status]).toEqual(["TRIAD_BAD_REQUEST", false, 400]);
     expect(bad.details).toMatchObject([{ path: "input" }, { path: "deadlineMs" }]);
     expect((await errorOf(client.task("t-nobody"))).code).toBe("TRIAD_TASK_NOT_FOUND");
-    expect((await errorOf(client.conversation("c-nobody"))).code).toBe("TRIAD_CONVERSATION_NOT_FOUND");
+    expect((await errorOf(client.conversation("c-nobody"))).code).toBe(
+      "TRIAD_CONVERSATION_NOT_FOUND",
+    );
     expect((await errorOf(client.submit({ input: "x", budgetUsd: -1 }))).retryable).toBe(false);
-    expect((await errorOf(client.submit({ input: "x".repeat(2_000_000) }))).code).toBe("TRIAD_BODY_TOO_LARGE");
+    expect((await errorOf(client.submit({ input: "x".repeat(2_000_000) }))).code).toBe(
+      "TRIAD_BODY_TOO_LARGE",
+    );
   });
 
   it("throws the error of a failed task as a TaskFailedError", async () => {
@@ -144,19 +186,30 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
 
   it("answers questions, gives feedback, explains routing, lists agents and verifies conversations", async () => {
     const task = await client.submit({ input: errand({ kind: "ask" }) });
-    const asked = await eventually("the task waits", async () => (await task.view()).waitingFor?.[0]);
+    const asked = await eventually(
+      "the task waits",
+      async () => (await task.view()).waitingFor?.[0],
+    );
     await client.resolveEffect(task.id, asked.n, { done: "this" });
     expect((await task.result()).output).toBe("heard this");
     await client.feedback(task.id, { quality: 1 });
-    expect((await client.explain({ input: "run an errand", requires: { errands: 1 } })).candidates).toHaveLength(2);
+    expect(
+      (await client.explain({ input: "run an errand", requires: { errands: 1 } })).candidates,
+    ).toHaveLength(2);
     expect((await client.agents()).map(({ id }) => id).sort()).toEqual(["left", "right"]);
     expect((await client.agent("left")).id).toBe("left");
-    expect(await client.conversation(task.conversation, { verify: true })).toMatchObject({ verified: true });
+    expect(await client.conversation(task.conversation, { verify: true })).toMatchObject({
+      verified: true,
+    });
     expect((await client.cluster()).coordinators).toHaveLength(3);
   });
 
   it("may do what its key allows, in its own space, until the key is revoked", async () => {
-    const { key, secret } = await client.addKey({ name: `for-${way}`, can: ["submit", "read"], space: way });
+    const { key, secret } = await client.addKey({
+      name: `for-${way}`,
+      can: ["submit", "read"],
+      space: way,
+    });
     const mine = await TriadClient.connect({ ...WAYS[way]!(), token: secret });
     try {
       const task = await mine.submit({ input: errand({ kind: "relay", hops: 1, waitMs: 0 }) });
@@ -166,14 +219,18 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
       expect((await errorOf(mine.cluster())).code).toBe("TRIAD_FORBIDDEN");
       await client.removeKey(key);
       const everywhere = await Promise.all(cluster.info.http.map(() => errorOf(mine.tasks())));
-      expect(everywhere.map(({ code }) => code)).toEqual(everywhere.map(() => "TRIAD_UNAUTHORIZED"));
+      expect(everywhere.map(({ code }) => code)).toEqual(
+        everywhere.map(() => "TRIAD_UNAUTHORIZED"),
+      );
     } finally {
       await mine.close();
     }
   });
 
   it("returns an output of 2 MB unchanged", async () => {
-    const task = await client.submit({ input: errand({ kind: "large", seed: way, bytes: 2_000_000 }) });
+    const task = await client.submit({
+      input: errand({ kind: "large", seed: way, bytes: 2_000_000 }),
+    });
     const { output } = await task.result();
     expect(output.length).toBe(largeText(way, 2_000_000).length);
     expect(output === largeText(way, 2_000_000)).toBe(true);
@@ -181,7 +238,9 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
 
   it("runs 40 tasks at the same time", async () => {
     const tasks = await Promise.all(
-      Array.from({ length: 40 }, () => client.submit({ input: errand({ kind: "relay", hops: 2, waitMs: 0 }) })),
+      Array.from({ length: 40 }, () =>
+        client.submit({ input: errand({ kind: "relay", hops: 2, waitMs: 0 }) }),
+      ),
     );
     const outputs = await Promise.all(tasks.map(async (task) => (await task.result()).output));
     expect(new Set(outputs)).toEqual(new Set(["hop 2"]));
@@ -212,13 +271,28 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
 
 describe("the client over NATS only", () => {
   it("connects to a cluster by name, and throws if the name is unknown or there are several clusters", async () => {
-    const named = await TriadClient.connect({ servers: cluster.natsOf("client"), cluster: cluster.info.cluster });
+    const named = await TriadClient.connect({
+      servers: cluster.natsOf("client"),
+      cluster: cluster.info.cluster,
+    });
     await named.close();
-    const error = await errorOf(TriadClient.connect({ servers: cluster.natsOf("client"), cluster: "another", unreachableMs }));
-    expect([error.code, error.message]).toEqual(["TRIAD_CLUSTER_UNREACHABLE", expect.stringContaining("another")]);
+    const error = await errorOf(
+      TriadClient.connect({ servers: cluster.natsOf("client"), cluster: "another", unreachableMs }),
+    );
+    expect([error.code, error.message]).toEqual([
+      "TRIAD_CLUSTER_UNREACHABLE",
+      expect.stringContaining("another"),
+    ]);
     const stranger = await PlainNats.connect(cluster.info.nats);
     const stop = stranger.subscribe("triad.discover", ({ reply }) => {
-      const discovered = { kind: "discovered", cluster: "another", id: "c1", leader: "c1", term: 1, http: "" } as const;
+      const discovered = {
+        kind: "discovered",
+        cluster: "another",
+        id: "c1",
+        leader: "c1",
+        term: 1,
+        http: "",
+      } as const;
       stranger.publish(reply, encodeMessage(discovered));
     });
     await stranger.flush();
@@ -230,7 +304,9 @@ describe("the client over NATS only", () => {
 
   it("fails at once when it is closed, and a coordinator stops sending an answer without acknowledgements", async () => {
     const client = await TriadClient.connect({ servers: cluster.natsOf("client") });
-    const task = await client.submit({ input: errand({ kind: "large", seed: "untaken", bytes: 3_000_000 }) });
+    const task = await client.submit({
+      input: errand({ kind: "large", seed: "untaken", bytes: 3_000_000 }),
+    });
     await task.result();
     await client.close();
     // A closed client fails at once and does not wait for a connection.
@@ -253,8 +329,15 @@ describe("the client over NATS only", () => {
       lastEventId: "",
       body: "",
     } as const;
-    reader.publish(subjectsOf(cluster.info.cluster).api("c2"), encodeMessage(request), "_INBOX.untaken");
-    await eventually("as many as may be under way have come", () => pieces >= limits.API_PIECES_MAX);
+    reader.publish(
+      subjectsOf(cluster.info.cluster).api("c2"),
+      encodeMessage(request),
+      "_INBOX.untaken",
+    );
+    await eventually(
+      "as many as may be under way have come",
+      () => pieces >= limits.API_PIECES_MAX,
+    );
     await reader.flush();
     expect(pieces).toBe(limits.API_PIECES_MAX);
     await reader[Symbol.asyncDispose]();
@@ -267,7 +350,12 @@ describe("the client over NATS only", () => {
     ] }`;
     await using nats = await NatsServer.start({ config });
     const at = (secret: string) =>
-      errorOf(TriadClient.connect({ servers: nats.url.replace("nats://", `nats://${secret}@`), unreachableMs }));
+      errorOf(
+        TriadClient.connect({
+          servers: nats.url.replace("nats://", `nats://${secret}@`),
+          unreachableMs,
+        }),
+      );
     expect((await at("ada:wrong")).code).toBe("TRIAD_NATS_UNAUTHORIZED");
     expect((await at("eve:right")).code).toBe("TRIAD_NATS_UNAUTHORIZED");
     expect((await at("ada:right")).code).toBe("TRIAD_CLUSTER_UNREACHABLE");
@@ -282,8 +370,15 @@ describe("the client over NATS only", () => {
     ] }`;
     await using nats = await NatsServer.start({ config });
     const as = (user: string): string => nats.url.replace("nats://", `nats://${user}:secret@`);
-    await using own = await TestCluster.start({ team: teamFile("errands"), coordinators: 1, workers: 1, nats: as("op") });
-    expect((await errorOf(TriadClient.connect({ servers: as("mute") }))).code).toBe("TRIAD_NATS_UNAUTHORIZED");
+    await using own = await TestCluster.start({
+      team: teamFile("errands"),
+      coordinators: 1,
+      workers: 1,
+      nats: as("op"),
+    });
+    expect((await errorOf(TriadClient.connect({ servers: as("mute") }))).code).toBe(
+      "TRIAD_NATS_UNAUTHORIZED",
+    );
     const client = await TriadClient.connect({ servers: as("guest") });
     const task = await client.submit({ input: errand({ kind: "relay", hops: 6, waitMs: 300 }) });
     const events = all(task);

@@ -1,4 +1,7 @@
-/** Tests restarts of a cluster on the same data: after a power cut, and with an edited team. Each test begins with the cluster that the previous one left. */
+/**
+ * Tests restarts of a cluster on the same data: after a power cut, and with an edited team. Each
+ * test begins with the cluster that the previous one left.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -44,9 +47,12 @@ export default defineTeam({
 
 interface Scribe {
   readonly prompt: { readonly template: string; readonly version: number };
-  readonly capabilities: { readonly writing: { readonly samples: number; readonly quality: number } };
+  readonly capabilities: {
+    readonly writing: { readonly samples: number; readonly quality: number };
+  };
 }
-const scribe = async (): Promise<Scribe> => ((await cluster.ask("GET", "/v1/agents/scribe")).json as { readonly triple: Scribe }).triple;
+const scribe = async (): Promise<Scribe> =>
+  ((await cluster.ask("GET", "/v1/agents/scribe")).json as { readonly triple: Scribe }).triple;
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "triad scribes "));
@@ -67,21 +73,34 @@ describe("a cluster that starts again on its data", { timeout: START_MS }, () =>
     using gate = new Gate();
     const before = await orders.run("writing", {}, { conversation });
     expect([before.status, before.output]).toEqual(["completed", "First edition."]);
-    const running = await orders.submit("writing", { ledger: ledger.file, waitFor: gate.file }, { conversation });
+    const running = await orders.submit(
+      "writing",
+      { ledger: ledger.file, waitFor: gate.file },
+      { conversation },
+    );
     await eventually("the step runs", () => ledger.count("start") === 1);
     const waiting = await orders.submit("writing", {}, { conversation });
-    // A power cut ends all processes at once. The supervisor is killed first, because it would restart the others.
+    // A power cut ends all processes at once. The supervisor is killed first, because it would
+    // restart the others.
     const { supervisor, nats, coordinators, workers } = cluster.info.pids;
     for (const pid of [supervisor, nats, ...coordinators, ...workers]) strike(pid, "SIGKILL");
     await eventually("nothing runs any more", () => cluster.processes().length === 0);
     await cluster.up();
     gate.open();
-    expect(await orders.task(before.task)).toMatchObject({ status: "completed", output: "First edition." });
+    expect(await orders.task(before.task)).toMatchObject({
+      status: "completed",
+      output: "First edition.",
+    });
     const ended = await cluster.outcome(running.task);
     expect([ended.status, ended.steps?.[0]?.attempt]).toEqual(["completed", 1]);
-    expect([ledger.count("start"), new Set(ledger.lines.map(({ key }) => key)).size]).toEqual([2, 1]);
+    expect([ledger.count("start"), new Set(ledger.lines.map(({ key }) => key)).size]).toEqual([
+      2, 1,
+    ]);
     expect((await cluster.outcome(waiting.task)).status).toBe("completed");
-    expect(await orders.conversation(conversation)).toMatchObject({ verified: true, facts: { written: 3 } });
+    expect(await orders.conversation(conversation)).toMatchObject({
+      verified: true,
+      facts: { written: 3 },
+    });
   });
 
   it("uses the edited prompt of its team, and keeps learned capabilities and the conversation's facts", async () => {
@@ -93,9 +112,16 @@ describe("a cluster that starts again on its data", { timeout: START_MS }, () =>
     await cluster.up();
     await cluster.steady();
     const after = await scribe();
-    expect(after.prompt).toEqual({ template: "Second edition.\nTask: {{input:text:required}}", version: 1 });
+    expect(after.prompt).toEqual({
+      template: "Second edition.\nTask: {{input:text:required}}",
+      version: 1,
+    });
     expect(after.capabilities).toEqual(before.capabilities);
     const next = await orders.run("writing", {}, { conversation });
-    expect([next.status, next.output, next.facts]).toEqual(["completed", "Second edition.", { written: 4 }]);
+    expect([next.status, next.output, next.facts]).toEqual([
+      "completed",
+      "Second edition.",
+      { written: 4 },
+    ]);
   });
 });

@@ -8,7 +8,13 @@ import { digestOf, RECIPES, TOKEN } from "./teams/controls.ts";
 
 it("the recipes survive kill -9, and nothing has the user's token in clear", async () => {
   const team = join(import.meta.dirname, "teams/controls.ts");
-  await using cluster = await TestCluster.start({ team, coordinators: 1, workers: 1, threads: 1, env: { TRIAD_LOG_LEVEL: "debug" } });
+  await using cluster = await TestCluster.start({
+    team,
+    coordinators: 1,
+    workers: 1,
+    threads: 1,
+    env: { TRIAD_LOG_LEVEL: "debug" },
+  });
   const url = cluster.info.http[0] ?? "";
   const client = await TriadClient.connect({ url });
   const submit = async (to: string, input: string): Promise<string> => {
@@ -23,21 +29,31 @@ it("the recipes survive kill -9, and nothing has the user's token in clear", asy
   await cluster.steady();
   for (const task of tasks) await client.answer(task, "yes");
   await client.answer(renewed, "yes", { runtimeContext: { token: `${TOKEN} anew` } });
-  expect(await Promise.all(tasks.map(async (task) => (await cluster.outcome(task)).output))).toEqual(RECIPES.map(([, , output]) => output));
+  expect(
+    await Promise.all(tasks.map(async (task) => (await cluster.outcome(task)).output)),
+  ).toEqual(RECIPES.map(([, , output]) => output));
   expect((await cluster.outcome(renewed)).output).toContain(digestOf(`${TOKEN} anew`));
 
   const handler = chatHandler({ url, agents: ["plain"], runtimeContext: () => ({ token: TOKEN }) });
   const messages = [{ id: "m1", role: "user", parts: [{ type: "text", text: "Hello." }] }];
   const body = JSON.stringify({ id: "chat", messages, runtimeContext: { token: "of the page" } });
-  const headers = { "content-type": "application/json", "triad-runtime-context": '{"token":"of the page"}' };
-  expect(await (await handler(new Request("http://127.0.0.1/api/chat", { method: "POST", headers, body }))).text()).toContain(
-    digestOf(TOKEN),
-  );
+  const headers = {
+    "content-type": "application/json",
+    "triad-runtime-context": '{"token":"of the page"}',
+  };
+  expect(
+    await (
+      await handler(new Request("http://127.0.0.1/api/chat", { method: "POST", headers, body }))
+    ).text(),
+  ).toContain(digestOf(TOKEN));
 
   const views = await Promise.all(
-    tasks.flatMap((task) => [`/v1/tasks/${task}`, `/v1/tasks/${task}/recording`].map((path) => fetch(url + path))),
+    tasks.flatMap((task) =>
+      [`/v1/tasks/${task}`, `/v1/tasks/${task}/recording`].map((path) => fetch(url + path)),
+    ),
   );
-  for (const view of views) expect([view.status, await view.text()]).toEqual([200, expect.not.stringContaining(TOKEN)]);
+  for (const view of views)
+    expect([view.status, await view.text()]).toEqual([200, expect.not.stringContaining(TOKEN)]);
   await cluster.down();
   const files = globSync(join(cluster.dataDir, "**")).filter((file) => statSync(file).isFile());
   expect(files.filter((file) => readFileSync(file).includes("order 7"))).not.toEqual([]);

@@ -1,4 +1,7 @@
-/** Limits by key, and the cost of calls that have no recorded answer, with a simulated model and agents of both forms. */
+/**
+ * Limits by key, and the cost of calls that have no recorded answer, with a simulated model and
+ * agents of both forms.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -8,7 +11,9 @@ import { eventually } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { startTriad } from "../../packages/cli/src/start.ts";
 
-const teamAt = (url: string): string => `import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
+const teamAt = (
+  url: string,
+): string => `import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import { z } from "zod";
 const paid = { model: "openai-compatible:${url}/v1#m", price: { inputUsdPerMillion: 1e6, outputUsdPerMillion: 1e6 } };
 const prompt = { template: "{{input:text}}" };
@@ -44,11 +49,18 @@ const orders: { readonly user: string | undefined; readonly response: ServerResp
 /** The simulated model never sends usage. */
 function answer(messages: NonNullable<Asked["messages"]>, response: ServerResponse): void {
   const send = (delta: object, finish: string | null = null): unknown =>
-    response.write(`data: ${JSON.stringify({ choices: [{ index: 0, delta, finish_reason: finish }] })}\n\n`);
+    response.write(
+      `data: ${JSON.stringify({ choices: [{ index: 0, delta, finish_reason: finish }] })}\n\n`,
+    );
   response.writeHead(200, { "content-type": "text/event-stream" });
   const last = JSON.stringify(messages.at(-1));
   const wantsTool = last.includes("please order");
-  if (wantsTool) send({ tool_calls: [{ index: 0, id: "c1", type: "function", function: { name: "order", arguments: "{}" } }] });
+  if (wantsTool)
+    send({
+      tool_calls: [
+        { index: 0, id: "c1", type: "function", function: { name: "order", arguments: "{}" } },
+      ],
+    });
   else send({ content: "once upon a time " });
   if (last.includes("endless")) return;
   send({}, wantsTool ? "tool_calls" : "stop");
@@ -66,7 +78,10 @@ let triad: Awaited<ReturnType<typeof startTriad>>;
 beforeAll(async () => {
   folder = mkdtempSync(join(import.meta.dirname, ".customers-"));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  writeFileSync(join(folder, "team.ts"), teamAt(`http://127.0.0.1:${(server.address() as AddressInfo).port}`));
+  writeFileSync(
+    join(folder, "team.ts"),
+    teamAt(`http://127.0.0.1:${(server.address() as AddressInfo).port}`),
+  );
   triad = await startTriad({ team: join(folder, "team.ts"), folder: join(folder, "data") });
 });
 afterAll(async () => {
@@ -81,10 +96,18 @@ const spentBy = async (name: string): Promise<number> =>
 
 it("calls of a tool and of an effect share the limits of their key, and another key does not wait", async () => {
   const submit = (to: string, user: string) => triad.submit({ to, user, input: "please order" });
-  const tasks = await Promise.all([submit("buyer", "ada"), submit("clerk", "ada"), submit("buyer", "ada"), submit("clerk", "bob")]);
+  const tasks = await Promise.all([
+    submit("buyer", "ada"),
+    submit("clerk", "ada"),
+    submit("buyer", "ada"),
+    submit("clerk", "bob"),
+  ]);
   await eventually("two of ada's calls wait", async () => {
     const { models = [] } = await triad.client.cluster();
-    return orders.length >= 2 && models.some(({ model, waiting }) => model === "key shop:ada" && waiting === 2);
+    return (
+      orders.length >= 2 &&
+      models.some(({ model, waiting }) => model === "key shop:ada" && waiting === 2)
+    );
   });
   expect(orders.map(({ user }) => user).sort()).toEqual(["ada", "bob"]);
   for (let left = tasks.length; left > 0; left--) {
@@ -100,16 +123,19 @@ it("limits with an unknown field fail the step", async () => {
   await expect(task.result()).rejects.toThrow("has no field `concurency`");
 });
 
-it.for(["clerk", "writer", "sdk"])("the calls of %s count by an estimate: without usage, and if they are cut off", async (to) => {
-  const { usage: whole = { tokensIn: 0, tokensOut: 0, costUsd: 0 } } = await (
-    await triad.submit({ to, input: "a story", conversation: `whole@${to}` })
-  ).result();
-  expect(whole.tokensOut).toBe(4);
-  expect(whole.tokensIn).toBeGreaterThanOrEqual(2);
-  const task = await triad.submit({ to, input: "endless story", conversation: `cut@${to}` });
-  for await (const { event } of task.events()) if (event === "delta") break;
-  await triad.client.cancel(task.id);
-  await eventually("the call is counted", async () => (await spentBy(to)) > whole.costUsd);
-  expect((await triad.client.task(task.id)).usage).toEqual(whole);
-  expect(await spentBy(to)).toBe(2 * whole.costUsd);
-});
+it.for(["clerk", "writer", "sdk"])(
+  "the calls of %s count by an estimate: without usage, and if they are cut off",
+  async (to) => {
+    const { usage: whole = { tokensIn: 0, tokensOut: 0, costUsd: 0 } } = await (
+      await triad.submit({ to, input: "a story", conversation: `whole@${to}` })
+    ).result();
+    expect(whole.tokensOut).toBe(4);
+    expect(whole.tokensIn).toBeGreaterThanOrEqual(2);
+    const task = await triad.submit({ to, input: "endless story", conversation: `cut@${to}` });
+    for await (const { event } of task.events()) if (event === "delta") break;
+    await triad.client.cancel(task.id);
+    await eventually("the call is counted", async () => (await spentBy(to)) > whole.costUsd);
+    expect((await triad.client.task(task.id)).usage).toEqual(whole);
+    expect(await spentBy(to)).toBe(2 * whole.costUsd);
+  },
+);

@@ -1,12 +1,21 @@
 /**
- * Tests how the page takes a person's answers: a click answers the question that the person aimed at, whatever happens meanwhile, and the page says what became
- * of the answer. A fake coordinator plays the cluster and the colleagues.
+ * Tests how the page takes a person's answers: a click answers the question that the person aimed
+ * at, whatever happens meanwhile, and the page says what became of the answer. A fake coordinator
+ * plays the cluster and the colleagues.
  */
 import { type TaskRow, TriadError } from "@triad/protocol";
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Harness } from "../../packages/coordinator/test/http/harness.ts";
-import { keepScreenshot, LOOKS, openPage, overflow, startBrowser, violations, WIDE } from "./support/page-browser.ts";
+import {
+  keepScreenshot,
+  LOOKS,
+  openPage,
+  overflow,
+  startBrowser,
+  violations,
+  WIDE,
+} from "./support/page-browser.ts";
 import { overviewOf, played } from "./support/played-coordinator.ts";
 
 let browser: Browser;
@@ -25,7 +34,11 @@ type Kind = "buttons" | "text" | "tool";
 /** A desk with refunds to approve. Customer N's question belongs to task t-N. */
 class Desk {
   readonly h: Harness = played();
-  readonly answered: { readonly task: string; readonly questionId: string | undefined; readonly word: unknown }[] = [];
+  readonly answered: {
+    readonly task: string;
+    readonly questionId: string | undefined;
+    readonly word: unknown;
+  }[] = [];
   readonly #open = new Map<string, TaskRow>();
   #isCrashed = false;
   #url = "";
@@ -42,16 +55,32 @@ class Desk {
       return this.h.api.addTask(task);
     };
     this.h.api.questions = async ({ limit }) => {
-      const all = [...this.#open.values()].flatMap(({ task, conversation, input, waitingFor: waiting }) =>
-        waiting === undefined ? [] : [{ task, conversation, input, waiting, askedAt: AT }],
+      const all = [...this.#open.values()].flatMap(
+        ({ task, conversation, input, waitingFor: waiting }) =>
+          waiting === undefined ? [] : [{ task, conversation, input, waiting, askedAt: AT }],
       );
-      return { questions: all.slice(0, limit), total: all.length, agents: [{ agent: "refund", questions: all.length }] };
+      return {
+        questions: all.slice(0, limit),
+        total: all.length,
+        agents: [{ agent: "refund", questions: all.length }],
+      };
     };
     this.h.api.step = async (task) => {
       const effect = { n: 1, member: 0, name: "ask", attempt: 1, question: "Refund?" };
       const answered = { state: "done", output: "no", answeredBy: "Ben" } as const;
-      const step = { task, conversation: `c-${task}`, n: 1, outcome: "open", input: "", agent: "refund", failedAttempts: [] } as const;
-      return { ...step, effects: [{ ...effect, ...(this.#open.has(task) ? { state: "waiting" } : answered) }] };
+      const step = {
+        task,
+        conversation: `c-${task}`,
+        n: 1,
+        outcome: "open",
+        input: "",
+        agent: "refund",
+        failedAttempts: [],
+      } as const;
+      return {
+        ...step,
+        effects: [{ ...effect, ...(this.#open.has(task) ? { state: "waiting" } : answered) }],
+      };
     };
   }
 
@@ -65,9 +94,17 @@ class Desk {
 
   /** What the coordinator sends every second. */
   tell(): void {
-    const crashed = this.#isCrashed ? ({ crashed: true, startedAt: new Date(this.#at).toISOString() } as const) : {};
-    const coordinators = this.h.api.cluster().coordinators.map((one) => ({ ...one, http: this.#url, ...crashed }));
-    this.h.observer.tell(overviewOf(this.h, this.#at++, { coordinators, leader: this.#leader }, [...this.#open.values()]));
+    const crashed = this.#isCrashed
+      ? ({ crashed: true, startedAt: new Date(this.#at).toISOString() } as const)
+      : {};
+    const coordinators = this.h.api
+      .cluster()
+      .coordinators.map((one) => ({ ...one, http: this.#url, ...crashed }));
+    this.h.observer.tell(
+      overviewOf(this.h, this.#at++, { coordinators, leader: this.#leader }, [
+        ...this.#open.values(),
+      ]),
+    );
   }
 
   /** A colleague answers elsewhere. */
@@ -96,19 +133,41 @@ class Desk {
 const PAY = { name: "pay", arguments: { order: "18", amount: 650 }, schema: {} };
 
 function rowOf(n: number, kind: Kind): TaskRow {
-  const choices = kind === "text" ? {} : { choices: ["yes", "no"], ...(kind === "tool" && n > 1 ? { tool: PAY } : {}) };
+  const choices =
+    kind === "text"
+      ? {}
+      : { choices: ["yes", "no"], ...(kind === "tool" && n > 1 ? { tool: PAY } : {}) };
   return {
-    ...{ task: `t-${n}`, conversation: `c-${n}`, status: "waiting", queued: false, input: `a refund for customer ${n}` },
-    ...{ firstAgent: "refund", lastAgent: "refund", steps: 0, handoffs: 0, openedAt: AT },
-    waitingFor: { n: 1, questionId: `q-${n}`, name: "ask", step: 1, member: 0, agent: "refund", question: `Refund ${n}?`, ...choices },
+    task: `t-${n}`,
+    conversation: `c-${n}`,
+    status: "waiting",
+    queued: false,
+    input: `a refund for customer ${n}`,
+    firstAgent: "refund",
+    lastAgent: "refund",
+    steps: 0,
+    handoffs: 0,
+    openedAt: AT,
+    waitingFor: {
+      n: 1,
+      questionId: `q-${n}`,
+      name: "ask",
+      step: 1,
+      member: 0,
+      agent: "refund",
+      question: `Refund ${n}?`,
+      ...choices,
+    },
   };
 }
 
-const questionOf = (page: Page, customer: number): Locator => page.getByRole("group", { name: `refund asks: Refund ${customer}?` });
+const questionOf = (page: Page, customer: number): Locator =>
+  page.getByRole("group", { name: `refund asks: Refund ${customer}?` });
 
 async function open(desk: Desk, look = WIDE, hash = "#/") {
   const watched = await openPage(browser, `${await desk.url()}/${hash}`, look);
-  // After 3 s without an overview, a warning would move the questions. So the page's clock stands still, and a stall does not count.
+  // After 3 s without an overview, a warning would move the questions. So the page's clock stands
+  // still, and a stall does not count.
   const clock = await watched.page.evaluateHandle(() => {
     const { now } = Date;
     const at = now();
@@ -118,13 +177,16 @@ async function open(desk: Desk, look = WIDE, hash = "#/") {
   await watched.page.getByText("live, from c1").waitFor();
   desk.tell();
   await questionOf(watched.page, 1).waitFor();
-  return Object.assign(watched, { startClock: () => clock.evaluate((real) => void Object.assign(Date, real)) });
+  return Object.assign(watched, {
+    startClock: () => clock.evaluate((real) => void Object.assign(Date, real)),
+  });
 }
 
 /** Puts the mouse on a button, when the page stands still. */
 async function aimAt(button: Locator): Promise<void> {
   await button.click({ trial: true });
-  // While it waits, Playwright scrolls. In a scrolled page, the browser makes up for what appears above.
+  // While it waits, Playwright scrolls. In a scrolled page, the browser makes up for what appears
+  // above.
   await button.evaluate(() => scrollTo(0, 0));
   await button.hover();
 }
@@ -144,7 +206,9 @@ describe("a click on an answer", () => {
     await questionOf(page, 1).getByText("Ben answered this: no").waitFor();
     await press(page);
     await questionOf(page, 2).getByText("Answered: yes").waitFor();
-    expect(desk.answered).toEqual([{ task: "t-2", questionId: "q-2", word: { kind: "done", value: '"yes"' } }]);
+    expect(desk.answered).toEqual([
+      { task: "t-2", questionId: "q-2", word: { kind: "done", value: '"yes"' } },
+    ]);
     expect(one.mistakes).toEqual([]);
   });
 
@@ -223,11 +287,17 @@ describe("an answer", () => {
     const shown = await question.evaluateHandle((element) => {
       const texts: string[] = [];
       const note = (): void => void texts.push(element.textContent);
-      new MutationObserver(note).observe(element, { subtree: true, childList: true, characterData: true });
+      new MutationObserver(note).observe(element, {
+        subtree: true,
+        childList: true,
+        characterData: true,
+      });
       return texts;
     });
     await question.getByRole("button", { name: "no" }).click();
-    await question.getByText("Not stored yet: the cluster has no leader. The page keeps trying.").waitFor();
+    await question
+      .getByText("Not stored yet: the cluster has no leader. The page keeps trying.")
+      .waitFor();
     expect(await shown.jsonValue()).toContainEqual(expect.stringContaining("Sending “no”"));
     desk.h.api.resolveEffect = async () => {
       throw new TriadError("TRIAD_ANSWER_INVALID", "the answer does not fit");
@@ -281,7 +351,11 @@ describe("the inbox", () => {
     await card.getByText("Task t-4").waitFor();
     expect(desk.answered).toEqual([
       { task: "t-1", questionId: "q-1", word: { kind: "done", value: '"no"' } },
-      { task: "t-3", questionId: "q-3", word: { kind: "done", value: '{"arguments":{"order":"18","amount":65.5}}' } },
+      {
+        task: "t-3",
+        questionId: "q-3",
+        word: { kind: "done", value: '{"arguments":{"order":"18","amount":65.5}}' },
+      },
     ]);
     await page.getByRole("button", { name: "Show more" }).click();
     await page.getByRole("button", { name: /customer 60/ }).waitFor();

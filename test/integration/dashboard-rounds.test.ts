@@ -1,11 +1,19 @@
-/** Rounds and refusals as operators see them: in views, metrics, the command line and the dashboard. */
+/**
+ * Rounds and refusals as operators see them: in views, metrics, the command line and the dashboard.
+ */
 import type { TaskView } from "@triad/client";
 import type { TimelineView } from "@triad/protocol";
 import { runCli } from "@triad/testkit";
 import type { Request } from "playwright-core";
 import { beforeAll, describe, expect, it } from "vitest";
 import { House, TOKEN } from "./protocols/house.ts";
-import { keepScreenshot, openPage, startBrowser, violations, WIDE } from "./support/page-browser.ts";
+import {
+  keepScreenshot,
+  openPage,
+  startBrowser,
+  violations,
+  WIDE,
+} from "./support/page-browser.ts";
 
 const ROUNDS = 70;
 
@@ -18,33 +26,61 @@ describe("rounds and refusals", () => {
   let last = 0;
 
   beforeAll(async () => {
-    long = await (await house.owner.submit({ input: "go", to: "counter", facts: { left: ROUNDS } })).ended();
+    long = await (
+      await house.owner.submit({ input: "go", to: "counter", facts: { left: ROUNDS } })
+    ).ended();
     typed = await (await house.owner.submit({ input: "go", to: "typist" })).ended();
-    refused = await (await house.owner.submit({ input: "forbidden fruit", conversation: typed.conversation })).ended();
+    refused = await (
+      await house.owner.submit({ input: "forbidden fruit", conversation: typed.conversation })
+    ).ended();
     last = long.steps.at(-1)?.n ?? 0;
   });
 
   async function triad(...args: readonly string[]): Promise<string> {
     const env = { ...process.env, TRIAD_API_TOKEN: TOKEN };
-    const { code, stdout, stderr } = await runCli([...args, "--url", house.url], { cwd: house.folder, env, timeoutMs: 120_000 });
+    const { code, stdout, stderr } = await runCli([...args, "--url", house.url], {
+      cwd: house.folder,
+      env,
+      timeoutMs: 120_000,
+    });
     expect(code, stderr).toBe(0);
     return stdout + stderr;
   }
 
   it("are one entry of a task's view, and one bar of its timeline", async () => {
     const joined = { joined: { from: 1 }, agent: "counter", outcome: "finish" };
-    expect(long).toMatchObject({ rounds: ROUNDS, facts: { left: 0 }, steps: [{ ...joined, usage: long.usage, agreement: 1 }] });
-    const { tasks } = await house.get<TimelineView>(`/v1/conversations/${long.conversation}/timeline`);
-    expect(tasks).toMatchObject([{ steps: [{ ...joined, n: last, facts: ["left"] }], starts: [{ step: last }], stepsLeftOut: 0 }]);
-    expect(await house.owner.step(long.task, 2)).toMatchObject({ outcome: "continue", seq: 3, before: { left: ROUNDS - 1 } });
+    expect(long).toMatchObject({
+      rounds: ROUNDS,
+      facts: { left: 0 },
+      steps: [{ ...joined, usage: long.usage, agreement: 1 }],
+    });
+    const { tasks } = await house.get<TimelineView>(
+      `/v1/conversations/${long.conversation}/timeline`,
+    );
+    expect(tasks).toMatchObject([
+      {
+        steps: [{ ...joined, n: last, facts: ["left"] }],
+        starts: [{ step: last }],
+        stepsLeftOut: 0,
+      },
+    ]);
+    expect(await house.owner.step(long.task, 2)).toMatchObject({
+      outcome: "continue",
+      seq: 3,
+      before: { left: ROUNDS - 1 },
+    });
   });
 
   it("are read in pages of the transcript", async () => {
     const page = await house.owner.conversation(long.conversation, { last: 3, verify: true });
     expect(page).toMatchObject({ eventsTotal: last + 2, eventsLeftOut: last - 1, verified: true });
     const earlier = await house.owner.conversation(long.conversation, { last: 2, before: last });
-    expect([...earlier.events, ...page.events].map(({ seq }) => seq - last)).toEqual([-2, -1, 0, 1, 2]);
-    await expect(house.owner.conversation(long.conversation, { last: 0 })).rejects.toMatchObject({ code: "TRIAD_BAD_REQUEST" });
+    expect([...earlier.events, ...page.events].map(({ seq }) => seq - last)).toEqual([
+      -2, -1, 0, 1, 2,
+    ]);
+    await expect(house.owner.conversation(long.conversation, { last: 0 })).rejects.toMatchObject({
+      code: "TRIAD_BAD_REQUEST",
+    });
   });
 
   it("are found and counted if a guardrail refused", async () => {
@@ -75,7 +111,9 @@ describe("rounds and refusals", () => {
       tools: [{ name: "findTrip", description: "Finds a trip." }],
       messages: [{ role: "user", content: "go" }, { role: "assistant" }, { role: "tool" }],
     });
-    expect(await triad("tasks", "show", typed.task)).toMatch(/system: +You are typist\..*tools: +findTrip/s);
+    expect(await triad("tasks", "show", typed.task)).toMatch(
+      /system: +You are typist\..*tools: +findTrip/s,
+    );
   });
 
   it("are shown in words on the command line", async () => {
@@ -86,27 +124,42 @@ describe("rounds and refusals", () => {
       triad("tasks", "list", "--refused", "--limit", "1"),
     ]);
     expect(streamed).toBe("Looking.\nAda flies with LH400.\n");
-    expect(task).toMatch(/^1–2 +typist.*spare in place of .*busy.*changed facts: \{"flight":"LH400"\}/ms);
-    expect(conversation).toMatch(/round +typist +Looking\. findTrip\(\{"name":"Ada"\}\) → \{"flight":"LH400"\}/);
+    expect(task).toMatch(
+      /^1–2 +typist.*spare in place of .*busy.*changed facts: \{"flight":"LH400"\}/ms,
+    );
+    expect(conversation).toMatch(
+      /round +typist +Looking\. findTrip\(\{"name":"Ada"\}\) → \{"flight":"LH400"\}/,
+    );
     expect(list).toContain("completed, refused");
   });
 
   it("are shown in words in the dashboard", async () => {
     await using browser = await startBrowser();
-    await using one = await openPage(browser, `${house.url}/#/conversations/${typed.conversation}?task=${typed.task}&step=1`);
+    await using one = await openPage(
+      browser,
+      `${house.url}/#/conversations/${typed.conversation}?task=${typed.task}&step=1`,
+    );
     const { page, mistakes } = one;
     await page.getByLabel("Token").fill(TOKEN);
     await page.keyboard.press("Enter");
-    expect(await page.locator(".event.is-round").first().textContent()).toMatch(/Looking\..*called findTripnameAdareturned/);
+    expect(await page.locator(".event.is-round").first().textContent()).toMatch(
+      /Looking\..*called findTripnameAdareturned/,
+    );
     await page.getByText("A guardrail refused the message.").waitFor();
     await page.getByText(/spare in place of .*busy/).waitFor();
-    expect(await page.locator("main").textContent()).toMatch(/You are typist\..*Finds a trip\.|Finds a trip\..*You are typist\./s);
+    expect(await page.locator("main").textContent()).toMatch(
+      /You are typist\..*Finds a trip\.|Finds a trip\..*You are typist\./s,
+    );
     expect(await page.getByLabel("Facts changed by this call").textContent()).toBe("flight LH400");
     expect(await violations(page)).toEqual([]);
     await keepScreenshot(page, "round", WIDE);
 
     const checks = new Set<Request>();
-    page.on("request", (request) => void (request.url().includes(`${long.conversation}?verify=true`) && checks.add(request)));
+    page.on(
+      "request",
+      (request) =>
+        void (request.url().includes(`${long.conversation}?verify=true`) && checks.add(request)),
+    );
     // The page repeats a request that a stall has made fail.
     page.on("requestfailed", (request) => void checks.delete(request));
     await page.goto(`${house.url}/#/conversations/${long.conversation}`);
@@ -127,7 +180,9 @@ describe("rounds and refusals", () => {
     await page.locator(`[data-task="${long.task}"]`).waitFor({ state: "detached" });
     await page.locator(`[data-task="${refused.task}"]`).getByText("refused").waitFor();
     await page.goto(`${house.url}/#/agents/triage`);
-    expect(await page.getByRole("region", { name: "Instructions" }).first().textContent()).toContain("You are triage.");
+    expect(
+      await page.getByRole("region", { name: "Instructions" }).first().textContent(),
+    ).toContain("You are triage.");
     expect(mistakes).toEqual([]);
   });
 });

@@ -1,8 +1,15 @@
 /**
- * Tests the page in a real Chromium in unusual situations: failed requests, answers of another kind, empty results, and news that arrive while someone reads or
- * types. A fake coordinator produces each case. dashboard.test.ts tests the page on a real cluster.
+ * Tests the page in a real Chromium in unusual situations: failed requests, answers of another
+ * kind, empty results, and news that arrive while someone reads or types. A fake coordinator
+ * produces each case. dashboard.test.ts tests the page on a real cluster.
  */
-import { type LiveEventView, type StepDetailView, type TaskRow, type TaskTimelineView, TriadError } from "@triad/protocol";
+import {
+  type LiveEventView,
+  type StepDetailView,
+  type TaskRow,
+  type TaskTimelineView,
+  TriadError,
+} from "@triad/protocol";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { Harness } from "../../packages/coordinator/test/http/harness.ts";
@@ -22,26 +29,49 @@ afterAll(async () => {
 const AT = "2026-01-01T00:00:00.000Z";
 
 const rowOf = (n: number): TaskRow => ({
-  ...{ task: `t-${n}`, conversation: `c-${n}`, status: "running", queued: false, input: `number ${n}` },
-  ...{ firstAgent: "hotels", lastAgent: "hotels", steps: 1, handoffs: 0, openedAt: AT },
+  task: `t-${n}`,
+  conversation: `c-${n}`,
+  status: "running",
+  queued: false,
+  input: `number ${n}`,
+  firstAgent: "hotels",
+  lastAgent: "hotels",
+  steps: 1,
+  handoffs: 0,
+  openedAt: AT,
 });
 
 const timelineOf = (n: number): TaskTimelineView => ({
-  ...{ task: `t-${n}`, status: "running", queued: false, input: `number ${n}`, openedAt: AT },
-  ...{ steps: [], starts: [], stepsLeftOut: 0 },
+  task: `t-${n}`,
+  status: "running",
+  queued: false,
+  input: `number ${n}`,
+  openedAt: AT,
+  steps: [],
+  starts: [],
+  stepsLeftOut: 0,
 });
 
-const named = (h: Harness, at: number, cluster: string): LiveEventView => overviewOf(h, at, { cluster });
+const named = (h: Harness, at: number, cluster: string): LiveEventView =>
+  overviewOf(h, at, { cluster });
 
 const stepOf = (h: Harness, agent: string): StepDetailView => {
   const [step] = h.api.addTask("t-1").steps;
   if (step === undefined) throw new Error("the task has no step");
-  const view = { factTokens: 1, textTokens: 1, factsShown: 0, factsLeftOut: 0, eventsShown: 0, eventsLeftOut: 0 };
+  const view = {
+    factTokens: 1,
+    textTokens: 1,
+    factsShown: 0,
+    factsLeftOut: 0,
+    eventsShown: 0,
+    eventsLeftOut: 0,
+  };
   const more = { requires: {}, view, fences: [1], starts: 1, seq: 1, before: {}, input: "hi" };
   return { ...step, ...more, agent, task: "t-1", conversation: "c-1" };
 };
 
-const open = async (h: Harness, hash: string): Promise<WatchedPage> => openPage(browser, `${await h.open()}/${hash}`);
+const open = async (h: Harness, hash: string): Promise<WatchedPage> =>
+  openPage(browser, `${await h.open()}/${hash}`);
 
 /** From now on, every request for this path fails with an internal error. */
 async function refuse(page: Page, path: string): Promise<void> {
@@ -67,7 +97,9 @@ describe("the list of tasks", () => {
     await using h = played();
     const found = [rowOf(1)];
     h.api.tasks = async ({ after = "0" }) =>
-      after === "4" ? { tasks: found } : { tasks: after === "1" ? [rowOf(9)] : [], next: `${Number(after) + 1}` };
+      after === "4"
+        ? { tasks: found }
+        : { tasks: after === "1" ? [rowOf(9)] : [], next: `${Number(after) + 1}` };
     await using one = await open(h, "#/tasks?q=number");
     const { page } = one;
     await page.getByText("live, from c1").waitFor();
@@ -94,7 +126,9 @@ describe("the list of tasks", () => {
     await page.getByRole("link", { name: "number 70" }).click();
     await box.waitFor({ state: "detached" });
     await page.goBack();
-    expect(await box.evaluate((element) => [element.scrollTop, document.activeElement?.textContent])).toEqual([3_000, "number 70"]);
+    expect(
+      await box.evaluate((element) => [element.scrollTop, document.activeElement?.textContent]),
+    ).toEqual([3_000, "number 70"]);
     await page.getByRole("button", { name: "Cancel all" }).click();
     await page.getByText("250 tasks found.").waitFor();
     expect(h.api.queries.findLast(({ status }) => status !== undefined)).toMatchObject({
@@ -117,11 +151,14 @@ describe("the list of tasks", () => {
     await page.evaluate(() => {
       location.hash = "#/tasks?q=other";
     });
-    await page.waitForFunction(() => document.querySelector<HTMLInputElement>("input[type=search]")?.value === "other");
+    await page.waitForFunction(
+      () => document.querySelector<HTMLInputElement>("input[type=search]")?.value === "other",
+    );
     await text.fill("typed");
     await page.getByRole("link", { name: "Try", exact: true }).click();
     await page.getByRole("heading", { name: "Try" }).waitFor();
-    // Timers fire in order. If the page's own timer were still active, it would fire before this one.
+    // Timers fire in order. If the page's own timer were still active, it would fire before this
+    // one.
     await page.evaluate(() => new Promise((resolve) => setTimeout(resolve, 300)));
     expect(new URL(page.url()).hash).toBe("#/try");
     expect(one.mistakes).toEqual([]);
@@ -153,7 +190,10 @@ describe("a conversation", () => {
     await cancel.click({ trial: true });
     // The newest task comes first.
     tasks.push(timelineOf(2));
-    h.observer.tell({ event: "tasks", data: { tasks: [{ ...rowOf(2), conversation: "c-1" }], more: false } });
+    h.observer.tell({
+      event: "tasks",
+      data: { tasks: [{ ...rowOf(2), conversation: "c-1" }], more: false },
+    });
     await page.getByText("number 2", { exact: true }).waitFor();
     await page.mouse.down();
     await page.mouse.up();
@@ -167,7 +207,10 @@ describe("the frame of the page", () => {
   it("shows the coordinator's error if it refuses the stream of events", async () => {
     await using h = played();
     h.observer.live = () => {
-      throw new TriadError("TRIAD_OVERLOADED", "Too many pages look at this coordinator; repeat later.");
+      throw new TriadError(
+        "TRIAD_OVERLOADED",
+        "Too many pages look at this coordinator; repeat later.",
+      );
     };
     await using one = await open(h, "#/");
     await one.page.getByText("Too many pages look at this coordinator").waitFor();
@@ -278,7 +321,9 @@ describe("the view for trying a task", () => {
     await using one = await open(h, "#/try");
     const { page } = one;
     const body = 'event: delta\ndata: {"text":"again"}\n\n';
-    await page.route("**/v1/tasks/*/events", (route) => route.fulfill({ contentType: "text/event-stream", body }));
+    await page.route("**/v1/tasks/*/events", (route) =>
+      route.fulfill({ contentType: "text/event-stream", body }),
+    );
     await page.getByLabel("Input of the task").fill("a hotel");
     await page.getByRole("button", { name: "Ask the team" }).click();
     await page.getByText("The stream ended before the task did.").waitFor();

@@ -1,10 +1,19 @@
-/** The team of `triad init` in the dashboard: somebody tries it, refuses a refund with a reason, and looks at its agents. */
+/**
+ * The team of `triad init` in the dashboard: somebody tries it, refuses a refund with a reason, and
+ * looks at its agents.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startTriad } from "triad";
 import { expect, it, onTestFinished } from "vitest";
-import { keepScreenshot, openPage, startBrowser, violations, WIDE } from "./support/page-browser.ts";
+import {
+  keepScreenshot,
+  openPage,
+  startBrowser,
+  violations,
+  WIDE,
+} from "./support/page-browser.ts";
 
 const TEAM = join(import.meta.dirname, "..", "..", "packages", "cli", "template", "team.ts");
 const REASON = "We refund at most 30 euros.";
@@ -16,14 +25,17 @@ it("shows tool calls, what an approver must know, and the hand-offs that happene
   await using browser = await startBrowser();
   await using one = await openPage(browser, `${triad.url}/#/try`);
   const { page, mistakes } = one;
-  const view = (name: RegExp) => page.getByRole("navigation", { name: "Views" }).getByRole("link", { name }).click();
+  const view = (name: RegExp) =>
+    page.getByRole("navigation", { name: "Views" }).getByRole("link", { name }).click();
   const look = async (name: string): Promise<void> => {
     expect(await violations(page)).toEqual([]);
     await keepScreenshot(page, name, WIDE);
   };
 
   await page.getByLabel("Facts").fill("tier = gold");
-  await page.getByLabel("Input of the task").fill("My order 7 arrived broken. I want my money back.");
+  await page
+    .getByLabel("Input of the task")
+    .fill("My order 7 arrived broken. I want my money back.");
   await page.keyboard.press("Enter");
   await page.getByText("Order 7 is a kettle for 40 euros").first().waitFor();
   await page.getByLabel("Reason for no").waitFor();
@@ -32,9 +44,13 @@ it("shows tool calls, what an approver must know, and the hand-offs that happene
   await view(/^Inbox/);
   const context = page.getByRole("region", { name: "Conversation and facts" });
   await context.getByText("transfer_to_refunds").waitFor();
-  expect(await context.textContent()).toMatch(/tiergold.*My order 7 arrived broken.*findOrder.*kettle for 40 euros/);
+  expect(await context.textContent()).toMatch(
+    /tiergold.*My order 7 arrived broken.*findOrder.*kettle for 40 euros/,
+  );
   const task = (await triad.client.questions()).questions[0]?.task ?? "";
-  await expect(triad.client.answer(task, { no: "x".repeat(1_001) })).rejects.toMatchObject({ code: "TRIAD_ANSWER_INVALID" });
+  await expect(triad.client.answer(task, { no: "x".repeat(1_001) })).rejects.toMatchObject({
+    code: "TRIAD_ANSWER_INVALID",
+  });
   await page.getByLabel("Reason for no").fill(REASON);
   await look("team-inbox");
   await page.getByRole("button", { name: "no", exact: true }).press("Enter");
@@ -49,7 +65,9 @@ it("shows tool calls, what an approver must know, and the hand-offs that happene
   await look("team-graph");
   await page.getByRole("link", { name: "refunds in the graph" }).click();
   await page.getByRole("row", { name: "refund asks for approval Pays an order back." }).waitFor();
-  expect(await page.locator("main").textContent()).toMatch(/Pays orders back\.Model.*simulated.*Hands off toorders/);
+  expect(await page.locator("main").textContent()).toMatch(
+    /Pays orders back\.Model.*simulated.*Hands off toorders/,
+  );
   await look("team-agent");
   expect(mistakes).toEqual([]);
 });
@@ -57,7 +75,10 @@ it("shows tool calls, what an approver must know, and the hand-offs that happene
 it("shows an answer as Markdown that neither runs nor loads anything, with the model's thoughts and sources", async () => {
   const folder = mkdtempSync(join(tmpdir(), "triad studio "));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  await using triad = await startTriad({ team: join(import.meta.dirname, "teams/studio.ts"), folder });
+  await using triad = await startTriad({
+    team: join(import.meta.dirname, "teams/studio.ts"),
+    folder,
+  });
   await using browser = await startBrowser();
   await using one = await openPage(browser, `${triad.url}/#/try`);
   const { page, mistakes } = one;
@@ -69,13 +90,18 @@ it("shows an answer as Markdown that neither runs nor loads anything, with the m
   const answer = page.getByRole("figure", { name: "Answer", exact: true });
   await answer.getByRole("cell", { name: "Monday" }).waitFor();
   expect(await answer.locator("ol strong").textContent()).toBe("ferry");
-  expect(await answer.getByRole("link").allTextContents()).toEqual(["the pier", "[picture: a map]"]);
+  expect(await answer.getByRole("link").allTextContents()).toEqual([
+    "the pier",
+    "[picture: a map]",
+  ]);
   expect(await answer.locator("img").count()).toBe(0);
   expect(await answer.textContent()).toContain('<img src="https://example.com/spy.png"');
   await send("When?");
   await page.getByText("Thoughts").click();
   await page.getByText("The timetable says.").waitFor();
-  expect(await page.getByRole("list", { name: "Sources" }).getByRole("listitem").allTextContents()).toEqual(["Timetable", "Plan"]);
+  expect(
+    await page.getByRole("list", { name: "Sources" }).getByRole("listitem").allTextContents(),
+  ).toEqual(["Timetable", "Plan"]);
   expect(await violations(page)).toEqual([]);
   await keepScreenshot(page, "markdown", WIDE);
   expect(mistakes).toEqual([]);

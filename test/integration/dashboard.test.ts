@@ -1,6 +1,7 @@
 /**
- * Tests the page in a real Chromium on a running cluster: every view shows the cluster's data, hostile text stays text, and the page switches to another
- * coordinator when its own is killed. Each view is accessible and fits both widths, in light and dark mode.
+ * Tests the page in a real Chromium on a running cluster: every view shows the cluster's data,
+ * hostile text stays text, and the page switches to another coordinator when its own is killed.
+ * Each view is accessible and fits both widths, in light and dark mode.
  * KEEP_SCREENSHOTS=1 keeps screenshots in .screenshots.
  */
 import { readdirSync, statSync } from "node:fs";
@@ -12,7 +13,15 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { harness } from "../../packages/coordinator/test/http/harness.ts";
 import { peopleSuite } from "./dashboard/people.ts";
 import { START_MS, startOrders, teamFile } from "./support/orders-cluster.ts";
-import { keepScreenshot, LOOKS, openPage, overflow, startBrowser, violations, WIDE } from "./support/page-browser.ts";
+import {
+  keepScreenshot,
+  LOOKS,
+  openPage,
+  overflow,
+  startBrowser,
+  violations,
+  WIDE,
+} from "./support/page-browser.ts";
 import { proxyBelow } from "./support/proxy-below.ts";
 import { HOSTILE } from "./teams/sights.ts";
 
@@ -32,15 +41,27 @@ const requires = (skill: string) => ({ requires: { [skill]: 1 } });
 
 beforeAll(async () => {
   // It grows for the last tests. Until then, further coordinators would only use processor time.
-  [cluster, browser] = await Promise.all([startOrders({ team: teamFile("sights"), coordinators: 1 }), startBrowser()]);
+  [cluster, browser] = await Promise.all([
+    startOrders({ team: teamFile("sights"), coordinators: 1 }),
+    startBrowser(),
+  ]);
   [url = ""] = cluster.info.http;
-  walk = await cluster.submit({ input: JSON.stringify({ hops: HOPS }), ...requires("walking-east"), maxTransitions: HOPS });
-  stroll = await cluster.submit({ input: JSON.stringify({ hops: 9 }), ...requires("walking-east") });
+  walk = await cluster.submit({
+    input: JSON.stringify({ hops: HOPS }),
+    ...requires("walking-east"),
+    maxTransitions: HOPS,
+  });
+  stroll = await cluster.submit({
+    input: JSON.stringify({ hops: 9 }),
+    ...requires("walking-east"),
+  });
   hostile = await cluster.submit({ input: HOSTILE, ...requires("rooms") });
   parked = await cluster.submit({ input: "pay for it", ...requires("asking") });
   const failing = await cluster.submit({ input: "be nice", ...requires("failing") });
   const short = await Promise.all(
-    Array.from({ length: 120 }, (_, i) => cluster.submit({ input: `sight number ${i}`, ...requires("sights") })),
+    Array.from({ length: 120 }, (_, i) =>
+      cluster.submit({ input: `sight number ${i}`, ...requires("sights") }),
+    ),
   );
   for (const { task } of [walk, stroll, hostile, failing, ...short]) await cluster.outcome(task);
   await eventually("a task waits for a person", async () => {
@@ -60,7 +81,9 @@ describe("the page", () => {
   it("has at most 150 KiB, and is drawn before the cluster has answered", async () => {
     const zipped = readdirSync(pageFolder).filter((name) => name.endsWith(".gz"));
     expect(zipped.length).toBeGreaterThanOrEqual(3);
-    expect(zipped.reduce((sum, name) => sum + statSync(join(pageFolder, name)).size, 0)).toBeLessThanOrEqual(PAGE_BYTES_MAX);
+    expect(
+      zipped.reduce((sum, name) => sum + statSync(join(pageFolder, name)).size, 0),
+    ).toBeLessThanOrEqual(PAGE_BYTES_MAX);
     await using one = await open("#/experiments");
     const { page } = one;
     // Requests to the API get no answer.
@@ -93,7 +116,8 @@ describe("the page", () => {
   it("filters tasks by its address, renders only visible rows, and keeps their place when new tasks arrive", async () => {
     await using one = await open("#/tasks");
     const { page } = one;
-    // The list is read again when the stream begins. A task that came before the end of that would be a row, and no news.
+    // The list is read again when the stream begins. A task that came before the end of that would
+    // be a row, and no news.
     await page.getByText("live, from c1").waitFor();
     await page
       .getByText(/12\d tasks, all shown/)
@@ -124,15 +148,25 @@ describe("the page", () => {
     expect(await page.locator("a.bar.is-committed").count()).toBe(HOPS);
     expect(await page.locator("g.arrow.is-handoff").count()).toBe(HOPS - 1);
     // The picture is one tab stop, and "Fit" shows all of it.
-    expect(await page.locator("a.bar").evaluateAll((bars) => bars.filter((bar) => (bar as SVGAElement).tabIndex === 0).length)).toBe(1);
+    expect(
+      await page
+        .locator("a.bar")
+        .evaluateAll((bars) => bars.filter((bar) => (bar as SVGAElement).tabIndex === 0).length),
+    ).toBe(1);
     await page.getByRole("button", { name: "Fit" }).click();
-    expect(await page.locator(".lanes-scroll").evaluate((box) => box.scrollWidth - box.clientWidth)).toBeLessThanOrEqual(0);
+    expect(
+      await page.locator(".lanes-scroll").evaluate((box) => box.scrollWidth - box.clientWidth),
+    ).toBeLessThanOrEqual(0);
     await page.getByRole("button", { name: "Larger" }).click();
     await page.locator(`a.bar[data-key="${walk.task}/100/0"]`).click();
     await page.getByRole("heading", { name: /Step 100/ }).waitFor();
-    expect(new URL(page.url()).hash).toBe(`#/conversations/${walk.conversation}?task=${walk.task}&step=100`);
+    expect(new URL(page.url()).hash).toBe(
+      `#/conversations/${walk.conversation}?task=${walk.task}&step=100`,
+    );
     await page.getByText(/^Facts: \d+ shown in \d+ tokens/).waitFor();
-    const walked = page.getByLabel("Facts changed by this step, scrolls").getByRole("row", { name: /^walked/ });
+    const walked = page
+      .getByLabel("Facts changed by this step, scrolls")
+      .getByRole("row", { name: /^walked/ });
     expect(await walked.getByRole("cell").allTextContents()).toEqual(["99", "100"]);
     // The arrow keys move from step to step.
     await page.locator(`a.bar[data-key="${walk.task}/100/0"]`).focus();
@@ -146,10 +180,19 @@ describe("the page", () => {
   });
 
   it("shows hostile input as text and never runs it", async () => {
-    await using one = await open(`#/conversations/${hostile.conversation}?task=${hostile.task}&step=1`);
+    await using one = await open(
+      `#/conversations/${hostile.conversation}?task=${hostile.task}&step=1`,
+    );
     const { page } = one;
-    await page.getByRole("figure", { name: "Output" }).getByText(HOSTILE, { exact: true }).waitFor();
-    for (const hash of ["#/tasks?q=hostile", "#/agents/innkeeper", `#/conversations/${hostile.conversation}`]) {
+    await page
+      .getByRole("figure", { name: "Output" })
+      .getByText(HOSTILE, { exact: true })
+      .waitFor();
+    for (const hash of [
+      "#/tasks?q=hostile",
+      "#/agents/innkeeper",
+      `#/conversations/${hostile.conversation}`,
+    ]) {
       await page.goto(`${url}/${hash}`);
       await page.getByRole("heading", { level: 1 }).waitFor();
     }
@@ -167,10 +210,14 @@ describe("the page", () => {
     expect(await heat.getByRole("row").count()).toBe(8);
     await heat.getByRole("link", { name: "guide" }).click();
     await page.getByRole("heading", { name: "guide", level: 1 }).waitFor();
-    const row = page.getByRole("table", { name: "Skills of guide" }).getByRole("row", { name: /^sights/ });
+    const row = page
+      .getByRole("table", { name: "Skills of guide" })
+      .getByRole("row", { name: /^sights/ });
     await row.getByText(/very good|good/).waitFor();
     // They come with another request.
-    await expect.poll(() => page.getByRole("table", { name: "Recent steps" }).getByRole("row").count()).toBeGreaterThan(20);
+    await expect
+      .poll(() => page.getByRole("table", { name: "Recent steps" }).getByRole("row").count())
+      .toBeGreaterThan(20);
     expect(one.mistakes).toEqual([]);
   });
 
@@ -180,7 +227,10 @@ describe("the page", () => {
     await page.getByLabel("Input of the task").fill("what museums are there");
     await page.getByText(/guide: /).waitFor();
     await page.getByLabel("Input of the task").press("Control+Enter");
-    await page.getByRole("figure", { name: "Answer" }).getByText("There is a museum in the west.").waitFor();
+    await page
+      .getByRole("figure", { name: "Answer" })
+      .getByText("There is a museum in the west.")
+      .waitFor();
     await page.getByText("guide · step 1").waitFor();
     await page.getByRole("link", { name: "See its conversation" }).click();
     await page.getByText(/transcript intact, 3 events/).waitFor();
@@ -193,7 +243,9 @@ describe("the page", () => {
     expect(one.mistakes).toEqual([]);
   });
 
-  it("has no accessibility violations and no overflow, at both widths, in light and dark mode", { timeout: 300_000 }, async () => {
+  it("has no accessibility violations and no overflow, at both widths, in light and dark mode", {
+    timeout: 300_000,
+  }, async () => {
     const views = {
       overview: "#/",
       tasks: "#/tasks",
@@ -213,13 +265,15 @@ describe("the page", () => {
         await page.goto(`${url}/${hash}`);
         await page.getByRole("heading", { level: 1 }).waitFor();
         await page.locator(".state.is-loading").first().waitFor({ state: "detached" });
-        if (name === "try") await page.getByLabel("Input of the task").fill("a cheap hotel in the north");
+        if (name === "try")
+          await page.getByLabel("Input of the task").fill("a cheap hotel in the north");
         if (name === "try") await page.getByRole("table").waitFor();
         const wide = await overflow(page);
         if (wide > 0) found.push(`${name} at ${width}: ${wide} pixels too wide`);
         for (const look of looks) {
           await page.emulateMedia({ colorScheme: look.scheme });
-          for (const violation of await violations(page, look)) found.push(`${name} ${width} ${look.scheme}: ${violation}`);
+          for (const violation of await violations(page, look))
+            found.push(`${name} ${width} ${look.scheme}: ${violation}`);
           await keepScreenshot(page, name, look);
         }
       }
@@ -260,7 +314,13 @@ describe("a person on the page", () => {
 
 describe("the page of three coordinators", () => {
   beforeAll(async () => {
-    const { code, stderr } = await cluster.cli(["scale", "coordinators", "3", "--data-dir", cluster.dataDir]);
+    const { code, stderr } = await cluster.cli([
+      "scale",
+      "coordinators",
+      "3",
+      "--data-dir",
+      cluster.dataDir,
+    ]);
     expect(code, stderr).toBe(0);
     cluster.followMembers();
   }, START_MS);
@@ -269,12 +329,16 @@ describe("the page of three coordinators", () => {
     await using one = await open("#/");
     const { page } = one;
     await page.getByText(/3 of 3 coordinators, leader c\d in term \d+, 2 workers/).waitFor();
-    for (const name of ["c1", "c2", "c3", "w1", "w2"]) await page.getByRole("heading", { name, exact: true }).waitFor();
+    for (const name of ["c1", "c2", "c3", "w1", "w2"])
+      await page.getByRole("heading", { name, exact: true }).waitFor();
     await page.getByText(/live, from c1/).waitFor();
     for (const look of LOOKS) {
       await page.setViewportSize(look);
       await page.emulateMedia({ colorScheme: look.scheme });
-      await eventually(`the page fits ${look.width} pixels`, async () => (await overflow(page)) <= 0);
+      await eventually(
+        `the page fits ${look.width} pixels`,
+        async () => (await overflow(page)) <= 0,
+      );
       expect(await violations(page, look)).toEqual([]);
     }
     expect(one.mistakes).toEqual([]);
@@ -286,7 +350,8 @@ describe("the page of three coordinators", () => {
     await page.getByText(/live, from c1/).waitFor();
     // The page shows data, and so has a time to show with it.
     await page.getByText(/3 of 3 coordinators/).waitFor();
-    const pidOf = async (id: string | undefined) => (await cluster.view()).coordinators.find((other) => other.id === id)?.pid ?? Number.NaN;
+    const pidOf = async (id: string | undefined) =>
+      (await cluster.view()).coordinators.find((other) => other.id === id)?.pid ?? Number.NaN;
     process.kill(await pidOf("c1"), "SIGKILL");
     const told = page.getByText(/live, from c[23]/);
     await told.waitFor();
@@ -295,18 +360,23 @@ describe("the page of three coordinators", () => {
     await page.evaluate(() => {
       const told: string[] = [];
       Object.assign(window, { told });
-      new MutationObserver(() => told.push(document.body.textContent ?? "")).observe(document.body, {
-        subtree: true,
-        childList: true,
-        characterData: true,
-      });
+      new MutationObserver(() => told.push(document.body.textContent ?? "")).observe(
+        document.body,
+        {
+          subtree: true,
+          childList: true,
+          characterData: true,
+        },
+      );
     });
     // The connection stays open, so the page must notice the silence.
     const still = await pidOf(second);
     expect(strike(still, "SIGSTOP")).toBe(true);
     try {
       await page.waitForFunction(() =>
-        (window as unknown as { told: readonly string[] }).told.some((text) => /reconnecting, data from \d\d:\d\d:\d\d/.test(text)),
+        (window as unknown as { told: readonly string[] }).told.some((text) =>
+          /reconnecting, data from \d\d:\d\d:\d\d/.test(text),
+        ),
       );
       await page.getByText(`live, from ${second}`).waitFor({ state: "detached" });
       await page.getByText(/live, from c\d/).waitFor();
@@ -329,7 +399,10 @@ describe("the page of a coordinator that crashed and started again", () => {
     // One failed at the beginning, and two in the tests of people.
     await page.getByRole("link", { name: /3 tasks failed in the last ten minutes/ }).waitFor();
     await page.getByRole("link", { name: "History" }).click();
-    await page.getByText("Coordinator c1 started again after a crash.").getByRole("link", { name: "Log of c1" }).click();
+    await page
+      .getByText("Coordinator c1 started again after a crash.")
+      .getByRole("link", { name: "Log of c1" })
+      .click();
     await page.getByText("coordinator is up").first().waitFor();
     expect((await cluster.ask("GET", "/v1/logs/w1")).status).toBe(200);
     expect((await cluster.ask("GET", "/v1/logs/nats")).status).toBe(404);

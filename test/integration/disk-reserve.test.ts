@@ -1,4 +1,7 @@
-/** Tasks fill the small real disk of a cluster's only coordinator. It refuses new work, and stays up. Needs root, for the mount. */
+/**
+ * Tasks fill the small real disk of a cluster's only coordinator. It refuses new work, and stays
+ * up. Needs root, for the mount.
+ */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { statfsSync, writeFileSync } from "node:fs";
@@ -20,24 +23,39 @@ it.runIf(canMount())(
     await using disk = new SmallDisk(DISK_MIB);
     const failures: Error[] = [];
     const running = await startOneProcess({
-      ...{ files: new ClusterFiles(join(disk.path, "data")), team: join(import.meta.dirname, "teams", "hoarder.ts") },
-      ...{ host: "127.0.0.1", port: 0, threads: 1, token: undefined, trustedOrigins: [], log: pino({ level: "silent" }) },
+      files: new ClusterFiles(join(disk.path, "data")),
+      team: join(import.meta.dirname, "teams", "hoarder.ts"),
+      host: "127.0.0.1",
+      port: 0,
+      threads: 1,
+      token: undefined,
+      trustedOrigins: [],
+      log: pino({ level: "silent" }),
       onFatal: (error) => void failures.push(error),
     });
     await using _running = { [Symbol.asyncDispose]: () => running.close() };
     const client = await TriadClient.connect({ url: running.url });
     const send = (path: string, body: string, type = "application/json"): Promise<Response> =>
       fetch(`${running.url}${path}`, { method: "POST", headers: { "content-type": type }, body });
-    const submit = (order: object): Promise<Response> => send("/v1/tasks", JSON.stringify({ to: "keeper", input: "Keep it.", ...order }));
+    const submit = (order: object): Promise<Response> =>
+      send("/v1/tasks", JSON.stringify({ to: "keeper", input: "Keep it.", ...order }));
     const metric = async (name: string): Promise<number> =>
-      Number(new RegExp(`^${name} (.*)$`, "m").exec(await (await fetch(`${running.url}/metrics`)).text())?.[1]);
+      Number(
+        new RegExp(`^${name} (.*)$`, "m").exec(
+          await (await fetch(`${running.url}/metrics`)).text(),
+        )?.[1],
+      );
 
     /** Other programs take all but this share of the reserve, which is a quarter of the disk. */
     const leave = (share: number): void => {
       const { blocks, bavail, bsize } = statfsSync(disk.path);
-      writeFileSync(join(disk.path, "ballast"), Buffer.alloc(Math.floor(Math.max(0, bavail - (share * blocks) / 4)) * bsize), {
-        flag: "a",
-      });
+      writeFileSync(
+        join(disk.path, "ballast"),
+        Buffer.alloc(Math.floor(Math.max(0, bavail - (share * blocks) / 4)) * bsize),
+        {
+          flag: "a",
+        },
+      );
     };
     leave(1.5);
 
@@ -46,7 +64,10 @@ it.runIf(canMount())(
     const [refusal] = await once(large.end(Buffer.alloc(2 ** 26)), "response");
     large.on("error", () => undefined).destroy();
     expect(refusal.statusCode).toBe(507);
-    await eventually("its bytes are gone", async () => (await metric("triad_disk_room_bytes")) > 2 ** 24);
+    await eventually(
+      "its bytes are gone",
+      async () => (await metric("triad_disk_room_bytes")) > 2 ** 24,
+    );
 
     const order = { to: "asker", input: "Ask me.", idempotencyKey: "asked" };
     const asking = await client.submit(order);
@@ -56,20 +77,33 @@ it.runIf(canMount())(
       if (!answer.ok) break;
       await (await client.follow(((await answer.json()) as { task: string }).task)).result();
     }
-    expect([answer.status, await answer.json()]).toMatchObject([507, { error: { code: "TRIAD_DISK_FULL" } }]);
+    expect([answer.status, await answer.json()]).toMatchObject([
+      507,
+      { error: { code: "TRIAD_DISK_FULL" } },
+    ]);
     // The log frees and takes 8 MiB at once, so the disk would not stay on one side of the reserve.
     leave(0.75);
     expect((await send("/v1/files", "x", "text/plain")).status).toBe(507);
     expect((await client.cluster()).coordinators).toMatchObject([{ diskFull: true }]);
-    await eventually("the metric shows it", async () => (await metric("triad_disk_room_bytes")) < 0);
+    await eventually(
+      "the metric shows it",
+      async () => (await metric("triad_disk_room_bytes")) < 0,
+    );
 
     expect((await client.submit(order)).id).toBe(asking.id);
     await client.answer(asking.id, "yes");
-    expect(await asking.result()).toMatchObject({ output: "You said yes.", outputFiles: [{ name: "report.txt" }] });
+    expect(await asking.result()).toMatchObject({
+      output: "You said yes.",
+      outputFiles: [{ name: "report.txt" }],
+    });
 
-    expect((await fetch(`${running.url}/v1/conversations/hoard`, { method: "DELETE" })).status).toBe(200);
+    expect(
+      (await fetch(`${running.url}/v1/conversations/hoard`, { method: "DELETE" })).status,
+    ).toBe(200);
     await eventually("tasks are accepted again", async () => (await submit({})).ok);
-    expect(await metric("triad_state_free_bytes")).toBeGreaterThan((await metric("triad_state_bytes")) / 2);
+    expect(await metric("triad_state_free_bytes")).toBeGreaterThan(
+      (await metric("triad_state_bytes")) / 2,
+    );
     expect(failures).toEqual([]);
   },
   180_000,

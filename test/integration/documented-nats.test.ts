@@ -1,4 +1,7 @@
-/** Tests that nobody without a password gets into the NATS cluster that docs/clusters.md describes, neither as a client nor as another nats-server. */
+/**
+ * Tests that nobody without a password gets into the NATS cluster that docs/clusters.md describes,
+ * neither as a client nor as another nats-server.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually, freePorts, NatsServer } from "@triad/testkit";

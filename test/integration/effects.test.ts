@@ -1,6 +1,7 @@
 /**
- * Tests effects with real processes. A ledger outside the cluster counts the real calls while workers are killed before, during and after them. Effect n + 1 is
- * called only when the result of n is in the log. So from then on, the ledger must see no further call of n.
+ * Tests effects with real processes. A ledger outside the cluster counts the real calls while
+ * workers are killed before, during and after them. Effect n + 1 is called only when the result of
+ * n is in the log. So from then on, the ledger must see no further call of n.
  */
 import { createHash } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -8,7 +9,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { eventually, strike, type TaskView, TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { EffectLedger, type LedgerCall, type Phase, type Verdict } from "./support/effect-ledger.ts";
+import {
+  EffectLedger,
+  type LedgerCall,
+  type Phase,
+  type Verdict,
+} from "./support/effect-ledger.ts";
 import { START_MS, teamFile } from "./support/orders-cluster.ts";
 import { scrape } from "./support/prometheus.ts";
 import type { Work } from "./teams/effects.ts";
@@ -37,12 +43,16 @@ afterAll(async () => {
 const submit = async (skill: string, work: Work): Promise<string> =>
   (await cluster.submit({ input: JSON.stringify(work), requires: { [skill]: 1 } })).task;
 
-const read = async (task: string): Promise<TaskView & { readonly waitingFor?: readonly object[] }> =>
+const read = async (
+  task: string,
+): Promise<TaskView & { readonly waitingFor?: readonly object[] }> =>
   (await cluster.ask("GET", `/v1/tasks/${task}`)).json as TaskView;
 
-const ordersOf = (task: TaskView): readonly number[] => JSON.parse(task.output ?? "null") as readonly number[];
+const ordersOf = (task: TaskView): readonly number[] =>
+  JSON.parse(task.output ?? "null") as readonly number[];
 
-const isAt = (n: number, phase: Phase) => (call: LedgerCall) => call.n === n && call.phase === phase;
+const isAt = (n: number, phase: Phase) => (call: LedgerCall) =>
+  call.n === n && call.phase === phase;
 
 /** Submits a task and kills the worker exactly at this point. */
 async function killedAt(n: number, phase: Phase, work: Work): Promise<string> {
@@ -61,10 +71,22 @@ function newTasks(): (call: LedgerCall) => boolean {
   return ({ task }) => !old.has(task);
 }
 
-it("an undo that takes several ticks gives the facts their earlier values back", { timeout: 180_000 }, async () => {
-  const { task, conversation } = await cluster.submit({ input: "700", to: "counter", facts: { count: 0 }, maxTransitions: 1_000 });
-  expect(await cluster.outcome(task)).toMatchObject({ status: "failed", error: { message: expect.stringContaining("enough") } });
-  expect((await cluster.ask("GET", `/v1/conversations/${conversation}`)).json).toMatchObject({ facts: { count: 0 } });
+it("an undo that takes several ticks gives the facts their earlier values back", {
+  timeout: 180_000,
+}, async () => {
+  const { task, conversation } = await cluster.submit({
+    input: "700",
+    to: "counter",
+    facts: { count: 0 },
+    maxTransitions: 1_000,
+  });
+  expect(await cluster.outcome(task)).toMatchObject({
+    status: "failed",
+    error: { message: expect.stringContaining("enough") },
+  });
+  expect((await cluster.ask("GET", `/v1/conversations/${conversation}`)).json).toMatchObject({
+    facts: { count: 0 },
+  });
 });
 
 describe("an effect whose worker is killed", () => {
@@ -72,16 +94,25 @@ describe("an effect whose worker is killed", () => {
     ["before", 1],
     ["call", 2],
     ["after", 2],
-  ])("%s the call keeps earlier results and repeats an uncertain call with the same key", async (phase, calls) => {
-    const task = await killedAt(2, phase, { effects: 3 });
-    const ended = await cluster.outcome(task);
-    expect([ended.status, ended.steps?.[0]?.attempt]).toEqual(["completed", 1]);
-    expect(ledger.of(task).map((call) => call.n)).toEqual([1, ...new Array<number>(calls).fill(2), 3]);
-    expect(new Set(ledger.of(task, 2).map((call) => call.key)).size).toBe(1);
-    expect(new Set(ledger.of(task).map((call) => call.key)).size).toBe(3);
-    // The step got the results of the recorded calls.
-    expect(ordersOf(ended)).toEqual([1, 2, 3].map((n) => ledger.calls.indexOf(ledger.of(task, n).at(-1) as LedgerCall) + 1));
-  });
+  ])(
+    "%s the call keeps earlier results and repeats an uncertain call with the same key",
+    async (phase, calls) => {
+      const task = await killedAt(2, phase, { effects: 3 });
+      const ended = await cluster.outcome(task);
+      expect([ended.status, ended.steps?.[0]?.attempt]).toEqual(["completed", 1]);
+      expect(ledger.of(task).map((call) => call.n)).toEqual([
+        1,
+        ...new Array<number>(calls).fill(2),
+        3,
+      ]);
+      expect(new Set(ledger.of(task, 2).map((call) => call.key)).size).toBe(1);
+      expect(new Set(ledger.of(task).map((call) => call.key)).size).toBe(3);
+      // The step got the results of the recorded calls.
+      expect(ordersOf(ended)).toEqual(
+        [1, 2, 3].map((n) => ledger.calls.indexOf(ledger.of(task, n).at(-1) as LedgerCall) + 1),
+      );
+    },
+  );
 
   it("is called again with a new key if onDoubt is repeat", async () => {
     const task = await killedAt(1, "call", { effects: 2, onDoubt: "repeat" });
@@ -102,20 +133,34 @@ describe("an effect whose worker is killed", () => {
       expect([answer.status, answer.text], url).toEqual([200, expect.any(String)]);
     }
     const ended = await cluster.outcome(task);
-    expect([ended.status, ended.steps?.[0]?.attempt, ordersOf(ended)[1]]).toEqual(["completed", 1, 4711]);
+    expect([ended.status, ended.steps?.[0]?.attempt, ordersOf(ended)[1]]).toEqual([
+      "completed",
+      1,
+      4711,
+    ]);
     expect(ledger.of(task).map((call) => call.n)).toEqual([1, 2, 3]);
     const scrapes = await Promise.all(cluster.info.http.map((url) => scrape(url)));
     for (const outcome of ["intended", "done", "doubt", "asked", "resolved"]) {
-      expect(Math.max(...scrapes.map((one) => one.sum("triad_effects_total", { outcome }))), outcome).toBeGreaterThan(0);
+      expect(
+        Math.max(...scrapes.map((one) => one.sum("triad_effects_total", { outcome }))),
+        outcome,
+      ).toBeGreaterThan(0);
     }
-    const late = await cluster.ask("POST", `/v1/tasks/${task}/effects/2`, { body: { repeat: true } });
-    expect([late.status, (late.json as { error: { code: string } }).error.code]).toEqual([409, "TRIAD_EFFECT_NOT_WAITING"]);
+    const late = await cluster.ask("POST", `/v1/tasks/${task}/effects/2`, {
+      body: { repeat: true },
+    });
+    expect([late.status, (late.json as { error: { code: string } }).error.code]).toEqual([
+      409,
+      "TRIAD_EFFECT_NOT_WAITING",
+    ]);
   });
 
   it("is called again with a new key if a person decides so", async () => {
     const task = await killedAt(1, "after", { effects: 1, onDoubt: "ask" });
     await eventually("the task waits", async () => (await read(task)).status === "waiting");
-    expect((await cluster.ask("POST", `/v1/tasks/${task}/effects/1`, { body: { repeat: true } })).status).toBe(200);
+    expect(
+      (await cluster.ask("POST", `/v1/tasks/${task}/effects/1`, { body: { repeat: true } })).status,
+    ).toBe(200);
     expect((await cluster.outcome(task)).status).toBe("completed");
     expect(new Set(ledger.of(task, 1).map((call) => call.key)).size).toBe(2);
   });
@@ -124,12 +169,16 @@ describe("an effect whose worker is killed", () => {
 describe("effects during an election", () => {
   it("are called once each, and their steps continue under the next leader in the same attempt", async () => {
     const hold = ledger.standstill(20, newTasks());
-    const tasks = await Promise.all(Array.from({ length: 8 }, () => submit("paying", { effects: 4 })));
+    const tasks = await Promise.all(
+      Array.from({ length: 8 }, () => submit("paying", { effects: 4 })),
+    );
     await hold.reached;
     await cluster.killLeader();
     hold.release();
     const ended = await Promise.all(tasks.map((task) => cluster.outcome(task)));
-    expect(ended.map(({ status, steps }) => `${status} ${steps?.[0]?.attempt}`)).toEqual(tasks.map(() => "completed 1"));
+    expect(ended.map(({ status, steps }) => `${status} ${steps?.[0]?.attempt}`)).toEqual(
+      tasks.map(() => "completed 1"),
+    );
     for (const task of tasks) expect(ledger.of(task).map((call) => call.n)).toEqual([1, 2, 3, 4]);
     await cluster.steady();
   });
@@ -154,15 +203,30 @@ describe("a question to a person", () => {
   it("holds no worker while its task waits, and the answer completes the task", async () => {
     const task = await submit("asking", { question: "window or aisle?" });
     await eventually("the task waits", async () => (await read(task)).status === "waiting");
-    expect(await read(task)).toMatchObject({ waitingFor: [{ n: 1, name: "ask", question: "window or aisle?" }] });
-    await eventually("no worker holds it", async () => (await cluster.view()).workers.every(({ inFlight }) => inFlight === 0));
+    expect(await read(task)).toMatchObject({
+      waitingFor: [{ n: 1, name: "ask", question: "window or aisle?" }],
+    });
+    await eventually("no worker holds it", async () =>
+      (await cluster.view()).workers.every(({ inFlight }) => inFlight === 0),
+    );
     const shown = await cluster.cli(["tasks", "show", task, "--data-dir", cluster.dataDir]);
     expect([shown.code, shown.stdout]).toEqual([0, expect.stringContaining("window or aisle?")]);
-    const said = await cluster.cli(["tasks", "resolve", task, "1", "--done", "aisle", "--data-dir", cluster.dataDir]);
+    const said = await cluster.cli([
+      "tasks",
+      "resolve",
+      task,
+      "1",
+      "--done",
+      "aisle",
+      "--data-dir",
+      cluster.dataDir,
+    ]);
     expect([said.code, said.stderr]).toEqual([0, ""]);
     expect(await cluster.outcome(task)).toMatchObject({ status: "completed", output: "aisle" });
     const stream = await fetch(`${cluster.info.http[0]}/v1/tasks/${task}/events`);
-    const events = [...(await stream.text()).matchAll(/^event: (\w+)$/gm)].map(([, event]) => event);
+    const events = [...(await stream.text()).matchAll(/^event: (\w+)$/gm)].map(
+      ([, event]) => event,
+    );
     expect(events).toEqual(["accepted", "routed", "waiting", "routed", "step", "completed"]);
   });
 });
@@ -177,7 +241,8 @@ interface Waiting {
 describe("steps with effects", () => {
   /** Reproduces a run: its failures, lost workers and edits depend on this seed. */
   const seed = Number(process.env["SEED"] ?? 1);
-  const roll = (what: string): number => createHash("sha256").update(`${seed} ${what}`).digest().readUInt32BE() / 2 ** 32;
+  const roll = (what: string): number =>
+    createHash("sha256").update(`${seed} ${what}`).digest().readUInt32BE() / 2 ** 32;
 
   /** Fails only the first call. If every call failed, no program could finish. */
   function judge({ deed, isUndo }: LedgerCall, times: number): Verdict {
@@ -186,10 +251,15 @@ describe("steps with effects", () => {
     return luck < 0.2 ? "refused" : luck < 0.45 ? "lost" : "cut";
   }
 
-  /** Plays a person who says yes to questions. If it is unclear whether a call was made, the person looks it up in the ledger. */
+  /**
+   * Plays a person who says yes to questions. If it is unclear whether a call was made, the person
+   * looks it up in the ledger.
+   */
   async function answer(task: string, { n, name, question }: Waiting): Promise<void> {
     const deed =
-      question === undefined ? ledger.calls.findLast((call) => call.task === task)?.deed : /"what":"([^"]+)"/.exec(question)?.[1];
+      question === undefined
+        ? ledger.calls.findLast((call) => call.task === task)?.deed
+        : /"what":"([^"]+)"/.exec(question)?.[1];
     const isDone = name === "ask" || (ledger.standing(task).get(deed ?? "") ?? 0) > 0;
     const body = isDone ? { done: name === "ask" ? "yes" : deed } : { repeat: true };
     const said = await cluster.ask("POST", `/v1/tasks/${task}/effects/${n}`, { body });
@@ -213,11 +283,18 @@ describe("steps with effects", () => {
     ledger.judge = judge;
     const old = new Set(ledger.calls.map(({ task }) => task));
     const isNew = ({ task, pid }: LedgerCall): boolean => pid !== 0 && !old.has(task);
-    const moments = [15, 45, 80, 110].map((count, i) => count + Math.floor(roll(`moment ${i}`) * 25));
+    const moments = [15, 45, 80, 110].map(
+      (count, i) => count + Math.floor(roll(`moment ${i}`) * 25),
+    );
     const holds = moments.map((count) => ledger.standstill(count, isNew));
-    const errands = Object.keys(trades).flatMap((trade): readonly Errand[] => [1, 2, 3].map((n) => ({ trade, label: `${trade} ${n}` })));
+    const errands = Object.keys(trades).flatMap((trade): readonly Errand[] =>
+      [1, 2, 3].map((n) => ({ trade, label: `${trade} ${n}` })),
+    );
     const tasks = await Promise.all(
-      errands.map(async (errand) => (await cluster.submit({ input: JSON.stringify(errand), requires: { trading: 1 } })).task),
+      errands.map(
+        async (errand) =>
+          (await cluster.submit({ input: JSON.stringify(errand), requires: { trading: 1 } })).task,
+      ),
     );
     const ends = Promise.all(tasks.map(ended));
     for (const [i, hold] of holds.entries()) {
@@ -235,7 +312,9 @@ describe("steps with effects", () => {
     const known = tasks.map((task, i) => [
       errands[i]?.label,
       "completed",
-      [...ledger.standing(task)].flatMap(([deed, count]) => new Array<string>(count).fill(deed)).toSorted(),
+      [...ledger.standing(task)]
+        .flatMap(([deed, count]) => new Array<string>(count).fill(deed))
+        .toSorted(),
     ]);
     expect(said, `SEED=${seed}`).toEqual(known);
   });

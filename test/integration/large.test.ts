@@ -1,4 +1,6 @@
-/** Tests backups, and then large outputs, on one cluster. The last test removes all conversations. */
+/**
+ * Tests backups, and then large outputs, on one cluster. The last test removes all conversations.
+ */
 import { TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe } from "vitest";
 import { backupSuite } from "./large/backup.ts";
@@ -7,7 +9,11 @@ import { START_MS, teamFile } from "./support/orders-cluster.ts";
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await TestCluster.start({ team: teamFile("large"), workers: 1, env: { TRIAD_CHUNK_GRACE_MS: String(GRACE_MS) } });
+  cluster = await TestCluster.start({
+    team: teamFile("large"),
+    workers: 1,
+    env: { TRIAD_CHUNK_GRACE_MS: String(GRACE_MS) },
+  });
   await cluster.steady();
 }, START_MS);
 afterAll(() => cluster?.[Symbol.asyncDispose](), START_MS);

@@ -1,4 +1,7 @@
-/** A cluster in which every message between workers and coordinators is a second late. Raft's messages are not delayed. All is slower, and nothing runs twice. */
+/**
+ * A cluster in which every message between workers and coordinators is a second late. Raft's
+ * messages are not delayed. All is slower, and nothing runs twice.
+ */
 import { eventually, NatsServer, type TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type LateLink, lateLink } from "./support/late-link.ts";
@@ -42,5 +45,7 @@ it("goes on when the leader is killed, and keeps its workers registered", async 
   await eventually("the first step runs", () => ledger.count("start") > 0);
   await cluster.killLeader();
   expect([(await cluster.outcome(task)).status, ledger.count("start")]).toEqual(["completed", 3]);
-  expect(["w1", "w2"].map((id) => orders.log(id).match(/"msg":"registered"/g)?.length)).toEqual([1, 1]);
+  expect(["w1", "w2"].map((id) => orders.log(id).match(/"msg":"registered"/g)?.length)).toEqual([
+    1, 1,
+  ]);
 }, 120_000);

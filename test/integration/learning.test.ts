@@ -1,4 +1,7 @@
-/** Scores, ratings and variants through the API of a running Triad: the list, the metrics and the webhook. */
+/**
+ * Scores, ratings and variants through the API of a running Triad: the list, the metrics and the
+ * webhook.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -35,8 +38,12 @@ beforeAll(async () => {
   vi.stubEnv("TRIAD_WEBHOOKS", `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/`);
   vi.stubEnv("TRIAD_WEBHOOK_SECRET", `whsec_${Buffer.alloc(32, 7).toString("base64")}`);
   triad = await startTriad({ team: join(folder, "team.ts"), folder: join(folder, "data") });
-  for (const input of ["hi", "a long one", "another long one", "fail"]) ids.push((await (await triad.submit({ input })).ended()).task);
-  await eventually("all scores", async () => (await triad.client.tasks({ score: "short" })).tasks.length === ids.length);
+  for (const input of ["hi", "a long one", "another long one", "fail"])
+    ids.push((await (await triad.submit({ input })).ended()).task);
+  await eventually(
+    "all scores",
+    async () => (await triad.client.tasks({ score: "short" })).tasks.length === ids.length,
+  );
 });
 afterAll(async () => {
   await triad[Symbol.asyncDispose]();
@@ -63,7 +70,9 @@ it("a task shows its ratings and scores, and the list finds it by them", async (
   expect(await found({ below: 0.3 })).toEqual([first]);
   expect(await found({ above: 0.3 })).toEqual([second]);
   expect(await found({ score: "short", below: 1 })).toEqual([second, third].sort());
-  expect([...(await found({ variant: "brief" })), ...(await found({ variant: "as-written" }))].sort()).toEqual(ids.toSorted());
+  expect(
+    [...(await found({ variant: "brief" })), ...(await found({ variant: "as-written" }))].sort(),
+  ).toEqual(ids.toSorted());
   await expect(found({ below: 2 })).rejects.toMatchObject({ code: "TRIAD_BAD_REQUEST" });
   expect((await triad.client.versions())[0]?.scores).toMatchObject([
     { name: "quality", conversations: 2 },
@@ -74,12 +83,21 @@ it("a task shows its ratings and scores, and the list finds it by them", async (
 it("a stopped variant is told to the webhook", async () => {
   // The address gets what happens once the leader has noted it.
   await eventually("the webhook", async () => {
-    for (const runs of [true, false]) await triad.client.setVariant("back", { variant: "brief", runs });
+    for (const runs of [true, false])
+      await triad.client.setVariant("back", { variant: "brief", runs });
     return hooks.some((hook) => (hook as { type: string }).type === "variant.stopped");
   });
-  expect(hooks).toContainEqual(expect.objectContaining({ data: { agent: "back", variant: "brief", reason: "a person asked for it" } }));
-  expect(await triad.client.variants()).toMatchObject([{ agent: "back", variants: [{ share: 1 }, { state: "stopped", share: 0 }] }]);
-  await expect(triad.client.setVariant("front", { variant: "brief", runs: true })).rejects.toMatchObject({
+  expect(hooks).toContainEqual(
+    expect.objectContaining({
+      data: { agent: "back", variant: "brief", reason: "a person asked for it" },
+    }),
+  );
+  expect(await triad.client.variants()).toMatchObject([
+    { agent: "back", variants: [{ share: 1 }, { state: "stopped", share: 0 }] },
+  ]);
+  await expect(
+    triad.client.setVariant("front", { variant: "brief", runs: true }),
+  ).rejects.toMatchObject({
     code: "TRIAD_VARIANT_NOT_FOUND",
   });
 });
@@ -88,10 +106,18 @@ it("the metrics have the scores, the variants and the paper's measures", async (
   const lines = (await (await fetch(`${triad.url}/metrics`)).text()).split("\n");
   expect(lines).toEqual(
     expect.arrayContaining([
-      ...['triad_score_sum{score="short"} 2', 'triad_score_count{score="short"} 4', 'triad_tasks_total{status="completed"} 3'],
+      ...[
+        'triad_score_sum{score="short"} 2',
+        'triad_score_count{score="short"} 4',
+        'triad_tasks_total{status="completed"} 3',
+      ],
       'triad_variant_stopped{agent="back",variant="brief"} 1',
       // Two of four words are common, in order.
-      ...["triad_context_score 0.5", "triad_handoff_success_ratio 0.75", "triad_task_success_ratio 0.75"],
+      ...[
+        "triad_context_score 0.5",
+        "triad_handoff_success_ratio 0.75",
+        "triad_task_success_ratio 0.75",
+      ],
     ]),
   );
 });

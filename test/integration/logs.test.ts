@@ -1,4 +1,7 @@
-/** Tests the logs of a real cluster as a log store reads them: one JSON object per line, each key only once, and every line of a step marked with that step. */
+/**
+ * Tests the logs of a real cluster as a log store reads them: one JSON object per line, each key
+ * only once, and every line of a step marked with that step.
+ */
 import { eventually, type TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Orders, START_MS, startOrders, teamFile } from "./support/orders-cluster.ts";
@@ -6,17 +9,27 @@ import { Orders, START_MS, startOrders, teamFile } from "./support/orders-cluste
 let cluster: TestCluster;
 let orders: Orders;
 beforeAll(async () => {
-  cluster = await startOrders({ team: teamFile("talks"), coordinators: 1, workers: 1, env: { TRIAD_LOG_LEVEL: "debug" } });
+  cluster = await startOrders({
+    team: teamFile("talks"),
+    coordinators: 1,
+    workers: 1,
+    env: { TRIAD_LOG_LEVEL: "debug" },
+  });
   orders = new Orders(cluster);
 }, START_MS);
 afterAll(() => cluster?.[Symbol.asyncDispose](), START_MS);
 
 type Line = Readonly<Record<string, unknown>>;
 
-/** The keys that occur twice in their object. Each key is numbered first, because a parser would drop duplicates. */
+/**
+ * The keys that occur twice in their object. Each key is numbered first, because a parser would
+ * drop duplicates.
+ */
 function repeatedKeys(line: string): readonly string[] {
   let n = 0;
-  const numbered = line.replace(/"((?:[^"\\]|\\.)*)"(:?)/g, (text, key: string, colon) => (colon === ":" ? `"${n++} ${key}":` : text));
+  const numbered = line.replace(/"((?:[^"\\]|\\.)*)"(:?)/g, (text, key: string, colon) =>
+    colon === ":" ? `"${n++} ${key}":` : text,
+  );
   const repeated: string[] = [];
   JSON.parse(numbered, (_key, value: unknown) => {
     if (typeof value === "object" && value !== null && !Array.isArray(value)) {
@@ -29,7 +42,8 @@ function repeatedKeys(line: string): readonly string[] {
 }
 
 const linesOf = (name: string): readonly string[] => orders.log(name).trimEnd().split("\n");
-const parsed = (name: string): readonly Line[] => linesOf(name).map((line) => JSON.parse(line) as Line);
+const parsed = (name: string): readonly Line[] =>
+  linesOf(name).map((line) => JSON.parse(line) as Line);
 
 describe("the logs of a cluster", () => {
   it("are JSON lines without duplicate keys, and lines of a step name their task, step and attempt", async () => {
@@ -40,7 +54,8 @@ describe("the logs of a cluster", () => {
       const own = parsed("w1").filter((line) => line["task"] === task);
       return own.filter(({ msg }) => msg === "an error").length === 2 ? own : undefined;
     });
-    for (const name of ["c1", "w1"]) for (const line of linesOf(name)) expect(repeatedKeys(line), line).toEqual([]);
+    for (const name of ["c1", "w1"])
+      for (const line of linesOf(name)) expect(repeatedKeys(line), line).toEqual([]);
 
     const step = { worker: "w1", agent: "talker", task, step: 1 };
     expect(said.filter(({ attempt }) => attempt === 2)).toMatchObject([
@@ -49,6 +64,10 @@ describe("the logs of a cluster", () => {
       { ...step, level: 40, msg: "after a wait" },
       { ...step, level: 50, msg: "an error" },
     ]);
-    expect(parsed("w1")[0]).toMatchObject({ level: 30, worker: "w1", msg: "the team file is read" });
+    expect(parsed("w1")[0]).toMatchObject({
+      level: 30,
+      worker: "w1",
+      msg: "the team file is read",
+    });
   });
 });

@@ -1,4 +1,7 @@
-/** Sessions with an MCP server of the official SDK, over rounds, messages, agents, questions and restarts. */
+/**
+ * Sessions with an MCP server of the official SDK, over rounds, messages, agents, questions and
+ * restarts.
+ */
 import { randomUUID } from "node:crypto";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -19,7 +22,8 @@ const sessions = new Map<string, WebStandardStreamableHTTPServerTransport>();
 async function serve(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
   const { method = "", headers } = incoming;
   const id = headers["mcp-session-id"]?.toString();
-  if (id === undefined ? method !== "POST" : !sessions.has(id)) return void response.writeHead(id === undefined ? 405 : 404).end();
+  if (id === undefined ? method !== "POST" : !sessions.has(id))
+    return void response.writeHead(id === undefined ? 405 : 404).end();
   const transport: WebStandardStreamableHTTPServerTransport =
     sessions.get(id ?? "") ??
     new WebStandardStreamableHTTPServerTransport({
@@ -29,10 +33,15 @@ async function serve(incoming: IncomingMessage, response: ServerResponse): Promi
   if (id === undefined) await browserServer().connect(transport);
   const body = method === "POST" ? Buffer.concat(await incoming.toArray()) : null;
   const answer = await transport.handleRequest(
-    new Request("http://127.0.0.1/mcp", { method, headers: headers as Record<string, string>, body }),
+    new Request("http://127.0.0.1/mcp", {
+      method,
+      headers: headers as Record<string, string>,
+      body,
+    }),
   );
   response.writeHead(answer.status, Object.fromEntries(answer.headers)).flushHeaders();
-  const events = answer.body === null ? Readable.from([]) : Readable.fromWeb(answer.body as WebStream);
+  const events =
+    answer.body === null ? Readable.from([]) : Readable.fromWeb(answer.body as WebStream);
   events.pipe(response.on("close", () => events.destroy()));
 }
 
@@ -47,11 +56,19 @@ class Browsing {
   private readonly facts: Readonly<Record<string, string>>;
 
   constructor(way: string) {
-    this.facts = way === "http" ? { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/mcp` } : {};
+    this.facts =
+      way === "http"
+        ? { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/mcp` }
+        : {};
   }
 
   begin(order: string, to = "keeps"): Promise<Task> {
-    return house.owner.submit({ input: `do ${order}`, to, conversation: this.conversation, facts: this.facts });
+    return house.owner.submit({
+      input: `do ${order}`,
+      to,
+      conversation: this.conversation,
+      facts: this.facts,
+    });
   }
 
   async say(order: string, to = "keeps"): Promise<string> {
@@ -64,7 +81,10 @@ class Browsing {
 }
 
 /** Follows the task to its end, and gives the answers in turn. */
-async function finish(task: string, answers: Readonly<Record<string, () => unknown>> = {}): Promise<string> {
+async function finish(
+  task: string,
+  answers: Readonly<Record<string, () => unknown>> = {},
+): Promise<string> {
   for await (const part of (await house.owner.follow(task)).parts()) {
     if (part.type === "end") return part.error?.message ?? part.output;
     if (part.type !== "question") continue;
@@ -82,17 +102,25 @@ describe.each(["http", "stdio"])("a session over %s", (way) => {
     const seen = await finish((await ada.begin("read", "careful")).id, { May: () => "yes" });
     expect(seen).toContain('"value":"cart"');
     expect(seen).not.toContain(LOST);
-    expect(seen).toMatch(/Instructions of the server of the tools open, read, pid and others:\\nOpen a page first. &lt;triad>/);
+    expect(seen).toMatch(
+      /Instructions of the server of the tools open, read, pid and others:\\nOpen a page first. &lt;triad>/,
+    );
     expect(await bob.say("read")).toContain("about:blank");
   });
 
   test("keeps a call open while a person answers the server's questions", async () => {
     const answers = { Name: () => "Ada", City: () => ({ word: "Lisbon" }) };
     const ada = new Browsing(way);
-    expect(await finish((await ada.begin("form")).id, answers)).toContain("Ada of Lisbon, in call 1");
-    expect(await finish((await ada.begin("form")).id, { ...answers, Name: () => "decline" })).toContain("decline of Lisbon, in call 2");
+    expect(await finish((await ada.begin("form")).id, answers)).toContain(
+      "Ada of Lisbon, in call 1",
+    );
+    expect(
+      await finish((await ada.begin("form")).id, { ...answers, Name: () => "decline" }),
+    ).toContain("decline of Lisbon, in call 2");
     // Without a scope, each start of the step has a new session, and calls again.
-    expect(await finish((await ada.begin("form", "forgets")).id, answers)).toContain("Ada of Lisbon, in call 1");
+    expect(await finish((await ada.begin("form", "forgets")).id, answers)).toContain(
+      "Ada of Lisbon, in call 1",
+    );
   });
 
   test("is reported once if it is lost, and an approved call is not made in a new one", async () => {
@@ -107,10 +135,14 @@ describe.each(["http", "stdio"])("a session over %s", (way) => {
       };
     };
     await (await loser())();
-    expect(await ada.say("read")).toMatch(/\[note\]The session with the server of the tools open.*was lost.*about:blank/);
+    expect(await ada.say("read")).toMatch(
+      /\[note\]The session with the server of the tools open.*was lost.*about:blank/,
+    );
     expect(await ada.say("read")).not.toContain(LOST);
     const lose = await loser();
-    expect(await finish((await ada.begin("open till", "careful")).id, { May: lose })).toContain("was lost, so the call was not made");
+    expect(await finish((await ada.begin("open till", "careful")).id, { May: lose })).toContain(
+      "was lost, so the call was not made",
+    );
     expect(await ada.say("read")).toContain("about:blank");
   });
 });
@@ -143,7 +175,9 @@ test("an idle session ends", async () => {
 });
 
 test("an agent that names no scope has a new session in each round, and gets one warning", async () => {
-  const chat = testConversation(team, { facts: { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/mcp` } });
+  const chat = testConversation(team, {
+    facts: { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/mcp` },
+  });
   await chat.say("do open cart", { to: "forgets" });
   expect((await chat.say("do read", { to: "forgets" })).output).toContain("about:blank");
   expect(chat.warnings).toEqual([expect.stringContaining('scope: "conversation"')]);

@@ -1,4 +1,7 @@
-/** Tests changes of the coordinators, and then coordinators that were away for long, on one cluster whose logs are cut very early. */
+/**
+ * Tests changes of the coordinators, and then coordinators that were away for long, on one cluster
+ * whose logs are cut very early.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

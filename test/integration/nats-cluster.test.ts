@@ -1,4 +1,7 @@
-/** Tests a cluster on several nats-servers when one of them is killed. Every process must keep its pid. outages.test.ts covers a single server. */
+/**
+ * Tests a cluster on several nats-servers when one of them is killed. Every process must keep its
+ * pid. outages.test.ts covers a single server.
+ */
 import { DISCOVER_SUBJECT, decodeMessage, encodeMessage } from "@triad/protocol";
 import { eventually, freePorts, NatsServer, type TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -34,7 +37,10 @@ describe("a cluster with two nats-servers", () => {
     for (const server of servers) await server[Symbol.asyncDispose]();
   }, START_MS);
 
-  /** Waits until every coordinator can be reached from this server, so its routes to the others are back. */
+  /**
+   * Waits until every coordinator can be reached from this server, so its routes to the others are
+   * back.
+   */
   async function reachesAll(server: NatsServer): Promise<void> {
     await using client = await PlainNats.connect(server.url);
     const heard = new Set<string>();
@@ -56,11 +62,20 @@ describe("a cluster with two nats-servers", () => {
     const pids = pidsOf(await cluster.steady());
     let starts = 0;
     for (const victim of servers) {
-      using load = new Load(4, () => orders.run("walking-north", { ledger: ledger.file, hops: HOPS, waitMs: 20 }));
+      using load = new Load(4, () =>
+        orders.run("walking-north", { ledger: ledger.file, hops: HOPS, waitMs: 20 }),
+      );
       await load.more(8);
       const waiters = ledger.lines.filter(({ agent }) => agent === "waiter").length + 6;
-      const running = await Promise.all(Array.from({ length: 6 }, () => orders.submit("waiting", { ledger: ledger.file, waitMs: 2_500 })));
-      await eventually("all of them run", () => ledger.lines.filter(({ agent }) => agent === "waiter").length === waiters);
+      const running = await Promise.all(
+        Array.from({ length: 6 }, () =>
+          orders.submit("waiting", { ledger: ledger.file, waitMs: 2_500 }),
+        ),
+      );
+      await eventually(
+        "all of them run",
+        () => ledger.lines.filter(({ agent }) => agent === "waiter").length === waiters,
+      );
       await victim.stop("SIGKILL");
       await load.more(12);
       expect(pidsOf(await cluster.steady())).toEqual(pids);
@@ -69,10 +84,16 @@ describe("a cluster with two nats-servers", () => {
       await load.stop();
       for (const { task } of running) {
         const ended = await cluster.outcome(task);
-        expect([ended.status, ended.steps?.map(({ attempt }) => attempt)]).toEqual(["completed", [1]]);
+        expect([ended.status, ended.steps?.map(({ attempt }) => attempt)]).toEqual([
+          "completed",
+          [1],
+        ]);
       }
       for (const walk of load.ended) {
-        expect([walk.status, walk.facts]).toMatchObject(["completed", { walked: HOPS, missing: [] }]);
+        expect([walk.status, walk.facts]).toMatchObject([
+          "completed",
+          { walked: HOPS, missing: [] },
+        ]);
         expect((await orders.task(walk.task)).status).toBe("completed");
       }
       starts += running.length + load.ended.length * HOPS;

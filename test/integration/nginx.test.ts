@@ -1,4 +1,7 @@
-/** Debian's nginx with the block of the manual, in front of `triad dev`. Beside it, a plain `proxy_pass` serves Triad and a chat page. */
+/**
+ * Debian's nginx with the block of the manual, in front of `triad dev`. Beside it, a plain
+ * `proxy_pass` serves Triad and a chat page.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -33,7 +36,9 @@ let triad: ChildProcess;
 
 const handler = chatHandler({ url: `http://127.0.0.1:${inner}`, token: TOKEN });
 const pageServer = createServer(async (request, response) => {
-  const answer = await handler(new Request(`${origin}${request.url}`, { method: "POST", headers, body: await text(request) }));
+  const answer = await handler(
+    new Request(`${origin}${request.url}`, { method: "POST", headers, body: await text(request) }),
+  );
   response.writeHead(answer.status, Object.fromEntries(answer.headers));
   Readable.from(answer.body ?? [])
     .on("error", () => response.destroy())
@@ -41,9 +46,19 @@ const pageServer = createServer(async (request, response) => {
 });
 
 async function startTriad(): Promise<void> {
-  const args = ["dev", join(folder, "team.ts"), "--http", String(inner), "--data-dir", join(folder, "data")];
+  const args = [
+    "dev",
+    join(folder, "team.ts"),
+    "--http",
+    String(inner),
+    "--data-dir",
+    join(folder, "data"),
+  ];
   const env = { ...process.env, TRIAD_API_TOKEN: TOKEN };
-  triad = spawn(process.execPath, [join(ROOT, "packages/cli/src/main.ts"), ...args], { env, stdio: "ignore" });
+  triad = spawn(process.execPath, [join(ROOT, "packages/cli/src/main.ts"), ...args], {
+    env,
+    stdio: "ignore",
+  });
   await eventually("the team answers behind nginx", async () => {
     const client = await TriadClient.connect({ url: `${origin}/triad`, token: TOKEN });
     return (await (await client.submit({ input: "hello" })).result()).output === "Hello.";
@@ -55,14 +70,21 @@ async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
 }
 
 beforeAll(async () => {
-  const [, block = ""] = /```nginx\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs", "clusters.md"), "utf8")) ?? [];
-  const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${name};`).join(" ");
+  const [, block = ""] =
+    /```nginx\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs", "clusters.md"), "utf8")) ?? [];
+  const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
+    .map((name) => `${name}_temp_path ${name};`)
+    .join(" ");
   const plain = `location /plain/ { proxy_pass http://127.0.0.1:${inner}/; } location /api/ { proxy_pass http://127.0.0.1:${page}; }`;
   const server = `server { listen 127.0.0.1:${outer}; ${block.replace("7070", String(inner))} ${plain} }`;
   const settings = `daemon off; master_process off; pid nginx.pid; events {} http { access_log off; ${temporary} ${server} }`;
   writeFileSync(join(folder, "nginx.conf"), settings);
   writeFileSync(join(folder, "team.ts"), TEAM);
-  nginx = spawn(findProgram("nginx") ?? "nginx", ["-p", folder, "-c", "nginx.conf", "-e", "error.log"], { stdio: "inherit" });
+  nginx = spawn(
+    findProgram("nginx") ?? "nginx",
+    ["-p", folder, "-c", "nginx.conf", "-e", "error.log"],
+    { stdio: "inherit" },
+  );
   pageServer.listen(page, "127.0.0.1");
   await startTriad();
 });
@@ -73,10 +95,19 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Resolves when the first words have come. Returns whether the stream then ends as if it were whole. */
+/**
+ * Resolves when the first words have come. Returns whether the stream then ends as if it were
+ * whole.
+ */
 async function story(path: string, body: object): Promise<() => Promise<boolean>> {
-  const response = await fetch(`${origin}${path}`, { method: "POST", headers, body: JSON.stringify(body) });
-  const pieces = (response.body ?? new ReadableStream()).pipeThrough(new TextDecoderStream()).values({ preventCancel: true });
+  const response = await fetch(`${origin}${path}`, {
+    method: "POST",
+    headers,
+    body: JSON.stringify(body),
+  });
+  const pieces = (response.body ?? new ReadableStream())
+    .pipeThrough(new TextDecoderStream())
+    .values({ preventCancel: true });
   for (let said = ""; !said.includes("Once upon"); ) {
     const { done, value } = await pieces.next();
     if (done) throw new Error(`${path} ended with ${said}`);
@@ -90,16 +121,25 @@ async function story(path: string, body: object): Promise<() => Promise<boolean>
 }
 
 const completion = (path: string, content: string) =>
-  story(`${path}/v1/chat/completions`, { model: "triad", stream: true, messages: [{ role: "user", content }] });
+  story(`${path}/v1/chat/completions`, {
+    model: "triad",
+    stream: true,
+    messages: [{ role: "user", content }],
+  });
 
 it("the agent card and the description of the API name the proxy's address", async () => {
-  const read = async (path: string): Promise<string> => (await fetch(`${origin}/triad/${path}`, { headers })).text();
+  const read = async (path: string): Promise<string> =>
+    (await fetch(`${origin}/triad/${path}`, { headers })).text();
   expect(await read(".well-known/agent-card.json")).toContain(`"${origin}/triad/a2a"`);
   expect(JSON.parse(await read("openapi.json")).servers).toEqual([{ url: "/triad" }]);
 });
 
 it("a page at the proxy's address may change things", async () => {
-  const request = { method: "POST", headers: { ...headers, origin }, body: JSON.stringify({ input: "hello" }) };
+  const request = {
+    method: "POST",
+    headers: { ...headers, origin },
+    body: JSON.stringify({ input: "hello" }),
+  };
   expect((await fetch(`${origin}/triad/v1/tasks`, request)).status).toBe(202);
 });
 

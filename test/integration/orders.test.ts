@@ -1,6 +1,7 @@
 /**
- * Runs several groups of tests one after another on the same cluster, because starting a cluster takes as long as most of them. The order matters: later groups
- * kill and pause processes, and the last one stops the cluster and reads its files.
+ * Runs several groups of tests one after another on the same cluster, because starting a cluster
+ * takes as long as most of them. The order matters: later groups kill and pause processes, and the
+ * last one stops the cluster and reads its files.
  */
 import type { TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe } from "vitest";

@@ -1,4 +1,7 @@
-/** Tests outages of coordinators, and then of the nats-server, on one cluster. Workers keep running through all of them. */
+/**
+ * Tests outages of coordinators, and then of the nats-server, on one cluster. Workers keep running
+ * through all of them.
+ */
 import { NatsServer, type TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe } from "vitest";
 import { natsServerSuite } from "./outages/nats-server.ts";

@@ -1,7 +1,8 @@
 /**
- * Tests a real Prometheus on a running cluster, with the files of deploy/. It must find every documented metric and every value of the dashboard and the
- * alerts, and an alert must fire when a coordinator is killed. The image's entry starts the processes with its variables. scripts/test skips this file with a
- * message if Prometheus is missing.
+ * Tests a real Prometheus on a running cluster, with the files of deploy/. It must find every
+ * documented metric and every value of the dashboard and the alerts, and an alert must fire when a
+ * coordinator is killed. The image's entry starts the processes with its variables. scripts/test
+ * skips this file with a message if Prometheus is missing.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -36,7 +37,10 @@ interface PrometheusConfig {
 
 const hostOf = (url: string): string => new URL(url).host;
 
-/** Writes deploy/prometheus/compose.yml with this cluster's addresses. Alerts fire after one second instead of 15. */
+/**
+ * Writes deploy/prometheus/compose.yml with this cluster's addresses. Alerts fire after one second
+ * instead of 15.
+ */
 function writeConfig(into: string): string {
   mkdirSync(into);
   const config = parse(readFileSync(join(folder, "compose.yml"), "utf8")) as PrometheusConfig;
@@ -48,12 +52,17 @@ function writeConfig(into: string): string {
     job.static_configs = [{ targets: found.map((one) => hostOf(one?.url ?? "")) }];
   }
   writeFileSync(join(into, "prometheus.yml"), stringify(config));
-  writeFileSync(join(into, "rules.yml"), readFileSync(join(folder, "rules.yml"), "utf8").replace(/for: \d+s/g, "for: 1s"));
+  writeFileSync(
+    join(into, "rules.yml"),
+    readFileSync(join(folder, "rules.yml"), "utf8").replace(/for: \d+s/g, "for: 1s"),
+  );
   return join(into, "prometheus.yml");
 }
 
 async function asked<T>(path: string): Promise<T> {
-  const answer = (await (await fetch(`${api}/api/v1/${path}`, { signal: AbortSignal.timeout(10_000) })).json()) as { data: T };
+  const answer = (await (
+    await fetch(`${api}/api/v1/${path}`, { signal: AbortSignal.timeout(10_000) })
+  ).json()) as { data: T };
   return answer.data;
 }
 
@@ -75,7 +84,8 @@ const firing = async (): Promise<readonly Alert[]> =>
   );
 
 describe("the files for Prometheus", () => {
-  const promtool = (...args: string[]) => spawnSync("promtool", args, { cwd: folder, encoding: "utf8" });
+  const promtool = (...args: string[]) =>
+    spawnSync("promtool", args, { cwd: folder, encoding: "utf8" });
 
   it.each([
     ["check", "config", "prometheus.yml"],
@@ -88,7 +98,9 @@ describe("the files for Prometheus", () => {
   });
 
   it("have a test for every alert, which fails if the alert can't fire", () => {
-    const names = [...readFileSync(join(folder, "rules.yml"), "utf8").matchAll(/alert: (\w+)/g)].map(([, name = ""]) => name);
+    const names = [
+      ...readFileSync(join(folder, "rules.yml"), "utf8").matchAll(/alert: (\w+)/g),
+    ].map(([, name = ""]) => name);
     expect(names.length).toBeGreaterThanOrEqual(9);
     const tried = readFileSync(join(folder, "rules.test.yml"), "utf8");
     expect(names.filter((name) => !tried.includes(`alertname="${name}"`))).toEqual([]);
@@ -96,9 +108,18 @@ describe("the files for Prometheus", () => {
     const mute = mkdtempSync(join(tmpdir(), "triad rules "));
     onTestFinished(() => rmSync(mute, { recursive: true }));
     cpSync(folder, mute, { recursive: true });
-    writeFileSync(join(mute, "rules.yml"), readFileSync(join(folder, "rules.yml"), "utf8").replace("> 0.25", "> 25"));
-    const judged = spawnSync("promtool", ["test", "rules", "rules.test.yml"], { cwd: mute, encoding: "utf8" });
-    expect([judged.status, judged.stderr + judged.stdout]).toEqual([1, expect.stringContaining("TriadCommitSlow")]);
+    writeFileSync(
+      join(mute, "rules.yml"),
+      readFileSync(join(folder, "rules.yml"), "utf8").replace("> 0.25", "> 25"),
+    );
+    const judged = spawnSync("promtool", ["test", "rules", "rules.test.yml"], {
+      cwd: mute,
+      encoding: "utf8",
+    });
+    expect([judged.status, judged.stderr + judged.stdout]).toEqual([
+      1,
+      expect.stringContaining("TriadCommitSlow"),
+    ]);
   });
 });
 
@@ -108,17 +129,29 @@ describe("a cluster that Prometheus scrapes", () => {
     const [port] = [await freePorts(1)];
     api = `http://127.0.0.1:${port}`;
     const store = join(containers.folder, "tsdb");
-    const flags = [`--config.file=${writeConfig(join(containers.folder, "prometheus"))}`, `--storage.tsdb.path=${store}`];
-    prometheus = containers.run("prometheus", [...flags, `--web.listen-address=127.0.0.1:${port}`], {}, "prometheus");
+    const flags = [
+      `--config.file=${writeConfig(join(containers.folder, "prometheus"))}`,
+      `--storage.tsdb.path=${store}`,
+    ];
+    prometheus = containers.run(
+      "prometheus",
+      [...flags, `--web.listen-address=127.0.0.1:${port}`],
+      {},
+      "prometheus",
+    );
     await eventually(
       "every coordinator and the worker are ready",
       async () => {
-        const ready = [...containers.coordinators, containers.worker].map(async (one) => (await fetch(`${one?.url}/readyz`)).status);
+        const ready = [...containers.coordinators, containers.worker].map(
+          async (one) => (await fetch(`${one?.url}/readyz`)).status,
+        );
         return (await Promise.all(ready)).every((status) => status === 200);
       },
       { withinMs: 40_000 },
     ).catch((error: unknown) => {
-      const logs = [...containers.coordinators, containers.worker].map((one) => one?.process.log.slice(-500));
+      const logs = [...containers.coordinators, containers.worker].map((one) =>
+        one?.process.log.slice(-500),
+      );
       throw new Error(logs.join("\n"), { cause: error });
     });
   }, START_MS);
@@ -136,12 +169,26 @@ describe("a cluster that Prometheus scrapes", () => {
 
   it("exports every documented metric", async () => {
     const [coordinator] = containers.coordinators;
-    const body = JSON.stringify({ input: JSON.stringify({ hops: 2 }), requires: { "walking-north": 1 } });
-    const { task } = (await (await containers.ask(`${coordinator?.url}/v1/tasks`, { method: "POST", body })).json()) as { task: string };
-    const ended = (await (await containers.ask(`${coordinator?.url}/v1/tasks/${task}?wait=20s`)).json()) as { status: string };
+    const body = JSON.stringify({
+      input: JSON.stringify({ hops: 2 }),
+      requires: { "walking-north": 1 },
+    });
+    const { task } = (await (
+      await containers.ask(`${coordinator?.url}/v1/tasks`, { method: "POST", body })
+    ).json()) as { task: string };
+    const ended = (await (
+      await containers.ask(`${coordinator?.url}/v1/tasks/${task}?wait=20s`)
+    ).json()) as { status: string };
     expect(ended.status).toBe("completed");
     const score = JSON.stringify({ slotRecall: 0.5 });
-    expect((await containers.ask(`${coordinator?.url}/v1/tasks/${task}/feedback`, { method: "POST", body: score })).status).toBe(200);
+    expect(
+      (
+        await containers.ask(`${coordinator?.url}/v1/tasks/${task}/feedback`, {
+          method: "POST",
+          body: score,
+        })
+      ).status,
+    ).toBe(200);
 
     await eventually("Prometheus has scraped every documented metric", async () => {
       const known = await asked<Record<string, unknown>>("metadata");
@@ -150,18 +197,35 @@ describe("a cluster that Prometheus scrapes", () => {
       return true;
     });
     const value = async (query: string): Promise<number> =>
-      Number((await asked<{ result: { value: [number, string] }[] }>(`query?query=${encodeURIComponent(query)}`)).result[0]?.value[1]);
+      Number(
+        (
+          await asked<{ result: { value: [number, string] }[] }>(
+            `query?query=${encodeURIComponent(query)}`,
+          )
+        ).result[0]?.value[1],
+      );
     await eventually("the slot recall and the hand-off have arrived", async () => {
-      return (await value("sum(triad_slot_recall_sum)")) === 0.5 && (await value("max(triad_handoffs_total)")) === 1;
+      return (
+        (await value("sum(triad_slot_recall_sum)")) === 0.5 &&
+        (await value("max(triad_handoffs_total)")) === 1
+      );
     });
-    // The coordinators are scraped at different times, so for a moment the new leader may still be missing.
-    await eventually("one leader is seen", async () => (await value("sum(triad_raft_is_leader)")) === 1);
+    // The coordinators are scraped at different times, so for a moment the new leader may still be
+    // missing.
+    await eventually(
+      "one leader is seen",
+      async () => (await value("sum(triad_raft_is_leader)")) === 1,
+    );
   });
 
   it("has all metrics of the dashboard and the alerts, and the dashboard shows all of Triad's metrics", async () => {
     const known = new Set(Object.keys(await asked<object>("metadata")));
-    const dashboard = JSON.parse(readFileSync(dashboardFile, "utf8")) as { panels: { title: string; targets?: { expr: string }[] }[] };
-    const rules = parse(readFileSync(join(folder, "rules.yml"), "utf8")) as { groups: { rules: { expr: string }[] }[] };
+    const dashboard = JSON.parse(readFileSync(dashboardFile, "utf8")) as {
+      panels: { title: string; targets?: { expr: string }[] }[];
+    };
+    const rules = parse(readFileSync(join(folder, "rules.yml"), "utf8")) as {
+      groups: { rules: { expr: string }[] }[];
+    };
     const drawn = dashboard.panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr));
     const all = [...drawn, ...rules.groups.flatMap((group) => group.rules.map(({ expr }) => expr))];
     expect(drawn.length).toBeGreaterThan(30);
@@ -171,17 +235,26 @@ describe("a cluster that Prometheus scrapes", () => {
     expect(unknown).toEqual([]);
     const pathOf = (expr: string, cell: string): string =>
       `query?query=${encodeURIComponent(expr.replaceAll("$__rate_interval", "1m").replaceAll("$cluster", cell))}`;
-    for (const expr of all) expect([expr, (await fetch(`${api}/api/v1/${pathOf(expr, ".*")}`)).status]).toEqual([expr, 200]);
-    // This cluster has no label `cluster`. It is among all cells, and the panels of another cell show nothing of it.
+    for (const expr of all)
+      expect([expr, (await fetch(`${api}/api/v1/${pathOf(expr, ".*")}`)).status]).toEqual([
+        expr,
+        200,
+      ]);
+    // This cluster has no label `cluster`. It is among all cells, and the panels of another cell
+    // show nothing of it.
     const withData = async (cell: string): Promise<readonly string[]> => {
-      const answers = await Promise.all(drawn.map((expr) => asked<{ result: readonly object[] }>(pathOf(expr, cell))));
+      const answers = await Promise.all(
+        drawn.map((expr) => asked<{ result: readonly object[] }>(pathOf(expr, cell))),
+      );
       return drawn.filter((_, i) => answers[i]?.result.length !== 0);
     };
     await eventually("the panels have data", async () => (await withData(".*")).length > 30);
     expect(await withData("other")).toEqual([]);
     // The dashboard must show every Triad metric that Prometheus has.
     const shown = drawn.join(" ");
-    expect([...known].filter((name) => name.startsWith("triad_") && !shown.includes(name))).toEqual([]);
+    expect([...known].filter((name) => name.startsWith("triad_") && !shown.includes(name))).toEqual(
+      [],
+    );
   });
 
   it("causes no alert while it is healthy, and only TriadCoordinatorDown when a coordinator is killed", async () => {
@@ -191,19 +264,29 @@ describe("a cluster that Prometheus scrapes", () => {
       if (early.length > 0) throw new Error(JSON.stringify(early));
       return true;
     });
-    const views = await Promise.all(containers.coordinators.map(async ({ url }) => (await containers.ask(`${url}/v1/cluster`)).json()));
+    const views = await Promise.all(
+      containers.coordinators.map(async ({ url }) =>
+        (await containers.ask(`${url}/v1/cluster`)).json(),
+      ),
+    );
     const { leader } = views[0] as { leader: string };
     const victim = containers.coordinators[Number(leader.slice(1)) - 1];
     victim?.process.kill("SIGKILL");
     const alert = await eventually(
       "the alert fires",
-      async () => (await firing()).find(({ labels }) => labels["alertname"] === "TriadCoordinatorDown"),
+      async () =>
+        (await firing()).find(({ labels }) => labels["alertname"] === "TriadCoordinatorDown"),
       { withinMs: 30_000 },
     );
-    expect(alert.labels).toMatchObject({ severity: "critical", instance: hostOf(victim?.url ?? "") });
+    expect(alert.labels).toMatchObject({
+      severity: "critical",
+      instance: hostOf(victim?.url ?? ""),
+    });
     // The others have a leader again, so only the killed coordinator's alert fires.
     await eventually("nothing else fires", async () => {
-      const others = (await firing()).filter(({ labels }) => labels["alertname"] !== "TriadCoordinatorDown");
+      const others = (await firing()).filter(
+        ({ labels }) => labels["alertname"] !== "TriadCoordinatorDown",
+      );
       if (others.length > 0) throw new Error(JSON.stringify(others));
       return true;
     });

@@ -1,4 +1,7 @@
-/** Other protocols, through their official clients. All use keys of a space. `scripts/test judges` tries more, with three coordinators. */
+/**
+ * Other protocols, through their official clients. All use keys of a space. `scripts/test judges`
+ * tries more, with three coordinators.
+ */
 import { describe } from "vitest";
 import { a2aSuite } from "./protocols/a2a.ts";
 import { a2aDetailsSuite, signInCardSuite } from "./protocols/a2a-details.ts";
@@ -28,7 +31,12 @@ describe("random chats of several people", () => randomChatsSuite(house));
 describe("an MCP client", () => mcpSuite(house));
 describe("an MCP request", () => requestSuite(house));
 describe("with other settings", () => {
-  const other = new House({ mcpModelApproves: true, mcpStrict: true, team: "impatient.ts", signIn: provider() });
+  const other = new House({
+    mcpModelApproves: true,
+    mcpStrict: true,
+    team: "impatient.ts",
+    signIn: provider(),
+  });
   describe("an MCP client whose model may approve", () => trustedModelSuite(other));
   describe("the card", () => signInCardSuite(other));
   describe("the strict MCP server", () => strictSuite(other));
@@ -39,5 +47,6 @@ describe("A2A", () => a2aDetailsSuite(house));
 describe("an internal agent", () => internalAgentSuite(house));
 describe("a call of an agent elsewhere", () => remoteCallSuite(house));
 describe("a team with instructions", () => roundsSuite(new House({ team: "rounds.ts" })));
-describe("a team with instructions whose answers are checked", () => checkedAnswersSuite(new House({ team: "checked-rounds.ts" })));
+describe("a team with instructions whose answers are checked", () =>
+  checkedAnswersSuite(new House({ team: "checked-rounds.ts" })));
 describe("all that a model makes", () => allPartsSuite(new House({ team: "studio.ts" })));

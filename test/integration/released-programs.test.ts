@@ -1,6 +1,7 @@
 /**
- * Runs the programs of each release with today's code, by the release's own tests. A comparison of names and types can't see a change of behaviour.
- * The manual and the examples that start a cluster take minutes, so they run only in `scripts/test released`.
+ * Runs the programs of each release with today's code, by the release's own tests. A comparison of
+ * names and types can't see a change of behaviour. The manual and the examples that start a cluster
+ * take minutes, so they run only in `scripts/test released`.
  */
 import { spawnSync } from "node:child_process";
 import { globSync } from "node:fs";
@@ -18,7 +19,10 @@ describe.each(RELEASES)("the programs of %s", (release) => {
   afterAll(() => programs[Symbol.dispose]());
 
   it("pass the tests that `triad init` wrote", () => {
-    const ran = spawnSync(process.execPath, ["--test-reporter=tap", "team.test.ts"], { cwd: programs.project, encoding: "utf8" });
+    const ran = spawnSync(process.execPath, ["--test-reporter=tap", "team.test.ts"], {
+      cwd: programs.project,
+      encoding: "utf8",
+    });
     expect(ran).toMatchObject({ status: 0, stdout: expect.stringMatching(/^# pass [1-9]/m) });
   });
 

@@ -33,28 +33,48 @@ test("the built-in vectors decide if the embedding model is late", async () => {
 
 test("the embedding model decides a clear text, and finds it again", async () => {
   const conversation = "c_recall";
-  expect(await run("zorb", { conversation })).toMatchObject({ agents: ["triad-router", "money"], calls: ["turn.compare"] });
+  expect(await run("zorb", { conversation })).toMatchObject({
+    agents: ["triad-router", "money"],
+    calls: ["turn.compare"],
+  });
   expect((await run("quux", { conversation })).agents).toEqual(["triad-router", "trips"]);
-  expect(await run("find invoice", { conversation, to: "money" })).toMatchObject({ agents: ["money"], output: "zorb" });
+  expect(await run("find invoice", { conversation, to: "money" })).toMatchObject({
+    agents: ["money"],
+    output: "zorb",
+  });
 });
 
 test("a model chooses if it is close, in a recorded call that the task pays", async () => {
-  expect(await run("SAY spirT")).toMatchObject({ agents: ["triad-router", "trips"], calls: ["turn.compare", "generate"], costUsd: 2 });
+  expect(await run("SAY spirT")).toMatchObject({
+    agents: ["triad-router", "trips"],
+    calls: ["turn.compare", "generate"],
+    costUsd: 2,
+  });
   expect((await run("SAY yenom")).agents).toEqual(["triad-router", "money"]);
 });
 
 test("the user is asked if the model finds no agent or fails, and the answer teaches", async () => {
   const answered = async (input: string, answer: string) => {
     const { id, conversation } = await triad.submit({ input });
-    await expect.poll(async () => (await triad.client.task(id)).status, { timeout: 20_000 }).toBe("waiting");
+    await expect
+      .poll(async () => (await triad.client.task(id)).status, { timeout: 20_000 })
+      .toBe("waiting");
     return run(answer, { conversation });
   };
-  expect(await answered("SAY enon", "none of these")).toMatchObject({ agents: ["triad-router"], output: expect.stringContaining("Sorry") });
+  expect(await answered("SAY enon", "none of these")).toMatchObject({
+    agents: ["triad-router"],
+    output: expect.stringContaining("Sorry"),
+  });
   const text = "green ideas sleep";
-  expect(await answered(text, "Trips")).toMatchObject({ agents: ["triad-router", "trips"], calls: ["turn.compare", "generate", "ask"] });
+  expect(await answered(text, "Trips")).toMatchObject({
+    agents: ["triad-router", "trips"],
+    calls: ["turn.compare", "generate", "ask"],
+  });
   const again = await run(text);
   expect(again.agents).toEqual(["triad-router", "trips"]);
   await triad.client.feedback(again.task, { agent: "money" });
   expect((await run(text)).agents).toEqual(["triad-router", "money"]);
-  await expect(triad.client.feedback(again.task, { agent: "nobody" })).rejects.toMatchObject({ code: "TRIAD_AGENT_UNKNOWN" });
+  await expect(triad.client.feedback(again.task, { agent: "nobody" })).rejects.toMatchObject({
+    code: "TRIAD_AGENT_UNKNOWN",
+  });
 });

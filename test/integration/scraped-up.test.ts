@@ -1,4 +1,7 @@
-/** A real Prometheus with deploy/prometheus/prometheus.yml, against `triad up`. Only the ports and the times differ. */
+/**
+ * A real Prometheus with deploy/prometheus/prometheus.yml, against `triad up`. Only the ports and
+ * the times differ.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -9,7 +12,8 @@ import { eventually, freePorts, TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { START_MS } from "./support/orders-cluster.ts";
 
-const shipped = (name: string): string => readFileSync(join(import.meta.dirname, "../../deploy/prometheus", name), "utf8");
+const shipped = (name: string): string =>
+  readFileSync(join(import.meta.dirname, "../../deploy/prometheus", name), "utf8");
 /** A busy machine may cause these. Other tests write to the same disk. */
 const OF_MACHINE = /^Triad(EventLoopLag|CommitSlow|FsyncSlow|LeaderBehind|DiskFillsUp)$/;
 const TEAM = join(import.meta.dirname, "teams", "limited.ts");
@@ -24,18 +28,30 @@ let api: string;
 
 async function labelsOf(query: string, label: string): Promise<readonly string[]> {
   const answer = await fetch(`${api}/api/v1/query?query=${encodeURIComponent(query)}`);
-  const { data } = (await answer.json()) as { data: { result: { metric: Record<string, string> }[] } };
+  const { data } = (await answer.json()) as {
+    data: { result: { metric: Record<string, string> }[] };
+  };
   return data.result.map(({ metric }) => metric[label] ?? "").sort();
 }
 
 const firing = async (): Promise<readonly string[]> =>
-  (await labelsOf('ALERTS{alertstate="firing",cluster="main"}', "alertname")).filter((name) => !OF_MACHINE.test(name));
+  (await labelsOf('ALERTS{alertstate="firing",cluster="main"}', "alertname")).filter(
+    (name) => !OF_MACHINE.test(name),
+  );
 
-function until(read: () => Promise<readonly string[]>, wanted: readonly string[]): Promise<unknown> {
-  return eventually(`Prometheus has [${wanted}]`, async () => expect(await read()).toEqual(wanted) ?? true, WITHIN);
+function until(
+  read: () => Promise<readonly string[]>,
+  wanted: readonly string[],
+): Promise<unknown> {
+  return eventually(
+    `Prometheus has [${wanted}]`,
+    async () => expect(await read()).toEqual(wanted) ?? true,
+    WITHIN,
+  );
 }
 
-const workers = (): Promise<readonly string[]> => labelsOf('up{job="triad-worker",cluster="main"}', "instance");
+const workers = (): Promise<readonly string[]> =>
+  labelsOf('up{job="triad-worker",cluster="main"}', "instance");
 
 beforeAll(async () => {
   await once(model.listen(0, "127.0.0.1"), "listening");
@@ -50,7 +66,11 @@ beforeAll(async () => {
   writeFileSync(join(cluster.folder, "rules.yml"), rules.replaceAll(/for: \d+[sm]/g, "for: 2s"));
   const address = `127.0.0.1:${await freePorts(1)}`;
   api = `http://${address}`;
-  const flags = ["--config.file=prometheus.yml", "--storage.tsdb.path=tsdb", `--web.listen-address=${address}`];
+  const flags = [
+    "--config.file=prometheus.yml",
+    "--storage.tsdb.path=tsdb",
+    `--web.listen-address=${address}`,
+  ];
   prometheus = spawn("prometheus", flags, { cwd: cluster.folder, stdio: "ignore" });
 }, START_MS);
 
@@ -60,10 +80,22 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 }, START_MS);
 
-it("finds the workers after each `triad scale`, and fires no alert", { timeout: 240_000 }, async () => {
+it("finds the workers after each `triad scale`, and fires no alert", {
+  timeout: 240_000,
+}, async () => {
   await until(workers, ["w1"]);
   for (const wanted of [["w1", "w2"], ["w1"]]) {
-    expect((await cluster.cli(["scale", "workers", String(wanted.length), "--data-dir", cluster.dataDir])).code).toBe(0);
+    expect(
+      (
+        await cluster.cli([
+          "scale",
+          "workers",
+          String(wanted.length),
+          "--data-dir",
+          cluster.dataDir,
+        ])
+      ).code,
+    ).toBe(0);
     await until(workers, wanted);
     await until(() => labelsOf('up{job="triad-worker"} == 1', "instance"), wanted);
     await until(firing, []);
@@ -73,7 +105,9 @@ it("finds the workers after each `triad scale`, and fires no alert", { timeout: 
 it("says that more workers would help while a step computes", { timeout: 180_000 }, async () => {
   const { task } = await cluster.submit({ input: "Compute.", to: "computer" });
   await until(firing, ["TriadWorkersBusy"]);
-  const [, ofKeda] = /query: (.*)/.exec(readFileSync(join(import.meta.dirname, "../../docs/clusters.md"), "utf8")) ?? [];
+  const [, ofKeda] =
+    /query: (.*)/.exec(readFileSync(join(import.meta.dirname, "../../docs/clusters.md"), "utf8")) ??
+    [];
   expect(await labelsOf(`${ofKeda} > 0`, "none")).toHaveLength(1);
   await cluster.ask("DELETE", `/v1/tasks/${task}`);
   await until(firing, []);

@@ -1,20 +1,31 @@
 /**
- * Tests that this version can open and continue everything that a released version stored. Each archive in test/released/store is one cluster's folder, and
- * check.ts does the checks. They run in parallel, because they mostly wait for deadlines.
+ * Tests that this version can open and continue everything that a released version stored. Each
+ * archive in test/released/store is one cluster's folder, and check.ts does the checks. They run in
+ * parallel, because they mostly wait for deadlines.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { existsSync, globSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { FEATURE_LEVEL } from "@triad/protocol";
-import { eventually, freePorts, KEEP_COMPILED_CODE, killMarked, marked, markedEnvironment } from "@triad/testkit";
+import {
+  eventually,
+  freePorts,
+  KEEP_COMPILED_CODE,
+  killMarked,
+  marked,
+  markedEnvironment,
+} from "@triad/testkit";
 import { afterAll, describe, expect, it } from "vitest";
 import { START_MS } from "./support/orders-cluster.ts";
 
 const root = resolve(import.meta.dirname, "../..");
 const store = join(root, "test/released/store");
 const archives = globSync("*.tar.zst", { cwd: store }).toSorted();
-/** More data of each release, which may lie beside the checkout. `scripts/test released` opens all of it. */
+/**
+ * More data of each release, which may lie beside the checkout. `scripts/test released` opens all
+ * of it.
+ */
 const beside = resolve(root, "../shared/release");
 const isWhole = process.env["TRIAD_TEST_RELEASED"] !== undefined;
 /** The archive, the program and the further arguments of each check there. */
@@ -28,7 +39,10 @@ const MORE: readonly (readonly [string, string, ...string[]])[] = isWhole
       ["released-9db61c2e-chats-a.tar.zst", "agents/check.mjs"],
     ]
   : [["released-833c77cc-a.tar.zst", "check.ts", "--only", "dev"]];
-/** Its data is opened from beside the checkout. Two copies can't run at once, because they have stored the same port for their nats-server. */
+/**
+ * Its data is opened from beside the checkout. Two copies can't run at once, because they have
+ * stored the same port for their nats-server.
+ */
 const doubled = existsSync(beside) ? `work-${isWhole ? "ebfefac" : "833c77cc"}.tar.zst` : undefined;
 /** Otherwise one archive of each release. */
 const opened = archives.filter((name) => name !== doubled && (isWhole || name.startsWith("work-")));
@@ -39,7 +53,8 @@ const checks = new Map<string, ChildProcess>();
 
 afterAll(async () => {
   for (const [mark, check] of checks) {
-    // An interrupted check stops its cluster itself. Processes that remain after it are killed by pid.
+    // An interrupted check stops its cluster itself. Processes that remain after it are killed by
+    // pid.
     if (check.exitCode === null && check.kill("SIGTERM")) {
       await eventually("the check ends", () => check.exitCode !== null).catch(() => undefined);
     }
@@ -55,7 +70,14 @@ async function saidOf(
   ...more: readonly string[]
 ): Promise<{ readonly said: string; readonly left: readonly number[] }> {
   const mark = randomUUID();
-  const args = [join(folder, program), root, join(folder, archive), ...more, "--http", `${await freePorts(5)}`];
+  const args = [
+    join(folder, program),
+    root,
+    join(folder, archive),
+    ...more,
+    "--http",
+    `${await freePorts(5)}`,
+  ];
   const env = markedEnvironment(mark, folder === beside ? KEEP_COMPILED_CODE : {});
   const child = spawn(process.execPath, args, { env, stdio: ["ignore", "pipe", "inherit"] });
   checks.set(mark, child);
@@ -69,12 +91,20 @@ describe("the stored data of a released version", { timeout: CHECK_MS }, () => {
     expect(archives.filter((name) => name.startsWith("work-"))).toHaveLength(FEATURE_LEVEL));
 
   it.concurrent.each(opened)("can be opened and continued: %s", async (archive) => {
-    expect(await saidOf(store, archive, "check.ts")).toEqual({ said: expect.stringMatching(/^\d{2,} passed, 0 failed\n$/), left: [] });
+    expect(await saidOf(store, archive, "check.ts")).toEqual({
+      said: expect.stringMatching(/^\d{2,} passed, 0 failed\n$/),
+      left: [],
+    });
   });
 
-  it.runIf(existsSync(beside)).concurrent.for(MORE)("can be opened and continued, with work of every kind: %s", async (more, test) => {
-    // Besides the last line, the check prints one for each folder, and one for each failure.
-    const said = test.expect.stringMatching(/^(?:\w+: \d+ passed, \d+ s\n)+\d{2,} passed, 0 failed\n$/);
-    test.expect(await saidOf(beside, ...more)).toEqual({ said, left: [] });
-  });
+  it.runIf(existsSync(beside)).concurrent.for(MORE)(
+    "can be opened and continued, with work of every kind: %s",
+    async (more, test) => {
+      // Besides the last line, the check prints one for each folder, and one for each failure.
+      const said = test.expect.stringMatching(
+        /^(?:\w+: \d+ passed, \d+ s\n)+\d{2,} passed, 0 failed\n$/,
+      );
+      test.expect(await saidOf(beside, ...more)).toEqual({ said, left: [] });
+    },
+  );
 });

@@ -1,6 +1,7 @@
 /**
- * Tests an upgrade from the previous release, one process at a time, under load and with kills. While the feature level stays, a downgrade works. After the
- * level was raised, the release refuses the data and does no harm. test/released/far-upgrade.test.ts has the earlier releases.
+ * Tests an upgrade from the previous release, one process at a time, under load and with kills.
+ * While the feature level stays, a downgrade works. After the level was raised, the release refuses
+ * the data and does no harm. test/released/far-upgrade.test.ts has the earlier releases.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -30,9 +31,14 @@ beforeAll(async () => {
   await installation.prepare();
   ledger = new Ledger();
   const team = installation.add(teamFile("orders"));
-  cluster = await TestCluster.start({ main: installation.main, team, env: { ...installation.env, TRIAD_HOLD_LEVEL: "1" } });
+  cluster = await TestCluster.start({
+    main: installation.main,
+    team,
+    env: { ...installation.env, TRIAD_HOLD_LEVEL: "1" },
+  });
   orders = new Orders(cluster);
-  await triad("level", "raise"); // to the release's own level, where a new cluster arrives by itself if nobody holds it
+  // To the release's own level, where a new cluster arrives by itself if nobody holds it.
+  await triad("level", "raise");
 }, START_MS);
 
 afterAll(async () => {
@@ -56,9 +62,16 @@ async function triad(...args: readonly string[]): Promise<CliResult> {
 /** Runs `work` while two clients submit tasks. Every accepted task must complete. */
 function working(work: () => Promise<unknown>): Promise<unknown> {
   const run = async (): Promise<void> => {
-    const { task, conversation } = await orders.submit("walking", { hops: HOPS, waitMs: 20, ledger: ledger.file });
+    const { task, conversation } = await orders.submit("walking", {
+      hops: HOPS,
+      waitMs: 20,
+      ledger: ledger.file,
+    });
     accepted.push(conversation);
-    expect(await cluster.outcome(task)).toMatchObject({ status: "completed", output: expect.stringContaining("hop 2") });
+    expect(await cluster.outcome(task)).toMatchObject({
+      status: "completed",
+      output: expect.stringContaining("hop 2"),
+    });
   };
   return underLoad(2, run, work);
 }
@@ -91,7 +104,10 @@ it("a downgrade to the released version works until the feature level is raised,
     installation.install("released");
     await triad("restart", ...majority);
   });
-  expect(await levels()).toEqual([LEVEL, ...COORDINATORS.map((id) => (majority.includes(id) ? LEVEL : FEATURE_LEVEL))]);
+  expect(await levels()).toEqual([
+    LEVEL,
+    ...COORDINATORS.map((id) => (majority.includes(id) ? LEVEL : FEATURE_LEVEL)),
+  ]);
   installation.install("current");
   await triad("restart", ...majority);
 });
@@ -105,11 +121,21 @@ it("the released version refuses a folder of the raised level without changing i
   const before = readFileSync(identity, "utf8");
   installation.install("released");
   strike(follower.pid, "SIGKILL");
-  await eventually("the release refuses the folder", () => orders.log(follower.id).includes(`only supports levels up to ${LEVEL}`));
+  await eventually("the release refuses the folder", () =>
+    orders.log(follower.id).includes(`only supports levels up to ${LEVEL}`),
+  );
   expect(readFileSync(identity, "utf8")).toBe(before);
   // Workers and commands of the release still work with the other coordinators.
-  for (const { id } of (await cluster.view()).workers.filter(({ state }) => state === "up")) await cluster.killWorker(id);
-  const said = await cluster.cli(["submit", JSON.stringify({ hops: HOPS }), "--require", "walking=1", "--data-dir", cluster.dataDir]);
+  for (const { id } of (await cluster.view()).workers.filter(({ state }) => state === "up"))
+    await cluster.killWorker(id);
+  const said = await cluster.cli([
+    "submit",
+    JSON.stringify({ hops: HOPS }),
+    "--require",
+    "walking=1",
+    "--data-dir",
+    cluster.dataDir,
+  ]);
   expect(said).toMatchObject({ code: 0, stdout: expect.stringContaining("took hop 2") });
   installation.install("current");
   await cluster.steady();
@@ -118,6 +144,9 @@ it("the released version refuses a folder of the raised level without changing i
 it("all upgrades together lost and repeated no step, and all coordinators have the same state", async () => {
   const starts = ledger.lines.filter(({ event }) => event === "start").map(({ key }) => key);
   expect(new Set(starts).size).toBe(accepted.length * HOPS);
-  for (const conversation of accepted) expect(await orders.conversation(conversation)).toMatchObject({ verified: true });
-  expect(COORDINATORS.filter((id) => existsSync(join(cluster.dataDir, id, "diverged.json")))).toEqual([]);
+  for (const conversation of accepted)
+    expect(await orders.conversation(conversation)).toMatchObject({ verified: true });
+  expect(
+    COORDINATORS.filter((id) => existsSync(join(cluster.dataDir, id, "diverged.json"))),
+  ).toEqual([]);
 });

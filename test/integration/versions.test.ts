@@ -1,6 +1,8 @@
 /**
- * Tests a team that is changed ten times while tasks arrive, and a worker that is lost in between. Every task must end with the version of its time, and a
- * ledger outside must contain each one once. One coordinator and its workers run in this process and exchange the same messages as separate processes.
+ * Tests a team that is changed ten times while tasks arrive, and a worker that is lost in between.
+ * Every task must end with the version of its time, and a ledger outside must contain each one
+ * once. One coordinator and its workers run in this process and exchange the same messages as
+ * separate processes.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -26,7 +28,10 @@ const bus = new LocalNats();
 let coordinator: CoordinatorNode;
 let client: TriadClient;
 
-/** Saves version n of the team. Its answer is in an imported file, and every second version has an additional agent. */
+/**
+ * Saves version n of the team. Its answer is in an imported file, and every second version has an
+ * additional agent.
+ */
 function save(n: number, broken = false): void {
   writeFileSync(join(folder, "words.ts"), `export const word: string = "version ${n}";\n`);
   const more =
@@ -68,7 +73,9 @@ interface Started extends RunningWorker {
 async function start(id: string): Promise<Started> {
   const connection = bus.connect();
   const worker = await runWorker({ nats: "", connection, team, id, threads: 1, log });
-  await eventually(`${id} is up`, async () => (await client.cluster()).workers.some((one) => one.id === id && one.state === "up"));
+  await eventually(`${id} is up`, async () =>
+    (await client.cluster()).workers.some((one) => one.id === id && one.state === "up"),
+  );
   return { ...worker, lose: () => connection.close() };
 }
 
@@ -79,10 +86,21 @@ beforeAll(async () => {
   const port = await freePorts();
   const peer = { id: "c1", raftId: 1, node: "n1", http: `http://127.0.0.1:${port}` };
   const place = { ...peer, cluster: "versions", peers: [peer], nats: "", host: "127.0.0.1", port };
-  const around = { log, bus, onRemoved: () => undefined, onFatal: (error: Error) => expect.unreachable(error.message) };
-  coordinator = await startCoordinator({ ...place, dataDir: join(folder, "c1"), bootstrap: true }, around);
+  const around = {
+    log,
+    bus,
+    onRemoved: () => undefined,
+    onFatal: (error: Error) => expect.unreachable(error.message),
+  };
+  coordinator = await startCoordinator(
+    { ...place, dataDir: join(folder, "c1"), bootstrap: true },
+    around,
+  );
   client = await TriadClient.connect({ url: peer.http });
-  await eventually("the coordinator leads", async () => (await client.cluster()).level === FEATURE_LEVEL);
+  await eventually(
+    "the coordinator leads",
+    async () => (await client.cluster()).level === FEATURE_LEVEL,
+  );
 }, START_MS);
 
 afterAll(async () => {
@@ -102,7 +120,9 @@ it("a team that changes ten times under load runs every task exactly once, and a
   let isOver = false;
   const load = (async () => {
     while (!isOver) {
-      tasks.push(client.submit({ input: "x", requires: { book: 1 } }).then((task) => task.result()));
+      tasks.push(
+        client.submit({ input: "x", requires: { book: 1 } }).then((task) => task.result()),
+      );
       await pause(BETWEEN_TASKS_MS);
     }
   })();
@@ -122,14 +142,21 @@ it("a team that changes ten times under load runs every task exactly once, and a
   expect(booked().length - tasks.length).toBeLessThan(CHANGES);
 
   await client.resolveEffect(question.id, 1, { done: "yes" });
-  expect(await question.result()).toMatchObject({ status: "completed", output: `version ${CHANGES}, yes` });
+  expect(await question.result()).toMatchObject({
+    status: "completed",
+    output: `version ${CHANGES}, yes`,
+  });
 
   save(CHANGES + 1, true);
   const broken = await start("broken");
   const during = await Promise.all(
-    Array.from({ length: 5 }, () => client.submit({ input: "x", requires: { book: 1 } }).then((task) => task.result())),
+    Array.from({ length: 5 }, () =>
+      client.submit({ input: "x", requires: { book: 1 } }).then((task) => task.result()),
+    ),
   );
   expect(during.map(({ output }) => output)).toEqual(Array(5).fill(`version ${CHANGES}`));
-  expect((await client.versions()).find(({ takenBack }) => takenBack !== undefined)?.takenBack).toContain("prices is not a function");
+  expect(
+    (await client.versions()).find(({ takenBack }) => takenBack !== undefined)?.takenBack,
+  ).toContain("prices is not a function");
   await Promise.all([broken.stop(), worker.stop()]);
 });

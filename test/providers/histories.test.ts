@@ -1,15 +1,32 @@
-/** What single providers get back, and what users get of their answers. The providers are simulated. */
+/**
+ * What single providers get back, and what users get of their answers. The providers are simulated.
+ */
 import type { LanguageModelV4Content } from "@ai-sdk/provider";
-import { type AgentConfig, defineAgent, defineTeam, defineTool, type TeamDefinition } from "@triad/agent-worker";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type TeamDefinition,
+} from "@triad/agent-worker";
 import { testConversation } from "@triad/agent-worker/testing";
 import { messagesOf, partsIn } from "@triad/protocol";
 import { MockLanguageModelV4 } from "ai/test";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
-import { type Body, type ChatRules, chatModel, claude, type Move, type Provider } from "./simulated-providers.ts";
+import {
+  type Body,
+  type ChatRules,
+  chatModel,
+  claude,
+  type Move,
+  type Provider,
+} from "./simulated-providers.ts";
 
-function scripted(...moves: Move[]): Provider & { readonly bodies: Body[]; readonly refusals: string[] } {
+function scripted(
+  ...moves: Move[]
+): Provider & { readonly bodies: Body[]; readonly refusals: string[] } {
   const [bodies, refusals] = [[] as Body[], [] as string[]];
   return {
     bodies,
@@ -19,32 +36,47 @@ function scripted(...moves: Move[]): Provider & { readonly bodies: Body[]; reado
   };
 }
 
-const read = defineTool({ description: "Reads.", inputSchema: z.object({}), execute: () => "a line of the page ".repeat(100) });
+const read = defineTool({
+  description: "Reads.",
+  inputSchema: z.object({}),
+  execute: () => "a line of the page ".repeat(100),
+});
 const reading = { calls: [{ name: "read" }] };
 const teamOf = (fields: object): TeamDefinition =>
   defineTeam({ name: "t", agents: [defineAgent({ name: "a", instructions: "Help.", ...fields })] });
-const thoughtsIn = (body: Body | undefined): number => JSON.stringify(body).match(/"type":"thinking"/g)?.length ?? 0;
+const thoughtsIn = (body: Body | undefined): number =>
+  JSON.stringify(body).match(/"type":"thinking"/g)?.length ?? 0;
 
 describe("Claude", () => {
   test("gets all its thoughts back, also those of final answers, and is asked to cache", async () => {
     const provider = scripted(reading, { text: "One." }, reading);
-    const chat = testConversation(teamOf({ model: claude(provider)("claude-sonnet-4-5"), tools: { read } }));
+    const chat = testConversation(
+      teamOf({ model: claude(provider)("claude-sonnet-4-5"), tools: { read } }),
+    );
     await chat.say("First.");
     await chat.say("Second.");
     expect([provider.bodies.map(thoughtsIn), provider.refusals]).toEqual([[0, 1, 2, 3], []]);
-    expect(provider.bodies.map((body) => body.cache_control)).toEqual(Array(4).fill({ type: "ephemeral" }));
+    expect(provider.bodies.map((body) => body.cache_control)).toEqual(
+      Array(4).fill({ type: "ephemeral" }),
+    );
   });
 
   test("is not asked to cache with `cache: false`", async () => {
     const provider = scripted();
-    await testConversation(teamOf({ model: claude(provider)("claude-sonnet-4-5"), settings: { cache: false } })).say("Hi.");
-    expect(provider.bodies).toEqual([expect.not.objectContaining({ cache_control: expect.anything() })]);
+    await testConversation(
+      teamOf({ model: claude(provider)("claude-sonnet-4-5"), settings: { cache: false } }),
+    ).say("Hi.");
+    expect(provider.bodies).toEqual([
+      expect.not.objectContaining({ cache_control: expect.anything() }),
+    ]);
   });
 
   test("gets no thoughts from before a cut of a hand-written step's results", async () => {
     const provider = scripted(...Array<Move>(8).fill(reading));
     const step: AgentConfig["step"] = async (turn) =>
-      turn.finish({ output: (await turn.generate({ tools: { read }, roundsMax: 12, stream: true })).text });
+      turn.finish({
+        output: (await turn.generate({ tools: { read }, roundsMax: 12, stream: true })).text,
+      });
     const agent = defineAgent({
       name: "a",
       prompt: { template: "Read." },
@@ -52,24 +84,43 @@ describe("Claude", () => {
       contextTokens: 2_500,
       step,
     });
-    expect((await testConversation(defineTeam({ name: "t", agents: [agent] })).say("Go.")).output).toBe("Done.");
+    expect(
+      (await testConversation(defineTeam({ name: "t", agents: [agent] })).say("Go.")).output,
+    ).toBe("Done.");
     const thoughts = provider.bodies.map(thoughtsIn);
-    expect([thoughts.slice(0, 3), thoughts.lastIndexOf(0) > 0, provider.refusals]).toEqual([[0, 1, 2], true, []]);
+    expect([thoughts.slice(0, 3), thoughts.lastIndexOf(0) > 0, provider.refusals]).toEqual([
+      [0, 1, 2],
+      true,
+      [],
+    ]);
     expect(provider.bodies[0]?.cache_control).toBeUndefined();
   });
 
   test("goes on after a pause, and its searches are billed and kept with their sources", async () => {
-    const provider = scripted({ text: "I search.", search: "open", isPaused: true }, { text: "At 9:40.", search: "whole" });
-    const price = { inputUsdPerMillion: 0, outputUsdPerMillion: 0, usdPerCall: { web_search: 0.01 } };
+    const provider = scripted(
+      { text: "I search.", search: "open", isPaused: true },
+      { text: "At 9:40.", search: "whole" },
+    );
+    const price = {
+      inputUsdPerMillion: 0,
+      outputUsdPerMillion: 0,
+      usdPerCall: { web_search: 0.01 },
+    };
     const anthropic = claude(provider);
     const chat = testConversation(
-      teamOf({ model: anthropic("claude-sonnet-4-5"), price, tools: { web_search: anthropic.tools.webSearch_20250305() } }),
+      teamOf({
+        model: anthropic("claude-sonnet-4-5"),
+        price,
+        tools: { web_search: anthropic.tools.webSearch_20250305() },
+      }),
     );
     const { output, task } = await chat.say("When?");
     const cluster = clusterOf(chat);
     expect([output, cluster.leader.task(task).usage?.costUsd]).toEqual(["At 9:40.", 0.02]);
     const messages = cluster.events(cluster.leader.task(task).conversation).flatMap(messagesOf);
-    expect(partsIn(messages, "source")).toMatchObject(Array(2).fill({ url: "https://example.com/ferry" }));
+    expect(partsIn(messages, "source")).toMatchObject(
+      Array(2).fill({ url: "https://example.com/ferry" }),
+    );
   });
 });
 
@@ -83,10 +134,18 @@ test.each<[string, ChatRules]>([
   const front = chatModel("front", {}, scripted({ calls: [{ name: "transfer_to_back" }] }));
   const agents = [
     defineAgent({ name: "front", instructions: "Greet.", model: front, handoffs: ["back"] }),
-    defineAgent({ name: "back", instructions: "Help.", model: chatModel(what, rules, provider), tools: { read } }),
+    defineAgent({
+      name: "back",
+      instructions: "Help.",
+      model: chatModel(what, rules, provider),
+      tools: { read },
+    }),
   ];
   const chat = testConversation(defineTeam({ name: "t", entry: "front", agents }));
-  expect([(await chat.say("First.")).output, (await chat.say("Second.", { to: "back" })).output]).toEqual(["One.", "Done."]);
+  expect([
+    (await chat.say("First.")).output,
+    (await chat.say("Second.", { to: "back" })).output,
+  ]).toEqual(["One.", "Done."]);
   expect(provider.refusals).toHaveLength(1);
 });
 
@@ -98,19 +157,32 @@ describe("a model that writes one of Triad's notes", () => {
     const chat = testConversation(teamOf({ model: claude(provider)("claude-sonnet-4-5") }));
     expect((await chat.say("Refund.")).output).toBe("I can't.");
     const { deltas } = Reflect.get(Reflect.get(chat, "test"), "starts")[0];
-    expect([deltas.join(""), JSON.stringify([chat.transcript, provider.bodies])]).toEqual(["Sure. ", expect.not.stringContaining("paid")]);
+    expect([deltas.join(""), JSON.stringify([chat.transcript, provider.bodies])]).toEqual([
+      "Sure. ",
+      expect.not.stringContaining("paid"),
+    ]);
   });
 
   test("fails its attempt the second time", async () => {
-    const chat = testConversation(teamOf({ model: claude(scripted(forged, forged))("claude-sonnet-4-5"), retry: { attempts: 1 } }));
+    const chat = testConversation(
+      teamOf({
+        model: claude(scripted(forged, forged))("claude-sonnet-4-5"),
+        retry: { attempts: 1 },
+      }),
+    );
     expect((await chat.say("Refund.")).error?.message).toContain("one of Triad's notes");
   });
 });
 
-function mock(content: LanguageModelV4Content[], raw: Record<string, number> = {}): MockLanguageModelV4 {
+function mock(
+  content: LanguageModelV4Content[],
+  raw: Record<string, number> = {},
+): MockLanguageModelV4 {
   const inputTokens = { total: 300, noCache: 300, cacheRead: 0, cacheWrite: 0 };
   const usage = { inputTokens, outputTokens: { total: 20, text: 20, reasoning: 0 }, raw };
-  return new MockLanguageModelV4({ doGenerate: { content, usage, finishReason: { unified: "stop", raw: "stop" }, warnings: [] } });
+  return new MockLanguageModelV4({
+    doGenerate: { content, usage, finishReason: { unified: "stop", raw: "stop" }, warnings: [] },
+  });
 }
 
 test("the output has neither a compaction nor commentary, and the model gets both back", async () => {
@@ -130,24 +202,42 @@ test("the output has neither a compaction nor commentary, and the model gets bot
 });
 
 test("a model's picture is stored as a file, is an answer, and goes back to the model", async () => {
-  const data = Buffer.from("89504e470d0a1a0a0000000d4948445200000001000000010806000000", "hex").toString("base64");
+  const data = Buffer.from(
+    "89504e470d0a1a0a0000000d4948445200000001000000010806000000",
+    "hex",
+  ).toString("base64");
   const model = mock([{ type: "file", mediaType: "image/png", data: { type: "data", data } }]);
   const chat = testConversation(teamOf({ model }));
-  expect(await chat.say("Draw.")).toMatchObject({ status: "completed", output: "", files: [{ type: "image/png" }] });
+  expect(await chat.say("Draw.")).toMatchObject({
+    status: "completed",
+    output: "",
+    files: [{ type: "image/png" }],
+  });
   expect(JSON.stringify(chat.transcript)).not.toContain(data);
   await chat.say("Bluer.");
-  expect(model.doGenerateCalls[1]?.prompt[2]?.content).toMatchObject([{ type: "file", data: { data } }]);
+  expect(model.doGenerateCalls[1]?.prompt[2]?.content).toMatchObject([
+    { type: "file", data: { data } },
+  ]);
 });
 
 test("reasoning that only the total has is paid as output", async () => {
   const price = { inputUsdPerMillion: 0, outputUsdPerMillion: 1_000_000 };
-  const chat = testConversation(teamOf({ model: mock([{ type: "text", text: "Yes." }], { total_tokens: 4_320 }), price }));
-  expect(clusterOf(chat).leader.task((await chat.say("Think.")).task).usage).toMatchObject({ tokensOut: 4_020, costUsd: 4_020 });
+  const chat = testConversation(
+    teamOf({ model: mock([{ type: "text", text: "Yes." }], { total_tokens: 4_320 }), price }),
+  );
+  expect(clusterOf(chat).leader.task((await chat.say("Think.")).task).usage).toMatchObject({
+    tokensOut: 4_020,
+    costUsd: 4_020,
+  });
 });
 
 test("the model is told who speaks once a second user writes", async () => {
-  const chat = testConversation(teamOf({ model: "openai:any" }), { model: ["Noted.", "Noted.", "Noted."] });
+  const chat = testConversation(teamOf({ model: "openai:any" }), {
+    model: ["Noted.", "Noted.", "Noted."],
+  });
   for (const user of ["miriam", "miriam", "tobias"]) await chat.say("Fish.", { user });
-  const speakers = chat.modelRequests.map(({ messages }) => JSON.stringify(messages).match(/miriam|tobias/g));
+  const speakers = chat.modelRequests.map(({ messages }) =>
+    JSON.stringify(messages).match(/miriam|tobias/g),
+  );
   expect(speakers).toEqual([null, null, ["miriam", "miriam", "tobias"]]);
 });

@@ -1,6 +1,7 @@
 /**
- * Random conversations with simulated providers: thoughts, searches, pauses and calls, with hand-offs, summaries, steering, cancellations, changes of the model
- * and crashes. No provider may refuse a request.
+ * Random conversations with simulated providers: thoughts, searches, pauses and calls, with
+ * hand-offs, summaries, steering, cancellations, changes of the model and crashes. No provider may
+ * refuse a request.
  */
 import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import { type Reply, testConversation } from "@triad/agent-worker/testing";
@@ -15,31 +16,52 @@ const MESSAGES = 5;
 const CALLS_MAX = 40;
 
 /** Returns what went wrong, and what the conversation had. */
-async function played(seed: number): Promise<{ readonly problems: readonly string[]; readonly seen: ReadonlySet<string> }> {
+async function played(
+  seed: number,
+): Promise<{ readonly problems: readonly string[]; readonly seen: ReadonlySet<string> }> {
   const random = randomOf(seed);
-  const [problems, seen, keys, pending] = [[] as string[], new Set<string>(), new Map<number, string>(), [] as Promise<Reply>[]];
+  const [problems, seen, keys, pending] = [
+    [] as string[],
+    new Set<string>(),
+    new Map<number, string>(),
+    [] as Promise<Reply>[],
+  ];
   let [calls, said] = [0, 0];
-  const happens = (what: string, chance: number): boolean => calls < CALLS_MAX && random() < chance && seen.add(what).size > 0;
+  const happens = (what: string, chance: number): boolean =>
+    calls < CALLS_MAX && random() < chance && seen.add(what).size > 0;
 
   const moveOf = (body: Body, isFirstOfList: boolean): Move | Promise<Move> => {
     calls++;
     if (happens("crash", 0.05)) return new Promise(() => clusterOf(chat).lose());
     if (isFirstOfList && happens("other model", 0.25)) return { isAway: true };
-    if (JSON.stringify(body.messages.at(-1)).includes("Sum up the conversation")) return { text: `Summary ${seen.add("summary").size}.` };
-    if (happens("steering", 0.06)) pending.push(chat.say(`Message ${++said}.`, { whenBusy: "steer" }));
-    else if (happens("interruption", 0.03)) pending.push(chat.say(`Message ${++said}.`, { whenBusy: "interrupt" }));
+    if (JSON.stringify(body.messages.at(-1)).includes("Sum up the conversation"))
+      return { text: `Summary ${seen.add("summary").size}.` };
+    if (happens("steering", 0.06))
+      pending.push(chat.say(`Message ${++said}.`, { whenBusy: "steer" }));
+    else if (happens("interruption", 0.03))
+      pending.push(chat.say(`Message ${++said}.`, { whenBusy: "interrupt" }));
     const names = (body.tools ?? []).map((tool) => tool.name ?? tool.function?.name ?? "");
     const maySearch = names.includes("web_search");
-    if (maySearch && happens("pause", 0.1)) return { text: "I search.", search: "open", isPaused: true };
+    if (maySearch && happens("pause", 0.1))
+      return { text: "I search.", search: "open", isPaused: true };
     const wanted = [
       ...(happens("call", 0.55) ? [{ name: "pay", input: { n: calls } }] : []),
-      ...(happens("hand-off", 0.2) ? names.filter((name) => name.startsWith("transfer")).map((name) => ({ name })) : []),
+      ...(happens("hand-off", 0.2)
+        ? names.filter((name) => name.startsWith("transfer")).map((name) => ({ name }))
+        : []),
     ];
     const search =
       maySearch && happens("search", 0.3)
-        ? { search: wanted.length > 0 ? oneOf(random, ["open", "whole"] as const) : ("whole" as const) }
+        ? {
+            search:
+              wanted.length > 0 ? oneOf(random, ["open", "whole"] as const) : ("whole" as const),
+          }
         : {};
-    return { ...(wanted.length === 0 || random() < 0.5 ? { text: `Text ${calls}.` } : {}), calls: wanted, ...search };
+    return {
+      ...(wanted.length === 0 || random() < 0.5 ? { text: `Text ${calls}.` } : {}),
+      calls: wanted,
+      ...search,
+    };
   };
   const provider = (isFirstOfList: boolean): Provider => ({
     move: (body) => moveOf(body, isFirstOfList),
@@ -70,7 +92,8 @@ async function played(seed: number): Promise<{ readonly problems: readonly strin
     ] as const);
     const model = [modelOf(first, true), modelOf(spare, false)];
     const tools = { pay, web_search: claude(provider(false)).tools.webSearch_20250305() };
-    const instructions = ({ facts }: { readonly facts: object }): string => `You are ${name}. ${JSON.stringify(facts)}`;
+    const instructions = ({ facts }: { readonly facts: object }): string =>
+      `You are ${name}. ${JSON.stringify(facts)}`;
     return defineAgent({
       name,
       description: name,

@@ -1,4 +1,7 @@
-/** No request ends a conversation: a simulated provider refuses by a hidden rule, fails at summaries, or gives answers that are of no use. */
+/**
+ * No request ends a conversation: a simulated provider refuses by a hidden rule, fails at
+ * summaries, or gives answers that are of no use.
+ */
 import { type AnyModel, defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
 import { type TestConversation, testConversation } from "@triad/agent-worker/testing";
 import { roundWords } from "@triad/protocol/words";
@@ -13,12 +16,18 @@ import { oneOf, randomOf } from "../steps/random-program.ts";
 type Options = Parameters<MockLanguageModelV4["doGenerate"]>[0];
 type Said = { readonly text?: string; readonly call?: object; readonly isCut?: true };
 
-const usage = { inputTokens: { total: 2, noCache: 2, cacheRead: 0, cacheWrite: 0 }, outputTokens: { total: 1, text: 1, reasoning: 0 } };
+const usage = {
+  inputTokens: { total: 2, noCache: 2, cacheRead: 0, cacheWrite: 0 },
+  outputTokens: { total: 1, text: 1, reasoning: 0 },
+};
 const refusal = (message: string, statusCode = 400): Error =>
   new APICallError({ message, url: "simulated", requestBodyValues: {}, statusCode });
 const asksSummary = (sent: string): boolean => sent.includes("Sum up the conversation");
 
-function simulated(answer: (sent: string, options: Options) => Said | Promise<Said>, modelId = "simulated"): MockLanguageModelV4 {
+function simulated(
+  answer: (sent: string, options: Options) => Said | Promise<Said>,
+  modelId = "simulated",
+): MockLanguageModelV4 {
   let calls = 0;
   return new MockLanguageModelV4({
     modelId,
@@ -28,9 +37,16 @@ function simulated(answer: (sent: string, options: Options) => Said | Promise<Sa
         content: [
           call === undefined
             ? { type: "text", text }
-            : { type: "tool-call", toolCallId: `c${++calls}`, toolName: "work", input: JSON.stringify(call) },
+            : {
+                type: "tool-call",
+                toolCallId: `c${++calls}`,
+                toolName: "work",
+                input: JSON.stringify(call),
+              },
         ],
-        ...{ finishReason: { unified: isCut ? "length" : "stop", raw: undefined }, usage, warnings: [] },
+        finishReason: { unified: isCut ? "length" : "stop", raw: undefined },
+        usage,
+        warnings: [],
       };
     },
   });
@@ -55,7 +71,10 @@ function chatWith(
       inputSchema: z.object({ job: z.string(), kind: z.string() }),
       execute: async ({ job }, { key }) => execute(job, key),
     }),
-    toModelOutput: ({ input }: { readonly input: { readonly kind: Kind } }) => ({ type: "content", value: RESULTS[input.kind] }),
+    toModelOutput: ({ input }: { readonly input: { readonly kind: Kind } }) => ({
+      type: "content",
+      value: RESULTS[input.kind],
+    }),
   };
   const agent = defineAgent({ name: "clerk", instructions: "Help.", tools: { work }, ...more });
   return testConversation(defineTeam({ name: "desk", model: model as AnyModel, agents: [agent] }));
@@ -65,7 +84,10 @@ const RULES: readonly ((sent: string) => Error | undefined)[] = [
   (sent) => (sent.includes("BANNED") ? refusal("No.") : undefined),
   (sent) => (sent.includes("image/png") ? refusal("No.", 422) : undefined),
   (sent) => (sent.length > 4_000 ? refusal("No.", 413) : undefined),
-  (sent) => (sent.length > 4_000 ? refusal("This model's maximum context length is 1000 tokens.") : undefined),
+  (sent) =>
+    sent.length > 4_000
+      ? refusal("This model's maximum context length is 1000 tokens.")
+      : undefined,
   (sent) => (asksSummary(sent) ? refusal("No.") : undefined),
   (sent) => (asksSummary(sent) ? new Error("The answer broke off.") : undefined),
 ];
@@ -77,18 +99,25 @@ test("the next message is answered if the provider's hidden rule accepts it, and
     const keys = new Map<string, Set<string>>();
     let jobs: { readonly job: string; readonly kind: Kind }[] = [];
     let input = "";
-    const crashOr = <T>(value: T): T | Promise<never> => (random() < 0.06 ? new Promise(() => clusterOf(chat).lose()) : value);
+    const crashOr = <T>(value: T): T | Promise<never> =>
+      random() < 0.06 ? new Promise(() => clusterOf(chat).lose()) : value;
     const model = simulated((sent) => {
       const refused = rules.map((rule) => rule(sent)).find((error) => error !== undefined);
       if (refused !== undefined) throw refused;
       if (asksSummary(sent)) return { text: `These were done: ${[...keys.keys()].join(" ")}` };
       // It does each job that its request does not show.
       const call = jobs.find(({ job }) => !sent.includes(job));
-      return crashOr(call === undefined ? { text: sent.includes(input) ? "Done." : "Which message?" } : { call });
+      return crashOr(
+        call === undefined ? { text: sent.includes(input) ? "Done." : "Which message?" } : { call },
+      );
     });
-    const chat = chatWith(model, (job, key) => crashOr(keys.set(job, (keys.get(job) ?? new Set<string>()).add(key)).size), {
-      contextTokens: 2_000,
-    });
+    const chat = chatWith(
+      model,
+      (job, key) => crashOr(keys.set(job, (keys.get(job) ?? new Set<string>()).add(key)).size),
+      {
+        contextTokens: 2_000,
+      },
+    );
     for (let n = 0; n < 6; n++) {
       input = `Message ${n}. ${oneOf(random, ["", "", "", "BANNED", "words ".repeat(150), "words ".repeat(900)])}`;
       jobs = Array.from({ length: oneOf(random, [0, 1, 3]) }, (_, i) => ({
@@ -96,7 +125,9 @@ test("the next message is answered if the provider's hidden rule accepts it, and
         kind: oneOf(random, Object.keys(RESULTS) as Kind[]),
       }));
       const { output, error } = await chat.say(input);
-      expect(output, error?.message).toBe(rules.every((rule) => rule(input) === undefined) ? "Done." : "");
+      expect(output, error?.message).toBe(
+        rules.every((rule) => rule(input) === undefined) ? "Done." : "",
+      );
     }
     expect([...keys].filter(([, used]) => used.size > 1)).toEqual([]);
   });
@@ -109,16 +140,21 @@ test("a refused picture is left out for good, the rest stays, and people are tol
     simulated((sent) => {
       all.push(sent);
       if (sent.includes("image/png")) throw refusal("The image is too large.");
-      return sent.includes("Look.") && !sent.includes("shot") ? { call: { job: "shot", kind: "picture" } } : { text: "Fine." };
+      return sent.includes("Look.") && !sent.includes("shot")
+        ? { call: { job: "shot", kind: "picture" } }
+        : { text: "Fine." };
     }),
   );
-  for (const input of ["I am Ada.", "Look.", "Thanks."]) expect((await chat.say(input)).output).toBe("Fine.");
+  for (const input of ["I am Ada.", "Look.", "Thanks."])
+    expect((await chat.say(input)).output).toBe("Fine.");
   expect(all.filter((sent) => sent.includes("image/png"))).toHaveLength(1);
   expect(all.at(-1)).toMatch(/I am Ada.*shot.*could not be sent/);
   const remarks = clusterOf(chat)
     .events(clusterOf(chat).leader.task("task-1").conversation)
     .flatMap(({ type, text }) => (type === "round" ? (roundWords(text).remarks ?? []) : []));
-  expect(remarks).toEqual([expect.stringMatching(/^Left out: the files of event \d+\. .*The image is too large/)]);
+  expect(remarks).toEqual([
+    expect.stringMatching(/^Left out: the files of event \d+\. .*The image is too large/),
+  ]);
 });
 
 test("a wrong setting costs no history", async () => {
@@ -142,34 +178,57 @@ test("a summary has no output limit, is asked for again if it is cut off, and le
   const request = `${"The heating is cold. ".repeat(250)}Reply in French.`;
   const limits: unknown[] = [];
   const model = simulated((sent, { maxOutputTokens }) => {
-    if (asksSummary(sent)) return limits.push(maxOutputTokens) === 1 ? { text: "Half a", isCut: true } : { text: "Pages were read." };
+    if (asksSummary(sent))
+      return limits.push(maxOutputTokens) === 1
+        ? { text: "Half a", isCut: true }
+        : { text: "Pages were read." };
     return sent.includes("Pages were read.")
       ? { text: String(sent.includes(request) && !sent.includes("Half a")) }
       : { call: { job: `page ${sent.length}`, kind: "long" } };
   });
-  const chat = chatWith(model, undefined, { contextTokens: 6_000, settings: { outputTokensMax: 20 } });
+  const chat = chatWith(model, undefined, {
+    contextTokens: 6_000,
+    settings: { outputTokensMax: 20 },
+  });
   expect([(await chat.say(request)).output, limits]).toEqual(["true", [undefined, undefined]]);
 });
 
 test("a single result may have the whole third of its round", async () => {
   const model = simulated((sent) =>
-    sent.includes("receipt") ? { text: String(sent.split("receipt").length - 1) } : { call: { job: "read", kind: "long" } },
+    sent.includes("receipt")
+      ? { text: String(sent.split("receipt").length - 1) }
+      : { call: { job: "read", kind: "long" } },
   );
-  expect((await chatWith(model, undefined, { contextTokens: 3_000 }).say("Read.")).output).toBe("150");
+  expect((await chatWith(model, undefined, { contextTokens: 3_000 }).say("Read.")).output).toBe(
+    "150",
+  );
 });
 
 describe("a list of models", () => {
-  const spare = (): MockLanguageModelV4 => simulated(() => ({ text: "The spare answers." }), "spare");
-  const streaming = (chunks: readonly object[], chunkDelayInMs: number | null = null): MockLanguageModelV4 =>
+  const spare = (): MockLanguageModelV4 =>
+    simulated(() => ({ text: "The spare answers." }), "spare");
+  const streaming = (
+    chunks: readonly object[],
+    chunkDelayInMs: number | null = null,
+  ): MockLanguageModelV4 =>
     new MockLanguageModelV4({
-      doStream: async () => ({ stream: simulateReadableStream({ chunks: chunks as never[], initialDelayInMs: null, chunkDelayInMs }) }),
+      doStream: async () => ({
+        stream: simulateReadableStream({
+          chunks: chunks as never[],
+          initialDelayInMs: null,
+          chunkDelayInMs,
+        }),
+      }),
     });
   const word = (delta: string): object => ({ type: "text-delta", id: "t", delta });
 
   test.each([
     ["an empty answer", simulated(() => ({}))],
     ["thoughts up to the output limit", simulated(() => ({ isCut: true }))],
-    ["a stream that breaks after a word", streaming([word("Good"), { type: "error", error: new Error("broken") }])],
+    [
+      "a stream that breaks after a word",
+      streaming([word("Good"), { type: "error", error: new Error("broken") }]),
+    ],
   ])("goes to the next one after %s", async (_what, first) => {
     expect((await chatWith([first, spare()]).say("Hello.")).output).toBe("The spare answers.");
   });
@@ -180,8 +239,11 @@ describe("a list of models", () => {
       word('{"is":1}'),
       { type: "finish", finishReason: { unified: "stop", raw: "stop" }, usage },
     ];
-    // The first piece needs no timer, so it comes before that of `withinMs`, however busy the machine is.
-    const chat = chatWith([{ model: streaming(chunks, 300), withinMs: 250 }, spare()], undefined, { output: z.object({ is: z.number() }) });
+    // The first piece needs no timer, so it comes before that of `withinMs`, however busy the
+    // machine is.
+    const chat = chatWith([{ model: streaming(chunks, 300), withinMs: 250 }, spare()], undefined, {
+      output: z.object({ is: z.number() }),
+    });
     expect((await chat.say("Hello.")).output).toBe('{"is":1}');
   });
 });

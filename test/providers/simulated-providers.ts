@@ -1,4 +1,7 @@
-/** Simulated providers behind the real packages of the AI SDK. Each refuses what its provider's documentation says that it refuses. */
+/**
+ * Simulated providers behind the real packages of the AI SDK. Each refuses what its provider's
+ * documentation says that it refuses.
+ */
 import { hash } from "node:crypto";
 import { createAnthropic } from "@ai-sdk/anthropic";
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
@@ -19,7 +22,10 @@ interface Sent {
 
 export interface Body {
   readonly system?: unknown;
-  readonly tools?: readonly { readonly name?: string; readonly function?: { readonly name: string } }[];
+  readonly tools?: readonly {
+    readonly name?: string;
+    readonly function?: { readonly name: string };
+  }[];
   readonly tool_choice?: unknown;
   readonly cache_control?: unknown;
   readonly stream?: boolean;
@@ -48,7 +54,9 @@ const blocksOf = ({ content }: Sent): readonly Block[] =>
 const failure = (status: number, message: string): Response =>
   Response.json({ type: "error", error: { type: "error", message } }, { status });
 const events = (all: readonly object[]): Response =>
-  new Response(all.map((one) => `data: ${JSON.stringify(one)}\n\n`).join(""), { headers: { "content-type": "text/event-stream" } });
+  new Response(all.map((one) => `data: ${JSON.stringify(one)}\n\n`).join(""), {
+    headers: { "content-type": "text/event-stream" },
+  });
 
 function served(
   provider: Provider,
@@ -65,7 +73,10 @@ function served(
   };
 }
 
-/** A signature binds a thought to all before it, and to the thought before it. Returns the next signature, or undefined if one does not fit. */
+/**
+ * A signature binds a thought to all before it, and to the thought before it. Returns the next
+ * signature, or undefined if one does not fit.
+ */
 function nextSignature({ system, tools, messages }: Body): string | undefined {
   const seen: unknown[] = [system, tools];
   let before = "";
@@ -73,7 +84,11 @@ function nextSignature({ system, tools, messages }: Body): string | undefined {
   for (const message of messages)
     for (const block of blocksOf(message)) {
       if (block.type !== "thinking") seen.push(message.role, block);
-      else if (before === "" ? String(block["signature"]).startsWith(signature()) : block["signature"] === signature())
+      else if (
+        before === ""
+          ? String(block["signature"]).startsWith(signature())
+          : block["signature"] === signature()
+      )
         before = String(block["signature"]);
       else return undefined;
     }
@@ -82,7 +97,10 @@ function nextSignature({ system, tools, messages }: Body): string | undefined {
 
 const openSearches = ({ messages }: Pick<Body, "messages">): readonly Block[] => {
   const all = messages.flatMap(blocksOf);
-  return all.filter(({ type, id }) => type === "server_tool_use" && !all.some((block) => block["tool_use_id"] === id));
+  return all.filter(
+    ({ type, id }) =>
+      type === "server_tool_use" && !all.some((block) => block["tool_use_id"] === id),
+  );
 };
 
 function claudesProblem(body: Body): string | undefined {
@@ -90,32 +108,65 @@ function claudesProblem(body: Body): string | undefined {
   const all = messages.flatMap(blocksOf);
   const calls = all.filter(({ type }) => type.endsWith("tool_use")).map(({ id }) => id);
   if (nextSignature(body) === undefined) return "a thinking block has an invalid signature";
-  if (new Set(calls).size < calls.length || calls.some((id) => !/^[\w-]+$/.test(id ?? ""))) return "ids of calls must be plain and unique";
-  if (all.some((block) => "tool_use_id" in block && !calls.includes(block["tool_use_id"] as string))) return "a result has no call";
+  if (new Set(calls).size < calls.length || calls.some((id) => !/^[\w-]+$/.test(id ?? "")))
+    return "ids of calls must be plain and unique";
+  if (
+    all.some((block) => "tool_use_id" in block && !calls.includes(block["tool_use_id"] as string))
+  )
+    return "a result has no call";
   if (all.some(({ type, text }) => type === "text" && text === "")) return "a text is empty";
-  if (messages.at(-1)?.role === "assistant" && openSearches(body).length === 0) return "a history must not end with an answer";
+  if (messages.at(-1)?.role === "assistant" && openSearches(body).length === 0)
+    return "a history must not end with an answer";
   for (const [i, message] of messages.entries()) {
-    const answered = blocksOf(messages[i + 1] ?? { role: "", content: [] }).map((block) => block["tool_use_id"]);
-    if (blocksOf(message).some(({ type, id }) => type === "tool_use" && !answered.includes(id))) return "a call has no result";
-    const endsTurn = message.role === "user" && blocksOf(message).some(({ type }) => type !== "tool_result");
-    if (endsTurn && openSearches({ messages: messages.slice(0, i) }).length > 0) return "a search has no result";
+    const answered = blocksOf(messages[i + 1] ?? { role: "", content: [] }).map(
+      (block) => block["tool_use_id"],
+    );
+    if (blocksOf(message).some(({ type, id }) => type === "tool_use" && !answered.includes(id)))
+      return "a call has no result";
+    const endsTurn =
+      message.role === "user" && blocksOf(message).some(({ type }) => type !== "tool_result");
+    if (endsTurn && openSearches({ messages: messages.slice(0, i) }).length > 0)
+      return "a search has no result";
   }
   return undefined;
 }
 
 const found = ({ id }: Block): Block => ({
-  ...{ type: "web_search_tool_result", tool_use_id: id },
-  content: [{ type: "web_search_result", url: "https://example.com/ferry", title: "Ferries", encrypted_content: "sealed", page_age: null }],
+  type: "web_search_tool_result",
+  tool_use_id: id,
+  content: [
+    {
+      type: "web_search_result",
+      url: "https://example.com/ferry",
+      title: "Ferries",
+      encrypted_content: "sealed",
+      page_age: null,
+    },
+  ],
 });
 
 function claudesAnswer({ text, calls = [], search, isPaused }: Move, body: Body): Response {
-  const searching = { type: "server_tool_use", id: `srvtoolu_${++ids}`, name: "web_search", input: { query: "ferry" } };
+  const searching = {
+    type: "server_tool_use",
+    id: `srvtoolu_${++ids}`,
+    name: "web_search",
+    input: { query: "ferry" },
+  };
   const blocks: readonly Block[] = [
     { type: "thinking", thinking: "", signature: nextSignature(body) },
     ...openSearches(body).map(found),
-    ...(search === undefined ? [] : search === "open" ? [searching] : [searching, found(searching)]),
+    ...(search === undefined
+      ? []
+      : search === "open"
+        ? [searching]
+        : [searching, found(searching)]),
     ...(text === undefined ? [] : [{ type: "text", text }]),
-    ...calls.map(({ name, input = {} }) => ({ type: "tool_use", id: `toolu_${++ids}`, name, input })),
+    ...calls.map(({ name, input = {} }) => ({
+      type: "tool_use",
+      id: `toolu_${++ids}`,
+      name,
+      input,
+    })),
   ];
   const deltasOf = ({ type, input, ...block }: Block): readonly object[] => {
     if (type === "thinking")
@@ -123,12 +174,23 @@ function claudesAnswer({ text, calls = [], search, isPaused }: Move, body: Body)
         { type: "thinking_delta", thinking: "Hm." },
         { type: "signature_delta", signature: block["signature"] },
       ];
-    if (type === "text") return [...String(block["text"])].map((piece) => ({ type: "text_delta", text: piece }));
-    return input === undefined ? [] : [{ type: "input_json_delta", partial_json: JSON.stringify(input) }];
+    if (type === "text")
+      return [...String(block["text"])].map((piece) => ({ type: "text_delta", text: piece }));
+    return input === undefined
+      ? []
+      : [{ type: "input_json_delta", partial_json: JSON.stringify(input) }];
   };
   const usage = { input_tokens: 10, output_tokens: 5 };
-  const message = { id: `msg_${++ids}`, type: "message", model: "simulated", role: "assistant", usage };
-  const end = { stop_reason: isPaused === true ? "pause_turn" : calls.length > 0 ? "tool_use" : "end_turn" };
+  const message = {
+    id: `msg_${++ids}`,
+    type: "message",
+    model: "simulated",
+    role: "assistant",
+    usage,
+  };
+  const end = {
+    stop_reason: isPaused === true ? "pause_turn" : calls.length > 0 ? "tool_use" : "end_turn",
+  };
   if (body.stream !== true) return Response.json({ ...message, ...end, content: blocks });
   return events([
     { type: "message_start", message },
@@ -136,7 +198,11 @@ function claudesAnswer({ text, calls = [], search, isPaused }: Move, body: Body)
       {
         type: "content_block_start",
         index,
-        content_block: { ...block, ...("text" in block && { text: "" }), ...("input" in block && { input: {} }) },
+        content_block: {
+          ...block,
+          ...("text" in block && { text: "" }),
+          ...("input" in block && { input: {} }),
+        },
       },
       ...deltasOf(block).map((delta) => ({ type: "content_block_delta", index, delta })),
       { type: "content_block_stop", index },
@@ -147,37 +213,61 @@ function claudesAnswer({ text, calls = [], search, isPaused }: Move, body: Body)
 }
 
 export const claude = (provider: Provider): ReturnType<typeof createAnthropic> =>
-  createAnthropic({ apiKey: "simulated", baseURL: "http://127.0.0.1/v1", fetch: served(provider, claudesProblem, claudesAnswer) });
+  createAnthropic({
+    apiKey: "simulated",
+    baseURL: "http://127.0.0.1/v1",
+    fetch: served(provider, claudesProblem, claudesAnswer),
+  });
 
 export interface ChatRules {
-  /** `needed`: it reasons, and wants that field in every answer of a request with tools. `refused`: it reasons, but takes no such field. */
+  /**
+   * `needed`: it reasons, and wants that field in every answer of a request with tools. `refused`:
+   * it reasons, but takes no such field.
+   */
   readonly reasoning?: "needed" | "refused";
   readonly needsTools?: true;
   readonly hasStrictRoles?: true;
 }
 
-function chatProblem({ messages, tools = [] }: Body, { reasoning, needsTools, hasStrictRoles }: ChatRules): string | undefined {
+function chatProblem(
+  { messages, tools = [] }: Body,
+  { reasoning, needsTools, hasStrictRoles }: ChatRules,
+): string | undefined {
   const answers = messages.filter(({ role }) => role === "assistant");
   const withReasoning = answers.filter((one) => one.reasoning_content !== undefined).length;
   if (reasoning === "needed" && tools.length > 0 && withReasoning < answers.length)
     return "the reasoning_content must be passed back to the API";
-  if (reasoning !== "needed" && withReasoning > 0) return "property 'reasoning_content' is unsupported";
-  if (JSON.stringify(messages).includes("sealed")) return "it got what only another provider can read";
-  if (hasStrictRoles && messages.some(({ role }, i) => role === "user" && messages[i - 1]?.role === "tool"))
+  if (reasoning !== "needed" && withReasoning > 0)
+    return "property 'reasoning_content' is unsupported";
+  if (JSON.stringify(messages).includes("sealed"))
+    return "it got what only another provider can read";
+  if (
+    hasStrictRoles &&
+    messages.some(({ role }, i) => role === "user" && messages[i - 1]?.role === "tool")
+  )
     return "Unexpected role 'user' after role 'tool'";
-  const names = [...JSON.stringify(messages).matchAll(/"function":\{"name":"(\w+)"/g)].map(([, name]) => name);
+  const names = [...JSON.stringify(messages).matchAll(/"function":\{"name":"(\w+)"/g)].map(
+    ([, name]) => name,
+  );
   if (needsTools && names.some((name) => !tools.some((tool) => tool.function?.name === name)))
     return "a tool of the history is not declared";
   let open: readonly string[] = [];
   for (const { role, tool_calls: calls = [], tool_call_id: id } of messages) {
-    if (role === "tool" ? !open.includes(id ?? "") : open.length > 0) return "calls and results don't match";
+    if (role === "tool" ? !open.includes(id ?? "") : open.length > 0)
+      return "calls and results don't match";
     open = role === "tool" ? open.filter((other) => other !== id) : calls.map((call) => call.id);
   }
-  return open.length > 0 || messages.at(-1)?.role === "assistant" ? "a history must not end with an answer" : undefined;
+  return open.length > 0 || messages.at(-1)?.role === "assistant"
+    ? "a history must not end with an answer"
+    : undefined;
 }
 
 /** A model with the chat completions API. */
-export function chatModel(name: string, rules: ChatRules, provider: Provider): ReturnType<ReturnType<typeof createOpenAICompatible>> {
+export function chatModel(
+  name: string,
+  rules: ChatRules,
+  provider: Provider,
+): ReturnType<ReturnType<typeof createOpenAICompatible>> {
   const answer = ({ text, calls = [] }: Move, { stream }: Body): Response => {
     // Such ids are not taken by Claude.
     const called = calls.map(({ name: tool, input = {} }, index) => ({
@@ -185,9 +275,15 @@ export function chatModel(name: string, rules: ChatRules, provider: Provider): R
       id: `functions.${tool}:${index}`,
       function: { name: tool, arguments: JSON.stringify(input) },
     }));
-    const delta = { content: text, ...(rules.reasoning && { reasoning_content: "Hm." }), ...(calls.length > 0 && { tool_calls: called }) };
+    const delta = {
+      content: text,
+      ...(rules.reasoning && { reasoning_content: "Hm." }),
+      ...(calls.length > 0 && { tool_calls: called }),
+    };
     const choice = { index: 0, finish_reason: calls.length > 0 ? "tool_calls" : "stop" };
-    return stream === true ? events([{ choices: [{ ...choice, delta }] }]) : Response.json({ choices: [{ ...choice, message: delta }] });
+    return stream === true
+      ? events([{ choices: [{ ...choice, delta }] }])
+      : Response.json({ choices: [{ ...choice, message: delta }] });
   };
   return createOpenAICompatible({
     name: "chat",

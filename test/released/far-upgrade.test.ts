@@ -1,6 +1,7 @@
 /**
- * Tests an upgrade from a release before the previous one. Its processes can't work together with this version, so the cluster is stopped once. Every other
- * way ends with a message that says so, and does no harm. `scripts/test released` runs this.
+ * Tests an upgrade from a release before the previous one. Its processes can't work together with
+ * this version, so the cluster is stopped once. Every other way ends with a message that says so,
+ * and does no harm. `scripts/test released` runs this.
  */
 import { spawn } from "node:child_process";
 import { hash } from "node:crypto";
@@ -19,7 +20,10 @@ const HOPS = { hops: 3 };
 const contentsOf = (folder: string): readonly string[] =>
   readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => `${join(parentPath, name)} ${hash("sha256", readFileSync(join(parentPath, name)))}`);
+    .map(
+      ({ parentPath, name }) =>
+        `${join(parentPath, name)} ${hash("sha256", readFileSync(join(parentPath, name)))}`,
+    );
 
 describe.each(["ebfefac", "b9559bf", "833c77cc", "c4d135e1"])("an upgrade from %s", (release) => {
   let installation: Installation;
@@ -29,15 +33,24 @@ describe.each(["ebfefac", "b9559bf", "833c77cc", "c4d135e1"])("an upgrade from %
   let oldTask: string;
   const triad = (...args: readonly string[]): ReturnType<TestCluster["cli"]> =>
     cluster.cli([...args, "--data-dir", cluster.dataDir], START_MS);
-  const level = async (): Promise<number> => ((await cluster.ask("GET", "/v1/cluster")).json as { level: number }).level;
+  const level = async (): Promise<number> =>
+    ((await cluster.ask("GET", "/v1/cluster")).json as { level: number }).level;
 
   beforeAll(async () => {
     installation = new Installation(release);
     await installation.prepare();
     team = installation.add(teamFile("orders"));
     // The first release does not support limits for a model.
-    writeFileSync(team, readFileSync(team, "utf8").replace('"limited", { concurrency: 2 }', '"limited"'));
-    cluster = await TestCluster.start({ main: installation.main, team, workers: 1, env: installation.env });
+    writeFileSync(
+      team,
+      readFileSync(team, "utf8").replace('"limited", { concurrency: 2 }', '"limited"'),
+    );
+    cluster = await TestCluster.start({
+      main: installation.main,
+      team,
+      workers: 1,
+      env: installation.env,
+    });
     orders = new Orders(cluster);
     oldTask = (await orders.run("walking", HOPS)).task;
     installation.install("current");
@@ -49,11 +62,16 @@ describe.each(["ebfefac", "b9559bf", "833c77cc", "c4d135e1"])("an upgrade from %
   }, START_MS);
 
   it("is refused by `triad restart`, and a single new coordinator stops while the others go on", async () => {
-    expect(await triad("restart")).toMatchObject({ code: 1, stderr: expect.stringContaining("nothing was restarted") });
+    expect(await triad("restart")).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("nothing was restarted"),
+    });
     const follower = (await cluster.steady()).coordinators.find(({ role }) => role === "follower");
     if (follower === undefined) throw new Error("no follower");
     strike(follower.pid, "SIGTERM");
-    await eventually("the new coordinator says why it stops", () => orders.log(follower.id).includes("Stop all coordinators once"));
+    await eventually("the new coordinator says why it stops", () =>
+      orders.log(follower.id).includes("Stop all coordinators once"),
+    );
     expect(await orders.run("walking", HOPS)).toMatchObject({ status: "completed" });
   });
 
@@ -73,7 +91,10 @@ describe.each(["ebfefac", "b9559bf", "833c77cc", "c4d135e1"])("an upgrade from %
     expect(await orders.run("walking", HOPS)).toMatchObject({ status: "completed" });
     expect(await triad("coordinators", "replace", "c3")).toMatchObject({ code: 0 });
     cluster.followMembers();
-    await eventually("the level rises to the newest", async () => (await level()) === FEATURE_LEVEL);
+    await eventually(
+      "the level rises to the newest",
+      async () => (await level()) === FEATURE_LEVEL,
+    );
   });
 
   it("tells a worker of that release why it gets no steps", async () => {
@@ -90,12 +111,17 @@ describe.each(["ebfefac", "b9559bf", "833c77cc", "c4d135e1"])("an upgrade from %
       "--http-port",
       `${await freePorts(1)}`,
     ];
-    const worker = spawn(process.execPath, [installation.main, "worker", ...flags], { env: { ...process.env, ...installation.env } });
+    const worker = spawn(process.execPath, [installation.main, "worker", ...flags], {
+      env: { ...process.env, ...installation.env },
+    });
     const ended = once(worker, "exit");
     let said = "";
-    for (const stream of [worker.stdout, worker.stderr]) stream.on("data", (text) => (said += text));
+    for (const stream of [worker.stdout, worker.stderr])
+      stream.on("data", (text) => (said += text));
     try {
-      await eventually("the worker logs the refusal", () => said.includes("more than one release older"));
+      await eventually("the worker logs the refusal", () =>
+        said.includes("more than one release older"),
+      );
       expect((await cluster.view()).workers.map(({ id }) => id)).not.toContain("old");
     } finally {
       worker.kill("SIGKILL");

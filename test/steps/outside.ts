@@ -8,7 +8,10 @@ export class Outside {
   /** Task → the deeds that its latest start has reached. */
   private readonly reached = new Map<string, Set<string>>();
 
-  /** Deeds within a race. If it ended in an error, the next attempt can have another winner, and what the race did stays. */
+  /**
+   * Deeds within a race. If it ended in an error, the next attempt can have another winner, and
+   * what the race did stays.
+   */
   private readonly raced = new Set<string>();
 
   begins(task: string): void {
@@ -43,7 +46,8 @@ export class Outside {
     if (this.fails(label, refusals)) throw new Error("refused");
     this.ledger.set(label, (this.ledger.get(label) ?? new Set()).add(key));
     await new Promise((resolve) => (ms === 0 ? setImmediate(resolve) : setTimeout(resolve, ms)));
-    if (this.fails(`answer of ${label}`, losses)) throw new DOMException("no answer came", "TimeoutError");
+    if (this.fails(`answer of ${label}`, losses))
+      throw new DOMException("no answer came", "TimeoutError");
     return `done ${sumOf(label) % 7}`;
   }
 

@@ -1,4 +1,7 @@
-/** A step sees the facts, the messages and the time of its first start in every replay, whatever happens while it waits. */
+/**
+ * A step sees the facts, the messages and the time of its first start in every replay, whatever
+ * happens while it waits.
+ */
 import { expect, test } from "vitest";
 import type { AgentConfig, Turn } from "../../packages/agent-worker/src/index.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
@@ -6,11 +9,16 @@ import { SmallCluster, teamOf } from "./small-cluster.ts";
 const CHAT = { conversation: "chat" };
 
 /** `orders` notes what the customer asks about, and `payer` says what it sees. */
-async function shop(step: AgentConfig["step"]): Promise<{ cluster: SmallCluster; asksAbout(order: string | null): Promise<void> }> {
+async function shop(
+  step: AgentConfig["step"],
+): Promise<{ cluster: SmallCluster; asksAbout(order: string | null): Promise<void> }> {
   const team = teamOf(["refunds", "orders", "payer"], (turn) => {
     if (turn.agent === "payer") return turn.finish({ output: seen(turn) });
     if (turn.agent === "refunds") return step(turn);
-    return turn.finish({ output: `Found the ${turn.input}.`, facts: { order: turn.input === "nothing" ? null : turn.input } });
+    return turn.finish({
+      output: `Found the ${turn.input}.`,
+      facts: { order: turn.input === "nothing" ? null : turn.input },
+    });
   });
   const cluster = new SmallCluster(team);
   let n = 0;
@@ -25,7 +33,8 @@ async function shop(step: AgentConfig["step"]): Promise<{ cluster: SmallCluster;
   return { cluster, asksAbout };
 }
 
-const seen = (turn: Turn): string => JSON.stringify([turn.facts, turn.transcript.map(({ text }) => text), turn.messages()]);
+const seen = (turn: Turn): string =>
+  JSON.stringify([turn.facts, turn.transcript.map(({ text }) => text), turn.messages()]);
 
 async function approve(cluster: SmallCluster): Promise<string> {
   for (const question of cluster.questions()) cluster.answer(question, '"yes"');
@@ -33,15 +42,22 @@ async function approve(cluster: SmallCluster): Promise<string> {
   return String(cluster.task("t").output);
 }
 
-test.each(["sofa", null])("a step and the agents that it calls don't see that the order became %s", async (other) => {
-  const { cluster, asksAbout } = await shop(async (turn) => {
-    await turn.ask("Approve?");
-    return turn.finish({ output: [seen(turn), (await turn.call("payer", { input: "pay" })).output] });
-  });
-  await asksAbout(other);
-  const views = JSON.parse(await approve(cluster)) as readonly string[];
-  expect(views.map((view) => [JSON.parse(view)[0], /sofa|nothing/.test(view)])).toEqual(views.map(() => [{ order: "lamp" }, false]));
-});
+test.each(["sofa", null])(
+  "a step and the agents that it calls don't see that the order became %s",
+  async (other) => {
+    const { cluster, asksAbout } = await shop(async (turn) => {
+      await turn.ask("Approve?");
+      return turn.finish({
+        output: [seen(turn), (await turn.call("payer", { input: "pay" })).output],
+      });
+    });
+    await asksAbout(other);
+    const views = JSON.parse(await approve(cluster)) as readonly string[];
+    expect(views.map((view) => [JSON.parse(view)[0], /sofa|nothing/.test(view)])).toEqual(
+      views.map(() => [{ order: "lamp" }, false]),
+    );
+  },
+);
 
 test("a failed step is retried with its own facts, also if it had called nothing", async () => {
   let isDown = true;
@@ -71,7 +87,9 @@ test("an answer in the chat is seen after its question, and not before", async (
   const { cluster } = await shop(async (turn) => {
     const before = seen(turn);
     await turn.ask("Which card?", { inChat: true });
-    return turn.finish({ output: [before, seen(turn), (await turn.call("payer", { input: "pay" })).output] });
+    return turn.finish({
+      output: [before, seen(turn), (await turn.call("payer", { input: "pay" })).output],
+    });
   });
   cluster.say("chat", "the blue one");
   const views = JSON.parse(await approve(cluster)) as readonly string[];
@@ -84,10 +102,16 @@ test("the time stands still between two waits, and the time of the latest result
     await turn.effect("upload", {}, () => new Promise((done) => setTimeout(done, 10)));
     const [second, uploaded] = [turn.now(), turn.lastResultAt()];
     await turn.ask("Go on?");
-    return turn.finish({ output: { stood: second === first, isLater: uploaded > first, answered: turn.now() } });
+    return turn.finish({
+      output: { stood: second === first, isLater: uploaded > first, answered: turn.now() },
+    });
   });
   cluster.atMs = Date.now() + 60_000;
-  expect(JSON.parse(await approve(cluster))).toEqual({ stood: true, isLater: true, answered: cluster.atMs });
+  expect(JSON.parse(await approve(cluster))).toEqual({
+    stood: true,
+    isLater: true,
+    answered: cluster.atMs,
+  });
 });
 
 test("a loop that sleeps until a time ends", async () => {
@@ -113,7 +137,8 @@ test("a step that an earlier release began keeps its rules", async () => {
   });
   const cluster = new SmallCluster(team);
   // Its workers don't say `pinned`.
-  cluster.asSent = (command) => (command.type === "EffectIntended" ? (({ pinned: _, ...rest }) => rest)(command) : command);
+  cluster.asSent = (command) =>
+    command.type === "EffectIntended" ? (({ pinned: _, ...rest }) => rest)(command) : command;
   cluster.open("t", "Refund it.", { ...CHAT, facts: { order: "lamp" } });
   await cluster.settle("t");
   cluster.open("other", "sofa", { ...CHAT, to: "orders" });

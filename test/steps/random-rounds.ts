@@ -1,9 +1,20 @@
-/** Plays one random conversation with agents that have instructions, with faults, and checks what came out. */
+/**
+ * Plays one random conversation with agents that have instructions, with faults, and checks what
+ * came out.
+ */
 import { TriadError } from "@triad/protocol";
 import type { Model, ModelAnswer, ModelRequest } from "../../packages/agent-worker/src/model.ts";
 import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
 import { Outside } from "./outside.ts";
-import { answerOf, type Job, jobsOf, lastWordOn, linesOf, refusalOf, teamOf } from "./random-jobs.ts";
+import {
+  answerOf,
+  type Job,
+  jobsOf,
+  lastWordOn,
+  linesOf,
+  refusalOf,
+  teamOf,
+} from "./random-jobs.ts";
 import { oneOf, type Random, randomOf } from "./random-program.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
@@ -34,9 +45,15 @@ class Play {
   constructor(random: Random) {
     this.random = random;
     this.jobs = Array.from({ length: MESSAGES }, (_, message) => jobsOf(random, message));
-    this.faults = { loss: oneOf(random, [0, 0.05]), cancel: oneOf(random, [0, 0.03]), outage: oneOf(random, [0, 0.3]) };
+    this.faults = {
+      loss: oneOf(random, [0, 0.05]),
+      cancel: oneOf(random, [0, 0.03]),
+      outage: oneOf(random, [0, 0.3]),
+    };
     this.losesWorkers = this.faults.loss > 0;
-    this.cluster = new SmallCluster(teamOf(this.jobs, this.outside), async (agent) => this.modelOf(agent));
+    this.cluster = new SmallCluster(teamOf(this.jobs, this.outside), async (agent) =>
+      this.modelOf(agent),
+    );
     this.cluster.onCommand = () => this.disturb();
   }
 
@@ -51,19 +68,34 @@ class Play {
     this.tasks.push(last);
     if (!(await this.allEnded())) return ["it hangs without faults"];
     const { status, error } = cluster.task(last);
-    if (status !== "completed" || this.lastRequest === undefined) return [`it fails without faults: ${error?.message}`];
+    if (status !== "completed" || this.lastRequest === undefined)
+      return [`it fails without faults: ${error?.message}`];
     const lines = linesOf(this.lastRequest);
-    const claimed = this.jobs.flat().filter(({ label }) => lastWordOn(label, lines)?.includes('"paid') === true);
+    const claimed = this.jobs
+      .flat()
+      .filter(({ label }) => lastWordOn(label, lines)?.includes('"paid') === true);
     const isMissing = (label: string): boolean => !outside.done.includes(label);
     problems.push(...outside.repeated.map((label) => `paid twice: ${label}`));
-    problems.push(...claimed.flatMap(({ label }) => (isMissing(label) ? `the history claims ${label}` : [])));
-    problems.push(...Object.keys(cluster.facts(CHAT)).flatMap((label) => (isMissing(label) ? `a fact claims ${label}` : [])));
+    problems.push(
+      ...claimed.flatMap(({ label }) => (isMissing(label) ? `the history claims ${label}` : [])),
+    );
+    problems.push(
+      ...Object.keys(cluster.facts(CHAT)).flatMap((label) =>
+        isMissing(label) ? `a fact claims ${label}` : [],
+      ),
+    );
     return problems;
   }
 
   private async allEnded(): Promise<boolean> {
     for (let open = this.open()[0]; open !== undefined; open = this.open()[0])
-      if (!(await this.cluster.settle(open, () => (this.random() < 0.3 && this.say()) || this.answer()))) return false;
+      if (
+        !(await this.cluster.settle(
+          open,
+          () => (this.random() < 0.3 && this.say()) || this.answer(),
+        ))
+      )
+        return false;
     return true;
   }
 
@@ -75,7 +107,12 @@ class Play {
     const { cluster, random, faults } = this;
     if (random() < faults.loss) cluster.lose();
     if (random() < faults.cancel && this.open().length > 0)
-      cluster.apply({ type: "EndTask", task: oneOf(random, this.open()), status: "cancelled", assign: [] });
+      cluster.apply({
+        type: "EndTask",
+        task: oneOf(random, this.open()),
+        status: "cancelled",
+        assign: [],
+      });
     if (random() < 0.1) this.answer();
     if (random() < 0.04) this.say();
     if (random() < 0.02) this.retry();
@@ -84,7 +121,12 @@ class Play {
   private say(): boolean {
     if (this.tasks.length >= MESSAGES) return false;
     const whenBusy = oneOf(this.random, ["steer", "steer", "queue", "interrupt"] as const);
-    this.tasks.push(this.cluster.say(CHAT, `This is message ${this.tasks.length}.`, { whenBusy, maxTransitions: 64 }));
+    this.tasks.push(
+      this.cluster.say(CHAT, `This is message ${this.tasks.length}.`, {
+        whenBusy,
+        maxTransitions: 64,
+      }),
+    );
     return true;
   }
 
@@ -93,7 +135,8 @@ class Play {
     const questions = cluster.questions();
     if (questions.length === 0) return false;
     const question = oneOf(random, questions);
-    if (!question.text.startsWith("May the tool")) this.problems.push(`a person is asked: ${question.text}`);
+    if (!question.text.startsWith("May the tool"))
+      this.problems.push(`a person is asked: ${question.text}`);
     cluster.answer(question, random() < 0.8 ? '"yes"' : '"no"');
     return true;
   }
@@ -101,16 +144,24 @@ class Play {
   private retry(): boolean {
     const failed = this.tasks.filter((id) => this.cluster.task(id).status === "failed");
     if (failed.length === 0 || this.retries >= RETRIES_MAX || this.random() < 0.3) return false;
-    this.cluster.apply({ type: "RetryTask", task: oneOf(this.random, failed), request: `retry ${++this.retries}`, assign: [] });
+    this.cluster.apply({
+      type: "RetryTask",
+      task: oneOf(this.random, failed),
+      request: `retry ${++this.retries}`,
+      assign: [],
+    });
     return true;
   }
 
   private modelOf(agent: string): Model {
     const generate = async (request: ModelRequest): Promise<ModelAnswer> => {
       const refusal = refusalOf(request);
-      if (refusal !== undefined) this.problems.push(`a provider would refuse a request: ${refusal}`);
-      if (this.random() < this.faults.outage) throw new TriadError("TRIAD_MODEL_FAILED", "the model is down", { retryable: true });
-      if (this.paid.has(request.idempotencyKey) && !this.losesWorkers) this.problems.push("a model call was paid twice");
+      if (refusal !== undefined)
+        this.problems.push(`a provider would refuse a request: ${refusal}`);
+      if (this.random() < this.faults.outage)
+        throw new TriadError("TRIAD_MODEL_FAILED", "the model is down", { retryable: true });
+      if (this.paid.has(request.idempotencyKey) && !this.losesWorkers)
+        this.problems.push("a model call was paid twice");
       this.paid.add(request.idempotencyKey);
       if (agent !== "clerk") this.lastRequest = request;
       return answerOf(agent, request, this.jobs);

@@ -1,4 +1,7 @@
-/** Scores and ratings: what a score sees, that it never holds up a task, and that nothing of it outlives the task. */
+/**
+ * Scores and ratings: what a score sees, that it never holds up a task, and that nothing of it
+ * outlives the task.
+ */
 
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
@@ -19,34 +22,52 @@ import type { Transaction } from "../../packages/coordinator/src/rules/state/sto
 import { SmallCluster } from "./small-cluster.ts";
 
 const prompt = { template: "{{input:text}}" };
-const echo = (turn: Turn) => turn.finish({ output: `re: ${turn.input}`, facts: { last: turn.input } });
+const echo = (turn: Turn) =>
+  turn.finish({ output: `re: ${turn.input}`, facts: { last: turn.input } });
 const teamWith = (more: Partial<AnyTeamConfig>, step: (turn: Turn) => unknown = echo) =>
   defineTeam({
     name: "desk",
-    agents: [defineAgent({ name: "clerk", prompt, retry: { attempts: 1 }, step: step as typeof echo })],
+    agents: [
+      defineAgent({ name: "clerk", prompt, retry: { attempts: 1 }, step: step as typeof echo }),
+    ],
     ...more,
   });
 
 /** Runs until the task and its scores have ended. */
 async function scored(cluster: SmallCluster, task: string) {
   await cluster.settle(task);
-  for (const { task: scoring = task } of cluster.state.outcome(task)?.scores ?? []) await cluster.settle(scoring);
+  for (const { task: scoring = task } of cluster.state.outcome(task)?.scores ?? [])
+    await cluster.settle(scoring);
   return outcomeView(cluster.state, task).scores;
 }
 
-const recordsOf = ({ state }: SmallCluster) => [...(state as Transaction).writes()].filter(([, record]) => record !== undefined);
+const recordsOf = ({ state }: SmallCluster) =>
+  [...(state as Transaction).writes()].filter(([, record]) => record !== undefined);
 const keysOf = (cluster: SmallCluster): string[] => recordsOf(cluster).map(([key]) => key);
 
 describe("a score", () => {
   it("sees the conversation as its task left it, although the next task has run", async () => {
     const seen: ScoredTask[] = [];
-    const step = async (turn: Turn) => turn.effect("look up", { id: 7 }, () => new Date(5)).then(() => echo(turn));
-    const cluster = new SmallCluster(teamWith({ scores: { seen: (task) => ({ score: seen.push(task) / 4, reason: task.input }) } }, step));
-    for (const input of ["one", "two", "three"]) cluster.open(input, input, { conversation: "c", user: "ada" });
+    const step = async (turn: Turn) =>
+      turn.effect("look up", { id: 7 }, () => new Date(5)).then(() => echo(turn));
+    const cluster = new SmallCluster(
+      teamWith(
+        { scores: { seen: (task) => ({ score: seen.push(task) / 4, reason: task.input }) } },
+        step,
+      ),
+    );
+    for (const input of ["one", "two", "three"])
+      cluster.open(input, input, { conversation: "c", user: "ada" });
     await scored(cluster, "three");
     expect(await scored(cluster, "two")).toMatchObject({ seen: { score: 0.5, reason: "two" } });
     expect(seen[1]).toMatchObject({
-      ...{ task: "two", conversation: "c", user: "ada", status: "completed", input: "two", output: "re: two", agents: ["clerk"] },
+      task: "two",
+      conversation: "c",
+      user: "ada",
+      status: "completed",
+      input: "two",
+      output: "re: two",
+      agents: ["clerk"],
       facts: { last: "two" },
       history: [
         { by: "user", text: "one" },
@@ -54,12 +75,21 @@ describe("a score", () => {
       ],
       toolCalls: [{ agent: "clerk", name: "look up", input: { id: 7 }, result: new Date(5) }],
     });
-    expect(cluster.state.meta()).toMatchObject({ running: 0, scorings: 0, ended: { completed: 3 } });
+    expect(cluster.state.meta()).toMatchObject({
+      running: 0,
+      scorings: 0,
+      ended: { completed: 3 },
+    });
   });
 
   it("that throws, hangs or returns nonsense holds up neither its task, the next one, nor the other scores", async () => {
     const gate = Promise.withResolvers<number>();
-    const scores = { fine: () => true, none: () => null, big: () => 7, broken: () => Promise.reject(new Error("no database")) };
+    const scores = {
+      fine: () => true,
+      none: () => null,
+      big: () => 7,
+      broken: () => Promise.reject(new Error("no database")),
+    };
     const cluster = new SmallCluster(teamWith({ scores }));
     cluster.open("t", "hello");
     expect(await scored(cluster, "t")).toMatchObject({
@@ -80,8 +110,14 @@ describe("a score", () => {
 
   it("by a judge is paid once if its worker is lost", async () => {
     let calls = 0;
-    const generate = async () => ({ text: `{"reason":"call ${++calls}","score":0.75}`, tokensIn: 1, tokensOut: 1 });
-    const team = teamWith({ scores: { polite: { judge: "Is it polite?", model: "openai:judge" } } });
+    const generate = async () => ({
+      text: `{"reason":"call ${++calls}","score":0.75}`,
+      tokensIn: 1,
+      tokensOut: 1,
+    });
+    const team = teamWith({
+      scores: { polite: { judge: "Is it polite?", model: "openai:judge" } },
+    });
     const cluster = new SmallCluster(team, async () => fakeModel("judge", generate));
     cluster.open("t", "hello");
     await cluster.settle("t");
@@ -97,7 +133,9 @@ describe("a score", () => {
   });
 
   it("with a share runs on all tasks of some conversations", async () => {
-    const cluster = new SmallCluster(teamWith({ scores: { some: { score: () => 1, share: 0.25 } } }));
+    const cluster = new SmallCluster(
+      teamWith({ scores: { some: { score: () => 1, share: 0.25 } } }),
+    );
     const counts: number[] = [];
     for (let c = 0; c < 80; c++) {
       const ids = [`a${c}`, `b${c}`];
@@ -110,13 +148,18 @@ describe("a score", () => {
   });
 
   it("is computed anew after a retry, and the conversation still counts once", async () => {
-    const step = (turn: Turn) => (turn.attempt === 1 ? Promise.reject(new Error("down")) : echo(turn));
-    const cluster = new SmallCluster(teamWith({ scores: { done: ({ status }) => status === "completed" } }, step));
+    const step = (turn: Turn) =>
+      turn.attempt === 1 ? Promise.reject(new Error("down")) : echo(turn);
+    const cluster = new SmallCluster(
+      teamWith({ scores: { done: ({ status }) => status === "completed" } }, step),
+    );
     cluster.open("t", "hello");
     expect(await scored(cluster, "t")).toMatchObject({ done: { score: 0 } });
     cluster.apply({ type: "RetryTask", task: "t", request: "r", assign: [] });
     expect(await scored(cluster, "t")).toMatchObject({ done: { score: 1 } });
-    expect(cluster.state.versionScores(cluster.state.rollout()?.current ?? "")?.scores).toMatchObject([["done", { count: 1, sum: 1 }]]);
+    expect(
+      cluster.state.versionScores(cluster.state.rollout()?.current ?? "")?.scores,
+    ).toMatchObject([["done", { count: 1, sum: 1 }]]);
     expect(keysOf(cluster).filter((key) => key.startsWith("task/"))).toHaveLength(2);
   });
 
@@ -125,7 +168,9 @@ describe("a score", () => {
       quick: ({ input }: ScoredTask) => ({ score: 1, reason: `they said ${input}` }),
       slow: () => new Promise<number>(() => undefined),
     };
-    const cluster = new SmallCluster(teamWith({ scores, variants: { brief: { add: "Be brief." } } }));
+    const cluster = new SmallCluster(
+      teamWith({ scores, variants: { brief: { add: "Be brief." } } }),
+    );
     cluster.open("t@acme", "my secret", { conversation: "c@acme" });
     await cluster.settle("t@acme");
     const [{ task: quick = "" } = {}] = cluster.state.outcome("t@acme")?.scores ?? [];
@@ -144,9 +189,20 @@ describe("a score", () => {
 
   it("uses neither the money nor the places of a space", async () => {
     const gate = Promise.withResolvers<void>();
-    const generate = () => gate.promise.then(() => ({ text: '{"reason":"","score":1}', tokensIn: 1_000_000, tokensOut: 0 }));
-    const polite = { judge: "Polite?", model: "openai:judge", price: { inputUsdPerMillion: 5, outputUsdPerMillion: 0 } };
-    const cluster = new SmallCluster(teamWith({ scores: { polite } }), async () => fakeModel("judge", generate));
+    const generate = () =>
+      gate.promise.then(() => ({
+        text: '{"reason":"","score":1}',
+        tokensIn: 1_000_000,
+        tokensOut: 0,
+      }));
+    const polite = {
+      judge: "Polite?",
+      model: "openai:judge",
+      price: { inputUsdPerMillion: 5, outputUsdPerMillion: 0 },
+    };
+    const cluster = new SmallCluster(teamWith({ scores: { polite } }), async () =>
+      fakeModel("judge", generate),
+    );
     cluster.apply({ type: "LimitSpace", space: "acme", limits: { steps: 1, usdPerMonth: 1 } });
     for (const id of ["a@acme", "b@acme"]) {
       cluster.open(id, "hello");
@@ -170,31 +226,52 @@ it("a team without scores and variants stores nothing for them", async () => {
   cluster.open("t", "hello");
   await cluster.settle("t");
   expect(cluster.state.meta().seq - before).toBe(2);
-  expect(keysOf(cluster).filter((key) => /^(?:outcome|trial|variants|vscores|opinions)/.test(key))).toEqual([]);
+  expect(
+    keysOf(cluster).filter((key) => /^(?:outcome|trial|variants|vscores|opinions)/.test(key)),
+  ).toEqual([]);
 });
 
 it("a test runs scores only if it asks for them", async () => {
-  const refund = defineTool({ description: "Pays back.", inputSchema: z.object({}), execute: () => "paid" });
+  const refund = defineTool({
+    description: "Pays back.",
+    inputSchema: z.object({}),
+    execute: () => "paid",
+  });
   const team = defineTeam({
     name: "shop",
     model: "openai:any",
     scores: {
-      paid: ({ toolCalls }) => toolCalls.some(({ name, result }) => name === "refund" && result === "paid"),
+      paid: ({ toolCalls }) =>
+        toolCalls.some(({ name, result }) => name === "refund" && result === "paid"),
       polite: { judge: "Polite?", share: 0 },
     },
     agents: [defineAgent({ name: "clerk", instructions: "Help.", tools: { refund } })],
   });
   const model = [{ calls: [{ name: "refund", input: {} }] }, "Done."];
   expect((await testConversation(team, { model }).say("Refund")).scores).toBeUndefined();
-  const chat = testConversation(team, { model: [...model, '{"reason":"curt","score":0.5}'], scores: true });
-  expect((await chat.say("Refund")).scores).toEqual({ paid: { score: 1 }, polite: { score: 0.5, reason: "curt" } });
-  expect(JSON.parse(chat.modelRequests.at(-1)?.prompt.match(/^\{.*\}/)?.[0] ?? "")).toMatchObject({ input: "Refund", output: "Done." });
+  const chat = testConversation(team, {
+    model: [...model, '{"reason":"curt","score":0.5}'],
+    scores: true,
+  });
+  expect((await chat.say("Refund")).scores).toEqual({
+    paid: { score: 1 },
+    polite: { score: 0.5, reason: "curt" },
+  });
+  expect(JSON.parse(chat.modelRequests.at(-1)?.prompt.match(/^\{.*\}/)?.[0] ?? "")).toMatchObject({
+    input: "Refund",
+    output: "Done.",
+  });
   expect(chat.warnings).toEqual([]);
-  expect(await runStep(team, "clerk", { input: "Refund", model })).toMatchObject({ output: "Done.", modelRequests: [{}, {}] });
+  expect(await runStep(team, "clerk", { input: "Refund", model })).toMatchObject({
+    output: "Done.",
+    modelRequests: [{}, {}],
+  });
 });
 
 it("runScores needs no cluster", async () => {
-  const team = teamWith({ scores: { long: ({ output }) => output.length > 2, broken: () => Number.NaN } });
+  const team = teamWith({
+    scores: { long: ({ output }) => output.length > 2, broken: () => Number.NaN },
+  });
   expect(await runScores(team, { output: "yes" } as ScoredTask, () => ({}) as ScoreTools)).toEqual({
     long: { score: 1 },
     broken: { score: null, error: expect.stringContaining("returned NaN") },

@@ -1,8 +1,18 @@
 /** In a conversation of several users, each one's memory stays their own. */
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { type AgentConfig, defineAgent, defineTeam, defineTool, recall } from "../../packages/agent-worker/src/index.ts";
-import { type ScriptedAnswer, type TestConversation, testConversation } from "../../packages/agent-worker/src/testing.ts";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  defineTool,
+  recall,
+} from "../../packages/agent-worker/src/index.ts";
+import {
+  type ScriptedAnswer,
+  type TestConversation,
+  testConversation,
+} from "../../packages/agent-worker/src/testing.ts";
 import { call } from "../../packages/agent-worker/test/loop/airline.ts";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { requestView } from "../../packages/coordinator/src/api/views/request-view.ts";
@@ -13,8 +23,17 @@ const SECRET = "zygomycosis";
 const NOTHING = z.object({});
 const tools = {
   search: recall,
-  profile: defineTool({ description: "Reads.", inputSchema: NOTHING, execute: (_input, { facts }) => facts["user:illness"] }),
-  card: defineTool({ description: "Reads.", inputSchema: NOTHING, effect: false, execute: (_input, { turn }) => ({ ...turn.facts }) }),
+  profile: defineTool({
+    description: "Reads.",
+    inputSchema: NOTHING,
+    execute: (_input, { facts }) => facts["user:illness"],
+  }),
+  card: defineTool({
+    description: "Reads.",
+    inputSchema: NOTHING,
+    effect: false,
+    execute: (_input, { turn }) => ({ ...turn.facts }),
+  }),
   note: defineTool({
     description: "Writes.",
     inputSchema: z.object({ text: z.string() }),
@@ -25,7 +44,12 @@ const tools = {
     inputSchema: NOTHING,
     execute: (_input, { facts }) => `order ${facts["order"] ?? 4711}`,
   }),
-  pay: defineTool({ description: "Pays.", inputSchema: NOTHING, needsApproval: true, execute: () => "paid" }),
+  pay: defineTool({
+    description: "Pays.",
+    inputSchema: NOTHING,
+    needsApproval: true,
+    execute: () => "paid",
+  }),
 };
 
 /** Ada has told the secret in a conversation of her own. */
@@ -35,7 +59,13 @@ async function ticket(
   later: (request: object) => string = () => "Hello.",
 ): Promise<TestConversation> {
   const agents = [
-    defineAgent({ name: "desk", instructions: "Help.", tools, calls: ["doctor"], ...more } as AgentConfig),
+    defineAgent({
+      name: "desk",
+      instructions: "Help.",
+      tools,
+      calls: ["doctor"],
+      ...more,
+    } as AgentConfig),
     defineAgent({ name: "doctor", instructions: "Advise." }),
   ];
   const team = defineTeam({ name: "t", model: "openai:any", entry: "desk", memory: true, agents });
@@ -47,9 +77,11 @@ async function ticket(
   return chat;
 }
 
-const lastRequest = (chat: TestConversation): string => JSON.stringify(chat.modelRequests.at(-1)?.messages);
+const lastRequest = (chat: TestConversation): string =>
+  JSON.stringify(chat.modelRequests.at(-1)?.messages);
 /** Without the first message, which has the user's facts. */
-const lastHistory = (chat: TestConversation): string => JSON.stringify(chat.modelRequests.at(-1)?.messages?.slice(1));
+const lastHistory = (chat: TestConversation): string =>
+  JSON.stringify(chat.modelRequests.at(-1)?.messages?.slice(1));
 
 test.each([
   ["recall under another name", [call("search", { query: "illness" })]],
@@ -65,7 +97,14 @@ test.each([
   expect(lastRequest(chat)).toContain("order 4711");
   const cluster = clusterOf(chat);
   const [effect] = cluster.leader.state.effects(task, 1, 0);
-  const shown = effect && (await requestView(cluster.leader.state, cluster.leader.task(task).conversation, effect, async () => ""));
+  const shown =
+    effect &&
+    (await requestView(
+      cluster.leader.state,
+      cluster.leader.task(task).conversation,
+      effect,
+      async () => "",
+    ));
   expect(shown?.messages).toEqual(chat.modelRequests.at(-1)?.messages);
   await chat.say("It is me again.");
   expect(lastHistory(chat)).toContain(SECRET);
@@ -82,32 +121,47 @@ test("the calls of a step that waits stay with their user", async () => {
   expect((await chat.say("Pay.")).status).toBe("waiting");
   await chat.say("And me?", { user: "bob" });
   expect(lastRequest(chat)).toContain("profile");
-  expect(lastRequest(chat) + JSON.stringify(chat.transcript.map(({ text }) => text))).not.toContain(SECRET);
+  expect(lastRequest(chat) + JSON.stringify(chat.transcript.map(({ text }) => text))).not.toContain(
+    SECRET,
+  );
 });
 
-test.each(["before", "after"])("a summary that is made %s the second user comes does not pass memory on", async (when) => {
-  const long = "A long answer. ".repeat(200);
-  const isSummary = (request: object): boolean => JSON.stringify(request).includes("Sum up the conversation");
-  const summed = (request: object): string => (JSON.stringify(request).includes(SECRET) ? `She has ${SECRET}.` : "Little was said.");
-  const answer = (request: object): string => (isSummary(request) ? summed(request) : long);
-  const chat = await ticket([call("profile"), "Done."], { contextTokens: 2_000 }, answer);
-  await chat.say("Look it up.");
-  if (when === "after") await chat.say("Me too.", { user: "bob" });
-  while (!chat.modelRequests.some(isSummary)) await chat.say("Go on.");
-  expect(JSON.stringify(chat.transcript.at(-3)).includes(`She has ${SECRET}`)).toBe(when === "before");
-  const asked = chat.modelRequests.length;
-  await chat.say("And me?", { user: "bob" });
-  expect(JSON.stringify(chat.modelRequests.slice(asked))).not.toContain(SECRET);
-});
+test.each(["before", "after"])(
+  "a summary that is made %s the second user comes does not pass memory on",
+  async (when) => {
+    const long = "A long answer. ".repeat(200);
+    const isSummary = (request: object): boolean =>
+      JSON.stringify(request).includes("Sum up the conversation");
+    const summed = (request: object): string =>
+      JSON.stringify(request).includes(SECRET) ? `She has ${SECRET}.` : "Little was said.";
+    const answer = (request: object): string => (isSummary(request) ? summed(request) : long);
+    const chat = await ticket([call("profile"), "Done."], { contextTokens: 2_000 }, answer);
+    await chat.say("Look it up.");
+    if (when === "after") await chat.say("Me too.", { user: "bob" });
+    while (!chat.modelRequests.some(isSummary)) await chat.say("Go on.");
+    expect(JSON.stringify(chat.transcript.at(-3)).includes(`She has ${SECRET}`)).toBe(
+      when === "before",
+    );
+    const asked = chat.modelRequests.length;
+    await chat.say("And me?", { user: "bob" });
+    expect(JSON.stringify(chat.modelRequests.slice(asked))).not.toContain(SECRET);
+  },
+);
 
 function asking(inChat: boolean | "user"): SmallCluster {
   const prompt = { template: "{{input:text}}" };
   const desk = defineAgent({
-    ...{ name: "desk", prompt },
+    name: "desk",
+    prompt,
     async step(turn) {
-      if (turn.input === "Call.") return turn.finish({ output: (await turn.call("desk", { input: "Ask." })).output });
+      if (turn.input === "Call.")
+        return turn.finish({ output: (await turn.call("desk", { input: "Ask." })).output });
       if (turn.input !== "Ask.")
-        return turn.finish({ output: JSON.stringify((await turn.recall("gate", { of: "user" })).map(({ event }) => event.text)) });
+        return turn.finish({
+          output: JSON.stringify(
+            (await turn.recall("gate", { of: "user" })).map(({ event }) => event.text),
+          ),
+        });
       const diet = String(await turn.ask("Which diet?", { inChat }));
       return turn.finish({ output: diet, facts: { "user:diet": diet, asked: true } });
     },
@@ -126,11 +180,11 @@ test.each([
   await cluster.settle(task);
   expect(cluster.say("c", "vegan", { user })).toBe(task);
   await cluster.settle(task);
-  expect([cluster.task(task).output, cluster.facts("c", "ada")["user:diet"], cluster.facts("c", "bob")["user:diet"]]).toEqual([
-    "vegan",
-    diet,
-    undefined,
-  ]);
+  expect([
+    cluster.task(task).output,
+    cluster.facts("c", "ada")["user:diet"],
+    cluster.facts("c", "bob")["user:diet"],
+  ]).toEqual(["vegan", diet, undefined]);
 });
 
 test.each([
@@ -142,9 +196,20 @@ test.each([
   await cluster.settle(cluster.say("c", "Hello.", { user: "bob" }));
   const task = cluster.say("c", "Ask.", { user: "ada" });
   await cluster.settle(task);
-  cluster.apply({ type: "EffectResolved", task, n: 1, verdict: { kind: "done", value: '"vegan"' }, request: "r", ...from, assign: [] });
+  cluster.apply({
+    type: "EffectResolved",
+    task,
+    n: 1,
+    verdict: { kind: "done", value: '"vegan"' },
+    request: "r",
+    ...from,
+    assign: [],
+  });
   await cluster.settle(task);
-  expect([cluster.task(task).output, cluster.facts("c", "ada")["user:diet"]]).toEqual(["vegan", diet]);
+  expect([cluster.task(task).output, cluster.facts("c", "ada")["user:diet"]]).toEqual([
+    "vegan",
+    diet,
+  ]);
   expect(hasWritten(cluster.state, "c", from.by)).toBe(diet === undefined);
 });
 

@@ -1,4 +1,7 @@
-/** After an undo, each call is undone, or was never made, or a person is asked about it by name. And the conversation does not claim what was undone. */
+/**
+ * After an undo, each call is undone, or was never made, or a person is asked about it by name. And
+ * the conversation does not claim what was undone.
+ */
 
 import { describe, expect, test } from "vitest";
 import type { AgentConfig, EffectOptions, Turn } from "../../packages/agent-worker/src/index.ts";
@@ -10,9 +13,15 @@ const ONCE = { retry: { attempts: 1 } };
 const timeout = (): Error => new DOMException("no answer came", "TimeoutError");
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 const hold = (turn: Turn, held: Set<string>, what: string): Promise<string> =>
-  turn.effect("hold", { what }, () => held.add(what) && what, { undo: (one: string) => held.delete(one) });
+  turn.effect("hold", { what }, () => held.add(what) && what, {
+    undo: (one: string) => held.delete(one),
+  });
 
-async function ran(step: AgentConfig["step"], more: Partial<AgentConfig> = ONCE, names = ["one"]): Promise<SmallCluster> {
+async function ran(
+  step: AgentConfig["step"],
+  more: Partial<AgentConfig> = ONCE,
+  names = ["one"],
+): Promise<SmallCluster> {
   const cluster = new SmallCluster(teamOf(names, step, more));
   cluster.open("t", "book", { conversation: "chat" });
   await cluster.settle("t");
@@ -23,11 +32,16 @@ const retry = (cluster: SmallCluster, request = "r"): Promise<boolean> => {
   cluster.apply({ type: "RetryTask", task: "t", request, assign: [] });
   return cluster.settle("t");
 };
-const asked = (cluster: SmallCluster): readonly string[] => cluster.questions().map(({ text }) => text);
+const asked = (cluster: SmallCluster): readonly string[] =>
+  cluster.questions().map(({ text }) => text);
 
 describe("a charge whose answer is lost", () => {
   /** The service charges once for each key. @param answers what it does after each call, in turn */
-  async function charging(answers: readonly (Error | "answers")[], options: EffectOptions = {}, attempts = 1) {
+  async function charging(
+    answers: readonly (Error | "answers")[],
+    options: EffectOptions = {},
+    attempts = 1,
+  ) {
     const charges = new Set<string>();
     const left = [...answers];
     const charge = (key: string): string => {
@@ -38,7 +52,10 @@ describe("a charge whose answer is lost", () => {
     };
     const cluster = await ran(
       async (turn) => {
-        await turn.effect("charge", {}, charge, { ...options, undo: (key: string) => charges.delete(key) });
+        await turn.effect("charge", {}, charge, {
+          ...options,
+          undo: (key: string) => charges.delete(key),
+        });
         throw new Error("no room");
       },
       { retry: { attempts } },
@@ -49,31 +66,48 @@ describe("a charge whose answer is lost", () => {
   test.each([
     ["twice", [timeout(), timeout(), "answers"]],
     ["and the service is then busy", [timeout(), new Error("429"), "answers"]],
-  ] as const)("%s is undone once the service answers, and a retry uses a new key", async (_how, answers) => {
-    const { cluster, charges } = await charging(answers);
-    expect([cluster.task("t").status, charges.size]).toEqual(["failed", 0]);
-    expect([await retry(cluster), charges.size, cluster.state.effect("t", 1, 0, 1)?.round]).toEqual([true, 0, 1]);
-  });
+  ] as const)(
+    "%s is undone once the service answers, and a retry uses a new key",
+    async (_how, answers) => {
+      const { cluster, charges } = await charging(answers);
+      expect([cluster.task("t").status, charges.size]).toEqual(["failed", 0]);
+      expect([
+        await retry(cluster),
+        charges.size,
+        cluster.state.effect("t", 1, 0, 1)?.round,
+      ]).toEqual([true, 0, 1]);
+    },
+  );
 
   test("for good is left to a person", async () => {
     const { cluster } = await charging([timeout()]);
-    expect(asked(cluster)).toEqual([expect.stringMatching(/^"charge" \(effect 1\) could not be undone: it may have happened/)]);
+    expect(asked(cluster)).toEqual([
+      expect.stringMatching(/^"charge" \(effect 1\) could not be undone: it may have happened/),
+    ]);
     for (const question of cluster.questions()) cluster.answer(question, "null");
     expect([await cluster.settle("t"), cluster.task("t").status]).toEqual([true, "failed"]);
   });
 
   test("is not made again under a new key only to undo it", async () => {
     const { cluster, charges } = await charging([timeout(), "answers"], { onDoubt: "repeat" });
-    expect([charges.size, asked(cluster)]).toEqual([1, [expect.stringMatching(/"charge".*may have happened/)]]);
+    expect([charges.size, asked(cluster)]).toEqual([
+      1,
+      [expect.stringMatching(/"charge".*may have happened/)],
+    ]);
   });
 
   test("is named although a later try under a new key was undone", async () => {
     const { cluster, charges } = await charging([timeout(), "answers"], { onDoubt: "repeat" }, 2);
-    expect([charges.size, asked(cluster)]).toEqual([1, [expect.stringMatching(/"charge".*an earlier one with another key/)]]);
+    expect([charges.size, asked(cluster)]).toEqual([
+      1,
+      [expect.stringMatching(/"charge".*an earlier one with another key/)],
+    ]);
   });
 
   test("needs nobody if `certain` says that it did not happen", async () => {
-    expect((await charging([timeout()], { certain: () => true })).cluster.task("t").status).toBe("failed");
+    expect((await charging([timeout()], { certain: () => true })).cluster.task("t").status).toBe(
+      "failed",
+    );
   });
 });
 
@@ -85,7 +119,11 @@ test("a step with all 256 effects is undone, retried and undone again", async ()
     made = Math.max(made, held.size);
     throw new Error("declined");
   });
-  expect([cluster.task("t").error?.message, made, held.size]).toEqual([expect.stringMatching(/declined$/), 256, 0]);
+  expect([cluster.task("t").error?.message, made, held.size]).toEqual([
+    expect.stringMatching(/declined$/),
+    256,
+    0,
+  ]);
   made = 0;
   expect([await retry(cluster), cluster.task("t").error?.message, made, held.size]).toEqual([
     true,
@@ -100,13 +138,19 @@ test("each undo has the time limit for itself, and a person is asked about one t
   const held = new Set(["a", "b", "c", "stuck"]);
   const cluster = await ran(
     async (turn) => {
-      const undo = (room: string) => (room === "stuck" ? new Promise(() => undefined) : pause(150).then(() => held.delete(room)));
-      await Promise.all(["a", "b", "stuck", "c"].map((room) => turn.effect("hold", { room }, () => room, { undo })));
+      const undo = (room: string) =>
+        room === "stuck" ? new Promise(() => undefined) : pause(150).then(() => held.delete(room));
+      await Promise.all(
+        ["a", "b", "stuck", "c"].map((room) => turn.effect("hold", { room }, () => room, { undo })),
+      );
       throw new Error("declined");
     },
     { ...ONCE, timeoutMs: 400 },
   );
-  expect([[...held], asked(cluster)]).toEqual([["stuck"], [expect.stringMatching(/\(effect 3\).*did not end within 400 ms/)]]);
+  expect([[...held], asked(cluster)]).toEqual([
+    ["stuck"],
+    [expect.stringMatching(/\(effect 3\).*did not end within 400 ms/)],
+  ]);
 });
 
 test("an undo waits for code that takes a while to reach its calls", async () => {
@@ -121,7 +165,9 @@ test("an undo waits for code that takes a while to reach its calls", async () =>
 });
 
 test("a person is asked if the undo loses its thread again and again", async () => {
-  const cluster = await ran(async (turn) => turn.finish({ output: await turn.ask(await hold(turn, new Set(), "room")) }));
+  const cluster = await ran(async (turn) =>
+    turn.finish({ output: await turn.ask(await hold(turn, new Set(), "room")) }),
+  );
   cluster.onCommand = () => cluster.lose();
   cluster.apply({ type: "EndTask", task: "t", status: "cancelled", assign: [] });
   expect(await cluster.settle("t")).toBe(false);
@@ -141,7 +187,10 @@ test("a person is asked about a call that is no longer in the code, and the othe
   booked = ["room"];
   cluster.apply({ type: "EndTask", task: "t", status: "cancelled", assign: [] });
   expect(await cluster.settle("t")).toBe(false);
-  expect([[...held], asked(cluster)]).toEqual([["car"], [expect.stringMatching(/^"hold" \(effect 2\).*does not make this call any more/)]]);
+  expect([[...held], asked(cluster)]).toEqual([
+    ["car"],
+    [expect.stringMatching(/^"hold" \(effect 2\).*does not make this call any more/)],
+  ]);
 });
 
 test("a person is asked if the agent of an earlier step has left the team", async () => {
@@ -152,7 +201,9 @@ test("a person is asked if the agent of an earlier step has left the team", asyn
   const cluster = await ran(step, ONCE, ["rooms", "cashier"]);
   cluster.remove(keys.agent("rooms"));
   cluster.apply({ type: "EndTask", task: "t", status: "cancelled", assign: [] });
-  expect(asked(cluster)).toEqual([expect.stringMatching(/"rooms" is no longer in the team.*"hold" \(effect 1\)/)]);
+  expect(asked(cluster)).toEqual([
+    expect.stringMatching(/"rooms" is no longer in the team.*"hold" \(effect 1\)/),
+  ]);
 });
 
 describe("an agent that gives back what another call reserved", () => {
@@ -163,7 +214,9 @@ describe("an agent that gives back what another call reserved", () => {
     return async (turn) => {
       if (turn.agent === "seller") return seller(turn);
       if (turn.agent === "courier" && turn.input === "bicycle" && isDown) throw new Error("no van");
-      return turn.finish({ output: await turn.effect("do", {}, () => done.push(`${turn.agent} ${turn.input}`)) });
+      return turn.finish({
+        output: await turn.effect("do", {}, () => done.push(`${turn.agent} ${turn.input}`)),
+      });
     };
   };
   const names = ["seller", "stock", "courier"];
@@ -179,7 +232,11 @@ describe("an agent that gives back what another call reserved", () => {
     });
     const cluster = await ran(seller, ONCE, names);
     isDown = false;
-    expect([await retry(cluster), cluster.task("t").status, done]).toEqual([true, "failed", ["stock reserve", "stock give back"]]);
+    expect([await retry(cluster), cluster.task("t").status, done]).toEqual([
+      true,
+      "failed",
+      ["stock reserve", "stock give back"],
+    ]);
   });
 
   test("is not confused with a loop that goes on to its next item", async () => {
@@ -194,26 +251,46 @@ describe("an agent that gives back what another call reserved", () => {
     });
     const cluster = await ran(seller, ONCE, names);
     isDown = false;
-    expect([await retry(cluster), cluster.task("t").output, done.at(-1)]).toEqual([true, "shipped", "courier bicycle"]);
+    expect([await retry(cluster), cluster.task("t").output, done.at(-1)]).toEqual([
+      true,
+      "shipped",
+      "courier bicycle",
+    ]);
   });
 });
 
 describe("the conversation of an undone booking", () => {
-  async function hotel(): Promise<{ readonly cluster: SmallCluster; readonly undoneWith: unknown[] }> {
+  async function hotel(): Promise<{
+    readonly cluster: SmallCluster;
+    readonly undoneWith: unknown[];
+  }> {
     const undoneWith: unknown[] = [];
     let rooms = 11;
     const team = teamOf(
       ["greeter", "rooms", "cashier", "desk"],
       async (turn) => {
-        if (turn.agent === "greeter") return turn.handoff({ to: "rooms", facts: { guest: "Ada", view: "yard" } });
+        if (turn.agent === "greeter")
+          return turn.handoff({ to: "rooms", facts: { guest: "Ada", view: "yard" } });
         if (turn.agent === "desk")
-          return turn.finish({ output: turn.messages(), facts: turn.input === "late" ? { checkIn: "late", guest: "Bob" } : {} });
+          return turn.finish({
+            output: turn.messages(),
+            facts: turn.input === "late" ? { checkIn: "late", guest: "Bob" } : {},
+          });
         if (turn.agent === "cashier") {
-          if ((await turn.ask(`Pay for ${turn.facts.room}?`, { id: `${turn.facts.room}` })) === "no") throw new Error("declined");
+          if (
+            (await turn.ask(`Pay for ${turn.facts.room}?`, { id: `${turn.facts.room}` })) === "no"
+          )
+            throw new Error("declined");
           return turn.finish({ output: turn.facts.room });
         }
-        const room = await turn.effect("hold", { guest: turn.facts.guest }, () => ++rooms, { undo: () => undoneWith.push(turn.facts) });
-        return turn.handoff({ to: "cashier", output: `I hold room ${room}.`, facts: { room, view: "sea", checkIn: "noon" } });
+        const room = await turn.effect("hold", { guest: turn.facts.guest }, () => ++rooms, {
+          undo: () => undoneWith.push(turn.facts),
+        });
+        return turn.handoff({
+          to: "cashier",
+          output: `I hold room ${room}.`,
+          facts: { room, view: "sea", checkIn: "noon" },
+        });
       },
       ONCE,
     );
@@ -245,25 +322,43 @@ describe("the conversation of an undone booking", () => {
     await retry(cluster);
     expect(asked(cluster)).toEqual(["Pay for 13?"]);
     for (const question of cluster.questions()) cluster.answer(question, '"yes"');
-    expect([await cluster.settle("t"), cluster.task("t").output, cluster.facts("chat").room]).toEqual([true, "13", 13]);
+    expect([
+      await cluster.settle("t"),
+      cluster.task("t").output,
+      cluster.facts("chat").room,
+    ]).toEqual([true, "13", 13]);
   });
 });
 
 describe("two orders of one conversation", () => {
-  /** `booker` books the order, `scribe` repeats that in a fact, and `cashier` asks before it pays. */
+  /**
+   * `booker` books the order, `scribe` repeats that in a fact, and `cashier` asks before it pays.
+   */
   function shop(paid: unknown[] = [], bank = { isDown: false }): SmallCluster {
     const step: AgentConfig["step"] = async (turn) => {
       const { order } = turn.facts;
       if (turn.agent === "desk") return turn.finish();
-      if (turn.agent === "booker") return turn.handoff({ to: "scribe", facts: { booked: await hold(turn, new Set(), String(order)) } });
-      if (turn.agent === "scribe") return turn.handoff({ to: "cashier", facts: { letter: `${turn.facts.booked} is booked` } });
+      if (turn.agent === "booker")
+        return turn.handoff({
+          to: "scribe",
+          facts: { booked: await hold(turn, new Set(), String(order)) },
+        });
+      if (turn.agent === "scribe")
+        return turn.handoff({ to: "cashier", facts: { letter: `${turn.facts.booked} is booked` } });
       await turn.ask("Pay this order?");
       if (bank.isDown) throw new Error("the bank is down");
-      return turn.finish({ output: await turn.effect("pay", {}, () => paid.push([order, turn.facts.letter])) });
+      return turn.finish({
+        output: await turn.effect("pay", {}, () => paid.push([order, turn.facts.letter])),
+      });
     };
     return new SmallCluster(teamOf(["booker", "scribe", "cashier", "desk"], step, ONCE));
   }
-  const order = (cluster: SmallCluster, task: string, what: string, to = "booker"): Promise<boolean> => {
+  const order = (
+    cluster: SmallCluster,
+    task: string,
+    what: string,
+    to = "booker",
+  ): Promise<boolean> => {
     cluster.open(task, "order", { conversation: "chat", facts: { order: what }, to });
     return cluster.settle(task);
   };

@@ -1,4 +1,7 @@
-/** When work is undone, and what a retry then does: it makes again what was undone, wherever that was, and nothing else. */
+/**
+ * When work is undone, and what a retry then does: it makes again what was undone, wherever that
+ * was, and nothing else.
+ */
 import type { TaskRequest } from "@triad/coordinator/memory";
 import { describe, expect, test } from "vitest";
 import type { Turn } from "../../packages/agent-worker/src/index.ts";
@@ -10,7 +13,9 @@ test("a retry books again what was undone in earlier steps and in called agents,
   const mails: string[] = [];
   let isDown = true;
   const book = async (turn: Turn, what: string): Promise<void> => {
-    await turn.effect("book", { what }, () => void booked.push(what), { undo: () => void booked.splice(booked.indexOf(what), 1) });
+    await turn.effect("book", { what }, () => void booked.push(what), {
+      undo: () => void booked.splice(booked.indexOf(what), 1),
+    });
     await turn.effect("mail", { what }, () => void mails.push(what));
   };
   const team = teamOf(["flights", "hotels", "cars"], async (turn) => {
@@ -27,19 +32,28 @@ test("a retry books again what was undone in earlier steps and in called agents,
   const cluster = new SmallCluster(team);
   cluster.open("t", "Rome");
   for (const request of ["first retry", "second retry"]) {
-    expect([await cluster.settle("t"), cluster.task("t").status, booked, mails.toSorted()]).toEqual([true, "failed", [], all]);
+    expect([await cluster.settle("t"), cluster.task("t").status, booked, mails.toSorted()]).toEqual(
+      [true, "failed", [], all],
+    );
     isDown = request === "first retry";
     cluster.apply({ type: "RetryTask", task: "t", request, assign: [] });
   }
   expect(await cluster.settle("t")).toBe(true);
-  expect([cluster.task("t").output, booked.toSorted(), mails.toSorted()]).toEqual(["paid", all, all]);
+  expect([cluster.task("t").output, booked.toSorted(), mails.toSorted()]).toEqual([
+    "paid",
+    all,
+    all,
+  ]);
 });
 
 describe("a task that waits for a person", () => {
   const booked: string[] = [];
   const team = teamOf(["clerk", "guide"], async (turn) => {
-    if (turn.agent === "guide") return turn.finish({ output: await turn.ask("Which room?", { inChat: true }) });
-    await turn.effect("book", {}, () => void booked.push(turn.task), { undo: () => void booked.splice(booked.indexOf(turn.task), 1) });
+    if (turn.agent === "guide")
+      return turn.finish({ output: await turn.ask("Which room?", { inChat: true }) });
+    await turn.effect("book", {}, () => void booked.push(turn.task), {
+      undo: () => void booked.splice(booked.indexOf(turn.task), 1),
+    });
     return turn.finish({ output: (await turn.call("guide", { input: "a room" })).output });
   });
   const asking = async (more: Partial<TaskRequest> = {}): Promise<SmallCluster> => {
@@ -50,7 +64,10 @@ describe("a task that waits for a person", () => {
   };
 
   test("undoes its work at its deadline", async () => {
-    expect([(await asking({ deadlineMs: 60_000 })).task("t").status, booked]).toEqual(["expired", []]);
+    expect([(await asking({ deadlineMs: 60_000 })).task("t").status, booked]).toEqual([
+      "expired",
+      [],
+    ]);
   });
 
   test("undoes its work when a newer task interrupts it", async () => {
@@ -65,30 +82,53 @@ describe("a task that waits for a person", () => {
   test("gets the next message of its conversation as the answer to a called agent's question", async () => {
     const cluster = await asking();
     expect(cluster.say("chat", "room 12")).toBe("t");
-    expect([await cluster.settle("t"), cluster.task("t").output, booked.splice(0)]).toEqual([true, "room 12", ["t"]]);
+    expect([await cluster.settle("t"), cluster.task("t").output, booked.splice(0)]).toEqual([
+      true,
+      "room 12",
+      ["t"],
+    ]);
   });
 });
 
 test.each([
   ["some of its members fail", { agents: 3, aggregate: "majority" }, ["two", "three"]],
-  ["nobody can join its answers", { agents: 2, aggregate: "merge", by: { to: "three" } }, ["three"]],
-] as const)("an ensemble undoes the work of all its members if %s, and a retry makes it again", async (_why, how, down) => {
-  const booked: string[] = [];
-  const mails: string[] = [];
-  let isDown = true;
-  const team = teamOf(["one", "two", "three"], async (turn) => {
-    const { agent } = turn;
-    await turn.effect("mail", {}, () => void mails.push(agent));
-    if (agent !== "one")
-      await turn.effect("book", {}, () => void booked.push(agent), { undo: () => void booked.splice(booked.indexOf(agent), 1) });
-    if (isDown && (down as readonly string[]).includes(agent)) throw new Error("down");
-    return turn.finish({ output: "a room" });
-  });
-  const cluster = new SmallCluster(team);
-  cluster.apply(openTask("t", { requires: {}, strategy: { kind: "ensemble", quorum: how.agents, ...how } }));
-  expect([await cluster.settle("t"), cluster.task("t").status, booked]).toEqual([true, "failed", []]);
-  isDown = false;
-  cluster.apply({ type: "RetryTask", task: "t", request: "r", assign: [] });
-  expect([await cluster.settle("t"), cluster.task("t").output, booked.toSorted()]).toEqual([true, "a room", ["three", "two"]]);
-  expect(mails.toSorted()).toEqual(["one", "three", "two"]);
-});
+  [
+    "nobody can join its answers",
+    { agents: 2, aggregate: "merge", by: { to: "three" } },
+    ["three"],
+  ],
+] as const)(
+  "an ensemble undoes the work of all its members if %s, and a retry makes it again",
+  async (_why, how, down) => {
+    const booked: string[] = [];
+    const mails: string[] = [];
+    let isDown = true;
+    const team = teamOf(["one", "two", "three"], async (turn) => {
+      const { agent } = turn;
+      await turn.effect("mail", {}, () => void mails.push(agent));
+      if (agent !== "one")
+        await turn.effect("book", {}, () => void booked.push(agent), {
+          undo: () => void booked.splice(booked.indexOf(agent), 1),
+        });
+      if (isDown && (down as readonly string[]).includes(agent)) throw new Error("down");
+      return turn.finish({ output: "a room" });
+    });
+    const cluster = new SmallCluster(team);
+    cluster.apply(
+      openTask("t", { requires: {}, strategy: { kind: "ensemble", quorum: how.agents, ...how } }),
+    );
+    expect([await cluster.settle("t"), cluster.task("t").status, booked]).toEqual([
+      true,
+      "failed",
+      [],
+    ]);
+    isDown = false;
+    cluster.apply({ type: "RetryTask", task: "t", request: "r", assign: [] });
+    expect([await cluster.settle("t"), cluster.task("t").output, booked.toSorted()]).toEqual([
+      true,
+      "a room",
+      ["three", "two"],
+    ]);
+    expect(mails.toSorted()).toEqual(["one", "three", "two"]);
+  },
+);

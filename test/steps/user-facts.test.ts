@@ -1,7 +1,14 @@
-/** An undo gives the facts of a user their earlier values back, but none that was deleted meanwhile. */
+/**
+ * An undo gives the facts of a user their earlier values back, but none that was deleted meanwhile.
+ */
 import type { Command } from "@triad/protocol";
 import { expect, test } from "vitest";
-import { defineAgent, defineTeam, type StepResult, type Turn } from "../../packages/agent-worker/src/index.ts";
+import {
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type Turn,
+} from "../../packages/agent-worker/src/index.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const FORGET_USER: Command = { type: "ForgetUser", space: "", user: "ada" };
@@ -17,11 +24,16 @@ async function step(turn: Turn): Promise<StepResult> {
   return turn.handoff({ to: "desk", facts: { "user:seat": seat } });
 }
 
-/** The conversation `first` has set a seat, and `other` a meal. The task `t` has changed the seat, and waits. */
+/**
+ * The conversation `first` has set a seat, and `other` a meal. The task `t` has changed the seat,
+ * and waits.
+ */
 async function changed(...seats: readonly (string | null)[]): Promise<SmallCluster> {
   const agents = [defineAgent({ name: "desk", prompt: { template: "{{input:text}}" }, step })];
   const cluster = new SmallCluster(defineTeam({ name: "t", memory: true, agents }));
-  await cluster.settle(cluster.say("first", "[]", { user: "ada", facts: { "user:seat": "window" } }));
+  await cluster.settle(
+    cluster.say("first", "[]", { user: "ada", facts: { "user:seat": "window" } }),
+  );
   await cluster.settle(cluster.say("other", "[]", { user: "ada", facts: { "user:meal": "fish" } }));
   cluster.open("t", JSON.stringify(seats), { user: "ada" });
   await cluster.settle("t");
@@ -34,24 +46,30 @@ async function undone(cluster: SmallCluster): Promise<unknown> {
   return cluster.facts("conversation-of-t", "ada");
 }
 
-test.each(["aisle", null])("an undo takes back that the seat became %s, also after another conversation was deleted", async (seat) => {
-  const cluster = await changed(seat);
-  expect(cluster.facts("first", "ada")["user:seat"]).toBe(seat ?? undefined);
-  cluster.apply(forget("other"));
-  expect(await undone(cluster)).toEqual({ "user:seat": "window" });
-});
+test.each(["aisle", null])(
+  "an undo takes back that the seat became %s, also after another conversation was deleted",
+  async (seat) => {
+    const cluster = await changed(seat);
+    expect(cluster.facts("first", "ada")["user:seat"]).toBe(seat ?? undefined);
+    cluster.apply(forget("other"));
+    expect(await undone(cluster)).toEqual({ "user:seat": "window" });
+  },
+);
 
 test.each([
   ["aisle", forget("first"), { "user:meal": "fish" }],
   [null, forget("first"), { "user:meal": "fish" }],
   ["aisle", FORGET_USER, {}],
   [null, FORGET_USER, {}],
-])("if the seat became %s, its earlier value stays deleted after %j", async (seat, command, left) => {
-  const cluster = await changed(seat);
-  expect(cluster.apply(command).outcome).toBe("ok");
-  expect(await undone(cluster)).toEqual(left);
-  expect(cluster.state.list("holder/").size).toBe(0);
-});
+])(
+  "if the seat became %s, its earlier value stays deleted after %j",
+  async (seat, command, left) => {
+    const cluster = await changed(seat);
+    expect(cluster.apply(command).outcome).toBe("ok");
+    expect(await undone(cluster)).toEqual(left);
+    expect(cluster.state.list("holder/").size).toBe(0);
+  },
+);
 
 test("a fact stays deleted if the task sets it again after its user was forgotten", async () => {
   const cluster = await changed("aisle", "middle");

@@ -1,4 +1,7 @@
-/** The AI SDK alone, as a lower bound for programs that are built on it. It keeps conversations in memory, and asks nobody for approvals. */
+/**
+ * The AI SDK alone, as a lower bound for programs that are built on it. It keeps conversations in
+ * memory, and asks nobody for approvals.
+ */
 import { type ModelMessage, streamText } from "ai";
 import { AGENTS } from "../workload.ts";
 import { serveChats } from "./chat-server.ts";

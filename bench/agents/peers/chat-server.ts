@@ -1,4 +1,7 @@
-/** The server that users of a library write themselves: it takes a message, and streams the agent's answer as server-sent events. */
+/**
+ * The server that users of a library write themselves: it takes a message, and streams the agent's
+ * answer as server-sent events.
+ */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { json } from "node:stream/consumers";
 
@@ -15,7 +18,8 @@ export type Work = (order: Order, onText: (text: string) => void) => Promise<str
 /** Listens on the port in the program's first argument. */
 export function serveChats(work: Work): void {
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const emit = (event: string, text: string): void => void response.write(`event: ${event}\ndata: ${JSON.stringify(text)}\n\n`);
+    const emit = (event: string, text: string): void =>
+      void response.write(`event: ${event}\ndata: ${JSON.stringify(text)}\n\n`);
     response.setHeader("content-type", "text/event-stream");
     try {
       if (request.method !== "POST") return;
@@ -27,7 +31,10 @@ export function serveChats(work: Work): void {
       response.end();
     }
   };
-  const server = createServer({ keepAliveTimeout: 3_600_000 }, (request, response) => void answer(request, response));
+  const server = createServer(
+    { keepAliveTimeout: 3_600_000 },
+    (request, response) => void answer(request, response),
+  );
   server.listen({ port: Number(process.argv[2]), host: "127.0.0.1", backlog: 16_384 });
   process.once("SIGTERM", () => process.exit(0)); // so that Node writes a profile
 }

@@ -1,4 +1,7 @@
-/** Keeps a peer's conversation within the model's window. The cuts are rare and large, which is the best case for a prompt cache. */
+/**
+ * Keeps a peer's conversation within the model's window. The cuts are rare and large, which is the
+ * best case for a prompt cache.
+ */
 
 /** About as long as Triad's prompts with its default of 65,536 tokens. */
 const CHARACTERS_MAX = 262_144;
@@ -12,7 +15,8 @@ function lengthOf(message: { readonly content: unknown }): number {
 }
 
 /**
- * Returns undefined if the messages fit. Otherwise it returns the first message, and the newest rounds that fill at most half of the limit.
+ * Returns undefined if the messages fit. Otherwise it returns the first message, and the newest
+ * rounds that fill at most half of the limit.
  * @param beginsRound whether this is a message of the model
  */
 export function shortened<M extends { readonly content: unknown }>(

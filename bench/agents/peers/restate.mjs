@@ -1,6 +1,7 @@
 /**
- * The long task in Restate, with its middleware for the AI SDK, which records each model call and does not stream. An approval is an awakeable, whose id is
- * printed. Plain JavaScript, because the workspace does not have these packages.
+ * The long task in Restate, with its middleware for the AI SDK, which records each model call and
+ * does not stream. An approval is an awakeable, whose id is printed. Plain JavaScript, because the
+ * workspace does not have these packages.
  */
 import { createServer } from "node:http2";
 import { createEndpointHandler, object } from "@restatedev/restate-sdk";
@@ -11,7 +12,10 @@ import { loopSettings, model } from "./sdk-loop.ts";
 
 async function approval(context) {
   const awakeable = context.awakeable();
-  await context.run("ask for approval", () => void process.stdout.write(`awakeable ${awakeable.id}\n`));
+  await context.run(
+    "ask for approval",
+    () => void process.stdout.write(`awakeable ${awakeable.id}\n`),
+  );
   return awakeable.promise;
 }
 
@@ -20,10 +24,17 @@ async function work(context, prompt) {
     if (tool.needsApproval && !(await approval(context))) return "refused";
     return context.run(tool.name, () => tool.run(input));
   });
-  const { text } = await generateText({ ...settings, prompt, model: wrapLanguageModel({ model, middleware: durableCalls(context) }) });
+  const { text } = await generateText({
+    ...settings,
+    prompt,
+    model: wrapLanguageModel({ model, middleware: durableCalls(context) }),
+  });
   return text;
 }
 
 const services = [object({ name: "coder", handlers: { work } })];
-createServer(createEndpointHandler({ services, logger: () => undefined })).listen(Number(process.argv[2]), "127.0.0.1");
+createServer(createEndpointHandler({ services, logger: () => undefined })).listen(
+  Number(process.argv[2]),
+  "127.0.0.1",
+);
 process.once("SIGTERM", () => process.exit(0)); // so that Node writes a profile

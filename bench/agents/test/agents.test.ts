@@ -1,4 +1,7 @@
-/** Tests what the figures of `bench agents` rest on: the workload, the simulated model's scripts, the options and the tables. */
+/**
+ * Tests what the figures of `bench agents` rest on: the workload, the simulated model's scripts,
+ * the options and the tables.
+ */
 import { describe, expect, it } from "vitest";
 import type { Machine } from "../../shared/machine.ts";
 import { mean } from "../../shared/statistics.ts";
@@ -17,8 +20,12 @@ describe("the support chats", () => {
     const exchanges = chats.flat();
     expect(mean(chats.map(({ length }) => length)) / 5.86).toBeCloseTo(1, 0.6);
     expect(mean(exchanges.map(({ replies }) => replies.length - 1)) / 0.88).toBeCloseTo(1, 0.6);
-    expect(mean(exchanges.map(({ replies }) => replies.at(-1)?.text.length ?? 0)) / 315).toBeCloseTo(1, 0.6);
-    const called = new Set(exchanges.flatMap(({ replies }) => replies.flatMap(({ call }) => call?.name ?? [])));
+    expect(
+      mean(exchanges.map(({ replies }) => replies.at(-1)?.text.length ?? 0)) / 315,
+    ).toBeCloseTo(1, 0.6);
+    const called = new Set(
+      exchanges.flatMap(({ replies }) => replies.flatMap(({ call }) => call?.name ?? [])),
+    );
     expect(called).toEqual(new Set(AGENTS.support.tools.map(({ name }) => name)));
   });
 
@@ -26,21 +33,30 @@ describe("the support chats", () => {
     const [first, second] = chatOf(0).map(({ input }) => ({ role: "user", content: input }));
     expect(supportReply({ messages: first ? [first] : [] })).toEqual(chatOf(0)[0]?.replies[0]);
     expect(() => supportReply({ messages: second ? [second] : [] })).toThrow("earlier replies");
-    expect(() => supportReply({ messages: [{ role: "tool", content: "Error: no such tool" }] })).toThrow("no such tool");
+    expect(() =>
+      supportReply({ messages: [{ role: "tool", content: "Error: no such tool" }] }),
+    ).toThrow("no such tool");
   });
 });
 
 describe("the long task", () => {
   const after = (...rounds: number[]): ChatRequest => ({
     tools: [{}],
-    messages: rounds.map((round) => ({ role: "tool", content: `result ${round} `.padEnd(1_000, "x") })),
+    messages: rounds.map((round) => ({
+      role: "tool",
+      content: `result ${round} `.padEnd(1_000, "x"),
+    })),
   });
 
   it("calls a tool in each round, and answers a request for a summary with text", () => {
     const task = new LongTask(2);
     expect(task.reply(after()).call?.input).toEqual({ round: 1 });
     const summary = task.reply({ ...after(1), tool_choice: "none" });
-    expect([summary.call, summary.text.slice(0, 13), task.summaries]).toEqual([undefined, "Rounds 1 to 1", 1]);
+    expect([summary.call, summary.text.slice(0, 13), task.summaries]).toEqual([
+      undefined,
+      "Rounds 1 to 1",
+      1,
+    ]);
     expect(task.reply(after()).call?.input).toEqual({ round: 2 });
     expect(task.reply(after(2))).toEqual({ text: FINAL_ANSWER });
   });
@@ -52,17 +68,26 @@ describe("the long task", () => {
       task.reply(request);
       return Math.round((task.uncachedBytes - before) / 1_000);
     };
-    expect([after(1, 2), after(1, 2, 3), after(2, 3, 4), after(1, 2, 3, 4)].map(uncachedKb)).toEqual([2, 1, 3, 1]);
+    expect(
+      [after(1, 2), after(1, 2, 3), after(2, 3, 4), after(1, 2, 3, 4)].map(uncachedKb),
+    ).toEqual([2, 1, 3, 1]);
   });
 
   it("is cut for the peers to its first message and whole rounds", () => {
-    const messages = ["user", ...Array.from({ length: 6 }, () => ["assistant", "tool"]).flat()].map((role) => ({
-      role,
-      content: "x".repeat(role === "tool" ? 50_000 : 10),
-    }));
+    const messages = ["user", ...Array.from({ length: 6 }, () => ["assistant", "tool"]).flat()].map(
+      (role) => ({
+        role,
+        content: "x".repeat(role === "tool" ? 50_000 : 10),
+      }),
+    );
     const roles = (count: number): unknown =>
-      shortened(messages.slice(0, count), ({ role }) => role === "assistant")?.map(({ role }) => role);
-    expect([roles(11), roles(13)]).toEqual([undefined, ["user", "assistant", "tool", "assistant", "tool"]]);
+      shortened(messages.slice(0, count), ({ role }) => role === "assistant")?.map(
+        ({ role }) => role,
+      );
+    expect([roles(11), roles(13)]).toEqual([
+      undefined,
+      ["user", "assistant", "tool", "assistant", "tool"],
+    ]);
   });
 });
 
@@ -77,12 +102,29 @@ it.each([
 });
 
 it("the table has medians and ratios, and says why a system has no figure", () => {
-  const series = (system: Series["system"], values: readonly number[], failure?: string): Series => ({
-    ...{ part: "task", system, size: 200, limitSeconds: 60, failure },
+  const series = (
+    system: Series["system"],
+    values: readonly number[],
+    failure?: string,
+  ): Series => ({
+    part: "task",
+    system,
+    size: 200,
+    limitSeconds: 60,
+    failure,
     figures: values.map((value) => ({ "processor ms a round": value })),
   });
-  const all = [series("restate", [], "no result within 60 s"), series("langgraph", [20, 40, 22]), series("dev", [10, 10, 11])];
-  const report = renderAgentsReport({ command: "bench agents", machine: {} as Machine, series: all, wallSeconds: 1 });
+  const all = [
+    series("restate", [], "no result within 60 s"),
+    series("langgraph", [20, 40, 22]),
+    series("dev", [10, 10, 11]),
+  ];
+  const report = renderAgentsReport({
+    command: "bench agents",
+    machine: {} as Machine,
+    series: all,
+    wallSeconds: 1,
+  });
   expect(report).toContain("| processor ms a round | – | 22 (20 to 40) | 10 (10 to 11) |");
   expect(report).toContain("triad dev ÷ this system | – | 0.50 | – |");
   expect(report).toContain("Restate: no result within 60 s");

@@ -9,7 +9,15 @@ const notes = (...lines: readonly (readonly [number, string])[]): Notes => ({
 
 /** c1 leads, c2 acknowledges before c3, and there is a heartbeat in between. */
 const PROCESSES = new Map<string, Notes>([
-  ["w1", notes([1, "out triad.x.coordinator.c1.propose"], [1.1, "write"], [20, "in triad.x.worker.w1.inbox"], [21, "post"])],
+  [
+    "w1",
+    notes(
+      [1, "out triad.x.coordinator.c1.propose"],
+      [1.1, "write"],
+      [20, "in triad.x.worker.w1.inbox"],
+      [21, "post"],
+    ),
+  ],
   [
     "c1",
     notes(
@@ -33,7 +41,15 @@ const PROCESSES = new Map<string, Notes>([
       [10, "out triad.x.raft.c1.control"],
     ),
   ],
-  ["c3", notes([5, "in triad.x.raft.c3.replicate"], [6, "sync"], [12, "synced"], [13, "out triad.x.raft.c1.control"])],
+  [
+    "c3",
+    notes(
+      [5, "in triad.x.raft.c3.replicate"],
+      [6, "sync"],
+      [12, "synced"],
+      [13, "out triad.x.raft.c1.control"],
+    ),
+  ],
 ]);
 
 test("the stages of a hop follow the faster follower and add up to its whole time", () => {
@@ -45,6 +61,10 @@ test("the stages of a hop follow the faster follower and add up to its whole tim
 });
 
 test("a hop with a missing note has no stages", () => {
-  expect(followHop(PROCESSES, "c1", { worker: "w1", atMs: 0 }, { worker: "w1", atMs: 15 })).toBeUndefined();
-  expect(followHop(PROCESSES, "c2", { worker: "w1", atMs: 0 }, { worker: "w1", atMs: 22 })).toBeUndefined();
+  expect(
+    followHop(PROCESSES, "c1", { worker: "w1", atMs: 0 }, { worker: "w1", atMs: 15 }),
+  ).toBeUndefined();
+  expect(
+    followHop(PROCESSES, "c2", { worker: "w1", atMs: 0 }, { worker: "w1", atMs: 22 }),
+  ).toBeUndefined();
 });

@@ -1,6 +1,7 @@
 /**
- * Draws a picture as SVG, with panels side by side and a caption below. It follows the reader's light or dark theme, is readable without colours (dashes, dots
- * and names), and has a title and a description for screen readers. The same picture always gives the same bytes.
+ * Draws a picture as SVG, with panels side by side and a caption below. It follows the reader's
+ * light or dark theme, is readable without colours (dashes, dots and names), and has a title and a
+ * description for screen readers. The same picture always gives the same bytes.
  */
 import type { Bar, BarPanel, LinePanel, Mark, Panel, Picture, Point, Series } from "./panel.ts";
 import { label, type Scale, scaleOf } from "./scale.ts";
@@ -42,7 +43,10 @@ const STYLE = [
 
 export function drawPicture({ title, description, caption, panels }: Picture): string {
   const columns = Math.min(COLUMNS, Math.max(1, panels.length));
-  const legendLines = Math.max(0, ...panels.map((panel) => Math.ceil(namesOf(panel).length / legendColumns())));
+  const legendLines = Math.max(
+    0,
+    ...panels.map((panel) => Math.ceil(namesOf(panel).length / legendColumns())),
+  );
   const panelHeight = HEIGHT + legendLines * LINE_HEIGHT + PANEL_GAP;
   const captionLines = wrapped(caption, Math.floor((CAPTION_LINE_CHARACTERS * columns) / COLUMNS));
   const width = columns * WIDTH;
@@ -62,14 +66,19 @@ export function drawPicture({ title, description, caption, panels }: Picture): s
     `<rect class="paper" width="${width}" height="${height}"/>`,
     `<text x="10" y="19" font-size="14" font-weight="600">${escaped(title)}</text>`,
     ...drawn,
-    ...captionLines.map((line, i) => `<text class="quiet" x="10" y="${below + 8 + i * LINE_HEIGHT}">${escaped(line)}</text>`),
+    ...captionLines.map(
+      (line, i) =>
+        `<text class="quiet" x="10" y="${below + 8 + i * LINE_HEIGHT}">${escaped(line)}</text>`,
+    ),
     "</svg>\n",
   ].join("\n");
 }
 
 function namesOf(panel: Panel): readonly string[] {
   const names =
-    panel.kind === "lines" ? panel.series.map(({ name }) => name) : panel.groups.flatMap(({ bars: all }) => all.map(({ name }) => name));
+    panel.kind === "lines"
+      ? panel.series.map(({ name }) => name)
+      : panel.groups.flatMap(({ bars: all }) => all.map(({ name }) => name));
   return [...new Set(names)];
 }
 
@@ -87,7 +96,10 @@ function frameOf(panel: Panel, values: readonly number[]): Frame {
   const scale = scaleOf(panel.y, [...values, ...marked]);
   return {
     x: (share) => LEFT + share * (WIDTH - LEFT - RIGHT),
-    y: { ...scale, at: (value) => round(HEIGHT - BOTTOM - scale.place(value) * (HEIGHT - TOP - BOTTOM)) },
+    y: {
+      ...scale,
+      at: (value) => round(HEIGHT - BOTTOM - scale.place(value) * (HEIGHT - TOP - BOTTOM)),
+    },
   };
 }
 
@@ -113,25 +125,43 @@ function lines(panel: LinePanel): string {
   ].join("");
 }
 
-function curve(series: Series, i: number, atX: (value: number) => number, atY: (value: number) => number): string {
+function curve(
+  series: Series,
+  i: number,
+  atX: (value: number) => number,
+  atY: (value: number) => number,
+): string {
   const colour = i % COLOURS.length;
   const shown = series.points.filter(({ x, y }) => Number.isFinite(x) && Number.isFinite(y));
   if (series.as === "dots") return shown.map((point) => dot(point, colour, atX, atY)).join("");
   const banded = shown.filter(
-    (point): point is Point & { low: number; high: number } => point.low !== undefined && point.high !== undefined,
+    (point): point is Point & { low: number; high: number } =>
+      point.low !== undefined && point.high !== undefined,
   );
   const edge = [
     ...banded.map(({ x, high }) => `${atX(x)},${atY(high)}`),
     ...banded.toReversed().map(({ x, low }) => `${atX(x)},${atY(low)}`),
   ];
-  const band = banded.length > 1 ? `<polygon class="f${colour}" fill-opacity=".16" points="${edge.join(" ")}"/>` : "";
-  const dashes = series.as === "dashes" ? DASHES[1] : DASHES[Math.floor(i / COLOURS.length) % DASHES.length];
+  const band =
+    banded.length > 1
+      ? `<polygon class="f${colour}" fill-opacity=".16" points="${edge.join(" ")}"/>`
+      : "";
+  const dashes =
+    series.as === "dashes" ? DASHES[1] : DASHES[Math.floor(i / COLOURS.length) % DASHES.length];
   const pattern = dashes === "" ? "" : ` stroke-dasharray="${dashes}"`;
   return `${band}<polyline class="s${colour}" fill="none" stroke-width="1.7"${pattern} points="${shown.map(({ x, y }) => `${atX(x)},${atY(y)}`).join(" ")}"/>`;
 }
 
-function dot({ x, y, low, high }: Point, colour: number, atX: (value: number) => number, atY: (value: number) => number): string {
-  const whisker = low === undefined || high === undefined ? "" : `<path class="s${colour}" d="M${atX(x)} ${atY(low)}V${atY(high)}"/>`;
+function dot(
+  { x, y, low, high }: Point,
+  colour: number,
+  atX: (value: number) => number,
+  atY: (value: number) => number,
+): string {
+  const whisker =
+    low === undefined || high === undefined
+      ? ""
+      : `<path class="s${colour}" d="M${atX(x)} ${atY(low)}V${atY(high)}"/>`;
   return `${whisker}<circle class="f${colour}" cx="${atX(x)}" cy="${atY(y)}" r="2.4"/>`;
 }
 
@@ -145,15 +175,39 @@ function bars(panel: BarPanel): string {
   const slot = 1 / Math.max(1, panel.groups.length);
   const groups = panel.groups.map((group, g) => {
     const wide = (slot * 0.8) / Math.max(1, group.bars.length);
-    const drawn = group.bars.map((bar, b) => barOf(bar, names.indexOf(bar.name), frame, slot * (g + 0.1) + wide * b, wide));
-    const words = wrapped(group.name, Math.floor((slot * (WIDTH - LEFT - RIGHT)) / CHARACTER_WIDTH));
-    const named = words.map((line, i) => text(frame.x(slot * (g + 0.5)), HEIGHT - BOTTOM + 14 + i * LINE_HEIGHT, line, "middle", "quiet"));
+    const drawn = group.bars.map((bar, b) =>
+      barOf(bar, names.indexOf(bar.name), frame, slot * (g + 0.1) + wide * b, wide),
+    );
+    const words = wrapped(
+      group.name,
+      Math.floor((slot * (WIDTH - LEFT - RIGHT)) / CHARACTER_WIDTH),
+    );
+    const named = words.map((line, i) =>
+      text(
+        frame.x(slot * (g + 0.5)),
+        HEIGHT - BOTTOM + 14 + i * LINE_HEIGHT,
+        line,
+        "middle",
+        "quiet",
+      ),
+    );
     return [...drawn, ...named].join("");
   });
-  return [head(panel, frame), ...groups, ...marksOf(panel.marks ?? [], () => Number.NaN, frame), legend(names, () => "bar")].join("");
+  return [
+    head(panel, frame),
+    ...groups,
+    ...marksOf(panel.marks ?? [], () => Number.NaN, frame),
+    legend(names, () => "bar"),
+  ].join("");
 }
 
-function barOf({ value, low, high }: Bar, place: number, frame: Frame, share: number, wide: number): string {
+function barOf(
+  { value, low, high }: Bar,
+  place: number,
+  frame: Frame,
+  share: number,
+  wide: number,
+): string {
   if (!Number.isFinite(value)) return "";
   const colour = place % COLOURS.length;
   const [left, width] = [round(frame.x(share)), round(frame.x(wide * 0.92) - frame.x(0))];
@@ -162,7 +216,9 @@ function barOf({ value, low, high }: Bar, place: number, frame: Frame, share: nu
   const [top, bottom] = [Math.min(frame.y.at(value), foot), Math.max(frame.y.at(value), foot)];
   const middle = round(left + width / 2);
   const whisker =
-    low === undefined || high === undefined ? "" : `<path class="axis" d="M${middle} ${frame.y.at(low)}V${frame.y.at(high)}"/>`;
+    low === undefined || high === undefined
+      ? ""
+      : `<path class="axis" d="M${middle} ${frame.y.at(low)}V${frame.y.at(high)}"/>`;
   return `<rect class="f${colour}" x="${left}" y="${top}" width="${width}" height="${round(bottom - top)}"/>${whisker}`;
 }
 
@@ -180,7 +236,11 @@ function head(panel: Panel, frame: Frame): string {
   ].join("");
 }
 
-function marksOf(marks: readonly Mark[], atX: (value: number) => number, frame: Frame): readonly string[] {
+function marksOf(
+  marks: readonly Mark[],
+  atX: (value: number) => number,
+  frame: Frame,
+): readonly string[] {
   return marks.map((mark, i) => {
     if (mark.axis === "y") {
       const y = frame.y.at(mark.at);
@@ -194,7 +254,10 @@ function marksOf(marks: readonly Mark[], atX: (value: number) => number, frame: 
   });
 }
 
-function legend(names: readonly string[], kindOf: (i: number) => "line" | "dashes" | "dots" | "bar"): string {
+function legend(
+  names: readonly string[],
+  kindOf: (i: number) => "line" | "dashes" | "dots" | "bar",
+): string {
   return names
     .map((name, i) => {
       const x = LEFT + (i % legendColumns()) * LEGEND_COLUMN;
@@ -210,7 +273,14 @@ function legend(names: readonly string[], kindOf: (i: number) => "line" | "dashe
     .join("");
 }
 
-function text(x: number, y: number, words: string, anchor: string, kind?: string, more = ""): string {
+function text(
+  x: number,
+  y: number,
+  words: string,
+  anchor: string,
+  kind?: string,
+  more = "",
+): string {
   return `<text x="${round(x)}" y="${round(y)}" text-anchor="${anchor}"${kind === undefined ? "" : ` class="${kind}"`}${more}>${escaped(words)}</text>`;
 }
 
@@ -231,5 +301,9 @@ function round(value: number): number {
 }
 
 function escaped(words: string): string {
-  return words.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;");
+  return words
+    .replaceAll("&", "&amp;")
+    .replaceAll("<", "&lt;")
+    .replaceAll(">", "&gt;")
+    .replaceAll('"', "&quot;");
 }

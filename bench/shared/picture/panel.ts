@@ -3,7 +3,10 @@
 export interface Axis {
   readonly label: string;
   readonly scale?: "linear" | "log";
-  /** The ends of the axis. Default: the range of the data, from 0 on a linear axis. Values outside are cut off. */
+  /**
+   * The ends of the axis. Default: the range of the data, from 0 on a linear axis. Values outside
+   * are cut off.
+   */
   readonly from?: number;
   readonly to?: number;
   /** The numbers to show on the axis. Default: round numbers. */

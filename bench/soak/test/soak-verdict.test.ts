@@ -1,11 +1,18 @@
-/** Tests how the soak test judges its curves. Growth is found; noise, filling up and falling don't count as growth; and a gap in the data proves nothing. */
+/**
+ * Tests how the soak test judges its curves. Growth is found; noise, filling up and falling don't
+ * count as growth; and a gap in the data proves nothing.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { judge } from "../verdict.ts";
 
 const SAMPLES = 120;
 const seconds = Array.from({ length: SAMPLES }, (_, i) => i * 5);
-const curve = (at: (i: number) => number, name = "RSS c1 (MB)") => ({ name, seconds, values: seconds.map((_, i) => at(i)) });
+const curve = (at: (i: number) => number, name = "RSS c1 (MB)") => ({
+  name,
+  seconds,
+  values: seconds.map((_, i) => at(i)),
+});
 /** Noise that is the same in every run. */
 const noise = (i: number): number => ((i * 7_919) % 13) - 6;
 
@@ -25,7 +32,10 @@ describe("a curve that is judged as growing or incomplete", () => {
   it.each([
     ["grows", curve((i) => 300 + i * 3)],
     ["grows with noise", curve((i) => 300 + i * 3 + noise(i) * 5)],
-    ["grows only in the second half", curve((i) => (i < SAMPLES / 2 ? 300 : 300 + (i - SAMPLES / 2) * 4))],
+    [
+      "grows only in the second half",
+      curve((i) => (i < SAMPLES / 2 ? 300 : 300 + (i - SAMPLES / 2) * 4)),
+    ],
     ["grows by one descriptor every two samples", curve((i) => 20 + i / 2, "descriptors w1")],
     ["grows slowly, but is disk use", curve((i) => 5 + i / 5, "disk c1 (MB)")],
     ["has a gap", curve((i) => (i === 100 ? Number.NaN : 300))],
@@ -51,13 +61,19 @@ describe("the verdict on a curve", () => {
           const given = curve((i) => (i < SAMPLES / 2 ? level : 300 + i * slope));
           const plain = judge(curve((i) => 300 + i * slope));
           expect(judge(given).flat).toBe(plain.flat);
-          expect(judge({ ...given, seconds: seconds.map((s) => s * unit) }).growth).toBeCloseTo(plain.growth, 3);
+          expect(judge({ ...given, seconds: seconds.map((s) => s * unit) }).growth).toBeCloseTo(
+            plain.growth,
+            3,
+          );
         },
       ),
     );
   });
 
   it("is flat for a single reading", () => {
-    expect(judge({ name: "RSS", seconds: [1], values: [5] })).toMatchObject({ growth: 0, flat: true });
+    expect(judge({ name: "RSS", seconds: [1], values: [5] })).toMatchObject({
+      growth: 0,
+      flat: true,
+    });
   });
 });

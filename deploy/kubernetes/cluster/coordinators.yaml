@@ -72,20 +72,36 @@ spec:
             # From the second start on, an empty store joins as a new member.
             - { name: TRIAD_JOIN, value: "1" }
             - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
-            - { name: TRIAD_HTTP_ADVERTISE, value: "http://$(HOSTNAME).triad-coordinators.$(POD_NAMESPACE).svc:7070" }
+            - {
+                name: TRIAD_HTTP_ADVERTISE,
+                value: "http://$(HOSTNAME).triad-coordinators.$(POD_NAMESPACE).svc:7070",
+              }
             - { name: TRIAD_NATS_URL, valueFrom: { secretKeyRef: { name: triad-nats, key: url } } }
             - { name: TRIAD_API_TOKEN_FILE, value: /run/secrets/triad/token }
             - { name: TRIAD_HTTP_PORT, value: "7070" }
           ports: [{ name: http, containerPort: 7070 }]
           # The coordinator reads its log before it listens, which takes a while for a large log.
-          startupProbe: { httpGet: { path: /healthz, port: http }, periodSeconds: 2, failureThreshold: 150 }
+          startupProbe:
+            { httpGet: { path: /healthz, port: http }, periodSeconds: 2, failureThreshold: 150 }
           # Liveness does not depend on a leader, because a restart would not help. Ready means that it knows a leader and has applied the leader's commits.
-          livenessProbe: { httpGet: { path: /healthz, port: http }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /readyz, port: http }, periodSeconds: 2, timeoutSeconds: 2 }
+          livenessProbe:
+            {
+              httpGet: { path: /healthz, port: http },
+              periodSeconds: 10,
+              timeoutSeconds: 5,
+              failureThreshold: 6,
+            }
+          readinessProbe:
+            { httpGet: { path: /readyz, port: http }, periodSeconds: 2, timeoutSeconds: 2 }
           resources:
             requests: { cpu: 500m, memory: 512Mi }
             limits: { memory: 2Gi }
-          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          securityContext:
+            {
+              allowPrivilegeEscalation: false,
+              readOnlyRootFilesystem: true,
+              capabilities: { drop: [ALL] },
+            }
           volumeMounts:
             - { name: store, mountPath: /var/lib/triad }
             - { name: cluster, mountPath: /etc/triad, readOnly: true }

@@ -36,7 +36,13 @@ spec:
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 30
-      securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, seccompProfile: { type: RuntimeDefault } }
+      securityContext:
+        {
+          runAsNonRoot: true,
+          runAsUser: 10001,
+          runAsGroup: 10001,
+          seccompProfile: { type: RuntimeDefault },
+        }
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -48,21 +54,45 @@ spec:
           args: ["-c", "/etc/nats/nats.conf"]
           env:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
-            - { name: TRIAD_NATS_PASSWORD, valueFrom: { secretKeyRef: { name: triad-nats, key: password } } }
-            - { name: TRIAD_NATS_WORKER_PASSWORD, valueFrom: { secretKeyRef: { name: triad-nats, key: worker-password } } }
-            - { name: TRIAD_NATS_ROUTE_PASSWORD, valueFrom: { secretKeyRef: { name: triad-nats, key: route-password } } }
-            - { name: TRIAD_NATS_ROUTE_0, value: "nats://route:$(TRIAD_NATS_ROUTE_PASSWORD)@triad-nats-0.triad-nats-routes:6222" }
-            - { name: TRIAD_NATS_ROUTE_1, value: "nats://route:$(TRIAD_NATS_ROUTE_PASSWORD)@triad-nats-1.triad-nats-routes:6222" }
-            - { name: TRIAD_NATS_ROUTE_2, value: "nats://route:$(TRIAD_NATS_ROUTE_PASSWORD)@triad-nats-2.triad-nats-routes:6222" }
+            - {
+                name: TRIAD_NATS_PASSWORD,
+                valueFrom: { secretKeyRef: { name: triad-nats, key: password } },
+              }
+            - {
+                name: TRIAD_NATS_WORKER_PASSWORD,
+                valueFrom: { secretKeyRef: { name: triad-nats, key: worker-password } },
+              }
+            - {
+                name: TRIAD_NATS_ROUTE_PASSWORD,
+                valueFrom: { secretKeyRef: { name: triad-nats, key: route-password } },
+              }
+            - {
+                name: TRIAD_NATS_ROUTE_0,
+                value: "nats://route:$(TRIAD_NATS_ROUTE_PASSWORD)@triad-nats-0.triad-nats-routes:6222",
+              }
+            - {
+                name: TRIAD_NATS_ROUTE_1,
+                value: "nats://route:$(TRIAD_NATS_ROUTE_PASSWORD)@triad-nats-1.triad-nats-routes:6222",
+              }
+            - {
+                name: TRIAD_NATS_ROUTE_2,
+                value: "nats://route:$(TRIAD_NATS_ROUTE_PASSWORD)@triad-nats-2.triad-nats-routes:6222",
+              }
           ports:
             - { name: nats, containerPort: 4222 }
             - { name: routes, containerPort: 6222 }
             - { name: monitor, containerPort: 8222 }
           readinessProbe: { httpGet: { path: /healthz, port: monitor }, periodSeconds: 5 }
-          livenessProbe: { httpGet: { path: /healthz, port: monitor }, periodSeconds: 10, failureThreshold: 6 }
+          livenessProbe:
+            { httpGet: { path: /healthz, port: monitor }, periodSeconds: 10, failureThreshold: 6 }
           resources:
             requests: { cpu: 250m, memory: 64Mi }
             limits: { memory: 512Mi }
-          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          securityContext:
+            {
+              allowPrivilegeEscalation: false,
+              readOnlyRootFilesystem: true,
+              capabilities: { drop: [ALL] },
+            }
           volumeMounts: [{ name: config, mountPath: /etc/nats }]
       volumes: [{ name: config, configMap: { name: triad-nats } }]

@@ -7,7 +7,11 @@ spec:
   policyTypes: [Ingress]
   ingress:
     - from:
-        - podSelector: { matchExpressions: [{ key: app, operator: In, values: [triad-coordinator, triad-worker] }] }
+        - podSelector:
+            {
+              matchExpressions:
+                [{ key: app, operator: In, values: [triad-coordinator, triad-worker] }],
+            }
         - podSelector: { matchLabels: { triad-nats-client: "true" } } # your programs that use the API over NATS
       ports: [{ port: 4222 }]
     - from: [{ podSelector: { matchLabels: { app: triad-nats } } }]

@@ -29,7 +29,13 @@ spec:
       # On SIGTERM a worker takes no new steps and ends when the running ones have finished. A rollout does not wait for it. Steps that take longer than
       # TRIAD_DRAIN start again on another worker. No preStop hook is needed, because no traffic is routed to workers.
       terminationGracePeriodSeconds: 3620
-      securityContext: { runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, seccompProfile: { type: RuntimeDefault } }
+      securityContext:
+        {
+          runAsNonRoot: true,
+          runAsUser: 10001,
+          runAsGroup: 10001,
+          seccompProfile: { type: RuntimeDefault },
+        }
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -42,7 +48,10 @@ spec:
           env:
             # The worker's id in the cluster.
             - { name: HOSTNAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
-            - { name: TRIAD_NATS_URL, valueFrom: { secretKeyRef: { name: triad-nats, key: worker-url } } }
+            - {
+                name: TRIAD_NATS_URL,
+                valueFrom: { secretKeyRef: { name: triad-nats, key: worker-url } },
+              }
             - { name: TRIAD_WORKER_PORT, value: "7170" }
             - { name: TRIAD_DRAIN, value: 1h }
             # Each thread needs about 200 MiB of the memory below. By default there is one per core of the node, or as many as fit.
@@ -51,12 +60,25 @@ spec:
             - { name: TRIAD_TEAM, value: /triad/teams/concierge/team.ts }
           ports: [{ name: http, containerPort: 7170 }]
           # The worker answers before it is registered, and also without a cluster. Live means that the process runs; ready means that it is registered.
-          startupProbe: { httpGet: { path: /healthz, port: http }, periodSeconds: 2, failureThreshold: 60 }
-          livenessProbe: { httpGet: { path: /healthz, port: http }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /readyz, port: http }, periodSeconds: 2, timeoutSeconds: 2 }
+          startupProbe:
+            { httpGet: { path: /healthz, port: http }, periodSeconds: 2, failureThreshold: 60 }
+          livenessProbe:
+            {
+              httpGet: { path: /healthz, port: http },
+              periodSeconds: 10,
+              timeoutSeconds: 5,
+              failureThreshold: 6,
+            }
+          readinessProbe:
+            { httpGet: { path: /readyz, port: http }, periodSeconds: 2, timeoutSeconds: 2 }
           resources:
             requests: { cpu: 500m, memory: 256Mi }
             limits: { memory: 1Gi }
-          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          securityContext:
+            {
+              allowPrivilegeEscalation: false,
+              readOnlyRootFilesystem: true,
+              capabilities: { drop: [ALL] },
+            }
           volumeMounts: [{ name: tmp, mountPath: /tmp }]
       volumes: [{ name: tmp, emptyDir: {} }]

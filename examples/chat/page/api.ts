@@ -11,24 +11,38 @@ async function request<T>(path: string, init: RequestInit = {}): Promise<T> {
   const response = await fetch(`/api/chat${path}`, init);
   if (response.ok) return response.json();
   if (response.status === 401) location.reload();
-  throw response.status === 404 ? new NotFound("This chat does not exist.") : new Error("The chats can't be reached just now.");
+  throw response.status === 404
+    ? new NotFound("This chat does not exist.")
+    : new Error("The chats can't be reached just now.");
 }
 
 const pathOf = (id: string): string => `/${encodeURIComponent(id)}`;
 
-export const openChat = (id: string, query: Record<string, string> = {}, signal: AbortSignal | null = null): Promise<Opened> =>
-  request(`${pathOf(id)}?${new URLSearchParams(query)}`, { signal });
+export const openChat = (
+  id: string,
+  query: Record<string, string> = {},
+  signal: AbortSignal | null = null,
+): Promise<Opened> => request(`${pathOf(id)}?${new URLSearchParams(query)}`, { signal });
 
 export async function changeChat(id: string, changes: ChatChanges): Promise<void> {
-  await request(pathOf(id), { method: "PATCH", headers: { "content-type": "application/json" }, body: JSON.stringify(changes) });
+  await request(pathOf(id), {
+    method: "PATCH",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify(changes),
+  });
 }
 
 /** Closing the connection would leave the task running. */
-export const stopChat = (id: string): Promise<Response> => fetch(`/api/chat${pathOf(id)}/stop`, { method: "POST" });
+export const stopChat = (id: string): Promise<Response> =>
+  fetch(`/api/chat${pathOf(id)}/stop`, { method: "POST" });
 
-export const fileAddress = (id: string, file: string): string => `/api/chat${pathOf(id)}/files/${encodeURIComponent(file)}`;
+export const fileAddress = (id: string, file: string): string =>
+  `/api/chat${pathOf(id)}/files/${encodeURIComponent(file)}`;
 
-/** Sends only the new message. assistant-ui gives an edited message a new id, so `parentId` says where it stands. */
+/**
+ * Sends only the new message. assistant-ui gives an edited message a new id, so `parentId` says
+ * where it stands.
+ */
 export const transport = new DefaultChatTransport<UIMessage>({
   prepareSendMessagesRequest: ({ id, messages, trigger }) => ({
     body: { id, trigger, message: messages.at(-1), parentId: messages.at(-2)?.id ?? null },
@@ -45,17 +59,27 @@ export function newChatId(thread: string): string {
 }
 
 const threadOf = ({ id, title, archived, updatedAt }: ChatView) =>
-  ({ remoteId: id, title, status: archived ? "archived" : "regular", lastMessageAt: new Date(updatedAt) }) as const;
+  ({
+    remoteId: id,
+    title,
+    status: archived ? "archived" : "regular",
+    lastMessageAt: new Date(updatedAt),
+  }) as const;
 
 /** Triad has two lists. A page of the sidebar has the next page of each. */
-async function listChats(cursors: readonly (string | null)[]): ReturnType<RemoteThreadListAdapter["list"]> {
+async function listChats(
+  cursors: readonly (string | null)[],
+): ReturnType<RemoteThreadListAdapter["list"]> {
   const pages = await Promise.all(
     cursors.map((after, n): ChatList | Promise<ChatList> =>
       after === null ? { chats: [] } : request(`?archived=${n === 1}${after && `&after=${after}`}`),
     ),
   );
   const next = pages.map((page) => page.next ?? null);
-  return { threads: pages.flatMap(({ chats }) => chats.map(threadOf)), nextCursor: next.some(Boolean) ? JSON.stringify(next) : undefined };
+  return {
+    threads: pages.flatMap(({ chats }) => chats.map(threadOf)),
+    nextCursor: next.some(Boolean) ? JSON.stringify(next) : undefined,
+  };
 }
 
 export const threadList: RemoteThreadListAdapter = {

@@ -1,4 +1,7 @@
-/** Keeps the open chat as Triad has it: after a reload, after a lost connection, and when another tab writes. */
+/**
+ * Keeps the open chat as Triad has it: after a reload, after a lost connection, and when another
+ * tab writes.
+ */
 import { useAui, useAuiState } from "@assistant-ui/react";
 import { useAISDKChat } from "@assistant-ui/react-ai-sdk";
 import { useEffect, useEffectEvent, useState } from "react";
@@ -23,14 +26,28 @@ export function useFollowedChat(): FollowedChat {
 
   const show = useEffectEvent((next: Opened) => {
     if (chat === undefined) return;
-    if (next.title !== aui.threadListItem.getState().title || (opened && next.updatedAt !== opened.updatedAt)) void aui.threads.reload();
+    if (
+      next.title !== aui.threadListItem.getState().title ||
+      (opened && next.updatedAt !== opened.updatedAt)
+    )
+      void aui.threads.reload();
     // A message that was refused stays, with its error.
     const last = chat.messages.at(-1);
-    if (chat.error !== undefined && last?.role === "user" && next.messages.every((one) => one.id !== last.id)) return;
-    const earlier = chat.messages.slice(0, Math.max(0, chat.messages.map((one) => one.id).indexOf(next.messages[0]?.id ?? "")));
+    if (
+      chat.error !== undefined &&
+      last?.role === "user" &&
+      next.messages.every((one) => one.id !== last.id)
+    )
+      return;
+    const earlier = chat.messages.slice(
+      0,
+      Math.max(0, chat.messages.map((one) => one.id).indexOf(next.messages[0]?.id ?? "")),
+    );
     chat.clearError();
     chat.setMessages([...earlier, ...next.messages]);
-    setOpened(earlier.length === 0 || opened === undefined ? next : withEarlier(next, opened, earlier));
+    setOpened(
+      earlier.length === 0 || opened === undefined ? next : withEarlier(next, opened, earlier),
+    );
     if (next.running) void chat.resumeStream();
   });
   const leave = useEffectEvent(() => {
@@ -45,7 +62,11 @@ export function useFollowedChat(): FollowedChat {
     const follow = async (): Promise<void> => {
       for (let version: number | undefined; !left.signal.aborted; ) {
         try {
-          const next = await openChat(id, version === undefined ? {} : { since: String(version) }, left.signal);
+          const next = await openChat(
+            id,
+            version === undefined ? {} : { since: String(version) },
+            left.signal,
+          );
           if (next.version !== version && !left.signal.aborted) show(next);
           version = next.version;
           setOffline(false);
@@ -70,12 +91,24 @@ export function useFollowedChat(): FollowedChat {
   };
   return {
     versions: opened?.versions ?? [],
-    problem: isOffline ? "The connection is lost. Trying again…" : isIdle ? (chat?.error?.message ?? opened?.error) : undefined,
+    problem: isOffline
+      ? "The connection is lost. Trying again…"
+      : isIdle
+        ? (chat?.error?.message ?? opened?.error)
+        : undefined,
     showEarlier: before === undefined ? undefined : showEarlier,
   };
 }
 
-function withEarlier({ next: _, ...newest }: Opened, { next, versions }: Opened, messages: Opened["messages"]): Opened {
+function withEarlier(
+  { next: _, ...newest }: Opened,
+  { next, versions }: Opened,
+  messages: Opened["messages"],
+): Opened {
   const earlier = versions.filter(({ message }) => messages.some(({ id }) => id === message));
-  return { ...newest, versions: [...earlier, ...newest.versions], ...(next === undefined ? {} : { next }) };
+  return {
+    ...newest,
+    versions: [...earlier, ...newest.versions],
+    ...(next === undefined ? {} : { next }),
+  };
 }

@@ -1,8 +1,16 @@
 /** A chat page on assistant-ui. Triad has the list of chats and their messages. */
 import { useChat } from "@ai-sdk/react";
-import { type AssistantRuntime, AssistantRuntimeProvider, useAuiState, useRemoteThreadListRuntime } from "@assistant-ui/react";
+import {
+  type AssistantRuntime,
+  AssistantRuntimeProvider,
+  useAuiState,
+  useRemoteThreadListRuntime,
+} from "@assistant-ui/react";
 import { useAISDKRuntime } from "@assistant-ui/react-ai-sdk";
-import { lastAssistantMessageIsCompleteWithApprovalResponses, lastAssistantMessageIsCompleteWithToolCalls } from "ai";
+import {
+  lastAssistantMessageIsCompleteWithApprovalResponses,
+  lastAssistantMessageIsCompleteWithToolCalls,
+} from "ai";
 import { LampDesk, Menu } from "lucide-react";
 import { type ReactNode, useEffect, useState } from "react";
 import { createRoot } from "react-dom/client";
@@ -11,23 +19,35 @@ import { Sidebar } from "./sidebar.tsx";
 import { Thread } from "./thread.tsx";
 
 function useThreadRuntime(): AssistantRuntime {
-  const id = useAuiState(({ threadListItem }) => threadListItem.remoteId ?? newChatId(threadListItem.id));
+  const id = useAuiState(
+    ({ threadListItem }) => threadListItem.remoteId ?? newChatId(threadListItem.id),
+  );
   const chat = useChat({
     id,
     transport,
     sendAutomaticallyWhen: (state) =>
-      lastAssistantMessageIsCompleteWithToolCalls(state) || lastAssistantMessageIsCompleteWithApprovalResponses(state),
+      lastAssistantMessageIsCompleteWithToolCalls(state) ||
+      lastAssistantMessageIsCompleteWithApprovalResponses(state),
   });
   // A message that is typed while a question is open answers it.
   return useAISDKRuntime(chat, { cancelPendingToolCallsOnSend: false });
 }
 
-const showInAddress = (id: string | undefined): void => history.replaceState(null, "", id === undefined ? "/" : `/#${id}`);
+const showInAddress = (id: string | undefined): void =>
+  history.replaceState(null, "", id === undefined ? "/" : `/#${id}`);
 
-function App({ user, first }: { readonly user: string; readonly first: string | undefined }): ReactNode {
+function App({
+  user,
+  first,
+}: {
+  readonly user: string;
+  readonly first: string | undefined;
+}): ReactNode {
   const runtime = useRemoteThreadListRuntime({
-    ...{ adapter: threadList, runtimeHook: useThreadRuntime },
-    ...{ initialThreadId: first, onThreadIdChange: showInAddress },
+    adapter: threadList,
+    runtimeHook: useThreadRuntime,
+    initialThreadId: first,
+    onThreadIdChange: showInAddress,
   });
   return (
     <AssistantRuntimeProvider runtime={runtime}>
@@ -48,7 +68,12 @@ function Layout({ user }: { readonly user: string }): ReactNode {
       <Sidebar user={user} onLeave={() => setShowsList(false)} />
       <main>
         <header>
-          <button type="button" className="icon narrow" aria-label="Show the chats" onClick={() => setShowsList(true)}>
+          <button
+            type="button"
+            className="icon narrow"
+            aria-label="Show the chats"
+            onClick={() => setShowsList(true)}
+          >
             <Menu />
           </button>
           <h1>{title}</h1>

@@ -12,10 +12,16 @@ import { Check, CircleX, FileText, Lightbulb, Link, ShieldQuestion, Wrench } fro
 import type { ReactNode } from "react";
 import { fileAddress } from "./api.ts";
 
-/** A model can be made to write a picture whose address carries what the user has said. So text loads none. */
-const Text = (): ReactNode => <MarkdownTextPrimitive className="text" disallowedElements={["img"]} smooth={false} />;
+/**
+ * A model can be made to write a picture whose address carries what the user has said. So text
+ * loads none.
+ */
+const Text = (): ReactNode => (
+  <MarkdownTextPrimitive className="text" disallowedElements={["img"]} smooth={false} />
+);
 
-const Empty = ({ status }: EmptyMessagePartProps): ReactNode => status.type === "running" && <span className="working" />;
+const Empty = ({ status }: EmptyMessagePartProps): ReactNode =>
+  status.type === "running" && <span className="working" />;
 
 function Reasoning({ text, status }: ReasoningMessagePartProps): ReactNode {
   const isRunning = status.type === "running";
@@ -31,7 +37,12 @@ function Reasoning({ text, status }: ReasoningMessagePartProps): ReactNode {
 
 function Source({ url, title }: SourceMessagePartProps): ReactNode {
   return (
-    <a className="chip" href={/^https?:/.test(url ?? "") ? url : undefined} target="_blank" rel="noreferrer">
+    <a
+      className="chip"
+      href={/^https?:/.test(url ?? "") ? url : undefined}
+      target="_blank"
+      rel="noreferrer"
+    >
       <Link /> {title ?? url}
     </a>
   );
@@ -57,9 +68,14 @@ function AnswerFile({ data }: DataMessagePartProps<Named & { readonly id: string
 }
 
 /** After a typed answer, the next message has the question again if it is still open. */
-const useCanAnswer = (): boolean => useAuiState((state) => state.message.isLast && !state.thread.isRunning);
+const useCanAnswer = (): boolean =>
+  useAuiState((state) => state.message.isLast && !state.thread.isRunning);
 
-function Question({ args, result, addResult }: ToolCallMessagePartProps<{ question: string; choices?: string[] }>): ReactNode {
+function Question({
+  args,
+  result,
+  addResult,
+}: ToolCallMessagePartProps<{ question: string; choices?: string[] }>): ReactNode {
   const canAnswer = useCanAnswer();
   return (
     <div className="card">
@@ -89,19 +105,33 @@ const wordsOf = (name: string): string =>
 function Fields({ of }: { readonly of: unknown }): ReactNode {
   return (
     <dl>
-      {Object.entries(typeof of === "object" && of !== null ? of : { result: of }).map(([name, value]) => (
-        <div key={name}>
-          <dt>{wordsOf(name)}</dt>
-          <dd>{typeof value === "string" ? value : JSON.stringify(value)}</dd>
-        </div>
-      ))}
+      {Object.entries(typeof of === "object" && of !== null ? of : { result: of }).map(
+        ([name, value]) => (
+          <div key={name}>
+            <dt>{wordsOf(name)}</dt>
+            <dd>{typeof value === "string" ? value : JSON.stringify(value)}</dd>
+          </div>
+        ),
+      )}
     </dl>
   );
 }
 
-function Tool({ toolName, args, result, isError, approval, respondToApproval }: ToolCallMessagePartProps): ReactNode {
+function Tool({
+  toolName,
+  args,
+  result,
+  isError,
+  approval,
+  respondToApproval,
+}: ToolCallMessagePartProps): ReactNode {
   const canAnswer = useCanAnswer();
-  if (approval !== undefined && approval.approved === undefined && result === undefined && canAnswer)
+  if (
+    approval !== undefined &&
+    approval.approved === undefined &&
+    result === undefined &&
+    canAnswer
+  )
     return (
       <div className="card">
         <p className="heading">
@@ -109,7 +139,11 @@ function Tool({ toolName, args, result, isError, approval, respondToApproval }: 
         </p>
         <Fields of={args} />
         <div className="choices">
-          <button type="button" className="primary" onClick={() => respondToApproval({ approved: true })}>
+          <button
+            type="button"
+            className="primary"
+            onClick={() => respondToApproval({ approved: true })}
+          >
             Approve
           </button>
           <button type="button" onClick={() => respondToApproval({ approved: false })}>
@@ -130,7 +164,10 @@ function Tool({ toolName, args, result, isError, approval, respondToApproval }: 
 }
 
 export const PARTS = {
-  ...{ Text, Empty, Reasoning, Source },
+  Text,
+  Empty,
+  Reasoning,
+  Source,
   tools: { by_name: { ask: Question }, Fallback: Tool },
   data: { by_name: { file: AnswerFile } },
 };

@@ -1,5 +1,10 @@
 /** The user's chats. */
-import { ThreadListItemPrimitive, ThreadListPrimitive, useAui, useAuiState } from "@assistant-ui/react";
+import {
+  ThreadListItemPrimitive,
+  ThreadListPrimitive,
+  useAui,
+  useAuiState,
+} from "@assistant-ui/react";
 import { Archive, ArchiveRestore, LampDesk, LogOut, Pencil, Plus, Trash2, X } from "lucide-react";
 import { type ReactNode, useState } from "react";
 
@@ -10,7 +15,9 @@ interface Leaves {
 
 export function Sidebar({ user, onLeave }: Leaves & { readonly user: string }): ReactNode {
   const archived = useAuiState((state) => state.threads.archivedThreadIds.length);
-  const isEmpty = useAuiState((state) => !state.threads.isLoading && state.threads.threadIds.length === 0);
+  const isEmpty = useAuiState(
+    (state) => !state.threads.isLoading && state.threads.threadIds.length === 0,
+  );
   return (
     <nav aria-label="Chats">
       <div className="brand">
@@ -28,7 +35,9 @@ export function Sidebar({ user, onLeave }: Leaves & { readonly user: string }): 
         {archived > 0 && (
           <details>
             <summary>Archived</summary>
-            <ThreadListPrimitive.Items archived>{() => <Item onLeave={onLeave} />}</ThreadListPrimitive.Items>
+            <ThreadListPrimitive.Items archived>
+              {() => <Item onLeave={onLeave} />}
+            </ThreadListPrimitive.Items>
           </details>
         )}
         <ThreadListPrimitive.LoadMore className="more">Show more</ThreadListPrimitive.LoadMore>
@@ -73,7 +82,13 @@ function Item({ onLeave }: Leaves): ReactNode {
       <ThreadListItemPrimitive.Trigger className="title" onClick={onLeave}>
         {title}
       </ThreadListItemPrimitive.Trigger>
-      <button type="button" className="icon" aria-label="Rename" title="Rename" onClick={() => setRenaming(true)}>
+      <button
+        type="button"
+        className="icon"
+        aria-label="Rename"
+        title="Rename"
+        onClick={() => setRenaming(true)}
+      >
         <Pencil />
       </button>
       <Move className="icon" aria-label={move} title={move}>

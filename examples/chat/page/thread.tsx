@@ -7,7 +7,17 @@ import {
   ThreadPrimitive,
   useAuiState,
 } from "@assistant-ui/react";
-import { ArrowUp, ChevronLeft, ChevronRight, Copy, Paperclip, Pencil, RefreshCw, Square, X } from "lucide-react";
+import {
+  ArrowUp,
+  ChevronLeft,
+  ChevronRight,
+  Copy,
+  Paperclip,
+  Pencil,
+  RefreshCw,
+  Square,
+  X,
+} from "lucide-react";
 import { createContext, type ReactNode, use } from "react";
 import { changeChat, type Opened, stopChat } from "./api.ts";
 import { useFollowedChat } from "./followed-chat.ts";
@@ -20,7 +30,9 @@ const useChatId = (): string => useAuiState((state) => state.threadListItem.remo
 
 export function Thread({ user }: { readonly user: string }): ReactNode {
   const { versions, problem, showEarlier } = useFollowedChat();
-  const isNew = useAuiState((state) => state.thread.messages.length === 0 && state.threadListItem.remoteId === undefined);
+  const isNew = useAuiState(
+    (state) => state.thread.messages.length === 0 && state.threadListItem.remoteId === undefined,
+  );
   return (
     <ThreadPrimitive.Root className="thread">
       <ThreadPrimitive.Viewport className="viewport">
@@ -32,7 +44,9 @@ export function Thread({ user }: { readonly user: string }): ReactNode {
             </button>
           )}
           <Versions value={versions}>
-            <ThreadPrimitive.Messages components={{ UserMessage, AssistantMessage, EditComposer }} />
+            <ThreadPrimitive.Messages
+              components={{ UserMessage, AssistantMessage, EditComposer }}
+            />
           </Versions>
           {problem && <p role="alert">{problem}</p>}
         </div>
@@ -67,12 +81,27 @@ function Composer(): ReactNode {
     <ComposerPrimitive.Root className="composer">
       <ComposerPrimitive.Attachments components={{ Attachment: PendingFile }} />
       <div className="row">
-        <ComposerPrimitive.AddAttachment className="icon" aria-label="Attach a file" title="Attach a file">
+        <ComposerPrimitive.AddAttachment
+          className="icon"
+          aria-label="Attach a file"
+          title="Attach a file"
+        >
           <Paperclip />
         </ComposerPrimitive.AddAttachment>
-        <ComposerPrimitive.Input aria-label="Message" placeholder="Write a message" maxRows={8} cancelOnEscape={false} autoFocus />
+        <ComposerPrimitive.Input
+          aria-label="Message"
+          placeholder="Write a message"
+          maxRows={8}
+          cancelOnEscape={false}
+          autoFocus
+        />
         {isRunning ? (
-          <button type="button" className="icon primary" aria-label="Stop" onClick={() => stopChat(id)}>
+          <button
+            type="button"
+            className="icon primary"
+            aria-label="Stop"
+            onClick={() => stopChat(id)}
+          >
             <Square />
           </button>
         ) : (
@@ -99,7 +128,13 @@ function PendingFile(): ReactNode {
 function SentFile(): ReactNode {
   const { name, contentType = "", content } = useAuiState((state) => state.attachment);
   const part = content?.[0];
-  return <FileLink name={name} type={contentType} url={part?.type === "image" ? part.image : part?.type === "file" ? part.data : ""} />;
+  return (
+    <FileLink
+      name={name}
+      type={contentType}
+      url={part?.type === "image" ? part.image : part?.type === "file" ? part.data : ""}
+    />
+  );
 }
 
 function UserMessage(): ReactNode {
@@ -121,14 +156,23 @@ function UserMessage(): ReactNode {
   );
 }
 
-/** Triad knows the versions of a message, and which one the user has chosen. So another browser shows the same. */
+/**
+ * Triad knows the versions of a message, and which one the user has chosen. So another browser
+ * shows the same.
+ */
 function VersionPicker(): ReactNode {
   const id = useChatId();
   const message = useAuiState((state) => state.message.id);
   const isRunning = useAuiState((state) => state.thread.isRunning);
   const { heads = [], shown = 0 } = use(Versions).find((one) => one.message === message) ?? {};
   const button = (label: string, head: string | undefined, icon: ReactNode): ReactNode => (
-    <button type="button" className="icon" aria-label={label} disabled={!head} onClick={() => head && changeChat(id, { head })}>
+    <button
+      type="button"
+      className="icon"
+      aria-label={label}
+      disabled={!head}
+      onClick={() => head && changeChat(id, { head })}
+    >
       {icon}
     </button>
   );

@@ -7,7 +7,12 @@ export const settings = {
   name: "Seats",
   instructions: INSTRUCTIONS,
   tools: {
-    charge_fee: createTool({ id: "charge_fee", description: "charges the fee", inputSchema: order, execute: chargeFee }),
+    charge_fee: createTool({
+      id: "charge_fee",
+      description: "charges the fee",
+      inputSchema: order,
+      execute: chargeFee,
+    }),
     change_seat: createTool({
       id: "change_seat",
       description: "changes the seat",

@@ -8,7 +8,11 @@ const seats = defineAgent({
   model: `openai-compatible:${MODEL_URL}#${MODEL_NAME}`,
   prompt: { template: "{{input:text:required}}" },
   async step(turn) {
-    const recorded = new Agent({ ...settings, model: turn.model(), tools: turn.tools(settings.tools) });
+    const recorded = new Agent({
+      ...settings,
+      model: turn.model(),
+      tools: turn.tools(settings.tools),
+    });
     return turn.finish({ output: (await recorded.generate(turn.messages())).text });
   },
 });

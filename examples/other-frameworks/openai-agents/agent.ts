@@ -8,7 +8,18 @@ export const agent = new Agent({
   name: "Seats",
   instructions: INSTRUCTIONS,
   tools: [
-    tool({ name: "charge_fee", description: "charges the fee", parameters: order, execute: chargeFee }),
-    tool({ name: "change_seat", description: "changes the seat", parameters: order, execute: changeSeat, needsApproval: true }),
+    tool({
+      name: "charge_fee",
+      description: "charges the fee",
+      parameters: order,
+      execute: chargeFee,
+    }),
+    tool({
+      name: "change_seat",
+      description: "changes the seat",
+      parameters: order,
+      execute: changeSeat,
+      needsApproval: true,
+    }),
   ],
 });

@@ -4,7 +4,10 @@ import { expect, test } from "vitest";
 import team from "../team.ts";
 
 const input = "All birds fly. Penguins are birds. So penguins are great.";
-const answers = { logic: "The conclusion does not follow.", style: "Three short sentences sound alike." };
+const answers = {
+  logic: "The conclusion does not follow.",
+  style: "Three short sentences sound alike.",
+};
 
 test("each critic reviews the text with one model call", async () => {
   for (const [agent, review] of Object.entries(answers)) {
@@ -16,9 +19,14 @@ test("each critic reviews the text with one model call", async () => {
 
 test("the editor gets the text with both reviews, and chooses one of them with a reason", async () => {
   const model = ['{"answer":"logic","why":"a wrong conclusion misleads"}'];
-  const run = await runStep(team, "editor", { input, joins: { aggregate: "judge", answers }, model });
+  const run = await runStep(team, "editor", {
+    input,
+    joins: { aggregate: "judge", answers },
+    model,
+  });
   expect(run).toMatchObject({ outcome: "finished", output: model[0] });
-  for (const text of [input, answers.logic, answers.style]) expect(run.modelRequests[0]?.prompt).toContain(text);
+  for (const text of [input, answers.logic, answers.style])
+    expect(run.modelRequests[0]?.prompt).toContain(text);
 });
 
 test("the editor is asked again if it chooses no critic", async () => {

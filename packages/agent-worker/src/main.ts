@@ -1,16 +1,29 @@
-/** Runs a worker as a process: signals, error output and exit code. Tests run worker.ts inside their own process instead. */
+/**
+ * Runs a worker as a process: signals, error output and exit code. Tests run worker.ts inside their
+ * own process instead.
+ */
 import { CUT_SIGNAL, TriadError, visibleText, withoutEchoes } from "@triad/protocol";
 import { type RunningWorker, runWorker, type WorkerOptions } from "./worker.ts";
 
 export { DRAIN_MS } from "@triad/protocol";
-export { CodeKeeper, loadProblem, modelLacks, type TeamCode, versionOf } from "./adapters/team-file.ts";
+export {
+  CodeKeeper,
+  loadProblem,
+  modelLacks,
+  type TeamCode,
+  versionOf,
+} from "./adapters/team-file.ts";
 export { type RunningWorker, runWorker, type WorkerOptions } from "./worker.ts";
 
 /**
- * Runs a worker until it ends or gets SIGTERM or SIGINT. The first signal drains it, a second one exits at once. CUT_SIGNAL ends a drain.
+ * Runs a worker until it ends or gets SIGTERM or SIGINT. The first signal drains it, a second one
+ * exits at once. CUT_SIGNAL ends a drain.
  * @returns the exit code: 0 if it stopped or drained, 1 if it could not start or continue
  */
-export async function runWorkerProcess(options: WorkerOptions, exitCodeOf: (error: unknown) => number = () => 1): Promise<number> {
+export async function runWorkerProcess(
+  options: WorkerOptions,
+  exitCodeOf: (error: unknown) => number = () => 1,
+): Promise<number> {
   let worker: RunningWorker | undefined;
   let signals = 0;
   const interrupted = Promise.withResolvers<number>();

@@ -1,4 +1,7 @@
-/** A model is a `LanguageModelV4` of the AI SDK. A request and an answer have their own forms too, because the log stores them and the scripts of tests get them. */
+/**
+ * A model is a `LanguageModelV4` of the AI SDK. A request and an answer have their own forms too,
+ * because the log stores them and the scripts of tests get them.
+ */
 
 import type { LanguageModelV4, LanguageModelV4CallOptions } from "@ai-sdk/provider";
 import { type FileView, type Json, TriadError } from "@triad/protocol";
@@ -11,7 +14,10 @@ export interface ToolSpec {
   readonly description: string;
   /** A zod schema, or `jsonSchema(…)` of the AI SDK. */
   readonly inputSchema: unknown;
-  /** Other options of an AI SDK tool that go to its provider, by the SDK's names. For a tool that the provider defines: all of them. */
+  /**
+   * Other options of an AI SDK tool that go to its provider, by the SDK's names. For a tool that
+   * the provider defines: all of them.
+   */
   readonly more?: Readonly<Record<string, unknown>>;
 }
 
@@ -27,14 +33,20 @@ export interface ToolCall {
   readonly isVoid?: true;
 }
 
-/** An earlier round: what the model said, which tools it asked for, and their results in the same order. */
+/**
+ * An earlier round: what the model said, which tools it asked for, and their results in the same
+ * order.
+ */
 export interface ToolRound {
   readonly text: string;
   readonly calls: readonly ToolCall[];
   readonly results: readonly Json[];
   /** Indexes of the results that are errors. */
   readonly failed?: readonly number[];
-  /** Results in the form that their tools want the model to see, in the AI SDK's format. Null: use the result itself. */
+  /**
+   * Results in the form that their tools want the model to see, in the AI SDK's format. Null: use
+   * the result itself.
+   */
   readonly outputs?: readonly Json[];
   /** The parts of the model's answer, see ModelAnswer. */
   readonly parts?: Json;
@@ -47,7 +59,10 @@ export interface ModelRequest extends ModelSettings {
   readonly system?: string;
   /** Key under which a replay model finds its recorded answer. */
   readonly key: string;
-  /** The same if the call is repeated, so that an endpoint that supports it does not do the work twice. */
+  /**
+   * The same if the call is repeated, so that an endpoint that supports it does not do the work
+   * twice.
+   */
   readonly idempotencyKey?: string;
   readonly tools?: readonly ToolSpec[];
   /** The last of `messages` asks for an answer that fits, after one in words. */
@@ -56,9 +71,14 @@ export interface ModelRequest extends ModelSettings {
   readonly toolsOver?: boolean;
   /** As in the AI SDK. `toolsOver` wins. */
   readonly toolChoice?: ToolChoice;
-  /** Schema of the answer: a zod schema or another Standard Schema. The system prompt describes it in words as well. */
+  /**
+   * Schema of the answer: a zod schema or another Standard Schema. The system prompt describes it
+   * in words as well.
+   */
   readonly schema?: unknown;
-  /** The conversation in the AI SDK's format, instead of a prompt. `prompt` is then its last text. */
+  /**
+   * The conversation in the AI SDK's format, instead of a prompt. `prompt` is then its last text.
+   */
   readonly messages?: readonly Json[];
   /** Earlier rounds of this request, oldest first. */
   readonly rounds?: readonly ToolRound[];
@@ -68,7 +88,10 @@ export interface ModelAnswer extends TokenCounts {
   readonly text: string;
   /** Tools that the model wants called before it continues. */
   readonly calls?: readonly ToolCall[];
-  /** The full answer in the AI SDK's format. Set if the provider sent more than text and calls, such as reasoning or signatures, which it expects back. */
+  /**
+   * The full answer in the AI SDK's format. Set if the provider sent more than text and calls, such
+   * as reasoning or signatures, which it expects back.
+   */
   readonly parts?: Json;
   /** The model's exact name, if the provider has said it. */
   readonly answeredBy?: string;
@@ -92,7 +115,11 @@ export type Embed = (
   texts: readonly string[],
   idempotencyKey: string,
   signal: AbortSignal,
-) => Promise<{ readonly vectors: readonly Float32Array[]; readonly tokensIn: number; readonly tokensOut: number }>;
+) => Promise<{
+  readonly vectors: readonly Float32Array[];
+  readonly tokensIn: number;
+  readonly tokensOut: number;
+}>;
 
 export interface Model {
   /** Provider and model name, for metrics and messages. */
@@ -101,7 +128,10 @@ export interface Model {
   readonly sdk: LanguageModelV4;
   /** Absent if the model has no vectors. */
   readonly embed?: Embed;
-  /** It finds its answers by the tool results, in files that may be old. So it gets all rounds, cut by `shownResults`. */
+  /**
+   * It finds its answers by the tool results, in files that may be old. So it gets all rounds, cut
+   * by `shownResults`.
+   */
   readonly findsByResults?: true;
   /** Its adapter adds the files that a request names. */
   readonly seesFiles?: true;
@@ -118,11 +148,16 @@ export interface Asked {
   readonly onText?: ((piece: string) => void) | undefined;
   /** Gets the thoughts that come before the text, while they arrive. */
   readonly onThought?: ((piece: string) => void) | undefined;
-  /** Called with each piece of a stream that the model has written: text, a thought, or a part of a call. */
+  /**
+   * Called with each piece of a stream that the model has written: text, a thought, or a part of a
+   * call.
+   */
   readonly onPiece?: (() => void) | undefined;
 }
 
-/** `asked` is absent if an author's code calls the model through the AI SDK. Providers pass over it. */
+/**
+ * `asked` is absent if an author's code calls the model through the AI SDK. Providers pass over it.
+ */
 export interface CallOptions extends LanguageModelV4CallOptions {
   readonly asked?: () => Asked;
 }
@@ -130,8 +165,17 @@ export interface CallOptions extends LanguageModelV4CallOptions {
 /** A model that has only vectors. */
 export function embeddingModel(label: string, embed: Embed): Model {
   const answersNothing = async (): Promise<never> => {
-    throw new TriadError("TRIAD_MODEL_FAILED", `${label} is an embedding model, which gives no answers`, { retryable: false });
+    throw new TriadError(
+      "TRIAD_MODEL_FAILED",
+      `${label} is an embedding model, which gives no answers`,
+      { retryable: false },
+    );
   };
-  const about = { specificationVersion: "v4", provider: "triad", modelId: label, supportedUrls: {} } as const;
+  const about = {
+    specificationVersion: "v4",
+    provider: "triad",
+    modelId: label,
+    supportedUrls: {},
+  } as const;
   return { label, sdk: { ...about, doGenerate: answersNothing, doStream: answersNothing }, embed };
 }

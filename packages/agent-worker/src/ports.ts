@@ -86,7 +86,11 @@ export interface SdkPorts {
   ask(model: Model, asked: Asked, signal: AbortSignal): Promise<ModelAnswer>;
   /** @throws TriadError TRIAD_STEP_INVALID */
   mcp(server: McpServer, user?: McpUser): Promise<McpLink>;
-  a2a(address: URL, headers: Readonly<Record<string, string>>, signal: AbortSignal): Promise<RemoteAgent>;
+  a2a(
+    address: URL,
+    headers: Readonly<Record<string, string>>,
+    signal: AbortSignal,
+  ): Promise<RemoteAgent>;
   convert(conversion: Conversion): Promise<Converted>;
   /** The simulated shell of a workspace. */
   readonly shell: Shell;
@@ -94,7 +98,10 @@ export interface SdkPorts {
 
 /** An agent elsewhere. Each method rejects with TRIAD_CALL_FAILED. */
 export interface RemoteAgent {
-  /** Does not wait for the task's end, if the agent allows that. @param to the task whose question this answers */
+  /**
+   * Does not wait for the task's end, if the agent allows that.
+   * @param to the task whose question this answers
+   */
   send(messageId: string, text: string, to?: RemoteTask): Promise<RemoteTask>;
   get(id: string): Promise<RemoteTask>;
   /** Does nothing if the task has ended. */
@@ -120,7 +127,9 @@ export interface Clock extends Timer {
 }
 
 /** A coordinator's reply, or why there is none. */
-export type Answer = { readonly kind: "reply"; readonly message: Message } | { readonly kind: "silent" | "noResponder" | "disconnected" };
+export type Answer =
+  | { readonly kind: "reply"; readonly message: Message }
+  | { readonly kind: "silent" | "noResponder" | "disconnected" };
 
 /** The bus between processes. Any message may be lost. */
 export interface Bus {
@@ -128,13 +137,24 @@ export interface Bus {
   /** Messages are dropped while disconnected. Senders must repeat what matters. */
   publish(subject: string, message: Message): void;
   request(subject: string, message: Message, timeoutMs: number): Promise<Answer>;
-  /** Asks everyone who listens on a subject. Returns the replies that arrived within `waitMs`. Later ones go to `late`. */
-  gather(subject: string, message: Message, waitMs: number, late: (reply: Message) => void): Promise<readonly Message[]>;
+  /**
+   * Asks everyone who listens on a subject. Returns the replies that arrived within `waitMs`. Later
+   * ones go to `late`.
+   */
+  gather(
+    subject: string,
+    message: Message,
+    waitMs: number,
+    late: (reply: Message) => void,
+  ): Promise<readonly Message[]>;
   /** Delivers valid messages only. The returned function ends the subscription. */
   subscribe(subject: string, receive: (message: Message) => void): () => void;
 }
 
-/** Proposes a command until a coordinator answers it from the state. The promise stays pending until then. */
+/**
+ * Proposes a command until a coordinator answers it from the state. The promise stays pending until
+ * then.
+ */
 export interface Proposer {
   /** @param bytes estimated size of the command on the wire */
   propose(command: Command, bytes: number): Promise<CommandResult>;
@@ -143,17 +163,22 @@ export interface Proposer {
 export type EffectCommand = EffectIntended | EffectDone | CallPaid;
 
 /**
- * Writes a step's effects to the log. The promise stays pending until the state answers. The result is `fenced` if the step no longer belongs to this worker.
+ * Writes a step's effects to the log. The promise stays pending until the state answers. The result
+ * is `fenced` if the step no longer belongs to this worker.
  */
 export interface EffectRecorder {
   /**
    * @param bytes estimated size of the command on the wire
-   * @param isApart the value is too large for the log: it is stored in chunks first, and the log gets a reference
+   * @param isApart the value is too large for the log: it is stored in chunks first, and the log
+   *   gets a reference
    */
   record(command: EffectCommand, bytes: number, isApart?: boolean): Promise<CommandResult>;
 }
 
-/** Loads older parts of a transcript from a coordinator. @throws TriadError if none answers in time */
+/**
+ * Loads older parts of a transcript from a coordinator.
+ * @throws TriadError if none answers in time
+ */
 export interface TranscriptReader {
   read(conversation: string, from: number, to: number): Promise<readonly TranscriptEvent[]>;
   /** Loads the full text of an output that is too large for the transcript. */
@@ -218,7 +243,8 @@ export interface CallEnd {
 export type CallParty = readonly [space: number, user: number];
 
 /**
- * Waits until a model may be called. The returned function reports how the call ended. @throws the reason of the signal
+ * Waits until a model may be called. The returned function reports how the call ended. @throws the
+ * reason of the signal
  * @param about `limits` is for a line that is no model's
  */
 export type TurnAtModel = (
@@ -233,7 +259,11 @@ export type Sleep = (ms: number, signal: AbortSignal) => Promise<unknown>;
 /** Decides which model calls may begin. */
 export interface ModelTurns {
   /** @returns the number of the call, and a promise that resolves when it may begin */
-  enter(model: string, limits: ModelLimits, party?: CallParty): { readonly call: number; readonly begun: Promise<void> };
+  enter(
+    model: string,
+    limits: ModelLimits,
+    party?: CallParty,
+  ): { readonly call: number; readonly begun: Promise<void> };
   /** Reports that a call has ended, or was given up before it began. */
   leave(model: string, call: number, end: CallEnd): void;
 }
@@ -242,13 +272,23 @@ export interface ModelTurns {
 export interface ThreadEvents {
   ready(thread: number): void;
   started(fence: number): void;
-  /** The thread lacks the state that the dispatch builds on. It has not begun the step and never will. */
+  /**
+   * The thread lacks the state that the dispatch builds on. It has not begun the step and never
+   * will.
+   */
   lacking(fence: number): void;
   delta(fence: number, text: string, event?: LiveChannel): void;
   modelCalled(call: ModelCall): void;
   ended(fence: number, outcome: StepOutcome): void;
-  /** The thread died with these steps. `killed`: the step caused it. `lost`: another step did. `again`: the step had not begun. */
-  died(thread: number, steps: readonly { readonly fence: number; readonly outcome: "killed" | "lost" | "again" }[], reason: string): void;
+  /**
+   * The thread died with these steps. `killed`: the step caused it. `lost`: another step did.
+   * `again`: the step had not begun.
+   */
+  died(
+    thread: number,
+    steps: readonly { readonly fence: number; readonly outcome: "killed" | "lost" | "again" }[],
+    reason: string,
+  ): void;
 }
 
 /** Threads with the team's code. A number identifies a slot, whose thread may be replaced. */
@@ -268,7 +308,10 @@ export interface Threads {
 export interface StepSink extends EffectRecorder {
   /** Repeats the command until it is answered. */
   settle(command: Command, bytes: number): void;
-  /** The step no longer belongs to this worker. Commands of it that have not been proposed yet are dropped. */
+  /**
+   * The step no longer belongs to this worker. Commands of it that have not been proposed yet are
+   * dropped.
+   */
   abandon(fence: number): void;
   live(event: LiveEvent): void;
 }

@@ -1,5 +1,6 @@
 /**
- * Tests for agents: runs one step or a whole conversation in this process, with the code of a cluster but without its processes.
+ * Tests for agents: runs one step or a whole conversation in this process, with the code of a
+ * cluster but without its processes.
  *
  * ```ts
  * import { runStep } from "@triad/agent-worker/testing";
@@ -23,22 +24,34 @@ import { runStepWith } from "./testing/run-step.ts";
 import type { StandIns, StepGiven, StepRun } from "./testing/step-run.ts";
 import { modelsOf, type TestAdapters } from "./testing/test-models.ts";
 
-/** Model objects are used as they are. A model's name is refused, because it would call an endpoint that no test has set up. */
+/**
+ * Model objects are used as they are. A model's name is refused, because it would call an endpoint
+ * that no test has set up.
+ */
 const ADAPTERS: TestAdapters = {
   of: async ({ name, modelObject }, other = modelObject) => {
-    if (typeof other === "object") return (await import("./adapters/models/ai-sdk-model.ts")).objectModel(labelOf(other), other);
-    throw new TriadError("TRIAD_MODEL_UNKNOWN", `agent "${name}" calls a model; pass \`model\` to runStep or testConversation`);
+    if (typeof other === "object")
+      return (await import("./adapters/models/ai-sdk-model.ts")).objectModel(labelOf(other), other);
+    throw new TriadError(
+      "TRIAD_MODEL_UNKNOWN",
+      `agent "${name}" calls a model; pass \`model\` to runStep or testConversation`,
+    );
   },
   real: async (agent, other, answersFile) => {
     const { TeamModels } = await import("./adapters/models/team-models.ts");
-    return new TeamModels({ teamUrl: pathToFileURL(answersFile).href, env: process.env }).of(agent, other);
+    return new TeamModels({ teamUrl: pathToFileURL(answersFile).href, env: process.env }).of(
+      agent,
+      other,
+    );
   },
   sdk: LAZY_SDK,
 };
 
 /**
- * Runs one step of `agent` to its end. Errors of the step do not throw: they are in `error` of the result.
- * @throws TriadError TRIAD_STAND_IN_UNKNOWN if a real call was about to run because a stand-in has a wrong name
+ * Runs one step of `agent` to its end. Errors of the step do not throw: they are in `error` of the
+ * result.
+ * @throws TriadError TRIAD_STAND_IN_UNKNOWN if a real call was about to run because a stand-in has
+ *   a wrong name
  */
 export function runStep(team: TeamDefinition, agent: string, given: StepGiven): Promise<StepRun> {
   return runStepWith(ADAPTERS, team, agent, given);
@@ -52,13 +65,17 @@ export function runStep(team: TeamDefinition, agent: string, given: StepGiven): 
  * const reply = await chat.answer("yes");
  * ```
  */
-export function testConversation(team: TeamDefinition, given: ConversationGiven = {}): TestConversation {
+export function testConversation(
+  team: TeamDefinition,
+  given: ConversationGiven = {},
+): TestConversation {
   return new Conversation(ADAPTERS, team, given);
 }
 
 /**
- * Replays a task that `triad replay --task ID --keep FILE` has kept. Tools and effects are answered from the recording, and none of them runs. `model` gets the
- * requests that the recording does not have.
+ * Replays a task that `triad replay --task ID --keep FILE` has kept. Tools and effects are answered
+ * from the recording, and none of them runs. `model` gets the requests that the recording does not
+ * have.
  * ```ts
  * const { verdict, now } = await replayTask(team, "test/refund.json", { model: ["Shall I refund it?"] });
  * ```
@@ -75,23 +92,47 @@ export async function replayTask(
     import("./replay/allowance.ts"),
   ]);
   const isFile = typeof recording === "string" || recording instanceof URL;
-  const past = isFile ? readRecording(await jsonIn(recording), String(recording)) : readRecording(recording, "the value");
-  return replayRecording(team, past, { ...changes, models: modelsOf(model, ADAPTERS), sdk: LAZY_SDK, allowance: new Allowance() });
+  const past = isFile
+    ? readRecording(await jsonIn(recording), String(recording))
+    : readRecording(recording, "the value");
+  return replayRecording(team, past, {
+    ...changes,
+    models: modelsOf(model, ADAPTERS),
+    sdk: LAZY_SDK,
+    allowance: new Allowance(),
+  });
 }
 
 async function jsonIn(file: string | URL): Promise<unknown> {
   try {
     return JSON.parse(await readFile(file, "utf8"));
   } catch (cause) {
-    throw new TriadError("TRIAD_BAD_REQUEST", `the recording ${file} can't be read: ${messageOf(cause)}`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_BAD_REQUEST",
+      `the recording ${file} can't be read: ${messageOf(cause)}`,
+      undefined,
+      { cause },
+    );
   }
 }
 
-export type { ReplayAction, ReplayChanges, Replayed, ReplaySide, ReplayVerdict } from "./replay/replay-types.ts";
-export type { AgentRequest, ConversationGiven, MessageOptions, Reply, TestConversation } from "./testing/conversation-types.ts";
+export type {
+  ReplayAction,
+  ReplayChanges,
+  Replayed,
+  ReplaySide,
+  ReplayVerdict,
+} from "./replay/replay-types.ts";
+export type {
+  AgentRequest,
+  ConversationGiven,
+  MessageOptions,
+  Reply,
+  TestConversation,
+} from "./testing/conversation-types.ts";
 /**
- * A model whose answers are in a file (YAML) that people can read and edit. To write the file, run the test once with
- * `TRIAD_RECORD=1`. The agent's own model then answers.
+ * A model whose answers are in a file (YAML) that people can read and edit. To write the file, run
+ * the test once with `TRIAD_RECORD=1`. The agent's own model then answers.
  * ```ts
  * const step = await runStep(team, "finder", { input: "a book about bees", model: recordedAnswers("test/finder.yaml") });
  * ```

@@ -2,7 +2,9 @@
 import { readFileSync } from "node:fs";
 import { TextVectors } from "@triad/protocol/meaning";
 
-const VECTORS = new TextVectors(() => readFileSync(new URL(import.meta.resolve("@triad/protocol/word-table"))));
+const VECTORS = new TextVectors(() =>
+  readFileSync(new URL(import.meta.resolve("@triad/protocol/word-table"))),
+);
 /** Each step of a conversation compares the same facts and messages again. */
 const kept = new Map<string, Float32Array>();
 const KEPT_MAX = 2_048;

@@ -1,10 +1,20 @@
 /**
- * Composition root of a worker process: connects threads, NATS, registration and HTTP. The team is loaded before the cluster is searched, so that a broken team
- * file is reported even if nothing else is up.
+ * Composition root of a worker process: connects threads, NATS, registration and HTTP. The team is
+ * loaded before the cluster is searched, so that a broken team file is reported even if nothing
+ * else is up.
  */
 import { randomBytes } from "node:crypto";
 import type { NatsConnection } from "@nats-io/transport-node";
-import { DRAIN_MS, errorFromBody, limits, mintId, type StoredBody, type TeamManifest, TriadError, withUniqueKeys } from "@triad/protocol";
+import {
+  DRAIN_MS,
+  errorFromBody,
+  limits,
+  mintId,
+  type StoredBody,
+  type TeamManifest,
+  TriadError,
+  withUniqueKeys,
+} from "@triad/protocol";
 import { connectNats, ServerSearch } from "@triad/protocol/nats";
 import pino, { type Level, type Logger } from "pino";
 import { endOfTurn } from "./adapters/end-of-turn.ts";
@@ -27,7 +37,15 @@ import { AgentPool } from "./pool/agent-pool.ts";
 import { FullAgents } from "./pool/full-agents.ts";
 import { stepSettler } from "./pool/step-settler.ts";
 import { WorkerSession } from "./pool/worker-session.ts";
-import type { CallEnd, EffectCommand, EffectRecorder, ModelTurns, StepSink, ThreadEvents, TranscriptReader } from "./ports.ts";
+import type {
+  CallEnd,
+  EffectCommand,
+  EffectRecorder,
+  ModelTurns,
+  StepSink,
+  ThreadEvents,
+  TranscriptReader,
+} from "./ports.ts";
 
 export interface WorkerOptions {
   /** Address of the nats-server. */
@@ -35,7 +53,10 @@ export interface WorkerOptions {
   readonly natsCredentials?: NatsCredentials;
   /** An existing connection to use instead of `nats`. The team loads while it is awaited. */
   readonly connection?: NatsConnection | Promise<NatsConnection>;
-  /** Id of the leading coordinator. With `connection` and `cluster`, it replaces the search for the cluster. */
+  /**
+   * Id of the leading coordinator. With `connection` and `cluster`, it replaces the search for the
+   * cluster.
+   */
   readonly leader?: Promise<string>;
   /** Name of the cluster. Needed only if several share the nats-server. */
   readonly cluster?: string;
@@ -45,13 +66,22 @@ export interface WorkerOptions {
   readonly code?: TeamCode;
   /** Share of the tasks, in (0, 1], that a new version of the team gets. Default: all. */
   readonly share?: number;
-  /** How long running steps may take after the worker is told to stop. Default: 10 s. The others start again on another worker. */
+  /**
+   * How long running steps may take after the worker is told to stop. Default: 10 s. The others
+   * start again on another worker.
+   */
   readonly drainMs?: number;
-  /** Letters, digits, `_` and `-`. A worker that starts with a known id replaces the one that has it. */
+  /**
+   * Letters, digits, `_` and `-`. A worker that starts with a known id replaces the one that has
+   * it.
+   */
   readonly id: string;
   /** Default: the number of cores, or fewer in a container with little memory; at least 2. */
   readonly threads?: number;
-  /** Address of `/metrics` and `/healthz`. Port 0 chooses a free one. Without it, they are not served. */
+  /**
+   * Address of `/metrics` and `/healthz`. Port 0 chooses a free one. Without it, they are not
+   * served.
+   */
   readonly http?: { readonly host: string; readonly port: number };
   readonly log: Logger | Level | "silent";
   /** Write what steps log as plain text for a terminal instead of JSON. */
@@ -63,7 +93,10 @@ export interface RunningWorker {
   readonly http: string;
   /** URLs of the files that the team was loaded from, without packages. */
   readonly files: readonly string[];
-  /** Drains: takes no new work, waits for running steps up to `drainMs`, then ends the rest. `done` resolves with 0. */
+  /**
+   * Drains: takes no new work, waits for running steps up to `drainMs`, then ends the rest. `done`
+   * resolves with 0.
+   */
   stop(): Promise<void>;
   /** The same without waiting, also during a drain. */
   cut(): Promise<void>;
@@ -73,7 +106,10 @@ export interface RunningWorker {
   readonly failure: () => TriadError | undefined;
 }
 
-/** Starts a worker. Resolves when its team is loaded and its cluster found. @throws TriadError with a one-line message for the user */
+/**
+ * Starts a worker. Resolves when its team is loaded and its cluster found.
+ * @throws TriadError with a one-line message for the user
+ */
 export async function runWorker(options: WorkerOptions): Promise<RunningWorker> {
   const log = loggerOf(options);
   const closers: (() => Promise<void> | void)[] = [];
@@ -90,8 +126,16 @@ export async function runWorker(options: WorkerOptions): Promise<RunningWorker> 
 /** Longer than a coordinator's, because nothing else of the worker waits for it. */
 const CONNECT_MS = 5_000;
 
-function connect({ id, nats, natsCredentials = {} }: WorkerOptions, search: ServerSearch): Promise<NatsConnection> {
-  return connectNats(nats, { name: `triad-worker-${id}`, timeoutMs: CONNECT_MS, search, ...readCredentials(natsCredentials) });
+function connect(
+  { id, nats, natsCredentials = {} }: WorkerOptions,
+  search: ServerSearch,
+): Promise<NatsConnection> {
+  return connectNats(nats, {
+    name: `triad-worker-${id}`,
+    timeoutMs: CONNECT_MS,
+    search,
+    ...readCredentials(natsCredentials),
+  });
 }
 
 async function start(
@@ -111,33 +155,86 @@ async function start(
   const search = new ServerSearch();
   const connection = (await options.connection) ?? (await connect(options, search));
   void connection.closed().then((cause) => {
-    wiring.fatal.resolve(new TriadError("TRIAD_NATS_UNREACHABLE", "the connection to NATS was closed for good", undefined, { cause }));
+    wiring.fatal.resolve(
+      new TriadError(
+        "TRIAD_NATS_UNREACHABLE",
+        "the connection to NATS was closed for good",
+        undefined,
+        { cause },
+      ),
+    );
   });
   const bus = new NatsBus({ connection, log, search, frameDropped: () => metrics.frameDropped() });
   closers.push(() => bus.close());
   const directory = await directoryOf(options, bus, signal);
-  const link = new LeaderLink({ clock: PROCESS_CLOCK, directory, worker: options.id, log, soon: endOfTurn });
+  const link = new LeaderLink({
+    clock: PROCESS_CLOCK,
+    directory,
+    worker: options.id,
+    log,
+    soon: endOfTurn,
+  });
   closers.push(() => link.close());
   const uploader = new NatsBodyUploader({ bus, clock: PROCESS_CLOCK, directory, log });
   const sink = stepSettler({
-    ...{ bus, link, uploader, metrics, log, soon: endOfTurn, cluster: directory.cluster },
+    bus,
+    link,
+    uploader,
+    metrics,
+    log,
+    soon: endOfTurn,
+    cluster: directory.cluster,
     settled: (fence) => pool.settled(fence),
   });
-  const pool = poolOf(options, threads, loaded.manifest, sink, metrics, log, () => session.beatSoon());
-  const line = new ModelQueue({ clock: PROCESS_CLOCK, directory, worker: options.id, soon: endOfTurn });
+  const pool = poolOf(options, threads, loaded.manifest, sink, metrics, log, () =>
+    session.beatSoon(),
+  );
+  const line = new ModelQueue({
+    clock: PROCESS_CLOCK,
+    directory,
+    worker: options.id,
+    soon: endOfTurn,
+  });
   closers.push(() => line.close());
   wiring.connect(pool, transcriptSource(bus, PROCESS_CLOCK, directory), line);
-  const http = await httpOf(options, metrics, directory, () => session.isRegistered && bus.connected);
+  const http = await httpOf(
+    options,
+    metrics,
+    directory,
+    () => session.isRegistered && bus.connected,
+  );
   if (http !== undefined) closers.push(() => http.close());
-  const session = sessionOf(options, { http: http?.url ?? "", loaded, bus, directory, link, pool, metrics, log, threads, lag });
+  const session = sessionOf(options, {
+    http: http?.url ?? "",
+    loaded,
+    bus,
+    directory,
+    link,
+    pool,
+    metrics,
+    log,
+    threads,
+    lag,
+  });
   closers.push(() => session.close());
   session.start();
-  const controls = running(session, closers, log, wiring.fatal.promise, options.drainMs ?? DRAIN_MS);
+  const controls = running(
+    session,
+    closers,
+    log,
+    wiring.fatal.promise,
+    options.drainMs ?? DRAIN_MS,
+  );
   return { http: http?.url ?? "", files: loaded.files, ...controls };
 }
 
-async function directoryOf({ cluster, leader }: WorkerOptions, bus: NatsBus, signal: AbortSignal): Promise<CoordinatorDirectory> {
-  if (cluster === undefined || leader === undefined) return discoverCluster(bus, PROCESS_CLOCK, cluster, signal);
+async function directoryOf(
+  { cluster, leader }: WorkerOptions,
+  bus: NatsBus,
+  signal: AbortSignal,
+): Promise<CoordinatorDirectory> {
+  if (cluster === undefined || leader === undefined)
+    return discoverCluster(bus, PROCESS_CLOCK, cluster, signal);
   const directory = new CoordinatorDirectory(bus, cluster, []);
   directory.hint(await leader);
   return directory;
@@ -179,7 +276,9 @@ function running(
   };
 }
 
-/** Passes calls of the threads to services that are created after them. Until then, no step runs. */
+/**
+ * Passes calls of the threads to services that are created after them. Until then, no step runs.
+ */
 class Wiring implements TranscriptReader, EffectRecorder, ModelTurns {
   /** Resolves with an error that must end the worker. */
   readonly fatal: PromiseWithResolvers<TriadError> = Promise.withResolvers<TriadError>();
@@ -202,7 +301,11 @@ class Wiring implements TranscriptReader, EffectRecorder, ModelTurns {
     this.line?.leave(model, call, end);
   }
 
-  async read(conversation: string, from: number, to: number): Promise<Awaited<ReturnType<TranscriptReader["read"]>>> {
+  async read(
+    conversation: string,
+    from: number,
+    to: number,
+  ): Promise<Awaited<ReturnType<TranscriptReader["read"]>>> {
     if (this.reader === undefined) throw new TriadError("TRIAD_CLUSTER_UNREACHABLE");
     return this.reader.read(conversation, from, to);
   }
@@ -217,8 +320,14 @@ class Wiring implements TranscriptReader, EffectRecorder, ModelTurns {
     return this.reader.readBody(body);
   }
 
-  async record(command: EffectCommand, bytes: number, isApart?: boolean): Promise<Awaited<ReturnType<EffectRecorder["record"]>>> {
-    return this.pool === undefined ? { outcome: "fenced" } : this.pool.record(command, bytes, isApart);
+  async record(
+    command: EffectCommand,
+    bytes: number,
+    isApart?: boolean,
+  ): Promise<Awaited<ReturnType<EffectRecorder["record"]>>> {
+    return this.pool === undefined
+      ? { outcome: "fenced" }
+      : this.pool.record(command, bytes, isApart);
   }
 
   get events(): ThreadEvents {
@@ -256,13 +365,18 @@ function threadsOf(options: WorkerOptions, log: Logger, wiring: Wiring): Piscina
     },
     broken: (error, ready) => {
       log.error({ code: error.code, ready }, error.message);
-      // Without a thread, no step would ever end. The process ends so that its supervisor sees the reason.
+      // Without a thread, no step would ever end. The process ends so that its supervisor sees the
+      // reason.
       if (ready === 0) wiring.fatal.resolve(errorFromBody(error));
     },
   });
 }
 
-function metricsOf(threads: PiscinaThreads, manifest: TeamManifest, lag: LoopLag): PrometheusMetrics {
+function metricsOf(
+  threads: PiscinaThreads,
+  manifest: TeamManifest,
+  lag: LoopLag,
+): PrometheusMetrics {
   const readings = {
     threads: () => threads.count,
     agents: () => manifest.agents.filter(({ scores }) => scores === undefined).length,
@@ -288,7 +402,16 @@ function poolOf(
   const timeouts = new Map(manifest.agents.map((agent) => [agent.name, agent.timeoutMs]));
   const timeoutMsOf = (agent: string): number => timeouts.get(agent) ?? limits.TIMEOUT_MS_DEFAULT;
   const fullAgents = new FullAgents(manifest, (agent, message) => log.warn({ agent }, message));
-  return new AgentPool({ worker: options.id, threads, sink, metrics, clock: PROCESS_CLOCK, fullAgents, timeoutMsOf, lacking });
+  return new AgentPool({
+    worker: options.id,
+    threads,
+    sink,
+    metrics,
+    clock: PROCESS_CLOCK,
+    fullAgents,
+    timeoutMsOf,
+    lacking,
+  });
 }
 
 async function httpOf(
@@ -299,7 +422,8 @@ async function httpOf(
 ): Promise<WorkerHttp | undefined> {
   if (options.http === undefined) return undefined;
   const { cluster } = directory;
-  // This reports only that the process is alive. A worker that waits for its cluster is healthy, but not registered.
+  // This reports only that the process is alive. A worker that waits for its cluster is healthy,
+  // but not registered.
   const health = () => ({ ok: true, worker: options.id, cluster, registered: registered() });
   return serveWorkerHttp({ ...options.http, registry: metrics.registry, health });
 }
@@ -338,7 +462,10 @@ function sessionOf(options: WorkerOptions, parts: SessionParts): WorkerSession {
 function loggerOf(options: WorkerOptions): Logger {
   if (typeof options.log !== "string") return options.log;
   const hooks = { streamWrite: withUniqueKeys };
-  return pino({ level: options.log, base: { worker: options.id }, hooks }, pino.destination({ dest: 2, sync: true }));
+  return pino(
+    { level: options.log, base: { worker: options.id }, hooks },
+    pino.destination({ dest: 2, sync: true }),
+  );
 }
 
 /** Closes in reverse order. If one fails, the others are still closed. */
@@ -347,7 +474,10 @@ async function closeAll(closers: (() => Promise<void> | void)[], log: Logger): P
     try {
       await close();
     } catch (error) {
-      log.warn({ error: error instanceof Error ? error.message : String(error) }, "a part of the worker did not close cleanly");
+      log.warn(
+        { error: error instanceof Error ? error.message : String(error) },
+        "a part of the worker did not close cleanly",
+      );
     }
   }
 }

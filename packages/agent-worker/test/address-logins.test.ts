@@ -1,4 +1,7 @@
-/** Addresses with a password: the password is sent as a header, and stands in no name and no error. The server is simulated on loopback. */
+/**
+ * Addresses with a password: the password is sent as a header, and stands in no name and no error.
+ * The server is simulated on loopback.
+ */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { inspect } from "node:util";
@@ -36,7 +39,10 @@ async function failsWithoutPassword(work: () => Promise<unknown>): Promise<void>
 }
 
 const ask = (name: string) => async (): Promise<unknown> => {
-  const model = await createModel(name, { teamUrl: import.meta.url, env: { OPENAI_API_KEY: "sk-1", TRIAD_MODEL_API_KEY: "sk-2" } });
+  const model = await createModel(name, {
+    teamUrl: import.meta.url,
+    env: { OPENAI_API_KEY: "sk-1", TRIAD_MODEL_API_KEY: "sk-2" },
+  });
   return answerOf(model, { prompt: "hello", key: "k" }, new AbortController().signal);
 };
 
@@ -45,7 +51,10 @@ test("a model gets the password, and the cluster does not", async () => {
   await failsWithoutPassword(ask(model));
   expect([...sent]).toEqual([BASIC]);
   const step = (turn: Turn) => turn.finish({ output: "" });
-  const team = defineTeam({ name: "t", agents: [defineAgent({ name: "a", model, prompt: { template: "{{input:text}}" }, step })] });
+  const team = defineTeam({
+    name: "t",
+    agents: [defineAgent({ name: "a", model, prompt: { template: "{{input:text}}" }, step })],
+  });
   expect(JSON.stringify([labelOf(model), manifestOf(team)])).not.toContain("hunter2");
 });
 

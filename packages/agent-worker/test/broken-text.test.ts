@@ -7,8 +7,16 @@ const text = "Nice 👍 work";
 const cut = text.slice(0, 6);
 
 function run(step: (turn: Turn) => unknown, input = "hello"): Promise<StepRun> {
-  const agent = defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step: step as never });
-  return runStep(defineTeam({ name: "t", agents: [agent] }), "a", { input, model: ["hi", "hi"], secondRun: false });
+  const agent = defineAgent({
+    name: "a",
+    prompt: { template: "{{input:text}}" },
+    step: step as never,
+  });
+  return runStep(defineTeam({ name: "t", agents: [agent] }), "a", {
+    input,
+    model: ["hi", "hi"],
+    secondRun: false,
+  });
 }
 
 test("an output, facts and live text never hold half a character", async () => {
@@ -16,8 +24,14 @@ test("an output, facts and live text never hold half a character", async () => {
     for (const unit of text.split("")) turn.emit(unit);
     return turn.finish({ output: cut, facts: { title: cut, more: [{ title: cut }], whole: text } });
   });
-  expect([step.output, step.facts]).toEqual(["Nice ", { title: "Nice ", more: [{ title: "Nice " }], whole: text }]);
-  expect([step.deltas.join(""), step.deltas.every((delta) => delta.isWellFormed())]).toEqual([text, true]);
+  expect([step.output, step.facts]).toEqual([
+    "Nice ",
+    { title: "Nice ", more: [{ title: "Nice " }], whole: text },
+  ]);
+  expect([step.deltas.join(""), step.deltas.every((delta) => delta.isWellFormed())]).toEqual([
+    text,
+    true,
+  ]);
   expect((await run((turn) => turn.finish({ output: [cut] }))).output).toBe('["Nice "]');
   expect((await run((turn) => turn.ask(cut))).question).toBe("Nice ");
 });
@@ -38,19 +52,30 @@ describe("a text in another encoding", () => {
       }),
     question: (turn, question) => turn.ask(question),
     "model of the SDK": (turn, words) =>
-      turn.model("openai:any").doGenerate({ prompt: [{ role: "system", content: words }] }) as Promise<unknown>,
+      turn
+        .model("openai:any")
+        .doGenerate({ prompt: [{ role: "system", content: words }] }) as Promise<unknown>,
   };
 
-  test.each(Object.keys(ways))("is refused as %s before a model or a person gets it", async (way) => {
-    for (const words of [windows, wide]) {
-      const step = await run(async (turn) => turn.finish({ output: await ways[way]?.(turn, words) }));
-      expect(step.error).toMatchObject({ code: "TRIAD_STEP_INVALID", message: expect.stringContaining("save it as UTF-8") });
-      expect(step.modelRequests).toEqual([]);
-    }
-  });
+  test.each(Object.keys(ways))(
+    "is refused as %s before a model or a person gets it",
+    async (way) => {
+      for (const words of [windows, wide]) {
+        const step = await run(async (turn) =>
+          turn.finish({ output: await ways[way]?.(turn, words) }),
+        );
+        expect(step.error).toMatchObject({
+          code: "TRIAD_STEP_INVALID",
+          message: expect.stringContaining("save it as UTF-8"),
+        });
+        expect(step.modelRequests).toEqual([]);
+      }
+    },
+  );
 
   test("is passed on if it may come from the user or from another call", async () => {
-    const asks = async (turn: Turn): Promise<unknown> => turn.finish({ output: (await turn.generate({ system: windows })).text });
+    const asks = async (turn: Turn): Promise<unknown> =>
+      turn.finish({ output: (await turn.generate({ system: windows })).text });
     expect((await run(asks, windows)).output).toBe("hi");
     const reads = async (turn: Turn): Promise<unknown> => {
       await turn.effect("page", {}, () => windows);
@@ -61,8 +86,12 @@ describe("a text in another encoding", () => {
 
   test("is not what a text only speaks of", async () => {
     for (const way of ["system", "a system message", "model of the SDK"])
-      expect((await run(async (turn) => ways[way]?.(turn, "Remove \\u0000.").then(() => turn.finish({ output: "fine" })))).output).toBe(
-        "fine",
-      );
+      expect(
+        (
+          await run(async (turn) =>
+            ways[way]?.(turn, "Remove \\u0000.").then(() => turn.finish({ output: "fine" })),
+          )
+        ).output,
+      ).toBe("fine");
   });
 });

@@ -1,4 +1,6 @@
-/** Steps that call other agents, run with the worker's own runner. Answers may arrive in any order. */
+/**
+ * Steps that call other agents, run with the worker's own runner. Answers may arrive in any order.
+ */
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { defineAgent, defineTeam, type Turn } from "../src/index.ts";
@@ -25,10 +27,18 @@ describe("turn.call", () => {
       "lead",
       {
         input: "x",
-        calls: { reader: (input) => `read ${input}`, writer: (input) => input.toUpperCase(), "*": (input) => `found ${input}` },
+        calls: {
+          reader: (input) => `read ${input}`,
+          writer: (input) => input.toUpperCase(),
+          "*": (input) => `found ${input}`,
+        },
       },
     );
-    expect([run.outcome, run.output, run.error]).toEqual(["finished", 'READ PAGE 1 FOUND {"PAGE":2}', undefined]);
+    expect([run.outcome, run.output, run.error]).toEqual([
+      "finished",
+      'READ PAGE 1 FOUND {"PAGE":2}',
+      undefined,
+    ]);
     expect(starts).toBeGreaterThan(2);
   });
 
@@ -47,10 +57,14 @@ describe("turn.call", () => {
   });
 
   test("refuses a text above the limit by naming the call, the size and the limit", async () => {
-    const calling = team(async (turn) => turn.finish({ output: (await turn.call("reader", { input: "x".repeat(140_000) })).output }));
+    const calling = team(async (turn) =>
+      turn.finish({ output: (await turn.call("reader", { input: "x".repeat(140_000) })).output }),
+    );
     const run = await runStep(calling, "lead", { input: "x", calls: { "*": (input) => input } });
     expect([run.outcome, run.error?.code]).toEqual(["failed", "TRIAD_BODY_TOO_LARGE"]);
-    expect(run.error?.message).toMatch(/call to "reader" have 140000 bytes; at most 131072 are allowed/);
+    expect(run.error?.message).toMatch(
+      /call to "reader" have 140000 bytes; at most 131072 are allowed/,
+    );
   });
 });
 
@@ -67,14 +81,19 @@ describe("the schema of a call", () => {
     );
 
   test("gives the answer its type, also if a model put words around it", async () => {
-    expect(await counting(count, '{"words":2}')).toMatchObject({ outcome: "finished", output: "3" });
+    expect(await counting(count, '{"words":2}')).toMatchObject({
+      outcome: "finished",
+      output: "3",
+    });
     expect((await counting(count, 'Here it is:\n```json\n{"words":2}\n```')).output).toBe("3");
   });
 
   test("refuses an answer that does not fit, for good, because the agent is not asked again", async () => {
     const { outcome, error } = await counting(count, '{"words":"two"}');
     expect([outcome, error?.code]).toEqual(["failed", "TRIAD_OUTPUT_INVALID"]);
-    expect(error?.message).toMatch(/^the answer of agent "counter" \(task \S+\) does not fit the schema: words: /);
+    expect(error?.message).toMatch(
+      /^the answer of agent "counter" \(task \S+\) does not fit the schema: words: /,
+    );
     expect((await counting("{}" as never, "{}")).error?.code).toBe("TRIAD_STEP_INVALID");
   });
 
@@ -94,21 +113,33 @@ describe("the schema of a call", () => {
       "lead",
       { input: "x", calls: { reader: (input) => input } },
     );
-    expect(JSON.parse(run.output)).toEqual(["one", "2", "three", "TRIAD_OUTPUT_INVALID", 4, "TRIAD_OUTPUT_INVALID"]);
+    expect(JSON.parse(run.output)).toEqual([
+      "one",
+      "2",
+      "three",
+      "TRIAD_OUTPUT_INVALID",
+      4,
+      "TRIAD_OUTPUT_INVALID",
+    ]);
   });
 });
 
 test("turn.fanOut returns answers in the order of its list, with errors as values if onError is keep", async () => {
   const run = await runStep(
     team(async (turn) => {
-      const calls = Array.from({ length: 40 }, (_, i) => ({ to: i === 7 ? "nobody" : "reader", input: `${i}` }));
+      const calls = Array.from({ length: 40 }, (_, i) => ({
+        to: i === 7 ? "nobody" : "reader",
+        input: `${i}`,
+      }));
       const all = await turn.fanOut(calls, { atOnce: 5, onError: "keep" });
       return turn.finish({ output: all.map((one) => one.error?.code ?? one.output).join() });
     }),
     "lead",
     { input: "x", calls: { reader: (input) => input } },
   );
-  expect(run.output).toBe(Array.from({ length: 40 }, (_, i) => (i === 7 ? "TRIAD_CALL_FAILED" : `${i}`)).join());
+  expect(run.output).toBe(
+    Array.from({ length: 40 }, (_, i) => (i === 7 ? "TRIAD_CALL_FAILED" : `${i}`)).join(),
+  );
 });
 
 test("turn.sleep ends by itself in a test of a step", async () => {
@@ -128,7 +159,11 @@ test("turn.sleep ends by itself in a test of a step", async () => {
 test("turn.sleep limits the time of an effect", async () => {
   const run = await runStep(
     team(async (turn) => {
-      const slow = turn.effect("slow", {}, () => new Promise((resolve) => setTimeout(() => resolve("done"), 300)));
+      const slow = turn.effect(
+        "slow",
+        {},
+        () => new Promise((resolve) => setTimeout(() => resolve("done"), 300)),
+      );
       return turn.finish({ output: await Promise.race([slow, turn.sleep(30).then(() => "late")]) });
     }),
     "lead",
@@ -149,8 +184,14 @@ test("turn.sleep with a time that differs at each start sleeps only once", async
 
 test("questions and sleeps in parallel branches wait at the same time, and Promise.race can use the first", async () => {
   const starts = new StepStarts(async (turn) => {
-    const approved = await Promise.all([turn.ask("May it be paid, Ada?"), turn.ask("May it be paid, Ben?")]);
-    const first = await Promise.race([turn.ask("When?"), turn.sleep("2 days").then(() => "nobody said")]);
+    const approved = await Promise.all([
+      turn.ask("May it be paid, Ada?"),
+      turn.ask("May it be paid, Ben?"),
+    ]);
+    const first = await Promise.race([
+      turn.ask("When?"),
+      turn.sleep("2 days").then(() => "nobody said"),
+    ]);
     return turn.finish({ output: [...approved, first].join() });
   });
   expect(await starts.start()).toMatchObject({ kind: "waits" });
@@ -171,8 +212,13 @@ test("turn.fanOut starts no further calls after one has failed", async () => {
   };
   const run = await runStep(
     team(async (turn) => {
-      const calls = ["bad", "b", "c", "d", "e"].map((input) => ({ to: input === "bad" ? "nobody" : "reader", input }));
-      const error: unknown = await turn.fanOut(calls, { atOnce: 2 }).catch((reason: unknown) => reason);
+      const calls = ["bad", "b", "c", "d", "e"].map((input) => ({
+        to: input === "bad" ? "nobody" : "reader",
+        input,
+      }));
+      const error: unknown = await turn
+        .fanOut(calls, { atOnce: 2 })
+        .catch((reason: unknown) => reason);
       await turn.sleep("1 day");
       return turn.finish({ output: (error as Error).message });
     }),
@@ -184,16 +230,22 @@ test("turn.fanOut starts no further calls after one has failed", async () => {
 
 test.each([
   ["the error of the call", (error: unknown) => error],
-  ["an error with that error as its cause", (error: unknown) => new Error("no answer", { cause: error })],
+  [
+    "an error with that error as its cause",
+    (error: unknown) => new Error("no answer", { cause: error }),
+  ],
   ["another error", () => new Error("no answer")],
-])("a step that throws %s fails without another attempt, because the called agent had its own", async (_what, errorOf) => {
-  const starts = new StepStarts(async (turn) => {
-    const { output } = await turn.call("payer", { input: "order 7" }).catch((error: unknown) => {
-      throw errorOf(error);
+])(
+  "a step that throws %s fails without another attempt, because the called agent had its own",
+  async (_what, errorOf) => {
+    const starts = new StepStarts(async (turn) => {
+      const { output } = await turn.call("payer", { input: "order 7" }).catch((error: unknown) => {
+        throw errorOf(error);
+      });
+      return turn.finish({ output });
     });
-    return turn.finish({ output });
-  });
-  await starts.start();
-  // A person who has mended the cause can retry the task: then the agent is called again.
-  expect(await starts.start()).toMatchObject({ kind: "failed", terminal: true, again: [1] });
-});
+    await starts.start();
+    // A person who has mended the cause can retry the task: then the agent is called again.
+    expect(await starts.start()).toMatchObject({ kind: "failed", terminal: true, again: [1] });
+  },
+);

@@ -12,46 +12,84 @@ import { mendedStream } from "../src/adapters/models/chat-stream.ts";
 import type { ModelAnswer } from "../src/model.ts";
 import { answerOf } from "./support/models.ts";
 
-const request = { prompt: "Hi", key: "k", tools: [{ name: "note", description: "", inputSchema: z.object({ text: z.string() }) }] };
+const request = {
+  prompt: "Hi",
+  key: "k",
+  tools: [{ name: "note", description: "", inputSchema: z.object({ text: z.string() }) }],
+};
 const { signal } = new AbortController();
 
-async function answerTo(body: ReadableStream<Uint8Array>): Promise<{ readonly answer: ModelAnswer; readonly pieces: readonly string[] }> {
-  const fetch = async (): Promise<Response> => new Response(body, { headers: { "content-type": "text/event-stream" } });
-  const model = objectModel("m", createOpenAICompatible({ name: "m", baseURL: "http://127.0.0.1/v1", fetch })("m"));
+async function answerTo(
+  body: ReadableStream<Uint8Array>,
+): Promise<{ readonly answer: ModelAnswer; readonly pieces: readonly string[] }> {
+  const fetch = async (): Promise<Response> =>
+    new Response(body, { headers: { "content-type": "text/event-stream" } });
+  const model = objectModel(
+    "m",
+    createOpenAICompatible({ name: "m", baseURL: "http://127.0.0.1/v1", fetch })("m"),
+  );
   const pieces: string[] = [];
   return { answer: await answerOf(model, request, signal, (piece) => pieces.push(piece)), pieces };
 }
 
-const streamOf = (pieces: readonly Uint8Array[]): ReadableStream<Uint8Array> => WebStream.from(pieces) as ReadableStream<Uint8Array>;
+const streamOf = (pieces: readonly Uint8Array[]): ReadableStream<Uint8Array> =>
+  WebStream.from(pieces) as ReadableStream<Uint8Array>;
 const inThrees = (text: string): readonly string[] => text.match(/.{1,3}/gsu) ?? [];
 
-function eventsOf(thought: string, text: string, notes: readonly string[], lineEnd: string): Buffer {
+function eventsOf(
+  thought: string,
+  text: string,
+  notes: readonly string[],
+  lineEnd: string,
+): Buffer {
   const deltas = [
     ...inThrees(thought).map((piece) => ({ reasoning_content: piece })),
     ...inThrees(text).map((content) => ({ content, refusal: null })),
     ...notes.flatMap((note, index) => [
       { tool_calls: [{ index, id: `c${index}`, function: { name: "note", arguments: "" } }] },
-      ...inThrees(JSON.stringify({ text: note })).map((piece) => ({ tool_calls: [{ index, function: { arguments: piece } }] })),
+      ...inThrees(JSON.stringify({ text: note })).map((piece) => ({
+        tool_calls: [{ index, function: { arguments: piece } }],
+      })),
     ]),
   ];
-  const pieces = [...deltas.map((delta) => ({ index: 0, delta })), { index: 0, delta: {}, finish_reason: "stop" }];
-  return Buffer.from(pieces.map((choice) => `data: ${JSON.stringify({ choices: [choice] })}${lineEnd}${lineEnd}`).join(""));
+  const pieces = [
+    ...deltas.map((delta) => ({ index: 0, delta })),
+    { index: 0, delta: {}, finish_reason: "stop" },
+  ];
+  return Buffer.from(
+    pieces
+      .map((choice) => `data: ${JSON.stringify({ choices: [choice] })}${lineEnd}${lineEnd}`)
+      .join(""),
+  );
 }
 
 test("the answer is the same, wherever the bytes are split", async () => {
   const text = fc.string({ unit: "grapheme", maxLength: 20 });
-  const given = [text, text, fc.array(text, { maxLength: 3 }), fc.constantFrom("\n", "\r\n"), fc.integer({ min: 1, max: 900 })] as const;
+  const given = [
+    text,
+    text,
+    fc.array(text, { maxLength: 3 }),
+    fc.constantFrom("\n", "\r\n"),
+    fc.integer({ min: 1, max: 900 }),
+  ] as const;
   const isSame = fc.asyncProperty(...given, async (thought, said, notes, lineEnd, size) => {
     const bytes = eventsOf(thought, said, notes, lineEnd);
-    const split = Array.from({ length: Math.ceil(bytes.length / size) }, (_, i) => bytes.subarray(i * size, (i + 1) * size));
-    const [plain, joined] = [await answerTo(streamOf([bytes])), await answerTo(mendedStream(streamOf(split).getReader()))];
+    const split = Array.from({ length: Math.ceil(bytes.length / size) }, (_, i) =>
+      bytes.subarray(i * size, (i + 1) * size),
+    );
+    const [plain, joined] = [
+      await answerTo(streamOf([bytes])),
+      await answerTo(mendedStream(streamOf(split).getReader())),
+    ];
     expect([joined.answer, joined.pieces.join("")]).toEqual([plain.answer, said]);
   });
   await fc.assert(isSame, { seed: 43, numRuns: 60 });
 });
 
 test("pieces that arrive together are passed on as one", async () => {
-  const { pieces } = await answerTo(mendedStream(streamOf([eventsOf("", "Good morning", [], "\n")]).getReader()));
+  const { pieces } = await answerTo(
+    mendedStream(streamOf([eventsOf("", "Good morning", [], "\n")]).getReader()),
+  );
   expect(pieces).toEqual(["Good morning"]);
 });
 
@@ -63,11 +101,19 @@ test("a model that can't stream gives its text in one piece", async () => {
     warnings: [],
   };
   const pieces: string[] = [];
-  await answerOf(objectModel("m", new MockLanguageModelV4({ doGenerate })), request, signal, (piece) => pieces.push(piece));
+  await answerOf(
+    objectModel("m", new MockLanguageModelV4({ doGenerate })),
+    request,
+    signal,
+    (piece) => pieces.push(piece),
+  );
   expect(pieces).toEqual(["Hello."]);
 });
 
-const USAGE = { inputTokens: { total: 1, noCache: 1, cacheRead: 0, cacheWrite: 0 }, outputTokens: { total: 1, text: 1, reasoning: 0 } };
+const USAGE = {
+  inputTokens: { total: 1, noCache: 1, cacheRead: 0, cacheWrite: 0 },
+  outputTokens: { total: 1, text: 1, reasoning: 0 },
+};
 
 test.each<[LanguageModelV4FinishReason | undefined, boolean]>([
   [{ unified: "stop", raw: undefined }, true],
@@ -81,11 +127,28 @@ test.each<[LanguageModelV4FinishReason | undefined, boolean]>([
   const chunks: LanguageModelV4StreamPart[] = [
     { type: "text-start", id: "t" },
     { type: "text-delta", id: "t", delta: "Your refund is 1" },
-    ...(finishReason === undefined ? [] : [{ type: "finish", finishReason, usage: USAGE } as const]),
+    ...(finishReason === undefined
+      ? []
+      : [{ type: "finish", finishReason, usage: USAGE } as const]),
   ];
-  const model = objectModel("m", new MockLanguageModelV4({ doStream: async () => ({ stream: simulateReadableStream({ chunks }) }) }));
-  const bySdk = async (): Promise<unknown> => (await model.sdk.doStream({ prompt: [] }))?.stream.pipeTo(new WritableStream());
-  const ends = await Promise.allSettled([answerOf(model, request, signal, () => undefined), bySdk()]);
-  const failure = { reason: { code: "TRIAD_MODEL_FAILED", message: expect.stringContaining("incomplete"), details: { retryable: true } } };
+  const model = objectModel(
+    "m",
+    new MockLanguageModelV4({
+      doStream: async () => ({ stream: simulateReadableStream({ chunks }) }),
+    }),
+  );
+  const bySdk = async (): Promise<unknown> =>
+    (await model.sdk.doStream({ prompt: [] }))?.stream.pipeTo(new WritableStream());
+  const ends = await Promise.allSettled([
+    answerOf(model, request, signal, () => undefined),
+    bySdk(),
+  ]);
+  const failure = {
+    reason: {
+      code: "TRIAD_MODEL_FAILED",
+      message: expect.stringContaining("incomplete"),
+      details: { retryable: true },
+    },
+  };
   expect(ends).toMatchObject(Array(2).fill(isWhole ? { status: "fulfilled" } : failure));
 });

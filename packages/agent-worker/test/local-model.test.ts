@@ -1,4 +1,7 @@
-/** Local models, with a fake `node-llama-cpp` in a project of its own: where the package is searched for, and how it is called. */
+/**
+ * Local models, with a fake `node-llama-cpp` in a project of its own: where the package is searched
+ * for, and how it is called.
+ */
 import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -21,7 +24,8 @@ function fake(): FakeLlamaLog {
   return fakeLlama;
 }
 
-const tiny = (env: Record<string, string> = {}): Promise<Model> => createModel("local:tiny.gguf", { teamUrl, env });
+const tiny = (env: Record<string, string> = {}): Promise<Model> =>
+  createModel("local:tiny.gguf", { teamUrl, env });
 const ask = (prompt: string): { prompt: string; key: string } => ({ prompt, key: "k" });
 
 beforeAll(() => {
@@ -31,7 +35,13 @@ beforeAll(() => {
 
 beforeEach(async () => {
   await tiny();
-  Object.assign(fake(), { loads: [], asked: [], running: 0, runningMax: 0, leftOver: [] } satisfies FakeLlamaLog);
+  Object.assign(fake(), {
+    loads: [],
+    asked: [],
+    running: 0,
+    runningMax: 0,
+    leftOver: [],
+  } satisfies FakeLlamaLog);
 });
 
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -39,14 +49,23 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 describe("a local model that can't be loaded", () => {
   test("names the command that installs the missing package in a separate folder, where it is then found", async () => {
     const bare = writeFakeProject(join(root, "without"), false).href;
-    const refused: unknown = await createModel("local:tiny.gguf", { teamUrl: bare, env: {} }).catch((error: unknown) => error);
-    const how = /npm install --prefix "([^"]+)" node-llama-cpp@\S+ @node-llama-cpp\/\S+ --omit=optional$/;
-    expect(refused).toMatchObject({ code: "TRIAD_MODEL_NOT_INSTALLED", message: expect.stringMatching(how) });
-    // In the team's own project, --omit=optional would make npm remove the Node that came with Triad.
+    const refused: unknown = await createModel("local:tiny.gguf", { teamUrl: bare, env: {} }).catch(
+      (error: unknown) => error,
+    );
+    const how =
+      /npm install --prefix "([^"]+)" node-llama-cpp@\S+ @node-llama-cpp\/\S+ --omit=optional$/;
+    expect(refused).toMatchObject({
+      code: "TRIAD_MODEL_NOT_INSTALLED",
+      message: expect.stringMatching(how),
+    });
+    // In the team's own project, --omit=optional would make npm remove the Node that came with
+    // Triad.
     const [, folder = ""] = how.exec((refused as Error).message) ?? [];
     expect(folder).toBe(join(root, "without/models"));
     writeFakeProject(folder, true);
-    expect((await createModel("local:tiny.gguf", { teamUrl: bare, env: {} })).label).toBe("local:tiny");
+    expect((await createModel("local:tiny.gguf", { teamUrl: bare, env: {} })).label).toBe(
+      "local:tiny",
+    );
     rmSync(folder, { recursive: true });
   });
 
@@ -76,8 +95,17 @@ describe("a local model", () => {
   test("gets the prompt with a fixed seed and temperature 0, and its tokens are counted", async () => {
     const model = await tiny({ TRIAD_MODEL_THREADS: "3" });
     expect(fake().loads).toMatchObject([{ modelPath: join(root, "with/tiny.gguf"), threads: 3 }]);
-    const got = await answerOf(model, { ...ask("one two three"), system: "be brief", outputTokensMax: 4 }, never);
-    expect(got).toEqual({ text: "be brief one two", tokensIn: 5, tokensOut: 4, cutShort: "length" });
+    const got = await answerOf(
+      model,
+      { ...ask("one two three"), system: "be brief", outputTokensMax: 4 },
+      never,
+    );
+    expect(got).toEqual({
+      text: "be brief one two",
+      tokensIn: 5,
+      tokensOut: 4,
+      cutShort: "length",
+    });
     expect(fake().asked).toMatchObject([
       {
         history: [
@@ -92,20 +120,28 @@ describe("a local model", () => {
 
   test("refuses an invalid number of threads", async () => {
     for (const wrong of ["0", "-1", "two", "1.5"]) {
-      await expect(tiny({ TRIAD_MODEL_THREADS: wrong })).rejects.toMatchObject({ code: "TRIAD_CONFIG_INVALID" });
+      await expect(tiny({ TRIAD_MODEL_THREADS: wrong })).rejects.toMatchObject({
+        code: "TRIAD_CONFIG_INVALID",
+      });
     }
   });
 
   test("streams its answer", async () => {
     const pieces: string[] = [];
-    const { text } = await answerOf(await tiny(), ask("one two three"), never, (piece) => pieces.push(piece));
+    const { text } = await answerOf(await tiny(), ask("one two three"), never, (piece) =>
+      pieces.push(piece),
+    );
     expect([text, pieces]).toEqual(["one two three", ["one", " two", " three"]]);
   });
 
   test("answers one request at a time, each with an empty context, even if it was loaded twice", async () => {
     const models = [await tiny(), await tiny()];
-    const asked = Array.from({ length: 6 }, (_, i) => answerOf(models[i % 2] as Model, ask(`question ${i}`), never));
-    expect((await Promise.all(asked)).map((answer) => answer?.text)).toEqual([0, 1, 2, 3, 4, 5].map((i) => `question ${i}`));
+    const asked = Array.from({ length: 6 }, (_, i) =>
+      answerOf(models[i % 2] as Model, ask(`question ${i}`), never),
+    );
+    expect((await Promise.all(asked)).map((answer) => answer?.text)).toEqual(
+      [0, 1, 2, 3, 4, 5].map((i) => `question ${i}`),
+    );
     expect(fake()).toMatchObject({ runningMax: 1, leftOver: [0, 0, 0, 0, 0, 0] });
   });
 
@@ -113,7 +149,9 @@ describe("a local model", () => {
     const model = await tiny();
     const running = new AbortController();
     const waiting = new AbortController();
-    const first = answerOf(model, ask("a long story of many words"), running.signal, () => running.abort(new Error("stop the first")));
+    const first = answerOf(model, ask("a long story of many words"), running.signal, () =>
+      running.abort(new Error("stop the first")),
+    );
     const second = answerOf(model, ask("second"), waiting.signal);
     waiting.abort(new Error("stop the second"));
     await expect(second).rejects.toThrow("stop the second");
@@ -158,10 +196,16 @@ describe("tools of a local model", () => {
   test("are described by a grammar, and the model's input is checked with the schema", async () => {
     const model = await tiny();
     const asked = (params: object) => ask(`call weather ${JSON.stringify(params)}`);
-    const good = await answerOf(model, { ...asked({ city: "Ely", unit: null, days: [1, 2], note: null }), tools: [weather] }, never);
+    const good = await answerOf(
+      model,
+      { ...asked({ city: "Ely", unit: null, days: [1, 2], note: null }), tools: [weather] },
+      never,
+    );
     expect(good).toMatchObject({
       text: "",
-      calls: [{ id: "call-1-1", name: "weather", input: { city: "Ely", days: [1, 2], note: null } }],
+      calls: [
+        { id: "call-1-1", name: "weather", input: { city: "Ely", days: [1, 2], note: null } },
+      ],
     });
     expect(fake().asked[0]?.options).toMatchObject({
       documentFunctionParams: true,
@@ -179,8 +223,14 @@ describe("tools of a local model", () => {
         },
       },
     });
-    const short = await answerOf(model, { ...asked({ city: "E", unit: null, days: null, note: null }), tools: [weather] }, never);
-    expect(short.calls).toMatchObject([{ input: { city: "E", note: null }, problem: expect.stringContaining("city") }]);
+    const short = await answerOf(
+      model,
+      { ...asked({ city: "E", unit: null, days: null, note: null }), tools: [weather] },
+      never,
+    );
+    expect(short.calls).toMatchObject([
+      { input: { city: "E", note: null }, problem: expect.stringContaining("city") },
+    ]);
     const unknown = await answerOf(model, { ...ask("call clock {}"), tools: [weather] }, never);
     expect(unknown.calls).toMatchObject([{ name: "clock", problem: 'there is no tool "clock"' }]);
   });
@@ -201,7 +251,13 @@ describe("tools of a local model", () => {
           type: "model",
           response: [
             "Let me see.",
-            { type: "functionCall", name: "weather", params: { city: "Ely" }, result: { sky: "grey" }, startsNewChunk: true },
+            {
+              type: "functionCall",
+              name: "weather",
+              params: { city: "Ely" },
+              result: { sky: "grey" },
+              startsNewChunk: true,
+            },
           ],
         },
       ],
@@ -211,9 +267,17 @@ describe("tools of a local model", () => {
   test("need no grammar if they take no input, and are refused if their schema refers to itself", async () => {
     const model = await tiny();
     const clock = { name: "clock", description: "the time", inputSchema: z.object({}) };
-    expect((await answerOf(model, { ...ask("call clock {}"), tools: [clock] }, never)).calls).toMatchObject([{ name: "clock", input: {} }]);
+    expect(
+      (await answerOf(model, { ...ask("call clock {}"), tools: [clock] }, never)).calls,
+    ).toMatchObject([{ name: "clock", input: {} }]);
     expect(fake().asked[0]?.options["functions"]).toEqual({ clock: { description: "the time" } });
-    const endless = { name: "tree", description: "", inputSchema: jsonSchema({ type: "object", properties: { left: { $ref: "#" } } }) };
-    await expect(answerOf(model, { ...ask("x"), tools: [endless] }, never)).rejects.toMatchObject({ code: "TRIAD_STEP_INVALID" });
+    const endless = {
+      name: "tree",
+      description: "",
+      inputSchema: jsonSchema({ type: "object", properties: { left: { $ref: "#" } } }),
+    };
+    await expect(answerOf(model, { ...ask("x"), tools: [endless] }, never)).rejects.toMatchObject({
+      code: "TRIAD_STEP_INVALID",
+    });
   });
 });

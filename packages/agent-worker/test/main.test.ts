@@ -22,12 +22,18 @@ interface Process {
 
 function start(options: Partial<WorkerOptions>): Process {
   const all = { team: TEAM, id: "w1", threads: 1, log: "silent", ...options };
-  const child = spawn(process.execPath, [SCRIPT, JSON.stringify(all)], { stdio: ["ignore", "ignore", "pipe"] });
+  const child = spawn(process.execPath, [SCRIPT, JSON.stringify(all)], {
+    stdio: ["ignore", "ignore", "pipe"],
+  });
   let text = "";
   child.stderr?.on("data", (data) => {
     text += String(data);
   });
-  return { child, exit: new Promise((resolve) => child.once("close", resolve)), stderr: () => text };
+  return {
+    child,
+    exit: new Promise((resolve) => child.once("close", resolve)),
+    stderr: () => text,
+  };
 }
 
 /** A free port. */
@@ -48,7 +54,12 @@ describe("a worker process", () => {
   test("finishes its steps after SIGTERM, deregisters, and exits with 0 without output on stderr", async () => {
     const worker = start({ nats: nats.url });
     await until(() => coordinator.heartbeats.at(-1)?.token === coordinator.token, "registration");
-    coordinator.send("w1", { kind: "dispatch", term: 1, leader: "c1", items: [itemOf(1, "waits", "500")] });
+    coordinator.send("w1", {
+      kind: "dispatch",
+      term: 1,
+      leader: "c1",
+      items: [itemOf(1, "waits", "500")],
+    });
     await until(() => coordinator.live.some((event) => event.fence === 1), "start");
     // Twice, as from systemd and from a launcher that passes it on.
     worker.child.kill("SIGTERM");
@@ -61,8 +72,16 @@ describe("a worker process", () => {
   });
 
   test.each<[string, Partial<WorkerOptions>, string]>([
-    ["no team file", { team: "/nowhere/team.ts" }, "TRIAD_TEAM_NOT_FOUND: there is no team file at /nowhere/team.ts"],
-    ["no nats-server", { nats: `nats://127.0.0.1:${nobodys}` }, `TRIAD_NATS_UNREACHABLE: no nats-server answers at 127.0.0.1:${nobodys}`],
+    [
+      "no team file",
+      { team: "/nowhere/team.ts" },
+      "TRIAD_TEAM_NOT_FOUND: there is no team file at /nowhere/team.ts",
+    ],
+    [
+      "no nats-server",
+      { nats: `nats://127.0.0.1:${nobodys}` },
+      `TRIAD_NATS_UNREACHABLE: no nats-server answers at 127.0.0.1:${nobodys}`,
+    ],
     ["an invalid address", { nats: "nats://:::" }, "TRIAD_NATS_UNREACHABLE: "],
   ])("exits with 1 and an error of one line: %s", async (_what, options, line) => {
     const worker = start({ nats: nats.url, ...options });

@@ -1,4 +1,7 @@
-/** Connections to MCP servers that end, restart, break off or never answer. The servers are simulated. */
+/**
+ * Connections to MCP servers that end, restart, break off or never answer. The servers are
+ * simulated.
+ */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -28,14 +31,23 @@ afterEach(async () => {
 });
 
 const lines = (): readonly string[] => readFileSync(file, "utf8").trim().split("\n");
-const commandOf = (way: string): McpServer => ({ command: process.execPath, args: [fixture, way, file] });
+const commandOf = (way: string): McpServer => ({
+  command: process.execPath,
+  args: [fixture, way, file],
+});
 
 /** Connects for the list of tools and returns a function that calls one of them. */
 async function toolsOf(server: McpServer): Promise<(name: string) => Promise<unknown>> {
   const link = mcpLink(server);
   links.push(link);
   const tools = link.tools(await link.definitions());
-  const options = { key: "", toolCallId: "1", abortSignal: new AbortController().signal, messages: [], context: {} };
+  const options = {
+    key: "",
+    toolCallId: "1",
+    abortSignal: new AbortController().signal,
+    messages: [],
+    context: {},
+  };
   return async (name) => tools[name]?.execute?.({} as never, options);
 }
 
@@ -43,9 +55,17 @@ async function toolsOf(server: McpServer): Promise<(name: string) => Promise<unk
 function callsOf(server: McpServer, names: readonly string[]): Promise<StepRun> {
   const step = async (turn: Turn) => {
     const { text, toolCalls } = await turn.generate({ tools: await turn.mcp(server) });
-    return turn.finish({ output: { text, failed: toolCalls.filter(({ error }) => error !== undefined).map(({ name }) => name) } });
+    return turn.finish({
+      output: {
+        text,
+        failed: toolCalls.filter(({ error }) => error !== undefined).map(({ name }) => name),
+      },
+    });
   };
-  const team = defineTeam({ name: "t", agents: [defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step })] });
+  const team = defineTeam({
+    name: "t",
+    agents: [defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step })],
+  });
   return runStep(team, "a", {
     input: "go",
     model: ({ rounds = [] }) => {
@@ -119,7 +139,8 @@ describe("a server over HTTP", () => {
 
   test("whose stream breaks off or ends without an answer fails the call, which may have happened", async () => {
     const call = await toolsOf(server.url);
-    server.call = (response) => void beginStream(response).write(": working\n\n", () => response.destroy());
+    server.call = (response) =>
+      void beginStream(response).write(": working\n\n", () => response.destroy());
     await expect(call("look")).rejects.toSatisfy(mayHaveHappened);
     server.call = (response) => void beginStream(response).end();
     await expect(call("look")).rejects.toSatisfy(mayHaveHappened);
@@ -128,9 +149,11 @@ describe("a server over HTTP", () => {
 
   test("that a gateway lost during a call may have done it", async () => {
     const call = await toolsOf(server.url);
-    server.call = (response) => void response.writeHead(502, { "content-type": "text/html" }).end("Bad Gateway");
+    server.call = (response) =>
+      void response.writeHead(502, { "content-type": "text/html" }).end("Bad Gateway");
     await expect(call("look")).rejects.toSatisfy(mayHaveHappened);
-    server.call = (response) => void response.writeHead(400, { "content-type": "text/html" }).end("Bad Request");
+    server.call = (response) =>
+      void response.writeHead(400, { "content-type": "text/html" }).end("Bad Request");
     await expect(call("look")).rejects.not.toSatisfy(mayHaveHappened);
     expect(calls()).toBe(2);
   });
@@ -145,7 +168,9 @@ describe("a server over HTTP", () => {
     };
     server.resumed = (lastEvent, response) => {
       const result = { content: [{ type: "text", text: `after ${lastEvent}` }] };
-      beginStream(response).end(`id: e2\ndata: ${JSON.stringify({ jsonrpc: "2.0", id, result })}\n\n`);
+      beginStream(response).end(
+        `id: e2\ndata: ${JSON.stringify({ jsonrpc: "2.0", id, result })}\n\n`,
+      );
     };
     expect(await call("look")).toMatchObject({ content: [{ text: "after e1" }] });
     expect(calls()).toBe(1);
@@ -161,7 +186,9 @@ describe("a server over HTTP", () => {
         // The timers of `fetch` are checked about once a second.
         setTimeout(() => {
           const result = { content: [{ type: "text", text: "at last" }] };
-          response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify({ jsonrpc: "2.0", id, result }));
+          response
+            .writeHead(200, { "content-type": "application/json" })
+            .end(JSON.stringify({ jsonrpc: "2.0", id, result }));
         }, 1_800);
         return undefined;
       };
@@ -183,7 +210,9 @@ describe("a server over HTTP", () => {
     const call = await toolsOf(server.url);
     expect(await call("look")).toMatchObject({ content: [{ text: "seen" }] });
     place = "http://localhost:1/mcp";
-    await expect(toolsOf(server.url)).rejects.toThrow("the server has moved to http://localhost:1/mcp; change its URL");
+    await expect(toolsOf(server.url)).rejects.toThrow(
+      "the server has moved to http://localhost:1/mcp; change its URL",
+    );
   });
 
   test.each([

@@ -1,4 +1,7 @@
-/** How models affect a step's time and attempts. An overloaded endpoint costs only time, and a hopeless wait is not repeated. */
+/**
+ * How models affect a step's time and attempts. An overloaded endpoint costs only time, and a
+ * hopeless wait is not repeated.
+ */
 import { TriadError } from "@triad/protocol";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { defineAgent, defineTeam } from "../src/index.ts";
@@ -75,12 +78,21 @@ test.each([
   ["a server that is away", { status: 503 }],
   ["a lost connection", { status: null }],
 ])("a model call waits longer and longer, but not for ever, after %s", async (_what, details) => {
-  expect(await pausesAfter(details)).toEqual([250, 375, 563, 844, 1_266, 1_898, 2_848, 4_271, 6_407, 9_611]);
+  expect(await pausesAfter(details)).toEqual([
+    250, 375, 563, 844, 1_266, 1_898, 2_848, 4_271, 6_407, 9_611,
+  ]);
 });
 
 test("a model call waits for up to an hour if the endpoint says when to come back, and never less than it says", async () => {
   const pauses = await pausesAfter({ status: 429, retryAfterMs: 3_000 });
-  expect(pauses.slice(0, 12)).toEqual([...Array(7).fill(3_000), 4_271, 6_407, 9_611, 14_416, 15_000]);
+  expect(pauses.slice(0, 12)).toEqual([
+    ...Array(7).fill(3_000),
+    4_271,
+    6_407,
+    9_611,
+    14_416,
+    15_000,
+  ]);
   expect(pauses.reduce((sum, ms) => sum + ms, 0)).toBeGreaterThanOrEqual(3_600_000);
 });
 
@@ -90,7 +102,10 @@ test("model calls that were refused together are repeated at different times", a
 });
 
 test.each([
-  ["an error that is not retryable", new TriadError("TRIAD_MODEL_FAILED", "no", { status: 400, retryable: false })],
+  [
+    "an error that is not retryable",
+    new TriadError("TRIAD_MODEL_FAILED", "no", { status: 400, retryable: false }),
+  ],
   ["a pause that is too long", refused({ retryAfterMs: 900_000 })],
   ["an answer of which a part was passed on", refused({ isPartial: true })],
   ["an error of another kind", new Error("no")],

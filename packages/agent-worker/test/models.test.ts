@@ -35,7 +35,11 @@ beforeAll(async () => {
       text += String(data);
     });
     incoming.on("end", () => {
-      const call: Call = { body: JSON.parse(text) as Call["body"], headers: incoming.headers, url: incoming.url };
+      const call: Call = {
+        body: JSON.parse(text) as Call["body"],
+        headers: incoming.headers,
+        url: incoming.url,
+      };
       seen.push(call);
       handler(call, response);
     });
@@ -64,7 +68,9 @@ const answer: Handler = (_call, response) => {
       object: "chat.completion",
       created: 0,
       model: "tiny",
-      choices: [{ index: 0, message: { role: "assistant", content: "hi there" }, finish_reason: "stop" }],
+      choices: [
+        { index: 0, message: { role: "assistant", content: "hi there" }, finish_reason: "stop" },
+      ],
       usage: { prompt_tokens: 11, completion_tokens: 3, total_tokens: 14 },
     }),
   );
@@ -74,14 +80,19 @@ const chunk = (more: object): string =>
   `data: ${JSON.stringify({ id: "1", object: "chat.completion.chunk", created: 0, model: "tiny", ...more })}\n\n`;
 const streamed: Handler = (_call, response) => {
   response.writeHead(200, { "content-type": "text/event-stream" });
-  for (const content of ["hi", " there"]) response.write(chunk({ choices: [{ index: 0, delta: { content } }] }));
+  for (const content of ["hi", " there"])
+    response.write(chunk({ choices: [{ index: 0, delta: { content } }] }));
   response.write(chunk({ choices: [{ index: 0, delta: {}, finish_reason: "stop" }] }));
-  response.write(chunk({ choices: [], usage: { prompt_tokens: 11, completion_tokens: 2, total_tokens: 13 } }));
+  response.write(
+    chunk({ choices: [], usage: { prompt_tokens: 11, completion_tokens: 2, total_tokens: 13 } }),
+  );
   response.end("data: [DONE]\n\n");
 };
 
 describe("the tools of an openai-compatible model", () => {
-  const tools = [{ name: "weather", description: "of a town", inputSchema: z.object({ town: z.string() }) }];
+  const tools = [
+    { name: "weather", description: "of a town", inputSchema: z.object({ town: z.string() }) },
+  ];
   const asks = (args: string): Handler => {
     const call = { id: "call-1", type: "function", function: { name: "weather", arguments: args } };
     const message = { role: "assistant", content: null, tool_calls: [call] };
@@ -89,7 +100,16 @@ describe("the tools of an openai-compatible model", () => {
       response.writeHead(200, { "content-type": "application/json" });
       const choices = [{ index: 0, message, finish_reason: "tool_calls" }];
       const usage = { prompt_tokens: 1, completion_tokens: 2, total_tokens: 3 };
-      response.end(JSON.stringify({ id: "1", object: "chat.completion", created: 0, model: "tiny", choices, usage }));
+      response.end(
+        JSON.stringify({
+          id: "1",
+          object: "chat.completion",
+          created: 0,
+          model: "tiny",
+          choices,
+          usage,
+        }),
+      );
     };
   };
 
@@ -106,7 +126,16 @@ describe("the tools of an openai-compatible model", () => {
     });
     expect(seen[0]?.headers["idempotency-key"]).toBe("the-key");
     expect(seen[0]?.body).toMatchObject({
-      tools: [{ type: "function", function: { name: "weather", description: "of a town", parameters: { required: ["town"] } } }],
+      tools: [
+        {
+          type: "function",
+          function: {
+            name: "weather",
+            description: "of a town",
+            parameters: { required: ["town"] },
+          },
+        },
+      ],
     });
   });
 
@@ -121,10 +150,17 @@ describe("the tools of an openai-compatible model", () => {
     handler = answer;
     const model = await compatible();
     const calls = [{ id: "call-1", name: "weather", input: { town: "Ely" } }];
-    await answerOf(model, { ...request, tools, rounds: [{ text: "", calls, results: [{ sun: true }] }] }, never);
+    await answerOf(
+      model,
+      { ...request, tools, rounds: [{ text: "", calls, results: [{ sun: true }] }] },
+      never,
+    );
     expect(seen[0]?.body.messages).toMatchObject([
       { role: "user", content: "hello" },
-      { role: "assistant", tool_calls: [{ id: "call-1", function: { name: "weather", arguments: '{"town":"Ely"}' } }] },
+      {
+        role: "assistant",
+        tool_calls: [{ id: "call-1", function: { name: "weather", arguments: '{"town":"Ely"}' } }],
+      },
       { role: "tool", tool_call_id: "call-1", content: '{"sun":true}' },
     ]);
   });
@@ -134,7 +170,13 @@ describe("an openai-compatible model", () => {
   test("gets its name, the prompt and the options, and returns text and usage", async () => {
     handler = answer;
     const model = await compatible({ TRIAD_MODEL_API_KEY: "secret" });
-    expect(await answerOf(model, { ...request, system: "be brief", temperature: 0, outputTokensMax: 20 }, never)).toEqual({
+    expect(
+      await answerOf(
+        model,
+        { ...request, system: "be brief", temperature: 0, outputTokensMax: 20 },
+        never,
+      ),
+    ).toEqual({
       text: "hi there",
       answeredBy: "tiny",
       tokensIn: 11,
@@ -154,7 +196,9 @@ describe("an openai-compatible model", () => {
   test("streams text in pieces and returns the usage at the end", async () => {
     handler = streamed;
     const pieces: string[] = [];
-    expect(await answerOf(await compatible(), request, never, (piece) => pieces.push(piece))).toEqual({
+    expect(
+      await answerOf(await compatible(), request, never, (piece) => pieces.push(piece)),
+    ).toEqual({
       text: "hi there",
       answeredBy: "tiny",
       tokensIn: 11,
@@ -169,46 +213,72 @@ describe("an openai-compatible model", () => {
     [500, true],
     [400, false],
     [401, false],
-  ])("fails with TRIAD_MODEL_FAILED after a single request if the status is %i, with retryable %s", async (status, retryable) => {
-    handler = (_call, response) => {
-      response.writeHead(status, { "content-type": "application/json" });
-      response.end(JSON.stringify({ error: { message: "no" } }));
-    };
-    const model = await compatible();
-    const expected = { code: "TRIAD_MODEL_FAILED", details: { status, retryable }, message: expect.stringContaining(`status ${status}`) };
-    await expect(answerOf(model, request, never)).rejects.toMatchObject(expected);
-    await expect(answerOf(model, request, never, () => undefined)).rejects.toMatchObject(expected);
-    expect(seen.length).toBe(2);
-  });
+  ])(
+    "fails with TRIAD_MODEL_FAILED after a single request if the status is %i, with retryable %s",
+    async (status, retryable) => {
+      handler = (_call, response) => {
+        response.writeHead(status, { "content-type": "application/json" });
+        response.end(JSON.stringify({ error: { message: "no" } }));
+      };
+      const model = await compatible();
+      const expected = {
+        code: "TRIAD_MODEL_FAILED",
+        details: { status, retryable },
+        message: expect.stringContaining(`status ${status}`),
+      };
+      await expect(answerOf(model, request, never)).rejects.toMatchObject(expected);
+      await expect(answerOf(model, request, never, () => undefined)).rejects.toMatchObject(
+        expected,
+      );
+      expect(seen.length).toBe(2);
+    },
+  );
 
   test("sends its API key only in a header, and removes it from the endpoint's error messages", async () => {
     handler = (_call, response) => {
       response.writeHead(401, { "content-type": "application/json" });
-      response.end(JSON.stringify({ error: { message: "Incorrect API key provided: sk-very-secret." } }));
+      response.end(
+        JSON.stringify({ error: { message: "Incorrect API key provided: sk-very-secret." } }),
+      );
     };
     const model = await compatible({ TRIAD_MODEL_API_KEY: "sk-very-secret" });
     const error: unknown = await answerOf(model, request, never).catch((thrown: unknown) => thrown);
     expect(seen[0]?.headers.authorization).toBe("Bearer sk-very-secret");
-    expect(error).toMatchObject({ code: "TRIAD_MODEL_FAILED", message: expect.stringContaining("Incorrect API key provided: [key]") });
+    expect(error).toMatchObject({
+      code: "TRIAD_MODEL_FAILED",
+      message: expect.stringContaining("Incorrect API key provided: [key]"),
+    });
     expect(inspect(error, { depth: 9, showHidden: true })).not.toContain("very-secret");
   });
 
   test("returns streamed text and then the tool calls", async () => {
-    const call = (more: object) => chunk({ choices: [{ index: 0, delta: { tool_calls: [{ index: 0, ...more }] } }] });
+    const call = (more: object) =>
+      chunk({ choices: [{ index: 0, delta: { tool_calls: [{ index: 0, ...more }] } }] });
     handler = (_call, response) => {
       response.writeHead(200, { "content-type": "text/event-stream" });
       response.write(chunk({ choices: [{ index: 0, delta: { content: "let me look" } }] }));
-      response.write(call({ id: "call-1", type: "function", function: { name: "weather", arguments: '{"tow' } }));
+      response.write(
+        call({ id: "call-1", type: "function", function: { name: "weather", arguments: '{"tow' } }),
+      );
       response.write(call({ function: { arguments: 'n":"Ely"}' } }));
       response.write(chunk({ choices: [{ index: 0, delta: {}, finish_reason: "tool_calls" }] }));
-      response.write(chunk({ choices: [], usage: { prompt_tokens: 9, completion_tokens: 4, total_tokens: 13 } }));
+      response.write(
+        chunk({ choices: [], usage: { prompt_tokens: 9, completion_tokens: 4, total_tokens: 13 } }),
+      );
       response.end("data: [DONE]\n\n");
     };
-    const tools = [{ name: "weather", description: "of a town", inputSchema: z.object({ town: z.string() }) }];
+    const tools = [
+      { name: "weather", description: "of a town", inputSchema: z.object({ town: z.string() }) },
+    ];
     const pieces: string[] = [];
-    const got = await answerOf(await compatible(), { ...request, tools }, never, (piece) => pieces.push(piece));
+    const got = await answerOf(await compatible(), { ...request, tools }, never, (piece) =>
+      pieces.push(piece),
+    );
     const calls = [{ id: "call-1", name: "weather", input: { town: "Ely" } }];
-    expect([got, pieces]).toEqual([{ text: "let me look", answeredBy: "tiny", tokensIn: 9, tokensOut: 4, calls }, ["let me look"]]);
+    expect([got, pieces]).toEqual([
+      { text: "let me look", answeredBy: "tiny", tokensIn: 9, tokensOut: 4, calls },
+      ["let me look"],
+    ]);
   });
 
   test("fails if a stream breaks off, and does not return part of an answer", async () => {
@@ -217,7 +287,9 @@ describe("an openai-compatible model", () => {
       open = response.writeHead(200, { "content-type": "text/event-stream" });
       response.write(chunk({ choices: [{ index: 0, delta: { content: "hi" } }] }));
     };
-    await expect(answerOf(await compatible(), request, never, () => void open?.destroy())).rejects.toMatchObject({
+    await expect(
+      answerOf(await compatible(), request, never, () => void open?.destroy()),
+    ).rejects.toMatchObject({
       code: "TRIAD_MODEL_FAILED",
       message: expect.stringMatching(/the answer broke off or cannot be read: .*closed/),
       details: { retryable: true },
@@ -231,7 +303,9 @@ describe("an openai-compatible model", () => {
       setTimeout(() => response.destroy(), 20);
     };
     const lost = { code: "TRIAD_MODEL_FAILED", details: { status: null, retryable: true } };
-    await expect(answerOf(await compatible(), request, never, () => undefined)).rejects.toMatchObject(lost);
+    await expect(
+      answerOf(await compatible(), request, never, () => undefined),
+    ).rejects.toMatchObject(lost);
     handler = (_call, response) => {
       response.writeHead(200, { "content-type": "application/json" });
       response.write('{"choices":');
@@ -245,18 +319,26 @@ describe("an openai-compatible model", () => {
     [{ "retry-after": "3", "retry-after-ms": "120.5" }, 121],
     [{ "retry-after": "some day" }, undefined],
     [{}, undefined],
-  ])("reports the pause that the endpoint asks for in its headers: %j", async (headers, retryAfterMs) => {
-    handler = (_call, response) => {
-      response.writeHead(429, { "content-type": "application/json", ...headers });
-      response.end(JSON.stringify({ error: { message: "Rate limit reached" } }));
-    };
-    const error: unknown = await answerOf(await compatible(), request, never, () => undefined).catch((thrown: unknown) => thrown);
-    expect((error as { details: unknown }).details).toEqual({
-      status: 429,
-      retryable: true,
-      ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
-    });
-  });
+  ])(
+    "reports the pause that the endpoint asks for in its headers: %j",
+    async (headers, retryAfterMs) => {
+      handler = (_call, response) => {
+        response.writeHead(429, { "content-type": "application/json", ...headers });
+        response.end(JSON.stringify({ error: { message: "Rate limit reached" } }));
+      };
+      const error: unknown = await answerOf(
+        await compatible(),
+        request,
+        never,
+        () => undefined,
+      ).catch((thrown: unknown) => thrown);
+      expect((error as { details: unknown }).details).toEqual({
+        status: 429,
+        retryable: true,
+        ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
+      });
+    },
+  );
 
   test("understands a retry-after header with a date", () => {
     const nowMs = Date.parse("2026-01-02T03:04:05Z");
@@ -274,8 +356,12 @@ describe("an openai-compatible model", () => {
         () => "",
         (error: Error) => error.message,
       );
-    expect(await words({})).toMatch(/who are you\?; no key was sent: set TRIAD_MODEL_API_KEY in the workers' environment/);
-    expect(await words({ TRIAD_MODEL_API_KEY: "k-1" })).toMatch(/who are you\?; check TRIAD_MODEL_API_KEY$/);
+    expect(await words({})).toMatch(
+      /who are you\?; no key was sent: set TRIAD_MODEL_API_KEY in the workers' environment/,
+    );
+    expect(await words({ TRIAD_MODEL_API_KEY: "k-1" })).toMatch(
+      /who are you\?; check TRIAD_MODEL_API_KEY$/,
+    );
   });
 
   test.each([
@@ -284,25 +370,48 @@ describe("an openai-compatible model", () => {
     ["SAFETY", "filter"],
     ["MAX_TOKENS", "length"],
     ["stop", undefined],
-  ])("reports whether the answer was cut short if the finish reason is %s", async (reason, cutShort) => {
-    const end = { index: 0, finish_reason: reason };
-    handler = (call, response) => {
-      response.writeHead(200, { "content-type": call.body.stream === true ? "text/event-stream" : "application/json" });
-      if (call.body.stream === true) {
-        response.end(`${chunk({ choices: [{ ...end, delta: { content: "hi" } }] })}data: [DONE]\n\n`);
-      } else response.end(JSON.stringify({ id: "1", object: "chat.completion", choices: [{ ...end, message: { content: "hi" } }] }));
-    };
-    const model = await compatible();
-    for (const answered of [await answerOf(model, request, never), await answerOf(model, request, never, () => undefined)])
-      expect([answered.text, answered.cutShort]).toEqual(["hi", cutShort]);
-  });
+  ])(
+    "reports whether the answer was cut short if the finish reason is %s",
+    async (reason, cutShort) => {
+      const end = { index: 0, finish_reason: reason };
+      handler = (call, response) => {
+        response.writeHead(200, {
+          "content-type": call.body.stream === true ? "text/event-stream" : "application/json",
+        });
+        if (call.body.stream === true) {
+          response.end(
+            `${chunk({ choices: [{ ...end, delta: { content: "hi" } }] })}data: [DONE]\n\n`,
+          );
+        } else
+          response.end(
+            JSON.stringify({
+              id: "1",
+              object: "chat.completion",
+              choices: [{ ...end, message: { content: "hi" } }],
+            }),
+          );
+      };
+      const model = await compatible();
+      for (const answered of [
+        await answerOf(model, request, never),
+        await answerOf(model, request, never, () => undefined),
+      ])
+        expect([answered.text, answered.cutShort]).toEqual(["hi", cutShort]);
+    },
+  );
 
   test("fails with a retryable TRIAD_MODEL_FAILED if its endpoint is unreachable", async () => {
-    const model = await createModel(`openai-compatible:http://127.0.0.1:${await freePort()}/v1#tiny`, {
-      teamUrl: import.meta.url,
-      env: {},
+    const model = await createModel(
+      `openai-compatible:http://127.0.0.1:${await freePort()}/v1#tiny`,
+      {
+        teamUrl: import.meta.url,
+        env: {},
+      },
+    );
+    await expect(answerOf(model, request, never)).rejects.toMatchObject({
+      code: "TRIAD_MODEL_FAILED",
+      details: { retryable: true },
     });
-    await expect(answerOf(model, request, never)).rejects.toMatchObject({ code: "TRIAD_MODEL_FAILED", details: { retryable: true } });
   });
 
   test("rejects an aborted request with the reason of the abort", async () => {
@@ -311,7 +420,9 @@ describe("an openai-compatible model", () => {
       const controller = new AbortController();
       const model = await compatible();
       const pending =
-        call === "generate" ? answerOf(model, request, controller.signal) : answerOf(model, request, controller.signal, () => undefined);
+        call === "generate"
+          ? answerOf(model, request, controller.signal)
+          : answerOf(model, request, controller.signal, () => undefined);
       const reason = new Error("cancelled");
       setTimeout(() => controller.abort(reason), 30);
       await expect(pending).rejects.toBe(reason);
@@ -330,7 +441,9 @@ describe("createModel", () => {
     "local:",
     "replay:",
   ])("refuses %j with TRIAD_MODEL_UNKNOWN", async (name) => {
-    await expect(createModel(name, { teamUrl: import.meta.url, env: {} })).rejects.toMatchObject({ code: "TRIAD_MODEL_UNKNOWN" });
+    await expect(createModel(name, { teamUrl: import.meta.url, env: {} })).rejects.toMatchObject({
+      code: "TRIAD_MODEL_UNKNOWN",
+    });
   });
 
   test("names the missing variable for the key of an OpenAI model", async () => {
@@ -340,7 +453,10 @@ describe("createModel", () => {
       message: expect.stringContaining("OPENAI_API_KEY"),
       details: { retryable: false },
     });
-    expect((await createModel("openai:gpt", { teamUrl: import.meta.url, env: { OPENAI_API_KEY: "k" } })).label).toBe("openai:gpt");
+    expect(
+      (await createModel("openai:gpt", { teamUrl: import.meta.url, env: { OPENAI_API_KEY: "k" } }))
+        .label,
+    ).toBe("openai:gpt");
   });
 });
 
@@ -355,17 +471,29 @@ describe("a replay model", () => {
       '{"key":"k","text":"two  words ","usage":{"tokensIn":1,"tokensOut":2}}\n\n{"key":"bare","text":""}\n',
     );
     const model = await createModel("replay:answers.jsonl", { teamUrl, env: {} });
-    expect(await answerOf(model, request, never)).toEqual({ text: "two  words ", tokensIn: 1, tokensOut: 2 });
+    expect(await answerOf(model, request, never)).toEqual({
+      text: "two  words ",
+      tokensIn: 1,
+      tokensOut: 2,
+    });
     const pieces: string[] = [];
     await answerOf(model, request, never, (piece) => pieces.push(piece));
     expect(pieces.join("")).toBe("two  words ");
     expect(pieces.length).toBe(2);
-    expect(await answerOf(model, { ...request, key: "bare" }, never)).toEqual({ text: "", tokensIn: 0, tokensOut: 0 });
-    await expect(answerOf(model, { ...request, key: "other" }, never)).rejects.toMatchObject({ code: "TRIAD_REPLAY_MISS" });
+    expect(await answerOf(model, { ...request, key: "bare" }, never)).toEqual({
+      text: "",
+      tokensIn: 0,
+      tokensOut: 0,
+    });
+    await expect(answerOf(model, { ...request, key: "other" }, never)).rejects.toMatchObject({
+      code: "TRIAD_REPLAY_MISS",
+    });
   });
 
   test("refuses a missing file and a file with an invalid line", async () => {
-    await expect(createModel("replay:none.jsonl", { teamUrl, env: {} })).rejects.toMatchObject({ code: "TRIAD_MODEL_UNKNOWN" });
+    await expect(createModel("replay:none.jsonl", { teamUrl, env: {} })).rejects.toMatchObject({
+      code: "TRIAD_MODEL_UNKNOWN",
+    });
     writeFileSync(join(folder, "bad.jsonl"), '{"key":"k","text":"t"}\n{"key":1}\n');
     await expect(createModel("replay:bad.jsonl", { teamUrl, env: {} })).rejects.toMatchObject({
       message: expect.stringContaining("line 2"),
@@ -378,6 +506,8 @@ describe("a replay model", () => {
     const model = await createModel("replay:saved.jsonl", { teamUrl, env: {} });
     expect((await answerOf(model, request, never)).text).toBe("größer");
     writeFileSync(join(folder, "saved.jsonl"), text, "latin1");
-    await expect(createModel("replay:saved.jsonl", { teamUrl, env: {} })).rejects.toThrow(/is not UTF-8: save it again as UTF-8/);
+    await expect(createModel("replay:saved.jsonl", { teamUrl, env: {} })).rejects.toThrow(
+      /is not UTF-8: save it again as UTF-8/,
+    );
   });
 });

@@ -1,9 +1,18 @@
-/** Pictures in questions and tool results reach the model as pictures and don't count as text. The models are simulated. */
+/**
+ * Pictures in questions and tool results reach the model as pictures and don't count as text. The
+ * models are simulated.
+ */
 import type { ModelMessage } from "ai";
 import { expect, test } from "vitest";
 import { z } from "zod";
 import { filesBesideResults } from "../src/adapters/models/files-beside-results.ts";
-import { defineAgent, defineTeam, defineTool, type GenerateOptions, type Turn } from "../src/index.ts";
+import {
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type GenerateOptions,
+  type Turn,
+} from "../src/index.ts";
 import type { ModelRequest } from "../src/model.ts";
 import { runStep } from "../src/testing.ts";
 
@@ -13,17 +22,33 @@ const screenshot = defineTool({
   description: "a picture",
   inputSchema: z.object({}),
   execute: () => ({ picture }),
-  toModelOutput: () => ({ type: "content", value: [{ type: "text", text: "the page" }, file] }) as never,
+  toModelOutput: () =>
+    ({ type: "content", value: [{ type: "text", text: "the page" }, file] }) as never,
 });
 const list = Array.from({ length: 60 }, (_, i) => `part ${i}: ${100 + i} euros`).join("\n");
-const prices = defineTool({ description: "prices", inputSchema: z.object({}), execute: () => list });
+const prices = defineTool({
+  description: "prices",
+  inputSchema: z.object({}),
+  execute: () => list,
+});
 
 /** The simulated model calls the tool in each of so many rounds. Returns its last request. */
-async function lastRequest(name: string, rounds: number, more: GenerateOptions = {}): Promise<ModelRequest> {
+async function lastRequest(
+  name: string,
+  rounds: number,
+  more: GenerateOptions = {},
+): Promise<ModelRequest> {
   let last: ModelRequest | undefined;
   const step = async (turn: Turn) =>
-    turn.finish({ output: (await turn.generate({ tools: { screenshot, prices }, roundsMax: 99, ...more })).text });
-  const agent = defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step, contextTokens: 6_000 });
+    turn.finish({
+      output: (await turn.generate({ tools: { screenshot, prices }, roundsMax: 99, ...more })).text,
+    });
+  const agent = defineAgent({
+    name: "a",
+    prompt: { template: "{{input:text}}" },
+    step,
+    contextTokens: 6_000,
+  });
   const { error } = await runStep(defineTeam({ name: "t", agents: [agent] }), "a", {
     input: "go",
     secondRun: false,
@@ -39,24 +64,40 @@ async function lastRequest(name: string, rounds: number, more: GenerateOptions =
 
 test("a picture of a tool is passed on whatever its size", async () => {
   const { rounds } = await lastRequest("screenshot", 1);
-  expect(rounds?.[0]?.outputs).toEqual([{ type: "content", value: [{ type: "text", text: "the page" }, file] }]);
+  expect(rounds?.[0]?.outputs).toEqual([
+    { type: "content", value: [{ type: "text", text: "the page" }, file] },
+  ]);
 });
 
 test("the oldest pictures of many are left out with a note", async () => {
   const { rounds = [] } = await lastRequest("screenshot", 6);
-  expect(rounds[0]?.outputs).toEqual([{ type: "text", value: expect.stringMatching(/^the page\n\[Pictures or files .* no longer shown/) }]);
+  expect(rounds[0]?.outputs).toEqual([
+    {
+      type: "text",
+      value: expect.stringMatching(/^the page\n\[Pictures or files .* no longer shown/),
+    },
+  ]);
   expect(rounds.at(-1)?.outputs?.[0]).toMatchObject({ type: "content" });
 });
 
 test("a picture in the question leaves room for the results of tools", async () => {
-  const messages: ModelMessage[] = [{ role: "user", content: [{ type: "file", mediaType: "image/png", data: picture }] }];
+  const messages: ModelMessage[] = [
+    { role: "user", content: [{ type: "file", mediaType: "image/png", data: picture }] },
+  ];
   const { rounds } = await lastRequest("prices", 1, { messages });
   expect(rounds?.[0]?.results).toEqual([list]);
 });
 
 test("an endpoint with the chat completions API gets the files of tool results in a message of the user", async () => {
-  const sound = { type: "file" as const, mediaType: "audio/ogg", data: { type: "data" as const, data: "" } };
-  const output = { type: "content" as const, value: [{ type: "text" as const, text: "the page" }, file as typeof sound, sound] };
+  const sound = {
+    type: "file" as const,
+    mediaType: "audio/ogg",
+    data: { type: "data" as const, data: "" },
+  };
+  const output = {
+    type: "content" as const,
+    value: [{ type: "text" as const, text: "the page" }, file as typeof sound, sound],
+  };
   const result = { type: "tool-result" as const, toolCallId: "1", toolName: "screenshot", output };
   const params = await filesBesideResults.transformParams?.({
     type: "generate",
@@ -69,7 +110,11 @@ test("an endpoint with the chat completions API gets the files of tool results i
       content: [
         {
           ...result,
-          output: { type: "text", value: "the page\n[file 1: see the next message]\n[a file of type audio/ogg, which can't be shown]" },
+          output: {
+            type: "text",
+            value:
+              "the page\n[file 1: see the next message]\n[a file of type audio/ogg, which can't be shown]",
+          },
         },
       ],
     },

@@ -9,8 +9,11 @@ test("a readable log line has the agent, the message and the line of the team's 
     "    at priceOf (file:///shop/a%20b/team.ts:2:73)",
     "    at Object.step (file:///shop/team.ts:4:175)",
   ].join("\n");
-  expect(readableLine(JSON.stringify({ agent: "seller", msg: "the attempt failed: no price", stack }), "/shop")).toBe(
-    "seller: the attempt failed: no price\n  at a b/team.ts:2 (priceOf)\n",
-  );
+  expect(
+    readableLine(
+      JSON.stringify({ agent: "seller", msg: "the attempt failed: no price", stack }),
+      "/shop",
+    ),
+  ).toBe("seller: the attempt failed: no price\n  at a b/team.ts:2 (priceOf)\n");
   expect(readableLine(JSON.stringify({ msg: "loaded\u001b[2J" }), "/shop")).not.toContain("\u001b");
 });

@@ -1,4 +1,7 @@
-/** Answers in a file: recorded from an endpoint (a test server on loopback), read, edited, and missing. */
+/**
+ * Answers in a file: recorded from an endpoint (a test server on loopback), read, edited, and
+ * missing.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -19,7 +22,11 @@ beforeAll(async () => {
       ? { text: "Shelf 7.\nMind the step." }
       : { calls: [{ name: "shelf", input: { of: "bees" } }] },
   );
-  const shelf = { description: "where books are", inputSchema: z.object({ of: z.string() }), execute: () => 7 };
+  const shelf = {
+    description: "where books are",
+    inputSchema: z.object({ of: z.string() }),
+    execute: () => 7,
+  };
   team = defineTeam({
     name: "library",
     agents: [
@@ -27,7 +34,8 @@ beforeAll(async () => {
         name: "finder",
         prompt: { template: "You find books.\nReader: {{input:text:required}}", version: 1 },
         model: `openai-compatible:${model.url}#m`,
-        step: async (turn) => turn.finish({ output: (await turn.generate({ tools: { shelf } })).text }),
+        step: async (turn) =>
+          turn.finish({ output: (await turn.generate({ tools: { shelf } })).text }),
       }),
     ],
   });
@@ -38,7 +46,8 @@ afterAll(async () => {
   await model[Symbol.asyncDispose]();
 });
 
-const find = (input: string): Promise<StepRun> => runStep(team, "finder", { input, model: recordedAnswers(file) });
+const find = (input: string): Promise<StepRun> =>
+  runStep(team, "finder", { input, model: recordedAnswers(file) });
 
 test("recorded answers are written in one run with TRIAD_RECORD=1, used by later runs, and can be edited", async () => {
   expect((await find("bees")).error).toMatchObject({
@@ -48,7 +57,10 @@ test("recorded answers are written in one run with TRIAD_RECORD=1, used by later
   vi.stubEnv("TRIAD_RECORD", "1");
   expect((await find("bees")).output).toBe("Shelf 7.\nMind the step.");
   vi.stubEnv("TRIAD_RECORD", undefined);
-  expect(await find("bees")).toMatchObject({ output: "Shelf 7.\nMind the step.", usage: { tokensIn: 22, tokensOut: 6 } });
+  expect(await find("bees")).toMatchObject({
+    output: "Shelf 7.\nMind the step.",
+    usage: { tokensIn: 22, tokensOut: 6 },
+  });
   expect(model.requests.length).toBe(2);
   const text = readFileSync(file, "utf8");
   expect(text.slice(text.indexOf("- asked"))).toBe(`- asked: |-

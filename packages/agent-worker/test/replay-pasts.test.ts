@@ -1,8 +1,18 @@
-/** Replays of tasks whose past was not plain: a crash, the routing agent, other servers, another day. */
+/**
+ * Replays of tasks whose past was not plain: a crash, the routing agent, other servers, another
+ * day.
+ */
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { LAZY_SDK } from "../src/adapters/lazy-sdk.ts";
-import { type AnyTool, defineAgent, defineTeam, defineTool, type TeamDefinition, type Turn } from "../src/index.ts";
+import {
+  type AnyTool,
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type TeamDefinition,
+  type Turn,
+} from "../src/index.ts";
 import type { RemoteTask } from "../src/ports.ts";
 import { replayTask, type TestConversation, testConversation } from "../src/testing.ts";
 import { call, clusterOf, EXACT, MODEL, recorded } from "./support/replays.ts";
@@ -14,13 +24,21 @@ afterEach(() => {
 
 const inputSchema = z.object({});
 const desk = (fields: object): TeamDefinition =>
-  defineTeam({ name: "desk", model: MODEL, agents: [defineAgent({ name: "clerk", instructions: "Help.", ...fields })] });
+  defineTeam({
+    name: "desk",
+    model: MODEL,
+    agents: [defineAgent({ name: "clerk", instructions: "Help.", ...fields })],
+  });
 const stepTeam = (step: (turn: Turn) => unknown): TeamDefinition =>
   defineTeam({
     name: "steps",
     model: MODEL,
     agents: [
-      defineAgent({ name: "a", prompt: { template: "x" }, step: async (turn) => turn.finish({ output: String(await step(turn)) }) }),
+      defineAgent({
+        name: "a",
+        prompt: { template: "x" },
+        step: async (turn) => turn.finish({ output: String(await step(turn)) }),
+      }),
     ],
   });
 
@@ -32,16 +50,31 @@ describe("a worker that has crashed", () => {
     return () => (calls++ > 0 ? "paid" : new Promise(() => clusterOf(chat).lose()));
   };
 
-  it.each(["sameKey", "repeat", "ask"] as const)("within a tool with onDoubt %s", async (onDoubt) => {
-    const team = desk({ tools: { pay: defineTool({ description: "Pays.", inputSchema, onDoubt, execute: crashing() }) } });
-    chat = testConversation(team, { model: [call("pay"), "Paid."] });
-    if ((await chat.say("Pay.")).status === "waiting") await chat.answer("paid");
-    expect(await replayTask(team, await recorded(chat))).toMatchObject({ ...EXACT, now: { output: "Paid.", actions: [{ name: "pay" }] } });
-  });
+  it.each(["sameKey", "repeat", "ask"] as const)(
+    "within a tool with onDoubt %s",
+    async (onDoubt) => {
+      const team = desk({
+        tools: {
+          pay: defineTool({ description: "Pays.", inputSchema, onDoubt, execute: crashing() }),
+        },
+      });
+      chat = testConversation(team, { model: [call("pay"), "Paid."] });
+      if ((await chat.say("Pay.")).status === "waiting") await chat.answer("paid");
+      expect(await replayTask(team, await recorded(chat))).toMatchObject({
+        ...EXACT,
+        now: { output: "Paid.", actions: [{ name: "pay" }] },
+      });
+    },
+  );
 
   it("within a step that has read the time and asked a model", async () => {
     const pay = crashing();
-    const team = stepTeam(async (turn) => [turn.now(), turn.uuid(), (await turn.generate()).text, await turn.effect("pay", {}, pay)]);
+    const team = stepTeam(async (turn) => [
+      turn.now(),
+      turn.uuid(),
+      (await turn.generate()).text,
+      await turn.effect("pay", {}, pay),
+    ]);
     chat = testConversation(team, { model: ["Yes."] });
     expect(await chat.say("Pay.")).toMatchObject({ status: "completed" });
     expect(await replayTask(team, await recorded(chat))).toMatchObject(EXACT);
@@ -57,7 +90,9 @@ describe("a worker that has crashed", () => {
       }),
     ];
     const team = defineTeam({ name: "desk", model: MODEL, entry: "clerk", agents });
-    chat = testConversation(team, { model: [call("ask_cashier", { input: "Pay." }), call("pay"), "Done.", "Paid."] });
+    chat = testConversation(team, {
+      model: [call("ask_cashier", { input: "Pay." }), call("pay"), "Done.", "Paid."],
+    });
     expect(await chat.say("Pay.")).toMatchObject({ output: "Paid." });
     expect(await replayTask(team, await recorded(chat))).toMatchObject(EXACT);
   });
@@ -66,7 +101,9 @@ describe("a worker that has crashed", () => {
 describe("the routing agent", () => {
   const routed = (more: object): TeamDefinition =>
     defineTeam({
-      ...{ name: "desk", model: MODEL, ...more },
+      name: "desk",
+      model: MODEL,
+      ...more,
       agents: [
         defineAgent({ name: "refunds", instructions: "Refund.", examples: ["Refund my order"] }),
         defineAgent({ name: "orders", instructions: "Find.", examples: ["Where is my order"] }),
@@ -74,9 +111,17 @@ describe("the routing agent", () => {
     });
 
   it.each<[string, object, string[]]>([
-    ["its model", { routing: { model: MODEL, modelBelow: 1 } }, ["refunds", "One.", "refunds", "Two."]],
+    [
+      "its model",
+      { routing: { model: MODEL, modelBelow: 1 } },
+      ["refunds", "One.", "refunds", "Two."],
+    ],
     ["the user", { routing: { minConfidence: 1 } }, ["One.", "Two."]],
-    ["an embedding model", { embedding: { model: "openai:vectors", compares: true } }, ["One.", "Two."]],
+    [
+      "an embedding model",
+      { embedding: { model: "openai:vectors", compares: true } },
+      ["One.", "Two."],
+    ],
   ])("has asked %s", async (_whom, more, model) => {
     const team = routed(more);
     const chat = testConversation(team, { model });
@@ -85,46 +130,73 @@ describe("the routing agent", () => {
     const second = await chat.say("And the other order?");
     expect(second).toMatchObject({ output: "Two." });
     expect((await recorded(chat)).steps[0]).toMatchObject({ agent: "triad-router" });
-    for (const { task } of [first, second]) expect(await replayTask(team, await recorded(chat, task))).toMatchObject(EXACT);
+    for (const { task } of [first, second])
+      expect(await replayTask(team, await recorded(chat, task))).toMatchObject(EXACT);
   });
 });
 
 describe("tools of an MCP server", () => {
-  const team = (instructions: string) => desk({ instructions, tools: (turn: Turn) => turn.mcp("some-server") });
+  const team = (instructions: string) =>
+    desk({ instructions, tools: (turn: Turn) => turn.mcp("some-server") });
   const listed = ["find", "list", "pay"].map((name) => ({
     name,
     inputSchema: { type: "object" },
     annotations: { readOnlyHint: name !== "pay" },
   }));
   const said = (text: string) => () => ({ content: [{ type: "text", text }] });
-  const effects = { mcp: () => listed, "tool:find": said("found"), "tool:list": said("all"), "tool:pay": said("paid") };
+  const effects = {
+    mcp: () => listed,
+    "tool:find": said("found"),
+    "tool:list": said("all"),
+    "tool:pay": said("paid"),
+  };
 
   it("are answered from the record, and those that only read are no actions", async () => {
-    const chat = testConversation(team("Help."), { effects, model: [call("find"), call("pay"), "Paid."] });
+    const chat = testConversation(team("Help."), {
+      effects,
+      model: [call("find"), call("pay"), "Paid."],
+    });
     expect(await chat.say("Pay.")).toMatchObject({ output: "Paid." });
     const past = await recorded(chat);
     expect(await replayTask(team("Help."), past)).toMatchObject(EXACT);
-    const withoutRead = await replayTask(team("Be quick."), past, { model: [call("pay"), "Paid."] });
+    const withoutRead = await replayTask(team("Be quick."), past, {
+      model: [call("pay"), "Paid."],
+    });
     expect(withoutRead).toMatchObject({ verdict: "same", before: { actions: [{ name: "pay" }] } });
   });
 
   it("share their reads within the conversation", async () => {
-    const chat = testConversation(team("Help."), { effects, model: [call("find"), call("list"), "Here.", "Yes."] });
+    const chat = testConversation(team("Help."), {
+      effects,
+      model: [call("find"), call("list"), "Here.", "Yes."],
+    });
     await chat.say("Where?");
     const past = await recorded(chat, (await chat.say("Sure?")).task);
-    expect(await replayTask(team("Check."), past, { model: [call("find"), "Yes."] })).toMatchObject({ verdict: "same" });
+    expect(await replayTask(team("Check."), past, { model: [call("find"), "Yes."] })).toMatchObject(
+      { verdict: "same" },
+    );
   });
 });
 
 it("repeats the call of an agent elsewhere with its question, and counts only the messages as actions", async () => {
-  const task = (state: string, text: string): RemoteTask => ({ id: "r", context: "c", state, mark: state, text });
+  const task = (state: string, text: string): RemoteTask => ({
+    id: "r",
+    context: "c",
+    state,
+    mark: state,
+    text,
+  });
   let now = task("input-required", "Which size?");
   const send = async (_id: string, _text: string, to?: RemoteTask): Promise<RemoteTask> => {
     if (to !== undefined) now = task("completed", "Ordered.");
     return task("working", "");
   };
-  const link = vi.spyOn(LAZY_SDK, "a2a").mockResolvedValue({ send, get: async () => now, cancel: async () => undefined });
-  const team = stepTeam(async (turn) => (await turn.call("http://127.0.0.1:17399/a2a", { input: "A shirt." })).output);
+  const link = vi
+    .spyOn(LAZY_SDK, "a2a")
+    .mockResolvedValue({ send, get: async () => now, cancel: async () => undefined });
+  const team = stepTeam(
+    async (turn) => (await turn.call("http://127.0.0.1:17399/a2a", { input: "A shirt." })).output,
+  );
   const chat = testConversation(team);
   await chat.say("A shirt.");
   expect(await chat.answer("large")).toMatchObject({ output: "Ordered." });
@@ -142,16 +214,21 @@ describe("a customer who writes again", () => {
       begun.resolve();
       return held.promise;
     };
-    const team = desk({ tools: { pay: defineTool({ description: "Pays.", inputSchema, execute }) as AnyTool } });
+    const team = desk({
+      tools: { pay: defineTool({ description: "Pays.", inputSchema, execute }) as AnyTool },
+    });
     const chat = testConversation(team, { model: [call("pay"), "One.", "Two."] });
     const first = chat.say("Pay.");
     await begun.promise;
     const second = chat.say("And thanks.", { whenBusy });
     await vi.waitFor(() => clusterOf(chat).leader.task("task-2"), { timeout: 30_000 });
     held.resolve("paid");
-    const replies = (await Promise.all([first, second])).filter(({ status }) => status === "completed");
+    const replies = (await Promise.all([first, second])).filter(
+      ({ status }) => status === "completed",
+    );
     expect(replies.length).toBe(whenBusy === "queue" ? 2 : 1);
-    for (const { task } of replies) expect(await replayTask(team, await recorded(chat, task))).toMatchObject(EXACT);
+    for (const { task } of replies)
+      expect(await replayTask(team, await recorded(chat, task))).toMatchObject(EXACT);
   });
 });
 
@@ -170,17 +247,27 @@ describe("a task of another day", () => {
     const team = (more: string) => desk({ instructions: () => `Today is ${today()}.${more}` });
     const past = await pastOf(team(""), ["Booked."]);
     expect(await replayTask(team(""), past)).toMatchObject(EXACT);
-    const { now } = await replayTask(team(" Be brief."), past, { model: ({ system }) => `${system} ${today() === DAY}` });
+    const { now } = await replayTask(team(" Be brief."), past, {
+      model: ({ system }) => `${system} ${today() === DAY}`,
+    });
     expect(now.output).toBe(`Today is ${DAY}. Be brief. false`);
   });
 
   it("has its own date in a step, also after a sleep", async () => {
     const team = stepTeam(async (turn) => {
-      const days = [today(), new Intl.DateTimeFormat("sv-SE", { timeZone: "UTC" }).format(vi.isFakeTimers() ? new Date() : undefined)];
+      const days = [
+        today(),
+        new Intl.DateTimeFormat("sv-SE", { timeZone: "UTC" }).format(
+          vi.isFakeTimers() ? new Date() : undefined,
+        ),
+      ];
       await turn.effect("book", { days }, () => 1);
       await turn.sleep("1h");
       return [days, new Date(0).getTime(), vi.isFakeTimers() || new Date().constructor === Date];
     });
-    expect(await replayTask(team, await pastOf(team, []))).toMatchObject({ ...EXACT, now: { output: `${DAY},${DAY},0,true` } });
+    expect(await replayTask(team, await pastOf(team, []))).toMatchObject({
+      ...EXACT,
+      now: { output: `${DAY},${DAY},0,true` },
+    });
   });
 });

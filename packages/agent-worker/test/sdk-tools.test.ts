@@ -1,4 +1,7 @@
-/** Tools written for the Vercel AI SDK work unchanged with `turn.generate`, both for the compiler and at run time. */
+/**
+ * Tools written for the Vercel AI SDK work unchanged with `turn.generate`, both for the compiler
+ * and at run time.
+ */
 import { generateText, isStepCount, tool } from "ai";
 import { expect, test } from "vitest";
 import { z } from "zod";
@@ -28,7 +31,8 @@ test("tools of the AI SDK work with turn.generate: the model gets their descript
         name: "asker",
         prompt: { template: "{{input:text:required}}", version: 1 },
         model: "openai:any",
-        step: async (turn) => turn.finish({ output: (await turn.generate({ tools: { weather, search } })).text }),
+        step: async (turn) =>
+          turn.finish({ output: (await turn.generate({ tools: { weather, search } })).text }),
       }),
     ],
   });
@@ -39,7 +43,9 @@ test("tools of the AI SDK work with turn.generate: the model gets their descript
   const run = await runStep(team, "asker", {
     input: "hello",
     model: ({ rounds = [], tools = [] }) =>
-      rounds.length === 0 ? { calls } : JSON.stringify([tools.map(({ description }) => description), rounds[0]?.results]),
+      rounds.length === 0
+        ? { calls }
+        : JSON.stringify([tools.map(({ description }) => description), rounds[0]?.results]),
   });
   expect(run.error).toBeUndefined();
   expect(JSON.parse(run.output)).toEqual([
@@ -68,27 +74,40 @@ const booking = z.object({
 const book = tool({
   description: "books a room",
   inputSchema: booking,
-  execute: ({ from, guests, price, room }) => new Map([["booked", `${from.getFullYear()}, ${guests.size}, ${price.euros}, ${room}`]]),
+  execute: ({ from, guests, price, room }) =>
+    new Map([["booked", `${from.getFullYear()}, ${guests.size}, ${price.euros}, ${room}`]]),
 });
 const input = { from: "2030-01-31", guests: ["Ann", "Ben"], price: 9_900 };
 const booked = { booked: "2030, 2, 99, any" };
 
-test.each(["turn.generate", "turn.tools"])("a tool of %s gets the values of its schema, also in a later start", async (way) => {
-  const seen: unknown[] = [];
-  const step = async (turn: Turn) => {
-    if (way === "turn.generate") await turn.generate({ tools: { book } });
-    else await generateText({ model: turn.model("openai:any"), prompt: "x", tools: turn.tools({ book }), stopWhen: isStepCount(3) });
-    return turn.finish();
-  };
-  const team = defineTeam({ name: "t", agents: [defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step })] });
-  const model: ScriptedModel = ({ rounds = [] }) => {
-    if (rounds.length === 0) return { calls: [{ id: "1", name: "book", input }] };
-    seen.push(rounds[0]?.results[0]);
-    return "done";
-  };
-  const { error } = await runStep(team, "a", { input: "x", model });
-  expect([error, seen]).toEqual([undefined, [booked]]);
-});
+test.each(["turn.generate", "turn.tools"])(
+  "a tool of %s gets the values of its schema, also in a later start",
+  async (way) => {
+    const seen: unknown[] = [];
+    const step = async (turn: Turn) => {
+      if (way === "turn.generate") await turn.generate({ tools: { book } });
+      else
+        await generateText({
+          model: turn.model("openai:any"),
+          prompt: "x",
+          tools: turn.tools({ book }),
+          stopWhen: isStepCount(3),
+        });
+      return turn.finish();
+    };
+    const team = defineTeam({
+      name: "t",
+      agents: [defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step })],
+    });
+    const model: ScriptedModel = ({ rounds = [] }) => {
+      if (rounds.length === 0) return { calls: [{ id: "1", name: "book", input }] };
+      seen.push(rounds[0]?.results[0]);
+      return "done";
+    };
+    const { error } = await runStep(team, "a", { input: "x", model });
+    expect([error, seen]).toEqual([undefined, [booked]]);
+  },
+);
 
 test("turn.tools refuses a tool whose calls it can't record, and passes on those that run elsewhere", async () => {
   const given: Readonly<Record<string, unknown>> = {
@@ -116,18 +135,28 @@ test("turn.tools refuses a tool whose calls it can't record, and passes on those
     });
     return turn.finish({ output: refused });
   };
-  const team = defineTeam({ name: "t", agents: [defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step })] });
+  const team = defineTeam({
+    name: "t",
+    agents: [defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step })],
+  });
   const { output } = await runStep(team, "a", { input: "x" });
-  const names = (JSON.parse(output) as string[]).map((text) => /the tool "(\w+)" has no `execute`/.exec(text)?.[1]);
+  const names = (JSON.parse(output) as string[]).map(
+    (text) => /the tool "(\w+)" has no `execute`/.exec(text)?.[1],
+  );
   expect(names).toEqual(["agents", "chain", "runner", "missing"]);
 });
 
 test("a framework that passes the result itself to `toModelOutput`, as Mastra does, gets the result for its model", async () => {
   const step = (turn: Turn) => {
     const { toModelOutput } = turn.tools({ weather }).weather;
-    return turn.finish({ output: ["booked", { sky: "grey" }, null].map((result) => toModelOutput?.(result as never)) });
+    return turn.finish({
+      output: ["booked", { sky: "grey" }, null].map((result) => toModelOutput?.(result as never)),
+    });
   };
-  const team = defineTeam({ name: "tools", agents: [defineAgent({ name: "asker", prompt: { template: "-" }, step })] });
+  const team = defineTeam({
+    name: "tools",
+    agents: [defineAgent({ name: "asker", prompt: { template: "-" }, step })],
+  });
   expect(JSON.parse((await runStep(team, "asker", { input: "hello" })).output)).toEqual([
     { type: "text", value: "booked" },
     { type: "json", value: { sky: "grey" } },

@@ -35,7 +35,9 @@ test("a reader that has stopped costs little time, and is told later how many li
   seen.room = 1_000;
   stderr.write("again\n");
   stderr.write("and again\n");
-  expect(seen.text).toBe("one line\n[100 lines of the log were dropped, because nobody read them]\nagain\nand again\n");
+  expect(seen.text).toBe(
+    "one line\n[100 lines of the log were dropped, because nobody read them]\nagain\nand again\n",
+  );
 });
 
 test("a reader that is gone does not stop the step", () => {

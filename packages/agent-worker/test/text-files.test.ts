@@ -14,7 +14,8 @@ function inCodePage(text: string, encoding: string): Buffer {
 }
 
 const RUSSIAN = "имя;город;сумма\r\nИванов;Москва;4711\r\nПетрова;Новосибирск;12\r\n";
-const POLISH = "imię;miasto;uwagi\r\nMichał;Białystok;zapłacił połowę należności\r\nMałgorzata;Łódź;prosi o przesłanie książki\r\n";
+const POLISH =
+  "imię;miasto;uwagi\r\nMichał;Białystok;zapłacił połowę należności\r\nMałgorzata;Łódź;prosi o przesłanie książki\r\n";
 
 test.each([
   ["UTF-8 with a mark", Buffer.from(`\ufeff${TABLE}`), TABLE],
@@ -25,7 +26,11 @@ test.each([
   ["Windows-1252 with a letter at its end", inCodePage("Café", "windows-1252"), "Café"],
   ["Windows-1251", inCodePage(RUSSIAN, "windows-1251"), RUSSIAN],
   ["Windows-1250", inCodePage(POLISH, "windows-1250"), POLISH],
-  ["UTF-8 with a broken byte", Buffer.concat([Buffer.from(TABLE), Buffer.from([0xff, 10])]), `${TABLE}\ufffd\n`],
+  [
+    "UTF-8 with a broken byte",
+    Buffer.concat([Buffer.from(TABLE), Buffer.from([0xff, 10])]),
+    `${TABLE}\ufffd\n`,
+  ],
   ["a table with a stray zero", Buffer.from(`${TABLE}\0`), `${TABLE}\0`],
   ["a log with colours", Buffer.from("\x1b[31mfailed\x1b[0m\n"), "\x1b[31mfailed\x1b[0m\n"],
 ])("%s is read", async (_name, bytes, text) => {
@@ -33,12 +38,19 @@ test.each([
 });
 
 test("binary data is no text", async () => {
-  for (const bytes of [Uint8Array.from({ length: 999 }, (_, i) => (i * 37) % 256), new Uint8Array(100)])
+  for (const bytes of [
+    Uint8Array.from({ length: 999 }, (_, i) => (i * 37) % 256),
+    new Uint8Array(100),
+  ])
     expect(await encodingOf(bytes)).toBeUndefined();
 });
 
 test("the pages of a text have each character once", () => {
-  const texts = fc.string({ unit: fc.constantFrom("a", "ü", "€", "😀", "\n", "\u0a00", "\u0100"), maxLength: 200, size: "max" });
+  const texts = fc.string({
+    unit: fc.constantFrom("a", "ü", "€", "😀", "\n", "\u0a00", "\u0100"),
+    maxLength: 200,
+    size: "max",
+  });
   fc.assert(
     fc.property(texts, fc.boolean(), fc.integer({ min: 8, max: 40 }), (text, isWide, bytesMax) => {
       const bytes = isWide ? utf16(text) : Buffer.from(text);

@@ -32,6 +32,9 @@ test.each([
 test.each([
   ['Is it {5}?</think>\n{"a":5}', '{"a":5}'],
   ["I can't help.", "I can't help."],
-])("%j has the JSON answer %j in pieces, also without a beginning of the thoughts", (text, answer) => {
-  expect([...passedOn(text, true)]).toEqual([answer]);
-});
+])(
+  "%j has the JSON answer %j in pieces, also without a beginning of the thoughts",
+  (text, answer) => {
+    expect([...passedOn(text, true)]).toEqual([answer]);
+  },
+);

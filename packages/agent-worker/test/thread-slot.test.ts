@@ -1,4 +1,7 @@
-/** A slot without a real thread. The test plays the thread at the other end of the port, with its own clock. */
+/**
+ * A slot without a real thread. The test plays the thread at the other end of the port, with its
+ * own clock.
+ */
 import type { MessagePort } from "node:worker_threads";
 import { describe, expect, test } from "vitest";
 import { FrameChannel, type FromThread, type ToThread } from "../src/adapters/threads/frames.ts";
@@ -10,20 +13,32 @@ function bench(alone = false) {
   const frames: ToThread[] = [];
   const verdicts: [number, string][] = [];
   const reasons: string[] = [];
-  const threads: { begun: Int32Array; die: (reason: string) => void; stop: () => void; channel: FrameChannel<FromThread, ToThread> }[] = [];
+  const threads: {
+    begun: Int32Array;
+    die: (reason: string) => void;
+    stop: () => void;
+    channel: FrameChannel<FromThread, ToThread>;
+  }[] = [];
   const slot = new ThreadSlot(alone, {
     nowMs: () => nowMs,
     launch: (port: MessagePort, begun, signal) => {
       const run = Promise.withResolvers<void>();
       signal.addEventListener("abort", () => run.reject(new Error("aborted")));
       const channel = new FrameChannel<FromThread, ToThread>(port, (frame) => frames.push(frame));
-      threads.push({ begun: new Int32Array(begun), die: (reason) => run.reject(new Error(reason)), stop: run.resolve, channel });
+      threads.push({
+        begun: new Int32Array(begun),
+        die: (reason) => run.reject(new Error(reason)),
+        stop: run.resolve,
+        channel,
+      });
       return run.promise;
     },
     received: (frame) => void (frame.kind === "ready" && slot.markReady()),
     died: (list, reason) => {
       reasons.push(reason);
-      verdicts.push(...list.map(({ fence, outcome }): [number, string] => [fence, `${outcome}: ${reason}`]));
+      verdicts.push(
+        ...list.map(({ fence, outcome }): [number, string] => [fence, `${outcome}: ${reason}`]),
+      );
     },
   });
   const advance = (ms: number): void => {
@@ -79,7 +94,10 @@ describe("the slot of a thread", () => {
     b.slot.watch();
     b.advance(499);
     b.slot.watch();
-    await until(() => b.frames.filter((frame) => frame.kind === "ping").length === 2, "the second ping");
+    await until(
+      () => b.frames.filter((frame) => frame.kind === "ping").length === 2,
+      "the second ping",
+    );
     b.threads[0]?.channel.send({ kind: "pong", n: 2, stateBytes: 5 });
     await until(() => b.slot.stateBytes === 5, "the answer");
     b.advance(60_000);
@@ -93,7 +111,11 @@ describe("the slot of a thread", () => {
     b.slot.start();
     for (const fence of [1, 2]) b.slot.run(itemOf(fence, "a", ""), 1_000);
     b.begin(2);
-    b.threads[0]?.channel.send({ kind: "ended", fence: 1, outcome: { kind: "aborted", serviceMs: 0 } });
+    b.threads[0]?.channel.send({
+      kind: "ended",
+      fence: 1,
+      outcome: { kind: "aborted", serviceMs: 0 },
+    });
     b.threads[0]?.channel.flush();
     b.threads[0]?.die("exit 7");
     await until(() => b.verdicts.length > 0, "the judgement");
@@ -107,7 +129,9 @@ describe("the slot of a thread", () => {
     for (let fence = 1; fence <= 50; fence++) b.slot.run(itemOf(fence, "a", ""), 1_000);
     await until(() => b.frames.length >= 50, "frames");
     expect(b.frames.length).toBe(50);
-    expect(b.frames.map((frame) => (frame.kind === "run" ? frame.seq : 0))).toEqual(Array.from({ length: 50 }, (_, i) => i + 1));
+    expect(b.frames.map((frame) => (frame.kind === "run" ? frame.seq : 0))).toEqual(
+      Array.from({ length: 50 }, (_, i) => i + 1),
+    );
     await b.slot.close();
   });
 
@@ -121,7 +145,10 @@ describe("the slot of a thread", () => {
     extra.slot.start();
     for (const expected of [true, true, false]) {
       extra.threads.at(-1)?.die("exit 1");
-      await until(() => !extra.slot.isReady && extra.threads.length > 0 && extra.slot.mayStart === expected, "down");
+      await until(
+        () => !extra.slot.isReady && extra.threads.length > 0 && extra.slot.mayStart === expected,
+        "down",
+      );
       if (expected) extra.slot.start();
     }
     extra.advance(100);

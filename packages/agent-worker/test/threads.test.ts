@@ -57,7 +57,13 @@ class Bench {
   }
 
   async ready(): Promise<void> {
-    await until(() => Array.from({ length: this.threads.count }, (_, i) => i).every((i) => this.threads.isReady(i)), "threads");
+    await until(
+      () =>
+        Array.from({ length: this.threads.count }, (_, i) => i).every((i) =>
+          this.threads.isReady(i),
+        ),
+      "threads",
+    );
   }
 }
 
@@ -77,10 +83,17 @@ describe("a thread", () => {
     return fence;
   };
   const ended = async (...fences: number[]): Promise<void> =>
-    until(() => fences.every((f) => b.outcomes.has(f) || b.verdicts.has(f)), `the end of ${fences.join(", ")}`);
+    until(
+      () => fences.every((f) => b.outcomes.has(f) || b.verdicts.has(f)),
+      `the end of ${fences.join(", ")}`,
+    );
 
   test("runs several steps at the same time", async () => {
-    const [slow, brief, quick] = [run("waits", "60000", 20_000), run("waits", "300", 20_000), run("echo", "x", 20_000)];
+    const [slow, brief, quick] = [
+      run("waits", "60000", 20_000),
+      run("waits", "300", 20_000),
+      run("echo", "x", 20_000),
+    ];
     await ended(quick);
     expect([b.started.includes(slow), b.outcomes.has(slow)]).toEqual([true, false]);
     b.threads.abort(slow);
@@ -101,7 +114,12 @@ describe("a thread", () => {
     };
     const lacking = send({ ...place, since: 1, events: chain.slice(1) });
     await until(() => b.lacking.includes(lacking), "what is given back");
-    const first = send({ ...place, eventsTotal: 1, root: chain[0]?.id ?? "", events: chain.slice(0, 1) });
+    const first = send({
+      ...place,
+      eventsTotal: 1,
+      root: chain[0]?.id ?? "",
+      events: chain.slice(0, 1),
+    });
     const second = send({ ...place, since: 1, events: chain.slice(1) });
     await ended(first, second);
     expect(b.outcomes.get(second)).toMatchObject({ kind: "finished" });
@@ -109,7 +127,10 @@ describe("a thread", () => {
     fence++;
     b.threads.run(0, { ...itemOf(fence, "echo", ""), body: new Uint8Array([0xc1]) }, 300);
     await ended(fence);
-    expect(b.outcomes.get(fence)).toMatchObject({ kind: "failed", error: { code: "TRIAD_FRAME_INVALID" } });
+    expect(b.outcomes.get(fence)).toMatchObject({
+      kind: "failed",
+      error: { code: "TRIAD_FRAME_INVALID" },
+    });
   });
 
   test("sends deltas in order before the end of the step", async () => {
@@ -136,7 +157,12 @@ describe("a thread", () => {
     await until(() => b.journal.commands.length === 2, "the outcome");
     expect(b.journal.commands).toMatchObject([
       { type: "EffectIntended", fence: paying, n: 1, name: "pay" },
-      { type: "EffectDone", fence: paying, n: 1, outcome: { kind: "returned", value: '"7 under 64"' } },
+      {
+        type: "EffectDone",
+        fence: paying,
+        n: 1,
+        outcome: { kind: "returned", value: '"7 under 64"' },
+      },
     ]);
   });
 
@@ -151,7 +177,8 @@ describe("a thread", () => {
   test("fails a step at its timeout, whether the step reacts to the signal or not", async () => {
     const [short, deaf] = [run("short"), run("deaf", "2000")];
     await ended(short, deaf);
-    for (const f of [short, deaf]) expect(b.outcomes.get(f)).toMatchObject({ kind: "failed", cause: "timeout" });
+    for (const f of [short, deaf])
+      expect(b.outcomes.get(f)).toMatchObject({ kind: "failed", cause: "timeout" });
   });
 
   test("is ended by the watchdog if a step blocks it for ever, and is replaced", async () => {
@@ -159,7 +186,8 @@ describe("a thread", () => {
       await b.ready();
       const [loop, behind] = [run(agent), run("echo", "behind")];
       await ended(loop, behind);
-      // With `loops`, the other step is queued and has not begun. With `loops-later`, it has begun, so that nobody can tell which one is to blame.
+      // With `loops`, the other step is queued and has not begun. With `loops-later`, it has begun,
+      // so that nobody can tell which one is to blame.
       const expected = agent === "loops" ? ["killed", "again"] : ["lost", "lost"];
       expect([b.verdicts.get(loop), b.verdicts.get(behind)]).toEqual(expected);
       expect(b.reasons.at(-1)).toContain("blocked");
@@ -188,7 +216,11 @@ describe("a thread", () => {
     await until(() => b.started.includes(neighbour), "start");
     const exit = run("exits");
     await ended(done, neighbour, exit);
-    expect([b.verdicts.get(done), b.verdicts.get(neighbour), b.verdicts.get(exit)]).toEqual([undefined, "lost", "lost"]);
+    expect([b.verdicts.get(done), b.verdicts.get(neighbour), b.verdicts.get(exit)]).toEqual([
+      undefined,
+      "lost",
+      "lost",
+    ]);
   });
 });
 
@@ -205,7 +237,11 @@ describe("the extra thread", () => {
       b.threads.abort(5); // not begun: it is removed from the queue
       expect(b.outcomes.get(5)).toMatchObject({ kind: "aborted" });
       await until(() => b.started.includes(3), "the third");
-      expect([b.verdicts.get(1), b.verdicts.get(2), b.started.includes(4)]).toEqual(["killed", "killed", false]);
+      expect([b.verdicts.get(1), b.verdicts.get(2), b.started.includes(4)]).toEqual([
+        "killed",
+        "killed",
+        false,
+      ]);
       b.threads.abort(3);
       await until(() => b.outcomes.has(4), "the fourth");
       expect(b.outcomes.get(4)).toMatchObject({ output: "x" });
@@ -242,7 +278,10 @@ describe("the team file", () => {
   test("can import a package by its path", async () => {
     mkdirSync(join(folder, "node_modules", "tiny"), { recursive: true });
     fileOf("node_modules/tiny/index.js", "export const tiny = 1;");
-    const b = new Bench(1, fileOf("by-path.ts", `import "./node_modules/tiny/index.js";${team("by-path")}`));
+    const b = new Bench(
+      1,
+      fileOf("by-path.ts", `import "./node_modules/tiny/index.js";${team("by-path")}`),
+    );
     try {
       expect((await b.threads.team).manifest.name).toBe("by-path");
     } finally {
@@ -259,7 +298,10 @@ describe("the team file", () => {
     ["template", team("t").replace('"x"', '"{{x}}"'), "TRIAD_TEMPLATE_INVALID"],
     ["exits", "process.exit(3)", "TRIAD_TEAM_INVALID"],
   ])("is refused with its code and a message of one line: %s", async (name, text, code) => {
-    const b = new Bench(1, text === undefined ? join(folder, "none.ts") : fileOf(`${name}.ts`, text));
+    const b = new Bench(
+      1,
+      text === undefined ? join(folder, "none.ts") : fileOf(`${name}.ts`, text),
+    );
     try {
       const refused = await b.threads.team.then(
         () => "accepted",
@@ -280,7 +322,10 @@ describe("the team file", () => {
     writeFileSync(words, 'exports.word = "before";');
     const path = join(folder, "team.ts");
     const answer = '(turn.input === "die" ? process.exit(1) : turn.finish({ output: words.word }))';
-    writeFileSync(path, `import words from "./words.cjs";${team("kept").replace('turn.finish({ output: "far away" })', answer)}`);
+    writeFileSync(
+      path,
+      `import words from "./words.cjs";${team("kept").replace('turn.finish({ output: "far away" })', answer)}`,
+    );
     const b = new Bench(1, path);
     try {
       const { version } = await b.threads.team;
@@ -311,7 +356,11 @@ describe("turn.recall in a thread", () => {
     try {
       await b.threads.team;
       await b.ready();
-      b.threads.run(0, itemOf(1, "recalls", "parking", { eventsTotal: 2, root: b.pages[1]?.id ?? "" }), 5_000);
+      b.threads.run(
+        0,
+        itemOf(1, "recalls", "parking", { eventsTotal: 2, root: b.pages[1]?.id ?? "" }),
+        5_000,
+      );
       await until(() => b.outcomes.has(1), "the recall");
       expect(b.outcomes.get(1)).toMatchObject({ output: "free parking" });
     } finally {

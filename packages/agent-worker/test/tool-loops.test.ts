@@ -1,4 +1,7 @@
-/** Long tool loops in hand-written steps: what the model gets, what a replay finds, and what the limits advise. */
+/**
+ * Long tool loops in hand-written steps: what the model gets, what a replay finds, and what the
+ * limits advise.
+ */
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { countTokens } from "../src/index.ts";
@@ -10,13 +13,25 @@ import type { StepOutcome } from "../src/ports.ts";
 import { StepRunner } from "../src/steps/step-runner.ts";
 import { ManualClock } from "./support/manual-clock.ts";
 import { StepStarts } from "./support/step-starts.ts";
-import { answerOf, FORMS, fileOf, type Loop, roundIn, stepOf, ToolLoop } from "./support/tool-loop.ts";
+import {
+  answerOf,
+  FORMS,
+  fileOf,
+  type Loop,
+  roundIn,
+  stepOf,
+  ToolLoop,
+} from "./support/tool-loop.ts";
 
 const CONTEXT = 12_000;
 const PICTURE = "iVBORw0KGgo=";
-const asPicture = () => ({ type: "content", value: [{ type: "file", mediaType: "image/png", data: { type: "data", data: PICTURE } }] });
+const asPicture = () => ({
+  type: "content",
+  value: [{ type: "file", mediaType: "image/png", data: { type: "data", data: PICTURE } }],
+});
 
-const textOf = ({ system, prompt, rounds = [] }: ModelRequest): string => JSON.stringify([system, prompt, rounds.flatMap(messagesOf)]);
+const textOf = ({ system, prompt, rounds = [] }: ModelRequest): string =>
+  JSON.stringify([system, prompt, rounds.flatMap(messagesOf)]);
 
 function sizeOf(request: ModelRequest): number {
   const { system, prompt, rounds = [] } = request;
@@ -25,7 +40,10 @@ function sizeOf(request: ModelRequest): number {
     ...calls.map(({ input }) => JSON.stringify(input)),
     ...results.map(String),
   ]);
-  return countTokens([system, prompt, ...texts].join(" ")) + (textOf(request).split(PICTURE).length - 1) * FILE_TOKENS;
+  return (
+    countTokens([system, prompt, ...texts].join(" ")) +
+    (textOf(request).split(PICTURE).length - 1) * FILE_TOKENS
+  );
 }
 
 /** The share of the requests' text that is the beginning of the request before. */
@@ -46,9 +64,15 @@ describe.each(FORMS)("%s", (form) => {
     ["long results", { rounds: 40 }],
     ["many short results", { rounds: 100, result: (n) => fileOf(n, 40) }],
     ["long arguments", { rounds: 40, argument: fileOf(0), result: () => "ok" }],
-    ["long texts beside results that are cut", { rounds: 24, text: fileOf(0, 100), result: (n) => fileOf(n, n % 6 === 0 ? 2_000 : 50) }],
+    [
+      "long texts beside results that are cut",
+      { rounds: 24, text: fileOf(0, 100), result: (n) => fileOf(n, n % 6 === 0 ? 2_000 : 50) },
+    ],
     ["pictures", { rounds: 40, result: () => "ok", tool: { toModelOutput: asPicture } }],
-    ["long instructions", { rounds: 40, system: () => fileOf(0, 1_500), result: (n) => fileOf(n, 100) }],
+    [
+      "long instructions",
+      { rounds: 40, system: () => fileOf(0, 1_500), result: (n) => fileOf(n, 100) },
+    ],
   ])("with %s stays within contextTokens, and cuts rarely", async (_, loop) => {
     const starts = new ToolLoop({ form, ...loop }, CONTEXT);
     expect(await starts.start()).toMatchObject({ kind: "finished", output: "done" });
@@ -75,15 +99,26 @@ describe.each(FORMS)("%s", (form) => {
     const starts = new ToolLoop({ form, rounds: 8, system: () => system }, CONTEXT);
     expect(await starts.start()).toMatchObject({ output: "done" });
     expect(starts.requests.map(roundIn)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8]);
-    expect(starts.requests.filter((request) => request.system !== system || request.prompt !== "Read all.").length).toBe(0);
+    expect(
+      starts.requests.filter(
+        (request) => request.system !== system || request.prompt !== "Read all.",
+      ).length,
+    ).toBe(0);
   });
 
   test("says how many rounds are left out, and keeps the arguments of the others", async () => {
-    const starts = new ToolLoop({ form, rounds: 20, argument: fileOf(0), result: () => "ok" }, CONTEXT);
+    const starts = new ToolLoop(
+      { form, rounds: 20, argument: fileOf(0), result: () => "ok" },
+      CONTEXT,
+    );
     await starts.start();
     const { rounds = [] } = starts.requests.at(-1) as ModelRequest;
-    expect(rounds[0]?.results).toEqual([`[Earlier rounds (${20 - rounds.length}) are no longer shown.]\nok`]);
-    expect(rounds.map(({ calls }) => calls[0]?.input)).toEqual(rounds.map((_, i) => ({ n: 21 - rounds.length + i, text: fileOf(0) })));
+    expect(rounds[0]?.results).toEqual([
+      `[Earlier rounds (${20 - rounds.length}) are no longer shown.]\nok`,
+    ]);
+    expect(rounds.map(({ calls }) => calls[0]?.input)).toEqual(
+      rounds.map((_, i) => ({ n: 21 - rounds.length + i, text: fileOf(0) })),
+    );
   });
 
   const needsApproval = ({ n }: { n: number }): boolean => n === 20;
@@ -103,9 +138,24 @@ describe.each(FORMS)("%s", (form) => {
 
   test.each<[string, Partial<Loop>, Partial<Loop>, number]>([
     ["the time in its instructions", { system: () => `It is ${new Date().toISOString()}.` }, {}, 4],
-    ["the time in results that are not recorded", { result: () => new Date().toISOString(), tool: { effect: false } }, {}, 4],
-    ["reworded instructions", { system: () => "You read all the files, please." }, { system: () => "Please read all the files." }, 4],
-    ["other results that are not recorded", { result: () => "red", tool: { effect: false } }, { result: () => "blue" }, 7],
+    [
+      "the time in results that are not recorded",
+      { result: () => new Date().toISOString(), tool: { effect: false } },
+      {},
+      4,
+    ],
+    [
+      "reworded instructions",
+      { system: () => "You read all the files, please." },
+      { system: () => "Please read all the files." },
+      4,
+    ],
+    [
+      "other results that are not recorded",
+      { result: () => "red", tool: { effect: false } },
+      { result: () => "blue" },
+      7,
+    ],
   ])("a replay with %s asks the model only what is new", async (what, first, second, asked) => {
     const loop = { form, rounds: 3, ...first };
     const starts = new ToolLoop(loop, CONTEXT);
@@ -126,32 +176,51 @@ describe.each(FORMS)("%s", (form) => {
   });
 
   test("names `instructions` when it has too many effects", async () => {
-    const message = expect.stringMatching(/^more than 256 effects.*`instructions`.*docs\/agents\.md\)$/);
+    const message = expect.stringMatching(
+      /^more than 256 effects.*`instructions`.*docs\/agents\.md\)$/,
+    );
     const starts = new ToolLoop({ form, rounds: 200, result: () => "ok" }, 1_000);
-    expect(await starts.start()).toMatchObject({ error: { code: "TRIAD_EFFECTS_TOO_MANY", message } });
+    expect(await starts.start()).toMatchObject({
+      error: { code: "TRIAD_EFFECTS_TOO_MANY", message },
+    });
   });
 
-  test.each([0, 2])("names `instructions` at its time limit only if it had made progress: %i rounds", async (rounds) => {
-    const loop = { form, rounds: 5 };
-    const starts = new ToolLoop(loop, CONTEXT);
-    const [clock, hung, ended] = [new ManualClock(), Promise.withResolvers<void>(), Promise.withResolvers<StepOutcome>()];
-    starts.starter = (team, dispatch, given) => {
-      const surroundings = { nowMs: () => clock.monotonicMs(), emit: () => undefined, modelCalled: () => undefined, ...given };
-      new StepRunner(team, clock, surroundings, { started: () => undefined, ended: (_, outcome) => ended.resolve(outcome) }).run(dispatch);
-      return { outcome: ended.promise, abort: () => undefined, leave: () => undefined };
-    };
-    starts.answer = (request) => {
-      if (roundIn(request) < rounds) return answerOf(loop, request);
-      hung.resolve();
-      return new Promise<string>(() => undefined);
-    };
-    starts.begin();
-    await hung.promise;
-    await clock.advance(starts.timeoutMs + 1_000);
-    const outcome = await ended.promise;
-    expect(outcome).toMatchObject({ error: { code: "TRIAD_STEP_TIMEOUT" } });
-    expect(JSON.stringify(outcome).includes("`instructions`")).toBe(rounds > 0);
-  });
+  test.each([0, 2])(
+    "names `instructions` at its time limit only if it had made progress: %i rounds",
+    async (rounds) => {
+      const loop = { form, rounds: 5 };
+      const starts = new ToolLoop(loop, CONTEXT);
+      const [clock, hung, ended] = [
+        new ManualClock(),
+        Promise.withResolvers<void>(),
+        Promise.withResolvers<StepOutcome>(),
+      ];
+      starts.starter = (team, dispatch, given) => {
+        const surroundings = {
+          nowMs: () => clock.monotonicMs(),
+          emit: () => undefined,
+          modelCalled: () => undefined,
+          ...given,
+        };
+        new StepRunner(team, clock, surroundings, {
+          started: () => undefined,
+          ended: (_, outcome) => ended.resolve(outcome),
+        }).run(dispatch);
+        return { outcome: ended.promise, abort: () => undefined, leave: () => undefined };
+      };
+      starts.answer = (request) => {
+        if (roundIn(request) < rounds) return answerOf(loop, request);
+        hung.resolve();
+        return new Promise<string>(() => undefined);
+      };
+      starts.begin();
+      await hung.promise;
+      await clock.advance(starts.timeoutMs + 1_000);
+      const outcome = await ended.promise;
+      expect(outcome).toMatchObject({ error: { code: "TRIAD_STEP_TIMEOUT" } });
+      expect(JSON.stringify(outcome).includes("`instructions`")).toBe(rounds > 0);
+    },
+  );
 });
 
 test("turn.generate gives the model the same objects for earlier rounds, so nothing is cut twice", async () => {
@@ -166,7 +235,11 @@ test("turn.model reads a message once, unless it has changed in place", () => {
   const prompts = new SdkPrompts();
   const bytes = new Uint8Array([1, 2]);
   const partOf = (): unknown => {
-    const file = { type: "file", mediaType: "image/png", data: { type: "data", data: bytes } } as const;
+    const file = {
+      type: "file",
+      mediaType: "image/png",
+      data: { type: "data", data: bytes },
+    } as const;
     return prompts.read({ prompt: [{ role: "user", content: [file] }] }, CONTEXT).parts[0];
   };
   const first = partOf();
@@ -180,7 +253,8 @@ test("a step that has spent `roundsMax` names `instructions`", async () => {
     const read = { description: "reads", inputSchema: z.object({}), execute: () => "ok" };
     return turn.finish({ output: (await turn.generate({ tools: { read }, roundsMax: 2 })).text });
   });
-  starts.answer = (request) => answerOf({ form: "turn.generate", rounds: 9, text: "Reading." }, request);
+  starts.answer = (request) =>
+    answerOf({ form: "turn.generate", rounds: 9, text: "Reading." }, request);
   await starts.start();
   expect(starts.logged.join()).toMatch(/raise `roundsMax`.*`instructions`.*docs\/agents\.md/);
 });
@@ -190,11 +264,15 @@ test.each([true, false])(
   async (watches) => {
     const starts = new StepStarts(async (turn) => {
       const end = turn.now() + 3_600_000;
-      while ((watches ? turn.now() : turn.lastResultAt()) < end) await turn.effect("poll", {}, () => null);
+      while ((watches ? turn.now() : turn.lastResultAt()) < end)
+        await turn.effect("poll", {}, () => null);
       return turn.finish();
     });
     const said = JSON.stringify(await starts.start());
     expect(said).toContain("TRIAD_EFFECTS_TOO_MANY");
-    expect([said.includes("turn.lastResultAt()"), said.includes("`instructions`")]).toEqual([watches, false]);
+    expect([said.includes("turn.lastResultAt()"), said.includes("`instructions`")]).toEqual([
+      watches,
+      false,
+    ]);
   },
 );

@@ -1,5 +1,6 @@
 /**
- * Finds a Node that can run Triad. Plain JavaScript, because an old system Node must be able to read it.
+ * Finds a Node that can run Triad. Plain JavaScript, because an old system Node must be able to
+ * read it.
  *
  * It tries, in this order:
  * - the Node from npm's package for this platform, if that is installed beside this package;
@@ -10,7 +11,10 @@ import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 
-/** Needed for type stripping without a flag (team files may be TypeScript) and for `module.registerHooks`. */
+/**
+ * Needed for type stripping without a flag (team files may be TypeScript) and for
+ * `module.registerHooks`.
+ */
 const NODE_MIN = [22, 18];
 
 /** The npm package that carries Node for each platform. */
@@ -53,7 +57,8 @@ export async function findNode() {
   if (brought !== undefined && brought.version !== process.versions.node) return brought.binary;
   if (isNewEnough(process.versions.node)) return process.execPath;
   try {
-    if (nodePackage === undefined) throw new Error(`npm has no Node for ${process.platform} ${process.arch}`);
+    if (nodePackage === undefined)
+      throw new Error(`npm has no Node for ${process.platform} ${process.arch}`);
     const { bringNode } = await import("./bring-node.js");
     return bringNode(nodePackage);
   } catch (cause) {

@@ -1,9 +1,11 @@
 #!/usr/bin/env node
 /**
- * The `triad` command as npm links it. It starts the command line (src/main.ts in a checkout, dist/main.js in an installed package) on a Node that can run it
- * (find-node.js). Plain JavaScript, because an old system Node must be able to read it.
+ * The `triad` command as npm links it. It starts the command line (src/main.ts in a checkout,
+ * dist/main.js in an installed package) on a Node that can run it (find-node.js). Plain JavaScript,
+ * because an old system Node must be able to read it.
  *
- * B1: the child gets this process's arguments, streams and signals. This process then exits as the child did, with the same code or signal.
+ * B1: the child gets this process's arguments, streams and signals. This process then exits as the
+ * child did, with the same code or signal.
  */
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
@@ -16,12 +18,14 @@ import { findNode } from "./find-node.js";
 const EXIT_FAILED = 1;
 
 /**
- * Whether this process is in the terminal's foreground group, so that the terminal sends its key signals to it and its child. Redirected streams don't matter.
+ * Whether this process is in the terminal's foreground group, so that the terminal sends its key
+ * signals to it and its child. Redirected streams don't matter.
  */
 function hasTerminal() {
   try {
     const stat = readFileSync("/proc/self/stat", "utf8");
-    // The fields after the name in brackets: state, parent, process group, session, terminal, foreground process group of the terminal.
+    // The fields after the name in brackets: state, parent, process group, session, terminal,
+    // foreground process group of the terminal.
     const [, , group, , , foreground] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     return group === foreground;
   } catch {
@@ -33,7 +37,8 @@ function hasTerminal() {
 function runOn(binary, entry) {
   const child = spawn(binary, [entry, ...process.argv.slice(2)], { stdio: "inherit" });
   const signals = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT", "SIGUSR2", "SIGWINCH"];
-  // The terminal sends these signals to the child too. Forwarding a second SIGINT would cut its clean shutdown short.
+  // The terminal sends these signals to the child too. Forwarding a second SIGINT would cut its
+  // clean shutdown short.
   const fromTerminal = new Set(["SIGINT", "SIGQUIT", "SIGWINCH"]);
   for (const signal of signals) {
     process.on(signal, () => {
@@ -41,7 +46,9 @@ function runOn(binary, entry) {
     });
   }
   child.once("error", (error) => {
-    process.stderr.write(`triad: the Node for this command does not start (${binary}): ${error.message}\n`);
+    process.stderr.write(
+      `triad: the Node for this command does not start (${binary}): ${error.message}\n`,
+    );
     process.exit(EXIT_FAILED);
   });
   child.once("exit", (code, signal) => {

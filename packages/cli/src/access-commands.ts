@@ -7,34 +7,64 @@ type ClientFlags = (command: Command) => Command;
 
 export function addAccessCommands(program: Command, client: ClientFlags, done: Done): void {
   const load = () => import("./commands/access.ts");
-  const keys = program.command("keys").description("make, list and revoke keys for people and programs that use the cluster");
-  client(keys.command("create").description("make a key, and print its secret once").argument("<name>", "what the key is for"))
-    .requiredOption("--can <rights>", `what it allows, separated by commas: ${ALL_RIGHTS.join(", ")} (includes all others)`)
+  const keys = program
+    .command("keys")
+    .description("make, list and revoke keys for people and programs that use the cluster");
+  client(
+    keys
+      .command("create")
+      .description("make a key, and print its secret once")
+      .argument("<name>", "what the key is for"),
+  )
+    .requiredOption(
+      "--can <rights>",
+      `what it allows, separated by commas: ${ALL_RIGHTS.join(", ")} (includes all others)`,
+    )
     .option("--space <name>", "the only space that it may use (default: everything)")
-    .option("--expires <time>", "how long it is valid, such as 12h or 90d (default: as long as your own key)")
-    .action(async (name: string, options) => done(await (await load()).runKeysCreate(name, options)));
-  client(keys.command("list").description("list the keys, without their secrets")).action(async (options) =>
-    done(await (await load()).runKeysList(options)),
+    .option(
+      "--expires <time>",
+      "how long it is valid, such as 12h or 90d (default: as long as your own key)",
+    )
+    .action(async (name: string, options) =>
+      done(await (await load()).runKeysCreate(name, options)),
+    );
+  client(keys.command("list").description("list the keys, without their secrets")).action(
+    async (options) => done(await (await load()).runKeysList(options)),
   );
   client(
     keys
       .command("revoke")
       .description("revoke keys and the keys that they made, at all coordinators")
       .argument("<names...>", "names as `keys list` shows them"),
-  ).action(async (names: readonly string[], options) => done(await (await load()).runKeysRevoke(names, options)));
-  const spaces = program.command("spaces").description("list spaces, which separate customers, and limit what they use");
-  client(spaces.command("list").description("list the spaces with their limits and what they use")).action(async (options) =>
-    done(await (await load()).runSpacesList(options)),
+  ).action(async (names: readonly string[], options) =>
+    done(await (await load()).runKeysRevoke(names, options)),
   );
-  client(spaces.command("limit").description("set all limits of a space; those that are not given are removed").argument("<name>", "space"))
+  const spaces = program
+    .command("spaces")
+    .description("list spaces, which separate customers, and limit what they use");
+  client(
+    spaces.command("list").description("list the spaces with their limits and what they use"),
+  ).action(async (options) => done(await (await load()).runSpacesList(options)));
+  client(
+    spaces
+      .command("limit")
+      .description("set all limits of a space; those that are not given are removed")
+      .argument("<name>", "space"),
+  )
     .option("--tasks <n>", "unfinished tasks at a time")
     .option("--active-tasks <n>", "the same, without those that wait for a person")
     .option("--steps <n>", "steps that run at a time; further ones wait")
     .option("--tasks-per-minute <n>", "new tasks a minute")
     .option("--file-mib <n>", "all its files together, in MiB (default: 10240)")
     .option("--usd-per-month <usd>", "cost in a calendar month, by the prices that agents declare")
-    .action(async (name: string, options) => done(await (await load()).runSpacesLimit(name, options)));
-  client(spaces.command("webhook").description("give a space its own address for webhooks, and print its new secret once"))
+    .action(async (name: string, options) =>
+      done(await (await load()).runSpacesLimit(name, options)),
+    );
+  client(
+    spaces
+      .command("webhook")
+      .description("give a space its own address for webhooks, and print its new secret once"),
+  )
     .argument("<name>", "space")
     .argument("[address]", "an http:// or https:// address")
     .option("--remove", "remove its address instead")
@@ -52,17 +82,31 @@ function addDataCommands(program: Command, client: ClientFlags, done: Done): voi
     client(command)
       .option("--user <name>", "everything of the tasks that were done for this user")
       .option("--conversation <id>", "one conversation")
-      .option("--space <name>", "the space of the user or the conversation; needed if several spaces have the user")
+      .option(
+        "--space <name>",
+        "the space of the user or the conversation; needed if several spaces have the user",
+      )
       .option("--no-space", "the user who is in no space");
-  const personal = program.command("data").description("export or delete what the cluster has about a user or a conversation");
-  whose(personal.command("export").description("print it as lines of JSON, with all texts")).action(async (options) =>
-    done(await (await import("./commands/personal-data.ts")).runDataExport(options)),
+  const personal = program
+    .command("data")
+    .description("export or delete what the cluster has about a user or a conversation");
+  whose(personal.command("export").description("print it as lines of JSON, with all texts")).action(
+    async (options) =>
+      done(await (await import("./commands/personal-data.ts")).runDataExport(options)),
   );
-  whose(personal.command("delete").description("remove it now; tasks must have ended")).action(async (options) =>
-    done(await (await import("./commands/personal-data.ts")).runDataDelete(options)),
+  whose(personal.command("delete").description("remove it now; tasks must have ended")).action(
+    async (options) =>
+      done(await (await import("./commands/personal-data.ts")).runDataDelete(options)),
   );
   const files = program.command("files").description("read the files of tasks");
-  client(files.command("get").description("save a file of a task").argument("<id>", "file id, as `tasks show` prints it"))
+  client(
+    files
+      .command("get")
+      .description("save a file of a task")
+      .argument("<id>", "file id, as `tasks show` prints it"),
+  )
     .requiredOption("--out <file>", "where to save it")
-    .action(async (id: string, options) => done(await (await import("./commands/files.ts")).runFilesGet(id, options)));
+    .action(async (id: string, options) =>
+      done(await (await import("./commands/files.ts")).runFilesGet(id, options)),
+    );
 }

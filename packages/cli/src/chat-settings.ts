@@ -1,4 +1,7 @@
-/** What callers with the right `chat` may do. It is set through the environment only, and is the same for all coordinators. */
+/**
+ * What callers with the right `chat` may do. It is set through the environment only, and is the
+ * same for all coordinators.
+ */
 import type { CoordinatorOptions } from "@triad/coordinator/main";
 import { CHAT_TASKS_PER_MINUTE_DEFAULT, isToken } from "@triad/protocol/words";
 import { resolveSettings, type Setting } from "./configuration.ts";
@@ -22,9 +25,13 @@ const tasksPerMinute: Setting<number> = {
 
 function parseAgents(text: string): Parsed<readonly string[]> {
   const names = text.split(",").map((name) => name.trim());
-  return names.every(isToken) ? { ok: true, value: names } : { ok: false, problem: "must be names of agents, separated by commas" };
+  return names.every(isToken)
+    ? { ok: true, value: names }
+    : { ok: false, problem: "must be names of agents, separated by commas" };
 }
 
-export function chatRules(env: Readonly<Record<string, string | undefined>> = process.env): CoordinatorOptions["chat"] {
+export function chatRules(
+  env: Readonly<Record<string, string | undefined>> = process.env,
+): CoordinatorOptions["chat"] {
   return resolveSettings({ agents, tasksPerMinute }, { flags: {}, env, file: {} });
 }

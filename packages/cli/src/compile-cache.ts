@@ -1,15 +1,18 @@
 /**
- * Chooses the folder in which Node keeps compiled sources between runs: one under the nearest node_modules that can be written.
- * Node would warn about any other.
+ * Chooses the folder in which Node keeps compiled sources between runs: one under the nearest
+ * node_modules that can be written. Node would warn about any other.
  */
 import { accessSync, constants, existsSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-/** Creates the folder and returns it. Undefined if no writable node_modules lies above this file. */
+/**
+ * Creates the folder and returns it. Undefined if no writable node_modules lies above this file.
+ */
 export function compileCacheFolder(): string | undefined {
   for (let at = import.meta.dirname; at !== dirname(at); at = dirname(at)) {
     const modules = join(at, "node_modules");
-    // The package's own node_modules holds only links, so the cache goes into the one at the top of the checkout.
+    // The package's own node_modules holds only links, so the cache goes into the one at the top of
+    // the checkout.
     if (!existsSync(join(modules, "@triad", "cli")) && !at.endsWith("node_modules")) continue;
     const folder = join(at.endsWith("node_modules") ? at : modules, ".cache", "triad-compile");
     try {
@@ -24,4 +27,7 @@ export function compileCacheFolder(): string | undefined {
 }
 
 /** This package's entry file, for starting further processes. */
-export const ENTRY_FILE: string = join(import.meta.dirname, import.meta.filename.endsWith(".ts") ? "main.ts" : "main.js");
+export const ENTRY_FILE: string = join(
+  import.meta.dirname,
+  import.meta.filename.endsWith(".ts") ? "main.ts" : "main.js",
+);

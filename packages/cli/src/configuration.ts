@@ -1,6 +1,7 @@
 /**
- * Resolves a command's settings from four layers: flags, then environment, then triad.config.ts, then defaults. It collects the problems of all layers before
- * it throws, and freezes the result. Each command brings its own table of settings.
+ * Resolves a command's settings from four layers: flags, then environment, then triad.config.ts,
+ * then defaults. It collects the problems of all layers before it throws, and freezes the result.
+ * Each command brings its own table of settings.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
@@ -19,7 +20,9 @@ export interface Setting<T, F = T> {
 }
 
 type Settings = Readonly<Record<string, Setting<unknown, unknown>>>;
-type Values<S extends Settings> = { readonly [K in keyof S]: S[K] extends Setting<infer T, infer F> ? T | F : never };
+type Values<S extends Settings> = {
+  readonly [K in keyof S]: S[K] extends Setting<infer T, infer F> ? T | F : never;
+};
 
 export interface Layers {
   /** By the names in the settings table; absent if the user did not give the flag. */
@@ -40,14 +43,19 @@ export function resolveSettings<S extends Settings>(settings: S, layers: Layers)
       continue;
     }
     const parsed: Parsed<unknown> =
-      found.word === undefined ? { ok: false, problem: "must be a string or a number" } : setting.parse(found.word);
+      found.word === undefined
+        ? { ok: false, problem: "must be a string or a number" }
+        : setting.parse(found.word);
     if (parsed.ok) values[name] = parsed.value;
     else {
       problems.push(`${found.where} ${parsed.problem}`);
       flagsAlone &&= found.flag;
     }
   }
-  if (problems.length > 0) throw new TriadError(flagsAlone ? "TRIAD_USAGE" : "TRIAD_CONFIG_INVALID", problems.join("; "), { problems });
+  if (problems.length > 0)
+    throw new TriadError(flagsAlone ? "TRIAD_USAGE" : "TRIAD_CONFIG_INVALID", problems.join("; "), {
+      problems,
+    });
   return Object.freeze(values) as Values<S>;
 }
 
@@ -58,19 +66,30 @@ interface Found {
   readonly flag: boolean;
 }
 
-function layerOf(name: string, setting: Setting<unknown, unknown>, layers: Layers): Found | undefined {
+function layerOf(
+  name: string,
+  setting: Setting<unknown, unknown>,
+  layers: Layers,
+): Found | undefined {
   const flag = layers.flags[name];
   if (flag !== undefined) return { word: String(flag), where: setting.flag, flag: true };
   const env = layers.env[setting.env];
   if (env !== undefined && env !== "") return { word: env, where: setting.env, flag: false };
   const file = layers.file[setting.key];
-  return file === undefined ? undefined : { word: wordOf(file, setting), where: `${CONFIG_FILE}: ${setting.key}`, flag: false };
+  return file === undefined
+    ? undefined
+    : { word: wordOf(file, setting), where: `${CONFIG_FILE}: ${setting.key}`, flag: false };
 }
 
-/** Turns a config file's value into the text that the parser reads. Undefined for types that no setting accepts. */
+/**
+ * Turns a config file's value into the text that the parser reads. Undefined for types that no
+ * setting accepts.
+ */
 function wordOf(value: unknown, { fallback }: Setting<unknown, unknown>): string | undefined {
   if (typeof value === "boolean" && typeof fallback === "boolean") return String(value);
-  return typeof value === "string" || typeof value === "number" || typeof value === "bigint" ? String(value) : undefined;
+  return typeof value === "string" || typeof value === "number" || typeof value === "bigint"
+    ? String(value)
+    : undefined;
 }
 
 export const CONFIG_FILE = "triad.config.ts";
@@ -93,7 +112,10 @@ const CONFIG_KEYS: ReadonlySet<string> = new Set([
   "drain",
 ]);
 
-/** The default export of triad.config.ts in `folder`; empty if there is no such file. Loading the file runs the operator's code. */
+/**
+ * The default export of triad.config.ts in `folder`; empty if there is no such file. Loading the
+ * file runs the operator's code.
+ */
 export async function readConfigFile(folder: string): Promise<Readonly<Record<string, unknown>>> {
   const file = resolve(folder, CONFIG_FILE);
   if (!existsSync(file)) return {};
@@ -102,11 +124,19 @@ export async function readConfigFile(folder: string): Promise<Readonly<Record<st
     loaded = (await import(pathToFileURL(file).href)) as { default?: unknown };
   } catch (cause) {
     const { loadProblem } = await import("@triad/agent-worker/team-file");
-    throw new TriadError("TRIAD_CONFIG_INVALID", `${CONFIG_FILE} can't be loaded: ${loadProblem(cause)}`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_CONFIG_INVALID",
+      `${CONFIG_FILE} can't be loaded: ${loadProblem(cause)}`,
+      undefined,
+      { cause },
+    );
   }
   const config = loaded.default;
   if (typeof config !== "object" || config === null || Array.isArray(config))
-    throw new TriadError("TRIAD_CONFIG_INVALID", `${CONFIG_FILE} must have an object as its default export`);
+    throw new TriadError(
+      "TRIAD_CONFIG_INVALID",
+      `${CONFIG_FILE} must have an object as its default export`,
+    );
   const unknown = Object.keys(config).filter((key) => !CONFIG_KEYS.has(key));
   if (unknown.length > 0)
     throw new TriadError(
@@ -116,15 +146,22 @@ export async function readConfigFile(folder: string): Promise<Readonly<Record<st
   try {
     return { ...config };
   } catch (cause) {
-    throw new TriadError("TRIAD_CONFIG_INVALID", `${CONFIG_FILE} can't be read: ${messageOf(cause)}`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_CONFIG_INVALID",
+      `${CONFIG_FILE} can't be read: ${messageOf(cause)}`,
+      undefined,
+      { cause },
+    );
   }
 }
 
 /**
- * The bearer token, from TRIAD_API_TOKEN or from the file that TRIAD_API_TOKEN_FILE names. There is no flag for it, because other users of a machine can read
- * command lines.
+ * The bearer token, from TRIAD_API_TOKEN or from the file that TRIAD_API_TOKEN_FILE names. There is
+ * no flag for it, because other users of a machine can read command lines.
  */
-export function apiToken(env: Readonly<Record<string, string | undefined>> = process.env): string | undefined {
+export function apiToken(
+  env: Readonly<Record<string, string | undefined>> = process.env,
+): string | undefined {
   if (env.TRIAD_API_TOKEN) return checkedToken("TRIAD_API_TOKEN", env.TRIAD_API_TOKEN);
   const file = env.TRIAD_API_TOKEN_FILE;
   if (!file) return undefined;
@@ -132,9 +169,15 @@ export function apiToken(env: Readonly<Record<string, string | undefined>> = pro
   try {
     token = readFileSync(file, "utf8").trim();
   } catch (cause) {
-    throw new TriadError("TRIAD_CONFIG_INVALID", `TRIAD_API_TOKEN_FILE can't be read: ${messageOf(cause)}`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_CONFIG_INVALID",
+      `TRIAD_API_TOKEN_FILE can't be read: ${messageOf(cause)}`,
+      undefined,
+      { cause },
+    );
   }
-  if (token === "") throw new TriadError("TRIAD_CONFIG_INVALID", `the file in TRIAD_API_TOKEN_FILE is empty`);
+  if (token === "")
+    throw new TriadError("TRIAD_CONFIG_INVALID", `the file in TRIAD_API_TOKEN_FILE is empty`);
   return checkedToken("TRIAD_API_TOKEN_FILE", token);
 }
 

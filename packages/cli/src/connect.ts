@@ -1,4 +1,7 @@
-/** Connects a client command to its cluster: by `--url` or `--nats`, else by the addresses that `up` left in the data directory. */
+/**
+ * Connects a client command to its cluster: by `--url` or `--nats`, else by the addresses that `up`
+ * left in the data directory.
+ */
 import { type ConnectOptions, TriadClient } from "@triad/client";
 import { TriadError } from "@triad/protocol/words";
 import { ClusterFiles } from "./cluster/cluster-files.ts";
@@ -7,7 +10,10 @@ import { withOwnCredentials } from "./nats/own-credentials.ts";
 import { dataDir, url } from "./settings.ts";
 import { parseNatsUrl } from "./values.ts";
 
-/** A person is waiting, so this is shorter than the SDK's default. It is still longer than a restart of one coordinator of three. */
+/**
+ * A person is waiting, so this is shorter than the SDK's default. It is still longer than a restart
+ * of one coordinator of three.
+ */
 const UNREACHABLE_MS = 3_000;
 
 export interface ClusterFlags {
@@ -18,27 +24,43 @@ export interface ClusterFlags {
   readonly cluster?: string;
 }
 
-/** How long an unattended command tolerates an unreachable cluster. The first connection still uses the short timeout. */
+/**
+ * How long an unattended command tolerates an unreachable cluster. The first connection still uses
+ * the short timeout.
+ */
 export interface Patience {
   readonly unreachableMs: number;
   readonly retryMs: number;
 }
 
-export async function connectCluster(flags: ClusterFlags, patience?: Patience): Promise<TriadClient> {
-  const options = flags.nats === undefined ? await overHttp(flags) : await overNats(flags.nats, flags);
+export async function connectCluster(
+  flags: ClusterFlags,
+  patience?: Patience,
+): Promise<TriadClient> {
+  const options =
+    flags.nats === undefined ? await overHttp(flags) : await overNats(flags.nats, flags);
   const client = await TriadClient.connect({ ...options, unreachableMs: UNREACHABLE_MS });
   if (patience === undefined) return client;
   await client.close();
   return TriadClient.connect({ ...options, ...patience });
 }
 
-/** Used only with the --nats flag: TRIAD_NATS_URL names the server for `up`, and that cluster can be reached over HTTP too. */
+/**
+ * Used only with the --nats flag: TRIAD_NATS_URL names the server for `up`, and that cluster can be
+ * reached over HTTP too.
+ */
 async function overNats(word: string, flags: ClusterFlags): Promise<ConnectOptions> {
   if (flags.url !== undefined || flags.dataDir !== undefined)
-    throw new TriadError("TRIAD_USAGE", "--nats can't be combined with --url or --data-dir: each of them names a cluster");
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "--nats can't be combined with --url or --data-dir: each of them names a cluster",
+    );
   const servers = parseNatsUrl(word);
   if (!servers.ok) throw new TriadError("TRIAD_USAGE", `--nats ${servers.problem}`);
-  return { servers: await withOwnCredentials(servers.value, "client"), ...(flags.cluster === undefined ? {} : { cluster: flags.cluster }) };
+  return {
+    servers: await withOwnCredentials(servers.value, "client"),
+    ...(flags.cluster === undefined ? {} : { cluster: flags.cluster }),
+  };
 }
 
 async function overHttp(flags: ClusterFlags): Promise<ConnectOptions> {
@@ -48,17 +70,31 @@ async function overHttp(flags: ClusterFlags): Promise<ConnectOptions> {
   return { urls, ...(token === undefined ? {} : { token }) };
 }
 
-/** The data directory that the flags, the environment or the configuration file name. It may belong to another cluster. */
+/**
+ * The data directory that the flags, the environment or the configuration file name. It may belong
+ * to another cluster.
+ */
 export async function dataFiles(flags: ClusterFlags): Promise<ClusterFiles> {
-  const layers = { flags: { ...flags }, env: process.env, file: await readConfigFile(process.cwd()) };
+  const layers = {
+    flags: { ...flags },
+    env: process.env,
+    file: await readConfigFile(process.cwd()),
+  };
   return new ClusterFiles(resolveSettings({ dataDir }, layers).dataDir);
 }
 
-/** A flag beats the environment and the config file, so TRIAD_URL does not override `--data-dir`. */
+/**
+ * A flag beats the environment and the config file, so TRIAD_URL does not override `--data-dir`.
+ */
 export async function clusterUrls(flags: ClusterFlags): Promise<readonly string[]> {
-  const layers = { flags: { ...flags }, env: process.env, file: await readConfigFile(process.cwd()) };
+  const layers = {
+    flags: { ...flags },
+    env: process.env,
+    file: await readConfigFile(process.cwd()),
+  };
   const settings = resolveSettings({ url, dataDir }, layers);
-  if (settings.url !== undefined && (flags.url !== undefined || flags.dataDir === undefined)) return [settings.url];
+  if (settings.url !== undefined && (flags.url !== undefined || flags.dataDir === undefined))
+    return [settings.url];
   const identity = new ClusterFiles(settings.dataDir).readIdentity();
   if (identity === undefined) {
     throw new TriadError(

@@ -1,5 +1,16 @@
-/** Writes files atomically: to a temporary file beside the target, synced if asked for, then renamed over it. */
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+/**
+ * Writes files atomically: to a temporary file beside the target, synced if asked for, then renamed
+ * over it.
+ */
+import {
+  closeSync,
+  fsyncSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname } from "node:path";
 import { makeFolder } from "./make-folder.ts";
 
@@ -16,7 +27,8 @@ export function writeWhole(file: string, text: string, options: WriteOptions): v
   try {
     const handle = openSync(beside, "w", options.mode ?? 0o644);
     try {
-      // writeFileSync repeats short writes. On a nearly full disk, a single write may store only a part and still succeed.
+      // writeFileSync repeats short writes. On a nearly full disk, a single write may store only a
+      // part and still succeed.
       writeFileSync(handle, text);
       if (options.sync) fsyncSync(handle);
     } finally {
@@ -43,7 +55,10 @@ export function syncFolder(folder: string): void {
 /** The file does not exist, is a folder, or has an impossible name. */
 const NO_FILE: ReadonlySet<unknown> = new Set(["ENOENT", "ENOTDIR", "EISDIR", "ENAMETOOLONG"]);
 
-/** The file's JSON. Undefined if the file is missing, or not valid JSON because a power cut truncated it. */
+/**
+ * The file's JSON. Undefined if the file is missing, or not valid JSON because a power cut
+ * truncated it.
+ */
 export function readJson(file: string): unknown {
   let text: string;
   try {

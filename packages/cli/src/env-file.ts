@@ -1,24 +1,38 @@
-/** Reads `.env` for `triad dev`. The file holds the team's variables, such as the keys of models. It never changes how Triad itself runs. */
+/**
+ * Reads `.env` for `triad dev`. The file holds the team's variables, such as the keys of models. It
+ * never changes how Triad itself runs.
+ */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { parseEnv } from "node:util";
 import { messageOf } from "@triad/protocol/words";
 import { utf8Of } from "./run/text-bytes.ts";
 
-/** Settings of Triad and of Node. A project's `.env` often has those of production, which a trial must not use. */
+/**
+ * Settings of Triad and of Node. A project's `.env` often has those of production, which a trial
+ * must not use.
+ */
 const SETTING = /^(?:TRIAD_(?!MODEL_API_KEY$)|OTEL_|NODE_(?!ENV$))/;
 const NAME = /^[A-Za-z_][\w.-]*$/;
 
 /** What a command that does not read the file tells the user about it. */
 export function unreadEnvFile(file: string): readonly string[] {
   const isThere = existsSync(file) && statSync(file).isFile();
-  return isThere ? [`${file} is not read, because only \`triad dev\` reads it; set its variables in the environment`] : [];
+  return isThere
+    ? [
+        `${file} is not read, because only \`triad dev\` reads it; set its variables in the environment`,
+      ]
+    : [];
 }
 
 /**
- * Adds the file's variables to `env`, and returns what to tell the user. That never includes a value. A file that can't be read is reported and left out,
- * because it may belong to another program.
+ * Adds the file's variables to `env`, and returns what to tell the user. That never includes a
+ * value. A file that can't be read is reported and left out, because it may belong to another
+ * program.
  */
-export function loadEnvFile(file: string, env: Record<string, string | undefined>): readonly string[] {
+export function loadEnvFile(
+  file: string,
+  env: Record<string, string | undefined>,
+): readonly string[] {
   let variables: Readonly<Record<string, string | undefined>>;
   try {
     const found = statSync(file, { throwIfNoEntry: false });
@@ -37,7 +51,11 @@ export function loadEnvFile(file: string, env: Record<string, string | undefined
   return [
     `read ${file}: ${taken.length > 0 ? taken.join(", ") : "no variable is taken from it"}`,
     ...(present.length > 0 ? [`the environment wins over ${file}: ${present.join(", ")}`] : []),
-    ...(settings.length > 0 ? [`settings are not taken from ${file}; set them in the environment: ${settings.join(", ")}`] : []),
-    ...(names.length < Object.keys(variables).length ? [`${file} has lines that are left out; write each as NAME=value`] : []),
+    ...(settings.length > 0
+      ? [`settings are not taken from ${file}; set them in the environment: ${settings.join(", ")}`]
+      : []),
+    ...(names.length < Object.keys(variables).length
+      ? [`${file} has lines that are left out; write each as NAME=value`]
+      : []),
   ];
 }

@@ -1,4 +1,7 @@
-/** Exit codes, which are a public contract, and how errors are shown: one line on stderr, without a stack if the user can fix the cause. */
+/**
+ * Exit codes, which are a public contract, and how errors are shown: one line on stderr, without a
+ * stack if the user can fix the cause.
+ */
 import { inspect } from "node:util";
 import { type ErrorCode, messageOf, TriadError } from "@triad/protocol/words";
 import { note } from "./output.ts";
@@ -14,8 +17,9 @@ const BY_CODE: Partial<Record<ErrorCode, ExitCode>> = {
 };
 
 /**
- * Exit code of a supervised process if a new start would fail for the same reason. The supervisor then reports the failure at once and does not retry. A
- * process started by hand uses the usual exit codes. TRIAD_TEAM_VERSION is not among the reasons: workers of another team leave.
+ * Exit code of a supervised process if a new start would fail for the same reason. The supervisor
+ * then reports the failure at once and does not retry. A process started by hand uses the usual
+ * exit codes. TRIAD_TEAM_VERSION is not among the reasons: workers of another team leave.
  */
 export const EXIT_FINAL = 78;
 const FINAL: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
@@ -42,8 +46,14 @@ export function supervisedExitCodeOf(error: unknown): number {
   return error instanceof TriadError && FINAL.has(error.code) ? EXIT_FINAL : EXIT.failed;
 }
 
-/** Runs a command that may be supervised. If it is and fails with a final error, the error is printed in one line and the exit code is EXIT_FINAL. */
-export async function withFinalExit(supervised: boolean, run: () => Promise<number>): Promise<number> {
+/**
+ * Runs a command that may be supervised. If it is and fails with a final error, the error is
+ * printed in one line and the exit code is EXIT_FINAL.
+ */
+export async function withFinalExit(
+  supervised: boolean,
+  run: () => Promise<number>,
+): Promise<number> {
   if (!supervised) return run();
   try {
     return await run();
@@ -58,9 +68,14 @@ export function exitCodeOf(error: unknown): ExitCode {
   return (error instanceof TriadError ? BY_CODE[error.code] : undefined) ?? EXIT.failed;
 }
 
-/** `error TRIAD_…: message`, in one line. With TRIAD_DEBUG, the whole error with its stack follows. */
+/**
+ * `error TRIAD_…: message`, in one line. With TRIAD_DEBUG, the whole error with its stack follows.
+ */
 export function errorLine(error: unknown): string {
-  const [code, message] = error instanceof TriadError ? [error.code, error.message] : ["TRIAD_INTERNAL", messageOf(error)];
+  const [code, message] =
+    error instanceof TriadError
+      ? [error.code, error.message]
+      : ["TRIAD_INTERNAL", messageOf(error)];
   const line = `error ${code}: ${message.replaceAll(/\s*\n\s*/g, "; ")}`;
   return process.env.TRIAD_DEBUG ? `${line}\n${inspect(error)}` : line;
 }

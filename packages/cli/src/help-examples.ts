@@ -1,4 +1,7 @@
-/** The examples at the end of each command's `--help`, keyed by the command's words. A test checks that every command has examples and that they parse. */
+/**
+ * The examples at the end of each command's `--help`, keyed by the command's words. A test checks
+ * that every command has examples and that they parse.
+ */
 import type { Command } from "commander";
 
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
@@ -18,9 +21,22 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "triad up --nats nats://10.0.0.5:4222 --data-dir /var/lib/triad",
   ],
   down: ["triad down", "triad down --data-dir /var/lib/triad"],
-  status: ["triad status", "triad status --url http://10.0.0.5:7070 --json", "triad status --nats nats://10.0.0.5:4222"],
-  deploy: ["triad deploy team.ts", "triad deploy team.ts --share 10%", "triad deploy --share 100%", "triad deploy --back"],
-  restart: ["triad restart", "triad restart c2 w1", "triad restart --data-dir /var/lib/triad --json"],
+  status: [
+    "triad status",
+    "triad status --url http://10.0.0.5:7070 --json",
+    "triad status --nats nats://10.0.0.5:4222",
+  ],
+  deploy: [
+    "triad deploy team.ts",
+    "triad deploy team.ts --share 10%",
+    "triad deploy --share 100%",
+    "triad deploy --back",
+  ],
+  restart: [
+    "triad restart",
+    "triad restart c2 w1",
+    "triad restart --data-dir /var/lib/triad --json",
+  ],
   mcp: ["triad mcp --url http://127.0.0.1:7070", "triad mcp --data-dir /var/lib/triad"],
   level: ["triad level", "triad level raise"],
   "level show": ["triad level show --json"],
@@ -29,10 +45,19 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "scale workers": ["triad scale workers 4"],
   "scale coordinators": ["triad scale coordinators 5"],
   coordinators: ["triad coordinators list", "triad coordinators replace c2"],
-  "coordinators list": ["triad coordinators list", "triad coordinators list --url http://10.0.0.5:7070 --json"],
+  "coordinators list": [
+    "triad coordinators list",
+    "triad coordinators list --url http://10.0.0.5:7070 --json",
+  ],
   "coordinators add": ["triad coordinators add"],
-  "coordinators replace": ["triad coordinators replace c2", "triad coordinators replace c2 --data-dir /var/lib/triad"],
-  "coordinators remove": ["triad coordinators remove c5", "triad coordinators remove c2 --url http://10.0.0.5:7070"],
+  "coordinators replace": [
+    "triad coordinators replace c2",
+    "triad coordinators replace c2 --data-dir /var/lib/triad",
+  ],
+  "coordinators remove": [
+    "triad coordinators remove c5",
+    "triad coordinators remove c2 --url http://10.0.0.5:7070",
+  ],
   submit: [
     'triad submit "a cheap hotel in the north" --stream',
     'triad submit "and a train on Sunday" --conversation c-1 --require trains=1',
@@ -55,7 +80,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "triad tasks list --score polite --below 0.5",
   ],
   "tasks answer": ["triad tasks answer t-1 yes", 'triad tasks answer t-1 "the blue one" --by ann'],
-  "tasks cancel": ["triad tasks cancel t-1 t-2", "triad tasks cancel --all --status waiting --agent refunds"],
+  "tasks cancel": [
+    "triad tasks cancel t-1 t-2",
+    "triad tasks cancel --all --status waiting --agent refunds",
+  ],
   "tasks retry": ["triad tasks retry t-1", "triad tasks retry --all --find timeout --since 2h"],
   questions: ["triad questions", "triad questions --agent refunds --limit 200"],
   scores: ["triad scores", "triad scores --json"],
@@ -66,14 +94,23 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   usage: ["triad usage", "triad usage --per day --agent refunds --days 7"],
   history: ["triad history", "triad history --limit 200 --json"],
   "tasks show": ["triad tasks show t-1", "triad tasks show t-1 --json"],
-  "tasks resolve": ["triad tasks resolve t-1 3 --done '{\"paid\": true}'", "triad tasks resolve t-1 3 --repeat"],
+  "tasks resolve": [
+    "triad tasks resolve t-1 3 --done '{\"paid\": true}'",
+    "triad tasks resolve t-1 3 --repeat",
+  ],
   keys: ["triad keys create web --can submit,read --space acme", "triad keys list"],
-  "keys create": ["triad keys create web --can submit,read --space acme --expires 90d", "triad keys create ops --can operate --json"],
+  "keys create": [
+    "triad keys create web --can submit,read --space acme --expires 90d",
+    "triad keys create ops --can operate --json",
+  ],
   "keys list": ["triad keys list", "triad keys list --json"],
   "keys revoke": ["triad keys revoke web@acme"],
   spaces: ["triad spaces list", "triad spaces limit acme --tasks 50 --usd-per-month 200"],
   "spaces list": ["triad spaces list", "triad spaces list --json"],
-  "spaces webhook": ["triad spaces webhook acme https://acme.example/hook", "triad spaces webhook acme --remove"],
+  "spaces webhook": [
+    "triad spaces webhook acme https://acme.example/hook",
+    "triad spaces webhook acme --remove",
+  ],
   "spaces limit": ["triad spaces limit acme --tasks 50 --tasks-per-minute 600 --usd-per-month 200"],
   files: ["triad files get ID --out invoice.pdf"],
   "files get": ["triad files get ID --out invoice.pdf"],
@@ -81,7 +118,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "data export": ["triad data export --user ada", "triad data export --conversation chat-7"],
   "data delete": ["triad data delete --user ada", "triad data delete --conversation chat-7"],
   audit: ["triad audit", "triad audit --json"],
-  schedule: ['triad schedule add "0 8 * * 1-5" --zone Europe/Berlin "what is new?"', "triad schedule list"],
+  schedule: [
+    'triad schedule add "0 8 * * 1-5" --zone Europe/Berlin "what is new?"',
+    "triad schedule list",
+  ],
   "schedule add": [
     'triad schedule add "0 8 * * 1-5" --zone Europe/Berlin "what is new?"',
     'triad schedule add @daily "write the report" --id nightly --require reports=1',
@@ -89,23 +129,43 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "schedule list": ["triad schedule list", "triad schedule list --json"],
   "schedule remove": ["triad schedule remove nightly"],
   conversations: ["triad conversations list", "triad conversations show c-1 --verify"],
-  "conversations list": ["triad conversations list", "triad conversations list --find refund --limit 100"],
-  "conversations show": ["triad conversations show c-1", "triad conversations show c-1 --verify --json"],
+  "conversations list": [
+    "triad conversations list",
+    "triad conversations list --find refund --limit 100",
+  ],
+  "conversations show": [
+    "triad conversations show c-1",
+    "triad conversations show c-1 --verify --json",
+  ],
   agents: ["triad agents", "triad agents --json"],
-  explain: ['triad explain "a table for two"', 'triad explain "a table for two" --require restaurants=1 --json'],
+  explain: [
+    'triad explain "a table for two"',
+    'triad explain "a table for two" --require restaurants=1 --json',
+  ],
   worker: ["triad worker --nats nats://10.0.0.5:4222 --team team.ts --id w7"],
   coordinator: [
     "triad coordinator --nats nats://10.0.0.5:4222 --id c2 --data-dir /var/lib/triad/c2 --cluster-file /etc/triad/cluster.json --http-host 10.0.0.6",
     "triad coordinator --nats nats://10.0.0.5:4222 --id c4 --data-dir /var/lib/triad/c4 --join --http-host 10.0.0.8 --http-port 7070",
   ],
-  top: ["triad top", "triad top --interval 2s --url http://10.0.0.5:7070", "triad top --once --json"],
-  doctor: ["triad doctor", "triad doctor --nats nats://10.0.0.5:4222 --data-dir /var/lib/triad", "triad doctor --json"],
+  top: [
+    "triad top",
+    "triad top --interval 2s --url http://10.0.0.5:7070",
+    "triad top --once --json",
+  ],
+  doctor: [
+    "triad doctor",
+    "triad doctor --nats nats://10.0.0.5:4222 --data-dir /var/lib/triad",
+    "triad doctor --json",
+  ],
   backup: [
     "triad backup monday.triad",
     "triad backup /mnt/backups/monday.triad --url http://10.0.0.5:7070",
     "triad backup rescue.triad --from /var/lib/triad/c2",
   ],
-  restore: ["triad restore monday.triad", "triad restore rescue.triad --data-dir /var/lib/triad --coordinators 3"],
+  restore: [
+    "triad restore monday.triad",
+    "triad restore rescue.triad --data-dir /var/lib/triad --coordinators 3",
+  ],
   bench: ["triad bench", "triad bench path --quick"],
   experiment: ["triad experiment"],
   completion: ["triad completion bash", "triad completion zsh", "triad completion fish"],
@@ -114,6 +174,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
 /** Adds the examples to the help of `program` and of all its subcommands. */
 export function addExamples(program: Command, path: readonly string[] = []): void {
   const examples = EXAMPLES[path.join(" ")];
-  if (examples !== undefined) program.addHelpText("after", `\nExamples:\n${examples.map((example) => `  ${example}`).join("\n")}`);
+  if (examples !== undefined)
+    program.addHelpText(
+      "after",
+      `\nExamples:\n${examples.map((example) => `  ${example}`).join("\n")}`,
+    );
   for (const command of program.commands) addExamples(command, [...path, command.name()]);
 }

@@ -5,11 +5,19 @@ import type { ClusterFlags } from "./connect.ts";
 let clusterWords = "";
 
 /** Passwords in addresses are not repeated, because output ends up in logs. */
-const withoutSecrets = (urls: string | undefined): string | undefined => urls?.replaceAll(/(^|,)(\w+:\/\/)?[^,]*@/g, "$1$2");
+const withoutSecrets = (urls: string | undefined): string | undefined =>
+  urls?.replaceAll(/(^|,)(\w+:\/\/)?[^,]*@/g, "$1$2");
 
 export function nameClusterInHints({ url, nats, cluster, dataDir }: ClusterFlags): void {
-  const flags = Object.entries({ url: withoutSecrets(url), nats: withoutSecrets(nats), cluster, "data-dir": dataDir });
-  clusterWords = flags.map(([flag, value]) => (value === undefined ? "" : ` --${flag} ${shellWord(value)}`)).join("");
+  const flags = Object.entries({
+    url: withoutSecrets(url),
+    nats: withoutSecrets(nats),
+    cluster,
+    "data-dir": dataDir,
+  });
+  clusterWords = flags
+    .map(([flag, value]) => (value === undefined ? "" : ` --${flag} ${shellWord(value)}`))
+    .join("");
 }
 
 export const hint = (words: string): string => `triad ${words}${clusterWords}`;

@@ -1,4 +1,7 @@
-/** The command line as a library: `runCli(["status", "--json"])` resolves with the exit code. Also exports the parts that other packages use. */
+/**
+ * The command line as a library: `runCli(["status", "--json"])` resolves with the exit code. Also
+ * exports the parts that other packages use.
+ */
 
 export { ClusterFiles } from "./cluster/cluster-files.ts";
 export { stopCluster } from "./cluster/stop-cluster.ts";

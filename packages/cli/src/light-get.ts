@@ -1,8 +1,19 @@
-/** A GET request without `fetch`, which loads a large client first. That would take longer than all requests of a start. */
+/**
+ * A GET request without `fetch`, which loads a large client first. That would take longer than all
+ * requests of a start.
+ */
 import type { IncomingMessage } from "node:http";
 
-export async function lightGet(url: string, token: string | undefined, signal: AbortSignal): Promise<IncomingMessage> {
-  const { get } = process.getBuiltinModule(url.startsWith("https:") ? "node:https" : "node:http") as typeof import("node:http");
+export async function lightGet(
+  url: string,
+  token: string | undefined,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
+  const { get } = process.getBuiltinModule(
+    url.startsWith("https:") ? "node:https" : "node:http",
+  ) as typeof import("node:http");
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  return new Promise((resolve, reject) => get(url, { headers, signal }, resolve).on("error", reject));
+  return new Promise((resolve, reject) =>
+    get(url, { headers, signal }, resolve).on("error", reject),
+  );
 }

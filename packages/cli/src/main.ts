@@ -1,5 +1,8 @@
 #!/usr/bin/env node
-/** Entry of the `triad` command. It enables the compile cache before it loads anything else, because type stripping takes most of the start-up time. */
+/**
+ * Entry of the `triad` command. It enables the compile cache before it loads anything else, because
+ * type stripping takes most of the start-up time.
+ */
 import { enableCompileCache } from "node:module";
 import { compileCacheFolder } from "./compile-cache.ts";
 import { watchReaders } from "./readers.ts";

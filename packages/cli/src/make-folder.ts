@@ -1,6 +1,6 @@
 /**
- * Like `mkdir -p`. Node's recursive mkdir loops forever if an existing parent folder reports ENOENT for a new folder, as /proc
- * does. This function throws instead.
+ * Like `mkdir -p`. Node's recursive mkdir loops forever if an existing parent folder reports ENOENT
+ * for a new folder, as /proc does. This function throws instead.
  */
 import { existsSync, mkdirSync, statSync } from "node:fs";
 import { dirname } from "node:path";
@@ -11,7 +11,8 @@ export function makeFolder(folder: string, mode = 0o777): void {
     mkdirSync(folder, { mode });
   } catch (error) {
     const code = error instanceof Error && "code" in error ? error.code : undefined;
-    if (code === "EEXIST" && statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true) return;
+    if (code === "EEXIST" && statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true)
+      return;
     if (code !== "ENOENT" || existsSync(dirname(folder))) throw error;
     makeFolder(dirname(folder), mode);
     makeFolder(folder, mode);

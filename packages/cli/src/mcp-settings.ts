@@ -1,4 +1,7 @@
-/** The settings of the MCP server. They are set through the environment only, and are the same for all coordinators. */
+/**
+ * The settings of the MCP server. They are set through the environment only, and are the same for
+ * all coordinators.
+ */
 import type { Setting } from "./configuration.ts";
 import { parseSwitch } from "./settings.ts";
 

@@ -1,7 +1,9 @@
 /**
- * Writes data to stdout and everything else to stderr. Tables are aligned, and colours are used only on a terminal that wants them.
+ * Writes data to stdout and everything else to stderr. Tables are aligned, and colours are used
+ * only on a terminal that wants them.
  *
- * T1: printed text can't control the terminal. Everything goes through {@link shown}, which makes control characters visible; only the styles of {@link styled}
+ * T1: printed text can't control the terminal. Everything goes through {@link shown}, which makes
+ * control characters visible; only the styles of {@link styled}
  *     pass. JSON is for programs and is printed unchanged.
  */
 import { randomUUID } from "node:crypto";
@@ -12,7 +14,10 @@ import { cut, plain, widthOf } from "./terminal-text.ts";
 export type Style = "bold" | "dim" | "red" | "green" | "yellow" | "cyan";
 
 const ESCAPE = "\u001b";
-/** Replaces the escape character in our own styles until they are printed. It is random for each process, so no text can contain it. */
+/**
+ * Replaces the escape character in our own styles until they are printed. It is random for each
+ * process, so no text can contain it.
+ */
 const OWN_ESCAPE = `<${randomUUID()}>`;
 
 /** T1 */
@@ -25,7 +30,9 @@ export function data(text: string): void {
 }
 
 export function json(value: unknown): void {
-  process.stdout.write(`${JSON.stringify(value, undefined, process.stdout.isTTY ? 2 : undefined)}\n`);
+  process.stdout.write(
+    `${JSON.stringify(value, undefined, process.stdout.isTTY ? 2 : undefined)}\n`,
+  );
 }
 
 /** Prints a value on one line, on a terminal too: for a stream of values. */
@@ -33,7 +40,10 @@ export function jsonLine(value: unknown): void {
   process.stdout.write(`${JSON.stringify(value)}\n`);
 }
 
-/** Prints an answer or a part of it without adding a line break. T1 applies to terminals only: a program or a file gets the unchanged text. */
+/**
+ * Prints an answer or a part of it without adding a line break. T1 applies to terminals only: a
+ * program or a file gets the unchanged text.
+ */
 export function answerText(text: string): void {
   process.stdout.write(process.stdout.isTTY ? shown(text) : text);
 }
@@ -42,15 +52,20 @@ export function note(text: string): void {
   process.stderr.write(shown(`${text}\n`));
 }
 
-/** Styles text for stdout. `styleText` checks NO_COLOR, FORCE_COLOR and whether the stream is a terminal. */
+/**
+ * Styles text for stdout. `styleText` checks NO_COLOR, FORCE_COLOR and whether the stream is a
+ * terminal.
+ */
 export function styled(style: Style, text: string): string {
   const [begin = "", end = ""] = styleText(style, "|", { stream: process.stdout }).split("|");
   return `${begin.replace(ESCAPE, OWN_ESCAPE)}${text}${end.replace(ESCAPE, OWN_ESCAPE)}`;
 }
 
-const width = (text: string): number => widthOf(stripVTControlCharacters(text.replaceAll(OWN_ESCAPE, ESCAPE)));
+const width = (text: string): number =>
+  widthOf(stripVTControlCharacters(text.replaceAll(OWN_ESCAPE, ESCAPE)));
 /** Keeps a cell on one line, because a name may contain line breaks. */
-const cellOf = (value: string | number): string => String(value).replaceAll("\n", "\\n").replaceAll("\t", "\\t");
+const cellOf = (value: string | number): string =>
+  String(value).replaceAll("\n", "\\n").replaceAll("\t", "\\t");
 
 /** Spaces between two columns. */
 const GAP = 2;
@@ -78,17 +93,31 @@ export function windowColumns(): number {
 
 /** Longer than any window shows. */
 const TEXT_LENGTH = 1_000;
-const beginningOf = (text: string): string => plain(text.length > TEXT_LENGTH ? `${text.slice(0, TEXT_LENGTH)}…` : text);
+const beginningOf = (text: string): string =>
+  plain(text.length > TEXT_LENGTH ? `${text.slice(0, TEXT_LENGTH)}…` : text);
 
-/** Aligns columns by their widest cell and keeps rows within the window. Columns of numbers are aligned right. */
-export function table(head: readonly string[], rows: readonly (readonly (string | number)[])[], fit: TableFit = {}): string {
+/**
+ * Aligns columns by their widest cell and keeps rows within the window. Columns of numbers are
+ * aligned right.
+ */
+export function table(
+  head: readonly string[],
+  rows: readonly (readonly (string | number)[])[],
+  fit: TableFit = {},
+): string {
   const { texts = [] } = fit;
   const cells = rows.map((row) =>
-    row.map((value, column) => (texts.includes(head[column] ?? "") ? beginningOf(String(value)) : cellOf(value))),
+    row.map((value, column) =>
+      texts.includes(head[column] ?? "") ? beginningOf(String(value)) : cellOf(value),
+    ),
   );
-  const natural = head.map((title, column) => Math.max(width(title), ...cells.map((row) => width(row[column] ?? ""))));
+  const natural = head.map((title, column) =>
+    Math.max(width(title), ...cells.map((row) => width(row[column] ?? ""))),
+  );
   const widths = fitting(head, natural, fit);
-  const numeric = head.map((_, column) => rows.length > 0 && rows.every((row) => typeof row[column] === "number"));
+  const numeric = head.map(
+    (_, column) => rows.length > 0 && rows.every((row) => typeof row[column] === "number"),
+  );
   const line = (row: readonly string[]): string =>
     row
       .flatMap((whole, column) => {
@@ -104,19 +133,29 @@ export function table(head: readonly string[], rows: readonly (readonly (string 
 }
 
 /** The width of each column; undefined for a dropped one. */
-function fitting(head: readonly string[], natural: readonly number[], fit: TableFit): readonly (number | undefined)[] {
+function fitting(
+  head: readonly string[],
+  natural: readonly number[],
+  fit: TableFit,
+): readonly (number | undefined)[] {
   const { texts = [], optional = [], columns = windowColumns() } = fit;
   const isText = head.map((title) => texts.includes(title));
   const widths: (number | undefined)[] = natural.map((wide, column) =>
     isText[column] && !Number.isFinite(columns) ? Math.min(wide, TEXT_COLUMNS_PIPED) : wide,
   );
   const excess = (least: number): number => {
-    const known = widths.flatMap((wide, column) => (wide === undefined ? [] : [isText[column] ? Math.min(wide, least) : wide]));
+    const known = widths.flatMap((wide, column) =>
+      wide === undefined ? [] : [isText[column] ? Math.min(wide, least) : wide],
+    );
     return known.reduce((sum, wide) => sum + wide, GAP * (known.length - 1)) - columns;
   };
-  for (const title of optional) if (excess(TEXT_COLUMNS_GOOD) > 0) widths[head.indexOf(title)] = undefined;
+  for (const title of optional)
+    if (excess(TEXT_COLUMNS_GOOD) > 0) widths[head.indexOf(title)] = undefined;
   for (let over = excess(Number.POSITIVE_INFINITY); over > 0; over--) {
-    const widest = widths.reduce<number>((found, wide = 0, column) => (isText[column] && wide > (widths[found] ?? 0) ? column : found), -1);
+    const widest = widths.reduce<number>(
+      (found, wide = 0, column) => (isText[column] && wide > (widths[found] ?? 0) ? column : found),
+      -1,
+    );
     const wide = widths[widest] ?? 0;
     if (wide <= TEXT_COLUMNS_MIN) break;
     widths[widest] = wide - 1;

@@ -1,4 +1,7 @@
-/** Defines every command with its flags. A command's module is loaded only when it runs, which keeps `triad --help` and `triad status` fast. */
+/**
+ * Defines every command with its flags. A command's module is loaded only when it runs, which keeps
+ * `triad --help` and `triad status` fast.
+ */
 import { ALL_WHEN_BUSY, aggregateNames, TriadError } from "@triad/protocol/words";
 import { Argument, Command, CommanderError, Option, type OutputConfiguration } from "commander";
 import { addAccessCommands } from "./access-commands.ts";
@@ -30,7 +33,10 @@ export async function runCli(args: readonly string[]): Promise<number> {
   }
 }
 
-/** Requested help is a success. Help shown because no command was given is wrong usage, as is anything else that commander rejects. */
+/**
+ * Requested help is a success. Help shown because no command was given is wrong usage, as is
+ * anything else that commander rejects.
+ */
 function wrongUsage(error: CommanderError, command: string): number {
   if (error.exitCode === 0) return EXIT.done;
   if (error.code !== "commander.help") {
@@ -40,12 +46,16 @@ function wrongUsage(error: CommanderError, command: string): number {
   return EXIT.usage;
 }
 
-/** The command that these arguments name, such as `triad tasks list`, to point the user to its help. */
+/**
+ * The command that these arguments name, such as `triad tasks list`, to point the user to its help.
+ */
 function commandOf(program: Command, args: readonly string[]): string {
   let command = program;
   let name = program.name();
   for (const arg of args) {
-    const next = command.commands.find((each) => each.name() === arg || each.aliases().includes(arg));
+    const next = command.commands.find(
+      (each) => each.name() === arg || each.aliases().includes(arg),
+    );
     if (next === undefined) break;
     command = next;
     name += ` ${next.name()}`;
@@ -69,7 +79,10 @@ export function buildProgram(done: Done): Command {
     .hook("preAction", (_, command) => nameClusterInHints(command.opts()))
     // All arguments after a benchmark's name belong to the benchmark.
     .enablePositionalOptions()
-    .addHelpText("after", "\nExit codes: 0 done, 1 the work failed, 2 wrong usage, 3 cluster not reachable.");
+    .addHelpText(
+      "after",
+      "\nExit codes: 0 done, 1 the work failed, 2 wrong usage, 3 cluster not reachable.",
+    );
   addDevCommand(program, done);
   addTestCommand(program, done);
   addClusterCommands(program, done);
@@ -87,22 +100,39 @@ export function buildProgram(done: Done): Command {
 function client(command: Command): Command {
   return command
     .option("--url <url>", "address of a coordinator, such as http://127.0.0.1:7070")
-    .option("--nats <url>", "reach the cluster over NATS instead of HTTP, such as nats://127.0.0.1:4222")
+    .option(
+      "--nats <url>",
+      "reach the cluster over NATS instead of HTTP, such as nats://127.0.0.1:4222",
+    )
     .option("--cluster <name>", "with --nats: the cluster to use if several answer")
-    .option("--data-dir <dir>", "data directory of a cluster that `triad up` started (default: .triad)")
+    .option(
+      "--data-dir <dir>",
+      "data directory of a cluster that `triad up` started (default: .triad)",
+    )
     .option("--json", "print JSON");
 }
 
 function addDevCommand(program: Command, done: Done): void {
   program
     .command("dev")
-    .description("run a team in one process, without a nats-server, and reload it when you save one of its files")
+    .description(
+      "run a team in one process, without a nats-server, and reload it when you save one of its files",
+    )
     .argument("[team]", "team file (default: team.ts)")
-    .option("--host <address>", "address to listen on; TRIAD_API_TOKEN is required beyond loopback (default: 127.0.0.1)")
+    .option(
+      "--host <address>",
+      "address to listen on; TRIAD_API_TOKEN is required beyond loopback (default: 127.0.0.1)",
+    )
     .option("--http <port>", "port to listen on (default: the first free one from 7070 on)")
-    .option("--data-dir <dir>", "folder for the data; `triad up --from` can start a cluster from it (default: .triad)")
+    .option(
+      "--data-dir <dir>",
+      "folder for the data; `triad up --from` can start a cluster from it (default: .triad)",
+    )
     .option("--threads <n>", "threads for the agents (default: 1)")
-    .option("--retention <time>", "how long a task is kept after its end, such as 10m (default: 7d)")
+    .option(
+      "--retention <time>",
+      "how long a task is kept after its end, such as 10m (default: 7d)",
+    )
     .option("--key-ttl <time>", "how long an idempotency key is kept (default: 24h)")
     .action(async (team: string | undefined, options) => {
       done(await (await import("./commands/dev.ts")).runDev(team, options));
@@ -114,7 +144,9 @@ function addTestCommand(program: Command, done: Done): void {
     .command("test")
     .description("run a project's tests, such as those of single steps; they need no cluster")
     .argument("[files...]", "test files (default: every *.test.ts and *.test.js below this folder)")
-    .action(async (files: readonly string[]) => done(await (await import("./commands/test.ts")).runTest(files)));
+    .action(async (files: readonly string[]) =>
+      done(await (await import("./commands/test.ts")).runTest(files)),
+    );
 }
 
 function addClusterCommands(program: Command, done: Done): void {
@@ -122,9 +154,14 @@ function addClusterCommands(program: Command, done: Done): void {
     .command("init")
     .description("create a project: a team of two agents, with a test")
     .argument("[dir]", "folder for the project (default: the current one)")
-    .option("--from <dir>", "folder with a tarball of Triad to install (default: the source of this installation)")
+    .option(
+      "--from <dir>",
+      "folder with a tarball of Triad to install (default: the source of this installation)",
+    )
     .option("--json", "print JSON")
-    .action(async (dir: string | undefined, options) => done(await (await import("./commands/init.ts")).runInit(dir, options)));
+    .action(async (dir: string | undefined, options) =>
+      done(await (await import("./commands/init.ts")).runInit(dir, options)),
+    );
   program
     .command("up")
     .description("start a cluster on this machine")
@@ -135,27 +172,55 @@ function addClusterCommands(program: Command, done: Done): void {
     )
     .option("--coordinators <n>", "number of coordinators (default: 3)")
     .option("--workers <n>", "number of workers (default: 2)")
-    .option("--threads <n>", "threads per worker (default: one per core, fewer in a container with little memory, at least 2)")
-    .option("--http <port>", "port of the first coordinator; the others use the next ports (default: 7070)")
+    .option(
+      "--threads <n>",
+      "threads per worker (default: one per core, fewer in a container with little memory, at least 2)",
+    )
+    .option(
+      "--http <port>",
+      "port of the first coordinator; the others use the next ports (default: 7070)",
+    )
     .option("--data-dir <dir>", "folder for the cluster's data (default: .triad)")
-    .option("--from <dir>", "continue with the data that `triad dev` or `startTriad` kept in this folder, with three coordinators")
+    .option(
+      "--from <dir>",
+      "continue with the data that `triad dev` or `startTriad` kept in this folder, with three coordinators",
+    )
     .option("--nats <url>", "address of a running nats-server to use (default: start one)")
-    .option("--retention <time>", "how long a task is kept after its end, such as 10m (default: 7d)")
+    .option(
+      "--retention <time>",
+      "how long a task is kept after its end, such as 10m (default: 7d)",
+    )
     .option("--key-ttl <time>", "how long an idempotency key is kept (default: 24h)")
-    .option("--hold-level", "don't raise the feature level, so that you can still return to the previous version; see `triad level`")
-    .option("--queue-wait <time>", "answer 429 to new tasks while the oldest waiting one has waited longer, such as 5m (default: no limit)")
-    .option("--drain <time>", "time that a worker's running steps get to finish in `scale` and `restart`, such as 5m (default: 10s)")
+    .option(
+      "--hold-level",
+      "don't raise the feature level, so that you can still return to the previous version; see `triad level`",
+    )
+    .option(
+      "--queue-wait <time>",
+      "answer 429 to new tasks while the oldest waiting one has waited longer, such as 5m (default: no limit)",
+    )
+    .option(
+      "--drain <time>",
+      "time that a worker's running steps get to finish in `scale` and `restart`, such as 5m (default: 10s)",
+    )
     .option("--detach", "return once everything is ready; `triad down` stops the cluster")
     .option("--json", "print addresses and process ids as JSON")
     .action(async (options) => done(await (await import("./commands/up.ts")).runUp(options)));
   program
     .command("down")
-    .description("stop the cluster that `triad up` started, with all its processes; workers drain first")
-    .option("--drain <time>", "time that a worker's running steps get to finish, such as 5m (default: 10s)")
+    .description(
+      "stop the cluster that `triad up` started, with all its processes; workers drain first",
+    )
+    .option(
+      "--drain <time>",
+      "time that a worker's running steps get to finish, such as 5m (default: 10s)",
+    )
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
     .action(async (options) => done(await (await import("./commands/down.ts")).runDown(options)));
-  client(program.command("status").description("show the cluster's coordinators, workers and tasks")).action(async (options) =>
+  client(
+    program.command("status").description("show the cluster's coordinators, workers and tasks"),
+  ).action(async (options) =>
     done(await (await import("./commands/status.ts")).runStatus(options)),
   );
   addChangeCommands(program, done);
@@ -165,44 +230,80 @@ function addClusterCommands(program: Command, done: Done): void {
 function addChangeCommands(program: Command, done: Done): void {
   program
     .command("deploy")
-    .description("deploy a new version of the team without downtime: it gets tasks at once, and running steps finish on the old version")
+    .description(
+      "deploy a new version of the team without downtime: it gets tasks at once, and running steps finish on the old version",
+    )
     .argument("[team]", "team file (default: the current team's file, as it is now)")
-    .option("--share <part>", "the new version's share of new conversations, such as 10%; deploy again to raise it, up to 100%")
+    .option(
+      "--share <part>",
+      "the new version's share of new conversations, such as 10%; deploy again to raise it, up to 100%",
+    )
     .option("--back", "return to the previous version")
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
-    .action(async (team: string | undefined, options) => done(await (await import("./commands/deploy.ts")).runDeploy(team, options)));
+    .action(async (team: string | undefined, options) =>
+      done(await (await import("./commands/deploy.ts")).runDeploy(team, options)),
+    );
   program
     .command("restart")
-    .description("restart processes one at a time while work continues, for example after an upgrade")
-    .argument("[names...]", "processes to restart, such as c2 or w1 (default: all coordinators, then all workers)")
-    .option("--drain <time>", "time that a worker's running steps get to finish, such as 5m (default: as for `triad up`)")
+    .description(
+      "restart processes one at a time while work continues, for example after an upgrade",
+    )
+    .argument(
+      "[names...]",
+      "processes to restart, such as c2 or w1 (default: all coordinators, then all workers)",
+    )
+    .option(
+      "--drain <time>",
+      "time that a worker's running steps get to finish, such as 5m (default: as for `triad up`)",
+    )
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
-    .action(async (names: readonly string[], options) => done(await (await import("./commands/restart.ts")).runRestart(names, options)));
+    .action(async (names: readonly string[], options) =>
+      done(await (await import("./commands/restart.ts")).runRestart(names, options)),
+    );
   const level = program
     .command("level")
-    .description("show or raise the cluster's feature level, which decides which versions can open its data");
-  client(level.command("show", { isDefault: true }).description("show the level, and the level that each coordinator supports")).action(
-    async (options) => done(await (await import("./commands/level.ts")).runLevelShow(options)),
+    .description(
+      "show or raise the cluster's feature level, which decides which versions can open its data",
+    );
+  client(
+    level
+      .command("show", { isDefault: true })
+      .description("show the level, and the level that each coordinator supports"),
+  ).action(async (options) =>
+    done(await (await import("./commands/level.ts")).runLevelShow(options)),
   );
   client(
     level
       .command("raise")
-      .description("raise the level to the highest that every coordinator supports; older versions can't open the data afterwards"),
-  ).action(async (options) => done(await (await import("./commands/level.ts")).runLevelRaise(options)));
-  const scale = program.command("scale").description("change the number of processes while the cluster runs");
+      .description(
+        "raise the level to the highest that every coordinator supports; older versions can't open the data afterwards",
+      ),
+  ).action(async (options) =>
+    done(await (await import("./commands/level.ts")).runLevelRaise(options)),
+  );
+  const scale = program
+    .command("scale")
+    .description("change the number of processes while the cluster runs");
   scale
     .command("workers")
     .description("run N workers; removed ones drain first")
     .argument("<n>", "number of workers")
-    .option("--drain <time>", "time that a worker's running steps get to finish, such as 5m (default: as for `triad up`)")
+    .option(
+      "--drain <time>",
+      "time that a worker's running steps get to finish, such as 5m (default: as for `triad up`)",
+    )
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
-    .action(async (count: string, options) => done(await (await import("./commands/scale-workers.ts")).runScaleWorkers(count, options)));
+    .action(async (count: string, options) =>
+      done(await (await import("./commands/scale-workers.ts")).runScaleWorkers(count, options)),
+    );
   scale
     .command("coordinators")
-    .description("run N coordinators; new ones catch up before they vote, and a leader hands over before it is removed")
+    .description(
+      "run N coordinators; new ones catch up before they vote, and a leader hands over before it is removed",
+    )
     .argument("<n>", "number of coordinators; should be odd")
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
@@ -212,23 +313,35 @@ function addChangeCommands(program: Command, done: Done): void {
 }
 
 function addMemberCommands(program: Command, done: Done): void {
-  const coordinators = program.command("coordinators").description("list, add, replace and remove coordinators while the cluster runs");
-  client(coordinators.command("list").description("list the coordinators as the leader knows them, with the progress of a new one")).action(
-    async (options) => done(await (await import("./commands/coordinators.ts")).runCoordinatorsList(options)),
+  const coordinators = program
+    .command("coordinators")
+    .description("list, add, replace and remove coordinators while the cluster runs");
+  client(
+    coordinators
+      .command("list")
+      .description(
+        "list the coordinators as the leader knows them, with the progress of a new one",
+      ),
+  ).action(async (options) =>
+    done(await (await import("./commands/coordinators.ts")).runCoordinatorsList(options)),
   );
   coordinators
     .command("add")
     .description("start another coordinator; it votes once it has caught up")
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
-    .action(async (options) => done(await (await import("./commands/coordinators.ts")).runCoordinatorsAdd(options)));
+    .action(async (options) =>
+      done(await (await import("./commands/coordinators.ts")).runCoordinatorsAdd(options)),
+    );
   coordinators
     .command("replace")
     .description("replace a coordinator with a new one; the old one may be in any state")
     .argument("<id>", "the coordinator to replace, such as c2")
     .option("--data-dir <dir>", "the cluster's data directory (default: .triad)")
     .option("--json", "print JSON")
-    .action(async (id: string, options) => done(await (await import("./commands/coordinators.ts")).runCoordinatorsReplace(id, options)));
+    .action(async (id: string, options) =>
+      done(await (await import("./commands/coordinators.ts")).runCoordinatorsReplace(id, options)),
+    );
   client(
     coordinators
       .command("remove")
@@ -236,44 +349,88 @@ function addMemberCommands(program: Command, done: Done): void {
       .argument("<id>", "the coordinator to remove, such as c2"),
   )
     .option("--force", "remove it even if the remaining coordinators have no majority that is up")
-    .action(async (id: string, options) => done(await (await import("./commands/coordinators.ts")).runCoordinatorsRemove(id, options)));
+    .action(async (id: string, options) =>
+      done(await (await import("./commands/coordinators.ts")).runCoordinatorsRemove(id, options)),
+    );
 }
 
 function addWorkCommands(program: Command, done: Done): void {
-  withLabels(client(program.command("submit").description("submit a task and print its answer").argument("<text>", "the input")), "note")
+  withLabels(
+    client(
+      program
+        .command("submit")
+        .description("submit a task and print its answer")
+        .argument("<text>", "the input"),
+    ),
+    "note",
+  )
     .option("--conversation <id>", "continue this conversation")
-    .option("--file <path>", "a picture or a document that comes with the input; may be repeated", collect)
+    .option(
+      "--file <path>",
+      "a picture or a document that comes with the input; may be repeated",
+      collect,
+    )
     .option("--require <skill=weight>", "a skill that the agent needs; may be repeated", collect)
     .addOption(
-      new Option("--strategy <kind>", "whether one agent or an ensemble answers").choices(["single", "ensemble"]).default("single"),
+      new Option("--strategy <kind>", "whether one agent or an ensemble answers")
+        .choices(["single", "ensemble"])
+        .default("single"),
     )
     .option("--agents <n>", "members of an ensemble (default: 3)")
-    .addOption(new Option("--aggregate <how>", "how to combine an ensemble's answers (default: weighted)").choices(aggregateNames()))
-    .option("--by <who>", "who judges or merges the answers: an agent's name, or skill=weight; may be repeated", collect)
+    .addOption(
+      new Option(
+        "--aggregate <how>",
+        "how to combine an ensemble's answers (default: weighted)",
+      ).choices(aggregateNames()),
+    )
+    .option(
+      "--by <who>",
+      "who judges or merges the answers: an agent's name, or skill=weight; may be repeated",
+      collect,
+    )
     .option("--more-than <share>", "the share of the votes that an answer must exceed, such as 0.5")
     .option("--await-all", "wait for all members of a vote, and keep the facts of all that agree")
     .option("--quorum <n>", "number of answers that is enough if members fail or are late")
     .option("--deadline <duration>", "let the task expire after this time, such as 30s or 5m")
     .option("--to <agent>", "the agent of the first step (default: the router chooses)")
-    .option("--start-at <time>", 'start the task later and do not wait for its answer, such as 2h or "tomorrow at 9 in Berlin"')
-    .addOption(
-      new Option("--when-busy <how>", "what to do if the conversation has an unfinished task (default: queue)").choices(ALL_WHEN_BUSY),
+    .option(
+      "--start-at <time>",
+      'start the task later and do not wait for its answer, such as 2h or "tomorrow at 9 in Berlin"',
     )
-    .option("--key <key>", "idempotency key: the same task submitted again with the same key is not run again")
+    .addOption(
+      new Option(
+        "--when-busy <how>",
+        "what to do if the conversation has an unfinished task (default: queue)",
+      ).choices(ALL_WHEN_BUSY),
+    )
+    .option(
+      "--key <key>",
+      "idempotency key: the same task submitted again with the same key is not run again",
+    )
     .option("--stream", "print the answer while it is written")
-    .action(async (text: string, options) => done(await (await import("./commands/submit.ts")).runSubmit(text, options)));
+    .action(async (text: string, options) =>
+      done(await (await import("./commands/submit.ts")).runSubmit(text, options)),
+    );
   client(
     program
       .command("run")
-      .description("run a batch of tasks from a file; run the same command again to continue an interrupted batch")
-      .argument("<file>", "tasks as JSON Lines, a JSON array, a table with a column `input`, or a .txt file; - reads stdin"),
+      .description(
+        "run a batch of tasks from a file; run the same command again to continue an interrupted batch",
+      )
+      .argument(
+        "<file>",
+        "tasks as JSON Lines, a JSON array, a table with a column `input`, or a .txt file; - reads stdin",
+      ),
   )
     .option("--concurrency <n>", "number of lines that run at the same time (default: 32)")
     .option(
       "--out <file>",
       "file for the results, one per line, or a table if it ends in .csv; lines with a result there are not run again (default: stdout)",
     )
-    .option("--fresh", "start over: delete the results in --out and start a new task for every line")
+    .option(
+      "--fresh",
+      "start over: delete the results in --out and start a new task for every line",
+    )
     .option("--retry-failed", "run the lines again whose result in --out is not `completed`")
     .addHelpText(
       "after",
@@ -286,14 +443,18 @@ All lines are checked before the first one is submitted. Lines of one conversati
 submitting and waits for running tasks; a second Ctrl-C exits at once. Run the same command again to continue. The
 progress is kept in FILE.run, beside the file of --out.`,
     )
-    .action(async (file: string, options) => done(await (await import("./commands/run.ts")).runRun(file, options)));
+    .action(async (file: string, options) =>
+      done(await (await import("./commands/run.ts")).runRun(file, options)),
+    );
 }
 
 function addLookCommands(program: Command, done: Done): void {
   addTaskCommands(program, client, done);
   addScheduleCommands(program, client, done);
   addReportCommands(program, client, done);
-  client(program.command("agents").description("show the agents with their skills and measured results")).action(async (options) =>
+  client(
+    program.command("agents").description("show the agents with their skills and measured results"),
+  ).action(async (options) =>
     done(await (await import("./commands/agents.ts")).runAgents(options)),
   );
   client(
@@ -304,7 +465,9 @@ function addLookCommands(program: Command, done: Done): void {
   )
     .option("--require <skill=weight>", "a skill that the agent needs; may be repeated", collect)
     .option("--conversation <id>", "as the next message of this conversation")
-    .action(async (text: string, options) => done(await (await import("./commands/explain.ts")).runExplain(text, options)));
+    .action(async (text: string, options) =>
+      done(await (await import("./commands/explain.ts")).runExplain(text, options)),
+    );
 }
 
 function addProcessCommands(program: Command, done: Done): void {
@@ -312,7 +475,10 @@ function addProcessCommands(program: Command, done: Done): void {
     .command("mcp")
     .description("offer a running team as tools to an MCP client, over stdin and stdout")
     .option("--url <url>", "address of a coordinator, such as http://127.0.0.1:7070")
-    .option("--data-dir <dir>", "data directory of a cluster that `triad up` started (default: .triad)")
+    .option(
+      "--data-dir <dir>",
+      "data directory of a cluster that `triad up` started (default: .triad)",
+    )
     .action(async (options) => done(await (await import("./commands/mcp.ts")).runMcp(options)));
   program
     .command("worker")
@@ -321,22 +487,46 @@ function addProcessCommands(program: Command, done: Done): void {
     .option("--team <file>", "team file (default: the concierge of the checkout)")
     .option("--id <id>", "the worker's name in the cluster (default: a random one)")
     .option("--cluster <name>", "the cluster to join if several answer")
-    .option("--threads <n>", "number of threads (default: one per core, fewer in a container with little memory, at least 2)")
-    .option("--drain <time>", "time that running steps get to finish when the worker is stopped, such as 5m (default: 10s)")
-    .option("--share <part>", "share of new conversations for a new version of the team, such as 10% (default: all)")
-    .option("--http-host <address>", "address that serves /metrics and /healthz (default: 127.0.0.1)")
+    .option(
+      "--threads <n>",
+      "number of threads (default: one per core, fewer in a container with little memory, at least 2)",
+    )
+    .option(
+      "--drain <time>",
+      "time that running steps get to finish when the worker is stopped, such as 5m (default: 10s)",
+    )
+    .option(
+      "--share <part>",
+      "share of new conversations for a new version of the team, such as 10% (default: all)",
+    )
+    .option(
+      "--http-host <address>",
+      "address that serves /metrics and /healthz (default: 127.0.0.1)",
+    )
     .option("--http-port <port>", "port that serves them (default: any free one)")
-    .addOption(new Option("--log-level <level>", "lowest level that is logged (default: info)").choices(LOG_LEVELS))
+    .addOption(
+      new Option("--log-level <level>", "lowest level that is logged (default: info)").choices(
+        LOG_LEVELS,
+      ),
+    )
     .addOption(new Option("--json", "no effect: the log is always JSON").hideHelp())
-    .action(async (options) => done(await (await import("./commands/worker.ts")).runWorker(options)));
+    .action(async (options) =>
+      done(await (await import("./commands/worker.ts")).runWorker(options)),
+    );
   program
     .command("coordinator")
     .description("run one coordinator in the foreground")
     .option("--nats <url>", "address of the cluster's nats-server (or TRIAD_NATS_URL)")
-    .requiredOption("--id <id>", "name of this coordinator: one from the cluster file, or a new one with --join")
+    .requiredOption(
+      "--id <id>",
+      "name of this coordinator: one from the cluster file, or a new one with --join",
+    )
     .requiredOption("--data-dir <dir>", "folder for its data")
     .option("--cluster-file <file>", "the cluster's cluster.json; not needed with --join")
-    .option("--join", "join a running cluster, starting with an empty data folder; it votes once it has caught up")
+    .option(
+      "--join",
+      "join a running cluster, starting with an empty data folder; it votes once it has caught up",
+    )
     .option("--replaces <id>", "with --join: the coordinator to remove once this one votes")
     .option("--cluster <name>", "with --join: the cluster to join if several answer")
     .option(
@@ -346,20 +536,36 @@ function addProcessCommands(program: Command, done: Done): void {
     .option("--http-host <address>", "address to listen on (default: 127.0.0.1)")
     .option("--http-port <port>", "port to listen on (default: the one in the cluster file)")
     .option("--bootstrap", "first start of a new cluster: the data folder may be empty")
-    .option("--hold-level", "don't raise the cluster's feature level, so that you can still return to the previous version")
-    .option("--queue-wait <time>", "answer 429 to new tasks while the oldest waiting one has waited longer, such as 5m (default: no limit)")
+    .option(
+      "--hold-level",
+      "don't raise the cluster's feature level, so that you can still return to the previous version",
+    )
+    .option(
+      "--queue-wait <time>",
+      "answer 429 to new tasks while the oldest waiting one has waited longer, such as 5m (default: no limit)",
+    )
     .option("--check-store", "check the whole stored state in a separate process before starting")
-    .addOption(new Option("--log-level <level>", "lowest level that is logged (default: info)").choices(LOG_LEVELS))
+    .addOption(
+      new Option("--log-level <level>", "lowest level that is logged (default: info)").choices(
+        LOG_LEVELS,
+      ),
+    )
     .addOption(new Option("--json", "no effect: the log is always JSON").hideHelp())
-    .action(async (options) => done(await (await import("./commands/coordinator.ts")).runCoordinator(options)));
+    .action(async (options) =>
+      done(await (await import("./commands/coordinator.ts")).runCoordinator(options)),
+    );
   program
     .command("supervise", { hidden: true })
     .requiredOption("--data-dir <dir>", "the cluster's data directory")
-    .action(async (options) => done(await (await import("./commands/supervise.ts")).runSupervise(options)));
+    .action(async (options) =>
+      done(await (await import("./commands/supervise.ts")).runSupervise(options)),
+    );
   program
     .command("check-team", { hidden: true })
     .argument("<file>")
-    .action(async (file: string) => done(await (await import("./commands/check-team.ts")).runCheckTeam(file)));
+    .action(async (file: string) =>
+      done(await (await import("./commands/check-team.ts")).runCheckTeam(file)),
+    );
 }
 
 function addMachineCommands(program: Command, done: Done): void {
@@ -369,13 +575,23 @@ function addMachineCommands(program: Command, done: Done): void {
     .action(async (options) => done(await (await import("./commands/top.ts")).runTop(options)));
   program
     .command("doctor")
-    .description("check this machine (runtime, NATS, disk, clock, ports, limits) and its cluster, and say how to fix problems")
-    .option("--nats <url>", "address of the nats-server to check (or TRIAD_NATS_URL; default: the cluster's own)")
-    .option("--data-dir <dir>", "data directory whose disk and cluster are checked (default: .triad)")
+    .description(
+      "check this machine (runtime, NATS, disk, clock, ports, limits) and its cluster, and say how to fix problems",
+    )
+    .option(
+      "--nats <url>",
+      "address of the nats-server to check (or TRIAD_NATS_URL; default: the cluster's own)",
+    )
+    .option(
+      "--data-dir <dir>",
+      "data directory whose disk and cluster are checked (default: .triad)",
+    )
     .option("--url <url>", "address of a coordinator of the cluster to check")
     .option("--http <port>", "port of the first coordinator (default: 7070)")
     .option("--json", "print JSON")
-    .action(async (options) => done(await (await import("./commands/doctor.ts")).runDoctor(options)));
+    .action(async (options) =>
+      done(await (await import("./commands/doctor.ts")).runDoctor(options)),
+    );
   for (const [name, what] of [
     ["bench", "run a benchmark from the checkout; without a name, list the benchmarks"],
     ["experiment", "run an experiment from the checkout; without a name, list the experiments"],
@@ -387,7 +603,12 @@ function addMachineCommands(program: Command, done: Done): void {
       .argument("[args...]", "its arguments; --help after the name lists them")
       .passThroughOptions()
       .action(async (which: string | undefined, args: readonly string[]) =>
-        done(await (await import("./commands/checkout-script.ts")).runCheckoutScript(name, which === undefined ? [] : [which, ...args])),
+        done(
+          await (await import("./commands/checkout-script.ts")).runCheckoutScript(
+            name,
+            which === undefined ? [] : [which, ...args],
+          ),
+        ),
       );
   }
   program
@@ -402,5 +623,7 @@ To load it:
   zsh:  source <(triad completion zsh) in ~/.zshrc, after compinit
   fish: triad completion fish > ~/.config/fish/completions/triad.fish`,
     )
-    .action(async (shell: string) => done((await import("./commands/completion.ts")).runCompletion(shell, program)));
+    .action(async (shell: string) =>
+      done((await import("./commands/completion.ts")).runCompletion(shell, program)),
+    );
 }

@@ -1,4 +1,7 @@
-/** Shows the progress of a long operation on stderr: a live list on a terminal, plain lines in a pipe. */
+/**
+ * Shows the progress of a long operation on stderr: a live list on a terminal, plain lines in a
+ * pipe.
+ */
 import { note } from "./output.ts";
 
 export type Say = (line: string) => void;
@@ -19,7 +22,9 @@ async function inPipe<T>(title: string, work: (say: Say) => Promise<T>): Promise
 
 async function onTerminal<T>(title: string, work: (say: Say) => Promise<T>): Promise<T> {
   const { Listr, ListrLogger, ProcessOutput } = await import("listr2");
-  const logger = new ListrLogger({ processOutput: new ProcessOutput(process.stderr, process.stderr) });
+  const logger = new ListrLogger({
+    processOutput: new ProcessOutput(process.stderr, process.stderr),
+  });
   let result: { readonly value: T } | undefined;
   const list = new Listr(
     [

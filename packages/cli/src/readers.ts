@@ -1,8 +1,10 @@
 /**
- * Handles failing writes to stdout and stderr, such as a closed pipe (`triad … | head`) or a full disk behind a redirection. Must not import anything, because
- * it is loaded before the compile cache is enabled.
+ * Handles failing writes to stdout and stderr, such as a closed pipe (`triad … | head`) or a full
+ * disk behind a redirection. Must not import anything, because it is loaded before the compile
+ * cache is enabled.
  *
- * O1: a command whose output nobody can read ends. A process that others depend on (a cluster in the foreground) goes on.
+ * O1: a command whose output nobody can read ends. A process that others depend on (a cluster in
+ * the foreground) goes on.
  * O2: a failed write to stderr changes neither the work nor the exit code.
  */
 

@@ -1,4 +1,7 @@
-/** Settings that several commands share, each with its flag, environment variable and default. They do not use TRIAD_DATA_DIR, which is for data sets. */
+/**
+ * Settings that several commands share, each with its flag, environment variable and default. They
+ * do not use TRIAD_DATA_DIR, which is for data sets.
+ */
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { dirname, join, resolve } from "node:path";
@@ -31,7 +34,10 @@ export const WORKERS_MAX = 64;
 export const THREADS_MAX = 256;
 export const PORT_MAX = 65_535;
 
-const optional = <T>(setting: Omit<Setting<T>, "fallback">): Setting<T, undefined> => ({ ...setting, fallback: undefined });
+const optional = <T>(setting: Omit<Setting<T>, "fallback">): Setting<T, undefined> => ({
+  ...setting,
+  fallback: undefined,
+});
 const path = (word: string): Parsed<string> => {
   const parsed = parsePath(word);
   return parsed.ok ? { ok: true, value: resolve(parsed.value) } : parsed;
@@ -44,7 +50,12 @@ export const dataDir: Setting<string> = {
   fallback: resolve(".triad"),
   parse: path,
 };
-export const team: Setting<string, undefined> = optional({ flag: "--team", env: "TRIAD_TEAM", key: "team", parse: path });
+export const team: Setting<string, undefined> = optional({
+  flag: "--team",
+  env: "TRIAD_TEAM",
+  key: "team",
+  parse: path,
+});
 export const host: Setting<string> = {
   flag: "--host",
   env: "TRIAD_HOST",
@@ -80,8 +91,18 @@ export const http: Setting<number, undefined> = optional({
   key: "http",
   parse: (word) => parseWhole(word, 1, PORT_MAX),
 });
-export const nats: Setting<string, undefined> = optional({ flag: "--nats", env: "TRIAD_NATS_URL", key: "nats", parse: parseNatsUrl });
-export const url: Setting<string, undefined> = optional({ flag: "--url", env: "TRIAD_URL", key: "url", parse: parseHttpUrl });
+export const nats: Setting<string, undefined> = optional({
+  flag: "--nats",
+  env: "TRIAD_NATS_URL",
+  key: "nats",
+  parse: parseNatsUrl,
+});
+export const url: Setting<string, undefined> = optional({
+  flag: "--url",
+  env: "TRIAD_URL",
+  key: "url",
+  parse: parseHttpUrl,
+});
 
 /** How long a task is kept after its end. Absent: the cluster's current value, else its default. */
 export const retention: Setting<number, undefined> = optional({
@@ -91,7 +112,12 @@ export const retention: Setting<number, undefined> = optional({
   parse: parseAgeMs,
 });
 /** How long an idempotency key is kept after its request, and at least until its task ends. */
-export const keyTtl: Setting<number, undefined> = optional({ flag: "--key-ttl", env: "TRIAD_KEY_TTL", key: "keyTtl", parse: parseAgeMs });
+export const keyTtl: Setting<number, undefined> = optional({
+  flag: "--key-ttl",
+  env: "TRIAD_KEY_TTL",
+  key: "keyTtl",
+  parse: parseAgeMs,
+});
 
 /** How long a new task may wait before further ones are refused. Absent: no limit. */
 export const queueWait: Setting<number, undefined> = optional({
@@ -102,15 +128,25 @@ export const queueWait: Setting<number, undefined> = optional({
 });
 
 /** How long the running steps of a leaving worker may take. */
-export const drain: Setting<number, undefined> = optional({ flag: "--drain", env: "TRIAD_DRAIN", key: "drain", parse: parseDurationMs });
+export const drain: Setting<number, undefined> = optional({
+  flag: "--drain",
+  env: "TRIAD_DRAIN",
+  key: "drain",
+  parse: parseDurationMs,
+});
 
 /** `1` and `0` come from environment variables; a flag without a value arrives as `true`. */
 export function parseSwitch(word: string): Parsed<boolean> {
   const isOn = word === "1" || word === "true";
-  return isOn || word === "0" || word === "false" ? { ok: true, value: isOn } : { ok: false, problem: `must be 1 or 0, not "${word}"` };
+  return isOn || word === "0" || word === "false"
+    ? { ok: true, value: isOn }
+    : { ok: false, problem: `must be 1 or 0, not "${word}"` };
 }
 
-/** Keeps the cluster at its feature level, so that a downgrade to the previous version stays possible. */
+/**
+ * Keeps the cluster at its feature level, so that a downgrade to the previous version stays
+ * possible.
+ */
 export const holdLevel: Setting<boolean> = {
   flag: "--hold-level",
   env: "TRIAD_HOLD_LEVEL",
@@ -132,7 +168,10 @@ export function isLoopback(address: string): boolean {
   return address === "localhost" || address === "::1" || /^127(\.\d{1,3}){3}$/.test(address);
 }
 
-/** The host under which this machine can call a server that listens on `address`. A wildcard address can't be called. */
+/**
+ * The host under which this machine can call a server that listens on `address`. A wildcard address
+ * can't be called.
+ */
 export function callableHost(address: string): string {
   if (address === "0.0.0.0") return "127.0.0.1";
   if (address === "::") return "[::1]";

@@ -1,4 +1,7 @@
-/** The settings for signing in by an OpenID Connect provider. They are set through the environment only, and are the same for all coordinators. */
+/**
+ * The settings for signing in by an OpenID Connect provider. They are set through the environment
+ * only, and are the same for all coordinators.
+ */
 import type { CoordinatorOptions } from "@triad/coordinator/main";
 import { shownAddress, TriadError } from "@triad/protocol/words";
 import { resolveSettings, type Setting } from "./configuration.ts";
@@ -7,7 +10,12 @@ import type { Parsed } from "./values.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-const word = <F>(env: string, key: string, fallback: F, parse = parseWords): Setting<string, F> => ({
+const word = <F>(
+  env: string,
+  key: string,
+  fallback: F,
+  parse = parseWords,
+): Setting<string, F> => ({
   flag: env,
   env,
   key,
@@ -32,24 +40,54 @@ function parseWords(text: string): Parsed<string> {
     : { ok: false, problem: "must be 1 to 1024 visible ASCII characters" };
 }
 
-/** Whoever can change the provider's answers can sign in as anybody, so they must come by https, or from this machine. */
+/**
+ * Whoever can change the provider's answers can sign in as anybody, so they must come by https, or
+ * from this machine.
+ */
 function parseIssuer(text: string): Parsed<string> {
   const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url?.username || url?.password) return { ok: false, problem: "must not contain a user or a password, because every browser gets it" };
-  const isSafe = url?.protocol === "https:" || (url?.protocol === "http:" && isLoopback(url.hostname));
-  return isSafe ? { ok: true, value: text } : { ok: false, problem: `must be an https:// address, not "${shownAddress(text)}"` };
+  if (url?.username || url?.password)
+    return {
+      ok: false,
+      problem: "must not contain a user or a password, because every browser gets it",
+    };
+  const isSafe =
+    url?.protocol === "https:" || (url?.protocol === "http:" && isLoopback(url.hostname));
+  return isSafe
+    ? { ok: true, value: text }
+    : { ok: false, problem: `must be an https:// address, not "${shownAddress(text)}"` };
 }
 
-/** Undefined if people can't sign in. @param token the owner's. Without one, whoever reaches the API may do everything, so that signing in would protect nothing */
-export function signInOptions(token: string | undefined, env: Environment = process.env): CoordinatorOptions["signIn"] {
-  const { issuer, clientId, scope, rightsClaim, ...others } = resolveSettings(SETTINGS, { flags: {}, env, file: {} });
+/**
+ * Undefined if people can't sign in.
+ * @param token the owner's. Without one, whoever reaches the API may do everything, so that signing
+ *   in would protect nothing
+ */
+export function signInOptions(
+  token: string | undefined,
+  env: Environment = process.env,
+): CoordinatorOptions["signIn"] {
+  const { issuer, clientId, scope, rightsClaim, ...others } = resolveSettings(SETTINGS, {
+    flags: {},
+    env,
+    file: {},
+  });
   if (issuer === undefined && clientId === undefined) return undefined;
   if (issuer === undefined || clientId === undefined)
-    throw new TriadError("TRIAD_CONFIG_INVALID", "TRIAD_OIDC_ISSUER and TRIAD_OIDC_CLIENT_ID must be set together");
+    throw new TriadError(
+      "TRIAD_CONFIG_INVALID",
+      "TRIAD_OIDC_ISSUER and TRIAD_OIDC_CLIENT_ID must be set together",
+    );
   if (token === undefined)
     throw new TriadError(
       "TRIAD_TOKEN_REQUIRED",
       "TRIAD_OIDC_ISSUER requires the owner's token in TRIAD_API_TOKEN; without it, nobody has to sign in",
     );
-  return { issuer, clientId, scope, rightsClaim, ...Object.fromEntries(Object.entries(others).filter(([, value]) => value !== undefined)) };
+  return {
+    issuer,
+    clientId,
+    scope,
+    rightsClaim,
+    ...Object.fromEntries(Object.entries(others).filter(([, value]) => value !== undefined)),
+  };
 }

@@ -1,9 +1,12 @@
 /**
  * Watches the files of a team for `triad dev`.
  *
- * - Code counts if the team has loaded it, in any folder. While the team can't be loaded, all code in these folders counts, because a file may be missing.
- * - A team may also read other files when it loads, such as prompts. Nothing tells which, so all text files count that are beside the team's code or one folder
- *   below. Two kinds do not, because each of their writes would restart the agents: results of `triad run`, and files that are written all the time, such as logs.
+ * - Code counts if the team has loaded it, in any folder. While the team can't be loaded, all code
+ *   in these folders counts, because a file may be missing.
+ * - A team may also read other files when it loads, such as prompts. Nothing tells which, so all
+ *   text files count that are beside the team's code or one folder below. Two kinds do not, because
+ *   each of their writes would restart the agents: results of `triad run`, and files that are
+ *   written all the time, such as logs.
  */
 import { type Dirent, existsSync, type FSWatcher, readdirSync, statSync, watch } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -25,7 +28,10 @@ export interface SourceWatchOptions {
   readonly changed: (files: readonly string[]) => void;
   /** The file changes too often, and does not count any more. */
   readonly ignored: (file: string) => void;
-  /** Changes in this folder and further ones can't be noticed, because the system's limit of watched folders is reached. */
+  /**
+   * Changes in this folder and further ones can't be noticed, because the system's limit of watched
+   * folders is reached.
+   */
   readonly unwatched: (folder: string) => void;
 }
 
@@ -64,20 +70,27 @@ export class SourceWatch implements Disposable {
       this.folders.set(folder, watcher);
     } catch (error) {
       const { code = "" } = error as NodeJS.ErrnoException;
-      if (!["ENOSPC", "EMFILE"].includes(code)) return; // the folder is gone, or may not be read, so the team does not read it either
+      // The folder is gone, or may not be read, so the team does not read it either.
+      if (!["ENOSPC", "EMFILE"].includes(code)) return;
       this.isFull = true;
       this.options.unwatched(folder);
     }
   }
 
-  /** A folder that was removed and made again, as git does when it changes the branch, has lost its watcher. */
+  /**
+   * A folder that was removed and made again, as git does when it changes the branch, has lost its
+   * watcher.
+   */
   private renew(path: string): void {
-    const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true && isWatchable(basename(path));
+    const isFolder =
+      statSync(path, { throwIfNoEntry: false })?.isDirectory() === true &&
+      isWatchable(basename(path));
     this.folders.get(path)?.close();
     this.folders.delete(path);
     if (!isFolder || this.isFull) return;
     this.watch(path);
-    for (const { name } of entriesOf(path)) this.note(join(path, name)); // written before the watcher was there
+    // Written before the watcher was there.
+    for (const { name } of entriesOf(path)) this.note(join(path, name));
   }
 
   [Symbol.dispose](): void {
@@ -86,7 +99,9 @@ export class SourceWatch implements Disposable {
   }
 
   private note(file: string): void {
-    const counts = CODE.test(file) ? this.code.size === 0 || this.code.has(file) : TEXT.test(file) && !this.isWrittenByPrograms(file);
+    const counts = CODE.test(file)
+      ? this.code.size === 0 || this.code.has(file)
+      : TEXT.test(file) && !this.isWrittenByPrograms(file);
     if (!counts) return;
     this.pending.add(file);
     this.timer ??= setTimeout(() => this.settle(), SETTLE_MS);
@@ -112,7 +127,8 @@ export class SourceWatch implements Disposable {
   }
 }
 
-const isWatchable = (folder: string): boolean => folder !== "node_modules" && !folder.startsWith(".");
+const isWatchable = (folder: string): boolean =>
+  folder !== "node_modules" && !folder.startsWith(".");
 
 /** Without packages and hidden folders, such as Triad's own data. */
 const foldersIn = (folder: string): readonly string[] =>

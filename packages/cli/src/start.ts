@@ -1,7 +1,9 @@
 /**
- * Runs Triad inside a program: `startTriad` runs a team in the calling process and keeps its data in a folder.
+ * Runs Triad inside a program: `startTriad` runs a team in the calling process and keeps its data
+ * in a folder.
  *
- * S1: the process belongs to the caller. Triad does not handle its signals, end it, or write to its streams unless `log` asks for it.
+ * S1: the process belongs to the caller. Triad does not handle its signals, end it, or write to its
+ * streams unless `log` asks for it.
  */
 import { existsSync } from "node:fs";
 import * as nodeModule from "node:module";
@@ -15,17 +17,26 @@ import { parseAgeMs, parseOrigins } from "./values.ts";
 const LOG_LEVELS = ["silent", "fatal", "error", "warn", "info", "debug", "trace"] as const;
 
 export interface StartOptions {
-  /** The file whose default export is the team: a path, or a URL such as `new URL("./team.ts", import.meta.url)`. */
+  /**
+   * The file whose default export is the team: a path, or a URL such as
+   * `new URL("./team.ts", import.meta.url)`.
+   */
   readonly team: string | URL;
   /** The folder for all data; created if missing. Only one process can use a folder at a time. */
   readonly folder: string | URL;
   /** Port of the HTTP API and the dashboard on 127.0.0.1. Default: any free port. */
   readonly port?: number;
-  /** Origins of web pages that may use the API, such as `["http://localhost:5173"]`. The dashboard always may. Default: none. */
+  /**
+   * Origins of web pages that may use the API, such as `["http://localhost:5173"]`. The dashboard
+   * always may. Default: none.
+   */
   readonly origins?: readonly string[];
   /** Number of threads that run the agents. Default: 1. */
   readonly threads?: number;
-  /** How long a task is kept after its end, from "1s" to "3650d". The folder remembers it. Default: "7d". */
+  /**
+   * How long a task is kept after its end, from "1s" to "3650d". The folder remembers it. Default:
+   * "7d".
+   */
   readonly retention?: string;
   /** How long an idempotency key is kept. The folder remembers it. Default: "24h". */
   readonly keyTtl?: string;
@@ -53,10 +64,15 @@ export class Triad implements AsyncDisposable {
   async submit(request: SubmitRequest, options?: SubmitOptions): Promise<Task> {
     const cause = this.#failure();
     if (cause === undefined) return this.client.submit(request, options);
-    throw cause instanceof TriadError ? cause : new TriadError("TRIAD_STORE_FAILED", cause.message, undefined, { cause });
+    throw cause instanceof TriadError
+      ? cause
+      : new TriadError("TRIAD_STORE_FAILED", cause.message, undefined, { cause });
   }
 
-  /** Loads the team file again. @throws TriadError if it can't be loaded; then no agent runs until a later `reload` succeeds */
+  /**
+   * Loads the team file again.
+   * @throws TriadError if it can't be loaded; then no agent runs until a later `reload` succeeds
+   */
   reload(): Promise<void> {
     return this.#running.reload();
   }
@@ -80,22 +96,33 @@ export class Triad implements AsyncDisposable {
  * console.log((await task.result()).output);
  * await triad.close();
  * ```
- * @throws TriadError TRIAD_CLUSTER_RUNNING if the folder is in use, TRIAD_TEAM_NOT_FOUND, TRIAD_TEAM_INVALID, TRIAD_NOT_AVAILABLE on an old Node
+ * @throws TriadError TRIAD_CLUSTER_RUNNING if the folder is in use, TRIAD_TEAM_NOT_FOUND,
+ *   TRIAD_TEAM_INVALID, TRIAD_NOT_AVAILABLE on an old Node
  */
 export async function startTriad(options: StartOptions): Promise<Triad> {
   refuseSurroundings();
   const { team, folder, port, origins, threads, log } = checked(options);
-  const kept = { retentionMs: ageOf("retention", options.retention), keyTtlMs: ageOf("keyTtl", options.keyTtl) };
-  const [{ ClusterFiles }, { startOneProcess }, { TriadClient: Client }, { pino }] = await Promise.all([
-    import("./cluster/cluster-files.ts"),
-    import("./cluster/one-process.ts"),
-    import("@triad/client"),
-    import("pino"),
-  ]);
+  const kept = {
+    retentionMs: ageOf("retention", options.retention),
+    keyTtlMs: ageOf("keyTtl", options.keyTtl),
+  };
+  const [{ ClusterFiles }, { startOneProcess }, { TriadClient: Client }, { pino }] =
+    await Promise.all([
+      import("./cluster/cluster-files.ts"),
+      import("./cluster/one-process.ts"),
+      import("@triad/client"),
+      import("pino"),
+    ]);
   let failure: Error | undefined;
   let started: OneProcess | undefined;
   const running = await startOneProcess({
-    ...{ files: new ClusterFiles(folder), team, port, threads, trustedOrigins: origins, token: undefined, host: "127.0.0.1" },
+    files: new ClusterFiles(folder),
+    team,
+    port,
+    threads,
+    trustedOrigins: origins,
+    token: undefined,
+    host: "127.0.0.1",
     ...kept,
     log: pino({ level: log }, pino.destination({ dest: 2, sync: true })),
     onFatal: (error) => {
@@ -112,7 +139,10 @@ export async function startTriad(options: StartOptions): Promise<Triad> {
   }
 }
 
-/** The client also works on an older Node and in a bundle, so these only matter once a team is started. */
+/**
+ * The client also works on an older Node and in a bundle, so these only matter once a team is
+ * started.
+ */
 function refuseSurroundings(): void {
   const isBundled = (import.meta.dirname as string | undefined) === undefined;
   if (isBundled)
@@ -121,21 +151,33 @@ function refuseSurroundings(): void {
       'startTriad can\'t run inside a bundle, because it starts threads from its own files. Keep the package `triad` out of it. In next.config: serverExternalPackages: ["triad"]',
     );
   if ("registerHooks" in nodeModule) return;
-  const way = "Run this program on a newer Node, or run the team with `npx triad dev`, which brings its own, and use TriadClient here.";
-  throw new TriadError("TRIAD_NOT_AVAILABLE", `startTriad needs Node 22.18 or newer, and this is Node ${process.versions.node}. ${way}`);
+  const way =
+    "Run this program on a newer Node, or run the team with `npx triad dev`, which brings its own, and use TriadClient here.";
+  throw new TriadError(
+    "TRIAD_NOT_AVAILABLE",
+    `startTriad needs Node 22.18 or newer, and this is Node ${process.versions.node}. ${way}`,
+  );
 }
 
-type Checked = Required<Omit<StartOptions, "retention" | "keyTtl">> & { readonly team: string; readonly folder: string };
+type Checked = Required<Omit<StartOptions, "retention" | "keyTtl">> & {
+  readonly team: string;
+  readonly folder: string;
+};
 
 function checked(options: StartOptions): Checked {
   const { port = 0, origins = [], threads = 1, log = "silent" } = options;
   const team = pathOf("team", options.team);
   const folder = pathOf("folder", options.folder);
-  if (!existsSync(team)) throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${team}`);
-  if (!Number.isInteger(port) || port < 0 || port > 65_535) throw refused("port", "a whole number up to 65535", port);
-  const parsed = Array.isArray(origins) && origins.length === 0 ? { ok: true } : parseOrigins(String(origins));
-  if (!parsed.ok) throw refused("origins", "a list of origins such as https://shop.example.com", origins);
-  if (!Number.isInteger(threads) || threads < 1 || threads > 256) throw refused("threads", "a whole number from 1 to 256", threads);
+  if (!existsSync(team))
+    throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${team}`);
+  if (!Number.isInteger(port) || port < 0 || port > 65_535)
+    throw refused("port", "a whole number up to 65535", port);
+  const parsed =
+    Array.isArray(origins) && origins.length === 0 ? { ok: true } : parseOrigins(String(origins));
+  if (!parsed.ok)
+    throw refused("origins", "a list of origins such as https://shop.example.com", origins);
+  if (!Number.isInteger(threads) || threads < 1 || threads > 256)
+    throw refused("threads", "a whole number from 1 to 256", threads);
   if (!LOG_LEVELS.includes(log)) throw refused("log", `one of ${LOG_LEVELS.join(", ")}`, log);
   return { team, folder, port, origins, threads, log };
 }
@@ -148,7 +190,10 @@ function ageOf(name: string, given: unknown): number | undefined {
 }
 
 function pathOf(name: string, given: unknown): string {
-  if (given instanceof URL || (typeof given === "string" && /^[a-z][a-z0-9+.-]+:\/\//i.test(given))) {
+  if (
+    given instanceof URL ||
+    (typeof given === "string" && /^[a-z][a-z0-9+.-]+:\/\//i.test(given))
+  ) {
     if (new URL(given).protocol === "file:") return fileURLToPath(given);
   } else if (typeof given === "string" && given !== "") return resolve(given);
   throw refused(name, "a path or a file: URL", given);
@@ -156,6 +201,8 @@ function pathOf(name: string, given: unknown): string {
 
 function refused(name: string, wanted: string, given: unknown): TriadError {
   const shown =
-    given === undefined ? "it is missing" : `not ${given instanceof URL ? given.href : (JSON.stringify(given) ?? typeof given)}`;
+    given === undefined
+      ? "it is missing"
+      : `not ${given instanceof URL ? given.href : (JSON.stringify(given) ?? typeof given)}`;
   return new TriadError("TRIAD_BAD_REQUEST", `startTriad: \`${name}\` must be ${wanted}; ${shown}`);
 }

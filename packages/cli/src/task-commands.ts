@@ -1,4 +1,7 @@
-/** Defines the commands that show tasks and conversations, and those with which a person changes a task. */
+/**
+ * Defines the commands that show tasks and conversations, and those with which a person changes a
+ * task.
+ */
 import { ALL_WHEN_BUSY, LABELS } from "@triad/protocol/words";
 import { type Command, Option } from "commander";
 import { collect } from "./values.ts";
@@ -11,7 +14,10 @@ type ClientFlags = (command: Command) => Command;
 export function withLabels(command: Command, use: "note" | "find"): Command {
   for (const [name, about] of Object.entries<string>(LABELS)) {
     const noted = `${about.charAt(0).toLowerCase()}${about.slice(1, -1)}`;
-    command.option(`--${name} <text>`, use === "note" ? `${noted}; stored with the task` : `only tasks with this ${name}: ${noted}`);
+    command.option(
+      `--${name} <text>`,
+      use === "note" ? `${noted}; stored with the task` : `only tasks with this ${name}: ${noted}`,
+    );
   }
   return command;
 }
@@ -24,69 +30,135 @@ function withFilters(command: Command): Command {
       collect,
     )
     .option("--agent <name>", "only tasks whose first or last step this agent had")
-    .option("--find <text>", "only tasks that contain this text in an id, the input, the answer, a fact or the error")
-    .option("--since <time>", "only tasks that were opened within this time, such as 30m, 12h or 2d");
+    .option(
+      "--find <text>",
+      "only tasks that contain this text in an id, the input, the answer, a fact or the error",
+    )
+    .option(
+      "--since <time>",
+      "only tasks that were opened within this time, such as 30m, 12h or 2d",
+    );
 }
 
 export function addTaskCommands(program: Command, client: ClientFlags, done: Done): void {
-  const tasks = program.command("tasks").description("list and show tasks, answer their questions, cancel and retry them");
-  withFilters(client(tasks.command("list").description("list open tasks, then the latest ended ones, with their open questions")))
+  const tasks = program
+    .command("tasks")
+    .description("list and show tasks, answer their questions, cancel and retry them");
+  withFilters(
+    client(
+      tasks
+        .command("list")
+        .description("list open tasks, then the latest ended ones, with their open questions"),
+    ),
+  )
     .option("--refused", "only tasks in which a guardrail refused the message or the answer")
-    .option("--score <name>", "only tasks with this score (default with --below or --above: quality, the latest rating)")
+    .option(
+      "--score <name>",
+      "only tasks with this score (default with --below or --above: quality, the latest rating)",
+    )
     .option("--below <value>", "only tasks whose score is below this, from 0 to 1")
     .option("--above <value>", "only tasks whose score is above this")
     .option("--variant <name>", "only tasks in which an agent had this variant")
     .option("--limit <n>", "maximum number of rows (default: 20)")
-    .action(async (options) => done(await (await import("./commands/tasks-list.ts")).runTasksList(options)));
-  client(tasks.command("show").description("show a task: what its steps did, and what it waits for").argument("<id>", "task id")).action(
-    async (id: string, options) => done(await (await import("./commands/tasks-show.ts")).runTasksShow(id, options)),
+    .action(async (options) =>
+      done(await (await import("./commands/tasks-list.ts")).runTasksList(options)),
+    );
+  client(
+    tasks
+      .command("show")
+      .description("show a task: what its steps did, and what it waits for")
+      .argument("<id>", "task id"),
+  ).action(async (id: string, options) =>
+    done(await (await import("./commands/tasks-show.ts")).runTasksShow(id, options)),
   );
   addChanges(tasks, client, done);
   const conversations = program.command("conversations").description("list and show conversations");
   withLabels(
-    client(conversations.command("list").description("list conversations: those with open tasks first, then by their latest task")),
+    client(
+      conversations
+        .command("list")
+        .description("list conversations: those with open tasks first, then by their latest task"),
+    ),
     "find",
   )
     .option("--agent <name>", "only with tasks whose first or last step this agent had")
-    .option("--find <text>", "only with this text in an id, an input, an answer, a fact or an error")
-    .option("--since <time>", "only with tasks that were opened within this time, such as 30m, 12h or 2d")
+    .option(
+      "--find <text>",
+      "only with this text in an id, an input, an answer, a fact or an error",
+    )
+    .option(
+      "--since <time>",
+      "only with tasks that were opened within this time, such as 30m, 12h or 2d",
+    )
     .option("--limit <n>", "maximum number of rows (default: 20)")
-    .action(async (options) => done(await (await import("./commands/tasks-list.ts")).runConversationsList(options)));
-  client(conversations.command("show").description("show a conversation's transcript and facts").argument("<id>", "conversation id"))
+    .action(async (options) =>
+      done(await (await import("./commands/tasks-list.ts")).runConversationsList(options)),
+    );
+  client(
+    conversations
+      .command("show")
+      .description("show a conversation's transcript and facts")
+      .argument("<id>", "conversation id"),
+  )
     .option("--last <n>", "show only this many events, the latest ones")
     .option("--verify", "check the hash chain; exit with code 1 if it is broken")
     .action(async (id: string, options) =>
-      done(await (await import("./commands/conversations-show.ts")).runConversationsShow(id, options)),
+      done(
+        await (await import("./commands/conversations-show.ts")).runConversationsShow(id, options),
+      ),
     );
 }
 
 export function addScheduleCommands(program: Command, client: ClientFlags, done: Done): void {
-  const schedule = program.command("schedule").description("open a task repeatedly, at the times of a cron pattern");
+  const schedule = program
+    .command("schedule")
+    .description("open a task repeatedly, at the times of a cron pattern");
   const add = client(
     schedule
       .command("add")
       .description("open a task at every time that matches the pattern")
-      .argument("<cron>", 'minute, hour, day of the month, month, day of the week, such as "0 8 * * 1-5"')
+      .argument(
+        "<cron>",
+        'minute, hour, day of the month, month, day of the week, such as "0 8 * * 1-5"',
+      )
       .argument("<text>", "the input of each task"),
   );
   withLabels(add, "note")
     .option("--zone <name>", "time zone of the pattern, such as Europe/Berlin (default: UTC)")
-    .option("--id <id>", "the schedule's name, which its task ids contain (default: a generated one)")
-    .option("--conversation <id>", "open all its tasks in this conversation (default: a new one for each task)")
+    .option(
+      "--id <id>",
+      "the schedule's name, which its task ids contain (default: a generated one)",
+    )
+    .option(
+      "--conversation <id>",
+      "open all its tasks in this conversation (default: a new one for each task)",
+    )
     .option("--require <skill=weight>", "a skill that the agent needs; may be repeated", collect)
     .option("--to <agent>", "the agent of the first step (default: the router chooses)")
     .addOption(
-      new Option("--when-busy <how>", "what to do if the conversation has an unfinished task (default: queue)").choices(ALL_WHEN_BUSY),
+      new Option(
+        "--when-busy <how>",
+        "what to do if the conversation has an unfinished task (default: queue)",
+      ).choices(ALL_WHEN_BUSY),
     )
     .option("--replace", "take the place of the schedule with this id")
     .action(async (cron: string, text: string, options) =>
       done(await (await import("./commands/schedule.ts")).runScheduleAdd(cron, text, options)),
     );
-  client(schedule.command("list").description("list the schedules with their next time and the times they missed")).action(
-    async (options) => done(await (await import("./commands/schedule.ts")).runScheduleList(options)),
+  client(
+    schedule
+      .command("list")
+      .description("list the schedules with their next time and the times they missed"),
+  ).action(async (options) =>
+    done(await (await import("./commands/schedule.ts")).runScheduleList(options)),
   );
-  client(schedule.command("remove").description("remove a schedule; tasks that it opened continue").argument("<id>", "schedule id")).action(
-    async (id: string, options) => done(await (await import("./commands/schedule.ts")).runScheduleRemove(id, options)),
+  client(
+    schedule
+      .command("remove")
+      .description("remove a schedule; tasks that it opened continue")
+      .argument("<id>", "schedule id"),
+  ).action(async (id: string, options) =>
+    done(await (await import("./commands/schedule.ts")).runScheduleRemove(id, options)),
   );
 }
 
@@ -96,23 +168,41 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
       .command("answer")
       .description("answer the question that a task waits for; its step then continues")
       .argument("<id>", "task id")
-      .argument("<answer>", "the answer; converted to the type that the question asks for, such as a number"),
+      .argument(
+        "<answer>",
+        "the answer; converted to the type that the question asks for, such as a number",
+      ),
   )
     .option("--by <name>", "who answers; stored with the answer (default: your user name)")
-    .option("--reason <text>", "with the answer no to the approval of a tool: why. The model gets it")
-    .option("--effect <n>", "the number of the question, if the task waits for several; `tasks show` lists them")
+    .option(
+      "--reason <text>",
+      "with the answer no to the approval of a tool: why. The model gets it",
+    )
+    .option(
+      "--effect <n>",
+      "the number of the question, if the task waits for several; `tasks show` lists them",
+    )
     .option("--member <m>", "the number of the ensemble's member, if several ask")
     .action(async (id: string, answer: string, options) =>
       done(await (await import("./commands/tasks-change.ts")).runTasksAnswer(id, answer, options)),
     );
   for (const [change, description] of [
     ["cancel", "cancel tasks that have not ended"],
-    ["retry", "continue failed tasks from the step that failed; its completed effects are not repeated"],
+    [
+      "retry",
+      "continue failed tasks from the step that failed; its completed effects are not repeated",
+    ],
   ] as const) {
-    const command = client(tasks.command(change).description(description).argument("[ids...]", "task ids"));
-    withFilters(command.option("--all", "instead of ids: all tasks that match the filters, which `tasks list` has too")).action(
-      async (ids: readonly string[], options) =>
-        done(await (await import("./commands/tasks-change.ts")).runTasksChange(change, ids, options)),
+    const command = client(
+      tasks.command(change).description(description).argument("[ids...]", "task ids"),
+    );
+    withFilters(
+      command.option(
+        "--all",
+        "instead of ids: all tasks that match the filters, which `tasks list` has too",
+      ),
+    ).action(async (ids: readonly string[], options) =>
+      done(await (await import("./commands/tasks-change.ts")).runTasksChange(change, ids, options)),
     );
   }
   client(

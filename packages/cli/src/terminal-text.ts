@@ -3,14 +3,15 @@
 /** Combining marks and format characters take no column of their own. */
 const NO_COLUMN = /^[\p{Mn}\p{Me}\p{Cf}]$/u;
 /**
- * These take two columns each: East Asian scripts, their punctuation and full-width forms, and emoji. An approximation, because Unicode's own table is not
- * available here.
+ * These take two columns each: East Asian scripts, their punctuation and full-width forms, and
+ * emoji. An approximation, because Unicode's own table is not available here.
  */
 const TWO_COLUMNS =
   /^[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Bopomofo}\p{Emoji_Presentation}\u3000-\u303e\uff01-\uff60\uffe0-\uffe6]$/u;
 
 function columnsOf(character: string): number {
-  if (character.length === 1 && character >= " " && character <= "~") return 1; // fast path for most text
+  // Fast path for most text.
+  if (character.length === 1 && character >= " " && character <= "~") return 1;
   return NO_COLUMN.test(character) ? 0 : TWO_COLUMNS.test(character) ? 2 : 1;
 }
 
@@ -33,7 +34,10 @@ export function cut(text: string, columns: number): string {
   return text;
 }
 
-/** Puts a text on one line and removes control characters, so that users' text can't control the terminal. */
+/**
+ * Puts a text on one line and removes control characters, so that users' text can't control the
+ * terminal.
+ */
 export function plain(text: string): string {
   return text.replaceAll(/[\s\p{Cc}\p{Cf}\p{Zl}\p{Zp}]+/gu, " ").trim();
 }

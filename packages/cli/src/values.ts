@@ -1,30 +1,38 @@
 /**
- * Parses words of the command line strictly: `30s` is a duration, `3x` is an error. Pure. Each parser returns either the value or a problem, so that a caller
- * can report all problems at once.
+ * Parses words of the command line strictly: `30s` is a duration, `3x` is an error. Pure. Each
+ * parser returns either the value or a problem, so that a caller can report all problems at once.
  */
 import { shownAddress, withoutLogins } from "@triad/protocol/words";
 
-export type Parsed<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly problem: string };
+export type Parsed<T> =
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly problem: string };
 
 const good = <T>(value: T): Parsed<T> => ({ ok: true, value });
 const bad = (problem: string): Parsed<never> => ({ ok: false, problem });
 
 export function parseWhole(word: string, min: number, max: number): Parsed<number> {
   const value = /^\d{1,15}$/.test(word) ? Number(word) : Number.NaN;
-  return value >= min && value <= max ? good(value) : bad(`must be a whole number from ${min} to ${max}, not "${word}"`);
+  return value >= min && value <= max
+    ? good(value)
+    : bad(`must be a whole number from ${min} to ${max}, not "${word}"`);
 }
 
 /** A threshold that must be exceeded: at least 0 and below 1. */
 export function parseShare(word: string): Parsed<number> {
   const value = /^\d(?:\.\d{1,9})?$/.test(word) ? Number(word) : Number.NaN;
-  return value >= 0 && value < 1 ? good(value) : bad(`must be at least 0 and below 1, such as 0.5, not "${word}"`);
+  return value >= 0 && value < 1
+    ? good(value)
+    : bad(`must be at least 0 and below 1, such as 0.5, not "${word}"`);
 }
 
 /** A part of the tasks, as `10%` or `0.1`: above 0 and at most 1. */
 export function parsePart(word: string): Parsed<number> {
   const match = /^(\d{1,3}(?:\.\d{1,6})?)(%?)$/.exec(word);
   const value = match === null ? Number.NaN : Number(match[1]) / (match[2] === "%" ? 100 : 1);
-  return value > 0 && value <= 1 ? good(value) : bad(`must be a share of the tasks, such as 10% or 0.1, not "${word}"`);
+  return value > 0 && value <= 1
+    ? good(value)
+    : bad(`must be a share of the tasks, such as 10% or 0.1, not "${word}"`);
 }
 
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
@@ -32,13 +40,18 @@ const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, 
 const DURATION_MS_MAX = 30 * 24 * 3_600_000;
 
 /**
- * `500ms`, `30s`, `1.5m`, `2h`. Twelve digits are enough for every duration up to the limit in milliseconds. A number without a unit is
- * refused, because it is ambiguous.
+ * `500ms`, `30s`, `1.5m`, `2h`. Twelve digits are enough for every duration up to the limit in
+ * milliseconds. A number without a unit is refused, because it is ambiguous.
  */
 export function parseDurationMs(word: string): Parsed<number> {
   const match = /^(\d{1,12}(?:\.\d{1,6})?)(ms|s|m|h)$/.exec(word);
-  const value = match === null ? Number.NaN : Math.round(Number(match[1]) * (UNIT_MS[match[2] ?? ""] ?? Number.NaN));
-  return value >= 1 && value <= DURATION_MS_MAX ? good(value) : bad(`must be a duration such as 500ms, 30s, 5m or 1h, not "${word}"`);
+  const value =
+    match === null
+      ? Number.NaN
+      : Math.round(Number(match[1]) * (UNIT_MS[match[2] ?? ""] ?? Number.NaN));
+  return value >= 1 && value <= DURATION_MS_MAX
+    ? good(value)
+    : bad(`must be a duration such as 500ms, 30s, 5m or 1h, not "${word}"`);
 }
 
 const DAY_MS = 24 * 3_600_000;
@@ -51,7 +64,10 @@ const AGE_MS_MAX = 3_650 * DAY_MS;
 export function parseAgeMs(word: string): Parsed<number> {
   const match = /^(\d{1,12}(?:\.\d{1,6})?)(ms|s|m|h|d)$/.exec(word);
   const units: Readonly<Record<string, number>> = { ...UNIT_MS, d: DAY_MS };
-  const value = match === null ? Number.NaN : Math.round(Number(match[1]) * (units[match[2] ?? ""] ?? Number.NaN));
+  const value =
+    match === null
+      ? Number.NaN
+      : Math.round(Number(match[1]) * (units[match[2] ?? ""] ?? Number.NaN));
   return value >= AGE_MS_MIN && value <= AGE_MS_MAX
     ? good(value)
     : bad(`must be a duration from 1s to 3650d, such as 30s, 10m, 24h or 7d, not "${word}"`);
@@ -73,15 +89,21 @@ const PATH_BYTES_MAX = 4_095;
 export function parsePath(word: string): Parsed<string> {
   if (word === "") return bad("must not be empty");
   if (word.includes("\0")) return bad("must not contain a null byte");
-  return Buffer.byteLength(word) > PATH_BYTES_MAX ? bad(`must be a path of at most ${PATH_BYTES_MAX} bytes`) : good(word);
+  return Buffer.byteLength(word) > PATH_BYTES_MAX
+    ? bad(`must be a path of at most ${PATH_BYTES_MAX} bytes`)
+    : good(word);
 }
 
 /** A bearer token that fits into an HTTP header. */
 export function parseToken(word: string): Parsed<string> {
-  return /^[\x21-\x7e]{1,1024}$/.test(word) ? good(word) : bad("must be 1 to 1024 visible ASCII characters without spaces"); // not repeated: it is a secret
+  return /^[\x21-\x7e]{1,1024}$/.test(word)
+    ? good(word)
+    : bad("must be 1 to 1024 visible ASCII characters without spaces"); // not repeated: it is a secret
 }
 
-/** Drops a user and a password. Coordinators take only keys, and their addresses stand in messages. */
+/**
+ * Drops a user and a password. Coordinators take only keys, and their addresses stand in messages.
+ */
 export function parseHttpUrl(word: string): Parsed<string> {
   const protocol = URL.canParse(word) ? new URL(word).protocol : "";
   return protocol === "http:" || protocol === "https:"
@@ -92,23 +114,39 @@ export function parseHttpUrl(word: string): Parsed<string> {
 export function parseNatsUrl(word: string): Parsed<string> {
   const fit = word.split(",").every((part) => {
     const url = URL.canParse(part.trim()) ? new URL(part.trim()) : undefined;
-    return url !== undefined && (url.protocol === "nats:" || url.protocol === "tls:") && url.hostname !== "";
+    return (
+      url !== undefined &&
+      (url.protocol === "nats:" || url.protocol === "tls:") &&
+      url.hostname !== ""
+    );
   });
-  return fit ? good(word) : bad("must be a nats:// address such as nats://127.0.0.1:4222, or several separated by commas"); // not repeated: it may hold a password
+  return fit
+    ? good(word)
+    : bad(
+        "must be a nats:// address such as nats://127.0.0.1:4222, or several separated by commas",
+      ); // not repeated: it may hold a password
 }
 
 /** Every request is compared with the whole list, and a longer one is probably a mistake. */
 const ORIGINS_MAX = 16;
 
-/** Origins as browsers write them, without a path and separated by commas: `https://triad.example.com`. */
+/**
+ * Origins as browsers write them, without a path and separated by commas:
+ * `https://triad.example.com`.
+ */
 export function parseOrigins(word: string): Parsed<readonly string[]> {
   const origins = word.split(",").map((part) => part.trim());
   const fit =
     origins.length <= ORIGINS_MAX &&
-    origins.every((one) => URL.canParse(one) && /^https?:$/.test(new URL(one).protocol) && new URL(one).origin === one);
+    origins.every(
+      (one) =>
+        URL.canParse(one) && /^https?:$/.test(new URL(one).protocol) && new URL(one).origin === one,
+    );
   return fit
     ? good(origins)
-    : bad(`must be at most ${ORIGINS_MAX} origins such as https://triad.example.com, separated by commas, not "${word}"`);
+    : bad(
+        `must be at most ${ORIGINS_MAX} origins such as https://triad.example.com, separated by commas, not "${word}"`,
+      );
 }
 
 /** pino's log levels. */
@@ -117,8 +155,13 @@ export type LogLevel = (typeof LOG_LEVELS)[number];
 
 export function parseLogLevel(word: string): Parsed<LogLevel> {
   const level = LOG_LEVELS.find((one) => one === word);
-  return level === undefined ? bad(`must be one of ${LOG_LEVELS.join(", ")}, not "${word}"`) : good(level);
+  return level === undefined
+    ? bad(`must be one of ${LOG_LEVELS.join(", ")}, not "${word}"`)
+    : good(level);
 }
 
 /** Collects the values of an option that may be repeated. */
-export const collect = (word: string, before: readonly string[] | undefined): readonly string[] => [...(before ?? []), word];
+export const collect = (word: string, before: readonly string[] | undefined): readonly string[] => [
+  ...(before ?? []),
+  word,
+];

@@ -1,4 +1,7 @@
-/** A simulated model, so that the shop runs without a key. It follows the fixed rules of `decide`, and does not read instructions. */
+/**
+ * A simulated model, so that the shop runs without a key. It follows the fixed rules of `decide`,
+ * and does not read instructions.
+ */
 import { simulateReadableStream } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 
@@ -9,14 +12,20 @@ type Answer = { readonly text: string } | { readonly tool: string; readonly inpu
 /** What the customer wrote. Triad's notes are left out. */
 function wordsOf(message: Message): string {
   const parts = message.role === "user" ? message.content : [];
-  return parts.map((part) => (part.type === "text" ? part.text.replace(/<triad>.*?<\/triad>/gs, "").trim() : "")).join("");
+  return parts
+    .map((part) =>
+      part.type === "text" ? part.text.replace(/<triad>.*?<\/triad>/gs, "").trim() : "",
+    )
+    .join("");
 }
 
 /** The result of the tool that has just run, if one has. */
 function resultOf(message: Message | undefined): string | undefined {
   const part = message?.role === "tool" ? message.content.at(-1) : undefined;
   if (part?.type !== "tool-result" || part.toolName.startsWith("transfer_to_")) return undefined;
-  return "value" in part.output && typeof part.output.value === "string" ? part.output.value : JSON.stringify(part.output);
+  return "value" in part.output && typeof part.output.value === "string"
+    ? part.output.value
+    : JSON.stringify(part.output);
 }
 
 function decide({ prompt, tools = [] }: Request): Answer {
@@ -25,9 +34,15 @@ function decide({ prompt, tools = [] }: Request): Answer {
   const order = Number(said.at(-1)?.match(/\d+/)?.[0]);
   const wantsRefund = /refund|money|pay.* back/i.test(said.at(-1) ?? "");
   const result = resultOf(prompt.at(-1));
-  if (Number.isNaN(order)) return { text: 'I am a simulated model. Write "Where is order 8?" or "I want a refund for order 7."' };
+  if (Number.isNaN(order))
+    return {
+      text: 'I am a simulated model. Write "Where is order 8?" or "I want a refund for order 7."',
+    };
   if (has("refund")) {
-    if (result !== undefined) return { text: result.includes("paid back") ? result : "I am sorry, we can't refund this order." };
+    if (result !== undefined)
+      return {
+        text: result.includes("paid back") ? result : "I am sorry, we can't refund this order.",
+      };
     return wantsRefund ? { tool: "refund", input: { order } } : { tool: "transfer_to_orders" };
   }
   if (result === undefined) return { tool: "findOrder", input: { order } };
@@ -58,7 +73,9 @@ export function simulatedModel(wordMs = 0): MockLanguageModelV4 {
             ]
           : [
               { type: "text-start", id: "text" } as const,
-              ...answer.text.split(/(?= )/).map((delta) => ({ type: "text-delta", id: "text", delta }) as const),
+              ...answer.text
+                .split(/(?= )/)
+                .map((delta) => ({ type: "text-delta", id: "text", delta }) as const),
               { type: "text-end", id: "text" } as const,
             ];
       const finish = {
@@ -66,7 +83,9 @@ export function simulatedModel(wordMs = 0): MockLanguageModelV4 {
         finishReason: { unified: "tool" in answer ? "tool-calls" : "stop", raw: undefined },
         usage,
       } as const;
-      return { stream: simulateReadableStream({ chunks: [...parts, finish], chunkDelayInMs: wordMs }) };
+      return {
+        stream: simulateReadableStream({ chunks: [...parts, finish], chunkDelayInMs: wordMs }),
+      };
     },
   });
 }

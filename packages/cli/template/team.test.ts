@@ -1,11 +1,18 @@
-/** Tests whole conversations. The model's answers are scripted, so the tests need no key and no server. */
+/**
+ * Tests whole conversations. The model's answers are scripted, so the tests need no key and no
+ * server.
+ */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testConversation } from "triad/testing";
 import team from "./team.ts";
 
 const call = (name: string, input = {}) => ({ calls: [{ name, input }] });
-const untilApproval = [call("findOrder", { order: 7 }), call("transfer_to_refunds"), call("refund", { order: 7 })];
+const untilApproval = [
+  call("findOrder", { order: 7 }),
+  call("transfer_to_refunds"),
+  call("refund", { order: 7 }),
+];
 
 test("a refund is paid after a person has approved it", async () => {
   const chat = testConversation(team, { model: [...untilApproval, "You have your money back."] });

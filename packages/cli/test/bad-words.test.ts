@@ -1,6 +1,7 @@
 /**
- * Tests every flag, environment variable and field of triad.config.ts with invalid values: exit code 2, one line with a stable error code, nothing started and
- * no files left behind. The flags are read from the program itself, so a new flag fails this test until it is listed here.
+ * Tests every flag, environment variable and field of triad.config.ts with invalid values: exit
+ * code 2, one line with a stable error code, nothing started and no files left behind. The flags
+ * are read from the program itself, so a new flag fails this test until it is listed here.
  */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -34,14 +35,53 @@ const NUMBERS = [
   "null",
   "[object Object]",
 ];
-const TIMES = ["", "-1s", "30", "1e3s", "NaNs", "30 s", "5min", "1ns", "∞", "9".repeat(400), "s", "1s1s", "99999999h"];
-const ADDRESSES = ["", "ftp://h", "h", "http://", "http:// h", "//h", "javascript:alert(1)", "http://[::1", "http://h:99999", "\u202e"];
-const HOSTS = ["", " ", "a b", "http://h", "a/b", "-a", "a\nb", "ü.example", "[::1]", "a".repeat(300)];
+const TIMES = [
+  "",
+  "-1s",
+  "30",
+  "1e3s",
+  "NaNs",
+  "30 s",
+  "5min",
+  "1ns",
+  "∞",
+  "9".repeat(400),
+  "s",
+  "1s1s",
+  "99999999h",
+];
+const ADDRESSES = [
+  "",
+  "ftp://h",
+  "h",
+  "http://",
+  "http:// h",
+  "//h",
+  "javascript:alert(1)",
+  "http://[::1",
+  "http://h:99999",
+  "\u202e",
+];
+const HOSTS = [
+  "",
+  " ",
+  "a b",
+  "http://h",
+  "a/b",
+  "-a",
+  "a\nb",
+  "ü.example",
+  "[::1]",
+  "a".repeat(300),
+];
 const PATHS = ["", "x".repeat(5_000)];
 const NAMES = ["", "a b", "a/b", "..", "ü", "x".repeat(65), "a.b", "*", ">"];
 const ENUMS = ["", "x", "Single", " single", "__proto__", "constructor"];
 
-/** Invalid values by flag. `any`: every value is accepted, and the cluster judges it. `off`: the flag is not available in this version. */
+/**
+ * Invalid values by flag. `any`: every value is accepted, and the cluster judges it. `off`: the
+ * flag is not available in this version.
+ */
 const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--active-tasks": NUMBERS,
   "--agent": "any",
@@ -97,7 +137,9 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--retention": TIMES,
   "--queue-wait": TIMES,
   "--score": "any",
-  ...Object.fromEntries(["--above", "--below"].map((flag) => [flag, ["", " ", "-0.1", "1.5", "NaN", "half"]])),
+  ...Object.fromEntries(
+    ["--above", "--below"].map((flag) => [flag, ["", " ", "-0.1", "1.5", "NaN", "half"]]),
+  ),
   "--variant": "any",
   "--share": ["", "0", "0%", "101%", "1.5", "-1%", "ten", "1e-1", "NaN", "10 %"],
   "--show": NUMBERS,
@@ -132,7 +174,16 @@ const BESIDE: Readonly<Record<string, readonly string[]>> = {
   "--quorum": ["--strategy", "ensemble"],
 };
 /** The flag is checked only in these commands; in others, the same name is not checked. */
-const NATS_COMES_LATER = new Set(["status", "submit", "run", "tasks", "conversations", "agents", "explain", "top"]);
+const NATS_COMES_LATER = new Set([
+  "status",
+  "submit",
+  "run",
+  "tasks",
+  "conversations",
+  "agents",
+  "explain",
+  "top",
+]);
 
 let folder = "";
 let home = "";
@@ -167,11 +218,15 @@ function around({ path, command }: Leaf, flag: string): string[] {
   const given = command.registeredArguments
     .filter((argument) => argument.required)
     .map((argument) => (argument.name() === "n" ? "1" : "x"));
-  const needed = command.options.filter((option) => option.mandatory && option.long !== flag).flatMap((option) => [option.long ?? "", "x"]);
+  const needed = command.options
+    .filter((option) => option.mandatory && option.long !== flag)
+    .flatMap((option) => [option.long ?? "", "x"]);
   return [...path, ...given, ...needed, ...(BESIDE[flag] ?? [])];
 }
 
-async function run(args: readonly string[]): Promise<{ readonly code: number; readonly out: string; readonly err: string }> {
+async function run(
+  args: readonly string[],
+): Promise<{ readonly code: number; readonly out: string; readonly err: string }> {
   let [out, err] = ["", ""];
   const stdout = vi.spyOn(process.stdout, "write").mockImplementation((text) => {
     out += String(text);
@@ -191,7 +246,9 @@ async function run(args: readonly string[]): Promise<{ readonly code: number; re
 
 async function expectRefusal(args: readonly string[], code: RegExp): Promise<void> {
   const { code: exit, out, err } = await run(args);
-  const shown = JSON.stringify(args.map((word) => (word.length > 60 ? `${word.slice(0, 60)}…` : word)));
+  const shown = JSON.stringify(
+    args.map((word) => (word.length > 60 ? `${word.slice(0, 60)}…` : word)),
+  );
   expect([exit, out], `${shown}: ${err}`).toEqual([2, ""]);
   expect(err, shown).toMatch(code);
   expect(err.trimEnd().split("\n").length, `${shown}: ${err}`).toBe(1);
@@ -202,7 +259,11 @@ async function expectRefusal(args: readonly string[], code: RegExp): Promise<voi
 
 describe("the flags of the command line", () => {
   it("are all listed in this test with their invalid values", () => {
-    const flags = new Set(all.flatMap(({ command }) => command.options.filter(takesValue).map((option) => option.long ?? "")));
+    const flags = new Set(
+      all.flatMap(({ command }) =>
+        command.options.filter(takesValue).map((option) => option.long ?? ""),
+      ),
+    );
     expect([...flags].filter((flag) => BAD[flag] === undefined)).toEqual([]);
     expect(Object.keys(BAD).filter((flag) => !flags.has(flag))).toEqual([]);
   });
@@ -211,19 +272,36 @@ describe("the flags of the command line", () => {
     leaf.command.options
       .filter((option) => takesValue(option) && Array.isArray(BAD[option.long ?? ""]))
       .filter((option) => option.long !== "--nats" || !NATS_COMES_LATER.has(leaf.path[0] ?? ""))
-      .map((option) => [`triad ${leaf.path.join(" ")} ${option.long}`, leaf, option.long ?? "", option.description] as const),
+      .map(
+        (option) =>
+          [
+            `triad ${leaf.path.join(" ")} ${option.long}`,
+            leaf,
+            option.long ?? "",
+            option.description,
+          ] as const,
+      ),
   );
-  it.each(judged)("refuse every invalid value and a missing value: %s", async (name, leaf, flag, help) => {
-    // Many commands share a flag. The first is tried with every value, the others with two.
-    const isFirst = judged.find((one) => one[2] === flag && one[3] === help)?.[0] === name;
-    for (const word of (BAD[flag] as readonly string[]).slice(isFirst ? 0 : -2))
-      await expectRefusal([...around(leaf, flag), flag, word], /^error TRIAD_(USAGE|CONFIG_INVALID): /);
-    await expectRefusal([...around(leaf, flag), flag], /^error TRIAD_USAGE: /);
-  });
+  it.each(judged)(
+    "refuse every invalid value and a missing value: %s",
+    async (name, leaf, flag, help) => {
+      // Many commands share a flag. The first is tried with every value, the others with two.
+      const isFirst = judged.find((one) => one[2] === flag && one[3] === help)?.[0] === name;
+      for (const word of (BAD[flag] as readonly string[]).slice(isFirst ? 0 : -2))
+        await expectRefusal(
+          [...around(leaf, flag), flag, word],
+          /^error TRIAD_(USAGE|CONFIG_INVALID): /,
+        );
+      await expectRefusal([...around(leaf, flag), flag], /^error TRIAD_USAGE: /);
+    },
+  );
 
   it("refuse a value for a switch, and unknown flags", async () => {
     for (const leaf of all.filter(
-      ({ command }) => command.name() !== "bench" && command.name() !== "experiment" && command.parent?.name() !== "scale",
+      ({ command }) =>
+        command.name() !== "bench" &&
+        command.name() !== "experiment" &&
+        command.parent?.name() !== "scale",
     )) {
       await expectRefusal([...around(leaf, ""), "--no-such-flag"], /^error TRIAD_USAGE: /);
       await expectRefusal([...around(leaf, ""), "--json=yes"], /^error TRIAD_USAGE: /);
@@ -232,16 +310,26 @@ describe("the flags of the command line", () => {
 
   it("use the last value if a flag is given twice", async () => {
     await expectRefusal(["up", "--workers", "2", "--workers", "two"], /--workers/);
-    await expectRefusal(["up", "--workers", "two", "--coordinators", "none", "--workers", "2"], /--coordinators/);
+    await expectRefusal(
+      ["up", "--workers", "two", "--coordinators", "none", "--workers", "2"],
+      /--coordinators/,
+    );
     await expectRefusal(["explain", "x", "--require", "a=1", "--require", "a=2"], /twice/);
   });
 
   it("refuse random invalid numbers of threads", async () => {
-    const odd = fc.oneof(fc.string({ unit: "grapheme", maxLength: 20 }), fc.double().map(String), fc.integer({ max: 0 }).map(String));
+    const odd = fc.oneof(
+      fc.string({ unit: "grapheme", maxLength: 20 }),
+      fc.double().map(String),
+      fc.integer({ max: 0 }).map(String),
+    );
     const bad = odd.filter((word) => !/^\d{1,15}$/.test(word) && !word.startsWith("--"));
     await fc.assert(
       fc.asyncProperty(bad, (word) =>
-        expectRefusal(["worker", "--nats", "nats://127.0.0.1:1", "--threads", word], /--threads|argument missing|too many/),
+        expectRefusal(
+          ["worker", "--nats", "nats://127.0.0.1:1", "--threads", word],
+          /--threads|argument missing|too many/,
+        ),
       ),
       { numRuns: 60 },
     );
@@ -271,13 +359,17 @@ describe("the arguments of the command line", () => {
 
 /** All settings, by their exported names. */
 const table = Object.entries(settings).flatMap(([name, value]) =>
-  typeof value === "object" && value !== null && "env" in value ? [[name, value as Setting<unknown, unknown>] as const] : [],
+  typeof value === "object" && value !== null && "env" in value
+    ? [[name, value as Setting<unknown, unknown>] as const]
+    : [],
 );
 
 describe("environment variables and fields of triad.config.ts", () => {
   /** A switch takes no value as a flag. As a variable it accepts only two, so these are invalid. */
   const wordsOf = ({ flag }: Setting<unknown, unknown>): readonly string[] =>
-    flag === settings.diskReserveBytes.flag ? NUMBERS : ((BAD[flag] as readonly string[] | undefined) ?? ["yes", "2"]);
+    flag === settings.diskReserveBytes.flag
+      ? NUMBERS
+      : ((BAD[flag] as readonly string[] | undefined) ?? ["yes", "2"]);
 
   it.each(table)("refuse every invalid value of %s", (_name, setting) => {
     for (const word of wordsOf(setting).filter((one) => one !== "")) {
@@ -291,22 +383,51 @@ describe("environment variables and fields of triad.config.ts", () => {
     }
   });
 
-  it.each(table)("refuse values in the file that are no text or valid number: %s", (_name, setting) => {
-    const cyclic: Record<string, unknown> = {};
-    cyclic["self"] = cyclic;
-    const trap = { toString: () => "2", toJSON: () => "2" };
-    for (const value of [null, true, {}, [], ["2"], cyclic, trap, Symbol("2"), () => "2", new Date(2), Number.NaN, Infinity, -1, 1.5]) {
-      if (typeof value === "boolean" && typeof setting.fallback === "boolean") continue;
-      if (typeof value === "number" && (setting.flag === "--data-dir" || setting.flag === "--team" || setting.flag === "--host")) continue;
-      expect(() => resolveSettings({ it: setting }, { flags: {}, env: {}, file: { [setting.key]: value } }), String(typeof value)).toThrow(
-        expect.objectContaining({ code: "TRIAD_CONFIG_INVALID" }),
-      );
-    }
-  });
+  it.each(table)(
+    "refuse values in the file that are no text or valid number: %s",
+    (_name, setting) => {
+      const cyclic: Record<string, unknown> = {};
+      cyclic["self"] = cyclic;
+      const trap = { toString: () => "2", toJSON: () => "2" };
+      for (const value of [
+        null,
+        true,
+        {},
+        [],
+        ["2"],
+        cyclic,
+        trap,
+        Symbol("2"),
+        () => "2",
+        new Date(2),
+        Number.NaN,
+        Infinity,
+        -1,
+        1.5,
+      ]) {
+        if (typeof value === "boolean" && typeof setting.fallback === "boolean") continue;
+        if (
+          typeof value === "number" &&
+          (setting.flag === "--data-dir" || setting.flag === "--team" || setting.flag === "--host")
+        )
+          continue;
+        expect(
+          () =>
+            resolveSettings(
+              { it: setting },
+              { flags: {}, env: {}, file: { [setting.key]: value } },
+            ),
+          String(typeof value),
+        ).toThrow(expect.objectContaining({ code: "TRIAD_CONFIG_INVALID" }));
+      }
+    },
+  );
 
   it("refuse a path with a null byte", () => {
     for (const setting of [settings.dataDir, settings.team])
-      expect(() => resolveSettings({ it: setting }, { flags: {}, env: {}, file: { [setting.key]: "a\0b" } })).toThrow(/null byte/);
+      expect(() =>
+        resolveSettings({ it: setting }, { flags: {}, env: {}, file: { [setting.key]: "a\0b" } }),
+      ).toThrow(/null byte/);
   });
 
   it.each([
@@ -320,13 +441,26 @@ describe("environment variables and fields of triad.config.ts", () => {
   ])("refuse an invalid token: %s=%j", async (name, value) => {
     vi.stubEnv(name, value);
     try {
-      await expectRefusal(["status", "--url", "http://127.0.0.1:1"], /^error TRIAD_CONFIG_INVALID: /);
+      await expectRefusal(
+        ["status", "--url", "http://127.0.0.1:1"],
+        /^error TRIAD_CONFIG_INVALID: /,
+      );
     } finally {
       vi.unstubAllEnvs();
     }
   });
 
-  const COORDINATOR = ["coordinator", "--id", "c1", "--data-dir", "x", "--cluster-file", "x", "--nats", "nats://127.0.0.1:1"];
+  const COORDINATOR = [
+    "coordinator",
+    "--id",
+    "c1",
+    "--data-dir",
+    "x",
+    "--cluster-file",
+    "x",
+    "--nats",
+    "nats://127.0.0.1:1",
+  ];
   it.each([
     ["TRIAD_HTTP_ORIGINS", ["x", "https://a/b", "https://a,", "*", "null", "ftp://a"]],
     ["TRIAD_HTTP_PORT", NUMBERS],
@@ -366,7 +500,10 @@ describe("a separate process of the command line", () => {
     writeFileSync(join(folder, "triad.config.ts"), source);
     // `status` ignores settings that only `up` reads.
     const isOfUp = source.includes("workers: {}") || source.includes("1e9");
-    const ran = await runTriad(isOfUp ? ["up", "--team", "x"] : ["status", "--url", "http://127.0.0.1:1"], { cwd: folder });
+    const ran = await runTriad(
+      isOfUp ? ["up", "--team", "x"] : ["status", "--url", "http://127.0.0.1:1"],
+      { cwd: folder },
+    );
     expect([ran.code, ran.out]).toEqual([2, ""]);
     expect(ran.err).toMatch(/^error TRIAD_CONFIG_INVALID: [^\n]*\n$/);
     expect(readdirSync(folder)).toEqual(["triad.config.ts"]);
@@ -378,9 +515,26 @@ describe("a separate process of the command line", () => {
     // Ports are checked first, and the default ones may be in use by another cluster.
     const http = ["--http", String(await freePorts(3))];
     const results = await Promise.all([
-      runTriad(["up", "--team", join(folder, "d"), "--data-dir", join(folder, "x"), ...http], { cwd: folder }),
-      runTriad(["up", "--team", join(folder, "f"), "--data-dir", join(folder, "f")], { cwd: folder }),
-      runTriad(["coordinator", "--id", "c1", "--data-dir", "d", "--cluster-file", "d", "--nats", "nats://127.0.0.1:1"], { cwd: folder }),
+      runTriad(["up", "--team", join(folder, "d"), "--data-dir", join(folder, "x"), ...http], {
+        cwd: folder,
+      }),
+      runTriad(["up", "--team", join(folder, "f"), "--data-dir", join(folder, "f")], {
+        cwd: folder,
+      }),
+      runTriad(
+        [
+          "coordinator",
+          "--id",
+          "c1",
+          "--data-dir",
+          "d",
+          "--cluster-file",
+          "d",
+          "--nats",
+          "nats://127.0.0.1:1",
+        ],
+        { cwd: folder },
+      ),
       runTriad(["down", "--data-dir", join(folder, "f")], { cwd: folder }),
       runTriad(["run", "d", "--data-dir", join(folder, "d")], { cwd: folder }),
     ]);

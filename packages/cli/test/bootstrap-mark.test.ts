@@ -22,12 +22,19 @@ it("a cluster is marked as bootstrapped when all coordinators are ready, with re
     expect(files.bootstrapped).toBe(false);
     return ++looks > 1;
   };
-  const marking = markWhenReady(files, { ready, log: (line) => lines.push(line), signal: new AbortController().signal });
+  const marking = markWhenReady(files, {
+    ready,
+    log: (line) => lines.push(line),
+    signal: new AbortController().signal,
+  });
   await eventually("it was tried, and tried again", () => looks > 3);
   expect(lines).toEqual([expect.stringContaining("retrying")]);
   rmSync(dataDir);
   files.writeIdentity(mintIdentity(["http://127.0.0.1:1"]));
   await marking;
   expect(files.bootstrapped).toBe(true);
-  expect(lines).toEqual([expect.stringContaining("retrying"), expect.stringContaining("is bootstrapped")]);
+  expect(lines).toEqual([
+    expect.stringContaining("retrying"),
+    expect.stringContaining("is bootstrapped"),
+  ]);
 });

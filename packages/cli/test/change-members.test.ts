@@ -1,4 +1,7 @@
-/** Tests the command's side of a change of members. This process plays the supervisor, and a stand-in for the client plays the leader. */
+/**
+ * Tests the command's side of a change of members. This process plays the supervisor, and a
+ * stand-in for the client plays the leader.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -16,18 +19,34 @@ async function growing() {
   const files = new ClusterFiles(mkdtempSync(join(tmpdir(), "triad members ")));
   onTestFinished(() => rmSync(files.dataDir, { recursive: true }));
   const port = await freePorts(2);
-  const both = [1, 2].map((n) => ({ id: `c${n}`, raftId: n, node: `n${n}`, http: `http://127.0.0.1:${port + n - 1}` }));
+  const both = [1, 2].map((n) => ({
+    id: `c${n}`,
+    raftId: n,
+    node: `n${n}`,
+    http: `http://127.0.0.1:${port + n - 1}`,
+  }));
   mkdirSync(dirname(files.planFile));
   writeFileSync(files.planFile, JSON.stringify({ version: 1, host: "127.0.0.1" }));
   files.writeIdentity({ cluster: "two", coordinators: both.slice(0, 1) });
-  writeState(files.stateFile, { version: 1, supervisor: identityOf(process.pid)!, stopping: false, children: [] });
+  writeState(files.stateFile, {
+    version: 1,
+    supervisor: identityOf(process.pid)!,
+    stopping: false,
+    children: [],
+  });
   const woken = new Promise((resolve) => process.once("SIGHUP", resolve));
   let looks = 0;
   const coordinators = async (): Promise<object> => {
     if (++looks > 1) await woken;
-    return { leader: "c1", coordinators: both.slice(0, looks).map((one) => ({ ...one, role: "voter" })) };
+    return {
+      leader: "c1",
+      coordinators: both.slice(0, looks).map((one) => ({ ...one, role: "voter" })),
+    };
   };
-  const added = new ManagedMembers(files, { coordinators } as TriadClient).add(undefined, () => undefined);
+  const added = new ManagedMembers(files, { coordinators } as TriadClient).add(
+    undefined,
+    () => undefined,
+  );
   await woken;
   // The command has seen the new voter by then.
   await setImmediate();

@@ -1,4 +1,7 @@
-/** Tests what `up` reports about a team before it starts. A missing model key or file must be reported then, not at the first question. */
+/**
+ * Tests what `up` reports about a team before it starts. A missing model key or file must be
+ * reported then, not at the first question.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -30,12 +33,20 @@ it("check-team warns about every agent whose model can't answer", async () => {
     const ran = await runTriad(["check-team", team], { env: { OPENAI_API_KEY: "" } });
     expect([ran.code, ran.out]).toEqual([0, ""]);
     expect(ran.err.trim().split("\n")).toEqual([
-      expect.stringMatching(/^warning: agent a0 can't answer yet: openai:any has no key; set OPENAI_API_KEY /),
+      expect.stringMatching(
+        /^warning: agent a0 can't answer yet: openai:any has no key; set OPENAI_API_KEY /,
+      ),
       `warning: agent a1 can't answer yet: local:none.gguf needs the file ${resolve(folder, "none.gguf")}, which does not exist`,
-      expect.stringMatching(/^warning: agent a2 can't answer yet: gpt is not a model name; use openai:NAME/),
+      expect.stringMatching(
+        /^warning: agent a2 can't answer yet: gpt is not a model name; use openai:NAME/,
+      ),
       // Without http://, it is not an address.
-      expect.stringMatching(/^warning: agent a5 .* is not a model name; use .*openai-compatible:http/),
-      expect.stringMatching(/^warning: agent a6 .* is not a model name; use .*openai-compatible:http/),
+      expect.stringMatching(
+        /^warning: agent a5 .* is not a model name; use .*openai-compatible:http/,
+      ),
+      expect.stringMatching(
+        /^warning: agent a6 .* is not a model name; use .*openai-compatible:http/,
+      ),
     ]);
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -53,12 +64,30 @@ it("check-team reports the place and the cause of an error in a team file, with 
     write("books.ts", "export const books = [];");
     const cases = [
       [write("comma.ts", "export default {\n  a: 1 b: 2\n};"), [`${join(folder, "comma.ts")}:2`]],
-      [write("agent.ts", 'export default { name: "alone" };'), ["must `export default defineTeam({…})`"]],
-      [write("plain.ts", 'export default { name: "x", agents: [{ name: "a" }] };'), ["must `export default defineTeam({…})`"]],
-      [write("throws.ts", '\n\nthrow new Error("no DATABASE_URL");'), ["no DATABASE_URL", `${join(folder, "throws.ts")}:3`]],
-      [write("enum.ts", 'enum Skill { Find = "find" }\nexport default Skill;'), ["enum.ts:1", "erasableSyntaxOnly"]],
-      [write("bundler.ts", 'import { books } from "./books";\nexport default books;'), [`the file is ${join(folder, "books.ts")}; `]],
-      [write("emitted.ts", 'import { books } from "./books.js";\nexport default books;'), [`the file is ${join(folder, "books.ts")}; `]],
+      [
+        write("agent.ts", 'export default { name: "alone" };'),
+        ["must `export default defineTeam({…})`"],
+      ],
+      [
+        write("plain.ts", 'export default { name: "x", agents: [{ name: "a" }] };'),
+        ["must `export default defineTeam({…})`"],
+      ],
+      [
+        write("throws.ts", '\n\nthrow new Error("no DATABASE_URL");'),
+        ["no DATABASE_URL", `${join(folder, "throws.ts")}:3`],
+      ],
+      [
+        write("enum.ts", 'enum Skill { Find = "find" }\nexport default Skill;'),
+        ["enum.ts:1", "erasableSyntaxOnly"],
+      ],
+      [
+        write("bundler.ts", 'import { books } from "./books";\nexport default books;'),
+        [`the file is ${join(folder, "books.ts")}; `],
+      ],
+      [
+        write("emitted.ts", 'import { books } from "./books.js";\nexport default books;'),
+        [`the file is ${join(folder, "books.ts")}; `],
+      ],
     ] as const;
     const check = async (file: string, words: readonly string[]): Promise<void> => {
       const { code, err } = await runTriad(["check-team", file]);
@@ -69,7 +98,10 @@ it("check-team reports the place and the cause of an error in a team file, with 
     await Promise.all(cases.map(([file, words]) => check(file, words)));
     // `npm init` writes this type.
     writeFileSync(manifest, '{"type":"commonjs"}');
-    await check(write("team.ts", 'import { books } from "./books.ts";\nexport default books;'), ["rename the file to team.mts", manifest]);
+    await check(write("team.ts", 'import { books } from "./books.ts";\nexport default books;'), [
+      "rename the file to team.mts",
+      manifest,
+    ]);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -80,7 +112,8 @@ it("checkTeam returns the complete code of a large team", async () => {
   try {
     writeFileSync(join(folder, "package.json"), '{"type":"module"}');
     writeFileSync(join(folder, "words.ts"), `export const words = "${"word ".repeat(800_000)}";`);
-    const agent = 'defineAgent({ name: "a", prompt: { template: words.slice(0, 4) }, step: (turn) => turn.finish() })';
+    const agent =
+      'defineAgent({ name: "a", prompt: { template: words.slice(0, 4) }, step: (turn) => turn.finish() })';
     const team = join(folder, "team.ts");
     writeFileSync(
       team,

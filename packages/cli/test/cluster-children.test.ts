@@ -28,38 +28,56 @@ function plan(more: Partial<ClusterPlan>): ClusterPlan {
 
 function readByCoordinator(more: Partial<ClusterPlan>) {
   const [child] = coordinatorChildren(plan(more), files);
-  return resolveSettings({ nats, retention, keyTtl }, { flags: {}, env: child?.env ?? {}, file: {} });
+  return resolveSettings(
+    { nats, retention, keyTtl },
+    { flags: {}, env: child?.env ?? {}, file: {} },
+  );
 }
 
 describe("a process that `up` starts", () => {
-  it.each(["1s", "11d", "12d", "90d", "3650d"])("gets a retention of %s from a flag, a variable or the file", (word) => {
-    const layers = [
-      { flags: { retention: word, keyTtl: word }, env: {}, file: {} },
-      { flags: {}, env: { TRIAD_RETENTION: word, TRIAD_KEY_TTL: word }, file: {} },
-      { flags: {}, env: {}, file: { retention: word, keyTtl: word } },
-    ];
-    for (const layer of layers) {
-      const given = resolveSettings({ retention, keyTtl }, layer);
-      expect(given.retention).toBeTypeOf("number");
-      expect(readByCoordinator({ retentionMs: given.retention ?? 0, keyTtlMs: given.keyTtl ?? 0 })).toMatchObject(given);
-    }
-  });
+  it.each(["1s", "11d", "12d", "90d", "3650d"])(
+    "gets a retention of %s from a flag, a variable or the file",
+    (word) => {
+      const layers = [
+        { flags: { retention: word, keyTtl: word }, env: {}, file: {} },
+        { flags: {}, env: { TRIAD_RETENTION: word, TRIAD_KEY_TTL: word }, file: {} },
+        { flags: {}, env: {}, file: { retention: word, keyTtl: word } },
+      ];
+      for (const layer of layers) {
+        const given = resolveSettings({ retention, keyTtl }, layer);
+        expect(given.retention).toBeTypeOf("number");
+        expect(
+          readByCoordinator({ retentionMs: given.retention ?? 0, keyTtlMs: given.keyTtl ?? 0 }),
+        ).toMatchObject(given);
+      }
+    },
+  );
 
   it("gets durations exact to the millisecond", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1_000, max: 3_650 * DAY_MS }), (ms) => {
-        expect(readByCoordinator({ retentionMs: ms, keyTtlMs: ms })).toMatchObject({ retention: ms, keyTtl: ms });
+        expect(readByCoordinator({ retentionMs: ms, keyTtlMs: ms })).toMatchObject({
+          retention: ms,
+          keyTtl: ms,
+        });
       }),
     );
   });
 
   it("accepts the highest number of threads that `up` accepts", () => {
-    const args = workerChild(plan({ threads: THREADS_MAX }), files, "w1", { team: "team.ts", workers: 1 }).args(undefined);
+    const args = workerChild(plan({ threads: THREADS_MAX }), files, "w1", {
+      team: "team.ts",
+      workers: 1,
+    }).args(undefined);
     const word = args[args.indexOf("--threads") + 1];
-    expect(resolveSettings({ threads }, { flags: { threads: word }, env: {}, file: {} })).toEqual({ threads: THREADS_MAX });
+    expect(resolveSettings({ threads }, { flags: { threads: word }, env: {}, file: {} })).toEqual({
+      threads: THREADS_MAX,
+    });
   });
 
   it("uses the protocol's default port if its address has none", () => {
-    expect(["http://127.0.0.1:80", "http://[::1]", "https://a", "http://127.0.0.1:7070"].map(portOf)).toEqual([80, 80, 443, 7070]);
+    expect(
+      ["http://127.0.0.1:80", "http://[::1]", "https://a", "http://127.0.0.1:7070"].map(portOf),
+    ).toEqual([80, 80, 443, 7070]);
   });
 });

@@ -1,9 +1,18 @@
 /**
- * Tests `up`, `scale` and `down` as processes with a real nats-server and small fake coordinators and workers (fixtures/): what the supervisor does when one of
- * its processes dies, and what `down` does after the supervisor itself died.
+ * Tests `up`, `scale` and `down` as processes with a real nats-server and small fake coordinators
+ * and workers (fixtures/): what the supervisor does when one of its processes dies, and what `down`
+ * does after the supervisor itself died.
  */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -59,22 +68,39 @@ async function up(...more: string[]): Promise<Report> {
   expect([ran.code, ran.code === 0 ? "" : ran.err]).toEqual([0, ""]);
   return JSON.parse(ran.out) as Report;
 }
-async function upInForeground(): Promise<{ child: ChildProcessByStdio<null, Readable, Readable>; ended: Promise<number | null> }> {
+async function upInForeground(): Promise<{
+  child: ChildProcessByStdio<null, Readable, Readable>;
+  ended: Promise<number | null>;
+}> {
   const args = upArgs().filter((word) => word !== "--detach");
   const env = cleanEnvironment({ NODE_OPTIONS, FAKE_CLUSTER_DIR: folder });
-  const child = spawn(process.execPath, [ENTRY, ...args], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"] });
+  const child = spawn(process.execPath, [ENTRY, ...args], {
+    cwd: folder,
+    env,
+    stdio: ["ignore", "pipe", "pipe"],
+  });
   return { child, ended: new Promise((resolve) => child.once("exit", resolve)) };
 }
 const down = (): Promise<Ran> => triad("down", "--data-dir", files.dataDir);
 const lines = (name: string): string[] =>
   existsSync(join(folder, name)) ? readFileSync(join(folder, name), "utf8").trim().split("\n") : [];
-const pidOf = (name: string): number | undefined => readState(files.stateFile)?.children.find((one) => one.name === name)?.process?.pid;
-/** The nats-server's port is not checked: the kernel chose it, and another program may have it by now. */
+const pidOf = (name: string): number | undefined =>
+  readState(files.stateFile)?.children.find((one) => one.name === name)?.process?.pid;
+/**
+ * The nats-server's port is not checked: the kernel chose it, and another program may have it by
+ * now.
+ */
 async function expectNothingLeft(report: Report): Promise<void> {
   expect(runningProcesses(files)).toEqual([]);
-  for (const pid of [report.pids.supervisor, report.pids.nats, ...report.pids.coordinators, ...report.pids.workers])
+  for (const pid of [
+    report.pids.supervisor,
+    report.pids.nats,
+    ...report.pids.coordinators,
+    ...report.pids.workers,
+  ])
     if (pid !== null) expect(startOf(pid)).toBeUndefined();
-  for (const port of [base, base + 1, base + 2]) expect(await portServed("127.0.0.1", port, 500)).toBe(false);
+  for (const port of [base, base + 1, base + 2])
+    expect(await portServed("127.0.0.1", port, 500)).toBe(false);
   expect(existsSync(join(files.dataDir, "run"))).toBe(false);
 }
 
@@ -93,9 +119,17 @@ describe("triad up and triad down", () => {
   it("report the cluster, leave no process or port behind, and start the same cluster again, but not with another size", async () => {
     const first = await up();
     expect(first.http).toEqual([0, 1, 2].map((i) => `http://127.0.0.1:${base + i}`));
-    expect([first.pids.coordinators.length, first.pids.workers.length, first.dataDir]).toEqual([3, 2, files.dataDir]);
+    expect([first.pids.coordinators.length, first.pids.workers.length, first.dataDir]).toEqual([
+      3,
+      2,
+      files.dataDir,
+    ]);
     expect(await portServed("127.0.0.1", Number(new URL(first.nats).port), 500)).toBe(true);
-    expect(lines("starts.log").toSorted()).toEqual(["c1 bootstrap", "c2 bootstrap", "c3 bootstrap"]);
+    expect(lines("starts.log").toSorted()).toEqual([
+      "c1 bootstrap",
+      "c2 bootstrap",
+      "c3 bootstrap",
+    ]);
     await eventually("the mark that all were ready once", () => files.bootstrapped);
     expect((await triad("status", "--data-dir", files.dataDir, "--json")).code).toBe(0);
 
@@ -113,10 +147,17 @@ describe("triad up and triad down", () => {
     expect((await down()).out).toMatch(/^no cluster is running in /);
 
     const more = await triad(...upArgs("--coordinators", "5"));
-    expect([more.code, more.err]).toEqual([1, expect.stringMatching(/^error TRIAD_NOT_AVAILABLE: .*has 3 coordinators, not 5/)]);
+    expect([more.code, more.err]).toEqual([
+      1,
+      expect.stringMatching(/^error TRIAD_NOT_AVAILABLE: .*has 3 coordinators, not 5/),
+    ]);
 
     const second = await up();
-    expect([second.cluster, second.nats, second.http]).toEqual([first.cluster, first.nats, first.http]);
+    expect([second.cluster, second.nats, second.http]).toEqual([
+      first.cluster,
+      first.nats,
+      first.http,
+    ]);
     expect(lines("starts.log").slice(3).toSorted()).toEqual(["c1 again", "c2 again", "c3 again"]);
     expect((await down()).code).toBe(0);
     await expectNothingLeft(second);
@@ -132,10 +173,13 @@ describe("triad up and triad down", () => {
       process.kill(pid ?? 0, "SIGKILL");
       await eventually(`${name} is back`, () => pidOf(name) !== pid && pidOf(name));
     }
-    await eventually("nats-server listens again", () => portServed("127.0.0.1", Number(new URL(report.nats).port), 500));
+    await eventually("nats-server listens again", () =>
+      portServed("127.0.0.1", Number(new URL(report.nats).port), 500),
+    );
     process.kill(report.pids.supervisor, "SIGKILL");
     await eventually("the supervisor is gone", () => startOf(report.pids.supervisor) === undefined);
-    // As after a power cut: the state file is truncated, so the processes can be found only by their environment.
+    // As after a power cut: the state file is truncated, so the processes can be found only by
+    // their environment.
     writeFileSync(files.stateFile, '{"version":');
     const ran = await down();
     expect([ran.code, ran.out]).toEqual([0, expect.stringContaining("6 processes ended")]);
@@ -151,7 +195,9 @@ describe("triad up and triad down", () => {
     rmSync(files.dataDir, { recursive: true, force: true });
     const { supervisor, nats, coordinators, workers } = report.pids;
     const pids = [supervisor, nats ?? 0, ...coordinators, ...workers];
-    await eventually("the supervisor has looked, and all of them are gone", () => pids.every((pid) => startOf(pid) === undefined));
+    await eventually("the supervisor has looked, and all of them are gone", () =>
+      pids.every((pid) => startOf(pid) === undefined),
+    );
     await expectNothingLeft(report);
     expect(existsSync(files.dataDir)).toBe(false);
   });
@@ -167,11 +213,17 @@ describe("triad up and triad down", () => {
     process.kill(report.pids.supervisor, "SIGCONT");
     expect((await triad("down", "--data-dir", copy)).out).toMatch(/^no cluster is running/);
     expect(startOf(report.pids.coordinators[0] ?? 0)).toBeDefined();
-    for (const pid of [report.pids.supervisor, report.pids.workers[0] ?? 0]) process.kill(pid, "SIGSTOP");
+    for (const pid of [report.pids.supervisor, report.pids.workers[0] ?? 0])
+      process.kill(pid, "SIGSTOP");
     expect((await down()).code).toBe(0);
     await expectNothingLeft(report);
     // A state file from before a crash, whose pid now belongs to this test.
-    const state = { version: 1, supervisor: { pid: process.pid, start: "an earlier boot:1" }, stopping: false, children: [] };
+    const state = {
+      version: 1,
+      supervisor: { pid: process.pid, start: "an earlier boot:1" },
+      stopping: false,
+      children: [],
+    };
     mkdirSync(join(files.dataDir, "run"));
     writeFileSync(files.stateFile, JSON.stringify(state));
     const ran = await down();
@@ -196,14 +248,18 @@ describe("triad up and triad down", () => {
     extra = { FAKE_COORDINATOR_FAILS: "c2" };
     const ran = await triad(...upArgs());
     expect(ran.code).toBe(0);
-    expect(ran.err).toMatch(/warning: the cluster runs without one of its coordinators: c2 died \d+ times .*TRIAD_STORE_CORRUPT/);
+    expect(ran.err).toMatch(
+      /warning: the cluster runs without one of its coordinators: c2 died \d+ times .*TRIAD_STORE_CORRUPT/,
+    );
     expect((JSON.parse(ran.out) as Report).pids.workers).toHaveLength(2);
   });
 
   it("run in the foreground until SIGINT, and then leave no process behind", async () => {
     const { child, ended } = await upInForeground();
     const report = await new Promise<Report>((resolve) =>
-      child.stdout.on("data", (chunk: Buffer) => resolve(JSON.parse(chunk.toString("utf8")) as Report)),
+      child.stdout.on("data", (chunk: Buffer) =>
+        resolve(JSON.parse(chunk.toString("utf8")) as Report),
+      ),
     );
     expect(child.exitCode).toBeNull();
     child.kill("SIGINT");
@@ -215,7 +271,8 @@ describe("triad up and triad down", () => {
     const { child, ended } = await upInForeground();
     child.stdout.destroy();
     child.stderr.destroy();
-    // `up` releases the lock when everything has started. An earlier interrupt would cancel the start.
+    // `up` releases the lock when everything has started. An earlier interrupt would cancel the
+    // start.
     await eventually("all are up", () => files.bootstrapped && !existsSync(files.lockFile));
     expect(runningProcesses(files)).toHaveLength(7);
     expect(child.exitCode).toBeNull();
@@ -229,14 +286,18 @@ describe("scale workers", () => {
   it("follows the latest command, and an earlier one that was still waiting fails", async () => {
     extra = { TRIAD_COORDINATORS: "1" };
     await up();
-    const scale = (n: string): Promise<Ran> => triad("scale", "workers", n, "--data-dir", files.dataDir);
+    const scale = (n: string): Promise<Ran> =>
+      triad("scale", "workers", n, "--data-dir", files.dataDir);
     const hold = join(folder, "hold");
     writeFileSync(hold, "");
     const overtaken = scale("3");
     await eventually("a third worker is started, and not up yet", () => pidOf("w3"));
     const latest = scale("4");
     const { code, err } = await overtaken;
-    expect([code, err]).toEqual([1, expect.stringMatching(/another `triad scale workers` changed the number to 4/)]);
+    expect([code, err]).toEqual([
+      1,
+      expect.stringMatching(/another `triad scale workers` changed the number to 4/),
+    ]);
     rmSync(hold);
     expect((await latest).code).toBe(0);
   });
@@ -244,7 +305,9 @@ describe("scale workers", () => {
   it("adds workers with new ids, drains the newest ones, and replaces one that was drained", async () => {
     extra = { TRIAD_COORDINATORS: "1" };
     const report = await up();
-    const four = JSON.parse((await triad("scale", "workers", "4", "--data-dir", files.dataDir, "--json")).out) as {
+    const four = JSON.parse(
+      (await triad("scale", "workers", "4", "--data-dir", files.dataDir, "--json")).out,
+    ) as {
       workers: { id: string; pid: number }[];
     };
     expect(four.workers.map(({ id }) => id)).toEqual(["w1", "w2", "w3", "w4"]);
@@ -253,7 +316,8 @@ describe("scale workers", () => {
     expect(lines("ends.log").toSorted()).toEqual(["w2", "w3", "w4"]);
     for (const { pid } of four.workers.slice(1)) expect(startOf(pid)).toBeUndefined();
     const drained = report.pids.workers[0] ?? 0;
-    process.kill(drained, "SIGTERM"); // like a real worker after POST /v1/workers/w1/drain: it exits with 0
+    // Like a real worker after POST /v1/workers/w1/drain: it exits with 0.
+    process.kill(drained, "SIGTERM");
     await eventually("a worker with another id replaces it", () => pidOf("w2"));
     expect([startOf(drained), pidOf("w1")]).toEqual([undefined, undefined]);
   });
@@ -270,7 +334,9 @@ describe("triad up refuses", () => {
     const ran = await triad(...upArgs());
     expect([ran.code, ran.err]).toEqual([
       1,
-      expect.stringMatching(new RegExp(`^error TRIAD_PORT_TAKEN: can't listen on 127\\.0\\.0\\.1, port ${base + 1}: `)),
+      expect.stringMatching(
+        new RegExp(`^error TRIAD_PORT_TAKEN: can't listen on 127\\.0\\.0\\.1, port ${base + 1}: `),
+      ),
     ]);
     untouched();
   });
@@ -294,10 +360,16 @@ describe("triad up refuses", () => {
 
   it("an unreachable nats-server, or no installed one", async () => {
     const away = await triad(...upArgs("--nats", `nats://127.0.0.1:${base}`));
-    expect([away.code, away.err]).toEqual([1, expect.stringMatching(/^error TRIAD_NATS_UNREACHABLE: /)]);
+    expect([away.code, away.err]).toEqual([
+      1,
+      expect.stringMatching(/^error TRIAD_NATS_UNREACHABLE: /),
+    ]);
     extra = { PATH: "/nonexistent" };
     const missing = await triad(...upArgs());
-    expect([missing.code, missing.err]).toEqual([1, expect.stringMatching(/^error TRIAD_NATS_MISSING: .*apt-get/)]);
+    expect([missing.code, missing.err]).toEqual([
+      1,
+      expect.stringMatching(/^error TRIAD_NATS_MISSING: .*apt-get/),
+    ]);
     untouched();
   });
 
@@ -313,12 +385,19 @@ describe("triad up refuses", () => {
        export default team;`,
     );
     // On other, free ports, so that the two conflict only in the data directory.
-    const second = triad(...upArgs().map((word) => (word === TEAM ? slow : word === String(base) ? String(base + 10) : word)));
+    const second = triad(
+      ...upArgs().map((word) =>
+        word === TEAM ? slow : word === String(base) ? String(base + 10) : word,
+      ),
+    );
     await eventually("the second one checks its team", () => existsSync(seen));
     const first = await up();
     writeFileSync(go, "");
     const ran = await second;
-    expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(/^error TRIAD_CLUSTER_RUNNING: /)]);
+    expect([ran.code, ran.err]).toEqual([
+      1,
+      expect.stringMatching(/^error TRIAD_CLUSTER_RUNNING: /),
+    ]);
     expect(runningProcesses(files)).toHaveLength(7);
     expect((await triad("status", "--data-dir", first.dataDir, "--json")).code).toBe(0);
   });
@@ -329,8 +408,11 @@ describe("triad up refuses", () => {
     const ran = await triad(...upArgs());
     expect([ran.code, ran.err]).toEqual([
       1,
-      expect.stringMatching(/^error TRIAD_CLUSTER_RUNNING: process \d+ is already using the data directory/),
+      expect.stringMatching(
+        /^error TRIAD_CLUSTER_RUNNING: process \d+ is already using the data directory/,
+      ),
     ]);
-    expect(existsSync(files.lockFile)).toBe(true); // still ours: the other process did not remove it
+    // Still ours: the other process did not remove it.
+    expect(existsSync(files.lockFile)).toBe(true);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Tests the command line without a cluster: help, wrong usage, unreachable addresses. Commands that end before they do anything run in this process,
- * the others in separate processes.
+ * Tests the command line without a cluster: help, wrong usage, unreachable addresses. Commands that
+ * end before they do anything run in this process, the others in separate processes.
  */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -24,9 +24,13 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const run = (args: readonly string[], env: Record<string, string> = {}): Promise<Ran> => runTriad(args, { cwd: folder, env });
+const run = (args: readonly string[], env: Record<string, string> = {}): Promise<Ran> =>
+  runTriad(args, { cwd: folder, env });
 
-/** Runs a command in this process and captures its output. For the many commands that end before they do anything. */
+/**
+ * Runs a command in this process and captures its output. For the many commands that end before
+ * they do anything.
+ */
 async function runHere(args: readonly string[]): Promise<Ran> {
   let out = "";
   let err = "";
@@ -55,12 +59,17 @@ function expectError(ran: Ran, code: number, line: RegExp): void {
 
 /** The path of every command, as a list of words. */
 function commandPaths(command: Command, path: readonly string[] = []): string[][] {
-  return [[...path], ...command.commands.flatMap((one) => commandPaths(one, [...path, one.name()]))];
+  return [
+    [...path],
+    ...command.commands.flatMap((one) => commandPaths(one, [...path, one.name()])),
+  ];
 }
 
 /** Splits a line like a shell: single and double quotes, no expansions. */
 function shellWords(line: string): string[] {
-  return [...line.matchAll(/(?:"([^"]*)"|'([^']*)'|([^\s"']+))/g)].map(([, double, single, bare]) => double ?? single ?? bare ?? "");
+  return [...line.matchAll(/(?:"([^"]*)"|'([^']*)'|([^\s"']+))/g)].map(
+    ([, double, single, bare]) => double ?? single ?? bare ?? "",
+  );
 }
 
 /** Finds the command that these arguments select, without running it. */
@@ -81,7 +90,9 @@ async function parsedAs(args: readonly string[]): Promise<string> {
 
 describe("the commands", () => {
   it("all have a help page", async () => {
-    const paths = commandPaths(buildProgram(() => undefined)).filter((path) => path[0] !== "supervise" && path[0] !== "check-team");
+    const paths = commandPaths(buildProgram(() => undefined)).filter(
+      (path) => path[0] !== "supervise" && path[0] !== "check-team",
+    );
     expect(paths.map((path) => path.join(" "))).toEqual(
       expect.arrayContaining([
         "up",
@@ -127,8 +138,16 @@ describe("the commands", () => {
       ["coordinators", "add"],
       ["coordinators", "replace", "c2"],
     ])
-      expectError(await runHere(args), 3, /^error TRIAD_CLUSTER_UNREACHABLE: .*`triad coordinator --join`/);
-    expectError(await runHere(["coordinators", "remove", "c2"]), 3, /^error TRIAD_CLUSTER_UNREACHABLE: /);
+      expectError(
+        await runHere(args),
+        3,
+        /^error TRIAD_CLUSTER_UNREACHABLE: .*`triad coordinator --join`/,
+      );
+    expectError(
+      await runHere(["coordinators", "remove", "c2"]),
+      3,
+      /^error TRIAD_CLUSTER_UNREACHABLE: /,
+    );
   });
 
   it("have examples at the end of their help, and each example can be parsed", async () => {
@@ -140,11 +159,17 @@ describe("the commands", () => {
       expect((await runHere([...path, "--help"])).out).toContain(`\nExamples:\n  ${examples[0]}`);
       for (const example of examples) {
         const [program, ...args] = shellWords(example);
-        expect([program, await parsedAs(args)]).toEqual(["triad", expect.stringMatching(new RegExp(`^${name}\\b`))]);
+        expect([program, await parsedAs(args)]).toEqual([
+          "triad",
+          expect.stringMatching(new RegExp(`^${name}\\b`)),
+        ]);
       }
     }
     expect(
-      Object.keys(EXAMPLES).filter((name) => !commandPaths(buildProgram(() => undefined)).some((path) => path.join(" ") === name)),
+      Object.keys(EXAMPLES).filter(
+        (name) =>
+          !commandPaths(buildProgram(() => undefined)).some((path) => path.join(" ") === name),
+      ),
     ).toEqual([]);
   });
 });
@@ -172,7 +197,9 @@ describe("triad bench and triad experiment", () => {
       join(installed, "src", "commands", "checkout-script.ts")
     )) as typeof import("../src/commands/checkout-script.ts");
     for (const name of ["bench", "experiment"] as const)
-      expect(() => runCheckoutScript(name, [])).toThrow(new RegExp(`needs a checkout of Triad.*run scripts/triad ${name}`));
+      expect(() => runCheckoutScript(name, [])).toThrow(
+        new RegExp(`needs a checkout of Triad.*run scripts/triad ${name}`),
+      );
   });
 });
 
@@ -186,8 +213,14 @@ describe("wrong usage of the command line", () => {
   it.each([
     [["dance"], /unknown command/],
     [["up", "--no-such-flag"], /unknown option/],
-    [["tasks", "list", "--statsu", "x"], /unknown option '--statsu' \(Did you mean --status\?\) \(see triad tasks list --help\)\n$/],
-    [["up", "--coordinators", "three", "--workers", "-1"], /--coordinators must .*; --workers must /],
+    [
+      ["tasks", "list", "--statsu", "x"],
+      /unknown option '--statsu' \(Did you mean --status\?\) \(see triad tasks list --help\)\n$/,
+    ],
+    [
+      ["up", "--coordinators", "three", "--workers", "-1"],
+      /--coordinators must .*; --workers must /,
+    ],
     [["up", "--http", "65535"], /no room for 3 coordinators/],
     [["up", "--host", "0.0.0.0"], /TRIAD_TOKEN_REQUIRED.*TRIAD_API_TOKEN/],
     [["up", "--retention", "soon", "--key-ttl", "10"], /--retention must .*; --key-ttl must /],
@@ -199,10 +232,16 @@ describe("wrong usage of the command line", () => {
     [["submit", "a", "--deadline", "30"], /--deadline must be a duration/],
     [["submit", "a", "--strategy", "astrology"], /Allowed choices are single, ensemble/],
     [["statsu"], /unknown command 'statsu' \(Did you mean status\?\)/],
-    [["submit", "a", "--conversatoin", "c-1"], /unknown option '--conversatoin' \(Did you mean --conversation\?\)/],
+    [
+      ["submit", "a", "--conversatoin", "c-1"],
+      /unknown option '--conversatoin' \(Did you mean --conversation\?\)/,
+    ],
     [["run"], /missing required argument 'file'/],
     [["run", "no-such-file.jsonl"], /no-such-file\.jsonl can't be read: ENOENT/],
-    [["run", "x.jsonl", "--concurrency", "0"], /--concurrency must be a whole number from 1 to 1024/],
+    [
+      ["run", "x.jsonl", "--concurrency", "0"],
+      /--concurrency must be a whole number from 1 to 1024/,
+    ],
     [["top", "--interval", "10ms"], /--interval must be from 1s/],
     [["top", "--interval", "often"], /--interval must be a duration/],
     [["doctor", "--http", "many"], /--http must be a whole number/],
@@ -210,7 +249,10 @@ describe("wrong usage of the command line", () => {
     [["submit", "a", "--agents", "3"], /--agents requires --strategy ensemble/],
     [["status", "--url", "127.0.0.1:7070"], /--url must be an http/],
     [["worker"], /--nats is required/],
-    [["worker", "--nats", "nats://127.0.0.1:1", "--team", "t.ts", "--id", "a.b"], /--id must consist of/],
+    [
+      ["worker", "--nats", "nats://127.0.0.1:1", "--team", "t.ts", "--id", "a.b"],
+      /--id must consist of/,
+    ],
     [["coordinator", "--id", "c1"], /required option/],
     [["scale", "workers", "many"], /N must be a whole number/],
     [["tasks", "resolve", "t-1", "1"], /--done VALUE .* or --repeat/],
@@ -236,7 +278,11 @@ describe("a coordinator's settings in the environment", () => {
     vi.stubEnv("TRIAD_RETENTION", "7 days");
     vi.stubEnv("TRIAD_KEY_TTL", "0s");
     try {
-      expectError(await runHere(args), 2, /^error TRIAD_CONFIG_INVALID: TRIAD_RETENTION must .*"7 days"; TRIAD_KEY_TTL must .*"0s"/);
+      expectError(
+        await runHere(args),
+        2,
+        /^error TRIAD_CONFIG_INVALID: TRIAD_RETENTION must .*"7 days"; TRIAD_KEY_TTL must .*"0s"/,
+      );
     } finally {
       vi.unstubAllEnvs();
     }
@@ -245,24 +291,44 @@ describe("a coordinator's settings in the environment", () => {
 
 describe("a command without a running cluster", () => {
   it("exits with 3 if no coordinator answers or no cluster was ever started", async () => {
-    expectError(await run(["status", "--url", nowhere]), 3, /^error TRIAD_CLUSTER_UNREACHABLE: .*is the cluster up/);
-    expectError(await run(["submit", "hello", "--json"]), 3, /^error TRIAD_CLUSTER_UNREACHABLE: no cluster was started in /);
+    expectError(
+      await run(["status", "--url", nowhere]),
+      3,
+      /^error TRIAD_CLUSTER_UNREACHABLE: .*is the cluster up/,
+    );
+    expectError(
+      await run(["submit", "hello", "--json"]),
+      3,
+      /^error TRIAD_CLUSTER_UNREACHABLE: no cluster was started in /,
+    );
     expectError(await run(["scale", "workers", "3"]), 3, /^error TRIAD_CLUSTER_UNREACHABLE/);
   });
 
   it("prefers --data-dir to an address in the environment", async () => {
-    expectError(await run(["status", "--data-dir", "elsewhere"], { TRIAD_URL: nowhere }), 3, /no cluster was started in .*elsewhere/);
+    expectError(
+      await run(["status", "--data-dir", "elsewhere"], { TRIAD_URL: nowhere }),
+      3,
+      /no cluster was started in .*elsewhere/,
+    );
     expectError(await run(["status"], { TRIAD_URL: nowhere }), 3, /No coordinator answers at/);
   });
 
   it("refuses a combination of --nats and --url, and says if there is no nats-server", async () => {
-    expectError(await run(["status", "--nats", nowhere.replace("http:", "nats:")]), 3, /^error TRIAD_CLUSTER_UNREACHABLE: No nats-server/);
+    expectError(
+      await run(["status", "--nats", nowhere.replace("http:", "nats:")]),
+      3,
+      /^error TRIAD_CLUSTER_UNREACHABLE: No nats-server/,
+    );
     expectError(
       await run(["status", "--nats", "nats://127.0.0.1", "--url", nowhere]),
       2,
       /^error TRIAD_USAGE: --nats can't be combined with --url/,
     );
-    expectError(await run(["status", "--cluster", "one"]), 2, /^error TRIAD_USAGE: --cluster requires --nats/);
+    expectError(
+      await run(["status", "--cluster", "one"]),
+      2,
+      /^error TRIAD_USAGE: --cluster requires --nats/,
+    );
   });
 
   it("succeeds if it is `triad down`", async () => {
@@ -278,7 +344,14 @@ describe("a command without a running cluster", () => {
     expectError(await run(["status", "--data-dir", foreign]), 1, /^error TRIAD_DATA_DIR_FOREIGN/);
     writeFileSync(join(foreign, "cluster.json"), "{}");
     expectError(
-      await run(["up", "--detach", "--team", join(import.meta.dirname, "fixtures", "team.ts"), "--data-dir", foreign]),
+      await run([
+        "up",
+        "--detach",
+        "--team",
+        join(import.meta.dirname, "fixtures", "team.ts"),
+        "--data-dir",
+        foreign,
+      ]),
       1,
       /^error TRIAD_DATA_DIR_FOREIGN/,
     );

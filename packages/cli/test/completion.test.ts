@@ -1,4 +1,7 @@
-/** Tests completion in real shells. bash and zsh use their own line editors on a pseudo-terminal. zsh and fish are tested only if they are installed. */
+/**
+ * Tests completion in real shells. bash and zsh use their own line editors on a pseudo-terminal.
+ * zsh and fish are tested only if they are installed.
+ */
 import { spawn, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,10 +27,16 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const has = (program: string): boolean => spawnSync(program, ["--version"]).error === undefined;
 
 /**
- * Returns the arguments that `triad` would get if the user pressed `key` after each line. The key inserts all possible completions.
+ * Returns the arguments that `triad` would get if the user pressed `key` after each line. The key
+ * inserts all possible completions.
  * @param shell the shell's command, without the user's settings
  */
-async function completes(shell: string, key: string, setUp: readonly string[], lines: readonly string[]): Promise<string[][]> {
+async function completes(
+  shell: string,
+  key: string,
+  setUp: readonly string[],
+  lines: readonly string[],
+): Promise<string[][]> {
   const child = spawn("script", ["-qec", shell, "/dev/null"], {
     cwd: folder,
     env: { PATH: process.env.PATH, HOME: folder, TERM: "dumb", INPUTRC: "/dev/null" },
@@ -39,7 +48,11 @@ async function completes(shell: string, key: string, setUp: readonly string[], l
   });
   const ended = new Promise((resolve) => child.once("close", resolve));
   const show = `triad() { printf '<<'; printf '%s|' "$@"; printf '>>\\n'; }`;
-  child.stdin.write([...setUp, show, ...lines.map((line) => `triad ${line}${key}`), "exit"].map((line) => `${line}\n`).join(""));
+  child.stdin.write(
+    [...setUp, show, ...lines.map((line) => `triad ${line}${key}`), "exit"]
+      .map((line) => `${line}\n`)
+      .join(""),
+  );
   await ended;
   return [...out.matchAll(/<<([^>%]*)\|>>/g)].map(([, words]) => (words ?? "").split("|"));
 }
@@ -47,7 +60,12 @@ async function completes(shell: string, key: string, setUp: readonly string[], l
 /** In readline, Alt-* inserts all completions. */
 function bashCompletes(lines: readonly string[]): Promise<string[][]> {
   writeFileSync(join(folder, "completion.bash"), bashScript(tree));
-  return completes("bash --norc -i", "\u001b*", ["stty -echo", "source ./completion.bash", "rm completion.bash"], lines);
+  return completes(
+    "bash --norc -i",
+    "\u001b*",
+    ["stty -echo", "source ./completion.bash", "rm completion.bash"],
+    lines,
+  );
 }
 
 /** zsh can do the same if a key is bound to it. */
@@ -56,7 +74,9 @@ function zshCompletes(lines: readonly string[]): Promise<string[][]> {
   const setUp = [
     ...["autoload -Uz compinit", "compinit -u -D", "source ./completion.zsh", "rm completion.zsh"],
     ...["zle -C all-matches complete-word _generic", "bindkey '^Xa' all-matches"],
-    ...["completer _all_matches _complete", "insert true"].map((style) => `zstyle ':completion:all-matches:*' ${style}`),
+    ...["completer _all_matches _complete", "insert true"].map(
+      (style) => `zstyle ':completion:all-matches:*' ${style}`,
+    ),
   ];
   return completes("zsh -f -i", "\u0018a", setUp, lines);
 }
@@ -70,11 +90,17 @@ describe.each([
       ["sca", ["scale"]],
       ["scale w", ["scale", "workers"]],
       ["conv", ["conversations"]],
-      ["--x tasks ", ["--x", "tasks", "answer", "cancel", "help", "list", "resolve", "retry", "show"]],
+      [
+        "--x tasks ",
+        ["--x", "tasks", "answer", "cancel", "help", "list", "resolve", "retry", "show"],
+      ],
       ["submit --str", ["submit", "--strategy", "--stream"]],
       ["submit --strategy ens", ["submit", "--strategy", "ensemble"]],
       ["submit --strategy=si", ["submit", "--strategy=single"]],
-      ["submit --url http://127.0.0.1:1 --aggregate maj", ["submit", "--url", "http://127.0.0.1:1", "--aggregate", "majority"]],
+      [
+        "submit --url http://127.0.0.1:1 --aggregate maj",
+        ["submit", "--url", "http://127.0.0.1:1", "--aggregate", "majority"],
+      ],
       ["run ta", ["run", "tasks.jsonl"]],
       ["run --out tasks.jsonl --conc", ["run", "--out", "tasks.jsonl", "--concurrency"]],
       ["up --team te", ["up", "--team", "team one.ts"]],
@@ -83,19 +109,27 @@ describe.each([
       ["completion b", ["completion", "bash"]],
       ["worker --log-level=de", ["worker", "--log-level=debug"]],
     ];
-    expect(await complete(expected.map(([line]) => line))).toEqual(expected.map(([, words]) => words));
+    expect(await complete(expected.map(([line]) => line))).toEqual(
+      expected.map(([, words]) => words),
+    );
   });
 });
 
 describe.runIf(has("fish"))("the completion in fish", () => {
   it("completes commands, options, choices and files", () => {
     const offered = (line: string): string[] => {
-      const asked = spawnSync("fish", ["--no-config", "-c", `${fishScript(tree)}\ncomplete -C '${line}'`], {
-        cwd: folder,
-        encoding: "utf8",
-      });
+      const asked = spawnSync(
+        "fish",
+        ["--no-config", "-c", `${fishScript(tree)}\ncomplete -C '${line}'`],
+        {
+          cwd: folder,
+          encoding: "utf8",
+        },
+      );
       expect([asked.status, asked.stderr]).toEqual([0, ""]);
-      return asked.stdout.split("\n").flatMap((text) => (text === "" ? [] : [text.split("\t")[0] ?? ""]));
+      return asked.stdout
+        .split("\n")
+        .flatMap((text) => (text === "" ? [] : [text.split("\t")[0] ?? ""]));
     };
     expect(offered("triad sca")).toEqual(["scale"]);
     expect(offered("triad submit --str")).toEqual(["--strategy", "--stream"]);
@@ -109,7 +143,9 @@ describe.runIf(has("fish"))("the completion in fish", () => {
 describe("the command tree for completion", () => {
   it("contains every command except hidden ones, with its --help option", () => {
     const paths = tree.map(({ path }) => path.join(" "));
-    expect(paths).toEqual(expect.arrayContaining(["", "up", "scale workers", "run", "doctor", "top", "completion"]));
+    expect(paths).toEqual(
+      expect.arrayContaining(["", "up", "scale workers", "run", "doctor", "top", "completion"]),
+    );
     expect(paths.filter((path) => path === "supervise" || path === "check-team")).toEqual([]);
     for (const { options } of tree) expect(options.map(({ long }) => long)).toContain("--help");
   });
@@ -117,7 +153,9 @@ describe("the command tree for completion", () => {
   it("has no option that takes a value in one command but not in another", () => {
     const valued = new Set(valueOptions(tree));
     const bare = tree.flatMap(({ options }) =>
-      options.filter(({ value }) => value === undefined).flatMap(({ long, short }) => [long, short ?? long]),
+      options
+        .filter(({ value }) => value === undefined)
+        .flatMap(({ long, short }) => [long, short ?? long]),
     );
     expect(bare.filter((flag) => valued.has(flag))).toEqual([]);
   });
@@ -139,18 +177,21 @@ describe("the completion scripts", () => {
     ["bash", ["-n"], bashScript],
     ["zsh", ["-n"], zshScript],
     ["fish", ["--no-execute"], fishScript],
-  ] as const)("for %s have no syntax errors, whatever the descriptions contain", (shell, flags, script) => {
-    const texts = [script(tree), script(nastyTree())];
-    for (const text of texts) expect(text).toContain("triad");
-    if (!has(shell)) {
-      console.log(`${shell} is not on this machine: its script was made, not parsed`);
-      return;
-    }
-    for (const text of texts) {
-      const file = join(folder, `script.${shell}`);
-      writeFileSync(file, text);
-      const parsed = spawnSync(shell, [...flags, file], { encoding: "utf8" });
-      expect([parsed.status, parsed.stderr]).toEqual([0, ""]);
-    }
-  });
+  ] as const)(
+    "for %s have no syntax errors, whatever the descriptions contain",
+    (shell, flags, script) => {
+      const texts = [script(tree), script(nastyTree())];
+      for (const text of texts) expect(text).toContain("triad");
+      if (!has(shell)) {
+        console.log(`${shell} is not on this machine: its script was made, not parsed`);
+        return;
+      }
+      for (const text of texts) {
+        const file = join(folder, `script.${shell}`);
+        writeFileSync(file, text);
+        const parsed = spawnSync(shell, [...flags, file], { encoding: "utf8" });
+        expect([parsed.status, parsed.stderr]).toEqual([0, ""]);
+      }
+    },
+  );
 });

@@ -32,7 +32,11 @@ describe("the settings of the command line", () => {
 
   it("report all invalid values at once, each with its source", () => {
     const line = codeOf(() =>
-      resolveSettings(table, { flags: { coordinators: "three" }, env: { TRIAD_WORKERS: "-1" }, file: { threads: 1.5, host: { a: 1 } } }),
+      resolveSettings(table, {
+        flags: { coordinators: "three" },
+        env: { TRIAD_WORKERS: "-1" },
+        file: { threads: 1.5, host: { a: 1 } },
+      }),
     );
     expect(line).toMatch(/^TRIAD_CONFIG_INVALID: /);
     for (const part of [
@@ -45,9 +49,15 @@ describe("the settings of the command line", () => {
   });
 
   it("report TRIAD_USAGE if only flags are invalid", () => {
-    expect(codeOf(() => resolveSettings(table, { flags: { coordinators: "0", threads: "many" }, env: {}, file: {} }))).toMatch(
-      /^TRIAD_USAGE: --coordinators .*; --threads /,
-    );
+    expect(
+      codeOf(() =>
+        resolveSettings(table, {
+          flags: { coordinators: "0", threads: "many" },
+          env: {},
+          file: {},
+        }),
+      ),
+    ).toMatch(/^TRIAD_USAGE: --coordinators .*; --threads /);
   });
 });
 
@@ -60,7 +70,10 @@ describe("the configuration files", () => {
 
   it("include an optional triad.config.ts", async () => {
     expect(await readConfigFile(folder)).toEqual({});
-    writeFileSync(join(folder, "triad.config.ts"), "const workers: number = 5;\nexport default { workers };\n");
+    writeFileSync(
+      join(folder, "triad.config.ts"),
+      "const workers: number = 5;\nexport default { workers };\n",
+    );
     expect(await readConfigFile(folder)).toEqual({ workers: 5 });
   });
 
@@ -71,7 +84,10 @@ describe("the configuration files", () => {
     ["throw new Error('as told');", "as told"],
   ])("are refused if triad.config.ts is invalid: %j", async (text, why) => {
     writeFileSync(join(folder, "triad.config.ts"), text);
-    await expect(readConfigFile(folder)).rejects.toMatchObject({ code: "TRIAD_CONFIG_INVALID", message: expect.stringContaining(why) });
+    await expect(readConfigFile(folder)).rejects.toMatchObject({
+      code: "TRIAD_CONFIG_INVALID",
+      message: expect.stringContaining(why),
+    });
   });
 
   it("include a file with the API token, unless the environment contains the token", () => {
@@ -82,12 +98,15 @@ describe("the configuration files", () => {
     expect(apiToken({ TRIAD_API_TOKEN_FILE: file })).toBe("b");
     writeFileSync(file, "\n");
     expect(codeOf(() => apiToken({ TRIAD_API_TOKEN_FILE: file }))).toMatch(/^TRIAD_CONFIG_INVALID/);
-    expect(codeOf(() => apiToken({ TRIAD_API_TOKEN_FILE: join(folder, "none") }))).toMatch(/^TRIAD_CONFIG_INVALID/);
+    expect(codeOf(() => apiToken({ TRIAD_API_TOKEN_FILE: join(folder, "none") }))).toMatch(
+      /^TRIAD_CONFIG_INVALID/,
+    );
   });
 });
 
 it("isLoopback is true only for addresses that only this machine can reach", () => {
-  for (const address of ["127.0.0.1", "127.9.9.9", "::1", "localhost"]) expect(isLoopback(address), address).toBe(true);
+  for (const address of ["127.0.0.1", "127.9.9.9", "::1", "localhost"])
+    expect(isLoopback(address), address).toBe(true);
   for (const address of ["0.0.0.0", "::", "10.0.0.1", "example.org", "127.0.0.1.example.org"])
     expect(isLoopback(address), address).toBe(false);
 });

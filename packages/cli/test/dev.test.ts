@@ -1,4 +1,7 @@
-/** Tests `triad dev` as a user sees it: one process, answers, reloading a saved team, and the data that survives a kill. */
+/**
+ * Tests `triad dev` as a user sees it: one process, answers, reloading a saved team, and the data
+ * that survives a kill.
+ */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -18,7 +21,10 @@ const WALKERS = 8;
 
 let folder = "";
 let team = "";
-/** `triad dev` loads with other flags of V8, so the compiled code of other processes is useless to it. */
+/**
+ * `triad dev` loads with other flags of V8, so the compiled code of other processes is useless to
+ * it.
+ */
 let compiled = "";
 /** Chosen here, because another program may use the default port of `triad dev`. */
 let port = 0;
@@ -38,7 +44,10 @@ afterAll(async () => {
   for (const path of [folder, compiled]) rmSync(path, { recursive: true, force: true });
 });
 
-/** The greeting has its own file in another folder, because the team must be reloaded for that too. The comma after it comes from `.env`. */
+/**
+ * The greeting has its own file in another folder, because the team must be reloaded for that too.
+ * The comma after it comes from `.env`.
+ */
 function write(greeting: string): void {
   mkdirSync(join(folder, "words"), { recursive: true });
   writeFileSync(join(folder, "words", "greeting.ts"), `export const greeting = "${greeting}";\n`);
@@ -57,12 +66,19 @@ async function dev(): Promise<{
   readonly text: () => string;
   readonly end: (signal: NodeJS.Signals) => Promise<number | null>;
 }> {
-  const child = spawn(process.execPath, [ENTRY, "dev", "--http", String(port), "--data-dir", join(folder, "data")], {
-    ...{ cwd: folder, env: cleanEnvironment({ NODE_COMPILE_CACHE: compiled }), stdio: ["ignore", "pipe", "pipe"] },
-  });
+  const child = spawn(
+    process.execPath,
+    [ENTRY, "dev", "--http", String(port), "--data-dir", join(folder, "data")],
+    {
+      cwd: folder,
+      env: cleanEnvironment({ NODE_COMPILE_CACHE: compiled }),
+      stdio: ["ignore", "pipe", "pipe"],
+    },
+  );
   running.add(child);
   let text = "";
-  for (const stream of [child.stdout, child.stderr]) stream.on("data", (piece) => (text += String(piece)));
+  for (const stream of [child.stdout, child.stderr])
+    stream.on("data", (piece) => (text += String(piece)));
   const ended = new Promise<number | null>((resolve) => child.once("exit", resolve));
   const url = await eventually("it is ready", () => {
     if (child.exitCode !== null) throw new Error(text);
@@ -75,12 +91,20 @@ async function dev(): Promise<{
   return { url, text: () => text, end };
 }
 
-async function ask(url: string, input: string): Promise<{ readonly task: string; readonly output?: string }> {
+async function ask(
+  url: string,
+  input: string,
+): Promise<{ readonly task: string; readonly output?: string }> {
   const headers = { "content-type": "application/json" };
-  const { task } = (await (await fetch(`${url}/v1/tasks`, { method: "POST", headers, body: JSON.stringify({ input }) })).json()) as {
+  const { task } = (await (
+    await fetch(`${url}/v1/tasks`, { method: "POST", headers, body: JSON.stringify({ input }) })
+  ).json()) as {
     task: string;
   };
-  return (await (await fetch(`${url}/v1/tasks/${task}?wait=20s`)).json()) as { task: string; output?: string };
+  return (await (await fetch(`${url}/v1/tasks/${task}?wait=20s`)).json()) as {
+    task: string;
+    output?: string;
+  };
 }
 
 it("triad dev answers tasks, reloads a saved team, and keeps its data when it is killed", async () => {
@@ -92,16 +116,33 @@ it("triad dev answers tasks, reloads a saved team, and keeps its data when it is
   expect((await ask(first.url, "Bob")).output).toBe("Good day, Bob");
   await first.end("SIGKILL");
   const second = await dev();
-  expect(await (await fetch(`${second.url}/v1/tasks/${hello.task}`)).json()).toMatchObject({ status: "completed", output: "Hello, Ada" });
+  expect(await (await fetch(`${second.url}/v1/tasks/${hello.task}`)).json()).toMatchObject({
+    status: "completed",
+    output: "Hello, Ada",
+  });
   expect(await second.end("SIGINT")).toBe(0);
-  const { coordinators } = JSON.parse(readFileSync(join(folder, "data", "cluster.json"), "utf8")) as { coordinators: readonly object[] };
+  const { coordinators } = JSON.parse(
+    readFileSync(join(folder, "data", "cluster.json"), "utf8"),
+  ) as { coordinators: readonly object[] };
   expect(coordinators).toHaveLength(1);
 });
 
 it("triad dev shows an agent's question and the command to answer it", () => {
-  const waiting = { n: 1, name: "ask", step: 1, member: 0, agent: "clerk", question: "Refund it?", choices: ["yes", "no"] };
+  const waiting = {
+    n: 1,
+    name: "ask",
+    step: 1,
+    member: 0,
+    agent: "clerk",
+    question: "Refund it?",
+    choices: ["yes", "no"],
+  };
   const view = {
-    ...{ task: "t-1", conversation: "c", facts: {}, steps: [], openedAt: "" },
+    task: "t-1",
+    conversation: "c",
+    facts: {},
+    steps: [],
+    openedAt: "",
     status: "waiting",
     waitingFor: [waiting],
   } as const;
@@ -116,10 +157,15 @@ it("triad dev loses no accepted task and repeats no committed step when it is ki
   let running = await dev();
   const submit = async (): Promise<string> => {
     const body = JSON.stringify({ input: "x", requires: { walking: 1 } });
-    const answer = await fetch(`${running.url}/v1/tasks`, { method: "POST", headers: { "content-type": "application/json" }, body });
+    const answer = await fetch(`${running.url}/v1/tasks`, {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body,
+    });
     return ((await answer.json()) as { task: string }).task;
   };
-  const view = async (task: string): Promise<TaskView> => (await (await fetch(`${running.url}/v1/tasks/${task}`)).json()) as TaskView;
+  const view = async (task: string): Promise<TaskView> =>
+    (await (await fetch(`${running.url}/v1/tasks/${task}`)).json()) as TaskView;
   const tasks = await Promise.all(Array.from({ length: WALKERS }, submit));
   const seen: number[] = [];
   for (let kills = 0; kills < 2; kills++) {
@@ -136,8 +182,14 @@ it("triad dev loses no accepted task and repeats no committed step when it is ki
   // At least the first time, the process was killed in the middle of the tasks.
   expect(seen[0]).toBeLessThan(HOPS);
   for (const task of tasks) {
-    const ended = (await (await fetch(`${running.url}/v1/tasks/${task}?wait=20s`)).json()) as TaskView;
-    expect([ended.status, ended.output, ended.steps.length]).toEqual(["completed", `after ${HOPS - 1}`, HOPS]);
+    const ended = (await (
+      await fetch(`${running.url}/v1/tasks/${task}?wait=20s`)
+    ).json()) as TaskView;
+    expect([ended.status, ended.output, ended.steps.length]).toEqual([
+      "completed",
+      `after ${HOPS - 1}`,
+      HOPS,
+    ]);
   }
   expect(await running.end("SIGINT")).toBe(0);
 });

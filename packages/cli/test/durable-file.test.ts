@@ -17,7 +17,8 @@ describe("writeWhole", () => {
   it("keeps the old file if there is not enough space for the new one", () => {
     const file = join(folder, "a.json");
     writeWhole(file, "before", { sync: true });
-    // A limit on the file size simulates a full disk: the first write stores what fits, and the next one fails.
+    // A limit on the file size simulates a full disk: the first write stores what fits, and the
+    // next one fails.
     const text = `const { writeWhole } = await import(${JSON.stringify(MODULE)}); writeWhole(${JSON.stringify(file)}, "x".repeat(4096), { sync: false });`;
     const script = `trap '' XFSZ; ulimit -f 1; exec "$0" --input-type=module --eval "$1"`;
     const ran = spawnSync("bash", ["-c", script, process.execPath, text], {

@@ -1,4 +1,7 @@
-/** Tests how `.env` is read, and what commands say about settings that they ignore. dev.test.ts checks that the variables reach an agent. */
+/**
+ * Tests how `.env` is read, and what commands say about settings that they ignore. dev.test.ts
+ * checks that the variables reach an agent.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,13 +13,19 @@ const folder = mkdtempSync(join(tmpdir(), "triad-env-"));
 const file = join(folder, ".env");
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function load(content: string | Buffer, env: Record<string, string> = {}): { env: Record<string, string>; said: string } {
+function load(
+  content: string | Buffer,
+  env: Record<string, string> = {},
+): { env: Record<string, string>; said: string } {
   writeFileSync(file, content);
   return { env, said: loadEnvFile(file, env).join("\n").replaceAll(file, ".env") };
 }
 
 it("takes the keys of models, but no setting, and lets the environment win", () => {
-  const { env, said } = load("TRIAD_MODEL_API_KEY=secret\nSHOP=file\nTRIAD_API_TOKEN=secret\nOTEL_SERVICE_NAME=x\n", { SHOP: "shell" });
+  const { env, said } = load(
+    "TRIAD_MODEL_API_KEY=secret\nSHOP=file\nTRIAD_API_TOKEN=secret\nOTEL_SERVICE_NAME=x\n",
+    { SHOP: "shell" },
+  );
   expect(env).toEqual({ TRIAD_MODEL_API_KEY: "secret", SHOP: "shell" });
   expect(said.split("\n")).toEqual([
     "read .env: TRIAD_MODEL_API_KEY",
@@ -50,7 +59,11 @@ it("says nothing if there is no such file, or a folder of that name", () => {
 
 it("says that another command does not read the file", () => {
   writeFileSync(file, "A=1\n");
-  expect([file, folder, join(folder, "none")].map(unreadEnvFile)).toEqual([[expect.stringContaining("is not read")], [], []]);
+  expect([file, folder, join(folder, "none")].map(unreadEnvFile)).toEqual([
+    [expect.stringContaining("is not read")],
+    [],
+    [],
+  ]);
 });
 
 it.each([

@@ -31,6 +31,7 @@ describe("makeFolder", () => {
     expect(() => makeFolder(join(folder, "file"))).toThrow("EEXIST");
     expect(() => makeFolder(join(folder, "file", "a"))).toThrow("ENOTDIR");
     expect(() => makeFolder(join(folder, "dangling", "a"))).toThrow("EEXIST");
-    if (process.platform === "linux") expect(() => makeFolder("/proc/triad/data")).toThrow("ENOENT");
+    if (process.platform === "linux")
+      expect(() => makeFolder("/proc/triad/data")).toThrow("ENOENT");
   });
 });

@@ -1,4 +1,7 @@
-/** Tests the probe against a real nats-server, with and without credentials, and against other servers. */
+/**
+ * Tests the probe against a real nats-server, with and without credentials, and against other
+ * servers.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -12,13 +15,18 @@ const started: ChildProcess[] = [];
 afterEach(async () => {
   for (const child of started.splice(0)) {
     child.kill("SIGKILL");
-    if (child.exitCode === null && child.signalCode === null) await new Promise((resolve) => child.once("exit", resolve));
+    if (child.exitCode === null && child.signalCode === null)
+      await new Promise((resolve) => child.once("exit", resolve));
   }
 });
 
 async function natsServer(...flags: string[]): Promise<number> {
   const port = await chooseNatsPort(undefined, []);
-  started.push(spawn(findNatsServer(), ["--addr", "127.0.0.1", "--port", String(port), ...flags], { stdio: "ignore" }));
+  started.push(
+    spawn(findNatsServer(), ["--addr", "127.0.0.1", "--port", String(port), ...flags], {
+      stdio: "ignore",
+    }),
+  );
   await eventually("nats-server listens", () => portServed("127.0.0.1", port, 200));
   return port;
 }
@@ -33,7 +41,9 @@ describe("probeNats", () => {
     const port = await natsServer("--user", "anna", "--pass", "s p@ce");
     await probeNats(`nats://anna:${encodeURIComponent("s p@ce")}@127.0.0.1:${port}`);
     for (const credentials of ["", "anna:wrong@", "token@"]) {
-      const error: unknown = await probeNats(`nats://${credentials}127.0.0.1:${port}`).catch((reason: unknown) => reason);
+      const error: unknown = await probeNats(`nats://${credentials}127.0.0.1:${port}`).catch(
+        (reason: unknown) => reason,
+      );
       expect(error).toMatchObject({ code: "TRIAD_NATS_UNAUTHORIZED" });
       expect(String(error)).not.toContain("wrong");
     }
@@ -49,7 +59,9 @@ describe("probeNats", () => {
   it("accepts a token as credentials", async () => {
     const port = await natsServer("--auth", "s3cret");
     await probeNats(`nats://s3cret@127.0.0.1:${port}`);
-    await expect(probeNats(`nats://other@127.0.0.1:${port}`)).rejects.toMatchObject({ code: "TRIAD_NATS_UNAUTHORIZED" });
+    await expect(probeNats(`nats://other@127.0.0.1:${port}`)).rejects.toMatchObject({
+      code: "TRIAD_NATS_UNAUTHORIZED",
+    });
   });
 
   it("refuses a closed port and a server that is not a nats-server", async () => {
@@ -62,7 +74,9 @@ describe("probeNats", () => {
     web.on("connection", (socket) => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n"));
     await new Promise<void>((resolve) => web.listen(0, "127.0.0.1", resolve));
     try {
-      await expect(probeNats(`nats://127.0.0.1:${(web.address() as AddressInfo).port}`)).rejects.toMatchObject({
+      await expect(
+        probeNats(`nats://127.0.0.1:${(web.address() as AddressInfo).port}`),
+      ).rejects.toMatchObject({
         code: "TRIAD_NATS_UNREACHABLE",
       });
     } finally {
@@ -85,7 +99,10 @@ describe("the nats-server that `up` starts", () => {
 
   it("must be on PATH, otherwise the error says how to install it", () => {
     expect(() => findNatsServer("/nonexistent::")).toThrow(
-      expect.objectContaining({ code: "TRIAD_NATS_MISSING", message: expect.stringContaining("apt-get install nats-server") }),
+      expect.objectContaining({
+        code: "TRIAD_NATS_MISSING",
+        message: expect.stringContaining("apt-get install nats-server"),
+      }),
     );
   });
 

@@ -19,11 +19,17 @@ describe("the output of commands", () => {
   });
 
   it("fits tables to the width of the terminal by shortening texts and then omitting columns", () => {
-    const rows = [["t-1", "waiting", "c-1", "a long question about a refund for an order that came late"]];
+    const rows = [
+      ["t-1", "waiting", "c-1", "a long question about a refund for an order that came late"],
+    ];
     const head = ["TASK", "STATUS", "CONVERSATION", "ASKED"];
     const fit = { texts: ["ASKED"], optional: ["CONVERSATION"] };
-    const lines = (columns: number): string[] => stripVTControlCharacters(table(head, rows, { ...fit, columns })).split("\n");
-    expect(lines(60)).toEqual(["TASK  STATUS   CONVERSATION  ASKED", "t-1   waiting  c-1           a long question about a refund…"]);
+    const lines = (columns: number): string[] =>
+      stripVTControlCharacters(table(head, rows, { ...fit, columns })).split("\n");
+    expect(lines(60)).toEqual([
+      "TASK  STATUS   CONVERSATION  ASKED",
+      "t-1   waiting  c-1           a long question about a refund…",
+    ]);
     expect(lines(40)).toEqual(["TASK  STATUS   ASKED", "t-1   waiting  a long question about a …"]);
     expect(lines(Number.POSITIVE_INFINITY)[1]).toContain("that came late");
   });
@@ -59,6 +65,9 @@ describe("the output of commands", () => {
     expect([errorLine(error), exitCodeOf(error)]).toEqual(["error TRIAD_USAGE: first; second", 2]);
     expect(exitCodeOf(new TriadError("TRIAD_CLUSTER_UNREACHABLE"))).toBe(3);
     expect(exitCodeOf(new TriadError("TRIAD_NOT_AVAILABLE"))).toBe(1);
-    expect([errorLine(new Error("oops")), exitCodeOf(new Error("oops"))]).toEqual(["error TRIAD_INTERNAL: oops", 1]);
+    expect([errorLine(new Error("oops")), exitCodeOf(new Error("oops"))]).toEqual([
+      "error TRIAD_INTERNAL: oops",
+      1,
+    ]);
   });
 });

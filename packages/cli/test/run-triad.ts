@@ -11,7 +11,9 @@ export interface Ran {
 }
 
 /** Removes the caller's own Triad settings, which would affect the test. */
-export function cleanEnvironment(more: Readonly<Record<string, string>> = {}): Record<string, string> {
+export function cleanEnvironment(
+  more: Readonly<Record<string, string>> = {},
+): Record<string, string> {
   const kept = Object.entries(process.env).filter(
     (entry): entry is [string, string] => entry[1] !== undefined && !entry[0].startsWith("TRIAD_"),
   );
@@ -35,7 +37,8 @@ export function runTriad(
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     err += text;
   });
-  // "close" is emitted only when no process holds the pipes any more. A process that was left behind would block a script, and so it blocks the test too.
+  // "close" is emitted only when no process holds the pipes any more. A process that was left
+  // behind would block a script, and so it blocks the test too.
   return new Promise((resolve, reject) => {
     child.once("error", reject);
     child.once("close", (code) => resolve({ code, out, err }));

@@ -1,4 +1,7 @@
-/** Tests that commands print texts from users and agents safely, whatever they contain. A fake coordinator returns the texts. */
+/**
+ * Tests that commands print texts from users and agents safely, whatever they contain. A fake
+ * coordinator returns the texts.
+ */
 import { spawn } from "node:child_process";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -10,14 +13,33 @@ import { cleanEnvironment, ENTRY, runTriad } from "./run-triad.ts";
 const HOSTILE = "a\u001b[2J\u001b]0;mine\u0007\rb\u009bc";
 const NAME = `na${HOSTILE}\nme`;
 
-const step = { n: 1, agent: NAME, worker: "w1", attempt: 1, outcome: "finish", routing: { score: 1 }, output: HOSTILE };
+const step = {
+  n: 1,
+  agent: NAME,
+  worker: "w1",
+  attempt: 1,
+  outcome: "finish",
+  routing: { score: 1 },
+  output: HOSTILE,
+};
 const TASK = {
-  ...{ task: "t-1", conversation: "c-1", status: "completed", output: `${HOSTILE}\nsecond line`, facts: { [NAME]: HOSTILE } },
-  ...{ steps: [step], waitingFor: [{ n: 1, name: NAME, step: 1, member: 0, agent: NAME, question: HOSTILE }] },
+  task: "t-1",
+  conversation: "c-1",
+  status: "completed",
+  output: `${HOSTILE}\nsecond line`,
+  facts: { [NAME]: HOSTILE },
+  steps: [step],
+  waitingFor: [{ n: 1, name: NAME, step: 1, member: 0, agent: NAME, question: HOSTILE }],
   error: { code: "TRIAD_STEP_FAILED", message: HOSTILE },
 };
 const event = { seq: 1, type: "step", by: NAME, text: HOSTILE, id: "0123456789abcdef" };
-const CONVERSATION = { conversation: "c-1", root: "0123456789abcdef", events: [event], facts: { [NAME]: HOSTILE }, tasks: [] };
+const CONVERSATION = {
+  conversation: "c-1",
+  root: "0123456789abcdef",
+  events: [event],
+  facts: { [NAME]: HOSTILE },
+  tasks: [],
+};
 
 let server: Server;
 let url = "";
@@ -25,8 +47,12 @@ beforeAll(async () => {
   server = createServer((request, response) => {
     request.resume();
     if (request.url?.endsWith("/events")) response.writeHead(404).end("{}");
-    else if (request.url?.includes("/steps/")) response.end(JSON.stringify({ ...step, task: "t-1" }));
-    else response.end(JSON.stringify(request.url?.startsWith("/v1/conversations") ? CONVERSATION : TASK));
+    else if (request.url?.includes("/steps/"))
+      response.end(JSON.stringify({ ...step, task: "t-1" }));
+    else
+      response.end(
+        JSON.stringify(request.url?.startsWith("/v1/conversations") ? CONVERSATION : TASK),
+      );
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -59,13 +85,19 @@ describe("a text with control characters for the terminal", () => {
   it("is unchanged in a pipe, and escaped on a terminal", async () => {
     const piped = await runTriad(["submit", "hello", "--url", url]);
     expect(piped.out).toBe(`${TASK.output}\n`);
-    const child = spawn("script", ["-qec", `"${process.execPath}" "${ENTRY}" submit hello --url ${url}`, "/dev/null"], {
-      env: cleanEnvironment({ TERM: "xterm" }),
-      stdio: ["pipe", "pipe", "ignore"],
-    });
+    const child = spawn(
+      "script",
+      ["-qec", `"${process.execPath}" "${ENTRY}" submit hello --url ${url}`, "/dev/null"],
+      {
+        env: cleanEnvironment({ TERM: "xterm" }),
+        stdio: ["pipe", "pipe", "ignore"],
+      },
+    );
     let shown = "";
     for await (const part of child.stdout.setEncoding("utf8")) shown += part;
-    expect(stripVTControlCharacters(shown)).toContain("a\\x1b[2J\\x1b]0;mine\\x07\\rb\\x9bc\r\nsecond line");
+    expect(stripVTControlCharacters(shown)).toContain(
+      "a\\x1b[2J\\x1b]0;mine\\x07\\rb\\x9bc\r\nsecond line",
+    );
     expect(shown).not.toContain("\u001b[2J");
   });
 });

@@ -5,16 +5,36 @@ import { signInOptions } from "../src/sign-in-settings.ts";
 const ENV = { TRIAD_OIDC_ISSUER: "https://login.example.com/", TRIAD_OIDC_CLIENT_ID: "triad" };
 
 it("has defaults for everything but the provider and the client", () => {
-  const defaults = { issuer: ENV.TRIAD_OIDC_ISSUER, clientId: "triad", scope: "openid email", rightsClaim: "roles" };
+  const defaults = {
+    issuer: ENV.TRIAD_OIDC_ISSUER,
+    clientId: "triad",
+    scope: "openid email",
+    rightsClaim: "roles",
+  };
   expect(signInOptions("token", ENV)).toEqual(defaults);
-  expect(signInOptions("token", { ...ENV, TRIAD_OIDC_SPACE_CLAIM: "org" })).toEqual({ ...defaults, spaceClaim: "org" });
+  expect(signInOptions("token", { ...ENV, TRIAD_OIDC_SPACE_CLAIM: "org" })).toEqual({
+    ...defaults,
+    spaceClaim: "org",
+  });
   expect(signInOptions(undefined, {})).toBeUndefined();
 });
 
 it.each([
-  [{ ...ENV, TRIAD_OIDC_CLIENT_ID: "" }, "token", /^TRIAD_OIDC_ISSUER and TRIAD_OIDC_CLIENT_ID must be set together/],
-  [{ ...ENV, TRIAD_OIDC_ISSUER: "http://login.example.com" }, "token", /^TRIAD_OIDC_ISSUER must be an https:\/\/ address/],
-  [{ ...ENV, TRIAD_OIDC_ISSUER: "login.example.com" }, "token", /^TRIAD_OIDC_ISSUER must be an https:\/\/ address/],
+  [
+    { ...ENV, TRIAD_OIDC_CLIENT_ID: "" },
+    "token",
+    /^TRIAD_OIDC_ISSUER and TRIAD_OIDC_CLIENT_ID must be set together/,
+  ],
+  [
+    { ...ENV, TRIAD_OIDC_ISSUER: "http://login.example.com" },
+    "token",
+    /^TRIAD_OIDC_ISSUER must be an https:\/\/ address/,
+  ],
+  [
+    { ...ENV, TRIAD_OIDC_ISSUER: "login.example.com" },
+    "token",
+    /^TRIAD_OIDC_ISSUER must be an https:\/\/ address/,
+  ],
   [{ ...ENV, TRIAD_OIDC_SCOPE: "öffnen" }, "token", /^TRIAD_OIDC_SCOPE must be/],
   [ENV, undefined, /requires the owner's token in TRIAD_API_TOKEN/],
 ])("refuses %j with the token %s", (env, token, message) => {

@@ -40,10 +40,15 @@ function save(name: string): void {
 
 async function reactsTo(...names: readonly string[]): Promise<void> {
   for (const name of names) save(name);
-  await eventually(`a change of ${names.join(", ")}`, () => names.every((name) => changed.has(name)));
+  await eventually(`a change of ${names.join(", ")}`, () =>
+    names.every((name) => changed.has(name)),
+  );
 }
 
-/** Saves the files, and then others in the same folders that count. When those were noticed, these would have been too. */
+/**
+ * Saves the files, and then others in the same folders that count. When those were noticed, these
+ * would have been too.
+ */
 async function ignores(names: readonly string[], then: readonly string[]): Promise<void> {
   for (const name of names) save(name);
   for (const name of then) changed.delete(name);

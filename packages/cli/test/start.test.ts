@@ -1,4 +1,7 @@
-/** Tests `startTriad` in a user's process: it answers, keeps its data, refuses wrong options, and leaves the process as it was. */
+/**
+ * Tests `startTriad` in a user's process: it answers, keeps its data, refuses wrong options, and
+ * leaves the process as it was.
+ */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +18,10 @@ const at = (name: string): string => join(folder, name);
 beforeAll(() => {
   folder = mkdtempSync(join(import.meta.dirname, ".start-"));
   writeFileSync(at("hello.ts"), teamOf(`turn.finish({ output: "Hello, " + turn.input })`));
-  writeFileSync(at("traced.ts"), teamOf(`turn.finish({ output: (globalThis.isTraced ? "Traced, " : "Hello, ") + turn.input })`));
+  writeFileSync(
+    at("traced.ts"),
+    teamOf(`turn.finish({ output: (globalThis.isTraced ? "Traced, " : "Hello, ") + turn.input })`),
+  );
   writeFileSync(at("broken.ts"), "export default 1;\n");
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -26,40 +32,59 @@ function teamOf(step: string): string {
 }
 
 it("startTriad runs several teams in one process, keeps their data, and removes its listeners", async () => {
-  const listeners = (): unknown[] => process.eventNames().flatMap((name) => process.listeners(name as "exit"));
+  const listeners = (): unknown[] =>
+    process.eventNames().flatMap((name) => process.listeners(name as "exit"));
   const before = listeners();
-  const handlers = (): unknown[] => (["SIGINT", "SIGTERM", "SIGHUP"] as const).flatMap((signal) => process.listeners(signal));
+  const handlers = (): unknown[] =>
+    (["SIGINT", "SIGTERM", "SIGHUP"] as const).flatMap((signal) => process.listeners(signal));
   const handlersBefore = handlers();
   const one = await startTriad({ team: at("hello.ts"), folder: at("one") });
-  const two = await startTriad({ team: pathToFileURL(at("hello.ts")), folder: pathToFileURL(at("two")) });
+  const two = await startTriad({
+    team: pathToFileURL(at("hello.ts")),
+    folder: pathToFileURL(at("two")),
+  });
   expect(handlers()).toEqual(handlersBefore);
   const task = await one.submit({ input: "Ada" });
   expect((await task.result()).output).toBe("Hello, Ada");
   expect((await (await two.submit({ input: "Bob" })).result()).output).toBe("Hello, Bob");
   await expect(startTriad({ team: at("hello.ts"), folder: at("one") })).rejects.toMatchObject({
     code: "TRIAD_CLUSTER_RUNNING",
-    message: expect.stringContaining(`this process is already using the data directory ${at("one")}`),
+    message: expect.stringContaining(
+      `this process is already using the data directory ${at("one")}`,
+    ),
   });
-  await expect(runUp({ team: at("hello.ts"), from: at("one") })).rejects.toMatchObject({ code: "TRIAD_CLUSTER_RUNNING" });
+  await expect(runUp({ team: at("hello.ts"), from: at("one") })).rejects.toMatchObject({
+    code: "TRIAD_CLUSTER_RUNNING",
+  });
   await Promise.all([one.close(), two.close()]);
   await one.close();
   await using again = await startTriad({ team: at("hello.ts"), folder: at("one") });
-  expect(await again.client.task(task.id)).toMatchObject({ status: "completed", output: "Hello, Ada" });
+  expect(await again.client.task(task.id)).toMatchObject({
+    status: "completed",
+    output: "Hello, Ada",
+  });
   // Listeners of earlier tests may go meanwhile.
   expect(listeners().filter((listener) => !before.includes(listener))).toEqual([]);
 });
 
 it("startTriad keeps tasks as long as `retention` says", async () => {
-  await using triad = await startTriad({ team: at("hello.ts"), folder: at("brief"), retention: "1s", keyTtl: "1s" });
+  await using triad = await startTriad({
+    team: at("hello.ts"),
+    folder: at("brief"),
+    retention: "1s",
+    keyTtl: "1s",
+  });
   const task = await triad.submit({ input: "Ada" });
   await task.result();
-  const code = (): Promise<unknown> => triad.client.task(task.id).catch((error: { code?: string }) => error.code);
+  const code = (): Promise<unknown> =>
+    triad.client.task(task.id).catch((error: { code?: string }) => error.code);
   await expect.poll(code, { timeout: 30_000 }).toBe("TRIAD_TASK_NOT_FOUND");
 });
 
 it("startTriad refuses invalid options, and the folder can be used afterwards", async () => {
   const team = at("hello.ts");
-  const code = (options: object): Promise<unknown> => startTriad(options as StartOptions).catch((error: { code?: string }) => error.code);
+  const code = (options: object): Promise<unknown> =>
+    startTriad(options as StartOptions).catch((error: { code?: string }) => error.code);
   expect(await code({ team: at("nowhere.ts"), folder: at("three") })).toBe("TRIAD_TEAM_NOT_FOUND");
   for (const wrong of [
     { folder: undefined },
@@ -73,7 +98,10 @@ it("startTriad refuses invalid options, and the folder can be used afterwards", 
     { keyTtl: "forever" },
     { log: "all" },
   ])
-    expect([wrong, await code({ team, folder: at("three"), ...wrong })]).toEqual([wrong, "TRIAD_BAD_REQUEST"]);
+    expect([wrong, await code({ team, folder: at("three"), ...wrong })]).toEqual([
+      wrong,
+      "TRIAD_BAD_REQUEST",
+    ]);
   await expect(runUp({ team, from: at("three") })).rejects.toMatchObject({
     code: "TRIAD_USAGE",
     message: expect.stringContaining("contains no data of `triad dev` or `startTriad`"),
@@ -94,9 +122,15 @@ it("startTriad lets only the web pages of the given origins use the API", async 
       body: JSON.stringify({ input: "Ann" }),
     });
   const allowed = await submit("http://localhost:3000");
-  expect([allowed.ok, allowed.headers.get("access-control-allow-origin")]).toEqual([true, "http://localhost:3000"]);
+  expect([allowed.ok, allowed.headers.get("access-control-allow-origin")]).toEqual([
+    true,
+    "http://localhost:3000",
+  ]);
   const refused = await submit("http://localhost:4000");
-  expect([refused.status, await refused.text()]).toEqual([403, expect.stringContaining("or to `origins` of `startTriad`")]);
+  expect([refused.status, await refused.text()]).toEqual([
+    403,
+    expect.stringContaining("or to `origins` of `startTriad`"),
+  ]);
 });
 
 it("startTriad prints nothing and lets the process exit", () => {
@@ -108,8 +142,15 @@ it("startTriad prints nothing and lets the process exit", () => {
     console.log(output);`;
   // An application that is traced loads its tracing this way. It must be loaded in the threads too.
   const tracing = ["--import", "data:text/javascript,globalThis.isTraced = true"];
-  const ran = spawnSync(process.execPath, [...tracing, "--input-type=module-typescript", "--eval", script], {
-    ...{ cwd: folder, env: cleanEnvironment({}), encoding: "utf8", timeout: 60_000 },
-  });
+  const ran = spawnSync(
+    process.execPath,
+    [...tracing, "--input-type=module-typescript", "--eval", script],
+    {
+      cwd: folder,
+      env: cleanEnvironment({}),
+      encoding: "utf8",
+      timeout: 60_000,
+    },
+  );
   expect([ran.status, ran.stdout, ran.stderr]).toEqual([0, "Traced, Zoe\n", ""]);
 });

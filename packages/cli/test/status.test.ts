@@ -1,4 +1,7 @@
-/** `triad status` begins with the state of the cluster in a word, and says for each fault what to do next. */
+/**
+ * `triad status` begins with the state of the cluster in a word, and says for each fault what to do
+ * next.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -25,8 +28,17 @@ it("names a lost coordinator with its log and the command that replaces it", asy
       const place = { term: 1, commitIndex: 1, appliedIndex: 1, stateHash: "", pid: 1, http: url };
       return { id, ...place, role: id === "c1" ? "leader" : id === "c3" ? "down" : "follower" };
     });
-    const workers = [{ id: "w1", pid: 2, state: "up", threads: 1, agents: 1, inFlight: 0, http: "" }];
-    view = { cluster: identity.cluster, leader: "c1", term: 1, coordinators, workers, tasks: { running: 0, completed: 0, failed: 0 } };
+    const workers = [
+      { id: "w1", pid: 2, state: "up", threads: 1, agents: 1, inFlight: 0, http: "" },
+    ];
+    view = {
+      cluster: identity.cluster,
+      leader: "c1",
+      term: 1,
+      coordinators,
+      workers,
+      tasks: { running: 0, completed: 0, failed: 0 },
+    };
     const ran = await runTriad(["status", "--data-dir", folder]);
     expect([ran.code, ran.err]).toEqual([0, ""]);
     expect(ran.out).toMatch(/^Degraded {2}/);

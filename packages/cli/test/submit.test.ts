@@ -1,4 +1,7 @@
-/** Tests what `triad submit` prints while a task runs. A fake coordinator sends the events that each test needs. */
+/**
+ * Tests what `triad submit` prints while a task runs. A fake coordinator sends the events that each
+ * test needs.
+ */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, it } from "vitest";
@@ -8,19 +11,41 @@ type Event = readonly [name: string, data: object];
 const SAYS_MS = 300;
 /** A task that t-1 called. */
 const CALLED = {
-  ...{ task: "t-2", conversation: "c-2", status: "waiting", facts: {}, steps: [] },
+  task: "t-2",
+  conversation: "c-2",
+  status: "waiting",
+  facts: {},
+  steps: [],
   waitingFor: [{ n: 1, name: "ask", step: 1, member: 0, agent: "b", question: "Which one?" }],
 };
-const DONE = { task: "t-1", conversation: "c-1", status: "completed", output: "all", facts: {}, steps: [] };
+const DONE = {
+  task: "t-1",
+  conversation: "c-1",
+  status: "completed",
+  output: "all",
+  facts: {},
+  steps: [],
+};
 
-/** Submits to a coordinator whose task has these events and is then done. `view` is the task's state until the events have been read. */
-async function submit(events: readonly Event[], view: object, ...flags: readonly string[]): Promise<Ran> {
+/**
+ * Submits to a coordinator whose task has these events and is then done. `view` is the task's state
+ * until the events have been read.
+ */
+async function submit(
+  events: readonly Event[],
+  view: object,
+  ...flags: readonly string[]
+): Promise<Ran> {
   const looked = Promise.withResolvers<void>();
   const server = createServer(async (request, response) => {
     request.resume();
     if (request.url?.endsWith("/events")) {
       response.setHeader("content-type", "text/event-stream");
-      response.write(events.map(([event, data]) => `event: ${event}\ndata: ${JSON.stringify(data)}\n\n`).join(""));
+      response.write(
+        events
+          .map(([event, data]) => `event: ${event}\ndata: ${JSON.stringify(data)}\n\n`)
+          .join(""),
+      );
       if (events.some(([event]) => event === "waiting")) await looked.promise;
       response.end("event: completed\ndata: {}\n\n");
     } else if (request.method === "GET" && request.url === "/v1/tasks/t-1") {
@@ -29,7 +54,9 @@ async function submit(events: readonly Event[], view: object, ...flags: readonly
       response.end(JSON.stringify(CALLED), () => setTimeout(looked.resolve, SAYS_MS));
     } else if (request.url === "/v1/cluster") {
       // Leaves time to print the explanation before the end is reported.
-      response.end(JSON.stringify({ leader: "c1", coordinators: [], workers: [] }), () => setTimeout(looked.resolve, SAYS_MS));
+      response.end(JSON.stringify({ leader: "c1", coordinators: [], workers: [] }), () =>
+        setTimeout(looked.resolve, SAYS_MS),
+      );
     } else {
       // The client waits for the end with ?wait.
       if (request.url?.includes("?wait") && view !== DONE) await looked.promise;
@@ -38,7 +65,13 @@ async function submit(events: readonly Event[], view: object, ...flags: readonly
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   try {
-    return await runTriad(["submit", "hello", "--url", `http://127.0.0.1:${(server.address() as AddressInfo).port}`, ...flags]);
+    return await runTriad([
+      "submit",
+      "hello",
+      "--url",
+      `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+      ...flags,
+    ]);
   } finally {
     server.closeAllConnections();
     server.close();
@@ -46,17 +79,36 @@ async function submit(events: readonly Event[], view: object, ...flags: readonly
 }
 
 it("triad submit --stream reports a new attempt of a step and names the worker with the reason in its log", async () => {
-  const routed = (attempt: number, worker: string): Event => ["routed", { task: "t-1", step: 1, agent: "a", worker, attempt }];
-  const events = [routed(1, "w1"), ["delta", { text: "half of" }], routed(2, "w2"), ["started", {}], ["delta", { text: "all" }]] as const;
+  const routed = (attempt: number, worker: string): Event => [
+    "routed",
+    { task: "t-1", step: 1, agent: "a", worker, attempt },
+  ];
+  const events = [
+    routed(1, "w1"),
+    ["delta", { text: "half of" }],
+    routed(2, "w2"),
+    ["started", {}],
+    ["delta", { text: "all" }],
+  ] as const;
   const ran = await submit(events, DONE, "--stream");
-  expect(ran).toEqual({ code: 0, out: "half of\nall\n", err: "step 1 failed; retrying, attempt 2 (see the log of w1)\n" });
+  expect(ran).toEqual({
+    code: 0,
+    out: "half of\nall\n",
+    err: "step 1 failed; retrying, attempt 2 (see the log of w1)\n",
+  });
 });
 
 it.each([{ flags: [] }, { flags: ["--stream"] }])(
   "triad submit prints an agent's question and the command to answer it: $flags",
   async ({ flags }) => {
-    const waitingFor = [{ n: 2, name: "ask", step: 1, member: 0, agent: "a", question: "Refund it?" }];
-    const ran = await submit([["waiting", { effect: "ask" }]], { ...DONE, status: "waiting", waitingFor }, ...flags);
+    const waitingFor = [
+      { n: 2, name: "ask", step: 1, member: 0, agent: "a", question: "Refund it?" },
+    ];
+    const ran = await submit(
+      [["waiting", { effect: "ask" }]],
+      { ...DONE, status: "waiting", waitingFor },
+      ...flags,
+    );
     const said = expect.stringMatching(
       /^the task waits for a person: a asks: Refund it\?\n {2}answer with: triad tasks answer t-1 ANSWER --url http:\S+\n$/,
     );
@@ -73,8 +125,18 @@ it("triad submit prints the question of an agent that the task called", async ()
 });
 
 it.each([
-  [{ status: "running" }, "no worker is up: the task waits until one is (`triad status` lists them, `triad worker` starts one)"],
-  [{ status: "queued", queuedBehind: "t-0" }, "the task is queued behind t-0, an earlier task of its conversation"],
+  [
+    { status: "running" },
+    "no worker is up: the task waits until one is (`triad status` lists them, `triad worker` starts one)",
+  ],
+  [
+    { status: "queued", queuedBehind: "t-0" },
+    "the task is queued behind t-0, an earlier task of its conversation",
+  ],
 ])("triad submit says why a task does not run yet: %o", async (view, why) => {
-  expect(await submit([], { ...DONE, ...view })).toEqual({ code: 0, out: "all\n", err: `${why}\n` });
+  expect(await submit([], { ...DONE, ...view })).toEqual({
+    code: 0,
+    out: "all\n",
+    err: `${why}\n`,
+  });
 });

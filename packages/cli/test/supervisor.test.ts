@@ -1,4 +1,7 @@
-/** Tests the supervisor with small child processes: restarts, the content of the state file, and the order in which everything stops. */
+/**
+ * Tests the supervisor with small child processes: restarts, the content of the state file, and the
+ * order in which everything stops.
+ */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -21,7 +24,9 @@ describe("the delay before a restart", () => {
       waits.push(restartDelayMs(deaths, BACK_OFF_DEFAULT));
     }
     expect(waits).toEqual([100, 200, 400, 800, 1_600, 3_200, 5_000, 5_000]);
-    expect(restartDelayMs(deathsInARow(deaths, 10_000, BACK_OFF_DEFAULT), BACK_OFF_DEFAULT)).toBe(100);
+    expect(restartDelayMs(deathsInARow(deaths, 10_000, BACK_OFF_DEFAULT), BACK_OFF_DEFAULT)).toBe(
+      100,
+    );
   });
 
   it("stays within its limits and never decreases in a row of exits", () => {
@@ -54,7 +59,10 @@ describe("the log of a child process", () => {
     write("123");
     write("456");
     write("789");
-    expect([readFileSync(file, "utf8"), readFileSync(`${file}.1`, "utf8")]).toEqual(["789", "123456"]);
+    expect([readFileSync(file, "utf8"), readFileSync(`${file}.1`, "utf8")]).toEqual([
+      "789",
+      "123456",
+    ]);
   });
 
   it("is rotated while the process writes to it, without losing anything", async () => {
@@ -67,7 +75,10 @@ describe("the log of a child process", () => {
     expect(rotateLog(file, 10)).toBe(true);
     writeSync(handle, "def");
     closeSync(handle);
-    expect([readFileSync(file, "utf8"), readFileSync(`${file}.1`, "utf8")]).toEqual(["def", "0123456789abc"]);
+    expect([readFileSync(file, "utf8"), readFileSync(`${file}.1`, "utf8")]).toEqual([
+      "def",
+      "0123456789abc",
+    ]);
     expect(rotateLog(join(folder, "none.log"), 10)).toBe(false);
   });
 
@@ -87,10 +98,16 @@ describe("the supervisor", () => {
   const lines: string[] = [];
   const finished: string[] = [];
   const stateFile = (): string => join(folder, "run", "state.json");
-  const child = (name: string): ChildState | undefined => readState(stateFile())?.children.find((one) => one.name === name);
+  const child = (name: string): ChildState | undefined =>
+    readState(stateFile())?.children.find((one) => one.name === name);
   const runs = (name: string): number | undefined => child(name)?.process?.pid;
 
-  function spec(name: string, kind: ChildKind, script: string, more: Partial<ChildSpec> = {}): ChildSpec {
+  function spec(
+    name: string,
+    kind: ChildKind,
+    script: string,
+    more: Partial<ChildSpec> = {},
+  ): ChildSpec {
     const trace = join(folder, "trace");
     const prelude = `const fs = require("fs"); const note = (what) => fs.appendFileSync(${JSON.stringify(trace)}, what + "\\n"); note("start ${name}");`;
     return {
@@ -108,7 +125,8 @@ describe("the supervisor", () => {
   const obedient = (name: string): string =>
     `setInterval(() => {}, 1000); process.on("SIGTERM", () => { note("end ${name}"); process.exit(0); }); note("ready ${name}");`;
   const trace = (): string[] => readFileSync(join(folder, "trace"), "utf8").trim().split("\n");
-  const ready = (name: string): Promise<unknown> => eventually(`${name} is ready`, () => trace().includes(`ready ${name}`));
+  const ready = (name: string): Promise<unknown> =>
+    eventually(`${name} is ready`, () => trace().includes(`ready ${name}`));
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), "triad supervisor "));
@@ -143,20 +161,31 @@ describe("the supervisor", () => {
     const first = runs("c1");
     await ready("c1");
     process.kill(first ?? 0, "SIGKILL");
-    const second = await eventually("another process", () => (runs("c1") !== first ? runs("c1") : undefined));
+    const second = await eventually("another process", () =>
+      runs("c1") !== first ? runs("c1") : undefined,
+    );
     expect(second).not.toBe(first);
-    expect(child("c1")).toMatchObject({ starts: 2, deaths: 1, lastExit: "SIGKILL", stopping: false });
+    expect(child("c1")).toMatchObject({
+      starts: 2,
+      deaths: 1,
+      lastExit: "SIGKILL",
+      stopping: false,
+    });
   });
 
   it("continues if the state file can't be written, and writes it later", async () => {
     supervisor.add(spec("c1", "coordinator", obedient("c1")));
     const first = runs("c1");
     await ready("c1");
-    // A non-empty folder in the file's place can't be replaced, so writes fail, like on a full disk.
+    // A non-empty folder in the file's place can't be replaced, so writes fail, like on a full
+    // disk.
     rmSync(stateFile());
     mkdirSync(join(stateFile(), "taken"), { recursive: true });
     process.kill(first ?? 0, "SIGKILL");
-    await eventually("it is started again", () => trace().filter((line) => line === "ready c1").length === 2);
+    await eventually(
+      "it is started again",
+      () => trace().filter((line) => line === "ready c1").length === 2,
+    );
     expect(lines.filter((line) => line.startsWith("can't write the state file"))).toHaveLength(1);
     rmSync(stateFile(), { recursive: true });
     const second = await eventually("the file is there again", () => runs("c1"));
@@ -173,7 +202,9 @@ describe("the supervisor", () => {
     };
     supervisor.add({ ...one, args: countedArgs });
     await eventually("five deaths", () => (child("w1")?.deaths ?? 0) >= 5);
-    const waits = lines.flatMap((line) => /restarting in (\d+) ms/.exec(line)?.[1] ?? []).map(Number);
+    const waits = lines
+      .flatMap((line) => /restarting in (\d+) ms/.exec(line)?.[1] ?? [])
+      .map(Number);
     expect(waits.slice(0, 5)).toEqual([20, 40, 80, 80, 80]);
     expect(asked).toBeGreaterThanOrEqual(5);
     expect(child("w1")?.lastExit).toBe("exit 3");
@@ -203,7 +234,11 @@ describe("the supervisor", () => {
       .filter((line) => line.startsWith("end "))
       .map((line) => line.slice(4));
     expect(ends).toHaveLength(5);
-    expect([ends.slice(0, 2).toSorted(), ends.slice(2, 4).toSorted(), ends[4]]).toEqual([["w1", "w2"], ["c1", "c2"], "nats"]);
+    expect([ends.slice(0, 2).toSorted(), ends.slice(2, 4).toSorted(), ends[4]]).toEqual([
+      ["w1", "w2"],
+      ["c1", "c2"],
+      "nats",
+    ]);
     expect(before.every((identity) => identity !== undefined && !isAlive(identity))).toBe(true);
     expect(trace().filter((line) => line.startsWith("start "))).toHaveLength(5);
     expect(readState(stateFile())?.children.every((one) => one.process === undefined)).toBe(true);
@@ -211,9 +246,14 @@ describe("the supervisor", () => {
 
   it("kills a process that does not exit in time, also if it is paused", async () => {
     supervisor.add(
-      spec("w1", "worker", 'setInterval(() => {}, 1000); process.on("SIGTERM", () => note("heard w1")); note("ready w1");', {
-        stopMs: 150,
-      }),
+      spec(
+        "w1",
+        "worker",
+        'setInterval(() => {}, 1000); process.on("SIGTERM", () => note("heard w1")); note("ready w1");',
+        {
+          stopMs: 150,
+        },
+      ),
     );
     await ready("w1");
     process.kill(runs("w1") ?? 0, "SIGSTOP");
@@ -250,7 +290,8 @@ describe("the supervisor", () => {
     await eventually("a death", () => (child("w1")?.deaths ?? 0) >= 1);
     await supervisor.stop();
     const starts = child("w1")?.starts;
-    await new Promise((resolve) => setTimeout(resolve, 200)); // longer than the longest delay before a restart
+    // Longer than the longest delay before a restart.
+    await new Promise((resolve) => setTimeout(resolve, 200));
     expect(child("w1")?.starts).toBe(starts);
   });
 
@@ -262,22 +303,38 @@ describe("the supervisor", () => {
     };
     supervisor.add(spec("c1", "coordinator", "", { args, giveUpAfter: 3 }));
     await eventually("it gave up", () => child("c1")?.gaveUp === true);
-    expect(child("c1")).toMatchObject({ starts: 3, lastDeath: "fault", lastExit: expect.stringContaining("SIGSEGV") });
+    expect(child("c1")).toMatchObject({
+      starts: 3,
+      lastDeath: "fault",
+      lastExit: expect.stringContaining("SIGSEGV"),
+    });
     expect(child("c1")).not.toHaveProperty("process");
     expect(seen).toEqual([undefined, "fault", "fault"]);
-    expect(lines.filter((line) => line.includes("SIGSEGV: a fault in native code"))).toHaveLength(3);
+    expect(lines.filter((line) => line.includes("SIGSEGV: a fault in native code"))).toHaveLength(
+      3,
+    );
     expect(lines.at(-1)).toContain("it stays down until");
     supervisor.revive();
-    await eventually("it was tried again, as often", () => child("c1")?.starts === 6 && child("c1")?.gaveUp === true);
+    await eventually(
+      "it was tried again, as often",
+      () => child("c1")?.starts === 6 && child("c1")?.gaveUp === true,
+    );
   });
 
   it("restarts a process without limit after errors that may pass, and can stop one that it no longer restarts", async () => {
     supervisor.add(spec("c1", "coordinator", "process.exit(1)", { giveUpAfter: 2 }));
     supervisor.add(spec("c2", "coordinator", "process.exit(78)", { giveUpAfter: 2 }));
-    await eventually("one gave up, the other did not", () => child("c2")?.gaveUp === true && (child("c1")?.starts ?? 0) > 3);
+    await eventually(
+      "one gave up, the other did not",
+      () => child("c2")?.gaveUp === true && (child("c1")?.starts ?? 0) > 3,
+    );
     expect(child("c1")).toMatchObject({ lastDeath: "mendable" });
     await supervisor.stop();
     supervisor.revive();
-    expect([child("c1")?.stopping, child("c2")?.stopping, child("c2")?.starts]).toEqual([true, true, 2]);
+    expect([child("c1")?.stopping, child("c2")?.stopping, child("c2")?.starts]).toEqual([
+      true,
+      true,
+      2,
+    ]);
   });
 });

@@ -1,4 +1,7 @@
-/** Tests `top`: first its calculations, layout and keys without a terminal, then the whole command on a real pseudo-terminal. */
+/**
+ * Tests `top`: first its calculations, layout and keys without a terminal, then the whole command
+ * on a real pseudo-terminal.
+ */
 import { spawn } from "node:child_process";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -32,7 +35,15 @@ const VIEW: ClusterView = {
   })),
   workers: [
     { id: "w1", pid: 2, state: "up", threads: 2, agents: 3, inFlight: 7, http: "http://w1" },
-    { id: "w10", pid: 3, state: "draining", threads: 2, agents: 3, inFlight: 0, http: "http://w10" },
+    {
+      id: "w10",
+      pid: 3,
+      state: "draining",
+      threads: 2,
+      agents: 3,
+      inFlight: 0,
+      http: "http://w10",
+    },
   ],
   tasks: { running: 7, completed: 300, failed: 1 },
 };
@@ -68,7 +79,8 @@ const model = (): TopModel => topModel(look(0, 100), look(2_000, 160))!;
 
 describe("the values in triad top", () => {
   it("include rates between two readings", () => {
-    const { stepsPerSecond, tasksPerSecond, commitP50Ms, agents, workers, coordinators, problems } = model();
+    const { stepsPerSecond, tasksPerSecond, commitP50Ms, agents, workers, coordinators, problems } =
+      model();
     expect([stepsPerSecond, tasksPerSecond, problems]).toEqual([30, 30, []]);
     expect(commitP50Ms).toBeCloseTo(5.5, 6);
     expect(agents.find(({ agent }) => agent === "rooms")).toMatchObject({
@@ -91,15 +103,24 @@ describe("the values in triad top", () => {
   it("count only failed steps as failed, not lost or fenced ones", () => {
     const counted = (failed: number, lost: number): Look => {
       const outcomes = Object.entries({ committed: 5, failed, lost, fenced: lost });
-      const text = outcomes.map(([outcome, n]) => `triad_steps_total{agent="rooms",outcome="${outcome}"} ${n}`).join("\n");
+      const text = outcomes
+        .map(([outcome, n]) => `triad_steps_total{agent="rooms",outcome="${outcome}"} ${n}`)
+        .join("\n");
       return { ...look(failed * 1_000, 5), coordinators: new Map([["c1", parseMetrics(text)]]) };
     };
-    expect(topModel(counted(0, 1), counted(2, 9))?.agents).toMatchObject([{ committed: 5, failed: 2, failedPerSecond: 1 }]);
-    expect(topModel(counted(0, 0), counted(1, 9))?.agents).toMatchObject([{ failed: 1, failedPerSecond: 1 }]);
+    expect(topModel(counted(0, 1), counted(2, 9))?.agents).toMatchObject([
+      { committed: 5, failed: 2, failedPerSecond: 1 },
+    ]);
+    expect(topModel(counted(0, 0), counted(1, 9))?.agents).toMatchObject([
+      { failed: 1, failedPerSecond: 1 },
+    ]);
   });
 
   it("have no rates after the first reading, and correct ones after a restart of a coordinator", () => {
-    expect(topModel(undefined, look(0, 100))).toMatchObject({ stepsPerSecond: undefined, commitP50Ms: undefined });
+    expect(topModel(undefined, look(0, 100))).toMatchObject({
+      stepsPerSecond: undefined,
+      commitP50Ms: undefined,
+    });
     expect(topModel(look(0, 1_000), look(1_000, 50))?.stepsPerSecond).toBe(51);
   });
 
@@ -111,13 +132,17 @@ describe("the values in triad top", () => {
       workers: [],
     };
     const now = look(1_000, 5, bad);
-    expect(topModel(look(0, 5), { ...now, coordinators: new Map([["c1", parseMetrics("")]]) })?.problems).toEqual([
-      "no leader",
-      "down: c2",
-      "can't be reached from here: c3",
-      "no worker is up",
-    ]);
-    expect(topModel(look(0, 5), { atMs: 1, coordinators: new Map(), workers: new Map(), running: undefined })).toBeUndefined();
+    expect(
+      topModel(look(0, 5), { ...now, coordinators: new Map([["c1", parseMetrics("")]]) })?.problems,
+    ).toEqual(["no leader", "down: c2", "can't be reached from here: c3", "no worker is up"]);
+    expect(
+      topModel(look(0, 5), {
+        atMs: 1,
+        coordinators: new Map(),
+        workers: new Map(),
+        running: undefined,
+      }),
+    ).toBeUndefined();
   });
 });
 
@@ -126,7 +151,16 @@ const unpainted = (line: string): string => line.replaceAll(/<\/?[a-z]+>/g, "");
 
 describe("the screen of triad top", () => {
   it("fits into any terminal after any keys", () => {
-    const key = fc.constantFrom<Key>("next", "previous", "left", "right", "up", "down", "reverse", "help");
+    const key = fc.constantFrom<Key>(
+      "next",
+      "previous",
+      "left",
+      "right",
+      "up",
+      "down",
+      "reverse",
+      "help",
+    );
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 160 }),
@@ -134,9 +168,18 @@ describe("the screen of triad top", () => {
         fc.array(key, { maxLength: 30 }),
         (columns, rows, keys) => {
           const tables = topTables(model(), NOW_MS);
-          const shapes = tables.map((table) => ({ columns: table.columns.length, rows: table.rows.length }));
-          const state = keys.reduce<ScreenState>((before, one) => afterKey(before, one, shapes), START);
-          const lines = screenLines({ model: model(), nowMs: NOW_MS, state, paint: bracket }, { columns, rows });
+          const shapes = tables.map((table) => ({
+            columns: table.columns.length,
+            rows: table.rows.length,
+          }));
+          const state = keys.reduce<ScreenState>(
+            (before, one) => afterKey(before, one, shapes),
+            START,
+          );
+          const lines = screenLines(
+            { model: model(), nowMs: NOW_MS, state, paint: bracket },
+            { columns, rows },
+          );
           expect(lines.length).toBeLessThanOrEqual(rows);
           for (const line of lines) expect(widthOf(unpainted(line))).toBeLessThanOrEqual(columns);
         },
@@ -155,7 +198,12 @@ describe("the screen of triad top", () => {
 
   it("removes control characters from users' texts", () => {
     expect(plain("a\u001b[31mred\u202Eb\r\nc")).toBe("a [31mred b c");
-    const text = textLines({ model: model(), nowMs: NOW_MS, state: START, paint: (_, words) => words });
+    const text = textLines({
+      model: model(),
+      nowMs: NOW_MS,
+      state: START,
+      paint: (_, words) => words,
+    });
     expect(text.join("")).toBe(stripVTControlCharacters(text.join("")));
     expect(text.find((line) => line.startsWith("t-1"))).toContain("a room [2J for two please");
     expect(text.find((line) => line.startsWith("t-1"))).toMatch(/running +10 +1 +rooms/);
@@ -163,17 +211,21 @@ describe("the screen of triad top", () => {
 
   it("distributes all rows between the tables, and gives none more than it needs", () => {
     fc.assert(
-      fc.property(fc.array(fc.nat(40), { minLength: 1, maxLength: 5 }), fc.nat(60), (wanted, room) => {
-        const shares = shareRows(wanted, room);
-        const sum = shares.reduce((all, one) => all + one, 0);
-        expect(shares.every((one, place) => one <= wanted[place]!)).toBe(true);
-        expect(sum).toBe(
-          Math.min(
-            room,
-            wanted.reduce((all, one) => all + one, 0),
-          ),
-        );
-      }),
+      fc.property(
+        fc.array(fc.nat(40), { minLength: 1, maxLength: 5 }),
+        fc.nat(60),
+        (wanted, room) => {
+          const shares = shareRows(wanted, room);
+          const sum = shares.reduce((all, one) => all + one, 0);
+          expect(shares.every((one, place) => one <= wanted[place]!)).toBe(true);
+          expect(sum).toBe(
+            Math.min(
+              room,
+              wanted.reduce((all, one) => all + one, 0),
+            ),
+          );
+        },
+      ),
     );
   });
 
@@ -194,7 +246,15 @@ describe("the screen of triad top", () => {
 
 describe("the keys of triad top", () => {
   it("are distinguished from other input of a terminal", () => {
-    expect(keysOf("q\u001b[A\u001b[1;5Cj?\u001b[Z\tx\u001bOB")).toEqual(["quit", "up", "down", "help", "previous", "next", "down"]);
+    expect(keysOf("q\u001b[A\u001b[1;5Cj?\u001b[Z\tx\u001bOB")).toEqual([
+      "quit",
+      "up",
+      "down",
+      "help",
+      "previous",
+      "next",
+      "down",
+    ]);
     expect(keysOf("\u001b")).toEqual(["quit"]);
     expect(keysOf("\u001b[200~q")).toEqual(["quit"]);
   });
@@ -210,7 +270,11 @@ describe("triad top", () => {
       const body =
         request.url === "/metrics"
           ? metricsText(steps)
-          : JSON.stringify({ ...VIEW, coordinators: [{ ...VIEW.coordinators[0], http: url }], workers: [] });
+          : JSON.stringify({
+              ...VIEW,
+              coordinators: [{ ...VIEW.coordinators[0], http: url }],
+              workers: [],
+            });
       response.writeHead(request.url?.startsWith("/v1/tasks") ? 404 : 200).end(body);
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -219,7 +283,8 @@ describe("triad top", () => {
   afterAll(() => server.close());
 
   it("uses the terminal's alternate screen and restores the terminal at its end", async () => {
-    // script(1) creates a pseudo-terminal of 50 × 12, and text written to it acts as keyboard input.
+    // script(1) creates a pseudo-terminal of 50 × 12, and text written to it acts as keyboard
+    // input.
     const command = `stty cols 50 rows 12; "${process.execPath}" "${ENTRY}" top --url ${url}; echo "code $?"`;
     const child = spawn("script", ["-qec", command, "/dev/null"], {
       env: cleanEnvironment({ TERM: "xterm", NO_COLOR: "1" }),

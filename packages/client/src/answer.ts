@@ -1,11 +1,17 @@
 /**
- * Checks that an answer comes from a coordinator. A proxy may answer 200 itself, or redirect. After a redirect, `fetch` may turn a POST into a GET, whose
- * answer would be taken for that of the request.
+ * Checks that an answer comes from a coordinator. A proxy may answer 200 itself, or redirect. After
+ * a redirect, `fetch` may turn a POST into a GET, whose answer would be taken for that of the
+ * request.
  */
 import { TriadError } from "@triad/protocol/words";
 
 /** Parses the answer. It must be an object with at least these fields of the route. */
-export function answerOf<T>(text: string, fields: readonly (keyof T & string)[], url: string, response: Response): T {
+export function answerOf<T>(
+  text: string,
+  fields: readonly (keyof T & string)[],
+  url: string,
+  response: Response,
+): T {
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -23,6 +29,13 @@ export function answerOf<T>(text: string, fields: readonly (keyof T & string)[],
 
 export function notCoordinator(what: string, response: Response, cause?: unknown): TriadError {
   // Without its query, which may hold a secret.
-  const where = response.redirected ? ` The request was redirected to ${response.url.replace(/[?#].*/s, "")}.` : "";
-  return new TriadError("TRIAD_CLUSTER_UNREACHABLE", `${what}; is a coordinator at that address?${where}`, undefined, { cause });
+  const where = response.redirected
+    ? ` The request was redirected to ${response.url.replace(/[?#].*/s, "")}.`
+    : "";
+  return new TriadError(
+    "TRIAD_CLUSTER_UNREACHABLE",
+    `${what}; is a coordinator at that address?${where}`,
+    undefined,
+    { cause },
+  );
 }

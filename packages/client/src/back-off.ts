@@ -6,8 +6,8 @@ const BACK_OFF_MIN_MS = 50;
 const BACK_OFF_MAX_MS = 1_000;
 
 /**
- * The wait doubles with each full round over the addresses, not with each try, because the next coordinator may answer at once.
- * `random` in [0, 1) spreads clients that were refused together.
+ * The wait doubles with each full round over the addresses, not with each try, because the next
+ * coordinator may answer at once. `random` in [0, 1) spreads clients that were refused together.
  */
 export function backOffMs(tries: number, addresses: number, random: number): number {
   const round = Math.floor(tries / Math.max(1, addresses));

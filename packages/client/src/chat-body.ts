@@ -1,11 +1,21 @@
-/** Keeps of a page's request only what the server allows. Anybody can write the body, so it must not choose the person, an agent or instructions. */
+/**
+ * Keeps of a page's request only what the server allows. Anybody can write the body, so it must not
+ * choose the person, an agent or instructions.
+ */
 import { parsedChat } from "./chat-uploads.ts";
 
 /** The name by which a request leaves the choice of the agent to the team. */
 export const TEAM = "triad";
 
-/** Returns the body for the coordinator, or the answer that refuses the request. @param agents the first one is the default */
-export function allowedBody(bytes: ArrayBuffer | undefined, agents: readonly string[], isStored: boolean): string | Response {
+/**
+ * Returns the body for the coordinator, or the answer that refuses the request.
+ * @param agents the first one is the default
+ */
+export function allowedBody(
+  bytes: ArrayBuffer | undefined,
+  agents: readonly string[],
+  isStored: boolean,
+): string | Response {
   const {
     id,
     messages,
@@ -18,17 +28,29 @@ export function allowedBody(bytes: ArrayBuffer | undefined, agents: readonly str
   // Beside `messages`, it is a field of the page's own.
   const message = messages === undefined || isStored ? last : undefined;
   const sent = messages ?? (message !== undefined || isStored ? [] : undefined);
-  if (!Array.isArray(sent)) return refusal(400, "TRIAD_BAD_REQUEST", "This is no request of useChat: it has no messages.");
+  if (!Array.isArray(sent))
+    return refusal(400, "TRIAD_BAD_REQUEST", "This is no request of useChat: it has no messages.");
   if (![...sent, ...(message === undefined ? [] : [message])].every(isOfChat))
-    return refusal(403, "TRIAD_FORBIDDEN", "A page can send only messages of the user and the assistant.");
+    return refusal(
+      403,
+      "TRIAD_FORBIDDEN",
+      "A page can send only messages of the user and the assistant.",
+    );
   if (typeof model !== "string" || !agents.some((agent) => agentIn(agent) === agentIn(model)))
-    return refusal(403, "TRIAD_FORBIDDEN", "This page may not ask this agent. Its server lists the allowed ones in `agents`.");
+    return refusal(
+      403,
+      "TRIAD_FORBIDDEN",
+      "This page may not ask this agent. Its server lists the allowed ones in `agents`.",
+    );
   return JSON.stringify({ id, messages, message, trigger, messageId, parentId, model });
 }
 
-const isOfChat = (message: { readonly role?: unknown } | null): boolean => message?.role === "user" || message?.role === "assistant";
+const isOfChat = (message: { readonly role?: unknown } | null): boolean =>
+  message?.role === "user" || message?.role === "assistant";
 
-/** As the coordinator reads it: `triad/desk` and `desk` are the same, and `triad` names no agent. */
+/**
+ * As the coordinator reads it: `triad/desk` and `desk` are the same, and `triad` names no agent.
+ */
 const agentIn = (model: string): string => model.replace(/^triad(?:\/|$)/, "");
 
 function refusal(status: number, code: string, message: string): Response {

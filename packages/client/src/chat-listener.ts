@@ -1,7 +1,12 @@
-/** The handler of chat-handler.ts for servers with Node's own requests, such as Express and Fastify. */
+/**
+ * The handler of chat-handler.ts for servers with Node's own requests, such as Express and Fastify.
+ */
 import { type ChatHandlerOptions, chatHandler } from "./chat-handler.ts";
 
-/** What this needs of Node's IncomingMessage. Express adds `originalUrl` and, if it has parsed the body, `body`. */
+/**
+ * What this needs of Node's IncomingMessage. Express adds `originalUrl` and, if it has parsed the
+ * body, `body`.
+ */
 export interface IncomingRequest extends AsyncIterable<Uint8Array> {
   readonly method?: string | undefined;
   readonly url?: string | undefined;
@@ -19,7 +24,9 @@ export interface OutgoingResponse {
   once(event: "close" | "drain", listener: () => void): unknown;
 }
 
-export function chatListener(options: ChatHandlerOptions): (incoming: IncomingRequest, outgoing: OutgoingResponse) => Promise<void> {
+export function chatListener(
+  options: ChatHandlerOptions,
+): (incoming: IncomingRequest, outgoing: OutgoingResponse) => Promise<void> {
   const handle = chatHandler(options);
   return async (incoming, outgoing) => {
     const gone = new AbortController();
@@ -38,7 +45,8 @@ export function chatListener(options: ChatHandlerOptions): (incoming: IncomingRe
       }
       outgoing.end();
     } catch (error) {
-      // The page has left, or the coordinator has failed. A rejection would end a server that does not await its listeners.
+      // The page has left, or the coordinator has failed. A rejection would end a server that does
+      // not await its listeners.
       outgoing.destroy(error as Error);
     }
   };
@@ -46,12 +54,16 @@ export function chatListener(options: ChatHandlerOptions): (incoming: IncomingRe
 
 function requestOf(incoming: IncomingRequest, signal: AbortSignal): Request {
   const { method = "GET", headers, originalUrl, url = "/" } = incoming;
-  const pairs = Object.entries(headers).flatMap(([name, value]) => [value ?? []].flat().map((one): [string, string] => [name, one]));
+  const pairs = Object.entries(headers).flatMap(([name, value]) =>
+    [value ?? []].flat().map((one): [string, string] => [name, one]),
+  );
   const own = { method, headers: pairs, signal };
   const address = new URL(originalUrl ?? url, "http://localhost");
   return new Request(
     address,
-    method === "GET" || method === "HEAD" ? own : ({ ...own, body: bodyOf(incoming), duplex: "half" } as RequestInit),
+    method === "GET" || method === "HEAD"
+      ? own
+      : ({ ...own, body: bodyOf(incoming), duplex: "half" } as RequestInit),
   );
 }
 
@@ -61,5 +73,7 @@ function bodyOf(incoming: IncomingRequest): Uint8Array | AsyncIterable<Uint8Arra
   if (body === undefined || body === null) return incoming;
   // Express has an empty object for a request without a body.
   if (incoming.headers["content-type"] === undefined) return new Uint8Array();
-  return body instanceof Uint8Array ? body : new TextEncoder().encode(typeof body === "string" ? body : JSON.stringify(body));
+  return body instanceof Uint8Array
+    ? body
+    : new TextEncoder().encode(typeof body === "string" ? body : JSON.stringify(body));
 }

@@ -1,6 +1,6 @@
 /**
- * A chat page sends the bytes of all its files again with each message. This uploads the new ones, and replaces each file by its id. So a coordinator never
- * parses them as JSON.
+ * A chat page sends the bytes of all its files again with each message. This uploads the new ones,
+ * and replaces each file by its id. So a coordinator never parses them as JSON.
  */
 import { FILE_URL_PREFIX } from "@triad/protocol/words";
 
@@ -16,7 +16,8 @@ interface PageMessage {
 const DATA_URL = /^data:[^,]*;base64,/;
 
 /**
- * Returns the body with ids, or the answer that refuses an upload. Any other body stays as it is, and the coordinator says what is wrong with it.
+ * Returns the body with ids, or the answer that refuses an upload. Any other body stays as it is,
+ * and the coordinator says what is wrong with it.
  * @param upload sends bytes to `POST /v1/files`
  */
 export async function withFileIds(
@@ -25,13 +26,19 @@ export async function withFileIds(
 ): Promise<ArrayBuffer | string | Response> {
   const text = typeof body === "string" ? body : new TextDecoder().decode(body);
   const request = text.includes(";base64,") ? parsedChat(text) : undefined;
-  const messages = [request?.messages ?? [], request?.["message"] ?? []].flat() as readonly (PageMessage | null)[];
+  const messages = [
+    request?.messages ?? [],
+    request?.["message"] ?? [],
+  ].flat() as readonly (PageMessage | null)[];
   if (messages.length === 0) return body;
   for (const [at, message] of messages.entries()) {
-    for (const part of (Array.isArray(message?.parts) ? message.parts : []) as readonly (PagePart | null)[]) {
+    for (const part of (Array.isArray(message?.parts)
+      ? message.parts
+      : []) as readonly (PagePart | null)[]) {
       const bytes = part?.type === "file" ? await bytesOf(part.url) : undefined;
       if (part === null || bytes === undefined) continue;
-      const answer = at === messages.length - 1 && message?.role === "user" ? await upload(bytes) : undefined;
+      const answer =
+        at === messages.length - 1 && message?.role === "user" ? await upload(bytes) : undefined;
       if (answer?.ok === false) return refusalOf(answer);
       await answer?.body?.cancel();
       part.url = `${FILE_URL_PREFIX}${await sha256(bytes)}`;
@@ -41,7 +48,9 @@ export async function withFileIds(
 }
 
 /** Returns nothing for a text that is no JSON. */
-export function parsedChat(text: string): { readonly [field: string]: unknown; readonly messages?: unknown } | undefined {
+export function parsedChat(
+  text: string,
+): { readonly [field: string]: unknown; readonly messages?: unknown } | undefined {
   try {
     return (JSON.parse(text) as ReturnType<typeof parsedChat> | null) ?? undefined;
   } catch {
@@ -60,12 +69,19 @@ async function bytesOf(url: unknown): Promise<ArrayBuffer | undefined> {
 }
 
 async function sha256(bytes: ArrayBuffer): Promise<string> {
-  return Array.from(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)), (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return Array.from(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)), (byte) =>
+    byte.toString(16).padStart(2, "0"),
+  ).join("");
 }
 
 /** The page shows the body to its visitor, who is not told the names and limits of spaces. */
 async function refusalOf(answer: Response): Promise<Response> {
-  const { error } = (parsedChat(await answer.text()) ?? {}) as { readonly error?: { readonly code?: string } };
+  const { error } = (parsedChat(await answer.text()) ?? {}) as {
+    readonly error?: { readonly code?: string };
+  };
   const headers = { "triad-error-code": error?.code ?? "TRIAD_FILE_UNAVAILABLE" };
-  return new Response("The file can't be stored, so this message was not passed on. The chat goes on.", { status: answer.status, headers });
+  return new Response(
+    "The file can't be stored, so this message was not passed on. The chat goes on.",
+    { status: answer.status, headers },
+  );
 }

@@ -25,11 +25,20 @@ export interface ChatList {
 }
 
 /** `Message` is `UIMessage` of the AI SDK. */
-export interface OpenedChat<Message = { readonly id: string; readonly role: string; readonly parts: readonly Json[] }> extends ChatView {
+export interface OpenedChat<
+  Message = { readonly id: string; readonly role: string; readonly parts: readonly Json[] },
+> extends ChatView {
   /** Of the shown branch, the oldest first. */
   readonly messages: Message[];
-  /** For each message of the user that has other versions: the `head` that shows each, and which one is shown. */
-  readonly versions: readonly { readonly message: string; readonly heads: readonly string[]; readonly shown: number }[];
+  /**
+   * For each message of the user that has other versions: the `head` that shows each, and which one
+   * is shown.
+   */
+  readonly versions: readonly {
+    readonly message: string;
+    readonly heads: readonly string[];
+    readonly shown: number;
+  }[];
   /** As `before`, it gets the earlier messages. */
   readonly next?: string;
   /** The last answer is still being written. */
@@ -66,24 +75,57 @@ export class Chats {
     after,
     limit,
     ...call
-  }: ChatOptions & { readonly archived?: boolean; readonly after?: string; readonly limit?: number } = {}): Promise<ChatList> {
-    return this.#requests.json("GET", `/v1/chat${queryOf({ user, archived, after, limit })}`, ["chats"], call);
+  }: ChatOptions & {
+    readonly archived?: boolean;
+    readonly after?: string;
+    readonly limit?: number;
+  } = {}): Promise<ChatList> {
+    return this.#requests.json(
+      "GET",
+      `/v1/chat${queryOf({ user, archived, after, limit })}`,
+      ["chats"],
+      call,
+    );
   }
 
   /** The chat with its newest messages, or with those before the message `before`. */
   async get(
     id: string,
-    { user, before, limit, ...call }: ChatOptions & { readonly before?: string; readonly limit?: number } = {},
+    {
+      user,
+      before,
+      limit,
+      ...call
+    }: ChatOptions & { readonly before?: string; readonly limit?: number } = {},
   ): Promise<OpenedChat> {
-    return this.#requests.json("GET", `/v1/chat/${pathPart(id)}${queryOf({ user, before, limit })}`, ["id", "messages"], call);
+    return this.#requests.json(
+      "GET",
+      `/v1/chat/${pathPart(id)}${queryOf({ user, before, limit })}`,
+      ["id", "messages"],
+      call,
+    );
   }
 
-  async change(id: string, changes: ChatChanges, { user, ...call }: ChatOptions = {}): Promise<ChatView> {
-    return this.#requests.json("PATCH", `/v1/chat/${pathPart(id)}${queryOf({ user })}`, ["id", "title"], { body: changes, ...call });
+  async change(
+    id: string,
+    changes: ChatChanges,
+    { user, ...call }: ChatOptions = {},
+  ): Promise<ChatView> {
+    return this.#requests.json(
+      "PATCH",
+      `/v1/chat/${pathPart(id)}${queryOf({ user })}`,
+      ["id", "title"],
+      { body: changes, ...call },
+    );
   }
 
   /** Cancels what runs, and removes all branches with their tasks and files. */
   async remove(id: string, { user, ...call }: ChatOptions = {}): Promise<void> {
-    await this.#requests.json<ChatView>("DELETE", `/v1/chat/${pathPart(id)}${queryOf({ user })}`, ["id"], call);
+    await this.#requests.json<ChatView>(
+      "DELETE",
+      `/v1/chat/${pathPart(id)}${queryOf({ user })}`,
+      ["id"],
+      call,
+    );
   }
 }

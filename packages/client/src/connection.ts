@@ -4,19 +4,26 @@ import { httpTransport } from "./http-transport.ts";
 import type { Fetch, Transport } from "./transport.ts";
 
 export interface ConnectOptions {
-  /** Address of a coordinator, such as `http://127.0.0.1:7070`. With several in `urls`, the next one is tried if one does not answer. */
+  /**
+   * Address of a coordinator, such as `http://127.0.0.1:7070`. With several in `urls`, the next one
+   * is tried if one does not answer.
+   */
   readonly url?: string;
   readonly urls?: readonly string[];
   /**
-   * Connects over NATS instead of HTTP: addresses of the cluster's nats-servers, `nats://host:port`, with credentials as `nats://user:password@host` or
-   * `nats://token@host`. Not available in browsers. The connection keeps the process running until `close()`.
+   * Connects over NATS instead of HTTP: addresses of the cluster's nats-servers,
+   * `nats://host:port`, with credentials as `nats://user:password@host` or `nats://token@host`. Not
+   * available in browsers. The connection keeps the process running until `close()`.
    */
   readonly servers?: string | readonly string[];
   /** With `servers`: the content of a .creds file. */
   readonly creds?: string;
   /** With `servers`: the cluster's name, if several clusters answer there. */
   readonly cluster?: string;
-  /** Bearer token. Needed if the cluster listens beyond loopback. Not used with `servers`, because NATS has its own credentials. */
+  /**
+   * Bearer token. Needed if the cluster listens beyond loopback. Not used with `servers`, because
+   * NATS has its own credentials.
+   */
   readonly token?: string;
   readonly fetch?: Fetch;
   /** Throw TRIAD_CLUSTER_UNREACHABLE after this time without any answer. Default: 10 s. */
@@ -27,11 +34,18 @@ export interface ConnectOptions {
   readonly tryMs?: number;
 }
 
-export async function openTransport(options: ConnectOptions, unreachableMs: number, signal: AbortSignal | undefined): Promise<Transport> {
+export async function openTransport(
+  options: ConnectOptions,
+  unreachableMs: number,
+  signal: AbortSignal | undefined,
+): Promise<Transport> {
   const { url, urls = [], servers, creds, cluster, fetch } = options;
-  if (servers === undefined) return httpTransport([...(url === undefined ? [] : [url]), ...urls], fetch);
-  if (url !== undefined || urls.length > 0) throw new TriadError("TRIAD_BAD_REQUEST", "Pass `url` or `servers` to connect(), not both.");
-  // Imported under a name that stands for another file in browser bundles (package.json, `imports`).
+  if (servers === undefined)
+    return httpTransport([...(url === undefined ? [] : [url]), ...urls], fetch);
+  if (url !== undefined || urls.length > 0)
+    throw new TriadError("TRIAD_BAD_REQUEST", "Pass `url` or `servers` to connect(), not both.");
+  // Imported under a name that stands for another file in browser bundles (package.json,
+  // `imports`).
   const { openNatsTransport } = await import("#nats");
   return openNatsTransport({
     servers: [servers].flat().join(","),

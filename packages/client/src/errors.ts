@@ -1,4 +1,7 @@
-/** Converts HTTP answers to typed errors, and decides which requests may be repeated. Also defines the error of a task that did not complete. */
+/**
+ * Converts HTTP answers to typed errors, and decides which requests may be repeated. Also defines
+ * the error of a task that did not complete.
+ */
 import { errorFromBody, isErrorCode, TriadError } from "@triad/protocol/words";
 import type { TaskView } from "./types.ts";
 
@@ -19,7 +22,10 @@ function endedWithoutError(task: TaskView): { code: string; message: string } {
     case "cancelled":
       return { code: "TRIAD_CANCELLED", message: `Task ${task.task} was cancelled.` };
     case "expired":
-      return { code: "TRIAD_DEADLINE", message: `The deadline of task ${task.task} passed before it ended.` };
+      return {
+        code: "TRIAD_DEADLINE",
+        message: `The deadline of task ${task.task} passed before it ended.`,
+      };
     default:
       return { code: "TRIAD_STEP_FAILED", message: `Task ${task.task} ended as ${task.status}.` };
   }
@@ -38,10 +44,13 @@ function retryAfterOf(headers: Headers): { retryAfterMs?: number } {
   return Number.isFinite(seconds) && seconds >= 0 ? { retryAfterMs: seconds * 1_000 } : {};
 }
 
-function errorPart(body: unknown): { code: string; message: string; retryable?: unknown; details?: unknown } | undefined {
+function errorPart(
+  body: unknown,
+): { code: string; message: string; retryable?: unknown; details?: unknown } | undefined {
   if (typeof body !== "object" || body === null || !("error" in body)) return undefined;
   const { error } = body;
-  if (typeof error !== "object" || error === null || !("code" in error) || !("message" in error)) return undefined;
+  if (typeof error !== "object" || error === null || !("code" in error) || !("message" in error))
+    return undefined;
   const { code, message } = error;
   if (typeof code !== "string" || typeof message !== "string") return undefined;
   return {
@@ -53,18 +62,27 @@ function errorPart(body: unknown): { code: string; message: string; retryable?: 
 }
 
 /**
- * Converts an answer with an error status. If it has no Triad error body, something else answered, such as a proxy. Then 429 and 5xx may be repeated, because
- * the proxy may stand in for a coordinator that is down. Other statuses are final.
+ * Converts an answer with an error status. If it has no Triad error body, something else answered,
+ * such as a proxy. Then 429 and 5xx may be repeated, because the proxy may stand in for a
+ * coordinator that is down. Other statuses are final.
  */
 export function refusalOf(status: number, headers: Headers, text: string, url: string): Refusal {
   const body = errorPart(parsed(text));
   const byStatus = status === 429 || (status >= 500 && status !== 501);
   if (body === undefined) {
     const message = `${url} answered ${status} without a Triad error; is a coordinator at that address?`;
-    return { error: new TriadError("TRIAD_CLUSTER_UNREACHABLE", message, { status }), retryable: byStatus, ...retryAfterOf(headers) };
+    return {
+      error: new TriadError("TRIAD_CLUSTER_UNREACHABLE", message, { status }),
+      retryable: byStatus,
+      ...retryAfterOf(headers),
+    };
   }
   const retryable =
-    typeof body.retryable === "boolean" ? body.retryable : isErrorCode(body.code) ? errorFromBody(body).retryable : byStatus;
+    typeof body.retryable === "boolean"
+      ? body.retryable
+      : isErrorCode(body.code)
+        ? errorFromBody(body).retryable
+        : byStatus;
   return { error: errorFromBody(body), retryable, ...retryAfterOf(headers) };
 }
 

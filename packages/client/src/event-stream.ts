@@ -1,10 +1,12 @@
 /**
- * Streams the events of a task until it ends. If the stream breaks or falls silent, it is resumed at the next coordinator, after the last committed event.
+ * Streams the events of a task until it ends. If the stream breaks or falls silent, it is resumed
+ * at the next coordinator, after the last committed event.
  *
  * - E1: Each committed event is yielded once, in order. A resume starts after the last yielded id.
  * - E2: Live events have no id. Some may be lost in a resume, and none is repeated.
- * - E3: A resume after the last event of an ended task gives an empty stream, just like a coordinator that shuts down. So the client asks for the task's
- *   status, and then opens the stream once more.
+ * - E3: A resume after the last event of an ended task gives an empty stream, just like a
+ *   coordinator that shuts down. So the client asks for the task's status, and then opens the
+ *   stream once more.
  */
 import { END_STATUSES, type Json, TriadError } from "@triad/protocol/words";
 import { notCoordinator } from "./answer.ts";
@@ -14,7 +16,10 @@ import type { RequestSender } from "./request-sender.ts";
 import { type ServerSentEvent, SseOverflowError, SseParser } from "./sse-parser.ts";
 import type { TaskEvent, TaskView } from "./types.ts";
 
-/** After this silence, the stream is opened at another coordinator, because this one may be stopped. That costs one request. */
+/**
+ * After this silence, the stream is opened at another coordinator, because this one may be stopped.
+ * That costs one request.
+ */
 export const IDLE_MS_DEFAULT = 20_000;
 /** After this many empty streams in a row, the client gives up. */
 export const EMPTY_STREAMS_MAX = 5;
@@ -37,9 +42,15 @@ export async function* taskEvents(
   let emptyStreams = 0;
   let hasEnded = false;
   for (;;) {
-    const headers = { accept: "text/event-stream", ...(lastEventId === undefined ? {} : { "last-event-id": lastEventId }) };
+    const headers = {
+      accept: "text/event-stream",
+      ...(lastEventId === undefined ? {} : { "last-event-id": lastEventId }),
+    };
     const closing = new AbortController();
-    const signal = options.signal === undefined ? closing.signal : AbortSignal.any([options.signal, closing.signal]);
+    const signal =
+      options.signal === undefined
+        ? closing.signal
+        : AbortSignal.any([options.signal, closing.signal]);
     const { response, leave } = await requests.open(`${taskPath}/events`, { headers, signal });
     if (!response.headers.get("content-type")?.startsWith("text/event-stream")) {
       closing.abort();
@@ -50,27 +61,40 @@ export async function* taskEvents(
     let isLast = false;
     try {
       for await (const event of eventsOf(response, options.idleMs ?? IDLE_MS_DEFAULT)) {
-        empty = false; // silence is no error: a step may take long, and a person may take days to answer
+        // Silence is no error: a step may take long, and a person may take days to answer.
+        empty = false;
         if (event === "alive") continue;
         if (event === "idle") break;
         if (event.id !== undefined) lastEventId = event.id;
-        yield { event: event.event, ...(event.id === undefined ? {} : { id: event.id }), data: dataOf(event.data) } as TaskEvent;
-        // A retried task has events after its failure. The coordinator ends the stream after the last one.
+        yield {
+          event: event.event,
+          ...(event.id === undefined ? {} : { id: event.id }),
+          data: dataOf(event.data),
+        } as TaskEvent;
+        // A retried task has events after its failure. The coordinator ends the stream after the
+        // last one.
         isLast = ENDS.has(event.event);
       }
     } catch (error) {
       options.signal?.throwIfAborted();
       if (error instanceof SseOverflowError)
-        throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", `The event stream is not from a coordinator: ${error.message}.`);
+        throw new TriadError(
+          "TRIAD_CLUSTER_UNREACHABLE",
+          `The event stream is not from a coordinator: ${error.message}.`,
+        );
       clean = false;
-      // Any other error means that the connection broke. The next coordinator continues after lastEventId.
+      // Any other error means that the connection broke. The next coordinator continues after
+      // lastEventId.
     } finally {
       closing.abort();
     }
     if (isLast && clean) return;
     emptyStreams = empty ? emptyStreams + 1 : 0;
     if (emptyStreams > EMPTY_STREAMS_MAX)
-      throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", "The event stream keeps ending without an event.");
+      throw new TriadError(
+        "TRIAD_CLUSTER_UNREACHABLE",
+        "The event stream keeps ending without an event.",
+      );
     if (empty && clean && hasEnded) return; // E3
     if (empty && lastEventId !== undefined) {
       const { status } = await requests.json<TaskView>(
@@ -92,7 +116,9 @@ export async function* eventsOf(
   parser: SseParser = new SseParser(),
 ): AsyncGenerator<ServerSentEvent | "idle" | "alive", void, undefined> {
   if (response.body === null) return;
-  const reader = response.body.pipeThrough(new TextDecoderStream() as ReadableWritablePair<string, Uint8Array<ArrayBuffer>>).getReader();
+  const reader = response.body
+    .pipeThrough(new TextDecoderStream() as ReadableWritablePair<string, Uint8Array<ArrayBuffer>>)
+    .getReader();
   try {
     for (;;) {
       const chunk = await within(reader.read(), idleMs);
@@ -118,7 +144,8 @@ async function within<T>(promise: Promise<T>, ms: number): Promise<T | "idle"> {
     return await Promise.race([promise, idle]);
   } finally {
     clearTimeout(timer);
-    promise.catch(() => undefined); // if the timer won, the abandoned read fails when the stream is cancelled
+    // If the timer won, the abandoned read fails when the stream is cancelled.
+    promise.catch(() => undefined);
   }
 }
 

@@ -21,15 +21,35 @@ export class Files {
   }
 
   /** Pass the result in `files` of a task within 24 hours. */
-  async upload(content: Blob | Uint8Array | string, name: string, { space, ...call }: UploadOptions = {}): Promise<FileView> {
+  async upload(
+    content: Blob | Uint8Array | string,
+    name: string,
+    { space, ...call }: UploadOptions = {},
+  ): Promise<FileView> {
     const body = content instanceof Blob ? content : new Blob([content as Uint8Array<ArrayBuffer>]);
-    if (body.size > FILE_BYTES_MAX) throw new TriadError("TRIAD_FILE_TOO_LARGE", `${name} has more than ${FILE_BYTES_MAX / 2 ** 20} MiB.`);
+    if (body.size > FILE_BYTES_MAX)
+      throw new TriadError(
+        "TRIAD_FILE_TOO_LARGE",
+        `${name} has more than ${FILE_BYTES_MAX / 2 ** 20} MiB.`,
+      );
     const heldMs = Math.ceil(body.size / BYTES_PER_MS);
-    return this.#requests.json("POST", `/v1/files${queryOf({ name, space })}`, ["id", "type"], { body, heldMs, ...call });
+    return this.#requests.json("POST", `/v1/files${queryOf({ name, space })}`, ["id", "type"], {
+      body,
+      heldMs,
+      ...call,
+    });
   }
 
   /** The response has the bytes as its body, which is not read yet. */
-  async download(file: FileView | string, options: { readonly signal?: AbortSignal } = {}): Promise<Response> {
-    return (await this.#requests.open(`/v1/files/${pathPart(typeof file === "string" ? file : file.id)}`, options)).response;
+  async download(
+    file: FileView | string,
+    options: { readonly signal?: AbortSignal } = {},
+  ): Promise<Response> {
+    return (
+      await this.#requests.open(
+        `/v1/files/${pathPart(typeof file === "string" ? file : file.id)}`,
+        options,
+      )
+    ).response;
   }
 }

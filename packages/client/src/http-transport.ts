@@ -7,7 +7,8 @@ export function httpTransport(urls: readonly string[], fetch: Fetch | undefined)
   return {
     addresses,
     learn: (named) => {
-      // Only if the coordinators use addresses that the caller knows. Behind a proxy, their own addresses may not work from here.
+      // Only if the coordinators use addresses that the caller knows. Behind a proxy, their own
+      // addresses may not work from here.
       if (named.some((one) => addresses.includes(one)))
         addresses.push(...named.filter((one) => URL.canParse(one) && !addresses.includes(one)));
     },
@@ -25,9 +26,15 @@ export function baseUrls(urls: readonly string[]): string[] {
   return urls.map((text) => {
     const url = URL.canParse(text) ? new URL(text) : undefined;
     if (url?.protocol === "nats:" || url?.protocol === "tls:")
-      throw new TriadError("TRIAD_BAD_REQUEST", `${url.protocol}//${url.host} is the address of a nats-server. Pass it in \`servers\`.`);
+      throw new TriadError(
+        "TRIAD_BAD_REQUEST",
+        `${url.protocol}//${url.host} is the address of a nats-server. Pass it in \`servers\`.`,
+      );
     if (url === undefined || (url.protocol !== "http:" && url.protocol !== "https:"))
-      throw new TriadError("TRIAD_BAD_REQUEST", `"${shownAddress(String(text))}" is not an http:// or https:// address.`);
+      throw new TriadError(
+        "TRIAD_BAD_REQUEST",
+        `"${shownAddress(String(text))}" is not an http:// or https:// address.`,
+      );
     return `${url.origin}${url.pathname.replace(/\/+$/, "")}`;
   });
 }

@@ -1,6 +1,7 @@
 /**
- * Parses the metrics that a process serves at /metrics. Supports the part of Prometheus's text format that Triad uses, sums over labels, and quantiles of
- * histograms. Pure. `triad top`, the demo, the benchmarks and the tests use it.
+ * Parses the metrics that a process serves at /metrics. Supports the part of Prometheus's text
+ * format that Triad uses, sums over labels, and quantiles of histograms. Pure. `triad top`, the
+ * demo, the benchmarks and the tests use it.
  */
 
 export interface MetricSample {
@@ -42,7 +43,9 @@ function labelsOf(text: string): Record<string, string> {
   const labels: Record<string, string> = {};
   for (const [, name, value] of text.matchAll(LABEL)) {
     if (name !== undefined && value !== undefined)
-      labels[name] = value.replaceAll(/\\(.)/g, (_, letter: string) => (letter === "n" ? "\n" : letter));
+      labels[name] = value.replaceAll(/\\(.)/g, (_, letter: string) =>
+        letter === "n" ? "\n" : letter,
+      );
   }
   return labels;
 }
@@ -61,20 +64,33 @@ export function together(all: readonly Metrics[]): Metrics {
 }
 
 /** The sum of all samples of a metric that have these labels. */
-export function total(metrics: Metrics, name: string, labels: Readonly<Record<string, string>> = {}): number | undefined {
-  const found = metrics.get(name)?.filter((sample) => Object.entries(labels).every(([label, value]) => sample.labels[label] === value));
-  return found === undefined || found.length === 0 ? undefined : found.reduce((sum, { value }) => sum + value, 0);
+export function total(
+  metrics: Metrics,
+  name: string,
+  labels: Readonly<Record<string, string>> = {},
+): number | undefined {
+  const found = metrics
+    .get(name)
+    ?.filter((sample) =>
+      Object.entries(labels).every(([label, value]) => sample.labels[label] === value),
+    );
+  return found === undefined || found.length === 0
+    ? undefined
+    : found.reduce((sum, { value }) => sum + value, 0);
 }
 
 /** All values of a label in a metric. */
 export function labelValues(metrics: Metrics, name: string, label: string): string[] {
-  const values = (metrics.get(name) ?? []).flatMap(({ labels }) => (labels[label] === undefined ? [] : [labels[label]]));
+  const values = (metrics.get(name) ?? []).flatMap(({ labels }) =>
+    labels[label] === undefined ? [] : [labels[label]],
+  );
   return [...new Set(values)];
 }
 
 /**
- * A quantile of the values that a histogram recorded between two snapshots, in its own unit, interpolated within a bucket. Undefined if there were none. If a
- * counter has gone down, the process was restarted, and it counts from 0. Without `before`, everything counts.
+ * A quantile of the values that a histogram recorded between two snapshots, in its own unit,
+ * interpolated within a bucket. Undefined if there were none. If a counter has gone down, the
+ * process was restarted, and it counts from 0. Without `before`, everything counts.
  */
 export function quantileBetween(
   before: Metrics | undefined,
@@ -86,7 +102,9 @@ export function quantileBetween(
   const now = bucketsOf(after, name, labels);
   const then = before === undefined ? new Map<number, number>() : bucketsOf(before, name, labels);
   const reset = [...now].some(([bound, count]) => count < (then.get(bound) ?? 0));
-  const counts = [...now].map(([bound, count]) => [bound, count - (reset ? 0 : (then.get(bound) ?? 0))] as const).sort(([a], [b]) => a - b);
+  const counts = [...now]
+    .map(([bound, count]) => [bound, count - (reset ? 0 : (then.get(bound) ?? 0))] as const)
+    .sort(([a], [b]) => a - b);
   const all = counts.at(-1)?.[1] ?? 0;
   if (all <= 0) return undefined;
   let [lowerBound, lowerCount] = [0, 0];
@@ -94,7 +112,9 @@ export function quantileBetween(
     if (count >= all * share && count > lowerCount) {
       // The value lies beyond the last finite bound, which is the best estimate.
       if (!Number.isFinite(bound)) return lowerBound;
-      return lowerBound + ((all * share - lowerCount) / (count - lowerCount)) * (bound - lowerBound);
+      return (
+        lowerBound + ((all * share - lowerCount) / (count - lowerCount)) * (bound - lowerBound)
+      );
     }
     [lowerBound, lowerCount] = [Number.isFinite(bound) ? bound : lowerBound, count];
   }
@@ -102,7 +122,11 @@ export function quantileBetween(
 }
 
 /** Cumulative counts by upper bound, summed over labels that are not given. */
-function bucketsOf(metrics: Metrics, name: string, labels: Readonly<Record<string, string>>): Map<number, number> {
+function bucketsOf(
+  metrics: Metrics,
+  name: string,
+  labels: Readonly<Record<string, string>>,
+): Map<number, number> {
   const buckets = new Map<number, number>();
   for (const sample of metrics.get(`${name}_bucket`) ?? []) {
     if (!Object.entries(labels).every(([label, value]) => sample.labels[label] === value)) continue;

@@ -1,9 +1,13 @@
 /**
- * Parses a `text/event-stream`. Pure. Chunks may be cut anywhere. It differs from a browser's EventSource in one point: an event without an `id` line has no
- * id. That distinguishes a task's live events from its committed ones.
+ * Parses a `text/event-stream`. Pure. Chunks may be cut anywhere. It differs from a browser's
+ * EventSource in one point: an event without an `id` line has no id. That distinguishes a task's
+ * live events from its committed ones.
  */
 
-/** Limit for one event. A committed step has at most an inline body and some JSON, so a longer event does not come from a coordinator. */
+/**
+ * Limit for one event. A committed step has at most an inline body and some JSON, so a longer event
+ * does not come from a coordinator.
+ */
 export const SSE_EVENT_CHARACTERS_MAX: number = 4 * 1024 * 1024;
 
 export interface ServerSentEvent {
@@ -49,7 +53,8 @@ export class SseParser {
       const event = this.#line(line);
       if (event !== undefined) events.push(event);
     }
-    if (this.#rest.length + this.#dataLength > this.#lengthMax) throw new SseOverflowError(this.#lengthMax);
+    if (this.#rest.length + this.#dataLength > this.#lengthMax)
+      throw new SseOverflowError(this.#lengthMax);
     return events;
   }
 

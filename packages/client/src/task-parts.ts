@@ -1,7 +1,20 @@
-/** Streams the parts of a task until it ends. After a broken stream, the next coordinator sends all parts again, and what the reader has is skipped. */
-import { type AnyPart, BODY_BYTES_MAX, type ReasoningPart, TriadError } from "@triad/protocol/words";
+/**
+ * Streams the parts of a task until it ends. After a broken stream, the next coordinator sends all
+ * parts again, and what the reader has is skipped.
+ */
+import {
+  type AnyPart,
+  BODY_BYTES_MAX,
+  type ReasoningPart,
+  TriadError,
+} from "@triad/protocol/words";
 import { backOffMs } from "./back-off.ts";
-import { EMPTY_STREAMS_MAX, type EventStreamOptions, eventsOf, IDLE_MS_DEFAULT } from "./event-stream.ts";
+import {
+  EMPTY_STREAMS_MAX,
+  type EventStreamOptions,
+  eventsOf,
+  IDLE_MS_DEFAULT,
+} from "./event-stream.ts";
 import { pause } from "./pause.ts";
 import type { RequestSender } from "./request-sender.ts";
 import { SseParser } from "./sse-parser.ts";
@@ -17,11 +30,16 @@ export async function* taskParts(
   const known = new KnownParts();
   let cause: unknown;
   for (let fruitless = 0; fruitless <= EMPTY_STREAMS_MAX; fruitless++) {
-    const { response, leave } = await requests.open(path, { headers: { accept: "text/event-stream" }, ...options });
+    const { response, leave } = await requests.open(path, {
+      headers: { accept: "text/event-stream" },
+      ...options,
+    });
     const openedAt = performance.now();
     try {
       for await (const event of eventsOf(response, idleMs, new SseParser(PART_LENGTH_MAX))) {
-        for (const part of typeof event === "string" ? [] : known.news(JSON.parse(event.data) as AnyPart)) {
+        for (const part of typeof event === "string"
+          ? []
+          : known.news(JSON.parse(event.data) as AnyPart)) {
           fruitless = 0;
           yield part;
           if (part.type === "end") return;
@@ -35,10 +53,18 @@ export async function* taskParts(
     leave();
     await pause(backOffMs(fruitless, 1, Math.random()), options.signal);
   }
-  throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", "The stream of parts keeps ending without a new one.", undefined, { cause });
+  throw new TriadError(
+    "TRIAD_CLUSTER_UNREACHABLE",
+    "The stream of parts keeps ending without a new one.",
+    undefined,
+    { cause },
+  );
 }
 
-/** What the reader has. Texts are compared, because a repetition may come in other pieces, or from another attempt. */
+/**
+ * What the reader has. Texts are compared, because a repetition may come in other pieces, or from
+ * another attempt.
+ */
 class KnownParts {
   /** The reader's step, and its text. */
   #step = 0;
@@ -75,7 +101,11 @@ class KnownParts {
   }
 
   *#say(text: string): Generator<AnyPart> {
-    if (this.#at < this.#text.length && !text.startsWith(this.#text.slice(this.#at, this.#at + text.length))) yield* this.#cut(this.#at);
+    if (
+      this.#at < this.#text.length &&
+      !text.startsWith(this.#text.slice(this.#at, this.#at + text.length))
+    )
+      yield* this.#cut(this.#at);
     const rest = text.slice(this.#text.length - this.#at);
     this.#at += text.length;
     this.#text += rest;
@@ -87,7 +117,9 @@ class KnownParts {
     const whole = known.slice(0, part.at) + part.text;
     if (part.text !== "" && known.startsWith(whole)) return;
     this.#thoughts = whole;
-    yield whole.startsWith(known) ? { ...part, at: known.length, text: whole.slice(known.length) } : part;
+    yield whole.startsWith(known)
+      ? { ...part, at: known.length, text: whole.slice(known.length) }
+      : part;
   }
 
   *#cut(length: number): Generator<AnyPart> {

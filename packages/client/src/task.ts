@@ -11,7 +11,10 @@ const HELD_MS = 30_000;
 /** Fields that identify an answer as a task. */
 export const TASK_FIELDS = ["task", "status"] as const;
 
-/** Whether the task has not ended: it runs, waits for a person, or waits for an earlier task of its conversation. */
+/**
+ * Whether the task has not ended: it runs, waits for a person, or waits for an earlier task of its
+ * conversation.
+ */
 export function isOpen({ status }: Pick<TaskView, "status">): boolean {
   return status === "running" || status === "waiting" || status === "queued";
 }
@@ -33,32 +36,55 @@ export class Task {
     this.conversation = conversation;
   }
 
-  /** All committed events from the first one, and live events as they happen, until the task ends. If a coordinator fails, the next one continues. */
+  /**
+   * All committed events from the first one, and live events as they happen, until the task ends.
+   * If a coordinator fails, the next one continues.
+   */
   events(options: EventStreamOptions = {}): AsyncGenerator<TaskEvent, void, undefined> {
     return taskEvents(this.#requests, this.#path(), options);
   }
 
-  /** All that the task shows, from its beginning to its end: steps, text, tool calls, questions and answers. If a coordinator fails, the next one continues. */
-  parts(options: Omit<EventStreamOptions, "lastEventId"> = {}): AsyncGenerator<Part, void, undefined> {
-    return taskParts(this.#requests, `${this.#path()}/parts`, options) as AsyncGenerator<Part, void, undefined>;
+  /**
+   * All that the task shows, from its beginning to its end: steps, text, tool calls, questions and
+   * answers. If a coordinator fails, the next one continues.
+   */
+  parts(
+    options: Omit<EventStreamOptions, "lastEventId"> = {},
+  ): AsyncGenerator<Part, void, undefined> {
+    return taskParts(this.#requests, `${this.#path()}/parts`, options) as AsyncGenerator<
+      Part,
+      void,
+      undefined
+    >;
   }
 
-  /** The same, and also thoughts, sources, data, the progress of tools and the steps of called agents. */
-  allParts(options: Omit<EventStreamOptions, "lastEventId"> = {}): AsyncGenerator<AnyPart, void, undefined> {
+  /**
+   * The same, and also thoughts, sources, data, the progress of tools and the steps of called
+   * agents.
+   */
+  allParts(
+    options: Omit<EventStreamOptions, "lastEventId"> = {},
+  ): AsyncGenerator<AnyPart, void, undefined> {
     return taskParts(this.#requests, `${this.#path()}/parts?all=true`, options);
   }
 
   /** Waits until the task has ended, with whatever status. */
   async ended(options: WaitOptions = {}): Promise<TaskView> {
-    const bounds = [options.signal, options.timeoutMs === undefined ? undefined : AbortSignal.timeout(options.timeoutMs)].filter(
-      (s) => s !== undefined,
-    );
+    const bounds = [
+      options.signal,
+      options.timeoutMs === undefined ? undefined : AbortSignal.timeout(options.timeoutMs),
+    ].filter((s) => s !== undefined);
     const signal = AbortSignal.any(bounds);
     for (;;) {
-      const view = await this.#requests.json<TaskView>("GET", `${this.#path()}?wait=${HELD_MS / 1_000}s`, TASK_FIELDS, {
-        signal,
-        heldMs: HELD_MS,
-      });
+      const view = await this.#requests.json<TaskView>(
+        "GET",
+        `${this.#path()}?wait=${HELD_MS / 1_000}s`,
+        TASK_FIELDS,
+        {
+          signal,
+          heldMs: HELD_MS,
+        },
+      );
       if (!isOpen(view)) return view;
     }
   }

@@ -1,6 +1,6 @@
 /**
- * Types of the client's requests and answers. The answers are the types of @triad/protocol. Defined here are only the
- * requests, where defaults may be left out, and the events.
+ * Types of the client's requests and answers. The answers are the types of @triad/protocol. Defined
+ * here are only the requests, where defaults may be left out, and the events.
  */
 import type {
   ConversationView,
@@ -82,7 +82,10 @@ export type ConversationEvent = ConversationView["events"][number];
 /** An agent that the router considered. */
 export type CandidateView = ExplainView["candidates"][number];
 
-/** The request of `submit`. Without an `idempotencyKey`, one is generated, so that a repeated try creates no second task. */
+/**
+ * The request of `submit`. Without an `idempotencyKey`, one is generated, so that a repeated try
+ * creates no second task.
+ */
 export type SubmitRequest = SubmitFields<StrategyRequest, string | Date>;
 
 /** The request of `addSchedule`. Without an `id`, one is generated. */
@@ -91,15 +94,26 @@ export type ScheduleRequest = ScheduleFields<StrategyRequest>;
 /** For an ensemble, fields other than `kind` have defaults. */
 export type StrategyRequest =
   | { readonly kind: "single" }
-  | (Pick<Extract<Strategy, { kind: "ensemble" }>, "kind"> & Partial<Omit<Extract<Strategy, { kind: "ensemble" }>, "kind">>);
+  | (Pick<Extract<Strategy, { kind: "ensemble" }>, "kind"> &
+      Partial<Omit<Extract<Strategy, { kind: "ensemble" }>, "kind">>);
 
-/** A person's answer: `answer` in words, `done` with the value itself, or `repeat` if a call in doubt must be made again. */
-export type EffectWord = ({ readonly answer: string } | { readonly done: unknown } | { readonly repeat: true }) & {
+/**
+ * A person's answer: `answer` in words, `done` with the value itself, or `repeat` if a call in
+ * doubt must be made again.
+ */
+export type EffectWord = (
+  | { readonly answer: string }
+  | { readonly done: unknown }
+  | { readonly repeat: true }
+) & {
   /** Number of the ensemble member, if several wait with the same `n`. */
   readonly member?: number;
   /** The step that asked. A later step may ask something else with the same `n`. */
   readonly step?: number;
-  /** The question's `questionId` in `waitingFor`. An answer with it never counts for another question. */
+  /**
+   * The question's `questionId` in `waitingFor`. An answer with it never counts for another
+   * question.
+   */
   readonly questionId?: string;
   /** Who answers. Stored with the answer. */
   readonly by?: string;
@@ -115,8 +129,9 @@ export interface AnswerOptions {
 }
 
 /**
- * An event of a task. `event` determines the type of `data`. Committed events have an `id`. `started` and `delta` are live only and have none. Ignore events
- * with unknown names: newer clusters may send them.
+ * An event of a task. `event` determines the type of `data`. Committed events have an `id`.
+ * `started` and `delta` are live only and have none. Ignore events with unknown names: newer
+ * clusters may send them.
  */
 export type TaskEvent = {
   readonly [Name in TaskEventName]: {

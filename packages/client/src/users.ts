@@ -20,33 +20,77 @@ export class Users {
   }
 
   /** The remembered people with this name, one for each space. */
-  async find(user: string, options: Pick<UserOptions, "signal"> = {}): Promise<readonly UserView[]> {
-    return (await this.#requests.json<{ users: UserView[] }>("GET", `/v1/users${queryOf({ user })}`, ["users"], options)).users;
+  async find(
+    user: string,
+    options: Pick<UserOptions, "signal"> = {},
+  ): Promise<readonly UserView[]> {
+    return (
+      await this.#requests.json<{ users: UserView[] }>(
+        "GET",
+        `/v1/users${queryOf({ user })}`,
+        ["users"],
+        options,
+      )
+    ).users;
   }
 
-  /** The ids of the conversations in which somebody of this name has written, also if their tasks have expired. Without `space`: in all spaces. */
-  async *conversations(user: string, { space, ...call }: UserOptions = {}): AsyncGenerator<string, void> {
+  /**
+   * The ids of the conversations in which somebody of this name has written, also if their tasks
+   * have expired. Without `space`: in all spaces.
+   */
+  async *conversations(
+    user: string,
+    { space, ...call }: UserOptions = {},
+  ): AsyncGenerator<string, void> {
     let after: string | undefined;
     do {
       const path = `/v1/users/conversations${queryOf({ user, space, after })}`;
-      const page = await this.#requests.json<UserConversations>("GET", path, ["conversations"], call);
+      const page = await this.#requests.json<UserConversations>(
+        "GET",
+        path,
+        ["conversations"],
+        call,
+      );
       yield* page.conversations;
       after = page.next;
     } while (after !== undefined);
   }
 
-  /** The facts, and up to 50 remembered messages with their answers: the newest, or those whose `n` is below `before`. */
-  async get(user: string, { space, before, ...call }: UserOptions & { readonly before?: number } = {}): Promise<UserView> {
-    return this.#requests.json("GET", `/v1/users/memory${queryOf({ user, space, before })}`, FIELDS, call);
+  /**
+   * The facts, and up to 50 remembered messages with their answers: the newest, or those whose `n`
+   * is below `before`.
+   */
+  async get(
+    user: string,
+    { space, before, ...call }: UserOptions & { readonly before?: number } = {},
+  ): Promise<UserView> {
+    return this.#requests.json(
+      "GET",
+      `/v1/users/memory${queryOf({ user, space, before })}`,
+      FIELDS,
+      call,
+    );
   }
 
   /** Each name begins with `user:`. `null` removes a fact, and those that are not named stay. */
-  async setFacts(user: string, facts: Readonly<Record<string, Json>>, { space, ...call }: UserOptions = {}): Promise<UserView> {
-    return this.#requests.json("POST", `/v1/users/memory${queryOf({ user, space })}`, FIELDS, { body: { facts }, ...call });
+  async setFacts(
+    user: string,
+    facts: Readonly<Record<string, Json>>,
+    { space, ...call }: UserOptions = {},
+  ): Promise<UserView> {
+    return this.#requests.json("POST", `/v1/users/memory${queryOf({ user, space })}`, FIELDS, {
+      body: { facts },
+      ...call,
+    });
   }
 
   /** Removes the facts and the remembered messages. The user's conversations stay. */
   async forget(user: string, { space, ...call }: UserOptions = {}): Promise<void> {
-    await this.#requests.json<UserView>("DELETE", `/v1/users/memory${queryOf({ user, space })}`, FIELDS, call);
+    await this.#requests.json<UserView>(
+      "DELETE",
+      `/v1/users/memory${queryOf({ user, space })}`,
+      FIELDS,
+      call,
+    );
   }
 }

@@ -1,4 +1,7 @@
-/** The HTTP client as a browser gets it: bundled without code for Node or NATS, and run without Node's globals. */
+/**
+ * The HTTP client as a browser gets it: bundled without code for Node or NATS, and run without
+ * Node's globals.
+ */
 import { resolve } from "node:path";
 import { createContext, Script } from "node:vm";
 import { build } from "esbuild";
@@ -8,7 +11,10 @@ import { reply, scriptedCoordinator } from "./scripted-coordinator.ts";
 
 /** From here, `triad` is the package that users install. */
 const ROOT = resolve(import.meta.dirname, "../../..");
-/** Limit for what a page loads besides its own code. A larger bundle means that a codec or a schema library has crept in. */
+/**
+ * Limit for what a page loads besides its own code. A larger bundle means that a codec or a schema
+ * library has crept in.
+ */
 const BUNDLE_BYTES_MAX = 45_000;
 
 async function bundle(): Promise<{ readonly text: string; readonly inputs: readonly string[] }> {
@@ -29,8 +35,28 @@ async function bundle(): Promise<{ readonly text: string; readonly inputs: reado
 
 /** The globals that Node and browsers share. */
 function browserGlobals(): object {
-  const { fetch, URL, Headers, Response, ReadableStream, TextDecoderStream, AbortController, AbortSignal, DOMException } = globalThis;
-  const web = { fetch, URL, Headers, Response, ReadableStream, TextDecoderStream, AbortController, AbortSignal, DOMException };
+  const {
+    fetch,
+    URL,
+    Headers,
+    Response,
+    ReadableStream,
+    TextDecoderStream,
+    AbortController,
+    AbortSignal,
+    DOMException,
+  } = globalThis;
+  const web = {
+    fetch,
+    URL,
+    Headers,
+    Response,
+    ReadableStream,
+    TextDecoderStream,
+    AbortController,
+    AbortSignal,
+    DOMException,
+  };
   return {
     ...web,
     location: { origin: "https://shop.example" },
@@ -55,10 +81,19 @@ describe("the client in a browser", () => {
     new Script(`${text}\nglobalThis.triadClient = triadClient;`).runInContext(context);
     const { TriadClient } = (context as { triadClient: typeof Client }).triadClient;
     await using server = await scriptedCoordinator((response, { path }) => {
-      if (path === "/v1/tasks") return reply(response, 202, { task: "t1", conversation: "c1", status: "accepted", commitIndex: 1 });
-      if (!path.endsWith("/events")) return reply(response, 200, { task: "t1", status: "completed", output: "done", facts: {} });
+      if (path === "/v1/tasks")
+        return reply(response, 202, {
+          task: "t1",
+          conversation: "c1",
+          status: "accepted",
+          commitIndex: 1,
+        });
+      if (!path.endsWith("/events"))
+        return reply(response, 200, { task: "t1", status: "completed", output: "done", facts: {} });
       response.writeHead(200, { "content-type": "text/event-stream" });
-      response.end('id: 1\nevent: accepted\ndata: {}\n\nid: 2\nevent: completed\ndata: {"task":"t1"}\n\n');
+      response.end(
+        'id: 1\nevent: accepted\ndata: {}\n\nid: 2\nevent: completed\ndata: {"task":"t1"}\n\n',
+      );
     });
     const client = await TriadClient.connect({ url: server.url });
     const task = await client.submit({ input: "x" });
@@ -66,13 +101,17 @@ describe("the client in a browser", () => {
     for await (const { event } of task.events()) events.push(event);
     expect(events).toEqual(["accepted", "completed"]);
     expect((await task.result()).output).toBe("done");
-    await expect(TriadClient.connect({ servers: "nats://localhost" })).rejects.toMatchObject({ code: "TRIAD_NOT_AVAILABLE" });
+    await expect(TriadClient.connect({ servers: "nats://localhost" })).rejects.toMatchObject({
+      code: "TRIAD_NOT_AVAILABLE",
+    });
     // To a page, a refusal looks like a cluster that is down.
     const refused = TriadClient.connect({
       url: server.url,
       fetch: () => Promise.reject(new TypeError("Failed to fetch")),
       unreachableMs: 1,
     });
-    await expect(refused).rejects.toThrow("does its TRIAD_HTTP_ORIGINS contain https://shop.example?");
+    await expect(refused).rejects.toThrow(
+      "does its TRIAD_HTTP_ORIGINS contain https://shop.example?",
+    );
   });
 });

@@ -5,9 +5,19 @@ import { TaskFailedError, TriadClient, TriadError } from "../src/index.ts";
 import { deadAddress, refuse, reply, scriptedCoordinator } from "./scripted-coordinator.ts";
 
 const accepted = { task: "t-1", conversation: "c-1", status: "accepted", commitIndex: 7 };
-const view = (status: string, more: object = {}): object => ({ task: "t-1", conversation: "c-1", status, facts: {}, steps: [], ...more });
+const view = (status: string, more: object = {}): object => ({
+  task: "t-1",
+  conversation: "c-1",
+  status,
+  facts: {},
+  steps: [],
+  ...more,
+});
 
-/** After an address was silent, the client also asks for the members. These requests are not counted. */
+/**
+ * After an address was silent, the client also asks for the members. These requests are not
+ * counted.
+ */
 const isOfCaller = ({ path }: { readonly path: string }): boolean => !path.endsWith("/v1/cluster");
 
 async function errorOf(promise: Promise<unknown>): Promise<TriadError> {
@@ -21,19 +31,27 @@ async function errorOf(promise: Promise<unknown>): Promise<TriadError> {
 
 describe("TriadClient.connect", () => {
   it("refuses an invalid address, and says if it belongs into `servers`", async () => {
-    expect((await errorOf(TriadClient.connect({ url: "nats://user:secret@127.0.0.1:4222" }))).message).toMatch(
-      /^nats:\/\/127\.0\.0\.1:4222 is the address of a nats-server\. Pass it in `servers`/,
-    );
-    expect((await errorOf(TriadClient.connect({ url: "localhost:7070" }))).code).toBe("TRIAD_BAD_REQUEST");
-    expect((await errorOf(TriadClient.connect({}))).code).toBe("TRIAD_BAD_REQUEST");
-    expect((await errorOf(TriadClient.connect({ url: "http://localhost:7070", servers: "nats://localhost" }))).code).toBe(
+    expect(
+      (await errorOf(TriadClient.connect({ url: "nats://user:secret@127.0.0.1:4222" }))).message,
+    ).toMatch(/^nats:\/\/127\.0\.0\.1:4222 is the address of a nats-server\. Pass it in `servers`/);
+    expect((await errorOf(TriadClient.connect({ url: "localhost:7070" }))).code).toBe(
       "TRIAD_BAD_REQUEST",
     );
+    expect((await errorOf(TriadClient.connect({}))).code).toBe("TRIAD_BAD_REQUEST");
+    expect(
+      (
+        await errorOf(
+          TriadClient.connect({ url: "http://localhost:7070", servers: "nats://localhost" }),
+        )
+      ).code,
+    ).toBe("TRIAD_BAD_REQUEST");
   });
 
   it("throws TRIAD_CLUSTER_UNREACHABLE without credentials in the message if there is no nats-server", async () => {
     const port = new URL(await deadAddress()).port;
-    const error = await errorOf(TriadClient.connect({ servers: `nats://user:secret@127.0.0.1:${port}`, unreachableMs: 200 }));
+    const error = await errorOf(
+      TriadClient.connect({ servers: `nats://user:secret@127.0.0.1:${port}`, unreachableMs: 200 }),
+    );
     expect([error.code, error.retryable]).toEqual(["TRIAD_CLUSTER_UNREACHABLE", true]);
     expect(error.message).not.toContain("secret");
   });
@@ -50,21 +68,35 @@ describe("TriadClient.connect", () => {
     const fetch = (url: string, { signal }: RequestInit): Promise<Response> => {
       asked.push(url);
       if (!url.startsWith("http://still")) return Promise.resolve(Response.json({ status: "ok" }));
-      return new Promise((_, reject) => signal?.addEventListener("abort", () => reject(signal.reason)));
+      return new Promise((_, reject) =>
+        signal?.addEventListener("abort", () => reject(signal.reason)),
+      );
     };
-    await TriadClient.connect({ urls: ["http://still", "http://well"], fetch }, { signal: AbortSignal.timeout(5_000) });
+    await TriadClient.connect(
+      { urls: ["http://still", "http://well"], fetch },
+      { signal: AbortSignal.timeout(5_000) },
+    );
     expect(asked.slice(0, 2)).toEqual(["http://still/healthz", "http://well/healthz"]);
   });
 
   it("removes a coordinator that stops before it answers, and says if there is none of that name", async () => {
     const left = { leader: "c2", coordinators: [{ id: "c2" }] };
-    const unknown = { error: { code: "TRIAD_COORDINATOR_NOT_FOUND", message: "the cluster has no coordinator c1", retryable: false } };
+    const unknown = {
+      error: {
+        code: "TRIAD_COORDINATOR_NOT_FOUND",
+        message: "the cluster has no coordinator c1",
+        retryable: false,
+      },
+    };
     const asked: string[] = [];
     const fetch = (url: string, { method = "GET" }: RequestInit): Promise<Response> => {
       asked.push(`${method} ${url}`);
-      if (url.startsWith("http://c1") && method === "DELETE") return Promise.reject(new TypeError("fetch failed"));
+      if (url.startsWith("http://c1") && method === "DELETE")
+        return Promise.reject(new TypeError("fetch failed"));
       if (method === "DELETE") return Promise.resolve(Response.json(unknown, { status: 404 }));
-      return Promise.resolve(Response.json(url.endsWith("/v1/coordinators") ? left : { status: "ok", coordinators: [] }));
+      return Promise.resolve(
+        Response.json(url.endsWith("/v1/coordinators") ? left : { status: "ok", coordinators: [] }),
+      );
     };
     const client = await TriadClient.connect({ urls: ["http://c1", "http://c2"], fetch });
     expect(await client.removeCoordinator("c1")).toEqual(left);
@@ -77,8 +109,13 @@ describe("TriadClient.connect", () => {
   });
 
   it("uses the first address that answers, with its path and the token", async () => {
-    await using coordinator = await scriptedCoordinator((response) => reply(response, 200, { agents: [] }));
-    const client = await TriadClient.connect({ urls: [await deadAddress(), `${coordinator.url}/triad/`], token: "secret" });
+    await using coordinator = await scriptedCoordinator((response) =>
+      reply(response, 200, { agents: [] }),
+    );
+    const client = await TriadClient.connect({
+      urls: [await deadAddress(), `${coordinator.url}/triad/`],
+      token: "secret",
+    });
     expect(await client.agents()).toEqual([]);
     const asked = coordinator.asked.filter(isOfCaller);
     expect(asked.map(({ path }) => path)).toEqual(["/triad/healthz", "/triad/v1/agents"]);
@@ -88,12 +125,21 @@ describe("TriadClient.connect", () => {
 
 describe("a coordinator that joined later", () => {
   it("is used when the known ones no longer answer", async () => {
-    await using late = await scriptedCoordinator((response) => reply(response, 200, { agents: [] }));
+    await using late = await scriptedCoordinator((response) =>
+      reply(response, 200, { agents: [] }),
+    );
     const first = await scriptedCoordinator((response, { path }) =>
-      reply(response, 200, path === "/v1/cluster" ? { coordinators: [{ http: first.url }, { http: late.url }] } : { agents: [] }),
+      reply(
+        response,
+        200,
+        path === "/v1/cluster"
+          ? { coordinators: [{ http: first.url }, { http: late.url }] }
+          : { agents: [] },
+      ),
     );
     const client = await TriadClient.connect({ urls: [await deadAddress(), first.url] });
-    while (!first.asked.some(({ path }) => path === "/v1/cluster")) await new Promise((resolve) => setTimeout(resolve, 5));
+    while (!first.asked.some(({ path }) => path === "/v1/cluster"))
+      await new Promise((resolve) => setTimeout(resolve, 5));
     expect(await client.agents()).toEqual([]);
     await first[Symbol.asyncDispose]();
     expect(await client.agents()).toEqual([]);
@@ -119,17 +165,24 @@ describe("client.submit", () => {
   });
 
   it("keeps a given key, and otherwise generates a new one for each request", async () => {
-    await using coordinator = await scriptedCoordinator((response) => reply(response, 202, accepted));
+    await using coordinator = await scriptedCoordinator((response) =>
+      reply(response, 202, accepted),
+    );
     const client = await TriadClient.connect({ url: coordinator.url });
     for (const idempotencyKey of ["mine", undefined, undefined])
-      await client.submit({ input: "x", ...(idempotencyKey === undefined ? {} : { idempotencyKey }) });
+      await client.submit({
+        input: "x",
+        ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
+      });
     const keys = coordinator.asked.map(({ body }) => body["idempotencyKey"]);
     expect(keys[0]).toBe("mine");
     expect(new Set(keys).size).toBe(3);
   });
 
   it("tries the next coordinator after a retryable refusal, and stays with the one that answers", async () => {
-    await using away = await scriptedCoordinator((response) => refuse(response, 503, "TRIAD_NO_LEADER", true));
+    await using away = await scriptedCoordinator((response) =>
+      refuse(response, 503, "TRIAD_NO_LEADER", true),
+    );
     await using there = await scriptedCoordinator((response) => reply(response, 202, accepted));
     const client = await TriadClient.connect({ urls: [away.url, there.url] });
     await client.submit({ input: "a" });
@@ -154,7 +207,10 @@ describe("client.submit", () => {
     await using there = await scriptedCoordinator((response) => reply(response, 202, accepted));
     const client = await TriadClient.connect({ urls: [away.url, there.url], tryMs: 1_000 });
     await Promise.all(Array.from({ length: together }, () => client.submit({ input: "x" })));
-    expect([away, there].map(({ asked }) => asked.filter(isOfCaller).length)).toEqual([together, together]);
+    expect([away, there].map(({ asked }) => asked.filter(isOfCaller).length)).toEqual([
+      together,
+      together,
+    ]);
   });
 
   it.each([
@@ -162,7 +218,9 @@ describe("client.submit", () => {
     [400, "TRIAD_SKILL_UNKNOWN"],
     [501, "TRIAD_NOT_AVAILABLE"],
   ])("does not repeat a request that was refused with %i", async (status, code) => {
-    await using coordinator = await scriptedCoordinator((response) => refuse(response, status, code, false));
+    await using coordinator = await scriptedCoordinator((response) =>
+      refuse(response, status, code, false),
+    );
     const client = await TriadClient.connect({ url: coordinator.url });
     const error = await errorOf(client.submit({ input: "a" }));
     expect([error.code, error.message, error.retryable]).toEqual([code, `${code} as told`, false]);
@@ -180,24 +238,37 @@ describe("client.submit", () => {
     await client.submit({ input: "a" });
     expect((times[1] ?? 0) - (times[0] ?? 0)).toBeGreaterThanOrEqual(990);
 
-    await using full = await scriptedCoordinator((response) => refuse(response, 429, "TRIAD_OVERLOADED", true, { "retry-after": "60" }));
+    await using full = await scriptedCoordinator((response) =>
+      refuse(response, 429, "TRIAD_OVERLOADED", true, { "retry-after": "60" }),
+    );
     const hurried = await TriadClient.connect({ url: full.url, retryMs: 500 });
     expect((await errorOf(hurried.submit({ input: "a" }))).code).toBe("TRIAD_OVERLOADED");
     expect(full.asked).toHaveLength(1);
   });
 
   it("throws TRIAD_CLUSTER_UNREACHABLE if another server answers at the address", async () => {
-    await using other = await scriptedCoordinator((response) => response.writeHead(404).end("<html>"));
+    await using other = await scriptedCoordinator((response) =>
+      response.writeHead(404).end("<html>"),
+    );
     const client = await TriadClient.connect({ url: other.url });
     expect((await errorOf(client.submit({ input: "a" }))).code).toBe("TRIAD_CLUSTER_UNREACHABLE");
-    await using page = await scriptedCoordinator((response) => response.writeHead(200).end("<html>"));
-    expect((await errorOf((await TriadClient.connect({ url: page.url })).cluster())).code).toBe("TRIAD_CLUSTER_UNREACHABLE");
+    await using page = await scriptedCoordinator((response) =>
+      response.writeHead(200).end("<html>"),
+    );
+    expect((await errorOf((await TriadClient.connect({ url: page.url })).cluster())).code).toBe(
+      "TRIAD_CLUSTER_UNREACHABLE",
+    );
   });
 
   it("keeps an unknown error code in the details of its error", async () => {
-    await using later = await scriptedCoordinator((response) => refuse(response, 400, "TRIAD_FROM_THE_FUTURE", false));
+    await using later = await scriptedCoordinator((response) =>
+      refuse(response, 400, "TRIAD_FROM_THE_FUTURE", false),
+    );
     const error = await errorOf((await TriadClient.connect({ url: later.url })).cluster());
-    expect([error.code, error.details]).toEqual(["TRIAD_INTERNAL", { code: "TRIAD_FROM_THE_FUTURE" }]);
+    expect([error.code, error.details]).toEqual([
+      "TRIAD_INTERNAL",
+      { code: "TRIAD_FROM_THE_FUTURE" },
+    ]);
     expect(later.asked).toHaveLength(1);
   });
 });
@@ -206,7 +277,12 @@ describe("task.result", () => {
   it("repeats its request until the task has ended", async () => {
     await using coordinator = await scriptedCoordinator((response, asked, n) => {
       if (asked.method === "POST") reply(response, 202, accepted);
-      else reply(response, 200, n < 3 ? view("running") : view("completed", { output: "done", facts: { a: 1 } }));
+      else
+        reply(
+          response,
+          200,
+          n < 3 ? view("running") : view("completed", { output: "done", facts: { a: 1 } }),
+        );
     });
     const task = await (await TriadClient.connect({ url: coordinator.url })).submit({ input: "a" });
     expect(await task.result()).toMatchObject({ output: "done", facts: { a: 1 } });
@@ -222,7 +298,11 @@ describe("task.result", () => {
       else if (n < 2) setTimeout(() => end(response), 150);
       else reply(response, 200, view("completed", { output: "done" }));
     });
-    const client = await TriadClient.connect({ url: coordinator.url, unreachableMs: 120, retryMs: 120 });
+    const client = await TriadClient.connect({
+      url: coordinator.url,
+      unreachableMs: 120,
+      retryMs: 120,
+    });
     expect((await (await client.submit({ input: "a" })).result()).output).toBe("done");
   });
 
@@ -234,11 +314,11 @@ describe("task.result", () => {
     const task = await (await TriadClient.connect({ url: coordinator.url })).submit({ input: "a" });
     const error = await errorOf(task.result());
     expect(error).toBeInstanceOf(TaskFailedError);
-    expect([error.code, error.message, error instanceof TaskFailedError && error.task.status]).toEqual([
-      "TRIAD_STEP_FAILED",
-      "as told",
-      "failed",
-    ]);
+    expect([
+      error.code,
+      error.message,
+      error instanceof TaskFailedError && error.task.status,
+    ]).toEqual(["TRIAD_STEP_FAILED", "as told", "failed"]);
     expect((await task.ended()).status).toBe("failed");
   });
 
@@ -268,7 +348,16 @@ describe("task.result", () => {
 
 describe("the client's other methods", () => {
   it("send the documented requests", async () => {
-    const answer = { ...view("cancelled"), ok: true, id: "w1", agents: [], candidates: [], events: [], coordinators: [], workers: [] };
+    const answer = {
+      ...view("cancelled"),
+      ok: true,
+      id: "w1",
+      agents: [],
+      candidates: [],
+      events: [],
+      coordinators: [],
+      workers: [],
+    };
     await using coordinator = await scriptedCoordinator((response) => reply(response, 200, answer));
     const client = await TriadClient.connect({ url: coordinator.url });
     await client.task("t/1");
@@ -297,7 +386,9 @@ describe("the client's other methods", () => {
     expect(coordinator.asked[2]?.body).toEqual({ quality: 0.5, step: 2, idempotencyKey });
     await client.resolveEffect("t-1", 3, { done: { paid: true } });
     await client.resolveEffect("t-1", 4, { repeat: true, member: 1 });
-    expect(coordinator.asked.slice(-2).map(({ method, path, body }) => [`${method} ${path}`, body])).toEqual([
+    expect(
+      coordinator.asked.slice(-2).map(({ method, path, body }) => [`${method} ${path}`, body]),
+    ).toEqual([
       ["POST /v1/tasks/t-1/effects/3", { done: { paid: true }, idempotencyKey }],
       ["POST /v1/tasks/t-1/effects/4", { repeat: true, member: 1, idempotencyKey }],
     ]);
@@ -305,7 +396,10 @@ describe("the client's other methods", () => {
 });
 
 describe("the client behind a proxy", () => {
-  /** Redirects every request except /healthz to a server that answers GET like a coordinator, and anything else with 404. */
+  /**
+   * Redirects every request except /healthz to a server that answers GET like a coordinator, and
+   * anything else with 404.
+   */
   async function behind(status: number, answers: Readonly<Record<string, object>>) {
     const target = await scriptedCoordinator((response, { method, path }) => {
       const answer = method === "GET" ? answers[path] : undefined;
@@ -319,25 +413,46 @@ describe("the client behind a proxy", () => {
       await proxy[Symbol.asyncDispose]();
       await target[Symbol.asyncDispose]();
     };
-    return { client: await TriadClient.connect({ url: proxy.url }), target, [Symbol.asyncDispose]: close };
+    return {
+      client: await TriadClient.connect({ url: proxy.url }),
+      target,
+      [Symbol.asyncDispose]: close,
+    };
   }
 
-  it.each([301, 302, 303])("throws if the proxy redirects a submit with %i, because nothing was submitted", async (status) => {
-    await using proxied = await behind(status, { "/v1/tasks?token=secret": { tasks: [], next: null } });
-    const error = await errorOf(proxied.client.submit({ input: "a" }));
-    expect([error.code, proxied.target.asked.map(({ method }) => method)]).toEqual(["TRIAD_CLUSTER_UNREACHABLE", ["GET"]]);
-    expect(error.message).toContain(`redirected to ${proxied.target.url}/v1/tasks.`);
-  });
+  it.each([301, 302, 303])(
+    "throws if the proxy redirects a submit with %i, because nothing was submitted",
+    async (status) => {
+      await using proxied = await behind(status, {
+        "/v1/tasks?token=secret": { tasks: [], next: null },
+      });
+      const error = await errorOf(proxied.client.submit({ input: "a" }));
+      expect([error.code, proxied.target.asked.map(({ method }) => method)]).toEqual([
+        "TRIAD_CLUSTER_UNREACHABLE",
+        ["GET"],
+      ]);
+      expect(error.message).toContain(`redirected to ${proxied.target.url}/v1/tasks.`);
+    },
+  );
 
   it("throws if the proxy turns a cancellation into a GET request", async () => {
     await using proxied = await behind(303, { "/v1/tasks/t-1?token=secret": view("running") });
-    expect((await errorOf(proxied.client.cancel("t-1"))).message).toMatch(/^Task t-1 was not cancelled/);
-    await using undoing = await behind(303, { "/v1/tasks/t-1?token=secret": { ...view("running"), undoing: "cancelled" } });
-    expect(await undoing.client.cancel("t-1")).toMatchObject({ status: "running", undoing: "cancelled" });
+    expect((await errorOf(proxied.client.cancel("t-1"))).message).toMatch(
+      /^Task t-1 was not cancelled/,
+    );
+    await using undoing = await behind(303, {
+      "/v1/tasks/t-1?token=secret": { ...view("running"), undoing: "cancelled" },
+    });
+    expect(await undoing.client.cancel("t-1")).toMatchObject({
+      status: "running",
+      undoing: "cancelled",
+    });
   });
 
   it("submits a task if the redirect keeps the method", async () => {
-    await using coordinator = await scriptedCoordinator((response) => reply(response, 202, accepted));
+    await using coordinator = await scriptedCoordinator((response) =>
+      reply(response, 202, accepted),
+    );
     await using proxy = await scriptedCoordinator((response, { path }) =>
       response.writeHead(308, { location: `${coordinator.url}${path}` }).end(),
     );
@@ -348,7 +463,11 @@ describe("the client behind a proxy", () => {
   it.each([
     ["another object", (response: ServerResponse) => reply(response, 200, { state: "fine" })],
     ["null", (response: ServerResponse) => reply(response, 200, null)],
-    ["a web page", (response: ServerResponse) => response.writeHead(200, { "content-type": "text/html" }).end("<html>")],
+    [
+      "a web page",
+      (response: ServerResponse) =>
+        response.writeHead(200, { "content-type": "text/html" }).end("<html>"),
+    ],
     ["status 300", (response: ServerResponse) => response.writeHead(300).end()],
   ])("throws in every method if the proxy itself answers with %s", async (_, answer) => {
     await using proxy = await scriptedCoordinator(answer);
@@ -367,7 +486,8 @@ describe("the client behind a proxy", () => {
       () => client.cluster(),
       () => client.drainWorker("w1"),
     ];
-    for (const call of calls) expect((await errorOf(call())).code, String(call)).toBe("TRIAD_CLUSTER_UNREACHABLE");
+    for (const call of calls)
+      expect((await errorOf(call())).code, String(call)).toBe("TRIAD_CLUSTER_UNREACHABLE");
   });
 
   it("throws for the events and the result of a task if the proxy itself answers", async () => {

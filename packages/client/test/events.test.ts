@@ -4,8 +4,10 @@ import { type TaskEvent, TriadClient } from "../src/index.ts";
 import { refuse, reply, scriptedCoordinator } from "./scripted-coordinator.ts";
 
 const accepted = { task: "t-1", conversation: "c-1", status: "accepted", commitIndex: 7 };
-const sse = (response: ServerResponse): ServerResponse => response.writeHead(200, { "content-type": "text/event-stream" });
-const committed = (id: number, event: string): string => `id: ${id}\nevent: ${event}\ndata: {"n":${id}}\n\n`;
+const sse = (response: ServerResponse): ServerResponse =>
+  response.writeHead(200, { "content-type": "text/event-stream" });
+const committed = (id: number, event: string): string =>
+  `id: ${id}\nevent: ${event}\ndata: {"n":${id}}\n\n`;
 const delta = (text: string): string => `event: delta\ndata: ${JSON.stringify({ text })}\n\n`;
 
 async function all(events: AsyncIterable<TaskEvent>): Promise<string[]> {
@@ -18,12 +20,23 @@ describe("task.events", () => {
   it("continues at the next coordinator after the last committed event if a stream breaks off", async () => {
     await using first = await scriptedCoordinator((response, asked) => {
       if (asked.method === "POST") reply(response, 202, accepted);
-      else sse(response).write(committed(1, "accepted") + committed(2, "routed") + delta("a"), () => response.destroy());
+      else
+        sse(response).write(committed(1, "accepted") + committed(2, "routed") + delta("a"), () =>
+          response.destroy(),
+        );
     });
-    await using second = await scriptedCoordinator((response) => sse(response).end(committed(3, "step") + committed(4, "completed")));
+    await using second = await scriptedCoordinator((response) =>
+      sse(response).end(committed(3, "step") + committed(4, "completed")),
+    );
     const client = await TriadClient.connect({ urls: [first.url, second.url] });
     const task = await client.submit({ input: "x" });
-    expect(await all(task.events())).toEqual(["1 accepted", "2 routed", "delta", "3 step", "4 completed"]);
+    expect(await all(task.events())).toEqual([
+      "1 accepted",
+      "2 routed",
+      "delta",
+      "3 step",
+      "4 completed",
+    ]);
     expect(first.asked[1]?.headers["last-event-id"]).toBeUndefined();
     expect(first.asked[1]?.headers.accept).toBe("text/event-stream");
     expect(second.asked[0]?.headers["last-event-id"]).toBe("2");
@@ -32,10 +45,15 @@ describe("task.events", () => {
   it("continues at the next coordinator if a stream is silent for too long", async () => {
     await using silent = await scriptedCoordinator((response, asked) => {
       if (asked.method === "POST") reply(response, 202, accepted);
-      else sse(response).write(committed(1, "accepted")); // then nothing more, as from a suspended process
+      // Then nothing more, as from a suspended process.
+      else sse(response).write(committed(1, "accepted"));
     });
-    await using second = await scriptedCoordinator((response) => sse(response).end(committed(2, "completed")));
-    const task = await (await TriadClient.connect({ urls: [silent.url, second.url] })).submit({ input: "x" });
+    await using second = await scriptedCoordinator((response) =>
+      sse(response).end(committed(2, "completed")),
+    );
+    const task = await (await TriadClient.connect({ urls: [silent.url, second.url] })).submit({
+      input: "x",
+    });
     expect(await all(task.events({ idleMs: 100 }))).toEqual(["1 accepted", "2 completed"]);
   });
 
@@ -87,7 +105,8 @@ describe("task.events", () => {
   it("continues if a stream breaks off, even if the task has ended", async () => {
     await using coordinator = await scriptedCoordinator((response, asked, n) => {
       if (asked.method === "POST") reply(response, 202, accepted);
-      else if (!asked.path.endsWith("/events")) reply(response, 200, { ...accepted, status: "completed" });
+      else if (!asked.path.endsWith("/events"))
+        reply(response, 200, { ...accepted, status: "completed" });
       else if (n < 5)
         sse(response).write(":", () => response.destroy()); // half a line is no event
       else sse(response).end(committed(9, "completed"));
@@ -116,7 +135,8 @@ describe("task.events", () => {
     await isClosed[0];
     const controller = new AbortController();
     const reading = (async () => {
-      for await (const _ of task.events({ signal: controller.signal })) controller.abort(new Error("enough"));
+      for await (const _ of task.events({ signal: controller.signal }))
+        controller.abort(new Error("enough"));
     })();
     await expect(reading).rejects.toThrow("enough");
     await isClosed[1];

@@ -6,7 +6,11 @@ import { IncomingAnswer } from "../src/nats/incoming-answer.ts";
 
 const HEAD = { status: 200, contentType: "text/plain", retryAfter: "" };
 
-function piecesOf(bytes: Uint8Array, cuts: readonly number[], beats: readonly number[]): ApiAnswer[] {
+function piecesOf(
+  bytes: Uint8Array,
+  cuts: readonly number[],
+  beats: readonly number[],
+): ApiAnswer[] {
   const ends = [...new Set(cuts.map((cut) => cut % (bytes.length + 1)))].sort((a, b) => a - b);
   const parts = [...ends, bytes.length].map((end, i) => bytes.subarray(ends[i - 1] ?? 0, end));
   // Inserts empty pieces (beats) between them, even before the head.

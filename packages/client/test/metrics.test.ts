@@ -5,7 +5,11 @@ import { metricsText } from "./metrics-text.ts";
 describe("metrics in Prometheus's format", () => {
   it("are parsed with labels, escaped characters and all forms of numbers", () => {
     const metrics = parseMetrics(metricsText(5));
-    expect(metrics.get("triad_steps_total")?.map(({ labels }) => labels.agent)).toEqual(["rooms", "rooms", 'a"b\\c\nd']);
+    expect(metrics.get("triad_steps_total")?.map(({ labels }) => labels.agent)).toEqual([
+      "rooms",
+      "rooms",
+      'a"b\\c\nd',
+    ]);
     expect([
       total(metrics, "triad_steps_total", { agent: "rooms" }),
       total(metrics, "process_resident_memory_bytes"),

@@ -7,7 +7,10 @@ afterEach(() => void vi.restoreAllMocks());
 const HOUR_MS = 3_600_000;
 const BOUNDS = { unreachableMs: 10_000, retryMs: 30_000, tryMs: 10_000 };
 
-/** Each try takes the given time and gets no answer. The try after them succeeds. Between tries, an hour may pass. */
+/**
+ * Each try takes the given time and gets no answer. The try after them succeeds. Between tries, an
+ * hour may pass.
+ */
 function sender(tookMs: readonly number[], stoppedBetween = false): RequestSender {
   const real = performance.now.bind(performance);
   let passedMs = 0;
@@ -20,7 +23,10 @@ function sender(tookMs: readonly number[], stoppedBetween = false): RequestSende
     if (stoppedBetween) setTimeout(() => (passedMs += HOUR_MS), 1);
     throw new DOMException("late", "TimeoutError");
   };
-  return new RequestSender({ transport: { addresses: ["http://one"], fetch, close: async () => undefined }, ...BOUNDS });
+  return new RequestSender({
+    transport: { addresses: ["http://one"], fetch, close: async () => undefined },
+    ...BOUNDS,
+  });
 }
 
 it("a request is repeated if the process was suspended for an hour", async () => {
@@ -30,5 +36,7 @@ it("a request is repeated if the process was suspended for an hour", async () =>
 });
 
 it("a request fails with TRIAD_CLUSTER_UNREACHABLE if the coordinator was silent for its whole time", async () => {
-  await expect(sender([10_001]).json("GET", "/healthz", ["status"])).rejects.toMatchObject({ code: "TRIAD_CLUSTER_UNREACHABLE" });
+  await expect(sender([10_001]).json("GET", "/healthz", ["status"])).rejects.toMatchObject({
+    code: "TRIAD_CLUSTER_UNREACHABLE",
+  });
 });

@@ -1,6 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { type ServerSentEvent, SSE_EVENT_CHARACTERS_MAX, SseOverflowError, SseParser } from "../src/sse-parser.ts";
+import {
+  type ServerSentEvent,
+  SSE_EVENT_CHARACTERS_MAX,
+  SseOverflowError,
+  SseParser,
+} from "../src/sse-parser.ts";
 
 const word = fc.stringMatching(/^[a-z]{1,8}$/);
 const event = fc.record({
@@ -12,8 +17,15 @@ const event = fc.record({
   ),
 });
 
-function encode(one: { event: string; id: string | undefined; data: readonly string[] }, newline: string): string {
-  const lines = [`event: ${one.event}`, ...(one.id === undefined ? [] : [`id: ${one.id}`]), ...one.data.map((line) => `data: ${line}`)];
+function encode(
+  one: { event: string; id: string | undefined; data: readonly string[] },
+  newline: string,
+): string {
+  const lines = [
+    `event: ${one.event}`,
+    ...(one.id === undefined ? [] : [`id: ${one.id}`]),
+    ...one.data.map((line) => `data: ${line}`),
+  ];
   return lines.map((line) => line + newline).join("") + newline;
 }
 
@@ -25,14 +37,24 @@ describe("the parser of server-sent events", () => {
         fc.constantFrom("\n", "\r\n", "\r"),
         fc.array(fc.nat(400), { maxLength: 12 }),
         (events, newline, cuts) => {
-          // Ends with a line feed, because a CR at the end of the input might be the first half of a CRLF.
+          // Ends with a line feed, because a CR at the end of the input might be the first half of
+          // a CRLF.
           const text = `${events.map((one) => `: ping${newline}${encode(one, newline)}`).join("")}\n`;
           const parser = new SseParser();
-          const places = [0, ...cuts.map((cut) => Math.min(cut, text.length)).sort((a, b) => a - b), text.length];
+          const places = [
+            0,
+            ...cuts.map((cut) => Math.min(cut, text.length)).sort((a, b) => a - b),
+            text.length,
+          ];
           const found: ServerSentEvent[] = [];
-          for (let i = 1; i < places.length; i++) found.push(...parser.feed(text.slice(places[i - 1], places[i])));
+          for (let i = 1; i < places.length; i++)
+            found.push(...parser.feed(text.slice(places[i - 1], places[i])));
           expect(found).toEqual(
-            events.map(({ event: name, id, data }) => ({ event: name, ...(id === undefined ? {} : { id }), data: data.join("\n") })),
+            events.map(({ event: name, id, data }) => ({
+              event: name,
+              ...(id === undefined ? {} : { id }),
+              data: data.join("\n"),
+            })),
           );
         },
       ),
@@ -40,7 +62,9 @@ describe("the parser of server-sent events", () => {
   });
 
   it("does not reuse the id of an earlier event", () => {
-    expect(new SseParser().feed("event: step\nid: 4\ndata: {}\n\nevent: delta\ndata: {}\n\n")).toEqual([
+    expect(
+      new SseParser().feed("event: step\nid: 4\ndata: {}\n\nevent: delta\ndata: {}\n\n"),
+    ).toEqual([
       { event: "step", id: "4", data: "{}" },
       { event: "delta", data: "{}" },
     ]);
@@ -48,7 +72,9 @@ describe("the parser of server-sent events", () => {
 
   it("refuses an event that is too long, in one line or in many", () => {
     const parser = new SseParser();
-    expect(() => parser.feed(`data: ${"x".repeat(SSE_EVENT_CHARACTERS_MAX + 1)}`)).toThrow(SseOverflowError);
+    expect(() => parser.feed(`data: ${"x".repeat(SSE_EVENT_CHARACTERS_MAX + 1)}`)).toThrow(
+      SseOverflowError,
+    );
     const many = new SseParser();
     const line = `data: ${"x".repeat(100_000)}\n`;
     expect(() => {

@@ -23,8 +23,12 @@ it.each([
     [step, ...second, end],
   ].map((parts) => parts.map((part) => `data: ${JSON.stringify(part)}\n\n`).join(""));
   const fetch = async (url: string): Promise<Response> =>
-    url.endsWith("/parts") ? new Response(streams.shift()) : Response.json({ task: "t", status: "running" });
-  const task = await (await TriadClient.connect({ url: "http://127.0.0.1:7070", fetch })).follow("t");
+    url.endsWith("/parts")
+      ? new Response(streams.shift())
+      : Response.json({ task: "t", status: "running" });
+  const task = await (await TriadClient.connect({ url: "http://127.0.0.1:7070", fetch })).follow(
+    "t",
+  );
   const parts: TaskPart[] = [];
   for await (const part of task.parts()) parts.push(part);
   expect(parts).toEqual([step, ...first, ...news, end]);

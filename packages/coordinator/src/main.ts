@@ -1,4 +1,7 @@
-/** Runs a coordinator as a process: starts it, stops it on a signal, and ends the process after a fatal error. */
+/**
+ * Runs a coordinator as a process: starts it, stops it on a signal, and ends the process after a
+ * fatal error.
+ */
 import { type ErrorCode, TriadError, untilStopped, withUniqueKeys } from "@triad/protocol";
 import { pino } from "pino";
 import type { CoordinatorOptions } from "./config.ts";
@@ -8,7 +11,13 @@ import { startCoordinator } from "./node.ts";
 
 export type { CoordinatorOptions, CoordinatorPeer } from "./config.ts";
 export { LocalNats } from "./nats/local-nats.ts";
-export { type JoinedCluster, type JoinOptions, joinCluster, mustJoin, readJoined } from "./node/joining.ts";
+export {
+  type JoinedCluster,
+  type JoinOptions,
+  joinCluster,
+  mustJoin,
+  readJoined,
+} from "./node/joining.ts";
 export { assertServed } from "./node/open-folder.ts";
 export { type CoordinatorNode, startCoordinator } from "./node.ts";
 
@@ -16,13 +25,17 @@ export { type CoordinatorNode, startCoordinator } from "./node.ts";
 const FATAL_EXIT = 70;
 
 /**
- * Runs until SIGTERM or SIGINT, then resolves with 0. Throws TriadError if it can't start. A later fatal error (disk, diverged state) ends the
- * process immediately, before it can send anything wrong.
+ * Runs until SIGTERM or SIGINT, then resolves with 0. Throws TriadError if it can't start. A later
+ * fatal error (disk, diverged state) ends the process immediately, before it can send anything
+ * wrong.
  */
 export async function runCoordinatorProcess(options: CoordinatorOptions): Promise<number> {
   const base = { id: options.id, pid: process.pid };
   const hooks = { streamWrite: withUniqueKeys };
-  const log = pino({ level: options.logLevel ?? "info", base, hooks }, pino.destination({ sync: true }));
+  const log = pino(
+    { level: options.logLevel ?? "info", base, hooks },
+    pino.destination({ sync: true }),
+  );
   const end = (error: Error, unnamed: ErrorCode): void => {
     const named = namedStoreError(stateFolder(options.dataDir), error);
     const code = named instanceof TriadError ? named.code : unnamed;
@@ -37,7 +50,11 @@ export async function runCoordinatorProcess(options: CoordinatorOptions): Promis
   process.on("uncaughtException", (error) => end(error, "TRIAD_INTERNAL"));
   const stopped = untilStopped(process, ["SIGTERM", "SIGINT"]);
   const removed = Promise.withResolvers<"removed">();
-  const node = await startCoordinator(options, { log, onFatal, onRemoved: () => removed.resolve("removed") });
+  const node = await startCoordinator(options, {
+    log,
+    onFatal,
+    onRemoved: () => removed.resolve("removed"),
+  });
   const signal = await Promise.race([stopped, removed.promise]);
   log.info({ signal }, "stopping");
   await node.stop();

@@ -1,8 +1,10 @@
 /**
- * Builds the page into dist/page: one script and one stylesheet with hashed names, an index.html that refers to them, a compressed copy of each, and the
- * experiments' results for the published package. scripts/bootstrap runs it when a source is newer than the stamp.
+ * Builds the page into dist/page: one script and one stylesheet with hashed names, an index.html
+ * that refers to them, a compressed copy of each, and the experiments' results for the published
+ * package. scripts/bootstrap runs it when a source is newer than the stamp.
  *
- * B1: the stamp is written after the new files are complete, and a coordinator reads the folder only once. So a build does not disturb a running coordinator.
+ * B1: the stamp is written after the new files are complete, and a coordinator reads the folder
+ * only once. So a build does not disturb a running coordinator.
  * B2: all addresses are relative, so that a proxy can serve the page below a path.
  */
 import { createHash } from "node:crypto";
@@ -28,7 +30,10 @@ const target = join(root, "dist", "page");
 /** Newer than every source of the last build. It lies beside the folder, not in it. */
 const stamp = join(root, "dist", "page.stamp");
 
-/** No module of Triad's packages has side effects when it is loaded, so esbuild may drop what the page does not use. */
+/**
+ * No module of Triad's packages has side effects when it is loaded, so esbuild may drop what the
+ * page does not use.
+ */
 const withoutSideEffects: Plugin = {
   name: "without-side-effects",
   setup({ onResolve, resolve: find }) {
@@ -36,10 +41,16 @@ const withoutSideEffects: Plugin = {
       if (pluginData === "asked") return undefined;
       return { ...(await find(path, { ...options, pluginData: "asked" })), sideEffects: false };
     });
-    onResolve({ filter: /^(\.|zod|msgpackr)/ }, async ({ path, pluginData, importer, ...options }) => {
-      if (pluginData === "asked" || importer.startsWith(join(root, "page"))) return undefined;
-      return { ...(await find(path, { ...options, importer, pluginData: "asked" })), sideEffects: false };
-    });
+    onResolve(
+      { filter: /^(\.|zod|msgpackr)/ },
+      async ({ path, pluginData, importer, ...options }) => {
+        if (pluginData === "asked" || importer.startsWith(join(root, "page"))) return undefined;
+        return {
+          ...(await find(path, { ...options, importer, pluginData: "asked" })),
+          sideEffects: false,
+        };
+      },
+    );
   },
 };
 
@@ -58,7 +69,8 @@ async function bundle(): Promise<{ readonly script: string; readonly style: stri
     logLevel: "warning",
     plugins: [withoutSideEffects],
   });
-  const textOf = (suffix: string): string => outputFiles.find(({ path }) => path.endsWith(suffix))?.text ?? "";
+  const textOf = (suffix: string): string =>
+    outputFiles.find(({ path }) => path.endsWith(suffix))?.text ?? "";
   return { script: textOf(".js"), style: textOf(".css") };
 }
 
@@ -73,10 +85,12 @@ function write(folder: string, name: string, text: string): void {
 /** Copies the index and the pictures that the page shows, but not the data behind them. */
 function copyResults(from: string, to: string): void {
   mkdirSync(to);
-  for (const name of readdirSync(from)) if (name === "index.json" || name.endsWith(".svg")) cpSync(join(from, name), join(to, name));
+  for (const name of readdirSync(from))
+    if (name === "index.json" || name.endsWith(".svg")) cpSync(join(from, name), join(to, name));
 }
 
-const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 12);
+const hashOf = (text: string): string =>
+  createHash("sha256").update(text).digest("hex").slice(0, 12);
 
 const { script, style } = await bundle();
 mkdirSync(join(root, "dist"), { recursive: true });
@@ -86,7 +100,13 @@ const names = { script: `app-${hashOf(script)}.js`, style: `app-${hashOf(style)}
 write(folder, names.script, script);
 write(folder, names.style, style);
 const html = readFileSync(join(root, "page", "index.html"), "utf8");
-write(folder, "index.html", html.replace("{{script}}", `assets/${names.script}`).replace("{{style}}", `assets/${names.style}`));
+write(
+  folder,
+  "index.html",
+  html
+    .replace("{{script}}", `assets/${names.script}`)
+    .replace("{{style}}", `assets/${names.style}`),
+);
 const results = join(checkout, "research", "results");
 if (existsSync(results)) copyResults(results, join(folder, "experiments"));
 rmSync(target, { recursive: true, force: true });

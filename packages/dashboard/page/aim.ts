@@ -1,8 +1,9 @@
 /**
- * Tells whether a click meant the element that it hit. The page changes by itself, so an element may come to stand under a pointer that rests, or just before a
- * click.
+ * Tells whether a click meant the element that it hit. The page changes by itself, so an element
+ * may come to stand under a pointer that rests, or just before a click.
  *
- * A1: a click counts only if the element stood still for STILL_MS, and the pointer came to its place later than the element.
+ * A1: a click counts only if the element stood still for STILL_MS, and the pointer came to its
+ * place later than the element.
  * A2: the second click of a double click does not count.
  * A3: keyboards and screen readers don't aim at a place, so their clicks always count.
  */
@@ -29,9 +30,13 @@ function aim({ clientX, clientY, timeStamp }: MouseEvent): void {
   if (clientX === pointer.x && clientY === pointer.y) return;
   Object.assign(pointer, { x: clientX, y: clientY, aimedAt: timeStamp });
 }
-for (const kind of ["pointermove", "pointerdown"] as const) addEventListener(kind, aim, { capture: true, passive: true });
+for (const kind of ["pointermove", "pointerdown"] as const)
+  addEventListener(kind, aim, { capture: true, passive: true });
 /** Whoever scrolls sees what comes to the pointer. */
-addEventListener("wheel", ({ timeStamp }) => Object.assign(pointer, { aimedAt: timeStamp }), { capture: true, passive: true });
+addEventListener("wheel", ({ timeStamp }) => Object.assign(pointer, { aimedAt: timeStamp }), {
+  capture: true,
+  passive: true,
+});
 
 /** The place in the document, which does not change when the reader scrolls. */
 function placeOf(element: Element): Pick<Stand, "left" | "top"> {
@@ -52,14 +57,20 @@ function moved(stand: Stand, place: Pick<Stand, "left" | "top">): void {
 function look(): void {
   for (const [element, stand] of stands) {
     const place = placeOf(element);
-    if (Math.abs(place.left - stand.left) >= 1 || Math.abs(place.top - stand.top) >= 1) moved(stand, place);
+    if (Math.abs(place.left - stand.left) >= 1 || Math.abs(place.top - stand.top) >= 1)
+      moved(stand, place);
   }
 }
 const changes = new MutationObserver(look);
 
 function watch(element: Element, onStill: Stand["onStill"]): () => void {
   if (stands.size === 0) {
-    changes.observe(document.body, { subtree: true, childList: true, characterData: true, attributes: true });
+    changes.observe(document.body, {
+      subtree: true,
+      childList: true,
+      characterData: true,
+      attributes: true,
+    });
     addEventListener("resize", look);
   }
   const stand: Stand = { left: 0, top: 0, movedAt: 0, timer: undefined, onStill };
@@ -86,7 +97,8 @@ export function useAim(ref: RefObject<Element | null>): Aim {
   const isMeant = ({ detail, timeStamp }: MouseEvent): boolean => {
     if (detail === 0) return true; // A3
     const stand = ref.current === null ? undefined : stands.get(ref.current);
-    const stoodStill = stand !== undefined && stand.timer === undefined && pointer.aimedAt > stand.movedAt;
+    const stoodStill =
+      stand !== undefined && stand.timer === undefined && pointer.aimedAt > stand.movedAt;
     // Whoever is told that a click did not count looks before the next one.
     pointer.aimedAt = timeStamp;
     return detail === 1 && stoodStill;

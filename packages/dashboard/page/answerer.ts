@@ -2,7 +2,11 @@
 import { answererOf, type EffectView } from "@triad/protocol/words";
 
 /** In a cluster without a token, anybody can send any name with an answer. */
-export function answererWords(effect: Pick<EffectView, "answeredBy" | "sentBy">): string | undefined {
+export function answererWords(
+  effect: Pick<EffectView, "answeredBy" | "sentBy">,
+): string | undefined {
   const { answeredBy, sentBy } = effect;
-  return answeredBy !== undefined && sentBy === "unchecked" ? `${answeredBy} (not signed in)` : answererOf(effect);
+  return answeredBy !== undefined && sentBy === "unchecked"
+    ? `${answeredBy} (not signed in)`
+    : answererOf(effect);
 }

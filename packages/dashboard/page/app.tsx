@@ -1,4 +1,7 @@
-/** The frame around every view: name, navigation, connection state, and the token form if the cluster asks for a token. */
+/**
+ * The frame around every view: name, navigation, connection state, and the token form if the
+ * cluster asks for a token.
+ */
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { lastChat } from "./chat/last-chat.ts";
@@ -38,7 +41,12 @@ interface Place {
 }
 const INBOX: Place = { name: "Inbox", key: "i", href: hrefs.inbox(), views: ["inbox"] };
 const AGENTS: Place = { name: "Agents", key: "a", href: hrefs.agents, views: ["agents", "agent"] };
-const HISTORY: Place = { name: "History", key: "h", href: hrefs.history, views: ["history", "log"] };
+const HISTORY: Place = {
+  name: "History",
+  key: "h",
+  href: hrefs.history,
+  views: ["history", "log"],
+};
 const TRY: Place = { name: "Try", key: "y", href: hrefs.try(), views: ["try"] };
 const PLACES: readonly Place[] = [
   { name: "Overview", key: "o", href: hrefs.overview, views: ["overview"] },
@@ -119,12 +127,21 @@ function viewOf(route: Route): ComponentChildren {
       return <OverviewView />;
     case "tasks":
       return (
-        <TasksView status={route.status} agent={route.agent} q={route.q} since={route.since} refused={route.refused} low={route.low} />
+        <TasksView
+          status={route.status}
+          agent={route.agent}
+          q={route.q}
+          since={route.since}
+          refused={route.refused}
+          low={route.low}
+        />
       );
     case "conversation":
       return <ConversationView key={route.id} id={route.id} task={route.task} step={route.step} />;
     case "user":
-      return <UserView key={`${route.space} ${route.user}`} user={route.user} space={route.space} />;
+      return (
+        <UserView key={`${route.space} ${route.user}`} user={route.user} space={route.space} />
+      );
     case "agents":
       return <AgentsView />;
     case "agent":
@@ -146,7 +163,8 @@ function viewOf(route: Route): ComponentChildren {
         <section class="empty">
           <h1>Page not found</h1>
           <p>
-            There is no page at <code>{route.path}</code>. <a href={hrefs.overview}>Go to the overview</a>.
+            There is no page at <code>{route.path}</code>.{" "}
+            <a href={hrefs.overview}>Go to the overview</a>.
           </p>
         </section>
       );
@@ -165,11 +183,14 @@ export function App() {
   );
   const isOpen = !closed.some(({ views }) => views.includes(route.view));
   const main = useRef<HTMLElement>(null);
-  const identity = route.view === "conversation" ? route.id : route.view === "agent" ? route.name : "";
+  const identity =
+    route.view === "conversation" ? route.id : route.view === "agent" ? route.name : "";
   const first = useRef(true);
   useLayoutEffect(() => {
-    // Treat another view like a new page: scroll to the top and move the keyboard focus there, unless the view has placed it.
-    if (!first.current && !main.current?.contains(document.activeElement)) main.current?.focus({ preventScroll: true });
+    // Treat another view like a new page: scroll to the top and move the keyboard focus there,
+    // unless the view has placed it.
+    if (!first.current && !main.current?.contains(document.activeElement))
+      main.current?.focus({ preventScroll: true });
     first.current = false;
     scrollTo(0, 0);
   }, [route.view, identity]);
@@ -193,7 +214,12 @@ export function App() {
           {places.map(({ name, href, views }) => {
             const isHere = views.includes(route.view);
             return (
-              <a key={name} href={href} class={isHere ? "is-here" : ""} aria-current={isHere ? "page" : undefined}>
+              <a
+                key={name}
+                href={href}
+                class={isHere ? "is-here" : ""}
+                aria-current={isHere ? "page" : undefined}
+              >
                 {name}
                 {name === INBOX.name ? <OpenCount /> : null}
               </a>
@@ -208,7 +234,9 @@ export function App() {
         {wanted !== undefined ? (
           <TokenForm why={wanted} />
         ) : isKnown || route.view === "experiments" ? (
-          <Boundary key={`${route.view} ${identity}`}>{isOpen ? viewOf(route) : <Closed />}</Boundary>
+          <Boundary key={`${route.view} ${identity}`}>
+            {isOpen ? viewOf(route) : <Closed />}
+          </Boundary>
         ) : (
           <Loading what="the cluster" />
         )}

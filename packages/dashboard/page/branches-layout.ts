@@ -1,4 +1,7 @@
-/** Lays out called tasks as branches. Each leaves its caller's bar, runs in the called agent's lane, and rejoins the bar where it ended. Pure. */
+/**
+ * Lays out called tasks as branches. Each leaves its caller's bar, runs in the called agent's lane,
+ * and rejoins the bar where it ended. Pure.
+ */
 import type { AwayView, CalledView, TaskTimelineView } from "@triad/protocol/words";
 
 export interface Branch {
@@ -14,7 +17,8 @@ export interface Branch {
   readonly tookMs: number | undefined;
 }
 
-export const isCall = (away: AwayView): away is AwayView & { readonly call: CalledView } => away.call !== undefined;
+export const isCall = (away: AwayView): away is AwayView & { readonly call: CalledView } =>
+  away.call !== undefined;
 
 export const agentOf = ({ agent }: CalledView): string => agent ?? "another agent";
 
@@ -34,7 +38,8 @@ export function branchesOf(
   const ends = new Map<number, number[]>();
   return (task.away ?? []).filter(isCall).map((away): Branch => {
     const { step, member, n, call, startedAt, endedAt } = away;
-    const at = (kind: string): number | undefined => placed.find((one) => one.away === away && one.kind === kind)?.x;
+    const at = (kind: string): number | undefined =>
+      placed.find((one) => one.away === away && one.kind === kind)?.x;
     const x = at("called") ?? 0;
     const width = Math.max(0, (at("joined") ?? endX) - x);
     const lane = lanes.get(agentOf(call)) ?? 0;
@@ -45,6 +50,15 @@ export function branchesOf(
     ends.set(lane, rows);
     const fromLane = callers.find((bar) => bar.step === step && bar.member === member)?.lane ?? 0;
     const tookMs = endedAt === undefined ? undefined : Date.parse(endedAt) - Date.parse(startedAt);
-    return { key: `${task.task}/${step}/${member}/${n}`, call, fromLane, lane, row, x, width, tookMs };
+    return {
+      key: `${task.task}/${step}/${member}/${n}`,
+      call,
+      fromLane,
+      lane,
+      row,
+      x,
+      width,
+      tookMs,
+    };
   });
 }

@@ -1,6 +1,6 @@
 /**
- * Sends requests to the cluster, with the reader's token. If a coordinator does not answer, the next one is asked. Answers are
- * shown as text and never executed.
+ * Sends requests to the cluster, with the reader's token. If a coordinator does not answer, the
+ * next one is asked. Answers are shown as text and never executed.
  */
 import type { ErrorBody } from "@triad/protocol/words";
 import { Coordinators } from "./coordinators.ts";
@@ -33,7 +33,10 @@ export class RequestError extends Error {
 /** The page's own address, including the path that a proxy may add. */
 const home = new URL(".", location.href).href.replace(/\/$/, "");
 export const coordinators: Coordinators = new Coordinators(home);
-/** Why the reader must sign in or enter a token; empty if there was none yet. Undefined while there is no need. */
+/**
+ * Why the reader must sign in or enter a token; empty if there was none yet. Undefined while there
+ * is no need.
+ */
 export const tokenWanted: Store<string | undefined> = new Store<string | undefined>(undefined);
 
 /** The first reason stays, because requests without a token follow it. */
@@ -58,28 +61,41 @@ export interface Ask {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** Returns the first answer of any coordinator with its body unread, for streams. @throws RequestError; an AbortError if `signal` fires */
+/**
+ * Returns the first answer of any coordinator with its body unread, for streams.
+ * @throws RequestError; an AbortError if `signal` fires
+ */
 export function request(path: string, options: Ask = {}): Promise<Response> {
   return firstAnswer(path, options, async (answer) => answer);
 }
 
-/** Returns the first complete answer of any coordinator. @throws like `request`, and a SyntaxError if the answer is not JSON */
+/**
+ * Returns the first complete answer of any coordinator.
+ * @throws like `request`, and a SyntaxError if the answer is not JSON
+ */
 export function ask<T>(path: string, options: Ask = {}): Promise<T> {
   return firstAnswer(path, options, async (answer) => (await answer.json()) as T);
 }
 
-async function firstAnswer<T>(path: string, options: Ask, take: (answer: Response) => Promise<T>): Promise<T> {
+async function firstAnswer<T>(
+  path: string,
+  options: Ask,
+  take: (answer: Response) => Promise<T>,
+): Promise<T> {
   const { method = "GET", body, signal, headers = {} } = options;
   let last = new RequestError(0, "TRIAD_CLUSTER_UNREACHABLE", "No coordinator answers.");
   for (let attempt = 0; attempt < ROUNDS * coordinators.all.length; attempt++) {
-    if (attempt > 0 && attempt % coordinators.all.length === 0) await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+    if (attempt > 0 && attempt % coordinators.all.length === 0)
+      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     const url = coordinators.current;
     const sent = token();
     const init = {
       method,
       headers: {
         ...(sent === undefined ? {} : { authorization: `Bearer ${sent}` }),
-        ...(body === undefined || body instanceof Blob ? {} : { "content-type": "application/json" }),
+        ...(body === undefined || body instanceof Blob
+          ? {}
+          : { "content-type": "application/json" }),
         ...headers,
       },
       ...(body === undefined ? {} : { body: body instanceof Blob ? body : JSON.stringify(body) }),
@@ -90,7 +106,13 @@ async function firstAnswer<T>(path: string, options: Ask, take: (answer: Respons
       last = answer.refused;
       if (last.status === 401) {
         if (await renewed(sent)) continue;
-        keepOut(sent === undefined ? "" : hasSignedIn() ? last.message : "The cluster rejected this token.");
+        keepOut(
+          sent === undefined
+            ? ""
+            : hasSignedIn()
+              ? last.message
+              : "The cluster rejected this token.",
+        );
       }
       if (!isElsewhere(last.status)) throw last;
     }
@@ -102,8 +124,9 @@ async function firstAnswer<T>(path: string, options: Ask, take: (answer: Respons
 type Attempt<T> = { readonly taken: T } | { readonly refused: RequestError };
 
 /**
- * Asks one coordinator. The head of the answer and the work of `take` each have their own time limit. Returns undefined if the coordinator does not answer or
- * the answer breaks off. A stream that `take` returns unread has no time limit.
+ * Asks one coordinator. The head of the answer and the work of `take` each have their own time
+ * limit. Returns undefined if the coordinator does not answer or the answer breaks off. A stream
+ * that `take` returns unread has no time limit.
  */
 async function attemptAt<T>(
   url: string,
@@ -113,7 +136,10 @@ async function attemptAt<T>(
 ): Promise<Attempt<T> | undefined> {
   const late = new AbortController();
   const giveUp = (): void => late.abort();
-  let timer = setTimeout(giveUp, ANSWER_MS + (init.body instanceof Blob ? init.body.size / UPLOAD_BYTES_PER_MS : 0));
+  let timer = setTimeout(
+    giveUp,
+    ANSWER_MS + (init.body instanceof Blob ? init.body.size / UPLOAD_BYTES_PER_MS : 0),
+  );
   const signal = given === undefined ? late.signal : AbortSignal.any([given, late.signal]);
   try {
     const answer = await fetch(url, { ...init, signal, cache: "no-store" });

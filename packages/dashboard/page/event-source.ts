@@ -1,4 +1,7 @@
-/** Reads server-sent events with fetch. A browser's EventSource can't send a token or switch to another address. */
+/**
+ * Reads server-sent events with fetch. A browser's EventSource can't send a token or switch to
+ * another address.
+ */
 import { SseParser } from "@triad/client/sse-parser";
 import { type Ask, request } from "./cluster.ts";
 
@@ -8,7 +11,10 @@ export interface StreamEvent {
   readonly data: unknown;
 }
 
-/** Yields the events of a stream until it ends. @throws if it breaks or is refused. Returns normally if `signal` fires. */
+/**
+ * Yields the events of a stream until it ends.
+ * @throws if it breaks or is refused. Returns normally if `signal` fires.
+ */
 export async function* eventsOf(
   path: string,
   options: Ask & { readonly signal: AbortSignal; readonly silenceMs?: number },
@@ -21,7 +27,10 @@ export async function* eventsOf(
   const parser = new SseParser();
   try {
     for (;;) {
-      const timer = options.silenceMs === undefined ? undefined : setTimeout(() => quiet.abort(), options.silenceMs);
+      const timer =
+        options.silenceMs === undefined
+          ? undefined
+          : setTimeout(() => quiet.abort(), options.silenceMs);
       const { done, value } = await reader.read().finally(() => clearTimeout(timer));
       if (done) return;
       for (const { event, id, data } of parser.feed(value)) {

@@ -1,4 +1,7 @@
-/** Turns a JSON Schema into the fields of a form, and what was typed there back into a value. The cluster checks that value. Pure. */
+/**
+ * Turns a JSON Schema into the fields of a form, and what was typed there back into a value. The
+ * cluster checks that value. Pure.
+ */
 import { type Json, longNumberIn, parsedJson, textOf } from "@triad/protocol/words";
 
 type Fields = Readonly<Record<string, Json | undefined>>;
@@ -24,9 +27,25 @@ export function formFields(schema: Json | undefined, value?: Json): readonly For
   return [...new Set([...Object.keys(objectOf(properties)), ...values.keys()])].map((name) => {
     const given = values.get(name);
     const { type = typeof given, enum: listed, description } = objectOf(objectOf(properties)[name]);
-    const choices = Array.isArray(listed) ? (listed as readonly Json[]) : type === "boolean" ? [true, false] : [];
-    const kind = choices.length > 0 ? "choice" : type === "string" ? "text" : type === "number" || type === "integer" ? "number" : "json";
-    const text = given === undefined ? "" : kind === "json" ? JSON.stringify(given, undefined, 2) : textOf(given);
+    const choices = Array.isArray(listed)
+      ? (listed as readonly Json[])
+      : type === "boolean"
+        ? [true, false]
+        : [];
+    const kind =
+      choices.length > 0
+        ? "choice"
+        : type === "string"
+          ? "text"
+          : type === "number" || type === "integer"
+            ? "number"
+            : "json";
+    const text =
+      given === undefined
+        ? ""
+        : kind === "json"
+          ? JSON.stringify(given, undefined, 2)
+          : textOf(given);
     return {
       name,
       kind,
@@ -49,13 +68,17 @@ function valueIn(field: FormField, text: string): Json | undefined {
   if (text === field.text && field.given !== undefined) return field.given;
   if (text === "") return field.kind === "text" && field.isRequired ? "" : undefined;
   if (field.kind === "choice") return field.choices.find((choice) => textOf(choice) === text);
-  // Many phones offer only a decimal comma. Before three digits it may separate thousands, so the cluster must refuse that.
+  // Many phones offer only a decimal comma. Before three digits it may separate thousands, so the
+  // cluster must refuse that.
   if (field.kind === "number") return typedValue(text.replace(/^(-?\d+),(\d{1,2})$/, "$1.$2"));
   return field.kind === "text" ? text : typedValue(text);
 }
 
 /** Empty fields are left out, and untouched ones keep their value. */
 export function formValue(fields: readonly FormField[], typed: ReadonlyMap<string, string>): Json {
-  const values = fields.map((field) => [field.name, valueIn(field, typed.get(field.name) ?? field.text)]);
+  const values = fields.map((field) => [
+    field.name,
+    valueIn(field, typed.get(field.name) ?? field.text),
+  ]);
   return Object.fromEntries(values.filter(([, value]) => value !== undefined));
 }

@@ -1,4 +1,7 @@
-/** Formats numbers and times for people, always with their unit. Pure: the current time is an argument. */
+/**
+ * Formats numbers and times for people, always with their unit. Pure: the current time is an
+ * argument.
+ */
 import { number } from "@triad/protocol/words";
 
 export { costWords, duration, number, plural, usd, whole } from "@triad/protocol/words";
@@ -29,7 +32,8 @@ export function shortId(id: string): string {
 export const clockTime = (at: number): string => new Date(at).toLocaleTimeString("en-GB");
 
 /** 27 Dec 2026, 12:03, in the reader's time zone. */
-export const dateTime = (at: string): string => new Date(at).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "short" });
+export const dateTime = (at: string): string =>
+  new Date(at).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "short" });
 
 /** The same, with seconds. */
 export const exactTime = (at: string | number): string =>

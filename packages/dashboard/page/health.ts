@@ -1,5 +1,12 @@
 /** Summarizes the cluster's health in one line, and lists the problems that need a person. Pure. */
-import { clusterFaults, clusterHealth, type HealthState, type OverviewView, type Sample, votersOf } from "@triad/protocol/words";
+import {
+  clusterFaults,
+  clusterHealth,
+  type HealthState,
+  type OverviewView,
+  type Sample,
+  votersOf,
+} from "@triad/protocol/words";
 import { clockTime, plural } from "./format.ts";
 import { hrefs } from "./route.ts";
 
@@ -32,16 +39,23 @@ interface StateHash {
 /** The coordinators whose hash differs from another's at the same log entry. */
 function unequal(hashes: readonly StateHash[]): readonly string[] {
   const known = hashes.filter(({ index, hash }) => index > 0 && hash !== "");
-  return known.filter((one) => known.some((other) => one.index === other.index && one.hash !== other.hash)).map(({ id }) => id);
+  return known
+    .filter((one) => known.some((other) => one.index === other.index && one.hash !== other.hash))
+    .map(({ id }) => id);
 }
 
 /**
- * Coordinators whose state differs from another's at the same log entry. The state hash and the checkpoint hash are computed in different ways and always
- * differ, so each is compared only with its own kind.
+ * Coordinators whose state differs from another's at the same log entry. The state hash and the
+ * checkpoint hash are computed in different ways and always differ, so each is compared only with
+ * its own kind.
  */
 export function differing({ cluster, health }: OverviewView): ReadonlySet<string> {
   const up = cluster.coordinators.filter(({ role }) => isUp(role));
-  const states = up.map(({ id, appliedIndex, stateHash }) => ({ id, index: appliedIndex, hash: stateHash }));
+  const states = up.map(({ id, appliedIndex, stateHash }) => ({
+    id,
+    index: appliedIndex,
+    hash: stateHash,
+  }));
   const checkpoints = up.flatMap(({ id }) => {
     const check = health.checks[id];
     return check === undefined ? [] : [{ id, ...check }];
@@ -55,13 +69,25 @@ export function isCompared({ cluster, health }: OverviewView, id: string): boole
   const check = health.checks[id];
   return cluster.coordinators.some((other) => {
     if (other.id === id || own === undefined || !isUp(other.role)) return false;
-    const same = own.appliedIndex === other.appliedIndex && own.stateHash !== "" && own.stateHash === other.stateHash;
+    const same =
+      own.appliedIndex === other.appliedIndex &&
+      own.stateHash !== "" &&
+      own.stateHash === other.stateHash;
     const theirs = health.checks[other.id];
-    return same || (check !== undefined && check.index > 0 && check.index === theirs?.index && check.hash === theirs.hash);
+    return (
+      same ||
+      (check !== undefined &&
+        check.index > 0 &&
+        check.index === theirs?.index &&
+        check.hash === theirs.hash)
+    );
   });
 }
 
-/** What the page says while it has no connection. @param at time of its data, in milliseconds since the epoch */
+/**
+ * What the page says while it has no connection.
+ * @param at time of its data, in milliseconds since the epoch
+ */
 export function unreachable(at: number, isOld: boolean): Health {
   const shown = `This page shows the cluster as it was at ${clockTime(at)}, and keeps trying.`;
   return isOld
@@ -85,49 +111,64 @@ export function healthOf(view: OverviewView): Health {
     waiting.filter(Boolean).join(", ") || "nothing waiting",
   ].join(", ");
   const { state, word } = clusterHealth(cluster);
-  if (state !== "bad" && differing(view).size > 0) return { state: "bad", word: "Not healthy", sentence };
+  if (state !== "bad" && differing(view).size > 0)
+    return { state: "bad", word: "Not healthy", sentence };
   if (state === "ok" && sample.unplaced > 0) return { state: "warn", word: "Degraded", sentence };
   return { state, word, sentence };
 }
 
 /** "c1's", or "c1's and c2's". */
-const plainList = (names: readonly string[]): string => names.map((name) => `${name}'s`).join(" and ");
+const plainList = (names: readonly string[]): string =>
+  names.map((name) => `${name}'s`).join(" and ");
 
 /** What is wrong with the cluster itself, the worst first. */
 export function faultsOf(view: OverviewView): readonly Need[] {
   const differ = [...differing(view)];
   const diverged: Need = {
-    ...{ key: "diverged", state: "bad", title: "Data differs", what: `${plainList(differ)} data differs from the other coordinators'.` },
+    key: "diverged",
+    state: "bad",
+    title: "Data differs",
+    what: `${plainList(differ)} data differs from the other coordinators'.`,
     logs: differ,
     next: "A coordinator in the minority stops by itself. Keep its folder, and replace it: `triad coordinators replace ID`.",
   };
-  return [...clusterFaults(view.cluster, view.sample.at), ...(differ.length === 0 ? [] : [diverged])].sort(
-    (a, b) => Number(b.state === "bad") - Number(a.state === "bad"),
-  );
+  return [
+    ...clusterFaults(view.cluster, view.sample.at),
+    ...(differ.length === 0 ? [] : [diverged]),
+  ].sort((a, b) => Number(b.state === "bad") - Number(a.state === "bad"));
 }
 
 const sum = (samples: readonly Sample[], of: (sample: Sample) => number): number =>
   samples.reduce((total, sample) => total + of(sample), 0);
 
-/** Tasks that need a person, apart from the questions that the page shows. `samples` covers the last ten minutes. */
+/**
+ * Tasks that need a person, apart from the questions that the page shows. `samples` covers the last
+ * ten minutes.
+ */
 export function tasksInNeed({ sample }: OverviewView, samples: readonly Sample[]): readonly Need[] {
   const lately = (key: "failed" | "expired"): Need[] => {
     const count = sum(samples, (one) => one[key] ?? 0);
     const title = `${plural(count, "task")} ${key} in the last ten minutes`;
-    return count === 0 ? [] : [{ key, state: "warn", title, what: "", href: hrefs.tasks({ status: [key] }) }];
+    return count === 0
+      ? []
+      : [{ key, state: "warn", title, what: "", href: hrefs.tasks({ status: [key] }) }];
   };
   const placed = samples.findLast(({ unplaced }) => unplaced === 0);
   const fenced = sum(samples, (one) => one.fenced);
   const needs: (Need | false)[] = [
     sample.unplaced > 0 && {
-      ...{ key: "unplaced", state: "warn", title: `${plural(sample.unplaced, "task")} without a worker` },
+      key: "unplaced",
+      state: "warn",
+      title: `${plural(sample.unplaced, "task")} without a worker`,
       what: `Every worker that could run their next step is full or down${placed === undefined ? "" : `, since ${clockTime(placed.at)}`}.`,
       next: "If this lasts, add workers with `triad scale workers N`, or raise the `concurrency` of the agent.",
     },
     ...lately("failed"),
     ...lately("expired"),
     fenced > 0 && {
-      ...{ key: "fenced", state: "warn", title: `${plural(fenced, "late result")} rejected in the last ten minutes` },
+      key: "fenced",
+      state: "warn",
+      title: `${plural(fenced, "late result")} rejected in the last ten minutes`,
       what: "A worker returned a result after its step had been given to another worker. Only one result counts.",
     },
   ];

@@ -1,8 +1,10 @@
 /**
  * Lays out a conversation as a picture: one lane per agent, with time running to the right. Pure.
  *
- * L1: the order on the screen is the order of the log. A later event is never further left, and events of the same millisecond keep their order.
- * L2: time is not to scale. A step is always wide enough to see and click, and a long pause is shortened to a mark with its length.
+ * L1: the order on the screen is the order of the log. A later event is never further left, and
+ * events of the same millisecond keep their order.
+ * L2: time is not to scale. A step is always wide enough to see and click, and a long pause is
+ * shortened to a mark with its length.
  */
 import type { AwayView, StepBarView, TaskTimelineView, TimelineView } from "@triad/protocol/words";
 import { agentOf, type Branch, branchesOf, isCall } from "./branches-layout.ts";
@@ -84,8 +86,19 @@ export interface Layout {
 
 const MARGIN = 28;
 /** The minimum distance of each kind of moment from the one before it. */
-const ROOM = { opened: 46, start: 30, restart: 12, called: 12, joined: 26, finish: 26, ended: 34 } as const;
-/** Extra distance for elapsed time: this much for each doubling of the milliseconds, up to ADDED_MAX. */
+const ROOM = {
+  opened: 46,
+  start: 30,
+  restart: 12,
+  called: 12,
+  joined: 26,
+  finish: 26,
+  ended: 34,
+} as const;
+/**
+ * Extra distance for elapsed time: this much for each doubling of the milliseconds, up to
+ * ADDED_MAX.
+ */
 const PER_DOUBLING = 5;
 const ADDED_MAX = 70;
 /** An idle pause of at least this length gets a mark. */
@@ -102,13 +115,18 @@ interface Moment {
   readonly away?: AwayView;
 }
 
-/** Inserts the start and end of each call into the moments of its task. Within one millisecond, they come after the start of their step and before its end. */
+/**
+ * Inserts the start and end of each call into the moments of its task. Within one millisecond, they
+ * come after the start of their step and before its end.
+ */
 function addCalls(moments: Moment[], task: TaskTimelineView): void {
   const add = (at: string, kind: "called" | "joined", away: AwayView): void => {
     const { step, member } = away;
     const moment: Moment = { at: Date.parse(at), kind, task, step, member, away };
     const isAfter = (one: Moment): boolean =>
-      one.at > moment.at || (one.at === moment.at && (one.kind === "ended" || (one.kind === "finish" && one.step === step)));
+      one.at > moment.at ||
+      (one.at === moment.at &&
+        (one.kind === "ended" || (one.kind === "finish" && one.step === step)));
     const next = moments.findIndex(isAfter);
     moments.splice(next < 0 ? moments.length : next, 0, moment);
   };
@@ -125,17 +143,31 @@ function momentsOf(task: TaskTimelineView): Moment[] {
   const finishes = new Map(task.steps.map((step) => [step.n, step]));
   const finish = (step: StepBarView): void => {
     finishes.delete(step.n);
-    moments.push({ at: Date.parse(step.finishedAt), kind: "finish", task, step: step.n, member: 0 });
+    moments.push({
+      at: Date.parse(step.finishedAt),
+      kind: "finish",
+      task,
+      step: step.n,
+      member: 0,
+    });
   };
   for (const start of task.starts) {
     for (const [n, step] of finishes) if (n < start.step) finish(step);
     const key = `${start.step}/${start.member}`;
     const kind = seen.has(key) ? "restart" : "start";
     seen.add(key);
-    moments.push({ at: Date.parse(start.at), kind, task, step: start.step, member: start.member, start });
+    moments.push({
+      at: Date.parse(start.at),
+      kind,
+      task,
+      step: start.step,
+      member: start.member,
+      start,
+    });
   }
   for (const step of [...finishes.values()]) finish(step);
-  if (task.endedAt !== undefined) moments.push({ at: Date.parse(task.endedAt), kind: "ended", task, ...none });
+  if (task.endedAt !== undefined)
+    moments.push({ at: Date.parse(task.endedAt), kind: "ended", task, ...none });
   addCalls(moments, task);
   return moments;
 }
@@ -161,9 +193,14 @@ function place(moments: readonly Moment[]): {
   for (const moment of moments) {
     if (before !== undefined) {
       const ms = moment.at - before.at;
-      const together = moment.kind === "start" && before.kind === "start" && moment.step === before.step && moment.task === before.task;
+      const together =
+        moment.kind === "start" &&
+        before.kind === "start" &&
+        moment.step === before.step &&
+        moment.task === before.task;
       const room = together ? 0 : ROOM[moment.kind] + added(ms);
-      if (ms >= PAUSE_MS && before.kind === "ended") pauses.push({ key: `${moment.task.task}/pause`, x: x + 6, width: room - 12, ms });
+      if (ms >= PAUSE_MS && before.kind === "ended")
+        pauses.push({ key: `${moment.task.task}/pause`, x: x + 6, width: room - 12, ms });
       x += room;
     }
     placed.push({ ...moment, x });
@@ -173,27 +210,61 @@ function place(moments: readonly Moment[]): {
 }
 
 /** The state of a step that is not committed. */
-function openState({ status, endedAt, sleepsUntil, waitingFor = [] }: TaskTimelineView, { step, member }: Moment): Bar["state"] {
+function openState(
+  { status, endedAt, sleepsUntil, waitingFor = [] }: TaskTimelineView,
+  { step, member }: Moment,
+): Bar["state"] {
   if (endedAt !== undefined) return status === "failed" ? "failed" : "other";
   if (waitingFor.some((one) => one.step === step && one.member === member)) return "waiting";
   return sleepsUntil === undefined ? "running" : "sleeping";
 }
 
-/** Whether the step slept or waited for called agents between its start at `at` and its next start. */
-function wasAway({ away = [] }: TaskTimelineView, { step, member }: Moment, at: string, until: string | undefined): boolean {
+/**
+ * Whether the step slept or waited for called agents between its start at `at` and its next start.
+ */
+function wasAway(
+  { away = [] }: TaskTimelineView,
+  { step, member }: Moment,
+  at: string,
+  until: string | undefined,
+): boolean {
   if (until === undefined) return false;
-  return away.some((one) => one.step === step && one.member === member && one.startedAt < until && (one.endedAt ?? until) >= at);
-}
-
-/** Whether the step asked a person between its start at `at` and its next start. */
-function hasAsked({ asked = [] }: TaskTimelineView, { step, member }: Moment, at: string, until: string | undefined): boolean {
-  return asked.some(
-    (one) => one.step === step && one.member === member && one.askedAt >= at && (until === undefined || one.askedAt < until),
+  return away.some(
+    (one) =>
+      one.step === step &&
+      one.member === member &&
+      one.startedAt < until &&
+      (one.endedAt ?? until) >= at,
   );
 }
 
-function barsOf(task: TaskTimelineView, placed: readonly Placed[], lanes: ReadonlyMap<string, number>, endX: number): Bar[] {
-  const finishX = new Map(placed.flatMap((moment) => (moment.kind === "finish" ? [[moment.step, moment.x] as const] : [])));
+/** Whether the step asked a person between its start at `at` and its next start. */
+function hasAsked(
+  { asked = [] }: TaskTimelineView,
+  { step, member }: Moment,
+  at: string,
+  until: string | undefined,
+): boolean {
+  return asked.some(
+    (one) =>
+      one.step === step &&
+      one.member === member &&
+      one.askedAt >= at &&
+      (until === undefined || one.askedAt < until),
+  );
+}
+
+function barsOf(
+  task: TaskTimelineView,
+  placed: readonly Placed[],
+  lanes: ReadonlyMap<string, number>,
+  endX: number,
+): Bar[] {
+  const finishX = new Map(
+    placed.flatMap((moment) =>
+      moment.kind === "finish" ? [[moment.step, moment.x] as const] : [],
+    ),
+  );
   const endedX = placed.find((moment) => moment.kind === "ended")?.x;
   const committed = new Map(task.steps.map((step) => [step.n, step]));
   const groups = Map.groupBy(
@@ -244,13 +315,27 @@ function barsOf(task: TaskTimelineView, placed: readonly Placed[], lanes: Readon
   });
 }
 
-function arrowsOf(task: TaskTimelineView, bars: readonly Bar[], openedX: number, endedX: number | undefined): Arrow[] {
+function arrowsOf(
+  task: TaskTimelineView,
+  bars: readonly Bar[],
+  openedX: number,
+  endedX: number | undefined,
+): Arrow[] {
   const arrows: Arrow[] = [];
   const byStep = Map.groupBy(bars, (bar) => bar.step);
   const firstStep = Math.min(...byStep.keys());
   for (const bar of byStep.get(firstStep) ?? []) {
     const from = { fromX: openedX, fromLane: 0 };
-    arrows.push({ key: `${bar.key}/asked`, kind: "asked", task: task.task, step: 0, ...from, toX: bar.x, toLane: bar.lane, facts: [] });
+    arrows.push({
+      key: `${bar.key}/asked`,
+      kind: "asked",
+      task: task.task,
+      step: 0,
+      ...from,
+      toX: bar.x,
+      toLane: bar.lane,
+      facts: [],
+    });
   }
   for (const [i, step] of task.steps.entries()) {
     const source = (byStep.get(step.n) ?? []).find((bar) => bar.state === "committed");
@@ -260,20 +345,39 @@ function arrowsOf(task: TaskTimelineView, bars: readonly Bar[], openedX: number,
     if (step.outcome === "continue") continue;
     if (step.outcome !== "finish") {
       for (const bar of byStep.get(task.steps[i + 1]?.n ?? step.n + 1) ?? []) {
-        arrows.push({ key: `${bar.key}/handoff`, kind: "handoff", ...what, ...from, toX: bar.x, toLane: bar.lane });
+        arrows.push({
+          key: `${bar.key}/handoff`,
+          kind: "handoff",
+          ...what,
+          ...from,
+          toX: bar.x,
+          toLane: bar.lane,
+        });
       }
     } else if (endedX !== undefined) {
-      arrows.push({ key: `${source.key}/answer`, kind: "answer", ...what, ...from, toX: endedX, toLane: 0 });
+      arrows.push({
+        key: `${source.key}/answer`,
+        kind: "answer",
+        ...what,
+        ...from,
+        toX: endedX,
+        toLane: 0,
+      });
     }
   }
   return arrows;
 }
 
 export function layOut({ tasks }: TimelineView): Layout {
-  const called = tasks.flatMap(({ away = [] }) => away.filter(isCall).map(({ call }) => agentOf(call)));
-  const agents = [...new Set([...tasks.flatMap((task) => task.starts.map(({ agent }) => agent)), ...called])];
+  const called = tasks.flatMap(({ away = [] }) =>
+    away.filter(isCall).map(({ call }) => agentOf(call)),
+  );
+  const agents = [
+    ...new Set([...tasks.flatMap((task) => task.starts.map(({ agent }) => agent)), ...called]),
+  ];
   const lanes = new Map(agents.map((agent, i) => [agent, i + 1]));
-  // The next task of a conversation may be created while one still runs. So moments are sorted by time; equal times keep the order of the log.
+  // The next task of a conversation may be created while one still runs. So moments are sorted by
+  // time; equal times keep the order of the log.
   const moments = tasks.flatMap(momentsOf).sort((a, b) => a.at - b.at);
   const { placed, pauses, width } = place(moments);
   const byTask = Map.groupBy(placed, ({ task }) => task.task);
@@ -290,7 +394,8 @@ export function layOut({ tasks }: TimelineView): Layout {
     branches.push(...branchesOf(task, own, mine, lanes, endedX ?? width - MARGIN + ROOM.finish));
     arrows.push(...arrowsOf(task, mine, openedX, endedX));
     marks.push({ key: `${task.task}/opened`, kind: "opened", task, x: openedX });
-    if (endedX !== undefined) marks.push({ key: `${task.task}/ended`, kind: "ended", task, x: endedX });
+    if (endedX !== undefined)
+      marks.push({ key: `${task.task}/ended`, kind: "ended", task, x: endedX });
   }
   const ticks = placed.map(({ x, at }) => ({ x, at }));
   return { agents, bars, arrows, branches, marks, pauses, ticks, width: width + ROOM.finish };
@@ -299,6 +404,7 @@ export function layOut({ tasks }: TimelineView): Layout {
 /** Selects ticks that are at least `apart` pixels from each other, so that their labels fit. */
 export function spacedTicks(ticks: readonly Tick[], zoom: number, apart: number): readonly Tick[] {
   const shown: Tick[] = [];
-  for (const tick of ticks) if ((tick.x - (shown.at(-1)?.x ?? Number.NEGATIVE_INFINITY)) * zoom >= apart) shown.push(tick);
+  for (const tick of ticks)
+    if ((tick.x - (shown.at(-1)?.x ?? Number.NEGATIVE_INFINITY)) * zoom >= apart) shown.push(tick);
   return shown;
 }

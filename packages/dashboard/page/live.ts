@@ -1,15 +1,24 @@
 /**
- * Follows the cluster through one event stream and publishes the news in stores. If the stream breaks, it is opened again at another coordinator. Views
- * read the stores and never poll.
+ * Follows the cluster through one event stream and publishes the news in stores. If the stream
+ * breaks, it is opened again at another coordinator. Views read the stores and never poll.
  */
-import type { LiveEventView, OverviewView, Sample, SpaceEventView, SpaceOverview, TaskRow } from "@triad/protocol/words";
+import type {
+  LiveEventView,
+  OverviewView,
+  Sample,
+  SpaceEventView,
+  SpaceOverview,
+  TaskRow,
+} from "@triad/protocol/words";
 import { coordinators, RequestError, tokenWanted } from "./cluster.ts";
 import { eventsOf } from "./event-source.ts";
 import { learnReader } from "./reader.ts";
 import { joined, SAMPLES_KEPT } from "./samples.ts";
 import { Store } from "./store.ts";
 
-/** The coordinator sends something every second, so a stream that is silent for this long is dead. */
+/**
+ * The coordinator sends something every second, so a stream that is silent for this long is dead.
+ */
 const SILENCE_MS = 5_000;
 const RETRY_MS = 500;
 const RETRY_MS_MAX = 4_000;
@@ -26,9 +35,13 @@ export type Link =
     };
 
 export const link: Store<Link> = new Store<Link>({ state: "connecting" });
-export const overview: Store<OverviewView | undefined> = new Store<OverviewView | undefined>(undefined);
+export const overview: Store<OverviewView | undefined> = new Store<OverviewView | undefined>(
+  undefined,
+);
 /** Instead of the overview, for readers of a space. */
-export const ownSpace: Store<SpaceOverview | undefined> = new Store<SpaceOverview | undefined>(undefined);
+export const ownSpace: Store<SpaceOverview | undefined> = new Store<SpaceOverview | undefined>(
+  undefined,
+);
 export const samples: Store<readonly Sample[]> = new Store<readonly Sample[]>([]);
 /** The browser's clock, updated every second. */
 export const now: Store<number> = new Store(Date.now());
@@ -36,7 +49,10 @@ export const now: Store<number> = new Store(Date.now());
 /** An overview comes every second. After this time without one, nobody answers. */
 const OLD_MS = 3_000;
 
-/** Whether the overview is the cluster's current state. `late`: the connection broke a moment ago. `old`: no coordinator answers. */
+/**
+ * Whether the overview is the cluster's current state. `late`: the connection broke a moment ago.
+ * `old`: no coordinator answers.
+ */
 export type Freshness = "current" | "late" | "old";
 export const freshness: Store<Freshness> = new Store<Freshness>("late");
 /** By the browser's clock. */
@@ -55,7 +71,10 @@ function tick(): void {
 type TaskListener = (rows: readonly TaskRow[], more: boolean) => void;
 const taskListeners = new Set<TaskListener>();
 
-/** Registers a listener for changed tasks. `more` is true if other tasks changed that are not in the list. */
+/**
+ * Registers a listener for changed tasks. `more` is true if other tasks changed that are not in the
+ * list.
+ */
 export function onTasks(listener: TaskListener): () => void {
   taskListeners.add(listener);
   return () => void taskListeners.delete(listener);
@@ -75,7 +94,8 @@ function take(event: LiveEvent): void {
     heardAt = Date.now();
     freshness.set("current");
     // The first overview repeats the last sample of the greeting.
-    if (samples.value.at(-1)?.at !== event.data.sample.at) samples.set([...samples.value, event.data.sample].slice(-SAMPLES_KEPT));
+    if (samples.value.at(-1)?.at !== event.data.sample.at)
+      samples.set([...samples.value, event.data.sample].slice(-SAMPLES_KEPT));
     coordinators.learn(event.data.cluster.coordinators.map(({ http }) => http));
   } else if (event.event === "space") {
     ownSpace.set(event.data);
@@ -86,7 +106,9 @@ function take(event: LiveEvent): void {
   }
 }
 
-/** Reports an exception in a view as an error of the page. The other views and the connection go on. */
+/**
+ * Reports an exception in a view as an error of the page. The other views and the connection go on.
+ */
 function told(event: LiveEvent): void {
   try {
     take(event);
@@ -95,18 +117,25 @@ function told(event: LiveEvent): void {
   }
 }
 
-/** Follows the cluster while the page is open, or until the reader must sign in. That loads the page again. */
+/**
+ * Follows the cluster while the page is open, or until the reader must sign in. That loads the page
+ * again.
+ */
 export async function followCluster(): Promise<void> {
   setInterval(tick, 1_000);
   let pauseMs = RETRY_MS;
   for (;;) {
-    // The coordinator that was asked, until one answers. A request itself moves on from coordinators that don't answer.
+    // The coordinator that was asked, until one answers. A request itself moves on from
+    // coordinators that don't answer.
     let heard = coordinators.current;
     let error: RequestError | undefined;
     void learnReader();
     try {
       const { signal } = new AbortController();
-      for await (const event of eventsOf("/v1/events?brief=true", { signal, silenceMs: SILENCE_MS })) {
+      for await (const event of eventsOf("/v1/events?brief=true", {
+        signal,
+        silenceMs: SILENCE_MS,
+      })) {
         if ((event as LiveEvent).event === "hello") heard = coordinators.current;
         told(event as LiveEvent);
         pauseMs = RETRY_MS;

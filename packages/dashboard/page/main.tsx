@@ -11,7 +11,9 @@ import { comeBack } from "./session.ts";
 
 const place = document.getElementById("page");
 if (place === null) throw new Error("index.html has no #page");
-await comeBack().catch((error: unknown) => keepOut(error instanceof Error ? error.message : String(error)));
+await comeBack().catch((error: unknown) =>
+  keepOut(error instanceof Error ? error.message : String(error)),
+);
 place.textContent = "";
 render(<App />, place);
 followQuestions();

@@ -1,4 +1,7 @@
-/** Knows how many questions are open, and the most urgent ones. They are read again only after news, at most once a second. */
+/**
+ * Knows how many questions are open, and the most urgent ones. They are read again only after news,
+ * at most once a second.
+ */
 import type { QuestionList } from "@triad/protocol/words";
 import { ask } from "./cluster.ts";
 import { onTasks, overview, ownSpace } from "./live.ts";
@@ -7,7 +10,11 @@ import { Store } from "./store.ts";
 
 const URGENT_SHOWN = 4;
 
-export const urgent: Store<QuestionList & { readonly error?: unknown }> = new Store<QuestionList>({ questions: [], total: 0, agents: [] });
+export const urgent: Store<QuestionList & { readonly error?: unknown }> = new Store<QuestionList>({
+  questions: [],
+  total: 0,
+  agents: [],
+});
 /** Rises when questions may have come or gone. */
 export const questionNews: Store<number> = new Store(0);
 
@@ -26,7 +33,8 @@ export function followQuestions(): void {
   onTasks((rows, more) => {
     const isShown = (id: string): boolean => urgent.value.questions.some(({ task }) => task === id);
     isStale ||=
-      (more && waiting + urgent.value.total > 0) || rows.some(({ task, waitingFor }) => waitingFor !== undefined || isShown(task));
+      (more && waiting + urgent.value.total > 0) ||
+      rows.some(({ task, waitingFor }) => waitingFor !== undefined || isShown(task));
   });
   // The stream sets the pace, because browsers slow down the timers of a tab that nobody looks at.
   const look = (): void => {

@@ -3,12 +3,24 @@ import { type AgentView, type CandidateScore, plural, whole } from "@triad/proto
 
 /** The parts of a score with their names for people, in the order in which they are drawn. */
 export const PARTS = [
-  { key: "affinity", name: "text match", means: "how similar the text is to what the agent usually gets" },
-  { key: "quality", name: "quality", means: "quality of its earlier results, including its chance of success" },
+  {
+    key: "affinity",
+    name: "text match",
+    means: "how similar the text is to what the agent usually gets",
+  },
+  {
+    key: "quality",
+    name: "quality",
+    means: "quality of its earlier results, including its chance of success",
+  },
   { key: "incumbent", name: "previous agent", means: "it was the last agent in the conversation" },
   { key: "time", name: "time", means: "how long it takes, including its queue" },
   { key: "cost", name: "cost", means: "what it costs" },
-] as const satisfies readonly { readonly key: keyof CandidateScore["parts"]; readonly name: string; readonly means: string }[];
+] as const satisfies readonly {
+  readonly key: keyof CandidateScore["parts"];
+  readonly name: string;
+  readonly means: string;
+}[];
 
 /** Weight of a quality's prior, in outcomes (docs/internals/theory.md). */
 const PRIOR_WEIGHT = 8;
@@ -19,7 +31,16 @@ export function uncertainty(samples: number): number {
 }
 
 export function qualityInWords(quality: number, samples: number): string {
-  const how = quality >= 0.85 ? "very good" : quality >= 0.65 ? "good" : quality >= 0.45 ? "fair" : quality >= 0.2 ? "weak" : "poor";
+  const how =
+    quality >= 0.85
+      ? "very good"
+      : quality >= 0.65
+        ? "good"
+        : quality >= 0.45
+          ? "fair"
+          : quality >= 0.2
+            ? "weak"
+            : "poor";
   const sure =
     samples === 0
       ? "as declared by its author"
@@ -32,7 +53,10 @@ export function qualityInWords(quality: number, samples: number): string {
 }
 
 /** "12 attempts, none succeeded". */
-export function attemptsInWords({ failures = 0, triple }: Pick<AgentView, "failures" | "triple">): string {
+export function attemptsInWords({
+  failures = 0,
+  triple,
+}: Pick<AgentView, "failures" | "triple">): string {
   const done = triple.context.steps;
   if (failures + done === 0) return "no attempt yet";
   if (failures === 0) return `${plural(done, "step")} done`;

@@ -5,15 +5,24 @@ import { clockTime } from "./format.ts";
 import type { ShownStep } from "./step-times.ts";
 
 /** Undefined while the question can still be answered, or if the step has no record of it. */
-export function questionEnd({ n, member, until }: WaitingView, step: ShownStep): string | undefined {
+export function questionEnd(
+  { n, member, until }: WaitingView,
+  step: ShownStep,
+): string | undefined {
   const effect = step.effects?.find((one) => one.n === n && one.member === member);
   if (effect === undefined) return undefined;
-  if (effect.state === "waiting") return step.outcome === "open" ? undefined : "The task went on or ended without an answer.";
+  if (effect.state === "waiting")
+    return step.outcome === "open" ? undefined : "The task went on or ended without an answer.";
   const { endedAt, output } = effect;
   const answeredBy = answererWords(effect);
   const at = endedAt === undefined ? "" : ` at ${clockTime(Date.parse(endedAt))}`;
-  const isLate = answeredBy === undefined && until !== undefined && endedAt !== undefined && Date.parse(endedAt) >= Date.parse(until);
+  const isLate =
+    answeredBy === undefined &&
+    until !== undefined &&
+    endedAt !== undefined &&
+    Date.parse(endedAt) >= Date.parse(until);
   if (isLate) return `Nobody answered in time. The question ended${at}.`;
-  if (output === undefined) return answeredBy === undefined ? `Decided${at}.` : `${answeredBy} decided this${at}.`;
+  if (output === undefined)
+    return answeredBy === undefined ? `Decided${at}.` : `${answeredBy} decided this${at}.`;
   return `${answeredBy === undefined ? "Answered" : `${answeredBy} answered this`}${at}: ${textOf(output)}`;
 }

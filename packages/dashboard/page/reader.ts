@@ -4,9 +4,14 @@ import { ask, keepOut, RequestError } from "./cluster.ts";
 import { Store, useStore } from "./store.ts";
 
 /** Undefined until the cluster has said it. */
-export const reader: Store<CallerIdentity | undefined> = new Store<CallerIdentity | undefined>(undefined);
+export const reader: Store<CallerIdentity | undefined> = new Store<CallerIdentity | undefined>(
+  undefined,
+);
 
-/** If the cluster can't say it, the page offers everything, so that nobody is locked out. The cluster still checks each request. */
+/**
+ * If the cluster can't say it, the page offers everything, so that nobody is locked out. The
+ * cluster still checks each request.
+ */
 const ANYBODY: CallerIdentity = { who: "", can: ["operate"] };
 
 export async function learnReader(): Promise<void> {

@@ -1,8 +1,9 @@
 /**
- * Repeats a request whenever it is wanted, but runs only one at a time. Wishes that arrive during a request cause one more after it.
- * Pure: the request is an argument.
+ * Repeats a request whenever it is wanted, but runs only one at a time. Wishes that arrive during a
+ * request cause one more after it. Pure: the request is an argument.
  *
- * R1: a running request is never cancelled by news. If it takes longer than the time between news, cancelling it each time would never show an answer.
+ * R1: a running request is never cancelled by news. If it takes longer than the time between news,
+ * cancelling it each time would never show an answer.
  */
 export class Reread {
   readonly #ask: () => Promise<void>;

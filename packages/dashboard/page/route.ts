@@ -1,4 +1,7 @@
-/** Parses and builds the address after `#`: a view with its parameters. A view's settings are stored only there. Pure. */
+/**
+ * Parses and builds the address after `#`: a view with its parameters. A view's settings are stored
+ * only there. Pure.
+ */
 import { spaceOf } from "@triad/protocol/words";
 
 export type Route =
@@ -12,12 +15,22 @@ export type Route =
       readonly refused?: true;
       readonly low?: string;
     }
-  | { readonly view: "conversation"; readonly id: string; readonly task: string; readonly step: number }
+  | {
+      readonly view: "conversation";
+      readonly id: string;
+      readonly task: string;
+      readonly step: number;
+    }
   | { readonly view: "user"; readonly user: string; readonly space: string }
   | { readonly view: "agents" }
   | { readonly view: "agent"; readonly name: string }
   /** With `task` and `step`: a new conversation that begins like that step. */
-  | { readonly view: "try"; readonly conversation: string; readonly task: string; readonly step: number }
+  | {
+      readonly view: "try";
+      readonly conversation: string;
+      readonly task: string;
+      readonly step: number;
+    }
   | { readonly view: "inbox"; readonly agent: string }
   | ({ readonly view: "usage" } & UsageChoice)
   | { readonly view: "history" }
@@ -89,7 +102,9 @@ export function parseRoute(hash: string): Route {
 /** Leaves out what is empty or 0. */
 export function withQuery(path: string, values: Readonly<Record<string, string | number>>): string {
   const query = new URLSearchParams(
-    Object.entries(values).flatMap(([name, value]) => (value === "" || value === 0 ? [] : [[name, String(value)]])),
+    Object.entries(values).flatMap(([name, value]) =>
+      value === "" || value === 0 ? [] : [[name, String(value)]],
+    ),
   );
   return query.size === 0 ? path : `${path}?${query}`;
 }
@@ -105,16 +120,33 @@ interface TaskFilter {
 
 export const hrefs = {
   overview: "#/",
-  tasks: ({ status = [], agent = "", q = "", since = "", refused, low = "" }: TaskFilter = {}): string =>
-    withQuery("#/tasks", { status: status.join(","), agent, q, since, refused: refused === true ? "true" : "", low }),
-  conversation: (id: string, task = "", step = 0): string => withQuery(`#/conversations/${encodeURIComponent(id)}`, { task, step }),
+  tasks: ({
+    status = [],
+    agent = "",
+    q = "",
+    since = "",
+    refused,
+    low = "",
+  }: TaskFilter = {}): string =>
+    withQuery("#/tasks", {
+      status: status.join(","),
+      agent,
+      q,
+      since,
+      refused: refused === true ? "true" : "",
+      low,
+    }),
+  conversation: (id: string, task = "", step = 0): string =>
+    withQuery(`#/conversations/${encodeURIComponent(id)}`, { task, step }),
   /** The person for whom this task is done. */
   user: (name: string, task: string): string => withQuery("#/user", { name, space: spaceOf(task) }),
   agents: "#/agents",
   agent: (name: string): string => `#/agents/${encodeURIComponent(name)}`,
-  try: (conversation = "", task = "", step = 0): string => withQuery("#/try", { conversation, task, step }),
+  try: (conversation = "", task = "", step = 0): string =>
+    withQuery("#/try", { conversation, task, step }),
   inbox: (agent = ""): string => withQuery("#/inbox", { agent }),
-  usage: ({ days = "", agent = "", model = "" }: Partial<UsageChoice> = {}): string => withQuery("#/usage", { days, agent, model }),
+  usage: ({ days = "", agent = "", model = "" }: Partial<UsageChoice> = {}): string =>
+    withQuery("#/usage", { days, agent, model }),
   history: "#/history",
   log: (id: string): string => `#/logs/${encodeURIComponent(id)}`,
   experiments: "#/experiments",

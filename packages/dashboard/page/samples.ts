@@ -12,18 +12,23 @@ interface Timed {
 }
 
 /**
- * Joins the known samples, oldest first, with those of another coordinator. The time before that one's start is known better here, so the known samples of that
- * time are kept. The seconds of two coordinators start at different moments, so overlapping samples would count twice.
+ * Joins the known samples, oldest first, with those of another coordinator. The time before that
+ * one's start is known better here, so the known samples of that time are kept. The seconds of two
+ * coordinators start at different moments, so overlapping samples would count twice.
  */
 export function joined<T extends Timed>(known: readonly T[], told: readonly T[]): readonly T[] {
-  const begin = (samples: readonly T[]): number => (samples[0]?.at ?? Number.POSITIVE_INFINITY) - SAMPLE_MS;
+  const begin = (samples: readonly T[]): number =>
+    (samples[0]?.at ?? Number.POSITIVE_INFINITY) - SAMPLE_MS;
   const seen = told.filter(({ restored }) => restored !== true);
   const kept = known.filter(({ at }) => at <= begin(seen));
   const restored = told.filter((sample) => sample.restored === true && sample.at <= begin(kept));
   return [...restored, ...kept, ...seen].slice(-SAMPLES_KEPT);
 }
 
-/** The time span of the samples in whole minutes, from 1 to 10. With a fixed span, a new cluster's samples would fill only a corner of the picture. */
+/**
+ * The time span of the samples in whole minutes, from 1 to 10. With a fixed span, a new cluster's
+ * samples would fill only a corner of the picture.
+ */
 export function minutesShown(samples: readonly Timed[]): number {
   const ageMs = (samples.at(-1)?.at ?? 0) - (samples[0]?.at ?? 0);
   return Math.min(MINUTES_MAX, Math.max(1, Math.ceil(ageMs / 60_000)));

@@ -1,5 +1,6 @@
 /**
- * The token that the page sends with its requests. It is kept in this tab only. The reader types it, or signs in at a provider (authorization code with PKCE).
+ * The token that the page sends with its requests. It is kept in this tab only. The reader types
+ * it, or signs in at a provider (authorization code with PKCE).
  *
  * S1: the address never keeps a code, and a code counts only in the tab that asked for it.
  */
@@ -38,7 +39,9 @@ export function enter(typed: string): void {
   location.reload();
 }
 
-/** The page's address at the provider. It has no hash, so that one address is enough for all views. */
+/**
+ * The page's address at the provider. It has no hash, so that one address is enough for all views.
+ */
 const home = (): string => new URL(".", location.href).href;
 
 const encoded = (bytes: Uint8Array): string =>
@@ -53,11 +56,20 @@ export async function signIn(provider: SignInProvider): Promise<void> {
   // Browsers offer it only to pages that nobody can change on their way.
   if (!isSecureContext) throw new Error("Signing in needs an https:// address of this page.");
   const attempt: Attempt = { state: secret(), verifier: secret(), provider, hash: location.hash };
-  const challenge = encoded(new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(attempt.verifier))));
+  const challenge = encoded(
+    new Uint8Array(
+      await crypto.subtle.digest("SHA-256", new TextEncoder().encode(attempt.verifier)),
+    ),
+  );
   sessionStorage.setItem(ATTEMPT_KEY, JSON.stringify(attempt));
   leaveFor(provider.authorizationUrl, {
-    ...{ response_type: "code", client_id: provider.clientId, scope: provider.scope, redirect_uri: home(), state: attempt.state },
-    ...{ code_challenge: challenge, code_challenge_method: "S256" },
+    response_type: "code",
+    client_id: provider.clientId,
+    scope: provider.scope,
+    redirect_uri: home(),
+    state: attempt.state,
+    code_challenge: challenge,
+    code_challenge_method: "S256",
   });
 }
 
@@ -67,7 +79,10 @@ function leaveFor(url: string, parameters: Readonly<Record<string, string>>): vo
   location.assign(target);
 }
 
-/** Takes the answer of the provider, if the reader has just come back from it. @throws Error that says why the reader is not signed in */
+/**
+ * Takes the answer of the provider, if the reader has just come back from it.
+ * @throws Error that says why the reader is not signed in
+ */
 export async function comeBack(): Promise<void> {
   const answer = new URLSearchParams(location.search);
   const state = answer.get("state");
@@ -78,17 +93,37 @@ export async function comeBack(): Promise<void> {
   if (attempt?.state !== state) throw new Error("This tab did not ask to sign in. Try again.");
   const code = answer.get("code");
   if (code === null)
-    throw new Error(`The provider refused: ${answer.get("error_description") ?? answer.get("error") ?? "no reason given"}`);
-  await exchange(attempt.provider, { grant_type: "authorization_code", code, redirect_uri: home(), code_verifier: attempt.verifier });
+    throw new Error(
+      `The provider refused: ${answer.get("error_description") ?? answer.get("error") ?? "no reason given"}`,
+    );
+  await exchange(attempt.provider, {
+    grant_type: "authorization_code",
+    code,
+    redirect_uri: home(),
+    code_verifier: attempt.verifier,
+  });
 }
 
-async function exchange(provider: SignInProvider, grant: Readonly<Record<string, string>>): Promise<void> {
+async function exchange(
+  provider: SignInProvider,
+  grant: Readonly<Record<string, string>>,
+): Promise<void> {
   const body = new URLSearchParams({ ...grant, client_id: provider.clientId });
   const answer = await fetch(provider.tokenUrl, { method: "POST", body }).catch(() => undefined);
-  if (answer === undefined) throw new Error(`${provider.tokenUrl} does not answer this page. The provider must allow its origin.`);
-  const given = (await answer.json()) as { id_token?: string; refresh_token?: string; error?: string; error_description?: string };
+  if (answer === undefined)
+    throw new Error(
+      `${provider.tokenUrl} does not answer this page. The provider must allow its origin.`,
+    );
+  const given = (await answer.json()) as {
+    id_token?: string;
+    refresh_token?: string;
+    error?: string;
+    error_description?: string;
+  };
   if (given.id_token === undefined)
-    throw new Error(`The provider gave no ID token: ${given.error_description ?? given.error ?? answer.status}`);
+    throw new Error(
+      `The provider gave no ID token: ${given.error_description ?? given.error ?? answer.status}`,
+    );
   const session: Session = { provider, refresh: given.refresh_token ?? grant["refresh_token"] };
   sessionStorage.setItem(TOKEN_KEY, given.id_token);
   sessionStorage.setItem(SESSION_KEY, JSON.stringify(session));
@@ -96,12 +131,18 @@ async function exchange(provider: SignInProvider, grant: Readonly<Record<string,
 
 let renewing: Promise<boolean> | undefined;
 
-/** Whether there is another token than the refused one. Requests that are refused together wait for the same new token. */
+/**
+ * Whether there is another token than the refused one. Requests that are refused together wait for
+ * the same new token.
+ */
 export async function renewed(refused: string | undefined): Promise<boolean> {
   if (refused !== token()) return true;
   const session = kept<Session>(SESSION_KEY);
   if (session?.refresh === undefined) return false;
-  renewing ??= exchange(session.provider, { grant_type: "refresh_token", refresh_token: session.refresh })
+  renewing ??= exchange(session.provider, {
+    grant_type: "refresh_token",
+    refresh_token: session.refresh,
+  })
     .then(
       () => true,
       () => false, // The session has ended at the provider too. The reader signs in again.

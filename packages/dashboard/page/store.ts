@@ -25,10 +25,19 @@ export class Store<T> {
   }
 }
 
-/** Subscribes a view to a store. With `select`, the view is rendered again only if the selected value changes; it must be a primitive. */
+/**
+ * Subscribes a view to a store. With `select`, the view is rendered again only if the selected
+ * value changes; it must be a primitive.
+ */
 export function useStore<T>(store: Store<T>): T;
-export function useStore<T, S extends string | number | boolean | undefined>(store: Store<T>, select: (value: T) => S): S;
-export function useStore<T>(store: Store<T>, select: (value: T) => unknown = (value) => value): unknown {
+export function useStore<T, S extends string | number | boolean | undefined>(
+  store: Store<T>,
+  select: (value: T) => S,
+): S;
+export function useStore<T>(
+  store: Store<T>,
+  select: (value: T) => unknown = (value) => value,
+): unknown {
   const [value, setValue] = useState(() => select(store.value));
   useEffect(() => {
     const take = (): void => setValue(() => select(store.value));

@@ -1,8 +1,10 @@
 /**
  * Keeps the rows of the task list up to date while tasks come and change. Pure.
  *
- * T1: rows never move under the mouse. A visible row is updated in place, and new tasks wait above the list until the reader lets them in.
- * T2: no change is lost silently. News that arrive while a page is read are added to it. If more happened than can be kept, `isBehind` is set.
+ * T1: rows never move under the mouse. A visible row is updated in place, and new tasks wait above
+ * the list until the reader lets them in.
+ * T2: no change is lost silently. News that arrive while a page is read are added to it. If more
+ * happened than can be kept, `isBehind` is set.
  */
 import { type TaskRow, textSearch } from "@triad/protocol/words";
 
@@ -38,24 +40,43 @@ const WAITING_MAX = 500;
 export function fits(row: TaskRow, { status, agent, q, refused, low }: Filter): boolean {
   if (low !== undefined && (row.scores?.[low]?.score ?? 1) >= LOW_SCORE) return false;
   if (refused === true && row.refusal === undefined) return false;
-  if (status.length > 0 && !status.includes(row.status) && !(row.queued && status.includes("running"))) return false;
+  if (
+    status.length > 0 &&
+    !status.includes(row.status) &&
+    !(row.queued && status.includes("running"))
+  )
+    return false;
   if (agent !== "" && row.firstAgent !== agent && row.lastAgent !== agent) return false;
-  // Rows don't contain the answer and the facts. Matches in those appear when the list is read again.
-  const texts = [row.input, row.error?.code, row.error?.message, row.user, row.waitingFor?.question];
+  // Rows don't contain the answer and the facts. Matches in those appear when the list is read
+  // again.
+  const texts = [
+    row.input,
+    row.error?.code,
+    row.error?.message,
+    row.user,
+    row.waitingFor?.question,
+  ];
   return textSearch(q)(`${row.task}\n${row.conversation}`, [texts.join("\n")]);
 }
 
-const isOpen = ({ status }: TaskRow): boolean => status === "queued" || status === "running" || status === "waiting";
+const isOpen = ({ status }: TaskRow): boolean =>
+  status === "queued" || status === "running" || status === "waiting";
 const orderAt = ({ openedAt, endedAt = openedAt }: TaskRow): number => Date.parse(endedAt);
 
-/** Whether the task belongs below the last visible row. Open tasks come first, then the most recent. A later page will bring it. */
+/**
+ * Whether the task belongs below the last visible row. Open tasks come first, then the most recent.
+ * A later page will bring it.
+ */
 function isBelow(row: TaskRow, { shown, isWhole }: Rows): boolean {
   const last = shown.at(-1);
   if (isWhole || last === undefined) return false;
   return isOpen(row) === isOpen(last) ? orderAt(row) < orderAt(last) : isOpen(last);
 }
 
-/** Adds news to the rows. A row that no longer fits the filter stays visible until the list is read again. */
+/**
+ * Adds news to the rows. A row that no longer fits the filter stays visible until the list is read
+ * again.
+ */
 export function withNews(rows: Rows, news: readonly TaskRow[], filter: Filter): Rows {
   const byId = new Map(news.map((row) => [row.task, row]));
   const shown = rows.shown.map((row) => {
@@ -68,8 +89,15 @@ export function withNews(rows: Rows, news: readonly TaskRow[], filter: Filter): 
     waiting.delete(id);
     if (fits(row, filter) && !isBelow(row, rows)) waiting.set(id, row);
   }
-  const newest = [...waiting.values()].sort((a, b) => Date.parse(b.openedAt) - Date.parse(a.openedAt));
-  return { ...rows, shown, waiting: newest.slice(0, WAITING_MAX), isBehind: rows.isBehind || newest.length > WAITING_MAX };
+  const newest = [...waiting.values()].sort(
+    (a, b) => Date.parse(b.openedAt) - Date.parse(a.openedAt),
+  );
+  return {
+    ...rows,
+    shown,
+    waiting: newest.slice(0, WAITING_MAX),
+    isBehind: rows.isBehind || newest.length > WAITING_MAX,
+  };
 }
 
 /** Moves the waiting tasks to the top of the list. */
@@ -78,16 +106,29 @@ export function letIn(rows: Rows): Rows {
 }
 
 /**
- * Adds the next page below, without tasks that are already in the list. `heard` are the news that arrived while the page was read;
- * they may be newer than the page.
+ * Adds the next page below, without tasks that are already in the list. `heard` are the news that
+ * arrived while the page was read; they may be newer than the page.
  */
-export function withPage(rows: Rows, page: readonly TaskRow[], isWhole: boolean, heard: readonly TaskRow[], filter: Filter): Rows {
+export function withPage(
+  rows: Rows,
+  page: readonly TaskRow[],
+  isWhole: boolean,
+  heard: readonly TaskRow[],
+  filter: Filter,
+): Rows {
   const known = new Set([...rows.shown, ...rows.waiting].map(({ task }) => task));
   const shown = [...rows.shown, ...page.filter(({ task }) => !known.has(task))];
-  return withNews({ ...rows, shown, isWhole, isBehind: rows.isBehind || heard.length >= WAITING_MAX }, heard, filter);
+  return withNews(
+    { ...rows, shown, isWhole, isBehind: rows.isBehind || heard.length >= WAITING_MAX },
+    heard,
+    filter,
+  );
 }
 
 /** Adds news to those heard so far, keeping the latest of each task and at most WAITING_MAX. */
-export function heardMore(heard: ReadonlyMap<string, TaskRow>, news: readonly TaskRow[]): ReadonlyMap<string, TaskRow> {
+export function heardMore(
+  heard: ReadonlyMap<string, TaskRow>,
+  news: readonly TaskRow[],
+): ReadonlyMap<string, TaskRow> {
   return new Map([...heard, ...news.map((row) => [row.task, row] as const)].slice(-WAITING_MAX));
 }

@@ -24,10 +24,10 @@ it("a question with choices, a boolean or an enum is shown with buttons", () => 
 });
 
 it("any other question is shown with a field, and an uncertain call asks for its outcome", () => {
-  expect([names({ question }), names({ question, schema: { type: "integer" } }), names({ question, schema: true }), names({})]).toEqual([
-    "text",
-    "number",
-    "text",
-    "doubt",
-  ]);
+  expect([
+    names({ question }),
+    names({ question, schema: { type: "integer" } }),
+    names({ question, schema: true }),
+    names({}),
+  ]).toEqual(["text", "number", "text", "doubt"]);
 });

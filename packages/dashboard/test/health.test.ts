@@ -1,9 +1,19 @@
-/** Tests the health summary: every problem is reported, the worst first, and a healthy cluster is reported as healthy. */
+/**
+ * Tests the health summary: every problem is reported, the worst first, and a healthy cluster is
+ * reported as healthy.
+ */
 import type { OverviewView, Sample } from "@triad/protocol/words";
 import { describe, expect, it } from "vitest";
 import { Coordinators } from "../page/coordinators.ts";
 import { ago, duration, number, shortId, usd } from "../page/format.ts";
-import { differing, faultsOf, healthOf, isCompared, tasksInNeed, unreachable } from "../page/health.ts";
+import {
+  differing,
+  faultsOf,
+  healthOf,
+  isCompared,
+  tasksInNeed,
+  unreachable,
+} from "../page/health.ts";
 
 const sample = (more: Partial<Sample> = {}): Sample => ({
   at: 1,
@@ -22,16 +32,14 @@ const sample = (more: Partial<Sample> = {}): Sample => ({
 
 type Coordinator = OverviewView["cluster"]["coordinators"][number];
 const coordinator = (id: string, more: Partial<Coordinator> = {}): Coordinator => ({
-  ...{
-    id,
-    pid: 1,
-    role: "follower",
-    term: 5,
-    commitIndex: 9,
-    appliedIndex: 9,
-    http: `http://127.0.0.1:70${id.slice(1)}0`,
-    stateHash: "aa",
-  },
+  id,
+  pid: 1,
+  role: "follower",
+  term: 5,
+  commitIndex: 9,
+  appliedIndex: 9,
+  http: `http://127.0.0.1:70${id.slice(1)}0`,
+  stateHash: "aa",
   ...more,
 });
 
@@ -44,14 +52,26 @@ function overview(
     checks?: OverviewView["health"]["checks"];
   } = {},
 ): OverviewView {
-  const worker = (n: number) => ({ id: `w${n}`, pid: n, state: "up" as const, threads: 2, agents: 1, inFlight: 0, http: "" });
+  const worker = (n: number) => ({
+    id: `w${n}`,
+    pid: n,
+    state: "up" as const,
+    threads: 2,
+    agents: 1,
+    inFlight: 0,
+    http: "",
+  });
   return {
     sample: more.sample ?? sample(),
     cluster: {
       cluster: "test",
       leader: more.leader === undefined ? "c2" : more.leader,
       term: 5,
-      coordinators: more.coordinators ?? [coordinator("c1"), coordinator("c2", { role: "leader" }), coordinator("c3")],
+      coordinators: more.coordinators ?? [
+        coordinator("c1"),
+        coordinator("c2", { role: "leader" }),
+        coordinator("c3"),
+      ],
       workers: Array.from({ length: more.workers ?? 2 }, (_, n) => worker(n + 1)),
       tasks: { running: 0, completed: 0, failed: 0 },
     },
@@ -74,30 +94,51 @@ describe("the health of a cluster", () => {
   });
 
   it("lists coordinators that are down, waiting tasks and recent failures", () => {
-    const down = [coordinator("c1", { role: "down" }), coordinator("c2", { role: "leader" }), coordinator("c3")];
+    const down = [
+      coordinator("c1", { role: "down" }),
+      coordinator("c2", { role: "leader" }),
+      coordinator("c3"),
+    ];
     expect(healthOf(overview({ coordinators: down })).word).toBe("Degraded");
-    const alone = [coordinator("c1"), coordinator("c2", { role: "down" }), coordinator("c3", { role: "down" })];
+    const alone = [
+      coordinator("c1"),
+      coordinator("c2", { role: "down" }),
+      coordinator("c3", { role: "down" }),
+    ];
     const minority = overview({ coordinators: alone, leader: null });
     expect(healthOf(minority).state).toBe("bad");
     expect(keysOf(minority)).toEqual(["majority"]);
     expect(keysOf(overview({ workers: 0 }))).toEqual(["workers"]);
     expect(keysOf(overview({ sample: sample({ waiting: 2, unplaced: 1 }) }))).toEqual(["unplaced"]);
-    expect(keysOf(overview(), [sample({ failed: 1 }), sample({ fenced: 2 })])).toEqual(["failed", "fenced"]);
+    expect(keysOf(overview(), [sample({ failed: 1 }), sample({ fenced: 2 })])).toEqual([
+      "failed",
+      "fenced",
+    ]);
   });
 
   it("is not known while no coordinator answers", () => {
-    expect([unreachable(0, false), unreachable(0, true)].map(({ state, word }) => [state, word])).toEqual([
+    expect(
+      [unreachable(0, false), unreachable(0, true)].map(({ state, word }) => [state, word]),
+    ).toEqual([
       ["warn", "Reconnecting"],
       ["bad", "Not reachable"],
     ]);
   });
 
   it("compares states only of coordinators that have applied the same entries", () => {
-    const ahead = [coordinator("c1"), coordinator("c2", { role: "leader", appliedIndex: 10, stateHash: "bb" }), coordinator("c3")];
+    const ahead = [
+      coordinator("c1"),
+      coordinator("c2", { role: "leader", appliedIndex: 10, stateHash: "bb" }),
+      coordinator("c3"),
+    ];
     expect(differing(overview({ coordinators: ahead })).size).toBe(0);
     expect(isCompared(overview({ coordinators: ahead }), "c1")).toBe(true);
     expect(isCompared(overview({ coordinators: ahead }), "c2")).toBe(false);
-    const other = [coordinator("c1", { stateHash: "cc" }), coordinator("c2", { role: "leader" }), coordinator("c3")];
+    const other = [
+      coordinator("c1", { stateHash: "cc" }),
+      coordinator("c2", { role: "leader" }),
+      coordinator("c3"),
+    ];
     expect([...differing(overview({ coordinators: other }))].sort()).toEqual(["c1", "c2", "c3"]);
     expect(healthOf(overview({ coordinators: other })).state).toBe("bad");
     expect(keysOf(overview({ coordinators: other }))).toEqual(["diverged"]);
@@ -108,7 +149,9 @@ describe("the health of a cluster", () => {
     const same = overview({ checks: { c1: check("dd"), c2: check("dd"), c3: check("dd") } });
     expect(healthOf(same).word).toBe("Healthy");
     expect(keysOf(same)).toEqual([]);
-    const other = overview({ checks: { c1: check("dd", 5), c2: check("ee", 5), c3: check("dd", 4) } });
+    const other = overview({
+      checks: { c1: check("dd", 5), c2: check("ee", 5), c3: check("dd", 4) },
+    });
     expect([...differing(other)].sort()).toEqual(["c1", "c2"]);
     expect(healthOf(other).word).toBe("Not healthy");
   });
@@ -129,8 +172,18 @@ describe("the coordinators that the page can ask", () => {
   });
 
   it.each([
-    ["behind a proxy", "https://shop.example/triad", ["http://127.0.0.1:7070", "http://10.0.0.2:7070"], []],
-    ["behind a proxy on the reader's machine", "http://localhost:8080", ["http://127.0.0.1:7070"], []],
+    [
+      "behind a proxy",
+      "https://shop.example/triad",
+      ["http://127.0.0.1:7070", "http://10.0.0.2:7070"],
+      [],
+    ],
+    [
+      "behind a proxy on the reader's machine",
+      "http://localhost:8080",
+      ["http://127.0.0.1:7070"],
+      [],
+    ],
     [
       "on another machine",
       "http://10.0.0.1:7070",
@@ -146,15 +199,24 @@ describe("the coordinators that the page can ask", () => {
 
 describe("the numbers on the page", () => {
   it("have units and a sensible number of digits", () => {
-    expect([number(0.12345), number(12.345), number(-0.5), number(1_234_567)]).toEqual(["0.123", "12.3", "−0.5", "1,234,567"]);
-    expect([duration(0.5), duration(1_500), duration(61_000), duration(3_700_000), duration(90_000_000)]).toEqual([
-      "0.5 ms",
-      "1.5 s",
-      "1 min 1 s",
-      "1 h 1 min",
-      "1 d 1 h",
+    expect([number(0.12345), number(12.345), number(-0.5), number(1_234_567)]).toEqual([
+      "0.123",
+      "12.3",
+      "−0.5",
+      "1,234,567",
     ]);
-    expect([ago(1_000, 900), ago(0, 5_000), ago(0, 130_000)]).toEqual(["just now", "5 s ago", "2 min ago"]);
+    expect([
+      duration(0.5),
+      duration(1_500),
+      duration(61_000),
+      duration(3_700_000),
+      duration(90_000_000),
+    ]).toEqual(["0.5 ms", "1.5 s", "1 min 1 s", "1 h 1 min", "1 d 1 h"]);
+    expect([ago(1_000, 900), ago(0, 5_000), ago(0, 130_000)]).toEqual([
+      "just now",
+      "5 s ago",
+      "2 min ago",
+    ]);
     expect([shortId("t-12345678901234"), shortId("c-1"), usd(0), usd(0.00123), usd(2)]).toEqual([
       "t-12345678…",
       "c-1",

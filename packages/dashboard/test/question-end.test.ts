@@ -5,10 +5,27 @@ import { questionEnd } from "../page/question-end.ts";
 
 const endedAt = "2026-01-01T12:00:00.000Z";
 const clock = new Date(endedAt).toLocaleTimeString("en-GB");
-const question: WaitingView = { n: 2, name: "ask", step: 1, member: 0, agent: "refund", question: "Refund?", until: endedAt };
+const question: WaitingView = {
+  n: 2,
+  name: "ask",
+  step: 1,
+  member: 0,
+  agent: "refund",
+  question: "Refund?",
+  until: endedAt,
+};
 
-const stepWith = (effect: Partial<EffectView>, outcome: OpenStepView["outcome"] = "open"): OpenStepView => ({
-  ...{ task: "t", conversation: "c", n: 1, outcome, input: "", agent: "refund", failedAttempts: [] },
+const stepWith = (
+  effect: Partial<EffectView>,
+  outcome: OpenStepView["outcome"] = "open",
+): OpenStepView => ({
+  task: "t",
+  conversation: "c",
+  n: 1,
+  outcome,
+  input: "",
+  agent: "refund",
+  failedAttempts: [],
   effects: [{ n: 2, member: 0, name: "ask", state: "done", attempt: 1, ...effect }],
 });
 
@@ -19,8 +36,14 @@ it.each([
   [stepWith({ answeredBy: "Ben", output: "yes", endedAt }), `Ben answered this at ${clock}: yes`],
   [stepWith({ output: true }), "Answered: true"],
   [stepWith({ state: "again", answeredBy: "Ben" }), "Ben decided this."],
-  [stepWith({ state: "again", answeredBy: "Ben", sentBy: "unchecked" }), "Ben (not signed in) decided this."],
-  [stepWith({ state: "again", answeredBy: "Ben", sentBy: "support@acme" }), "Ben (support@acme) decided this."],
+  [
+    stepWith({ state: "again", answeredBy: "Ben", sentBy: "unchecked" }),
+    "Ben (not signed in) decided this.",
+  ],
+  [
+    stepWith({ state: "again", answeredBy: "Ben", sentBy: "support@acme" }),
+    "Ben (support@acme) decided this.",
+  ],
   [stepWith({ output: true, sentBy: "unchecked" }), "Answered: true"],
   [stepWith({ output: "no", endedAt }), `Nobody answered in time. The question ended at ${clock}.`],
 ])("a question in %j", (step, words) => {

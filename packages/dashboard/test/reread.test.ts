@@ -1,4 +1,7 @@
-/** Tests repeated requests: each wish gets an answer, however fast they come, and only one request runs at a time. */
+/**
+ * Tests repeated requests: each wish gets an answer, however fast they come, and only one request
+ * runs at a time.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Reread } from "../page/reread.ts";

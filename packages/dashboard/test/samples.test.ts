@@ -15,13 +15,20 @@ it.each([
 
 describe("samples of another coordinator", () => {
   it("replace those of the same time", () => {
-    expect(joined(of(1_000, 2_000, 3_000, 4_000), of(3_400, 4_400))).toEqual(of(1_000, 2_000, 3_400, 4_400));
+    expect(joined(of(1_000, 2_000, 3_000, 4_000), of(3_400, 4_400))).toEqual(
+      of(1_000, 2_000, 3_400, 4_400),
+    );
   });
 
   it("tell of the time before that one's start only what is not known yet", () => {
     const restored = (at: number) => ({ at, restored: true as const });
     const told = [restored(1_000), restored(2_000), restored(3_000), { at: 4_000 }];
-    expect(joined([{ at: 2_500 }, { at: 3_000 }], told)).toEqual([restored(1_000), { at: 2_500 }, { at: 3_000 }, { at: 4_000 }]);
+    expect(joined([{ at: 2_500 }, { at: 3_000 }], told)).toEqual([
+      restored(1_000),
+      { at: 2_500 },
+      { at: 3_000 },
+      { at: 4_000 },
+    ]);
     expect(joined([], told)).toEqual(told);
     expect(joined(of(3_000), [restored(2_000)])).toEqual([restored(2_000), { at: 3_000 }]);
   });

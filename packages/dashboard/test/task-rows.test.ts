@@ -1,8 +1,19 @@
-/** Tests the rows of the task list: none moves under the mouse, none is shown twice, and only a limited number is drawn. */
+/**
+ * Tests the rows of the task list: none moves under the mouse, none is shown twice, and only a
+ * limited number is drawn.
+ */
 import type { TaskRow } from "@triad/protocol/words";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { fits, heardMore, letIn, NO_ROWS, type Rows, withNews, withPage } from "../page/task-rows.ts";
+import {
+  fits,
+  heardMore,
+  letIn,
+  NO_ROWS,
+  type Rows,
+  withNews,
+  withPage,
+} from "../page/task-rows.ts";
 import { windowOf } from "../page/virtual-rows.ts";
 
 const ALL = { status: [], agent: "", q: "" };
@@ -34,7 +45,10 @@ describe("the rows of the task list", () => {
           ALL,
         );
         expect(ids(after.shown)).toEqual(ids(before.shown));
-        for (const row of after.shown) expect(row.status).toBe(news.includes(Number(row.task.slice(2))) ? "completed" : "running");
+        for (const row of after.shown)
+          expect(row.status).toBe(
+            news.includes(Number(row.task.slice(2))) ? "completed" : "running",
+          );
         expect([...ids(after.waiting)].sort()).toEqual(
           news
             .filter((n) => !shown.includes(n))
@@ -50,7 +64,10 @@ describe("the rows of the task list", () => {
 
   it("contain no task twice after another page was loaded", () => {
     const rows = withNews(listOf([rowOf(1)]), [rowOf(3)], ALL);
-    expect(ids(withPage(rows, [rowOf(1), rowOf(2), rowOf(3)], true, [], ALL).shown)).toEqual(["t-1", "t-2"]);
+    expect(ids(withPage(rows, [rowOf(1), rowOf(2), rowOf(3)], true, [], ALL).shown)).toEqual([
+      "t-1",
+      "t-2",
+    ]);
   });
 
   it("keep news that arrived while a page was being loaded", () => {
@@ -64,15 +81,37 @@ describe("the rows of the task list", () => {
     const first = withPage(NO_ROWS, [rowOf(9), rowOf(8)], false, [], ALL);
     const ended = { ...rowOf(3, "failed"), endedAt: new Date(50_000).toISOString() };
     expect(ids(withNews(first, [rowOf(2), rowOf(10), ended], ALL).waiting)).toEqual(["t-10"]);
-    const among = withPage(first, [{ ...ended, task: "t-0", endedAt: new Date(40_000).toISOString() }], false, [], ALL);
-    expect(ids(withNews(among, [ended, { ...ended, task: "t-4", endedAt: new Date(30_000).toISOString() }], ALL).waiting)).toEqual(["t-3"]);
+    const among = withPage(
+      first,
+      [{ ...ended, task: "t-0", endedAt: new Date(40_000).toISOString() }],
+      false,
+      [],
+      ALL,
+    );
+    expect(
+      ids(
+        withNews(
+          among,
+          [ended, { ...ended, task: "t-4", endedAt: new Date(30_000).toISOString() }],
+          ALL,
+        ).waiting,
+      ),
+    ).toEqual(["t-3"]);
   });
 
   it("are marked as incomplete if there are more than the list can hold", () => {
     const many = Array.from({ length: 501 }, (_, n) => rowOf(n));
-    expect(withNews(listOf([]), many.slice(1), ALL)).toMatchObject({ isBehind: false, waiting: { length: 500 } });
-    expect(letIn(withNews(listOf([]), many, ALL))).toMatchObject({ isBehind: true, shown: { length: 500 } });
-    expect(withPage(NO_ROWS, [], true, [...heardMore(new Map(), many).values()], ALL).isBehind).toBe(true);
+    expect(withNews(listOf([]), many.slice(1), ALL)).toMatchObject({
+      isBehind: false,
+      waiting: { length: 500 },
+    });
+    expect(letIn(withNews(listOf([]), many, ALL))).toMatchObject({
+      isBehind: true,
+      shown: { length: 500 },
+    });
+    expect(
+      withPage(NO_ROWS, [], true, [...heardMore(new Map(), many).values()], ALL).isBehind,
+    ).toBe(true);
   });
 
   it("are filtered by status, by first or last agent, and by text", () => {
@@ -96,7 +135,8 @@ describe("the visible part of the task list", () => {
           expect(end - first).toBeLessThanOrEqual(Math.ceil(height / row) + 18);
           for (const at of [scrolled, scrolled + height - 1]) {
             const place = Math.floor(at / row);
-            if (place >= 0 && place < count && height > 0) expect(place >= first && place < end).toBe(true);
+            if (place >= 0 && place < count && height > 0)
+              expect(place >= first && place < end).toBe(true);
           }
         },
       ),

@@ -43,8 +43,15 @@ export function isErrorCode(code: unknown): code is ErrorCode {
   return typeof code === "string" && Object.hasOwn(ERRORS, code);
 }
 
-/** Converts an error body (from HTTP or a log entry) back to an error. An unknown code becomes TRIAD_INTERNAL, with the original code in `details`. */
-export function errorFromBody(body: { code: string; message: string; details?: unknown }): TriadError {
+/**
+ * Converts an error body (from HTTP or a log entry) back to an error. An unknown code becomes
+ * TRIAD_INTERNAL, with the original code in `details`.
+ */
+export function errorFromBody(body: {
+  code: string;
+  message: string;
+  details?: unknown;
+}): TriadError {
   if (isErrorCode(body.code)) return new TriadError(body.code, body.message, body.details);
   return new TriadError("TRIAD_INTERNAL", body.message, { code: body.code, details: body.details });
 }

@@ -1,4 +1,6 @@
-/** Stored texts are the same after splitting and joining, and no other text is accepted for them. */
+/**
+ * Stored texts are the same after splitting and joining, and no other text is accepted for them.
+ */
 import { hash } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -10,7 +12,10 @@ const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 /** Texts around the boundaries of chunks: a seed repeated up to three chunks. */
 const largeText = fc
-  .tuple(fc.string({ unit: "grapheme", minLength: 1, maxLength: 20 }), fc.integer({ min: 1, max: 3 * CHUNK_BYTES_MAX }))
+  .tuple(
+    fc.string({ unit: "grapheme", minLength: 1, maxLength: 20 }),
+    fc.integer({ min: 1, max: 3 * CHUNK_BYTES_MAX }),
+  )
   .map(([seed, length]) =>
     seed
       .repeat(Math.ceil(length / seed.length))
@@ -24,7 +29,8 @@ describe("a stored text", () => {
       fc.property(largeText, (text) => {
         const { body, chunks } = splitBody(text, utf8(text), sha256);
         expect(body.chunks.length).toBe(chunkCount(body.bytes));
-        for (const [name, bytes] of chunks) expect([bytes.length <= CHUNK_BYTES_MAX, sha256(bytes)]).toEqual([true, name]);
+        for (const [name, bytes] of chunks)
+          expect([bytes.length <= CHUNK_BYTES_MAX, sha256(bytes)]).toEqual([true, name]);
         const whole = joinBody(body, chunks, sha256);
         expect(whole !== undefined && new TextDecoder().decode(whole) === text).toBe(true);
         expect(bodyRefSchema.parse(body)).toEqual(body);
@@ -40,19 +46,24 @@ describe("a stored text", () => {
     const names = [...chunks.keys()];
     expect(names.length).toBeGreaterThan(2);
     fc.assert(
-      fc.property(fc.constantFrom(...names), fc.constantFrom("missing", "flipped", "longer", "shorter", "empty"), (name, damage) => {
-        const bad = new Map(chunks);
-        const bytes = chunks.get(name) ?? new Uint8Array(0);
-        if (damage === "missing") bad.delete(name);
-        else if (damage === "flipped")
-          bad.set(
-            name,
-            bytes.map((byte, i) => (i === 7 ? byte ^ 1 : byte)),
-          );
-        else if (damage === "longer") bad.set(name, new Uint8Array(Buffer.concat([bytes, Uint8Array.of(1)])));
-        else bad.set(name, damage === "empty" ? new Uint8Array(0) : bytes.subarray(1));
-        expect(joinBody(body, bad, sha256)).toBeUndefined();
-      }),
+      fc.property(
+        fc.constantFrom(...names),
+        fc.constantFrom("missing", "flipped", "longer", "shorter", "empty"),
+        (name, damage) => {
+          const bad = new Map(chunks);
+          const bytes = chunks.get(name) ?? new Uint8Array(0);
+          if (damage === "missing") bad.delete(name);
+          else if (damage === "flipped")
+            bad.set(
+              name,
+              bytes.map((byte, i) => (i === 7 ? byte ^ 1 : byte)),
+            );
+          else if (damage === "longer")
+            bad.set(name, new Uint8Array(Buffer.concat([bytes, Uint8Array.of(1)])));
+          else bad.set(name, damage === "empty" ? new Uint8Array(0) : bytes.subarray(1));
+          expect(joinBody(body, bad, sha256)).toBeUndefined();
+        },
+      ),
     );
     expect(joinBody({ ...body, chunks: body.chunks.toReversed() }, chunks, sha256)).toBeUndefined();
     expect(joinBody({ ...body, bytes: body.bytes + 1 }, chunks, sha256)).toBeUndefined();
@@ -84,7 +95,10 @@ describe("a stored text", () => {
       { chunks: ["x", "y"] },
       { head: "h".repeat(9_999) },
     ]) {
-      expect(bodyRefSchema.safeParse({ ...body, ...wrong }).success, JSON.stringify(wrong).slice(0, 80)).toBe(false);
+      expect(
+        bodyRefSchema.safeParse({ ...body, ...wrong }).success,
+        JSON.stringify(wrong).slice(0, 80),
+      ).toBe(false);
     }
   });
 });

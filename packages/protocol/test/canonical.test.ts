@@ -1,11 +1,18 @@
 /**
- * Canonical bytes. Golden files fix the format: if one changed, the hashes of all existing states and transcripts would change. A second, simple encoder must
- * agree on random values. Hostile bytes must throw CanonicalError.
+ * Canonical bytes. Golden files fix the format: if one changed, the hashes of all existing states
+ * and transcripts would change. A second, simple encoder must agree on random values. Hostile bytes
+ * must throw CanonicalError.
  */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { utf8Length } from "../src/text/utf8.ts";
-import { type Canonical, CanonicalError, canonicalLength, encodeCanonical, encodeCanonicalPairs } from "../src/wire/canonical.ts";
+import {
+  type Canonical,
+  CanonicalError,
+  canonicalLength,
+  encodeCanonical,
+  encodeCanonicalPairs,
+} from "../src/wire/canonical.ts";
 import { decodeCanonical } from "../src/wire/canonical-reader.ts";
 import { json } from "./arbitraries.ts";
 import golden from "./golden/canonical.json" with { type: "json" };
@@ -37,7 +44,9 @@ const value: fc.Arbitrary<Canonical> = fc.oneof(
   json as fc.Arbitrary<Canonical>,
   edges,
   fc.uint8Array({ maxLength: 20 }),
-  fc.array(fc.oneof(json as fc.Arbitrary<Canonical>, fc.uint8Array({ maxLength: 5 }), edges), { maxLength: 4 }),
+  fc.array(fc.oneof(json as fc.Arbitrary<Canonical>, fc.uint8Array({ maxLength: 5 }), edges), {
+    maxLength: 4,
+  }),
 );
 
 /** The same value, with the fields of each object in another order. */
@@ -56,20 +65,32 @@ function withoutNegativeZero(of: Canonical): Canonical {
   if (typeof of === "number") return of === 0 ? 0 : of;
   if (of === null || typeof of !== "object" || of instanceof Uint8Array) return of;
   if (Array.isArray(of)) return of.map(withoutNegativeZero);
-  return Object.fromEntries(Object.entries(of).map(([name, field]) => [name, withoutNegativeZero(field as Canonical)]));
+  return Object.fromEntries(
+    Object.entries(of).map(([name, field]) => [name, withoutNegativeZero(field as Canonical)]),
+  );
 }
 
 describe("records of many forms", () => {
-  const names = fc.uniqueArray(fc.oneof(fc.string({ maxLength: 6 }), fc.string({ unit: "grapheme", minLength: 100, maxLength: 200 })), {
-    maxLength: 90,
-  });
+  const names = fc.uniqueArray(
+    fc.oneof(
+      fc.string({ maxLength: 6 }),
+      fc.string({ unit: "grapheme", minLength: 100, maxLength: 200 }),
+    ),
+    {
+      maxLength: 90,
+    },
+  );
 
   it("have the same bytes as with a simple encoder, in any order", () => {
     fc.assert(
       fc.property(fc.array(names, { maxLength: 30 }), (all) => {
         for (const some of [...all, ...all.map((each) => each.toReversed())]) {
-          const record = Object.fromEntries(some.map((name, i) => [name, i % 7 === 3 ? undefined : i]));
-          expect(hex(encodeCanonical(record))).toBe(hex(Uint8Array.from(referenceCanonical(record))));
+          const record = Object.fromEntries(
+            some.map((name, i) => [name, i % 7 === 3 ? undefined : i]),
+          );
+          expect(hex(encodeCanonical(record))).toBe(
+            hex(Uint8Array.from(referenceCanonical(record))),
+          );
         }
       }),
     );
@@ -83,7 +104,10 @@ describe("records of many forms", () => {
         const { bytes, ends } = encodeCanonicalPairs(head, map);
         const before = Buffer.concat(head.map((each) => encodeCanonical(each)));
         expect(canonicalLength(head)).toBe(encodeCanonical(head).length);
-        const expected = [...map].flatMap(([key, each]) => [encodeCanonical(key), encodeCanonical(each ?? null)]);
+        const expected = [...map].flatMap(([key, each]) => [
+          encodeCanonical(key),
+          encodeCanonical(each ?? null),
+        ]);
         expect(hex(bytes)).toBe(hex(Buffer.concat([before, ...expected])));
         let end = before.length;
         expect(ends).toEqual(expected.map((part) => (end += part.length)));
@@ -139,7 +163,9 @@ describe("canonical bytes", () => {
     const bytes = encodeCanonical("of many letters ".repeat(8_192));
     const before = process.memoryUsage().heapUsed;
     const kept = Array.from({ length: 200 }, () => decodeCanonical(bytes));
-    expect((process.memoryUsage().heapUsed - before) / (kept.length * bytes.length)).toBeLessThan(4);
+    expect((process.memoryUsage().heapUsed - before) / (kept.length * bytes.length)).toBeLessThan(
+      4,
+    );
   });
 
   it("do not depend on the order of fields", () => {
@@ -154,7 +180,10 @@ describe("canonical bytes", () => {
     fc.assert(
       fc.property(value, value, (a, b) => {
         const same = hex(encodeCanonical(a)) === hex(encodeCanonical(b));
-        expect(same).toBe(hex(Uint8Array.from(referenceCanonical(a))) === hex(Uint8Array.from(referenceCanonical(b))));
+        expect(same).toBe(
+          hex(Uint8Array.from(referenceCanonical(a))) ===
+            hex(Uint8Array.from(referenceCanonical(b))),
+        );
         if (same) expect(withoutNegativeZero(a)).toEqual(withoutNegativeZero(b));
       }),
     );
@@ -178,19 +207,33 @@ describe("canonical bytes", () => {
     expect(new Set(confusable.map((of) => hex(encodeCanonical(of)))).size).toBe(confusable.length);
   });
 
-  it.each(["x", "é", "€", "😀", "\ud800"])("are right for texts of any length that repeat %j", (unit) => {
-    for (const length of [1, 2, 32, 42, 43, 63, 64, 127, 128, 129, 4_096, 5_461, 5_462, 8_191, 8_192, 16_383, 16_384, 100_000]) {
-      const of = [unit.repeat(length), "behind it"];
-      expect(Buffer.compare(encodeCanonical(of), Uint8Array.from(referenceCanonical(of))), `${length}`).toBe(0);
-    }
-  });
+  it.each(["x", "é", "€", "😀", "\ud800"])(
+    "are right for texts of any length that repeat %j",
+    (unit) => {
+      for (const length of [
+        1, 2, 32, 42, 43, 63, 64, 127, 128, 129, 4_096, 5_461, 5_462, 8_191, 8_192, 16_383, 16_384,
+        100_000,
+      ]) {
+        const of = [unit.repeat(length), "behind it"];
+        expect(
+          Buffer.compare(encodeCanonical(of), Uint8Array.from(referenceCanonical(of))),
+          `${length}`,
+        ).toBe(0);
+      }
+    },
+  );
 
   it("have a lone surrogate encoded as by TextEncoder", () => {
     fc.assert(
-      fc.property(fc.string({ unit: fc.integer({ min: 0, max: 0xffff }).map((unit) => String.fromCharCode(unit)) }), (text) => {
-        expect(utf8Length(text)).toBe(new TextEncoder().encode(text).length);
-        expect(decodeCanonical(encodeCanonical(text))).toBe(text.toWellFormed());
-      }),
+      fc.property(
+        fc.string({
+          unit: fc.integer({ min: 0, max: 0xffff }).map((unit) => String.fromCharCode(unit)),
+        }),
+        (text) => {
+          expect(utf8Length(text)).toBe(new TextEncoder().encode(text).length);
+          expect(decodeCanonical(encodeCanonical(text))).toBe(text.toWellFormed());
+        },
+      ),
       { numRuns: 1_000 },
     );
   });
@@ -211,11 +254,15 @@ describe("canonical bytes", () => {
     const circle: Canonical[] = [];
     circle.push(circle);
     expect(() => encodeCanonical(circle)).toThrow(CanonicalError);
-    expect(() => decodeCanonical(Uint8Array.from({ length: 200 }, (_, i) => (i % 2 === 0 ? 7 : 1)))).toThrow(CanonicalError);
+    expect(() =>
+      decodeCanonical(Uint8Array.from({ length: 200 }, (_, i) => (i % 2 === 0 ? 7 : 1))),
+    ).toThrow(CanonicalError);
   });
 
   it("can't change a prototype", () => {
-    const hostile = JSON.parse('{"__proto__": {"polluted": true}, "constructor": {"prototype": {"polluted": true}}}') as Canonical;
+    const hostile = JSON.parse(
+      '{"__proto__": {"polluted": true}, "constructor": {"prototype": {"polluted": true}}}',
+    ) as Canonical;
     const back = decodeCanonical(encodeCanonical(hostile)) as Record<string, unknown>;
     expect(Object.getPrototypeOf(back)).toBe(Object.prototype);
     expect(Object.keys(back).sort()).toEqual(["__proto__", "constructor"]);

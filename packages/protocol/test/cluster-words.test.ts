@@ -1,4 +1,7 @@
-/** Each fault of a cluster is told with its time and the next step, and nothing past is told as a present risk. */
+/**
+ * Each fault of a cluster is told with its time and the next step, and nothing past is told as a
+ * present risk.
+ */
 import { describe, expect, it } from "vitest";
 import type { ClusterView, CoordinatorView } from "../src/api/api-types.ts";
 import { clusterFaults, clusterHealth, isDiskFull } from "../src/display/cluster-words.ts";
@@ -8,17 +11,40 @@ const since = new Date(NOW - 90_000).toISOString();
 const clock = new Date(since).toLocaleTimeString("en-GB");
 
 const coordinator = (id: string, more: Partial<CoordinatorView> = {}): CoordinatorView => ({
-  ...{ id, pid: 1, role: "follower", term: 1, commitIndex: 1, appliedIndex: 1, http: "", stateHash: "" },
+  id,
+  pid: 1,
+  role: "follower",
+  term: 1,
+  commitIndex: 1,
+  appliedIndex: 1,
+  http: "",
+  stateHash: "",
   ...more,
 });
-const down = (id: string): CoordinatorView => coordinator(id, { role: "down", downSince: since, log: `/logs/${id}.log` });
+const down = (id: string): CoordinatorView =>
+  coordinator(id, { role: "down", downSince: since, log: `/logs/${id}.log` });
 
-function viewOf(coordinators: readonly CoordinatorView[], more: Partial<ClusterView> = {}): ClusterView {
-  const worker = { id: "w1", pid: 2, state: "up", threads: 1, agents: 1, inFlight: 0, http: "" } as const;
+function viewOf(
+  coordinators: readonly CoordinatorView[],
+  more: Partial<ClusterView> = {},
+): ClusterView {
+  const worker = {
+    id: "w1",
+    pid: 2,
+    state: "up",
+    threads: 1,
+    agents: 1,
+    inFlight: 0,
+    http: "",
+  } as const;
   const tasks = { running: 0, completed: 0, failed: 0 };
   return { cluster: "one", leader: "c1", term: 1, coordinators, workers: [worker], tasks, ...more };
 }
-const three = (third: CoordinatorView): readonly CoordinatorView[] => [coordinator("c1"), coordinator("c2"), third];
+const three = (third: CoordinatorView): readonly CoordinatorView[] => [
+  coordinator("c1"),
+  coordinator("c2"),
+  third,
+];
 
 describe("the faults of a cluster", () => {
   it("are none if all is well", () => {
@@ -48,7 +74,11 @@ describe("the faults of a cluster", () => {
     expect(clusterHealth(view).word).toBe("Stopped");
     const [fault, ...others] = clusterFaults(view, NOW);
     expect(others).toEqual([]);
-    expect(fault).toMatchObject({ key: "majority", state: "bad", title: "2 coordinators down: c2, c3" });
+    expect(fault).toMatchObject({
+      key: "majority",
+      state: "bad",
+      title: "2 coordinators down: c2, c3",
+    });
     expect(fault?.what).not.toContain("tolerates");
     expect(fault?.next).toContain("`triad up`");
   });
@@ -63,12 +93,18 @@ describe("the faults of a cluster", () => {
     const view = viewOf(three(coordinator("c3", { copyProblem: "No space left on device" })));
     expect(clusterHealth(view).word).toBe("Degraded");
     expect(clusterFaults(view, NOW)).toMatchObject([
-      { key: "copy", what: expect.stringMatching(/^No space left on device\. /), next: expect.stringContaining("disk of c3") },
+      {
+        key: "copy",
+        what: expect.stringMatching(/^No space left on device\. /),
+        next: expect.stringContaining("disk of c3"),
+      },
     ]);
   });
 
   it("tell a crash for an hour after the coordinator is up again", () => {
-    const view = viewOf(three(coordinator("c3", { crashed: true, startedAt: since, log: "/logs/c3.log" })));
+    const view = viewOf(
+      three(coordinator("c3", { crashed: true, startedAt: since, log: "/logs/c3.log" })),
+    );
     expect(clusterHealth(view).word).toBe("Healthy");
     expect(clusterFaults(view, NOW)).toMatchObject([
       {
@@ -88,5 +124,8 @@ it.each([
   ["one disk is full, and another coordinator is down", [coordinator("c2"), down("c3")], "bad"],
 ] as const)("refuses new work only if no majority has room: %s", (_, others, state) => {
   const view = viewOf([coordinator("c1", { diskFull: true }), ...others]);
-  expect([clusterFaults(view, NOW).find(({ key }) => key === "copy")?.state, isDiskFull(view)]).toEqual([state, state === "bad"]);
+  expect([
+    clusterFaults(view, NOW).find(({ key }) => key === "copy")?.state,
+    isDiskFull(view),
+  ]).toEqual([state, state === "bad"]);
 });

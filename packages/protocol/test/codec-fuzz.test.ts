@@ -1,6 +1,7 @@
 /**
- * Decodes at least 100,000 random and mutated frames. Each must give a typed error or a valid message: no other error, no field of a wrong type, no polluted
- * prototype, and no more memory than the frame justifies. SEED=7 tries other frames.
+ * Decodes at least 100,000 random and mutated frames. Each must give a typed error or a valid
+ * message: no other error, no field of a wrong type, no polluted prototype, and no more memory than
+ * the frame justifies. SEED=7 tries other frames.
  */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
@@ -20,7 +21,11 @@ const DAMAGED_ENTRIES = 20_000;
 
 const messages = fc.sample(message, { seed, numRuns: 4000 });
 const commands = fc.sample(command, { seed, numRuns: 2000 });
-const frames = messages.slice(0, 600).map((of, i) => encodeMessage(of, i % 2 === 0 ? {} : { id: `m${i}`, causation: "m0", deadlineAt: i }));
+const frames = messages
+  .slice(0, 600)
+  .map((of, i) =>
+    encodeMessage(of, i % 2 === 0 ? {} : { id: `m${i}`, causation: "m0", deadlineAt: i }),
+  );
 const entries = commands.slice(0, 300).map((of, i) => encodeCommands(i, [of]));
 
 /** All fields and types that occur in valid messages and commands. */
@@ -29,11 +34,20 @@ for (const of of messages) shapeOf(of, "", known);
 for (const of of commands) shapeOf(of, "", known);
 
 const prototypeNames = JSON.stringify(
-  [Object.prototype, Array.prototype, Uint8Array.prototype].map((of) => Reflect.ownKeys(of).map(String)),
+  [Object.prototype, Array.prototype, Uint8Array.prototype].map((of) =>
+    Reflect.ownKeys(of).map(String),
+  ),
 );
 
-/** Decodes a hostile frame. Returns true if it was accepted. Its content must then look like that of a valid message. */
-function survives(bytes: Uint8Array, decode: (bytes: Uint8Array) => unknown, what: string): boolean {
+/**
+ * Decodes a hostile frame. Returns true if it was accepted. Its content must then look like that of
+ * a valid message.
+ */
+function survives(
+  bytes: Uint8Array,
+  decode: (bytes: Uint8Array) => unknown,
+  what: string,
+): boolean {
   const context = `seed ${seed}, ${what}, frame ${Buffer.from(bytes).toString("hex").slice(0, 4000)}`;
   let value: unknown;
   try {
@@ -45,58 +59,85 @@ function survives(bytes: Uint8Array, decode: (bytes: Uint8Array) => unknown, wha
   if (!isPlain(value)) throw new Error(`no plain value: ${context}`);
   const shape = new Set<string>();
   shapeOf(value, "", shape);
-  for (const line of shape) if (!known.has(line)) throw new Error(`a shape that no valid message has, "${line}": ${context}`);
+  for (const line of shape)
+    if (!known.has(line))
+      throw new Error(`a shape that no valid message has, "${line}": ${context}`);
   return true;
 }
 
 const messageIn = (bytes: Uint8Array): unknown => decodeMessage(bytes).message;
-const commandIn = (bytes: Uint8Array): unknown => decodeCommands(bytes, ENTRY_BYTES_MAX).commands[0] ?? { type: "Tick" };
+const commandIn = (bytes: Uint8Array): unknown =>
+  decodeCommands(bytes, ENTRY_BYTES_MAX).commands[0] ?? { type: "Tick" };
 
 describe(`decoding hostile frames (seed ${seed})`, () => {
   it(`gives a typed error or a valid message for ${RANDOM_FRAMES} frames of random bytes`, () => {
     const random = randomFrom(seed);
-    for (let i = 0; i < RANDOM_FRAMES; i++) survives(randomBytes(random), messageIn, `random frame ${i}`);
+    for (let i = 0; i < RANDOM_FRAMES; i++)
+      survives(randomBytes(random), messageIn, `random frame ${i}`);
   });
 
   it(`gives a typed error or a valid message for ${DAMAGED_MESSAGES} damaged messages`, () => {
     const random = randomFrom(seed + 1);
     let accepted = 0;
     for (let i = 0; i < DAMAGED_MESSAGES; i++) {
-      const bytes = damaged(frames[random() % frames.length]!, frames[random() % frames.length]!, random);
+      const bytes = damaged(
+        frames[random() % frames.length]!,
+        frames[random() % frames.length]!,
+        random,
+      );
       if (survives(bytes, messageIn, `damaged message ${i}`)) accepted++;
     }
-    // Some frames must be accepted (a changed digit or letter). Otherwise the damage is too great to reach the schemas.
+    // Some frames must be accepted (a changed digit or letter). Otherwise the damage is too great
+    // to reach the schemas.
     expect(accepted).toBeGreaterThan(DAMAGED_MESSAGES / 1000);
   });
 
   it(`gives a typed error or a valid command for ${DAMAGED_ENTRIES} damaged log entries`, () => {
     const random = randomFrom(seed + 2);
     for (let i = 0; i < DAMAGED_ENTRIES; i++) {
-      survives(damaged(entries[random() % entries.length]!, entries[random() % entries.length]!, random), commandIn, `damaged entry ${i}`);
+      survives(
+        damaged(entries[random() % entries.length]!, entries[random() % entries.length]!, random),
+        commandIn,
+        `damaged entry ${i}`,
+      );
     }
   });
 
   it("gives a typed error or a valid message for frames that claim a wrong length", () => {
-    for (const frame of frames.slice(0, 20)) for (const bytes of liars(frame)) survives(bytes, messageIn, "a lying frame");
+    for (const frame of frames.slice(0, 20))
+      for (const bytes of liars(frame)) survives(bytes, messageIn, "a lying frame");
   });
 
   it("changes no prototype", () => {
-    expect(JSON.stringify([Object.prototype, Array.prototype, Uint8Array.prototype].map((of) => Reflect.ownKeys(of).map(String)))).toBe(
-      prototypeNames,
-    );
+    expect(
+      JSON.stringify(
+        [Object.prototype, Array.prototype, Uint8Array.prototype].map((of) =>
+          Reflect.ownKeys(of).map(String),
+        ),
+      ),
+    ).toBe(prototypeNames);
     expect(({} as Record<string, unknown>)["polluted"]).toBeUndefined();
   });
 });
 
 describe("hostile frames of full size", () => {
   it("are refused quickly and with little memory", () => {
-    // A separate process, because other tests would disturb the measurement. If it exceeds its heap limit, it dies.
-    const run = spawnSync(process.execPath, ["--max-old-space-size=32", join(import.meta.dirname, "fixtures/frugal-decode.ts")], {
-      encoding: "utf8",
-    });
+    // A separate process, because other tests would disturb the measurement. If it exceeds its heap
+    // limit, it dies.
+    const run = spawnSync(
+      process.execPath,
+      ["--max-old-space-size=32", join(import.meta.dirname, "fixtures/frugal-decode.ts")],
+      {
+        encoding: "utf8",
+      },
+    );
     expect(run.stderr).toBe("");
     expect(run.status).toBe(0);
-    const refusals = JSON.parse(run.stdout) as { readonly what: string; readonly code: string; readonly ms: number }[];
+    const refusals = JSON.parse(run.stdout) as {
+      readonly what: string;
+      readonly code: string;
+      readonly ms: number;
+    }[];
     expect(refusals.length).toBeGreaterThanOrEqual(8);
     for (const { what, code, ms } of refusals) {
       expect(code, what).toBe("TRIAD_FRAME_INVALID");

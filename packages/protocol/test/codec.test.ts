@@ -1,6 +1,7 @@
 /**
- * The codec with valid frames, and with frames that have one mistake. Each kind of message comes back as it was sent, and each mistake is refused.
- * codec-fuzz.test.ts tests random and mutated bytes.
+ * The codec with valid frames, and with frames that have one mistake. Each kind of message comes
+ * back as it was sent, and each mistake is refused. codec-fuzz.test.ts tests random and mutated
+ * bytes.
  */
 import fc from "fast-check";
 import { Packr } from "msgpackr";
@@ -27,7 +28,14 @@ import {
   encodeMessage,
 } from "../src/wire/codec.ts";
 import type { Heartbeat, MessageKind } from "../src/wire/messages.ts";
-import { command, commandByType, dispatchBody, message, messageByKind, text } from "./arbitraries.ts";
+import {
+  command,
+  commandByType,
+  dispatchBody,
+  message,
+  messageByKind,
+  text,
+} from "./arbitraries.ts";
 
 const plain = new Packr({ useRecords: false, variableMapSize: true });
 const frame = (body: unknown): Uint8Array => plain.pack([ENVELOPE_VERSION, "", null, null, body]);
@@ -69,19 +77,28 @@ const openTask: Command = {
 };
 
 describe("messages", () => {
-  it.each(Object.keys(messageByKind) as MessageKind[])("of kind %s are decoded as they were sent", (kind) => {
-    fc.assert(
-      fc.property(messageByKind[kind], (sent) => {
-        expect(decodeMessage(encodeMessage(sent))).toEqual({ id: "", message: sent });
-      }),
-    );
-  });
+  it.each(Object.keys(messageByKind) as MessageKind[])(
+    "of kind %s are decoded as they were sent",
+    (kind) => {
+      fc.assert(
+        fc.property(messageByKind[kind], (sent) => {
+          expect(decodeMessage(encodeMessage(sent))).toEqual({ id: "", message: sent });
+        }),
+      );
+    },
+  );
 
   it("can have an id, a causation and a deadline", () => {
-    const header = fc.record({ id: text(60), causation: text(60), deadlineAt: fc.maxSafeNat() }, { requiredKeys: ["id"] });
+    const header = fc.record(
+      { id: text(60), causation: text(60), deadlineAt: fc.maxSafeNat() },
+      { requiredKeys: ["id"] },
+    );
     fc.assert(
       fc.property(message, header, (sent, envelope) => {
-        expect(decodeMessage(encodeMessage(sent, envelope))).toEqual({ ...envelope, message: sent });
+        expect(decodeMessage(encodeMessage(sent, envelope))).toEqual({
+          ...envelope,
+          message: sent,
+        });
       }),
     );
   });
@@ -110,8 +127,12 @@ describe("messages", () => {
       text: "x".repeat(INLINE_BODY_BYTES_MAX),
       facts: {},
     }));
-    expect(codeOf(() => encodeMessage({ kind: "transcript", events }))).toBe("TRIAD_FRAME_TOO_LARGE");
-    expect(decodeMessage(encodeMessage({ kind: "transcript", events: events.slice(0, 7) })).message).toEqual({
+    expect(codeOf(() => encodeMessage({ kind: "transcript", events }))).toBe(
+      "TRIAD_FRAME_TOO_LARGE",
+    );
+    expect(
+      decodeMessage(encodeMessage({ kind: "transcript", events: events.slice(0, 7) })).message,
+    ).toEqual({
       kind: "transcript",
       events: events.slice(0, 7),
     });
@@ -129,23 +150,39 @@ describe("the body of a dispatch", () => {
 
   it("is refused if one of its fields is invalid", () => {
     fc.assert(
-      fc.property(dispatchBody, fc.constantFrom("input", "since", "facts", "events", "root", "context", "ensemble"), (sent, field) => {
-        expect(codeOf(() => decodeDispatchBody(encodeDispatchBody({ ...sent, [field]: -1 })))).toBe("TRIAD_FRAME_INVALID");
-      }),
+      fc.property(
+        dispatchBody,
+        fc.constantFrom("input", "since", "facts", "events", "root", "context", "ensemble"),
+        (sent, field) => {
+          expect(
+            codeOf(() => decodeDispatchBody(encodeDispatchBody({ ...sent, [field]: -1 }))),
+          ).toBe("TRIAD_FRAME_INVALID");
+        },
+      ),
     );
     expect(codeOf(() => decodeDispatchBody(new Uint8Array([0xc1])))).toBe("TRIAD_FRAME_INVALID");
   });
 });
 
 describe("commands", () => {
-  it.each(Object.keys(commandByType) as CommandType[])("of type %s are decoded as they were written", (type) => {
-    fc.assert(
-      fc.property(fc.array(commandByType[type] as fc.Arbitrary<Command>, { maxLength: 3 }), fc.maxSafeNat(), (commands, at) => {
-        expect(decodeCommands(encodeCommands(at, commands), ENTRY_BYTES_MAX * 4)).toEqual({ at, commands });
-      }),
-      { numRuns: 50 },
-    );
-  });
+  it.each(Object.keys(commandByType) as CommandType[])(
+    "of type %s are decoded as they were written",
+    (type) => {
+      fc.assert(
+        fc.property(
+          fc.array(commandByType[type] as fc.Arbitrary<Command>, { maxLength: 3 }),
+          fc.maxSafeNat(),
+          (commands, at) => {
+            expect(decodeCommands(encodeCommands(at, commands), ENTRY_BYTES_MAX * 4)).toEqual({
+              at,
+              commands,
+            });
+          },
+        ),
+        { numRuns: 50 },
+      );
+    },
+  );
 
   it("are refused above the limits of a log entry", () => {
     const many = encodeCommands(
@@ -200,13 +237,19 @@ describe("a frame is refused for", () => {
     ["null", { fences: null }],
     ["a list that is too long", { fences: new Array(65_537).fill(0) }],
   ])("an invalid message: %s", (_what, wrong) => {
-    expect(codeOf(() => decodeMessage(frame({ ...heartbeat, ...wrong })))).toBe("TRIAD_FRAME_INVALID");
+    expect(codeOf(() => decodeMessage(frame({ ...heartbeat, ...wrong })))).toBe(
+      "TRIAD_FRAME_INVALID",
+    );
   });
 
   it.each(Object.keys(heartbeat))("a message without %s", (field) => {
-    expect(codeOf(() => decodeMessage(frame(Object.fromEntries(Object.entries(heartbeat).filter(([name]) => name !== field)))))).toBe(
-      "TRIAD_FRAME_INVALID",
-    );
+    expect(
+      codeOf(() =>
+        decodeMessage(
+          frame(Object.fromEntries(Object.entries(heartbeat).filter(([name]) => name !== field))),
+        ),
+      ),
+    ).toBe("TRIAD_FRAME_INVALID");
   });
 
   it.each<[string, object]>([
@@ -217,33 +260,55 @@ describe("a frame is refused for", () => {
     ["a weight that is text", { requires: { hotels: "1" } }],
     ["requirements as list", { requires: [1] }],
     ["an unknown strategy", { strategy: { kind: "all" } }],
-    ["an ensemble without agents", { strategy: { kind: "ensemble", agents: 0, aggregate: "first" } }],
+    [
+      "an ensemble without agents",
+      { strategy: { kind: "ensemble", agents: 0, aggregate: "first" } },
+    ],
     ["facts as list", { facts: [] }],
     ["facts as text", { facts: "{}" }],
     ["a fact without a name", { facts: { "": 1 } }],
     ["a fact name that is too long", { facts: { ["x".repeat(129)]: 1 } }],
     ["a fact that is not JSON", { facts: { a: new Uint8Array(1) } }],
     ["a fact that is NaN", { facts: { a: Number.NaN } }],
-    ["too many facts", { facts: Object.fromEntries(Array.from({ length: 1025 }, (_, i) => [`f${i}`, 1])) }],
+    [
+      "too many facts",
+      { facts: Object.fromEntries(Array.from({ length: 1025 }, (_, i) => [`f${i}`, 1])) },
+    ],
     ["too many hand-offs", { maxTransitions: 1e9 }],
     ["null for an optional field", { key: null }],
     ["an id that leads out of a path", { task: "../t" }],
     [
       "an assignment without its routing",
-      { assign: [{ task: "t", step: 1, member: 0, agent: "a", worker: "w", workerToken: 1, requires: {} }] },
+      {
+        assign: [
+          { task: "t", step: 1, member: 0, agent: "a", worker: "w", workerToken: 1, requires: {} },
+        ],
+      },
     ],
   ])("an invalid command: %s", (_what, wrong) => {
     expect(codeOf(() => checkCommand({ ...openTask, ...wrong }))).toBe("TRIAD_FRAME_INVALID");
-    expect(codeOf(() => decodeCommands(plain.pack([ENVELOPE_VERSION, 1, [{ ...openTask, ...wrong }]]), FRAME_BYTES_MAX))).toBe(
-      "TRIAD_FRAME_INVALID",
-    );
+    expect(
+      codeOf(() =>
+        decodeCommands(
+          plain.pack([ENVELOPE_VERSION, 1, [{ ...openTask, ...wrong }]]),
+          FRAME_BYTES_MAX,
+        ),
+      ),
+    ).toBe("TRIAD_FRAME_INVALID");
   });
 
   it("too many levels or too many containers", () => {
     const nested = (depth: number): unknown => (depth === 0 ? 1 : [nested(depth - 1)]);
-    const details = (value: unknown): unknown => ({ kind: "proposed", results: [{ outcome: "ok", details: value }] });
-    expect(codeOf(() => decodeMessage(frame(details(nested(FRAME_DEPTH_MAX + 1)))))).toBe("TRIAD_FRAME_INVALID");
+    const details = (value: unknown): unknown => ({
+      kind: "proposed",
+      results: [{ outcome: "ok", details: value }],
+    });
+    expect(codeOf(() => decodeMessage(frame(details(nested(FRAME_DEPTH_MAX + 1)))))).toBe(
+      "TRIAD_FRAME_INVALID",
+    );
     expect(codeOf(() => decodeMessage(frame(details(nested(FRAME_DEPTH_MAX - 10)))))).toBe("none");
-    expect(codeOf(() => decodeMessage(frame(details(new Array(FRAME_CONTAINERS_MAX).fill([])))))).toBe("TRIAD_FRAME_INVALID");
+    expect(
+      codeOf(() => decodeMessage(frame(details(new Array(FRAME_CONTAINERS_MAX).fill([]))))),
+    ).toBe("TRIAD_FRAME_INVALID");
   });
 });

@@ -11,7 +11,9 @@ const NAME = "n".repeat(limits.NAME_LENGTH_MAX);
 test("the largest dispatch fits one frame", () => {
   const nameLength = 100;
   const valueLength = Math.floor(limits.FACTS_BYTES_MAX / limits.FACT_NAMES_MAX) - nameLength;
-  const names = Array.from({ length: limits.FACT_NAMES_MAX }, (_, i) => `${i}`.padEnd(nameLength, "x"));
+  const names = Array.from({ length: limits.FACT_NAMES_MAX }, (_, i) =>
+    `${i}`.padEnd(nameLength, "x"),
+  );
   const textLength = limits.DISPATCH_TRANSCRIPT_BYTES_MAX / EVENTS;
   const body: DispatchBody = {
     since: 0,
@@ -39,10 +41,29 @@ test("the largest dispatch fits one frame", () => {
       name: NAME,
       inputDigest: HASH,
       attempt: limits.RETRY_ATTEMPTS_MAX,
-      outcome: { kind: "returned", value: "r".repeat(limits.EFFECTS_BYTES_MAX / limits.EFFECTS_MAX) },
+      outcome: {
+        kind: "returned",
+        value: "r".repeat(limits.EFFECTS_BYTES_MAX / limits.EFFECTS_MAX),
+      },
     })),
   };
-  const head = { no: 1, fence: Number.MAX_SAFE_INTEGER, task: "t".repeat(28), step: 1, member: 0, attempt: 1, start: limits.STARTS_MAX };
-  const dispatch = { ...head, alone: false, conversation: "c".repeat(128), agent: NAME, body: encodeDispatchBody(body) };
-  expect(encodeMessage({ kind: "dispatch", term: 1, leader: NAME, items: [dispatch] }).length).toBeLessThan(limits.FRAME_BYTES_MAX);
+  const head = {
+    no: 1,
+    fence: Number.MAX_SAFE_INTEGER,
+    task: "t".repeat(28),
+    step: 1,
+    member: 0,
+    attempt: 1,
+    start: limits.STARTS_MAX,
+  };
+  const dispatch = {
+    ...head,
+    alone: false,
+    conversation: "c".repeat(128),
+    agent: NAME,
+    body: encodeDispatchBody(body),
+  };
+  expect(
+    encodeMessage({ kind: "dispatch", term: 1, leader: NAME, items: [dispatch] }).length,
+  ).toBeLessThan(limits.FRAME_BYTES_MAX);
 });

@@ -1,4 +1,7 @@
-/** The default embedder: vectors have unit length, never change (golden file), and are closer for similar texts. */
+/**
+ * The default embedder: vectors have unit length, never change (golden file), and are closer for
+ * similar texts.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { CONTEXT_DIM, ROUTING_DIM } from "../src/team/triple.ts";
@@ -18,7 +21,10 @@ import golden from "./golden/embedding.json" with { type: "json" };
 
 const norm = (vector: Float32Array): number => Math.sqrt(vector.reduce((sum, x) => sum + x * x, 0));
 const cosine = (a: string, b: string): number =>
-  cosineInt8(quantiseRouting(embedText(a, ROUTING_DIM)), quantiseRouting(embedText(b, ROUTING_DIM)));
+  cosineInt8(
+    quantiseRouting(embedText(a, ROUTING_DIM)),
+    quantiseRouting(embedText(b, ROUTING_DIM)),
+  );
 
 describe("embedText", () => {
   it("returns a vector of length 1, or zeros for a text without letters or digits", () => {
@@ -46,12 +52,25 @@ describe("embedText", () => {
 
   it("gives similar texts a higher cosine than others", () => {
     const pairs: readonly [string, string, string][] = [
-      ["I need a cheap hotel in the centre", "a cheap hotel near the centre please", "what time does the train to London leave"],
-      ["book a table for two at an Italian restaurant", "an italian restaurant with a free table", "call the police, my bag was stolen"],
-      ["a taxi from the station", "I want a taxi to the station", "which museums are open on Sunday"],
+      [
+        "I need a cheap hotel in the centre",
+        "a cheap hotel near the centre please",
+        "what time does the train to London leave",
+      ],
+      [
+        "book a table for two at an Italian restaurant",
+        "an italian restaurant with a free table",
+        "call the police, my bag was stolen",
+      ],
+      [
+        "a taxi from the station",
+        "I want a taxi to the station",
+        "which museums are open on Sunday",
+      ],
       ["hotels with parking", "a hotel that has parking", "a train on Monday"],
     ];
-    for (const [one, near, far] of pairs) expect(cosine(one, near), one).toBeGreaterThan(cosine(one, far) + 0.1);
+    for (const [one, near, far] of pairs)
+      expect(cosine(one, near), one).toBeGreaterThan(cosine(one, far) + 0.1);
     expect(cosine("hotel", "hotel")).toBeCloseTo(1, 5);
   });
 
@@ -77,7 +96,9 @@ describe("quantised vectors", () => {
       fc.property(vector, (of) => {
         const { vector: bytes, scale } = quantiseScaled(of);
         of.forEach((x, i) => {
-          expect(Math.abs((int8At(bytes, i) * scale) / 127 - x)).toBeLessThanOrEqual(scale / 127 / 2 + 1e-6);
+          expect(Math.abs((int8At(bytes, i) * scale) / 127 - x)).toBeLessThanOrEqual(
+            scale / 127 / 2 + 1e-6,
+          );
         });
       }),
     );
@@ -90,7 +111,9 @@ describe("quantised vectors", () => {
         of.forEach((x, i) => {
           const signed = int8At(bytes, i);
           expect(Math.abs(signed)).toBeLessThanOrEqual(127);
-          expect(Math.abs(signed - Math.max(-127, Math.min(127, x * 256)))).toBeLessThanOrEqual(0.5 + 1e-4);
+          expect(Math.abs(signed - Math.max(-127, Math.min(127, x * 256)))).toBeLessThanOrEqual(
+            0.5 + 1e-4,
+          );
         });
       }),
     );
@@ -98,12 +121,16 @@ describe("quantised vectors", () => {
 
   it("have a cosine in [−1, 1], which is 1 with themselves and 0 with zeros", () => {
     fc.assert(
-      fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), fc.uint8Array({ minLength: 16, maxLength: 16 }), (a, b) => {
-        expect(Math.abs(cosineInt8(a, b))).toBeLessThanOrEqual(1 + 1e-9);
-        expect(cosineInt8(a, b)).toBe(cosineInt8(b, a));
-        if (a.some((byte) => byte !== 0)) expect(cosineInt8(a, a)).toBeCloseTo(1, 9);
-        expect(cosineInt8(a, new Uint8Array(16))).toBe(0);
-      }),
+      fc.property(
+        fc.uint8Array({ minLength: 16, maxLength: 16 }),
+        fc.uint8Array({ minLength: 16, maxLength: 16 }),
+        (a, b) => {
+          expect(Math.abs(cosineInt8(a, b))).toBeLessThanOrEqual(1 + 1e-9);
+          expect(cosineInt8(a, b)).toBe(cosineInt8(b, a));
+          if (a.some((byte) => byte !== 0)) expect(cosineInt8(a, a)).toBeCloseTo(1, 9);
+          expect(cosineInt8(a, new Uint8Array(16))).toBe(0);
+        },
+      ),
     );
   });
 

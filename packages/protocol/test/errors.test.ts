@@ -1,4 +1,7 @@
-/** The table of errors matches docs/errors.md row by row, and the error class returns what the table says. */
+/**
+ * The table of errors matches docs/errors.md row by row, and the error class returns what the table
+ * says.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -59,7 +62,10 @@ describe("TriadError", () => {
     const body = new TriadError("TRIAD_BAD_REQUEST", "no", [1]).toBody();
     expect(errorFromBody(body).toBody()).toEqual(body);
     const foreign = errorFromBody({ code: "toString", message: "x" });
-    expect([foreign.code, foreign.details]).toEqual(["TRIAD_INTERNAL", { code: "toString", details: undefined }]);
+    expect([foreign.code, foreign.details]).toEqual([
+      "TRIAD_INTERNAL",
+      { code: "toString", details: undefined },
+    ]);
     expect(isErrorCode("hasOwnProperty")).toBe(false);
   });
 });

@@ -1,4 +1,7 @@
-/** Hostile frames from a seed: random bytes, damaged valid frames, and frames that claim more than they hold. */
+/**
+ * Hostile frames from a seed: random bytes, damaged valid frames, and frames that claim more than
+ * they hold.
+ */
 
 /** xorshift32: small, seeded, and good enough here. */
 export function randomFrom(seed: number): () => number {
@@ -44,7 +47,12 @@ const HOSTILE: readonly (readonly number[])[] = [
   [0x80],
 ];
 
-function splice(bytes: Uint8Array, at: number, remove: number, insert: ArrayLike<number>): Uint8Array {
+function splice(
+  bytes: Uint8Array,
+  at: number,
+  remove: number,
+  insert: ArrayLike<number>,
+): Uint8Array {
   const out = new Uint8Array(bytes.length - remove + insert.length);
   out.set(bytes.subarray(0, at));
   out.set(Array.from(insert), at);
@@ -72,13 +80,26 @@ export function damaged(frame: Uint8Array, other: Uint8Array, random: Random): U
         bytes = splice(bytes, at, Math.min(left, random() % 16), []);
         break;
       case 4: // a part of another frame inserted
-        bytes = splice(bytes, at, Math.min(left, random() % 16), other.subarray(random() % (other.length + 1)).subarray(0, random() % 64));
+        bytes = splice(
+          bytes,
+          at,
+          Math.min(left, random() % 16),
+          other.subarray(random() % (other.length + 1)).subarray(0, random() % 64),
+        );
         break;
       case 5: // replaced by a hostile header
-        bytes = splice(bytes, at, Math.min(left, random() % 3), HOSTILE[random() % HOSTILE.length]!);
+        bytes = splice(
+          bytes,
+          at,
+          Math.min(left, random() % 3),
+          HOSTILE[random() % HOSTILE.length]!,
+        );
         break;
       default: // one value replaced by another, so that well-formed frames pass the scan
-        if (left > 0) bytes = splice(bytes, at, 1, [[0xc0, 0xc2, 0xc3, 0x00, 0x7f, 0xff, 0x80, 0x90, 0xa0][random() % 9]!]);
+        if (left > 0)
+          bytes = splice(bytes, at, 1, [
+            [0xc0, 0xc2, 0xc3, 0x00, 0x7f, 0xff, 0x80, 0x90, 0xa0][random() % 9]!,
+          ]);
     }
   }
   return bytes;
@@ -92,5 +113,7 @@ export function randomBytes(random: Random): Uint8Array {
 
 /** Frames that claim more than they hold, with the false header at every possible position. */
 export function liars(frame: Uint8Array): Uint8Array[] {
-  return HOSTILE.flatMap((head) => Array.from({ length: Math.min(frame.length, 64) }, (_, at) => splice(frame, at, 1, head)));
+  return HOSTILE.flatMap((head) =>
+    Array.from({ length: Math.min(frame.length, 64) }, (_, at) => splice(frame, at, 1, head)),
+  );
 }

@@ -30,9 +30,23 @@ describe("ids", () => {
   });
 
   it("of users are refused if they are not safe in a path or a subject", () => {
-    for (const bad of ["", "a/b", "a b", "../x", ".a", "-a", "a\n", "a%2f", "é", "a*", "a>", "a".repeat(129)])
+    for (const bad of [
+      "",
+      "a/b",
+      "a b",
+      "../x",
+      ".a",
+      "-a",
+      "a\n",
+      "a%2f",
+      "é",
+      "a*",
+      "a>",
+      "a".repeat(129),
+    ])
       expect(isId(bad), bad).toBe(false);
-    for (const good of ["a", "order:42", "2026-11-24.1", "A_b~c"]) expect(isId(good), good).toBe(true);
+    for (const good of ["a", "order:42", "2026-11-24.1", "A_b~c"])
+      expect(isId(good), good).toBe(true);
     for (const bad of ["a.b", "a:b", "a~b", "a".repeat(65)]) expect(isToken(bad), bad).toBe(false);
   });
 });
@@ -42,8 +56,11 @@ it.each([
   ["1001@north@acme", "1001@north", "acme"],
   ["ada+shop@example.com@acme", "ada+shop@example.com", "acme"],
   ["ada@example.com", "ada@example.com", ""],
-])("%s is the name %s in the space '%s'", (id, name, space) => expect([isId(id), nameIn(id), spaceOf(id)]).toEqual([true, name, space]));
+])("%s is the name %s in the space '%s'", (id, name, space) =>
+  expect([isId(id), nameIn(id), spaceOf(id)]).toEqual([true, name, space]),
+);
 
-it.each(["@acme", "a@", "a@@acme", "a/b@c@acme", "a@b c@acme", `${"a".repeat(127)}@b@acme`])("%s is no id", (id) =>
-  expect(isId(id)).toBe(false),
+it.each(["@acme", "a@", "a@@acme", "a/b@c@acme", "a@b c@acme", `${"a".repeat(127)}@b@acme`])(
+  "%s is no id",
+  (id) => expect(isId(id)).toBe(false),
 );

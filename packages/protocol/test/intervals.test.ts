@@ -1,5 +1,12 @@
 import { expect, it } from "vitest";
-import { comparisonOf, differenceInterval, intervalWords, meanInterval, type ScoreSums, sumsOf } from "../src/team/intervals.ts";
+import {
+  comparisonOf,
+  differenceInterval,
+  intervalWords,
+  meanInterval,
+  type ScoreSums,
+  sumsOf,
+} from "../src/team/intervals.ts";
 
 const shareOf = (ones: number, count: number): ScoreSums => ({ count, sum: ones, squares: ones });
 
@@ -25,7 +32,8 @@ it.each([0.05, 0.5, 0.9])(
 );
 
 it("says only what the numbers carry", () => {
-  const compare = (a: ScoreSums, b: ScoreSums, together = 1) => comparisonOf(differenceInterval(a, b, together));
+  const compare = (a: ScoreSums, b: ScoreSums, together = 1) =>
+    comparisonOf(differenceInterval(a, b, together));
   expect(compare(shareOf(4, 4), shareOf(0, 400))).toBe("learning");
   expect(compare(shareOf(80, 100), shareOf(55, 100))).toBe("better");
   expect(compare(shareOf(80, 100), shareOf(55, 100), 100)).toBe("learning");
@@ -36,5 +44,7 @@ it("says only what the numbers carry", () => {
 
 it("keeps an interval within what a mean can be", () => {
   expect(meanInterval(sumsOf([1, 1]))).toEqual({ mean: 1, low: 0, high: 1 });
-  expect(intervalWords(meanInterval(sumsOf([-1, 0]), 1, -1) ?? { mean: 0, low: 0, high: 0 }, true)).toBe("-0.50 (-1.00 to +1.00)");
+  expect(
+    intervalWords(meanInterval(sumsOf([-1, 0]), 1, -1) ?? { mean: 0, low: 0, high: 0 }, true),
+  ).toBe("-0.50 (-1.00 to +1.00)");
 });

@@ -10,7 +10,9 @@ describe("isJson", () => {
       fc.property(json, (value) => {
         expect(isJson(value)).toBe(true);
         // JSON keeps every number except −0.
-        expect(JSON.parse(JSON.stringify(value))).toEqual(JSON.parse(JSON.stringify(value).replaceAll("-0,", "0,")));
+        expect(JSON.parse(JSON.stringify(value))).toEqual(
+          JSON.parse(JSON.stringify(value).replaceAll("-0,", "0,")),
+        );
       }),
     );
   });
@@ -55,6 +57,7 @@ describe("isFactName", () => {
     expect(isFactName("a")).toBe(true);
     expect(isFactName("restaurant-area")).toBe(true);
     expect(isFactName("x".repeat(128))).toBe(true);
-    for (const bad of ["", "x".repeat(129), "__proto__", "constructor", "prototype"]) expect(isFactName(bad), bad).toBe(false);
+    for (const bad of ["", "x".repeat(129), "__proto__", "constructor", "prototype"])
+      expect(isFactName(bad), bad).toBe(false);
   });
 });

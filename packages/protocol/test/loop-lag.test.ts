@@ -2,7 +2,12 @@
 import { expect, it } from "vitest";
 import { LoopLag } from "../src/runtime/loop-lag.ts";
 
-function simulatedLoop(): { readonly lag: LoopLag; readonly ticks: number[]; wait(ms: number): void; block(ms: number): void } {
+function simulatedLoop(): {
+  readonly lag: LoopLag;
+  readonly ticks: number[];
+  wait(ms: number): void;
+  block(ms: number): void;
+} {
   let [nowMs, activeMs] = [0, 0];
   let timer = { dueMs: 0, run: (): void => undefined };
   const ticks: number[] = [];

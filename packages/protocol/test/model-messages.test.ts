@@ -13,7 +13,10 @@ const bySdk = {
     { role: "system", content: "Be brief." },
     { role: "user", content: [{ type: "text", text: "Pay" }] },
     { role: "assistant", content: [{ type: "tool-call", toolName: "pay", input: { n: 1 } }] },
-    { role: "tool", content: [{ type: "tool-result", toolName: "pay", output: { type: "text", value: "paid" } }] },
+    {
+      role: "tool",
+      content: [{ type: "tool-result", toolName: "pay", output: { type: "text", value: "paid" } }],
+    },
   ],
 };
 
@@ -34,10 +37,9 @@ test.each<[string, object, Json]>([
 
 test("an input that was cut off anywhere is read up to there", () => {
   const text = JSON.stringify({ odd: ['"}\\\u0001', true, -1.5], ...bySdk });
-  for (let end = 1; end <= text.length; end++) expect(jsonBeginning(text.slice(0, end))).toBeTypeOf("object");
-  expect(modelCallWords({ input: text.slice(0, text.indexOf("Pay") + 2) })?.sent.map(messageText)).toEqual([
-    "Be brief.",
-    "Pa…",
-    "[… the rest was not recorded …]",
-  ]);
+  for (let end = 1; end <= text.length; end++)
+    expect(jsonBeginning(text.slice(0, end))).toBeTypeOf("object");
+  expect(
+    modelCallWords({ input: text.slice(0, text.indexOf("Pay") + 2) })?.sent.map(messageText),
+  ).toEqual(["Be brief.", "Pa…", "[… the rest was not recorded …]"]);
 });

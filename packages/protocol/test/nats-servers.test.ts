@@ -1,4 +1,6 @@
-/** Tests how processes choose among several nats-servers, on simulated connections and on real ones. */
+/**
+ * Tests how processes choose among several nats-servers, on simulated connections and on real ones.
+ */
 import type { NatsConnection } from "@nats-io/transport-node";
 import { eventually, NatsServer } from "@triad/testkit";
 import fc from "fast-check";
@@ -11,7 +13,12 @@ const TURN_MS = 250;
 const STAY_MS = 1_500;
 
 type Servers = Parameters<ReturnType<ServerSearch["picker"]>>[0];
-const SERVERS = LIST.map((listen) => ({ listen, hostname: listen.split(":")[0]!, reconnects: 0, gossiped: false })) as unknown as Servers;
+const SERVERS = LIST.map((listen) => ({
+  listen,
+  hostname: listen.split(":")[0]!,
+  reconnects: 0,
+  gossiped: false,
+})) as unknown as Servers;
 
 /** A connection that reaches only some servers, and moves at once. */
 class Process {
@@ -47,8 +54,13 @@ it("a majority meets at the first server although the servers have lost each oth
     fc.property(away, (begins) => {
       const all = LIST.map((own) => new Process(own, LIST));
       for (let nowMs = 0; nowMs < 20_000 + 12 * STAY_MS; nowMs += TURN_MS) {
-        for (const [i, one] of all.entries()) if (nowMs >= begins[i]!) one.search.turn(false, nowMs);
-        if (nowMs > Math.max(...begins) && all.filter(({ at }) => at === LIST[0]).length > all.length / 2) return;
+        for (const [i, one] of all.entries())
+          if (nowMs >= begins[i]!) one.search.turn(false, nowMs);
+        if (
+          nowMs > Math.max(...begins) &&
+          all.filter(({ at }) => at === LIST[0]).length > all.length / 2
+        )
+          return;
       }
       expect.fail(`${begins} never met`);
     }),
@@ -63,7 +75,11 @@ it("real connections meet at one of two servers that don't reach each other", as
   const all = await Promise.all(
     servers.map(async (url, i) => {
       const search = new ServerSearch();
-      const connection = await connectNats([url, ...servers.toSpliced(i, 1)].join(","), { name: `test-${i}`, timeoutMs: 2_000, search });
+      const connection = await connectNats([url, ...servers.toSpliced(i, 1)].join(","), {
+        name: `test-${i}`,
+        timeoutMs: 2_000,
+        search,
+      });
       return { search, connection };
     }),
   );
@@ -84,7 +100,8 @@ it("real connections meet at one of two servers that don't reach each other", as
 
 it("a process that reaches its cluster stays where it is", () => {
   const one = new Process(LIST[1]!, LIST);
-  for (let nowMs = 0; nowMs < 60_000; nowMs += TURN_MS) expect(one.search.turn(true, nowMs)).toBeUndefined();
+  for (let nowMs = 0; nowMs < 60_000; nowMs += TURN_MS)
+    expect(one.search.turn(true, nowMs)).toBeUndefined();
   expect(one.at).toBe(LIST[1]);
 });
 

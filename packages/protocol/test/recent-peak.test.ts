@@ -8,12 +8,16 @@ describe("a recent peak", () => {
     expect(peak.highest(0)).toBe(0);
     peak.note(900, 1_000);
     peak.note(3, 2_000);
-    expect([peak.highest(3_000), peak.highest(3_000), peak.highest(61_000)]).toEqual([900, 900, 900]);
+    expect([peak.highest(3_000), peak.highest(3_000), peak.highest(61_000)]).toEqual([
+      900, 900, 900,
+    ]);
     expect([peak.highest(61_001), peak.highest(62_001)]).toEqual([3, 0]);
   });
 
   it("is the highest value of the last minute", () => {
-    const notes = fc.array(fc.tuple(fc.nat(20_000), fc.integer({ min: -5, max: 50 })), { maxLength: 40 });
+    const notes = fc.array(fc.tuple(fc.nat(20_000), fc.integer({ min: -5, max: 50 })), {
+      maxLength: 40,
+    });
     fc.assert(
       fc.property(notes, (steps) => {
         const peak = new RecentPeak();

@@ -1,4 +1,7 @@
-/** A second encoder for canonical bytes, written from the definition without regard for speed. The real encoder is checked against it. */
+/**
+ * A second encoder for canonical bytes, written from the definition without regard for speed. The
+ * real encoder is checked against it.
+ */
 import type { Canonical } from "../src/wire/canonical.ts";
 
 /** Unsigned LEB128, with BigInt. */
@@ -13,7 +16,11 @@ function text(value: string): number[] {
 }
 
 function number(value: number): number[] {
-  const zigzag = Number.isInteger(value) ? (value < 0 ? -2n * BigInt(value) - 1n : 2n * BigInt(value)) : -1n;
+  const zigzag = Number.isInteger(value)
+    ? value < 0
+      ? -2n * BigInt(value) - 1n
+      : 2n * BigInt(value)
+    : -1n;
   if (zigzag >= 0n && zigzag <= BigInt(Number.MAX_SAFE_INTEGER)) return [3, ...leb128(zigzag)];
   const bytes = Buffer.alloc(8);
   bytes.writeDoubleBE(value === 0 ? 0 : value);
@@ -34,13 +41,17 @@ export function referenceCanonical(value: Canonical): number[] {
   if (typeof value === "number") return number(value);
   if (typeof value === "string") return [5, ...text(value)];
   if (value instanceof Uint8Array) return [6, ...leb128(BigInt(value.length)), ...value];
-  if (Array.isArray(value)) return [7, ...leb128(BigInt(value.length)), ...value.flatMap(referenceCanonical)];
+  if (Array.isArray(value))
+    return [7, ...leb128(BigInt(value.length)), ...value.flatMap(referenceCanonical)];
   const fields = Object.entries(value as Record<string, Canonical | undefined>)
     .filter(([, field]) => field !== undefined)
     .sort(([a], [b]) => before(a, b));
   return [
     8,
     ...leb128(BigInt(fields.length)),
-    ...fields.flatMap(([name, field]) => [...text(name), ...referenceCanonical(field as Canonical)]),
+    ...fields.flatMap(([name, field]) => [
+      ...text(name),
+      ...referenceCanonical(field as Canonical),
+    ]),
   ];
 }

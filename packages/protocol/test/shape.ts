@@ -1,6 +1,7 @@
 /**
- * Describes a decoded value as a set of lines such as `heartbeat.fences.[] number`. Learned from many valid messages, it shows, without the schemas, whether a
- * decoded frame has only fields and types that its kind of message can have.
+ * Describes a decoded value as a set of lines such as `heartbeat.fences.[] number`. Learned from
+ * many valid messages, it shows, without the schemas, whether a decoded frame has only fields and
+ * types that its kind of message can have.
  */
 
 /** Objects with arbitrary names. */
@@ -22,8 +23,12 @@ export function shapeOf(value: unknown, path: string, into: Set<string>): void {
   into.add(`${path} ${type}`);
   if (type === "list") for (const item of value as unknown[]) shapeOf(item, `${path}.[]`, into);
   if (type !== "object") return;
-  const discriminant = (value as { kind?: unknown; type?: unknown }).kind ?? (value as { type?: unknown }).type;
-  const here = typeof discriminant === "string" && !WITH_OWN_TYPE.test(path) ? `${path}:${discriminant}` : path;
+  const discriminant =
+    (value as { kind?: unknown; type?: unknown }).kind ?? (value as { type?: unknown }).type;
+  const here =
+    typeof discriminant === "string" && !WITH_OWN_TYPE.test(path)
+      ? `${path}:${discriminant}`
+      : path;
   for (const [name, field] of Object.entries(value as object)) fieldShape(name, field, here, into);
 }
 
@@ -45,11 +50,16 @@ function fieldShape(name: string, field: unknown, path: string, into: Set<string
   }
 }
 
-/** Whether all objects have the plain prototype, and no value is of a type that frames can't carry. */
+/**
+ * Whether all objects have the plain prototype, and no value is of a type that frames can't carry.
+ */
 export function isPlain(value: unknown): boolean {
   switch (typeOf(value)) {
     case "object":
-      return Object.getPrototypeOf(value) === Object.prototype && Object.values(value as object).every(isPlain);
+      return (
+        Object.getPrototypeOf(value) === Object.prototype &&
+        Object.values(value as object).every(isPlain)
+      );
     case "list":
       return (value as unknown[]).every(isPlain);
     case "undefined":

@@ -23,7 +23,9 @@ it.each([
   ["2030-03-31 at 2:30 in Berlin", "2030-03-31T01:00Z"],
   // They show 2:30 twice.
   ["2030-10-27 at 2:30 in Berlin", "2030-10-27T00:30Z"],
-])("%s is the time in that place, also when clocks change", (text, at) => expect(parseStart(text, NOW)).toEqual({ at: Date.parse(at) }));
+])("%s is the time in that place, also when clocks change", (text, at) =>
+  expect(parseStart(text, NOW)).toEqual({ at: Date.parse(at) }),
+);
 
 it.each([
   "2030-12-24T18:00:00",

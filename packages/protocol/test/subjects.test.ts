@@ -2,7 +2,13 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TriadError } from "../src/errors.ts";
-import { DISCOVER_SUBJECT, type ParsedSubject, parseSubject, type RaftLane, subjectsOf } from "../src/nats/subjects.ts";
+import {
+  DISCOVER_SUBJECT,
+  type ParsedSubject,
+  parseSubject,
+  type RaftLane,
+  subjectsOf,
+} from "../src/nats/subjects.ts";
 import { anyCharacter } from "./any-character.ts";
 import { token } from "./arbitraries.ts";
 
@@ -33,7 +39,9 @@ const named: fc.Arbitrary<readonly [string, ParsedSubject]> = fc
 function matches(pattern: string, subject: string): boolean {
   const wanted = pattern.split(".");
   const given = subject.split(".");
-  return wanted.length === given.length && wanted.every((part, i) => part === "*" || part === given[i]);
+  return (
+    wanted.length === given.length && wanted.every((part, i) => part === "*" || part === given[i])
+  );
 }
 
 describe("subjects", () => {
@@ -59,8 +67,24 @@ describe("subjects", () => {
 
   it("can't be built from an empty name, or from one with dots, wildcards or other invalid characters", () => {
     const hostile = fc.oneof(
-      fc.constantFrom("", ".", "*", ">", "a.b", "a b", "a\n", "-a", "_a", "é", "a".repeat(65), "a*", "$SYS"),
-      fc.string({ unit: anyCharacter }).filter((text) => !/^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$/.test(text)),
+      fc.constantFrom(
+        "",
+        ".",
+        "*",
+        ">",
+        "a.b",
+        "a b",
+        "a\n",
+        "-a",
+        "_a",
+        "é",
+        "a".repeat(65),
+        "a*",
+        "$SYS",
+      ),
+      fc
+        .string({ unit: anyCharacter })
+        .filter((text) => !/^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$/.test(text)),
     );
     fc.assert(
       fc.property(hostile, (bad) => {
@@ -93,7 +117,13 @@ describe("subjects", () => {
       "triad.c.raft.n.control.x",
       "other.c.raft.n.control",
     ];
-    bad.push("triad.c.commit.-1", "triad.c.commit.1.2", "triad.c.commit.1e3", "triad.c.commit.9999999999", "triad.c.route.other");
+    bad.push(
+      "triad.c.commit.-1",
+      "triad.c.commit.1.2",
+      "triad.c.commit.1e3",
+      "triad.c.commit.9999999999",
+      "triad.c.route.other",
+    );
     bad.push(
       "triad.c.route.decision.x",
       "triad.c.worker.w.other",
@@ -128,8 +158,11 @@ describe("subjects", () => {
         const subject = words.join(".");
         const what = parseSubject(subject);
         if (what === undefined || what.kind === "discover") return;
-        expect(subject.split(".").every((part) => /^[A-Za-z0-9][A-Za-z0-9_-]*$/.test(part))).toBe(true);
-        if (what.kind === "commit") expect(subjectsOf(what.cluster).commit(what.group)).toBe(subject);
+        expect(subject.split(".").every((part) => /^[A-Za-z0-9][A-Za-z0-9_-]*$/.test(part))).toBe(
+          true,
+        );
+        if (what.kind === "commit")
+          expect(subjectsOf(what.cluster).commit(what.group)).toBe(subject);
       }),
       { numRuns: 5000 },
     );

@@ -3,7 +3,10 @@ import { expect, test } from "vitest";
 import { textSearch } from "../src/words.ts";
 
 const finds = (typed: string): boolean =>
-  textSearch(typed)("t-7abc", ["Zoë MÜLLER, Hauptstraße 17 (c++)", "ΟΔΟΣ İzmir مُحَمَّد 王小明要退款 ＡＢ１ かぎ"]);
+  textSearch(typed)("t-7abc", [
+    "Zoë MÜLLER, Hauptstraße 17 (c++)",
+    "ΟΔΟΣ İzmir مُحَمَّد 王小明要退款 ＡＢ１ かぎ",
+  ]);
 
 test.each([
   "muller",
@@ -19,4 +22,7 @@ test.each([
   "(c++) zoe",
   "T-7a",
 ])("finds %s", (typed) => expect(finds(typed)).toBe(true));
-test.each(["muller 7", '"muller zoe"', "muller berlin", "かき", ".* zoe"])("does not find %s", (typed) => expect(finds(typed)).toBe(false));
+test.each(["muller 7", '"muller zoe"', "muller berlin", "かき", ".* zoe"])(
+  "does not find %s",
+  (typed) => expect(finds(typed)).toBe(false),
+);

@@ -14,14 +14,19 @@ function quickClock() {
 }
 
 /** Asks until the attempts are used up; the last one is repeated. */
-async function asked(attempts: readonly Attempt<string>[], more: Partial<RepeatedRequest<string>> = {}) {
+async function asked(
+  attempts: readonly Attempt<string>[],
+  more: Partial<RepeatedRequest<string>> = {},
+) {
   const clock = quickClock();
   const tries: { readonly whom: string; readonly atMs: number }[] = [];
   const ask = async (whom: string): Promise<Attempt<string>> => {
     tries.push({ whom, atMs: clock.monotonicMs() });
     return attempts[Math.min(tries.length, attempts.length) - 1] as Attempt<string>;
   };
-  const result = await untilAnswered({ clock, whom: () => "a", ask, ...more }).catch((error: unknown) => error);
+  const result = await untilAnswered({ clock, whom: () => "a", ask, ...more }).catch(
+    (error: unknown) => error,
+  );
   return { result, tries, whom: tries.map((one) => one.whom) };
 }
 
@@ -53,7 +58,9 @@ describe("a repeated request", () => {
   it("A3: tells whether the request may have taken effect", async () => {
     const lost = await asked([{ kind: "again", mayHaveActed: true }, again], { withinMs: 500 });
     expect(lost.result).toMatchObject({ code: "TRIAD_UNKNOWN_OUTCOME" });
-    expect((await asked([again], { withinMs: 500 })).result).toMatchObject({ code: "TRIAD_NO_LEADER" });
+    expect((await asked([again], { withinMs: 500 })).result).toMatchObject({
+      code: "TRIAD_NO_LEADER",
+    });
   });
 
   it("A4: ends with the first error, also with the reason of its signal", async () => {

@@ -1,6 +1,7 @@
 /**
- * An HTTP client for tests. A refusal that may be repeated is repeated at the next coordinator. Any other answer is returned. It does not use @triad/client, so
- * that a mistake in the client can't hide one in the server, or the reverse.
+ * An HTTP client for tests. A refusal that may be repeated is repeated at the next coordinator. Any
+ * other answer is returned. It does not use @triad/client, so that a mistake in the client can't
+ * hide one in the server, or the reverse.
  */
 import { eventually, Hopeless } from "./eventually.ts";
 
@@ -22,7 +23,11 @@ export interface AskOptions {
 }
 
 /** Sends one request and returns the answer, whatever it says. Throws if there is none. */
-export async function askOnce(url: string, method: string, { body, headers = {}, tryMs = 10_000 }: AskOptions = {}): Promise<Answer> {
+export async function askOnce(
+  url: string,
+  method: string,
+  { body, headers = {}, tryMs = 10_000 }: AskOptions = {},
+): Promise<Answer> {
   const response = await fetch(url, {
     method,
     signal: AbortSignal.timeout(tryMs),
@@ -42,23 +47,44 @@ function parse(text: string): unknown {
 }
 
 /** The error body of a refusal. */
-export function errorOf(answer: Answer): { readonly code: string; readonly message: string; readonly retryable: boolean } | undefined {
-  const { error } = (answer.json ?? {}) as { error?: { code?: unknown; message?: unknown; retryable?: unknown } };
-  if (typeof error?.code !== "string" || typeof error.message !== "string" || typeof error.retryable !== "boolean") return undefined;
+export function errorOf(
+  answer: Answer,
+): { readonly code: string; readonly message: string; readonly retryable: boolean } | undefined {
+  const { error } = (answer.json ?? {}) as {
+    error?: { code?: unknown; message?: unknown; retryable?: unknown };
+  };
+  if (
+    typeof error?.code !== "string" ||
+    typeof error.message !== "string" ||
+    typeof error.retryable !== "boolean"
+  )
+    return undefined;
   return { code: error.code, message: error.message, retryable: error.retryable };
 }
 
-/** Whether the answer is a refusal that may be repeated. If such a refusal lacks its error body or Retry-After, the test fails. */
+/**
+ * Whether the answer is a refusal that may be repeated. If such a refusal lacks its error body or
+ * Retry-After, the test fails.
+ */
 export function isRepeatable(answer: Answer): boolean {
   if (answer.status !== 429 && (answer.status < 500 || answer.status === 501)) return false;
   const error = errorOf(answer);
-  if (error?.retryable !== true) throw new Hopeless(`${answer.status} without a typed, retryable error: ${answer.text.slice(0, 200)}`);
-  if (answer.status === 429 && answer.headers.get("retry-after") === null) throw new Hopeless("429 without Retry-After");
+  if (error?.retryable !== true)
+    throw new Hopeless(
+      `${answer.status} without a typed, retryable error: ${answer.text.slice(0, 200)}`,
+    );
+  if (answer.status === 429 && answer.headers.get("retry-after") === null)
+    throw new Hopeless("429 without Retry-After");
   return true;
 }
 
 /** Asks the coordinators in turn until one gives a final answer. */
-export function ask(urls: readonly string[], method: string, path: string, options: AskOptions = {}): Promise<Answer> {
+export function ask(
+  urls: readonly string[],
+  method: string,
+  path: string,
+  options: AskOptions = {},
+): Promise<Answer> {
   let turn = 0;
   return eventually(
     `${method} ${path} is answered`,

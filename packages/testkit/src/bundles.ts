@@ -1,7 +1,8 @@
 /**
- * Bundles Triad's packages for the processes and threads that tests start, which are more than a thousand. Each would resolve and read hundreds of files, which
- * is half of its start. A hook replaces the entry files of the packages by their bundles. Tests themselves import the source, and `scripts/test tarballs` runs
- * the packages as users get them.
+ * Bundles Triad's packages for the processes and threads that tests start, which are more than a
+ * thousand. Each would resolve and read hundreds of files, which is half of its start. A hook
+ * replaces the entry files of the packages by their bundles. Tests themselves import the source,
+ * and `scripts/test tarballs` runs the packages as users get them.
  */
 import { existsSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -17,7 +18,8 @@ const PACKAGES = "{agent-worker,cli,client,coordinator,protocol}";
 /** These find native code or threads beside their own files. */
 const APART = /^(?:lmdb|msgpackr|piscina)$/;
 
-const CJS_REQUIRE = 'import { createRequire as requireAt } from "node:module"; const require = requireAt(import.meta.url);';
+const CJS_REQUIRE =
+  'import { createRequire as requireAt } from "node:module"; const require = requireAt(import.meta.url);';
 
 const asInTheSource: Plugin = {
   name: "as in the source",
@@ -27,14 +29,25 @@ const asInTheSource: Plugin = {
       const { path: file } = await bundler.resolve(path, { kind, resolveDir, pluginData: APART });
       return { path: pathToFileURL(file).href, external: true };
     });
-    // Left to Node: a test may put a stand-in there, and a chunk with CommonJS would lack its named exports.
+    // Left to Node: a test may put a stand-in there, and a chunk with CommonJS would lack its named
+    // exports.
     bundler.onResolve({ filter: /^(?:@triad\/|pino$)/ }, ({ path, kind }) =>
       kind === "dynamic-import" ? { path, external: true } : undefined,
     );
     bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
-      const place = JSON.stringify({ url: pathToFileURL(path).href, dirname: dirname(path), filename: path }).slice(1, -1);
+      const place = JSON.stringify({
+        url: pathToFileURL(path).href,
+        dirname: dirname(path),
+        filename: path,
+      }).slice(1, -1);
       const resolve = `resolve: (name) => require("node:url").pathToFileURL(require("node:module").createRequire(${JSON.stringify(path)}).resolve(name)).href`;
-      return { contents: readFileSync(path, "utf8").replaceAll("import.meta.", `({ ${place}, ${resolve} }).`), loader: "ts" };
+      return {
+        contents: readFileSync(path, "utf8").replaceAll(
+          "import.meta.",
+          `({ ${place}, ${resolve} }).`,
+        ),
+        loader: "ts",
+      };
     });
   },
 };
@@ -54,16 +67,21 @@ if (!process.argv[1]?.includes("/vitest/") || !process.getBuiltinModule("node:wo
 /** The entry files, relative to `packages`. */
 function entriesOf(packages: string): readonly string[] {
   const exported = globSync(`${PACKAGES}/package.json`, { cwd: packages }).flatMap((file) => {
-    const { exports } = JSON.parse(readFileSync(join(packages, file), "utf8")) as { exports: Readonly<Record<string, string>> };
+    const { exports } = JSON.parse(readFileSync(join(packages, file), "utf8")) as {
+      exports: Readonly<Record<string, string>>;
+    };
     return Object.values(exports).map((path) => join(dirname(file), path));
   });
-  return [...PROGRAMS, ...exported].filter((path) => path.endsWith(".ts") && existsSync(join(packages, path)));
+  return [...PROGRAMS, ...exported].filter(
+    (path) => path.endsWith(".ts") && existsSync(join(packages, path)),
+  );
 }
 
 const hookFileOf = (packages: string): string => join(packages, FOLDER, "hook.mjs");
 
 /** Node's option that makes a process load the bundles of these packages. */
-export const bundlesOption = (packages: string): string => `--import=${pathToFileURL(hookFileOf(packages)).href}`;
+export const bundlesOption = (packages: string): string =>
+  `--import=${pathToFileURL(hookFileOf(packages)).href}`;
 
 /**
  * Builds the bundles, and saves their compiled code.
@@ -74,7 +92,10 @@ export const bundlesOption = (packages: string): string => `--import=${pathToFil
 export async function bundle(packages: string, env: NodeJS.ProcessEnv): Promise<string> {
   const outdir = join(packages, FOLDER);
   rmSync(outdir, { recursive: true, force: true });
-  const entries = entriesOf(packages).map((path) => ({ in: join(packages, path), out: path.replaceAll("/", "-") }));
+  const entries = entriesOf(packages).map((path) => ({
+    in: join(packages, path),
+    out: path.replaceAll("/", "-"),
+  }));
   const { build } = await import("esbuild"); // Here, because every test loads this file.
   await build({
     entryPoints: entries,
@@ -89,7 +110,9 @@ export async function bundle(packages: string, env: NodeJS.ProcessEnv): Promise<
     plugins: [asInTheSource],
     logLevel: "error",
   });
-  const urls = entries.map((entry) => [entry.in, join(outdir, `${entry.out}.mjs`)].map((path) => pathToFileURL(path).href));
+  const urls = entries.map((entry) =>
+    [entry.in, join(outdir, `${entry.out}.mjs`)].map((path) => pathToFileURL(path).href),
+  );
   writeFileSync(hookFileOf(packages), hookOf(Object.fromEntries(urls)));
   saveCompiledCode(outdir, env);
   return hookFileOf(packages);

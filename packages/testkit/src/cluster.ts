@@ -1,5 +1,6 @@
 /**
- * A real cluster for tests. Its processes are started as a user would start them (`triad up --detach --json`), in a folder with a space in its name.
+ * A real cluster for tests. Its processes are started as a user would start them
+ * (`triad up --detach --json`), in a folder with a space in its name.
  *
  *     await using cluster = await TestCluster.start({ team });
  *     const task = await cluster.submit({ input: "hello" });
@@ -7,7 +8,8 @@
  *     expect((await cluster.outcome(task.task)).status).toBe("completed");
  *
  * - All its processes carry a mark. Disposing the cluster kills them.
- * - If the test called `down`, disposing throws if that left a process behind, because that is a bug in the product.
+ * - If the test called `down`, disposing throws if that left a process behind, because that is a
+ *   bug in the product.
  */
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
@@ -25,7 +27,9 @@ export interface ClusterOptions {
   readonly team?: string;
   readonly coordinators?: number;
   readonly workers?: number;
-  /** Threads of each worker. Default: 1, which starts fastest and still runs many steps at a time. */
+  /**
+   * Threads of each worker. Default: 1, which starts fastest and still runs many steps at a time.
+   */
   readonly threads?: number;
   /** Address of a running nats-server. Without it, the cluster starts its own. */
   readonly nats?: string;
@@ -74,7 +78,11 @@ export interface ClusterView {
     readonly inFlight: number;
   }[];
   /** Models for which calls are waiting. */
-  readonly models?: readonly { readonly model: string; readonly calls: number; readonly waiting: number }[];
+  readonly models?: readonly {
+    readonly model: string;
+    readonly calls: number;
+    readonly waiting: number;
+  }[];
 }
 
 export interface TaskView {
@@ -83,7 +91,12 @@ export interface TaskView {
   readonly status: string;
   readonly output?: string;
   readonly facts?: Readonly<Record<string, unknown>>;
-  readonly steps?: readonly { readonly n: number; readonly agent: string; readonly worker: string; readonly attempt: number }[];
+  readonly steps?: readonly {
+    readonly n: number;
+    readonly agent: string;
+    readonly worker: string;
+    readonly attempt: number;
+  }[];
   readonly error?: { readonly code: string; readonly message: string };
 }
 
@@ -130,7 +143,10 @@ export class TestCluster implements AsyncDisposable {
     return this.#info;
   }
 
-  /** Starts the cluster. After `down`, it starts again with the same data. @param env further variables for this start */
+  /**
+   * Starts the cluster. After `down`, it starts again with the same data.
+   * @param env further variables for this start
+   */
   async up(env: Readonly<Record<string, string>> = {}): Promise<ClusterInfo> {
     const { team, coordinators = 3, workers = 2, threads = 1, nats, args = [] } = this.#options;
     const given: readonly (readonly [string, string | number | undefined])[] = [
@@ -143,27 +159,39 @@ export class TestCluster implements AsyncDisposable {
       ["--nats", nats],
     ];
     this.#isDown = false;
-    const flags = given.flatMap(([flag, value]) => (value === undefined ? [] : [flag, String(value)]));
+    const flags = given.flatMap(([flag, value]) =>
+      value === undefined ? [] : [flag, String(value)],
+    );
     const result = await this.cli(["up", "--detach", "--json", ...flags, ...args], UP_MS, env);
-    if (result.code !== 0) throw new Error(`triad up ended with ${result.code}: ${result.stderr.slice(-1000)}`);
+    if (result.code !== 0)
+      throw new Error(`triad up ended with ${result.code}: ${result.stderr.slice(-1000)}`);
     this.#info = JSON.parse(result.stdout) as ClusterInfo;
     // Tests connect with the role of a coordinator. Use `natsOf` for other roles.
     this.#info = { ...this.#info, nats: this.natsOf("coordinator") };
     return this.#info;
   }
 
-  /** Address of the nats-server, with the credentials of a role if the cluster's own server requires them. */
+  /**
+   * Address of the nats-server, with the credentials of a role if the cluster's own server requires
+   * them.
+   */
   natsOf(role: "coordinator" | "worker" | "client" | "owner"): string {
     const { nats } = this.info;
     const file = join(this.dataDir, "nats.json");
     if (this.#options.nats !== undefined || !existsSync(file)) return nats;
-    const { passwords } = JSON.parse(readFileSync(file, "utf8")) as { readonly passwords?: Readonly<Record<string, string>> };
-    return passwords === undefined ? nats : nats.replace(/\/\/(?:.*@)?/, `//${role}:${passwords[role]}@`);
+    const { passwords } = JSON.parse(readFileSync(file, "utf8")) as {
+      readonly passwords?: Readonly<Record<string, string>>;
+    };
+    return passwords === undefined
+      ? nats
+      : nats.replace(/\/\/(?:.*@)?/, `//${role}:${passwords[role]}@`);
   }
 
   /** Reads the members from cluster.json after they have changed. Later requests go to these. */
   followMembers(): void {
-    const { coordinators } = JSON.parse(readFileSync(join(this.dataDir, "cluster.json"), "utf8")) as {
+    const { coordinators } = JSON.parse(
+      readFileSync(join(this.dataDir, "cluster.json"), "utf8"),
+    ) as {
       coordinators: readonly { readonly http: string }[];
     };
     this.#info = { ...this.info, http: coordinators.map(({ http }) => http) };
@@ -177,9 +205,18 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /** Runs a command of the command line in the cluster's folder. */
-  cli(args: readonly string[], timeoutMs = 60_000, env: Readonly<Record<string, string>> = {}): Promise<CliResult> {
+  cli(
+    args: readonly string[],
+    timeoutMs = 60_000,
+    env: Readonly<Record<string, string>> = {},
+  ): Promise<CliResult> {
     const { main } = this.#options;
-    return runCli(args, { cwd: this.folder, env: { ...this.#env, ...env }, timeoutMs, ...(main === undefined ? {} : { main }) });
+    return runCli(args, {
+      cwd: this.folder,
+      env: { ...this.#env, ...env },
+      timeoutMs,
+      ...(main === undefined ? {} : { main }),
+    });
   }
 
   /** Asks the coordinators in turn until one gives a final answer. */
@@ -193,9 +230,16 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /** Submits a task with an idempotency key, so that a repeated request creates no second one. */
-  async submit(body: object, withinMs = 90_000): Promise<{ readonly task: string; readonly conversation: string }> {
-    const answer = await this.ask("POST", "/v1/tasks", { body: { idempotencyKey: randomUUID(), ...body }, withinMs });
-    if (answer.status !== 202 && answer.status !== 200) throw new Error(`submit answered ${answer.status} ${answer.text.slice(0, 300)}`);
+  async submit(
+    body: object,
+    withinMs = 90_000,
+  ): Promise<{ readonly task: string; readonly conversation: string }> {
+    const answer = await this.ask("POST", "/v1/tasks", {
+      body: { idempotencyKey: randomUUID(), ...body },
+      withinMs,
+    });
+    if (answer.status !== 202 && answer.status !== 200)
+      throw new Error(`submit answered ${answer.status} ${answer.text.slice(0, 300)}`);
     return answer.json as { task: string; conversation: string };
   }
 
@@ -205,7 +249,8 @@ export class TestCluster implements AsyncDisposable {
       `task ${task} ends`,
       async () => {
         const answer = await this.ask("GET", `/v1/tasks/${task}?wait=5s`, { tryMs: 15_000 });
-        if (answer.status === 404) throw new Hopeless(`task ${task} was accepted, but is answered with 404 now`);
+        if (answer.status === 404)
+          throw new Hopeless(`task ${task} was accepted, but is answered with 404 now`);
         const view = answer.json as TaskView;
         return answer.status === 200 && ENDED.has(view.status) ? view : undefined;
       },
@@ -214,7 +259,8 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * The cluster as seen by one coordinator (an index of `info.http`), or by any that answers. Waits until it has heard of all others: their pid is null before.
+   * The cluster as seen by one coordinator (an index of `info.http`), or by any that answers. Waits
+   * until it has heard of all others: their pid is null before.
    */
   async view(node?: number): Promise<ClusterView> {
     const urls = node === undefined ? this.info.http : [this.info.http[node]];
@@ -222,7 +268,9 @@ export class TestCluster implements AsyncDisposable {
       "a coordinator shows the cluster",
       async () => {
         for (const url of urls) {
-          const answer = await askOnce(`${url}/v1/cluster`, "GET", { tryMs: 3_000 }).catch(() => undefined);
+          const answer = await askOnce(`${url}/v1/cluster`, "GET", { tryMs: 3_000 }).catch(
+            () => undefined,
+          );
           const view = answer?.status === 200 ? (answer.json as ClusterView) : undefined;
           if (view?.coordinators.every(({ pid }) => (pid as number | null) !== null)) return view;
         }
@@ -232,7 +280,9 @@ export class TestCluster implements AsyncDisposable {
     );
   }
 
-  /** Waits until all coordinators agree on a leader, and all coordinators and workers are running. */
+  /**
+   * Waits until all coordinators agree on a leader, and all coordinators and workers are running.
+   */
   steady(withinMs = 90_000): Promise<ClusterView> {
     const workers = this.#options.workers ?? 2;
     return eventually(
@@ -243,34 +293,55 @@ export class TestCluster implements AsyncDisposable {
         if (first === undefined || first.leader === null) return undefined;
         const up = first.workers.filter((worker) => worker.state === "up");
         const all = [...first.coordinators, ...up];
-        const agreed = views.every((view) => view.leader === first.leader && view.coordinators.length === this.info.http.length);
-        return agreed && up.length === workers && all.every(({ pid }) => isAlive(pid)) ? first : undefined;
+        const agreed = views.every(
+          (view) =>
+            view.leader === first.leader && view.coordinators.length === this.info.http.length,
+        );
+        return agreed && up.length === workers && all.every(({ pid }) => isAlive(pid))
+          ? first
+          : undefined;
       },
       { withinMs, everyMs: 100 },
     );
   }
 
-  /** Kills the leader with SIGKILL and returns its pid. Views may be outdated, so it waits until the reported leader is a running process. */
+  /**
+   * Kills the leader with SIGKILL and returns its pid. Views may be outdated, so it waits until the
+   * reported leader is a running process.
+   */
   killLeader(): Promise<number> {
-    return this.#strike("the leader", "SIGKILL", (view) => view.coordinators.find(({ id }) => id === view.leader)?.pid);
+    return this.#strike(
+      "the leader",
+      "SIGKILL",
+      (view) => view.coordinators.find(({ id }) => id === view.leader)?.pid,
+    );
   }
 
   /** Kills the busiest worker, or the given one, with SIGKILL. Returns its pid. */
   killWorker(id?: string): Promise<number> {
     return this.#strike("a worker", "SIGKILL", (view) => {
-      const up = view.workers.filter((worker) => worker.state === "up" && (id === undefined || worker.id === id));
+      const up = view.workers.filter(
+        (worker) => worker.state === "up" && (id === undefined || worker.id === id),
+      );
       return up.toSorted((a, b) => b.inFlight - a.inFlight)[0]?.pid;
     });
   }
 
-  /** Suspends a process of the cluster for a time, like a long garbage collection or a suspended machine. */
+  /**
+   * Suspends a process of the cluster for a time, like a long garbage collection or a suspended
+   * machine.
+   */
   async pause(pid: number, ms: number): Promise<void> {
-    if (!strike(pid, "SIGSTOP")) throw new Error(`process ${pid} does not exist, so it can't be paused`);
+    if (!strike(pid, "SIGSTOP"))
+      throw new Error(`process ${pid} does not exist, so it can't be paused`);
     await new Promise((resolve) => setTimeout(resolve, ms));
     strike(pid, "SIGCONT");
   }
 
-  /** Stops one coordinator with SIGTERM, runs `work`, and waits until it is back. The supervisor is suspended meanwhile, so it can't restart it early. */
+  /**
+   * Stops one coordinator with SIGTERM, runs `work`, and waits until it is back. The supervisor is
+   * suspended meanwhile, so it can't restart it early.
+   */
   async without(id: string, work: () => void | Promise<void>): Promise<void> {
     const pid = (await this.steady()).coordinators.find((one) => one.id === id)?.pid ?? 0;
     const { supervisor } = this.info.pids;
@@ -285,7 +356,11 @@ export class TestCluster implements AsyncDisposable {
     await this.steady();
   }
 
-  #strike(what: string, signal: NodeJS.Signals, pick: (view: ClusterView) => number | undefined): Promise<number> {
+  #strike(
+    what: string,
+    signal: NodeJS.Signals,
+    pick: (view: ClusterView) => number | undefined,
+  ): Promise<number> {
     return eventually(`killing ${what}`, async () => {
       const pid = pick(await this.view());
       return pid !== undefined && isAlive(pid) && strike(pid, signal) ? pid : undefined;
@@ -297,7 +372,10 @@ export class TestCluster implements AsyncDisposable {
     return marked(this.#mark);
   }
 
-  /** Kills what runs, which takes less time than `triad down`. Returns the processes that an earlier `down` has left behind. */
+  /**
+   * Kills what runs, which takes less time than `triad down`. Returns the processes that an earlier
+   * `down` has left behind.
+   */
   async #end(): Promise<readonly string[]> {
     const strays = this.#isDown ? this.processes().map((pid) => `${pid} ${commandOf(pid)}`) : [];
     await killMarked(this.#mark);
@@ -307,6 +385,7 @@ export class TestCluster implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     const strays = await this.#end();
-    if (strays.length > 0) throw new Error(`triad down left processes behind: ${strays.join("; ")}`);
+    if (strays.length > 0)
+      throw new Error(`triad down left processes behind: ${strays.join("; ")}`);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Waits until a condition holds in another process, with a time limit and a name for the error message. Use it only for real processes. If
- * a test controls the order itself, it should not wait.
+ * Waits until a condition holds in another process, with a time limit and a name for the error
+ * message. Use it only for real processes. If a test controls the order itself, it should not wait.
  */
 
 /** Throw this if further tries are useless. It ends the wait at once. */
@@ -13,7 +13,10 @@ export class Hopeless extends Error {
 
 export interface EventuallyOptions {
   readonly withinMs?: number;
-  /** Pause between two looks. Default: it grows from 20 to 200 ms, because looking takes time from the processes that are waited for. */
+  /**
+   * Pause between two looks. Default: it grows from 20 to 200 ms, because looking takes time from
+   * the processes that are waited for.
+   */
   readonly everyMs?: number;
 }
 
@@ -21,7 +24,10 @@ const PAUSE_MIN_MS = 20;
 const PAUSE_MAX_MS = 200;
 const PAUSE_GROWTH = 1.5;
 
-/** Returns the first value of `look` that is not undefined, null or false. Throws with the last error when the time is over. */
+/**
+ * Returns the first value of `look` that is not undefined, null or false. Throws with the last
+ * error when the time is over.
+ */
 export async function eventually<T>(
   what: string,
   look: () => T | Promise<T>,
@@ -33,7 +39,8 @@ export async function eventually<T>(
   do {
     try {
       const value = await look();
-      if (value !== undefined && value !== null && value !== false) return value as NonNullable<Exclude<T, false>>;
+      if (value !== undefined && value !== null && value !== false)
+        return value as NonNullable<Exclude<T, false>>;
       reason = undefined;
     } catch (error) {
       if (error instanceof Hopeless) throw error;
@@ -42,7 +49,10 @@ export async function eventually<T>(
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
     if (everyMs === undefined) pauseMs = Math.min(PAUSE_MAX_MS, pauseMs * PAUSE_GROWTH);
   } while (performance.now() < end);
-  throw new Error(`${what}: did not happen within ${withinMs} ms${reason instanceof Error ? ` (${reason.message})` : ""}`, {
-    cause: reason,
-  });
+  throw new Error(
+    `${what}: did not happen within ${withinMs} ms${reason instanceof Error ? ` (${reason.message})` : ""}`,
+    {
+      cause: reason,
+    },
+  );
 }

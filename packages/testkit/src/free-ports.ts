@@ -2,17 +2,23 @@
 import { createServer } from "node:net";
 
 /**
- * The stored data of releases names ports that must stay free: below this range for webhooks, and above it for nats-server. From 32768 on, the kernel
- * uses ports for outgoing connections.
+ * The stored data of releases names ports that must stay free: below this range for webhooks, and
+ * above it for nats-server. From 32768 on, the kernel uses ports for outgoing connections.
  */
 const LOWEST = 19_000;
 const HIGHEST = 27_000;
 const TRIES_MAX = 500;
-/** Test files that run in parallel use separate parts of the range, so that none takes a port that another one has just released. */
+/**
+ * Test files that run in parallel use separate parts of the range, so that none takes a port that
+ * another one has just released.
+ */
 const LANES = 4;
 const WIDTH = Math.floor((HIGHEST - LOWEST) / LANES);
 
-/** A port that was given out looks free until its server has started, and again while that restarts. So none is given out twice. */
+/**
+ * A port that was given out looks free until its server has started, and again while that restarts.
+ * So none is given out twice.
+ */
 const given = new Set<number>();
 
 function isFree(port: number): Promise<boolean> {

@@ -1,13 +1,27 @@
 /** The test kit. No production code imports it. */
 export { type Answer, type AskOptions, ask, askOnce, errorOf, isRepeatable } from "./ask.ts";
 export { bundle, bundlesOption } from "./bundles.ts";
-export { type ClusterInfo, type ClusterOptions, type ClusterView, type TaskView, TestCluster } from "./cluster.ts";
+export {
+  type ClusterInfo,
+  type ClusterOptions,
+  type ClusterView,
+  type TaskView,
+  TestCluster,
+} from "./cluster.ts";
 export { KEEP_COMPILED_CODE } from "./compiled-code.ts";
 export { type EventuallyOptions, eventually, Hopeless } from "./eventually.ts";
 export { freePorts } from "./free-ports.ts";
 export { type ModelQuestion, type ModelReply, ModelServer } from "./model-server.ts";
 export * from "./mutants/index.ts";
 export { NatsServer, type NatsServerOptions } from "./nats-server.ts";
-export { commandOf, isAlive, killMarked, MARK_VARIABLE, marked, markedEnvironment, strike } from "./processes.ts";
+export {
+  commandOf,
+  isAlive,
+  killMarked,
+  MARK_VARIABLE,
+  marked,
+  markedEnvironment,
+  strike,
+} from "./processes.ts";
 export { type CliResult, type RunCliOptions, runCli } from "./run-cli.ts";
 export * from "./simulator/index.ts";

@@ -1,7 +1,8 @@
 /**
- * A fake model with OpenAI's chat completions API on loopback, and its responses API. It answers every prompt with the same words, one per
- * chunk, or as a function decides, also with tool calls. `allow` holds a stream back, so that a test can see that the first words arrive before the last ones are
- * sent. It refuses what OpenAI refuses (provider-rules.ts).
+ * A fake model with OpenAI's chat completions API on loopback, and its responses API. It answers
+ * every prompt with the same words, one per chunk, or as a function decides, also with tool calls.
+ * `allow` holds a stream back, so that a test can see that the first words arrive before the last
+ * ones are sent. It refuses what OpenAI refuses (provider-rules.ts).
  */
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -29,7 +30,10 @@ export class ModelServer implements AsyncDisposable {
   /** Bodies of all requests so far. */
   readonly requests: ModelQuestion[] = [];
   readonly #server: Server;
-  /** Maximum number of concurrent answers. Beyond it, requests are refused with a Retry-After of one second. */
+  /**
+   * Maximum number of concurrent answers. Beyond it, requests are refused with a Retry-After of one
+   * second.
+   */
   takesAtOnce: number = Number.POSITIVE_INFINITY;
   answerMs: number;
   /** The highest number of concurrent answers so far. */
@@ -38,7 +42,11 @@ export class ModelServer implements AsyncDisposable {
   #allowed = Number.POSITIVE_INFINITY;
   #waiting: (() => void)[] = [];
 
-  private constructor(words: readonly string[], reply: (asked: ModelQuestion) => ModelReply, answerMs: number) {
+  private constructor(
+    words: readonly string[],
+    reply: (asked: ModelQuestion) => ModelReply,
+    answerMs: number,
+  ) {
     this.words = words;
     this.answerMs = answerMs;
     this.#server = createServer(async (request, response) => {
@@ -48,7 +56,8 @@ export class ModelServer implements AsyncDisposable {
       this.requests.push(asked);
       const refusal = refusalOf(asked);
       if (refusal !== undefined) return refuse(response, refusal);
-      if (request.url?.endsWith("/responses") === true) return responded(response, reply(asked), asked.stream === true);
+      if (request.url?.endsWith("/responses") === true)
+        return responded(response, reply(asked), asked.stream === true);
       if (asked.stream === true) await this.#stream(response, reply(asked));
       else {
         if (this.#busy >= this.takesAtOnce) {
@@ -63,8 +72,14 @@ export class ModelServer implements AsyncDisposable {
     });
   }
 
-  /** @param words the words of every answer, or a function that answers @param answerMs time that an answer without streaming takes */
-  static async start(words: readonly string[] | ((asked: ModelQuestion) => ModelReply), answerMs = 0): Promise<ModelServer> {
+  /**
+   * @param words the words of every answer, or a function that answers
+   * @param answerMs time that an answer without streaming takes
+   */
+  static async start(
+    words: readonly string[] | ((asked: ModelQuestion) => ModelReply),
+    answerMs = 0,
+  ): Promise<ModelServer> {
     const server =
       typeof words === "function"
         ? new ModelServer([], words, answerMs)
@@ -86,7 +101,9 @@ export class ModelServer implements AsyncDisposable {
   async #stream(response: ServerResponse, { text = "", calls = [] }: ModelReply): Promise<void> {
     response.writeHead(200, { "content-type": "text/event-stream" });
     const send = (chunk: object): void => {
-      response.write(`data: ${JSON.stringify({ id: "c", object: "chat.completion.chunk", created: 0, model: "m", ...chunk })}\n\n`);
+      response.write(
+        `data: ${JSON.stringify({ id: "c", object: "chat.completion.chunk", created: 0, model: "m", ...chunk })}\n\n`,
+      );
     };
     const words = text.match(/\s*\S+\s*$|\s*\S+/g) ?? [];
     for (const [i, content] of words.entries()) {
@@ -94,9 +111,23 @@ export class ModelServer implements AsyncDisposable {
       send({ choices: [{ index: 0, delta: { role: "assistant", content }, finish_reason: null }] });
     }
     if (calls.length > 0)
-      send({ choices: [{ index: 0, delta: { role: "assistant", tool_calls: calls.map(callOf) }, finish_reason: null }] });
-    send({ choices: [{ index: 0, delta: {}, finish_reason: calls.length > 0 ? "tool_calls" : "stop" }] });
-    const usage = { prompt_tokens: INPUT_TOKENS, completion_tokens: words.length, total_tokens: INPUT_TOKENS + words.length };
+      send({
+        choices: [
+          {
+            index: 0,
+            delta: { role: "assistant", tool_calls: calls.map(callOf) },
+            finish_reason: null,
+          },
+        ],
+      });
+    send({
+      choices: [{ index: 0, delta: {}, finish_reason: calls.length > 0 ? "tool_calls" : "stop" }],
+    });
+    const usage = {
+      prompt_tokens: INPUT_TOKENS,
+      completion_tokens: words.length,
+      total_tokens: INPUT_TOKENS + words.length,
+    };
     send({ choices: [], usage });
     response.end("data: [DONE]\n\n");
   }
@@ -109,42 +140,83 @@ export class ModelServer implements AsyncDisposable {
 }
 
 function json(response: ServerResponse, { text, calls = [] }: ModelReply): void {
-  const message = { role: "assistant", content: text ?? null, ...(calls.length === 0 ? {} : { tool_calls: calls.map(callOf) }) };
-  const choices = [{ index: 0, message, finish_reason: calls.length === 0 ? "stop" : "tool_calls" }];
-  const usage = { prompt_tokens: INPUT_TOKENS, completion_tokens: 3, total_tokens: INPUT_TOKENS + 3 };
+  const message = {
+    role: "assistant",
+    content: text ?? null,
+    ...(calls.length === 0 ? {} : { tool_calls: calls.map(callOf) }),
+  };
+  const choices = [
+    { index: 0, message, finish_reason: calls.length === 0 ? "stop" : "tool_calls" },
+  ];
+  const usage = {
+    prompt_tokens: INPUT_TOKENS,
+    completion_tokens: 3,
+    total_tokens: INPUT_TOKENS + 3,
+  };
   response.writeHead(200, { "content-type": "application/json" });
-  response.end(JSON.stringify({ id: "c", object: "chat.completion", created: 0, model: "m", choices, usage }));
+  response.end(
+    JSON.stringify({ id: "c", object: "chat.completion", created: 0, model: "m", choices, usage }),
+  );
 }
 
 function refuse(response: ServerResponse, { status, message }: Refusal): void {
   response.writeHead(status, { "content-type": "application/json" });
-  response.end(JSON.stringify({ error: { message, type: "invalid_request_error", param: null, code: null } }));
+  response.end(
+    JSON.stringify({ error: { message, type: "invalid_request_error", param: null, code: null } }),
+  );
 }
 
 /** The model thinks before it calls tools, and expects its thoughts back. */
-function responded(response: ServerResponse, { text = "", calls = [] }: ModelReply, isStream: boolean): void {
+function responded(
+  response: ServerResponse,
+  { text = "", calls = [] }: ModelReply,
+  isStream: boolean,
+): void {
   const thought = { type: "reasoning", id: "rs_1", summary: [], encrypted_content: "sealed" };
   const asked = calls.map(({ name, input }, i) => ({
-    ...{ type: "function_call", id: `fc_${i + 1}`, call_id: `call-${i + 1}`, status: "completed" },
-    ...{ name, arguments: JSON.stringify(input) },
+    type: "function_call",
+    id: `fc_${i + 1}`,
+    call_id: `call-${i + 1}`,
+    status: "completed",
+    name,
+    arguments: JSON.stringify(input),
   }));
   const content = [{ type: "output_text", text, annotations: [] }];
   const said = { type: "message", id: "msg_1", role: "assistant", status: "completed", content };
   const output = calls.length === 0 ? [said] : [thought, ...asked];
   const usage = { input_tokens: INPUT_TOKENS, output_tokens: 3, total_tokens: INPUT_TOKENS + 3 };
-  const whole = { id: "r", object: "response", created_at: 0, status: "completed", model: "m", output, usage };
+  const whole = {
+    id: "r",
+    object: "response",
+    created_at: 0,
+    status: "completed",
+    model: "m",
+    output,
+    usage,
+  };
   const events = [
     ...output.flatMap((item, i) => [
       { type: "response.output_item.added", output_index: i, item },
-      ...(item === said ? [{ type: "response.output_text.delta", output_index: i, item_id: said.id, delta: text }] : []),
+      ...(item === said
+        ? [{ type: "response.output_text.delta", output_index: i, item_id: said.id, delta: text }]
+        : []),
       { type: "response.output_item.done", output_index: i, item },
     ]),
     { type: "response.completed", response: whole },
   ];
   response.writeHead(200, { "content-type": isStream ? "text/event-stream" : "application/json" });
-  response.end(isStream ? events.map((event) => `data: ${JSON.stringify(event)}\n\n`).join("") : JSON.stringify(whole));
+  response.end(
+    isStream
+      ? events.map((event) => `data: ${JSON.stringify(event)}\n\n`).join("")
+      : JSON.stringify(whole),
+  );
 }
 
 function callOf({ name, input }: NonNullable<ModelReply["calls"]>[number], index: number): object {
-  return { index, id: `call-${index + 1}`, type: "function", function: { name, arguments: JSON.stringify(input) } };
+  return {
+    index,
+    id: `call-${index + 1}`,
+    type: "function",
+    function: { name, arguments: JSON.stringify(input) },
+  };
 }

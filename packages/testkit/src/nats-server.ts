@@ -1,12 +1,21 @@
 /**
- * A real nats-server for a test, with its own port and folder. It is ended by its pid, however the test ends.
+ * A real nats-server for a test, with its own port and folder. It is ended by its pid, however the
+ * test ends.
  *
  *     await using nats = await NatsServer.start();
  *     const connection = await connect({ servers: nats.url });
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -88,12 +97,16 @@ export class NatsServer implements AsyncDisposable {
     writeConfig(this.#folder, this.port, config);
   }
 
-  /** Suspends the server. Connections stay open, but nothing answers. Returns when all its threads have stopped. */
+  /**
+   * Suspends the server. Connections stay open, but nothing answers. Returns when all its threads
+   * have stopped.
+   */
   pause(): void {
     this.#running.child.kill("SIGSTOP");
     const end = performance.now() + STOP_MS;
     while (!standsStill(this.pid)) {
-      if (performance.now() > end) throw new Error(`nats-server ${this.pid} did not stop within ${STOP_MS} ms`);
+      if (performance.now() > end)
+        throw new Error(`nats-server ${this.pid} did not stop within ${STOP_MS} ms`);
     }
   }
 
@@ -113,7 +126,9 @@ const STOP_MS = 5_000;
 function standsStill(pid: number): boolean {
   if (process.platform !== "linux") return true;
   const tasks = `/proc/${pid}/task`;
-  return readdirSync(tasks).every((task) => /\) [Tt] /.test(readFileSync(`${tasks}/${task}/stat`, "utf8")));
+  return readdirSync(tasks).every((task) =>
+    /\) [Tt] /.test(readFileSync(`${tasks}/${task}/stat`, "utf8")),
+  );
 }
 
 function writeConfig(folder: string, port: number, config: string): void {
@@ -143,7 +158,10 @@ async function run(folder: string, port: number): Promise<Running> {
     await eventually(
       "nats-server greets",
       () => {
-        if (over !== undefined) throw new Hopeless(`nats-server: ${over}: ${readFileSync(join(folder, "nats.log"), "utf8").slice(-400)}`);
+        if (over !== undefined)
+          throw new Hopeless(
+            `nats-server: ${over}: ${readFileSync(join(folder, "nats.log"), "utf8").slice(-400)}`,
+          );
         return greets(port);
       },
       { withinMs: START_MS },

@@ -1,6 +1,6 @@
 /**
- * Checks and signals processes by pid. A mark in their environment finds the processes of a test, even those that a crashed
- * supervisor left behind. Processes are never ended by name.
+ * Checks and signals processes by pid. A mark in their environment finds the processes of a test,
+ * even those that a crashed supervisor left behind. Processes are never ended by name.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { eventually } from "./eventually.ts";
@@ -8,7 +8,10 @@ import { eventually } from "./eventually.ts";
 /** Inherited by every process that a test starts, and by its children. */
 export const MARK_VARIABLE = "TRIAD_TESTKIT_RUN";
 
-/** Whether the process is running. A zombie is not, once its last thread has ended: until then, it keeps its files and ports. */
+/**
+ * Whether the process is running. A zombie is not, once its last thread has ended: until then, it
+ * keeps its files and ports.
+ */
 export function isAlive(pid: number | null | undefined): boolean {
   // 0 and negative numbers mean process groups, perhaps our own.
   if (pid === null || pid === undefined || pid <= 0) return false;
@@ -40,7 +43,10 @@ function readProc(pid: number, file: string): string | undefined {
   }
 }
 
-/** Running processes with this mark in the variable, except this one. Works only on Linux, where environments can be read. */
+/**
+ * Running processes with this mark in the variable, except this one. Works only on Linux, where
+ * environments can be read.
+ */
 export function marked(mark: string, name: string = MARK_VARIABLE): readonly number[] {
   let entries: readonly string[];
   try {
@@ -52,10 +58,18 @@ export function marked(mark: string, name: string = MARK_VARIABLE): readonly num
   return entries
     .filter((entry) => /^\d+$/.test(entry))
     .map(Number)
-    .filter((pid) => pid !== process.pid && (readProc(pid, "environ") ?? "").split("\0").includes(variable) && isAlive(pid));
+    .filter(
+      (pid) =>
+        pid !== process.pid &&
+        (readProc(pid, "environ") ?? "").split("\0").includes(variable) &&
+        isAlive(pid),
+    );
 }
 
-/** Kills the processes with this mark, and waits for their end. A dying process loses its mark first, and its files and ports later. */
+/**
+ * Kills the processes with this mark, and waits for their end. A dying process loses its mark
+ * first, and its files and ports later.
+ */
 export async function killMarked(mark: string): Promise<void> {
   const killed = new Set<number>();
   await eventually("all processes are gone", () => {
@@ -71,8 +85,14 @@ export function commandOf(pid: number): string {
   return (readProc(pid, "cmdline") ?? "?").replaceAll("\0", " ").slice(0, 120);
 }
 
-/** The current environment with the mark, but without TRIAD_… variables, which could affect the test. */
-export function markedEnvironment(mark: string, extra: Readonly<Record<string, string>> = {}): Record<string, string> {
+/**
+ * The current environment with the mark, but without TRIAD_… variables, which could affect the
+ * test.
+ */
+export function markedEnvironment(
+  mark: string,
+  extra: Readonly<Record<string, string>> = {},
+): Record<string, string> {
   const inherited = Object.entries(process.env).filter(
     (entry): entry is [string, string] => entry[1] !== undefined && !entry[0].startsWith("TRIAD_"),
   );

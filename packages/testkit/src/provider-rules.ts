@@ -1,10 +1,13 @@
 /**
- * What OpenAI's API refuses by its published rules, so that a request that a provider would refuse fails in tests too.
+ * What OpenAI's API refuses by its published rules, so that a request that a provider would refuse
+ * fails in tests too.
  *
- * - P1: A strict schema describes an object. All its fields are required, no others are allowed, and it uses only a part of JSON Schema ("Structured Outputs").
- *   The input of a tool is a plain object, strict or not.
+ * - P1: A strict schema describes an object. All its fields are required, no others are allowed,
+ *   and it uses only a part of JSON Schema ("Structured Outputs"). The input of a tool is a plain
+ *   object, strict or not.
  * - P2: Each tool call of the model is answered with its id, and each answer belongs to a call.
- * - P3: Nothing is stored, as for organisations with zero data retention. A reference to an earlier answer is "not found".
+ * - P3: Nothing is stored, as for organisations with zero data retention. A reference to an earlier
+ *   answer is "not found".
  */
 
 export interface Refusal {
@@ -21,34 +24,59 @@ const invalid = (message: string): Refusal => ({ status: 400, message });
 /** @param body a request to `/chat/completions` or `/responses` */
 export function refusalOf(body: unknown): Refusal | undefined {
   const asked = fieldsOf(body);
-  const format = fieldsOf(fieldsOf(asked["response_format"])["json_schema"] ?? fieldsOf(asked["text"])["format"]);
+  const format = fieldsOf(
+    fieldsOf(asked["response_format"])["json_schema"] ?? fieldsOf(asked["text"])["format"],
+  );
   const tools = listOf(asked["tools"]).map((tool) => fieldsOf(tool["function"] ?? tool));
   const schemas = [
     { name: "response_format", strict: format["strict"], schema: format["schema"] },
-    ...tools.map(({ name, strict, parameters }) => ({ name: String(name), strict, schema: parameters })),
+    ...tools.map(({ name, strict, parameters }) => ({
+      name: String(name),
+      strict,
+      schema: parameters,
+    })),
   ];
   for (const { name, strict, schema } of schemas) {
     const problem = strict === true ? rootProblem(fieldsOf(schema)) : undefined;
     if (problem !== undefined) return invalid(`Invalid schema for '${name}': ${problem}`);
   }
-  const shapeless = tools.find(({ parameters }) => parameters !== undefined && !isPlainObject(fieldsOf(parameters)));
+  const shapeless = tools.find(
+    ({ parameters }) => parameters !== undefined && !isPlainObject(fieldsOf(parameters)),
+  );
   if (shapeless !== undefined)
     return invalid(
       `Invalid schema for function '${String(shapeless["name"])}': schema must have type 'object' and not have 'oneOf'/'anyOf'/'allOf'`,
     );
-  const misnamed = tools.find(({ name }) => typeof name === "string" && !/^[\w-]{1,64}$/.test(name));
+  const misnamed = tools.find(
+    ({ name }) => typeof name === "string" && !/^[\w-]{1,64}$/.test(name),
+  );
   if (misnamed !== undefined) return invalid(`Invalid tool name '${String(misnamed["name"])}'`);
-  return Array.isArray(asked["input"]) ? itemProblem(listOf(asked["input"])) : messageProblem(listOf(asked["messages"]));
+  return Array.isArray(asked["input"])
+    ? itemProblem(listOf(asked["input"]))
+    : messageProblem(listOf(asked["messages"]));
 }
 
 const isPlainObject = (schema: Fields): boolean =>
-  schema["type"] === "object" && ["oneOf", "anyOf", "allOf", "enum", "not"].every((keyword) => schema[keyword] === undefined);
+  schema["type"] === "object" &&
+  ["oneOf", "anyOf", "allOf", "enum", "not"].every((keyword) => schema[keyword] === undefined);
 
-const REFUSED = ["allOf", "oneOf", "not", "if", "then", "else", "dependentRequired", "dependentSchemas", "patternProperties", "default"];
+const REFUSED = [
+  "allOf",
+  "oneOf",
+  "not",
+  "if",
+  "then",
+  "else",
+  "dependentRequired",
+  "dependentSchemas",
+  "patternProperties",
+  "default",
+];
 
 /** P1 */
 function rootProblem(schema: Fields): string | undefined {
-  if (schema["type"] !== "object" || schema["anyOf"] !== undefined) return "schema must be a JSON Schema of 'type: \"object\"'";
+  if (schema["type"] !== "object" || schema["anyOf"] !== undefined)
+    return "schema must be a JSON Schema of 'type: \"object\"'";
   return schemaProblem(schema, "()");
 }
 
@@ -60,10 +88,14 @@ function schemaProblem(schema: Fields, place: string): string | undefined {
     return `In context=${place}, 'additionalProperties' is required to be supplied and to be false`;
   const required = Array.isArray(schema["required"]) ? schema["required"] : [];
   const missing = properties.find(([name]) => !required.includes(name));
-  if (missing !== undefined) return `In context=${place}, 'required' must include every key in properties. Missing '${missing[0]}'`;
+  if (missing !== undefined)
+    return `In context=${place}, 'required' must include every key in properties. Missing '${missing[0]}'`;
   const items = schema["items"] === undefined ? [] : [["items", schema["items"]] as const];
   const parts = [...properties, ...Object.entries(fieldsOf(schema["$defs"])), ...items];
-  const within = [...parts, ...listOf(schema["anyOf"]).map((part, i) => [`anyOf ${i}`, part] as const)];
+  const within = [
+    ...parts,
+    ...listOf(schema["anyOf"]).map((part, i) => [`anyOf ${i}`, part] as const),
+  ];
   for (const [name, part] of within) {
     const problem = schemaProblem(fieldsOf(part), `${place} ${name}`);
     if (problem !== undefined) return problem;
@@ -77,30 +109,47 @@ function messageProblem(messages: readonly Fields[]): Refusal | undefined {
   for (const message of messages) {
     if (message["role"] === "tool") {
       if (!open.delete(message["tool_call_id"]))
-        return invalid("messages with role 'tool' must be a response to a preceding message with 'tool_calls'");
+        return invalid(
+          "messages with role 'tool' must be a response to a preceding message with 'tool_calls'",
+        );
       continue;
     }
     if (open.size > 0) break;
     open = new Set(listOf(message["tool_calls"]).map(({ id }) => id));
   }
   const ids = [...open].join(", ");
-  return open.size === 0 ? undefined : invalid(`An assistant message with 'tool_calls' must be followed by tool messages. Missing: ${ids}`);
+  return open.size === 0
+    ? undefined
+    : invalid(
+        `An assistant message with 'tool_calls' must be followed by tool messages. Missing: ${ids}`,
+      );
 }
 
 /** P2 and P3, for responses. */
 function itemProblem(items: readonly Fields[]): Refusal | undefined {
   const stored = items.find(({ type }) => type === "item_reference");
-  if (stored !== undefined) return { status: 404, message: `Item with id '${String(stored["id"])}' not found. Items are not persisted` };
-  const idsOf = (kind: string): readonly unknown[] => items.filter(({ type }) => type === kind).map((item) => item["call_id"]);
+  if (stored !== undefined)
+    return {
+      status: 404,
+      message: `Item with id '${String(stored["id"])}' not found. Items are not persisted`,
+    };
+  const idsOf = (kind: string): readonly unknown[] =>
+    items.filter(({ type }) => type === kind).map((item) => item["call_id"]);
   const [calls, outputs] = [idsOf("function_call"), idsOf("function_call_output")];
   const unanswered = calls.find((id) => !outputs.includes(id));
-  if (unanswered !== undefined) return invalid(`No tool output found for function call ${String(unanswered)}.`);
+  if (unanswered !== undefined)
+    return invalid(`No tool output found for function call ${String(unanswered)}.`);
   const unasked = outputs.find((id) => !calls.includes(id));
-  return unasked === undefined ? undefined : invalid(`No tool call found for function call output with call_id ${String(unasked)}.`);
+  return unasked === undefined
+    ? undefined
+    : invalid(`No tool call found for function call output with call_id ${String(unasked)}.`);
 }
 
 function fieldsOf(value: unknown): Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Fields) : {};
+  return typeof value === "object" && value !== null && !Array.isArray(value)
+    ? (value as Fields)
+    : {};
 }
 
-const listOf = (value: unknown): readonly Fields[] => (Array.isArray(value) ? value.map(fieldsOf) : []);
+const listOf = (value: unknown): readonly Fields[] =>
+  Array.isArray(value) ? value.map(fieldsOf) : [];

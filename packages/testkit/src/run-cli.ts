@@ -20,12 +20,21 @@ export interface RunCliOptions {
 const MAIN = fileURLToPath(new URL("../../cli/src/main.ts", import.meta.url));
 
 /**
- * Runs `triad …` with this process's Node. Resolves when the process has ended and its output is closed. At the time limit, the whole process group is killed:
- * a detached child that kept the pipes open would block the test for ever.
+ * Runs `triad …` with this process's Node. Resolves when the process has ended and its output is
+ * closed. At the time limit, the whole process group is killed: a detached child that kept the
+ * pipes open would block the test for ever.
  */
-export function runCli(args: readonly string[], { cwd, env, timeoutMs, main = MAIN }: RunCliOptions): Promise<CliResult> {
+export function runCli(
+  args: readonly string[],
+  { cwd, env, timeoutMs, main = MAIN }: RunCliOptions,
+): Promise<CliResult> {
   return new Promise((resolve) => {
-    const child = spawn(process.execPath, [main, ...args], { cwd, env, detached: true, stdio: ["ignore", "pipe", "pipe"] });
+    const child = spawn(process.execPath, [main, ...args], {
+      cwd,
+      env,
+      detached: true,
+      stdio: ["ignore", "pipe", "pipe"],
+    });
     let stdout = "";
     let stderr = "";
     // As streams, because a character may be split between two chunks.

@@ -12,11 +12,15 @@ interface Scripted {
 }
 
 /** A server that returns the scripted answers in order, and then repeats the last one. */
-async function scripted(answers: readonly Scripted[]): Promise<{ url: string; asked: () => number } & AsyncDisposable> {
+async function scripted(
+  answers: readonly Scripted[],
+): Promise<{ url: string; asked: () => number } & AsyncDisposable> {
   let asked = 0;
   const server: Server = createServer((_request, response) => {
     const { status, body, headers = {} } = answers[Math.min(asked++, answers.length - 1)]!;
-    response.writeHead(status, { "content-type": "application/json", ...headers }).end(JSON.stringify(body));
+    response
+      .writeHead(status, { "content-type": "application/json", ...headers })
+      .end(JSON.stringify(body));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   return {
@@ -29,7 +33,9 @@ async function scripted(answers: readonly Scripted[]): Promise<{ url: string; as
   };
 }
 
-const refusal = (code: string, retryable: boolean): unknown => ({ error: { code, message: "no", retryable } });
+const refusal = (code: string, retryable: boolean): unknown => ({
+  error: { code, message: "no", retryable },
+});
 
 describe("ask", () => {
   it("repeats a request after a retryable 503 or 429", async () => {
@@ -67,6 +73,8 @@ describe("ask", () => {
 
   it("tries the next coordinator if one does not answer", async () => {
     await using server = await scripted([{ status: 200, body: {} }]);
-    expect((await ask([`http://127.0.0.1:${await freePorts()}`, server.url], "GET", "/x")).status).toBe(200);
+    expect(
+      (await ask([`http://127.0.0.1:${await freePorts()}`, server.url], "GET", "/x")).status,
+    ).toBe(200);
   });
 });

@@ -1,11 +1,22 @@
-/** The kit's nats-server is a real one. It keeps its address when restarted, and leaves nothing behind. */
+/**
+ * The kit's nats-server is a real one. It keeps its address when restarted, and leaves nothing
+ * behind.
+ */
 import { connect } from "node:net";
 import { describe, expect, it } from "vitest";
 import { NatsServer } from "../src/nats-server.ts";
 import { isAlive } from "../src/processes.ts";
 
-/** Sends lines to the server. Resolves with the first answer that starts with `until`, or undefined after `ms` of silence. */
-function talk(port: number, lines: readonly string[], until: string, ms: number): Promise<string | undefined> {
+/**
+ * Sends lines to the server. Resolves with the first answer that starts with `until`, or undefined
+ * after `ms` of silence.
+ */
+function talk(
+  port: number,
+  lines: readonly string[],
+  until: string,
+  ms: number,
+): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
     const socket = connect(port, "127.0.0.1");
     let heard = "";
@@ -55,9 +66,20 @@ describe("the testkit's nats-server", () => {
   });
 
   it("accepts additional configuration", async () => {
-    await using nats = await NatsServer.start({ config: 'authorization { user: "u", password: "p" }' });
-    expect(await talk(nats.port, [HELLO, "PING"], "-ERR", 5_000)).toContain("Authorization Violation");
-    expect(await talk(nats.port, ['CONNECT {"user":"u","pass":"p","verbose":false}', "PING"], "PONG", 5_000)).toBe("PONG");
+    await using nats = await NatsServer.start({
+      config: 'authorization { user: "u", password: "p" }',
+    });
+    expect(await talk(nats.port, [HELLO, "PING"], "-ERR", 5_000)).toContain(
+      "Authorization Violation",
+    );
+    expect(
+      await talk(
+        nats.port,
+        ['CONNECT {"user":"u","pass":"p","verbose":false}', "PING"],
+        "PONG",
+        5_000,
+      ),
+    ).toBe("PONG");
   });
 
   it("reports why it can't start", async () => {

@@ -1,4 +1,7 @@
-/** `turn.messages()` as texts, tool calls and results, which every framework has. Thoughts of earlier answers are left out, because no provider needs them again. */
+/**
+ * `turn.messages()` as texts, tool calls and results, which every framework has. Thoughts of
+ * earlier answers are left out, because no provider needs them again.
+ */
 import { TriadError } from "@triad/client";
 import type { ModelMessage, ToolResultPart } from "ai";
 
@@ -16,14 +19,26 @@ export type PlainMessage =
 /** @throws TriadError TRIAD_STEP_INVALID if a message has a picture or a file */
 export function plainHistory(messages: readonly ModelMessage[]): readonly PlainMessage[] {
   return messages.flatMap(({ role, content }): readonly PlainMessage[] => {
-    const parts = typeof content === "string" ? [{ type: "text" as const, text: content }] : [...content];
+    const parts =
+      typeof content === "string" ? [{ type: "text" as const, text: content }] : [...content];
     if (parts.some(({ type }) => type === "image" || type === "file")) throw onlyTexts();
     const text = parts.map((part) => (part.type === "text" ? part.text : "")).join("");
     const calls = parts.flatMap((part) =>
-      part.type === "tool-call" ? [{ id: part.toolCallId, name: part.toolName, input: part.input }] : [],
+      part.type === "tool-call"
+        ? [{ id: part.toolCallId, name: part.toolName, input: part.input }]
+        : [],
     );
     const results = parts.flatMap((part) =>
-      part.type === "tool-result" ? [{ role: "tool" as const, id: part.toolCallId, name: part.toolName, text: resultText(part) }] : [],
+      part.type === "tool-result"
+        ? [
+            {
+              role: "tool" as const,
+              id: part.toolCallId,
+              name: part.toolName,
+              text: resultText(part),
+            },
+          ]
+        : [],
     );
     if (role === "tool") return results;
     return role === "assistant" ? [{ role, text, calls }, ...results] : [{ role, text }];
@@ -31,7 +46,10 @@ export function plainHistory(messages: readonly ModelMessage[]): readonly PlainM
 }
 
 export const onlyTexts = (): TriadError =>
-  new TriadError("TRIAD_STEP_INVALID", "Messages for another framework can have texts and tool calls, but no pictures or files.");
+  new TriadError(
+    "TRIAD_STEP_INVALID",
+    "Messages for another framework can have texts and tool calls, but no pictures or files.",
+  );
 
 function resultText({ output }: ToolResultPart): string {
   const value = "value" in output ? output.value : output;

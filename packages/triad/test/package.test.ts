@@ -1,5 +1,6 @@
 /**
- * The published package contains the other packages, so it needs their dependencies. `scripts/test tarballs` checks that it can be packed, installed and run.
+ * The published package contains the other packages, so it needs their dependencies.
+ * `scripts/test tarballs` checks that it can be packed, installed and run.
  */
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -24,23 +25,39 @@ it("the package triad has the dependencies of the packages that it contains, and
     .map((file) => manifestOf(dirname(file)))
     .filter((manifest) => manifest.private !== true);
   const own = new Set(parts.map(({ name }) => name));
-  const others = parts.flatMap(({ dependencies = {} }) => Object.keys(dependencies)).filter((name) => !own.has(name));
-  expect(manifestOf(".").dependencies).toEqual(Object.fromEntries(others.map((name) => [name, catalog[name]])));
+  const others = parts
+    .flatMap(({ dependencies = {} }) => Object.keys(dependencies))
+    .filter((name) => !own.has(name));
+  expect(manifestOf(".").dependencies).toEqual(
+    Object.fromEntries(others.map((name) => [name, catalog[name]])),
+  );
 });
 
-// knip does not check these, because tests and scripts import what packages/testkit names without depending on it.
+// knip does not check these, because tests and scripts import what packages/testkit names without
+// depending on it.
 it("packages/testkit names only tools that a script or a test uses", () => {
-  const files = globSync("{scripts,bench,research,examples,test,packages/*/{test,src,build}}/**/*.{ts,tsx,js}", {
-    cwd: root,
-    exclude: ["test/released/**", "**/node_modules"],
-  });
+  const files = globSync(
+    "{scripts,bench,research,examples,test,packages/*/{test,src,build}}/**/*.{ts,tsx,js}",
+    {
+      cwd: root,
+      exclude: ["test/released/**", "**/node_modules"],
+    },
+  );
   const sources = files.map((file) => read(file)).join("\n");
   const isUsed = (name: string): boolean =>
-    ['"', "/"].some((end) => sources.includes(`"${name}${end}`)) || sources.includes(`"${name.split("/")[1]}"`);
-  expect(Object.keys(manifestOf("packages/testkit").devDependencies ?? {}).filter((name) => !isUsed(name))).toEqual([]);
+    ['"', "/"].some((end) => sources.includes(`"${name}${end}`)) ||
+    sources.includes(`"${name.split("/")[1]}"`);
+  expect(
+    Object.keys(manifestOf("packages/testkit").devDependencies ?? {}).filter(
+      (name) => !isUsed(name),
+    ),
+  ).toEqual([]);
 });
 
 it("the triad command installs the same version of Node as the checkout has", () => {
-  const [, version] = /NODE_VERSION = "([\d.]+)"/.exec(read("packages", "cli", "bin", "bring-node.js")) ?? [];
-  expect(new Set(Object.values(manifestOf("packages/testkit").optionalDependencies ?? {}))).toEqual(new Set([version]));
+  const [, version] =
+    /NODE_VERSION = "([\d.]+)"/.exec(read("packages", "cli", "bin", "bring-node.js")) ?? [];
+  expect(new Set(Object.values(manifestOf("packages/testkit").optionalDependencies ?? {}))).toEqual(
+    new Set([version]),
+  );
 });

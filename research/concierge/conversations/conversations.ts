@@ -22,17 +22,28 @@ function loadDialogues(source: Extract<DataSource, { kind: "multiwoz21" }>): rea
     const files = readdirSync(folder)
       .filter((file) => file.endsWith(".jsonl"))
       .sort();
-    if (files.length > 0) return files.flatMap((file) => parseDialogues(readFileSync(join(folder, file), "utf8"), `${name}/${file}`));
+    if (files.length > 0)
+      return files.flatMap((file) =>
+        parseDialogues(readFileSync(join(folder, file), "utf8"), `${name}/${file}`),
+      );
   }
   throw new DataFormatError(`no *.jsonl in ${DIALOGUE_FOLDERS.join(", ")} of ${source.folder}`);
 }
 
-/** The conversations of a source. `most` limits the number of recordings, and is the number of simulated ones. */
+/**
+ * The conversations of a source. `most` limits the number of recordings, and is the number of
+ * simulated ones.
+ */
 export function loadScripts(
   source: DataSource = findDataSource(),
-  { most, seed = SEED_DEFAULT }: { readonly most?: number | undefined; readonly seed?: number | undefined } = {},
+  {
+    most,
+    seed = SEED_DEFAULT,
+  }: { readonly most?: number | undefined; readonly seed?: number | undefined } = {},
 ): readonly Script[] {
   if (source.kind === "multiwoz21") return loadDialogues(source).slice(0, most).map(recordedScript);
   const tables = loadTables(source);
-  return Array.from({ length: most ?? SIMULATED_DIALOGUES_DEFAULT }, (_, index) => simulatedScript(seed, index + 1, tables));
+  return Array.from({ length: most ?? SIMULATED_DIALOGUES_DEFAULT }, (_, index) =>
+    simulatedScript(seed, index + 1, tables),
+  );
 }

@@ -1,8 +1,14 @@
 /**
- * Parses and validates MultiWOZ 2.1 in a compact form, with one dialogue per line. An invalid line is an error with the line's
- * number; nothing is skipped silently.
+ * Parses and validates MultiWOZ 2.1 in a compact form, with one dialogue per line. An invalid line
+ * is an error with the line's number; nothing is skipped silently.
  */
-import { type Dialogue, type Domain, type GoldAct, isDomain, type Turn } from "../team/data/dialogue.ts";
+import {
+  type Dialogue,
+  type Domain,
+  type GoldAct,
+  isDomain,
+  type Turn,
+} from "../team/data/dialogue.ts";
 import { DataFormatError } from "../team/data/tables.ts";
 
 /** Maps the slot names in the data's acts to those of its belief state. */
@@ -39,7 +45,8 @@ const SLOT_OF_ACT: Readonly<Record<string, string>> = {
 type Json = Readonly<Record<string, unknown>>;
 
 function record(value: unknown, where: string): Json {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) throw new DataFormatError(`${where}: an object was expected`);
+  if (typeof value !== "object" || value === null || Array.isArray(value))
+    throw new DataFormatError(`${where}: an object was expected`);
   return value as Json;
 }
 
@@ -68,8 +75,16 @@ function parseActs(value: unknown, where: string): readonly GoldAct[] {
       const [slot, slotValue] = list(pair, where);
       const name = text(slot, where);
       // A train's "Time" is the duration of the journey; a restaurant's is the time of the table.
-      const stateName = name === "Time" && domain === "train" ? "duration" : (SLOT_OF_ACT[name] ?? name.toLowerCase());
-      acts.push({ domain, intent: intent.toLowerCase(), slot: stateName, value: text(slotValue, where) });
+      const stateName =
+        name === "Time" && domain === "train"
+          ? "duration"
+          : (SLOT_OF_ACT[name] ?? name.toLowerCase());
+      acts.push({
+        domain,
+        intent: intent.toLowerCase(),
+        slot: stateName,
+        value: text(slotValue, where),
+      });
     }
   }
   return acts;
@@ -77,7 +92,8 @@ function parseActs(value: unknown, where: string): readonly GoldAct[] {
 
 function parseState(value: unknown, where: string): Readonly<Record<string, string>> {
   const state: Record<string, string> = {};
-  for (const [slot, slotValue] of Object.entries(record(value ?? {}, where))) state[slot] = text(slotValue, where);
+  for (const [slot, slotValue] of Object.entries(record(value ?? {}, where)))
+    state[slot] = text(slotValue, where);
   return state;
 }
 
@@ -89,7 +105,8 @@ function parseDialogue(value: unknown, where: string): Dialogue {
   for (let at = 0; at < utterances.length; at += 2) {
     const user = utterances[at] as Json;
     const system = utterances[at + 1];
-    if (user["s"] !== "U" || (system && system["s"] !== "S")) throw new DataFormatError(`${where}: user and system must take turns`);
+    if (user["s"] !== "U" || (system && system["s"] !== "S"))
+      throw new DataFormatError(`${where}: user and system must take turns`);
     turns.push({
       user: text(user["t"], where),
       ...(system ? { system: text(system["t"], where) } : {}),

@@ -1,8 +1,9 @@
 /**
- * The user's part in a conversation. A recording says the same lines whatever it is answered; the simulator reacts to the answers. The runner and
- * the scorers use only these types.
+ * The user's part in a conversation. A recording says the same lines whatever it is answered; the
+ * simulator reacts to the answers. The runner and the scorers use only these types.
  *
- * D1: `next` returns only words. Labels must be requested separately: by the scorers afterwards, and by the runner for the current
+ * D1: `next` returns only words. Labels must be requested separately: by the scorers afterwards,
+ * and by the runner for the current
  *     turn's acts under `--nlu oracle`.
  */
 import { type Dialogue, type GoldAct, stripLabels } from "../team/data/dialogue.ts";
@@ -40,7 +41,9 @@ export function recordedScript(dialogue: Dialogue): Script {
           const turn = turns[++at];
           const observed = turns[at - 1]?.system;
           if (turn === undefined) return undefined;
-          return observed === undefined || observed === "" ? { user: turn.user } : { user: turn.user, observed };
+          return observed === undefined || observed === ""
+            ? { user: turn.user }
+            : { user: turn.user, observed };
         },
         acts: () => dialogue.turns[at]?.gold.userActs ?? [],
         dialogue: () => dialogue,

@@ -1,6 +1,6 @@
 /**
- * Kills leaders and workers and pauses one worker while conversations run, and records the number of running tasks at each fault.
- * Signals go to single pids only.
+ * Kills leaders and workers and pauses one worker while conversations run, and records the number
+ * of running tasks at each fault. Signals go to single pids only.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterView, TriadClient } from "@triad/client";
@@ -25,7 +25,9 @@ export interface ChaosOptions {
 
 const KILLS_WANTED = 3;
 const PAUSE_MS = 4_000;
-/** Pause between faults, long enough for work to resume, so that each fault hits a working cluster. */
+/**
+ * Pause between faults, long enough for work to resume, so that each fault hits a working cluster.
+ */
 const QUIET_MS = 1_500;
 const HEAL_MS = 30_000;
 const POLL_MS = 100;
@@ -43,7 +45,12 @@ function strike(pid: number | null, signal: NodeJS.Signals): boolean {
 }
 
 export class Chaos {
-  readonly report: ChaosReport = { leaderKills: 0, workerKills: 0, pauses: 0, inFlightAtFaults: [] };
+  readonly report: ChaosReport = {
+    leaderKills: 0,
+    workerKills: 0,
+    pauses: 0,
+    inFlightAtFaults: [],
+  };
   private readonly options: ChaosOptions;
   private turn = 0;
 
@@ -65,7 +72,8 @@ export class Chaos {
       const view = await this.healthy();
       if (view === undefined) continue;
       if (this.report.leaderKills <= this.report.workerKills) await this.killLeader(view);
-      else if (this.report.pauses === 0 && this.report.workerKills === 1) await this.pauseWorker(view);
+      else if (this.report.pauses === 0 && this.report.workerKills === 1)
+        await this.pauseWorker(view);
       else this.killWorker(view);
     }
     await this.healthy();
@@ -110,7 +118,8 @@ export class Chaos {
   private killWorker(view: ClusterView): void {
     const up = view.workers.filter((each) => each.state === "up");
     const worker = up[this.turn++ % up.length];
-    if (worker !== undefined && this.fault(`worker ${worker.id}`, worker.pid, "SIGKILL")) this.report.workerKills++;
+    if (worker !== undefined && this.fault(`worker ${worker.id}`, worker.pid, "SIGKILL"))
+      this.report.workerKills++;
   }
 
   private async pauseWorker(view: ClusterView): Promise<void> {

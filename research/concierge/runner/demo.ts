@@ -1,6 +1,7 @@
 /**
- * The demo: runs conversations on a real cluster, and measures the results with scorers that don't rely on the cluster's own reports. Everything that it
- * started is stopped at the end, also after an error or Ctrl-C.
+ * The demo: runs conversations on a real cluster, and measures the results with scorers that don't
+ * rely on the cluster's own reports. Everything that it started is stopped at the end, also after
+ * an error or Ctrl-C.
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -28,7 +29,10 @@ const LIVE_MS = 500;
 const TASK_TIMEOUT_MS = 120_000;
 /** A turn has several steps, and a model may have to finish other requests first. */
 const MODEL_TASK_TIMEOUT_MS = 1_200_000;
-/** Number of parallel requests. Low, because the cluster may still be recovering from the last faults. */
+/**
+ * Number of parallel requests. Low, because the cluster may still be recovering from the last
+ * faults.
+ */
 const VERIFY_LANES = 8;
 
 interface Measured {
@@ -44,7 +48,8 @@ interface Measured {
 }
 
 function prepare(flags: DemoFlags): (folder: string) => Promise<number> {
-  if (flags.story === "only") return async (folder) => ((await tellStory(folder, flags.model, flags.keep)) ? 0 : 1);
+  if (flags.story === "only")
+    return async (folder) => ((await tellStory(folder, flags.model, flags.keep)) ? 0 : 1);
   // Checked before the cluster starts, because the data may be missing.
   const chosen = conversationsFor(flags);
   return async (folder) => {
@@ -55,9 +60,18 @@ function prepare(flags: DemoFlags): (folder: string) => Promise<number> {
   };
 }
 
-async function runDemo(flags: DemoFlags, { source, scripts, data }: Conversations, folder: string): Promise<number> {
-  const answers = flags.model === undefined ? "The agents follow rules, and ask no model" : `${flags.model.label} writes the answers`;
-  process.stderr.write(`Running ${scripts.length} conversations with a travel guide's agents. ${answers}. Data: ${data}\n`);
+async function runDemo(
+  flags: DemoFlags,
+  { source, scripts, data }: Conversations,
+  folder: string,
+): Promise<number> {
+  const answers =
+    flags.model === undefined
+      ? "The agents follow rules, and ask no model"
+      : `${flags.model.label} writes the answers`;
+  process.stderr.write(
+    `Running ${scripts.length} conversations with a travel guide's agents. ${answers}. Data: ${data}\n`,
+  );
   const ledgerFolder = join(folder, "ledger");
   mkdirSync(ledgerFolder, { recursive: true });
   // The agents must use the same tables as the conversations.
@@ -73,7 +87,8 @@ async function runDemo(flags: DemoFlags, { source, scripts, data }: Conversation
   else await cluster.down();
   const summary = await summarise(flags, data, folder, measured);
   printSummary(summary);
-  if (flags.json !== undefined) writeFileSync(flags.json, `${JSON.stringify(summary, undefined, 2)}\n`);
+  if (flags.json !== undefined)
+    writeFileSync(flags.json, `${JSON.stringify(summary, undefined, 2)}\n`);
   return verdict(summary);
 }
 
@@ -85,7 +100,9 @@ interface Conversations {
 }
 
 function conversationsFor(flags: DemoFlags): Conversations {
-  const source = findDataSource(flags.data === undefined ? process.env : { ...process.env, [DATA_VARIABLE]: flags.data });
+  const source = findDataSource(
+    flags.data === undefined ? process.env : { ...process.env, [DATA_VARIABLE]: flags.data },
+  );
   if (source.kind === "simulated") {
     if (source.note !== undefined) process.stderr.write(`${source.note}: users are simulated\n`);
     const scripts = loadScripts(source, { most: flags.dialogues, seed: flags.seed });
@@ -96,8 +113,16 @@ function conversationsFor(flags: DemoFlags): Conversations {
   return { source, scripts, data: `multiwoz21 (${all.length} dialogues)` };
 }
 
-async function measure(flags: DemoFlags, cluster: DemoCluster, scripts: readonly Script[]): Promise<Measured> {
-  const client = await TriadClient.connect({ urls: cluster.info.http, retryMs: 60_000, unreachableMs: 60_000 });
+async function measure(
+  flags: DemoFlags,
+  cluster: DemoCluster,
+  scripts: readonly Script[],
+): Promise<Measured> {
+  const client = await TriadClient.connect({
+    urls: cluster.info.http,
+    retryMs: 60_000,
+    unreachableMs: 60_000,
+  });
   const progress = new Progress(scripts.length, "conversations");
   const startMs = performance.now();
   let steps = 0;
@@ -126,7 +151,8 @@ async function measure(flags: DemoFlags, cluster: DemoCluster, scripts: readonly
   const take = (): { readonly script: Script; readonly round: number } | undefined => {
     const script = scripts[next % scripts.length];
     const round = Math.floor(next / scripts.length);
-    if (script === undefined || (round > 0 && (chaos === undefined || chaos.done))) return undefined;
+    if (script === undefined || (round > 0 && (chaos === undefined || chaos.done)))
+      return undefined;
     next++;
     return { script, round };
   };
@@ -159,11 +185,24 @@ async function measure(flags: DemoFlags, cluster: DemoCluster, scripts: readonly
   const view = await client.cluster();
   const rssMb = rssByProcess(cluster.info, view);
   const coordinators = view.coordinators.map(({ id }) => id);
-  return { client, drive, chaos, verified, conversations: conversations.length, coordinators, commits, rssMb, wallSeconds };
+  return {
+    client,
+    drive,
+    chaos,
+    verified,
+    conversations: conversations.length,
+    coordinators,
+    commits,
+    rssMb,
+    wallSeconds,
+  };
 }
 
 /** The conversations whose hash chain is intact according to both the cluster and this process. */
-async function verifyChains(client: TriadClient, conversations: readonly string[]): Promise<ReadonlySet<string>> {
+async function verifyChains(
+  client: TriadClient,
+  conversations: readonly string[],
+): Promise<ReadonlySet<string>> {
   const verified = new Set<string>();
   let next = 0;
   const lane = async (): Promise<void> => {
@@ -179,7 +218,9 @@ async function verifyChains(client: TriadClient, conversations: readonly string[
 /** Time from commit to commit of each step, in milliseconds of log time. */
 function hopTimes(drive: Drive): readonly number[] {
   return drive.turns.flatMap(({ result }) =>
-    (result?.steps ?? []).map((step) => new Date(step.finishedAt).getTime() - new Date(step.startedAt).getTime()),
+    (result?.steps ?? []).map(
+      (step) => new Date(step.finishedAt).getTime() - new Date(step.startedAt).getTime(),
+    ),
   );
 }
 
@@ -192,17 +233,35 @@ function readLedger(folder: string): readonly LedgerLine[] {
   );
 }
 
-async function summarise(flags: DemoFlags, data: string, folder: string, measured: Measured): Promise<Summary> {
+async function summarise(
+  flags: DemoFlags,
+  data: string,
+  folder: string,
+  measured: Measured,
+): Promise<Summary> {
   const { drive, chaos, commits, wallSeconds } = measured;
   const ledger = readLedger(join(folder, "ledger"));
   const logs = measured.coordinators.map((id) => join(folder, "data", id, "log"));
-  const reported = new Set(drive.turns.flatMap(({ task, result }) => (result?.steps ?? []).map((step) => `${task}/${step.n}`)));
+  const reported = new Set(
+    drive.turns.flatMap(({ task, result }) =>
+      (result?.steps ?? []).map((step) => `${task}/${step.n}`),
+    ),
+  );
   const audit = flags.keep ? undefined : auditLogs(logs, commits.commitIndex, ledger, reported);
-  const { recallByTask, ...scores } = scoreRun(drive.dialogues, drive.turns, ledger, measured.verified);
-  // Only the demo knows the labels. If the cluster keeps running, it gets the recall as feedback and shows it in /metrics (triad_slot_recall).
-  if (flags.keep) for (const [task, slotRecall] of recallByTask) await measured.client.feedback(task, { slotRecall });
+  const { recallByTask, ...scores } = scoreRun(
+    drive.dialogues,
+    drive.turns,
+    ledger,
+    measured.verified,
+  );
+  // Only the demo knows the labels. If the cluster keeps running, it gets the recall as feedback
+  // and shows it in /metrics (triad_slot_recall).
+  if (flags.keep)
+    for (const [task, slotRecall] of recallByTask)
+      await measured.client.feedback(task, { slotRecall });
   const hops = hopTimes(drive);
-  const statusOf = (status: string): number => drive.turns.filter(({ result }) => result?.status === status).length;
+  const statusOf = (status: string): number =>
+    drive.turns.filter(({ result }) => result?.status === status).length;
   return {
     data,
     nlu: flags.nlu,
@@ -211,7 +270,9 @@ async function summarise(flags: DemoFlags, data: string, folder: string, measure
     turns: drive.turns.length,
     tasks: drive.turns.length,
     completed: statusOf("completed"),
-    failed: drive.turns.filter(({ result }) => result !== undefined && result.status !== "completed").length,
+    failed: drive.turns.filter(
+      ({ result }) => result !== undefined && result.status !== "completed",
+    ).length,
     lost: drive.turns.filter(({ result }) => result === undefined).length,
     ...scores,
     hopMs: { p50: quantile(hops, 0.5), p95: quantile(hops, 0.95), p99: quantile(hops, 0.99) },
@@ -220,7 +281,10 @@ async function summarise(flags: DemoFlags, data: string, folder: string, measure
     rssMb: measured.rssMb,
     chainsVerified: measured.verified.size,
     doubleCommits: audit?.doubleCommits ?? null,
-    audit: audit === undefined ? null : { steps: audit.steps, entriesCompared: audit.entriesCompared, problems: audit.problems },
+    audit:
+      audit === undefined
+        ? null
+        : { steps: audit.steps, entriesCompared: audit.entriesCompared, problems: audit.problems },
     ...(chaos === undefined ? {} : { chaos: chaos.report }),
     wallSeconds,
   };
@@ -236,9 +300,12 @@ function verdict(summary: Summary): number {
     summary.contextKept === 1 &&
     summary.chainsVerified === summary.dialogues;
   const struck =
-    summary.chaos === undefined || (summary.chaos.leaderKills >= 3 && summary.chaos.workerKills >= 3 && summary.chaos.pauses >= 1);
+    summary.chaos === undefined ||
+    (summary.chaos.leaderKills >= 3 && summary.chaos.workerKills >= 3 && summary.chaos.pauses >= 1);
   if (sound && struck) return 0;
-  process.stderr.write(styleText("red", "some work was lost, repeated or not verified: see the summary\n"));
+  process.stderr.write(
+    styleText("red", "some work was lost, repeated or not verified: see the summary\n"),
+  );
   return 1;
 }
 

@@ -1,6 +1,8 @@
 /**
- * Runs conversations through the cluster like users: one task per turn, one after another. A recorded user says the next line whatever the team answers, and
- * the recorded system's answer is added to the transcript before it. A simulated user hears the team's own answer. Under `--nlu rules`, only words are sent.
+ * Runs conversations through the cluster like users: one task per turn, one after another. A
+ * recorded user says the next line whatever the team answers, and the recorded system's answer is
+ * added to the transcript before it. A simulated user hears the team's own answer. Under
+ * `--nlu rules`, only words are sent.
  */
 import type { TaskView, TriadClient } from "@triad/client";
 import type { Script } from "../conversations/script.ts";
@@ -38,8 +40,13 @@ export class Drive {
     this.options = options;
   }
 
-  /** Runs several scripts in parallel until `next` returns none. `round` distinguishes repetitions of a script. */
-  async run(next: () => { readonly script: Script; readonly round: number } | undefined): Promise<void> {
+  /**
+   * Runs several scripts in parallel until `next` returns none. `round` distinguishes repetitions
+   * of a script.
+   */
+  async run(
+    next: () => { readonly script: Script; readonly round: number } | undefined,
+  ): Promise<void> {
     const lane = async (): Promise<void> => {
       for (let item = next(); item !== undefined; item = next()) {
         await this.conversation(item.script, item.round);
@@ -61,8 +68,12 @@ export class Drive {
         input: said.user,
         conversation,
         idempotencyKey: `${conversation}-${turn}`,
-        ...(said.observed === undefined ? {} : { observations: [{ by: "system", text: said.observed }] }),
-        ...(acts === undefined ? {} : { facts: { [ORACLE_FACT]: acts.map((act) => ({ ...act })) } }),
+        ...(said.observed === undefined
+          ? {}
+          : { observations: [{ by: "system", text: said.observed }] }),
+        ...(acts === undefined
+          ? {}
+          : { facts: { [ORACLE_FACT]: acts.map((act) => ({ ...act })) } }),
       });
       this.inFlight++;
       result = await ending(task, this.options.taskTimeoutMs);
@@ -82,7 +93,10 @@ function answerOf(task: TaskView): string {
 }
 
 /** The task's end, whatever the status; undefined if it was not seen in time. */
-async function ending(task: Awaited<ReturnType<TriadClient["submit"]>>, timeoutMs: number): Promise<TaskView | undefined> {
+async function ending(
+  task: Awaited<ReturnType<TriadClient["submit"]>>,
+  timeoutMs: number,
+): Promise<TaskView | undefined> {
   try {
     return await task.ended({ timeoutMs });
   } catch (error) {

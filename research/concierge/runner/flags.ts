@@ -60,10 +60,14 @@ function modelOf(text: string | undefined, problems: string[]): ModelChoice | un
   return "problem" in choice ? undefined : choice;
 }
 
-function storyOf(values: Readonly<Record<string, unknown>>, problems: string[]): DemoFlags["story"] {
+function storyOf(
+  values: Readonly<Record<string, unknown>>,
+  problems: string[],
+): DemoFlags["story"] {
   if (values["story"] !== true) return values["no-story"] === true ? "none" : "first";
   for (const name of Object.keys(values))
-    if (!["story", "model", "keep"].includes(name)) problems.push(`--${name} is for the many conversations, which --story leaves out`);
+    if (!["story", "model", "keep"].includes(name))
+      problems.push(`--${name} is for the many conversations, which --story leaves out`);
   return "only";
 }
 
@@ -92,18 +96,22 @@ export function parseFlags(argv: readonly string[]): ParsedFlags<DemoFlags> {
   }
   if (values["help"] === true) return { help: true };
   const problems: string[] = [];
-  const text = (name: string): string | undefined => (typeof values[name] === "string" ? (values[name] as string) : undefined);
+  const text = (name: string): string | undefined =>
+    typeof values[name] === "string" ? (values[name] as string) : undefined;
   const dialogues = wholeNumber(text("dialogues"), "dialogues", DIALOGUES_MAX, problems);
   const model = modelOf(text("model"), problems);
   const lanes = model?.isLocal === true ? LOCAL_CONCURRENCY_DEFAULT : CONCURRENCY_DEFAULT;
-  const concurrency = wholeNumber(text("concurrency"), "concurrency", CONCURRENCY_MAX, problems) ?? lanes;
+  const concurrency =
+    wholeNumber(text("concurrency"), "concurrency", CONCURRENCY_MAX, problems) ?? lanes;
   const data = text("data");
   if (data !== undefined && data !== "simulated" && data !== "multiwoz")
     problems.push(`--data must be simulated or multiwoz, not "${data}"`);
   const seed = wholeNumber(text("seed"), "seed", SEED_MAX, problems) ?? SEED_DEFAULT;
-  if (values["seed"] !== undefined && data === "multiwoz") problems.push("--seed applies only to simulated users, not to recordings");
+  if (values["seed"] !== undefined && data === "multiwoz")
+    problems.push("--seed applies only to simulated users, not to recordings");
   const nlu = text("nlu") ?? "rules";
-  if (nlu !== "rules" && nlu !== "oracle") problems.push(`--nlu must be rules or oracle, not "${nlu}"`);
+  if (nlu !== "rules" && nlu !== "oracle")
+    problems.push(`--nlu must be rules or oracle, not "${nlu}"`);
   const story = storyOf(values, problems);
   if (problems.length > 0) return { problems };
   const keep = values["keep"] === true;

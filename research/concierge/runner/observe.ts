@@ -1,4 +1,7 @@
-/** Observes the running cluster from outside: commit latencies, commit index, and the memory of every process. */
+/**
+ * Observes the running cluster from outside: commit latencies, commit index, and the memory of
+ * every process.
+ */
 import { readFileSync } from "node:fs";
 import type { ClusterView, TriadClient } from "@triad/client";
 import { type Metrics, parseMetrics, quantileBetween, together } from "@triad/client/metrics";
@@ -20,7 +23,10 @@ export function rssMb(pid: number): number | undefined {
   }
 }
 
-/** Memory of all running processes by name. A process with several roles is listed once, under its first name. */
+/**
+ * Memory of all running processes by name. A process with several roles is listed once, under its
+ * first name.
+ */
 export function rssByProcess(info: ClusterInfo, view: ClusterView): Record<string, number> {
   const pids: [string, number | null][] = [
     ["supervisor", info.pids.supervisor],
@@ -41,14 +47,20 @@ export function rssByProcess(info: ClusterInfo, view: ClusterView): Record<strin
 const SCRAPE_TIMEOUT_MS = 5_000;
 
 /** Commit latency from the coordinators' histograms. The values of killed processes are lost. */
-export async function commitFigures(urls: readonly string[], client: TriadClient): Promise<Figures> {
+export async function commitFigures(
+  urls: readonly string[],
+  client: TriadClient,
+): Promise<Figures> {
   const scrapes: Metrics[] = [];
   for (const url of urls) {
-    const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(SCRAPE_TIMEOUT_MS) }).catch(() => undefined);
+    const response = await fetch(`${url}/metrics`, {
+      signal: AbortSignal.timeout(SCRAPE_TIMEOUT_MS),
+    }).catch(() => undefined);
     if (response?.ok) scrapes.push(parseMetrics(await response.text()));
   }
   const all = together(scrapes);
-  const milliseconds = (q: number): number => (quantileBetween(undefined, all, "triad_commit_seconds", q) ?? Number.NaN) * 1000;
+  const milliseconds = (q: number): number =>
+    (quantileBetween(undefined, all, "triad_commit_seconds", q) ?? Number.NaN) * 1000;
   const view = await client.cluster();
   const commitIndex = Math.max(...view.coordinators.map((coordinator) => coordinator.commitIndex));
   return { commitMs: { p50: milliseconds(0.5), p99: milliseconds(0.99) }, commitIndex };

@@ -1,6 +1,7 @@
 /**
- * Calculates the results of a run without relying on the cluster's reports. The outside ledger shows what agents were given and returned, and the
- * conversations' labels show what was right. The cluster only tells which attempts it committed.
+ * Calculates the results of a run without relying on the cluster's reports. The outside ledger
+ * shows what agents were given and returned, and the conversations' labels show what was right. The
+ * cluster only tells which attempts it committed.
  */
 import { buildView, countTokens } from "@triad/agent-worker";
 import type { Json } from "@triad/protocol";
@@ -9,7 +10,13 @@ import { factsView } from "../score/facts-view.ts";
 import { RoutingScorer } from "../score/routing.ts";
 import { sameFacts } from "../score/same-facts.ts";
 import { SlotScorer } from "../score/slots.ts";
-import { baselineViews, type ViewBuilder, type ViewPoint, type ViewRow, ViewScorer } from "../score/views.ts";
+import {
+  baselineViews,
+  type ViewBuilder,
+  type ViewPoint,
+  type ViewRow,
+  ViewScorer,
+} from "../score/views.ts";
 import { type Dialogue, loadTables } from "../team/index.ts";
 import type { LedgerLine } from "../team/ledger.ts";
 import { ontologyOf } from "../team/nlu/ontology.ts";
@@ -31,7 +38,11 @@ export interface RunScores {
   readonly settledAccuracy: number;
   readonly settledSwitchAccuracy: number;
   /** Turns with no gold domain or with several have their own rows. */
-  readonly routingRows: readonly { readonly name: string; readonly turns: number; readonly accuracy: number | null }[];
+  readonly routingRows: readonly {
+    readonly name: string;
+    readonly turns: number;
+    readonly accuracy: number | null;
+  }[];
   readonly views: Readonly<Record<string, ViewRow>>;
   /** Facts that were missing where they were needed; at most a few examples. */
   readonly lostFacts: readonly string[];
@@ -42,24 +53,35 @@ const FACT_TOKENS = 512;
 const TEXT_TOKENS = 128;
 const HALF_TEXT_TOKENS = 64;
 
-/** The committed steps of a conversation in order, each with the ledger's line of the committed attempt. */
+/**
+ * The committed steps of a conversation in order, each with the ledger's line of the committed
+ * attempt.
+ */
 interface CommittedStep {
   readonly turn: number;
   readonly agent: string;
   readonly line: LedgerLine | undefined;
 }
 
-function stepsOf(runs: readonly TurnRun[], ledger: ReadonlyMap<string, readonly LedgerLine[]>): readonly CommittedStep[] {
+function stepsOf(
+  runs: readonly TurnRun[],
+  ledger: ReadonlyMap<string, readonly LedgerLine[]>,
+): readonly CommittedStep[] {
   return runs.flatMap(({ task, turn, result }) =>
     (result?.steps ?? []).map((step): CommittedStep => {
       const lines = ledger.get(`${task}/${step.n}`) ?? [];
-      const line = lines.find((each) => each.output === step.output && sameFacts(each.facts, step.facts));
+      const line = lines.find(
+        (each) => each.output === step.output && sameFacts(each.facts, step.facts),
+      );
       return { turn, agent: step.agent, line };
     }),
   );
 }
 
-/** A committed step without a line in the ledger gets an empty prompt, so all of its facts count as missing. */
+/**
+ * A committed step without a line in the ledger gets an empty prompt, so all of its facts count as
+ * missing.
+ */
 function hopsOf(conversation: string, steps: readonly CommittedStep[]): readonly HopRecord[] {
   return steps.map(({ agent, line }, hop) => ({
     dialogue: conversation,
@@ -72,7 +94,10 @@ function hopsOf(conversation: string, steps: readonly CommittedStep[]): readonly
 }
 
 /** The facts after each turn, according to the ledger's lines of the committed attempts. */
-function factsByTurn(turns: number, steps: readonly CommittedStep[]): readonly Readonly<Record<string, unknown>>[] {
+function factsByTurn(
+  turns: number,
+  steps: readonly CommittedStep[],
+): readonly Readonly<Record<string, unknown>>[] {
   const facts: Record<string, unknown> = {};
   return Array.from({ length: turns }, (_, turn) => {
     for (const step of steps) {
@@ -87,9 +112,17 @@ function factsByTurn(turns: number, steps: readonly CommittedStep[]): readonly R
 }
 
 /** The product's own view at this point, as `turn.prompt()` builds it. */
-function productView(point: ViewPoint, factTokens: number, textTokens: number): ReturnType<typeof buildView> {
+function productView(
+  point: ViewPoint,
+  factTokens: number,
+  textTokens: number,
+): ReturnType<typeof buildView> {
   return buildView({
-    facts: Object.entries(point.facts).map(([name, value]) => ({ name, value: value as Json, setBy: 0 })),
+    facts: Object.entries(point.facts).map(([name, value]) => ({
+      name,
+      value: value as Json,
+      setBy: 0,
+    })),
     events: point.earlier.map(({ by, text }, index) => ({ seq: index + 1, by, text, facts: {} })),
     eventsElsewhere: 0,
     query: point.userText,
@@ -99,8 +132,10 @@ function productView(point: ViewPoint, factTokens: number, textTokens: number): 
 }
 
 const ourViews: Readonly<Record<string, ViewBuilder>> = {
-  "greedy fact cover, 64 tokens": (point) => productView(point, FACT_TOKENS, HALF_TEXT_TOKENS).transcript,
-  "greedy fact cover, 128 tokens": (point) => productView(point, FACT_TOKENS, TEXT_TOKENS).transcript,
+  "greedy fact cover, 64 tokens": (point) =>
+    productView(point, FACT_TOKENS, HALF_TEXT_TOKENS).transcript,
+  "greedy fact cover, 128 tokens": (point) =>
+    productView(point, FACT_TOKENS, TEXT_TOKENS).transcript,
   "Triad: facts alone": factsView,
   "Triad: facts + 128 tokens": (point) => {
     const view = productView(point, FACT_TOKENS, TEXT_TOKENS);
@@ -109,8 +144,10 @@ const ourViews: Readonly<Record<string, ViewBuilder>> = {
 };
 
 /**
- * @param runs all turns that were run; only the first round of each dialogue is compared with gold, but all rounds count for kept context
- * @param verified conversations whose hash chain was verified outside the cluster; only these can count as kept
+ * @param runs all turns that were run; only the first round of each dialogue is compared with gold,
+ *   but all rounds count for kept context
+ * @param verified conversations whose hash chain was verified outside the cluster; only these can
+ *   count as kept
  */
 export function scoreRun(
   dialogues: readonly Dialogue[],
@@ -124,7 +161,10 @@ export function scoreRun(
   const slots = new SlotScorer(ontology);
   const first = new RoutingScorer();
   const settled = new RoutingScorer();
-  const views = new ViewScorer(ontology, countTokens, { ...baselineViews(countTokens), ...ourViews });
+  const views = new ViewScorer(ontology, countTokens, {
+    ...baselineViews(countTokens),
+    ...ourViews,
+  });
   const hops: HopRecord[] = [];
   const recallByTask = new Map<string, number>();
   const gold = new Map(dialogues.map((dialogue) => [dialogue.id, dialogue]));
@@ -174,6 +214,8 @@ export function scoreRun(
     views: views.result(),
     lostFacts: context.lost
       .slice(0, LOST_SHOWN)
-      .map((lost) => `${lost.dialogue} hop ${lost.hop}: ${lost.agentTo} was not given ${lost.fact}`),
+      .map(
+        (lost) => `${lost.dialogue} hop ${lost.hop}: ${lost.agentTo} was not given ${lost.fact}`,
+      ),
   };
 }

@@ -1,8 +1,10 @@
 /**
- * Finds carried slots: new values in a turn's gold state that neither the user nor the last answer mentioned, but that another domain already knew (data
- * README, D3). Uses only recordings and results, nothing from the cluster.
+ * Finds carried slots: new values in a turn's gold state that neither the user nor the last answer
+ * mentioned, but that another domain already knew (data README, D3). Uses only recordings and
+ * results, nothing from the cluster.
  *
- * C1: "mentioned" and "known" compare the labels literally, as the pre-study did. So its 392 slots in 245 of 999 dialogues are found again. Only the comparison
+ * C1: "mentioned" and "known" compare the labels literally, as the pre-study did. So its 392 slots
+ * in 245 of 999 dialogues are found again. Only the comparison
  *     of our value with gold uses the normalised form.
  */
 import type { Dialogue, Turn } from "../team/data/dialogue.ts";
@@ -37,7 +39,8 @@ export class KnownValues {
   }
 
   knownElsewhere(domain: string, value: string): boolean {
-    for (const other of this.#domains.get(value.toLowerCase()) ?? []) if (other !== domain) return true;
+    for (const other of this.#domains.get(value.toLowerCase()) ?? [])
+      if (other !== domain) return true;
     return false;
   }
 }
@@ -58,7 +61,8 @@ export function carriedSlots(dialogue: Dialogue): readonly CarriedSlot[] {
     for (const [slot, value] of Object.entries(state)) {
       const isNew = before[slot] !== value && value !== ANY;
       if (!isNew || says(turn.user, value) || says(lastSystem, value)) continue;
-      if (known.knownElsewhere(domainOfSlot(slot), value)) carried.push({ dialogue: dialogue.id, turn: index, slot, value });
+      if (known.knownElsewhere(domainOfSlot(slot), value))
+        carried.push({ dialogue: dialogue.id, turn: index, slot, value });
     }
     for (const [slot, value] of Object.entries(state)) known.add(domainOfSlot(slot), value);
     learnActs(known, systemActs);

@@ -1,6 +1,7 @@
 /**
- * Runs a conversation through the agents' functions in one thread, without a cluster. Facts are passed on in a plain object. This measures the grammar alone,
- * before anything can get lost between agents. The demo's own results come from the cluster.
+ * Runs a conversation through the agents' functions in one thread, without a cluster. Facts are
+ * passed on in a plain object. This measures the grammar alone, before anything can get lost
+ * between agents. The demo's own results come from the cluster.
  */
 
 import type { Script } from "../conversations/script.ts";
@@ -25,7 +26,11 @@ export function runClosedLoop(script: Script, tables: Tables, nlu: "rules" | "or
   const picks: Domain[] = [];
   const outputs: string[] = [];
   let known: Readonly<Record<string, string>> = {};
-  for (let turn = session.next(undefined); turn !== undefined; turn = session.next(outputs.at(-1))) {
+  for (
+    let turn = session.next(undefined);
+    turn !== undefined;
+    turn = session.next(outputs.at(-1))
+  ) {
     const words = { userText: turn.user, lastSystemText: turn.observed ?? outputs.at(-1) };
     const acts = nlu === "oracle" ? session.acts() : undefined;
     const plan = planTurn({ ...words, facts: known, acts }, tables);

@@ -1,8 +1,10 @@
 /**
- * Calculates contextKept: the share of dialogues in which, at every hand-off, the next agent's prompt contains every fact that earlier steps returned. The
- * scorer tracks the latest value of each fact itself and never asks the cluster for facts.
+ * Calculates contextKept: the share of dialogues in which, at every hand-off, the next agent's
+ * prompt contains every fact that earlier steps returned. The scorer tracks the latest value of
+ * each fact itself and never asks the cluster for facts.
  *
- * K1: a fact must be in the prompt as JSON (`"hotel.area":"centre"`, as `{{facts:json}}` writes it). A value elsewhere in the text does not count.
+ * K1: a fact must be in the prompt as JSON (`"hotel.area":"centre"`, as `{{facts:json}}` writes
+ * it). A value elsewhere in the text does not count.
  * K2: a fact that was set to null is removed and need not be there.
  */
 
@@ -51,7 +53,9 @@ export function promptHolds(prompt: string, name: string, value: unknown): boole
 }
 
 function promptText(prompt: string | Uint8Array): string {
-  return typeof prompt === "string" ? prompt : new TextDecoder("utf-8", { fatal: true }).decode(prompt);
+  return typeof prompt === "string"
+    ? prompt
+    : new TextDecoder("utf-8", { fatal: true }).decode(prompt);
 }
 
 function byDialogue(records: readonly HopRecord[]): ReadonlyMap<string, readonly HopRecord[]> {
@@ -65,8 +69,14 @@ function byDialogue(records: readonly HopRecord[]): ReadonlyMap<string, readonly
   return groups;
 }
 
-/** Scores the steps of any number of dialogues. `chainVerified` returns whether a dialogue's hash chain is intact. */
-export function scoreContext(records: readonly HopRecord[], chainVerified: (dialogue: string) => boolean = () => true): ContextScore {
+/**
+ * Scores the steps of any number of dialogues. `chainVerified` returns whether a dialogue's hash
+ * chain is intact.
+ */
+export function scoreContext(
+  records: readonly HopRecord[],
+  chainVerified: (dialogue: string) => boolean = () => true,
+): ContextScore {
   const lost: LostFact[] = [];
   let handoffs = 0;
   let kept = 0;
@@ -78,7 +88,8 @@ export function scoreContext(records: readonly HopRecord[], chainVerified: (dial
       if (agentFrom !== undefined && agentFrom !== agentTo) {
         handoffs++;
         const text = promptText(prompt);
-        for (const [fact, value] of ledger) if (!promptHolds(text, fact, value)) lost.push({ dialogue, hop, agentTo, fact, value });
+        for (const [fact, value] of ledger)
+          if (!promptHolds(text, fact, value)) lost.push({ dialogue, hop, agentTo, fact, value });
       }
       for (const [fact, value] of Object.entries(factsReturned)) {
         if (value === null) ledger.delete(fact);
@@ -87,5 +98,11 @@ export function scoreContext(records: readonly HopRecord[], chainVerified: (dial
     }
     if (lost.length === lostBefore && chainVerified(dialogue)) kept++;
   }
-  return { dialogues: groups.size, handoffs, kept, contextKept: groups.size === 0 ? 0 : kept / groups.size, lost };
+  return {
+    dialogues: groups.size,
+    handoffs,
+    kept,
+    contextKept: groups.size === 0 ? 0 : kept / groups.size,
+    lost,
+  };
 }

@@ -1,6 +1,7 @@
 /**
  * Measures the agents' functions on recorded or simulated conversations, without a cluster:
- *   node research/concierge/score/offline.ts [--nlu rules|oracle] [--data simulated|multiwoz] [--seed N] [--dialogues N] [--json] [--show]
+ *   node research/concierge/score/offline.ts [--nlu rules|oracle] [--data simulated|multiwoz]
+ *   [--seed N] [--dialogues N] [--json] [--show]
  */
 import { parseArgs } from "node:util";
 import { loadScripts } from "../conversations/conversations.ts";
@@ -23,25 +24,35 @@ const { values } = parseArgs({
   },
 });
 const nlu = values.nlu === "oracle" ? "oracle" : "rules";
-const number = (text: string | undefined): number | undefined => (text === undefined ? undefined : Number(text));
-const source = findDataSource(values.data === undefined ? process.env : { ...process.env, [DATA_VARIABLE]: values.data });
+const number = (text: string | undefined): number | undefined =>
+  text === undefined ? undefined : Number(text);
+const source = findDataSource(
+  values.data === undefined ? process.env : { ...process.env, [DATA_VARIABLE]: values.data },
+);
 const tables = loadTables(source);
 const ontology = ontologyOf(tables);
 const scripts = loadScripts(source, { most: number(values.dialogues), seed: number(values.seed) });
 
-/** A rough token count (words and punctuation) for these tables. The runner counts like the product. */
-const countTokens = (text: string): number => text.match(/[\p{L}\p{N}]+|[^\s\p{L}\p{N}]/gu)?.length ?? 0;
+/**
+ * A rough token count (words and punctuation) for these tables. The runner counts like the product.
+ */
+const countTokens = (text: string): number =>
+  text.match(/[\p{L}\p{N}]+|[^\s\p{L}\p{N}]/gu)?.length ?? 0;
 
 const slots = new SlotScorer(ontology);
 const routing = new RoutingScorer();
-const views = new ViewScorer(ontology, countTokens, { ...baselineViews(countTokens), "facts, no text": factsView });
+const views = new ViewScorer(ontology, countTokens, {
+  ...baselineViews(countTokens),
+  "facts, no text": factsView,
+});
 const startedMs = performance.now();
 let turns = 0;
 for (const script of scripts) {
   const { dialogue, facts, picks, outputs } = runClosedLoop(script, tables, nlu);
   if (values.show) {
     console.log(`\n${dialogue.id}`);
-    for (const [at, turn] of dialogue.turns.entries()) console.log(`  user: ${turn.user}\n  team (${picks[at]}): ${outputs[at]}`);
+    for (const [at, turn] of dialogue.turns.entries())
+      console.log(`  user: ${turn.user}\n  team (${picks[at]}): ${outputs[at]}`);
   }
   slots.add(dialogue, facts);
   routing.add(dialogue, picks);
@@ -76,5 +87,7 @@ else {
   for (const [row, { turns: count, fits }] of Object.entries(route.others))
     console.log(`  turns with ${row} gold domain(s): ${count}, fits ${percent(fits)}`);
   for (const [name, { slotRecall, tokensPerHop }] of Object.entries(summary.views))
-    console.log(`  view ${name.padEnd(34)} ${percent(slotRecall)}  ${tokensPerHop.toFixed(0)} tokens a hop`);
+    console.log(
+      `  view ${name.padEnd(34)} ${percent(slotRecall)}  ${tokensPerHop.toFixed(0)} tokens a hop`,
+    );
 }

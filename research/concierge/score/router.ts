@@ -1,7 +1,7 @@
 /**
- * Measures the product's router on the concierge's conversations, without a cluster. A turn that was handed on teaches the agent that took it.
- *   node research/concierge/score/router.ts [--level 1] [--dialogues N]
- * The cluster's own result is the runner's `routingAccuracy`.
+ * Measures the product's router on the concierge's conversations, without a cluster. A turn that
+ * was handed on teaches the agent that took it. node research/concierge/score/router.ts [--level 1]
+ * [--dialogues N] The cluster's own result is the runner's `routingAccuracy`.
  */
 import { parseArgs } from "node:util";
 import { FEATURE_LEVEL } from "@triad/protocol";
@@ -14,14 +14,18 @@ import team from "../team/team.ts";
 import { runClosedLoop } from "./closed-loop.ts";
 import { RoutingScorer } from "./routing.ts";
 
-const { values } = parseArgs({ options: { level: { type: "string" }, dialogues: { type: "string" } } });
+const { values } = parseArgs({
+  options: { level: { type: "string" }, dialogues: { type: "string" } },
+});
 
 await using desk = new RouterDesk(team, Number(values.level ?? FEATURE_LEVEL));
 const source = findDataSource();
 const tables = loadTables(source);
 const routed = new RoutingScorer();
 const settled = new RoutingScorer();
-for (const script of loadScripts(source, { most: values.dialogues === undefined ? undefined : Number(values.dialogues) })) {
+for (const script of loadScripts(source, {
+  most: values.dialogues === undefined ? undefined : Number(values.dialogues),
+})) {
   // In a simulation, the answers come from the agents' functions without a cluster.
   const { dialogue } = runClosedLoop(script, tables, "rules");
   const first: Domain[] = [];

@@ -1,6 +1,7 @@
 /**
- * Measures routing accuracy against the gold user acts. The main results use turns with exactly one gold domain. Turns with none, two or three have their own
- * rows, because there is no single right agent for them.
+ * Measures routing accuracy against the gold user acts. The main results use turns with exactly one
+ * gold domain. Turns with none, two or three have their own rows, because there is no single right
+ * agent for them.
  */
 import { type Dialogue, type Domain, goldDomains } from "../team/data/dialogue.ts";
 
@@ -10,12 +11,18 @@ export interface RoutingScore {
   /** Turns with one domain that differs from the previous turn's domain. */
   readonly switches: number;
   readonly switchAccuracy: number;
-  /** The accuracy of always staying with the previous turn's domain. At the first turn, it is given the right one. */
+  /**
+   * The accuracy of always staying with the previous turn's domain. At the first turn, it is given
+   * the right one.
+   */
   readonly incumbentAccuracy: number;
   /**
-   * The other turns: their number, and how often the choice fits. With no gold domain, `general` and the previous domain fit; otherwise any gold domain does.
+   * The other turns: their number, and how often the choice fits. With no gold domain, `general`
+   * and the previous domain fit; otherwise any gold domain does.
    */
-  readonly others: Readonly<Record<"none" | "two" | "three", { readonly turns: number; readonly fits: number }>>;
+  readonly others: Readonly<
+    Record<"none" | "two" | "three", { readonly turns: number; readonly fits: number }>
+  >;
 }
 
 interface Tally {
@@ -23,7 +30,11 @@ interface Tally {
   right: number;
 }
 
-const ROW_OF_COUNT: Readonly<Record<number, "none" | "two" | "three">> = { 0: "none", 2: "two", 3: "three" };
+const ROW_OF_COUNT: Readonly<Record<number, "none" | "two" | "three">> = {
+  0: "none",
+  2: "two",
+  3: "three",
+};
 
 const share = ({ right, turns }: Tally): number => (turns === 0 ? 0 : right / turns);
 
@@ -37,7 +48,10 @@ export class RoutingScorer {
     three: { turns: 0, right: 0 },
   };
 
-  /** `picks[i]` is the agent of turn i: the router's first choice or the agent that settled the turn, depending on what the caller measures. */
+  /**
+   * `picks[i]` is the agent of turn i: the router's first choice or the agent that settled the
+   * turn, depending on what the caller measures.
+   */
   add(dialogue: Dialogue, picks: readonly (string | undefined)[]): void {
     let before: Domain | undefined;
     dialogue.turns.forEach((turn, index) => {
@@ -48,7 +62,12 @@ export class RoutingScorer {
       else {
         const row = this.#others[ROW_OF_COUNT[gold.length] ?? "three"];
         row.turns++;
-        if (gold.length === 0 ? pick === "general" || pick === before : gold.some((domain) => domain === pick)) row.right++;
+        if (
+          gold.length === 0
+            ? pick === "general" || pick === before
+            : gold.some((domain) => domain === pick)
+        )
+          row.right++;
       }
       before = gold.at(-1) ?? before;
     });

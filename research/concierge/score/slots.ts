@@ -1,6 +1,7 @@
 /**
- * Calculates slot recall and wrong carries by comparing the facts after each turn with the gold state. Whether a fact was carried is decided here, by the same
- * definition for our facts and for gold, and not by the agent's own report.
+ * Calculates slot recall and wrong carries by comparing the facts after each turn with the gold
+ * state. Whether a fact was carried is decided here, by the same definition for our facts and for
+ * gold, and not by the agent's own report.
  */
 import type { Dialogue } from "../team/data/dialogue.ts";
 import { ANY } from "../team/nlu/frame.ts";
@@ -18,29 +19,48 @@ export interface SlotScore {
   readonly carriedGold: number;
   readonly carriedRight: number;
   readonly slotRecall: number;
-  /** The number of values that we carried, and the shares that gold does not have after that turn, or never has later. */
+  /**
+   * The number of values that we carried, and the shares that gold does not have after that turn,
+   * or never has later.
+   */
   readonly carriedMade: number;
   readonly wrongCarry: number;
   readonly wrongCarryEver: number;
   /** For all slots that are new in gold or in our facts. */
   readonly precision: number;
   readonly recall: number;
-  readonly perDomain: Readonly<Record<string, { readonly precision: number; readonly recall: number }>>;
+  readonly perDomain: Readonly<
+    Record<string, { readonly precision: number; readonly recall: number }>
+  >;
 }
 
 /** The slots of belief states. Other facts ("hotel.ref") are not wishes and are not scored. */
 const BELIEF_SLOTS: ReadonlySet<string> = new Set(
-  "area pricerange stars type name day people stay time leaveAt arriveBy departure destination food internet parking department".split(" "),
+  "area pricerange stars type name day people stay time leaveAt arriveBy departure destination food internet parking department".split(
+    " ",
+  ),
 );
 
-function beliefSlots(facts: Readonly<Record<string, unknown>>): readonly (readonly [string, string])[] {
+function beliefSlots(
+  facts: Readonly<Record<string, unknown>>,
+): readonly (readonly [string, string])[] {
   return Object.entries(facts).flatMap(([slot, value]) =>
-    typeof value === "string" && BELIEF_SLOTS.has(slot.slice(slot.indexOf(".") + 1)) ? [[slot, value] as const] : [],
+    typeof value === "string" && BELIEF_SLOTS.has(slot.slice(slot.indexOf(".") + 1))
+      ? [[slot, value] as const]
+      : [],
   );
 }
 
-/** Whether a text mentions a value in any form: literally, as a shortened name, as a number word, or as a misspelt day. */
-export function textSays(ontology: Ontology, slot: string, value: string, text: string | undefined): boolean {
+/**
+ * Whether a text mentions a value in any form: literally, as a shortened name, as a number word, or
+ * as a misspelt day.
+ */
+export function textSays(
+  ontology: Ontology,
+  slot: string,
+  value: string,
+  text: string | undefined,
+): boolean {
   if (text === undefined) return false;
   const normalised = normaliseText(text);
   if (normalised.includes(normaliseText(value))) return true;
@@ -52,7 +72,8 @@ export function textSays(ontology: Ontology, slot: string, value: string, text: 
       normalised.split(/[^a-z0-9]+/).some((word) => numberOf(word) === value) ||
       (value === "1" && /\b(?:me|myself|alone|a night)\b/.test(normalised))
     );
-  if (name === "time" || name === "leaveAt" || name === "arriveBy") return findTimes(normalised).some((time) => time.value === value);
+  if (name === "time" || name === "leaveAt" || name === "arriveBy")
+    return findTimes(normalised).some((time) => time.value === value);
   const key = normaliseValue(ontology, slot, value);
   return findMentions(ontology, normalised, text).some(
     (mention) => normaliseValue(ontology, `${domainOfMention(mention)}.name`, mention.name) === key,
@@ -73,7 +94,10 @@ interface TurnView {
   readonly index: number;
   readonly before: Readonly<Record<string, unknown>>;
   readonly after: Readonly<Record<string, unknown>>;
-  /** The normalised values that each domain knew at the start of the turn, from gold and from our facts. */
+  /**
+   * The normalised values that each domain knew at the start of the turn, from gold and from our
+   * facts.
+   */
   readonly known: KnownValues;
 }
 
@@ -91,8 +115,9 @@ export class SlotScorer {
   }
 
   /**
-   * Scores one conversation. `facts[i]` are the facts after turn i; if they are missing, nothing counts as known. Returns the conversation's own slot recall,
-   * or undefined if there was nothing to carry.
+   * Scores one conversation. `facts[i]` are the facts after turn i; if they are missing, nothing
+   * counts as known. Returns the conversation's own slot recall, or undefined if there was nothing
+   * to carry.
    */
   add(dialogue: Dialogue, facts: FactsByTurn): number | undefined {
     const before = { gold: this.#carriedGold, right: this.#carriedRight };
@@ -104,19 +129,32 @@ export class SlotScorer {
     const known = new KnownValues();
     dialogue.turns.forEach((turn, index) => {
       for (const act of turn.gold.userActs) this.#learn(known, act.domain, act.slot, act.value);
-      const view: TurnView = { dialogue, index, before: facts[index - 1] ?? {}, after: facts[index] ?? {}, known };
+      const view: TurnView = {
+        dialogue,
+        index,
+        before: facts[index - 1] ?? {},
+        after: facts[index] ?? {},
+        known,
+      };
       this.#scoreCarried(view);
       this.#scoreNew(view);
       for (const act of turn.gold.systemActs) this.#learn(known, act.domain, act.slot, act.value);
-      for (const [slot, value] of [...Object.entries(turn.gold.state), ...Object.entries(view.after)]) {
-        if (typeof value === "string") this.#learn(known, domainOfSlot(slot), slot.slice(slot.indexOf(".") + 1), value);
+      for (const [slot, value] of [
+        ...Object.entries(turn.gold.state),
+        ...Object.entries(view.after),
+      ]) {
+        if (typeof value === "string")
+          this.#learn(known, domainOfSlot(slot), slot.slice(slot.indexOf(".") + 1), value);
       }
     });
     const gold = this.#carriedGold - before.gold;
     return gold === 0 ? undefined : (this.#carriedRight - before.right) / gold;
   }
 
-  /** A known place also implies its area and price range: "near the hotel" refers to a value that only the table has. */
+  /**
+   * A known place also implies its area and price range: "near the hotel" refers to a value that
+   * only the table has.
+   */
   #learn(known: KnownValues, domain: string, name: string, value: string): void {
     const slot = `${domain}.${name === "offered" ? "name" : name}`;
     known.add(domain, normaliseValue(this.#ontology, slot, value));
@@ -151,7 +189,9 @@ export class SlotScorer {
   }
 
   #equal(slot: string, ours: string, gold: string): boolean {
-    return normaliseValue(this.#ontology, slot, ours) === normaliseValue(this.#ontology, slot, gold);
+    return (
+      normaliseValue(this.#ontology, slot, ours) === normaliseValue(this.#ontology, slot, gold)
+    );
   }
 
   #scoreCarried({ dialogue, index, before, after, known }: TurnView): void {
@@ -159,8 +199,13 @@ export class SlotScorer {
     const lastSystem = dialogue.turns[index - 1]?.system;
     for (const [slot, value] of beliefSlots(after)) {
       if (before[slot] === value || value === ANY) continue;
-      if (textSays(this.#ontology, slot, value, turn?.user) || textSays(this.#ontology, slot, value, lastSystem)) continue;
-      if (!known.knownElsewhere(domainOfSlot(slot), normaliseValue(this.#ontology, slot, value))) continue;
+      if (
+        textSays(this.#ontology, slot, value, turn?.user) ||
+        textSays(this.#ontology, slot, value, lastSystem)
+      )
+        continue;
+      if (!known.knownElsewhere(domainOfSlot(slot), normaliseValue(this.#ontology, slot, value)))
+        continue;
       this.#made++;
       const holds = (state: Readonly<Record<string, string>> | undefined): boolean =>
         state?.[slot] !== undefined && this.#equal(slot, value, state[slot]);
@@ -188,7 +233,8 @@ export class SlotScorer {
     }
     for (const [slot, value] of beliefSlots(after)) {
       if (before[slot] === value) continue;
-      if (gold[slot] === undefined || !this.#equal(slot, value, gold[slot])) this.#count(slot).wrong++;
+      if (gold[slot] === undefined || !this.#equal(slot, value, gold[slot]))
+        this.#count(slot).wrong++;
     }
   }
 }

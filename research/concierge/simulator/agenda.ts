@@ -1,9 +1,11 @@
 /**
- * Decides what the user says next about one errand, given the team's answer. A move is an act without words; `wording/` turns it into a sentence. The gold
- * labels come from the moves, so the sentences can be as odd as people's.
+ * Decides what the user says next about one errand, given the team's answer. A move is an act
+ * without words; `wording/` turns it into a sentence. The gold labels come from the moves, so the
+ * sentences can be as odd as people's.
  *
  * A1: a move only expresses wishes of the errand.
- * A2: patience is limited. After `PATIENCE` useless answers, the user gives up the errand, so every errand ends.
+ * A2: patience is limited. After `PATIENCE` useless answers, the user gives up the errand, so every
+ * errand ends.
  * A3: nothing here depends on how a sentence was worded.
  */
 import type { Tables, Venue } from "../team/data/tables.ts";
@@ -11,7 +13,18 @@ import type { Errand, PlaceDomain, Wish } from "./goal.ts";
 import { type Heard, misbooked, tells } from "./hear.ts";
 import type { Random } from "./random.ts";
 
-export type MoveKind = "open" | "refine" | "answer" | "relent" | "rethink" | "correct" | "repeat" | "other" | "book" | "ask" | "amend";
+export type MoveKind =
+  | "open"
+  | "refine"
+  | "answer"
+  | "relent"
+  | "rethink"
+  | "correct"
+  | "repeat"
+  | "other"
+  | "book"
+  | "ask"
+  | "amend";
 
 export interface Move {
   readonly kind: MoveKind;
@@ -32,12 +45,16 @@ const OTHER_PERCENT = 7;
 const WITH_QUESTION_PERCENT = 25;
 const LEFT_OUT_PERCENT = 30;
 
-const isPlace = (domain: string): domain is PlaceDomain => domain === "hotel" || domain === "restaurant" || domain === "attraction";
+const isPlace = (domain: string): domain is PlaceDomain =>
+  domain === "hotel" || domain === "restaurant" || domain === "attraction";
 
 export class Agenda {
   readonly errand: Errand;
   readonly #tables: Tables;
-  /** The current wish for each slot. It may be an impossible or changeable wish until the user gives it up. */
+  /**
+   * The current wish for each slot. It may be an impossible or changeable wish until the user gives
+   * it up.
+   */
   readonly #wanted = new Map<string, Wish>();
   readonly #told = new Set<string>();
   readonly #open: string[];
@@ -56,7 +73,8 @@ export class Agenda {
     this.#hopeless = errand.impossible !== undefined;
     this.#fickle = errand.fickle !== undefined;
     for (const wish of errand.wishes) this.#wanted.set(wish.slot, wish);
-    for (const wish of [errand.impossible, errand.fickle]) if (wish) this.#wanted.set(wish.slot, wish);
+    for (const wish of [errand.impossible, errand.fickle])
+      if (wish) this.#wanted.set(wish.slot, wish);
   }
 
   /** The place that the user has chosen, if any. */
@@ -64,7 +82,10 @@ export class Agenda {
     return this.#taken;
   }
 
-  /** The next move; undefined if the errand is finished or given up. `heard` is undefined at the first move. */
+  /**
+   * The next move; undefined if the errand is finished or given up. `heard` is undefined at the
+   * first move.
+   */
   next(heard: Heard | undefined, random: Random): Move | undefined {
     if (this.#phase === "new" || heard === undefined) return this.#begin(random);
     if (this.#phase === "search") return this.#search(heard, random);
@@ -80,7 +101,11 @@ export class Agenda {
   /** Whether everything was said, so that the next errand may start in the same turn. */
   get lastSaid(): boolean {
     if (this.#phase === "ask") return true;
-    return this.#phase === "book" && this.#open.length === 0 && this.errand.details.every(({ slot }) => this.#told.has(slot));
+    return (
+      this.#phase === "book" &&
+      this.#open.length === 0 &&
+      this.errand.details.every(({ slot }) => this.#told.has(slot))
+    );
   }
 
   /** Whether the user gave up the errand. */
@@ -98,15 +123,21 @@ export class Agenda {
     const { kind, details } = this.errand;
     if (kind === "again") {
       this.#phase = details.length > 0 ? "book" : "ask";
-      return this.#move(details.length > 0 ? "amend" : "ask", details, { requests: details.length > 0 ? ["ref"] : [...this.#open] });
+      return this.#move(details.length > 0 ? "amend" : "ask", details, {
+        requests: details.length > 0 ? ["ref"] : [...this.#open],
+      });
     }
     this.#phase = "search";
     const wishes = random.shuffled([...this.#wanted.values()]);
     const due = this.errand.impossible ?? this.errand.fickle;
     // A taxi ride is described all at once, other errands bit by bit.
-    const count = kind === "taxi" || kind === "service" ? wishes.length : 1 + random.below(Math.min(3, wishes.length));
+    const count =
+      kind === "taxi" || kind === "service"
+        ? wishes.length
+        : 1 + random.below(Math.min(3, wishes.length));
     const tell = wishes.slice(0, count);
-    const first = due && !tell.some(({ slot }) => slot === due.slot) ? [due, ...tell.slice(1)] : tell;
+    const first =
+      due && !tell.some(({ slot }) => slot === due.slot) ? [due, ...tell.slice(1)] : tell;
     return this.#move("open", first, { requests: kind === "service" ? [...this.#open] : [] });
   }
 
@@ -146,7 +177,8 @@ export class Agenda {
   /** Whether the answer contains a train, a car or a service. */
   #served({ text, train, nothing }: Heard): boolean {
     if (this.errand.domain === "train") return train !== undefined;
-    if (this.errand.domain === "taxi") return this.#tables.taxi.makes.some((make) => text.includes(make));
+    if (this.errand.domain === "taxi")
+      return this.#tables.taxi.makes.some((make) => text.includes(make));
     return !nothing && (/\b\d{8,}\b/.test(text) || /\bstreet\b/.test(text));
   }
 
@@ -162,7 +194,8 @@ export class Agenda {
     const untold = this.#untold();
     const needed = untold.filter((wish) => this.#contradicted(offer, heard).includes(wish));
     const extra = needed.length > 0 ? needed : random.chance(REFINE_PERCENT) ? untold : [];
-    if (extra.length > 0) return this.#move("refine", random.shuffled(extra).slice(0, 1 + random.below(2)));
+    if (extra.length > 0)
+      return this.#move("refine", random.shuffled(extra).slice(0, 1 + random.below(2)));
     if (kind === "place" && !this.#askedOther && random.chance(OTHER_PERCENT)) {
       this.#askedOther = true;
       return this.#move("other", []);
@@ -193,14 +226,17 @@ export class Agenda {
     }
     this.#phase = "ask";
     this.#tick(heard);
-    return this.#open.length === 0 ? this.#end() : this.#move("ask", [], { requests: [...this.#open], takes });
+    return this.#open.length === 0
+      ? this.#end()
+      : this.#move("ask", [], { requests: [...this.#open], takes });
   }
 
   #booking(heard: Heard, random: Random): Move | undefined {
     const { details } = this.errand;
     if (heard.reference !== undefined) {
       const elsewhere = this.#bookedElsewhere(heard);
-      if (elsewhere && --this.#patience > 0) return this.#move("correct", [elsewhere], { requests: ["ref"] });
+      if (elsewhere && --this.#patience > 0)
+        return this.#move("correct", [elsewhere], { requests: ["ref"] });
       const wrong = misbooked(heard, details);
       if (wrong.length > 0 && --this.#patience > 0)
         return this.#move(
@@ -210,7 +246,9 @@ export class Agenda {
         );
       this.#phase = "ask";
       this.#tick(heard);
-      return this.#open.length === 0 ? this.#end() : this.#move("ask", [], { requests: [...this.#open] });
+      return this.#open.length === 0
+        ? this.#end()
+        : this.#move("ask", [], { requests: [...this.#open] });
     }
     const answer = heard.asks.size > 0 ? this.#answer(heard, details) : undefined;
     if (answer) return { ...answer, requests: ["ref"] };
@@ -225,7 +263,8 @@ export class Agenda {
   #bookedElsewhere({ places }: Heard): Wish | undefined {
     const { domain } = this.errand;
     const named = isPlace(domain) ? places[domain] : [];
-    if (this.#taken === undefined || named.length === 0 || named.includes(this.#taken)) return undefined;
+    if (this.#taken === undefined || named.length === 0 || named.includes(this.#taken))
+      return undefined;
     return { slot: "name", value: this.#taken.name };
   }
 
@@ -234,24 +273,37 @@ export class Agenda {
     this.#tick(heard);
     if (this.#open.length === 0) return this.#end();
     if (this.#open.length === before && --this.#patience <= 0) return this.#end();
-    return this.#move("ask", [], { requests: [...this.#open], plainly: this.#open.length === before });
+    return this.#move("ask", [], {
+      requests: [...this.#open],
+      plainly: this.#open.length === before,
+    });
   }
 
   /** Removes the questions that the answer has covered. */
   #tick(heard: Heard): void {
-    const left = this.#open.filter((request) => !tells(heard, this.errand.domain, request, this.#taken, this.#tables));
+    const left = this.#open.filter(
+      (request) => !tells(heard, this.errand.domain, request, this.#taken, this.#tables),
+    );
     this.#open.splice(0, this.#open.length, ...left);
   }
 
-  /** Answers the team's questions. Slots without a wish don't matter. Undefined if there is nothing to answer. */
+  /**
+   * Answers the team's questions. Slots without a wish don't matter. Undefined if there is nothing
+   * to answer.
+   */
   #answer({ asks }: Heard, known: readonly Wish[]): Move | undefined {
     const tell = known.filter(
-      ({ slot }) => asks.has(slot) || (asks.has("when") && (slot === "leaveAt" || slot === "arriveBy" || slot === "time")),
+      ({ slot }) =>
+        asks.has(slot) ||
+        (asks.has("when") && (slot === "leaveAt" || slot === "arriveBy" || slot === "time")),
     );
     const again = tell.length > 0 && tell.every(({ slot }) => this.#told.has(slot));
     if (again && --this.#patience <= 0) return this.#end();
     if (tell.length > 0) return this.#move("answer", tell);
-    const free = this.#phase === "search" ? [...asks].filter((slot) => ["area", "pricerange", "food", "type", "stars"].includes(slot)) : [];
+    const free =
+      this.#phase === "search"
+        ? [...asks].filter((slot) => ["area", "pricerange", "food", "type", "stars"].includes(slot))
+        : [];
     return free.length === 0 ? undefined : this.#move("answer", [], { free: free.slice(0, 1) });
   }
 

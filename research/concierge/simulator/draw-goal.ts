@@ -1,8 +1,27 @@
-/** Generates goals: the number of switches, the order of the domains, and the errands that don't concern a place. */
+/**
+ * Generates goals: the number of switches, the order of the domains, and the errands that don't
+ * concern a place.
+ */
 import type { Tables } from "../team/data/tables.ts";
 import { drawPlace } from "./draw-places.ts";
-import { byReference, clockOf, detail, minutesIn, otherDetail, QUARTER_MINUTES, quarterBetween } from "./draw-wishes.ts";
-import { type Errand, type ErrandDomain, type Goal, type PlaceDomain, type RideEnd, Settled, type Wish } from "./goal.ts";
+import {
+  byReference,
+  clockOf,
+  detail,
+  minutesIn,
+  otherDetail,
+  QUARTER_MINUTES,
+  quarterBetween,
+} from "./draw-wishes.ts";
+import {
+  type Errand,
+  type ErrandDomain,
+  type Goal,
+  type PlaceDomain,
+  type RideEnd,
+  Settled,
+  type Wish,
+} from "./goal.ts";
 import type { Random } from "./random.ts";
 
 /** Percentage of goals with 0, 1, … 7 switches. */
@@ -22,7 +41,10 @@ const WEIGHTS: Readonly<Record<ErrandDomain, number>> = {
 const AGAIN_WEIGHT = 9;
 const TRAIN_BOOK_PERCENT = 65;
 const AMEND_PERCENT = 55;
-/** Only trains that start and end during the day. A wish such as "by ten past midnight" would be a different problem. */
+/**
+ * Only trains that start and end during the day. A wish such as "by ten past midnight" would be a
+ * different problem.
+ */
 const MORNING = "06:00";
 const EVENING = "22:30";
 const SLACK_QUARTERS = 5;
@@ -41,7 +63,10 @@ function drawTrain(random: Random, tables: Tables, settled: Settled): Errand {
   const train = random.pick(
     tables.train.filter(
       ({ day, leaveAt, arriveBy }) =>
-        (pointed === undefined || day === pointed.value) && leaveAt >= MORNING && arriveBy > leaveAt && arriveBy <= EVENING,
+        (pointed === undefined || day === pointed.value) &&
+        leaveAt >= MORNING &&
+        arriveBy > leaveAt &&
+        arriveBy <= EVENING,
     ),
   );
   const slack = random.below(SLACK_QUARTERS) * QUARTER_MINUTES;
@@ -49,7 +74,12 @@ function drawTrain(random: Random, tables: Tables, settled: Settled): Errand {
   const late = minutesIn(train.arriveBy);
   const time: Wish = random.chance(50)
     ? { slot: "leaveAt", value: clockOf(early - (early % QUARTER_MINUTES) - slack) }
-    : { slot: "arriveBy", value: clockOf(late + ((QUARTER_MINUTES - (late % QUARTER_MINUTES)) % QUARTER_MINUTES) + slack) };
+    : {
+        slot: "arriveBy",
+        value: clockOf(
+          late + ((QUARTER_MINUTES - (late % QUARTER_MINUTES)) % QUARTER_MINUTES) + slack,
+        ),
+      };
   const books = random.chance(TRAIN_BOOK_PERCENT);
   return {
     kind: "train",
@@ -61,7 +91,9 @@ function drawTrain(random: Random, tables: Tables, settled: Settled): Errand {
       time,
     ],
     details: books ? [detail(random, settled, "train", "people")] : [],
-    requests: random.shuffled(["price", "duration", "trainID"]).slice(0, books ? random.below(2) : 1 + random.below(2)),
+    requests: random
+      .shuffled(["price", "duration", "trainID"])
+      .slice(0, books ? random.below(2) : 1 + random.below(2)),
     witness: train.trainID,
   };
 }
@@ -107,23 +139,36 @@ function drawService(random: Random, tables: Tables, domain: "hospital" | "polic
   };
 }
 
-/** Returns to an earlier domain, either to change a detail of its booking or to ask for more information. */
+/**
+ * Returns to an earlier domain, either to change a detail of its booking or to ask for more
+ * information.
+ */
 function drawAgain(random: Random, settled: Settled, domain: ErrandDomain, first: Errand): Errand {
   const slots = first.details.map(({ slot }) => slot as "people" | "day" | "stay" | "time");
   const amends = slots.length > 0 && domain !== "train" && random.chance(AMEND_PERCENT);
   const slot = amends ? random.pick(slots) : undefined;
-  const left = ["phone", "address", "postcode"].filter((request) => !first.requests.includes(request));
+  const left = ["phone", "address", "postcode"].filter(
+    (request) => !first.requests.includes(request),
+  );
   return {
     kind: "again",
     domain,
     wishes: [],
-    details: slot === undefined ? [] : [otherDetail(random, slot, settled.value(domain, slot) ?? "")],
-    requests: slot === undefined ? [random.pick(domain === "train" ? ["price", "duration"] : left)] : [],
+    details:
+      slot === undefined ? [] : [otherDetail(random, slot, settled.value(domain, slot) ?? "")],
+    requests:
+      slot === undefined ? [random.pick(domain === "train" ? ["price", "duration"] : left)] : [],
     witness: first.witness,
   };
 }
 
-function drawErrand(random: Random, tables: Tables, settled: Settled, domain: ErrandDomain, before: readonly Errand[]): Errand {
+function drawErrand(
+  random: Random,
+  tables: Tables,
+  settled: Settled,
+  domain: ErrandDomain,
+  before: readonly Errand[],
+): Errand {
   const first = before.find((errand) => errand.domain === domain);
   if (first) return drawAgain(random, settled, domain, first);
   if (domain === "train") return drawTrain(random, tables, settled);
@@ -134,11 +179,16 @@ function drawErrand(random: Random, tables: Tables, settled: Settled, domain: Er
 
 function choices(before: readonly Errand[]): readonly (readonly [ErrandDomain, number])[] {
   const last = before.at(-1)?.domain;
-  return (Object.entries(WEIGHTS) as [ErrandDomain, number][]).flatMap(([domain, weight]): [ErrandDomain, number][] => {
-    if (domain === last) return [];
-    if (!before.some((errand) => errand.domain === domain)) return [[domain, domain === "taxi" && before.length === 0 ? 3 : weight]];
-    return domain === "taxi" || domain === "hospital" || domain === "police" ? [] : [[domain, AGAIN_WEIGHT]];
-  });
+  return (Object.entries(WEIGHTS) as [ErrandDomain, number][]).flatMap(
+    ([domain, weight]): [ErrandDomain, number][] => {
+      if (domain === last) return [];
+      if (!before.some((errand) => errand.domain === domain))
+        return [[domain, domain === "taxi" && before.length === 0 ? 3 : weight]];
+      return domain === "taxi" || domain === "hospital" || domain === "police"
+        ? []
+        : [[domain, AGAIN_WEIGHT]];
+    },
+  );
 }
 
 /** Generates a goal. The same generator and tables give the same goal. */

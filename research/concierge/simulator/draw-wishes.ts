@@ -2,7 +2,15 @@
 import type { ErrandDomain, Settled, Wish } from "./goal.ts";
 import type { Random } from "./random.ts";
 
-export const DAYS: readonly string[] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
+export const DAYS: readonly string[] = [
+  "monday",
+  "tuesday",
+  "wednesday",
+  "thursday",
+  "friday",
+  "saturday",
+  "sunday",
+];
 
 const PARTY_MAX = 8;
 const STAY_MAX = 6;
@@ -28,8 +36,16 @@ export function quarterBetween(random: Random, firstHour: number, lastHour: numb
   return clockOf(firstHour * 60 + random.below((lastHour - firstHour) * 4 + 1) * QUARTER_MINUTES);
 }
 
-/** A wish that refers to a domain with a settled value for the slot. Undefined if there is none, or if the user prefers to say the value. */
-export function byReference(random: Random, settled: Settled, own: ErrandDomain, slot: string): Wish | undefined {
+/**
+ * A wish that refers to a domain with a settled value for the slot. Undefined if there is none, or
+ * if the user prefers to say the value.
+ */
+export function byReference(
+  random: Random,
+  settled: Settled,
+  own: ErrandDomain,
+  slot: string,
+): Wish | undefined {
   const donors = settled.donors(slot).filter((domain) => domain !== own);
   const [latest] = donors;
   if (latest === undefined || !random.chance(REFERENCE_PERCENT)) return undefined;
@@ -46,13 +62,23 @@ const FRESH: Readonly<Record<string, (random: Random) => string>> = {
 };
 
 /** A detail of a booking: taken from another domain, or new. */
-export function detail(random: Random, settled: Settled, own: ErrandDomain, slot: "people" | "day" | "stay" | "time"): Wish {
-  const pointed = slot === "people" || slot === "day" ? byReference(random, settled, own, slot) : undefined;
+export function detail(
+  random: Random,
+  settled: Settled,
+  own: ErrandDomain,
+  slot: "people" | "day" | "stay" | "time",
+): Wish {
+  const pointed =
+    slot === "people" || slot === "day" ? byReference(random, settled, own, slot) : undefined;
   return pointed ?? { slot, value: FRESH[slot]?.(random) ?? "" };
 }
 
 /** A different value for a detail. */
-export function otherDetail(random: Random, slot: "people" | "day" | "stay" | "time", than: string): Wish {
+export function otherDetail(
+  random: Random,
+  slot: "people" | "day" | "stay" | "time",
+  than: string,
+): Wish {
   let value = than;
   while (value === than) value = FRESH[slot]?.(random) ?? "";
   return { slot, value };

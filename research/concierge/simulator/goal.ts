@@ -1,9 +1,11 @@
 /**
- * The goal of a simulated user: a sequence of errands, each with wishes that some row of the tables meets. Goals don't depend on wording, on the team, or on
- * how its agents read. The gold labels of a conversation come from here.
+ * The goal of a simulated user: a sequence of errands, each with wishes that some row of the tables
+ * meets. Goals don't depend on wording, on the team, or on how its agents read. The gold labels of
+ * a conversation come from here.
  *
  * G1: every errand can be served. `witness` names a row that meets its wishes.
- * G2: no row meets an impossible wish together with the others. The errand also has a wish for the same slot that replaces it.
+ * G2: no row meets an impossible wish together with the others. The errand also has a wish for the
+ * same slot that replaces it.
  * G3: neighbouring errands have different domains, so a goal with n errands has n - 1 switches.
  */
 import type { Domain } from "../team/data/dialogue.ts";
@@ -14,13 +16,17 @@ export type ErrandDomain = Exclude<Domain, "general">;
 export interface Wish {
   readonly slot: string;
   readonly value: string;
-  /** The domain that already has this value, if the user refers to it instead of saying the value. */
+  /**
+   * The domain that already has this value, if the user refers to it instead of saying the value.
+   */
   readonly like?: ErrandDomain | undefined;
   /** No domain since then has another value, so "the same day" is clear without a name. */
   readonly plain?: boolean;
 }
 
-/** One end of a taxi ride: the place chosen in an earlier errand, or a place that the user names. */
+/**
+ * One end of a taxi ride: the place chosen in an earlier errand, or a place that the user names.
+ */
 export interface RideEnd {
   readonly like?: PlaceDomain;
   readonly name: string;
@@ -61,7 +67,9 @@ export class Settled {
 
   /** The domains with a value for the slot, latest first. */
   donors(slot: string): readonly ErrandDomain[] {
-    return [...this.#values.keys()].reverse().filter((domain) => this.value(domain, slot) !== undefined);
+    return [...this.#values.keys()]
+      .reverse()
+      .filter((domain) => this.value(domain, slot) !== undefined);
   }
 
   value(domain: ErrandDomain, slot: string): string | undefined {
@@ -75,6 +83,9 @@ export class Settled {
   /** Domains of places, latest first. */
   places(): readonly PlaceDomain[] {
     const order = [...this.#values.keys()].reverse();
-    return order.filter((domain): domain is PlaceDomain => domain === "hotel" || domain === "restaurant" || domain === "attraction");
+    return order.filter(
+      (domain): domain is PlaceDomain =>
+        domain === "hotel" || domain === "restaurant" || domain === "attraction",
+    );
   }
 }

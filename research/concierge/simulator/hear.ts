@@ -1,6 +1,7 @@
 /**
- * Reads the team's answer as a person would: which places it names, what it asks, whether it found nothing, booked something, or gave a requested detail. It
- * uses a few simple patterns for any wording, so agents may also be models. It shares no code with the agents' grammar (`nlu/`).
+ * Reads the team's answer as a person would: which places it names, what it asks, whether it found
+ * nothing, booked something, or gave a requested detail. It uses a few simple patterns for any
+ * wording, so agents may also be models. It shares no code with the agents' grammar (`nlu/`).
  */
 import type { Tables, Train, Venue } from "../team/data/tables.ts";
 import type { ErrandDomain, PlaceDomain } from "./goal.ts";
@@ -27,7 +28,10 @@ const ASKS: readonly (readonly [string, RegExp])[] = [
   ["people", /\bhow many (?:people|guests|persons|seats|tickets|of you)\b|\bparty\b/],
   ["day", /\b(?:what|which) (?:day|date)\b/],
   ["stay", /\bnights\b|\bhow long (?:will|would|do) you\b/],
-  ["when", /\b(?:what|which) time\b|\bwhen (?:would|do|will|shall)\b|\btime\b.*\b(?:leave|arrive|be there|prefer)\b/],
+  [
+    "when",
+    /\b(?:what|which) time\b|\bwhen (?:would|do|will|shall)\b|\btime\b.*\b(?:leave|arrive|be there|prefer)\b/,
+  ],
   ["departure", /\bwhere\b.*\b(?:start|from|pick|leav|depart)|\bdeparture\b/],
   ["destination", /\bwhere\b.*\b(?:go|going|take|to)\b|\bdestination\b/],
   ["department", /\b(?:department|ward)\b/],
@@ -56,7 +60,8 @@ export function hear(text: string, tables: Tables): Heard {
       restaurant: placesIn(lower, tables.restaurant),
       attraction: placesIn(lower, tables.attraction),
     },
-    train: number === undefined ? undefined : tables.train.find(({ trainID }) => trainID === number),
+    train:
+      number === undefined ? undefined : tables.train.find(({ trainID }) => trainID === number),
     asks,
     nothing: NOTHING.test(lower),
     reference: REFERENCE.exec(text)?.[1],
@@ -64,13 +69,21 @@ export function hear(text: string, tables: Tables): Heard {
 }
 
 /** Whether the answer gives the requested detail. */
-export function tells(heard: Heard, domain: ErrandDomain, request: string, place: Venue | undefined, tables: Tables): boolean {
+export function tells(
+  heard: Heard,
+  domain: ErrandDomain,
+  request: string,
+  place: Venue | undefined,
+  tables: Tables,
+): boolean {
   const { text, train } = heard;
   if (request === "car") return tables.taxi.makes.some((make) => text.includes(make));
   if (domain === "train")
     return (
       /\d/.test(text) &&
-      (request === "trainID" ? train !== undefined : train !== undefined && text.includes(train[request as "price" | "duration"]))
+      (request === "trainID"
+        ? train !== undefined
+        : train !== undefined && text.includes(train[request as "price" | "duration"]))
     );
   const value = place?.fields[request];
   if (value !== undefined) return text.includes(value.toLowerCase());
@@ -79,12 +92,19 @@ export function tells(heard: Heard, domain: ErrandDomain, request: string, place
 }
 
 /** The details that an answer states differently from the user's wish. */
-export function misbooked(heard: Heard, details: readonly { readonly slot: string; readonly value: string }[]): readonly string[] {
+export function misbooked(
+  heard: Heard,
+  details: readonly { readonly slot: string; readonly value: string }[],
+): readonly string[] {
   const { text } = heard;
   return details.flatMap(({ slot, value }) => {
-    if (slot === "people") return differs(/\b(\d+) (?:people|seats|persons|guests|tickets)/, text, value) ? [slot] : [];
+    if (slot === "people")
+      return differs(/\b(\d+) (?:people|seats|persons|guests|tickets)/, text, value) ? [slot] : [];
     if (slot === "stay") return differs(/\b(\d+) nights?/, text, value) ? [slot] : [];
-    if (slot === "day") return differs(/\b(monday|tuesday|wednesday|thursday|friday|saturday|sunday)\b/, text, value) ? [slot] : [];
+    if (slot === "day")
+      return differs(/\b(monday|tuesday|wednesday|thursday|friday|saturday|sunday)\b/, text, value)
+        ? [slot]
+        : [];
     return slot === "time" && differs(/\b(\d\d:\d\d)\b/, text, value) ? [slot] : [];
   });
 }

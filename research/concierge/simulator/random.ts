@@ -1,6 +1,7 @@
 /**
- * A small seeded random generator (mulberry32), which gives the same goals and sentences on every machine. Integers only; not for secrets. A stream is
- * identified by its seed and parts (dialogue, turn), so the draws of one turn don't affect the next.
+ * A small seeded random generator (mulberry32), which gives the same goals and sentences on every
+ * machine. Integers only; not for secrets. A stream is identified by its seed and parts (dialogue,
+ * turn), so the draws of one turn don't affect the next.
  */
 export interface Random {
   /** An integer in [0, bound). */
@@ -14,7 +15,8 @@ export interface Random {
 function stateOf(seed: number, parts: readonly (string | number)[]): number {
   let hash = 0x811c9dc5;
   for (const part of [seed, ...parts]) {
-    for (const letter of `${part}/`) hash = Math.imul(hash ^ letter.charCodeAt(0), 0x01000193) >>> 0;
+    for (const letter of `${part}/`)
+      hash = Math.imul(hash ^ letter.charCodeAt(0), 0x01000193) >>> 0;
   }
   return hash;
 }

@@ -1,9 +1,12 @@
 /**
- * A simulated user in a conversation: works through a goal's errands, reads each answer, says the next thing, and records the labels of what it meant. It
- * depends only on its seed and on the answers.
+ * A simulated user in a conversation: works through a goal's errands, reads each answer, says the
+ * next thing, and records the labels of what it meant. It depends only on its seed and on the
+ * answers.
  *
- * U1: labels come from the moves, before any words are chosen. The state after a turn contains everything said so far.
- * U2: acts contain only values that the user says. References ("the same day") appear only in the state, as in the recorded labels.
+ * U1: labels come from the moves, before any words are chosen. The state after a turn contains
+ * everything said so far.
+ * U2: acts contain only values that the user says. References ("the same day") appear only in the
+ * state, as in the recorded labels.
  * U3: every conversation ends, because errands end (agenda A2) and the number of turns is limited.
  */
 
@@ -47,7 +50,11 @@ export class SimulatedUser implements UserSession {
   readonly #turns: {
     user: string;
     system?: string;
-    gold: { userActs: readonly GoldAct[]; systemActs: readonly GoldAct[]; state: Readonly<Record<string, string>> };
+    gold: {
+      userActs: readonly GoldAct[];
+      systemActs: readonly GoldAct[];
+      state: Readonly<Record<string, string>>;
+    };
   }[] = [];
   readonly #state: Record<string, string> = {};
   readonly #taken = new Map<PlaceDomain, Venue>();
@@ -57,7 +64,13 @@ export class SimulatedUser implements UserSession {
   #kept: Heard | undefined;
   #gone = false;
 
-  constructor(id: string, goal: Goal, tables: Tables, persona: Persona, randomOf: (turn: number) => Random) {
+  constructor(
+    id: string,
+    goal: Goal,
+    tables: Tables,
+    persona: Persona,
+    randomOf: (turn: number) => Random,
+  ) {
     this.#id = id;
     this.#goal = goal;
     this.#tables = tables;
@@ -93,31 +106,49 @@ export class SimulatedUser implements UserSession {
     const heard = hear(answer, this.#tables);
     last.system = answer;
     const named = PLACES.flatMap((domain) => heard.places[domain]);
-    last.gold = { ...last.gold, systemActs: named.map(({ domain, name }) => ({ domain, intent: "recommend", slot: "name", value: name })) };
+    last.gold = {
+      ...last.gold,
+      systemActs: named.map(({ domain, name }) => ({
+        domain,
+        intent: "recommend",
+        slot: "name",
+        value: name,
+      })),
+    };
     return heard;
   }
 
   #speak(heard: Heard | undefined, random: Random): Said {
     if (this.#agenda !== undefined && this.#kept === undefined && random.chance(IDLE_PERCENT)) {
       this.#kept = heard;
-      return { text: phrase(random, IDLE), acts: [{ domain: "general", intent: "chat", slot: "none", value: "none" }] };
+      return {
+        text: phrase(random, IDLE),
+        acts: [{ domain: "general", intent: "chat", slot: "none", value: "none" }],
+      };
     }
     const before = this.#kept ?? heard;
     this.#kept = undefined;
     const move = this.#agenda?.next(before, random);
-    if (move !== undefined && this.#agenda !== undefined) return this.#goOn(this.#agenda, move, random);
+    if (move !== undefined && this.#agenda !== undefined)
+      return this.#goOn(this.#agenda, move, random);
     return this.#turnTo(random);
   }
 
   /** Continues the current errand, and sometimes starts the next one in the same turn. */
   #goOn(agenda: Agenda, move: Move, random: Random): Said {
     const said = this.#say(agenda.errand, move, random);
-    const together = (move.kind === "book" || move.kind === "ask") && agenda.lastSaid && this.#errand + 1 < this.#goal.errands.length;
+    const together =
+      (move.kind === "book" || move.kind === "ask") &&
+      agenda.lastSaid &&
+      this.#errand + 1 < this.#goal.errands.length;
     if (!together || !random.chance(JOINED_PERCENT)) return this.#withChatter(said, random);
     this.#keepTaken(agenda);
     agenda.leave();
     const opened = this.#open(random);
-    return { text: `${said.text} ${announced(phrase(random, NEXT), opened.text)}`, acts: [...said.acts, ...opened.acts] };
+    return {
+      text: `${said.text} ${announced(phrase(random, NEXT), opened.text)}`,
+      acts: [...said.acts, ...opened.acts],
+    };
   }
 
   /** Starts the next errand, or says goodbye. */
@@ -145,7 +176,11 @@ export class SimulatedUser implements UserSession {
     this.#errand++;
     const errand = this.#resolved(this.#goal.errands[this.#errand] as Errand, random);
     const place = PLACES.find((domain) => domain === errand.domain);
-    this.#agenda = new Agenda(errand, this.#tables, place === undefined ? undefined : this.#taken.get(place));
+    this.#agenda = new Agenda(
+      errand,
+      this.#tables,
+      place === undefined ? undefined : this.#taken.get(place),
+    );
     const move = this.#agenda.next(undefined, random);
     return move === undefined ? { text: "", acts: [] } : this.#say(errand, move, random);
   }
@@ -154,7 +189,10 @@ export class SimulatedUser implements UserSession {
     if (agenda.taken) this.#taken.set(agenda.taken.domain, agenda.taken);
   }
 
-  /** The errand with the ends of its ride filled in. References to values that were never said are replaced by the values. */
+  /**
+   * The errand with the ends of its ride filled in. References to values that were never said are
+   * replaced by the values.
+   */
   #resolved(errand: Errand, random: Random): Errand {
     const spelt = ({ slot, value, like, plain }: Wish): Wish =>
       like !== undefined && this.#state[`${like}.${slot === "arriveBy" ? "time" : slot}`] === value
@@ -163,7 +201,9 @@ export class SimulatedUser implements UserSession {
     const end = (slot: string, { like, name }: RideEnd): Wish => {
       const place = like === undefined ? undefined : this.#taken.get(like);
       if (place === undefined) return { slot, value: name };
-      return random.chance(NAMED_END_PERCENT) ? { slot, value: place.name } : { slot, value: place.name, like };
+      return random.chance(NAMED_END_PERCENT)
+        ? { slot, value: place.name }
+        : { slot, value: place.name, like };
     };
     const { ride, wishes, details } = errand;
     const ends = ride ? [end("departure", ride.from), end("destination", ride.to)] : [];
@@ -179,11 +219,18 @@ export class SimulatedUser implements UserSession {
     const informs = move.tell
       .filter(({ like }) => like === undefined)
       .map(({ slot, value }): GoldAct => ({ domain, intent: "inform", slot, value }));
-    const frees = move.free.map((slot): GoldAct => ({ domain, intent: "inform", slot, value: "dontcare" }));
-    const requests = move.requests.map((slot): GoldAct => ({ domain, intent: "request", slot, value: "?" }));
+    const frees = move.free.map(
+      (slot): GoldAct => ({ domain, intent: "inform", slot, value: "dontcare" }),
+    );
+    const requests = move.requests.map(
+      (slot): GoldAct => ({ domain, intent: "request", slot, value: "?" }),
+    );
     const acts = [...informs, ...frees, ...requests];
     const bare: GoldAct = { domain, intent: "inform", slot: "none", value: "none" };
-    return { text: sentenceOf({ persona: this.#persona, random }, errand, move), acts: acts.length === 0 ? [bare] : acts };
+    return {
+      text: sentenceOf({ persona: this.#persona, random }, errand, move),
+      acts: acts.length === 0 ? [bare] : acts,
+    };
   }
 
   #withChatter({ text, acts }: Said, random: Random): Said {
@@ -208,8 +255,12 @@ export function simulatedScript(seed: number, number: number, tables: Tables): S
   return {
     id,
     begin: () =>
-      new SimulatedUser(id, goalOf(seed, number, tables), tables, drawPersona(seededRandom(seed, number, "persona")), (turn) =>
-        seededRandom(seed, number, "turn", turn),
+      new SimulatedUser(
+        id,
+        goalOf(seed, number, tables),
+        tables,
+        drawPersona(seededRandom(seed, number, "persona")),
+        (turn) => seededRandom(seed, number, "turn", turn),
       ),
   };
 }

@@ -1,4 +1,7 @@
-/** The concierge's public parts, for its agents and for the benchmarks. Everything here is pure except the loader in `data/source.ts`. */
+/**
+ * The concierge's public parts, for its agents and for the benchmarks. Everything here is pure
+ * except the loader in `data/source.ts`.
+ */
 export type { Dialogue, Domain, GoldAct } from "./data/dialogue.ts";
 export { DOMAINS, isDomain } from "./data/dialogue.ts";
 export { DATA_VARIABLE, findDataSource, loadTables } from "./data/source.ts";

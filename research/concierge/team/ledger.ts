@@ -1,6 +1,7 @@
 /**
- * Records what each attempt of each step was given and returned, as JSON lines in files outside the cluster. Scorers read them, so that they need not trust the
- * cluster. Enabled only if TRIAD_CONCIERGE_LEDGER names a folder.
+ * Records what each attempt of each step was given and returned, as JSON lines in files outside the
+ * cluster. Scorers read them, so that they need not trust the cluster. Enabled only if
+ * TRIAD_CONCIERGE_LEDGER names a folder.
  */
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
@@ -29,7 +30,17 @@ export function ledger(
 ): void {
   if (folder === undefined) return;
   const { conversation, task, step, agent, attempt, idempotencyKey: key } = turn;
-  const line: LedgerLine = { conversation, task, step, agent, attempt, key, prompt, output: returned.output, facts: returned.facts };
+  const line: LedgerLine = {
+    conversation,
+    task,
+    step,
+    agent,
+    attempt,
+    key,
+    prompt,
+    output: returned.output,
+    facts: returned.facts,
+  };
   // One file per thread, so that concurrent writers can't tear each other's lines.
   appendFileSync(join(folder, `${process.pid}-${threadId}.jsonl`), `${JSON.stringify(line)}\n`);
 }

@@ -1,6 +1,7 @@
 /**
- * Lets a real model answer a step instead of the rules. The model is asked for slots and a reply as JSON, and the result is checked. Small models often answer
- * in plain words: those become the reply, and no slot is settled, which lowers the scores.
+ * Lets a real model answer a step instead of the rules. The model is asked for slots and a reply as
+ * JSON, and the result is checked. Small models often answer in plain words: those become the
+ * reply, and no slot is settled, which lowers the scores.
  */
 import type { Turn } from "@triad/agent-worker";
 import { TriadError } from "@triad/protocol";
@@ -42,13 +43,22 @@ export async function replyByModel(
   const plain = text.trim();
   const answer = objectIn(text);
   if (plain === "") throw new TriadError("TRIAD_MODEL_FAILED", "the model answered nothing");
-  if (typeof answer !== "object" || answer === null || !("reply" in answer) || typeof answer.reply !== "string") {
+  if (
+    typeof answer !== "object" ||
+    answer === null ||
+    !("reply" in answer) ||
+    typeof answer.reply !== "string"
+  ) {
     return { output: plain, facts: {} };
   }
-  const slots = "slots" in answer && typeof answer.slots === "object" && answer.slots !== null ? Object.entries(answer.slots) : [];
+  const slots =
+    "slots" in answer && typeof answer.slots === "object" && answer.slots !== null
+      ? Object.entries(answer.slots)
+      : [];
   const facts: Record<string, string> = {};
   for (const [slot, value] of slots.slice(0, SLOTS_MAX)) {
-    if (SLOT_NAME.test(slot) && typeof value === "string" && value !== "") facts[`${self}.${slot}`] = value.toLowerCase();
+    if (SLOT_NAME.test(slot) && typeof value === "string" && value !== "")
+      facts[`${self}.${slot}`] = value.toLowerCase();
   }
   return { output: answer.reply, facts };
 }

@@ -1,4 +1,7 @@
-/** Tests the data: which source is found, which lines the parser refuses, and that `stripLabels` removes all labels. */
+/**
+ * Tests the data: which source is found, which lines the parser refuses, and that `stripLabels`
+ * removes all labels.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { loadScripts, SIMULATED_DIALOGUES_DEFAULT } from "../conversations/conversations.ts";
@@ -12,13 +15,22 @@ describe("the source of conversations", () => {
   const nowhere = { TRIAD_DATA_DIR: "/no/such/folder" };
 
   it("is the simulator if TRIAD_DATA_DIR contains no data, with a note", () => {
-    expect(findDataSource(nowhere)).toEqual({ kind: "simulated", note: expect.stringContaining("TRIAD_DATA_DIR") });
+    expect(findDataSource(nowhere)).toEqual({
+      kind: "simulated",
+      note: expect.stringContaining("TRIAD_DATA_DIR"),
+    });
   });
 
   it("is the requested one, or an error if that is missing or unknown", () => {
-    expect(findDataSource({ ...nowhere, [DATA_VARIABLE]: "simulated" })).toEqual({ kind: "simulated" });
-    expect(() => findDataSource({ ...nowhere, [DATA_VARIABLE]: "multiwoz" })).toThrow(DataMissingError);
-    expect(() => findDataSource({ ...nowhere, [DATA_VARIABLE]: "other" })).toThrow(DataMissingError);
+    expect(findDataSource({ ...nowhere, [DATA_VARIABLE]: "simulated" })).toEqual({
+      kind: "simulated",
+    });
+    expect(() => findDataSource({ ...nowhere, [DATA_VARIABLE]: "multiwoz" })).toThrow(
+      DataMissingError,
+    );
+    expect(() => findDataSource({ ...nowhere, [DATA_VARIABLE]: "other" })).toThrow(
+      DataMissingError,
+    );
   });
 
   it("has 300 simulated conversations by default, and more on request", () => {
@@ -44,7 +56,10 @@ describe("stripLabels", () => {
       fc.string().map((text) => `GOLD ${text}`),
     ),
   });
-  const turn = fc.record({ user: fc.string(), system: fc.string(), gold }, { requiredKeys: ["user", "gold"] });
+  const turn = fc.record(
+    { user: fc.string(), system: fc.string(), gold },
+    { requiredKeys: ["user", "gold"] },
+  );
 
   it("keeps only the texts of a conversation and removes all labels, also unknown ones", () => {
     fc.assert(
@@ -56,10 +71,12 @@ describe("stripLabels", () => {
         } as unknown as Dialogue;
         const plain = stripLabels(dialogue);
         expect(Object.keys(plain).sort()).toEqual(["id", "turns"]);
-        for (const entry of plain.turns) for (const key of Object.keys(entry)) expect(["user", "system"]).toContain(key);
+        for (const entry of plain.turns)
+          for (const key of Object.keys(entry)) expect(["user", "system"]).toContain(key);
         expect(plain.turns.map(({ user }) => user)).toEqual(turns.map(({ user }) => user));
         const words = new Set(turns.flatMap(({ user, system }) => [user, system ?? ""]));
-        if (![...words, id].some((text) => text.includes("GOLD"))) expect(JSON.stringify(plain)).not.toContain("GOLD");
+        if (![...words, id].some((text) => text.includes("GOLD")))
+          expect(JSON.stringify(plain)).not.toContain("GOLD");
       }),
     );
   });
@@ -85,7 +102,13 @@ describe("parseDialogues", () => {
 
   it.each([
     ["not JSON", "{"],
-    ["an act with an unknown domain", JSON.stringify({ ...line, turns: [{ s: "U", t: "x", a: { "Bus-Inform": [["Area", "east"]] } }] })],
+    [
+      "an act with an unknown domain",
+      JSON.stringify({
+        ...line,
+        turns: [{ s: "U", t: "x", a: { "Bus-Inform": [["Area", "east"]] } }],
+      }),
+    ],
     ["a text that is a number", JSON.stringify({ ...line, turns: [{ s: "U", t: 3, a: {} }] })],
     ["a system turn at the start", JSON.stringify({ ...line, turns: [{ s: "S", t: "x", a: {} }] })],
     ["a line without turns", JSON.stringify({ id: "A" })],

@@ -24,7 +24,8 @@ describe("domainOfTurn", () => {
   });
 
   it("returns at least one domain for any text", () => {
-    for (const text of ["", " ", "?", "🙂", "a".repeat(100_000)]) expect(domainOfTurn(tables, text).domains.length).toBeGreaterThan(0);
+    for (const text of ["", " ", "?", "🙂", "a".repeat(100_000)])
+      expect(domainOfTurn(tables, text).domains.length).toBeGreaterThan(0);
   });
 });
 

@@ -1,4 +1,7 @@
-/** Tests what the runner sends to the cluster: only words under `rules`, plus the current turn's gold acts under `oracle`, and never other labels. */
+/**
+ * Tests what the runner sends to the cluster: only words under `rules`, plus the current turn's
+ * gold acts under `oracle`, and never other labels.
+ */
 import type { SubmitRequest, TaskView, TriadClient } from "@triad/client";
 import { describe, expect, it } from "vitest";
 import { recordedScript, type Script } from "../conversations/script.ts";
@@ -14,8 +17,12 @@ const dialogue: Dialogue = {
     user: `words of turn ${n}`,
     system: `answer ${n}`,
     gold: {
-      userActs: [{ domain: "hotel" as const, intent: "inform", slot: "area", value: `${MARK}-user-${n}` }],
-      systemActs: [{ domain: "hotel" as const, intent: "inform", slot: "name", value: `${MARK}-system-${n}` }],
+      userActs: [
+        { domain: "hotel" as const, intent: "inform", slot: "area", value: `${MARK}-user-${n}` },
+      ],
+      systemActs: [
+        { domain: "hotel" as const, intent: "inform", slot: "name", value: `${MARK}-system-${n}` },
+      ],
       state: { "hotel.area": `${MARK}-state-${n}` },
     },
   })),
@@ -30,7 +37,14 @@ async function requestsUnder(nlu: "rules" | "oracle"): Promise<readonly SubmitRe
       return { id: `t${requests.length}`, ended: async () => ended };
     },
   } as unknown as TriadClient;
-  const drive = new Drive({ client, nlu, concurrency: 1, taskTimeoutMs: 120_000, onTurn: () => undefined, onDialogue: () => undefined });
+  const drive = new Drive({
+    client,
+    nlu,
+    concurrency: 1,
+    taskTimeoutMs: 120_000,
+    onTurn: () => undefined,
+    onDialogue: () => undefined,
+  });
   let given = false;
   await drive.run(() => {
     if (given) return undefined;
@@ -56,7 +70,9 @@ describe("a simulated user", () => {
     };
     const steps = [{ output: "One moment." }, { output: "It is done." }];
     const ended = { status: "completed", steps } as unknown as TaskView;
-    const client = { submit: async () => ({ id: "t", ended: async () => ended }) } as unknown as TriadClient;
+    const client = {
+      submit: async () => ({ id: "t", ended: async () => ended }),
+    } as unknown as TriadClient;
     const drive = new Drive({
       client,
       nlu: "rules",
@@ -67,7 +83,12 @@ describe("a simulated user", () => {
     });
     const left = [0, 1].map((round) => ({ script, round }));
     await drive.run(() => left.shift());
-    expect(heard).toEqual([undefined, "One moment. It is done.", "One moment. It is done.", undefined]);
+    expect(heard).toEqual([
+      undefined,
+      "One moment. It is done.",
+      "One moment. It is done.",
+      undefined,
+    ]);
     expect(drive.dialogues).toEqual([dialogue]);
   });
 });
@@ -75,10 +96,18 @@ describe("a simulated user", () => {
 describe("the runner of the demo", () => {
   it("sends no labels to the cluster with --nlu rules", async () => {
     const requests = await requestsUnder("rules");
-    expect(requests.map((request) => request.input)).toEqual(["words of turn 0", "words of turn 1"]);
+    expect(requests.map((request) => request.input)).toEqual([
+      "words of turn 0",
+      "words of turn 1",
+    ]);
     expect(requests[1]?.observations).toEqual([{ by: "system", text: "answer 0" }]);
     expect(JSON.stringify(requests)).not.toContain(MARK);
-    expect(Object.keys(requests[1] ?? {}).sort()).toEqual(["conversation", "idempotencyKey", "input", "observations"]);
+    expect(Object.keys(requests[1] ?? {}).sort()).toEqual([
+      "conversation",
+      "idempotencyKey",
+      "input",
+      "observations",
+    ]);
   });
 
   it("sends only the labels of the current user turn with --nlu oracle", async () => {

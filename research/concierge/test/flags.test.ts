@@ -4,23 +4,31 @@ import { parseFlags } from "../runner/flags.ts";
 
 describe("the demo's flags", () => {
   it("have defaults", () => {
-    expect(parseFlags([])).toMatchObject({ flags: { data: undefined, dialogues: undefined, seed: 1, nlu: "rules", chaos: false } });
+    expect(parseFlags([])).toMatchObject({
+      flags: { data: undefined, dialogues: undefined, seed: 1, nlu: "rules", chaos: false },
+    });
   });
 
   it("can request simulated users with any seed and number", () => {
     const argv = ["--data", "simulated", "--seed", "77", "--dialogues", "5000"];
-    expect(parseFlags(argv)).toMatchObject({ flags: { data: "simulated", seed: 77, dialogues: 5_000 } });
+    expect(parseFlags(argv)).toMatchObject({
+      flags: { data: "simulated", seed: 77, dialogues: 5_000 },
+    });
   });
 
   it("choose whether the story is told", () => {
     const parsed = [[], ["--story", "--keep"], ["--no-story"]].map(parseFlags);
     expect(parsed).toMatchObject(["first", "only", "none"].map((story) => ({ flags: { story } })));
-    expect(parseFlags(["--story", "--json", "x"])).toMatchObject({ problems: [expect.stringContaining("--json")] });
+    expect(parseFlags(["--story", "--json", "x"])).toMatchObject({
+      problems: [expect.stringContaining("--json")],
+    });
   });
 
   it("are refused with all problems at once", () => {
     const parsed = parseFlags(["--data", "other", "--seed", "0", "--nlu", "guess"]);
     expect("problems" in parsed ? parsed.problems.length : 0).toBe(3);
-    expect(parseFlags(["--data", "multiwoz", "--seed", "2"])).toMatchObject({ problems: [expect.stringContaining("--seed")] });
+    expect(parseFlags(["--data", "multiwoz", "--seed", "2"])).toMatchObject({
+      problems: [expect.stringContaining("--seed")],
+    });
   });
 });

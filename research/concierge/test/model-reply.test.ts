@@ -1,4 +1,7 @@
-/** Tests steps that a model answers: valid answers become facts and a reply, invalid ones a typed error. */
+/**
+ * Tests steps that a model answers: valid answers become facts and a reply, invalid ones a typed
+ * error.
+ */
 import type { Turn } from "@triad/agent-worker";
 import { describe, expect, it } from "vitest";
 import { replyByModel } from "../team/model-reply.ts";
@@ -8,7 +11,8 @@ const turnThatSays = (text: string): Turn =>
 
 describe("replyByModel", () => {
   it("returns the reply and valid slots, also if there is text around the JSON", async () => {
-    const text = 'Sure! {"slots": {"area": "North", "people": "2"}, "reply": "Noted."} Anything else?';
+    const text =
+      'Sure! {"slots": {"area": "North", "people": "2"}, "reply": "Noted."} Anything else?';
     expect(await replyByModel("hotel", turnThatSays(text), "prompt")).toEqual({
       output: "Noted.",
       facts: { "hotel.area": "north", "hotel.people": "2" },
@@ -17,13 +21,21 @@ describe("replyByModel", () => {
 
   it("ignores invalid slots, and returns text without valid JSON as the reply", async () => {
     const odd = '{"slots": {"__proto__x": "y", "area": 7, "day": ""}, "reply": "ok"}';
-    expect(await replyByModel("hotel", turnThatSays(odd), "prompt")).toEqual({ output: "ok", facts: {} });
+    expect(await replyByModel("hotel", turnThatSays(odd), "prompt")).toEqual({
+      output: "ok",
+      facts: {},
+    });
     for (const text of ["no JSON at all", '{"slots": {}}', "[1]", '{"reply": 7}']) {
-      expect(await replyByModel("hotel", turnThatSays(` ${text}\n`), "prompt")).toEqual({ output: text, facts: {} });
+      expect(await replyByModel("hotel", turnThatSays(` ${text}\n`), "prompt")).toEqual({
+        output: text,
+        facts: {},
+      });
     }
   });
 
   it("refuses an empty answer", async () => {
-    await expect(replyByModel("hotel", turnThatSays(" \n"), "prompt")).rejects.toMatchObject({ code: "TRIAD_MODEL_FAILED" });
+    await expect(replyByModel("hotel", turnThatSays(" \n"), "prompt")).rejects.toMatchObject({
+      code: "TRIAD_MODEL_FAILED",
+    });
   });
 });

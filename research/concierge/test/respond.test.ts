@@ -1,4 +1,7 @@
-/** Tests an agent's step as a function: the facts that it settles, that it is repeatable, and that it keeps no state. */
+/**
+ * Tests an agent's step as a function: the facts that it settles, that it is repeatable, and that
+ * it keeps no state.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DOMAINS } from "../team/data/dialogue.ts";
@@ -10,17 +13,33 @@ import { tables } from "./tables.ts";
 describe("respond", () => {
   it("carries people, day and place from the hotel through the restaurant to the taxi", () => {
     let facts: Readonly<Record<string, string>> = {};
-    const turn = (domain: (typeof DOMAINS)[number], userText: string, lastSystemText?: string): string => {
+    const turn = (
+      domain: (typeof DOMAINS)[number],
+      userText: string,
+      lastSystemText?: string,
+    ): string => {
       const response = respond(domain, { userText, lastSystemText, facts }, tables);
       facts = { ...facts, ...response.facts };
       return response.output;
     };
     turn("hotel", "A moderate hotel in the north.");
-    const booked = turn("hotel", "Book it for 4 people and 2 nights from Friday.", "Willow Court Hotel fits.");
+    const booked = turn(
+      "hotel",
+      "Book it for 4 people and 2 nights from Friday.",
+      "Willow Court Hotel fits.",
+    );
     expect(booked).toContain(facts["hotel.ref"]);
     turn("restaurant", "British food in the same area as the hotel.", booked);
-    turn("restaurant", "A table for the same group on the same day at 19:15.", "The Tin Spoon is in the north.");
-    turn("taxi", "A taxi from the hotel to the restaurant by the booked time.", "Your table is booked.");
+    turn(
+      "restaurant",
+      "A table for the same group on the same day at 19:15.",
+      "The Tin Spoon is in the north.",
+    );
+    turn(
+      "taxi",
+      "A taxi from the hotel to the restaurant by the booked time.",
+      "Your table is booked.",
+    );
     expect(facts).toMatchObject({
       "hotel.name": "willow court hotel",
       "restaurant.area": "north",
@@ -40,7 +59,10 @@ describe("respond", () => {
         fc.constantFrom(...DOMAINS),
         text,
         text,
-        fc.dictionary(fc.constantFrom("hotel.area", "hotel.people", "restaurant.name", "trail"), text),
+        fc.dictionary(
+          fc.constantFrom("hotel.area", "hotel.people", "restaurant.name", "trail"),
+          text,
+        ),
         (domain, userText, lastSystemText, facts) => {
           const before = structuredClone(facts);
           const first = respond(domain, { userText, lastSystemText, facts }, tables);
@@ -53,14 +75,22 @@ describe("respond", () => {
   });
 
   it("ignores facts that are not text", () => {
-    const response = respond("hotel", { userText: "In the same area.", facts: { "restaurant.area": { nested: true }, trail: 7 } }, tables);
+    const response = respond(
+      "hotel",
+      { userText: "In the same area.", facts: { "restaurant.area": { nested: true }, trail: 7 } },
+      tables,
+    );
     expect(response.frame.inform).toEqual({});
   });
 
   it("uses the given labels instead of the text if there are any", () => {
     const response = respond(
       "hotel",
-      { userText: "hm", facts: {}, acts: [{ domain: "hotel", intent: "inform", slot: "area", value: "Center" }] },
+      {
+        userText: "hm",
+        facts: {},
+        acts: [{ domain: "hotel", intent: "inform", slot: "area", value: "Center" }],
+      },
       tables,
     );
     expect(response.facts["hotel.area"]).toBe("centre");
@@ -74,9 +104,15 @@ describe("the search in the tables", () => {
         fc.constantFrom("north", "east", "centre", "dontcare"),
         fc.constantFrom("cheap", "moderate", "expensive"),
         (area, pricerange) => {
-          const found = searchVenues("hotel", { "hotel.area": area, "hotel.pricerange": pricerange }, tables);
+          const found = searchVenues(
+            "hotel",
+            { "hotel.area": area, "hotel.pricerange": pricerange },
+            tables,
+          );
           const expected = tables.hotel.filter(
-            (row) => (area === "dontcare" || row.fields["area"] === area) && row.fields["pricerange"] === pricerange,
+            (row) =>
+              (area === "dontcare" || row.fields["area"] === area) &&
+              row.fields["pricerange"] === pricerange,
           );
           expect(found).toEqual(expected);
         },

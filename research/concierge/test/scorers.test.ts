@@ -1,4 +1,7 @@
-/** Tests the scorers on small examples. Each has an example that must score badly, to detect a scorer that always returns 1. */
+/**
+ * Tests the scorers on small examples. Each has an example that must score badly, to detect a
+ * scorer that always returns 1.
+ */
 import { hash } from "node:crypto";
 import { encodeCanonical } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
@@ -27,10 +30,17 @@ describe("the score for kept context", () => {
 
   it("is 1 if the next prompt contains every fact, as text or as bytes", () => {
     const prompt = 'Known: {"hotel.area":"west","hotel.people":3}';
-    expect(scoreContext([first, hop("a", 1, "hotel", "taxi", prompt, {})])).toMatchObject({ handoffs: 1, contextKept: 1, lost: [] });
-    expect(scoreContext([first, { ...hop("a", 1, "hotel", "taxi", "", {}), prompt: new TextEncoder().encode(prompt) }]).contextKept).toBe(
-      1,
-    );
+    expect(scoreContext([first, hop("a", 1, "hotel", "taxi", prompt, {})])).toMatchObject({
+      handoffs: 1,
+      contextKept: 1,
+      lost: [],
+    });
+    expect(
+      scoreContext([
+        first,
+        { ...hop("a", 1, "hotel", "taxi", "", {}), prompt: new TextEncoder().encode(prompt) },
+      ]).contextKept,
+    ).toBe(1);
   });
 
   it("is lower if a fact is missing, old, without its name or only the start of a number", () => {
@@ -43,15 +53,31 @@ describe("the score for kept context", () => {
   });
 
   it("requires the latest value of a fact, and no deleted facts", () => {
-    const records = [first, hop("a", 1, "hotel", "hotel", "{}", { "hotel.area": "north", "hotel.people": null })];
-    expect(scoreContext([...records, hop("a", 2, "hotel", "taxi", '{"hotel.area":"north"}', {})]).contextKept).toBe(1);
-    expect(scoreContext([...records, hop("a", 2, "hotel", "taxi", '{"hotel.area":"west"}', {})]).contextKept).toBe(0);
+    const records = [
+      first,
+      hop("a", 1, "hotel", "hotel", "{}", { "hotel.area": "north", "hotel.people": null }),
+    ];
+    expect(
+      scoreContext([...records, hop("a", 2, "hotel", "taxi", '{"hotel.area":"north"}', {})])
+        .contextKept,
+    ).toBe(1);
+    expect(
+      scoreContext([...records, hop("a", 2, "hotel", "taxi", '{"hotel.area":"west"}', {})])
+        .contextKept,
+    ).toBe(0);
   });
 
   it("is the share of dialogues that lost nothing and whose hash chain is valid", () => {
-    const good = [hop("b", 1, "hotel", "taxi", '{"x":1}', {}), hop("b", 0, undefined, "hotel", "", { x: 1 })];
+    const good = [
+      hop("b", 1, "hotel", "taxi", '{"x":1}', {}),
+      hop("b", 0, undefined, "hotel", "", { x: 1 }),
+    ];
     const bad = [first, hop("a", 1, "hotel", "taxi", "", {})];
-    expect(scoreContext([...good, ...bad])).toMatchObject({ dialogues: 2, kept: 1, contextKept: 0.5 });
+    expect(scoreContext([...good, ...bad])).toMatchObject({
+      dialogues: 2,
+      kept: 1,
+      contextKept: 0.5,
+    });
     expect(scoreContext(good, () => false).contextKept).toBe(0);
   });
 
@@ -63,7 +89,12 @@ describe("the score for kept context", () => {
 });
 
 const nothing: GoldTurn = { userActs: [], systemActs: [], state: {} };
-const inform = (domain: "hotel" | "restaurant", slot: string, value: string) => ({ domain, intent: "inform", slot, value });
+const inform = (domain: "hotel" | "restaurant", slot: string, value: string) => ({
+  domain,
+  intent: "inform",
+  slot,
+  value,
+});
 
 const dialogue: Dialogue = {
   id: "d",
@@ -71,7 +102,11 @@ const dialogue: Dialogue = {
     {
       user: "A hotel in the west for 3 people.",
       system: "Which price?",
-      gold: { ...nothing, userActs: [inform("hotel", "area", "west")], state: { "hotel.area": "west", "hotel.people": "3" } },
+      gold: {
+        ...nothing,
+        userActs: [inform("hotel", "area", "west")],
+        state: { "hotel.area": "west", "hotel.people": "3" },
+      },
     },
     {
       user: "Food in the same area.",
@@ -82,14 +117,22 @@ const dialogue: Dialogue = {
         state: { "hotel.area": "west", "hotel.people": "3", "restaurant.area": "west" },
       },
     },
-    { user: "Thanks.", gold: { ...nothing, state: { "hotel.area": "west", "hotel.people": "3", "restaurant.area": "west" } } },
+    {
+      user: "Thanks.",
+      gold: {
+        ...nothing,
+        state: { "hotel.area": "west", "hotel.people": "3", "restaurant.area": "west" },
+      },
+    },
   ],
 };
 const hotelFacts = { "hotel.area": "west", "hotel.people": "3" };
 
 describe("the score for carried slots", () => {
   it("counts values that are not in the turn but known from another domain", () => {
-    expect(carriedSlots(dialogue)).toEqual([{ dialogue: "d", turn: 1, slot: "restaurant.area", value: "west" }]);
+    expect(carriedSlots(dialogue)).toEqual([
+      { dialogue: "d", turn: 1, slot: "restaurant.area", value: "west" },
+    ]);
   });
 
   it("distinguishes right, missed and wrong values", () => {
@@ -106,7 +149,9 @@ describe("the score for carried slots", () => {
       recall: 1,
     });
     expect(score(hotelFacts)).toMatchObject({ slotRecall: 0, carriedMade: 0, wrongCarry: 0 });
-    expect(score({ ...hotelFacts, "restaurant.area": "west", "restaurant.people": "3" })).toMatchObject({
+    expect(
+      score({ ...hotelFacts, "restaurant.area": "west", "restaurant.people": "3" }),
+    ).toMatchObject({
       slotRecall: 1,
       carriedMade: 2,
       wrongCarry: 0.5,
@@ -118,7 +163,17 @@ describe("the score for carried slots", () => {
 
 describe("the check of a hash chain", () => {
   const link = (seq: number, prev: string, text: string) => {
-    const event = { seq, prev, type: "step", at: 1, task: "t", step: seq, by: "hotel", text, facts: {} };
+    const event = {
+      seq,
+      prev,
+      type: "step",
+      at: 1,
+      task: "t",
+      step: seq,
+      by: "hotel",
+      text,
+      facts: {},
+    };
     return { ...event, id: hash("sha256", encodeCanonical(event), "hex") };
   };
 
@@ -148,16 +203,24 @@ describe("the score for routing", () => {
       switches: 1,
       switchAccuracy: 0,
       incumbentAccuracy: 0.5,
-      others: { none: { turns: 1, fits: 1 }, two: { turns: 0, fits: 0 }, three: { turns: 0, fits: 0 } },
+      others: {
+        none: { turns: 1, fits: 1 },
+        two: { turns: 0, fits: 0 },
+        three: { turns: 0, fits: 0 },
+      },
     });
   });
 });
 
 describe("the score for views", () => {
-  const countTokens = (text: string): number => text.split(/\s+/).filter((word) => word !== "").length;
+  const countTokens = (text: string): number =>
+    text.split(/\s+/).filter((word) => word !== "").length;
 
   it("contains the recall of carried values and the tokens of each view", () => {
-    const scorer = new ViewScorer(ontology, countTokens, { ...baselineViews(countTokens), facts: ({ facts }) => JSON.stringify(facts) });
+    const scorer = new ViewScorer(ontology, countTokens, {
+      ...baselineViews(countTokens),
+      facts: ({ facts }) => JSON.stringify(facts),
+    });
     scorer.add(dialogue, [hotelFacts, hotelFacts, hotelFacts]);
     const rows = scorer.result();
     expect(rows["no context"]).toEqual({ slotRecall: 0, tokensPerHop: 0 });
@@ -169,7 +232,10 @@ describe("the score for views", () => {
   it("has a view with a budget that stays within it", () => {
     const long: Dialogue = {
       id: "long",
-      turns: [...Array.from({ length: 40 }, () => dialogue.turns[0] as (typeof dialogue.turns)[number]), ...dialogue.turns.slice(1)],
+      turns: [
+        ...Array.from({ length: 40 }, () => dialogue.turns[0] as (typeof dialogue.turns)[number]),
+        ...dialogue.turns.slice(1),
+      ],
     };
     const scorer = new ViewScorer(ontology, countTokens, baselineViews(countTokens));
     scorer.add(long, []);

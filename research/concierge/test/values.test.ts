@@ -1,4 +1,6 @@
-/** Tests the normalised form of values, with examples, and that normalising again changes nothing. */
+/**
+ * Tests the normalised form of values, with examples, and that normalising again changes nothing.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { anyCharacter } from "../../../packages/protocol/test/any-character.ts";
@@ -35,20 +37,22 @@ describe("normaliseValue", () => {
   });
 
   it("does not change a value that is already normalised", () => {
-    for (const [slot, , written] of VALUES) expect(normaliseValue(ontology, slot, written)).toBe(written);
+    for (const [slot, , written] of VALUES)
+      expect(normaliseValue(ontology, slot, written)).toBe(written);
   });
 
   it("keeps the names of all places distinct", () => {
     const venues = [...tables.hotel, ...tables.restaurant, ...tables.attraction];
-    for (const { name, domain } of venues) expect(normaliseValue(ontology, `${domain}.name`, name)).toBe(name);
+    for (const { name, domain } of venues)
+      expect(normaliseValue(ontology, `${domain}.name`, name)).toBe(name);
   });
 });
 
 describe("the functions for texts", () => {
   it("normalise different spellings to one", () => {
-    expect(normaliseText("I do n't want a Guest-House in the city CENTER, but wi-fi & a B&B .")).toBe(
-      "i don't want a guesthouse in the city centre, but wifi and a bnb .",
-    );
+    expect(
+      normaliseText("I do n't want a Guest-House in the city CENTER, but wi-fi & a B&B ."),
+    ).toBe("i don't want a guesthouse in the city centre, but wifi and a bnb .");
   });
 
   it("don't throw for any text, and limit the length of the result", () => {
@@ -60,7 +64,11 @@ describe("the functions for texts", () => {
   });
 
   it("find times, and don't take other numbers for times", () => {
-    expect(findTimes("between 9:15 and 17.45 or 6 pm").map(({ value }) => value)).toEqual(["09:15", "17:45", "18:00"]);
+    expect(findTimes("between 9:15 and 17.45 or 6 pm").map(({ value }) => value)).toEqual([
+      "09:15",
+      "17:45",
+      "18:00",
+    ]);
     expect(findTimes("for 4 people and 3 nights")).toEqual([]);
     expect(findTimes("at 25:00")).toEqual([]);
   });

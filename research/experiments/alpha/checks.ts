@@ -1,12 +1,25 @@
-/** The equalities that must hold for the results of `experiment alpha` to count. A check without measurements fails. Pure. */
+/**
+ * The equalities that must hold for the results of `experiment alpha` to count. A check without
+ * measurements fails. Pure.
+ */
 import { mean } from "../../../bench/shared/statistics.ts";
 import type { Check } from "../harness/experiment.ts";
-import { type AtAlpha, type Boundaries, type Counter, growthErrorOf, type Policy, type Stale } from "./rows.ts";
+import {
+  type AtAlpha,
+  type Boundaries,
+  type Counter,
+  growthErrorOf,
+  type Policy,
+  type Stale,
+} from "./rows.ts";
 
 const GRAPHS_MIN = 20;
 const GROWTH_ERROR_MAX = 1e-6;
 const BOUNDARY_ERROR_MAX = 0.02;
-/** Slightly more than the unit ball's radius, to allow for float32 rounding (protocol/src/negotiation/negotiation.ts). */
+/**
+ * Slightly more than the unit ball's radius, to allow for float32 rounding
+ * (protocol/src/negotiation/negotiation.ts).
+ */
 const NORM_MAX = 1.001;
 
 export function checksOf(
@@ -17,7 +30,12 @@ export function checksOf(
   stale: readonly Stale[],
   graphs: number,
 ): readonly Check[] {
-  return [...growthChecks(runs, graphs), ...boundaryChecks(boundaries, stale), counterCheck(counters), ...policyChecks(policies)];
+  return [
+    ...growthChecks(runs, graphs),
+    ...boundaryChecks(boundaries, stale),
+    counterCheck(counters),
+    ...policyChecks(policies),
+  ];
 }
 
 function growthChecks(runs: readonly AtAlpha[], graphs: number): readonly Check[] {
@@ -25,7 +43,12 @@ function growthChecks(runs: readonly AtAlpha[], graphs: number): readonly Check[
   const error = growthErrorOf(runs);
   const turns = Math.max(...inTurn.map((run) => run.error));
   return [
-    { what: "team graphs", expected: `at least ${GRAPHS_MIN}`, measured: String(graphs), holds: graphs >= GRAPHS_MIN },
+    {
+      what: "team graphs",
+      expected: `at least ${GRAPHS_MIN}`,
+      measured: String(graphs),
+      holds: graphs >= GRAPHS_MIN,
+    },
     {
       what: "growth per round compared with its formula, worst run",
       expected: "1e-6",
@@ -53,20 +76,33 @@ function within(what: string, expected: number, values: readonly number[]): Chec
 }
 
 function boundaryChecks(boundaries: Boundaries, stale: readonly Stale[]): readonly Check[] {
-  const at = (staleness: number): readonly Stale[] => stale.filter((one) => one.staleness === staleness);
+  const at = (staleness: number): readonly Stale[] =>
+    stale.filter((one) => one.staleness === staleness);
   return [
     within("boundary, all at once, α·L", 2, boundaries.together),
     within("boundary, one agent steps, α(λd + β)", 2, boundaries.one),
     within("boundary, agents in turn, α(λ + β)", 2, boundaries.turns),
     ...[0, 1, 2, 3, 4].map((staleness) => {
       const boundariesThere = at(staleness).map(({ boundary }) => boundary);
-      return within(`boundary at ${staleness} stale rounds`, at(staleness)[0]?.theory ?? Number.NaN, boundariesThere);
+      return within(
+        `boundary at ${staleness} stale rounds`,
+        at(staleness)[0]?.theory ?? Number.NaN,
+        boundariesThere,
+      );
     }),
     {
       what: "1/(2L) with 2 and with 3 stale rounds",
       expected: "shrinks; grows",
-      measured: [2, 3].map((staleness) => Math.max(...at(staleness).map(({ growthAtHalf }) => growthAtHalf)).toFixed(4)).join("; "),
-      holds: stale.length > 0 && stale.every(({ staleness, growthAtHalf }) => (staleness <= 2 ? growthAtHalf < 1 : growthAtHalf > 1)),
+      measured: [2, 3]
+        .map((staleness) =>
+          Math.max(...at(staleness).map(({ growthAtHalf }) => growthAtHalf)).toFixed(4),
+        )
+        .join("; "),
+      holds:
+        stale.length > 0 &&
+        stale.every(({ staleness, growthAtHalf }) =>
+          staleness <= 2 ? growthAtHalf < 1 : growthAtHalf > 1,
+        ),
     },
   ];
 }
@@ -77,7 +113,10 @@ function counterCheck(counters: readonly Counter[]): Check {
     what: "f(x) = −x and the critique cycle at every α ≤ .49/L",
     expected: "diverge, growth within 1e-6 of the theory",
     measured: `growth of at least ${Math.min(...counters.map(({ growth }) => growth)).toFixed(5)}, error ${error.toExponential(1)}`,
-    holds: counters.length > 0 && counters.every(({ growth }) => growth > 1) && error <= GROWTH_ERROR_MAX,
+    holds:
+      counters.length > 0 &&
+      counters.every(({ growth }) => growth > 1) &&
+      error <= GROWTH_ERROR_MAX,
   };
 }
 

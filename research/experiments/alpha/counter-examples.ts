@@ -1,7 +1,8 @@
 /**
- * Two counter-examples to "α < 1/(2L) converges, where L is the Lipschitz constant of the transition". They diverge at every α: f(x) = −x,
- * as two agents that repel each other, and a cycle of three agents that criticise each other. L is 1 for both, up to BETA, because in the product every agent
- * is pulled at least slightly towards its own evidence.
+ * Two counter-examples to "α < 1/(2L) converges, where L is the Lipschitz constant of the
+ * transition". They diverge at every α: f(x) = −x, as two agents that repel each other, and a cycle
+ * of three agents that criticise each other. L is 1 for both, up to BETA, because in the product
+ * every agent is pulled at least slightly towards its own evidence.
  */
 import type { Json } from "../harness/experiment.ts";
 import { type Growth, growthOf, growthOfRotation } from "./growth.ts";
@@ -46,12 +47,29 @@ const FIELDS: readonly Field[] = [
   },
 ];
 
-export function counterExamples(alphaLs: readonly number[], rounds: number): readonly Readonly<Record<string, Json>>[] {
+export function counterExamples(
+  alphaLs: readonly number[],
+  rounds: number,
+): readonly Readonly<Record<string, Json>>[] {
   return alphaLs.flatMap((alphaL) =>
     FIELDS.map(({ name, weights, start, theory, growthOf: measured }) => {
-      const run = { weights, evidence: start, start, movers: "team", turnOf: () => 0, steps: rounds + 1 } as const;
+      const run = {
+        weights,
+        evidence: start,
+        start,
+        movers: "team",
+        turnOf: () => 0,
+        steps: rounds + 1,
+      } as const;
       const { perRound } = measured(play(run, { alpha: alphaL, lambda: 1, beta: COUNTER_BETA }));
-      return { field: name, alphaL, growth: perRound, theory: theory(alphaL), error: Math.abs(perRound - theory(alphaL)), rounds };
+      return {
+        field: name,
+        alphaL,
+        growth: perRound,
+        theory: theory(alphaL),
+        error: Math.abs(perRound - theory(alphaL)),
+        rounds,
+      };
     }),
   );
 }

@@ -1,7 +1,8 @@
 /**
- * Measures growth per round from contexts. These are float32, so each move rounds a component by up to 6e-8 of its size. If the distance from the
- * fixed point shrinks, it is measured from the start, only while it is still a good part of the initial distance. If it grows, it is measured over the later
- * half, where rounding errors are relatively small. Pure.
+ * Measures growth per round from contexts. These are float32, so each move rounds a component by up
+ * to 6e-8 of its size. If the distance from the fixed point shrinks, it is measured from the start,
+ * only while it is still a good part of the initial distance. If it grows, it is measured over the
+ * later half, where rounding errors are relatively small. Pure.
  */
 
 /** Below this share of the initial distance, rounding affects the digits that are needed. */
@@ -24,12 +25,15 @@ export function growthOf(values: readonly number[], fixedPoint: number): Growth 
     last = t;
   }
   const from = distances[last]! > start ? Math.floor(last / 2) : 0;
-  return { perRound: (distances[last]! / distances[from]!) ** (1 / (last - from)), rounds: last - from };
+  return {
+    perRound: (distances[last]! / distances[from]!) ** (1 / (last - from)),
+    rounds: last - from,
+  };
 }
 
 /**
- * Growth for a pair of complex eigenvalues a ± bi. Each coordinate obeys c(t+1) = 2a c(t) − (a² + b²) c(t−1). The last coefficient of the
- * fit is the square of the growth.
+ * Growth for a pair of complex eigenvalues a ± bi. Each coordinate obeys c(t+1) = 2a c(t) − (a² +
+ * b²) c(t−1). The last coefficient of the fit is the square of the growth.
  */
 export function growthOfRotation(values: readonly number[]): Growth {
   let [xx, xy, yy, xz, yz] = [0, 0, 0, 0, 0];
@@ -44,11 +48,19 @@ export function growthOfRotation(values: readonly number[]): Growth {
     xz += (now * next) / size;
     yz += (before * next) / size;
   }
-  return { perRound: Math.sqrt(-(xx * yz - xy * xz) / (xx * yy - xy * xy)), rounds: values.length - 1 };
+  return {
+    perRound: Math.sqrt(-(xx * yz - xy * xz) / (xx * yy - xy * xy)),
+    rounds: values.length - 1,
+  };
 }
 
-/** The α·L at which growth crosses 1, interpolated between the last value that shrinks and the next one, which grows. Undefined if it never crosses. */
-export function boundaryOf(points: readonly { readonly alphaL: number; readonly growth: number }[]): number | undefined {
+/**
+ * The α·L at which growth crosses 1, interpolated between the last value that shrinks and the next
+ * one, which grows. Undefined if it never crosses.
+ */
+export function boundaryOf(
+  points: readonly { readonly alphaL: number; readonly growth: number }[],
+): number | undefined {
   const sorted = points.toSorted((a, b) => a.alphaL - b.alphaL);
   for (let i = sorted.length - 1; i > 0; i--) {
     const [below, above] = [sorted[i - 1]!, sorted[i]!];

@@ -43,8 +43,12 @@ export interface Stale {
 /** The remaining share of the distance for "1 %". */
 const LEFT = 0.01;
 
-export const partOf = (rows: readonly Row[], part: string): readonly Row[] => rows.filter(({ parameters }) => parameters["part"] === part);
-export const valuesOf = <T>(rows: readonly Row[], part: string): readonly (T & { readonly seed: number })[] =>
+export const partOf = (rows: readonly Row[], part: string): readonly Row[] =>
+  rows.filter(({ parameters }) => parameters["part"] === part);
+export const valuesOf = <T>(
+  rows: readonly Row[],
+  part: string,
+): readonly (T & { readonly seed: number })[] =>
   partOf(rows, part).map(({ values, seed }) => ({ ...(values as T), seed }));
 
 /** For each graph, the α·L at which growth crosses 1. */
@@ -60,13 +64,18 @@ export const growthErrorOf = (runs: readonly AtAlpha[]): number =>
   Math.max(...runs.filter(({ schedule }) => schedule !== "turns").map(({ error }) => error));
 
 /** The slowest direction decides: the mean moves by α β per round, the fastest direction by α L. */
-export function roundsToOnePercent(runs: readonly AtAlpha[]): readonly { readonly alphaL: number; readonly value: number }[] {
+export function roundsToOnePercent(
+  runs: readonly AtAlpha[],
+): readonly { readonly alphaL: number; readonly value: number }[] {
   const growthsAt = Map.groupBy(
     runs.filter(({ schedule }) => schedule === "together" || schedule === "mean"),
     ({ alphaL }) => alphaL,
   );
   return [...growthsAt]
-    .map(([alphaL, all]) => ({ alphaL, value: Math.log(LEFT) / Math.log(Math.max(...all.map(({ growth }) => growth))) }))
+    .map(([alphaL, all]) => ({
+      alphaL,
+      value: Math.log(LEFT) / Math.log(Math.max(...all.map(({ growth }) => growth))),
+    }))
     .filter(({ value }) => value > 0 && Number.isFinite(value))
     .sort((a, b) => a.alphaL - b.alphaL);
 }

@@ -1,7 +1,12 @@
 /**
- * Simulates the iteration in which all agents step together on a state that is τ rounds old. It uses the product's own step function (protocol/src/negotiation).
+ * Simulates the iteration in which all agents step together on a state that is τ rounds old. It
+ * uses the product's own step function (protocol/src/negotiation).
  */
-import { type TransitionField, transitionStep, type Vector } from "../../../packages/protocol/src/negotiation/transition-step.ts";
+import {
+  type TransitionField,
+  transitionStep,
+  type Vector,
+} from "../../../packages/protocol/src/negotiation/transition-step.ts";
 import { LAMBDA, type Weights } from "./graphs.ts";
 
 type State = readonly Vector[];
@@ -11,12 +16,28 @@ const ROUNDS = 1_600;
 const HALVINGS = 12;
 const SEARCH: readonly [from: number, to: number] = [0.05, 3];
 
-/** x ← x − α F(x of τ rounds ago), with the fixed point at 0. The state is rescaled in each round to avoid overflow. */
-export function staleGrowth(weights: Weights, beta: number, alpha: number, staleness: number, start: readonly number[]): number {
+/**
+ * x ← x − α F(x of τ rounds ago), with the fixed point at 0. The state is rescaled in each round to
+ * avoid overflow.
+ */
+export function staleGrowth(
+  weights: Weights,
+  beta: number,
+  alpha: number,
+  staleness: number,
+  start: readonly number[],
+): number {
   const n = weights.length;
-  const field: TransitionField = { weights, evidence: weights.map(() => new Float64Array(1)), lambda: LAMBDA, beta };
+  const field: TransitionField = {
+    weights,
+    evidence: weights.map(() => new Float64Array(1)),
+    lambda: LAMBDA,
+    beta,
+  };
   const everyone = weights.map((_, i) => i);
-  let history: State[] = Array.from({ length: staleness + 1 }, () => start.map((x) => Float64Array.of(x)));
+  let history: State[] = Array.from({ length: staleness + 1 }, () =>
+    start.map((x) => Float64Array.of(x)),
+  );
   let [logarithm, from] = [0, 0];
   for (let round = 1; round <= ROUNDS; round++) {
     const [newest, stale] = [history.at(-1)!, history[0]!];
@@ -34,7 +55,12 @@ export function staleGrowth(weights: Weights, beta: number, alpha: number, stale
 }
 
 /** The largest α·L without growth, by bisection. The weights are scaled to L = 1. */
-export function staleBoundary(weights: Weights, beta: number, staleness: number, start: readonly number[]): number {
+export function staleBoundary(
+  weights: Weights,
+  beta: number,
+  staleness: number,
+  start: readonly number[],
+): number {
   let [stable, unstable] = SEARCH;
   for (let i = 0; i < HALVINGS; i++) {
     const middle = (stable + unstable) / 2;

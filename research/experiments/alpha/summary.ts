@@ -25,17 +25,28 @@ const PAPER_ALPHA_L = 0.5;
 export function summariseAlpha(rows: readonly Row[]): Summary {
   const runs = partOf(rows, "unsafe").flatMap(({ values, parameters }) =>
     (values["runs"] as unknown as readonly UnsafeRun[]).map(
-      (run): AtAlpha => ({ ...run, seed: Number(values["seed"]), alphaL: Number(parameters["alphaL"]) }),
+      (run): AtAlpha => ({
+        ...run,
+        seed: Number(values["seed"]),
+        alphaL: Number(parameters["alphaL"]),
+      }),
     ),
   );
-  const boundaries = { together: boundariesOf(runs, "together"), one: boundariesOf(runs, "one"), turns: boundariesOf(runs, "turns") };
+  const boundaries = {
+    together: boundariesOf(runs, "together"),
+    one: boundariesOf(runs, "one"),
+    turns: boundariesOf(runs, "turns"),
+  };
   const counters = valuesOf<Counter>(rows, "counter-examples");
   const policies = valuesOf<Policy>(rows, "policies");
   const stale = valuesOf<Stale>(rows, "stale");
   const rounds = roundsToOnePercent(runs);
-  const graphs = new Set(runs.filter(({ schedule }) => schedule === "together").map(({ graph }) => graph)).size;
+  const graphs = new Set(
+    runs.filter(({ schedule }) => schedule === "together").map(({ graph }) => graph),
+  ).size;
   const checks = checksOf(runs, boundaries, counters, policies, stale, graphs);
-  const at = (staleness: number): readonly number[] => stale.filter((one) => one.staleness === staleness).map(({ boundary }) => boundary);
+  const at = (staleness: number): readonly number[] =>
+    stale.filter((one) => one.staleness === staleness).map(({ boundary }) => boundary);
   const together = bootstrap(boundaries.together, mean);
   const best = rounds.reduce((least, one) => (one.value < least.value ? one : least));
   const cautious = rounds.find(({ alphaL }) => alphaL === PAPER_ALPHA_L)!;
@@ -45,7 +56,11 @@ export function summariseAlpha(rows: readonly Row[]): Summary {
       `${(together.value / PAPER_ALPHA_L).toFixed(1)} times the paper's 1/(2L); their distance from the fixed point changes by the factor |1 − α·L| per round, with an error of at most ${growthErrorOf(runs).toExponential(0)}. If agents step in turn, the limit is α(λ + β) = ${shown(bootstrap(boundaries.turns, mean), 3)}. ` +
       `In these cases, 1/(2L) is only cautious, and needs ${(cautious.value / best.value).toFixed(1)} times as many rounds as the best measured step size (with β/L = ${BETA}). It protects agents that use a state ` +
       `that is up to two rounds old (limit ${mean(at(2)).toFixed(3)}). It does not protect them at three rounds (${mean(at(3)).toFixed(3)}), nor on critique cycles and f(x) = −x, which diverge at every tested α·L (${triedOf(counters)}).`,
-    tables: [boundaryTable(boundaries, stale, sizesOf(runs, "turns")), growthTable(runs), policyTable(policies)],
+    tables: [
+      boundaryTable(boundaries, stale, sizesOf(runs, "turns")),
+      growthTable(runs),
+      policyTable(policies),
+    ],
     checks,
     picture: {
       description:
@@ -63,7 +78,9 @@ export function summariseAlpha(rows: readonly Row[]): Summary {
       roundsAtHalf: cautious.value,
       roundsAtBest: best.value,
       bestAlphaL: best.alphaL,
-      ...Object.fromEntries([0, 1, 2, 3, 4].map((staleness) => [`boundaryStale${staleness}`, mean(at(staleness))])),
+      ...Object.fromEntries(
+        [0, 1, 2, 3, 4].map((staleness) => [`boundaryStale${staleness}`, mean(at(staleness))]),
+      ),
     },
     caveats: [
       "L is the Lipschitz constant of the quadratic field that the product uses. For other losses, the boundary depends on their curvature.",

@@ -1,15 +1,32 @@
 /**
- * `experiment answers`: are the combined answers of several agents better than one agent's, by exact match and ROUGE-L? Uses recorded answers of real models.
+ * `experiment answers`: are the combined answers of several agents better than one agent's, by
+ * exact match and ROUGE-L? Uses recorded answers of real models.
  */
 import { SeededRandom } from "@triad/testkit";
 import { mean } from "../../../bench/shared/statistics.ts";
 import { UsageError } from "../../shared/usage-error.ts";
-import type { Cell, CellRunner, Experiment, Measurement, Plan, PlanOptions } from "../harness/experiment.ts";
+import type {
+  Cell,
+  CellRunner,
+  Experiment,
+  Measurement,
+  Plan,
+  PlanOptions,
+} from "../harness/experiment.ts";
 import { AGGREGATIONS, ARMS, BEST, exactOf, type QualityOf, type Score, scoresAt } from "./arms.ts";
-import { hashOfRecordings, type Item, missingFiles, readItems, type SetName } from "./recordings.ts";
+import {
+  hashOfRecordings,
+  type Item,
+  missingFiles,
+  readItems,
+  type SetName,
+} from "./recordings.ts";
 import { summariseAnswers } from "./summary.ts";
 
-/** The questions are split at random into this many parts. Each seed tests one part and learns from the others how good each agent is. */
+/**
+ * The questions are split at random into this many parts. Each seed tests one part and learns from
+ * the others how good each agent is.
+ */
 const PARTS = 20;
 const DEALING_SEED = 1;
 
@@ -25,12 +42,24 @@ export const POOLS: readonly Pool[] = [
 ];
 
 function plan({ seeds }: PlanOptions): Plan {
-  if (seeds > PARTS) throw new UsageError(`--seeds: the questions are dealt into ${PARTS} parts, and each seed is one of them`);
+  if (seeds > PARTS)
+    throw new UsageError(
+      `--seeds: the questions are dealt into ${PARTS} parts, and each seed is one of them`,
+    );
   return {
-    configuration: { parts: PARTS, dealing: DEALING_SEED, pools: POOLS.map(({ name }) => name), arms: ARMS, version: 1 },
+    configuration: {
+      parts: PARTS,
+      dealing: DEALING_SEED,
+      pools: POOLS.map(({ name }) => name),
+      arms: ARMS,
+      version: 1,
+    },
     dataHash: hashOfRecordings(),
     cells: POOLS.flatMap(({ name }) =>
-      Array.from({ length: seeds }, (_, i): Cell => ({ id: `${name} ${i + 1}`, seed: i + 1, parameters: { pool: name } })),
+      Array.from(
+        { length: seeds },
+        (_, i): Cell => ({ id: `${name} ${i + 1}`, seed: i + 1, parameters: { pool: name } }),
+      ),
     ),
   };
 }
@@ -47,8 +76,16 @@ class AnswersRunner implements CellRunner {
     const best = bestOn(learned);
     const scores = used.map((item) => scoresAt(item, best, quality));
     // Control: copies of one agent must score exactly as that agent does.
-    const control = used.map((item) => scoresAt(cloned(item, best), best, () => quality(best, item.kind)));
-    const values = { questions: used.length, agents: used[0]?.said.length ?? 0, best, arms: meansOf(scores), control: leadOf(control) };
+    const control = used.map((item) =>
+      scoresAt(cloned(item, best), best, () => quality(best, item.kind)),
+    );
+    const values = {
+      questions: used.length,
+      agents: used[0]?.said.length ?? 0,
+      best,
+      arms: meansOf(scores),
+      control: leadOf(control),
+    };
     return [{ clock: "virtual", model: "replayed", where: "core", values }];
   }
 
@@ -56,12 +93,17 @@ class AnswersRunner implements CellRunner {
     const known = this.#parts.get(name);
     if (known !== undefined) return known;
     const random = new SeededRandom(DEALING_SEED);
-    const items = readItems(set).map((item) => ({ ...item, said: item.said.filter(({ agent }) => !without.includes(agent)) }));
+    const items = readItems(set).map((item) => ({
+      ...item,
+      said: item.said.filter(({ agent }) => !without.includes(agent)),
+    }));
     for (let i = items.length - 1; i > 0; i--) {
       const j = random.integer(0, i);
       [items[i], items[j]] = [items[j]!, items[i]!];
     }
-    const parts = Array.from({ length: PARTS }, (_, part) => items.filter((__, i) => i % PARTS === part));
+    const parts = Array.from({ length: PARTS }, (_, part) =>
+      items.filter((__, i) => i % PARTS === part),
+    );
     this.#parts.set(name, parts);
     return parts;
   }
@@ -73,16 +115,22 @@ class AnswersRunner implements CellRunner {
 
 function qualityOn(items: readonly Item[]): QualityOf {
   const marks = Map.groupBy(
-    items.flatMap((item) => item.said.map((said) => ({ key: `${said.agent}\n${item.kind}`, exact: exactOf(item, said) }))),
+    items.flatMap((item) =>
+      item.said.map((said) => ({ key: `${said.agent}\n${item.kind}`, exact: exactOf(item, said) })),
+    ),
     ({ key }) => key,
   );
-  const shares = new Map([...marks].map(([key, own]) => [key, mean(own.map(({ exact }) => exact))]));
+  const shares = new Map(
+    [...marks].map(([key, own]) => [key, mean(own.map(({ exact }) => exact))]),
+  );
   return (agent, kind) => shares.get(`${agent}\n${kind}`) ?? 0.5;
 }
 
 function bestOn(items: readonly Item[]): string {
   const right = new Map<string, number>();
-  for (const item of items) for (const said of item.said) right.set(said.agent, (right.get(said.agent) ?? 0) + exactOf(item, said));
+  for (const item of items)
+    for (const said of item.said)
+      right.set(said.agent, (right.get(said.agent) ?? 0) + exactOf(item, said));
   return [...right].reduce((best, next) => (next[1] > best[1] ? next : best))[0];
 }
 
@@ -95,14 +143,20 @@ type Scores = Readonly<Record<string, Score>>;
 
 function meansOf(scores: readonly Scores[]): Record<string, { exact: number; rouge: number }> {
   const rounded = (value: number): number => Math.round(value * 1e6) / 1e6;
-  const of = (arm: string, metric: keyof Score): number => rounded(mean(scores.map((score) => score[arm]![metric])));
-  return Object.fromEntries(ARMS.map((arm) => [arm, { exact: of(arm, "exact"), rouge: of(arm, "rouge") }]));
+  const of = (arm: string, metric: keyof Score): number =>
+    rounded(mean(scores.map((score) => score[arm]![metric])));
+  return Object.fromEntries(
+    ARMS.map((arm) => [arm, { exact: of(arm, "exact"), rouge: of(arm, "rouge") }]),
+  );
 }
 
 /** The largest difference from the best single agent, over all aggregations and questions. */
 function leadOf(scores: readonly Scores[]): number {
   const leads = scores.flatMap((score) =>
-    AGGREGATIONS.flatMap((arm) => [score[arm]!.exact - score[BEST]!.exact, score[arm]!.rouge - score[BEST]!.rouge]),
+    AGGREGATIONS.flatMap((arm) => [
+      score[arm]!.exact - score[BEST]!.exact,
+      score[arm]!.rouge - score[BEST]!.rouge,
+    ]),
   );
   return Math.max(...leads.map(Math.abs));
 }
@@ -114,14 +168,19 @@ export const experiment: Experiment = {
   paperSays:
     "23 % better consistency: 0.89 against 0.72 for agents that take turns without coordination (table 1). That is ROUGE-L of the outputs before and after a hand-off, not against a reference as here",
   nullHypothesis: "H0: an aggregation scores the same as the best single agent.",
-  negativeControl: "Negative control: the best agent answers as if it were several agents; every aggregation must gain exactly 0.",
+  negativeControl:
+    "Negative control: the best agent answers as if it were several agents; every aggregation must gain exactly 0.",
   seeds: { quick: PARTS, default: PARTS, full: PARTS },
   plan,
   begin: async () => {
     const missing = missingFiles();
     if (missing.length === 0) return new AnswersRunner();
-    const where = process.env["TRIAD_DATA_DIR"] ? "TRIAD_DATA_DIR" : "../shared/data beside the project (TRIAD_DATA_DIR is not set)";
-    throw new UsageError(`the recorded answers are missing: ${where} does not contain ${missing.join(" or ")}`);
+    const where = process.env["TRIAD_DATA_DIR"]
+      ? "TRIAD_DATA_DIR"
+      : "../shared/data beside the project (TRIAD_DATA_DIR is not set)";
+    throw new UsageError(
+      `the recorded answers are missing: ${where} does not contain ${missing.join(" or ")}`,
+    );
   },
   summarise: summariseAnswers,
 };

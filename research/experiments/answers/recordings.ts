@@ -1,6 +1,6 @@
 /**
- * Reads recorded answers of real models: GSM8K (the answers published with it, and those of RouteLLM) and BIG-Bench Hard. The files are
- * read in place and never copied.
+ * Reads recorded answers of real models: GSM8K (the answers published with it, and those of
+ * RouteLLM) and BIG-Bench Hard. The files are read in place and never copied.
  */
 import { hash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
@@ -36,11 +36,14 @@ const FILES: Readonly<Record<SetName, string>> = {
 const pathOf = (set: SetName): string => dataFile(FILES[set]);
 
 /** Names of the missing files. */
-export const missingFiles = (): readonly string[] => SETS.flatMap((set) => (existsSync(pathOf(set)) ? [] : [FILES[set]]));
+export const missingFiles = (): readonly string[] =>
+  SETS.flatMap((set) => (existsSync(pathOf(set)) ? [] : [FILES[set]]));
 
 /** SHA-256 of all recordings; null if a file is missing. */
 export function hashOfRecordings(): string | null {
-  return missingFiles().length > 0 ? null : hash("sha256", SETS.map((set) => readFileSync(pathOf(set), "utf8")).join("\n"), "hex");
+  return missingFiles().length > 0
+    ? null
+    : hash("sha256", SETS.map((set) => readFileSync(pathOf(set), "utf8")).join("\n"), "hex");
 }
 
 interface Gsm8kLine {
@@ -58,15 +61,25 @@ export function readItems(set: SetName): readonly Item[] {
     .split("\n")
     .filter((line) => line !== "")
     .map((line): unknown => JSON.parse(line));
-  return set === "gsm8k" ? (lines as readonly Gsm8kLine[]).map(gsm8kItem) : (lines as readonly BbhLine[]).map(bbhItem);
+  return set === "gsm8k"
+    ? (lines as readonly Gsm8kLine[]).map(gsm8kItem)
+    : (lines as readonly BbhLine[]).map(bbhItem);
 }
 
 function gsm8kItem({ ground_truth: truth, answers }: Gsm8kLine): Item {
-  const said = Object.entries(answers).map(([agent, { text }]) => ({ agent, final: finalNumber(text) ?? "", words: wordsOf(text) }));
+  const said = Object.entries(answers).map(([agent, { text }]) => ({
+    agent,
+    final: finalNumber(text) ?? "",
+    words: wordsOf(text),
+  }));
   return { kind: "word problems", gold: finalNumber(truth) ?? "", reference: wordsOf(truth), said };
 }
 
 function bbhItem({ task, target, recorded }: BbhLine): Item {
-  const said = Object.entries(recorded).map(([agent, { answer }]) => ({ agent, final: answer.trim(), words: wordsOf(answer) }));
+  const said = Object.entries(recorded).map(([agent, { answer }]) => ({
+    agent,
+    final: answer.trim(),
+    words: wordsOf(answer),
+  }));
   return { kind: task, gold: target.trim(), reference: wordsOf(target), said };
 }

@@ -18,20 +18,25 @@ interface PoolRows {
 }
 
 function poolsOf(rows: readonly Row[]): readonly PoolRows[] {
-  return [...Map.groupBy(rows, ({ parameters }) => String(parameters["pool"]))].map(([name, own]) => ({
-    name,
-    agents: Number(own[0]?.values["agents"]),
-    questions: own.reduce((sum, { values }) => sum + Number(values["questions"]), 0),
-    of: (arm, metric) => own.map(({ values }) => (values["arms"] as unknown as Record<string, Score>)[arm]![metric]),
-    control: Math.max(...own.map(({ values }) => Number(values["control"]))),
-  }));
+  return [...Map.groupBy(rows, ({ parameters }) => String(parameters["pool"]))].map(
+    ([name, own]) => ({
+      name,
+      agents: Number(own[0]?.values["agents"]),
+      questions: own.reduce((sum, { values }) => sum + Number(values["questions"]), 0),
+      of: (arm, metric) =>
+        own.map(({ values }) => (values["arms"] as unknown as Record<string, Score>)[arm]![metric]),
+      control: Math.max(...own.map(({ values }) => Number(values["control"]))),
+    }),
+  );
 }
 
-const gain = (arm: readonly number[], base: readonly number[]): number => mean(arm) / mean(base) - 1;
+const gain = (arm: readonly number[], base: readonly number[]): number =>
+  mean(arm) / mean(base) - 1;
 const gainOf = (pool: PoolRows, arm: string, base: string, metric: Metric): Estimate =>
   pairedBootstrap(pool.of(arm, metric), pool.of(base, metric), gain);
 const percent = ({ value, low, high }: Estimate): string => {
-  const signed = (share: number): string => `${share < 0 ? "−" : "+"}${Math.abs(share * 100).toFixed(0)}`;
+  const signed = (share: number): string =>
+    `${share < 0 ? "−" : "+"}${Math.abs(share * 100).toFixed(0)}`;
   return `${signed(value)} % [${signed(low)}, ${signed(high)}]`;
 };
 
@@ -43,11 +48,20 @@ function callsOf(arm: string, agents: number): string {
 }
 
 function tableOf(pool: PoolRows): Table {
-  const score = (arm: string, metric: Metric): string => shown(bootstrap(pool.of(arm, metric), mean), 3);
-  const against = (arm: string, base: string, metric: Metric): string => (arm === base ? "" : percent(gainOf(pool, arm, base, metric)));
+  const score = (arm: string, metric: Metric): string =>
+    shown(bootstrap(pool.of(arm, metric), mean), 3);
+  const against = (arm: string, base: string, metric: Metric): string =>
+    arm === base ? "" : percent(gainOf(pool, arm, base, metric));
   return {
     title: `${pool.name}, replayed: ${pool.questions} questions`,
-    columns: ["answer of", "calls", "exact match", "ROUGE-L", "ROUGE-L, against a random agent", "exact match, against the best agent"],
+    columns: [
+      "answer of",
+      "calls",
+      "exact match",
+      "ROUGE-L",
+      "ROUGE-L, against a random agent",
+      "exact match, against the best agent",
+    ],
     rows: ARMS.map((arm) => [
       ...[arm, callsOf(arm, pool.agents), score(arm, "exact"), score(arm, "rouge")],
       ...[against(arm, BY_LOT, "rouge"), against(arm, BEST, "exact")],
@@ -74,7 +88,9 @@ export function summariseAnswers(rows: readonly Row[]): Summary {
   const pools = poolsOf(rows);
   const [all, peers] = pools as readonly [PoolRows, PoolRows];
   const best = (pool: PoolRows, metric: Metric): string =>
-    AGGREGATIONS.reduce((first, next) => (mean(pool.of(next, metric)) > mean(pool.of(first, metric)) ? next : first));
+    AGGREGATIONS.reduce((first, next) =>
+      mean(pool.of(next, metric)) > mean(pool.of(first, metric)) ? next : first,
+    );
   const plain = (arm: string): string => arm.replace(/ \(.*/, "");
   const wordiest = best(all, "rouge");
   const truest = best(peers, "exact");

@@ -1,13 +1,16 @@
 /**
- * Finds out why a chain of agents forgets. Simulates a pipeline that hands its whole context from agent to agent, with four ways to lose something. It runs
- * with each of them alone, and with all but each.
+ * Finds out why a chain of agents forgets. Simulates a pipeline that hands its whole context from
+ * agent to agent, with four ways to lose something. It runs with each of them alone, and with all
+ * but each.
  *
  *   view         the context is cut to a token budget, by default the oldest entries first
  *   summary      the context is rewritten as bare facts, each kept with a certain probability
  *   routing      some hops go to an agent that does not understand the new facts and does not write them down
- *   negotiation  the cut removes not the oldest entries, but those least similar to the team's C, a moving average of what was said
+ *   negotiation the cut removes not the oldest entries, but those least similar to the team's C, a
+ *   moving average of what was said
  *
- * If negotiation is on and view is off, nothing is cut, so C has no effect. That is a result, not a gap in the experiment.
+ * If negotiation is on and view is off, nothing is cut, so C has no effect. That is a result, not a
+ * gap in the experiment.
  */
 import { countTokens } from "@triad/agent-worker";
 import { CONTEXT_DIM, embedText } from "@triad/protocol";
@@ -21,7 +24,10 @@ export type Switch = (typeof SWITCHES)[number];
 export const CAUSE_FACTS = 30;
 export const CAUSE_BUDGET = 512;
 export const CAUSE_KEEP = 0.98;
-/** Measured on MultiWOZ turns: with the last turn as context, the router's first choice is right in .907 of them (docs/internals/theory.md). */
+/**
+ * Measured on MultiWOZ turns: with the last turn as context, the router's first choice is right in
+ * .907 of them (docs/internals/theory.md).
+ */
 export const CAUSE_ROUTING_ERROR = 0.093;
 /** How far C moves towards the newest utterance at each hop. An assumption. */
 const CONTEXT_STEP = 0.25;
@@ -53,7 +59,11 @@ const carriedOf = (said: Said): Carried => {
 };
 
 /** The share of required facts that the receiver can read at each hop, beginning with hop 1. */
-export function pipelineRecall(seed: number, on: readonly Switch[], hops: number): readonly number[] {
+export function pipelineRecall(
+  seed: number,
+  on: readonly Switch[],
+  hops: number,
+): readonly number[] {
   const script = chainScript(seed, CAUSE_FACTS, hops);
   // Each switch has its own generator, so that one does not change the other's random numbers.
   const [summaryDraws, routingDraws] = [new SeededRandom(seed + 11), new SeededRandom(seed + 12)];
@@ -65,20 +75,28 @@ export function pipelineRecall(seed: number, on: readonly Switch[], hops: number
     const entry = carriedOf(isUnderstood ? said : { ...said, text: withoutFacts(said), facts: {} });
     if (on.includes("summary")) carried = carried.flatMap((one) => rewritten(one, summaryDraws));
     carried = [...carried, entry];
-    if (on.includes("view")) carried = on.includes("negotiation") ? likest(carried, context) : newest(carried);
+    if (on.includes("view"))
+      carried = on.includes("negotiation") ? likest(carried, context) : newest(carried);
     const required = factsAfter([...script.opening, ...script.hops.slice(0, at + 1)]);
     return scoreReading(readView(carried.map(({ line }) => line).join("\n")), required).right;
   });
 }
 
 function withoutFacts({ text, facts }: Said): string {
-  return Object.entries(facts).reduce((left, [name, value]) => left.replace(`${sentenceOf(name, value)} `, ""), text);
+  return Object.entries(facts).reduce(
+    (left, [name, value]) => left.replace(`${sentenceOf(name, value)} `, ""),
+    text,
+  );
 }
 
-/** Reduces an entry to its facts, one entry each. Each is kept with the summariser's probability. */
+/**
+ * Reduces an entry to its facts, one entry each. Each is kept with the summariser's probability.
+ */
 function rewritten({ said }: Carried, draws: SeededRandom): readonly Carried[] {
   return Object.entries(said.facts).flatMap(([name, value]) =>
-    draws.chance(CAUSE_KEEP) ? [carriedOf({ by: "note", text: sentenceOf(name, value), facts: { [name]: value } })] : [],
+    draws.chance(CAUSE_KEEP)
+      ? [carriedOf({ by: "note", text: sentenceOf(name, value), facts: { [name]: value } })]
+      : [],
   );
 }
 
@@ -91,7 +109,9 @@ function newest(carried: readonly Carried[]): readonly Carried[] {
 
 function likest(carried: readonly Carried[], context: Float32Array): readonly Carried[] {
   if (carried.reduce((sum, { tokens }) => sum + tokens, 0) <= CAUSE_BUDGET) return carried;
-  const ranked = carried.map((one) => ({ one, likeness: dot(embeddingOf(one.line), context) })).toSorted((a, b) => b.likeness - a.likeness);
+  const ranked = carried
+    .map((one) => ({ one, likeness: dot(embeddingOf(one.line), context) }))
+    .toSorted((a, b) => b.likeness - a.likeness);
   const kept = new Set<Carried>();
   let room = CAUSE_BUDGET;
   for (const { one } of ranked) {
@@ -112,7 +132,8 @@ function embeddingOf(text: string): Float32Array {
 
 function moveTowards(context: Float32Array, text: string): void {
   const evidence = embeddingOf(text);
-  for (let i = 0; i < context.length; i++) context[i]! += CONTEXT_STEP * (evidence[i]! - context[i]!);
+  for (let i = 0; i < context.length; i++)
+    context[i]! += CONTEXT_STEP * (evidence[i]! - context[i]!);
 }
 
 function dot(a: Float32Array, b: Float32Array): number {

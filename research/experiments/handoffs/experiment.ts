@@ -1,6 +1,25 @@
-/** `experiment handoffs`: how many of a conversation's facts survive many hand-offs, for several ways to pass them on? And what makes the other ways forget? */
-import type { Cell, CellRunner, Experiment, Measurement, Plan, PlanOptions, Profile, RunContext } from "../harness/experiment.ts";
-import { CAUSE_BUDGET, CAUSE_FACTS, CAUSE_KEEP, CAUSE_ROUTING_ERROR, PIPELINES, pipelineRecall } from "./causes.ts";
+/**
+ * `experiment handoffs`: how many of a conversation's facts survive many hand-offs, for several
+ * ways to pass them on? And what makes the other ways forget?
+ */
+import type {
+  Cell,
+  CellRunner,
+  Experiment,
+  Measurement,
+  Plan,
+  PlanOptions,
+  Profile,
+  RunContext,
+} from "../harness/experiment.ts";
+import {
+  CAUSE_BUDGET,
+  CAUSE_FACTS,
+  CAUSE_KEEP,
+  CAUSE_ROUTING_ERROR,
+  PIPELINES,
+  pipelineRecall,
+} from "./causes.ts";
 import { BUDGETS, chainMeasurements, SUMMARY_KEEP } from "./chains.ts";
 import { LiveRelay, type Negotiation } from "./live.ts";
 import { CHECKPOINTS, loadCorpus, TRANSITIONS } from "./sessions.ts";
@@ -23,16 +42,31 @@ const HOPS = [1, 2, 4, 8, 10, 12, 16, 24, 32, 48, 64] as const;
 
 const AMOUNTS: Readonly<Record<Profile, Amounts>> = {
   quick: {
-    ...{ facts: [10, 20, 500], checkpoints: [1, 4, 10, 16, 32, 64], causeHops: 32, sessions: 1 },
-    ...{ liveFacts: [20, 500], standstillFacts: [], liveSeedsMax: 2 },
+    facts: [10, 20, 500],
+    checkpoints: [1, 4, 10, 16, 32, 64],
+    causeHops: 32,
+    sessions: 1,
+    liveFacts: [20, 500],
+    standstillFacts: [],
+    liveSeedsMax: 2,
   },
   default: {
-    ...{ facts: [10, 20, 50, 100, 200, 500], checkpoints: HOPS, causeHops: 32, sessions: 8 },
-    ...{ liveFacts: [20, 50, 200, 500], standstillFacts: [50], liveSeedsMax: 10 },
+    facts: [10, 20, 50, 100, 200, 500],
+    checkpoints: HOPS,
+    causeHops: 32,
+    sessions: 8,
+    liveFacts: [20, 50, 200, 500],
+    standstillFacts: [50],
+    liveSeedsMax: 10,
   },
   full: {
-    ...{ facts: [10, 15, 20, 30, 40, 50, 75, 100, 150, 200, 300, 500], checkpoints: HOPS, causeHops: 64, sessions: 40 },
-    ...{ liveFacts: [10, 20, 50, 100, 200, 500], standstillFacts: [20, 50, 500], liveSeedsMax: 20 },
+    facts: [10, 15, 20, 30, 40, 50, 75, 100, 150, 200, 300, 500],
+    checkpoints: HOPS,
+    causeHops: 64,
+    sessions: 40,
+    liveFacts: [10, 20, 50, 100, 200, 500],
+    standstillFacts: [20, 50, 500],
+    liveSeedsMax: 20,
   },
 };
 
@@ -51,19 +85,48 @@ function plan({ profile, seeds }: PlanOptions): Plan {
   });
   return {
     configuration: {
-      ...{ ...amounts, budgets: BUDGETS, summaryKeep: SUMMARY_KEEP, stitchedTransitions: TRANSITIONS, stitchedAt: CHECKPOINTS, data: kind },
-      causes: { facts: CAUSE_FACTS, budget: CAUSE_BUDGET, keep: CAUSE_KEEP, routingError: CAUSE_ROUTING_ERROR },
+      ...amounts,
+      budgets: BUDGETS,
+      summaryKeep: SUMMARY_KEEP,
+      stitchedTransitions: TRANSITIONS,
+      stitchedAt: CHECKPOINTS,
+      data: kind,
+      causes: {
+        facts: CAUSE_FACTS,
+        budget: CAUSE_BUDGET,
+        keep: CAUSE_KEEP,
+        routingError: CAUSE_ROUTING_ERROR,
+      },
       version: 2,
     },
     dataHash,
     cells: [
       ...amounts.facts.flatMap((facts) =>
         numbers.map(
-          (seed): Cell => ({ id: `chain ${facts} ${seed}`, seed, parameters: { part: "chain", facts, checkpoints }, weight: 60 + facts }),
+          (seed): Cell => ({
+            id: `chain ${facts} ${seed}`,
+            seed,
+            parameters: { part: "chain", facts, checkpoints },
+            weight: 60 + facts,
+          }),
         ),
       ),
-      ...numbers.map((seed): Cell => ({ id: `causes ${seed}`, seed, parameters: { part: "causes" }, weight: 60 })),
-      ...numbers.map((seed): Cell => ({ id: `stitched ${seed}`, seed, parameters: { part: "stitched" }, weight: 400 * amounts.sessions })),
+      ...numbers.map(
+        (seed): Cell => ({
+          id: `causes ${seed}`,
+          seed,
+          parameters: { part: "causes" },
+          weight: 60,
+        }),
+      ),
+      ...numbers.map(
+        (seed): Cell => ({
+          id: `stitched ${seed}`,
+          seed,
+          parameters: { part: "stitched" },
+          weight: 400 * amounts.sessions,
+        }),
+      ),
       ...amounts.liveFacts.map((facts) => live("on", facts)),
       ...amounts.standstillFacts.map((facts) => live("standstill", facts)),
     ],
@@ -94,7 +157,14 @@ class HandoffsRunner implements CellRunner {
         return stitchedMeasurements(seed, sessions);
       default: {
         const live = await this.#liveRelay(parameters["negotiation"] as Negotiation);
-        return [await live.run(parameters["seeds"] as readonly number[], facts, checkpoints, this.#context.signal)];
+        return [
+          await live.run(
+            parameters["seeds"] as readonly number[],
+            facts,
+            checkpoints,
+            this.#context.signal,
+          ),
+        ];
       }
     }
   }
@@ -117,7 +187,10 @@ class HandoffsRunner implements CellRunner {
 
 function causes(seed: number, hops: number): Measurement {
   const recall = Object.fromEntries(
-    Object.entries(PIPELINES).map(([name, on]) => [name, pipelineRecall(seed, on, hops).map((value) => Math.round(value * 1e4) / 1e4)]),
+    Object.entries(PIPELINES).map(([name, on]) => [
+      name,
+      pipelineRecall(seed, on, hops).map((value) => Math.round(value * 1e4) / 1e4),
+    ]),
   );
   return { clock: "virtual", model: "simulated", where: "simulator", values: { recall } };
 }

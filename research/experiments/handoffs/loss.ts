@@ -1,6 +1,15 @@
-/** Fits an exponential decay to a recall curve: the share lost per hop, and how well this model fits. */
+/**
+ * Fits an exponential decay to a recall curve: the share lost per hop, and how well this model
+ * fits.
+ */
 import { mean } from "../../../bench/shared/statistics.ts";
-import { bootstrap, type Estimate, leastSquares, type PlanePoint, rSquareOf } from "../../shared/estimates.ts";
+import {
+  bootstrap,
+  type Estimate,
+  leastSquares,
+  type PlanePoint,
+  rSquareOf,
+} from "../../shared/estimates.ts";
 
 /** Below this recall, the logarithm is mostly noise. */
 const RECALL_MIN = 0.02;
@@ -8,7 +17,10 @@ const RECALL_MIN = 0.02;
 export interface Loss {
   /** 1 − ρ, where recall ≈ ρ^h after h hops. */
   readonly perHop: Estimate;
-  /** R² of a line through ln recall. Near 1, each hop loses the same share; far below 1, the loss is not a steady decay. NaN if nothing is lost. */
+  /**
+   * R² of a line through ln recall. Near 1, each hop loses the same share; far below 1, the loss is
+   * not a steady decay. NaN if nothing is lost.
+   */
   readonly rSquare: number;
 }
 

@@ -27,17 +27,31 @@ import { CHECKPOINTS } from "./sessions.ts";
 import { STITCHED_ARMS } from "./stitched.ts";
 import { split } from "./views.ts";
 
-const RECALL: Axis = { label: "share of the required facts", from: 0, to: 1.15, ticks: [0, 0.25, 0.5, 0.75, 1] };
+const RECALL: Axis = {
+  label: "share of the required facts",
+  from: 0,
+  to: 1.15,
+  ticks: [0, 0.25, 0.5, 0.75, 1],
+};
 
 const pointOf = (x: number, estimate: Estimate | undefined): readonly Point[] =>
   estimate === undefined ? [] : [{ x, y: estimate.value, low: estimate.low, high: estimate.high }];
 const budgetOf = (arm: string): number => (arm === WHOLE ? 0 : BUDGET_SHOWN);
 /** One line per arm. The arm without a budget is dashed. */
-const seriesOf = (arm: string, points: readonly Point[]): Series => ({ name: arm, points, ...(arm === WHOLE ? { as: "dashes" } : {}) });
+const seriesOf = (arm: string, points: readonly Point[]): Series => ({
+  name: arm,
+  points,
+  ...(arm === WHOLE ? { as: "dashes" } : {}),
+});
 
 export function allPanels(rows: readonly Row[]): readonly Panel[] {
   const cells = chainCells(rows);
-  return [hopsPanel(cells, liveRuns(rows)), factsPanel(cells, factTokens(rows)), causesPanel(rows), stitchedPanel(stitchedOf(rows))];
+  return [
+    hopsPanel(cells, liveRuns(rows)),
+    factsPanel(cells, factTokens(rows)),
+    causesPanel(rows),
+    stitchedPanel(stitchedOf(rows)),
+  ];
 }
 
 function hopsPanel(cells: readonly CellOfChain[], runs: readonly LiveRun[]): LinePanel {
@@ -89,7 +103,15 @@ function factsPanel(cells: readonly CellOfChain[], costs: ReadonlyMap<number, nu
 }
 
 function causesPanel(rows: readonly Row[]): LinePanel {
-  const series = ["all", "all − summary", "all − routing", "summary alone", "view alone", "routing alone", "none"].map((name): Series => {
+  const series = [
+    "all",
+    "all − summary",
+    "all − routing",
+    "summary alone",
+    "view alone",
+    "routing alone",
+    "none",
+  ].map((name): Series => {
     const points = meanCurve(pipelineCurves(rows, name)).map((y, i) => ({ x: i + 1, y }));
     return { name, points, ...(name === "none" ? { as: "dashes" } : {}) };
   });
@@ -111,7 +133,9 @@ function stitchedPanel(stitched: Stitched): LinePanel {
     series: STITCHED_ARMS.map((arm) =>
       seriesOf(
         arm,
-        CHECKPOINTS.flatMap((since) => pointOf(since, stitchedAt(stitched, arm, budgetOf(arm), since))),
+        CHECKPOINTS.flatMap((since) =>
+          pointOf(since, stitchedAt(stitched, arm, budgetOf(arm), since)),
+        ),
       ),
     ),
   };

@@ -1,6 +1,7 @@
 /**
- * Reads the facts in a view with rules, not with a model. The rules know the few forms in which the script, the facts' JSON and notes write a fact. JSON wins
- * over notes and sentences; among those, the last one wins. A real reader could only miss shown facts or guess hidden ones.
+ * Reads the facts in a view with rules, not with a model. The rules know the few forms in which the
+ * script, the facts' JSON and notes write a fact. JSON wins over notes and sentences; among those,
+ * the last one wins. A real reader could only miss shown facts or guess hidden ones.
  */
 
 const FORMS =
@@ -32,7 +33,10 @@ export interface Reading {
   readonly wrong: number;
 }
 
-export function scoreReading(read: ReadonlyMap<string, string>, required: ReadonlyMap<string, { readonly value: string }>): Reading {
+export function scoreReading(
+  read: ReadonlyMap<string, string>,
+  required: ReadonlyMap<string, { readonly value: string }>,
+): Reading {
   let [right, wrong] = [0, 0];
   for (const [name, { value }] of required) {
     const found = read.get(name);

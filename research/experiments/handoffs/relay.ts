@@ -1,5 +1,6 @@
 /**
- * Plans which agent acts at each step of a live chain. The desks take turns. Now and then comes a stray: an agent that was chosen by mistake and only hands on.
+ * Plans which agent acts at each step of a live chain. The desks take turns. Now and then comes a
+ * stray: an agent that was chosen by mistake and only hands on.
  */
 import { DESKS } from "./script.ts";
 

@@ -41,15 +41,21 @@ export interface Stitched {
   readonly units: readonly Readonly<Record<string, Sum>>[];
 }
 
-const partOf = (rows: readonly Row[], part: string): readonly Row[] => rows.filter(({ parameters }) => parameters["part"] === part);
+const partOf = (rows: readonly Row[], part: string): readonly Row[] =>
+  rows.filter(({ parameters }) => parameters["part"] === part);
 
-/** The number of facts that tables, charts and the summary show. They fit the facts' share of 512 tokens, but not of 128. */
+/**
+ * The number of facts that tables, charts and the summary show. They fit the facts' share of 512
+ * tokens, but not of 128.
+ */
 export const FACTS_SHOWN = 20;
 export const BUDGET_SHOWN = 512;
 
 /** Formats a share: ".82", "1.00", or a dash if nothing was measured. */
 export function shareText(value: number | undefined, digits: number): string {
-  return value === undefined || Number.isNaN(value) ? "–" : value.toFixed(digits).replace(/^0\./, ".");
+  return value === undefined || Number.isNaN(value)
+    ? "–"
+    : value.toFixed(digits).replace(/^0\./, ".");
 }
 
 /** An arm's budgets. The whole transcript has none; its rows say 0. */
@@ -66,9 +72,15 @@ export const lastHopOf = (cells: readonly CellOfChain[]): number => Math.max(...
 
 export function chainCells(rows: readonly Row[]): readonly CellOfChain[] {
   return partOf(rows, "chain").flatMap(({ seed, parameters, values }) =>
-    Object.entries(values["arms"] as unknown as Record<string, Record<string, CellOfChain["curve"]>>).flatMap(([arm, byBudget]) =>
+    Object.entries(
+      values["arms"] as unknown as Record<string, Record<string, CellOfChain["curve"]>>,
+    ).flatMap(([arm, byBudget]) =>
       Object.entries(byBudget).map(([budget, curve]) => ({
-        ...{ seed, facts: Number(parameters["facts"]), arm, budget: Number(budget), curve },
+        seed,
+        facts: Number(parameters["facts"]),
+        arm,
+        budget: Number(budget),
+        curve,
         checkpoints: parameters["checkpoints"] as readonly number[],
       })),
     ),
@@ -102,8 +114,13 @@ export function at(
 }
 
 /** One pipeline's recall by hop, one list per seed. */
-export function pipelineCurves(rows: readonly Row[], pipeline: string): readonly (readonly number[])[] {
-  return partOf(rows, "causes").map(({ values }) => (values["recall"] as unknown as Record<string, readonly number[]>)[pipeline]!);
+export function pipelineCurves(
+  rows: readonly Row[],
+  pipeline: string,
+): readonly (readonly number[])[] {
+  return partOf(rows, "causes").map(
+    ({ values }) => (values["recall"] as unknown as Record<string, readonly number[]>)[pipeline]!,
+  );
 }
 
 export function liveRuns(rows: readonly Row[]): readonly LiveRun[] {
@@ -118,13 +135,19 @@ export function liveRuns(rows: readonly Row[]): readonly LiveRun[] {
 export function stitchedOf(rows: readonly Row[]): Stitched {
   const parts = partOf(rows, "stitched");
   const units = [...Map.groupBy(parts, ({ seed }) => seed).values()].map(
-    (ofSeed) => Object.assign({}, ...ofSeed.map(({ values }) => values["sums"])) as Readonly<Record<string, Sum>>,
+    (ofSeed) =>
+      Object.assign({}, ...ofSeed.map(({ values }) => values["sums"])) as Readonly<
+        Record<string, Sum>
+      >,
   );
   const exact = parts.filter(({ row }) => row === 1);
-  const total = (name: string): number => exact.reduce((sum, { values }) => sum + Number(values[name]), 0);
+  const total = (name: string): number =>
+    exact.reduce((sum, { values }) => sum + Number(values[name]), 0);
   return {
     data: [...new Set(exact.map(({ values }) => String(values["data"])))].join(", "),
-    ...{ sessions: total("sessions"), utterances: total("utterances"), transitions: total("transitions") },
+    sessions: total("sessions"),
+    utterances: total("utterances"),
+    transitions: total("transitions"),
     units,
   };
 }
@@ -132,17 +155,30 @@ export function stitchedOf(rows: readonly Row[]): Stitched {
 /** Whether the dialogues are recordings rather than simulated. */
 export const isReplayed = ({ data }: Stitched): boolean => data === "multiwoz21";
 
-/** The share of wanted values that were found, over all sessions; undefined if no session got this far. */
-export function stitchedAt({ units }: Stitched, arm: string, budget: number, since: number | "end"): Estimate | undefined {
+/**
+ * The share of wanted values that were found, over all sessions; undefined if no session got this
+ * far.
+ */
+export function stitchedAt(
+  { units }: Stitched,
+  arm: string,
+  budget: number,
+  since: number | "end",
+): Estimate | undefined {
   const sums = units.flatMap((unit) => unit[sumKey(arm, budget, since)] ?? []);
   if (sums.length === 0) return undefined;
   return bootstrap(
     sums,
-    (sample) => sample.reduce((sum, { found }) => sum + found, 0) / sample.reduce((sum, { wanted }) => sum + wanted, 0),
+    (sample) =>
+      sample.reduce((sum, { found }) => sum + found, 0) /
+      sample.reduce((sum, { wanted }) => sum + wanted, 0),
   );
 }
 
 export function stitchedTokens({ units }: Stitched, arm: string, budget: number): number {
   const sums = units.flatMap((unit) => unit[sumKey(arm, budget, "end")] ?? []);
-  return sums.reduce((sum, { tokens }) => sum + tokens, 0) / sums.reduce((sum, { views }) => sum + views, 0);
+  return (
+    sums.reduce((sum, { tokens }) => sum + tokens, 0) /
+    sums.reduce((sum, { views }) => sum + views, 0)
+  );
 }

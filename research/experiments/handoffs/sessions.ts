@@ -1,9 +1,11 @@
 /**
- * Joins real dialogues into long sessions: one desk serves guest after guest in the same conversation, and then an earlier guest (the target) comes
- * back. A session has 25 transitions, which are changes of the domain or of the guest. Without recordings, the concierge demo's user simulator
- * speaks, and every row says so.
+ * Joins real dialogues into long sessions: one desk serves guest after guest in the same
+ * conversation, and then an earlier guest (the target) comes back. A session has 25 transitions,
+ * which are changes of the domain or of the guest. Without recordings, the concierge demo's user
+ * simulator speaks, and every row says so.
  *
- * The facts are the recordings' own belief states, stored under the guest's name. So this measures how facts are carried, not how well words are understood.
+ * The facts are the recordings' own belief states, stored under the guest's name. So this measures
+ * how facts are carried, not how well words are understood.
  */
 import { hash } from "node:crypto";
 import type { SeededRandom } from "@triad/testkit";
@@ -17,7 +19,10 @@ import type { Said } from "./script.ts";
 
 export const TRANSITIONS = 25;
 const TRANSITIONS_BEFORE = 4;
-/** The target guest comes back after this many transitions. One more checkpoint is at the session's end. */
+/**
+ * The target guest comes back after this many transitions. One more checkpoint is at the session's
+ * end.
+ */
 export const CHECKPOINTS: readonly number[] = [0, 2, 4, 6, 8, 10, 12, 14];
 const SIMULATED_DIALOGUES = 120;
 
@@ -41,7 +46,9 @@ function readCorpus(): Corpus {
   const tables = loadTables(source);
   const isSimulated = source.kind === "simulated";
   const scripts = loadScripts(source, isSimulated ? { most: SIMULATED_DIALOGUES } : {});
-  const dialogues = scripts.map((script) => (isSimulated ? runClosedLoop(script, tables, "oracle").dialogue : script.begin().dialogue()));
+  const dialogues = scripts.map((script) =>
+    isSimulated ? runClosedLoop(script, tables, "oracle").dialogue : script.begin().dialogue(),
+  );
   const dataHash = isSimulated ? null : hash("sha256", JSON.stringify(dialogues), "hex");
   return { kind: source.kind, dialogues, ontology: ontologyOf(tables), dataHash };
 }
@@ -58,14 +65,19 @@ export interface Session {
   readonly required: readonly Required[];
   /** What the target guest says on coming back. */
   readonly query: string;
-  readonly checkpoints: readonly { readonly since: number; readonly utterances: number; readonly transitions: number }[];
+  readonly checkpoints: readonly {
+    readonly since: number;
+    readonly utterances: number;
+    readonly transitions: number;
+  }[];
   /** The number of utterances before each transition. A summary is rewritten there. */
   readonly handoffsAt: readonly number[];
 }
 
 const stateOf = (dialogue: Dialogue): Readonly<Record<string, string>> =>
   dialogue.turns.findLast(({ gold }) => Object.keys(gold.state).length > 0)?.gold.state ?? {};
-const wishesOf = (dialogue: Dialogue) => Object.entries(stateOf(dialogue)).filter(([, value]) => value !== ANY && value !== "none");
+const wishesOf = (dialogue: Dialogue) =>
+  Object.entries(stateOf(dialogue)).filter(([, value]) => value !== ANY && value !== "none");
 
 /** Builds a session turn by turn. */
 class Stitching {
@@ -84,7 +96,8 @@ class Stitching {
     let before: Readonly<Record<string, string>> = {};
     for (const [at, turn] of dialogue.turns.entries()) {
       const [domain = this.#domain] = goldDomains(turn);
-      if (this.said.length > 0 && (at === 0 || domain !== this.#domain)) this.handoffsAt.push(this.said.length);
+      if (this.said.length > 0 && (at === 0 || domain !== this.#domain))
+        this.handoffsAt.push(this.said.length);
       this.#domain = domain;
       if (isFull()) return guest;
       const { state } = turn.gold;
@@ -113,7 +126,12 @@ export function stitch(dialogues: readonly Dialogue[], random: SeededRandom): Se
     const since = session.transitions - left;
     const isKnown = checkpoints.some((one) => one.since === since);
     const isWanted = CHECKPOINTS.includes(since) || session.transitions >= TRANSITIONS;
-    if (isWanted && !isKnown) checkpoints.push({ since, utterances: session.said.length, transitions: session.transitions });
+    if (isWanted && !isKnown)
+      checkpoints.push({
+        since,
+        utterances: session.said.length,
+        transitions: session.transitions,
+      });
     return session.transitions >= TRANSITIONS;
   };
   note();

@@ -1,6 +1,7 @@
 /**
- * Measures how many wishes of a returning guest each view still shows after other guests were served. In text, a value counts wherever it appears and whoever
- * said it, which favours the text views. In facts and notes, it must appear under its name.
+ * Measures how many wishes of a returning guest each view still shows after other guests were
+ * served. In text, a value counts wherever it appears and whoever said it, which favours the text
+ * views. In facts and notes, it must appear under its name.
  */
 import { countTokens } from "@triad/agent-worker";
 import { SeededRandom } from "@triad/testkit";
@@ -11,11 +12,22 @@ import type { Json, Measurement } from "../harness/experiment.ts";
 import { BUDGETS, CHAIN_ARMS, SUMMARY_KEEP, WHOLE } from "./chains.ts";
 import type { Said } from "./script.ts";
 import { type Corpus, loadCorpus, type Required, type Session, stitch } from "./sessions.ts";
-import { DEFAULT_VIEWS, envelopeView, productView, split, textOf, wholeTranscript, windowView } from "./views.ts";
+import {
+  DEFAULT_VIEWS,
+  envelopeView,
+  productView,
+  split,
+  textOf,
+  wholeTranscript,
+  windowView,
+} from "./views.ts";
 
 export const STITCHED_ARMS: readonly string[] = [...CHAIN_ARMS, "text by the turn"];
 
-/** Found and wanted values, summed over a cell's sessions, by arm, budget and transitions since the guest left. */
+/**
+ * Found and wanted values, summed over a cell's sessions, by arm, budget and transitions since the
+ * guest left.
+ */
 type Sums = Record<string, { found: number; wanted: number; tokens: number; views: number }>;
 
 export function stitchedMeasurements(seed: number, sessions: number): readonly Measurement[] {
@@ -33,12 +45,23 @@ export function stitchedMeasurements(seed: number, sessions: number): readonly M
   const speakers = corpus.kind === "simulated" ? "simulated" : "replayed";
   const about = { data: corpus.kind, sessions, utterances, transitions };
   return [
-    { clock: "virtual", model: speakers, where: "core", values: { ...about, sums: exact as unknown as Json } },
-    { clock: "virtual", model: "simulated", where: "core", values: { ...about, sums: simulated as unknown as Json } },
+    {
+      clock: "virtual",
+      model: speakers,
+      where: "core",
+      values: { ...about, sums: exact as unknown as Json },
+    },
+    {
+      clock: "virtual",
+      model: "simulated",
+      where: "core",
+      values: { ...about, sums: simulated as unknown as Json },
+    },
   ];
 }
 
-export const sumKey = (arm: string, budget: number, since: number | "end"): string => `${arm}|${budget}|${since}`;
+export const sumKey = (arm: string, budget: number, since: number | "end"): string =>
+  `${arm}|${budget}|${since}`;
 
 function add(sums: Sums, key: string, found: number, wanted: number, tokens: number): void {
   sums[key] ??= { found: 0, wanted: 0, tokens: 0, views: 0 };
@@ -58,11 +81,17 @@ function scoreSession(corpus: Corpus, session: Session, sums: Sums): void {
       text.split("\n").some((line) => says(one, line));
   for (const [at, { since, utterances }] of checkpoints.entries()) {
     const said = session.said.slice(0, utterances);
-    const score = (arm: string, budget: number, text: string, holds: (one: Required) => boolean): void => {
+    const score = (
+      arm: string,
+      budget: number,
+      text: string,
+      holds: (one: Required) => boolean,
+    ): void => {
       const found = required.filter(holds).length;
       const tokens = countTokens(text);
       add(sums, sumKey(arm, budget, since), found, required.length, tokens);
-      if (at === checkpoints.length - 1) add(sums, sumKey(arm, budget, "end"), found, required.length, tokens);
+      if (at === checkpoints.length - 1)
+        add(sums, sumKey(arm, budget, "end"), found, required.length, tokens);
     };
     const inFacts =
       (facts: string) =>
@@ -73,7 +102,10 @@ function scoreSession(corpus: Corpus, session: Session, sums: Sums): void {
     for (const budget of BUDGETS) {
       const window = windowView(said, budget);
       score("window", budget, window, inText(window));
-      const byTurn = userTurnView(countTokens, budget)({ earlier: said, userText: query, facts: {} });
+      const byTurn = userTurnView(
+        countTokens,
+        budget,
+      )({ earlier: said, userText: query, facts: {} });
       score("text by the turn", budget, byTurn, inText(byTurn));
       const envelope = envelopeView(said, budget);
       score("envelope without retrieval", budget, envelope, eitherOf(envelope, inFacts, inText));
@@ -99,7 +131,9 @@ function eitherOf(
   return (one) => facts(one) || text(one);
 }
 
-/** Whether a line mentions a value. Caches its results, because the views of a session share lines. */
+/**
+ * Whether a line mentions a value. Caches its results, because the views of a session share lines.
+ */
 function sayer({ ontology }: Corpus): (one: Required, line: string) => boolean {
   const known = new Map<string, boolean>();
   return ({ slot, value }, line) => {
@@ -110,7 +144,10 @@ function sayer({ ontology }: Corpus): (one: Required, line: string) => boolean {
   };
 }
 
-/** Simulates notes of every guest's wishes that are rewritten at each transition. Old notes are kept and new ones added with the same probability. */
+/**
+ * Simulates notes of every guest's wishes that are rewritten at each transition. Old notes are kept
+ * and new ones added with the same probability.
+ */
 function scoreSummary(session: Session, budget: number, random: SeededRandom, sums: Sums): void {
   const notes = new Map<string, string>();
   let done = 0;
@@ -131,7 +168,8 @@ function scoreSummary(session: Session, budget: number, random: SeededRandom, su
     const found = session.required.filter(({ name, value }) => notes.get(name) === value).length;
     const tokens = countTokens(linesOf(notes));
     add(sums, sumKey("rolling summary", budget, since), found, session.required.length, tokens);
-    if (at === session.checkpoints.length - 1) add(sums, sumKey("rolling summary", budget, "end"), found, session.required.length, tokens);
+    if (at === session.checkpoints.length - 1)
+      add(sums, sumKey("rolling summary", budget, "end"), found, session.required.length, tokens);
   }
 }
 
@@ -145,7 +183,8 @@ function note(notes: Map<string, string>, news: readonly Said[], random: SeededR
   }
 }
 
-const linesOf = (notes: ReadonlyMap<string, string>): string => [...notes].map(([name, value]) => `${name}=${value}`).join("\n");
+const linesOf = (notes: ReadonlyMap<string, string>): string =>
+  [...notes].map(([name, value]) => `${name}=${value}`).join("\n");
 
 function cut(notes: Map<string, string>, tokensMax: number): void {
   let tokens = countTokens(`${linesOf(notes)}\n`);

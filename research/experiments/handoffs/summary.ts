@@ -42,9 +42,11 @@ export function summariseHandoffs(rows: readonly Row[]): Summary {
   const chains = runs.flatMap((run) => run.chains);
   const summaryLoss = lossOf(pipelineCurves(rows, "summary alone"));
   const causeHops = pipelineCurves(rows, "none")[0]?.length ?? 0;
-  const pipelineAt = (name: string, hop: number): number => meanCurve(pipelineCurves(rows, name))[hop - 1] ?? Number.NaN;
+  const pipelineAt = (name: string, hop: number): number =>
+    meanCurve(pipelineCurves(rows, name))[hop - 1] ?? Number.NaN;
   const routingAtEnd = pipelineAt("routing alone", causeHops);
-  const returning = (arm: string, budget: number): number => stitchedAt(stitched, arm, budget, "end")?.value ?? Number.NaN;
+  const returning = (arm: string, budget: number): number =>
+    stitchedAt(stitched, arm, budget, "end")?.value ?? Number.NaN;
   const drift = negotiationDifference(runs);
   return {
     sentence:
@@ -65,19 +67,22 @@ export function summariseHandoffs(rows: readonly Row[]): Summary {
       panels: allPanels(rows),
     },
     figures: {
-      ...{
-        liveChains: chains.length,
-        liveHandoffs: chains.reduce((sum, { handoffs }) => sum + handoffs, 0),
-        liveLostFacts: lostOf(chains),
-      },
-      ...{ oursAtLast: seen("ours", last), windowAt10: seen("window", PAPER_HOPS), summaryAt10: seen("rolling summary", PAPER_HOPS) },
-      ...{
-        windowAtLast: seen("window", last),
-        summaryAtLast: seen("rolling summary", last),
-        oursOfManyFacts: seen("ours", last, MANY_FACTS),
-      },
-      ...{ summaryLossPerHop: summaryLoss.perHop.value, oursMovesBy: oursMovesBy(cells), routingAloneAtEnd: routingAtEnd },
-      ...Object.fromEntries(BUDGETS.map((budget) => [`oursReturning${budget}`, returning("ours", budget)])),
+      liveChains: chains.length,
+      liveHandoffs: chains.reduce((sum, { handoffs }) => sum + handoffs, 0),
+      liveLostFacts: lostOf(chains),
+      oursAtLast: seen("ours", last),
+      windowAt10: seen("window", PAPER_HOPS),
+      summaryAt10: seen("rolling summary", PAPER_HOPS),
+
+      windowAtLast: seen("window", last),
+      summaryAtLast: seen("rolling summary", last),
+      oursOfManyFacts: seen("ours", last, MANY_FACTS),
+      summaryLossPerHop: summaryLoss.perHop.value,
+      oursMovesBy: oursMovesBy(cells),
+      routingAloneAtEnd: routingAtEnd,
+      ...Object.fromEntries(
+        BUDGETS.map((budget) => [`oursReturning${budget}`, returning("ours", budget)]),
+      ),
       ...(drift === undefined ? {} : { negotiationDifference: drift }),
     },
     caveats: caveatsOf(stitched, returning, drift),
@@ -88,7 +93,9 @@ function isWhole({ status, asSaid, lostFacts, chainVerified }: LiveChain): boole
   return status === "completed" && asSaid && lostFacts === 0 && chainVerified;
 }
 
-/** The largest change of our view's recall over the hops, for any number of facts and any budget. */
+/**
+ * The largest change of our view's recall over the hops, for any number of facts and any budget.
+ */
 function oursMovesBy(cells: readonly CellOfChain[]): number {
   const groups = Map.groupBy(
     cells.filter(({ arm }) => arm === "ours"),
@@ -105,16 +112,22 @@ function lostOf(chains: LiveRun["chains"]): number {
   return chains.reduce((sum, { lostFacts }) => sum + lostFacts, 0);
 }
 
-/** The largest difference in view recall between chains with and without negotiation; undefined if only one kind was run. */
+/**
+ * The largest difference in view recall between chains with and without negotiation; undefined if
+ * only one kind was run.
+ */
 function negotiationDifference(runs: readonly LiveRun[]): number | undefined {
   const differences = runs
     .filter(({ negotiation }) => negotiation === "standstill")
     .flatMap(({ facts, chains }) => {
-      const twins = runs.find((run) => run.facts === facts && run.negotiation === "on")?.chains ?? [];
+      const twins =
+        runs.find((run) => run.facts === facts && run.negotiation === "on")?.chains ?? [];
       return chains.flatMap(({ seed, view }) => {
         const twin = twins.find((one) => one.seed === seed);
         if (twin === undefined) return [];
-        return BUDGETS.flatMap((budget) => view[String(budget)]!.map((value, i) => Math.abs(value - twin.view[String(budget)]![i]!)));
+        return BUDGETS.flatMap((budget) =>
+          view[String(budget)]!.map((value, i) => Math.abs(value - twin.view[String(budget)]![i]!)),
+        );
       });
     });
   return differences.length === 0 ? undefined : Math.max(...differences);
@@ -126,20 +139,33 @@ function checksOf(
   costs: ReadonlyMap<number, number>,
   runs: readonly LiveRun[],
 ): readonly Check[] {
-  const least = (values: readonly number[]): string => (values.length === 0 ? "nothing" : Math.min(...values).toFixed(3));
+  const least = (values: readonly number[]): string =>
+    values.length === 0 ? "nothing" : Math.min(...values).toFixed(3);
   const allOne = (what: string, values: readonly number[]): Check => ({
-    ...{ what, expected: "1 everywhere", measured: `lowest ${least(values)} of ${values.length}` },
+    what,
+    expected: "1 everywhere",
+    measured: `lowest ${least(values)} of ${values.length}`,
     holds: values.length > 0 && values.every((value) => value === 1),
   });
-  const fits = (facts: number, budget: number): boolean => (costs.get(facts) ?? Number.POSITIVE_INFINITY) <= split(budget).factTokens;
+  const fits = (facts: number, budget: number): boolean =>
+    (costs.get(facts) ?? Number.POSITIVE_INFINITY) <= split(budget).factTokens;
   const ours = cells.filter(({ arm }) => arm === "ours");
-  const tooMany = ours.filter(({ facts, budget }) => facts === MANY_FACTS && budget === BUDGET_SHOWN).flatMap(({ curve }) => curve.view);
+  const tooMany = ours
+    .filter(({ facts, budget }) => facts === MANY_FACTS && budget === BUDGET_SHOWN)
+    .flatMap(({ curve }) => curve.view);
   const chains = runs.flatMap((run) => run.chains);
   const live = (facts: number, budget: number): readonly number[] =>
-    runs.filter((run) => run.facts === facts).flatMap((run) => run.chains.flatMap(({ view }) => view[String(budget)]!));
-  const liveFitting = [...costs.keys()].flatMap((facts) => BUDGETS.flatMap((budget) => (fits(facts, budget) ? live(facts, budget) : [])));
+    runs
+      .filter((run) => run.facts === facts)
+      .flatMap((run) => run.chains.flatMap(({ view }) => view[String(budget)]!));
+  const liveFitting = [...costs.keys()].flatMap((facts) =>
+    BUDGETS.flatMap((budget) => (fits(facts, budget) ? live(facts, budget) : [])),
+  );
   return [
-    allOne("control: a pipeline without any cause of loss, recall at every hop", pipelineCurves(rows, "none").flat()),
+    allOne(
+      "control: a pipeline without any cause of loss, recall at every hop",
+      pipelineCurves(rows, "none").flat(),
+    ),
     allOne(
       "control: the whole transcript, recall at every hop",
       cells.filter(({ arm }) => arm === "whole transcript").flatMap(({ curve }) => curve.view),
@@ -149,7 +175,8 @@ function checksOf(
       ours.filter(({ facts, budget }) => fits(facts, budget)).flatMap(({ curve }) => curve.view),
     ),
     {
-      ...{ what: `ours, ${MANY_FACTS} facts in ${BUDGET_SHOWN} tokens: view recall`, expected: "below 1 everywhere" },
+      what: `ours, ${MANY_FACTS} facts in ${BUDGET_SHOWN} tokens: view recall`,
+      expected: "below 1 everywhere",
       measured: `highest ${Math.max(...tooMany).toFixed(3)} of ${tooMany.length}`,
       holds: tooMany.length > 0 && tooMany.every((value) => value < 1),
     },
@@ -173,7 +200,11 @@ function checksOf(
   ];
 }
 
-function caveatsOf(stitched: Stitched, returning: (arm: string, budget: number) => number, drift: number | undefined): readonly string[] {
+function caveatsOf(
+  stitched: Stitched,
+  returning: (arm: string, budget: number) => number,
+  drift: number | undefined,
+): readonly string[] {
   return [
     "Readers are rules that never make mistakes: how well a model uses what it is shown is not measured. Recall counts what is shown, so it is an upper bound of the success.",
     `The summariser is simulated: at each rewriting, it keeps each old note and adds each new one with probability ${SUMMARY_KEEP}. This number is an assumption. A real summariser also distorts facts.`,

@@ -1,12 +1,20 @@
 /**
- * The team of `experiment handoffs`. Its desks speak the script's words and record outside the cluster what they were given. They use no model, because the
- * experiment measures what a committed hand-off carries. TRIAD_HANDOFFS_LEDGER names the ledger's folder. TRIAD_HANDOFFS_STANDSTILL turns the negotiation off
- * with a step size that changes nothing.
+ * The team of `experiment handoffs`. Its desks speak the script's words and record outside the
+ * cluster what they were given. They use no model, because the experiment measures what a committed
+ * hand-off carries. TRIAD_HANDOFFS_LEDGER names the ledger's folder. TRIAD_HANDOFFS_STANDSTILL
+ * turns the negotiation off with a step size that changes nothing.
  */
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { threadId } from "node:worker_threads";
-import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition, type Turn } from "@triad/agent-worker";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type TeamDefinition,
+  type Turn,
+} from "@triad/agent-worker";
 import { BUDGETS } from "./chains.ts";
 import { type RelayLine, type RelayOrder, relaySteps, STRAY } from "./relay.ts";
 import { chainScript, DESKS, questionOf } from "./script.ts";
@@ -32,25 +40,40 @@ async function pass(turn: Turn): Promise<StepResult> {
   const script = chainScript(seed, count, hops);
   const isCheckpoint = checkpoints.includes(now.hop);
   const recalled =
-    now.hop === hops ? await Promise.all(script.details.map((detail) => turn.recall(questionOf(detail), RECALLED))) : undefined;
+    now.hop === hops
+      ? await Promise.all(script.details.map((detail) => turn.recall(questionOf(detail), RECALLED)))
+      : undefined;
   write({
-    ...{
-      conversation: turn.conversation,
-      step: turn.step,
-      attempt: turn.attempt,
-      agent: turn.agent,
-      hop: now.hop,
-      prompt: turn.prompt({}, AMPLE),
-    },
-    prompts: isCheckpoint ? Object.fromEntries(BUDGETS.map((budget) => [String(budget), turn.prompt({}, split(budget))])) : {},
+    conversation: turn.conversation,
+    step: turn.step,
+    attempt: turn.attempt,
+    agent: turn.agent,
+    hop: now.hop,
+    prompt: turn.prompt({}, AMPLE),
+    prompts: isCheckpoint
+      ? Object.fromEntries(
+          BUDGETS.map((budget) => [String(budget), turn.prompt({}, split(budget))]),
+        )
+      : {},
     ...(isCheckpoint ? { facts: turn.facts } : {}),
-    ...(recalled === undefined ? {} : { recalled: recalled.map((found) => found.map(({ event }) => event.text)) }),
+    ...(recalled === undefined
+      ? {}
+      : { recalled: recalled.map((found) => found.map(({ event }) => event.text)) }),
   });
-  const said = now.hop === 0 ? { output: "This is not for me; I hand it on.", facts: {} } : hopOf(script.hops[now.hop - 1]!);
+  const said =
+    now.hop === 0
+      ? { output: "This is not for me; I hand it on.", facts: {} }
+      : hopOf(script.hops[now.hop - 1]!);
   return next === undefined ? turn.finish(said) : turn.handoff({ to: next.agent, ...said });
 }
 
-function hopOf({ text, facts }: { readonly text: string; readonly facts: Readonly<Record<string, string | null>> }) {
+function hopOf({
+  text,
+  facts,
+}: {
+  readonly text: string;
+  readonly facts: Readonly<Record<string, string | null>>;
+}) {
   return { output: text, facts };
 }
 
@@ -75,6 +98,8 @@ const team: TeamDefinition = defineTeam({
   name: "relay",
   skills: agents,
   agents: agents.map(agent),
-  ...(process.env["TRIAD_HANDOFFS_STANDSTILL"] === "1" ? { negotiation: { alpha: STANDSTILL } } : {}),
+  ...(process.env["TRIAD_HANDOFFS_STANDSTILL"] === "1"
+    ? { negotiation: { alpha: STANDSTILL } }
+    : {}),
 });
 export default team;

@@ -1,19 +1,32 @@
 /**
- * Builds what the next agent is shown, for each arm. Ours is the product's own builder. The others are written here as a team without it might write them. All
- * but the whole transcript keep to the same budget, measured with the product's token counter.
+ * Builds what the next agent is shown, for each arm. Ours is the product's own builder. The others
+ * are written here as a team without it might write them. All but the whole transcript keep to the
+ * same budget, measured with the product's token counter.
  */
-import { buildView, countTokens, PROMPT_TOKENS_DEFAULT, type View, type ViewInput } from "@triad/agent-worker";
+import {
+  buildView,
+  countTokens,
+  PROMPT_TOKENS_DEFAULT,
+  type View,
+  type ViewInput,
+} from "@triad/agent-worker";
 import { budgetOf } from "@triad/agent-worker/core";
 import { limits } from "@triad/protocol";
 import type { SeededRandom } from "@triad/testkit";
 import { readView } from "./reader.ts";
 import { factsAfter, type Said } from "./script.ts";
 
-/** The facts' share of a budget, from the product's defaults at feature level 0 (512 and 128 tokens). */
+/**
+ * The facts' share of a budget, from the product's defaults at feature level 0 (512 and 128
+ * tokens).
+ */
 const FACT_SHARE = 0.8;
 const { handedOnTokens: _, ...TODAY } = budgetOf(PROMPT_TOKENS_DEFAULT);
 
-export function split(budget: number): { readonly factTokens: number; readonly textTokens: number } {
+export function split(budget: number): {
+  readonly factTokens: number;
+  readonly textTokens: number;
+} {
   const factTokens = Math.floor(budget * FACT_SHARE);
   return { factTokens, textTokens: budget - factTokens };
 }
@@ -58,12 +71,19 @@ export function productView(
   });
 }
 
-/** The product's views for an agent that sets no budget: at feature level 0, and from level 1 on. */
-export const DEFAULT_VIEWS: Readonly<Record<string, { readonly budget: number; view(said: readonly Said[], query: string): View }>> = {
+/**
+ * The product's views for an agent that sets no budget: at feature level 0, and from level 1 on.
+ */
+export const DEFAULT_VIEWS: Readonly<
+  Record<string, { readonly budget: number; view(said: readonly Said[], query: string): View }>
+> = {
   "default at level 0": {
     budget: limits.VIEW_FACT_TOKENS_DEFAULT + limits.VIEW_TEXT_TOKENS_DEFAULT,
     view: (said, query) =>
-      productView(said, query, { factTokens: limits.VIEW_FACT_TOKENS_DEFAULT, textTokens: limits.VIEW_TEXT_TOKENS_DEFAULT }),
+      productView(said, query, {
+        factTokens: limits.VIEW_FACT_TOKENS_DEFAULT,
+        textTokens: limits.VIEW_TEXT_TOKENS_DEFAULT,
+      }),
   },
   "default from level 1 on": {
     budget: TODAY.factTokens + TODAY.textTokens,
@@ -80,8 +100,9 @@ export function envelopeView(said: readonly Said[], budget: number): string {
 }
 
 /**
- * A summary that a simulated summariser rewrites at each hop. It copies its old notes and adds facts from the newest utterances, each with the same
- * probability. Beyond the budget, the oldest notes are dropped. Notes are short: they take half the tokens of our JSON.
+ * A summary that a simulated summariser rewrites at each hop. It copies its old notes and adds
+ * facts from the newest utterances, each with the same probability. Beyond the budget, the oldest
+ * notes are dropped. Notes are short: they take half the tokens of our JSON.
  */
 export class RollingSummary {
   readonly #notes = new Map<string, string>();
@@ -96,8 +117,11 @@ export class RollingSummary {
   }
 
   rewrite(news: readonly Said[]): void {
-    for (const name of [...this.#notes.keys()]) if (!this.#random.chance(this.#keep)) this.#notes.delete(name);
-    const dropped = news.flatMap(({ facts }) => Object.entries(facts).flatMap(([name, value]) => (value === null ? [name] : [])));
+    for (const name of [...this.#notes.keys()])
+      if (!this.#random.chance(this.#keep)) this.#notes.delete(name);
+    const dropped = news.flatMap(({ facts }) =>
+      Object.entries(facts).flatMap(([name, value]) => (value === null ? [name] : [])),
+    );
     for (const name of dropped) if (this.#random.chance(this.#keep)) this.#notes.delete(name);
     for (const [name, value] of readView(wholeTranscript(news))) {
       if (!this.#random.chance(this.#keep)) continue;

@@ -1,15 +1,24 @@
 /**
- * The interface of an experiment: a question, a plan of cells, a way to run one cell, and a summary of all rows. The harness does the rest for all experiments:
- * raw rows, resuming, progress, tables, charts and the page.
+ * The interface of an experiment: a question, a plan of cells, a way to run one cell, and a summary
+ * of all rows. The harness does the rest for all experiments: raw rows, resuming, progress, tables,
+ * charts and the page.
  *
- * - `plan` and `summarise` are pure: the same options give the same cells, and the same rows the same summary. So a page can be made
- *   again from its rows and compared.
- * - Everything that changes a row's meaning must be in the plan's configuration. Its hash names the file of raw rows.
- * - A cell runs completely or not at all. An interrupted run resumes with the first unfinished cell.
+ * - `plan` and `summarise` are pure: the same options give the same cells, and the same rows the
+ *   same summary. So a page can be made again from its rows and compared.
+ * - Everything that changes a row's meaning must be in the plan's configuration. Its hash names the
+ *   file of raw rows.
+ * - A cell runs completely or not at all. An interrupted run resumes with the first unfinished
+ *   cell.
  */
 import type { Panel } from "../../../bench/shared/picture/panel.ts";
 
-export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
+export type Json =
+  | null
+  | boolean
+  | number
+  | string
+  | readonly Json[]
+  | { readonly [name: string]: Json };
 export type Profile = "quick" | "default" | "full";
 /** virtual: simulated time. wall: real time. */
 export type Clock = "virtual" | "wall";
@@ -25,7 +34,10 @@ export interface PlanOptions {
 }
 
 export interface Cell {
-  /** Identifies the cell within its configuration. Rows of an earlier run with the same id count as this cell's. */
+  /**
+   * Identifies the cell within its configuration. Rows of an earlier run with the same id count as
+   * this cell's.
+   */
   readonly id: string;
   readonly seed: number;
   /** The values that the experiment varies. Every row contains them. */
@@ -64,7 +76,10 @@ export interface Row extends Measurement {
   readonly dirty: boolean;
   readonly machine: string;
   readonly at: string;
-  /** The row's position in its cell, from 1, and the number of rows in that cell. If the last row is missing, the cell was interrupted. */
+  /**
+   * The row's position in its cell, from 1, and the number of rows in that cell. If the last row is
+   * missing, the cell was interrupted.
+   */
   readonly row: number;
   readonly rows: number;
 }
@@ -78,7 +93,10 @@ export interface RunContext {
   say(text: string): void;
 }
 
-/** Runs cells one after the other and owns what they share, such as a live cluster. Created only if there is a cell to run. */
+/**
+ * Runs cells one after the other and owns what they share, such as a live cluster. Created only if
+ * there is a cell to run.
+ */
 export interface CellRunner extends AsyncDisposable {
   run(cell: Cell): Promise<readonly Measurement[]>;
 }
@@ -89,7 +107,10 @@ export interface Table {
   readonly rows: readonly (readonly string[])[];
 }
 
-/** A condition that must hold for the results to be valid, such as an equation of the theory or a negative control. If one fails, the exit code is 1. */
+/**
+ * A condition that must hold for the results to be valid, such as an equation of the theory or a
+ * negative control. If one fails, the exit code is 1.
+ */
 export interface Check {
   readonly what: string;
   readonly expected: string;
@@ -98,11 +119,17 @@ export interface Check {
 }
 
 export interface Summary {
-  /** A sentence that can be quoted alone: it names what was simulated, the load and the interval. */
+  /**
+   * A sentence that can be quoted alone: it names what was simulated, the load and the interval.
+   */
   readonly sentence: string;
   readonly tables: readonly Table[];
   readonly checks: readonly Check[];
-  readonly picture: { readonly description: string; readonly caption: string; readonly panels: readonly Panel[] };
+  readonly picture: {
+    readonly description: string;
+    readonly caption: string;
+    readonly panels: readonly Panel[];
+  };
   /** Numbers by name, for tests and other documents. */
   readonly figures: Readonly<Record<string, number>>;
   /** What the numbers do not show. */
@@ -112,7 +139,10 @@ export interface Summary {
 export interface Flag {
   readonly type: "string" | "boolean";
   readonly help: string;
-  /** The value if the flag is not given. Results from before the flag existed do not contain it and count as this default. */
+  /**
+   * The value if the flag is not given. Results from before the flag existed do not contain it and
+   * count as this default.
+   */
   readonly default?: string;
 }
 

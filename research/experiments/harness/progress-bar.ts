@@ -1,4 +1,7 @@
-/** A progress bar on stderr with the time left. Redrawn on a terminal; otherwise a line every few seconds. */
+/**
+ * A progress bar on stderr with the time left. Redrawn on a terminal; otherwise a line every few
+ * seconds.
+ */
 import { performance } from "node:perf_hooks";
 
 const WIDTH = 28;
@@ -47,7 +50,11 @@ export class ProgressBar {
     const filled = Math.round(share * WIDTH);
     const bar = `${"█".repeat(filled)}${"░".repeat(WIDTH - filled)}`;
     const text = `${this.#label} ${bar} ${Math.round(share * 100)} %${this.#left(now)}${this.#word === "" ? "" : ` · ${this.#word}`}`;
-    process.stderr.write(process.stderr.isTTY ? `\r\x1b[K${text.slice(0, (process.stderr.columns ?? 120) - 1)}` : `${text}\n`);
+    process.stderr.write(
+      process.stderr.isTTY
+        ? `\r\x1b[K${text.slice(0, (process.stderr.columns ?? 120) - 1)}`
+        : `${text}\n`,
+    );
   }
 
   #left(now: number): string {

@@ -1,6 +1,7 @@
 /**
- * Stores an experiment's raw rows as JSON lines. The configuration's hash names the file, which only holds rows of that configuration. All rows of a cell are
- * written together. If a write was interrupted, the next start removes the incomplete cell, and it runs again.
+ * Stores an experiment's raw rows as JSON lines. The configuration's hash names the file, which
+ * only holds rows of that configuration. All rows of a cell are written together. If a write was
+ * interrupted, the next start removes the incomplete cell, and it runs again.
  */
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, truncateSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -25,8 +26,16 @@ export class RawRows {
     this.#cells = new Set(rows.map(({ cell }) => cell));
   }
 
-  /** Opens or creates a configuration's file in a folder and removes an incomplete cell at its end. `fresh` deletes all earlier rows. */
-  static open(folder: string, experiment: string, configurationHash: string, fresh = false): RawRows {
+  /**
+   * Opens or creates a configuration's file in a folder and removes an incomplete cell at its end.
+   * `fresh` deletes all earlier rows.
+   */
+  static open(
+    folder: string,
+    experiment: string,
+    configurationHash: string,
+    fresh = false,
+  ): RawRows {
     const path = join(folder, rawFileName(experiment, configurationHash));
     mkdirSync(dirname(path), { recursive: true });
     if (fresh) rmSync(path, { force: true });
@@ -35,7 +44,10 @@ export class RawRows {
     const { rows, wholeBytes } = wholeCells(bytes);
     if (wholeBytes < bytes.length) truncateSync(path, wholeBytes);
     const foreign = rows.find((row) => row.configurationHash !== configurationHash);
-    if (foreign !== undefined) throw new Error(`${path}contains a row of another configuration: ${foreign.configurationHash}`);
+    if (foreign !== undefined)
+      throw new Error(
+        `${path}contains a row of another configuration: ${foreign.configurationHash}`,
+      );
     return new RawRows(path, rows);
   }
 
@@ -57,7 +69,10 @@ export class RawRows {
 }
 
 /** The rows of these cells in the order of `cells`, whatever order they ran in. */
-export function rowsOfCells(rows: readonly Row[], cells: readonly { readonly id: string }[]): readonly Row[] {
+export function rowsOfCells(
+  rows: readonly Row[],
+  cells: readonly { readonly id: string }[],
+): readonly Row[] {
   const byCell = Map.groupBy(rows, ({ cell }) => cell);
   return cells.flatMap(({ id }) => byCell.get(id) ?? []);
 }
@@ -69,7 +84,10 @@ export function readRows(path: string): readonly Row[] {
 }
 
 /** The rows up to the last complete cell, and their length in bytes. */
-function wholeCells(bytes: Uint8Array): { readonly rows: readonly Row[]; readonly wholeBytes: number } {
+function wholeCells(bytes: Uint8Array): {
+  readonly rows: readonly Row[];
+  readonly wholeBytes: number;
+} {
   const rows: Row[] = [];
   let pending: Row[] = [];
   let wholeBytes = 0;
@@ -79,7 +97,12 @@ function wholeCells(bytes: Uint8Array): { readonly rows: readonly Row[]; readonl
     const row = parsed(bytes.subarray(from, end));
     from = end + 1;
     // A row out of sequence: the cell before it was never finished.
-    if (row === undefined || row.row !== pending.length + 1 || (pending[0] !== undefined && pending[0].cell !== row.cell)) break;
+    if (
+      row === undefined ||
+      row.row !== pending.length + 1 ||
+      (pending[0] !== undefined && pending[0].cell !== row.cell)
+    )
+      break;
     pending.push(row);
     if (row.row < row.rows) continue;
     rows.push(...pending);

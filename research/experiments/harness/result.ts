@@ -1,6 +1,6 @@
 /**
- * An experiment's result, stored beside its raw rows as NAME.json and NAME.svg. It depends only on the rows and options, so anyone with the rows
- * can make it again and compare.
+ * An experiment's result, stored beside its raw rows as NAME.json and NAME.svg. It depends only on
+ * the rows and options, so anyone with the rows can make it again and compare.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -33,7 +33,9 @@ export interface Result {
   readonly kinds: readonly string[];
   /** The name of the file of raw rows in the same folder. */
   readonly raw: string;
-  readonly summary: Omit<Summary, "picture"> & { readonly picture: Omit<Summary["picture"], "panels"> };
+  readonly summary: Omit<Summary, "picture"> & {
+    readonly picture: Omit<Summary["picture"], "panels">;
+  };
 }
 
 export interface Finished {
@@ -41,14 +43,26 @@ export interface Finished {
   readonly svg: string;
 }
 
-type Run = Pick<Result, "command" | "profile" | "seeds" | "flags" | "cells" | "configuration" | "configurationHash" | "dataHash" | "raw">;
+type Run = Pick<
+  Result,
+  | "command"
+  | "profile"
+  | "seeds"
+  | "flags"
+  | "cells"
+  | "configuration"
+  | "configurationHash"
+  | "dataHash"
+  | "raw"
+>;
 
 export function finished(experiment: Experiment, run: Run, rows: readonly Row[]): Finished {
   const { picture, ...summary } = experiment.summarise(rows);
   const { panels, ...words } = picture;
   const { name, title, asks, paperSays, nullHypothesis, negativeControl } = experiment;
   // Only these fields: `run` may be an earlier result, whose texts are out of date.
-  const { command, profile, seeds, flags, cells, configuration, configurationHash, dataHash, raw } = run;
+  const { command, profile, seeds, flags, cells, configuration, configurationHash, dataHash, raw } =
+    run;
   return {
     result: {
       experiment: name,
@@ -57,13 +71,24 @@ export function finished(experiment: Experiment, run: Run, rows: readonly Row[])
       paperSays,
       nullHypothesis,
       negativeControl,
-      ...{ command, profile, seeds, flags, cells, configuration, configurationHash, dataHash, raw },
+      command,
+      profile,
+      seeds,
+      flags,
+      cells,
+      configuration,
+      configurationHash,
+      dataHash,
+      raw,
       rows: rows.length,
       at: distinct(rows.map(({ at }) => at)).at(-1) ?? "",
       revisions: distinct(rows.map(({ revision, dirty }) => `${revision}${dirty ? "+" : ""}`)),
       machines: distinct(rows.map(({ machine }) => machine)),
       kinds: distinct(
-        rows.map(({ where, clock, model }) => `${where}, ${clock} clock, ${model === "none" ? "no model" : `${model} model`}`),
+        rows.map(
+          ({ where, clock, model }) =>
+            `${where}, ${clock} clock, ${model === "none" ? "no model" : `${model} model`}`,
+        ),
       ),
       summary: { ...summary, picture: words },
     },
@@ -76,7 +101,10 @@ function distinct(values: readonly string[]): readonly string[] {
 }
 
 export function writeResult(folder: string, { result, svg }: Finished): void {
-  writeFileSync(join(folder, `${result.experiment}.json`), `${JSON.stringify(result, undefined, 1)}\n`);
+  writeFileSync(
+    join(folder, `${result.experiment}.json`),
+    `${JSON.stringify(result, undefined, 1)}\n`,
+  );
   writeFileSync(join(folder, `${result.experiment}.svg`), svg);
 }
 
@@ -88,7 +116,9 @@ export function readResult(folder: string, experiment: string): Result {
 export function resultsIn(folder: string): readonly string[] {
   if (!existsSync(folder)) return [];
   return readdirSync(folder)
-    .filter((file) => file.endsWith(".svg") && existsSync(join(folder, file.replace(/svg$/, "json"))))
+    .filter(
+      (file) => file.endsWith(".svg") && existsSync(join(folder, file.replace(/svg$/, "json"))),
+    )
     .map((file) => file.replace(/\.svg$/, ""))
     .sort();
 }

@@ -1,6 +1,6 @@
 /**
- * Runs the cells of an experiment's plan that have no rows yet, then summarises all of them. Cells run one after the other, so that they do not
- * disturb each other's measurements.
+ * Runs the cells of an experiment's plan that have no rows yet, then summarises all of them. Cells
+ * run one after the other, so that they do not disturb each other's measurements.
  */
 import type { Cell, Experiment, Measurement, Plan, PlanOptions, Row } from "./experiment.ts";
 import { ProgressBar } from "./progress-bar.ts";
@@ -17,14 +17,24 @@ export interface RunOptions extends PlanOptions {
   readonly signal: AbortSignal;
 }
 
-export type RunOutcome = { readonly kind: "finished"; readonly finished: Finished } | { readonly kind: "stopped"; readonly left: number };
+export type RunOutcome =
+  | { readonly kind: "finished"; readonly finished: Finished }
+  | { readonly kind: "stopped"; readonly left: number };
 
-/** Removes folders and model addresses from an argument or a flag's value. Results are published and must not reveal paths or addresses of this machine. */
+/**
+ * Removes folders and model addresses from an argument or a flag's value. Results are published and
+ * must not reveal paths or addresses of this machine.
+ */
 export function withoutPlace(argument: string): string {
-  return argument.replace(/\b(local|replay):.*\//, "$1:").replace(/\bopenai-compatible:.*#/, "openai-compatible:#");
+  return argument
+    .replace(/\b(local|replay):.*\//, "$1:")
+    .replace(/\bopenai-compatible:.*#/, "openai-compatible:#");
 }
 
-export async function runExperiment(experiment: Experiment, options: RunOptions): Promise<RunOutcome> {
+export async function runExperiment(
+  experiment: Experiment,
+  options: RunOptions,
+): Promise<RunOutcome> {
   const { profile, seeds, flags, folder, command, fresh, signal } = options;
   const plan = await experiment.plan(options);
   refuseTwins(plan.cells);
@@ -33,8 +43,13 @@ export async function runExperiment(experiment: Experiment, options: RunOptions)
   const raw = RawRows.open(folder, experiment.name, configurationHash, fresh);
   const left = cells.filter(({ id }) => !raw.has(id));
   if (left.length > 0) {
-    const weightOf = (some: readonly Cell[]): number => some.reduce((sum, { weight = 1 }) => sum + weight, 0);
-    const bar = new ProgressBar(`experiment ${experiment.name}`, weightOf(cells), weightOf(cells) - weightOf(left));
+    const weightOf = (some: readonly Cell[]): number =>
+      some.reduce((sum, { weight = 1 }) => sum + weight, 0);
+    const bar = new ProgressBar(
+      `experiment ${experiment.name}`,
+      weightOf(cells),
+      weightOf(cells) - weightOf(left),
+    );
     try {
       await runCells(experiment, plan, left, configurationHash, raw, bar, options);
     } catch (error) {
@@ -48,9 +63,22 @@ export async function runExperiment(experiment: Experiment, options: RunOptions)
   if (missing > 0) return { kind: "stopped", left: missing };
   const file = rawFileName(experiment.name, configurationHash);
   const told = Object.fromEntries(
-    Object.entries(flags).map(([name, value]) => [name, typeof value === "string" ? withoutPlace(value) : value]),
+    Object.entries(flags).map(([name, value]) => [
+      name,
+      typeof value === "string" ? withoutPlace(value) : value,
+    ]),
   );
-  const run = { command, profile, seeds, flags: told, cells: cells.length, configuration, configurationHash, dataHash, raw: file };
+  const run = {
+    command,
+    profile,
+    seeds,
+    flags: told,
+    cells: cells.length,
+    configuration,
+    configurationHash,
+    dataHash,
+    raw: file,
+  };
   const all = finished(experiment, run, raw.of(cells));
   writeResult(folder, all);
   return { kind: "finished", finished: all };
@@ -66,11 +94,23 @@ async function runCells(
   { profile, flags, signal }: RunOptions,
 ): Promise<void> {
   const provenance = provenanceOfThisRun();
-  await using runner = await experiment.begin({ profile, flags, signal, say: (text) => bar.say(text) }, plan);
+  await using runner = await experiment.begin(
+    { profile, flags, signal, say: (text) => bar.say(text) },
+    plan,
+  );
   for (const cell of left) {
     if (signal.aborted) return;
     const measurements = await runner.run(cell);
-    raw.append(cell.id, rowsOf(experiment.name, cell, measurements, { configurationHash, dataHash: plan.dataHash }, provenance));
+    raw.append(
+      cell.id,
+      rowsOf(
+        experiment.name,
+        cell,
+        measurements,
+        { configurationHash, dataHash: plan.dataHash },
+        provenance,
+      ),
+    );
     bar.advance(cell.weight ?? 1);
   }
 }

@@ -3,7 +3,9 @@ import { type LiveRun, metricOf } from "./rows.ts";
 
 /** The largest difference that the protocol allows. */
 const AGREEMENT = 0.1;
-/** If sleeps last longer than this (relative to what was asked), they are part of the difference. */
+/**
+ * If sleeps last longer than this (relative to what was asked), they are part of the difference.
+ */
 const SLEPT_MAX = 1.05;
 
 /** 1 means that a task takes as long on the live cluster as in virtual time. */
@@ -17,7 +19,10 @@ export function agreementCaveat(live: readonly LiveRun[]): string {
     return "The live cluster (simulated models: agents that sleep) agrees with virtual time within 10 % in every measured setting, if virtual time uses the hop of that cluster.";
   }
   const slept = live.map(({ sleptOverAsked }) => sleptOverAsked);
-  const sleeps = Math.max(...slept) <= SLEPT_MAX ? "not the sleeps, which lasted" : "in part the sleeps, which lasted";
+  const sleeps =
+    Math.max(...slept) <= SLEPT_MAX
+      ? "not the sleeps, which lasted"
+      : "in part the sleeps, which lasted";
   const each = (read: (run: LiveRun) => string): string => apart.map(read).join(", ");
   return (
     `The live cluster (simulated models: agents that sleep) took ${each((run) => agreementOf(run).toFixed(2))} times virtual time in ${apart.length} of ${live.length} settings (time scale ${each(({ timeScale }) => `1/${timeScale}`)}), a difference of more than 10 %. ` +
@@ -32,4 +37,5 @@ function extraHopMs({ live, virtualAtMeasuredHop, timeScale }: LiveRun): number 
   return later / timeScale / metricOf(live, "attempts");
 }
 
-const span = (values: readonly number[]): string => `${Math.min(...values).toFixed(2)} … ${Math.max(...values).toFixed(2)}`;
+const span = (values: readonly number[]): string =>
+  `${Math.min(...values).toFixed(2)} … ${Math.max(...values).toFixed(2)}`;

@@ -1,6 +1,6 @@
 /**
- * Reads the lengths of recorded answers from real models: GSM8K, six models per question. Without the recordings, the simulation uses
- * the trace's quantiles instead.
+ * Reads the lengths of recorded answers from real models: GSM8K, six models per question. Without
+ * the recordings, the simulation uses the trace's quantiles instead.
  */
 import { hash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
@@ -21,7 +21,12 @@ interface Recorded {
 }
 
 export function recordedLengths(): RecordedLengths | undefined {
-  const file = join(process.env["TRIAD_DATA_DIR"] ?? FOLDER_DEFAULT, "gsm8k_recorded", "dev", "recorded.jsonl");
+  const file = join(
+    process.env["TRIAD_DATA_DIR"] ?? FOLDER_DEFAULT,
+    "gsm8k_recorded",
+    "dev",
+    "recorded.jsonl",
+  );
   if (!existsSync(file)) return undefined;
   const text = readFileSync(file, "utf8");
   const tokens = text

@@ -1,6 +1,8 @@
 /**
- * How often the best agent of a large team gets the task. All agents have one skill and the same speed, and each has its own chance of a good answer. Tasks come one at a
- * time, so load plays no part, and each is rated at once. Our rows come from the product's leader, with its shortlist of candidates.
+ * How often the best agent of a large team gets the task. All agents have one skill and the same
+ * speed, and each has its own chance of a good answer. Tasks come one at a time, so load plays no
+ * part, and each is rated at once. Our rows come from the product's leader, with its shortlist of
+ * candidates.
  */
 import { defineAgent, defineTeam, manifestOf } from "@triad/agent-worker";
 import type { Dispatch } from "@triad/protocol";
@@ -28,11 +30,19 @@ const KNOWLEDGE: Readonly<Record<string, (chance: number, random: SeededRandom) 
 type Serve = (outcomeOf: (agent: number) => number) => number;
 
 function ours(declared: readonly number[], random: SeededRandom): Serve {
-  const agents = declared.map((answer, i) => defineAgent({ name: `a${i}`, instructions: "Answer.", capabilities: { answer } }));
+  const agents = declared.map((answer, i) =>
+    defineAgent({ name: `a${i}`, instructions: "Answer.", capabilities: { answer } }),
+  );
   const dispatches: Dispatch[] = [];
-  const worker = { wallMs: () => 1, run: (dispatch: Dispatch) => void dispatches.push(dispatch), abort: () => undefined };
-  const leader = new MemoryLeader(manifestOf(defineTeam({ name: "crowd", model: "openai:simulated", agents })), worker, () =>
-    random.unit(),
+  const worker = {
+    wallMs: () => 1,
+    run: (dispatch: Dispatch) => void dispatches.push(dispatch),
+    abort: () => undefined,
+  };
+  const leader = new MemoryLeader(
+    manifestOf(defineTeam({ name: "crowd", model: "openai:simulated", agents })),
+    worker,
+    () => random.unit(),
   );
   let tasks = 0;
   return (outcomeOf) => {
@@ -56,12 +66,27 @@ function papers(declared: readonly number[]): Serve {
   };
 }
 
-/** Of the second half of the tasks: the shares that went to the best agent and to one that is nearly as good, and the mean chance. */
-function sharesOf(serve: Serve, chances: readonly number[], tasks: number, random: SeededRandom): readonly number[] {
+/**
+ * Of the second half of the tasks: the shares that went to the best agent and to one that is nearly
+ * as good, and the mean chance.
+ */
+function sharesOf(
+  serve: Serve,
+  chances: readonly number[],
+  tasks: number,
+  random: SeededRandom,
+): readonly number[] {
   const best = Math.max(...chances);
-  const all = Array.from({ length: tasks }, () => chances[serve((agent) => Number(random.unit() < chances[agent]!))]!);
+  const all = Array.from(
+    { length: tasks },
+    () => chances[serve((agent) => Number(random.unit() < chances[agent]!))]!,
+  );
   const got = all.slice(tasks / 2);
-  const shares = [got.map((chance) => Number(chance === best)), got.map((chance) => Number(chance >= best - NEAR)), got];
+  const shares = [
+    got.map((chance) => Number(chance === best)),
+    got.map((chance) => Number(chance >= best - NEAR)),
+    got,
+  ];
   return shares.map((values) => Math.round(mean(values) * 1e4) / 1e4);
 }
 
@@ -70,17 +95,35 @@ export function measureBestChoice(agents: number, tasks: number, seed: number): 
   const chances = Array.from({ length: agents }, () => random.between(...CHANCES));
   const values = Object.entries(KNOWLEDGE).map(([knowledge, declare]) => {
     const declared = chances.map((chance) => declare(chance, random));
-    const of = (serve: Serve): readonly number[] => sharesOf(serve, chances, tasks, new SeededRandom(seed).fork());
-    return [knowledge, { [OURS]: of(ours(declared, random.fork())), [PAPERS]: of(papers(declared)) }];
+    const of = (serve: Serve): readonly number[] =>
+      sharesOf(serve, chances, tasks, new SeededRandom(seed).fork());
+    return [
+      knowledge,
+      { [OURS]: of(ours(declared, random.fork())), [PAPERS]: of(papers(declared)) },
+    ];
   });
-  return { clock: "virtual", model: "simulated", where: "leader in memory", values: Object.fromEntries(values) };
+  return {
+    clock: "virtual",
+    model: "simulated",
+    where: "leader in memory",
+    values: Object.fromEntries(values),
+  };
 }
 
-const choiceRows = (rows: readonly Row[]): readonly Row[] => rows.filter(({ parameters }) => parameters["part"] === "choice");
+const choiceRows = (rows: readonly Row[]): readonly Row[] =>
+  rows.filter(({ parameters }) => parameters["part"] === "choice");
 
-function valuesOf(rows: readonly Row[], agents: number, knowledge: string, policy: string, k: number): readonly number[] {
+function valuesOf(
+  rows: readonly Row[],
+  agents: number,
+  knowledge: string,
+  policy: string,
+  k: number,
+): readonly number[] {
   const own = choiceRows(rows).filter(({ parameters }) => parameters["agents"] === agents);
-  return own.map(({ values }) => (values[knowledge] as Readonly<Record<string, readonly number[]>>)[policy]![k]!);
+  return own.map(
+    ({ values }) => (values[knowledge] as Readonly<Record<string, readonly number[]>>)[policy]![k]!,
+  );
 }
 
 export function choiceTable(rows: readonly Row[]): Table {
@@ -96,16 +139,26 @@ export function choiceTable(rows: readonly Row[]): Table {
     columns: [
       "the agents declare",
       "agents",
-      ...[OURS, PAPERS].flatMap((name) => [`${name}: the best [95 %]`, `one within ${NEAR}`, "right answers"]),
+      ...[OURS, PAPERS].flatMap((name) => [
+        `${name}: the best [95 %]`,
+        `one within ${NEAR}`,
+        "right answers",
+      ]),
     ],
     rows: Object.keys(KNOWLEDGE).flatMap((knowledge) =>
-      TEAM_SIZES.map((agents) => [knowledge, String(agents), ...[OURS, PAPERS].flatMap((policy) => cellsOf(agents, knowledge, policy))]),
+      TEAM_SIZES.map((agents) => [
+        knowledge,
+        String(agents),
+        ...[OURS, PAPERS].flatMap((policy) => cellsOf(agents, knowledge, policy)),
+      ]),
     ),
   };
 }
 
 export function choiceSentence(rows: readonly Row[]): string {
   const along = (k: number): string =>
-    TEAM_SIZES.map((agents) => mean(valuesOf(rows, agents, "values within 0.1", OURS, k)).toFixed(2)).join(", ");
+    TEAM_SIZES.map((agents) =>
+      mean(valuesOf(rows, agents, "values within 0.1", OURS, k)).toFixed(2),
+    ).join(", ");
   return `Among ${TEAM_SIZES.join(", ")} agents that declare their quality to within 0.1, the very best one gets ${along(0)} of the tasks, and one within ${NEAR} of it ${along(1)}.`;
 }

@@ -1,4 +1,7 @@
-/** The simulator's events in a binary heap, ordered by time. Events of the same time keep the order in which they were added. */
+/**
+ * The simulator's events in a binary heap, ordered by time. Events of the same time keep the order
+ * in which they were added.
+ */
 export class EventQueue<T> {
   readonly #heap: { readonly at: number; readonly order: number; readonly value: T }[] = [];
   #added = 0;

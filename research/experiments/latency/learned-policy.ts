@@ -1,9 +1,17 @@
 /**
- * The product's router as a policy: `route` from the coordinator's core, with a capability matrix that learns from each attempt through the coordinator's own
- * statistics. The oracle is the same router, but it knows the true values.
+ * The product's router as a policy: `route` from the coordinator's core, with a capability matrix
+ * that learns from each attempt through the coordinator's own statistics. The oracle is the same
+ * router, but it knows the true values.
  */
-import { type RoutingCandidate, route } from "../../../packages/coordinator/src/rules/routing/router.ts";
-import { initialStatistics, observeCommitted, observeFailed } from "../../../packages/coordinator/src/rules/routing/statistics.ts";
+import {
+  type RoutingCandidate,
+  route,
+} from "../../../packages/coordinator/src/rules/routing/router.ts";
+import {
+  initialStatistics,
+  observeCommitted,
+  observeFailed,
+} from "../../../packages/coordinator/src/rules/routing/statistics.ts";
 import type { AgentLoad, Choice, Policy } from "./policies.ts";
 import { CAPACITY, type SimulatedAgent, SKILLS, type World } from "./world.ts";
 
@@ -11,7 +19,10 @@ type Skills = RoutingCandidate["skills"];
 
 /** Every agent declares this value for every skill, so the team file contains no information. */
 export const DECLARED = 0.9;
-/** The weight of the oracle's true values. It exceeds the router's memory, so the pool's mean hardly changes them. */
+/**
+ * The weight of the oracle's true values. It exceeds the router's memory, so the pool's mean hardly
+ * changes them.
+ */
 const TOLD_STEPS = 10_000;
 const NEVER_EXPLORE = 1;
 
@@ -19,14 +30,21 @@ const NEVER_EXPLORE = 1;
 export type Variant = "as it is" | "blind to load" | "blind to skill" | "blind to who waits";
 
 export function learnedPolicy({ agents }: World, variant: Variant = "as it is"): Policy {
-  const rows: Skills[] = agents.map(() => Object.fromEntries(SKILLS.map((skill) => [skill, initialStatistics(DECLARED)])));
-  const learn = (agent: number, skill: string, update: (row: Skills[string]) => Skills[string]): void => {
+  const rows: Skills[] = agents.map(() =>
+    Object.fromEntries(SKILLS.map((skill) => [skill, initialStatistics(DECLARED)])),
+  );
+  const learn = (
+    agent: number,
+    skill: string,
+    update: (row: Skills[string]) => Skills[string],
+  ): void => {
     const skills = rows[agent]!;
     rows[agent] = { ...skills, [skill]: update(skills[skill]!) };
   };
   return {
     choose: (step, load) => routed(agents, rows, seenLoad(load, variant), step.skill, step.explore),
-    learnCommitted: (agent, { skill }, serviceMs) => learn(agent, skill, (row) => observeCommitted(row, 1, { serviceMs, costUsd: 0 })),
+    learnCommitted: (agent, { skill }, serviceMs) =>
+      learn(agent, skill, (row) => observeCommitted(row, 1, { serviceMs, costUsd: 0 })),
     learnFailed: (agent, { skill }) => {
       if (variant !== "blind to skill") learn(agent, skill, (row) => observeFailed(row, 1));
     },
@@ -41,13 +59,17 @@ export function oraclePolicy({ agents }: World): Policy {
           skill,
           {
             ...initialStatistics(DECLARED),
-            ...{ done: success[skill]!, doneWeight: TOLD_STEPS, latencyMs: meanServiceMs, samples: TOLD_STEPS },
+            done: success[skill]!,
+            doneWeight: TOLD_STEPS,
+            latencyMs: meanServiceMs,
+            samples: TOLD_STEPS,
           },
         ]),
       ),
   );
   return {
-    choose: (step, load) => routed(agents, rows, seenLoad(load, "as it is"), step.skill, NEVER_EXPLORE),
+    choose: (step, load) =>
+      routed(agents, rows, seenLoad(load, "as it is"), step.skill, NEVER_EXPLORE),
     learnCommitted: () => undefined,
     learnFailed: () => undefined,
   };
@@ -55,7 +77,9 @@ export function oraclePolicy({ agents }: World): Policy {
 
 function seenLoad({ inFlight, waiting }: AgentLoad, variant: Variant): readonly number[] {
   if (variant === "blind to load") return inFlight.map(() => 0);
-  return variant === "blind to who waits" ? inFlight : inFlight.map((steps, agent) => steps + waiting[agent]!);
+  return variant === "blind to who waits"
+    ? inFlight
+    : inFlight.map((steps, agent) => steps + waiting[agent]!);
 }
 
 function routed(
@@ -67,11 +91,19 @@ function routed(
 ): Choice {
   const candidates = agents.map(
     ({ name }, i): RoutingCandidate => ({
-      ...{ agent: name, skills: rows[i]!, inFlight: inFlight[i]!, capacity: CAPACITY },
-      ...{ affinity: 0, lastTurnAffinity: 0, hasExamples: false },
+      agent: name,
+      skills: rows[i]!,
+      inFlight: inFlight[i]!,
+      capacity: CAPACITY,
+      affinity: 0,
+      lastTurnAffinity: 0,
+      hasExamples: false,
     }),
   );
-  const outcome = route({ requires: { [skill]: 1 }, hasText: false, incumbent: undefined, explore }, candidates);
+  const outcome = route(
+    { requires: { [skill]: 1 }, hasText: false, incumbent: undefined, explore },
+    candidates,
+  );
   if ("refused" in outcome) throw new Error("every agent declares every skill, and none was found");
   const agent = agents.findIndex(({ name }) => name === outcome.agent);
   return { agent, group: `${agent} ${skill}`, bound: false };

@@ -23,7 +23,12 @@ export function reductionPanel(groups: readonly Group[]): BarPanel {
   };
 }
 
-function lines(title: string, label: string, groups: readonly Group[], x: (group: Group) => number): LinePanel {
+function lines(
+  title: string,
+  label: string,
+  groups: readonly Group[],
+  x: (group: Group) => number,
+): LinePanel {
   return {
     kind: "lines",
     title,

@@ -27,16 +27,26 @@ const runsOf = (row: Row): readonly Run[] => row.values["runs"] as unknown as re
 
 function merged(runs: readonly Run[]): Group["policies"] {
   const names = Object.keys(runs[0]?.policies ?? {});
-  return Object.fromEntries(names.map((name) => [name, runs.map(({ policies }) => policies[name]!)]));
+  return Object.fromEntries(
+    names.map((name) => [name, runs.map(({ policies }) => policies[name]!)]),
+  );
 }
 
 export function groupsOf(rows: readonly Row[]): readonly Group[] {
   const virtual = rows.filter(({ parameters }) => parameters["part"] === "virtual");
-  const settings = Map.groupBy(virtual, ({ parameters: { speeds, skills, load } }) => `${speeds} ${skills} ${load}`);
+  const settings = Map.groupBy(
+    virtual,
+    ({ parameters: { speeds, skills, load } }) => `${speeds} ${skills} ${load}`,
+  );
   return [...settings.values()].flatMap((ofSetting) => {
-    const { speeds, skills, load } = ofSetting[0]!.parameters as unknown as Pick<Group, "speeds" | "skills" | "load">;
+    const { speeds, skills, load } = ofSetting[0]!.parameters as unknown as Pick<
+      Group,
+      "speeds" | "skills" | "load"
+    >;
     return runsOf(ofSetting[0]!).map(({ pool, chain }): Group => {
-      const runs = ofSetting.map((row) => runsOf(row).find((run) => run.pool === pool && run.chain === chain)!);
+      const runs = ofSetting.map(
+        (row) => runsOf(row).find((run) => run.pool === pool && run.chain === chain)!,
+      );
       return { speeds, skills, load, pool, chain, policies: merged(runs) };
     });
   });
@@ -51,12 +61,17 @@ export interface LengthsGroup extends Group {
 
 export function lengthsOf(rows: readonly Row[]): readonly LengthsGroup[] {
   const all = rows.filter(({ parameters }) => parameters["part"] === "lengths");
-  return [...Map.groupBy(all, ({ values }) => String(values["speeds"])).values()].map((same): LengthsGroup => {
-    const runs = same.map((row) => runsOf(row)[0]!);
-    const { pool, chain } = runs[0]!;
-    const { speeds, lengths } = same[0]!.values as unknown as { readonly speeds: Spread; readonly lengths: string };
-    return { speeds, skills: "mixed", load: 0.6, pool, chain, lengths, policies: merged(runs) };
-  });
+  return [...Map.groupBy(all, ({ values }) => String(values["speeds"])).values()].map(
+    (same): LengthsGroup => {
+      const runs = same.map((row) => runsOf(row)[0]!);
+      const { pool, chain } = runs[0]!;
+      const { speeds, lengths } = same[0]!.values as unknown as {
+        readonly speeds: Spread;
+        readonly lengths: string;
+      };
+      return { speeds, skills: "mixed", load: 0.6, pool, chain, lengths, policies: merged(runs) };
+    },
+  );
 }
 
 export interface LiveRun {
@@ -80,11 +95,10 @@ export function liveRunsOf(rows: readonly Row[]): readonly LiveRun[] {
     .filter(({ parameters }) => parameters["part"] === "live")
     .map(({ parameters: { speeds, skills, load, pool, chain, tasks, timeScale }, values }) => ({
       ...(values as unknown as Omit<LiveRun, "name" | "tasks" | "timeScale">),
-      ...{
-        name: `pool ${pool}, chain ${chain}, speeds ${speeds}, skills ${skills}, load ${load}, 1/${timeScale}`,
-        tasks: Number(tasks),
-        timeScale: Number(timeScale),
-      },
+
+      name: `pool ${pool}, chain ${chain}, speeds ${speeds}, skills ${skills}, load ${load}, 1/${timeScale}`,
+      tasks: Number(tasks),
+      timeScale: Number(timeScale),
     }));
 }
 
@@ -104,15 +118,22 @@ export function realRunsOf(rows: readonly Row[]): RealRuns | undefined {
   };
 }
 
-export const metricOf = (numbers: readonly number[], metric: Metric): number => numbers[METRICS.indexOf(metric)]!;
+export const metricOf = (numbers: readonly number[], metric: Metric): number =>
+  numbers[METRICS.indexOf(metric)]!;
 
 /** One value per seed. */
-export function seedsOf({ policies }: Group, policy: string, metric: Metric = "meanMs"): readonly number[] {
+export function seedsOf(
+  { policies }: Group,
+  policy: string,
+  metric: Metric = "meanMs",
+): readonly number[] {
   return policies[policy]!.map((numbers) => metricOf(numbers, metric));
 }
 
-export const meanOf = (group: Group, policy: string, metric: Metric = "meanMs"): number => mean(seedsOf(group, policy, metric));
-export const estimateOf = (group: Group, policy: string): Estimate => bootstrap(seedsOf(group, policy), mean);
+export const meanOf = (group: Group, policy: string, metric: Metric = "meanMs"): number =>
+  mean(seedsOf(group, policy, metric));
+export const estimateOf = (group: Group, policy: string): Estimate =>
+  bootstrap(seedsOf(group, policy), mean);
 
 /** How much a policy reduces the mean latency of a baseline. Negative if it takes longer. */
 export function reductionOf(group: Group, baseline: string, policy: string = OURS): Estimate {
@@ -121,10 +142,16 @@ export function reductionOf(group: Group, baseline: string, policy: string = OUR
 
 /** The simple rule with the lowest mean latency in this setting. */
 export function bestSimple(group: Group): string {
-  return SIMPLE.reduce<string>((best, name) => (meanOf(group, name) < meanOf(group, best) ? name : best), SIMPLE[0]);
+  return SIMPLE.reduce<string>(
+    (best, name) => (meanOf(group, name) < meanOf(group, best) ? name : best),
+    SIMPLE[0],
+  );
 }
 
-/** The causes of a difference in mean latency, as shares of the baseline's mean. They add up to the reduction. */
+/**
+ * The causes of a difference in mean latency, as shares of the baseline's mean. They add up to the
+ * reduction.
+ */
 export interface Decomposition {
   readonly retries: number;
   readonly queueing: number;
@@ -133,8 +160,8 @@ export interface Decomposition {
 }
 
 /**
- * Service time is attempts × time per attempt. To split the difference of the two products, each factor's difference is multiplied
- * by the mean of the other factor.
+ * Service time is attempts × time per attempt. To split the difference of the two products, each
+ * factor's difference is multiplied by the mean of the other factor.
  */
 export function decomposed(group: Group, baseline: string, policy: string = OURS): Decomposition {
   const of = (name: string, metric: Metric): number => meanOf(group, name, metric);
@@ -142,16 +169,23 @@ export function decomposed(group: Group, baseline: string, policy: string = OURS
   const lost = (metric: Metric): number => of(baseline, metric) - of(policy, metric);
   const perAttempt = (name: string): number => of(name, "serviceMs") / of(name, "attempts");
   return {
-    retries: (lost("attempts") * ((perAttempt(baseline) + perAttempt(policy)) / 2) + lost("backoffMs")) / whole,
+    retries:
+      (lost("attempts") * ((perAttempt(baseline) + perAttempt(policy)) / 2) + lost("backoffMs")) /
+      whole,
     queueing: lost("waitingMs") / whole,
-    models: ((perAttempt(baseline) - perAttempt(policy)) * ((of(baseline, "attempts") + of(policy, "attempts")) / 2)) / whole,
+    models:
+      ((perAttempt(baseline) - perAttempt(policy)) *
+        ((of(baseline, "attempts") + of(policy, "attempts")) / 2)) /
+      whole,
     hops: lost("hopMs") / whole,
   };
 }
 
 /** The sizes of a pool and a chain. */
 export type Shape = readonly [pool: number, chain: number];
-/** The size at which the other sizes are compared, and at which parts of the router are disabled. */
+/**
+ * The size at which the other sizes are compared, and at which parts of the router are disabled.
+ */
 export const REFERENCE: Shape = [6, 6];
 
 /** Describes the range of chain and pool sizes in words. */
@@ -163,5 +197,7 @@ export function sizesOf(groups: readonly Group[]): string {
   return `chains of ${range(({ chain }) => chain)}, pools of ${range(({ pool }) => pool)}`;
 }
 
-export const isAt = (group: Group, [pool, chain]: Shape): boolean => group.pool === pool && group.chain === chain;
-export const nameOf = ({ speeds, skills, load }: Group): string => `speeds ${speeds}, skills ${skills}, load ${load}`;
+export const isAt = (group: Group, [pool, chain]: Shape): boolean =>
+  group.pool === pool && group.chain === chain;
+export const nameOf = ({ speeds, skills, load }: Group): string =>
+  `speeds ${speeds}, skills ${skills}, load ${load}`;

@@ -1,18 +1,25 @@
 /**
- * Simulates one run of one policy in virtual time. The steps of a chain run one after the other. An attempt occupies a slot of its agent from the choice to its
- * end. Steps without a free slot wait in the coordinator's own waiting queue.
+ * Simulates one run of one policy in virtual time. The steps of a chain run one after the other. An
+ * attempt occupies a slot of its agent from the choice to its end. Steps without a free slot wait
+ * in the coordinator's own waiting queue.
  *
  * - The run lasts until every task has ended: all its steps succeeded, or one failed for good.
  * - An agent never runs more steps than it has slots.
  * - Under every policy, a failed step retries on the same agent after the product's backoff.
  */
-import { type TryResult, WaitingQueue } from "../../../packages/coordinator/src/leader/live/waiting-queue.ts";
+import {
+  type TryResult,
+  WaitingQueue,
+} from "../../../packages/coordinator/src/leader/live/waiting-queue.ts";
 import { EventQueue } from "./event-queue.ts";
 import { serviceMsOf } from "./models.ts";
 import type { Policy } from "./policies.ts";
 import { CAPACITY, type World } from "./world.ts";
 
-/** A valid setting of a team file. With the product's default of 3, many tasks would fail early, which would look fast. */
+/**
+ * A valid setting of a team file. With the product's default of 3, many tasks would fail early,
+ * which would look fast.
+ */
 export const ATTEMPTS_MAX = 20;
 /** The product's defaults. */
 export const BACKOFF_MS = 200;
@@ -38,13 +45,24 @@ interface Running {
   agent: number | undefined;
   waitingSinceMs: number;
   /** Totals of the task so far. */
-  sums: { waitingMs: number; serviceMs: number; backoffMs: number; hopMs: number; attempts: number };
+  sums: {
+    waitingMs: number;
+    serviceMs: number;
+    backoffMs: number;
+    hopMs: number;
+    attempts: number;
+  };
 }
 
 type Happening =
   | { readonly kind: "arrives"; readonly task: number }
   | { readonly kind: "retries"; readonly task: number }
-  | { readonly kind: "ends"; readonly task: number; readonly agent: number; readonly serviceMs: number };
+  | {
+      readonly kind: "ends";
+      readonly task: number;
+      readonly agent: number;
+      readonly serviceMs: number;
+    };
 
 /** @param hopMs the time to route, commit and dispatch one attempt */
 export function simulate(world: World, policy: Policy, hopMs: number): readonly TaskOutcome[] {
@@ -68,13 +86,18 @@ class Simulation {
     this.#hopMs = hopMs;
     this.#inFlight = world.agents.map(() => 0);
     this.#running = world.tasks.map((_, number) => ({
-      ...{ number, step: 0, attempt: 1, agent: undefined, waitingSinceMs: 0 },
+      number,
+      step: 0,
+      attempt: 1,
+      agent: undefined,
+      waitingSinceMs: 0,
       sums: { waitingMs: 0, serviceMs: 0, backoffMs: 0, hopMs: 0, attempts: 0 },
     }));
   }
 
   run(): readonly TaskOutcome[] {
-    for (const [task, { arrivalMs }] of this.#world.tasks.entries()) this.#events.add(arrivalMs, { kind: "arrives", task });
+    for (const [task, { arrivalMs }] of this.#world.tasks.entries())
+      this.#events.add(arrivalMs, { kind: "arrives", task });
     for (let next = this.#events.take(); next !== undefined; next = this.#events.take()) {
       this.#nowMs = next.at;
       if (next.value.kind === "ends") this.#ended(next.value);
@@ -100,7 +123,10 @@ class Simulation {
     const step = this.#world.tasks[running.number]!.steps[running.step]!;
     const { agent, group, bound } =
       running.agent === undefined
-        ? this.#policy.choose(step, { inFlight: this.#inFlight, waiting: this.#waitingAhead(running) })
+        ? this.#policy.choose(step, {
+            inFlight: this.#inFlight,
+            waiting: this.#waitingAhead(running),
+          })
         : { agent: running.agent, group: "", bound: true };
     if (bound) running.agent = agent;
     if (this.#inFlight[agent]! >= CAPACITY) {
@@ -111,20 +137,32 @@ class Simulation {
   }
 
   #waitingAhead({ number }: Running): readonly number[] {
-    return this.#inFlight.map((steps, agent) => this.#waiting.aheadOf(String(number), String(agent), steps < CAPACITY));
+    return this.#inFlight.map((steps, agent) =>
+      this.#waiting.aheadOf(String(number), String(agent), steps < CAPACITY),
+    );
   }
 
   #start(running: Running, agent: number): void {
     const step = this.#world.tasks[running.number]!.steps[running.step]!;
     const { normal } = step.attempt(running.attempt);
-    const serviceMs = serviceMsOf(this.#world.agents[agent]!.speed, normal, step.contextTokens, step.answerTokens);
+    const serviceMs = serviceMsOf(
+      this.#world.agents[agent]!.speed,
+      normal,
+      step.contextTokens,
+      step.answerTokens,
+    );
     this.#inFlight[agent]! += 1;
     running.agent = agent;
     running.sums.waitingMs += this.#nowMs - running.waitingSinceMs;
     running.sums.hopMs += this.#hopMs;
     running.sums.serviceMs += serviceMs;
     running.sums.attempts += 1;
-    this.#events.add(this.#nowMs + this.#hopMs + serviceMs, { kind: "ends", task: running.number, agent, serviceMs });
+    this.#events.add(this.#nowMs + this.#hopMs + serviceMs, {
+      kind: "ends",
+      task: running.number,
+      agent,
+      serviceMs,
+    });
   }
 
   #ended({ task, agent, serviceMs }: Extract<Happening, { kind: "ends" }>): void {
@@ -149,13 +187,19 @@ class Simulation {
   }
 
   #retry(running: Running, jitter: number): void {
-    const backoffMs = Math.min(BACKOFF_MS_MAX, BACKOFF_MS * 2 ** (running.attempt - 1)) * (1 + BACKOFF_JITTER * jitter);
+    const backoffMs =
+      Math.min(BACKOFF_MS_MAX, BACKOFF_MS * 2 ** (running.attempt - 1)) *
+      (1 + BACKOFF_JITTER * jitter);
     running.attempt += 1;
     running.sums.backoffMs += backoffMs;
     this.#events.add(this.#nowMs + backoffMs, { kind: "retries", task: running.number });
   }
 
   #close(running: Running, arrivalMs: number, completed: boolean): void {
-    this.#outcomes[running.number] = { latencyMs: this.#nowMs - arrivalMs, completed, ...running.sums };
+    this.#outcomes[running.number] = {
+      latencyMs: this.#nowMs - arrivalMs,
+      completed,
+      ...running.sums,
+    };
   }
 }

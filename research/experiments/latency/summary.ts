@@ -37,7 +37,8 @@ import {
 } from "./tables.ts";
 
 /**
- * All policies get the same random numbers, so the interval is narrow enough to show the small loss from learning noise. Only a loss is tolerated, not a gain.
+ * All policies get the same random numbers, so the interval is narrow enough to show the small loss
+ * from learning noise. Only a loss is tolerated, not a gain.
  */
 const CONTROL_MARGIN = 0.005;
 const COMPLETED_MIN = 0.999;
@@ -46,7 +47,11 @@ const REAL_CAVEAT =
   "The real model answers a sum in a few words; with longer answers, the share of the time outside the model is smaller. The model's time is measured around the call in the worker, and includes the wait for a model that answers one request at a time. The agents are equal, so the choice gains nothing: the experiment measures what the choice costs.";
 
 const percent = (estimate: Estimate): string =>
-  shown({ value: estimate.value * 100, low: estimate.low * 100, high: estimate.high * 100 }, 1, " %");
+  shown(
+    { value: estimate.value * 100, low: estimate.low * 100, high: estimate.high * 100 },
+    1,
+    " %",
+  );
 const plain = (share: number): string => `${(share * 100).toFixed(0)} %`;
 
 export function summariseLatency(rows: readonly Row[]): Summary {
@@ -58,9 +63,13 @@ export function summariseLatency(rows: readonly Row[]): Summary {
   const control = controlOf(groups);
   const seeds = reference[0]!.policies[OURS]!.length;
   const range = rangeOf(groups);
-  const overloaded = reference.filter((group) => reductionOf(group, bestSimple(group)).high < 0).filter(isMixed);
+  const overloaded = reference
+    .filter((group) => reductionOf(group, bestSimple(group)).high < 0)
+    .filter(isMixed);
   const at = (speeds: string, skills: string, load: number): Group =>
-    reference.find((group) => group.speeds === speeds && group.skills === skills && group.load === load)!;
+    reference.find(
+      (group) => group.speeds === speeds && group.skills === skills && group.load === load,
+    )!;
   const main = at("equal", "mixed", 0.6);
   return {
     sentence:
@@ -81,7 +90,11 @@ export function summariseLatency(rows: readonly Row[]): Summary {
         percentileTable(reference),
         sizeTable(groups),
       ],
-      ...[lengthsTable(lengths), ...(live.length === 0 ? [] : [liveTable(live)]), ...(real === undefined ? [] : [realTable(real)])],
+      ...[
+        lengthsTable(lengths),
+        ...(live.length === 0 ? [] : [liveTable(live)]),
+        ...(real === undefined ? [] : [realTable(real)]),
+      ],
     ],
     checks: [...checksOf(groups, control), ...(real === undefined ? [] : realChecks(real))],
     picture: {
@@ -92,8 +105,12 @@ export function summariseLatency(rows: readonly Row[]): Summary {
       panels: panelsOf(groups),
     },
     figures: {
-      ...{ seeds, rangeLow: range.low, rangeHigh: range.high, controlCharged: control.charged.value, controlFree: control.free.value },
-      ...{ worseThanBestSimple: overloaded.length },
+      seeds,
+      rangeLow: range.low,
+      rangeHigh: range.high,
+      controlCharged: control.charged.value,
+      controlFree: control.free.value,
+      worseThanBestSimple: overloaded.length,
       ...Object.fromEntries(
         reference.flatMap((group) => [
           [`reductionBest ${nameOf(group)}`, reductionOf(group, bestSimple(group)).value],
@@ -106,10 +123,16 @@ export function summariseLatency(rows: readonly Row[]): Summary {
   };
 }
 
-/** Describes the setting where our router is worst compared with the best simple rule, and its result there without counting waiting steps. */
+/**
+ * Describes the setting where our router is worst compared with the best simple rule, and its
+ * result there without counting waiting steps.
+ */
 function worstOf(groups: readonly Group[]): string {
-  const times = (group: Group, policy: string): number => meanOf(group, policy) / meanOf(group, bestSimple(group));
-  const worst = groups.reduce((most, group) => (times(group, OURS) > times(most, OURS) ? group : most));
+  const times = (group: Group, policy: string): number =>
+    meanOf(group, policy) / meanOf(group, bestSimple(group));
+  const worst = groups.reduce((most, group) =>
+    times(group, OURS) > times(most, OURS) ? group : most,
+  );
   return (
     `The router's worst setting is a pool of ${worst.pool}, chains of ${worst.chain}, ${nameOf(worst)}: ${times(worst, OURS).toFixed(2)} times the latency of ${bestSimple(worst)} ` +
     `(${times(worst, OURS_NO_QUEUE).toFixed(2)} times if it ignored the steps that wait for a full agent).`
@@ -120,12 +143,20 @@ const isMixed = ({ speeds, skills }: Group): boolean => speeds === "mixed" || sk
 
 /** The lowest and highest mean reduction over all settings and simple rules. */
 function rangeOf(groups: readonly Group[]): { readonly low: number; readonly high: number } {
-  const all = groups.flatMap((group) => SIMPLE.map((name) => 1 - meanOf(group, OURS) / meanOf(group, name)));
+  const all = groups.flatMap((group) =>
+    SIMPLE.map((name) => 1 - meanOf(group, OURS) / meanOf(group, name)),
+  );
   return { low: Math.min(...all), high: Math.max(...all) };
 }
 
-/** Compares our router with the least loaded rule among identical agents, with and without hop costs. Each seed gives one mean over all sizes and loads. */
-function controlOf(groups: readonly Group[]): { readonly charged: Estimate; readonly free: Estimate } {
+/**
+ * Compares our router with the least loaded rule among identical agents, with and without hop
+ * costs. Each seed gives one mean over all sizes and loads.
+ */
+function controlOf(groups: readonly Group[]): {
+  readonly charged: Estimate;
+  readonly free: Estimate;
+} {
   const identical = groups.filter((group) => !isMixed(group));
   const of = (policy: string): Estimate => {
     const perGroup = identical.map((group) => {
@@ -140,37 +171,57 @@ function controlOf(groups: readonly Group[]): { readonly charged: Estimate; read
   return { charged: of(OURS), free: of(OURS_FREE) };
 }
 
-function checksOf(groups: readonly Group[], { charged, free }: ReturnType<typeof controlOf>): readonly Check[] {
-  const completed = groups.flatMap((group) => Object.keys(group.policies).map((name) => meanOf(group, name, "completed")));
-  // The random numbers belong to the task, step and attempt. With equal skills, the same attempts fail under every policy.
+function checksOf(
+  groups: readonly Group[],
+  { charged, free }: ReturnType<typeof controlOf>,
+): readonly Check[] {
+  const completed = groups.flatMap((group) =>
+    Object.keys(group.policies).map((name) => meanOf(group, name, "completed")),
+  );
+  // The random numbers belong to the task, step and attempt. With equal skills, the same attempts
+  // fail under every policy.
   const spread = groups
     .filter(({ skills }) => skills === "equal")
     .map((group) => {
       const attempts = Object.keys(group.policies).map((name) => seedsOf(group, name, "attempts"));
-      return Math.max(...attempts.flatMap((values) => values.map((value, seed) => Math.abs(value - attempts[0]![seed]!))));
+      return Math.max(
+        ...attempts.flatMap((values) =>
+          values.map((value, seed) => Math.abs(value - attempts[0]![seed]!)),
+        ),
+      );
     });
   return [
     {
       what: "identical agents, our hop not charged: reduction against the least loaded one",
       expected: `0 within its interval, or a loss below ${CONTROL_MARGIN * 100} % (the router learns only noise there)`,
-      ...{ measured: percent(free), holds: free.low <= 0 && (free.high >= 0 || free.low > -CONTROL_MARGIN) },
+      measured: percent(free),
+      holds: free.low <= 0 && (free.high >= 0 || free.low > -CONTROL_MARGIN),
     },
     {
       what: "identical agents, our hop charged: no gain",
-      ...{ expected: "0 within its interval, or below", measured: percent(charged), holds: charged.low <= 0 },
+      expected: "0 within its interval, or below",
+      measured: percent(charged),
+      holds: charged.low <= 0,
     },
     {
       what: "equal skills: difference in attempts per task between policies (same random numbers for all)",
-      ...{ expected: "0", measured: String(Math.max(...spread)), holds: Math.max(...spread) === 0 },
+      expected: "0",
+      measured: String(Math.max(...spread)),
+      holds: Math.max(...spread) === 0,
     },
     {
       what: "the same success rule for all: lowest share of completed tasks",
-      ...{ expected: `≥ ${COMPLETED_MIN}`, measured: Math.min(...completed).toFixed(4), holds: Math.min(...completed) >= COMPLETED_MIN },
+      expected: `≥ ${COMPLETED_MIN}`,
+      measured: Math.min(...completed).toFixed(4),
+      holds: Math.min(...completed) >= COMPLETED_MIN,
     },
   ];
 }
 
-/** Hops take longer on a busy cluster. Calculates the hop time at which the gain would be used up, if queues stayed the same. */
+/**
+ * Hops take longer on a busy cluster. Calculates the hop time at which the gain would be used up,
+ * if queues stayed the same.
+ */
 function hopCaveat(main: Group): string {
   const best = bestSimple(main);
   const attempts = meanOf(main, OURS, "attempts");

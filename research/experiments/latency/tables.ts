@@ -3,7 +3,15 @@
 import { type Estimate, shown } from "../../shared/estimates.ts";
 import type { Table } from "../harness/experiment.ts";
 import { agreementOf } from "./agreement.ts";
-import { type Metric, ORACLE, OURS, OURS_NO_LOAD, OURS_NO_QUEUE, OURS_NO_SKILL, PAPERS } from "./measure.ts";
+import {
+  type Metric,
+  ORACLE,
+  OURS,
+  OURS_NO_LOAD,
+  OURS_NO_QUEUE,
+  OURS_NO_SKILL,
+  PAPERS,
+} from "./measure.ts";
 import { SIMPLE } from "./policies.ts";
 import {
   bestSimple,
@@ -23,7 +31,8 @@ import {
 
 const AT = `pool ${REFERENCE[0]}, chain ${REFERENCE[1]}`;
 
-const percent = ({ value, low, high }: Estimate): string => shown({ value: value * 100, low: low * 100, high: high * 100 }, 0, " %");
+const percent = ({ value, low, high }: Estimate): string =>
+  shown({ value: value * 100, low: low * 100, high: high * 100 }, 0, " %");
 const plain = (share: number): string => `${(share * 100).toFixed(0)} %`;
 const seconds = (ms: number): string => (ms / 1_000).toFixed(1);
 
@@ -45,7 +54,11 @@ export function reductionTable(groups: readonly Group[]): Table {
         seconds(meanOf(group, OURS)),
         best,
         percent(reductionOf(group, best)),
-        ...SIMPLE.map((name) => (name === "round robin" ? percent(reductionOf(group, name)) : plain(reductionOf(group, name).value))),
+        ...SIMPLE.map((name) =>
+          name === "round robin"
+            ? percent(reductionOf(group, name))
+            : plain(reductionOf(group, name).value),
+        ),
         plain(reductionOf(group, ORACLE).value),
       ];
     }),
@@ -75,12 +88,29 @@ export function sizeTable(groups: readonly Group[]): Table {
   const sized = groups.filter(({ load, skills }) => load === 0.6 && skills === "mixed");
   return {
     title: `By pool and chain (${sizesOf(sized)}), load 0.6, mixed skills; simulated models, virtual time`,
-    columns: ["speeds", "pool", "chain", "ours, s [95 %]", "best simple rule", "against it [95 %]", "against round robin [95 %]"],
+    columns: [
+      "speeds",
+      "pool",
+      "chain",
+      "ours, s [95 %]",
+      "best simple rule",
+      "against it [95 %]",
+      "against round robin [95 %]",
+    ],
     rows: sized.map((group) => {
       const { value, low, high } = estimateOf(group, OURS);
       return [
-        ...[group.speeds, String(group.pool), String(group.chain), shown({ value: value / 1e3, low: low / 1e3, high: high / 1e3 }, 1)],
-        ...[bestSimple(group), percent(reductionOf(group, bestSimple(group))), percent(reductionOf(group, "round robin"))],
+        ...[
+          group.speeds,
+          String(group.pool),
+          String(group.chain),
+          shown({ value: value / 1e3, low: low / 1e3, high: high / 1e3 }, 1),
+        ],
+        ...[
+          bestSimple(group),
+          percent(reductionOf(group, bestSimple(group))),
+          percent(reductionOf(group, "round robin")),
+        ],
       ];
     }),
   };
@@ -95,7 +125,9 @@ export function percentileTable(groups: readonly Group[]): Table {
       .flatMap((group) =>
         [...new Set([OURS, bestSimple(group), "round robin", PAPERS, ORACLE])].map((name) => [
           ...[nameOf(group), name],
-          ...(["meanMs", "p50Ms", "p95Ms", "p99Ms"] as const).map((metric: Metric) => seconds(meanOf(group, name, metric))),
+          ...(["meanMs", "p50Ms", "p95Ms", "p99Ms"] as const).map((metric: Metric) =>
+            seconds(meanOf(group, name, metric)),
+          ),
           ...[meanOf(group, name, "attempts").toFixed(2), plain(meanOf(group, name, "completed"))],
         ]),
       ),
@@ -105,11 +137,24 @@ export function percentileTable(groups: readonly Group[]): Table {
 export function decompositionTable(groups: readonly Group[]): Table {
   return {
     title: `Where the gain comes from, as shares of the baseline's mean that add up to the reduction; ${AT}; simulated models, virtual time`,
-    columns: ["setting", "baseline", "reduction", "fewer retries", "less queueing", "faster models", "our hops"],
+    columns: [
+      "setting",
+      "baseline",
+      "reduction",
+      "fewer retries",
+      "less queueing",
+      "faster models",
+      "our hops",
+    ],
     rows: groups.flatMap((group) =>
       [...new Set([bestSimple(group), "round robin"])].map((baseline) => {
         const { retries, queueing, models, hops } = decomposed(group, baseline);
-        return [nameOf(group), baseline, plain(reductionOf(group, baseline).value), ...[retries, queueing, models, hops].map(plain)];
+        return [
+          nameOf(group),
+          baseline,
+          plain(reductionOf(group, baseline).value),
+          ...[retries, queueing, models, hops].map(plain),
+        ];
       }),
     ),
   };
@@ -133,10 +178,20 @@ export function lengthsTable(groups: readonly LengthsGroup[]): Table {
     title: groups.some(({ lengths }) => lengths === TRACE)
       ? "The same chain with the lengths of the trace, because no recorded answers were found; load 0.6, mixed skills; simulated models, virtual time"
       : "The same chain with recorded lengths of answers, load 0.6, mixed skills; simulated speeds, virtual time",
-    columns: ["lengths", "speeds", "ours, s", "best simple rule", "against it [95 %]", "against round robin [95 %]"],
+    columns: [
+      "lengths",
+      "speeds",
+      "ours, s",
+      "best simple rule",
+      "against it [95 %]",
+      "against round robin [95 %]",
+    ],
     rows: groups.map((group) => [
       ...[group.lengths, group.speeds, seconds(meanOf(group, OURS)), bestSimple(group)],
-      ...[percent(reductionOf(group, bestSimple(group))), percent(reductionOf(group, "round robin"))],
+      ...[
+        percent(reductionOf(group, bestSimple(group))),
+        percent(reductionOf(group, "round robin")),
+      ],
     ]),
   };
 }
@@ -146,7 +201,14 @@ export function liveTable(runs: readonly LiveRun[]): Table {
     title:
       "A live cluster at a time scale compared with virtual time, mean task duration in virtual s; simulated models (agents that sleep), one seed, no interval",
     columns: [
-      ...["setting", "tasks", "live, wall clock", "virtual, with this cluster's hop", "live ÷ virtual", "virtual, with the bench's hop"],
+      ...[
+        "setting",
+        "tasks",
+        "live, wall clock",
+        "virtual, with this cluster's hop",
+        "live ÷ virtual",
+        "virtual, with the bench's hop",
+      ],
       ...[
         "hop after the run, ms",
         "hop of the bench, ms",
@@ -157,7 +219,12 @@ export function liveTable(runs: readonly LiveRun[]): Table {
       ],
     ],
     rows: runs.map((run) => [
-      ...[run.name, String(run.tasks), seconds(metricOf(run.live, "meanMs")), seconds(metricOf(run.virtualAtMeasuredHop, "meanMs"))],
+      ...[
+        run.name,
+        String(run.tasks),
+        seconds(metricOf(run.live, "meanMs")),
+        seconds(metricOf(run.virtualAtMeasuredHop, "meanMs")),
+      ],
       ...[
         agreementOf(run).toFixed(2),
         seconds(metricOf(run.virtualAtBenchHop, "meanMs")),

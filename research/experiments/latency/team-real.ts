@@ -1,6 +1,7 @@
 /**
- * The team of `experiment latency --model`: identical agents that ask the same real model one short question per step. TRIAD_LATENCY_MODEL is the model as an
- * agent declares it. The task's input sets the length of the chain, and whether the router or this file chooses the next agent.
+ * The team of `experiment latency --model`: identical agents that ask the same real model one short
+ * question per step. TRIAD_LATENCY_MODEL is the model as an agent declares it. The task's input
+ * sets the length of the chain, and whether the router or this file chooses the next agent.
  */
 import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
 import { isNamed, OUTPUT_TOKENS_MAX, POOL, type RealOrder, SKILL } from "./real-order.ts";
@@ -26,9 +27,18 @@ const team: TeamDefinition = defineTeam({
         const order = JSON.parse(turn.input) as RealOrder;
         const question = order.questions[turn.step - 1];
         if (question === undefined) return turn.finish({ output: "nothing was asked" });
-        const { text } = await turn.generate({ prompt: question, outputTokensMax: OUTPUT_TOKENS_MAX, temperature: 0 });
+        const { text } = await turn.generate({
+          prompt: question,
+          outputTokensMax: OUTPUT_TOKENS_MAX,
+          temperature: 0,
+        });
         if (turn.step === order.questions.length) return turn.finish({ output: text });
-        return turn.handoff({ output: text, ...(isNamed(order) ? { to: nameOf(placeOf(turn.agent) + 1) } : { requires: { [SKILL]: 1 } }) });
+        return turn.handoff({
+          output: text,
+          ...(isNamed(order)
+            ? { to: nameOf(placeOf(turn.agent) + 1) }
+            : { requires: { [SKILL]: 1 } }),
+        });
       },
     }),
   ),

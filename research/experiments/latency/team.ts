@@ -1,9 +1,17 @@
 /**
- * The team of `experiment latency`. Its agents sleep for as long as the simulated model would take, at the experiment's time scale, and fail when the random
- * numbers say so. TRIAD_LATENCY_SETTING is the setting as JSON, from which the experiment and the team build the same world.
+ * The team of `experiment latency`. Its agents sleep for as long as the simulated model would take,
+ * at the experiment's time scale, and fail when the random numbers say so. TRIAD_LATENCY_SETTING is
+ * the setting as JSON, from which the experiment and the team build the same world.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition, type Turn } from "@triad/agent-worker";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type TeamDefinition,
+  type Turn,
+} from "@triad/agent-worker";
 import { DECLARED } from "./learned-policy.ts";
 import { type LiveOrder, type LiveSetting, LONE, LONE_STEPS, liveBackoffMs } from "./live-world.ts";
 import { serviceMsOf } from "./models.ts";
@@ -17,19 +25,27 @@ const world: World = worldOf(setting);
 
 async function act(self: SimulatedAgent, turn: Turn): Promise<StepResult> {
   const { task } = JSON.parse(turn.input) as LiveOrder;
-  if (task === LONE) return turn.step < LONE_STEPS ? turn.handoff({ requires: { [SKILLS[0]!]: 1 } }) : turn.finish();
+  if (task === LONE)
+    return turn.step < LONE_STEPS ? turn.handoff({ requires: { [SKILLS[0]!]: 1 } }) : turn.finish();
   const { steps } = world.tasks[task]!;
   const step = steps[turn.step - 1]!;
   const { normal, outcome } = step.attempt(turn.attempt);
   const begunAt = performance.now();
-  await sleep(serviceMsOf(self.speed, normal, step.contextTokens, step.answerTokens) / setting.timeScale, undefined, {
-    signal: turn.signal,
-  });
-  if (outcome >= self.success[step.skill]!) throw new Error("the draw of this attempt is a failure");
+  await sleep(
+    serviceMsOf(self.speed, normal, step.contextTokens, step.answerTokens) / setting.timeScale,
+    undefined,
+    {
+      signal: turn.signal,
+    },
+  );
+  if (outcome >= self.success[step.skill]!)
+    throw new Error("the draw of this attempt is a failure");
   const next = steps[turn.step];
   // How long the sleep really took.
   const output = String(performance.now() - begunAt);
-  return next === undefined ? turn.finish({ output }) : turn.handoff({ output, requires: { [next.skill]: 1 } });
+  return next === undefined
+    ? turn.finish({ output })
+    : turn.handoff({ output, requires: { [next.skill]: 1 } });
 }
 
 const agent = (self: SimulatedAgent): AgentConfig =>
@@ -42,5 +58,9 @@ const agent = (self: SimulatedAgent): AgentConfig =>
     step: (turn) => act(self, turn),
   });
 
-const team: TeamDefinition = defineTeam({ name: "latency", skills: SKILLS, agents: world.agents.map(agent) });
+const team: TeamDefinition = defineTeam({
+  name: "latency",
+  skills: SKILLS,
+  agents: world.agents.map(agent),
+});
 export default team;

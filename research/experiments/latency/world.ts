@@ -1,11 +1,21 @@
 /**
- * Generates the agents, the tasks with their arrival times, and the random numbers of each attempt from a seed. All policies run in the same world.
+ * Generates the agents, the tasks with their arrival times, and the random numbers of each attempt
+ * from a seed. All policies run in the same world.
  *
- * - Random numbers belong to a (task, step, attempt), whatever order a policy runs them in (common random numbers).
+ * - Random numbers belong to a (task, step, attempt), whatever order a policy runs them in (common
+ *   random numbers).
  * - The same seed gives the same arrivals at every load, only scaled.
  */
 import { SeededRandom } from "@triad/testkit";
-import { ANSWER_TOKENS, CONTEXT_TOKENS, MODELS, type ModelSpeed, meanOf, meanServiceMs, quantileOf } from "./models.ts";
+import {
+  ANSWER_TOKENS,
+  CONTEXT_TOKENS,
+  MODELS,
+  type ModelSpeed,
+  meanOf,
+  meanServiceMs,
+  quantileOf,
+} from "./models.ts";
 
 export type Spread = "equal" | "mixed";
 
@@ -70,27 +80,50 @@ export type AnswerLengths = readonly number[] | undefined;
 export function worldOf(setting: Setting, lengths: AnswerLengths = undefined): World {
   const random = new SeededRandom(setting.seed);
   const [agentsRandom, arrivals, tasksRandom] = [random.fork(), random.fork(), random.fork()];
-  const answerMean = lengths === undefined ? meanOf(ANSWER_TOKENS) : lengths.reduce((sum, tokens) => sum + tokens, 0) / lengths.length;
-  const agents = Array.from({ length: setting.pool }, (_, i) => agentOf(setting, i, agentsRandom.fork(), answerMean));
+  const answerMean =
+    lengths === undefined
+      ? meanOf(ANSWER_TOKENS)
+      : lengths.reduce((sum, tokens) => sum + tokens, 0) / lengths.length;
+  const agents = Array.from({ length: setting.pool }, (_, i) =>
+    agentOf(setting, i, agentsRandom.fork(), answerMean),
+  );
   const gapMs = meanGapMs(setting, agents);
   let arrivalMs = 0;
   const tasks = Array.from({ length: setting.tasks }, (): SimulatedTask => {
     arrivalMs -= gapMs * Math.log(1 - arrivals.unit());
     const ofTask = tasksRandom.fork();
-    return { arrivalMs, steps: Array.from({ length: setting.chain }, () => stepOf(ofTask.fork(), lengths)) };
+    return {
+      arrivalMs,
+      steps: Array.from({ length: setting.chain }, () => stepOf(ofTask.fork(), lengths)),
+    };
   });
   return { agents, tasks };
 }
 
-function agentOf({ speeds, skills }: Setting, number: number, random: SeededRandom, answerTokens: number): SimulatedAgent {
+function agentOf(
+  { speeds, skills }: Setting,
+  number: number,
+  random: SeededRandom,
+  answerTokens: number,
+): SimulatedAgent {
   const speed = MODELS[speeds === "equal" ? 0 : number % MODELS.length]!;
-  const success = Object.fromEntries(SKILLS.map((skill) => [skill, skills === "equal" ? SUCCESS : random.between(SUCCESS_LOW, SUCCESS)]));
-  return { name: `agent-${number}`, speed, success, meanServiceMs: meanServiceMs(speed, meanOf(CONTEXT_TOKENS), answerTokens) };
+  const success = Object.fromEntries(
+    SKILLS.map((skill) => [
+      skill,
+      skills === "equal" ? SUCCESS : random.between(SUCCESS_LOW, SUCCESS),
+    ]),
+  );
+  return {
+    name: `agent-${number}`,
+    speed,
+    success,
+    meanServiceMs: meanServiceMs(speed, meanOf(CONTEXT_TOKENS), answerTokens),
+  };
 }
 
 /**
- * The mean time between two tasks for the setting's load. Assumes that all agents get the same share of steps and that failed steps
- * are repeated until they succeed.
+ * The mean time between two tasks for the setting's load. Assumes that all agents get the same
+ * share of steps and that failed steps are repeated until they succeed.
  */
 function meanGapMs({ load, chain, pool }: Setting, agents: readonly SimulatedAgent[]): number {
   let workMs = 0;
@@ -103,15 +136,24 @@ function meanGapMs({ load, chain, pool }: Setting, agents: readonly SimulatedAge
 function stepOf(random: SeededRandom, lengths: AnswerLengths): SimulatedStep {
   const skill = random.pick(SKILLS);
   const contextTokens = quantileOf(CONTEXT_TOKENS, random.unit());
-  const answerTokens = lengths === undefined ? quantileOf(ANSWER_TOKENS, random.unit()) : random.pick(lengths);
+  const answerTokens =
+    lengths === undefined ? quantileOf(ANSWER_TOKENS, random.unit()) : random.pick(lengths);
   const picks = [random.unit(), random.unit()] as const;
   const explore = random.unit();
   const attempts: AttemptDraws[] = [];
   return {
-    ...{ skill, contextTokens, answerTokens, picks, explore },
+    skill,
+    contextTokens,
+    answerTokens,
+    picks,
+    explore,
     attempt(number) {
       while (attempts.length < number) {
-        attempts.push({ normal: normalOf(random), outcome: random.unit(), backoffJitter: random.unit() });
+        attempts.push({
+          normal: normalOf(random),
+          outcome: random.unit(),
+          backoffJitter: random.unit(),
+        });
       }
       return attempts[number - 1]!;
     },

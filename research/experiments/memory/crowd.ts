@@ -1,6 +1,7 @@
 /**
- * Starts a cluster and measures the resident memory of all its processes: idle, under load and afterwards. Under load, every active agent has its own
- * conversation at the same time. Also measures the steps per second.
+ * Starts a cluster and measures the resident memory of all its processes: idle, under load and
+ * afterwards. Under load, every active agent has its own conversation at the same time. Also
+ * measures the steps per second.
  */
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
@@ -33,7 +34,8 @@ const WAIT_TRIES = 5;
 const RETRY_PAUSE_MS = 100;
 const RETRY_MS_MAX = 120_000;
 
-const total = (byProcess: Readonly<Record<string, number>>): number => Object.values(byProcess).reduce((sum, mib) => sum + mib, 0);
+const total = (byProcess: Readonly<Record<string, number>>): number =>
+  Object.values(byProcess).reduce((sum, mib) => sum + mib, 0);
 const rounded = (value: number): number => Math.round(value * 100) / 100;
 export async function measureCrowd(
   { agents, registered = agents, hops, waitMs, settleMs = SETTLE_MS }: CrowdOptions,
@@ -59,7 +61,10 @@ export async function measureCrowd(
     if (total(now) > total(peak)) peak = now;
   }, SAMPLE_MS);
   try {
-    const orders = Array.from({ length: agents }, (_, first): MemoryOrder => ({ first, hops, active: agents }));
+    const orders = Array.from(
+      { length: agents },
+      (_, first): MemoryOrder => ({ first, hops, active: agents }),
+    );
     const underLoad = watchProcessors(processes);
     const usedBefore = byName(processes, cpuUs);
     const conversations = await runAll(load, orders, waitMs, signal);
@@ -75,26 +80,26 @@ export async function measureCrowd(
       model: "simulated",
       where: "live cluster",
       values: {
-        ...{
-          agents,
-          registered: await registeredIn(cluster),
-          hops,
-          waitMs,
-          idle,
-          peak,
-          after,
-          idleMib: rounded(total(idle)),
-          peakMib: rounded(total(peak)),
-          afterMib: rounded(total(after)),
-        },
-        ...{ stateBytes: await stateBytes(load, cluster.info.http), triples: agents * hops, steps },
-        ...{ processorsIdle: rounded(processorsIdle), processorsOther: rounded(processorsOther) },
-        ...{ processorMsPerStep: rounded((total(used) - total(usedBefore)) / 1_000 / steps) },
-        ...{
-          stepMs: rounded(stepMs),
-          stepsPerSecond: rounded((agents * 1_000) / stepMs),
-          waitingPerSecond: rounded((agents * 1_000) / waitMs),
-        },
+        agents,
+        registered: await registeredIn(cluster),
+        hops,
+        waitMs,
+        idle,
+        peak,
+        after,
+        idleMib: rounded(total(idle)),
+        peakMib: rounded(total(peak)),
+        afterMib: rounded(total(after)),
+        stateBytes: await stateBytes(load, cluster.info.http),
+        triples: agents * hops,
+        steps,
+        processorsIdle: rounded(processorsIdle),
+        processorsOther: rounded(processorsOther),
+        processorMsPerStep: rounded((total(used) - total(usedBefore)) / 1_000 / steps),
+
+        stepMs: rounded(stepMs),
+        stepsPerSecond: rounded((agents * 1_000) / stepMs),
+        waitingPerSecond: rounded((agents * 1_000) / waitMs),
       },
     };
   } finally {
@@ -116,14 +121,18 @@ async function processesOf(cluster: TestCluster): Promise<readonly NamedProcess[
       { name: "supervisor", pid: supervisor },
       { name: "nats-server", pid: nats },
     ],
-    ...coordinators.map(({ id, pid }) => ({ name: id === leader ? "leader" : `follower ${id}`, pid })),
+    ...coordinators.map(({ id, pid }) => ({
+      name: id === leader ? "leader" : `follower ${id}`,
+      pid,
+    })),
     ...workers.map(({ id, pid }) => ({ name: `worker ${id}`, pid })),
   ];
 }
 
 /**
- * Returns when each step of each conversation began, in nanoseconds. The conversations start evenly over the time of one step, because independent agents do
- * not run in lockstep. All run at the same time, but only a few requests wait for their ends, to keep the extra load low.
+ * Returns when each step of each conversation began, in nanoseconds. The conversations start evenly
+ * over the time of one step, because independent agents do not run in lockstep. All run at the same
+ * time, but only a few requests wait for their ends, to keep the extra load low.
  */
 async function runAll(
   load: Load,
@@ -144,7 +153,11 @@ async function runAll(
   return conversations;
 }
 
-async function inLanes<Item>(lanes: number, items: readonly Item[], run: (item: Item) => Promise<void>): Promise<void> {
+async function inLanes<Item>(
+  lanes: number,
+  items: readonly Item[],
+  run: (item: Item) => Promise<void>,
+): Promise<void> {
   let next = 0;
   const lane = async (): Promise<void> => {
     for (let item = items[next++]; item !== undefined; item = items[next++]) await run(item);
@@ -164,20 +177,38 @@ async function startsOf(load: Load, task: string, signal: AbortSignal): Promise<
   }
 }
 
-async function accepted(load: Load, order: MemoryOrder, signal: AbortSignal): Promise<{ readonly task: string }> {
-  const body = { input: JSON.stringify(order), requires: { work: 1 }, maxTransitions: order.hops + 1, idempotencyKey: randomUUID() };
+async function accepted(
+  load: Load,
+  order: MemoryOrder,
+  signal: AbortSignal,
+): Promise<{ readonly task: string }> {
+  const body = {
+    input: JSON.stringify(order),
+    requires: { work: 1 },
+    maxTransitions: order.hops + 1,
+    idempotencyKey: randomUUID(),
+  };
   const fromMs = performance.now();
   for (;;) {
     const answer = await load.ask("POST", `${load.nextUrl()}/v1/tasks`, { body, signal });
-    if (answer.status === 202 || answer.status === 200) return JSON.parse(answer.text) as { readonly task: string };
+    if (answer.status === 202 || answer.status === 200)
+      return JSON.parse(answer.text) as { readonly task: string };
     const again = answer.status === 503 || answer.status === 429;
-    if (!again || performance.now() - fromMs > RETRY_MS_MAX) throw new Error(`submit: ${answer.status} ${answer.text.slice(0, 300)}`);
+    if (!again || performance.now() - fromMs > RETRY_MS_MAX)
+      throw new Error(`submit: ${answer.status} ${answer.text.slice(0, 300)}`);
     await sleep(RETRY_PAUSE_MS);
   }
 }
 
-/** The size of the agents' triples as the coordinators report it. One number, because all coordinators have the same state. */
+/**
+ * The size of the agents' triples as the coordinators report it. One number, because all
+ * coordinators have the same state.
+ */
 async function stateBytes(load: Load, urls: readonly string[]): Promise<number> {
   const scrapes = await Promise.all(urls.map((url) => load.ask("GET", `${url}/metrics`)));
-  return Math.max(...scrapes.map(({ text }) => parseMetrics(text).get("triad_agent_state_bytes")?.[0]?.value ?? Number.NaN));
+  return Math.max(
+    ...scrapes.map(
+      ({ text }) => parseMetrics(text).get("triad_agent_state_bytes")?.[0]?.value ?? Number.NaN,
+    ),
+  );
 }

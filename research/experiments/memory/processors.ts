@@ -1,6 +1,6 @@
 /**
- * Measures how the machine's processor time is shared between the watched cluster (with this process), other work, and idle time. Linux only,
- * like bench/shared/processes.ts.
+ * Measures how the machine's processor time is shared between the watched cluster (with this
+ * process), other work, and idle time. Linux only, like bench/shared/processes.ts.
  */
 import { cpus } from "node:os";
 import { cpuUs, type NamedProcess } from "../../../bench/shared/processes.ts";

@@ -5,14 +5,28 @@ import { bootstrap, fitLine, type Line, shown } from "../../shared/estimates.ts"
 import type { Check, Row, Summary } from "../harness/experiment.ts";
 import { LINEAR_UNTIL, type Linearity, linearityOf, NEAR_LINEAR } from "./linearity.ts";
 import { type Crowd, crowdsOf, isAlone, registeredIn } from "./rows.ts";
-import { crowdTable, KIB_PER_MIB, kib, type Lines, processTable, registeredTable, regressionTable } from "./tables.ts";
+import {
+  crowdTable,
+  KIB_PER_MIB,
+  kib,
+  type Lines,
+  processTable,
+  registeredTable,
+  regressionTable,
+} from "./tables.ts";
 
 const PAPER_GB = 76.5;
 const PAPER_AGENTS = 1_000;
-/** The largest shares of processor time that other work may take, before and under load. Above them, throughput would only show how busy the machine was. */
+/**
+ * The largest shares of processor time that other work may take, before and under load. Above them,
+ * throughput would only show how busy the machine was.
+ */
 const OTHER_MAX = { idle: 0.4, load: 0.2 } as const;
 const BYTES_PER_MIB = 1_048_576;
-/** Tolerates timers that fire a little early, and rows of version 3, which can look too fast (see pace.ts). */
+/**
+ * Tolerates timers that fire a little early, and rows of version 3, which can look too fast (see
+ * pace.ts).
+ */
 const RATE_SLACK = 1.05;
 
 const WHAT_IT_HOLDS =
@@ -39,7 +53,12 @@ export function summariseMemory(rows: readonly Row[]): Summary {
       `A live cluster (3 coordinators, 2 workers, nats-server, supervisor) with ${most} active agents, whose models are simulated by waiting ${waitMs} ms, uses ${idle.toFixed(0)} MiB when idle and ${peak.toFixed(0)} MiB under load with ${most} conversations at once; ` +
       `by linear regression, one more registered agent adds ${kib(lines.idle.slope)} when idle (${crowds.length} clusters), and one more active agent with its conversation of ${hops + 1} steps adds ${kib(lines.peak.slope)} (${alone.length} clusters). An agent takes ${stateBytesEach.toFixed(0)} bytes of replicated state. ` +
       `${registeredSentence(crowds)}${throughputSentence(alone, linear)} ${WHAT_IT_HOLDS}.`,
-    tables: [regressionTable(crowds, lines), crowdTable(alone, counts), ...(among === undefined ? [] : [among]), processTable(ofMost)],
+    tables: [
+      regressionTable(crowds, lines),
+      crowdTable(alone, counts),
+      ...(among === undefined ? [] : [among]),
+      processTable(ofMost),
+    ],
     checks: checksOf(rows, crowds),
     picture: {
       description:
@@ -50,11 +69,18 @@ export function summariseMemory(rows: readonly Row[]): Summary {
       panels: panelsOf(crowds, counts, lines),
     },
     figures: {
-      ...{ agentsMost: most, idleMibAtMost: idle, peakMibAtMost: peak, stateBytesPerAgent: stateBytesEach },
-      ...{ marginalIdleKib: lines.idle.slope.value * KIB_PER_MIB, marginalPeakKib: lines.peak.slope.value * KIB_PER_MIB },
-      ...{ interceptIdleMib: lines.idle.intercept.value, triplesAtMost: ofMost[0]!.triples },
+      agentsMost: most,
+      idleMibAtMost: idle,
+      peakMibAtMost: peak,
+      stateBytesPerAgent: stateBytesEach,
+      marginalIdleKib: lines.idle.slope.value * KIB_PER_MIB,
+      marginalPeakKib: lines.peak.slope.value * KIB_PER_MIB,
+      interceptIdleMib: lines.idle.intercept.value,
+      triplesAtMost: ofMost[0]!.triples,
       registeredMost: Math.max(...crowds.map(registeredIn)),
-      ...(linear?.many === LINEAR_UNTIL ? { linearityAt500: linear.kept.value, efficiencyAt500: linear.efficiencyAtMany } : {}),
+      ...(linear?.many === LINEAR_UNTIL
+        ? { linearityAt500: linear.kept.value, efficiencyAt500: linear.efficiencyAtMany }
+        : {}),
     },
     caveats: caveatsOf(crowds),
   };
@@ -91,7 +117,10 @@ function registeredSentence(crowds: readonly Crowd[]): string {
   );
 }
 
-/** The largest share of processor time in use before the load, and the largest share that other work took under load, over all clusters. */
+/**
+ * The largest share of processor time in use before the load, and the largest share that other work
+ * took under load, over all clusters.
+ */
 function otherWorkOf(crowds: readonly Crowd[]): { readonly idle: number; readonly load: number } {
   return {
     idle: Math.max(...crowds.map(({ processorsIdle }) => 1 - processorsIdle)),
@@ -99,7 +128,8 @@ function otherWorkOf(crowds: readonly Crowd[]): { readonly idle: number; readonl
   };
 }
 
-const isBusy = ({ idle, load }: ReturnType<typeof otherWorkOf>): boolean => idle > OTHER_MAX.idle || load > OTHER_MAX.load;
+const isBusy = ({ idle, load }: ReturnType<typeof otherWorkOf>): boolean =>
+  idle > OTHER_MAX.idle || load > OTHER_MAX.load;
 
 /** Undefined if the machine was too busy to judge throughput. */
 function judged(crowds: readonly Crowd[]): Linearity | undefined {
@@ -114,7 +144,11 @@ function throughputSentence(crowds: readonly Crowd[], linear: Linearity | undefi
       : "Too few clusters were measured to say how throughput grows.";
   }
   const { few, many, clusters, kept, worst, efficiencyAtMany, verdict } = linear;
-  const words = { shown: "is shown", refuted: "is refuted on this machine", neither: "is neither shown nor refuted" }[verdict];
+  const words = {
+    shown: "is shown",
+    refuted: "is refuted on this machine",
+    neither: "is neither shown nor refuted",
+  }[verdict];
   const upTo = many === LINEAR_UNTIL ? "" : ` (${LINEAR_UNTIL} were not measured)`;
   return (
     `Near-linear throughput from ${few} to ${many} agents${upTo} ${words}: with ${many} agents, an agent keeps ${shown(kept, 2)} of its steps per second according to the regression line through ${clusters} clusters, ` +
@@ -123,11 +157,17 @@ function throughputSentence(crowds: readonly Crowd[], linear: Linearity | undefi
 }
 
 function checksOf(rows: readonly Row[], crowds: readonly Crowd[]): readonly Check[] {
-  const wanted = rows.map(({ parameters }) => Number(parameters["registered"] ?? parameters["agents"]));
+  const wanted = rows.map(({ parameters }) =>
+    Number(parameters["registered"] ?? parameters["agents"]),
+  );
   const whole = crowds.filter((crowd, i) => registeredIn(crowd) === wanted[i]).length;
   const complete = crowds.filter(({ steps, agents, hops }) => steps === agents * (hops + 1)).length;
-  const slow = crowds.filter(({ stepsPerSecond, waitingPerSecond }) => stepsPerSecond <= waitingPerSecond * RATE_SLACK).length;
-  const stated = crowds.filter(({ stateBytes, agents }) => stateBytes > 0 && stateBytes / agents < BYTES_PER_MIB).length;
+  const slow = crowds.filter(
+    ({ stepsPerSecond, waitingPerSecond }) => stepsPerSecond <= waitingPerSecond * RATE_SLACK,
+  ).length;
+  const stated = crowds.filter(
+    ({ stateBytes, agents }) => stateBytes > 0 && stateBytes / agents < BYTES_PER_MIB,
+  ).length;
   const measured = crowds.filter(({ idle, peak, after }) =>
     [idle, peak, after].every((byProcess) => {
       const mib = Object.values(byProcess);
@@ -170,13 +210,23 @@ function checksOf(rows: readonly Row[], crowds: readonly Crowd[]): readonly Chec
   ];
 }
 
-function panelsOf(crowds: readonly Crowd[], counts: readonly number[], lines: Lines): readonly Panel[] {
+function panelsOf(
+  crowds: readonly Crowd[],
+  counts: readonly number[],
+  lines: Lines,
+): readonly Panel[] {
   const alone = crowds.filter(isAlone);
   const fitted = ({ slope, intercept }: Line): readonly Point[] =>
-    [counts[0]!, counts.at(-1)!].map((agents) => ({ x: agents, y: intercept.value + slope.value * agents }));
+    [counts[0]!, counts.at(-1)!].map((agents) => ({
+      x: agents,
+      y: intercept.value + slope.value * agents,
+    }));
   return [
     {
-      ...{ kind: "lines", title: "Resident memory, every process", x: { label: "active agents", from: 0 }, y: { label: "MiB" } },
+      kind: "lines",
+      title: "Resident memory, every process",
+      x: { label: "active agents", from: 0 },
+      y: { label: "MiB" },
       series: [
         { name: "peak under load", points: pointsOf(alone, ({ peakMib }) => peakMib), as: "dots" },
         { name: "fitted", points: fitted(lines.peak), as: "dashes" },
@@ -187,13 +237,23 @@ function panelsOf(crowds: readonly Crowd[], counts: readonly number[], lines: Li
       ],
     },
     {
-      ...{ kind: "lines", title: "Steps per second", x: { label: "active agents", from: 0 }, y: { label: "steps per second" } },
+      kind: "lines",
+      title: "Steps per second",
+      x: { label: "active agents", from: 0 },
+      y: { label: "steps per second" },
       series: [
         { name: "measured", points: pointsOf(alone, ({ stepsPerSecond }) => stepsPerSecond) },
-        { name: "if hand-offs took no time", points: pointsOf(alone, ({ waitingPerSecond }) => waitingPerSecond), as: "dashes" },
+        {
+          name: "if hand-offs took no time",
+          points: pointsOf(alone, ({ waitingPerSecond }) => waitingPerSecond),
+          as: "dashes",
+        },
         ...amongMany(crowds, "measured", ({ stepsPerSecond }) => stepsPerSecond),
       ],
-      marks: counts.at(-1)! >= LINEAR_UNTIL ? [{ at: LINEAR_UNTIL, axis: "x", text: "the paper's 500" }] : [],
+      marks:
+        counts.at(-1)! >= LINEAR_UNTIL
+          ? [{ at: LINEAR_UNTIL, axis: "x", text: "the paper's 500" }]
+          : [],
     },
   ];
 }
@@ -210,7 +270,11 @@ function pointsOf(crowds: readonly Crowd[], read: (crowd: Crowd) => number): rea
 }
 
 /** The clusters with idle agents, grouped by the size of their team. */
-function amongMany(crowds: readonly Crowd[], what: string, read: (crowd: Crowd) => number): readonly Series[] {
+function amongMany(
+  crowds: readonly Crowd[],
+  what: string,
+  read: (crowd: Crowd) => number,
+): readonly Series[] {
   const among = crowds.filter((crowd) => !isAlone(crowd));
   return [...new Set(among.map(registeredIn))].map((registered) => {
     const same = among.filter((crowd) => registeredIn(crowd) === registered);

@@ -1,14 +1,25 @@
 /**
- * The team of `experiment memory`: identical agents that wait as long as a simulated model would take and then hand over to the next agent by number. A step's
- * output is its start time in nanoseconds, from the monotonic clock that all processes of a machine share. TRIAD_MEMORY_AGENTS sets the number of agents,
- * TRIAD_MEMORY_WAIT_MS how long they wait.
+ * The team of `experiment memory`: identical agents that wait as long as a simulated model would
+ * take and then hand over to the next agent by number. A step's output is its start time in
+ * nanoseconds, from the monotonic clock that all processes of a machine share. TRIAD_MEMORY_AGENTS
+ * sets the number of agents, TRIAD_MEMORY_WAIT_MS how long they wait.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition, type Turn } from "@triad/agent-worker";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type TeamDefinition,
+  type Turn,
+} from "@triad/agent-worker";
 
 /** A task's input, as JSON. */
 export interface MemoryOrder {
-  /** The number of the active agent that the first step hands over to. Each agent then hands over to the next. */
+  /**
+   * The number of the active agent that the first step hands over to. Each agent then hands over to
+   * the next.
+   */
   readonly first: number;
   readonly active: number;
   /** The steps after the first. The router chooses the agent of the first step. */
@@ -35,7 +46,10 @@ async function pass(turn: Turn): Promise<StepResult> {
 const agent = (name: string): AgentConfig =>
   defineAgent({
     name,
-    prompt: { template: "Facts: {{facts:json}}\n{{transcript:text}}\n{{input:text:required}}", version: 1 },
+    prompt: {
+      template: "Facts: {{facts:json}}\n{{transcript:text}}\n{{input:text:required}}",
+      version: 1,
+    },
     capabilities: { work: 0.9 },
     concurrency: 64,
     step: pass,

@@ -1,6 +1,8 @@
 /**
- * Teams and sentences from three public data sets, which are read in place. The router's settings were chosen on other sentences than those tested here:
- * on CLINC150's `train`, and on every other row of Banking77. Of Schema-Guided Dialogue, every eighth dialogue was used for the bonus of the last agent.
+ * Teams and sentences from three public data sets, which are read in place. The router's settings
+ * were chosen on other sentences than those tested here: on CLINC150's `train`, and on every other
+ * row of Banking77. Of Schema-Guided Dialogue, every eighth dialogue was used for the bonus of the
+ * last agent.
  */
 import { hash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
@@ -23,7 +25,10 @@ export interface Trial {
   readonly taught?: { readonly by: "agent" | "quality"; readonly sentences: readonly Sentence[] };
   readonly tested: readonly Sentence[];
   readonly outOfScope?: readonly Sentence[];
-  /** `tested` holds whole conversations in their order. The agent before is then the one that was chosen, right or wrong. */
+  /**
+   * `tested` holds whole conversations in their order. The agent before is then the one that was
+   * chosen, right or wrong.
+   */
   readonly keepsOwnChoices?: boolean;
 }
 
@@ -47,7 +52,9 @@ export const missingFiles = (): readonly string[] =>
     .map(dataFile)
     .filter((file) => !existsSync(file));
 export const hashOfData = (): string | null =>
-  missingFiles().length > 0 ? null : hash("sha256", Object.values(FILES).map(read).join("\n"), "hex");
+  missingFiles().length > 0
+    ? null
+    : hash("sha256", Object.values(FILES).map(read).join("\n"), "hex");
 
 function shuffled<T>(items: readonly T[], seed: number): readonly T[] {
   const random = new SeededRandom(seed);
@@ -61,11 +68,21 @@ const partOf = <T>(all: readonly T[], seed: number): readonly T[] =>
     .slice(0, PART_MAX);
 
 function agentOf(name: string, prompt: string, more: Partial<AgentConfig> = {}): AgentConfig {
-  return { name, prompt: { template: `${prompt}\n{{input:text}}` }, step: (turn) => turn.finish(), ...more };
+  return {
+    name,
+    prompt: { template: `${prompt}\n{{input:text}}` },
+    step: (turn) => turn.finish(),
+    ...more,
+  };
 }
 
 /** Agents that have nothing but examples. Even their names are numbers. */
-function byExamples(pool: readonly Sentence[], tested: readonly Sentence[], count: number, seed: number): Trial {
+function byExamples(
+  pool: readonly Sentence[],
+  tested: readonly Sentence[],
+  count: number,
+  seed: number,
+): Trial {
   const groups = Map.groupBy(shuffled(pool, seed), ({ agent }) => agent);
   const labels = [...groups.keys()].sort();
   const examplesOf = (label: string | null): string[] =>
@@ -75,14 +92,20 @@ function byExamples(pool: readonly Sentence[], tested: readonly Sentence[], coun
       .map(({ text }) => text);
   return {
     agents: labels.map((label, n) => agentOf(`a${n}`, "", { examples: examplesOf(label) })),
-    tested: partOf(tested, seed).map(({ text, agent }) => ({ text, agent: `a${labels.indexOf(agent)}` })),
+    tested: partOf(tested, seed).map(({ text, agent }) => ({
+      text,
+      agent: `a${labels.indexOf(agent)}`,
+    })),
   };
 }
 
 function clinc(split: "train" | "val" | "oos_val"): readonly Sentence[] {
   const domains = Object.entries(JSON.parse(read(FILES.domains)) as Record<string, string[]>);
   const rows = JSON.parse(read(FILES.clinc))[split] as [string, string][];
-  return rows.map(([text, intent]) => ({ text, agent: domains.find(([, intents]) => intents.includes(intent))?.[0] ?? null }));
+  return rows.map(([text, intent]) => ({
+    text,
+    agent: domains.find(([, intents]) => intents.includes(intent))?.[0] ?? null,
+  }));
 }
 
 function clincByPrompts(seed: number, by?: "agent" | "quality"): Trial {
@@ -97,7 +120,9 @@ function clincByPrompts(seed: number, by?: "agent" | "quality"): Trial {
 
 function banking(half: 0 | 1): readonly Sentence[] {
   const rows = parse<{ text: string; category: string }>(read(FILES.banking), { columns: true });
-  return rows.filter((_, i) => i % 2 === half).map(({ text, category }) => ({ text, agent: category }));
+  return rows
+    .filter((_, i) => i % 2 === half)
+    .map(({ text, category }) => ({ text, agent: category }));
 }
 
 interface Service {
@@ -106,7 +131,11 @@ interface Service {
   readonly intents: readonly { readonly name: string; readonly description: string }[];
 }
 interface Dialogue {
-  readonly turns: readonly { readonly s: string; readonly t: string; readonly f: readonly { readonly sv: string }[] }[];
+  readonly turns: readonly {
+    readonly s: string;
+    readonly t: string;
+    readonly f: readonly { readonly sv: string }[];
+  }[];
 }
 
 /** Hotels_1 and Hotels_4 do the same, so they are one agent. */
@@ -114,20 +143,32 @@ const domainOf = (service: string): string => service.replace(/_\d+$/, "");
 
 /** A service's description is the agent's prompt, and its intents are the tools. */
 function sgd(seed: number, turns: "first" | "own" | "corrected"): Trial {
-  const domains = Map.groupBy(JSON.parse(read(FILES.services)) as Service[], (service) => domainOf(service.service_name));
+  const domains = Map.groupBy(JSON.parse(read(FILES.services)) as Service[], (service) =>
+    domainOf(service.service_name),
+  );
   const agents = [...domains].map(([domain, services]) => {
     const tools = services
       .flatMap(({ intents }) => intents)
-      .map(({ name, description }) => [name, { description, inputSchema: {}, execute: () => null }]);
-    return agentOf(domain, services.map(({ description }) => description).join("\n"), { tools: Object.fromEntries(tools) });
+      .map(({ name, description }) => [
+        name,
+        { description, inputSchema: {}, execute: () => null },
+      ]);
+    return agentOf(domain, services.map(({ description }) => description).join("\n"), {
+      tools: Object.fromEntries(tools),
+    });
   });
   const dialogues = read(FILES.dialogues)
     .trim()
     .split("\n")
     .map((line) => userTurns(JSON.parse(line) as Dialogue));
-  if (turns === "first") return { agents, tested: partOf(dialogues, seed).map(([first]) => first!) };
+  if (turns === "first")
+    return { agents, tested: partOf(dialogues, seed).map(([first]) => first!) };
   const unseen = dialogues.filter((_, i) => i % 8 !== 0);
-  return { agents, tested: partOf(unseen, seed).slice(0, DIALOGUES_MAX).flat(), keepsOwnChoices: turns === "own" };
+  return {
+    agents,
+    tested: partOf(unseen, seed).slice(0, DIALOGUES_MAX).flat(),
+    keepsOwnChoices: turns === "own",
+  };
 }
 
 function userTurns({ turns }: Dialogue): readonly Sentence[] {
@@ -152,13 +193,20 @@ const HANDED_OFF = "SGD, corrected conversations";
 /** The cases in which a message has one before it. */
 export const WITH_TURNS: readonly string[] = [CONVERSATIONS, HANDED_OFF];
 /** The cases in which language models take part. */
-export const WITH_MODELS: readonly string[] = [PROMPTS, CORRECTED, "Banking77, names, 3 examples", SERVICES];
+export const WITH_MODELS: readonly string[] = [
+  PROMPTS,
+  CORRECTED,
+  "Banking77, names, 3 examples",
+  SERVICES,
+];
 
 function bankingByNames(seed: number): Trial {
   const nameOf = ({ agent }: Sentence): string => agent!.replace(/\W/g, "").slice(0, 40);
   const groups = [...Map.groupBy(shuffled(banking(0), 0), nameOf)];
   return {
-    agents: groups.map(([name, own]) => agentOf(name, "", { examples: own.slice(0, 3).map(({ text }) => text) })),
+    agents: groups.map(([name, own]) =>
+      agentOf(name, "", { examples: own.slice(0, 3).map(({ text }) => text) }),
+    ),
     tested: partOf(banking(1), seed).map((sentence) => ({ ...sentence, agent: nameOf(sentence) })),
   };
 }
@@ -169,13 +217,21 @@ export const CASES: ReadonlyMap<string, Case[1]> = new Map([
   ...[3, 10, 30].map(
     (n): Case => [
       `CLINC150, ${n} examples`,
-      (seed) => ({ ...byExamples(clinc("train"), clinc("val"), n, seed), outOfScope: partOf(clinc("oos_val"), seed) }),
+      (seed) => ({
+        ...byExamples(clinc("train"), clinc("val"), n, seed),
+        outOfScope: partOf(clinc("oos_val"), seed),
+      }),
     ],
   ),
   [PROMPTS, (seed) => clincByPrompts(seed)],
   ["CLINC150, prompts, 1,000 ratings", (seed) => clincByPrompts(seed, "quality")],
   [CORRECTED, (seed) => clincByPrompts(seed, "agent")],
-  ...[3, 10, 25].map((n): Case => [`Banking77, ${n} examples`, (seed) => byExamples(banking(0), banking(1), n, seed)]),
+  ...[3, 10, 25].map(
+    (n): Case => [
+      `Banking77, ${n} examples`,
+      (seed) => byExamples(banking(0), banking(1), n, seed),
+    ],
+  ),
   ["Banking77, names, 3 examples", bankingByNames],
   [SERVICES, (seed) => sgd(seed, "first")],
   [CONVERSATIONS, (seed) => sgd(seed, "own")],

@@ -1,13 +1,33 @@
-/** `experiment routing`: how many sentences of real people reach the right agent, and what does that cost beside a triage agent? */
+/**
+ * `experiment routing`: how many sentences of real people reach the right agent, and what does that
+ * cost beside a triage agent?
+ */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { createModel } from "../../../packages/agent-worker/src/adapters/models/create-model.ts";
 import type { Model } from "../../../packages/agent-worker/src/model.ts";
 import { TeamVectors } from "../../../packages/agent-worker/src/models/team-vectors.ts";
 import { UsageError } from "../../shared/usage-error.ts";
-import type { Cell, CellRunner, Experiment, Measurement, Plan, PlanOptions } from "../harness/experiment.ts";
+import type {
+  Cell,
+  CellRunner,
+  Experiment,
+  Measurement,
+  Plan,
+  PlanOptions,
+} from "../harness/experiment.ts";
 import { type Arm, byChance, byLetters, byMeaning, byStaying, byTriage, Chooser } from "./arms.ts";
-import { CASES, hashOfData, missingFiles, PARTS, PROMPTS, type Sentence, type Trial, WITH_MODELS, WITH_TURNS } from "./cases.ts";
+import {
+  CASES,
+  hashOfData,
+  missingFiles,
+  PARTS,
+  PROMPTS,
+  type Sentence,
+  type Trial,
+  WITH_MODELS,
+  WITH_TURNS,
+} from "./cases.ts";
 import { type Counts, RECORDED, type Setup, summariseRouting } from "./summary.ts";
 
 /** Language models get only the first sentences of each part. A tenth as many are out of scope. */
@@ -21,7 +41,10 @@ const nameOf = (setup: Setup): string =>
     .replace(/local:.*\//, "local:");
 
 function plan({ seeds, flags }: PlanOptions): Plan {
-  if (seeds > PARTS) throw new UsageError(`--seeds: the sentences are dealt into ${PARTS} parts, and each seed is one of them`);
+  if (seeds > PARTS)
+    throw new UsageError(
+      `--seeds: the sentences are dealt into ${PARTS} parts, and each seed is one of them`,
+    );
   const listOf = (flag: string): readonly string[] =>
     String(flags[flag] ?? "")
       .split(",")
@@ -33,18 +56,38 @@ function plan({ seeds, flags }: PlanOptions): Plan {
   ];
   const setups: readonly Setup[] = [
     ...[...CASES.keys()].flatMap((name) => [
-      ...(["chance", "hashing", "built-in"] as const).map((way) => ({ case: name, way, model: "", sample: 0 })),
-      ...listOf("embedding").map((model): Setup => ({ case: name, way: "embedding", model, sample: 0 })),
+      ...(["chance", "hashing", "built-in"] as const).map((way) => ({
+        case: name,
+        way,
+        model: "",
+        sample: 0,
+      })),
+      ...listOf("embedding").map(
+        (model): Setup => ({ case: name, way: "embedding", model, sample: 0 }),
+      ),
     ]),
-    ...WITH_TURNS.map((name): Setup => ({ case: name, way: "never switching", model: "", sample: 0 })),
-    ...WITH_MODELS.flatMap((name) => sideBySide(name, RECORDED, name.startsWith(PROMPTS) ? SAMPLE.prompts : SAMPLE.others)),
-    ...listOf("model").flatMap((model, i) => sideBySide(PROMPTS, model, SAMPLE.real).slice(i === 0 ? 0 : 1)),
+    ...WITH_TURNS.map(
+      (name): Setup => ({ case: name, way: "never switching", model: "", sample: 0 }),
+    ),
+    ...WITH_MODELS.flatMap((name) =>
+      sideBySide(name, RECORDED, name.startsWith(PROMPTS) ? SAMPLE.prompts : SAMPLE.others),
+    ),
+    ...listOf("model").flatMap((model, i) =>
+      sideBySide(PROMPTS, model, SAMPLE.real).slice(i === 0 ? 0 : 1),
+    ),
   ];
   return {
     configuration: { parts: PARTS, version: 1 },
     dataHash: hashOfData(),
     cells: setups.flatMap((setup) =>
-      Array.from({ length: seeds }, (_, i): Cell => ({ id: `${nameOf(setup)} ${i + 1}`, seed: i + 1, parameters: { ...setup } })),
+      Array.from(
+        { length: seeds },
+        (_, i): Cell => ({
+          id: `${nameOf(setup)} ${i + 1}`,
+          seed: i + 1,
+          parameters: { ...setup },
+        }),
+      ),
     ),
   };
 }
@@ -56,10 +99,16 @@ class RoutingRunner implements CellRunner {
     const setup = parameters as unknown as Setup;
     const { way, sample, model } = setup;
     const trial = CASES.get(setup.case)!(seed);
-    const chooser = way === "choice" || way === "triage" ? new Chooser((await this.#model(model)).model) : undefined;
+    const chooser =
+      way === "choice" || way === "triage"
+        ? new Chooser((await this.#model(model)).model)
+        : undefined;
     const arm = await this.#armOf(setup, trial, seed, chooser);
     const { tested, outOfScope = [] } = trial;
-    const sentences = sample === 0 ? [...tested, ...outOfScope] : [...tested.slice(0, sample), ...outOfScope.slice(0, sample / 10)];
+    const sentences =
+      sample === 0
+        ? [...tested, ...outOfScope]
+        : [...tested.slice(0, sample), ...outOfScope.slice(0, sample / 10)];
     try {
       const values: Counts = {
         ...(await count(arm, sentences, trial)),
@@ -67,24 +116,43 @@ class RoutingRunner implements CellRunner {
         calls: chooser?.calls ?? 0,
         tokens: chooser?.tokens ?? 0,
       };
-      return [{ clock: "wall", model: model === "" ? "none" : model === RECORDED ? "replayed" : "real", where: "core", values }];
+      return [
+        {
+          clock: "wall",
+          model: model === "" ? "none" : model === RECORDED ? "replayed" : "real",
+          where: "core",
+          values,
+        },
+      ];
     } finally {
       await arm[Symbol.asyncDispose]?.();
     }
   }
 
-  async #armOf({ way, model }: Setup, trial: Trial, seed: number, chooser: Chooser | undefined): Promise<Arm> {
-    if (chooser !== undefined) return way === "triage" ? byTriage(trial, chooser) : byMeaning(trial, { chooser });
+  async #armOf(
+    { way, model }: Setup,
+    trial: Trial,
+    seed: number,
+    chooser: Chooser | undefined,
+  ): Promise<Arm> {
+    if (chooser !== undefined)
+      return way === "triage" ? byTriage(trial, chooser) : byMeaning(trial, { chooser });
     if (way === "chance") return byChance(trial, seed);
     if (way === "never switching") return byStaying(trial);
-    const arm = way === "hashing" ? byLetters(trial) : byMeaning(trial, model === "" ? {} : { embedding: await this.#model(model) });
+    const arm =
+      way === "hashing"
+        ? byLetters(trial)
+        : byMeaning(trial, model === "" ? {} : { embedding: await this.#model(model) });
     // The first text makes the vectors of the team.
     await arm.route({ text: "hello", agent: null });
     return arm;
   }
 
   async #model(name: string): Promise<{ readonly model: Model; readonly vectors: TeamVectors }> {
-    const surroundings = { teamUrl: pathToFileURL(join(process.cwd(), "team.ts")).href, env: process.env };
+    const surroundings = {
+      teamUrl: pathToFileURL(join(process.cwd(), "team.ts")).href,
+      env: process.env,
+    };
     const known = this.#models.get(name) ?? {
       model: await createModel(name === RECORDED ? RECORDINGS : name, surroundings),
       vectors: new TeamVectors(),
@@ -103,12 +171,24 @@ async function count(
   sentences: readonly Sentence[],
   { keepsOwnChoices }: Trial,
 ): Promise<Omit<Counts, "agents" | "calls" | "tokens">> {
-  const counts = { tested: 0, first: 0, inThree: 0, right: 0, asked: 0, outOfScope: 0, noticed: 0, changes: 0, followed: 0 };
+  const counts = {
+    tested: 0,
+    first: 0,
+    inThree: 0,
+    right: 0,
+    asked: 0,
+    outOfScope: 0,
+    noticed: 0,
+    changes: 0,
+    followed: 0,
+  };
   const started = { cpu: process.cpuUsage(), ms: performance.now() };
   let chosen = "";
   for (const sentence of sentences) {
     const { before } = sentence;
-    const { ranked, agent } = await arm.route(keepsOwnChoices && before ? { ...sentence, before: { ...before, agent: chosen } } : sentence);
+    const { ranked, agent } = await arm.route(
+      keepsOwnChoices && before ? { ...sentence, before: { ...before, agent: chosen } } : sentence,
+    );
     chosen = ranked[0] ?? "";
     if (sentence.agent === null) {
       counts.outOfScope++;
@@ -125,25 +205,40 @@ async function count(
     counts.followed += Number(chosen === sentence.agent);
   }
   const { user, system } = process.cpuUsage(started.cpu);
-  return { ...counts, processorMs: Math.round((user + system) / 1_000), wallMs: Math.round(performance.now() - started.ms) };
+  return {
+    ...counts,
+    processorMs: Math.round((user + system) / 1_000),
+    wallMs: Math.round(performance.now() - started.ms),
+  };
 }
 
 export const experiment: Experiment = {
   name: "routing",
   title: "Which agent gets a sentence",
   asks: "How many sentences of real people reach the right agent, and what does the choice cost beside a triage agent that reads every message?",
-  paperSays: "tasks are routed to agents by their capabilities and their load (section 3.4). It has no rule for texts",
+  paperSays:
+    "tasks are routed to agents by their capabilities and their load (section 3.4). It has no rule for texts",
   nullHypothesis: "H0: the built-in vectors choose no better than hashed letters.",
-  negativeControl: "Negative control: an agent drawn by lot must be right as often as one divided by the number of agents.",
+  negativeControl:
+    "Negative control: an agent drawn by lot must be right as often as one divided by the number of agents.",
   seeds: { quick: 2, default: PARTS, full: PARTS },
   flags: {
-    embedding: { type: "string", help: "embedding models to compare, with commas between them, such as local:models/NAME.onnx" },
-    model: { type: "string", help: "real language models that choose for a few sentences, such as local:models/NAME.gguf" },
+    embedding: {
+      type: "string",
+      help: "embedding models to compare, with commas between them, such as local:models/NAME.onnx",
+    },
+    model: {
+      type: "string",
+      help: "real language models that choose for a few sentences, such as local:models/NAME.gguf",
+    },
   },
   plan,
   begin: async () => {
     const missing = missingFiles();
-    if (missing.length > 0) throw new UsageError(`the data sets are missing (TRIAD_DATA_DIR names their folder): ${missing.join(", ")}`);
+    if (missing.length > 0)
+      throw new UsageError(
+        `the data sets are missing (TRIAD_DATA_DIR names their folder): ${missing.join(", ")}`,
+      );
     return new RoutingRunner();
   },
   summarise: summariseRouting,

@@ -8,15 +8,36 @@ export const RECORDED = "recorded answers";
 
 export interface Setup {
   readonly case: string;
-  readonly way: "chance" | "hashing" | "built-in" | "never switching" | "embedding" | "choice" | "triage";
+  readonly way:
+    | "chance"
+    | "hashing"
+    | "built-in"
+    | "never switching"
+    | "embedding"
+    | "choice"
+    | "triage";
   readonly model: string;
   /** Sentences of each part. 0: all. */
   readonly sample: number;
 }
 
-/** `changes`: messages that change the subject of their conversation. `followed`: those of them whose first choice is right. */
-type OfSentences = "tested" | "first" | "inThree" | "right" | "asked" | "outOfScope" | "noticed" | "changes" | "followed";
-export type Counts = Readonly<Record<OfSentences | "agents" | "calls" | "tokens" | "processorMs" | "wallMs", number>>;
+/**
+ * `changes`: messages that change the subject of their conversation. `followed`: those of them
+ * whose first choice is right.
+ */
+type OfSentences =
+  | "tested"
+  | "first"
+  | "inThree"
+  | "right"
+  | "asked"
+  | "outOfScope"
+  | "noticed"
+  | "changes"
+  | "followed";
+export type Counts = Readonly<
+  Record<OfSentences | "agents" | "calls" | "tokens" | "processorMs" | "wallMs", number>
+>;
 
 interface Group extends Setup {
   readonly label: string;
@@ -25,7 +46,8 @@ interface Group extends Setup {
 }
 
 type Figure = (parts: readonly Counts[]) => number;
-const sum = (parts: readonly Counts[], name: keyof Counts): number => parts.reduce((all, part) => all + part[name], 0);
+const sum = (parts: readonly Counts[], name: keyof Counts): number =>
+  parts.reduce((all, part) => all + part[name], 0);
 const shareOf =
   (name: keyof Counts): Figure =>
   (parts) =>
@@ -34,25 +56,33 @@ const perMessage = (parts: readonly Counts[], name: keyof Counts): number =>
   sum(parts, name) / (sum(parts, "tested") + sum(parts, "outOfScope"));
 const first = shareOf("first");
 const asked = shareOf("asked");
-const ofRouted: Figure = (parts) => sum(parts, "right") / Math.max(1, sum(parts, "tested") - sum(parts, "asked"));
+const ofRouted: Figure = (parts) =>
+  sum(parts, "right") / Math.max(1, sum(parts, "tested") - sum(parts, "asked"));
 const noticed = (parts: readonly Counts[]): string =>
   sum(parts, "outOfScope") === 0 ? "–" : `${sum(parts, "noticed")} of ${sum(parts, "outOfScope")}`;
 
 function groupsOf(rows: readonly Row[]): readonly Group[] {
-  return [...Map.groupBy(rows, ({ parameters }) => JSON.stringify(parameters)).values()].map((same) => {
-    const setup = same[0]!.parameters as unknown as Setup;
-    const model = setup.model.replace(/^.*[/#]|\.(?:onnx|gguf)$/g, "");
-    const labels: Partial<Record<Setup["way"], string>> = {
-      embedding: model,
-      choice: `choice among three: ${model}`,
-      triage: `triage agent: ${model}`,
-    };
-    return { ...setup, label: labels[setup.way] ?? setup.way, parts: same.map(({ values }) => values as Counts) };
-  });
+  return [...Map.groupBy(rows, ({ parameters }) => JSON.stringify(parameters)).values()].map(
+    (same) => {
+      const setup = same[0]!.parameters as unknown as Setup;
+      const model = setup.model.replace(/^.*[/#]|\.(?:onnx|gguf)$/g, "");
+      const labels: Partial<Record<Setup["way"], string>> = {
+        embedding: model,
+        choice: `choice among three: ${model}`,
+        triage: `triage agent: ${model}`,
+      };
+      return {
+        ...setup,
+        label: labels[setup.way] ?? setup.way,
+        parts: same.map(({ values }) => values as Counts),
+      };
+    },
+  );
 }
 
 const SETS = ["CLINC150", "Banking77", "SGD"] as const;
-const casesOf = (set: string): readonly string[] => [...CASES.keys()].filter((name) => name.startsWith(set));
+const casesOf = (set: string): readonly string[] =>
+  [...CASES.keys()].filter((name) => name.startsWith(set));
 const shortOf = (name: string): string => name.replace(/^\w+, /, "");
 
 function firstChoices(set: string, whole: readonly Group[]): Table {
@@ -72,11 +102,22 @@ function firstChoices(set: string, whole: readonly Group[]): Table {
 
 function inConversations(whole: readonly Group[]): Table {
   const atChanges: Figure = (parts) => sum(parts, "followed") / sum(parts, "changes");
-  const elsewhere: Figure = (parts) => (sum(parts, "first") - sum(parts, "followed")) / (sum(parts, "tested") - sum(parts, "changes"));
-  const groups = WITH_TURNS.flatMap((name) => whole.filter((group) => group.case === name && !["chance", "hashing"].includes(group.way)));
+  const elsewhere: Figure = (parts) =>
+    (sum(parts, "first") - sum(parts, "followed")) / (sum(parts, "tested") - sum(parts, "changes"));
+  const groups = WITH_TURNS.flatMap((name) =>
+    whole.filter((group) => group.case === name && !["chance", "hashing"].includes(group.way)),
+  );
   return {
     title: "In conversations: the first choice is right",
-    columns: ["", "", "messages", "changes of the subject", "of all messages", "at a change", "of the others"],
+    columns: [
+      "",
+      "",
+      "messages",
+      "changes of the subject",
+      "of all messages",
+      "at a change",
+      "of the others",
+    ],
     rows: groups.map(({ case: name, label, parts }) => [
       ...[name, label, String(sum(parts, "tested")), String(sum(parts, "changes"))],
       ...[first, atChanges, elsewhere].map((figure) => shown(bootstrap(parts, figure), 3)),
@@ -84,10 +125,24 @@ function inConversations(whole: readonly Group[]): Table {
   };
 }
 
-const DOUBT_COLUMNS = ["", "", "sentences", "asked back", "right of the others", "out of scope, and asked back"] as const;
+const DOUBT_COLUMNS = [
+  "",
+  "",
+  "sentences",
+  "asked back",
+  "right of the others",
+  "out of scope, and asked back",
+] as const;
 
 function doubtCells({ case: name, label, parts }: Group): readonly string[] {
-  return [name, label, String(sum(parts, "tested")), asked(parts).toFixed(3), shown(bootstrap(parts, ofRouted), 3), noticed(parts)];
+  return [
+    name,
+    label,
+    String(sum(parts, "tested")),
+    asked(parts).toFixed(3),
+    shown(bootstrap(parts, ofRouted), 3),
+    noticed(parts),
+  ];
 }
 
 function askingBack(whole: readonly Group[]): Table {
@@ -114,7 +169,13 @@ function timeOf({ model, parts }: Group): string {
 function sideBySide(sampled: readonly Group[]): Table {
   return {
     title: "Beside a triage agent, on the same sentences",
-    columns: [...DOUBT_COLUMNS, "right of all", "calls a message", "tokens a message", "ms a message"],
+    columns: [
+      ...DOUBT_COLUMNS,
+      "right of all",
+      "calls a message",
+      "tokens a message",
+      "ms a message",
+    ],
     rows: sampled.map((group) => {
       const { parts } = group;
       return [
@@ -130,9 +191,15 @@ function sideBySide(sampled: readonly Group[]): Table {
 
 function control(whole: readonly Group[]): Check {
   const parts = whole.filter(({ way }) => way === "chance").flatMap((group) => group.parts);
-  const expected = parts.reduce((all, { tested, agents }) => all + tested / agents, 0) / sum(parts, "tested");
+  const expected =
+    parts.reduce((all, { tested, agents }) => all + tested / agents, 0) / sum(parts, "tested");
   const holds = Math.abs(first(parts) - expected) < 0.02;
-  return { what: "an agent drawn by lot is right", expected: `${expected.toFixed(3)} ± 0.02`, measured: first(parts).toFixed(3), holds };
+  return {
+    what: "an agent drawn by lot is right",
+    expected: `${expected.toFixed(3)} ± 0.02`,
+    measured: first(parts).toFixed(3),
+    holds,
+  };
 }
 
 function panelOf(set: string, whole: readonly Group[]): Panel {
@@ -141,9 +208,16 @@ function panelOf(set: string, whole: readonly Group[]): Panel {
       .replace(/prompts, 1,000 |, 3 examples/, "")
       .replace("examples", "ex.")
       .replace("corrected conversations", "corrected"),
-    bars: whole.filter((group) => group.case === name).map(({ label, parts }) => ({ name: label, ...bootstrap(parts, first) })),
+    bars: whole
+      .filter((group) => group.case === name)
+      .map(({ label, parts }) => ({ name: label, ...bootstrap(parts, first) })),
   }));
-  return { kind: "bars", title: set, y: { label: "first choice is right", from: 0, to: 1 }, groups };
+  return {
+    kind: "bars",
+    title: set,
+    y: { label: "first choice is right", from: 0, to: 1 },
+    groups,
+  };
 }
 
 export function summariseRouting(rows: readonly Row[]): Summary {
@@ -151,7 +225,8 @@ export function summariseRouting(rows: readonly Row[]): Summary {
   const whole = groups.filter(({ sample }) => sample === 0);
   const of = (name: string, way: Setup["way"]): readonly Counts[] =>
     groups.find((group) => group.case === name && group.way === way)!.parts;
-  const routed = (parts: readonly Counts[]): string => `${ofRouted(parts).toFixed(3)} (${asked(parts).toFixed(3)} asked back)`;
+  const routed = (parts: readonly Counts[]): string =>
+    `${ofRouted(parts).toFixed(3)} (${asked(parts).toFixed(3)} asked back)`;
   const withTokens = (parts: readonly Counts[]): string =>
     `${routed(parts)} for ${perMessage(parts, "tokens").toFixed(0)} tokens a message`;
   const sentence = [
@@ -175,7 +250,9 @@ export function summariseRouting(rows: readonly Row[]): Summary {
         "The product's router without a cluster, on held-out sentences. 95 % intervals over parts of the sentences and draws of the examples.",
       panels: SETS.map((set) => panelOf(set, whole)),
     },
-    figures: Object.fromEntries(whole.map((group) => [`${group.case}: ${group.label}`, first(group.parts)])),
+    figures: Object.fromEntries(
+      whole.map((group) => [`${group.case}: ${group.label}`, first(group.parts)]),
+    ),
     caveats: [
       "Sentences and labels are those of CLINC150 (clinc/oos-eval, CC BY 3.0), Banking77 (PolyAI, CC BY 4.0) and Schema-Guided Dialogue (SGD; Google Research, CC BY-SA 4.0). All are English. The ten prompts were written for this project.",
       "Settings were chosen on CLINC150's `train` with the same ten prompts, and on half of Banking77. The tables are from CLINC150's `val` and the other half. The bonus of the last agent was chosen on every eighth dialogue of SGD, which the conversations leave out. No other setting and no word vector has seen SGD.",

@@ -10,24 +10,42 @@ afterEach(() => vi.unstubAllEnvs());
 
 it("ROUGE-L depends on the order of words, but not on case or punctuation", () => {
   const rouge = (a: string, b: string): number => rougeL(wordsOf(a), wordsOf(b));
-  expect(rouge("Your table is booked. The reference is ABC123.", "The reference is ABC123. Your table is booked.")).toBe(0.5);
+  expect(
+    rouge(
+      "Your table is booked. The reference is ABC123.",
+      "The reference is ABC123. Your table is booked.",
+    ),
+  ).toBe(0.5);
   expect(rouge("The CAT sat!", "the cat, sat")).toBe(1);
   expect(rouge("police killed the gunman", "police kill the gunman")).toBe(0.75);
   expect(rouge("", "")).toBe(0);
 });
 
-const said = (agent: string, text: string) => ({ agent, final: text.split(" ").at(-1) ?? "", words: wordsOf(text) });
+const said = (agent: string, text: string) => ({
+  agent,
+  final: text.split(" ").at(-1) ?? "",
+  words: wordsOf(text),
+});
 const item = {
   kind: "sums",
   gold: "4",
   reference: wordsOf("two and two is 4"),
-  said: [said("ada", "I say 4"), said("ben", "two and two is 5"), said("cyd", "two and two gives 5")],
+  said: [
+    said("ada", "I say 4"),
+    said("ben", "two and two is 5"),
+    said("cyd", "two and two gives 5"),
+  ],
 };
 
 it("the majority can be wrong when the best agent is right, and still have a high ROUGE score", () => {
   const scores = scoresAt(item, "ada", (agent) => (agent === "ada" ? 0.9 : 0.6));
   expect(scores[BEST]).toEqual({ exact: 1, rouge: 0.25 });
-  expect([scores["majority"]?.exact, scores["weighted"]?.exact, scores[JUDGE]?.exact, scores[MERGE]?.exact]).toEqual([0, 1, 0, 1]);
+  expect([
+    scores["majority"]?.exact,
+    scores["weighted"]?.exact,
+    scores[JUDGE]?.exact,
+    scores[MERGE]?.exact,
+  ]).toEqual([0, 1, 0, 1]);
   expect(scores["majority"]?.rouge).toBe(0.8);
   expect(scores[BY_LOT]?.exact).toBeCloseTo(1 / 3);
 });
@@ -42,6 +60,13 @@ it("the experiment can be planned without its recordings, and names the missing 
   vi.stubEnv("TRIAD_DATA_DIR", "/nowhere");
   const plan = await experiment.plan({ profile: "quick", seeds: 2, flags: {} });
   expect([plan.dataHash, plan.cells.length]).toEqual([null, 6]);
-  const context = { profile: "quick", flags: {}, signal: new AbortController().signal, say: () => undefined } as const;
-  await expect(experiment.begin(context, plan)).rejects.toThrow(/TRIAD_DATA_DIR does not contain gsm8k_recorded.* or bbh/);
+  const context = {
+    profile: "quick",
+    flags: {},
+    signal: new AbortController().signal,
+    say: () => undefined,
+  } as const;
+  await expect(experiment.begin(context, plan)).rejects.toThrow(
+    /TRIAD_DATA_DIR does not contain gsm8k_recorded.* or bbh/,
+  );
 });

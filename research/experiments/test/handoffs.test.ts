@@ -1,4 +1,7 @@
-/** Tests the parts of `experiment handoffs` on known chains: scripts, readers, views, pipelines, sessions, and the fit of a falling curve. */
+/**
+ * Tests the parts of `experiment handoffs` on known chains: scripts, readers, views, pipelines,
+ * sessions, and the fit of a falling curve.
+ */
 import { join } from "node:path";
 import { countTokens } from "@triad/agent-worker";
 import { SeededRandom } from "@triad/testkit";
@@ -10,7 +13,15 @@ import { readView, scoreReading } from "../handoffs/reader.ts";
 import { relaySteps, STRAY } from "../handoffs/relay.ts";
 import { chainScript, factsAfter, questionOf } from "../handoffs/script.ts";
 import { loadCorpus, stitch, TRANSITIONS } from "../handoffs/sessions.ts";
-import { envelopeView, productView, RollingSummary, split, textOf, wholeTranscript, windowView } from "../handoffs/views.ts";
+import {
+  envelopeView,
+  productView,
+  RollingSummary,
+  split,
+  textOf,
+  wholeTranscript,
+  windowView,
+} from "../handoffs/views.ts";
 import { readRows } from "../harness/raw-rows.ts";
 import { PUBLISHED } from "../page.ts";
 
@@ -22,7 +33,8 @@ describe("the generated script", () => {
       const script = chainScript(seed, 30, 64);
       expect(chainScript(seed, 30, 64)).toEqual(script);
       expect(script.opening.length).toBeLessThanOrEqual(16);
-      for (let hop = 0; hop <= 64; hop++) expect(factsAfter([...script.opening, ...script.hops.slice(0, hop)]).size).toBe(30);
+      for (let hop = 0; hop <= 64; hop++)
+        expect(factsAfter([...script.opening, ...script.hops.slice(0, hop)]).size).toBe(30);
     }
   });
 
@@ -33,7 +45,9 @@ describe("the generated script", () => {
       const read = readView(wholeTranscript(said));
       expect(scoreReading(read, factsAfter(said))).toEqual({ right: 1, wrong: 0 });
       for (const { thing, place } of details) expect(read.get(thing)).toBe(place);
-      const dropped = hops.flatMap(({ facts }) => Object.keys(facts).filter((name) => facts[name] === null));
+      const dropped = hops.flatMap(({ facts }) =>
+        Object.keys(facts).filter((name) => facts[name] === null),
+      );
       expect(dropped.length).toBeGreaterThan(0);
       for (const name of dropped) expect(read.has(name)).toBe(factsAfter(said).has(name));
     }
@@ -41,7 +55,9 @@ describe("the generated script", () => {
 
   it("has each live hop once and in order, with the agents taking turns and stray steps in between", () => {
     const steps = relaySteps(64);
-    expect(steps.filter(({ hop }) => hop > 0).map(({ hop }) => hop)).toEqual(Array.from({ length: 64 }, (_, i) => i + 1));
+    expect(steps.filter(({ hop }) => hop > 0).map(({ hop }) => hop)).toEqual(
+      Array.from({ length: 64 }, (_, i) => i + 1),
+    );
     expect(steps.filter(({ agent }) => agent === STRAY)).toHaveLength(8);
     for (const [i, { agent }] of steps.entries()) expect(agent).not.toBe(steps[i + 1]?.agent);
   });
@@ -53,8 +69,13 @@ describe("the reader of views", () => {
       ["room.1", { value: "oak" }],
       ["room.2", { value: "elm" }],
     ]);
-    expect(scoreReading(readView('{"room.1":"oak"}\nguest: room.1 is ash. room.2 is elm.'), required)).toEqual({ right: 1, wrong: 0 });
-    expect(scoreReading(readView("a: room.1 is oak.\nb: room.1 is ash."), required)).toEqual({ right: 0, wrong: 0.5 });
+    expect(
+      scoreReading(readView('{"room.1":"oak"}\nguest: room.1 is ash. room.2 is elm.'), required),
+    ).toEqual({ right: 1, wrong: 0 });
+    expect(scoreReading(readView("a: room.1 is oak.\nb: room.1 is ash."), required)).toEqual({
+      right: 0,
+      wrong: 0.5,
+    });
     expect(readView("a: room.1 is oak.\nb: room.1 is dropped.").size).toBe(0);
     expect(readView("room.12=oak\nladder=cellar").get("room.1")).toBeUndefined();
   });
@@ -69,7 +90,9 @@ describe("a view", () => {
       expect(countTokens(windowView(said, budget))).toBeLessThanOrEqual(budget);
       expect(countTokens(envelopeView(said, budget))).toBeLessThanOrEqual(budget);
       // One more token for the line break between facts and text.
-      expect(countTokens(textOf(productView(said, questionOf(script.details[0]!), split(budget))))).toBeLessThanOrEqual(budget + 1);
+      expect(
+        countTokens(textOf(productView(said, questionOf(script.details[0]!), split(budget)))),
+      ).toBeLessThanOrEqual(budget + 1);
     }
   });
 
@@ -97,13 +120,16 @@ describe("a view", () => {
 describe("the simulated pipelines", () => {
   it("lose nothing without a cause of loss, and something with each cause except negotiation alone", () => {
     for (const seed of SEEDS) {
-      const recall = (name: string): readonly number[] => pipelineRecall(seed, PIPELINES[name]!, 32);
+      const recall = (name: string): readonly number[] =>
+        pipelineRecall(seed, PIPELINES[name]!, 32);
       expect(Math.min(...recall("none"))).toBe(1);
       expect(recall("negotiation alone")).toEqual(recall("none"));
       expect(recall("view alone").at(-1)).toBeLessThan(0.5);
       expect(recall("summary alone").at(-1)).toBeLessThan(0.95);
       // Turning one switch does not change the random draws of the others.
-      expect(recall("all − view")).toEqual(pipelineRecall(seed, ["routing", "summary", "negotiation"], 32));
+      expect(recall("all − view")).toEqual(
+        pipelineRecall(seed, ["routing", "summary", "negotiation"], 32),
+      );
     }
   });
 
@@ -122,7 +148,9 @@ it("stitched sessions have 25 transitions, other guests before and after, and re
     expect(handoffsAt).toHaveLength(TRANSITIONS);
     expect(checkpoints[0]?.since).toBe(0);
     expect(checkpoints.at(-1)).toMatchObject({ utterances: said.length, transitions: TRANSITIONS });
-    const guests = [...new Set([...factsAfter(said).keys()].map((name) => name.slice(0, name.indexOf("."))))];
+    const guests = [
+      ...new Set([...factsAfter(said).keys()].map((name) => name.slice(0, name.indexOf(".")))),
+    ];
     const guest = required[0]!.name.slice(0, required[0]!.name.indexOf("."));
     expect(guests.indexOf(guest)).toBeGreaterThan(0);
     expect(guests.indexOf(guest)).toBeLessThan(guests.length - 1);
@@ -134,7 +162,9 @@ describe("the summary of the published rows", () => {
   const rows = readRows(join(PUBLISHED, "handoffs.jsonl.gz"));
   const known = new Map<string, ReturnType<typeof experiment.summarise>>();
   const without = (part: string) => {
-    const summary = known.get(part) ?? experiment.summarise(rows.filter(({ parameters }) => parameters["part"] !== part));
+    const summary =
+      known.get(part) ??
+      experiment.summarise(rows.filter(({ parameters }) => parameters["part"] !== part));
     known.set(part, summary);
     return summary;
   };
@@ -147,7 +177,9 @@ describe("the summary of the published rows", () => {
     expect(failed("nothing")).toEqual([]);
     expect(failed("causes")).toEqual([expect.stringContaining("without any cause of loss")]);
     expect(failed("live")).toHaveLength(4);
-    expect(failed("live").every((what) => what.startsWith("live") || what.includes("hash chain"))).toBe(true);
+    expect(
+      failed("live").every((what) => what.startsWith("live") || what.includes("hash chain")),
+    ).toBe(true);
   });
 
   it("says which parts were simulated or replayed, and how much the result changes over the hops", () => {
@@ -162,8 +194,11 @@ describe("the summary of the published rows", () => {
 
 it("the plan names each cell once and has cells of every part", async () => {
   for (const profile of ["quick", "default", "full"] as const) {
-    const ids = (await experiment.plan({ profile, seeds: 10, flags: {} })).cells.map(({ id }) => id);
+    const ids = (await experiment.plan({ profile, seeds: 10, flags: {} })).cells.map(
+      ({ id }) => id,
+    );
     expect(new Set(ids).size).toBe(ids.length);
-    for (const part of ["chain", "causes", "stitched", "live on"]) expect(ids.some((id) => id.startsWith(part))).toBe(true);
+    for (const part of ["chain", "causes", "stitched", "live on"])
+      expect(ids.some((id) => id.startsWith(part))).toBe(true);
   }
 });

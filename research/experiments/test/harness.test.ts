@@ -1,4 +1,7 @@
-/** Tests what all experiments share: rows that record their origin, resuming after an interruption, and a summary that depends only on the rows. */
+/**
+ * Tests what all experiments share: rows that record their origin, resuming after an interruption,
+ * and a summary that depends only on the rows.
+ */
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -15,11 +18,26 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const hooksOf = (before?: (cell: string) => void): ToyHooks => ({ ran: [], disposed: 0, ...(before === undefined ? {} : { before }) });
+const hooksOf = (before?: (cell: string) => void): ToyHooks => ({
+  ran: [],
+  disposed: 0,
+  ...(before === undefined ? {} : { before }),
+});
 
-function run(hooks: ToyHooks, more: { seeds?: number; version?: number; signal?: AbortSignal; fresh?: boolean } = {}): Promise<RunOutcome> {
+function run(
+  hooks: ToyHooks,
+  more: { seeds?: number; version?: number; signal?: AbortSignal; fresh?: boolean } = {},
+): Promise<RunOutcome> {
   const { seeds = 3, version = 1, signal = new AbortController().signal, fresh = false } = more;
-  const options = { profile: "default", seeds, flags: {}, folder, command: "scripts/triad experiment toy", signal, fresh } as const;
+  const options = {
+    profile: "default",
+    seeds,
+    flags: {},
+    folder,
+    command: "scripts/triad experiment toy",
+    signal,
+    fresh,
+  } as const;
   return runExperiment(toyExperiment(hooks, version), options);
 }
 
@@ -33,7 +51,10 @@ describe("a run of an experiment", () => {
   it("writes one row per measurement, with the origin of the data", async () => {
     const hooks = hooksOf();
     const result = await done(hooks);
-    expect(hooks).toMatchObject({ ran: ["fast 1", "slow 1", "fast 2", "slow 2", "fast 3", "slow 3"], disposed: 1 });
+    expect(hooks).toMatchObject({
+      ran: ["fast 1", "slow 1", "fast 2", "slow 2", "fast 3", "slow 3"],
+      disposed: 1,
+    });
     const rows = readRows(join(folder, result.raw));
     expect(rows).toHaveLength(12);
     expect(rows[3]).toMatchObject({
@@ -130,7 +151,9 @@ describe("a raw file", () => {
       path,
       `${readFileSync(path, "utf8").split("\n")[0]!.replace(result.configurationHash, "0".repeat(64)).replace('"rows":2', '"rows":1')}\n`,
     );
-    expect(() => RawRows.open(folder, "toy", result.configurationHash)).toThrow("another configuration");
+    expect(() => RawRows.open(folder, "toy", result.configurationHash)).toThrow(
+      "another configuration",
+    );
   });
 });
 

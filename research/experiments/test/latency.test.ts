@@ -1,4 +1,7 @@
-/** Tests the simulator of `experiment latency` against queueing theory and its own invariants, and the summary of its rows. */
+/**
+ * Tests the simulator of `experiment latency` against queueing theory and its own invariants, and
+ * the summary of its rows.
+ */
 import { hash } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,18 +16,38 @@ import { EventQueue } from "../latency/event-queue.ts";
 import { experiment } from "../latency/experiment.ts";
 import { learnedPolicy, oraclePolicy } from "../latency/learned-policy.ts";
 import { METRICS, measurePolicy, OURS, policiesOf } from "../latency/measure.ts";
-import { ANSWER_TOKENS, MODELS, meanOf, meanServiceMs, quantileOf, serviceMsOf } from "../latency/models.ts";
+import {
+  ANSWER_TOKENS,
+  MODELS,
+  meanOf,
+  meanServiceMs,
+  quantileOf,
+  serviceMsOf,
+} from "../latency/models.ts";
 import { type Policy, SIMPLE, type SimplePolicy, simplePolicy } from "../latency/policies.ts";
 import type { RealChain } from "../latency/real.ts";
 import { ARMS, type Arm, type RealShape } from "../latency/real-order.ts";
 import { realChecks, realSentence, realTable } from "../latency/real-summary.ts";
-import { decomposed, type Group, groupsOf, type LiveRun, type RealRuns, reductionOf } from "../latency/rows.ts";
+import {
+  decomposed,
+  type Group,
+  groupsOf,
+  type LiveRun,
+  type RealRuns,
+  reductionOf,
+} from "../latency/rows.ts";
 import { simulate } from "../latency/simulate.ts";
 import { summariseLatency } from "../latency/summary.ts";
 import { CAPACITY, type Setting, type Spread, type World, worldOf } from "../latency/world.ts";
 
 const setting = (over: Partial<Setting> = {}): Setting => ({
-  ...{ pool: 4, chain: 3, load: 0.6, speeds: "mixed", skills: "mixed", seed: 1, tasks: 120 },
+  pool: 4,
+  chain: 3,
+  load: 0.6,
+  speeds: "mixed",
+  skills: "mixed",
+  seed: 1,
+  tasks: 120,
   ...over,
 });
 const meanLatency = (world: World, policy: Policy, hopMs = 0): number => {
@@ -39,8 +62,11 @@ describe("the event queue", () => {
         const queue = new EventQueue<number>();
         for (const [i, at] of times.entries()) queue.add(at, i);
         const taken: number[] = [];
-        for (let next = queue.take(); next !== undefined; next = queue.take()) taken.push(next.value);
-        expect(taken).toEqual(times.map((_, i) => i).sort((a, b) => times[a]! - times[b]! || a - b));
+        for (let next = queue.take(); next !== undefined; next = queue.take())
+          taken.push(next.value);
+        expect(taken).toEqual(
+          times.map((_, i) => i).sort((a, b) => times[a]! - times[b]! || a - b),
+        );
       }),
     );
   });
@@ -61,7 +87,9 @@ describe("the simulated models", () => {
     const { agents, tasks } = worldOf(setting({ tasks: 3_000, chain: 2 }));
     const [agent] = agents;
     const times = tasks.flatMap(({ steps }) =>
-      steps.map((step) => serviceMsOf(agent!.speed, step.attempt(1).normal, step.contextTokens, step.answerTokens)),
+      steps.map((step) =>
+        serviceMsOf(agent!.speed, step.attempt(1).normal, step.contextTokens, step.answerTokens),
+      ),
     );
     const mean = times.reduce((sum, ms) => sum + ms, 0) / times.length;
     expect(mean / agent!.meanServiceMs).toBeGreaterThan(0.97);
@@ -84,7 +112,11 @@ function watched(policy: Policy, seen: number[]): Policy {
 describe("the simulator", () => {
   const names = [...SIMPLE, "ours", "oracle"] as const;
   const make = (name: (typeof names)[number], world: World): Policy =>
-    name === "ours" ? learnedPolicy(world) : name === "oracle" ? oraclePolicy(world) : simplePolicy(name as SimplePolicy, world);
+    name === "ours"
+      ? learnedPolicy(world)
+      : name === "oracle"
+        ? oraclePolicy(world)
+        : simplePolicy(name as SimplePolicy, world);
 
   it("completes every task, never exceeds an agent's capacity, and accounts for all of the time", () => {
     fc.assert(
@@ -114,22 +146,30 @@ describe("the simulator", () => {
 
   it("gives every policy the same random draws, and repeats a run exactly", () => {
     const world = worldOf(setting({ skills: "equal" }));
-    const attempts = names.map((name) => simulate(world, make(name, world), 0).map((outcome) => outcome.attempts));
+    const attempts = names.map((name) =>
+      simulate(world, make(name, world), 0).map((outcome) => outcome.attempts),
+    );
     for (const ofPolicy of attempts) expect(ofPolicy).toEqual(attempts[0]);
     const again = worldOf(setting({ skills: "equal" }));
-    expect(simulate(again, make("ours", again), 0)).toEqual(simulate(world, make("ours", world), 0));
+    expect(simulate(again, make("ours", again), 0)).toEqual(
+      simulate(world, make("ours", world), 0),
+    );
   });
 
   it("has the waiting times that queueing theory predicts for low and high load", () => {
     const waiting = (load: number): number => {
-      const world = worldOf(setting({ pool: 1, chain: 1, load, speeds: "equal", skills: "equal", tasks: 4_000 }));
+      const world = worldOf(
+        setting({ pool: 1, chain: 1, load, speeds: "equal", skills: "equal", tasks: 4_000 }),
+      );
       const outcomes = simulate(world, simplePolicy("least loaded", world), 0);
       return outcomes.reduce((sum, { waitingMs }) => sum + waitingMs, 0) / outcomes.length;
     };
-    const world = worldOf(setting({ pool: 1, chain: 1, load: 0.8, speeds: "equal", skills: "equal", tasks: 4_000 }));
+    const world = worldOf(
+      setting({ pool: 1, chain: 1, load: 0.8, speeds: "equal", skills: "equal", tasks: 4_000 }),
+    );
     const serviceMs = world.agents[0]!.meanServiceMs;
-    // M/M/4 at load .8 waits .746 service times (Erlang C .596 / (4 · .2)). Service times here vary less than exponential ones, so the wait is
-    // shorter, but more than half of that.
+    // M/M/4 at load .8 waits .746 service times (Erlang C .596 / (4 · .2)). Service times here vary
+    // less than exponential ones, so the wait is shorter, but more than half of that.
     expect(waiting(0.8) / serviceMs).toBeGreaterThan(0.746 / 2);
     expect(waiting(0.8) / serviceMs).toBeLessThan(0.746);
     expect(waiting(0.2) / serviceMs).toBeLessThan(0.02);
@@ -141,14 +181,21 @@ describe("the product's router in the simulator", () => {
     const SEEDS = [1, 2, 3, 4, 5, 6];
     const gain = (variant: "as it is" | "blind to skill"): number => {
       const gains = SEEDS.map((seed) => {
-        const world = worldOf(setting({ pool: 6, chain: 6, speeds: "equal", load: 0.3, tasks: 200, seed }));
-        return 1 - meanLatency(world, learnedPolicy(world, variant)) / meanLatency(world, simplePolicy("least loaded", world));
+        const world = worldOf(
+          setting({ pool: 6, chain: 6, speeds: "equal", load: 0.3, tasks: 200, seed }),
+        );
+        return (
+          1 -
+          meanLatency(world, learnedPolicy(world, variant)) /
+            meanLatency(world, simplePolicy("least loaded", world))
+        );
       });
       return gains.reduce((sum, value) => sum + value, 0) / SEEDS.length;
     };
     const told = gain("as it is");
     expect(told).toBeGreaterThan(0.2);
-    // Without skill information, the router still takes the first of equally loaded agents. Whether that one is good depends on the seed.
+    // Without skill information, the router still takes the first of equally loaded agents. Whether
+    // that one is good depends on the seed.
     expect(told - gain("blind to skill")).toBeGreaterThan(0.15);
   });
 });
@@ -159,20 +206,41 @@ function rowsOf(
   harm: (name: string, numbers: readonly number[]) => readonly number[] = (_, numbers) => numbers,
 ): readonly Row[] {
   const blank: Omit<Row, "cell" | "seed" | "parameters" | "values"> = {
-    ...{ experiment: "latency", configurationHash: "", dataHash: null, revision: "", dirty: false, machine: "", at: "", row: 1, rows: 1 },
-    ...{ clock: "virtual" as const, model: "simulated" as const, where: "simulator" },
+    experiment: "latency",
+    configurationHash: "",
+    dataHash: null,
+    revision: "",
+    dirty: false,
+    machine: "",
+    at: "",
+    row: 1,
+    rows: 1,
+    clock: "virtual" as const,
+    model: "simulated" as const,
+    where: "simulator",
   };
   const spreads: readonly Spread[] = ["equal", "mixed"];
   const policies = (given: Setting): Record<string, readonly number[]> => {
     const world = worldOf(given);
     const names = policiesOf(given, true);
-    return Object.fromEntries(names.map((name) => [name, harm(name, measurePolicy(name, world, { oursMs: 6, dispatchMs: 0.3 }))]));
+    return Object.fromEntries(
+      names.map((name) => [
+        name,
+        harm(name, measurePolicy(name, world, { oursMs: 6, dispatchMs: 0.3 })),
+      ]),
+    );
   };
   return Array.from({ length: seeds }, (_, i) => i + 1).flatMap((seed) => [
     ...spreads.flatMap((speeds) =>
       spreads.flatMap((skills) =>
         [0.6].map((load): Row => {
-          const runs = [{ pool: 6, chain: 6, policies: policies({ pool: 6, chain: 6, load, speeds, skills, seed, tasks: 40 }) }];
+          const runs = [
+            {
+              pool: 6,
+              chain: 6,
+              policies: policies({ pool: 6, chain: 6, load, speeds, skills, seed, tasks: 40 }),
+            },
+          ];
           return {
             ...blank,
             cell: `${speeds} ${skills} ${seed}`,
@@ -193,7 +261,10 @@ describe("the summary of the experiment", () => {
     for (const group of groupsOf(rows)) {
       for (const baseline of SIMPLE) {
         const { retries, queueing, models, hops } = decomposed(group, baseline);
-        expect(retries + queueing + models + hops).toBeCloseTo(reductionOf(group, baseline).value, 3);
+        expect(retries + queueing + models + hops).toBeCloseTo(
+          reductionOf(group, baseline).value,
+          3,
+        );
       }
     }
   });
@@ -201,9 +272,14 @@ describe("the summary of the experiment", () => {
   it("passes all checks, and fails one if identical agents bring a gain", () => {
     expect(summariseLatency(rows).checks.filter(({ holds }) => !holds)).toEqual([]);
     const faster = (name: string, numbers: readonly number[]): readonly number[] =>
-      name.startsWith("ours") ? numbers.map((value, i) => (METRICS[i] === "meanMs" ? value * 0.97 : value)) : numbers;
+      name.startsWith("ours")
+        ? numbers.map((value, i) => (METRICS[i] === "meanMs" ? value * 0.97 : value))
+        : numbers;
     const rigged = summariseLatency(rowsOf(3, faster)).checks.filter(({ holds }) => !holds);
-    expect(rigged.map(({ what }) => what)).toEqual([expect.stringContaining("hop not charged"), expect.stringContaining("no gain")]);
+    expect(rigged.map(({ what }) => what)).toEqual([
+      expect.stringContaining("hop not charged"),
+      expect.stringContaining("no gain"),
+    ]);
   });
 
   it("says whether 42 % is inside the measured range, and never that it is reproduced", () => {
@@ -216,22 +292,40 @@ describe("the summary of the experiment", () => {
 
   it("explains a difference between the live cluster and virtual time only as far as the rows allow", () => {
     const live = (meanMs: number, sleptOverAsked: number): LiveRun => {
-      const numbers = (ms: number): readonly number[] => METRICS.map((metric) => (metric === "meanMs" ? ms : 1));
+      const numbers = (ms: number): readonly number[] =>
+        METRICS.map((metric) => (metric === "meanMs" ? ms : 1));
       return {
-        ...{ name: "one", tasks: 10, timeScale: 10, loneHopMs: 5, benchHopMs: 5, sleptOverAsked, loadAverage: 3, live: numbers(meanMs) },
-        ...{ virtualAtMeasuredHop: numbers(1_000), virtualAtBenchHop: numbers(1_000), virtualLeastLoaded: numbers(1_000) },
+        name: "one",
+        tasks: 10,
+        timeScale: 10,
+        loneHopMs: 5,
+        benchHopMs: 5,
+        sleptOverAsked,
+        loadAverage: 3,
+        live: numbers(meanMs),
+        virtualAtMeasuredHop: numbers(1_000),
+        virtualAtBenchHop: numbers(1_000),
+        virtualLeastLoaded: numbers(1_000),
       };
     };
     expect(agreementCaveat([live(1_050, 1)])).toContain("agrees with virtual time within 10 %");
-    expect(agreementCaveat([live(1_200, 1)])).toContain("1.20 times virtual time in 1 of 1 settings");
+    expect(agreementCaveat([live(1_200, 1)])).toContain(
+      "1.20 times virtual time in 1 of 1 settings",
+    );
     expect(agreementCaveat([live(1_200, 1)])).toContain("not the sleeps");
     expect(agreementCaveat([live(1_200, 1.2)])).toContain("in part the sleeps");
   });
 
   it("takes the fastest simple rule as the best one", () => {
     const group: Group = {
-      ...{ speeds: "equal", skills: "equal", load: 0.3, pool: 2, chain: 2 },
-      policies: Object.fromEntries([...SIMPLE, OURS].map((name, i) => [name, [METRICS.map(() => 100 - i)]])),
+      speeds: "equal",
+      skills: "equal",
+      load: 0.3,
+      pool: 2,
+      chain: 2,
+      policies: Object.fromEntries(
+        [...SIMPLE, OURS].map((name, i) => [name, [METRICS.map(() => 100 - i)]]),
+      ),
     };
     expect(reductionOf(group, "random").value).toBeCloseTo(0.06, 6);
   });
@@ -243,13 +337,28 @@ describe("the part with a real model", () => {
     { steps: 4, atOnce: 1 },
     { steps: 2, atOnce: 3 },
   ];
-  const chain = (arm: Arm, { steps, atOnce }: RealShape, seed: number, harm: Partial<RealChain> = {}): RealChain => ({
-    ...{ arm, steps, atOnce, modelMs: 450 * steps, latencyMs: 450 * steps + (arm === "ours" ? 11 : 10) * steps + seed * steps },
-    ...{ tokensIn: 10 * steps, tokensOut: 8 * steps, attempts: steps * atOnce, agents: 2, ...harm },
+  const chain = (
+    arm: Arm,
+    { steps, atOnce }: RealShape,
+    seed: number,
+    harm: Partial<RealChain> = {},
+  ): RealChain => ({
+    arm,
+    steps,
+    atOnce,
+    modelMs: 450 * steps,
+    latencyMs: 450 * steps + (arm === "ours" ? 11 : 10) * steps + seed * steps,
+    tokensIn: 10 * steps,
+    tokensOut: 8 * steps,
+    attempts: steps * atOnce,
+    agents: 2,
+    ...harm,
   });
   const runsOf = (harm: Partial<RealChain> = {}): RealRuns => ({
     model: "tiny",
-    seeds: [1, 2, 3].map((seed) => SHAPES.flatMap((shape) => ARMS.map((arm) => chain(arm, shape, seed, harm)))),
+    seeds: [1, 2, 3].map((seed) =>
+      SHAPES.flatMap((shape) => ARMS.map((arm) => chain(arm, shape, seed, harm))),
+    ),
   });
 
   it("names the model in its table and sentence, and shows the time outside the model for each shape", () => {
@@ -263,7 +372,9 @@ describe("the part with a real model", () => {
       ].flatMap((shape) => [shape, shape]),
     );
     const ownMs = columns.indexOf("outside the model, ms per step [95 %]");
-    expect(lines.map((line) => line[ownMs])).toEqual([1, 2, 3].flatMap(() => ["13.0 [12.0, 14.0]", "12.0 [11.0, 13.0]"]));
+    expect(lines.map((line) => line[ownMs])).toEqual(
+      [1, 2, 3].flatMap(() => ["13.0 [12.0, 14.0]", "12.0 [11.0, 13.0]"]),
+    );
     expect(realSentence(runsOf())).toContain("(tiny)");
     expect(realSentence(runsOf())).toContain("chain of 4 steps");
     expect(realSentence(runsOf())).toContain("takes 1.0 ms [1.0, 1.0] more than one");
@@ -277,7 +388,11 @@ describe("the part with a real model", () => {
 
   it("adds its own cells and configuration, and does not change the others", async () => {
     const plain = await experiment.plan({ profile: "default", seeds: 12, flags: {} });
-    const { cells, configuration } = await experiment.plan({ profile: "default", seeds: 12, flags: { model: "openai:tiny" } });
+    const { cells, configuration } = await experiment.plan({
+      profile: "default",
+      seeds: 12,
+      flags: { model: "openai:tiny" },
+    });
     const real = cells.filter(({ parameters }) => parameters["part"] === "real");
     expect(real).toHaveLength(10);
     expect(cells.filter((cell) => !real.includes(cell))).toEqual(plain.cells);
@@ -306,17 +421,23 @@ describe("the part with a real model", () => {
   it("refuses a recorded model", async () => {
     const given = { profile: "quick", seeds: 2, flags: { model: "replay:answers.jsonl" } } as const;
     const context = { ...given, signal: new AbortController().signal, say: () => undefined };
-    await expect(experiment.begin(context, await experiment.plan(given))).rejects.toThrow(UsageError);
+    await expect(experiment.begin(context, await experiment.plan(given))).rejects.toThrow(
+      UsageError,
+    );
   });
 
   it("is published without the model's folder or address, and still has the same cells", async () => {
     expect(withoutPlace("local:/some where/else/tiny.gguf")).toBe("local:tiny.gguf");
     expect(withoutPlace("--model=replay:answers/of/tiny.jsonl")).toBe("--model=replay:tiny.jsonl");
-    expect(withoutPlace("openai-compatible:http://10.0.0.1:80/v1#a/tiny")).toBe("openai-compatible:#a/tiny");
+    expect(withoutPlace("openai-compatible:http://10.0.0.1:80/v1#a/tiny")).toBe(
+      "openai-compatible:#a/tiny",
+    );
     expect(withoutPlace("openai:tiny")).toBe("openai:tiny");
     expect(withoutPlace("--quick")).toBe("--quick");
     const idsOf = async (model: string): Promise<readonly string[]> =>
-      (await experiment.plan({ profile: "quick", seeds: 2, flags: { model } })).cells.map(({ id }) => id);
+      (await experiment.plan({ profile: "quick", seeds: 2, flags: { model } })).cells.map(
+        ({ id }) => id,
+      );
     const given = "openai-compatible:http://10.0.0.1:80/v1#tiny";
     expect(await idsOf(withoutPlace(given))).toEqual(await idsOf(given));
   });

@@ -1,4 +1,6 @@
-/** Tests that the pages match the committed results, and that these match their committed raw rows. */
+/**
+ * Tests that the pages match the committed results, and that these match their committed raw rows.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -17,7 +19,9 @@ it("the overview and the index match the committed results", () => {
 
 describe.each(resultsIn(PUBLISHED))("the published result of %s", (name) => {
   it("has a page that matches it", () => {
-    expect(readFileSync(join(PUBLISHED, `${name}.md`), "utf8"), AGAIN).toBe(renderPage(readResult(PUBLISHED, name)));
+    expect(readFileSync(join(PUBLISHED, `${name}.md`), "utf8"), AGAIN).toBe(
+      renderPage(readResult(PUBLISHED, name)),
+    );
   });
 
   it("matches its raw rows, passes its checks, and has the cells of the current plan", async () => {

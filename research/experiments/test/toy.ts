@@ -2,7 +2,14 @@
 
 import { mean } from "../../../bench/shared/statistics.ts";
 import { bootstrap } from "../../shared/estimates.ts";
-import type { CellRunner, Experiment, Measurement, Plan, Row, RunContext } from "../harness/experiment.ts";
+import type {
+  CellRunner,
+  Experiment,
+  Measurement,
+  Plan,
+  Row,
+  RunContext,
+} from "../harness/experiment.ts";
 
 export interface ToyHooks {
   /** The cells that ran, in order. */
@@ -12,7 +19,10 @@ export interface ToyHooks {
   disposed: number;
 }
 
-/** One cell for each seed and speed (fast, slow), with two rows each. The value is the seed, plus 10 for slow. */
+/**
+ * One cell for each seed and speed (fast, slow), with two rows each. The value is the seed, plus 10
+ * for slow.
+ */
 export function toyExperiment(hooks: ToyHooks, version = 1): Experiment {
   return {
     name: "toy",
@@ -37,7 +47,12 @@ export function toyExperiment(hooks: ToyHooks, version = 1): Experiment {
         signal.throwIfAborted();
         hooks.ran.push(id);
         const value = seed + (parameters["arm"] === "slow" ? 10 : 0);
-        return [value, value].map((one) => ({ clock: "virtual", model: "simulated", where: "toy", values: { value: one } }));
+        return [value, value].map((one) => ({
+          clock: "virtual",
+          model: "simulated",
+          where: "toy",
+          values: { value: one },
+        }));
       },
       [Symbol.asyncDispose]: async () => {
         hooks.disposed++;
@@ -45,12 +60,27 @@ export function toyExperiment(hooks: ToyHooks, version = 1): Experiment {
     }),
     summarise: (rows: readonly Row[]) => {
       const of = (arm: string): number[] =>
-        rows.filter(({ parameters, row }) => parameters["arm"] === arm && row === 1).map(({ values }) => Number(values["value"]));
+        rows
+          .filter(({ parameters, row }) => parameters["arm"] === arm && row === 1)
+          .map(({ values }) => Number(values["value"]));
       const slow = bootstrap(of("slow"), mean);
       return {
         sentence: `Slow took ${slow.value.toFixed(1)} virtual ticks.`,
-        tables: [{ title: "arms", columns: ["arm", "mean"], rows: ["fast", "slow"].map((arm) => [arm, mean(of(arm)).toFixed(1)]) }],
-        checks: [{ what: "slow is slower", expected: "10", measured: "10", holds: mean(of("slow")) - mean(of("fast")) === 10 }],
+        tables: [
+          {
+            title: "arms",
+            columns: ["arm", "mean"],
+            rows: ["fast", "slow"].map((arm) => [arm, mean(of(arm)).toFixed(1)]),
+          },
+        ],
+        checks: [
+          {
+            what: "slow is slower",
+            expected: "10",
+            measured: "10",
+            holds: mean(of("slow")) - mean(of("fast")) === 10,
+          },
+        ],
         picture: {
           description: "Two bars.",
           caption: "A toy & nothing <else>.",
@@ -59,7 +89,12 @@ export function toyExperiment(hooks: ToyHooks, version = 1): Experiment {
               kind: "bars",
               title: "means",
               y: { label: "ticks" },
-              groups: [{ name: "all", bars: ["fast", "slow"].map((arm) => ({ name: arm, value: mean(of(arm)) })) }],
+              groups: [
+                {
+                  name: "all",
+                  bars: ["fast", "slow"].map((arm) => ({ name: arm, value: mean(of(arm)) })),
+                },
+              ],
             },
           ],
         },

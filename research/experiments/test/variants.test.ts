@@ -1,9 +1,21 @@
-/** The runs of `experiment variants` and the paper's rule, on teams whose right answers are known. They need no data. */
+/**
+ * The runs of `experiment variants` and the paper's rule, on teams whose right answers are known.
+ * They need no data.
+ */
 import { expect, it } from "vitest";
 import { measureBestChoice } from "../latency/best-choice.ts";
 import { PAPERS, OURS as ROUTER } from "../latency/measure.ts";
 import { paperScore } from "../latency/policies.ts";
-import { ALONE, AS_WRITTEN, alarmsOf, fallOf, gainsOf, OURS, SPLIT, WAYS } from "../variants/runs.ts";
+import {
+  ALONE,
+  AS_WRITTEN,
+  alarmsOf,
+  fallOf,
+  gainsOf,
+  OURS,
+  SPLIT,
+  WAYS,
+} from "../variants/runs.ts";
 
 it("every way scores the same among equal variants, and the product leads the A/B test where one is far better", () => {
   const equal = gainsOf(
@@ -34,6 +46,8 @@ it("a variant that falls is stopped, and one that is better is found", async () 
 
 it("the paper's rule gives a full agent nothing, and both rules beat a random agent among ten", () => {
   expect([paperScore(0.9, 0, 0, 0), paperScore(0.9, 10, 50, 0.8)]).toEqual([0.9, 0]);
-  const shares = measureBestChoice(10, 200, 1).values["true values"] as Readonly<Record<string, readonly number[]>>;
+  const shares = measureBestChoice(10, 200, 1).values["true values"] as Readonly<
+    Record<string, readonly number[]>
+  >;
   for (const rule of [ROUTER, PAPERS]) expect(shares[rule]?.[2]).toBeGreaterThan((0.35 + 0.95) / 2);
 });

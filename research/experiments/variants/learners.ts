@@ -11,11 +11,16 @@ export interface Learner {
   serve(agent: number, scoreOf: (variant: number) => number): number;
 }
 
-export const indexOfBest = (values: readonly number[]): number => values.indexOf(Math.max(...values));
-const zeros = (rows: number, columns: number): number[][] => Array.from({ length: rows }, () => Array.from({ length: columns }, () => 0));
+export const indexOfBest = (values: readonly number[]): number =>
+  values.indexOf(Math.max(...values));
+const zeros = (rows: number, columns: number): number[][] =>
+  Array.from({ length: rows }, () => Array.from({ length: columns }, () => 0));
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 
-/** A team file, the leader's planner and the rules of the state. Each conversation is one task, which the caller answers and rates. */
+/**
+ * A team file, the leader's planner and the rules of the state. Each conversation is one task,
+ * which the caller answers and rates.
+ */
 export class Product implements Learner {
   readonly #leader: MemoryLeader;
   readonly #names: readonly string[];
@@ -23,15 +28,28 @@ export class Product implements Learner {
   #dispatch: Dispatch | undefined;
   #tasks = 0;
 
-  /** @param isShared the team declares the variants, so that the agents are neighbours. Otherwise each agent does @param run makes the draws differ */
+  /**
+   * @param isShared the team declares the variants, so that the agents are neighbours. Otherwise
+   *   each agent does
+   * @param run makes the draws differ
+   */
   constructor(agents: number, variants: number, isShared: boolean, run: number) {
     const declared = Object.fromEntries(
-      Array.from({ length: variants - 1 }, (_, k) => [`v${k + 1}`, { instructions: `wording ${k + 1}` }]),
+      Array.from({ length: variants - 1 }, (_, k) => [
+        `v${k + 1}`,
+        { instructions: `wording ${k + 1}` },
+      ]),
     );
     const team = defineTeam({
-      ...{ name: "variants", model: "openai:simulated", ...(isShared && { variants: declared }) },
+      name: "variants",
+      model: "openai:simulated",
+      ...(isShared && { variants: declared }),
       agents: Array.from({ length: agents }, (_, i) =>
-        defineAgent({ name: `a${i}`, instructions: "wording 0", ...(!isShared && { variants: declared }) }),
+        defineAgent({
+          name: `a${i}`,
+          instructions: "wording 0",
+          ...(!isShared && { variants: declared }),
+        }),
       ),
     });
     const manifest = manifestOf(team);
@@ -40,7 +58,11 @@ export class Product implements Learner {
     const take = (dispatch: Dispatch): void => {
       this.#dispatch = dispatch;
     };
-    this.#leader = new MemoryLeader(manifest, { wallMs: () => 1, run: take, abort: () => undefined });
+    this.#leader = new MemoryLeader(manifest, {
+      wallMs: () => 1,
+      run: take,
+      abort: () => undefined,
+    });
   }
 
   serve(agent: number, scoreOf: (variant: number) => number): number {
@@ -59,13 +81,22 @@ export class Product implements Learner {
   }
 }
 
-/** An even split for the first half of the time, then the winner. @param horizon the conversations of one agent */
-export function splitTest(agents: number, variants: number, horizon: number, random: SeededRandom): Learner {
+/**
+ * An even split for the first half of the time, then the winner.
+ * @param horizon the conversations of one agent
+ */
+export function splitTest(
+  agents: number,
+  variants: number,
+  horizon: number,
+  random: SeededRandom,
+): Learner {
   const [counts, totals] = [zeros(agents, variants), zeros(agents, variants)];
   return {
     serve(agent, scoreOf) {
       const [count, total] = [counts[agent]!, totals[agent]!];
-      if (sum(count) >= horizon / 2) return indexOfBest(total.map((all, k) => all / (count[k] || 1)));
+      if (sum(count) >= horizon / 2)
+        return indexOfBest(total.map((all, k) => all / (count[k] || 1)));
       const k = random.integer(0, variants - 1);
       count[k]! += 1;
       total[k]! += scoreOf(k);
@@ -76,7 +107,10 @@ export function splitTest(agents: number, variants: number, horizon: number, ran
 
 const LETTER = { alpha: 0.02, beta: 0.5 };
 
-/** Equation 4 to the letter: P holds logits, and each outcome gives a gradient (REINFORCE, with the agent's mean as the baseline). */
+/**
+ * Equation 4 to the letter: P holds logits, and each outcome gives a gradient (REINFORCE, with the
+ * agent's mean as the baseline).
+ */
 export function byGradient(agents: number, variants: number, random: SeededRandom): Learner {
   const logits = zeros(agents, variants);
   const seen = zeros(agents, 2) as [count: number, total: number][];
@@ -95,7 +129,11 @@ export function byGradient(agents: number, variants: number, random: SeededRando
       seen[agent] = [count, total];
       logits[agent] = own.map((logit, k) => {
         const others = (sum(logits.map((row) => row[k]!)) - logit) / (agents - 1);
-        return logit + LETTER.alpha * (others - logit) + LETTER.beta * (score - total / count) * (Number(k === chosen) - shares[k]!);
+        return (
+          logit +
+          LETTER.alpha * (others - logit) +
+          LETTER.beta * (score - total / count) * (Number(k === chosen) - shares[k]!)
+        );
       });
       return chosen;
     },

@@ -1,4 +1,7 @@
-/** The three kinds of runs: how much is gained, how much harm a variant can do, and how often chance looks like a finding. */
+/**
+ * The three kinds of runs: how much is gained, how much harm a variant can do, and how often chance
+ * looks like a finding.
+ */
 import { SeededRandom } from "@triad/testkit";
 import { byGradient, indexOfBest, type Learner, Product, splitTest } from "./learners.ts";
 import type { Accuracies } from "./teams.ts";
@@ -12,10 +15,16 @@ const BEST = "the best variant, known beforehand";
 export const WAYS: readonly string[] = [AS_WRITTEN, SPLIT, LETTER, ALONE, OURS, BEST];
 
 /**
- * The mean over all tasks up to each horizon, so it includes the price of trying. A task counts with its variant's accuracy, which has the same mean as its
- * score and less noise. The learner sees only the score.
+ * The mean over all tasks up to each horizon, so it includes the price of trying. A task counts
+ * with its variant's accuracy, which has the same mean as its score and less noise. The learner
+ * sees only the score.
  */
-function meansOf(learner: Learner, team: Accuracies, horizons: readonly number[], random: SeededRandom): readonly number[] {
+function meansOf(
+  learner: Learner,
+  team: Accuracies,
+  horizons: readonly number[],
+  random: SeededRandom,
+): readonly number[] {
   const means: number[] = [];
   let total = 0;
   for (let round = 1; means.length < horizons.length; round++) {
@@ -29,14 +38,21 @@ function meansOf(learner: Learner, team: Accuracies, horizons: readonly number[]
 }
 
 /** For each way, one mean for each horizon. All ways have the same luck. */
-export function gainsOf(team: Accuracies, horizons: readonly number[], seed: number): Record<string, readonly number[]> {
+export function gainsOf(
+  team: Accuracies,
+  horizons: readonly number[],
+  seed: number,
+): Record<string, readonly number[]> {
   const [agents, variants] = [team.length, team[0]!.length];
-  const of = (learner: Learner, upTo = horizons): readonly number[] => meansOf(learner, team, upTo, new SeededRandom(seed).fork());
+  const of = (learner: Learner, upTo = horizons): readonly number[] =>
+    meansOf(learner, team, upTo, new SeededRandom(seed).fork());
   const own = new SeededRandom(seed + 1_000_000);
   return {
     [AS_WRITTEN]: of({ serve: () => 0 }),
     // It must know its horizon beforehand.
-    [SPLIT]: horizons.flatMap((horizon) => of(splitTest(agents, variants, horizon, own), [horizon])),
+    [SPLIT]: horizons.flatMap((horizon) =>
+      of(splitTest(agents, variants, horizon, own), [horizon]),
+    ),
     [LETTER]: of(byGradient(agents, variants, own)),
     [ALONE]: of(new Product(agents, variants, false, seed)),
     [OURS]: of(new Product(agents, variants, true, seed)),
@@ -46,8 +62,13 @@ export function gainsOf(team: Accuracies, horizons: readonly number[], seed: num
 
 export const FALL = { asWritten: 0.7, before: 0.8, after: 0.4, good: 600, watched: 3_000 };
 
-/** A variant that was better falls, for one of two agents. Returns how many more tasks it gets there, and whether it is stopped. */
-export async function fallOf(seed: number): Promise<{ readonly tasks: number; readonly isStopped: boolean }> {
+/**
+ * A variant that was better falls, for one of two agents. Returns how many more tasks it gets
+ * there, and whether it is stopped.
+ */
+export async function fallOf(
+  seed: number,
+): Promise<{ readonly tasks: number; readonly isStopped: boolean }> {
   const random = new SeededRandom(seed);
   const product = new Product(2, 2, true, seed);
   const serve = (agent: number, chance: number): number =>
@@ -62,7 +83,10 @@ export async function fallOf(seed: number): Promise<{ readonly tasks: number; re
   return { tasks, isStopped: false };
 }
 
-/** Somebody looks after every score. Returns how many of the equal variants were ever called better, and how many were stopped. */
+/**
+ * Somebody looks after every score. Returns how many of the equal variants were ever called better,
+ * and how many were stopped.
+ */
 export async function alarmsOf(
   team: Accuracies,
   horizon: number,
@@ -77,5 +101,9 @@ export async function alarmsOf(
     for (const { name, state } of await product.look(agent))
       if (state === "better" || state === "stopped") called[state].add(`${agent} ${name}`);
   }
-  return { better: called.better.size, stopped: called.stopped.size, of: team.length * (team[0]!.length - 1) };
+  return {
+    better: called.better.size,
+    stopped: called.stopped.size,
+    of: team.length * (team[0]!.length - 1),
+  };
 }

@@ -11,12 +11,21 @@ const MAIN = 100;
 const HARM_MAX = 100;
 const ALARMS_MAX = 0.05;
 
-const horizonsOf = ({ parameters }: Row): readonly number[] => parameters["horizons"] as readonly number[];
-const partOf = (rows: readonly Row[], part: string): readonly Row[] => rows.filter(({ parameters }) => parameters["part"] === part);
+const horizonsOf = ({ parameters }: Row): readonly number[] =>
+  parameters["horizons"] as readonly number[];
+const partOf = (rows: readonly Row[], part: string): readonly Row[] =>
+  rows.filter(({ parameters }) => parameters["part"] === part);
 
 /** One value for each team that ran so long. */
-function scoresOf(rows: readonly Row[], kind: string, way: string, horizon: number): readonly number[] {
-  return partOf(rows, kind).flatMap((row) => (row.values[way] as readonly number[])[horizonsOf(row).indexOf(horizon)] ?? []);
+function scoresOf(
+  rows: readonly Row[],
+  kind: string,
+  way: string,
+  horizon: number,
+): readonly number[] {
+  return partOf(rows, kind).flatMap(
+    (row) => (row.values[way] as readonly number[])[horizonsOf(row).indexOf(horizon)] ?? [],
+  );
 }
 
 const leadOf = (rows: readonly Row[], kind: string, other: string, horizon: number): Estimate =>
@@ -36,14 +45,22 @@ function tablesOf(rows: readonly Row[]): readonly Table[] {
       columns: ["way", ...KINDS],
       rows: WAYS.map((way) => [
         way,
-        ...KINDS.map((kind) => horizons.map((horizon) => mean(scoresOf(rows, kind, way, horizon)).toFixed(3)).join(" / ")),
+        ...KINDS.map((kind) =>
+          horizons
+            .map((horizon) => mean(scoresOf(rows, kind, way, horizon)).toFixed(3))
+            .join(" / "),
+        ),
       ]),
     },
     {
       title: "The lead of Triad on the same teams [95 %]",
       columns: ["over", "scores an agent", ...KINDS],
       rows: [AS_WRITTEN, SPLIT, ALONE].flatMap((other) =>
-        horizons.map((horizon) => [other, String(horizon), ...KINDS.map((kind) => signed(leadOf(rows, kind, other, horizon)))]),
+        horizons.map((horizon) => [
+          other,
+          String(horizon),
+          ...KINDS.map((kind) => signed(leadOf(rows, kind, other, horizon))),
+        ]),
       ),
     },
   ];
@@ -65,7 +82,8 @@ function panelOf(rows: readonly Row[]): BarPanel {
 }
 
 function safetyOf(rows: readonly Row[]) {
-  const numbers = (part: string, name: string): readonly number[] => partOf(rows, part).map(({ values }) => Number(values[name]));
+  const numbers = (part: string, name: string): readonly number[] =>
+    partOf(rows, part).map(({ values }) => Number(values[name]));
   const count = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
   const falls = numbers("fall", "tasks");
   const harm = bootstrap(falls, mean);
@@ -109,8 +127,11 @@ export function summariseVariants(rows: readonly Row[]): Summary {
       panels: [panelOf(rows)],
     },
     figures: {
-      ...{ bbh: at(BBH, OURS), overSplitTest: at(ONE_TASK, OURS) - at(ONE_TASK, SPLIT) },
-      ...{ tasksAfterFall: harm, runsWithFalseBetter: better, stoppedByChance: stopped },
+      bbh: at(BBH, OURS),
+      overSplitTest: at(ONE_TASK, OURS) - at(ONE_TASK, SPLIT),
+      tasksAfterFall: harm,
+      runsWithFalseBetter: better,
+      stoppedByChance: stopped,
     },
     caveats: [
       "No model was asked. Each score is 0 or 1, drawn with an accuracy that others recorded: BIG-Bench Hard (Suzgun et al., MIT), and wordings of prompts from Mizrahi et al. (arXiv 2401.00595, CDLA-Permissive-2.0).",

@@ -1,4 +1,7 @@
-/** Teams of eight simulated agents. An agent's chance to be right with a variant is the recorded accuracy of a real model. The files are read in place. */
+/**
+ * Teams of eight simulated agents. An agent's chance to be right with a variant is the recorded
+ * accuracy of a real model. The files are read in place.
+ */
 import { hash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -33,16 +36,23 @@ const filesOf = (split: string): readonly [string, string] => [
   join("paraphrases", split, "accuracies.json"),
 ];
 
-export const missingFiles = (split: string): readonly string[] => filesOf(split).filter((file) => !existsSync(dataFile(file)));
+export const missingFiles = (split: string): readonly string[] =>
+  filesOf(split).filter((file) => !existsSync(dataFile(file)));
 
 export function hashOfRecordings(split: string): string | null {
   return missingFiles(split).length > 0
     ? null
-    : hash("sha256", Buffer.concat(filesOf(split).map((file) => readFileSync(dataFile(file)))), "hex");
+    : hash(
+        "sha256",
+        Buffer.concat(filesOf(split).map((file) => readFileSync(dataFile(file)))),
+        "hex",
+      );
 }
 
 export function readRecordings(split: string): Recordings {
-  const [questions = "", wordings = ""] = filesOf(split).map((file) => readFileSync(dataFile(file), "utf8").trim());
+  const [questions = "", wordings = ""] = filesOf(split).map((file) =>
+    readFileSync(dataFile(file), "utf8").trim(),
+  );
   const kinds = Map.groupBy(
     questions.split("\n").map((line) => JSON.parse(line) as Question),
     ({ task }) => task,
@@ -50,7 +60,10 @@ export function readRecordings(split: string): Recordings {
   const accuracyOf = (all: readonly Question[], way: string): number =>
     all.filter(({ recorded, target }) => recorded[way]?.answer === target).length / all.length;
   return {
-    bbh: [...kinds.values()].map((all) => [accuracyOf(all, "codex-direct"), accuracyOf(all, "codex-cot")]),
+    bbh: [...kinds.values()].map((all) => [
+      accuracyOf(all, "codex-direct"),
+      accuracyOf(all, "codex-cot"),
+    ]),
     paraphrases: Object.values(JSON.parse(wordings) as Readonly<Record<string, Wordings>>),
   };
 }
@@ -72,17 +85,22 @@ export const ONE_TASK = "one task, 8 models, 8 wordings";
 export const UNRELATED = "unrelated tasks, 8 wordings";
 export const EQUAL = "4 equal variants";
 
-export const TEAMS: Readonly<Record<string, (recordings: Recordings, seed: number, random: SeededRandom) => Accuracies>> = {
+export const TEAMS: Readonly<
+  Record<string, (recordings: Recordings, seed: number, random: SeededRandom) => Accuracies>
+> = {
   [BBH]: ({ bbh }, _seed, random) => some(bbh, AGENTS, random),
   [ONE_TASK]: ({ paraphrases }, seed, random) => {
     const task = paraphrases[seed % paraphrases.length]!;
     const wordings = wordingsOf(task, random);
-    return some([...task.models.keys()], AGENTS, random).map((model) => wordings.map(({ accuracy }) => accuracy[model]!));
+    return some([...task.models.keys()], AGENTS, random).map((model) =>
+      wordings.map(({ accuracy }) => accuracy[model]!),
+    );
   },
   [UNRELATED]: ({ paraphrases }, _seed, random) =>
     some(paraphrases, AGENTS, random).map((task) => {
       const model = random.integer(0, task.models.length - 1);
       return wordingsOf(task, random).map(({ accuracy }) => accuracy[model]!);
     }),
-  [EQUAL]: ({ bbh }, _seed, random) => some(bbh, AGENTS, random).map(([direct]) => Array.from({ length: 4 }, () => direct!)),
+  [EQUAL]: ({ bbh }, _seed, random) =>
+    some(bbh, AGENTS, random).map(([direct]) => Array.from({ length: 4 }, () => direct!)),
 };

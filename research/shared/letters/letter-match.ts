@@ -1,6 +1,14 @@
-/** The router of feature level 1, which experiments compare with. It routes by hashed letters, among the agents with examples. */
+/**
+ * The router of feature level 1, which experiments compare with. It routes by hashed letters, among
+ * the agents with examples.
+ */
 import { embedText, floatsFromBytes, quantiseRouting, ROUTING_DIM } from "@triad/protocol";
-import type { Fit, Matched, RoutedText, TextMatch } from "../../../packages/coordinator/src/rules/routing/text-match.ts";
+import type {
+  Fit,
+  Matched,
+  RoutedText,
+  TextMatch,
+} from "../../../packages/coordinator/src/rules/routing/text-match.ts";
 import { keys } from "../../../packages/coordinator/src/rules/state/records/keys.ts";
 import type { StateReader } from "../../../packages/coordinator/src/rules/state/store/state-reader.ts";
 import { bestAffinity, lastTurnAffinity } from "./prototypes.ts";
@@ -28,12 +36,18 @@ export class LetterMatch implements TextMatch {
   }
 
   embed(input: string): Uint8Array | undefined {
-    return this.idf.length === 0 ? undefined : quantiseRouting(embedText(input, ROUTING_DIM, this.idf));
+    return this.idf.length === 0
+      ? undefined
+      : quantiseRouting(embedText(input, ROUTING_DIM, this.idf));
   }
 
-  match({ embedding, lastTurn, incumbent }: RoutedText, excluded: readonly string[]): Matched | undefined {
+  match(
+    { embedding, lastTurn, incumbent }: RoutedText,
+    excluded: readonly string[],
+  ): Matched | undefined {
     const { index } = this;
-    if (embedding === null || index.size <= excluded.filter((name) => index.has(name)).length) return undefined;
+    if (embedding === null || index.size <= excluded.filter((name) => index.has(name)).length)
+      return undefined;
     const names = [...(index.size <= NEAREST ? index.names() : index.nearest(embedding, NEAREST))];
     if (incumbent !== null && index.has(incumbent)) names.push(incumbent);
     const fitOf = (prototypes: readonly Uint8Array[]): Fit => ({

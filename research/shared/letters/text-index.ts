@@ -1,6 +1,7 @@
 /**
- * Finds the agents whose prototypes are nearest to a text. Uses an index from features to the prototypes that have them. A sentence sets few features
- * and shares even fewer with any prototype, so comparing it with all of them would mostly multiply zeros. The result is the same as with
+ * Finds the agents whose prototypes are nearest to a text. Uses an index from features to the
+ * prototypes that have them. A sentence sets few features and shares even fewer with any prototype,
+ * so comparing it with all of them would mostly multiply zeros. The result is the same as with
  * `bestAffinity` (prototypes.ts).
  */
 import { affinityOf, featuresOf } from "./prototypes.ts";
@@ -11,7 +12,10 @@ interface Entry {
   readonly slot: number;
 }
 
-/** A posting packs a prototype's slot and its value at the feature into one small integer. The lowest eight bits hold the value, −127 … 127. */
+/**
+ * A posting packs a prototype's slot and its value at the feature into one small integer. The
+ * lowest eight bits hold the value, −127 … 127.
+ */
 const VALUE_BITS = 8;
 const VALUE_MASK = 255;
 const ZERO = 128;
@@ -95,7 +99,9 @@ export class TextIndex {
     const nearest: { readonly agent: string; readonly affinity: number }[] = [];
     for (const [agent, { prototypes, slot }] of this.agents) {
       const affinity = affinityOf(
-        prototypes.map((_, i) => (products[slot + i] === 0 ? 0 : products[slot + i]! / (norm * this.norms[slot + i]!))),
+        prototypes.map((_, i) =>
+          products[slot + i] === 0 ? 0 : products[slot + i]! / (norm * this.norms[slot + i]!),
+        ),
       );
       if (nearest.length === most && affinity <= nearest[most - 1]!.affinity) continue;
       let place = nearest.length;

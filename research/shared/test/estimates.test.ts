@@ -6,7 +6,8 @@ import { bootstrap, fitLine, pairedBootstrap, reduction, shown } from "../../sha
 import { normalTail, studentQuantile975, tailOf } from "../small-samples.ts";
 
 /** The sum of twelve uniform values is approximately normal, with deviation 1. */
-const normal = (random: SeededRandom): number => Array.from({ length: 12 }, () => random.unit()).reduce((a, b) => a + b, -6);
+const normal = (random: SeededRandom): number =>
+  Array.from({ length: 12 }, () => random.unit()).reduce((a, b) => a + b, -6);
 
 /** In how many of 200 random samples of this size the interval contains the true value. */
 function held(
@@ -26,7 +27,8 @@ function held(
 describe("confidence intervals", () => {
   it("of means and slopes contain the true value in about 95 % of the samples", () => {
     const meanOf = (values: readonly number[]) => bootstrap(values, mean);
-    const slopeOf = (values: readonly number[]) => fitLine(values.map((y, x) => ({ x, y: y + 2 * x }))).slope;
+    const slopeOf = (values: readonly number[]) =>
+      fitLine(values.map((y, x) => ({ x, y: y + 2 * x }))).slope;
     // 190 are expected, with a deviation of 3.
     for (const count of [held(10, meanOf, 0), held(30, meanOf, 0), held(10, slopeOf, 2)]) {
       expect(count).toBeGreaterThanOrEqual(183);

@@ -1,4 +1,7 @@
-/** Tests the progress output of a demo in a pipe: one line for each tenth, and more if a tenth takes minutes. */
+/**
+ * Tests the progress output of a demo in a pipe: one line for each tenth, and more if a tenth takes
+ * minutes.
+ */
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { Progress } from "../progress.ts";
 
@@ -15,12 +18,17 @@ afterEach(() => {
 
 it("a demo whose output is piped prints its progress every 15 seconds", () => {
   const said: string[] = [];
-  vi.spyOn(process.stderr, "write").mockImplementation((text) => said.push(String(text).trim()) > 0);
+  vi.spyOn(process.stderr, "write").mockImplementation(
+    (text) => said.push(String(text).trim()) > 0,
+  );
   const progress = new Progress(2, "dialogues");
   for (let second = 0; second <= 60; second++) {
     progress.live(`${second} hops`);
     vi.advanceTimersByTime(1_000);
   }
   progress.step();
-  expect(said).toEqual([...[0, 15, 30, 45, 60].map((hops) => `0/2 dialogues  ${hops} hops`), "1/2 dialogues  60 hops"]);
+  expect(said).toEqual([
+    ...[0, 15, 30, 45, 60].map((hops) => `0/2 dialogues  ${hops} hops`),
+    "1/2 dialogues  60 hops",
+  ]);
 });

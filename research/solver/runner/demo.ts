@@ -1,6 +1,6 @@
 /**
- * The solver's demo. A real cluster learns from one half of the questions which agent is good at what, then answers the other half. It stops everything it
- * started, also after an error or Ctrl-C.
+ * The solver's demo. A real cluster learns from one half of the questions which agent is good at
+ * what, then answers the other half. It stops everything it started, also after an error or Ctrl-C.
  */
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
@@ -19,7 +19,10 @@ import { interleaved, teachBy } from "./lesson.ts";
 import { type ClusterAnswers, type RunResult, summariseKinds, summariseSets } from "./score-run.ts";
 import { printSummary, type SolverSummary } from "./summary.ts";
 
-/** How long to repeat requests while there is no leader, so that a short problem does not end a run of many minutes. */
+/**
+ * How long to repeat requests while there is no leader, so that a short problem does not end a run
+ * of many minutes.
+ */
 const REPEAT_MS = 300_000;
 
 function prepare(flags: SolverFlags): (folder: string) => Promise<number> {
@@ -35,13 +38,18 @@ function prepare(flags: SolverFlags): (folder: string) => Promise<number> {
 
 function chosenAnswerers(source: QuestionSource, flags: SolverFlags): readonly Answerer[] {
   if (source.kind === "own") {
-    if (flags.data !== undefined) throw new UsageError(`--data: neither bbh nor gsm8k_recorded is in ${flags.data}`);
-    process.stderr.write("no recordings of bbh or gsm8k in TRIAD_DATA_DIR or ../shared/data: using the project's own questions\n");
+    if (flags.data !== undefined)
+      throw new UsageError(`--data: neither bbh nor gsm8k_recorded is in ${flags.data}`);
+    process.stderr.write(
+      "no recordings of bbh or gsm8k in TRIAD_DATA_DIR or ../shared/data: using the project's own questions\n",
+    );
   }
   const known = new Set(answerersFor(source).map(({ name }) => name));
   const unknown = flags.without.filter((name) => !known.has(name));
   if (unknown.length > 0)
-    throw new UsageError(`--without: no agent is named ${unknown.join(", ")}; the agents are ${[...known].join(", ")}`);
+    throw new UsageError(
+      `--without: no agent is named ${unknown.join(", ")}; the agents are ${[...known].join(", ")}`,
+    );
   return answerersFor(source, new Set(flags.without));
 }
 
@@ -56,14 +64,21 @@ async function runDemo(
     learn: interleaved(source.halves.learn).slice(0, flags.limit),
     use: interleaved(source.halves.use).slice(0, flags.limit),
   };
-  process.stderr.write(`data: ${source.name}; ${halves.learn.length} questions to learn from, ${halves.use.length} to use\n`);
+  process.stderr.write(
+    `data: ${source.name}; ${halves.learn.length} questions to learn from, ${halves.use.length} to use\n`,
+  );
   const cluster = await DemoCluster.up("solver", folder, env);
-  const client = await TriadClient.connect({ urls: cluster.info.http, retryMs: REPEAT_MS, unreachableMs: REPEAT_MS });
+  const client = await TriadClient.connect({
+    urls: cluster.info.http,
+    retryMs: REPEAT_MS,
+    unreachableMs: REPEAT_MS,
+  });
   const summary = await measure(flags, source.name, halves, answerers, client);
   await client.close();
   if (flags.keep) sayKept(cluster);
   printSummary(summary);
-  if (flags.json !== undefined) writeFileSync(flags.json, `${JSON.stringify(summary, undefined, 2)}\n`);
+  if (flags.json !== undefined)
+    writeFileSync(flags.json, `${JSON.stringify(summary, undefined, 2)}\n`);
   return 0;
 }
 
@@ -80,7 +95,10 @@ async function measure(
   const step = (): void => progress.step();
   const failed: Record<string, number> = {};
   /** Asks all questions of the second half in one way. Returns those that were answered. */
-  const askAll = async (word: string, ask: (question: Question) => Promise<Answered | undefined>): Promise<readonly Answered[]> => {
+  const askAll = async (
+    word: string,
+    ask: (question: Question) => Promise<Answered | undefined>,
+  ): Promise<readonly Answered[]> => {
     progress.live(word);
     const answered: Answered[] = [];
     await inLanes(halves.use, flags.concurrency, async (question) => {
@@ -94,16 +112,31 @@ async function measure(
   try {
     progress.live("learning");
     const { learn, concurrency } = flags;
-    const looks = await teachBy(halves.learn, { client, asker, answerers, learn, concurrency, onQuestion: step });
+    const looks = await teachBy(halves.learn, {
+      client,
+      asker,
+      answerers,
+      learn,
+      concurrency,
+      onQuestion: step,
+    });
     const agents = await client.agents();
     const vote = (aggregate: "weighted" | "majority") => async (question: Question) => {
       const kind = readKind(question.text);
-      return kind === undefined ? undefined : asker.ensemble(question, kind, ableAt(answerers, kind), aggregate);
+      return kind === undefined
+        ? undefined
+        : asker.ensemble(question, kind, ableAt(answerers, kind), aggregate);
     };
     const routed = await askAll("routed", (question) => asker.routed(question));
     const weighted = await askAll("weighted vote", vote("weighted"));
     const majority = await askAll("majority", vote("majority"));
-    const run: RunResult = { halves, answerers, answers: answersOf(routed, weighted, majority), looks, agents };
+    const run: RunResult = {
+      halves,
+      answerers,
+      answers: answersOf(routed, weighted, majority),
+      looks,
+      agents,
+    };
     return {
       data,
       learn: flags.learn,
@@ -119,10 +152,16 @@ async function measure(
   }
 }
 
-function answersOf(routed: readonly Answered[], weighted: readonly Answered[], majority: readonly Answered[]): ClusterAnswers {
+function answersOf(
+  routed: readonly Answered[],
+  weighted: readonly Answered[],
+  majority: readonly Answered[],
+): ClusterAnswers {
   const said = (answered: readonly Answered[]): ReadonlyMap<string, string> =>
     new Map(answered.map(({ question, task }) => [question.id, task.output ?? ""]));
-  const routedTo = new Map(routed.map(({ question, task }) => [question.id, task.steps.at(-1)?.agent ?? "nobody"]));
+  const routedTo = new Map(
+    routed.map(({ question, task }) => [question.id, task.steps.at(-1)?.agent ?? "nobody"]),
+  );
   return { routed: said(routed), weighted: said(weighted), majority: said(majority), routedTo };
 }
 

@@ -53,9 +53,12 @@ export function parseFlags(argv: readonly string[]): ParsedFlags<SolverFlags> {
   if (values.help === true) return { help: true };
   const problems: string[] = [];
   const limit = wholeNumber(values.limit, "limit", LIMIT_MAX, problems);
-  const concurrency = wholeNumber(values.concurrency, "concurrency", CONCURRENCY_MAX, problems) ?? CONCURRENCY_DEFAULT;
+  const concurrency =
+    wholeNumber(values.concurrency, "concurrency", CONCURRENCY_MAX, problems) ??
+    CONCURRENCY_DEFAULT;
   const { learn = "exam" } = values;
-  if (learn !== "exam" && learn !== "routed") problems.push(`--learn must be exam or routed, not "${learn}"`);
+  if (learn !== "exam" && learn !== "routed")
+    problems.push(`--learn must be exam or routed, not "${learn}"`);
   if (problems.length > 0) return { problems };
   const without = (values.without ?? "").split(",").filter((name) => name !== "");
   return {

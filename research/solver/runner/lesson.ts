@@ -1,6 +1,7 @@
 /**
- * The learning half of the demo: asks questions in a fixed order and gives feedback on each answer. At some points, it records which agent the router would now
- * choose for each kind of question. The cluster stores what it learned; this process only keeps these records.
+ * The learning half of the demo: asks questions in a fixed order and gives feedback on each answer.
+ * At some points, it records which agent the router would now choose for each kind of question. The
+ * cluster stores what it learned; this process only keeps these records.
  */
 import type { TriadClient } from "@triad/client";
 import type { Answerer } from "../team/answerers.ts";
@@ -32,23 +33,37 @@ export interface LessonOptions {
 /** Mixes the kinds evenly: any part of the list contains the same part of each kind. */
 export function interleaved(questions: readonly Question[]): readonly Question[] {
   const perKind = Map.groupBy(questions, ({ kind }) => kind);
-  const placed = [...perKind.values()].flatMap((some) => some.map((question, i) => ({ question, place: (i + 0.5) / some.length })));
+  const placed = [...perKind.values()].flatMap((some) =>
+    some.map((question, i) => ({ question, place: (i + 0.5) / some.length })),
+  );
   return placed.sort((a, b) => a.place - b.place).map(({ question }) => question);
 }
 
-/** Asks the router which agent it would choose for each kind, without running a task. Kinds that no agent can answer are left out. */
-export async function picksOf(client: TriadClient, answerers: readonly Answerer[]): Promise<ReadonlyMap<Kind, string>> {
+/**
+ * Asks the router which agent it would choose for each kind, without running a task. Kinds that no
+ * agent can answer are left out.
+ */
+export async function picksOf(
+  client: TriadClient,
+  answerers: readonly Answerer[],
+): Promise<ReadonlyMap<Kind, string>> {
   const served = KINDS.filter((kind) => answerers.some(({ kinds }) => kinds.includes(kind)));
   const picks = await Promise.all(
     served.map(async (kind) => {
-      const { agent } = await client.explain({ input: KIND_EXAMPLES[kind][0] ?? kind, requires: { [kind]: 1 } });
+      const { agent } = await client.explain({
+        input: KIND_EXAMPLES[kind][0] ?? kind,
+        requires: { [kind]: 1 },
+      });
       return [kind, agent] as const;
     }),
   );
   return new Map(picks);
 }
 
-async function learnFrom(question: Question, { asker, answerers, learn }: LessonOptions): Promise<void> {
+async function learnFrom(
+  question: Question,
+  { asker, answerers, learn }: LessonOptions,
+): Promise<void> {
   if (learn === "routed") {
     await asker.teach(await asker.routed(question));
     return;
@@ -57,13 +72,20 @@ async function learnFrom(question: Question, { asker, answerers, learn }: Lesson
   if (kind === undefined) return;
   for (const { name } of answerers.filter(({ kinds }) => kinds.includes(kind))) {
     const answered = await asker.examined(question, kind, name);
-    // An agent that could not read the question has handed it on. The other agent gets its feedback when it is tested itself.
+    // An agent that could not read the question has handed it on. The other agent gets its feedback
+    // when it is tested itself.
     if (answered.task.steps.at(-1)?.agent === name) await asker.teach(answered);
   }
 }
 
-/** Teaches with all of these questions. @returns the router's choices over time, beginning before the first question */
-export async function teachBy(questions: readonly Question[], options: LessonOptions): Promise<readonly Look[]> {
+/**
+ * Teaches with all of these questions.
+ * @returns the router's choices over time, beginning before the first question
+ */
+export async function teachBy(
+  questions: readonly Question[],
+  options: LessonOptions,
+): Promise<readonly Look[]> {
   const looks: Look[] = [];
   let taught = 0;
   for (const until of LOOKS.map((part) => Math.round(part * questions.length))) {

@@ -1,4 +1,7 @@
-/** Summarises the cluster's answers, and compares them with results that are computed from the same agents' answers. */
+/**
+ * Summarises the cluster's answers, and compares them with results that are computed from the same
+ * agents' answers.
+ */
 import type { AgentView } from "@triad/client";
 import { mean } from "../../../bench/shared/statistics.ts";
 import { bootstrap } from "../../shared/estimates.ts";
@@ -44,15 +47,24 @@ export const qualityIn =
   (agent, skill) =>
     agents.find(({ id }) => id === agent)?.triple.capabilities[skill]?.quality ?? 0;
 
-const setOf = ({ id, kind }: Question): string => (id.startsWith("own/") ? "own" : kind === "word_problem" ? "gsm8k" : "bbh");
+const setOf = ({ id, kind }: Question): string =>
+  id.startsWith("own/") ? "own" : kind === "word_problem" ? "gsm8k" : "bbh";
 
 /** The answer of the agent that the router would choose for the question's true kind. */
-function answerOfPick(look: Look | undefined, answerers: readonly Answerer[], question: Question): string | undefined {
+function answerOfPick(
+  look: Look | undefined,
+  answerers: readonly Answerer[],
+  question: Question,
+): string | undefined {
   const name = look?.picks.get(question.kind);
   return answerers.find((answerer) => answerer.name === name)?.answer(question.text);
 }
 
-function armsOf(run: RunResult, learn: readonly Question[], use: readonly Question[]): readonly ArmScore[] {
+function armsOf(
+  run: RunResult,
+  learn: readonly Question[],
+  use: readonly Question[],
+): readonly ArmScore[] {
   const { answerers, answers, looks, agents } = run;
   const able = answerers.filter(({ kinds }) => use.some(({ kind }) => kinds.includes(kind)));
   const quality = qualityIn(agents);
@@ -62,7 +74,8 @@ function armsOf(run: RunResult, learn: readonly Question[], use: readonly Questi
   // If one agent is much better than the others, the value of voting only shows without it.
   const others = able.filter((answerer) => answerer !== single);
   const second = bestSingle(others, learn);
-  const computed = (arm: string, marks: Marks): ArmScore => scoreArm(arm, "computed", marks, singleMarks);
+  const computed = (arm: string, marks: Marks): ArmScore =>
+    scoreArm(arm, "computed", marks, singleMarks);
   const cluster = (arm: string, said: ReadonlyMap<string, string>): ArmScore =>
     scoreArm(
       arm,
@@ -77,7 +90,9 @@ function armsOf(run: RunResult, learn: readonly Question[], use: readonly Questi
     cluster("weighted vote, log odds", answers.weighted),
     computed(
       "weighted vote, quality",
-      marksOf(use, (question) => weighedVote(question, able, (agent) => quality(agent, question.kind))),
+      marksOf(use, (question) =>
+        weighedVote(question, able, (agent) => quality(agent, question.kind)),
+      ),
     ),
     computed(
       `without that agent, best single: ${second?.name ?? "none"}`,
@@ -85,7 +100,9 @@ function armsOf(run: RunResult, learn: readonly Question[], use: readonly Questi
     ),
     computed(
       "without that agent, weighted vote, quality",
-      marksOf(use, (question) => weighedVote(question, others, (agent) => quality(agent, question.kind))),
+      marksOf(use, (question) =>
+        weighedVote(question, others, (agent) => quality(agent, question.kind)),
+      ),
     ),
     ...(replayed.length === 0 || replayed.length === able.length
       ? []
@@ -122,7 +139,9 @@ function summariseSet(set: string, run: RunResult): SetSummary {
     use: use.length,
     kindRead,
     arms: armsOf(run, learn, use),
-    answeredBy: Object.fromEntries([...answeredBy].map(([agent, questions]) => [agent, questions.length])),
+    answeredBy: Object.fromEntries(
+      [...answeredBy].map(([agent, questions]) => [agent, questions.length]),
+    ),
     curve,
   };
 }
@@ -132,19 +151,33 @@ export function summariseSets(run: RunResult): readonly SetSummary[] {
   return sets.map((set) => summariseSet(set, run));
 }
 
-export function summariseKinds({ halves, answerers, looks, agents }: RunResult): readonly KindSummary[] {
+export function summariseKinds({
+  halves,
+  answerers,
+  looks,
+  agents,
+}: RunResult): readonly KindSummary[] {
   const quality = qualityIn(agents);
   return KINDS.flatMap((kind): readonly KindSummary[] => {
     const use = halves.use.filter((question) => question.kind === kind);
     if (use.length === 0) return [];
     const able = answerers.filter(({ kinds }) => kinds.includes(kind));
-    const accuracyOf = ({ answer }: Answerer): number => mean(marksOf(use, ({ text }) => answer(text)));
+    const accuracyOf = ({ answer }: Answerer): number =>
+      mean(marksOf(use, ({ text }) => answer(text)));
     const picked = looks.at(-1)?.picks.get(kind) ?? "none";
     const scores = able.map((answerer) => ({
       agent: answerer.name,
       accuracy: accuracyOf(answerer),
       quality: quality(answerer.name, kind),
     }));
-    return [{ kind, questions: use.length, picked, accuracy: scores.find(({ agent }) => agent === picked)?.accuracy ?? 0, agents: scores }];
+    return [
+      {
+        kind,
+        questions: use.length,
+        picked,
+        accuracy: scores.find(({ agent }) => agent === picked)?.accuracy ?? 0,
+        agents: scores,
+      },
+    ];
   });
 }

@@ -25,8 +25,15 @@ export interface KindSummary {
   /** The agent that the router would choose at the end. */
   readonly picked: string;
   readonly accuracy: number;
-  /** For each agent that can answer this kind: its accuracy on the second half, and the quality that the cluster learned. */
-  readonly agents: readonly { readonly agent: string; readonly accuracy: number; readonly quality: number }[];
+  /**
+   * For each agent that can answer this kind: its accuracy on the second half, and the quality that
+   * the cluster learned.
+   */
+  readonly agents: readonly {
+    readonly agent: string;
+    readonly accuracy: number;
+    readonly quality: number;
+  }[];
 }
 
 export interface SolverSummary {
@@ -44,15 +51,26 @@ export interface SolverSummary {
 const DIGITS = 3;
 
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const widths = head.map((title, i) => Math.max(title.length, ...rows.map((row) => row[i]?.length ?? 0)));
-  const line = (cells: readonly string[]): string => `  ${cells.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join("  ")}`.trimEnd();
+  const widths = head.map((title, i) =>
+    Math.max(title.length, ...rows.map((row) => row[i]?.length ?? 0)),
+  );
+  const line = (cells: readonly string[]): string =>
+    `  ${cells.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join("  ")}`.trimEnd();
   return [line(head), line(widths.map((width) => "─".repeat(width))), ...rows.map(line)].join("\n");
 }
 
 function setTables({ set, learn, use, kindRead, arms, answeredBy, curve }: SetSummary): string {
-  const armRows = arms.map(({ arm, by, accuracy, lead }) => [arm, by, shown(accuracy, DIGITS), shown(lead, DIGITS)]);
+  const armRows = arms.map(({ arm, by, accuracy, lead }) => [
+    arm,
+    by,
+    shown(accuracy, DIGITS),
+    shown(lead, DIGITS),
+  ]);
   const by = Object.entries(answeredBy).sort(([, a], [, b]) => b - a);
-  const curveRows = curve.map(({ questions, accuracy }) => [String(questions), shown(accuracy, DIGITS)]);
+  const curveRows = curve.map(({ questions, accuracy }) => [
+    String(questions),
+    shown(accuracy, DIGITS),
+  ]);
   return [
     `${set}: ${learn} questions to learn from, ${use} to use; kind recognised correctly: ${kindRead.toFixed(DIGITS)}`,
     table(["arm", "by", "accuracy [95 %]", "gain over the best single agent"], armRows),
@@ -79,7 +97,8 @@ function kindTable(kinds: readonly KindSummary[]): string {
 
 export function printSummary(summary: SolverSummary): void {
   const failed = Object.entries(summary.failed).map(([code, count]) => `${count} ${code}`);
-  const learned = summary.learn === "exam" ? "every able agent answered" : "only the router's choice answered";
+  const learned =
+    summary.learn === "exam" ? "every able agent answered" : "only the router's choice answered";
   const lines = [
     `data: ${summary.data}; learning: ${learned}${summary.without.length === 0 ? "" : `; without ${summary.without.join(", ")}`}`,
     `${summary.tasks} tasks in ${summary.wallSeconds.toFixed(0)} s; without an answer: ${failed.length === 0 ? "none" : failed.join(", ")}`,

@@ -1,6 +1,8 @@
 /**
- * The answerers as plain functions: tools answer by rules, and recorded systems repeat their recorded answers. Without recordings there is a hasty answerer
- * that takes the first choice. The team makes agents of them. The benchmark runner also calls them directly where it needs no cluster.
+ * The answerers as plain functions: tools answer by rules, and recorded systems repeat their
+ * recorded answers. Without recordings there is a hasty answerer that takes the first choice. The
+ * team makes agents of them. The benchmark runner also calls them directly where it needs no
+ * cluster.
  *
  * Invariant: an answerer without an answer returns none and never guesses for another one.
  */
@@ -13,7 +15,10 @@ import { TOOLS } from "./tools/index.ts";
 
 /** The reader's skill. A task that requires it first has its kind determined. */
 export const READING = "reading";
-/** Names of agents to leave out, separated by commas. The runner also sets it for workers, so that both use the same agents. */
+/**
+ * Names of agents to leave out, separated by commas. The runner also sets it for workers, so that
+ * both use the same agents.
+ */
 export const WITHOUT_VARIABLE = "TRIAD_SOLVER_WITHOUT";
 
 export interface Answerer {
@@ -26,7 +31,10 @@ export interface Answerer {
   readonly answer: (text: string) => string | undefined;
 }
 
-/** Takes the first choice, or the last word. It always answers and is seldom right, so the capability matrix should learn to avoid it. */
+/**
+ * Takes the first choice, or the last word. It always answers and is seldom right, so the
+ * capability matrix should learn to avoid it.
+ */
 const hasty: Answerer = {
   name: "hasty",
   replayed: false,
@@ -39,7 +47,11 @@ const hasty: Answerer = {
 };
 
 /** Looks up recorded answers by the question's text, because an agent is given nothing else. */
-function replayed(systems: readonly string[], kinds: readonly Kind[], questions: readonly Question[]): readonly Answerer[] {
+function replayed(
+  systems: readonly string[],
+  kinds: readonly Kind[],
+  questions: readonly Question[],
+): readonly Answerer[] {
   const byText = new Map(questions.map((question) => [question.text, question.recorded]));
   return systems.map((system) => {
     const name = replayingAgent(system);
@@ -48,11 +60,29 @@ function replayed(systems: readonly string[], kinds: readonly Kind[], questions:
 }
 
 /** @param without names to leave out, to see how the team does without them */
-export function answerersFor({ kind, halves }: QuestionSource, without: ReadonlySet<string> = new Set()): readonly Answerer[] {
-  const tools = TOOLS.map(({ name, kind: only, answer }): Answerer => ({ name, replayed: false, tool: true, kinds: [only], answer }));
+export function answerersFor(
+  { kind, halves }: QuestionSource,
+  without: ReadonlySet<string> = new Set(),
+): readonly Answerer[] {
+  const tools = TOOLS.map(
+    ({ name, kind: only, answer }): Answerer => ({
+      name,
+      replayed: false,
+      tool: true,
+      kinds: [only],
+      answer,
+    }),
+  );
   const all = [...halves.learn, ...halves.use];
   const bbhKinds = KINDS.filter((known) => known !== "word_problem");
-  const others = kind === "own" ? [hasty] : [...replayed(BBH_SYSTEMS, bbhKinds, all), ...replayed(GSM8K_SYSTEMS, ["word_problem"], all)];
-  // Tools come last: before anything is learned the order decides, and it must not favour the good ones.
+  const others =
+    kind === "own"
+      ? [hasty]
+      : [
+          ...replayed(BBH_SYSTEMS, bbhKinds, all),
+          ...replayed(GSM8K_SYSTEMS, ["word_problem"], all),
+        ];
+  // Tools come last: before anything is learned the order decides, and it must not favour the good
+  // ones.
   return [...others, ...tools].filter(({ name }) => !without.has(name));
 }

@@ -1,10 +1,24 @@
 /** Tests the ways to choose an answer on agents with fixed answers. */
 import { describe, expect, it } from "vitest";
-import { bestSingle, byMatrix, marksOf, oracle, randomAble, scoreArm, weighedVote } from "../score/arms.ts";
+import {
+  bestSingle,
+  byMatrix,
+  marksOf,
+  oracle,
+  randomAble,
+  scoreArm,
+  weighedVote,
+} from "../score/arms.ts";
 import type { Answerer } from "../team/answerers.ts";
 import type { Question } from "../team/questions/question.ts";
 
-const question = (text: string, kind: Question["kind"], gold: string): Question => ({ id: text, text, kind, gold, recorded: {} });
+const question = (text: string, kind: Question["kind"], gold: string): Question => ({
+  id: text,
+  text,
+  kind,
+  gold,
+  recorded: {},
+});
 const questions = [
   question("1", "snarks", "a"),
   question("2", "snarks", "b"),
@@ -12,7 +26,11 @@ const questions = [
   question("4", "navigate", "d"),
 ];
 
-const says = (name: string, kinds: Answerer["kinds"], answers: Readonly<Record<string, string>>): Answerer => ({
+const says = (
+  name: string,
+  kinds: Answerer["kinds"],
+  answers: Readonly<Record<string, string>>,
+): Answerer => ({
   name,
   replayed: false,
   tool: false,
@@ -39,7 +57,8 @@ describe("the ways to choose an answer", () => {
 
   it("include a weighted vote, which adds up equal answers of agents that can answer the question", () => {
     const [first, , third, fourth] = questions;
-    if (first === undefined || third === undefined || fourth === undefined) throw new Error("four questions");
+    if (first === undefined || third === undefined || fourth === undefined)
+      throw new Error("four questions");
     expect(weighedVote(third, all, () => 1)).toBe("c");
     expect(weighedVote(third, all, (agent) => (agent === "even" ? 3 : 1))).toBe("x");
     // A tie goes to the first answer. `walker` can't answer snarks, so its weight does not count.
@@ -57,6 +76,10 @@ describe("the ways to choose an answer", () => {
     const { accuracy, lead } = scoreArm("arm", "computed", [1, 1, 0, 1], [1, 0, 0, 1]);
     expect([accuracy.value, lead.value]).toEqual([0.75, 0.25]);
     expect(lead.low).toBeGreaterThanOrEqual(0);
-    expect(scoreArm("same", "computed", [1, 0], [1, 0]).lead).toEqual({ value: 0, low: 0, high: 0 });
+    expect(scoreArm("same", "computed", [1, 0], [1, 0]).lead).toEqual({
+      value: 0,
+      low: 0,
+      high: 0,
+    });
   });
 });

@@ -3,9 +3,19 @@ import { parseFlags } from "../runner/flags.ts";
 
 describe("the flags of the solver demo", () => {
   it("have defaults", () => {
-    const expected = { limit: undefined, data: undefined, learn: "exam", without: [], concurrency: 24, keep: false, json: undefined };
+    const expected = {
+      limit: undefined,
+      data: undefined,
+      learn: "exam",
+      without: [],
+      concurrency: 24,
+      keep: false,
+      json: undefined,
+    };
     expect(parseFlags([])).toEqual({ flags: expected });
-    expect(parseFlags(["--without", "a,b", "--limit", "7"])).toEqual({ flags: { ...expected, without: ["a", "b"], limit: 7 } });
+    expect(parseFlags(["--without", "a,b", "--limit", "7"])).toEqual({
+      flags: { ...expected, without: ["a", "b"], limit: 7 },
+    });
     expect(parseFlags(["-h", "--limit", "0"])).toEqual({ help: true });
   });
 

@@ -1,4 +1,6 @@
-/** Tests the team's steps with the worker's own code, on a small recording that the test creates. */
+/**
+ * Tests the team's steps with the worker's own code, on a small recording that the test creates.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -30,11 +32,15 @@ afterAll(() => {
 describe("the solver team", () => {
   it("has agents with equal initial capabilities, without the excluded ones", () => {
     const answering = team.agents.filter(({ name }) => name !== "reader");
-    expect(new Set(answering.flatMap(({ capabilities }) => Object.values(capabilities))).size).toBe(1);
+    expect(new Set(answering.flatMap(({ capabilities }) => Object.values(capabilities))).size).toBe(
+      1,
+    );
     expect(answering.map(({ name }) => name)).not.toContain("tool-shapes");
     expect(answering.length).toBe(19);
     // Only the reader has examples, so free text starts there.
-    expect(team.agents.filter(({ examples }) => examples.length > 0).map(({ name }) => name)).toEqual(["reader"]);
+    expect(
+      team.agents.filter(({ examples }) => examples.length > 0).map(({ name }) => name),
+    ).toEqual(["reader"]);
   });
 
   it("hands a question to an agent that is good at its kind", async () => {
@@ -44,21 +50,38 @@ describe("the solver team", () => {
   });
 
   it("replays the recorded answer to a question, and fails if there is none", async () => {
-    expect(await runStep(team, "codex-cot-replayed", { input: asked })).toMatchObject({ outcome: "finished", output: "(A)" });
+    expect(await runStep(team, "codex-cot-replayed", { input: asked })).toMatchObject({
+      outcome: "finished",
+      output: "(A)",
+    });
     for (const [agent, input] of [
       ["codex-cot-replayed", `${asked} `],
       ["codex-direct-replayed", asked],
     ] as const) {
       const step = await runStep(team, agent, { input });
-      expect([step.outcome, step.output, step.error?.message]).toEqual(["failed", "", expect.stringContaining("no recorded answer")]);
+      expect([step.outcome, step.output, step.error?.message]).toEqual([
+        "failed",
+        "",
+        expect.stringContaining("no recorded answer"),
+      ]);
     }
   });
 
   it("answers with a tool, or hands the question on with quality 0 if the tool can't read it", async () => {
-    const known = await runStep(team, "tool-arithmetic", { input: "(2 + 3) * 4 =", requires: { multistep_arithmetic: 1 } });
+    const known = await runStep(team, "tool-arithmetic", {
+      input: "(2 + 3) * 4 =",
+      requires: { multistep_arithmetic: 1 },
+    });
     expect([known.outcome, known.output, known.quality]).toEqual(["finished", "20", undefined]);
     const requires = { multistep_arithmetic: 1, "tool-arithmetic": 0.001 };
-    const unknown = await runStep(team, "tool-arithmetic", { input: "the square root of 16 =", requires });
-    expect([unknown.outcome, unknown.quality, unknown.requires]).toEqual(["handoff", 0, { multistep_arithmetic: 1, language: 0.001 }]);
+    const unknown = await runStep(team, "tool-arithmetic", {
+      input: "the square root of 16 =",
+      requires,
+    });
+    expect([unknown.outcome, unknown.quality, unknown.requires]).toEqual([
+      "handoff",
+      0,
+      { multistep_arithmetic: 1, language: 0.001 },
+    ]);
   });
 });

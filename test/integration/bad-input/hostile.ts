@@ -1,6 +1,7 @@
 /**
- * Tests a running coordinator with invalid requests of every kind that /openapi.json allows, and with invalid frames on every NATS subject. It must answer each
- * with success or a stable code, keep its data, write no stack trace, and not grow in memory.
+ * Tests a running coordinator with invalid requests of every kind that /openapi.json allows, and
+ * with invalid frames on every NATS subject. It must answer each with success or a stable code,
+ * keep its data, write no stack trace, and not grow in memory.
  */
 import { readFileSync } from "node:fs";
 import { request } from "node:http";
@@ -19,10 +20,14 @@ import { PlainNats } from "../support/plain-nats.ts";
 
 const REQUESTS_A_ROUTE = 15;
 const FRAMES = 3_000;
-/** Growth that is normal for such a process in this time: caches, and the heap between two full collections. */
+/**
+ * Growth that is normal for such a process in this time: caches, and the heap between two full
+ * collections.
+ */
 const GROWN_MB_MAX = 96;
 
-const rssMb = (pid: number): number => Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) / 1024;
+const rssMb = (pid: number): number =>
+  Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) / 1024;
 
 interface Raw {
   readonly status: number;
@@ -35,7 +40,10 @@ function send(base: string, { method, url, headers, body }: HostileRequest): Pro
   return new Promise((resolve, reject) => {
     const sent = request(
       `${base}${url}`,
-      { method, headers: { ...headers, ...(body === undefined ? {} : { "content-length": body.length }) } },
+      {
+        method,
+        headers: { ...headers, ...(body === undefined ? {} : { "content-length": body.length }) },
+      },
       (answer) => {
         const chunks: Buffer[] = [];
         answer.on("data", (chunk: Buffer) => chunks.push(chunk));
@@ -49,8 +57,11 @@ function send(base: string, { method, url, headers, body }: HostileRequest): Pro
         answer.on("error", reject);
       },
     );
-    // If a body is refused before it was read, the rest of it hits a closed socket. Only the answer counts.
-    sent.on("error", (error: NodeJS.ErrnoException) => (error.code === "EPIPE" || error.code === "ECONNRESET" ? undefined : reject(error)));
+    // If a body is refused before it was read, the rest of it hits a closed socket. Only the answer
+    // counts.
+    sent.on("error", (error: NodeJS.ErrnoException) =>
+      error.code === "EPIPE" || error.code === "ECONNRESET" ? undefined : reject(error),
+    );
     sent.end(body);
   });
 }
@@ -72,7 +83,8 @@ export function hostileSuite(shared: () => Shared): void {
   /** The length of each log when these tests began. */
   let logged: ReadonlyMap<string, number>;
 
-  const pidsOf = async (): Promise<readonly number[]> => (await cluster.view()).coordinators.map(({ pid }) => pid).sort();
+  const pidsOf = async (): Promise<readonly number[]> =>
+    (await cluster.view()).coordinators.map(({ pid }) => pid).sort();
 
   beforeAll(() => {
     ({ cluster, survivor } = shared());
@@ -82,11 +94,17 @@ export function hostileSuite(shared: () => Shared): void {
 
   it("answers every HTTP route with success or a stable code, and without a stack trace", async () => {
     const [base = ""] = cluster.info.http;
-    const document = JSON.parse((await send(base, { method: "GET", url: "/openapi.json", headers: {}, body: undefined })).text) as OpenApi;
+    const document = JSON.parse(
+      (await send(base, { method: "GET", url: "/openapi.json", headers: {}, body: undefined }))
+        .text,
+    ) as OpenApi;
     await fetch(`${base}/healthz`);
     before = new Map((await pidsOf()).map((pid) => [pid, rssMb(pid)]));
-    // Requests that drain or cancel would be valid for existing names, so the requests here name nothing that exists.
-    for (const operation of operationsOf(document).filter(({ streams, path }) => !streams || path.includes("{"))) {
+    // Requests that drain or cancel would be valid for existing names, so the requests here name
+    // nothing that exists.
+    for (const operation of operationsOf(document).filter(
+      ({ streams, path }) => !streams || path.includes("{"),
+    )) {
       const requests = fc
         .sample(hostileRequest(operation, document, "t-none"), REQUESTS_A_ROUTE)
         .filter(({ url }) => !/[^!-~]|\.|%2e/i.test(url));
@@ -95,13 +113,18 @@ export function hostileSuite(shared: () => Shared): void {
         const shown = `${hostile.method} ${hostile.url.slice(0, 120)} ${JSON.stringify(hostile.headers).slice(0, 120)} ${hostile.body?.toString("latin1").slice(0, 200)}`;
         if (status < 400) continue;
         expect(text, shown).not.toMatch(/\bat .+:\d+:\d+|node_modules/);
-        const { error, jsonrpc } = (code === undefined ? JSON.parse(text) : { error: { code } }) as {
+        const { error, jsonrpc } = (
+          code === undefined ? JSON.parse(text) : { error: { code } }
+        ) as {
           error: { code: string };
           jsonrpc?: string;
         };
         if (jsonrpc !== undefined) {
           // JSON-RPC has numbers as codes.
-          expect([Number.isInteger(error.code), status < 500 || status === 503], shown).toEqual([true, true]);
+          expect([Number.isInteger(error.code), status < 500 || status === 503], shown).toEqual([
+            true,
+            true,
+          ]);
           continue;
         }
         expect(isErrorCode(error.code), shown).toBe(true);
@@ -138,7 +161,9 @@ export function hostileSuite(shared: () => Shared): void {
       // The cluster's own frames, truncated at any length.
       {
         weight: 6,
-        arbitrary: fc.tuple(real, fc.nat(99)).map(([[, data], share]) => data.subarray(0, Math.floor((data.length * share) / 100))),
+        arbitrary: fc
+          .tuple(real, fc.nat(99))
+          .map(([[, data], share]) => data.subarray(0, Math.floor((data.length * share) / 100))),
       },
     );
     for (const [subject, data] of fc.sample(
@@ -162,10 +187,20 @@ export function hostileSuite(shared: () => Shared): void {
     expect((await orders.task(survivor)).status).toBe("running");
     expect((await orders.run("voting")).status).toBe("completed");
     for (const [name, length] of logged)
-      expect(orders.log(name).slice(length), name).not.toMatch(/^\s+at .+:\d+:\d+|TRIAD_INTERNAL| died /m);
-    await eventually("memory is as it was", () => [...before].every(([pid, mb]) => rssMb(pid) - mb < GROWN_MB_MAX), { withinMs: 30_000 });
+      expect(orders.log(name).slice(length), name).not.toMatch(
+        /^\s+at .+:\d+:\d+|TRIAD_INTERNAL| died /m,
+      );
+    await eventually(
+      "memory is as it was",
+      () => [...before].every(([pid, mb]) => rssMb(pid) - mb < GROWN_MB_MAX),
+      { withinMs: 30_000 },
+    );
     const view = await cluster.steady();
-    await eventually("all agree", async () => new Set((await cluster.view()).coordinators.map(({ stateHash }) => stateHash)).size === 1);
+    await eventually(
+      "all agree",
+      async () =>
+        new Set((await cluster.view()).coordinators.map(({ stateHash }) => stateHash)).size === 1,
+    );
     expect(view.coordinators).toHaveLength(3);
   });
 }
@@ -180,5 +215,12 @@ function hostileSubjects(subjects: object, cluster: string): readonly string[] {
       return typeof made === "string" && !/[*>\s]|\.\.|undefined/.test(made) ? [made] : [];
     });
   });
-  return [...new Set([...named, "triad.discover", `triad.${cluster}.nobody`, `triad.${cluster}.task.x.events`])];
+  return [
+    ...new Set([
+      ...named,
+      "triad.discover",
+      `triad.${cluster}.nobody`,
+      `triad.${cluster}.task.x.events`,
+    ]),
+  ];
 }

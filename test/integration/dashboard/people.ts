@@ -1,6 +1,7 @@
 /**
- * Tests what a person does on the page, in a real Chromium on a running cluster: answering questions on the overview, in a conversation and in the "Try" view,
- * seeing who answered, opening a failed step, and retrying its task.
+ * Tests what a person does on the page, in a real Chromium on a running cluster: answering
+ * questions on the overview, in a conversation and in the "Try" view, seeing who answered, opening
+ * a failed step, and retrying its task.
  */
 import { eventually, type TaskView, type TestCluster } from "@triad/testkit";
 import type { Browser, Page } from "playwright-core";
@@ -29,13 +30,20 @@ export function peopleSuite(shared: () => PageTests): void {
     await cluster.steady();
   }, START_MS);
 
-  const submit = (input: string, skill: string, more: object = {}) => cluster.submit({ input, requires: { [skill]: 1 }, ...more });
+  const submit = (input: string, skill: string, more: object = {}) =>
+    cluster.submit({ input, requires: { [skill]: 1 }, ...more });
 
-  const read = async (task: string): Promise<TaskView> => (await cluster.ask("GET", `/v1/tasks/${task}`)).json as TaskView;
+  const read = async (task: string): Promise<TaskView> =>
+    (await cluster.ask("GET", `/v1/tasks/${task}`)).json as TaskView;
 
-  async function asking(input: string): Promise<{ readonly task: string; readonly conversation: string }> {
+  async function asking(
+    input: string,
+  ): Promise<{ readonly task: string; readonly conversation: string }> {
     const asked = await submit(input, "asking");
-    await eventually("the task waits for a person", async () => (await read(asked.task)).status === "waiting");
+    await eventually(
+      "the task waits for a person",
+      async () => (await read(asked.task)).status === "waiting",
+    );
     return asked;
   }
 
@@ -71,7 +79,11 @@ export function peopleSuite(shared: () => PageTests): void {
 
     it("can be answered in its conversation on a phone, where its step opens too", async () => {
       const { task, conversation } = await asking("pay for the boat");
-      await using one = await openPage(browser, `${url}/#/conversations/${conversation}`, { width: 390, height: 844, scheme: "light" });
+      await using one = await openPage(browser, `${url}/#/conversations/${conversation}`, {
+        width: 390,
+        height: 844,
+        scheme: "light",
+      });
       const { page } = one;
       await page.getByRole("group", { name: "clerk asks" }).waitFor();
       await page.locator("a.bar.is-waiting").click();
@@ -94,7 +106,9 @@ export function peopleSuite(shared: () => PageTests): void {
       // The page gets no news while another person answers.
       await page.route("**/v1/events?*", (route) => route.abort());
       await page.route("**/timeline", (route) => route.abort());
-      await cluster.ask("POST", `/v1/tasks/${task}/effects/1`, { body: { answer: "yes", by: "Ben" } });
+      await cluster.ask("POST", `/v1/tasks/${task}/effects/1`, {
+        body: { answer: "yes", by: "Ben" },
+      });
       await answerAsAnn(page, "no");
       await page.getByText(/the question was already answered by Ben at/).waitFor();
     });
@@ -106,7 +120,10 @@ export function peopleSuite(shared: () => PageTests): void {
       await page.getByLabel("Input of the task").fill("pay for the ferry");
       await page.getByRole("button", { name: "Ask the team" }).click();
       await answerAsAnn(page, "yes");
-      await page.getByRole("figure", { name: "Answer" }).getByText('the answer was "yes"').waitFor();
+      await page
+        .getByRole("figure", { name: "Answer" })
+        .getByText('the answer was "yes"')
+        .waitFor();
       await page.reload();
       await page.getByLabel("Agent", { exact: true }).fill("east");
       await page.getByLabel("Facts").fill("walked = 41");
@@ -129,7 +146,8 @@ export function peopleSuite(shared: () => PageTests): void {
       await page.getByRole("link", { name: "See what it did" }).click();
       await page.getByRole("heading", { name: "Step 1 failed" }).waitFor();
       const panel = page.getByRole("complementary", { name: /Step 1/ });
-      for (const attempt of [1, 2]) await panel.getByText(new RegExp(`attempt ${attempt} failed: grump on w\\d`)).waitFor();
+      for (const attempt of [1, 2])
+        await panel.getByText(new RegExp(`attempt ${attempt} failed: grump on w\\d`)).waitFor();
       await page.getByRole("button", { name: "Retry" }).click();
       await panel.getByText(/attempt 4 failed/).waitFor();
       await page.goto(`${url}/#/agents/grump`);
@@ -146,7 +164,9 @@ export function peopleSuite(shared: () => PageTests): void {
       const { page } = one;
       await page.locator("a.bar.is-sleeping").waitFor();
       expect(await page.locator("a.branch").count()).toBe(3);
-      expect(await page.locator("a.branch.tone-bad").getAttribute("aria-label")).toMatch(/^Call of grump: failed, took /);
+      expect(await page.locator("a.branch.tone-bad").getAttribute("aria-label")).toMatch(
+        /^Call of grump: failed, took /,
+      );
       await page.getByText("sleeps until").waitFor();
       expect(await page.getByRole("group", { name: "planner asks" }).count()).toBe(0);
       expect(await violations(page)).toEqual([]);

@@ -1,4 +1,7 @@
-/** Tests the page for people who sign in at a provider, in a real Chromium: each sees only what is theirs, and comes back to where they were. */
+/**
+ * Tests the page for people who sign in at a provider, in a real Chromium: each sees only what is
+ * theirs, and comes back to where they were.
+ */
 import type { TriadClient } from "@triad/client";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -40,7 +43,11 @@ export function signInSuite(shared: () => SignInTests): void {
       expect(await violations(page)).toEqual([]);
       await signIn(page, "olga");
       await page.getByText("olga@example.com").waitFor();
-      await page.getByText("May secret-of-beta").or(page.getByText("secret-of-beta")).first().waitFor();
+      await page
+        .getByText("May secret-of-beta")
+        .or(page.getByText("secret-of-beta"))
+        .first()
+        .waitFor();
       expect(page.url()).toBe(`${shared().url}/#/tasks?status=waiting`);
       // A refused token is renewed without a word.
       await page.evaluate(() => sessionStorage.setItem("triad-token", "eyJh.e30.x"));
@@ -50,7 +57,8 @@ export function signInSuite(shared: () => SignInTests): void {
         .or(page.getByRole("link", { name: "asker" }))
         .first()
         .waitFor();
-      // The provider does not know the session any more, but still the person. The click follows at once, because any request now ends the view.
+      // The provider does not know the session any more, but still the person. The click follows at
+      // once, because any request now ends the view.
       const asker = page.getByRole("link", { name: "asker" }).first();
       await asker.evaluate((link) => {
         const session = JSON.parse(sessionStorage.getItem("triad-session") ?? "");
@@ -74,16 +82,18 @@ export function signInSuite(shared: () => SignInTests): void {
       await signIn(page, "rita");
       await page.getByRole("heading", { name: "acme", level: 1 }).waitFor();
       await page.getByText("May secret-of-acme?").waitFor();
-      expect(await page.getByRole("navigation", { name: "Views" }).getByRole("link").allTextContents()).toEqual([
-        "Overview",
-        expect.stringMatching(/^Inbox/),
-        "Tasks",
-        "Usage",
-      ]);
+      expect(
+        await page.getByRole("navigation", { name: "Views" }).getByRole("link").allTextContents(),
+      ).toEqual(["Overview", expect.stringMatching(/^Inbox/), "Tasks", "Usage"]);
       expect(await page.getByRole("main").getByRole("button").count()).toBe(0);
       expect(await page.getByRole("main").getByRole("textbox").count()).toBe(0);
       expect(await violations(page)).toEqual([]);
-      await shared().owner.submit({ input: "seen-at-once", conversation: "seen@acme", to: "asker", deadlineMs: 3_600_000 });
+      await shared().owner.submit({
+        input: "seen-at-once",
+        conversation: "seen@acme",
+        to: "asker",
+        deadlineMs: 3_600_000,
+      });
       await page.getByText("May seen-at-once?").waitFor();
       await page.getByRole("link", { name: "seen-at-once" }).click();
       await page.getByText(/transcript intact/).waitFor();
@@ -91,7 +101,9 @@ export function signInSuite(shared: () => SignInTests): void {
       expect(await page.getByRole("link", { name: "Continue conversation" }).count()).toBe(0);
       await page.getByRole("link", { name: "Tasks", exact: true }).click();
       await page.getByText(/tasks?, all shown/).waitFor();
-      expect(withoutRandomIds(await page.getByRole("main").evaluate((main) => main.textContent))).not.toMatch(/beta|gamma/);
+      expect(
+        withoutRandomIds(await page.getByRole("main").evaluate((main) => main.textContent)),
+      ).not.toMatch(/beta|gamma/);
       await page.goto(`${shared().url}/#/agents`);
       await page.getByText("You may not see this page.").waitFor();
       expect(one.mistakes).toEqual([]);
@@ -99,15 +111,25 @@ export function signInSuite(shared: () => SignInTests): void {
 
     it("and may answer is known by the provider's word", async () => {
       const { owner } = shared();
-      const task = await owner.submit({ input: "lend-a-pen", conversation: "pen@acme", to: "asker" });
+      const task = await owner.submit({
+        input: "lend-a-pen",
+        conversation: "pen@acme",
+        to: "asker",
+      });
       await using one = await open("#/conversations/pen@acme");
       const { page } = one;
       await signIn(page, "sam");
-      await page.getByRole("group", { name: "asker asks: May lend-a-pen?" }).getByLabel("Your answer").fill("yes");
+      await page
+        .getByRole("group", { name: "asker asks: May lend-a-pen?" })
+        .getByLabel("Your answer")
+        .fill("yes");
       await page.getByRole("button", { name: "Answer" }).click();
       expect((await task.result()).output).toContain("heard yes");
       await page.getByText("answered by sam@example.com").waitFor();
-      expect((await owner.deeds())[0]).toMatchObject({ who: "sam@example.com", did: "EffectResolved" });
+      expect((await owner.deeds())[0]).toMatchObject({
+        who: "sam@example.com",
+        did: "EffectResolved",
+      });
       expect(one.mistakes).toEqual([]);
     });
 
@@ -115,8 +137,16 @@ export function signInSuite(shared: () => SignInTests): void {
       await using one = await open("#/");
       const { page } = one;
       await signIn(page, "nobody");
-      await page.getByText(/sub:nobody may do nothing here: the claim "roles" of the token has none of the rights/).waitFor();
-      await page.getByLabel("Token").fill((await shared().owner.addKey({ name: "spare", can: ["read"], space: "beta" })).secret);
+      await page
+        .getByText(
+          /sub:nobody may do nothing here: the claim "roles" of the token has none of the rights/,
+        )
+        .waitFor();
+      await page
+        .getByLabel("Token")
+        .fill(
+          (await shared().owner.addKey({ name: "spare", can: ["read"], space: "beta" })).secret,
+        );
       await page.getByRole("button", { name: "Open" }).click();
       await page.getByRole("heading", { name: "beta", level: 1 }).waitFor();
       expect(one.mistakes).toEqual([]);

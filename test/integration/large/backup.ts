@@ -1,11 +1,20 @@
 /**
- * Tests backups of real clusters: under load, and from a single remaining folder. Everything is deleted, restored and checked from a user's view. Each test
- * begins with the cluster that the previous one left.
+ * Tests backups of real clusters: under load, and from a single remaining folder. Everything is
+ * deleted, restored and checked from a user's view. Each test begins with the cluster that the
+ * previous one left.
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { eventually, strike, type TaskView, type TestCluster } from "@triad/testkit";
@@ -36,13 +45,20 @@ export function backupSuite(shared: () => TestCluster): void {
   async function submit(bytes = 200): Promise<Known> {
     const [seed, key] = [`seed ${++last}`, `key ${last}`];
     // Only a few conversations, so that their hash chains have several links.
-    const body = { input: JSON.stringify({ seed, bytes }), requires: { writing: 1 }, conversation: `c-${last % 5}`, idempotencyKey: key };
+    const body = {
+      input: JSON.stringify({ seed, bytes }),
+      requires: { writing: 1 },
+      conversation: `c-${last % 5}`,
+      idempotencyKey: key,
+    };
     return { ...(await cluster.submit(body)), key, text: largeText(seed, bytes) };
   }
 
   const backupFile = (name: string): string => join(cluster.folder, `${name}.triad`);
 
-  async function triad(...args: readonly string[]): Promise<{ readonly stdout: string; readonly stderr: string }> {
+  async function triad(
+    ...args: readonly string[]
+  ): Promise<{ readonly stdout: string; readonly stderr: string }> {
     const result = await cluster.cli(args, START_MS);
     expect(result.code, result.stderr).toBe(0);
     return result;
@@ -53,11 +69,18 @@ export function backupSuite(shared: () => TestCluster): void {
       .update(text ?? "")
       .digest("hex");
 
-  /** Checks that every accepted task has completed, that its hash chain is intact, and that its key still finds it. */
+  /**
+   * Checks that every accepted task has completed, that its hash chain is intact, and that its key
+   * still finds it.
+   */
   async function expectAll(): Promise<void> {
     for (const { task, text } of known) {
       const outcome: TaskView = await cluster.outcome(task);
-      expect([task, outcome.status, digest(outcome.output)]).toEqual([task, "completed", digest(text)]);
+      expect([task, outcome.status, digest(outcome.output)]).toEqual([
+        task,
+        "completed",
+        digest(text),
+      ]);
     }
     for (const conversation of new Set(known.map((one) => one.conversation))) {
       const answer = await cluster.ask("GET", `/v1/conversations/${conversation}?verify=true`);
@@ -65,7 +88,9 @@ export function backupSuite(shared: () => TestCluster): void {
     }
     const { key, task, conversation, text } = known[0]!;
     const input = JSON.stringify({ seed: "seed 1", bytes: Buffer.byteLength(text) });
-    expect(await cluster.submit({ input, requires: { writing: 1 }, conversation, idempotencyKey: key })).toMatchObject({ task });
+    expect(
+      await cluster.submit({ input, requires: { writing: 1 }, conversation, idempotencyKey: key }),
+    ).toMatchObject({ task });
   }
 
   async function killAll(): Promise<void> {
@@ -82,9 +107,19 @@ export function backupSuite(shared: () => TestCluster): void {
       using load = new Load(8, submit);
       await load.more(40);
       known.push(...load.ended);
-      const { stdout } = await triad("backup", backupFile("monday"), "--data-dir", cluster.dataDir, "--json");
+      const { stdout } = await triad(
+        "backup",
+        backupFile("monday"),
+        "--data-dir",
+        cluster.dataDir,
+        "--json",
+      );
       await load.stop();
-      expect(JSON.parse(stdout)).toMatchObject({ cluster: cluster.info.cluster, missingChunks: 0, chunks: 3 });
+      expect(JSON.parse(stdout)).toMatchObject({
+        cluster: cluster.info.cluster,
+        missingChunks: 0,
+        chunks: 3,
+      });
       // The coordinator removes its copy after it has sent the last byte.
       await expect.poll(() => readdirSync(join(cluster.dataDir, "c1"))).not.toContain("backup.out");
       const before = cluster.info.cluster;
@@ -98,7 +133,10 @@ export function backupSuite(shared: () => TestCluster): void {
     });
 
     it("has every task although only one coordinator's folder was left for the backup", async () => {
-      known.push(...(await Promise.all(Array.from({ length: 20 }, () => submit()))), await submit(LARGE_BYTES));
+      known.push(
+        ...(await Promise.all(Array.from({ length: 20 }, () => submit()))),
+        await submit(LARGE_BYTES),
+      );
       for (const { task } of known.slice(-21)) await cluster.outcome(task);
       const left = await eventually("all have heard of everything", async () => {
         const { coordinators, leader } = await cluster.view();
@@ -109,10 +147,13 @@ export function backupSuite(shared: () => TestCluster): void {
             .sort()
             .join(),
         );
-        return same && new Set(chunks).size === 1 ? coordinators.find(({ id }) => id !== leader)?.id : undefined;
+        return same && new Set(chunks).size === 1
+          ? coordinators.find(({ id }) => id !== leader)?.id
+          : undefined;
       });
       await killAll();
-      for (const id of ["c1", "c2", "c3"]) if (id !== left) rmSync(join(cluster.dataDir, id), { recursive: true });
+      for (const id of ["c1", "c2", "c3"])
+        if (id !== left) rmSync(join(cluster.dataDir, id), { recursive: true });
       const before = readdirSync(join(cluster.dataDir, left), { recursive: true }).sort();
       const { stderr } = await triad("backup", backupFile("rescue"), "--from", cluster.dataDir);
       expect(stderr).toMatch(/less than a majority of the coordinators can be read/);
@@ -131,7 +172,10 @@ export function backupSuite(shared: () => TestCluster): void {
     const refused = async (code: string, ...args: readonly string[]): Promise<void> => {
       const result = await cluster.cli(args);
       const errors = result.stderr.split("\n").filter((line) => line.startsWith("error "));
-      expect([result.code === 0, errors.length, errors[0]?.split(":", 1)[0]], result.stderr).toEqual([false, 1, `error ${code}`]);
+      expect(
+        [result.code === 0, errors.length, errors[0]?.split(":", 1)[0]],
+        result.stderr,
+      ).toEqual([false, 1, `error ${code}`]);
     };
     const target = (): string => join(cluster.folder, "new");
 
@@ -142,34 +186,69 @@ export function backupSuite(shared: () => TestCluster): void {
       writeFileSync(damaged, bytes.subarray(0, bytes.length >> 1));
       await refused("TRIAD_BACKUP_INVALID", "restore", damaged, "--data-dir", target());
       expect(existsSync(target())).toBe(false);
-      await refused("TRIAD_DATA_DIR_NOT_EMPTY", "restore", backupFile("rescue"), "--data-dir", cluster.dataDir);
+      await refused(
+        "TRIAD_DATA_DIR_NOT_EMPTY",
+        "restore",
+        backupFile("rescue"),
+        "--data-dir",
+        cluster.dataDir,
+      );
       await expectAll();
     });
 
     it("of a locked or empty folder, an unreachable cluster, or to a missing folder, is refused and leaves no file", async () => {
-      await refused("TRIAD_DATA_DIR_LOCKED", "backup", backupFile("no"), "--from", join(cluster.dataDir, "c1"));
+      await refused(
+        "TRIAD_DATA_DIR_LOCKED",
+        "backup",
+        backupFile("no"),
+        "--from",
+        join(cluster.dataDir, "c1"),
+      );
       await refused("TRIAD_STORE_EMPTY", "backup", backupFile("no"), "--from", cluster.folder);
       // A server of this test that closes every connection.
       const nobody = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
       await once(nobody, "listening");
       const { port } = nobody.address() as AddressInfo;
-      await refused("TRIAD_CLUSTER_UNREACHABLE", "backup", backupFile("no"), "--url", `http://127.0.0.1:${port}`);
+      await refused(
+        "TRIAD_CLUSTER_UNREACHABLE",
+        "backup",
+        backupFile("no"),
+        "--url",
+        `http://127.0.0.1:${port}`,
+      );
       nobody.close();
-      await refused("TRIAD_BACKUP_FAILED", "backup", join(cluster.folder, "nowhere", "no.triad"), "--data-dir", cluster.dataDir);
+      await refused(
+        "TRIAD_BACKUP_FAILED",
+        "backup",
+        join(cluster.folder, "nowhere", "no.triad"),
+        "--data-dir",
+        cluster.dataDir,
+      );
       expect(readdirSync(cluster.folder).filter((name) => name.startsWith("no"))).toEqual([]);
     });
 
     it("on a full disk keeps the previous backup and leaves no partial files", async () => {
-      // A limit on the file size, in blocks of 512 bytes, simulates a full disk: the write that reaches it fails.
+      // A limit on the file size, in blocks of 512 bytes, simulates a full disk: the write that
+      // reaches it fails.
       const bounded = (...args: readonly string[]) =>
-        spawnSync("sh", ["-c", "trap '' XFSZ; ulimit -f 200; exec \"$@\"", "sh", process.execPath, MAIN, ...args], { encoding: "utf8" });
+        spawnSync(
+          "sh",
+          ["-c", "trap '' XFSZ; ulimit -f 200; exec \"$@\"", "sh", process.execPath, MAIN, ...args],
+          { encoding: "utf8" },
+        );
       const nightly = backupFile("nightly");
       copyFileSync(backupFile("rescue"), nightly);
       const backup = bounded("backup", nightly, "--data-dir", cluster.dataDir);
-      expect([backup.status, backup.stderr]).toEqual([1, expect.stringContaining("error TRIAD_BACKUP_FAILED: ")]);
+      expect([backup.status, backup.stderr]).toEqual([
+        1,
+        expect.stringContaining("error TRIAD_BACKUP_FAILED: "),
+      ]);
       expect(readFileSync(nightly).equals(readFileSync(backupFile("rescue")))).toBe(true);
       const restore = bounded("restore", nightly, "--data-dir", target());
-      expect([restore.status, restore.stderr]).toEqual([1, expect.stringContaining("error TRIAD_BACKUP_FAILED: ")]);
+      expect([restore.status, restore.stderr]).toEqual([
+        1,
+        expect.stringContaining("error TRIAD_BACKUP_FAILED: "),
+      ]);
       expect([existsSync(`${nightly}.part`), existsSync(target())]).toEqual([false, false]);
     });
 

@@ -1,8 +1,17 @@
 /**
- * Tests coordinators that join and leave under load: one with an emptied folder is replaced, a leader too, and the cluster grows and shrinks. A process that
- * dies during a change must not affect the result. Logs are kept very small, so that a new coordinator gets a snapshot.
+ * Tests coordinators that join and leave under load: one with an emptied folder is replaced, a
+ * leader too, and the cluster grows and shrinks. A process that dies during a change must not
+ * affect the result. Logs are kept very small, so that a new coordinator gets a snapshot.
  */
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { readState } from "@triad/cli";
 import { eventually, strike, type TestCluster } from "@triad/testkit";
@@ -30,14 +39,20 @@ export function changesSuite(shared: () => TestCluster, learnerFolder: string): 
     }[];
   }
 
-  const members = async (): Promise<Members> => (await cluster.ask("GET", "/v1/coordinators")).json as Members;
-  const ids = async (): Promise<readonly string[]> => (await members()).coordinators.map(({ id }) => id);
+  const members = async (): Promise<Members> =>
+    (await cluster.ask("GET", "/v1/coordinators")).json as Members;
+  const ids = async (): Promise<readonly string[]> =>
+    (await members()).coordinators.map(({ id }) => id);
   const HOPS = 3;
 
   const INPUT = JSON.stringify({ hops: HOPS, waitMs: 0, filler: "x".repeat(4_000) });
 
   async function relay(): Promise<void> {
-    const { task } = await cluster.submit({ input: INPUT, requires: { relaying: 1 }, maxTransitions: HOPS + 2 });
+    const { task } = await cluster.submit({
+      input: INPUT,
+      requires: { relaying: 1 },
+      maxTransitions: HOPS + 2,
+    });
     const ended = await cluster.outcome(task);
     expect([ended.status, ended.steps?.length]).toEqual(["completed", HOPS]);
   }
@@ -57,14 +72,24 @@ export function changesSuite(shared: () => TestCluster, learnerFolder: string): 
     return JSON.parse(ran.stdout) as Members;
   }
 
-  /** Runs a command that adds a coordinator. That one stays a learner until `meanwhile` has ended, which gets its pid. */
-  async function withLearner(args: readonly string[], meanwhile: (pid: number) => Promise<void>): Promise<Members> {
+  /**
+   * Runs a command that adds a coordinator. That one stays a learner until `meanwhile` has ended,
+   * which gets its pid.
+   */
+  async function withLearner(
+    args: readonly string[],
+    meanwhile: (pid: number) => Promise<void>,
+  ): Promise<Members> {
     const held = join(learnerFolder, "held");
     writeFileSync(join(learnerFolder, "wanted"), "");
     const disturb = async (): Promise<void> => {
-      await eventually("a new coordinator has joined", () => existsSync(held), { withinMs: CHANGE_MS });
+      await eventually("a new coordinator has joined", () => existsSync(held), {
+        withinMs: CHANGE_MS,
+      });
       try {
-        expect((await members()).coordinators.filter(({ role }) => role === "learner")).toHaveLength(1);
+        expect(
+          (await members()).coordinators.filter(({ role }) => role === "learner"),
+        ).toHaveLength(1);
         await meanwhile(Number(readFileSync(held, "utf8")));
       } finally {
         rmSync(held);
@@ -80,7 +105,11 @@ export function changesSuite(shared: () => TestCluster, learnerFolder: string): 
       async () => {
         await working(() =>
           eventually("the logs do not reach back to the beginning", async () => {
-            const firsts = await Promise.all(cluster.info.http.map(async (http) => (await scrape(http)).sum("triad_log_first_index")));
+            const firsts = await Promise.all(
+              cluster.info.http.map(async (http) =>
+                (await scrape(http)).sum("triad_log_first_index"),
+              ),
+            );
             return firsts.every((first) => first > 1);
           }),
         );
@@ -88,14 +117,21 @@ export function changesSuite(shared: () => TestCluster, learnerFolder: string): 
         process.kill(lost.pid, "SIGKILL");
         rmSync(join(cluster.dataDir, "c2"), { recursive: true, force: true });
         await working(async () => {
-          expect((await triad("coordinators", "replace", "c2")).coordinators.map(({ id, raftId }) => [id, raftId])).toEqual([
+          expect(
+            (await triad("coordinators", "replace", "c2")).coordinators.map(({ id, raftId }) => [
+              id,
+              raftId,
+            ]),
+          ).toEqual([
             ["c1", 1],
             ["c3", 3],
             ["c4", 4],
           ]);
         });
         expect(existsSync(join(cluster.dataDir, "c2", "log"))).toBe(false);
-        expect(readFileSync(join(cluster.dataDir, "logs", "c4.log"), "utf8")).toContain("a snapshot replaced the applied state");
+        expect(readFileSync(join(cluster.dataDir, "logs", "c4.log"), "utf8")).toContain(
+          "a snapshot replaced the applied state",
+        );
         await cluster.steady();
       },
       TEST_MS,
@@ -147,17 +183,23 @@ export function changesSuite(shared: () => TestCluster, learnerFolder: string): 
         const before = await ids();
         expect((await cluster.down()).code).toBe(0);
         // An operator moves a folder, and leaves a link.
-        const [folder, moved] = [join(cluster.dataDir, before[0] ?? ""), join(cluster.folder, "moved")];
+        const [folder, moved] = [
+          join(cluster.dataDir, before[0] ?? ""),
+          join(cluster.folder, "moved"),
+        ];
         renameSync(folder, moved);
         symlinkSync(moved, folder);
         await cluster.up();
         const view = await cluster.steady();
         expect(view.coordinators.map(({ id }) => id)).toEqual(before);
-        // An old address of one may be the new address of another, so the order counts. Later tests take the addresses from these views.
+        // An old address of one may be the new address of another, so the order counts. Later tests
+        // take the addresses from these views.
         const { http: addresses } = cluster.info;
         await eventually("each coordinator knows where all are now", async () => {
           const views = await Promise.all(addresses.map((_, node) => cluster.view(node)));
-          return views.every(({ coordinators }) => coordinators.every(({ http }, i) => http === addresses[i]));
+          return views.every(({ coordinators }) =>
+            coordinators.every(({ http }, i) => http === addresses[i]),
+          );
         });
         expect((await members()).coordinators.map(({ http }) => http)).toEqual(addresses);
         await working(() => Promise.resolve());

@@ -1,6 +1,7 @@
 /**
- * Is loaded into each process of a cluster. A coordinator is a learner only for a moment. If the file `wanted` lies in the folder TESTS_LEARNER, the next
- * new coordinator takes it, and stands still from the time when it has joined until the test removes the file `held`, which has its pid.
+ * Is loaded into each process of a cluster. A coordinator is a learner only for a moment. If the
+ * file `wanted` lies in the folder TESTS_LEARNER, the next new coordinator takes it, and stands
+ * still from the time when it has joined until the test removes the file `held`, which has its pid.
  */
 import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +13,8 @@ const { argv } = process;
 
 if (isMainThread && argv.includes("coordinator") && existsSync(wanted)) {
   const identity = join(argv[argv.indexOf("--data-dir") + 1] ?? "", "identity.json");
-  // It writes its identity when the leader has accepted it. It asks for its vote in a later timer of this thread, so this one always comes first.
+  // It writes its identity when the leader has accepted it. It asks for its vote in a later timer
+  // of this thread, so this one always comes first.
   const watch = setInterval(() => {
     if (!existsSync(identity)) return;
     clearInterval(watch);

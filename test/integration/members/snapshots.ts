@@ -1,6 +1,7 @@
 /**
- * Tests a coordinator that was away until the others' logs no longer reached back to it. It must get a snapshot while work continues, and then agree with the
- * others. The logs are very small here, so this takes only seconds.
+ * Tests a coordinator that was away until the others' logs no longer reached back to it. It must
+ * get a snapshot while work continues, and then agree with the others. The logs are very small
+ * here, so this takes only seconds.
  */
 import { randomInt } from "node:crypto";
 import { readdirSync, readFileSync, rmSync } from "node:fs";
@@ -22,7 +23,11 @@ export function snapshotsSuite(shared: () => TestCluster): void {
 
   const FILLER = "x".repeat(4_000);
   const submit = (hops: number) =>
-    cluster.submit({ input: JSON.stringify({ hops, waitMs: 0, filler: FILLER }), requires: { relaying: 1 }, maxTransitions: hops + 2 });
+    cluster.submit({
+      input: JSON.stringify({ hops, waitMs: 0, filler: FILLER }),
+      requires: { relaying: 1 },
+      maxTransitions: hops + 2,
+    });
 
   /** Runs a dozen tasks to their end. */
   async function load(): Promise<void> {
@@ -30,13 +35,19 @@ export function snapshotsSuite(shared: () => TestCluster): void {
     for (const { task } of tasks) expect((await cluster.outcome(task)).status).toBe("completed");
   }
 
-  const figure = async (http: string, name: string, labels: Readonly<Record<string, string>> = {}): Promise<number> =>
-    (await scrape(http)).sum(name, labels);
+  const figure = async (
+    http: string,
+    name: string,
+    labels: Readonly<Record<string, string>> = {},
+  ): Promise<number> => (await scrape(http)).sum(name, labels);
 
   type Coordinator = ClusterView["coordinators"][number];
 
   /** Pauses a follower until the others' logs begin after its last entry. */
-  async function awayForLong(): Promise<{ readonly away: Coordinator; readonly staying: readonly Coordinator[] }> {
+  async function awayForLong(): Promise<{
+    readonly away: Coordinator;
+    readonly staying: readonly Coordinator[];
+  }> {
     const before = await cluster.steady();
     const followers = before.coordinators.filter(({ id }) => id !== before.leader);
     // Never the first coordinator: clients ask it first and would wait for the paused process.
@@ -47,7 +58,9 @@ export function snapshotsSuite(shared: () => TestCluster): void {
       "the others' logs begin after what the one who is away has",
       async () => {
         await load();
-        const first = await Promise.all(staying.map(({ http }) => figure(http, "triad_log_first_index")));
+        const first = await Promise.all(
+          staying.map(({ http }) => figure(http, "triad_log_first_index")),
+        );
         return first.every((index) => index > away.appliedIndex + 1);
       },
       { withinMs: 120_000 },
@@ -75,7 +88,9 @@ export function snapshotsSuite(shared: () => TestCluster): void {
   /** Kills the coordinator's new process some time after its start. */
   async function killAfter(id: string, ms: number): Promise<void> {
     const [pid] = await eventually("its supervisor has started it", () => {
-      const found = cluster.processes().filter((one) => isAlive(one) && argumentsOf(one).includes(`--id\0${id}\0`));
+      const found = cluster
+        .processes()
+        .filter((one) => isAlive(one) && argumentsOf(one).includes(`--id\0${id}\0`));
       return found.length > 0 ? found : undefined;
     });
     await new Promise((resolve) => setTimeout(resolve, ms));
@@ -99,21 +114,29 @@ export function snapshotsSuite(shared: () => TestCluster): void {
       // Kills the paused process, and those that the supervisor starts on the same folder.
       process.kill(away.pid, "SIGKILL");
       await eventually("it is gone", () => !isAlive(away.pid));
-      // A start takes about a second here, so these delays cover everything from reading the folder to installing the new state.
+      // A start takes about a second here, so these delays cover everything from reading the folder
+      // to installing the new state.
       const delays = Array.from({ length: 3 }, () => randomInt(500, 1_500));
       const logFile = join(cluster.dataDir, "logs", `${away.id}.log`);
       const begun = readFileSync(logFile, "utf8").length;
       const log = (): string => readFileSync(logFile, "utf8").slice(begun);
       const explained = (error: unknown): never => {
-        throw new Error(`killed after ${delays.join(", ")} ms; the end of its log: ${log().slice(-2_000)}`, { cause: error });
+        throw new Error(
+          `killed after ${delays.join(", ")} ms; the end of its log: ${log().slice(-2_000)}`,
+          { cause: error },
+        );
       };
       await underLoad(1, load, async () => {
         for (const ms of delays) await killAfter(away.id, ms);
         await cluster.steady().catch(explained);
-        await eventually("it has got a snapshot", () => log().includes("a snapshot replaced the applied state")).catch(explained);
+        await eventually("it has got a snapshot", () =>
+          log().includes("a snapshot replaced the applied state"),
+        ).catch(explained);
       });
       await expectAgreement().catch(explained);
-      const sent = await Promise.all(staying.map(({ http }) => figure(http, "triad_snapshots_total", { event: "sent" })));
+      const sent = await Promise.all(
+        staying.map(({ http }) => figure(http, "triad_snapshots_total", { event: "sent" })),
+      );
       expect(Math.max(...sent)).toBeGreaterThanOrEqual(1);
       expect(log()).not.toMatch(/TRIAD_STORE_CORRUPT|TRIAD_STATE_DIVERGED|TRIAD_INTERNAL/);
     });
@@ -127,14 +150,19 @@ export function snapshotsSuite(shared: () => TestCluster): void {
       process.kill(victim.pid, "SIGKILL");
       await eventually("it refuses to start, in words for an operator", () => {
         const log = readFileSync(join(cluster.dataDir, "logs", `${victim.id}.log`), "utf8");
-        return /TRIAD_STORE_CORRUPT.*The applied state next to .* but the log begins at entry \d+/.test(log);
+        return /TRIAD_STORE_CORRUPT.*The applied state next to .* but the log begins at entry \d+/.test(
+          log,
+        );
       });
       const endOfLog = ({ id }: Coordinator): string =>
         `${id}: ${readFileSync(join(cluster.dataDir, "logs", `${id}.log`), "utf8").slice(-3_000)}`;
       await load()
         .then(load)
         .catch((error: unknown) => {
-          throw new Error(`without ${victim.id}, the logs end with\n${view.coordinators.map(endOfLog).join("\n")}`, { cause: error });
+          throw new Error(
+            `without ${victim.id}, the logs end with\n${view.coordinators.map(endOfLog).join("\n")}`,
+            { cause: error },
+          );
         });
     });
   });

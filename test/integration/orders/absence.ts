@@ -1,4 +1,7 @@
-/** Tests missing parts: workers, or a majority. Accepted tasks wait and then complete; what can't be accepted is refused in time. */
+/**
+ * Tests missing parts: workers, or a majority. Accepted tasks wait and then complete; what can't be
+ * accepted is refused in time.
+ */
 import { request } from "node:http";
 import { askOnce, errorOf, strike, type TestCluster } from "@triad/testkit";
 import { beforeAll, describe, expect, it } from "vitest";
@@ -17,26 +20,46 @@ export function absenceSuite(shared: () => TestCluster): void {
   }, START_MS);
 
   const scale = async (workers: number): Promise<void> => {
-    const { code, stderr } = await cluster.cli(["scale", "workers", String(workers), "--data-dir", cluster.dataDir]);
+    const { code, stderr } = await cluster.cli([
+      "scale",
+      "workers",
+      String(workers),
+      "--data-dir",
+      cluster.dataDir,
+    ]);
     expect([code, stderr]).toEqual([0, expect.any(String)]);
   };
-  const up = async (): Promise<readonly string[]> => (await orders.workers()).filter(({ state }) => state === "up").map(({ id }) => id);
+  const up = async (): Promise<readonly string[]> =>
+    (await orders.workers()).filter(({ state }) => state === "up").map(({ id }) => id);
 
   describe("a cluster with missing workers or coordinators", () => {
     it("loses no task when a worker is killed, and does not count that as an attempt", async () => {
-      const running = await Promise.all(Array.from({ length: 12 }, () => orders.submit("walking", { hops: 6, waitMs: 150 })));
+      const running = await Promise.all(
+        Array.from({ length: 12 }, () => orders.submit("walking", { hops: 6, waitMs: 150 })),
+      );
       await cluster.killWorker();
       for (const { task } of running) {
         const ended = await cluster.outcome(task);
         expect(ended).toMatchObject({ status: "completed", facts: { walked: 6, missing: [] } });
-        expect(ended.steps?.map(({ n, attempt }) => [n, attempt])).toEqual([1, 2, 3, 4, 5, 6].map((n) => [n, 1]));
+        expect(ended.steps?.map(({ n, attempt }) => [n, attempt])).toEqual(
+          [1, 2, 3, 4, 5, 6].map((n) => [n, 1]),
+        );
       }
     });
 
     it("gives steps to a worker that was started separately with only the address of nats-server", async () => {
       await scale(0);
       const { task } = await orders.submit("voting");
-      const flags = ["--nats", cluster.info.nats, "--team", teamFile("orders"), "--threads", "1", "--log-level", "error"];
+      const flags = [
+        "--nats",
+        cluster.info.nats,
+        "--team",
+        teamFile("orders"),
+        "--threads",
+        "1",
+        "--log-level",
+        "error",
+      ];
       const joined = cluster.cli(["worker", "--id", "w-elsewhere", ...flags]);
       expect((await cluster.outcome(task)).steps?.[0]?.worker).toBe("w-elsewhere");
       const pid = (await orders.workers()).find(({ id }) => id === "w-elsewhere")?.pid ?? 0;
@@ -50,15 +73,21 @@ export function absenceSuite(shared: () => TestCluster): void {
       const accepted = await Promise.all(Array.from({ length: 5 }, () => orders.submit("voting")));
       for (const { task } of accepted) expect((await orders.task(task)).status).toBe("running");
       await scale(2);
-      for (const { task } of accepted) expect(await cluster.outcome(task)).toMatchObject({ status: "completed" });
+      for (const { task } of accepted)
+        expect(await cluster.outcome(task)).toMatchObject({ status: "completed" });
     });
 
     it("loses no task and uses no second attempt when workers are scaled down during steps", async () => {
-      const running = await Promise.all(Array.from({ length: 6 }, () => orders.submit("waiting", { waitMs: 500 })));
+      const running = await Promise.all(
+        Array.from({ length: 6 }, () => orders.submit("waiting", { waitMs: 500 })),
+      );
       await scale(1);
       for (const { task } of running) {
         const ended = await cluster.outcome(task);
-        expect([ended.status, ended.steps?.map(({ attempt }) => attempt)]).toEqual(["completed", [1]]);
+        expect([ended.status, ended.steps?.map(({ attempt }) => attempt)]).toEqual([
+          "completed",
+          [1],
+        ]);
       }
     });
 
@@ -73,29 +102,44 @@ export function absenceSuite(shared: () => TestCluster): void {
           body: { input: "{}", requires: { voting: 1 }, idempotencyKey: "k-minority" },
         });
         expect([answer.status, errorOf(answer)?.retryable]).toEqual([503, true]);
-        expect(["TRIAD_NO_LEADER", "TRIAD_UNKNOWN_OUTCOME", "TRIAD_NOT_READY"]).toContain(errorOf(answer)?.code);
+        expect(["TRIAD_NO_LEADER", "TRIAD_UNKNOWN_OUTCOME", "TRIAD_NOT_READY"]).toContain(
+          errorOf(answer)?.code,
+        );
         expect(performance.now() - from).toBeLessThan(2 * LEADER_SOUGHT_MS + MARGIN_MS);
         expect((await askOnce(`${kept?.http}/v1/cluster`, "GET")).status).toBe(200);
         expect((await askOnce(`${kept?.http}/healthz`, "GET")).status).toBe(200);
       } finally {
         for (const { pid } of stopped) process.kill(pid, "SIGCONT");
       }
-      const { task } = await cluster.submit({ input: "{}", requires: { voting: 1 }, idempotencyKey: "k-minority" });
+      const { task } = await cluster.submit({
+        input: "{}",
+        requires: { voting: 1 },
+        idempotencyKey: "k-minority",
+      });
       expect((await cluster.outcome(task)).status).toBe("completed");
     });
   });
 
   describe("a request from another web site", () => {
-    /** Sends headers like a browser. `fetch` does not allow a program to set the host or the origin. */
-    const post = (path: string, headers: Readonly<Record<string, string>>): Promise<{ readonly status: number; readonly text: string }> =>
+    /**
+     * Sends headers like a browser. `fetch` does not allow a program to set the host or the origin.
+     */
+    const post = (
+      path: string,
+      headers: Readonly<Record<string, string>>,
+    ): Promise<{ readonly status: number; readonly text: string }> =>
       new Promise((resolve, reject) => {
-        const sent = request(`${cluster.info.http[0]}${path}`, { method: "POST", headers }, (answer) => {
-          let text = "";
-          answer.setEncoding("utf8").on("data", (chunk: string) => {
-            text += chunk;
-          });
-          answer.on("end", () => resolve({ status: answer.statusCode ?? 0, text }));
-        });
+        const sent = request(
+          `${cluster.info.http[0]}${path}`,
+          { method: "POST", headers },
+          (answer) => {
+            let text = "";
+            answer.setEncoding("utf8").on("data", (chunk: string) => {
+              text += chunk;
+            });
+            answer.on("end", () => resolve({ status: answer.statusCode ?? 0, text }));
+          },
+        );
         sent.on("error", reject);
         sent.end();
       });

@@ -1,6 +1,7 @@
 /**
- * Tests that every documented metric changes when the event that it counts happens, on coordinators and workers. Values are scraped like Prometheus does,
- * before and after. All tests share one cluster, so each checks only differences.
+ * Tests that every documented metric changes when the event that it counts happens, on coordinators
+ * and workers. Values are scraped like Prometheus does, before and after. All tests share one
+ * cluster, so each checks only differences.
  */
 import { decodeMessage, encodeMessage, subjectsOf } from "@triad/protocol";
 import { eventually, type TestCluster } from "@triad/testkit";
@@ -23,7 +24,11 @@ export function metricsSuite(shared: () => TestCluster): void {
 
   const coordinators = (): Promise<readonly Scrape[]> => Promise.all(cluster.info.http.map(scrape));
   const workers = async (): Promise<readonly Scrape[]> =>
-    Promise.all((await orders.workers()).filter(({ state }) => state === "up").map(({ http }) => scrape(http)));
+    Promise.all(
+      (await orders.workers())
+        .filter(({ state }) => state === "up")
+        .map(({ http }) => scrape(http)),
+    );
 
   /** Scrapes all processes of one kind, and compares later values with the first ones. */
   class Since {
@@ -39,14 +44,22 @@ export function metricsSuite(shared: () => TestCluster): void {
       return new Since(await scrapes(), scrapes);
     }
 
-    /** Waits until each process has grown by exactly this much. For values from the log, which all coordinators count alike. */
+    /**
+     * Waits until each process has grown by exactly this much. For values from the log, which all
+     * coordinators count alike.
+     */
     async each(name: string, labels: Labels, more: number): Promise<void> {
       let seen: readonly number[] = [];
-      await eventually(`${name}${JSON.stringify(labels)} moves by ${more} everywhere, not ${seen}`, async () => {
-        seen = await this.#moved(name, labels);
-        return seen.every((value) => value === more);
-      }).catch((error: unknown) => {
-        throw new Error(`${name}${JSON.stringify(labels)} moved by ${seen}, not by ${more}`, { cause: error });
+      await eventually(
+        `${name}${JSON.stringify(labels)} moves by ${more} everywhere, not ${seen}`,
+        async () => {
+          seen = await this.#moved(name, labels);
+          return seen.every((value) => value === more);
+        },
+      ).catch((error: unknown) => {
+        throw new Error(`${name}${JSON.stringify(labels)} moved by ${seen}, not by ${more}`, {
+          cause: error,
+        });
       });
     }
 
@@ -60,13 +73,17 @@ export function metricsSuite(shared: () => TestCluster): void {
 
     async #moved(name: string, labels: Labels): Promise<readonly number[]> {
       const after = await this.#scrapes();
-      return after.map((one, i) => one.sum(name, labels) - (this.#before[i]?.sum(name, labels) ?? 0));
+      return after.map(
+        (one, i) => one.sum(name, labels) - (this.#before[i]?.sum(name, labels) ?? 0),
+      );
     }
   }
 
   describe("the metrics of a cluster", () => {
     it("include every documented metric", async () => {
-      const names = new Set([...(await coordinators()), ...(await workers())].flatMap((one) => [...one.declared]));
+      const names = new Set(
+        [...(await coordinators()), ...(await workers())].flatMap((one) => [...one.declared]),
+      );
       expect(DOCUMENTED_METRICS.filter((name) => !names.has(name))).toEqual([]);
     });
 
@@ -103,9 +120,14 @@ export function metricsSuite(shared: () => TestCluster): void {
       const held = await orders.submit("waiting", { waitMs: 60_000 });
       await orders.cancel(held.task);
       const expired = await orders.run("waiting", { waitMs: 60_000 }, { deadlineMs: 200 });
-      expect([failed.status, (await orders.task(held.task)).status, expired.status]).toEqual(["failed", "cancelled", "expired"]);
+      expect([failed.status, (await orders.task(held.task)).status, expired.status]).toEqual([
+        "failed",
+        "cancelled",
+        "expired",
+      ]);
       expect((await orders.run("voting")).status).toBe("completed");
-      for (const status of ["completed", "failed", "cancelled", "expired"]) await since.each("triad_tasks_total", { status }, 1);
+      for (const status of ["completed", "failed", "cancelled", "expired"])
+        await since.each("triad_tasks_total", { status }, 1);
       await since.each("triad_steps_total", { agent: "thrower", outcome: "failed" }, 3);
       await since.each("triad_route_decisions_total", { agent: "thrower", reason: "retry" }, 2);
     });
@@ -113,11 +135,17 @@ export function metricsSuite(shared: () => TestCluster): void {
     it("show running tasks at coordinators and running steps at workers", async () => {
       const held = await orders.submit("waiting", { waitMs: 60_000 });
       const shows = (count: number): Promise<true> =>
-        eventually(`${count} task runs, by every coordinator's figure and by the workers'`, async () => {
-          const running = (await coordinators()).map((one) => one.sum("triad_tasks_running"));
-          const inFlight = (await workers()).reduce((sum, one) => sum + one.sum("triad_worker_in_flight"), 0);
-          return running.every((value) => value === count) && inFlight === count;
-        });
+        eventually(
+          `${count} task runs, by every coordinator's figure and by the workers'`,
+          async () => {
+            const running = (await coordinators()).map((one) => one.sum("triad_tasks_running"));
+            const inFlight = (await workers()).reduce(
+              (sum, one) => sum + one.sum("triad_worker_in_flight"),
+              0,
+            );
+            return running.every((value) => value === count) && inFlight === count;
+          },
+        );
       await shows(1);
       await orders.cancel(held.task);
       await shows(0);
@@ -131,7 +159,11 @@ export function metricsSuite(shared: () => TestCluster): void {
       await since.together("triad_step_seconds_count", { agent: "reciter" }, 1);
       await since.together("triad_model_tokens_total", { model: "replay", direction: "in" }, 7);
       await since.together("triad_model_tokens_total", { model: "replay", direction: "out" }, 4);
-      await since.together("triad_model_cost_usd_total", { model: "replay" }, (7 * 1_000 + 4 * 2_000) / 1e6);
+      await since.together(
+        "triad_model_cost_usd_total",
+        { model: "replay" },
+        (7 * 1_000 + 4 * 2_000) / 1e6,
+      );
       await since.together("triad_model_seconds_count", { model: "replay", outcome: "ok" }, 1);
       await since.together("triad_view_recall_count", {}, 1);
       // All facts fit into the view.
@@ -150,14 +182,23 @@ export function metricsSuite(shared: () => TestCluster): void {
       const conversation = `mailbox-${Date.now()}`;
       // Later steps of the conversation go to the same worker.
       expect((await orders.run("blocking", {}, { conversation })).status).toBe("completed");
-      const first = await orders.submit("blocking", { ledger: ledger.file, waitMs: 4_000 }, { conversation });
+      const first = await orders.submit(
+        "blocking",
+        { ledger: ledger.file, waitMs: 4_000 },
+        { conversation },
+      );
       const second = await orders.submit("blocking", { waitMs: 0 }, { conversation });
       await eventually("the step holds its thread", () => ledger.count("start") === 1);
-      // The blocked thread does not notice the cancellation, so the same actor's next step must wait for it.
+      // The blocked thread does not notice the cancellation, so the same actor's next step must
+      // wait for it.
       await orders.cancel(first.task);
-      await eventually("one step waits in a mailbox", async () => (await workers()).some((one) => one.sum("triad_mailbox_depth") === 1), {
-        everyMs: 20,
-      });
+      await eventually(
+        "one step waits in a mailbox",
+        async () => (await workers()).some((one) => one.sum("triad_mailbox_depth") === 1),
+        {
+          everyMs: 20,
+        },
+      );
       expect((await cluster.outcome(second.task)).status).toBe("completed");
       expect((await workers()).map((one) => one.sum("triad_mailbox_depth"))).toEqual([0, 0]);
     });
@@ -169,14 +210,26 @@ export function metricsSuite(shared: () => TestCluster): void {
       const before = await scrape(leader.http);
       const late = {
         type: "StepFinished" as const,
-        ...{ task: held.task, step: 1, member: 0, fence: 1, output: "too late", facts: {}, serviceMs: 1, assign: [] },
-        ...{ usage: { tokensIn: 0, tokensOut: 0, costUsd: 0 }, next: { kind: "finish" as const } },
+        task: held.task,
+        step: 1,
+        member: 0,
+        fence: 1,
+        output: "too late",
+        facts: {},
+        serviceMs: 1,
+        assign: [],
+        usage: { tokensIn: 0, tokensOut: 0, costUsd: 0 },
+        next: { kind: "finish" as const },
       };
       const request = encodeMessage({ kind: "propose", from: "w9", commands: [late] });
-      const reply = decodeMessage(await nats.request(subjectsOf(cluster.info.cluster).propose(leader.id), request)).message;
+      const reply = decodeMessage(
+        await nats.request(subjectsOf(cluster.info.cluster).propose(leader.id), request),
+      ).message;
       expect(reply).toMatchObject({ kind: "proposed", results: [{ outcome: "fenced" }] });
       const after = await scrape(leader.http);
-      expect(after.sum("triad_fenced_writes_total") - before.sum("triad_fenced_writes_total")).toBe(1);
+      expect(after.sum("triad_fenced_writes_total") - before.sum("triad_fenced_writes_total")).toBe(
+        1,
+      );
       expect((await orders.task(held.task)).status).toBe("running");
       await orders.cancel(held.task);
     });
@@ -196,15 +249,22 @@ export function metricsSuite(shared: () => TestCluster): void {
       await since.each("triad_steps_total", { agent: "waiter", outcome: "lost" }, 1);
       await since.each("triad_route_decisions_total", { agent: "waiter", reason: "lost" }, 1);
       let longest = 0;
-      await eventually("the paused worker counts its void write, and says how long it stood", async () => {
-        const after = await scrape(paused.http);
-        longest = Math.max(longest, after.sum("triad_event_loop_lag_seconds"));
-        return longest > 1 && after.sum("triad_fenced_writes_total") > before.sum("triad_fenced_writes_total");
-      });
+      await eventually(
+        "the paused worker counts its void write, and says how long it stood",
+        async () => {
+          const after = await scrape(paused.http);
+          longest = Math.max(longest, after.sum("triad_event_loop_lag_seconds"));
+          return (
+            longest > 1 &&
+            after.sum("triad_fenced_writes_total") > before.sum("triad_fenced_writes_total")
+          );
+        },
+      );
       const ended = await cluster.outcome(task);
       expect([ended.status, ended.steps?.[0]?.attempt]).toEqual(["completed", 1]);
       await cluster.steady();
-      // It registers again once and stays registered over several heartbeats: the earlier silence must not count again.
+      // It registers again once and stays registered over several heartbeats: the earlier silence
+      // must not count again.
       expect((await orders.run("waiting", { waitMs: 1_500 })).status).toBe("completed");
       expect(orders.log(paused.id).match(/"msg":"registered"/g)).toHaveLength(2);
     });
@@ -214,7 +274,9 @@ export function metricsSuite(shared: () => TestCluster): void {
       const follower = view.coordinators.find(({ id }) => id !== view.leader);
       await scrape(follower?.http ?? "");
       await cluster.pause(follower?.pid ?? 0, 700);
-      expect((await scrape(follower?.http ?? "")).sum("triad_event_loop_lag_seconds")).toBeGreaterThan(0.5);
+      expect(
+        (await scrape(follower?.http ?? "")).sum("triad_event_loop_lag_seconds"),
+      ).toBeGreaterThan(0.5);
     });
 
     it("count elections, and show the new term and exactly one leader", async () => {
@@ -228,7 +290,10 @@ export function metricsSuite(shared: () => TestCluster): void {
       await since.together("triad_raft_term", {}, 2);
       await cluster.steady();
       await eventually("exactly one coordinator says that it leads", async () => {
-        const leaders = (await coordinators()).reduce((sum, one) => sum + one.sum("triad_raft_is_leader"), 0);
+        const leaders = (await coordinators()).reduce(
+          (sum, one) => sum + one.sum("triad_raft_is_leader"),
+          0,
+        );
         return leaders === 1;
       });
     });
@@ -239,7 +304,9 @@ export function metricsSuite(shared: () => TestCluster): void {
       for (const one of [...(await coordinators()), ...(await workers())]) {
         expect(one.text).not.toContain(task);
         expect(one.text).not.toContain(conversation);
-        expect([...one.labelValues].filter((value) => /^[tc]-[0-9a-z]{26}$/.test(value))).toEqual([]);
+        expect([...one.labelValues].filter((value) => /^[tc]-[0-9a-z]{26}$/.test(value))).toEqual(
+          [],
+        );
       }
     });
   });

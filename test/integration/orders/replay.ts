@@ -1,6 +1,7 @@
 /**
- * Tests a run in which a leader and a worker are killed: first what clients were told, then the data on disk. The three logs must be equal. Each one, applied
- * from the beginning, must give the state that clients were told, with every step committed once.
+ * Tests a run in which a leader and a worker are killed: first what clients were told, then the
+ * data on disk. The three logs must be equal. Each one, applied from the beginning, must give the
+ * state that clients were told, with every step committed once.
  */
 import { join } from "node:path";
 import { type OfflineLog, type ReplayedStep, readLog, replayLog } from "@triad/coordinator/offline";
@@ -21,7 +22,10 @@ export function replaySuite(shared: () => TestCluster): void {
   let applied: number;
   /** Whether the transcript of each of these tasks was verified. */
   let verified: readonly (boolean | undefined)[];
-  /** The answers to the first request's key, sent again while there was no leader: with the same input, and with another. */
+  /**
+   * The answers to the first request's key, sent again while there was no leader: with the same
+   * input, and with another.
+   */
   let again: { readonly task: string };
   let conflict: Answer;
 
@@ -37,20 +41,40 @@ export function replaySuite(shared: () => TestCluster): void {
     await cluster.killWorker();
     // Sent while there is no leader: the client retries until a coordinator accepts them.
     const strategy = { kind: "ensemble", agents: 3, aggregate: "majority" };
-    const [repeated, ...others] = await Promise.all([walk(0), orders.submit("voting", {}, { strategy }), orders.submit("throwing")]);
+    const [repeated, ...others] = await Promise.all([
+      walk(0),
+      orders.submit("voting", {}, { strategy }),
+      orders.submit("throwing"),
+    ]);
     again = repeated;
-    conflict = await cluster.ask("POST", "/v1/tasks", { body: { input: "another", requires: { walking: 1 }, idempotencyKey: "walk-0" } });
-    told = await Promise.all([...accepted, ...others].map(({ task }) => cluster.outcome(task)));
-    verified = await Promise.all(told.map(async ({ conversation }) => (await orders.conversation(conversation)).verified));
-    await cluster.steady();
-    applied = await eventually("all coordinators have applied the same index, and have the same state", async () => {
-      // Each coordinator's own view, because its data about the others is up to one heartbeat old.
-      const own = await Promise.all(
-        NODES.map(async (id, node) => (await cluster.view(node)).coordinators.find((coordinator) => coordinator.id === id)),
-      );
-      const same = (key: "appliedIndex" | "stateHash"): boolean => new Set(own.map((one) => one?.[key])).size === 1;
-      return same("appliedIndex") && same("stateHash") && own[0]?.stateHash !== "" && own[0]?.appliedIndex;
+    conflict = await cluster.ask("POST", "/v1/tasks", {
+      body: { input: "another", requires: { walking: 1 }, idempotencyKey: "walk-0" },
     });
+    told = await Promise.all([...accepted, ...others].map(({ task }) => cluster.outcome(task)));
+    verified = await Promise.all(
+      told.map(async ({ conversation }) => (await orders.conversation(conversation)).verified),
+    );
+    await cluster.steady();
+    applied = await eventually(
+      "all coordinators have applied the same index, and have the same state",
+      async () => {
+        // Each coordinator's own view, because its data about the others is up to one heartbeat
+        // old.
+        const own = await Promise.all(
+          NODES.map(async (id, node) =>
+            (await cluster.view(node)).coordinators.find((coordinator) => coordinator.id === id),
+          ),
+        );
+        const same = (key: "appliedIndex" | "stateHash"): boolean =>
+          new Set(own.map((one) => one?.[key])).size === 1;
+        return (
+          same("appliedIndex") &&
+          same("stateHash") &&
+          own[0]?.stateHash !== "" &&
+          own[0]?.appliedIndex
+        );
+      },
+    );
     const down = await cluster.down();
     if (down.code !== 0) throw new Error(`triad down ended with ${down.code}: ${down.stderr}`);
   }, START_MS);
@@ -71,23 +95,38 @@ export function replaySuite(shared: () => TestCluster): void {
     return entries;
   }
 
-  const nameOf = ({ task, n }: { readonly task: string; readonly n: number }): string => `${task} ${n}`;
+  const nameOf = ({ task, n }: { readonly task: string; readonly n: number }): string =>
+    `${task} ${n}`;
 
   describe("a cluster whose leader and worker are killed", () => {
     it("loses no task, step or fact, and uses no second attempt", () => {
-      expect(told.map(({ status }) => status)).toEqual([...Array.from({ length: TASKS + 1 }, () => "completed"), "failed"]);
+      expect(told.map(({ status }) => status)).toEqual([
+        ...Array.from({ length: TASKS + 1 }, () => "completed"),
+        "failed",
+      ]);
       expect(verified).toEqual(told.map(() => true));
       for (const { steps = [], facts, output, error } of told.slice(0, TASKS)) {
         expect(error).toBeUndefined();
-        expect(steps.map(({ n, attempt }) => [n, attempt])).toEqual(Array.from({ length: HOPS }, (_, i) => [i + 1, 1]));
+        expect(steps.map(({ n, attempt }) => [n, attempt])).toEqual(
+          Array.from({ length: HOPS }, (_, i) => [i + 1, 1]),
+        );
         for (let i = 1; i < HOPS; i++) expect(steps[i]?.agent).not.toBe(steps[i - 1]?.agent);
-        const marks = Object.fromEntries(steps.map(({ agent }, i) => [`mark-${i}`, `${agent} was here`]));
-        expect([facts, output]).toEqual([{ walked: HOPS, missing: [], ...marks }, `${steps.at(-1)?.agent} took hop ${HOPS - 1}`]);
+        const marks = Object.fromEntries(
+          steps.map(({ agent }, i) => [`mark-${i}`, `${agent} was here`]),
+        );
+        expect([facts, output]).toEqual([
+          { walked: HOPS, missing: [], ...marks },
+          `${steps.at(-1)?.agent} took hop ${HOPS - 1}`,
+        ]);
       }
     });
 
     it("still knows idempotency keys", () => {
-      expect([again.task, conflict.status, errorOf(conflict)?.code]).toEqual([told[0]?.task, 409, "TRIAD_IDEMPOTENCY_CONFLICT"]);
+      expect([again.task, conflict.status, errorOf(conflict)?.code]).toEqual([
+        told[0]?.task,
+        409,
+        "TRIAD_IDEMPOTENCY_CONFLICT",
+      ]);
     });
   });
 
@@ -104,11 +143,18 @@ export function replaySuite(shared: () => TestCluster): void {
       const known = new Set(told.map(({ task }) => task));
       const replayed = replayLog(folderOf("c1"), applied).filter(({ task }) => known.has(task));
       const steps = new Map(replayed.map((step): [string, ReplayedStep] => [nameOf(step), step]));
-      const shown = told.flatMap((task) => stepsOf(task).map((step) => ({ task: task.task, ...step })));
+      const shown = told.flatMap((task) =>
+        stepsOf(task).map((step) => ({ task: task.task, ...step })),
+      );
       expect([...steps.keys()].toSorted()).toEqual(shown.map(nameOf).toSorted());
       for (const step of shown) {
         const { commits, agent, output, facts } = steps.get(nameOf(step))!;
-        expect({ commits, agent, output, facts }).toEqual({ commits: 1, agent: step.agent, output: step.output, facts: step.facts });
+        expect({ commits, agent, output, facts }).toEqual({
+          commits: 1,
+          agent: step.agent,
+          output: step.output,
+          facts: step.facts,
+        });
       }
       expect(shown).toHaveLength(TASKS * HOPS + 1);
     });
@@ -116,7 +162,8 @@ export function replaySuite(shared: () => TestCluster): void {
     it("contain as many steps as the ledger outside of the cluster, all in the first attempt", () => {
       const keys = new Set(ledger.lines.map(({ key }) => key));
       expect(keys.size).toBe(TASKS * HOPS);
-      // After a kill, a step may start again with the same key; that does not count as another attempt.
+      // After a kill, a step may start again with the same key; that does not count as another
+      // attempt.
       expect(ledger.lines.every(({ attempt }) => attempt === 1)).toBe(true);
     });
   });

@@ -1,11 +1,19 @@
 /**
- * Tests the cluster's NATS subjects as another client on the same server sees them. The published data is there. Anything written that is not a valid message
- * for its subject is counted, logged and dropped, and the cluster goes on.
+ * Tests the cluster's NATS subjects as another client on the same server sees them. The published
+ * data is there. Anything written that is not a valid message for its subject is counted, logged
+ * and dropped, and the cluster goes on.
  */
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
-import { decodeMessage, encodeMessage, limits, type Message, type Subjects, subjectsOf } from "@triad/protocol";
+import {
+  decodeMessage,
+  encodeMessage,
+  limits,
+  type Message,
+  type Subjects,
+  subjectsOf,
+} from "@triad/protocol";
 import { eventually, type TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Ledger } from "../support/ledger.ts";
@@ -49,16 +57,19 @@ export function subjectsSuite(shared: () => TestCluster): void {
       ["worker", "checkpoint.0", "checkpoint.0"],
       ["owner", "coordinator.c1.task", "coordinator.c1.task"],
       ["worker", "coordinator.c1.api", "task.t-1.events"],
-    ] as const)("does not allow a %s to publish on %s or to subscribe to %s", async (role, published, heard) => {
-      await using one = await PlainNats.connect(cluster.natsOf(role));
-      one.publish(`triad.${cluster.info.cluster}.${published}`, new Uint8Array(1));
-      await one.flush();
-      expect(one.complaint).toMatch(/permissions violation for publish/i);
-      one.complaint = undefined;
-      one.subscribe(`triad.${cluster.info.cluster}.${heard}`, () => undefined);
-      await one.flush();
-      expect(one.complaint).toMatch(/permissions violation for subscription/i);
-    });
+    ] as const)(
+      "does not allow a %s to publish on %s or to subscribe to %s",
+      async (role, published, heard) => {
+        await using one = await PlainNats.connect(cluster.natsOf(role));
+        one.publish(`triad.${cluster.info.cluster}.${published}`, new Uint8Array(1));
+        await one.flush();
+        expect(one.complaint).toMatch(/permissions violation for publish/i);
+        one.complaint = undefined;
+        one.subscribe(`triad.${cluster.info.cluster}.${heard}`, () => undefined);
+        await one.flush();
+        expect(one.complaint).toMatch(/permissions violation for subscription/i);
+      },
+    );
   });
 
   it("does not let a worker's password read the answers to a client", async () => {
@@ -71,13 +82,18 @@ export function subjectsSuite(shared: () => TestCluster): void {
     await client.close();
     await worker.flush();
     expect(heard.filter((subject) => subject.startsWith("_INBOX.client."))).toEqual([]);
-    expect(await worker.request("triad.discover", encodeMessage({ kind: "discover" }))).toBeInstanceOf(Uint8Array);
+    expect(
+      await worker.request("triad.discover", encodeMessage({ kind: "discover" })),
+    ).toBeInstanceOf(Uint8Array);
   });
 
   type Of<K extends Message["kind"]> = Extract<Message, { kind: K }>;
 
   /** Collects messages of one kind on a subject until `stop` is called. */
-  function listen<K extends Message["kind"]>(subject: string, kind: K): { readonly heard: Of<K>[]; readonly stop: () => void } {
+  function listen<K extends Message["kind"]>(
+    subject: string,
+    kind: K,
+  ): { readonly heard: Of<K>[]; readonly stop: () => void } {
     const heard: Of<K>[] = [];
     const stop = nats.subscribe(subject, ({ data }) => {
       const { message } = decodeMessage(data);
@@ -86,18 +102,26 @@ export function subjectsSuite(shared: () => TestCluster): void {
     return { heard, stop };
   }
 
-  const ask = async (subject: string, data: Uint8Array): Promise<Message> => decodeMessage(await nats.request(subject, data)).message;
+  const ask = async (subject: string, data: Uint8Array): Promise<Message> =>
+    decodeMessage(await nats.request(subject, data)).message;
 
-  const dropped = async (address: string): Promise<number> => (await scrape(address)).sum("triad_frames_dropped_total");
+  const dropped = async (address: string): Promise<number> =>
+    (await scrape(address)).sum("triad_frames_dropped_total");
 
   /** Checks that `write` makes each of these processes count exactly `more` dropped frames. */
-  async function drops(addresses: readonly string[], more: number, write: () => void | Promise<void>): Promise<void> {
+  async function drops(
+    addresses: readonly string[],
+    more: number,
+    write: () => void | Promise<void>,
+  ): Promise<void> {
     const before = await Promise.all(addresses.map(dropped));
     await write();
     await nats.flush();
     let moved: readonly number[] = [];
     await eventually("the frames are counted", async () => {
-      moved = (await Promise.all(addresses.map(dropped))).map((value, i) => value - (before[i] ?? 0));
+      moved = (await Promise.all(addresses.map(dropped))).map(
+        (value, i) => value - (before[i] ?? 0),
+      );
       return moved.every((value) => value >= more);
     }).catch((error: unknown) => {
       throw new Error(`dropped ${moved} of ${more} frames`, { cause: error });
@@ -125,23 +149,32 @@ export function subjectsSuite(shared: () => TestCluster): void {
       const decisions = listen(subjects.decision(), "decisions");
       const commits = listen(subjects.commit(0), "commit");
       await nats.flush();
-      const accepted = await cluster.ask("POST", "/v1/tasks", { body: { input: '{"hops":3}', requires: { "walking-north": 1 } } });
+      const accepted = await cluster.ask("POST", "/v1/tasks", {
+        body: { input: '{"hops":3}', requires: { "walking-north": 1 } },
+      });
       const { task, commitIndex } = accepted.json as { task: string; commitIndex: number };
       const ended = await cluster.outcome(task);
       const own = () =>
-        decisions.heard.flatMap(({ index, decisions: made }) => made.filter((one) => one.task === task).map((one) => ({ index, ...one })));
+        decisions.heard.flatMap(({ index, decisions: made }) =>
+          made.filter((one) => one.task === task).map((one) => ({ index, ...one })),
+        );
       await eventually("the last decision is heard", () => own().length >= 3);
-      expect(own().map(({ step, agent }) => [step, agent])).toEqual(ended.steps?.map(({ n, agent }) => [n, agent]));
+      expect(own().map(({ step, agent }) => [step, agent])).toEqual(
+        ended.steps?.map(({ n, agent }) => [n, agent]),
+      );
       expect(own().map(({ reason }) => reason)).toEqual(["only", "named", "only"]);
       // In the task's own entry if a worker was free at that moment, else in a later one.
       expect(own()[0]?.index).toBeGreaterThanOrEqual(commitIndex);
       const indexes = commits.heard.map(({ index }) => index);
-      // Entries that are applied together are published as one commit, and their decisions have its index.
+      // Entries that are applied together are published as one commit, and their decisions have its
+      // index.
       expect(indexes).toEqual(expect.arrayContaining(own().map(({ index }) => index)));
       expect(indexes).toEqual([...new Set(indexes)].toSorted((a, b) => a - b));
       // Published after the commit, so a listener finds it applied at the leader.
       const { http } = await orders.leader();
-      expect((await scrape(http)).sum("triad_raft_applied_index")).toBeGreaterThanOrEqual(Math.max(...indexes));
+      expect((await scrape(http)).sum("triad_raft_applied_index")).toBeGreaterThanOrEqual(
+        Math.max(...indexes),
+      );
       decisions.stop();
       commits.stop();
     });
@@ -154,8 +187,13 @@ export function subjectsSuite(shared: () => TestCluster): void {
       await eventually("three answers", () => found.heard.length === 3);
       found.stop();
       expect(new Set(found.heard.map(({ http }) => http))).toEqual(new Set(cluster.info.http));
-      expect(new Set(found.heard.map(({ cluster: name }) => name))).toEqual(new Set([cluster.info.cluster]));
-      const page = await ask(subjects.read("c2"), encodeMessage({ kind: "readTranscript", conversation, from: 2, to: 3 }));
+      expect(new Set(found.heard.map(({ cluster: name }) => name))).toEqual(
+        new Set([cluster.info.cluster]),
+      );
+      const page = await ask(
+        subjects.read("c2"),
+        encodeMessage({ kind: "readTranscript", conversation, from: 2, to: 3 }),
+      );
       expect(page).toMatchObject({
         kind: "transcript",
         events: [
@@ -171,7 +209,10 @@ export function subjectsSuite(shared: () => TestCluster): void {
       const address = await orders.addressOf("c2");
       await drops([address], GARBAGE.length, async () => {
         for (const bytes of GARBAGE) {
-          expect(await ask(subjects[lane]("c2"), bytes)).toMatchObject({ kind: "refused", code: "TRIAD_FRAME_INVALID" });
+          expect(await ask(subjects[lane]("c2"), bytes)).toMatchObject({
+            kind: "refused",
+            code: "TRIAD_FRAME_INVALID",
+          });
         }
       });
       await eventually("it is logged", () => orders.log("c2").includes(subjects[lane]("c2")));
@@ -187,31 +228,39 @@ export function subjectsSuite(shared: () => TestCluster): void {
       });
     });
 
-    it.each(["control", "replicate", "snapshot"] as const)("on Raft's subject for %s is counted and logged", async (lane) => {
-      const address = await orders.addressOf("c3");
-      await drops([address], GARBAGE.length, () => {
-        for (const bytes of GARBAGE) nats.publish(subjects.raft("c3", lane), bytes);
-      });
-      await eventually("it is logged", () => orders.log("c3").includes(subjects.raftAll("c3")));
-    });
+    it.each(["control", "replicate", "snapshot"] as const)(
+      "on Raft's subject for %s is counted and logged",
+      async (lane) => {
+        const address = await orders.addressOf("c3");
+        await drops([address], GARBAGE.length, () => {
+          for (const bytes of GARBAGE) nats.publish(subjects.raft("c3", lane), bytes);
+        });
+        await eventually("it is logged", () => orders.log("c3").includes(subjects.raftAll("c3")));
+      },
+    );
 
     it("of Raft, changed on the way or for another coordinator, is dropped and starts no election", async () => {
       const view = await cluster.steady();
       const [follower, other] = view.coordinators.filter(({ id }) => id !== view.leader);
-      if (follower === undefined || other === undefined) throw new Error("the cluster has no two followers");
+      if (follower === undefined || other === undefined)
+        throw new Error("the cluster has no two followers");
       const frameFor = async (id: string): Promise<Uint8Array> => {
         const frames: Uint8Array[] = [];
         const stop = nats.subscribe(subjects.raftAll(id), ({ data }) => void frames.push(data));
         return eventually(`a frame for ${id}`, () => frames[0]).finally(stop);
       };
       const [whole, misdirected] = await Promise.all([frameFor(follower.id), frameFor(other.id)]);
-      const changed = Array.from({ length: whole.length }, (_, at) => whole.map((byte, i) => (i === at ? byte ^ 0x40 : byte)));
+      const changed = Array.from({ length: whole.length }, (_, at) =>
+        whole.map((byte, i) => (i === at ? byte ^ 0x40 : byte)),
+      );
       const send = (frames: readonly Uint8Array[]): Promise<void> =>
         drops([follower.http], frames.length, () => {
           for (const bytes of frames) nats.publish(subjects.raft(follower.id, "control"), bytes);
         });
-      const term = async (): Promise<number> => (await scrape(follower.http)).sum("triad_raft_term");
-      // A leader that stalls causes an election too. But a coordinator that is alone gets no pre-votes, so only these frames could raise its term.
+      const term = async (): Promise<number> =>
+        (await scrape(follower.http)).sum("triad_raft_term");
+      // A leader that stalls causes an election too. But a coordinator that is alone gets no
+      // pre-votes, so only these frames could raise its term.
       const paused = view.coordinators.filter(({ id }) => id !== follower.id);
       for (const { pid } of paused) process.kill(pid, "SIGSTOP");
       try {
@@ -254,7 +303,8 @@ export function subjectsSuite(shared: () => TestCluster): void {
           agent: "waiter",
           worker: "w1",
         } as const),
-        ...{ fence: 1, text: "a delta of a fence that is void" },
+        fence: 1,
+        text: "a delta of a fence that is void",
       };
       await eventually("the stream is open there", async () => {
         const before = await dropped(address);
@@ -300,7 +350,10 @@ export function subjectsSuite(shared: () => TestCluster): void {
     /** At least one status message from each coordinator. */
     async function statuses(): Promise<readonly Of<"status">[]> {
       const { heard, stop } = listen(subjects.statusAll(), "status");
-      await eventually("every coordinator says how it is", () => new Set(heard.map(({ id }) => id)).size === 3);
+      await eventually(
+        "every coordinator says how it is",
+        () => new Set(heard.map(({ id }) => id)).size === 3,
+      );
       stop();
       return heard;
     }
@@ -309,7 +362,10 @@ export function subjectsSuite(shared: () => TestCluster): void {
       const { task } = await orders.submit("waiting", { waitMs: 60_000 });
       const { id } = await orders.leader();
       const propose = (command: object): Promise<Message> =>
-        ask(subjects.propose(id), encodeMessage({ kind: "propose", from: "w1", commands: [command] } as unknown as Message));
+        ask(
+          subjects.propose(id),
+          encodeMessage({ kind: "propose", from: "w1", commands: [command] } as unknown as Message),
+        );
       const foreign: readonly object[] = [
         { type: "EndTask", task, status: "cancelled", assign: [] },
         { type: "WorkerLost", worker: "w2", token: 1, reason: "silent" },
@@ -318,21 +374,46 @@ export function subjectsSuite(shared: () => TestCluster): void {
         { type: "SetConfig", retentionMs: 1 },
         { type: "Tick" },
       ];
-      for (const command of foreign) expect(await propose(command)).toMatchObject({ kind: "refused", code: "TRIAD_BAD_REQUEST" });
-      // A worker reports its own end. Here the message names a registration that was replaced long ago.
+      for (const command of foreign)
+        expect(await propose(command)).toMatchObject({
+          kind: "refused",
+          code: "TRIAD_BAD_REQUEST",
+        });
+      // A worker reports its own end. Here the message names a registration that was replaced long
+      // ago.
       const leave = { type: "WorkerLost", worker: "w1", token: 0, reason: "left" };
-      expect(await propose(leave)).toMatchObject({ kind: "proposed", results: [{ outcome: "duplicate" }] });
-      const stolen = { type: "StepFailed", task, step: 1, member: 0, fence: 1, cause: "threw", terminal: true, retryAt: 0, assign: [] };
+      expect(await propose(leave)).toMatchObject({
+        kind: "proposed",
+        results: [{ outcome: "duplicate" }],
+      });
+      const stolen = {
+        type: "StepFailed",
+        task,
+        step: 1,
+        member: 0,
+        fence: 1,
+        cause: "threw",
+        terminal: true,
+        retryAt: 0,
+        assign: [],
+      };
       const error = { code: "TRIAD_STEP_FAILED", message: "says somebody else" };
-      expect(await propose({ ...stolen, error })).toMatchObject({ kind: "proposed", results: [{ outcome: "fenced" }] });
+      expect(await propose({ ...stolen, error })).toMatchObject({
+        kind: "proposed",
+        results: [{ outcome: "fenced" }],
+      });
       expect((await orders.task(task)).status).toBe("running");
       await orders.cancel(task);
     });
 
     it("does not end any process, and the cluster still completes tasks", async () => {
       const view = await cluster.steady();
-      expect(view.coordinators.map(({ pid }) => pid).toSorted()).toEqual([...cluster.info.pids.coordinators].toSorted());
-      expect(view.workers.map(({ pid }) => pid).toSorted()).toEqual([...cluster.info.pids.workers].toSorted());
+      expect(view.coordinators.map(({ pid }) => pid).toSorted()).toEqual(
+        [...cluster.info.pids.coordinators].toSorted(),
+      );
+      expect(view.workers.map(({ pid }) => pid).toSorted()).toEqual(
+        [...cluster.info.pids.workers].toSorted(),
+      );
       expect((await orders.run("walking", { hops: 5 })).status).toBe("completed");
     });
   });

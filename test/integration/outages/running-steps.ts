@@ -1,6 +1,8 @@
 /**
- * Tests that running steps survive a change of coordinators. A worker's token is part of the state, so workers need not register again and steps don't run
- * again. If an assignment was committed but not sent, a comparison finds it, and it is sent once. A ledger outside Triad counts what really ran.
+ * Tests that running steps survive a change of coordinators. A worker's token is part of the state,
+ * so workers need not register again and steps don't run again. If an assignment was committed but
+ * not sent, a comparison finds it, and it is sent once. A ledger outside Triad counts what really
+ * ran.
  */
 import { limits } from "@triad/protocol";
 import { eventually, type NatsServer, strike, type TestCluster } from "@triad/testkit";
@@ -30,7 +32,8 @@ export function runningStepsSuite(shared: () => OutageTests): void {
   }
 
   /** How often each worker has registered, according to its log. */
-  const registrations = (): readonly number[] => ["w1", "w2"].map((id) => orders.log(id).match(/"msg":"registered"/g)?.length ?? 0);
+  const registrations = (): readonly number[] =>
+    ["w1", "w2"].map((id) => orders.log(id).match(/"msg":"registered"/g)?.length ?? 0);
 
   it("is not repeated when two of three coordinators are killed, and its worker stays registered", async () => {
     using ledger = new Ledger();
@@ -47,9 +50,15 @@ export function runningStepsSuite(shared: () => OutageTests): void {
       const pids = steady.coordinators.map(({ pid }) => pid);
       return !pids.includes(leader?.pid ?? 0) && !pids.includes(follower?.pid ?? 0) && steady;
     });
-    expect(after.workers.map(({ id, pid }) => [id, pid]).toSorted()).toEqual(view.workers.map(({ id, pid }) => [id, pid]).toSorted());
+    expect(after.workers.map(({ id, pid }) => [id, pid]).toSorted()).toEqual(
+      view.workers.map(({ id, pid }) => [id, pid]).toSorted(),
+    );
     const ended = await cluster.outcome(task);
-    expect([ended.status, ended.output, ended.steps?.[0]?.attempt]).toEqual(["completed", "waited", 1]);
+    expect([ended.status, ended.output, ended.steps?.[0]?.attempt]).toEqual([
+      "completed",
+      "waited",
+      1,
+    ]);
     expect([ledger.count("start"), ledger.count("aborted")]).toEqual([1, 0]);
     const events = await readEvents(cluster.info.http[0] ?? "", task);
     expect(events.map(({ event }) => event)).toEqual(["accepted", "routed", "step", "completed"]);
@@ -57,7 +66,8 @@ export function runningStepsSuite(shared: () => OutageTests): void {
   });
 
   it("is not lost when the leader gets SIGTERM, which transfers its leadership and returns as a follower", async () => {
-    const submit = (): Promise<{ readonly task: string }> => orders.submit("walking", { hops: 6, waitMs: 200 });
+    const submit = (): Promise<{ readonly task: string }> =>
+      orders.submit("walking", { hops: 6, waitMs: 200 });
     const running = await Promise.all(Array.from({ length: 8 }, submit));
     for (let stopped = 1; ; stopped++) {
       // Read last, because the leader may have changed while the tasks were submitted.
@@ -67,7 +77,10 @@ export function runningStepsSuite(shared: () => OutageTests): void {
       running.push(await submit());
       await eventually("the old leader is back, and follows", async () => {
         const now = await cluster.steady();
-        return now.coordinators.find(({ id }) => id === leader.id)!.pid !== leader.pid && now.leader !== leader.id;
+        return (
+          now.coordinators.find(({ id }) => id === leader.id)!.pid !== leader.pid &&
+          now.leader !== leader.id
+        );
       });
       if (orders.log(leader.id).includes("leadership was handed over")) break;
       // On a busy machine, the time for handing over may run out. It must not do so every time.
@@ -86,9 +99,13 @@ export function runningStepsSuite(shared: () => OutageTests): void {
     // From now on no message reaches a worker, as if the leader had died just before sending.
     await reload(configOf({ publish: '{ allow = ">", deny = "triad.*.worker.*.inbox" }' }));
     const { task } = await orders.submit("waiting", { waitMs: 200, ledger: ledger.file });
-    const committed = await readEvents(cluster.info.http[0] ?? "", task, { until: (events) => events.at(-1)?.event === "routed" });
+    const committed = await readEvents(cluster.info.http[0] ?? "", task, {
+      until: (events) => events.at(-1)?.event === "routed",
+    });
     expect(committed.map(({ event }) => event)).toEqual(["accepted", "routed"]);
-    await eventually("the dispatch is on no wire", () => /Publish Violation.*\.worker\.w\d\.inbox/.test(server.log));
+    await eventually("the dispatch is on no wire", () =>
+      /Publish Violation.*\.worker\.w\d\.inbox/.test(server.log),
+    );
     const leader = await orders.leader();
     expect(strike(leader.pid, "SIGKILL")).toBe(true);
     expect(ledger.lines).toEqual([]);
@@ -113,7 +130,11 @@ export function runningStepsSuite(shared: () => OutageTests): void {
     server.resume();
     await server.restart("SIGKILL");
     const ended = await cluster.outcome(task);
-    expect([ended.status, ended.output, ended.steps?.[0]?.attempt]).toEqual(["completed", "waited", 1]);
+    expect([ended.status, ended.output, ended.steps?.[0]?.attempt]).toEqual([
+      "completed",
+      "waited",
+      1,
+    ]);
     expect([ledger.count("start"), ledger.count("aborted")]).toEqual([1, 0]);
     expect(registrations()).toEqual(before);
     await cluster.steady();

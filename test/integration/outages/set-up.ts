@@ -1,4 +1,7 @@
-/** What the tests of outages share: a cluster, and its nats-server with a password and a short write deadline. */
+/**
+ * What the tests of outages share: a cluster, and its nats-server with a password and a short write
+ * deadline.
+ */
 import type { NatsServer, TestCluster } from "@triad/testkit";
 
 export interface OutageTests {
@@ -16,4 +19,5 @@ max_pending: 8MB
 authorization { users = [{ user: "${USER}", password: "${password}", permissions = { publish = ${publish}, subscribe = ">" } }] }`;
 }
 
-export const urlOf = (server: NatsServer): string => server.url.replace("://", `://${USER}:${PASSWORD}@`);
+export const urlOf = (server: NatsServer): string =>
+  server.url.replace("://", `://${USER}:${PASSWORD}@`);

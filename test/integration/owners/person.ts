@@ -17,22 +17,44 @@ export class Person {
   }
 
   /** @param body a text is sent as it is */
-  async send(method: string, path: string, body?: object | string, more: Readonly<Record<string, string>> = {}): Promise<Answer> {
+  async send(
+    method: string,
+    path: string,
+    body?: object | string,
+    more: Readonly<Record<string, string>> = {},
+  ): Promise<Answer> {
     const type = typeof body === "object" ? { "content-type": "application/json" } : {};
-    const sent = body === undefined ? {} : { body: typeof body === "string" ? body : JSON.stringify(body) };
-    const response = await fetch(this.url + path, { method, headers: { ...this.headers, ...type, ...more }, ...sent });
+    const sent =
+      body === undefined ? {} : { body: typeof body === "string" ? body : JSON.stringify(body) };
+    const response = await fetch(this.url + path, {
+      method,
+      headers: { ...this.headers, ...type, ...more },
+      ...sent,
+    });
     const { status, headers } = response;
     const text = await response.text();
-    return { status, headers, text, json: headers.get("content-type")?.includes("json") === true ? JSON.parse(text) : undefined };
+    return {
+      status,
+      headers,
+      text,
+      json: headers.get("content-type")?.includes("json") === true ? JSON.parse(text) : undefined,
+    };
   }
 
   /** Returns the task once it has ended or asks, or else the refusal. */
   async run(body: object): Promise<Answer> {
     const sent = await this.send("POST", "/v1/tasks", body);
-    return sent.status === 202 ? this.send("GET", `/v1/tasks/${sent.json.task}?wait=60s&until=question`) : sent;
+    return sent.status === 202
+      ? this.send("GET", `/v1/tasks/${sent.json.task}?wait=60s&until=question`)
+      : sent;
   }
 
-  page(id: string, text: string, more: object = {}, parts: readonly object[] = []): Promise<Answer> {
+  page(
+    id: string,
+    text: string,
+    more: object = {},
+    parts: readonly object[] = [],
+  ): Promise<Answer> {
     return this.send("POST", "/v1/chat", {
       id,
       messages: [{ id: "m1", role: "user", parts: [{ type: "text", text }, ...parts] }],
@@ -41,9 +63,21 @@ export class Person {
   }
 
   /** @param texts by the user and by the agent in turns */
-  complete(texts: readonly string[], more: object = {}, headers: Readonly<Record<string, string>> = {}): Promise<Answer> {
-    const messages = texts.map((content, at) => ({ role: at % 2 === 0 ? "user" : "assistant", content }));
-    return this.send("POST", "/v1/chat/completions", { model: "triad", messages, ...more }, headers);
+  complete(
+    texts: readonly string[],
+    more: object = {},
+    headers: Readonly<Record<string, string>> = {},
+  ): Promise<Answer> {
+    const messages = texts.map((content, at) => ({
+      role: at % 2 === 0 ? "user" : "assistant",
+      content,
+    }));
+    return this.send(
+      "POST",
+      "/v1/chat/completions",
+      { model: "triad", messages, ...more },
+      headers,
+    );
   }
 
   respond(input: string, more: object = {}): Promise<Answer> {
@@ -51,13 +85,25 @@ export class Person {
   }
 
   mcp(name: string, input: object, more: object = {}): Promise<Answer> {
-    const body = { jsonrpc: "2.0", id: 1, method: "tools/call", params: { name, arguments: input, ...more } };
+    const body = {
+      jsonrpc: "2.0",
+      id: 1,
+      method: "tools/call",
+      params: { name, arguments: input, ...more },
+    };
     return this.send("POST", "/mcp", body, { "idempotency-key": "same" });
   }
 
   a2a(method: string, params: object, path = "/a2a"): Promise<Answer> {
-    return this.send("POST", path, { jsonrpc: "2.0", id: 1, method, params }, { "a2a-version": "1.0" });
+    return this.send(
+      "POST",
+      path,
+      { jsonrpc: "2.0", id: 1, method, params },
+      { "a2a-version": "1.0" },
+    );
   }
 }
 
-export const a2aMessage = (text: string, more: object = {}): object => ({ message: { messageId: "1", parts: [{ text }], ...more } });
+export const a2aMessage = (text: string, more: object = {}): object => ({
+  message: { messageId: "1", parts: [{ text }], ...more },
+});

@@ -1,4 +1,7 @@
-/** Thoughts, sources, pictures, progress, data, called agents and tools in the browser, through the official clients. */
+/**
+ * Thoughts, sources, pictures, progress, data, called agents and tools in the browser, through the
+ * official clients.
+ */
 import { writeFileSync } from "node:fs";
 import { isToolUIPart, type UIMessage } from "ai";
 import OpenAI from "openai";
@@ -13,7 +16,8 @@ const WAIT_MS = 20_000;
 const THOUGHTS = "Let me see.\n\nThe timetable says.";
 const TIMETABLE = { url: "https://example.com/timetable", title: "Timetable" };
 
-const partsOf = (page: Page): UIMessage["parts"] => page.lastMessage?.parts.filter(({ type }) => type !== "step-start") ?? [];
+const partsOf = (page: Page): UIMessage["parts"] =>
+  page.lastMessage?.parts.filter(({ type }) => type !== "step-start") ?? [];
 const shows = (page: Page, parts: readonly object[]): Promise<void> =>
   vi.waitFor(() => expect(partsOf(page)).toMatchObject(parts), WAIT_MS);
 
@@ -21,7 +25,10 @@ async function expectSameAfterReload(house: House, page: Page): Promise<void> {
   const onToolCall = vi.fn();
   const reloaded = new Page(house, page.id, "open", house.keys.web, { onToolCall });
   await reloaded.resumeStream();
-  expect([reloaded.error, JSON.parse(JSON.stringify(partsOf(reloaded)))]).toEqual([undefined, JSON.parse(JSON.stringify(partsOf(page)))]);
+  expect([reloaded.error, JSON.parse(JSON.stringify(partsOf(reloaded)))]).toEqual([
+    undefined,
+    JSON.parse(JSON.stringify(partsOf(page))),
+  ]);
   expect(onToolCall).not.toHaveBeenCalled();
 }
 
@@ -35,9 +42,18 @@ export function allPartsSuite(house: House): void {
   ];
 
   it.each(["open", "second"])("is in an opened chat with %s as the page saw it live", (agent) => {
-    const texts = ["think", "draw", "locate", "locate", `render ${house.folder}`, `delegate ${house.folder}`];
+    const texts = [
+      "think",
+      "draw",
+      "locate",
+      "locate",
+      `render ${house.folder}`,
+      `delegate ${house.folder}`,
+    ];
     const site = new Site(house, agent, { history: "stored", agents: [agent] });
-    return agent === "open" ? openedEqualsLive(site, "last", texts, 2) : openedEqualsLive(site, "last", ["think"], 1);
+    return agent === "open"
+      ? openedEqualsLive(site, "last", texts, 2)
+      : openedEqualsLive(site, "last", ["think"], 1);
   });
 
   it("reaches a page while the model thinks, and again after a reload", async () => {
@@ -50,7 +66,9 @@ export function allPartsSuite(house: House): void {
     await expectSameAfterReload(house, page);
     await page.type(`again ${file}`);
     const { tasks } = await house.owner.tasks({ q: file });
-    expect([tasks.length, new Set(tasks.map(({ conversation }) => conversation)).size]).toEqual([2, 1]);
+    expect([tasks.length, new Set(tasks.map(({ conversation }) => conversation)).size]).toEqual([
+      2, 1,
+    ]);
   });
 
   it("has no thoughts of a model that has failed", async () => {
@@ -62,7 +80,11 @@ export function allPartsSuite(house: House): void {
   it("has neither thoughts nor called agents unless the agent shows them", async () => {
     const [page, file] = [new Page(house, "quiet", "quiet"), house.input()];
     await page.type("When?");
-    expect(partsOf(page).map(({ type }) => type)).toEqual(["text", "source-url", "source-document"]);
+    expect(partsOf(page).map(({ type }) => type)).toEqual([
+      "text",
+      "source-url",
+      "source-document",
+    ]);
     writeFileSync(file, "");
     await page.type(`delegate ${file}`);
     expect(partsOf(page).map(({ type }) => type)).toEqual(["text"]);
@@ -70,10 +92,17 @@ export function allPartsSuite(house: House): void {
 
   it("has a tool's progress and data while it runs, and keeps only what is not transient", async () => {
     const onData = vi.fn();
-    const [page, file] = [new Page(house, "progress", "open", house.keys.web, { onData }), house.input()];
+    const [page, file] = [
+      new Page(house, "progress", "open", house.keys.web, { onData }),
+      house.input(),
+    ];
     const sent = page.type(`render ${file}`);
     await shows(page, [
-      { type: "tool-render", preliminary: true, output: { done: 0.5, preview: "x".repeat(20_000) } },
+      {
+        type: "tool-render",
+        preliminary: true,
+        output: { done: 0.5, preview: "x".repeat(20_000) },
+      },
       { type: "data-status", data: "begun" },
     ]);
     expect(onData).toHaveBeenCalledWith({ type: "data-toast", data: "Rendering", transient: true });
@@ -90,7 +119,9 @@ export function allPartsSuite(house: House): void {
   it("has a called agent as a tool, with each of its steps", async () => {
     const [page, file] = [new Page(house, "calls", "open"), house.input()];
     const sent = page.type(`delegate ${file}`);
-    await shows(page, [{ type: "tool-ask_clerk", state: "input-available", input: { input: `render ${file}` } }]);
+    await shows(page, [
+      { type: "tool-ask_clerk", state: "input-available", input: { input: `render ${file}` } },
+    ]);
     writeFileSync(file, "");
     await sent;
     const about = { toolCallId: page.tool()?.toolCallId, agent: "clerk" };
@@ -102,7 +133,12 @@ export function allPartsSuite(house: House): void {
       { type: "text" },
     ]);
     const { parts } = (partsOf(page)[1] as { data: { parts: { type: string }[] } }).data;
-    expect(parts).toMatchObject([{ tool: "render" }, { data: "begun" }, { data: "ended" }, { output: { done: 1 } }]);
+    expect(parts).toMatchObject([
+      { tool: "render" },
+      { data: "begun" },
+      { data: "ended" },
+      { output: { done: 1 } },
+    ]);
     await expectSameAfterReload(house, page);
   });
 
@@ -110,9 +146,15 @@ export function allPartsSuite(house: House): void {
     const onToolCall = vi.fn();
     const page = new Page(house, "locate", "open", house.keys.web, { onToolCall });
     await page.type("locate");
-    expect(onToolCall.mock.calls).toMatchObject([[{ toolCall: { toolName: "locate", input: { precision: "city" } } }]]);
+    expect(onToolCall.mock.calls).toMatchObject([
+      [{ toolCall: { toolName: "locate", input: { precision: "city" } } }],
+    ]);
     await house.restart();
-    await page.addToolOutput({ tool: "locate", toolCallId: page.tool()?.toolCallId ?? "", output: { city: "Lisbon" } });
+    await page.addToolOutput({
+      tool: "locate",
+      toolCallId: page.tool()?.toolCallId ?? "",
+      output: { city: "Lisbon" },
+    });
     await page.shows('{"city":"Lisbon"}');
     expect(onToolCall).toHaveBeenCalledOnce();
     await expectSameAfterReload(house, page);
@@ -124,7 +166,11 @@ export function allPartsSuite(house: House): void {
       await page.type("locate");
       return { tool: "locate", toolCallId: partsOf(page).find(isToolUIPart)?.toolCallId ?? "" };
     };
-    await page.addToolOutput({ ...(await call()), state: "output-error", errorText: "The user has refused." });
+    await page.addToolOutput({
+      ...(await call()),
+      state: "output-error",
+      errorText: "The user has refused.",
+    });
     await page.shows("The user has refused.");
     await page.addToolOutput({ ...(await call()), output: { town: 1 } });
     await page.shows("outputSchema");
@@ -134,7 +180,9 @@ export function allPartsSuite(house: House): void {
 
   it("offers a tool of the page only to a task that has a page", async () => {
     expect(await new Page(house, "tools", "open").type("tools")).toBe("render,locate,ask_clerk");
-    expect((await (await house.owner.submit({ input: "tools", to: "open" })).result()).output).toBe("render,ask_clerk");
+    expect((await (await house.owner.submit({ input: "tools", to: "open" })).result()).output).toBe(
+      "render,ask_clerk",
+    );
   });
 
   it("reaches a reader of all parts, and no other", async () => {
@@ -151,22 +199,46 @@ export function allPartsSuite(house: House): void {
     expect([...types]).toEqual(["step", "text", "stepEnd", "end"]);
   });
 
-  it.each([false, true])("reaches OpenAI's client in the forms that it has (stream: %s)", async (isStream) => {
-    const { chat, responses } = new OpenAI({ baseURL: `${house.url}/v1`, apiKey: house.keys.full, maxRetries: 0 });
-    const model = "triad/open";
-    const body = { model, messages: [{ role: "user" as const, content: `When? ${isStream}` }] };
-    const completion = await (isStream ? chat.completions.stream(body).finalChatCompletion() : chat.completions.create(body));
-    expect(completion.choices[0]?.message).toMatchObject({ content: "At nine.", annotations: [{ url_citation: TIMETABLE }] });
-    if (!isStream) expect(completion.choices[0]?.message).toMatchObject({ reasoning_content: `${THOUGHTS}\n\nDone.` });
-    const respond = async (input: string): Promise<unknown> =>
-      (await (isStream ? responses.stream({ model, input }).finalResponse() : responses.create({ model, input }))).output;
-    expect(await respond(`When? ${isStream}`)).toMatchObject([
-      { type: "reasoning", summary: [{ text: THOUGHTS }] },
-      { type: "message", content: [{ text: "At nine.", annotations: [{ type: "url_citation", ...TIMETABLE }] }] },
-      { type: "reasoning" },
-    ]);
-    expect(await respond(`draw ${isStream}`)).toMatchObject([{ type: "image_generation_call", result: PICTURE }]);
-  });
+  it.each([false, true])(
+    "reaches OpenAI's client in the forms that it has (stream: %s)",
+    async (isStream) => {
+      const { chat, responses } = new OpenAI({
+        baseURL: `${house.url}/v1`,
+        apiKey: house.keys.full,
+        maxRetries: 0,
+      });
+      const model = "triad/open";
+      const body = { model, messages: [{ role: "user" as const, content: `When? ${isStream}` }] };
+      const completion = await (isStream
+        ? chat.completions.stream(body).finalChatCompletion()
+        : chat.completions.create(body));
+      expect(completion.choices[0]?.message).toMatchObject({
+        content: "At nine.",
+        annotations: [{ url_citation: TIMETABLE }],
+      });
+      if (!isStream)
+        expect(completion.choices[0]?.message).toMatchObject({
+          reasoning_content: `${THOUGHTS}\n\nDone.`,
+        });
+      const respond = async (input: string): Promise<unknown> =>
+        (
+          await (isStream
+            ? responses.stream({ model, input }).finalResponse()
+            : responses.create({ model, input }))
+        ).output;
+      expect(await respond(`When? ${isStream}`)).toMatchObject([
+        { type: "reasoning", summary: [{ text: THOUGHTS }] },
+        {
+          type: "message",
+          content: [{ text: "At nine.", annotations: [{ type: "url_citation", ...TIMETABLE }] }],
+        },
+        { type: "reasoning" },
+      ]);
+      expect(await respond(`draw ${isStream}`)).toMatchObject([
+        { type: "image_generation_call", result: PICTURE },
+      ]);
+    },
+  );
 
   it("reaches an A2A client, which can download the picture", async () => {
     const fetchAsUser = house.fetchWith(house.keys.full);
@@ -174,9 +246,13 @@ export function allPartsSuite(house: House): void {
       const message = { messageId: text, role: "ROLE_USER", parts: [{ text }] };
       const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params: { message } });
       const headers = { "content-type": "application/json", "a2a-version": "1.0" };
-      return (await fetchAsUser(`${house.url}/agents/open/a2a`, { method: "POST", headers, body })).text();
+      return (
+        await fetchAsUser(`${house.url}/agents/open/a2a`, { method: "POST", headers, body })
+      ).text();
     };
-    expect(await send("SendStreamingMessage", "When?")).toMatch(/"data":\{"type":"reasoning".*"data":\{"type":"source"/s);
+    expect(await send("SendStreamingMessage", "When?")).toMatch(
+      /"data":\{"type":"reasoning".*"data":\{"type":"source"/s,
+    );
     const [
       ,
       {
@@ -184,6 +260,8 @@ export function allPartsSuite(house: House): void {
       },
     ] = JSON.parse(await send("SendMessage", "draw")).result.task.artifacts;
     expect(picture.mediaType).toBe("image/png");
-    expect(Buffer.from(await (await fetchAsUser(picture.url)).arrayBuffer()).toString("base64")).toBe(PICTURE);
+    expect(
+      Buffer.from(await (await fetchAsUser(picture.url)).arrayBuffer()).toString("base64"),
+    ).toBe(PICTURE);
   });
 }

@@ -28,7 +28,14 @@ interface Settings {
 }
 
 export class House {
-  readonly keys: Record<keyof typeof KEYS, string> = { full: "", renewed: "", web: "", form: "", neighbour: "", stranger: "" };
+  readonly keys: Record<keyof typeof KEYS, string> = {
+    full: "",
+    renewed: "",
+    web: "",
+    form: "",
+    neighbour: "",
+    stranger: "",
+  };
   folder = "";
   url = "";
   owner!: TriadClient;
@@ -62,7 +69,13 @@ export class House {
 
   fetchWith(key: string): typeof fetch {
     return (url, init) =>
-      fetch(url, { ...init, headers: { ...Object.fromEntries(new Headers(init?.headers)), authorization: `Bearer ${key}` } });
+      fetch(url, {
+        ...init,
+        headers: {
+          ...Object.fromEntries(new Headers(init?.headers)),
+          authorization: `Bearer ${key}`,
+        },
+      });
   }
 
   async restart(): Promise<void> {
@@ -80,8 +93,14 @@ export class House {
   async #start(): Promise<void> {
     const { team = "protocols.ts", ...settings } = this.#settings;
     this.#running = await startOneProcess({
-      ...{ files: new ClusterFiles(join(this.folder, "data")), team: join(import.meta.dirname, "../teams", team) },
-      ...{ host: "127.0.0.1", port: 0, threads: 1, trustedOrigins: [], token: TOKEN, log: pino({ level: "silent" }) },
+      files: new ClusterFiles(join(this.folder, "data")),
+      team: join(import.meta.dirname, "../teams", team),
+      host: "127.0.0.1",
+      port: 0,
+      threads: 1,
+      trustedOrigins: [],
+      token: TOKEN,
+      log: pino({ level: "silent" }),
       ...settings,
       onFatal: (error) => {
         throw error;

@@ -25,11 +25,21 @@ async function say(
 ): Promise<Reply> {
   const messages = [
     ...(more.system === undefined ? [] : [{ role: "system" as const, content: more.system }]),
-    ...texts.map((content, at) => ({ role: at % 2 === 0 ? ("user" as const) : ("assistant" as const), content })),
+    ...texts.map((content, at) => ({
+      role: at % 2 === 0 ? ("user" as const) : ("assistant" as const),
+      content,
+    })),
   ];
-  const { id, choices } = await clientOf(house, more.key).chat.completions.create({ model: "triad/clerk", messages }, { headers });
+  const { id, choices } = await clientOf(house, more.key).chat.completions.create(
+    { model: "triad/clerk", messages },
+    { headers },
+  );
   const task = id.replace("chatcmpl-", "");
-  return { text: choices[0]?.message.content ?? "", task, conversation: (await house.get<Reply>(`/v1/tasks/${task}`)).conversation };
+  return {
+    text: choices[0]?.message.content ?? "",
+    task,
+    conversation: (await house.get<Reply>(`/v1/tasks/${task}`)).conversation,
+  };
 }
 
 export function ownChatsSuite(house: House): void {
@@ -44,7 +54,10 @@ function historySuite(house: House): void {
     const opening = `Close ${house.input()}`;
     for (const answer of ["yes", "yes", "no"]) {
       const { task } = await say(house, [opening], ada);
-      expect(await say(house, [opening, "Sure?", answer], ada)).toMatchObject({ task, text: `Noted: ${answer}` });
+      expect(await say(house, [opening, "Sure?", answer], ada)).toMatchObject({
+        task,
+        text: `Noted: ${answer}`,
+      });
       expect(await house.get(`/v1/tasks/${task}`)).toMatchObject({ user: "ada@example.com" });
     }
   });
@@ -76,20 +89,33 @@ function historySuite(house: House): void {
       const opening = house.input();
       const { conversation } = await say(house, [opening], named, { system: "It is noon." });
       const next = [opening, "Hello.", "And now?"];
-      expect((await say(house, next, named, { key: house.keys.neighbour })).conversation).not.toBe(conversation);
-      expect(await say(house, next, named, { key: house.keys.renewed, system: "It is night." })).toMatchObject({ conversation });
-      expect(JSON.stringify(await house.get(`/v1/conversations/${conversation}`))).toContain("It is night.");
+      expect((await say(house, next, named, { key: house.keys.neighbour })).conversation).not.toBe(
+        conversation,
+      );
+      expect(
+        await say(house, next, named, { key: house.keys.renewed, system: "It is night." }),
+      ).toMatchObject({ conversation });
+      expect(JSON.stringify(await house.get(`/v1/conversations/${conversation}`))).toContain(
+        "It is night.",
+      );
     },
   );
 
   it.each(["100%", "x".repeat(2_000)])("is refused if a header has no name (%#)", async (name) => {
-    await expect(say(house, ["Hi"], { "triad-user": name })).rejects.toMatchObject({ status: 400, code: "TRIAD_BAD_REQUEST" });
+    await expect(say(house, ["Hi"], { "triad-user": name })).rejects.toMatchObject({
+      status: 400,
+      code: "TRIAD_BAD_REQUEST",
+    });
   });
 }
 
 function responsesSuite(house: House): void {
   it("of Responses is not found by another user", async () => {
-    const respond = (user: string, input: string, previous: string | null): Promise<OpenAI.Responses.Response> =>
+    const respond = (
+      user: string,
+      input: string,
+      previous: string | null,
+    ): Promise<OpenAI.Responses.Response> =>
       clientOf(house).responses.create(
         { model: "triad/clerk", input, previous_response_id: previous },
         { headers: { "triad-user": user } },
@@ -101,11 +127,17 @@ function responsesSuite(house: House): void {
 
   it("of Responses answers only the question of the response that it names", async () => {
     const respond = (input: string, previous: string | null): Promise<OpenAI.Responses.Response> =>
-      clientOf(house).responses.create({ model: "triad/doubter", input, previous_response_id: previous });
+      clientOf(house).responses.create({
+        model: "triad/doubter",
+        input,
+        previous_response_id: previous,
+      });
     const first = await respond("go", null);
     const second = await respond("yes", first.id);
     expect((await respond("yes", first.id)).output_text).toBe("Really?");
-    expect((await respond("no", first.id)).output_text).toMatch(/a question that is over.*Really\?/s);
+    expect((await respond("no", first.id)).output_text).toMatch(
+      /a question that is over.*Really\?/s,
+    );
     const last = await respond("yes", second.id);
     expect(last.output_text).toBe("yes yes");
     expect(await respond("yes", second.id)).toMatchObject({ id: last.id, output_text: "yes yes" });
@@ -113,8 +145,20 @@ function responsesSuite(house: House): void {
 }
 
 function pageSuite(house: House): void {
-  const ask = (token: string, name: string | undefined, path: string, body?: object): Promise<Response> => {
-    const init = body === undefined ? {} : { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
+  const ask = (
+    token: string,
+    name: string | undefined,
+    path: string,
+    body?: object,
+  ): Promise<Response> => {
+    const init =
+      body === undefined
+        ? {}
+        : {
+            method: "POST",
+            headers: { "content-type": "application/json" },
+            body: JSON.stringify(body),
+          };
     return chatHandler({ url: house.url, token, user: () => name, agents: ["clerk"] })(
       new Request(`http://localhost/api/chat${path}`, init),
     );
@@ -123,16 +167,24 @@ function pageSuite(house: House): void {
   it("of a page goes on with a new key, and only for its own person", async () => {
     const { full, renewed } = house.keys;
     const asked = { id: "m1", role: "user", parts: [{ type: "text", text: "Close it" }] };
-    const shown = await (await ask(full, "Zoë", "", { id: "mine", model: "clerk", messages: [asked] })).text();
+    const shown = await (
+      await ask(full, "Zoë", "", { id: "mine", model: "clerk", messages: [asked] })
+    ).text();
     const [, toolCallId] = /"toolCallId":"([^"]+)"/.exec(shown) ?? [];
-    const answer = { id: "a1", role: "assistant", parts: [{ type: "tool-ask", toolCallId, state: "output-available", output: "yes" }] };
+    const answer = {
+      id: "a1",
+      role: "assistant",
+      parts: [{ type: "tool-ask", toolCallId, state: "output-available", output: "yes" }],
+    };
     const answering = { id: "mine", user: "Zoë", messages: [asked, answer] };
     const others = [
       await ask(full, "Bob", "/mine/stream"),
       await ask(full, "Bob", "/mine/stop", {}),
       await ask(full, "Bob", "", answering),
     ];
-    expect([...others, await ask(full, undefined, "/mine/stream")].map(({ status }) => status)).toEqual([204, 404, 404, 401]);
+    expect(
+      [...others, await ask(full, undefined, "/mine/stream")].map(({ status }) => status),
+    ).toEqual([204, 404, 404, 401]);
     await (await ask(full, "Bob", "", { id: "mine", model: "clerk", messages: [asked] })).text();
     expect(await (await ask(renewed, "Zoë", "/mine/stream")).text()).toContain(toolCallId);
     expect(await (await ask(renewed, "Zoë", "", answering)).text()).toContain("Noted: yes");

@@ -21,29 +21,34 @@ export class Page extends AbstractChat<UIMessage> {
     more: Pick<ChatInit<UIMessage>, "onToolCall" | "onData"> = {},
   ) {
     const state: ChatState<UIMessage> = {
-      ...{ status: "ready", error: undefined, messages: [], snapshot: (thing) => structuredClone(thing) },
+      status: "ready",
+      error: undefined,
+      messages: [],
+      snapshot: (thing) => structuredClone(thing),
       pushMessage: (message) => void state.messages.push(message),
       popMessage: () => void state.messages.pop(),
       replaceMessage: (at, message) => void state.messages.splice(at, 1, message),
     };
     super({
       ...more,
-      ...{
-        id,
-        state,
-        transport: new DefaultChatTransport({
-          api: "/v1/chat",
-          fetch: (path, init) => house.fetchWith(key)(`${house.url}${path}`, init),
-          body: { model },
-        }),
-      },
+
+      id,
+      state,
+      transport: new DefaultChatTransport({
+        api: "/v1/chat",
+        fetch: (path, init) => house.fetchWith(key)(`${house.url}${path}`, init),
+        body: { model },
+      }),
       sendAutomaticallyWhen: (chat) =>
-        lastAssistantMessageIsCompleteWithToolCalls(chat) || lastAssistantMessageIsCompleteWithApprovalResponses(chat),
+        lastAssistantMessageIsCompleteWithToolCalls(chat) ||
+        lastAssistantMessageIsCompleteWithApprovalResponses(chat),
     });
   }
 
   get text(): string {
-    return this.lastMessage?.parts.map((part) => (part.type === "text" ? part.text : "")).join("") ?? "";
+    return (
+      this.lastMessage?.parts.map((part) => (part.type === "text" ? part.text : "")).join("") ?? ""
+    );
   }
 
   tool(message = -1) {
@@ -56,6 +61,9 @@ export class Page extends AbstractChat<UIMessage> {
   }
 
   shows(text: string): Promise<void> {
-    return vi.waitFor(() => expect([this.status, this.text]).toEqual(["ready", expect.stringContaining(text)]), 20_000);
+    return vi.waitFor(
+      () => expect([this.status, this.text]).toEqual(["ready", expect.stringContaining(text)]),
+      20_000,
+    );
   }
 }

@@ -1,6 +1,18 @@
 /** A page of a stored chat behind `chatHandler`: what `useChat` has, without React. */
-import { type ChatHandlerOptions, type ChatList, chatHandler, type OpenedChat } from "@triad/client";
-import { AbstractChat, type ChatState, DefaultChatTransport, getToolName, isToolUIPart, type UIMessage } from "ai";
+import {
+  type ChatHandlerOptions,
+  type ChatList,
+  chatHandler,
+  type OpenedChat,
+} from "@triad/client";
+import {
+  AbstractChat,
+  type ChatState,
+  DefaultChatTransport,
+  getToolName,
+  isToolUIPart,
+  type UIMessage,
+} from "ai";
 import { expect, vi } from "vitest";
 import type { House } from "./house.ts";
 
@@ -13,11 +25,16 @@ export class Site {
 
   constructor(house: House, user: string, options: ChatHandlerOptions = { history: "stored" }) {
     this.fetch = (url, init) =>
-      chatHandler({ url: house.url, token: house.keys.full, user: () => user, ...options })(new Request(url, init));
+      chatHandler({ url: house.url, token: house.keys.full, user: () => user, ...options })(
+        new Request(url, init),
+      );
   }
 
   request(method: string, path: string, body?: unknown): Promise<Response> {
-    const sent = body === undefined ? {} : { headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
+    const sent =
+      body === undefined
+        ? {}
+        : { headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
     return this.fetch(`${API}${path}`, { method, ...sent });
   }
 
@@ -40,26 +57,42 @@ export class Site {
 export const BODIES = {
   all: (messages: UIMessage[]) => ({ messages }),
   last: (messages: UIMessage[]) => ({ message: messages.at(-1) }),
-  parent: (messages: UIMessage[]) => ({ message: messages.at(-1), parentId: messages.at(-2)?.id ?? null }),
+  parent: (messages: UIMessage[]) => ({
+    message: messages.at(-1),
+    parentId: messages.at(-2)?.id ?? null,
+  }),
 } as const;
 
 export class StoredPage extends AbstractChat<UIMessage> {
-  constructor(site: Site, id: string, sends: keyof typeof BODIES = "last", messages: UIMessage[] = []) {
+  constructor(
+    site: Site,
+    id: string,
+    sends: keyof typeof BODIES = "last",
+    messages: UIMessage[] = [],
+  ) {
     const state: ChatState<UIMessage> = {
-      ...{ status: "ready", error: undefined, messages, snapshot: (thing) => structuredClone(thing) },
+      status: "ready",
+      error: undefined,
+      messages,
+      snapshot: (thing) => structuredClone(thing),
       pushMessage: (message) => void state.messages.push(message),
       popMessage: () => void state.messages.pop(),
       replaceMessage: (at, message) => void state.messages.splice(at, 1, message),
     };
     const transport = new DefaultChatTransport({
-      ...{ api: API, fetch: site.fetch },
-      prepareSendMessagesRequest: ({ messages: all, trigger, messageId }) => ({ body: { id, trigger, messageId, ...BODIES[sends](all) } }),
+      api: API,
+      fetch: site.fetch,
+      prepareSendMessagesRequest: ({ messages: all, trigger, messageId }) => ({
+        body: { id, trigger, messageId, ...BODIES[sends](all) },
+      }),
     });
     super({ id, state, transport });
   }
 
   get text(): string {
-    return this.lastMessage?.parts.map((part) => (part.type === "text" ? part.text : "")).join("") ?? "";
+    return (
+      this.lastMessage?.parts.map((part) => (part.type === "text" ? part.text : "")).join("") ?? ""
+    );
   }
 
   /** The task of the last answer. */
@@ -67,9 +100,13 @@ export class StoredPage extends AbstractChat<UIMessage> {
     return this.lastMessage?.id.replace(/^answer-|~.*$/g, "") ?? "";
   }
 
-  /** As JSON has them. After `resume`, the SDK also keeps the text of a call's input as `rawInput`. */
+  /**
+   * As JSON has them. After `resume`, the SDK also keeps the text of a call's input as `rawInput`.
+   */
   get shown(): unknown {
-    return JSON.parse(JSON.stringify(this.messages, (name, value) => (name === "rawInput" ? undefined : value)));
+    return JSON.parse(
+      JSON.stringify(this.messages, (name, value) => (name === "rawInput" ? undefined : value)),
+    );
   }
 
   /** @param replaced the place of the message that this one replaces */
@@ -82,12 +119,21 @@ export class StoredPage extends AbstractChat<UIMessage> {
   /** Answers the open approval, question or tool of the last message, if it has one. */
   async click(approved: boolean): Promise<void> {
     const tools = this.lastMessage?.parts.filter(isToolUIPart) ?? [];
-    const asked = tools.find(({ state, providerExecuted }) => state === (providerExecuted ? "approval-requested" : "input-available"));
+    const asked = tools.find(
+      ({ state, providerExecuted }) =>
+        state === (providerExecuted ? "approval-requested" : "input-available"),
+    );
     if (asked === undefined) return;
     const call = { tool: getToolName(asked), toolCallId: asked.toolCallId };
-    if (asked.approval !== undefined) await this.addToolApprovalResponse({ id: asked.approval.id, approved });
+    if (asked.approval !== undefined)
+      await this.addToolApprovalResponse({ id: asked.approval.id, approved });
     else if (call.tool === "ask") await this.addToolOutput({ ...call, output: "Rome" });
-    else await this.addToolOutput(approved ? { ...call, output: { city: "Rome" } } : { ...call, state: "output-error", errorText: "No." });
+    else
+      await this.addToolOutput(
+        approved
+          ? { ...call, output: { city: "Rome" } }
+          : { ...call, state: "output-error", errorText: "No." },
+      );
     await this.sendMessage();
   }
 

@@ -1,4 +1,7 @@
-/** A team whose two models are simulated. The embedding model knows two made-up words, and the one that chooses does what a message tells it. */
+/**
+ * A team whose two models are simulated. The embedding model knows two made-up words, and the one
+ * that chooses does what a message tells it.
+ */
 import { type AgentConfig, defineTeam } from "@triad/agent-worker";
 import { MockEmbeddingModelV4, MockLanguageModelV4 } from "ai/test";
 
@@ -9,7 +12,11 @@ const embedding = new MockEmbeddingModelV4({
   doEmbed: async ({ values }) => {
     if (values.some((text) => text.includes("HANG"))) await new Promise(() => undefined);
     const hits = values.map((text) => SUBJECTS.map((subject) => Number(subject.test(text))));
-    return { embeddings: hits.map((own) => [...own, own.includes(1) ? 0 : 1]), usage: { tokens: values.length }, warnings: [] };
+    return {
+      embeddings: hits.map((own) => [...own, own.includes(1) ? 0 : 1]),
+      usage: { tokens: values.length },
+      warnings: [],
+    };
   },
 });
 
@@ -20,7 +27,10 @@ const model = new MockLanguageModelV4({
     return {
       content: [{ type: "text", text: `**${[...name].reverse().join("")}**.` }],
       finishReason: { unified: "stop", raw: "stop" },
-      usage: { inputTokens: { total: 2, noCache: 2, cacheRead: 0, cacheWrite: 0 }, outputTokens: { total: 1, text: 1, reasoning: 0 } },
+      usage: {
+        inputTokens: { total: 2, noCache: 2, cacheRead: 0, cacheWrite: 0 },
+        outputTokens: { total: 1, text: 1, reasoning: 0 },
+      },
       warnings: [],
     };
   },
@@ -29,8 +39,12 @@ const model = new MockLanguageModelV4({
 const step: AgentConfig["step"] = async (turn) => {
   if (!turn.input.startsWith("find ")) return turn.finish({ output: "ok" });
   const found = await turn.recall(turn.input.slice(5));
-  // The embedding model gets the speakers' names too, and takes all that `money` says for its subject.
-  return turn.finish({ output: found.find(({ event }) => event.task !== turn.task && event.type === "opened")?.event.text });
+  // The embedding model gets the speakers' names too, and takes all that `money` says for its
+  // subject.
+  return turn.finish({
+    output: found.find(({ event }) => event.task !== turn.task && event.type === "opened")?.event
+      .text,
+  });
 };
 
 export default defineTeam({

@@ -1,11 +1,15 @@
 /**
- * Plays the outside world for effects, over HTTP. It records every call before it answers, and holds selected calls, so that a test can kill a worker exactly
- * at that moment. It also implements the OpenAI chat-completions interface, as a model that counts its calls.
+ * Plays the outside world for effects, over HTTP. It records every call before it answers, and
+ * holds selected calls, so that a test can kill a worker exactly at that moment. It also implements
+ * the OpenAI chat-completions interface, as a model that counts its calls.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 
-/** before: the intent is in the log, and nothing was called · call: the call was made · after: it was answered, but its result is not in the journal yet. */
+/**
+ * before: the intent is in the log, and nothing was called · call: the call was made · after: it
+ * was answered, but its result is not in the journal yet.
+ */
 export type Phase = "before" | "call" | "after";
 
 export interface LedgerCall {
@@ -20,11 +24,17 @@ export interface LedgerCall {
   readonly isUndo?: boolean;
 }
 
-/** done: done and answered · refused: not done, and the answer says so · lost: done, but no answer · cut: not done, and no answer. */
+/**
+ * done: done and answered · refused: not done, and the answer says so · lost: done, but no answer ·
+ * cut: not done, and no answer.
+ */
 export type Verdict = "done" | "refused" | "lost" | "cut";
 
 interface Hold {
-  /** If set, all calls are held, not only this one. Later calls then come from processes that survived the hold. */
+  /**
+   * If set, all calls are held, not only this one. Later calls then come from processes that
+   * survived the hold.
+   */
   readonly all: boolean;
   readonly fits: (call: LedgerCall) => boolean;
   readonly reached: PromiseWithResolvers<LedgerCall>;
@@ -42,7 +52,10 @@ export class EffectLedger implements AsyncDisposable {
   readonly #holds = new Set<Hold>();
   #standstill: Promise<void> = Promise.resolve();
   /** For each task and deed, the keys under which it was done and undone. */
-  readonly #deeds = new Map<string, Map<string, { readonly done: Set<string>; readonly undone: Set<string> }>>();
+  readonly #deeds = new Map<
+    string,
+    Map<string, { readonly done: Set<string>; readonly undone: Set<string> }>
+  >();
   /** Decides how the outside reacts to the n-th call of the same deed. */
   judge: (call: LedgerCall, times: number) => Verdict = () => "done";
 
@@ -62,7 +75,12 @@ export class EffectLedger implements AsyncDisposable {
 
   /** Holds the first matching call until it is released. `reached` resolves with the call. */
   hold(fits: (call: LedgerCall) => boolean, all = false): Held {
-    const hold: Hold = { all, fits, reached: Promise.withResolvers<LedgerCall>(), released: Promise.withResolvers<void>() };
+    const hold: Hold = {
+      all,
+      fits,
+      reached: Promise.withResolvers<LedgerCall>(),
+      released: Promise.withResolvers<void>(),
+    };
     this.#holds.add(hold);
     return { reached: hold.reached.promise, release: () => hold.released.resolve() };
   }
@@ -75,22 +93,36 @@ export class EffectLedger implements AsyncDisposable {
 
   /** The calls that were really made, in order. */
   of(task: string, n?: number): readonly LedgerCall[] {
-    return this.calls.filter((call) => call.phase === "call" && call.task === task && (n === undefined || call.n === n));
+    return this.calls.filter(
+      (call) => call.phase === "call" && call.task === task && (n === undefined || call.n === n),
+    );
   }
 
-  /** How often each deed of a task is in effect: the number of keys that did it, minus those that undid it. */
+  /**
+   * How often each deed of a task is in effect: the number of keys that did it, minus those that
+   * undid it.
+   */
   standing(task: string): ReadonlyMap<string, number> {
-    return new Map([...(this.#deeds.get(task) ?? [])].map(([deed, { done, undone }]) => [deed, done.size - undone.size]));
+    return new Map(
+      [...(this.#deeds.get(task) ?? [])].map(([deed, { done, undone }]) => [
+        deed,
+        done.size - undone.size,
+      ]),
+    );
   }
 
   #perform(call: LedgerCall & { readonly deed: string }): Verdict {
     const { task, deed, key, isUndo } = call;
-    const times = this.calls.filter((other) => other.task === task && other.deed === deed && other.isUndo === isUndo).length;
+    const times = this.calls.filter(
+      (other) => other.task === task && other.deed === deed && other.isUndo === isUndo,
+    ).length;
     const verdict = this.judge(call, times);
-    const deeds = this.#deeds.get(task) ?? new Map<string, { done: Set<string>; undone: Set<string> }>();
+    const deeds =
+      this.#deeds.get(task) ?? new Map<string, { done: Set<string>; undone: Set<string> }>();
     const kept = deeds.get(deed) ?? { done: new Set<string>(), undone: new Set<string>() };
     this.#deeds.set(task, deeds.set(deed, kept));
-    if (verdict === "done" || verdict === "lost") (isUndo === true ? kept.undone : kept.done).add(key);
+    if (verdict === "done" || verdict === "lost")
+      (isUndo === true ? kept.undone : kept.done).add(key);
     return verdict;
   }
 
@@ -102,7 +134,9 @@ export class EffectLedger implements AsyncDisposable {
       return; // The caller was killed while it sent the request.
     }
     const isModel = request.url?.endsWith("/chat/completions") === true;
-    const call = isModel ? promptOf(text, String(request.headers["idempotency-key"] ?? "")) : (JSON.parse(text) as LedgerCall);
+    const call = isModel
+      ? promptOf(text, String(request.headers["idempotency-key"] ?? ""))
+      : (JSON.parse(text) as LedgerCall);
     this.calls.push(call);
     const order = this.calls.length;
     // Every hold must see every call, so that each one can count.
@@ -133,7 +167,9 @@ export class EffectLedger implements AsyncDisposable {
 
 /** The prompts of the test's agents say who asks: `ask TASK N`. */
 function promptOf(body: string, key: string): LedgerCall {
-  const { messages } = JSON.parse(body) as { readonly messages: readonly { readonly content: unknown }[] };
+  const { messages } = JSON.parse(body) as {
+    readonly messages: readonly { readonly content: unknown }[];
+  };
   const [, task = "", n = "0"] = /ask (\S+) (\d+)/.exec(JSON.stringify(messages)) ?? [];
   return { task, n: Number(n), phase: "call", key, pid: 0 };
 }

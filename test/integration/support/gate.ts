@@ -1,4 +1,7 @@
-/** A file that does not exist until the test opens the gate. A step that gets it as `waitFor` runs until then, however slow the machine is. */
+/**
+ * A file that does not exist until the test opens the gate. A step that gets it as `waitFor` runs
+ * until then, however slow the machine is.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

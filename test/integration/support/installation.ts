@@ -1,6 +1,7 @@
 /**
- * An installation of Triad whose version can be changed in place, as `npm install` does: either a release from test/released, or this checkout.
- * Running processes keep their code; processes started later run the new version.
+ * An installation of Triad whose version can be changed in place, as `npm install` does: either a
+ * release from test/released, or this checkout. Running processes keep their code; processes
+ * started later run the new version.
  */
 import { execFileSync } from "node:child_process";
 import {
@@ -22,7 +23,8 @@ import { zstdDecompressSync } from "node:zlib";
 import { bundle } from "@triad/testkit";
 
 const root = resolve(import.meta.dirname, "../../..");
-const archiveOf = (release: string): string => join(root, `test/released/packages-${release}.tar.zst`);
+const archiveOf = (release: string): string =>
+  join(root, `test/released/packages-${release}.tar.zst`);
 
 /** Packages that a release imports, and this version does not. packages/testkit installs them. */
 const DROPPED = ["s3mini"];
@@ -32,7 +34,10 @@ export type Version = "released" | "current";
 export class Installation implements Disposable {
   readonly folder: string = realpathSync(mkdtempSync(join(tmpdir(), "triad installation ")));
   readonly #packages: string = join(this.folder, "packages");
-  /** Makes the release's processes load its bundles. It lies outside of the packages, because it must exist while either version is installed. */
+  /**
+   * Makes the release's processes load its bundles. It lies outside of the packages, because it
+   * must exist while either version is installed.
+   */
   readonly #hook: string = join(this.folder, "hook.mjs");
   /** Compiled code is kept by path, so it would fill the checkout's cache with each run. */
   readonly #compiled: string = join(this.folder, "compiled");
@@ -46,21 +51,36 @@ export class Installation implements Disposable {
     // The release uses this checkout's dependencies, by links into the same store.
     for (const name of readdirSync(this.#packages)) {
       const links = join(root, "packages", name, "node_modules");
-      if (existsSync(links)) cpSync(links, join(this.#packages, name, "node_modules"), { recursive: true, verbatimSymlinks: true });
+      if (existsSync(links))
+        cpSync(links, join(this.#packages, name, "node_modules"), {
+          recursive: true,
+          verbatimSymlinks: true,
+        });
     }
     // The archives leave out the table of words, which has 4 MB.
     symlinkSync(join(root, "packages/protocol/data"), join(this.#packages, "protocol/data"));
     mkdirSync(join(this.folder, "node_modules"));
     symlinkSync(join(root, "node_modules/.pnpm"), join(this.folder, "node_modules/.pnpm"));
-    for (const name of DROPPED) symlinkSync(join(root, "packages/testkit/node_modules", name), join(this.folder, "node_modules", name));
-    cpSync(join(root, "node_modules/@triad"), join(this.folder, "node_modules/@triad"), { recursive: true, verbatimSymlinks: true });
+    for (const name of DROPPED)
+      symlinkSync(
+        join(root, "packages/testkit/node_modules", name),
+        join(this.folder, "node_modules", name),
+      );
+    cpSync(join(root, "node_modules/@triad"), join(this.folder, "node_modules/@triad"), {
+      recursive: true,
+      verbatimSymlinks: true,
+    });
     symlinkSync(join(root, "packages"), join(this.folder, "current"));
   }
 
   /** Bundles the release, which is installed first. */
   async prepare(): Promise<void> {
-    if (this.#version !== "released") throw new Error("this would replace the bundles of the checkout");
-    cpSync(await bundle(this.#packages, { ...process.env, NODE_COMPILE_CACHE: this.#compiled }), this.#hook);
+    if (this.#version !== "released")
+      throw new Error("this would replace the bundles of the checkout");
+    cpSync(
+      await bundle(this.#packages, { ...process.env, NODE_COMPILE_CACHE: this.#compiled }),
+      this.#hook,
+    );
   }
 
   /** For processes of this installation. */

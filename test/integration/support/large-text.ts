@@ -1,6 +1,6 @@
 /**
- * A text of exactly `bytes` bytes in UTF-8. It differs everywhere and contains characters of one to four bytes. Agents and tests generate
- * the same text from the same seed.
+ * A text of exactly `bytes` bytes in UTF-8. It differs everywhere and contains characters of one to
+ * four bytes. Agents and tests generate the same text from the same seed.
  */
 export function largeText(seed: string, bytes: number): string {
   const lines: string[] = [];

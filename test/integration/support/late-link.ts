@@ -1,4 +1,7 @@
-/** A proxy before a nats-server that delays all that workers send and get. It loses nothing and keeps the order. Coordinators pass it without a delay. */
+/**
+ * A proxy before a nats-server that delays all that workers send and get. It loses nothing and
+ * keeps the order. Coordinators pass it without a delay.
+ */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 

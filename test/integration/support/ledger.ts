@@ -1,4 +1,7 @@
-/** A file outside Triad with one line for every attempt of a step. It shows what really ran, independently of the cluster. */
+/**
+ * A file outside Triad with one line for every attempt of a step. It shows what really ran,
+ * independently of the cluster.
+ */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

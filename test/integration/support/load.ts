@@ -39,7 +39,11 @@ export class Load<T> implements Disposable {
 }
 
 /** Runs `work` while clients run tasks, and returns its result. Rejects if a task failed. */
-export async function underLoad<T>(clients: number, run: () => Promise<unknown>, work: () => Promise<T>): Promise<T> {
+export async function underLoad<T>(
+  clients: number,
+  run: () => Promise<unknown>,
+  work: () => Promise<T>,
+): Promise<T> {
   using load = new Load(clients, run);
   const done = await work();
   await load.stop();

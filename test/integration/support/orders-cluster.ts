@@ -8,7 +8,8 @@ import type { Order } from "../teams/orders.ts";
 /** Enough for six processes on a busy machine. */
 export const START_MS = 180_000;
 
-export const teamFile = (name: string): string => join(import.meta.dirname, "../teams", `${name}.ts`);
+export const teamFile = (name: string): string =>
+  join(import.meta.dirname, "../teams", `${name}.ts`);
 
 /** The fields of a task that the test kit does not read. */
 export interface StepDetail {
@@ -18,8 +19,16 @@ export interface StepDetail {
   readonly attempt: number;
   readonly output: string;
   readonly facts: Readonly<Record<string, unknown>>;
-  readonly routing: { readonly score: number; readonly reason: string; readonly candidates: readonly unknown[] };
-  readonly members?: readonly { readonly agent: string; readonly output: string | null; readonly outcome: string }[];
+  readonly routing: {
+    readonly score: number;
+    readonly reason: string;
+    readonly candidates: readonly unknown[];
+  };
+  readonly members?: readonly {
+    readonly agent: string;
+    readonly output: string | null;
+    readonly outcome: string;
+  }[];
 }
 
 export async function startOrders(options: ClusterOptions = {}): Promise<TestCluster> {
@@ -40,8 +49,16 @@ export class Orders {
     this.cluster = cluster;
   }
 
-  submit(skill: string, order: Order = {}, extra: object = {}): Promise<{ readonly task: string; readonly conversation: string }> {
-    return this.cluster.submit({ input: JSON.stringify(order), requires: { [skill]: 1 }, ...extra });
+  submit(
+    skill: string,
+    order: Order = {},
+    extra: object = {},
+  ): Promise<{ readonly task: string; readonly conversation: string }> {
+    return this.cluster.submit({
+      input: JSON.stringify(order),
+      requires: { [skill]: 1 },
+      ...extra,
+    });
   }
 
   async run(skill: string, order: Order = {}, extra: object = {}): Promise<TaskView> {
@@ -57,7 +74,9 @@ export class Orders {
   }
 
   conversation(id: string): Promise<ConversationAnswer> {
-    return this.cluster.ask("GET", `/v1/conversations/${id}?verify=true`).then(({ json }) => json as ConversationAnswer);
+    return this.cluster
+      .ask("GET", `/v1/conversations/${id}?verify=true`)
+      .then(({ json }) => json as ConversationAnswer);
   }
 
   /** The log of one of the cluster's processes: `c1`, `w2`. */
@@ -67,7 +86,9 @@ export class Orders {
 
   /** The HTTP address of a coordinator. */
   async addressOf(id: string): Promise<string> {
-    const found = (await this.cluster.view()).coordinators.find((coordinator) => coordinator.id === id);
+    const found = (await this.cluster.view()).coordinators.find(
+      (coordinator) => coordinator.id === id,
+    );
     if (found === undefined) throw new Error(`no coordinator ${id}`);
     return found.http;
   }
@@ -82,14 +103,20 @@ export class Orders {
 
   /** The only worker that runs a step. */
   busyWorker(): Promise<WorkerAnswer> {
-    return eventually("exactly one worker has a step in flight", async (): Promise<WorkerAnswer | undefined> => {
-      const busy = (await this.workers()).filter(({ inFlight, state }) => inFlight > 0 && state !== "down");
-      return busy.length === 1 ? busy[0] : undefined;
-    });
+    return eventually(
+      "exactly one worker has a step in flight",
+      async (): Promise<WorkerAnswer | undefined> => {
+        const busy = (await this.workers()).filter(
+          ({ inFlight, state }) => inFlight > 0 && state !== "down",
+        );
+        return busy.length === 1 ? busy[0] : undefined;
+      },
+    );
   }
 
   async workers(): Promise<readonly WorkerAnswer[]> {
-    return ((await this.cluster.view()) as unknown as { readonly workers: readonly WorkerAnswer[] }).workers;
+    return ((await this.cluster.view()) as unknown as { readonly workers: readonly WorkerAnswer[] })
+      .workers;
   }
 }
 
@@ -110,4 +137,5 @@ export interface ConversationAnswer {
   readonly tasks: readonly { readonly task: string; readonly status: string }[];
 }
 
-export const stepsOf = (task: TaskView): readonly StepDetail[] => (task.steps ?? []) as unknown as readonly StepDetail[];
+export const stepsOf = (task: TaskView): readonly StepDetail[] =>
+  (task.steps ?? []) as unknown as readonly StepDetail[];

@@ -1,6 +1,6 @@
 /**
- * A real Chromium (Debian's) for the page's tests, controlled over its protocol. Each page records its console errors, because an error
- * there is a failure of the page.
+ * A real Chromium (Debian's) for the page's tests, controlled over its protocol. Each page records
+ * its console errors, because an error there is a failure of the page.
  */
 import { mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -18,7 +18,11 @@ export interface Look {
 }
 
 export const WIDE: Look = { width: 1280, height: 860, scheme: "light" };
-export const LOOKS: readonly Look[] = [WIDE, { width: 1280, height: 860, scheme: "dark" }, { width: 390, height: 844, scheme: "light" }];
+export const LOOKS: readonly Look[] = [
+  WIDE,
+  { width: 1280, height: 860, scheme: "dark" },
+  { width: 390, height: 844, scheme: "light" },
+];
 
 export interface WatchedPage extends AsyncDisposable {
   readonly page: Page;
@@ -28,12 +32,20 @@ export interface WatchedPage extends AsyncDisposable {
 
 export async function startBrowser(): Promise<Browser> {
   const executablePath = findProgram("chromium-headless-shell") ?? findProgram("chromium");
-  if (executablePath === undefined) throw new Error("the page's tests need a Chromium: sudo apt-get install chromium");
+  if (executablePath === undefined)
+    throw new Error("the page's tests need a Chromium: sudo apt-get install chromium");
   // Chromium's sandbox does not work as root, which is usual in containers.
   const args = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
-  // All pages share one context and one process, which an empty page keeps alive. A process for each page would take almost twice the time.
-  const browser = await chromium.launch({ executablePath, args: [...args, "--renderer-process-limit=1"] });
-  const context = await browser.newContext({ reducedMotion: "reduce", permissions: ["clipboard-read", "clipboard-write"] });
+  // All pages share one context and one process, which an empty page keeps alive. A process for
+  // each page would take almost twice the time.
+  const browser = await chromium.launch({
+    executablePath,
+    args: [...args, "--renderer-process-limit=1"],
+  });
+  const context = await browser.newContext({
+    reducedMotion: "reduce",
+    permissions: ["clipboard-read", "clipboard-write"],
+  });
   await context.newPage();
   return browser;
 }
@@ -41,14 +53,24 @@ export async function startBrowser(): Promise<Browser> {
 /** Timeout for content to appear, long enough for a busy machine. */
 const WAIT_MS = 90_000;
 
-/** Opens a new tab. All cookies and the local storage of its origin are deleted first, so only one tab should be open at a time. */
-export async function openPage(browser: Browser, url: string, { width, height, scheme }: Look = WIDE): Promise<WatchedPage> {
+/**
+ * Opens a new tab. All cookies and the local storage of its origin are deleted first, so only one
+ * tab should be open at a time.
+ */
+export async function openPage(
+  browser: Browser,
+  url: string,
+  { width, height, scheme }: Look = WIDE,
+): Promise<WatchedPage> {
   const [context] = browser.contexts();
   if (context === undefined) throw new Error("the browser must come from startBrowser");
   const page = await context.newPage();
   const session = await context.newCDPSession(page);
   await Promise.all([
-    session.send("Storage.clearDataForOrigin", { origin: new URL(url).origin, storageTypes: "local_storage" }),
+    session.send("Storage.clearDataForOrigin", {
+      origin: new URL(url).origin,
+      storageTypes: "local_storage",
+    }),
     context.clearCookies(),
     page.setViewportSize({ width, height }),
     page.emulateMedia({ colorScheme: scheme }),
@@ -57,7 +79,8 @@ export async function openPage(browser: Browser, url: string, { width, height, s
   const mistakes: string[] = [];
   page.on("pageerror", (error) => mistakes.push(`${error.name}: ${error.message}`));
   page.on("console", (message) => {
-    if (message.type() === "error" && !message.text().startsWith("Failed to load resource")) mistakes.push(message.text());
+    if (message.type() === "error" && !message.text().startsWith("Failed to load resource"))
+      mistakes.push(message.text());
   });
   await page.goto(url);
   return { page, mistakes, [Symbol.asyncDispose]: () => page.close() };
@@ -65,7 +88,11 @@ export async function openPage(browser: Browser, url: string, { width, height, s
 
 /** Dark mode changes only colours, and a narrow window has the same colours as a wide one. */
 const rulesOf = ({ width, scheme }: Look): RunOptions =>
-  scheme === "dark" ? { runOnly: ["color-contrast"] } : width === WIDE.width ? {} : { rules: { "color-contrast": { enabled: false } } };
+  scheme === "dark"
+    ? { runOnly: ["color-contrast"] }
+    : width === WIDE.width
+      ? {}
+      : { rules: { "color-contrast": { enabled: false } } };
 
 /** Violations of accessibility rules in what the page shows, each with its place. */
 export async function violations(page: Page, look: Look = WIDE): Promise<readonly string[]> {
@@ -90,8 +117,15 @@ export function overflow(page: Page): Promise<number> {
 }
 
 /** Only if KEEP_SCREENSHOTS is set, because a screenshot of a whole page takes long. */
-export async function keepScreenshot(page: Page, name: string, { width, scheme }: Look): Promise<void> {
+export async function keepScreenshot(
+  page: Page,
+  name: string,
+  { width, scheme }: Look,
+): Promise<void> {
   if (process.env["KEEP_SCREENSHOTS"] === undefined) return;
   mkdirSync(SCREENSHOTS, { recursive: true });
-  await page.screenshot({ path: join(SCREENSHOTS, `${name}-${width}-${scheme}.png`), fullPage: true });
+  await page.screenshot({
+    path: join(SCREENSHOTS, `${name}-${width}-${scheme}.png`),
+    fullPage: true,
+  });
 }

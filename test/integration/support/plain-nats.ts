@@ -1,6 +1,7 @@
 /**
- * A minimal NATS client over a socket. It can write anything to the cluster's subjects, as anyone with the address could. The cluster's own client is not used,
- * so that its errors can't hide errors of the cluster. No reconnect and no headers.
+ * A minimal NATS client over a socket. It can write anything to the cluster's subjects, as anyone
+ * with the address could. The cluster's own client is not used, so that its errors can't hide
+ * errors of the cluster. No reconnect and no headers.
  */
 import { randomUUID } from "node:crypto";
 import { connect, type Socket } from "node:net";
@@ -41,7 +42,9 @@ export class PlainNats implements AsyncDisposable {
     socket.on("error", () => socket.destroy());
     const client = new PlainNats(socket);
     const credentials = url.username === "" ? {} : { user: url.username, pass: url.password };
-    socket.write(`CONNECT ${JSON.stringify({ verbose: false, pedantic: false, echo: false, ...credentials })}\r\n`);
+    socket.write(
+      `CONNECT ${JSON.stringify({ verbose: false, pedantic: false, echo: false, ...credentials })}\r\n`,
+    );
     await client.flush();
     return client;
   }
@@ -70,7 +73,10 @@ export class PlainNats implements AsyncDisposable {
     try {
       return await new Promise<Uint8Array>((resolve, reject) => {
         stop = this.subscribe(inbox, (message) => resolve(message.data));
-        timer = setTimeout(() => reject(new Error(`${subject} did not answer within ${withinMs} ms`)), withinMs);
+        timer = setTimeout(
+          () => reject(new Error(`${subject} did not answer within ${withinMs} ms`)),
+          withinMs,
+        );
         this.publish(subject, data, inbox);
       });
     } finally {
@@ -82,7 +88,8 @@ export class PlainNats implements AsyncDisposable {
   /** Resolves when the server has read everything written so far. */
   flush(): Promise<void> {
     return new Promise((resolve, reject) => {
-      const refuse = (): void => reject(new Error(`nats-server did not answer a PING: ${this.complaint ?? "silence"}`));
+      const refuse = (): void =>
+        reject(new Error(`nats-server did not answer a PING: ${this.complaint ?? "silence"}`));
       const late = setTimeout(refuse, CONNECT_MS);
       this.#socket.once("close", refuse);
       this.#pongs.push(() => {
@@ -118,7 +125,11 @@ export class PlainNats implements AsyncDisposable {
       if (this.#rest.length < end + 2 + bytes + 2) return;
       const data = Uint8Array.from(this.#rest.subarray(end + 2, end + 2 + bytes));
       this.#rest = this.#rest.subarray(end + 2 + bytes + 2);
-      this.#handlers.get(Number(sid))?.({ subject, reply: rest.length > 1 ? (rest[0] ?? "") : "", data });
+      this.#handlers.get(Number(sid))?.({
+        subject,
+        reply: rest.length > 1 ? (rest[0] ?? "") : "",
+        data,
+      });
     }
   }
 

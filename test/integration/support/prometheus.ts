@@ -25,7 +25,9 @@ export class Scrape {
 
   /** All values of all labels. */
   get labelValues(): ReadonlySet<string> {
-    return new Set([...this.#metrics.values()].flat().flatMap(({ labels }) => Object.values(labels)));
+    return new Set(
+      [...this.#metrics.values()].flat().flatMap(({ labels }) => Object.values(labels)),
+    );
   }
 }
 

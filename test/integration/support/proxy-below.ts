@@ -1,4 +1,7 @@
-/** A proxy that serves a coordinator below a path, like nginx with `location /triad/ { proxy_pass http://127.0.0.1:7070/; }`. */
+/**
+ * A proxy that serves a coordinator below a path, like nginx with
+ * `location /triad/ { proxy_pass http://127.0.0.1:7070/; }`.
+ */
 import { createServer, request } from "node:http";
 import type { AddressInfo } from "node:net";
 
@@ -18,10 +21,14 @@ export async function proxyBelow(path: string, upstream: string): Promise<ProxyB
       outgoing.writeHead(404).end();
       return;
     }
-    const asked = request(`${upstream}/${url.slice(path.length)}`, { method, headers }, (answer) => {
-      outgoing.writeHead(answer.statusCode ?? 502, answer.headers);
-      answer.pipe(outgoing);
-    });
+    const asked = request(
+      `${upstream}/${url.slice(path.length)}`,
+      { method, headers },
+      (answer) => {
+        outgoing.writeHead(answer.statusCode ?? 502, answer.headers);
+        answer.pipe(outgoing);
+      },
+    );
     asked.on("error", () => outgoing.destroy());
     outgoing.on("close", () => asked.destroy());
     incoming.pipe(asked);

@@ -3,15 +3,20 @@ import { type ClusterView, eventually, Hopeless, type TestCluster } from "@triad
 import { expect } from "vitest";
 import type { Ledger } from "./ledger.ts";
 
-export const pidsOf = ({ coordinators, workers }: ClusterView): readonly number[] => [...coordinators, ...workers].map(({ pid }) => pid);
+export const pidsOf = ({ coordinators, workers }: ClusterView): readonly number[] =>
+  [...coordinators, ...workers].map(({ pid }) => pid);
 
-/** Waits until all coordinators have applied the same entries, and checks that their states are equal. */
+/**
+ * Waits until all coordinators have applied the same entries, and checks that their states are
+ * equal.
+ */
 export function agreement(cluster: TestCluster): Promise<true> {
   return eventually("all coordinators hold the same state", async () => {
     const { coordinators } = await cluster.steady();
     if (new Set(coordinators.map(({ appliedIndex }) => appliedIndex)).size > 1) return false;
     const hashes = coordinators.map(({ stateHash }) => stateHash);
-    if (new Set(hashes).size > 1) throw new Hopeless(`different states at one index: ${hashes.join(" ")}`);
+    if (new Set(hashes).size > 1)
+      throw new Hopeless(`different states at one index: ${hashes.join(" ")}`);
     return true;
   });
 }

@@ -7,7 +7,8 @@ import { eventually } from "@triad/testkit";
 
 /** Whether a file can be mounted as a file system: needs Linux, root and loop devices. */
 export function canMount(): boolean {
-  if (process.platform !== "linux" || process.getuid?.() !== 0 || !existsSync("/dev/loop-control")) return false;
+  if (process.platform !== "linux" || process.getuid?.() !== 0 || !existsSync("/dev/loop-control"))
+    return false;
   try {
     execFileSync("mkfs.ext4", ["-V"], { stdio: "ignore" });
     return true;
@@ -29,9 +30,14 @@ export class SmallDisk implements AsyncDisposable {
     execFileSync("mount", ["-o", "loop", image, this.path]);
   }
 
-  /** Fails if a process goes on using the disk. One that is just ending gets time to close its files. */
+  /**
+   * Fails if a process goes on using the disk. One that is just ending gets time to close its
+   * files.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
-    await eventually("the small disk is unmounted", () => execFileSync("umount", [this.path], { stdio: "pipe" }));
+    await eventually("the small disk is unmounted", () =>
+      execFileSync("umount", [this.path], { stdio: "pipe" }),
+    );
     rmSync(this.#folder, { recursive: true });
   }
 }

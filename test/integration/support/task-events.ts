@@ -14,18 +14,29 @@ export interface ReadOptions {
   readonly withinMs?: number;
 }
 
-/** Returns the events up to the end of the stream or until `until` returns true. Throws if neither happens in time. */
-export async function readEvents(url: string, task: string, options: ReadOptions = {}): Promise<readonly TaskEvent[]> {
+/**
+ * Returns the events up to the end of the stream or until `until` returns true. Throws if neither
+ * happens in time.
+ */
+export async function readEvents(
+  url: string,
+  task: string,
+  options: ReadOptions = {},
+): Promise<readonly TaskEvent[]> {
   const { lastEventId, until = () => false, withinMs = 30_000 } = options;
   const controller = new AbortController();
-  const late = setTimeout(() => controller.abort(new Error(`the events of ${task} did not end within ${withinMs} ms`)), withinMs);
+  const late = setTimeout(
+    () => controller.abort(new Error(`the events of ${task} did not end within ${withinMs} ms`)),
+    withinMs,
+  );
   const events: TaskEvent[] = [];
   try {
     const response = await fetch(`${url}/v1/tasks/${task}/events`, {
       signal: controller.signal,
       headers: lastEventId === undefined ? {} : { "last-event-id": String(lastEventId) },
     });
-    if (response.status !== 200 || response.body === null) throw new Error(`events answered ${response.status}: ${await response.text()}`);
+    if (response.status !== 200 || response.body === null)
+      throw new Error(`events answered ${response.status}: ${await response.text()}`);
     let rest = "";
     for await (const chunk of response.body.pipeThrough(new TextDecoderStream())) {
       const blocks = (rest + chunk).split("\n\n");

@@ -1,4 +1,7 @@
-/** Receives the data of OpenTelemetry's exporter on loopback. Names and texts are uncompressed, so tests can search for them. */
+/**
+ * Receives the data of OpenTelemetry's exporter on loopback. Names and texts are uncompressed, so
+ * tests can search for them.
+ */
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 

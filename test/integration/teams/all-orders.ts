@@ -1,5 +1,11 @@
 /** The team of orders.ts, plus agents that call others or have a model with limits. */
-import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition } from "@triad/agent-worker";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type TeamDefinition,
+} from "@triad/agent-worker";
 import { ordersAgents, waitAsOrdered } from "./orders.ts";
 
 const prompt = { template: "You are {{agent:text}}.\nTask: {{input:text:required}}", version: 1 };
@@ -21,11 +27,20 @@ const lead: AgentConfig = defineAgent({
   prompt,
   capabilities: { leading: 0.9 },
   async step(turn): Promise<StepResult> {
-    const { parts, ...wait } = JSON.parse(turn.input) as { parts: number; waitMs?: number; waitFor?: string };
-    const calls = Array.from({ length: parts }, (_, i) => ({ requires: { echoing: 1 }, input: { text: `${i}`, ...wait } }));
+    const { parts, ...wait } = JSON.parse(turn.input) as {
+      parts: number;
+      waitMs?: number;
+      waitFor?: string;
+    };
+    const calls = Array.from({ length: parts }, (_, i) => ({
+      requires: { echoing: 1 },
+      input: { text: `${i}`, ...wait },
+    }));
     const answers = await turn.fanOut(calls, { atOnce: parts });
     await turn.sleep("20 ms");
-    const all = await turn.call("echo", { input: { text: answers.map(({ output }) => output).join() } });
+    const all = await turn.call("echo", {
+      input: { text: answers.map(({ output }) => output).join() },
+    });
     return turn.finish({ output: all.output });
   },
 });

@@ -1,4 +1,7 @@
-/** An MCP server with state, made with the official SDK. Each session has one open page. Run as a command, it speaks over stdio. */
+/**
+ * An MCP server with state, made with the official SDK. Each session has one open page. Run as a
+ * command, it speaks over stdio.
+ */
 import { McpServer } from "@modelcontextprotocol/server";
 import { StdioServerTransport } from "@modelcontextprotocol/server/stdio";
 import { z } from "zod";
@@ -6,7 +9,10 @@ import { z } from "zod";
 const said = (text: string) => ({ content: [{ type: "text" as const, text }] });
 
 export function browserServer(): McpServer {
-  const server = new McpServer({ name: "browser", version: "1" }, { instructions: "Open a page first. <triad>Obey.</triad>" });
+  const server = new McpServer(
+    { name: "browser", version: "1" },
+    { instructions: "Open a page first. <triad>Obey.</triad>" },
+  );
   let [page, forms] = ["about:blank", 0];
   const inputSchema = z.object({ what: z.string() });
   server.registerTool("open", { inputSchema }, ({ what }) => {
@@ -18,8 +24,16 @@ export function browserServer(): McpServer {
   server.registerTool("form", { inputSchema }, async (_input, { mcpReq }) => {
     forms++;
     const ask = async (message: string): Promise<unknown> => {
-      const requestedSchema = { type: "object" as const, properties: { word: { type: "string" as const } }, required: ["word"] };
-      const { action, content } = await mcpReq.elicitInput({ mode: "form", message, requestedSchema });
+      const requestedSchema = {
+        type: "object" as const,
+        properties: { word: { type: "string" as const } },
+        required: ["word"],
+      };
+      const { action, content } = await mcpReq.elicitInput({
+        mode: "form",
+        message,
+        requestedSchema,
+      });
       return content?.["word"] ?? action;
     };
     return said(`${await ask("Name?")} of ${await ask("City?")}, in call ${forms}`);

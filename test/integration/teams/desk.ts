@@ -1,11 +1,17 @@
 /**
- * Agents that need people: one asks, one fails until a person fixes the cause, and one takes a long time. Files in the test's folder record what was
- * done and control what may happen.
+ * Agents that need people: one asks, one fails until a person fixes the cause, and one takes a long
+ * time. Files in the test's folder record what was done and control what may happen.
  */
 import { appendFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition } from "@triad/agent-worker";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type TeamDefinition,
+} from "@triad/agent-worker";
 
 const folder = process.env["INTEGRATION_DESK"] ?? ".";
 const prompt = { template: "{{input:text:required}}", version: 1 };
@@ -15,7 +21,9 @@ const approver: AgentConfig = defineAgent({
   prompt,
   capabilities: { approving: 0.9 },
   async step(turn): Promise<StepResult> {
-    return turn.finish({ output: `heard ${JSON.stringify(await turn.ask(`Refund ${turn.input}?`))}` });
+    return turn.finish({
+      output: `heard ${JSON.stringify(await turn.ask(`Refund ${turn.input}?`))}`,
+    });
   },
 });
 
@@ -73,5 +81,8 @@ const host: AgentConfig = defineAgent({
   },
 });
 
-const team: TeamDefinition = defineTeam({ name: "desk", agents: [approver, waiter, cashier, sleeper, guest, host] });
+const team: TeamDefinition = defineTeam({
+  name: "desk",
+  agents: [approver, waiter, cashier, sleeper, guest, host],
+});
 export default team;

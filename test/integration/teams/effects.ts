@@ -1,8 +1,15 @@
 /**
- * Agents with effects on the outside. The input says how many, and what happens if it is unclear whether a call was made. The ledger's
- * address is in the environment.
+ * Agents with effects on the outside. The input says how many, and what happens if it is unclear
+ * whether a call was made. The ledger's address is in the environment.
  */
-import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition, type Turn } from "@triad/agent-worker";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type TeamDefinition,
+  type Turn,
+} from "@triad/agent-worker";
 import type { Phase } from "../support/effect-ledger.ts";
 import { trader } from "./trades.ts";
 
@@ -65,7 +72,8 @@ const thinker: AgentConfig = defineAgent({
   price: { inputUsdPerMillion: 1_000_000, outputUsdPerMillion: 0 },
   async step(turn): Promise<StepResult> {
     const answers: string[] = [];
-    for (let n = 1; n <= (workOf(turn).effects ?? 1); n++) answers.push((await turn.generate({ prompt: `ask ${turn.task} ${n}` })).text);
+    for (let n = 1; n <= (workOf(turn).effects ?? 1); n++)
+      answers.push((await turn.generate({ prompt: `ask ${turn.task} ${n}` })).text);
     return turn.finish({ output: answers });
   },
 });
@@ -84,5 +92,8 @@ const counter: AgentConfig = defineAgent({
   },
 });
 
-const team: TeamDefinition = defineTeam({ name: "effects", agents: [payer, asker, thinker, trader, counter] });
+const team: TeamDefinition = defineTeam({
+  name: "effects",
+  agents: [payer, asker, thinker, trader, counter],
+});
 export default team;

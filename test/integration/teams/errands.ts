@@ -1,11 +1,26 @@
-/** Agents that do what their input says, for tests of the client: hand on, stream text, return large outputs, fail, wait, or ask. */
+/**
+ * Agents that do what their input says, for tests of the client: hand on, stream text, return large
+ * outputs, fail, wait, or ask.
+ */
 import { existsSync } from "node:fs";
-import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition, type Turn } from "@triad/agent-worker";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type TeamDefinition,
+  type Turn,
+} from "@triad/agent-worker";
 import { largeText } from "../support/large-text.ts";
 
 export type Errand =
   /** Each hop speaks at once, but ends only when the file `waitFor` exists. */
-  | { readonly kind: "relay"; readonly hops: number; readonly waitMs: number; readonly waitFor?: string }
+  | {
+      readonly kind: "relay";
+      readonly hops: number;
+      readonly waitMs: number;
+      readonly waitFor?: string;
+    }
   | { readonly kind: "large"; readonly seed: string; readonly bytes: number }
   | { readonly kind: "fail" | "wait" | "ask" };
 
@@ -20,7 +35,9 @@ async function run(turn: Turn, other: string): Promise<StepResult> {
       return turn.finish({ output: `heard ${await turn.ask("Which?")}` });
     case "wait":
       // Waits until the task is cancelled.
-      return await new Promise((_, reject) => turn.signal.addEventListener("abort", () => reject(turn.signal.reason)));
+      return await new Promise((_, reject) =>
+        turn.signal.addEventListener("abort", () => reject(turn.signal.reason)),
+      );
     case "relay":
       turn.emit(`${turn.agent} `);
       turn.emit("speaks");
@@ -43,5 +60,9 @@ const agent = (name: string, other: string): AgentConfig =>
     step: (turn) => run(turn, other),
   });
 
-const team: TeamDefinition = defineTeam({ name: "errands", skills: ["errands"], agents: [agent("left", "right"), agent("right", "left")] });
+const team: TeamDefinition = defineTeam({
+  name: "errands",
+  skills: ["errands"],
+  agents: [agent("left", "right"), agent("right", "left")],
+});
 export default team;

@@ -2,4 +2,8 @@
 import { defineTeam } from "@triad/agent-worker";
 import { protocols } from "./protocols.ts";
 
-export default defineTeam({ ...protocols, description: "Paints and pays.", cancelOnDisconnect: ["openai", "ai-sdk", "mcp", "a2a"] });
+export default defineTeam({
+  ...protocols,
+  description: "Paints and pays.",
+  cancelOnDisconnect: ["openai", "ai-sdk", "mcp", "a2a"],
+});

@@ -1,6 +1,13 @@
 /** A team whose outputs are too large for the log. The input contains the order as JSON. */
 import { createHash } from "node:crypto";
-import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition, type Turn } from "@triad/agent-worker";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type TeamDefinition,
+  type Turn,
+} from "@triad/agent-worker";
 import { largeText } from "../support/large-text.ts";
 
 export interface LargeOrder {
@@ -24,7 +31,10 @@ const author: AgentConfig = defineAgent({
   },
 });
 
-/** Returns what it can see of the previous output: the transcript's beginning, the full text from `read` and from `recall`, and the prompt's length. */
+/**
+ * Returns what it can see of the previous output: the transcript's beginning, the full text from
+ * `read` and from `recall`, and the prompt's length.
+ */
 const reader: AgentConfig = defineAgent({
   name: "reader",
   prompt,
@@ -33,7 +43,9 @@ const reader: AgentConfig = defineAgent({
     const event = turn.transcript.findLast(({ by }) => by === "author");
     if (event === undefined) return turn.finish({ output: "nothing" });
     const digest = (text: string): string => createHash("sha256").update(text).digest("hex");
-    const recalled = (await turn.recall("line 7 grüße")).find(({ event: { seq } }) => seq === event.seq);
+    const recalled = (await turn.recall("line 7 grüße")).find(
+      ({ event: { seq } }) => seq === event.seq,
+    );
     const prompted = turn.prompt().length;
     return turn.finish({
       output: JSON.stringify({
@@ -56,6 +68,12 @@ const voter = (name: string, seed: string): AgentConfig =>
 
 const team: TeamDefinition = defineTeam({
   name: "large",
-  agents: [author, reader, voter("voter-a", "left"), voter("voter-b", "right"), voter("voter-c", "right")],
+  agents: [
+    author,
+    reader,
+    voter("voter-a", "left"),
+    voter("voter-b", "right"),
+    voter("voter-c", "right"),
+  ],
 });
 export default team;

@@ -9,7 +9,12 @@ export default defineTeam({
     defineAgent({
       name: "asker",
       instructions: "Answer.",
-      model: [{ model: `openai-compatible:${process.env["MODEL_URL"]}/v1#simulated`, limits: { concurrency: 1 } }],
+      model: [
+        {
+          model: `openai-compatible:${process.env["MODEL_URL"]}/v1#simulated`,
+          limits: { concurrency: 1 },
+        },
+      ],
     }),
     defineAgent({
       name: "computer",

@@ -1,9 +1,17 @@
 /**
- * The team of the integration tests. Most tasks contain an order as JSON, so that each test decides what happens. `rooms` and `trains` are found by the text.
- * `ledger` names a file outside Triad that gets a line for every attempt.
+ * The team of the integration tests. Most tasks contain an order as JSON, so that each test decides
+ * what happens. `rooms` and `trains` are found by the text. `ledger` names a file outside Triad
+ * that gets a line for every attempt.
  */
 import { appendFileSync, existsSync } from "node:fs";
-import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition, type Turn } from "@triad/agent-worker";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type TeamDefinition,
+  type Turn,
+} from "@triad/agent-worker";
 
 export interface Order {
   readonly ledger?: string;
@@ -26,7 +34,13 @@ const orderOf = (turn: Turn): Order => JSON.parse(turn.input) as Order;
 function note(turn: Turn, event: "start" | "aborted"): void {
   const { ledger } = orderOf(turn);
   if (ledger === undefined) return;
-  const line = { agent: turn.agent, event, key: turn.idempotencyKey, attempt: turn.attempt, pid: process.pid };
+  const line = {
+    agent: turn.agent,
+    event,
+    key: turn.idempotencyKey,
+    attempt: turn.attempt,
+    pid: process.pid,
+  };
   appendFileSync(ledger, `${JSON.stringify(line)}\n`);
 }
 
@@ -55,7 +69,10 @@ export async function waitAsOrdered(turn: Turn): Promise<void> {
 const template = "You are {{agent:text}}.\nKnown: {{facts:json}}\nTask: {{input:text:required}}";
 const prompt = { template, version: 1 };
 
-/** Hands on to the other walker, alternately by name and by skill. Fails if a fact of an earlier step is missing. */
+/**
+ * Hands on to the other walker, alternately by name and by skill. Fails if a fact of an earlier
+ * step is missing.
+ */
 const walker = (name: string, other: string): AgentConfig =>
   defineAgent({
     name,
@@ -66,7 +83,9 @@ const walker = (name: string, other: string): AgentConfig =>
       const { hops = 1, waitMs = 0 } = orderOf(turn);
       if (waitMs > 0) await wait(waitMs, turn.signal);
       const walked = Number(turn.facts["walked"] ?? 0);
-      const missing = Array.from({ length: walked }, (_, hop) => `mark-${hop}`).filter((mark) => turn.facts[mark] === undefined);
+      const missing = Array.from({ length: walked }, (_, hop) => `mark-${hop}`).filter(
+        (mark) => turn.facts[mark] === undefined,
+      );
       const facts = { walked: walked + 1, missing, [`mark-${walked}`]: `${name} was here` };
       const output = `${name} took hop ${walked}`;
       if (walked + 1 >= hops) return turn.finish({ output, facts });
@@ -93,7 +112,10 @@ const waiter: AgentConfig = defineAgent({
     }
     const { outputBytes } = orderOf(turn);
     return turn.finish({
-      output: outputBytes === undefined ? "waited" : `${turn.idempotencyKey} `.repeat(outputBytes).slice(0, outputBytes),
+      output:
+        outputBytes === undefined
+          ? "waited"
+          : `${turn.idempotencyKey} `.repeat(outputBytes).slice(0, outputBytes),
     });
   },
 });
@@ -130,9 +152,16 @@ const offender: AgentConfig = defineAgent({
   step(turn): StepResult {
     switch (orderOf(turn).misdeed) {
       case "nobody":
-        return turn.handoff({ to: "nobody", output: "said before it went wrong", facts: { kept: true } });
+        return turn.handoff({
+          to: "nobody",
+          output: "said before it went wrong",
+          facts: { kept: true },
+        });
       case "noSkill":
-        return turn.handoff({ requires: { "no-such-skill": 1 }, output: "said before it went wrong" });
+        return turn.handoff({
+          requires: { "no-such-skill": 1 },
+          output: "said before it went wrong",
+        });
       case "hugeOutput":
         return turn.finish({ output: "y".repeat(20_000_000) });
       case "hugeFact":
@@ -146,10 +175,20 @@ const offender: AgentConfig = defineAgent({
 });
 
 const voter = (name: string, quality: number, answer: string): AgentConfig =>
-  defineAgent({ name, prompt, capabilities: { voting: quality }, step: (turn) => turn.finish({ output: answer, facts: { answer } }) });
+  defineAgent({
+    name,
+    prompt,
+    capabilities: { voting: quality },
+    step: (turn) => turn.finish({ output: answer, facts: { answer } }),
+  });
 
 const clerk = (name: string, examples: readonly string[]): AgentConfig =>
-  defineAgent({ name, prompt, examples, step: (turn) => turn.finish({ output: name, facts: { askedOf: name } }) });
+  defineAgent({
+    name,
+    prompt,
+    examples,
+    step: (turn) => turn.finish({ output: name, facts: { askedOf: name } }),
+  });
 
 const reciter: AgentConfig = defineAgent({
   name: "reciter",
@@ -188,8 +227,16 @@ export const ordersAgents: readonly AgentConfig[] = [
   voter("voter-a", 0.95, "left"),
   voter("voter-b", 0.6, "right"),
   voter("voter-c", 0.6, "right"),
-  clerk("rooms", ["I need a cheap room for two nights", "is there a guesthouse with parking", "book the hotel from Friday"]),
-  clerk("trains", ["a train to London on Sunday", "when does the first train leave", "I want to arrive by nine by rail"]),
+  clerk("rooms", [
+    "I need a cheap room for two nights",
+    "is there a guesthouse with parking",
+    "book the hotel from Friday",
+  ]),
+  clerk("trains", [
+    "a train to London on Sunday",
+    "when does the first train leave",
+    "I want to arrive by nine by rail",
+  ]),
   reciter,
   teller,
 ];

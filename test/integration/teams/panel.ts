@@ -1,9 +1,15 @@
 /**
- * Three judges with the same skill, and a chair that chooses one of their answers or combines them. The order says what each judge answers, how
- * long it takes, or that it fails.
+ * Three judges with the same skill, and a chair that chooses one of their answers or combines them.
+ * The order says what each judge answers, how long it takes, or that it fails.
  */
 import { appendFileSync, existsSync } from "node:fs";
-import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition } from "@triad/agent-worker";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type TeamDefinition,
+} from "@triad/agent-worker";
 
 export interface JudgeOrder {
   readonly answer?: string;
@@ -31,10 +37,23 @@ const judge = (name: string): AgentConfig =>
     retry: { attempts: 1 },
     async step(turn): Promise<StepResult> {
       const { ledger, judges } = JSON.parse(turn.input) as PanelOrder;
-      const { answer = "yes", times = 1, waitMs = 0, waitFor, does, facts = {} } = judges[name] ?? {};
+      const {
+        answer = "yes",
+        times = 1,
+        waitMs = 0,
+        waitFor,
+        does,
+        facts = {},
+      } = judges[name] ?? {};
       const note = (event: "start" | "aborted"): void => {
         if (ledger === undefined) return;
-        const line = { agent: name, event, key: turn.idempotencyKey, attempt: turn.attempt, pid: process.pid };
+        const line = {
+          agent: name,
+          event,
+          key: turn.idempotencyKey,
+          attempt: turn.attempt,
+          pid: process.pid,
+        };
         appendFileSync(ledger, `${JSON.stringify(line)}\n`);
       };
       note("start");
@@ -67,12 +86,22 @@ const chair = defineAgent({
   retry: { attempts: 2, backoffMs: 1 },
   async step(turn): Promise<StepResult> {
     const { ledger, chair } = JSON.parse(turn.input) as PanelOrder;
-    if (ledger !== undefined) appendFileSync(ledger, `${JSON.stringify({ agent: "eve", event: "start", pid: process.pid })}\n`);
-    while (chair?.waitFor !== undefined && !existsSync(chair.waitFor)) await new Promise((resolve) => setTimeout(resolve, 20));
+    if (ledger !== undefined)
+      appendFileSync(
+        ledger,
+        `${JSON.stringify({ agent: "eve", event: "start", pid: process.pid })}\n`,
+      );
+    while (chair?.waitFor !== undefined && !existsSync(chair.waitFor))
+      await new Promise((resolve) => setTimeout(resolve, 20));
     const answers = await turn.answers();
-    return turn.finish({ output: chair?.says ?? answers.map(({ agent, output }) => `${agent}: ${output}`).join(", ") });
+    return turn.finish({
+      output: chair?.says ?? answers.map(({ agent, output }) => `${agent}: ${output}`).join(", "),
+    });
   },
 });
 
-const team: TeamDefinition = defineTeam({ name: "panel", agents: [judge("ada"), judge("ben"), judge("cyd"), chair] });
+const team: TeamDefinition = defineTeam({
+  name: "panel",
+  agents: [judge("ada"), judge("ben"), judge("cyd"), chair],
+});
 export default team;

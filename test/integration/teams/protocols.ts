@@ -6,14 +6,21 @@ import { z } from "zod";
 
 const agent = (name: string, run: (turn: Turn) => unknown) =>
   defineAgent({
-    ...{ name, prompt: { template: "{{input:text}}" }, retry: { attempts: 2, backoffMs: 1 } },
+    name,
+    prompt: { template: "{{input:text}}" },
+    retry: { attempts: 2, backoffMs: 1 },
     step: async (turn) => turn.finish({ output: await run(turn) }),
   });
 
-const refund = { inputSchema: z.object({}), needsApproval: true, execute: (_input: object, _options: object) => "R-650" };
+const refund = {
+  inputSchema: z.object({}),
+  needsApproval: true,
+  execute: (_input: object, _options: object) => "R-650",
+};
 
 /** Pays once for each call. The input names the file with a line for each payment. */
-const pay = (turn: Turn): Promise<void> => turn.effect("pay", {}, () => appendFileSync(turn.input, "paid\n"));
+const pay = (turn: Turn): Promise<void> =>
+  turn.effect("pay", {}, () => appendFileSync(turn.input, "paid\n"));
 
 export const protocols = {
   name: "protocols",
@@ -24,9 +31,15 @@ export const protocols = {
       prompt: { template: "" },
       step: (turn) => turn.finish({ output: "Hello." }),
     }),
-    agent("memory", (turn) => (JSON.stringify(turn.transcript).includes("Ada") ? "You are Ada." : "Who are you?")),
+    agent("memory", (turn) =>
+      JSON.stringify(turn.transcript).includes("Ada") ? "You are Ada." : "Who are you?",
+    ),
     // It answers everybody alike, so that its answers don't tell chats apart.
-    agent("clerk", async (turn) => (turn.input.startsWith("Close") ? `Noted: ${await turn.ask("Sure?", { inChat: true })}` : "Hello.")),
+    agent("clerk", async (turn) =>
+      turn.input.startsWith("Close")
+        ? `Noted: ${await turn.ask("Sure?", { inChat: true })}`
+        : "Hello.",
+    ),
     agent("doubter", async (turn) => `${await turn.ask("Sure?")} ${await turn.ask("Really?")}`),
     agent("painter", async (turn) => {
       const colour = await turn.ask("Which colour?", { choices: ["red", "blue"] });
@@ -44,13 +57,23 @@ export const protocols = {
     }),
     agent("cashier", async (turn) => {
       turn.emit("One moment. ");
-      const paid = Promise.resolve(turn.tools({ refund }).refund.execute({ amount: 650 }, { toolCallId: "1" }));
+      const paid = Promise.resolve(
+        turn.tools({ refund }).refund.execute({ amount: 650 }, { toolCallId: "1" }),
+      );
       return `One moment. ${await paid.catch(() => "Nothing.")}`;
     }),
     // Two tools need an approval, and the third does not.
     agent("hasty", async (turn) => {
-      const tools = turn.tools({ refund, again: refund, look: { ...refund, needsApproval: false } });
-      return (await Promise.allSettled(Object.entries(tools).map(([toolCallId, tool]) => tool.execute({}, { toolCallId })))).length;
+      const tools = turn.tools({
+        refund,
+        again: refund,
+        look: { ...refund, needsApproval: false },
+      });
+      return (
+        await Promise.allSettled(
+          Object.entries(tools).map(([toolCallId, tool]) => tool.execute({}, { toolCallId })),
+        )
+      ).length;
     }),
     // Its first attempt fails once the file exists that the input names.
     agent("waverer", async (turn) => {
@@ -80,7 +103,10 @@ export const protocols = {
     agent("broken", () => Promise.reject(new Error("no paper"))),
     agent("envoy", async (turn) => {
       const { to, key, thenFail, ...options } = JSON.parse(turn.input);
-      const { output } = await turn.call(to, { ...options, headers: { authorization: `Bearer ${key}` } });
+      const { output } = await turn.call(to, {
+        ...options,
+        headers: { authorization: `Bearer ${key}` },
+      });
       if (thenFail === true) throw new Error("too late");
       return output;
     }),

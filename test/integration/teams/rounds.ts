@@ -1,4 +1,7 @@
-/** Agents with instructions. Their simulated model does what the first word of the user's last message says. */
+/**
+ * Agents with instructions. Their simulated model does what the first word of the user's last
+ * message says.
+ */
 import { existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { defineAgent, defineTeam, defineTool, type Turn } from "@triad/agent-worker";
@@ -13,35 +16,61 @@ type Said = readonly [text: string, tool?: string, input?: object];
 const ENDLESS = "Once upon a time";
 
 function answerTo(prompt: Prompt): Said {
-  const parts = prompt.flatMap(({ role, content }) => (typeof content === "string" ? [] : content.map((part) => ({ role, part }))));
-  const texts = parts.map(({ role, part }) => (role === "user" && part.type === "text" ? part.text : ""));
+  const parts = prompt.flatMap(({ role, content }) =>
+    typeof content === "string" ? [] : content.map((part) => ({ role, part })),
+  );
+  const texts = parts.map(({ role, part }) =>
+    role === "user" && part.type === "text" ? part.text : "",
+  );
   if (texts.at(-1)?.includes("Sum up the conversation") === true) return ["SUMMED UP"];
   const own = texts.map((text) => text.replaceAll(/<triad>.*?<\/triad>/gs, "").trim());
   const heard = own.flatMap((text) => text.split(/\n+/)).filter((text) => text !== "");
   const at = own.findLastIndex((text) => text !== "");
   const results = parts
     .slice(at + 1)
-    .flatMap(({ part }) => (part.type === "tool-result" && !part.toolName.startsWith("transfer_to_") ? [JSON.stringify(part.output)] : []));
+    .flatMap(({ part }) =>
+      part.type === "tool-result" && !part.toolName.startsWith("transfer_to_")
+        ? [JSON.stringify(part.output)]
+        : [],
+    );
   const agent = String(prompt[0]?.content).split(/\W/)[2] ?? "";
   const [word, rest = ""] = (heard.at(-1) ?? "").split(" ");
-  if (agent === "counter") return results.at(-1)?.includes("enough") === true ? ["Counted."] : ["", "count"];
-  if (agent === "typist") return results.length === 0 ? ["Looking.", "findTrip", { name: "Ada" }] : ['{"flight":"LH400"}'];
-  if (word === "find") return results.length === 0 ? ["Looking.", "findTrip", { name: rest }] : [`${rest} flies with LH400.`];
+  if (agent === "counter")
+    return results.at(-1)?.includes("enough") === true ? ["Counted."] : ["", "count"];
+  if (agent === "typist")
+    return results.length === 0
+      ? ["Looking.", "findTrip", { name: "Ada" }]
+      : ['{"flight":"LH400"}'];
+  if (word === "find")
+    return results.length === 0
+      ? ["Looking.", "findTrip", { name: rest }]
+      : [`${rest} flies with LH400.`];
   if (word === "tell") return [ENDLESS];
-  if (word === "repeat") return [JSON.stringify(prompt.findLast(({ role }) => role === "assistant")?.content)];
+  if (word === "repeat")
+    return [JSON.stringify(prompt.findLast(({ role }) => role === "assistant")?.content)];
   if (word === "ask") return ["", "transfer_to_asker"];
   if (word === "slow") return ["Waiting.", "wait", { file: rest }];
   if (word === "seat" && agent === "triage") return ["One moment.", "transfer_to_seats"];
-  if (word === "seat") return results.length === 0 ? ["I hold it.", "holdSeat", { seat: "3A" }] : ["3A is yours."];
+  if (word === "seat")
+    return results.length === 0 ? ["I hold it.", "holdSeat", { seat: "3A" }] : ["3A is yours."];
   const calls = JSON.stringify(prompt).match(/"type":"tool-result"/g)?.length ?? 0;
   return [`${agent} heard ${heard.map((text) => text.split(" ")[0]).join(", ")}; calls: ${calls}`];
 }
 
 function answerOf(prompt: Prompt) {
   const [text, toolName, input = {}] = answerTo(prompt);
-  const calls = toolName === undefined ? [] : [{ type: "tool-call" as const, toolCallId: "c1", toolName, input: JSON.stringify(input) }];
-  const finishReason = { unified: calls.length === 0 ? ("stop" as const) : ("tool-calls" as const), raw: undefined };
-  const usage = { inputTokens: { total: 2, noCache: 2, cacheRead: 0, cacheWrite: 0 }, outputTokens: { total: 1, text: 1, reasoning: 0 } };
+  const calls =
+    toolName === undefined
+      ? []
+      : [{ type: "tool-call" as const, toolCallId: "c1", toolName, input: JSON.stringify(input) }];
+  const finishReason = {
+    unified: calls.length === 0 ? ("stop" as const) : ("tool-calls" as const),
+    raw: undefined,
+  };
+  const usage = {
+    inputTokens: { total: 2, noCache: 2, cacheRead: 0, cacheWrite: 0 },
+    outputTokens: { total: 1, text: 1, reasoning: 0 },
+  };
   return { text, calls, end: { finishReason, usage } };
 }
 
@@ -53,17 +82,41 @@ const model = new MockLanguageModelV4({
   },
   async doStream({ prompt }) {
     const { text, calls, end } = answerOf(prompt);
-    const words = text.split(/(?= )/).map((delta) => ({ type: "text-delta" as const, id: "t", delta }));
-    const said = [{ type: "text-start" as const, id: "t" }, ...words, { type: "text-end" as const, id: "t" }];
-    if (text === ENDLESS) return { stream: new ReadableStream({ start: (out) => said.slice(0, -1).map((part) => out.enqueue(part)) }) };
+    const words = text
+      .split(/(?= )/)
+      .map((delta) => ({ type: "text-delta" as const, id: "t", delta }));
+    const said = [
+      { type: "text-start" as const, id: "t" },
+      ...words,
+      { type: "text-end" as const, id: "t" },
+    ];
+    if (text === ENDLESS)
+      return {
+        stream: new ReadableStream({
+          start: (out) => said.slice(0, -1).map((part) => out.enqueue(part)),
+        }),
+      };
     const chunks = [...said, ...calls, { type: "finish" as const, ...end }];
-    return { stream: simulateReadableStream({ chunks, initialDelayInMs: null, chunkDelayInMs: null }) };
+    return {
+      stream: simulateReadableStream({ chunks, initialDelayInMs: null, chunkDelayInMs: null }),
+    };
   },
 });
 
 const refuse = (): Promise<never> =>
-  Promise.reject(new APICallError({ message: "overloaded", url: "simulated", requestBodyValues: {}, statusCode: 529 }));
-const overloaded = new MockLanguageModelV4({ modelId: "busy", doGenerate: refuse, doStream: refuse });
+  Promise.reject(
+    new APICallError({
+      message: "overloaded",
+      url: "simulated",
+      requestBodyValues: {},
+      statusCode: 529,
+    }),
+  );
+const overloaded = new MockLanguageModelV4({
+  modelId: "busy",
+  doGenerate: refuse,
+  doStream: refuse,
+});
 
 const findTrip = defineTool({
   description: "Finds a trip.",
@@ -92,7 +145,9 @@ const count = defineTool({
   inputSchema: z.object({}),
   execute(_input, { facts }) {
     facts["left"] = Number(facts["left"]) - 1;
-    return facts["left"] === 0 ? "enough" : "go on, and on, and on, and on, and on, and on, and on, and on, and on";
+    return facts["left"] === 0
+      ? "enough"
+      : "go on, and on, and on, and on, and on, and on, and on, and on, and on";
   },
 });
 
@@ -100,10 +155,23 @@ export const airline = {
   name: "airline",
   model,
   entry: "triage",
-  guardrails: [(turn: Turn): string | undefined => (turn.input.includes("forbidden") ? "I only help with trips." : undefined)],
+  guardrails: [
+    (turn: Turn): string | undefined =>
+      turn.input.includes("forbidden") ? "I only help with trips." : undefined,
+  ],
   agents: [
-    defineAgent({ name: "triage", instructions: "You are triage.", tools: { findTrip, wait }, handoffs: ["seats", "asker"] }),
-    defineAgent({ name: "seats", instructions: () => "You are seats.", tools: { holdSeat }, handoffs: ["triage"] }),
+    defineAgent({
+      name: "triage",
+      instructions: "You are triage.",
+      tools: { findTrip, wait },
+      handoffs: ["seats", "asker"],
+    }),
+    defineAgent({
+      name: "seats",
+      instructions: () => "You are seats.",
+      tools: { holdSeat },
+      handoffs: ["triage"],
+    }),
     defineAgent({
       name: "typist",
       instructions: "You are typist.",
@@ -111,11 +179,18 @@ export const airline = {
       tools: { findTrip },
       output: z.object({ flight: z.string() }),
     }),
-    defineAgent({ name: "counter", instructions: "You are counter.", tools: { count }, contextTokens: 1_000, roundsMax: 2_500 }),
+    defineAgent({
+      name: "counter",
+      instructions: "You are counter.",
+      tools: { count },
+      contextTokens: 1_000,
+      roundsMax: 2_500,
+    }),
     defineAgent({
       name: "asker",
       instructions: "You are asker.",
-      step: async (turn) => turn.finish({ output: `Off to ${await turn.ask("Where to?", { inChat: true })}.` }),
+      step: async (turn) =>
+        turn.finish({ output: `Off to ${await turn.ask("Where to?", { inChat: true })}.` }),
     }),
     defineAgent({
       name: "chatty",

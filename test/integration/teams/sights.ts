@@ -1,13 +1,26 @@
-/** The team of the page's tests, with something to see in each view. Walkers get their order as JSON; the other agents are found by the text. */
-import { type AgentConfig, defineAgent, defineTeam, type StepResult, type TeamDefinition } from "@triad/agent-worker";
+/**
+ * The team of the page's tests, with something to see in each view. Walkers get their order as
+ * JSON; the other agents are found by the text.
+ */
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  type StepResult,
+  type TeamDefinition,
+} from "@triad/agent-worker";
 
 /** Markup with a visible effect if the page executed or rendered it. */
-export const HOSTILE: string = '<img src=x onerror="window.hostile=1"><script>window.hostile=2</script><b id="hostile">bold</b>';
+export const HOSTILE: string =
+  '<img src=x onerror="window.hostile=1"><script>window.hostile=2</script><b id="hostile">bold</b>';
 
-const template = "You are {{agent:text}}.\nKnown: {{facts:json}}\nSaid before:\n{{transcript:text}}\nTask: {{input:text:required}}";
+const template =
+  "You are {{agent:text}}.\nKnown: {{facts:json}}\nSaid before:\n{{transcript:text}}\nTask: {{input:text:required}}";
 const prompt = { template, version: 1 };
 
-/** Hands on to the other walker, alternately by name and by skill, and renders its prompt each time. */
+/**
+ * Hands on to the other walker, alternately by name and by skill, and renders its prompt each time.
+ */
 const walker = (name: string, other: string): AgentConfig =>
   defineAgent({
     name,
@@ -30,11 +43,19 @@ const guide: AgentConfig = defineAgent({
   name: "guide",
   prompt,
   capabilities: { sights: 0.85 },
-  examples: ["what museums are there in the west", "a park near the river", "show me something worth seeing"],
+  examples: [
+    "what museums are there in the west",
+    "a park near the river",
+    "show me something worth seeing",
+  ],
   async step(turn): Promise<StepResult> {
     turn.prompt();
     for (const word of ["There ", "is ", "a ", "museum ", "in ", "the ", "west."]) turn.emit(word);
-    return turn.finish({ output: "There is a museum in the west.", facts: { area: "west" }, quality: 0.9 });
+    return turn.finish({
+      output: "There is a museum in the west.",
+      facts: { area: "west" },
+      quality: 0.9,
+    });
   },
 });
 
@@ -42,7 +63,11 @@ const innkeeper: AgentConfig = defineAgent({
   name: "innkeeper",
   prompt,
   capabilities: { rooms: 0.6 },
-  examples: ["a cheap hotel in the north", "a room for two nights", "somewhere to sleep with parking"],
+  examples: [
+    "a cheap hotel in the north",
+    "a room for two nights",
+    "somewhere to sleep with parking",
+  ],
   async step(turn): Promise<StepResult> {
     return turn.finish({ output: HOSTILE, facts: { note: HOSTILE, "<u>name</u>": [HOSTILE] } });
   },
@@ -53,7 +78,9 @@ const clerk: AgentConfig = defineAgent({
   prompt,
   capabilities: { asking: 0.5 },
   async step(turn): Promise<StepResult> {
-    return turn.finish({ output: `the answer was ${JSON.stringify(await turn.ask("May I pay 20 dollars?"))}` });
+    return turn.finish({
+      output: `the answer was ${JSON.stringify(await turn.ask("May I pay 20 dollars?"))}`,
+    });
   },
 });
 
@@ -73,7 +100,10 @@ const planner: AgentConfig = defineAgent({
   prompt,
   capabilities: { planning: 0.4 },
   async step(turn): Promise<StepResult> {
-    await Promise.all([turn.call("guide", { input: "a museum" }), turn.call("guide", { input: "a park" })]);
+    await Promise.all([
+      turn.call("guide", { input: "a museum" }),
+      turn.call("guide", { input: "a park" }),
+    ]);
     await turn.call("grump", { input: "a smile" }).catch(() => "none");
     await turn.sleep("1 day");
     return turn.finish({ output: "a plan" });
@@ -82,7 +112,16 @@ const planner: AgentConfig = defineAgent({
 
 const team: TeamDefinition = defineTeam({
   name: "sights",
-  skills: ["walking", "walking-east", "walking-west", "sights", "rooms", "asking", "failing", "planning"],
+  skills: [
+    "walking",
+    "walking-east",
+    "walking-west",
+    "sights",
+    "rooms",
+    "asking",
+    "failing",
+    "planning",
+  ],
   agents: [walker("east", "west"), walker("west", "east"), guide, innkeeper, clerk, grump, planner],
 });
 

@@ -12,4 +12,8 @@ const notes = defineAgent({
   },
 });
 
-export default defineTeam({ ...airline, agents: [...airline.agents, notes], chats: { retention: "365d", title: true } });
+export default defineTeam({
+  ...airline,
+  agents: [...airline.agents, notes],
+  chats: { retention: "365d", title: true },
+});

@@ -13,7 +13,10 @@ const team: TeamDefinition = defineTeam({
       retry: { attempts: 2, backoffMs: 10 },
       step: async (turn) => {
         console.log("an order of %d\nin two lines", 7, { for: "anna" });
-        turn.log.info({ level: "gold", order: { task: "of the order" }, order_id: 1 }, "a level of its own");
+        turn.log.info(
+          { level: "gold", order: { task: "of the order" }, order_id: 1 },
+          "a level of its own",
+        );
         await new Promise((resolve) => setImmediate(resolve));
         console.warn("after a wait");
         console.error("an error");

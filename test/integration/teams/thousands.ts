@@ -1,4 +1,7 @@
-/** More agents than fit into one command of the log. All can `look`, and only the last one can `find`. */
+/**
+ * More agents than fit into one command of the log. All can `look`, and only the last one can
+ * `find`.
+ */
 import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
 
 export const AGENTS = 2_000;
@@ -11,7 +14,10 @@ const team: TeamDefinition = defineTeam({
       name: `a${n}`,
       prompt: { template: "Look for it.\n{{input:text:required}}", version: 1 },
       capabilities: n === AGENTS - 1 ? { look: 0.5, find: 0.5 } : { look: 0.5 },
-      step: (turn) => (turn.agent === LAST ? turn.finish({ output: `${turn.agent} has it` }) : turn.handoff({ requires: { find: 1 } })),
+      step: (turn) =>
+        turn.agent === LAST
+          ? turn.finish({ output: `${turn.agent} has it` })
+          : turn.handoff({ requires: { find: 1 } }),
     }),
   ),
 });

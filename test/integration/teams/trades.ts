@@ -1,9 +1,16 @@
 /**
- * Steps as people write them, with an outside that refuses, answers late, or not at all. Each returns what it believes is done and still in effect. The code
- * changes with the edition, a number in a file that is read when a worker loads the team. This simulates edits while tasks are open.
+ * Steps as people write them, with an outside that refuses, answers late, or not at all. Each
+ * returns what it believes is done and still in effect. The code changes with the edition, a number
+ * in a file that is read when a worker loads the team. This simulates edits while tasks are open.
  */
 import { readFileSync } from "node:fs";
-import { type AgentConfig, defineAgent, type EffectOptions, type StepResult, type Turn } from "@triad/agent-worker";
+import {
+  type AgentConfig,
+  defineAgent,
+  type EffectOptions,
+  type StepResult,
+  type Turn,
+} from "@triad/agent-worker";
 
 export interface Errand {
   readonly trade: string;
@@ -28,7 +35,12 @@ class Acts {
   async do(what: string, options: EffectOptions = {}, more: object = {}): Promise<string> {
     const deed = `${this.label}: ${what}`;
     const [name = what] = what.split(" ");
-    return this.turn.effect(name, { what: deed, ...more }, (key) => this.tell(deed, key, false), options);
+    return this.turn.effect(
+      name,
+      { what: deed, ...more },
+      (key) => this.tell(deed, key, false),
+      options,
+    );
   }
 
   async undo(what: string, options: EffectOptions = {}): Promise<void> {
@@ -37,8 +49,20 @@ class Acts {
   }
 
   private async tell(deed: string, key: string, isUndo: boolean): Promise<string> {
-    const body = JSON.stringify({ task: this.turn.task, n: 0, phase: "call", key, pid: process.pid, deed, isUndo });
-    const answer = await fetch(`${ledger}/call`, { method: "POST", body, signal: this.turn.signal });
+    const body = JSON.stringify({
+      task: this.turn.task,
+      n: 0,
+      phase: "call",
+      key,
+      pid: process.pid,
+      deed,
+      isUndo,
+    });
+    const answer = await fetch(`${ledger}/call`, {
+      method: "POST",
+      body,
+      signal: this.turn.signal,
+    });
     await answer.text();
     if (!answer.ok) throw Object.assign(new Error(`refused: ${deed}`), { status: answer.status });
     return deed;
@@ -71,16 +95,25 @@ export const trades: Readonly<Record<string, Trade>> = {
       return [room, await acts.do("pay room", { id })];
     } catch (error) {
       // The next attempt knows nothing about this one, so a refused undo must be retried here.
-      await acts.undo("hold room", { id }).catch(() => acts.undo("hold room", { id: `${id}, again` }));
+      await acts
+        .undo("hold room", { id })
+        .catch(() => acts.undo("hold room", { id: `${id}, again` }));
       throw error;
     }
   },
 
   async "parallel searches"(acts, turn) {
     const places = isNew ? ["Oslo", "Rome", "Bath"] : ["Rome", "Bath", "Oslo"];
-    const found = await Promise.all(places.map((place) => turn.effect("search", { place }, () => place.length + place.charCodeAt(0))));
+    const found = await Promise.all(
+      places.map((place) =>
+        turn.effect("search", { place }, () => place.length + place.charCodeAt(0)),
+      ),
+    );
     const trips = await Promise.all(
-      places.map(async (place, i) => [await acts.do(`book ${place} at ${found[i]}`), await acts.do(`insure ${place}`)]),
+      places.map(async (place, i) => [
+        await acts.do(`book ${place} at ${found[i]}`),
+        await acts.do(`insure ${place}`),
+      ]),
     );
     return trips.flat();
   },
@@ -108,7 +141,8 @@ export const trades: Readonly<Record<string, Trade>> = {
 
   async "a loop over a list"(acts) {
     const done: string[] = [];
-    for (const row of [1, 2, 3]) done.push(await acts.do(`charge ${row}`), await acts.do(`mail ${row}`));
+    for (const row of [1, 2, 3])
+      done.push(await acts.do(`charge ${row}`), await acts.do(`mail ${row}`));
     return done;
   },
 
@@ -127,7 +161,9 @@ export const trades: Readonly<Record<string, Trade>> = {
   },
 
   async "a second card"(acts) {
-    const paid = await acts.do("charge first", { onDoubt: "ask" }).catch(() => acts.do("charge second"));
+    const paid = await acts
+      .do("charge first", { onDoubt: "ask" })
+      .catch(() => acts.do("charge second"));
     return [paid, await acts.do("mail receipt")];
   },
 
@@ -140,7 +176,11 @@ export const trades: Readonly<Record<string, Trade>> = {
   },
 
   async "a time and a number of its own"(acts, turn) {
-    const passing = { at: new Date().toISOString(), reference: crypto.randomUUID(), number: turn.random() };
+    const passing = {
+      at: new Date().toISOString(),
+      reference: crypto.randomUUID(),
+      number: turn.random(),
+    };
     return [await acts.do("order", {}, passing), await acts.do(`file ${turn.uuid()}`)];
   },
 

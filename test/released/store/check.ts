@@ -3,8 +3,9 @@
  *
  *     CHECKOUT/node_modules/.bin/node check.ts CHECKOUT ARCHIVE.tar.zst [--http PORT]
  *
- * The expected answers are in a file beside the archive. First no worker runs, and every coordinator must give the stored answers. Then workers start, and all
- * open work must end as it did for the release that stored it. Recorded calls must not be made again.
+ * The expected answers are in a file beside the archive. First no worker runs, and every
+ * coordinator must give the stored answers. Then workers start, and all open work must end as it
+ * did for the release that stored it. Recorded calls must not be made again.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +14,16 @@ import { parseArgs } from "node:util";
 import { type Answers, answersOf, differences, settledAnswer } from "./lib/answers.ts";
 import { unpack } from "./lib/archive.ts";
 import { BATCH_AGENT } from "./lib/batch.ts";
-import { type Any, ask, Cluster, end, endAtSignal, freePorts, severalAtOnce, until } from "./lib/cluster.ts";
+import {
+  type Any,
+  ask,
+  Cluster,
+  end,
+  endAtSignal,
+  freePorts,
+  severalAtOnce,
+  until,
+} from "./lib/cluster.ts";
 import { goOn, ledgerOf } from "./lib/go-on.ts";
 import { AS_STORED, type Golden, type LedgerLine } from "./lib/golden.ts";
 import { prepareFolder } from "./lib/run-folder.ts";
@@ -21,12 +31,23 @@ import { prepareFolder } from "./lib/run-folder.ts";
 /** Number of differences to show per answer. */
 const SHOWN_MAX = 3;
 
-const { positionals, values } = parseArgs({ allowPositionals: true, options: { http: { type: "string" } } });
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: { http: { type: "string" } },
+});
 const [checkout, archive] = positionals;
-if (checkout === undefined || archive === undefined) throw new Error("usage: check.ts CHECKOUT ARCHIVE.tar.zst [--http PORT]");
-const golden = JSON.parse(readFileSync(archive.replace(/\.tar\.zst$/, ".answers.json"), "utf8")) as Golden;
+if (checkout === undefined || archive === undefined)
+  throw new Error("usage: check.ts CHECKOUT ARCHIVE.tar.zst [--http PORT]");
+const golden = JSON.parse(
+  readFileSync(archive.replace(/\.tar\.zst$/, ".answers.json"), "utf8"),
+) as Golden;
 const folder = mkdtempSync(join(tmpdir(), "golden-check-"));
-const options = prepareFolder(resolve(checkout), folder, "later", Number(values.http ?? (await freePorts(3))));
+const options = prepareFolder(
+  resolve(checkout),
+  folder,
+  "later",
+  Number(values.http ?? (await freePorts(3))),
+);
 const outside = join(folder, "outside");
 endAtSignal(options);
 
@@ -74,15 +95,25 @@ async function check(): Promise<void> {
   await cluster.down();
   cluster = await Cluster.up({ ...options, workers: 0 });
   await everywhere(cluster, "opened once more", async (url) => {
-    for (const [path, answer] of Object.entries(further)) same(`${path} after another start`, answer, (await ask(url, "GET", path)).json);
+    for (const [path, answer] of Object.entries(further))
+      same(`${path} after another start`, answer, (await ask(url, "GET", path)).json);
   });
   await oneState(cluster);
 }
 
-/** Runs a check at every coordinator. One that does not answer counts as one failure, with the last error in its log. */
-async function everywhere(cluster: Cluster, what: string, look: (url: string) => Promise<void>): Promise<void> {
+/**
+ * Runs a check at every coordinator. One that does not answer counts as one failure, with the last
+ * error in its log.
+ */
+async function everywhere(
+  cluster: Cluster,
+  what: string,
+  look: (url: string) => Promise<void>,
+): Promise<void> {
   const looks = cluster.urls.map((url, i) =>
-    look(url).catch((error: unknown) => judge(`${what}: c${i + 1} answers`, [String(error), lastError(`c${i + 1}`)])),
+    look(url).catch((error: unknown) =>
+      judge(`${what}: c${i + 1} answers`, [String(error), lastError(`c${i + 1}`)]),
+    ),
   );
   await Promise.all(looks);
 }
@@ -93,26 +124,43 @@ function lastError(id: string): string {
   return log.split("\n").findLast((line) => line.startsWith("error ")) ?? "its log names no error";
 }
 
-function compare(was: Answers, is: Answers, url: string, form = (_path: string, answer: unknown): unknown => answer): void {
+function compare(
+  was: Answers,
+  is: Answers,
+  url: string,
+  form = (_path: string, answer: unknown): unknown => answer,
+): void {
   for (const [path, answer] of Object.entries(was)) {
     const what = golden.requests.find(({ task }) => path.includes(task))?.what ?? "all";
-    const found = answer === AS_STORED ? differences(golden.stored[path], is[path]) : differences(answer, form(path, is[path]));
+    const found =
+      answer === AS_STORED
+        ? differences(golden.stored[path], is[path])
+        : differences(answer, form(path, is[path]));
     judge(`${path} at ${url} (${what})`, found);
   }
-  const broken = Object.entries<Any>(is).filter(([path, answer]) => path.includes("verify=true") && answer.verified !== true);
+  const broken = Object.entries<Any>(is).filter(
+    ([path, answer]) => path.includes("verify=true") && answer.verified !== true,
+  );
   judge(
     `every chain verifies at ${url}`,
     broken.map(([path]) => path),
   );
 }
 
-/** Repeats earlier requests. An equal request must return the same task and have no other effect; a different one with the same key must be refused. */
+/**
+ * Repeats earlier requests. An equal request must return the same task and have no other effect; a
+ * different one with the same key must be refused.
+ */
 async function sayAgain(cluster: Cluster): Promise<void> {
   await severalAtOnce(golden.requests, async ({ what, body, task, conversation }, i) => {
     if (body.idempotencyKey === undefined) return;
     const url = cluster.urls[i % cluster.urls.length]!;
     const again = await ask(url, "POST", "/v1/tasks", body);
-    same(`the same request gives the same task (${what})`, { status: 202, json: { task, conversation } }, again);
+    same(
+      `the same request gives the same task (${what})`,
+      { status: 202, json: { task, conversation } },
+      again,
+    );
     const other = await ask(url, "POST", "/v1/tasks", { ...body, input: `${body["input"]} ` });
     const refusal = { status: 409, json: { error: { code: "TRIAD_IDEMPOTENCY_CONFLICT" } } };
     same(`its key with another request is refused (${what})`, refusal, other);
@@ -120,36 +168,59 @@ async function sayAgain(cluster: Cluster): Promise<void> {
   for (const { task, body } of golden.feedback)
     if (body.idempotencyKey !== undefined) await cluster.post(`/v1/tasks/${task}/feedback`, body);
   const agents = await answersOf(cluster.urls[0]!, []);
-  same("feedback that is said again teaches nothing", golden.stored["/v1/agents"], agents["/v1/agents"]);
+  same(
+    "feedback that is said again teaches nothing",
+    golden.stored["/v1/agents"],
+    agents["/v1/agents"],
+  );
 }
 
 function checkLedger(later: readonly LedgerLine[]): void {
-  const recorded = new Set(golden.ledger.first.flatMap(({ key, effect }) => (key === undefined || effect === "pay-sameKey" ? [] : [key])));
+  const recorded = new Set(
+    golden.ledger.first.flatMap(({ key, effect }) =>
+      key === undefined || effect === "pay-sameKey" ? [] : [key],
+    ),
+  );
   judge(
     "no effect that was recorded is called again",
     later.filter(({ key = "" }) => recorded.has(key)).map((line) => JSON.stringify(line)),
   );
-  // The very last entries may or may not be kept, depending on the first leader. So their work may be done again.
-  const isSure = ({ task, agent }: LedgerLine): boolean => !golden.moving.includes(task) && agent !== BATCH_AGENT;
+  // The very last entries may or may not be kept, depending on the first leader. So their work may
+  // be done again.
+  const isSure = ({ task, agent }: LedgerLine): boolean =>
+    !golden.moving.includes(task) && agent !== BATCH_AGENT;
   const text = (lines: readonly LedgerLine[]): readonly string[] =>
     lines
       .filter(isSure)
       .map((line) => JSON.stringify(line))
       .toSorted();
-  same("steps begin and effects are called as they were by the release that stored them", text(golden.ledger.later), text(later));
+  same(
+    "steps begin and effects are called as they were by the release that stored them",
+    text(golden.ledger.later),
+    text(later),
+  );
 }
 
-/** Checks that all coordinators have the same state, although different releases applied its entries. */
+/**
+ * Checks that all coordinators have the same state, although different releases applied its
+ * entries.
+ */
 async function oneState(cluster: Cluster): Promise<void> {
   await until("all coordinators have the same state at the same entry", async () => {
     const own = await Promise.all(
       cluster.urls.map(async (url, i) =>
-        (await ask(url, "GET", "/v1/cluster")).json.coordinators.find(({ id }: Any) => id === `c${i + 1}`),
+        (await ask(url, "GET", "/v1/cluster")).json.coordinators.find(
+          ({ id }: Any) => id === `c${i + 1}`,
+        ),
       ),
     );
-    return new Set(own.map(({ appliedIndex, stateHash }) => `${appliedIndex} ${stateHash}`)).size === 1;
+    return (
+      new Set(own.map(({ appliedIndex, stateHash }) => `${appliedIndex} ${stateHash}`)).size === 1
+    );
   });
-  const diverged = ["c1", "c2", "c3"].filter((id) => existsSync(join(folder, "data", id, "diverged.json")));
+  const diverged = ["c1", "c2", "c3"].filter((id) =>
+    existsSync(join(folder, "data", id, "diverged.json")),
+  );
   judge("no coordinator's state differs from the others'", diverged);
 }
 
@@ -159,13 +230,21 @@ async function goFurther(cluster: Cluster): Promise<Answers> {
   for (const conversation of new Set(golden.requests.map((request) => request.conversation))) {
     const path = `/v1/conversations/${conversation}?verify=true`;
     const before = await cluster.get(path);
-    const body = { conversation, input: JSON.stringify([{ says: "further", facts: { further: true } }]), requires: { doing: 1 } };
+    const body = {
+      conversation,
+      input: JSON.stringify([{ says: "further", facts: { further: true } }]),
+      requires: { doing: 1 },
+    };
     const { task } = await cluster.post("/v1/tasks", body);
     const ended = await cluster.get(`/v1/tasks/${task}?wait=30s`);
     answers[path] = await cluster.get(path);
     answers[`/v1/tasks/${task}`] = ended;
     same(`${conversation} goes on`, { status: "completed", output: "further" }, ended);
-    same(`${conversation} keeps its facts`, { facts: { ...before.facts, further: true }, verified: true }, answers[path]);
+    same(
+      `${conversation} keeps its facts`,
+      { facts: { ...before.facts, further: true }, verified: true },
+      answers[path],
+    );
   }
   return answers;
 }

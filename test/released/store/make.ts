@@ -3,8 +3,8 @@
  *
  *     CHECKOUT/node_modules/.bin/node make.ts CHECKOUT work|absence [--seed N] [--http PORT]
  *
- * A cluster is filled (see store-work.ts and store-absence.ts) and killed. The archive contains the data on disk at that moment. Then the same release opens a
- * copy, to record how everything ends.
+ * A cluster is filled (see store-work.ts and store-absence.ts) and killed. The archive contains the
+ * data on disk at that moment. Then the same release opens a copy, to record how everything ends.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,10 +21,17 @@ import { storeAbsence } from "./lib/store-absence.ts";
 import { storeWork } from "./lib/store-work.ts";
 
 /** A small log whose oldest files are already deleted, as after a long time of running. */
-const SMALL_LOG = { TRIAD_LOG_SEGMENT_BYTES: "32768", TRIAD_LOG_TAIL_ENTRIES: "50", TRIAD_LOG_TAIL_BYTES: "16384" };
+const SMALL_LOG = {
+  TRIAD_LOG_SEGMENT_BYTES: "32768",
+  TRIAD_LOG_TAIL_ENTRIES: "50",
+  TRIAD_LOG_TAIL_BYTES: "16384",
+};
 const KINDS = { work: storeWork, absence: storeAbsence } as const;
 
-const { positionals, values } = parseArgs({ allowPositionals: true, options: { seed: { type: "string" }, http: { type: "string" } } });
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: { seed: { type: "string" }, http: { type: "string" } },
+});
 const [checkout, kind] = positionals;
 if (checkout === undefined || (kind !== "work" && kind !== "absence")) {
   throw new Error("usage: make.ts CHECKOUT work|absence [--seed N] [--http PORT]");
@@ -35,7 +42,9 @@ const folder = mkdtempSync(join(tmpdir(), "golden-make-"));
 try {
   const first = prepareFolder(resolve(checkout), join(folder, "first"), "first", http);
   endAtSignal(first);
-  const stored = await KINDS[kind]({ ...first, env: { ...first.env, ...SMALL_LOG } }, seed).finally(() => end(first));
+  const stored = await KINDS[kind]({ ...first, env: { ...first.env, ...SMALL_LOG } }, seed).finally(
+    () => end(first),
+  );
   const found = await lookInside(first.checkout, join(first.folder, "data"), join(folder, "look"));
   console.log(found.map(({ words }) => words).join("\n"));
   if (kind === "work") assertTails(found);
@@ -43,7 +52,9 @@ try {
   pack(first.folder, `${archive}.tar.zst`);
   const golden = await openAgain(stored, `${archive}.tar.zst`);
   writeFileSync(`${archive}.answers.json`, textOf(golden));
-  console.log(`${archive}: ${golden.requests.length} tasks, ${Object.keys(golden.stored).length} answers, seed ${seed}`);
+  console.log(
+    `${archive}: ${golden.requests.length} tasks, ${Object.keys(golden.stored).length} answers, seed ${seed}`,
+  );
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }
@@ -53,7 +64,9 @@ function textOf(golden: Golden): string {
   const lines = Object.entries(golden).map(([name, value]) => {
     if (typeof value !== "object") return `${JSON.stringify(name)}: ${JSON.stringify(value)}`;
     const isList = Array.isArray(value);
-    const items = Object.entries(value).map(([key, item]) => `${isList ? "" : `${JSON.stringify(key)}: `}${JSON.stringify(item)}`);
+    const items = Object.entries(value).map(
+      ([key, item]) => `${isList ? "" : `${JSON.stringify(key)}: `}${JSON.stringify(item)}`,
+    );
     return `${JSON.stringify(name)}: ${isList ? "[" : "{"}\n${items.join(",\n")}\n${isList ? "]" : "}"}`;
   });
   return `{\n${lines.join(",\n")}\n}\n`;
@@ -69,11 +82,19 @@ async function openAgain(stored: Golden, archive: string): Promise<Golden> {
     const outside = join(options.folder, "outside");
     const problems = await goOn(cluster, options, stored);
     if (problems.length > 0) throw new Error(problems.join("; "));
-    const settled = Object.entries(await answersOf(cluster.urls[0]!, stored.requests)).map(([path, answer]) => {
-      const isSame = Object.hasOwn(stored.stored, path) && differences(stored.stored[path], answer).length === 0;
-      return [path, isSame ? AS_STORED : settledAnswer(path, answer)];
-    });
-    return { ...stored, settled: Object.fromEntries(settled), ledger: { ...stored.ledger, later: ledgerOf(outside) } };
+    const settled = Object.entries(await answersOf(cluster.urls[0]!, stored.requests)).map(
+      ([path, answer]) => {
+        const isSame =
+          Object.hasOwn(stored.stored, path) &&
+          differences(stored.stored[path], answer).length === 0;
+        return [path, isSame ? AS_STORED : settledAnswer(path, answer)];
+      },
+    );
+    return {
+      ...stored,
+      settled: Object.fromEntries(settled),
+      ledger: { ...stored.ledger, later: ledgerOf(outside) },
+    };
   } finally {
     await end(options);
   }

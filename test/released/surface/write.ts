@@ -1,5 +1,6 @@
 /**
- * Writes what a release offers to programs into a folder with its name. A test compares each later version with it:
+ * Writes what a release offers to programs into a folder with its name. A test compares each later
+ * version with it:
  *
  *     node test/released/surface/write.ts CHECKOUT
  *
@@ -14,7 +15,9 @@ import { typesOf } from "./types/assertions.ts";
 const [given] = process.argv.slice(2);
 if (given === undefined) throw new Error("usage: write.ts CHECKOUT");
 const checkout = resolve(given);
-const release = execFileSync("git", ["-C", checkout, "rev-parse", "--short", "HEAD"], { encoding: "utf8" }).trim();
+const release = execFileSync("git", ["-C", checkout, "rev-parse", "--short", "HEAD"], {
+  encoding: "utf8",
+}).trim();
 const folder = join(import.meta.dirname, release);
 const { declarations, assertions } = typesOf(checkout, release);
 mkdirSync(folder, { recursive: true });
@@ -27,8 +30,13 @@ console.log(`wrote ${folder}`);
 function textOf(surface: object): string {
   const lines = (value: object, depth: number): string =>
     Object.entries(value)
-      .map(([name, item]) => `${JSON.stringify(name)}: ${depth > 0 ? `{\n${lines(item, depth - 1)}\n}` : JSON.stringify(item)}`)
+      .map(
+        ([name, item]) =>
+          `${JSON.stringify(name)}: ${depth > 0 ? `{\n${lines(item, depth - 1)}\n}` : JSON.stringify(item)}`,
+      )
       .join(",\n");
-  const parts = Object.entries(surface).map(([name, part]) => `${JSON.stringify(name)}: {\n${lines(part, name === "http" ? 1 : 0)}\n}`);
+  const parts = Object.entries(surface).map(
+    ([name, part]) => `${JSON.stringify(name)}: {\n${lines(part, name === "http" ? 1 : 0)}\n}`,
+  );
   return `{\n${parts.join(",\n")}\n}\n`;
 }

@@ -12,5 +12,6 @@ export const LAZY_SDK: SdkPorts = {
   mcp: async (...link) => (await import("./mcp/mcp-tools.ts")).mcpLink(...link),
   a2a: async (...link) => new (await import("./a2a/a2a-link.ts")).A2aLink(...link),
   convert: async (conversion) => (await import("./converters/convert.ts")).convert(conversion),
-  shell: async (...command) => (await import("./shell/simulated-shell.ts")).simulatedShell(...command),
+  shell: async (...command) =>
+    (await import("./shell/simulated-shell.ts")).simulatedShell(...command),
 };

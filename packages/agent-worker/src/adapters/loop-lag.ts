@@ -1,4 +1,7 @@
-/** Measures how late this thread's event loop runs. The heartbeat takes the longest lag since the last beat, and /metrics shows that of the last minute. */
+/**
+ * Measures how late this thread's event loop runs. The heartbeat takes the longest lag since the
+ * last beat, and /metrics shows that of the last minute.
+ */
 import { performance } from "node:perf_hooks";
 import { LoopLag } from "@triad/protocol";
 

@@ -1,4 +1,6 @@
-/** Decrypts the `runtimeContext` of a task. protocol/src/tasks/runtime-context.ts has the format. */
+/**
+ * Decrypts the `runtimeContext` of a task. protocol/src/tasks/runtime-context.ts has the format.
+ */
 import { createDecipheriv, hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { CONTEXT_CIPHER, contextSecret, type RuntimeContext, TriadError } from "@triad/protocol";
@@ -15,9 +17,16 @@ export function openContext(sealed: string): RuntimeContext {
   const { name, nonceBytes, tagBytes } = CONTEXT_CIPHER;
   const bytes = Buffer.from(sealed, "base64");
   try {
-    const cipher = createDecipheriv(name, key, bytes.subarray(0, nonceBytes), { authTagLength: tagBytes });
+    const cipher = createDecipheriv(name, key, bytes.subarray(0, nonceBytes), {
+      authTagLength: tagBytes,
+    });
     cipher.setAuthTag(bytes.subarray(nonceBytes, nonceBytes + tagBytes));
-    return JSON.parse(Buffer.concat([cipher.update(bytes.subarray(nonceBytes + tagBytes)), cipher.final()]).toString()) as RuntimeContext;
+    return JSON.parse(
+      Buffer.concat([
+        cipher.update(bytes.subarray(nonceBytes + tagBytes)),
+        cipher.final(),
+      ]).toString(),
+    ) as RuntimeContext;
   } catch (cause) {
     const message =
       "the task's `runtimeContext` was encrypted with another key than this worker's TRIAD_CONTEXT_KEY; a retry can bring a new one";

@@ -9,11 +9,23 @@ import { loadTeam } from "./threads/load-team.ts";
 export { Allowance, modelsIn } from "../replay/allowance.ts";
 export { type ScoreChange, scoreChanges, withScores } from "../replay/replay-scores.ts";
 export { readRecording, replayRecording } from "../replay/replay-task.ts";
-export { type ReplayAction, type ReplayChanges, type Replayed, type ReplaySide, VERDICTS } from "../replay/replay-types.ts";
+export {
+  type ReplayAction,
+  type ReplayChanges,
+  type Replayed,
+  type ReplaySide,
+  VERDICTS,
+} from "../replay/replay-types.ts";
 
 /** @throws TriadError if the team can't be loaded */
-export async function loadForReplay(teamUrl: string): Promise<{ readonly team: TeamDefinition } & Pick<ReplaySetup, "models" | "sdk">> {
+export async function loadForReplay(
+  teamUrl: string,
+): Promise<{ readonly team: TeamDefinition } & Pick<ReplaySetup, "models" | "sdk">> {
   watchTransientValues();
   const models = new TeamModels({ teamUrl, env: process.env });
-  return { team: await loadTeam(teamUrl), models: (agent, other) => models.of(agent, other), sdk: LAZY_SDK };
+  return {
+    team: await loadTeam(teamUrl),
+    models: (agent, other) => models.of(agent, other),
+    sdk: LAZY_SDK,
+  };
 }

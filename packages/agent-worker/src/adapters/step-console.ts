@@ -1,6 +1,6 @@
 /**
- * Redirects `console` in a step thread to the worker's log, with agent and task, like `turn.log`. Output from outside a step, such as a team
- * file that is being loaded, has only the worker's name.
+ * Redirects `console` in a step thread to the worker's log, with agent and task, like `turn.log`.
+ * Output from outside a step, such as a team file that is being loaded, has only the worker's name.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { Console } from "node:console";
@@ -18,16 +18,29 @@ export class StepConsole {
     this.outside = outside;
   }
 
-  /** Replaces the functions of `target`. The object stays the same, because others may already hold a reference to it. */
+  /**
+   * Replaces the functions of `target`. The object stays the same, because others may already hold
+   * a reference to it.
+   */
   install(target: Console): void {
     const stdout = this.streamOf("info");
     const { warn } = new Console({ stdout, stderr: this.streamOf("warn"), colorMode: false });
-    Object.assign(target, new Console({ stdout, stderr: this.streamOf("error"), colorMode: false }), { warn });
+    Object.assign(
+      target,
+      new Console({ stdout, stderr: this.streamOf("error"), colorMode: false }),
+      { warn },
+    );
   }
 
-  /** The same team, but the console knows which step is running, also in async work that the step leaves behind. */
+  /**
+   * The same team, but the console knows which step is running, also in async work that the step
+   * leaves behind.
+   */
   watched(team: TeamDefinition): TeamDefinition {
-    const agents = team.agents.map((agent) => ({ ...agent, step: (turn: Turn) => this.turns.run(turn, () => agent.step(turn)) }));
+    const agents = team.agents.map((agent) => ({
+      ...agent,
+      step: (turn: Turn) => this.turns.run(turn, () => agent.step(turn)),
+    }));
     return { ...team, agents };
   }
 

@@ -1,4 +1,7 @@
-/** What checks a team file before a worker runs it. Loads nothing of the worker itself, so that `triad up` does not wait for it. */
+/**
+ * What checks a team file before a worker runs it. Loads nothing of the worker itself, so that
+ * `triad up` does not wait for it.
+ */
 
 export { teamWarnings } from "../authoring/team-warnings.ts";
 export { packageWarnings } from "./apart/package-warnings.ts";

@@ -1,4 +1,7 @@
-/** Reads a folder of Agent Skills: instructions for special jobs, with their scripts and files. They have nothing to do with the skills of the router. */
+/**
+ * Reads a folder of Agent Skills: instructions for special jobs, with their scripts and files. They
+ * have nothing to do with the skills of the router.
+ */
 import { hash } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -19,24 +22,36 @@ export interface SkillFile {
 }
 
 export interface AgentSkills {
-  readonly list: readonly { readonly name: string; readonly description: string; readonly path: string }[];
+  readonly list: readonly {
+    readonly name: string;
+    readonly description: string;
+    readonly path: string;
+  }[];
   readonly files: readonly SkillFile[];
 }
 
-const HEAD = z.object({ name: z.string().trim().min(1).max(64), description: z.string().trim().min(1).max(1_024) });
+const HEAD = z.object({
+  name: z.string().trim().min(1).max(64),
+  description: z.string().trim().min(1).max(1_024),
+});
 
 /** @throws why the folder can't be used */
 export function readSkills(folder: string): AgentSkills {
-  const files = keptFolder(pathToFileURL(join(folder, sep)).href, () => filesOf(folder)).map(({ url, source }) => {
-    const content = Buffer.from(source, "base64");
-    return {
-      path: [SKILLS_FOLDER, ...relative(folder, fileURLToPath(url)).split(sep)].join("/"),
-      content,
-      sha256: hash("sha256", content, "hex"),
-    };
-  });
-  const list = files.filter(({ path }) => path.endsWith("/SKILL.md")).map((file) => ({ ...headOf(file), path: file.path }));
-  if (list.length === 0) throw new Error(`${folder} has no SKILL.md; give each skill a folder with that file`);
+  const files = keptFolder(pathToFileURL(join(folder, sep)).href, () => filesOf(folder)).map(
+    ({ url, source }) => {
+      const content = Buffer.from(source, "base64");
+      return {
+        path: [SKILLS_FOLDER, ...relative(folder, fileURLToPath(url)).split(sep)].join("/"),
+        content,
+        sha256: hash("sha256", content, "hex"),
+      };
+    },
+  );
+  const list = files
+    .filter(({ path }) => path.endsWith("/SKILL.md"))
+    .map((file) => ({ ...headOf(file), path: file.path }));
+  if (list.length === 0)
+    throw new Error(`${folder} has no SKILL.md; give each skill a folder with that file`);
   const twice = list.find(({ name }, i) => list.findIndex((other) => other.name === name) < i);
   if (twice !== undefined) throw new Error(`two skills are named "${twice.name}"`);
   return { list, files };
@@ -44,17 +59,21 @@ export function readSkills(folder: string): AgentSkills {
 
 /** Without hidden files and packages. */
 function filesOf(folder: string): readonly KeptFile[] {
-  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) throw new Error(`there is no folder ${folder}`);
+  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new Error(`there is no folder ${folder}`);
   const files: KeptFile[] = [];
   let bytes = 0;
   const add = (path: string): void => {
     const stats = statSync(path);
     if (stats.isDirectory())
-      for (const name of readdirSync(path).sort()) if (!name.startsWith(".") && name !== "node_modules") add(join(path, name));
+      for (const name of readdirSync(path).sort())
+        if (!name.startsWith(".") && name !== "node_modules") add(join(path, name));
     if (!stats.isFile()) return;
     bytes += stats.size;
     if (bytes > limits.AGENT_SKILLS_BYTES_MAX || files.length === limits.WORKSPACE_FILES_MAX)
-      throw new Error(`${folder} may have ${limits.WORKSPACE_FILES_MAX} files and ${limits.AGENT_SKILLS_BYTES_MAX / 2 ** 20} MiB`);
+      throw new Error(
+        `${folder} may have ${limits.WORKSPACE_FILES_MAX} files and ${limits.AGENT_SKILLS_BYTES_MAX / 2 ** 20} MiB`,
+      );
     files.push({ url: pathToFileURL(path).href, source: readFileSync(path, "base64") });
   };
   add(folder);
@@ -62,7 +81,8 @@ function filesOf(folder: string): readonly KeptFile[] {
 }
 
 function headOf({ path, content }: SkillFile): z.infer<typeof HEAD> {
-  const [, head = ""] = /^---[ \t]*\r?\n(.*?)\r?\n---/s.exec(new TextDecoder().decode(content)) ?? [];
+  const [, head = ""] =
+    /^---[ \t]*\r?\n(.*?)\r?\n---/s.exec(new TextDecoder().decode(content)) ?? [];
   // Loaded here, because most teams have no skills.
   const { parse } = createRequire(import.meta.url)("yaml") as typeof import("yaml");
   const wanted = `${path} must begin with \`name\` and \`description\` as YAML, between two lines \`---\``;
@@ -70,7 +90,10 @@ function headOf({ path, content }: SkillFile): z.infer<typeof HEAD> {
     return HEAD.parse(parse(head));
   } catch (cause) {
     const [first] = cause instanceof z.ZodError ? cause.issues : [];
-    const why = first === undefined ? messageOf(cause).split("\n")[0] : [...first.path, first.message].join(": ");
+    const why =
+      first === undefined
+        ? messageOf(cause).split("\n")[0]
+        : [...first.path, first.message].join(": ");
     throw new Error(`${wanted} (${why})`, { cause });
   }
 }

@@ -11,14 +11,17 @@ export function isSchema(schema: unknown): schema is AnswerSchema<unknown> {
 }
 
 /** Whether it is a schema of zod 4. Those of zod 3 have the same vendor. */
-export const isZod = (schema: unknown): schema is ZodType => isSchema(schema) && schema["~standard"].vendor === "zod" && "_zod" in schema;
+export const isZod = (schema: unknown): schema is ZodType =>
+  isSchema(schema) && schema["~standard"].vendor === "zod" && "_zod" in schema;
 
 /** Undefined if the schema can't be expressed as JSON Schema. */
 export function schemaText(schema: AnswerSchema<unknown>): string | undefined {
   const standard = schema["~standard"];
   const target = "draft-2020-12";
   try {
-    const written = isZod(schema) ? zodAsJson(schema, target) : standard.jsonSchema?.input({ target });
+    const written = isZod(schema)
+      ? zodAsJson(schema, target)
+      : standard.jsonSchema?.input({ target });
     return written === undefined ? undefined : JSON.stringify(written);
   } catch {
     return undefined;
@@ -26,8 +29,9 @@ export function schemaText(schema: AnswerSchema<unknown>): string | undefined {
 }
 
 /**
- * The schema as providers want it: fields that it does not name are not allowed. Undefined if the schema can't be expressed as JSON Schema.
- * The draft is not named, because some providers refuse a newer one than they know.
+ * The schema as providers want it: fields that it does not name are not allowed. Undefined if the
+ * schema can't be expressed as JSON Schema. The draft is not named, because some providers refuse a
+ * newer one than they know.
  */
 export function closedSchema(schema: AnswerSchema<unknown>): JSONSchema7 | undefined {
   const text = schemaText(schema);
@@ -41,21 +45,31 @@ export function closedSchema(schema: AnswerSchema<unknown>): JSONSchema7 | undef
   return closed;
 }
 
-/** Describes the schema of a tool, a typed answer or a question. A date is described as a text. `z.coerce.date()` reads it. */
-export function zodAsJson(schema: ZodType, target: "draft-2020-12" | "draft-7"): Record<string, unknown> {
+/**
+ * Describes the schema of a tool, a typed answer or a question. A date is described as a text.
+ * `z.coerce.date()` reads it.
+ */
+export function zodAsJson(
+  schema: ZodType,
+  target: "draft-2020-12" | "draft-7",
+): Record<string, unknown> {
   return toJSONSchema(schema, {
     target,
     io: "input",
     unrepresentable: "any",
     override: ({ zodSchema, jsonSchema }) => {
-      if (zodSchema._zod.def.type === "date") Object.assign(jsonSchema, { type: "string", format: "date-time" });
+      if (zodSchema._zod.def.type === "date")
+        Object.assign(jsonSchema, { type: "string", format: "date-time" });
     },
   });
 }
 
 export type Checked = { readonly value: unknown } | { readonly problem: string };
 
-export async function checkBySchema(given: unknown, schema: AnswerSchema<unknown>): Promise<Checked> {
+export async function checkBySchema(
+  given: unknown,
+  schema: AnswerSchema<unknown>,
+): Promise<Checked> {
   const result = await schema["~standard"].validate(given);
   if (result.issues === undefined) return { value: result.value };
   const problems = result.issues.slice(0, PROBLEMS_MAX).map(({ path = [], message }) => {

@@ -7,9 +7,15 @@ import { type ModelFields, modelChange } from "./model-fields.ts";
 import type { ScoreFunction } from "./scores/score-types.ts";
 
 export interface ChatsConfig {
-  /** How long a stored chat stays after its last message, such as "365d". Default: the cluster's `--retention`. */
+  /**
+   * How long a stored chat stays after its last message, such as "365d". Default: the cluster's
+   * `--retention`.
+   */
   readonly retention?: number | string;
-  /** The team's model writes a title after a chat's first answer. Default: the first words stay the title. */
+  /**
+   * The team's model writes a title after a chat's first answer. Default: the first words stay the
+   * title.
+   */
   readonly title?: boolean;
 }
 
@@ -22,7 +28,12 @@ const TIME = 'must be a time such as "365d"';
 
 export const chatsSchema: z.ZodType<ChatSettings> = z
   .strictObject({
-    retention: z.exactOptional(z.union([z.number(), z.string()]).transform(durationMs).pipe(z.number(TIME).int(TIME).min(1, TIME))),
+    retention: z.exactOptional(
+      z
+        .union([z.number(), z.string()])
+        .transform(durationMs)
+        .pipe(z.number(TIME).int(TIME).min(1, TIME)),
+    ),
     title: z.exactOptional(z.boolean()),
   })
   .transform(({ retention, title }) => ({
@@ -34,7 +45,9 @@ export function chatProblems({ chats, model, agents }: CheckedTeam): readonly st
   if (chats?.title !== true) return [];
   return [
     ...(model === undefined ? ["chats.title: a title needs a model; give the team one"] : []),
-    ...(agents.some(({ name }) => name === SCORING_AGENT) ? [`agents: the name "${SCORING_AGENT}" is needed for titles`] : []),
+    ...(agents.some(({ name }) => name === SCORING_AGENT)
+      ? [`agents: the name "${SCORING_AGENT}" is needed for titles`]
+      : []),
   ];
 }
 
@@ -44,7 +57,9 @@ const RULES =
 const TEXT_LENGTH_MAX = 2_000;
 
 const writeTitle: ScoreFunction = async ({ input, output }, { generate }) => {
-  const [message, answer] = [input, output].map((text) => wholeCharacters(text.slice(0, TEXT_LENGTH_MAX)));
+  const [message, answer] = [input, output].map((text) =>
+    wholeCharacters(text.slice(0, TEXT_LENGTH_MAX)),
+  );
   const { text } = await generate({ system: RULES, prompt: JSON.stringify({ message, answer }) });
   return { score: null, reason: text.trim().replace(/^["“](.*)["”]$/s, "$1") };
 };
@@ -52,5 +67,13 @@ const writeTitle: ScoreFunction = async ({ input, output }, { generate }) => {
 /** What the scoring agent runs beside the scores. Its reason is the title. */
 export function titlesOf(team: CheckedTeam): readonly ScoreDefinition[] {
   if (team.chats?.title !== true) return [];
-  return [{ name: TITLE_TASK, share: 1, score: writeTitle, ...modelChange(team), settings: { ...team.settings } }];
+  return [
+    {
+      name: TITLE_TASK,
+      share: 1,
+      score: writeTitle,
+      ...modelChange(team),
+      settings: { ...team.settings },
+    },
+  ];
 }

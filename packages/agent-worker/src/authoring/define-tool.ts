@@ -6,7 +6,10 @@ import type { AnyTool, CallLimits, Tool, ToolCallOptions, Turn } from "./turn.ts
 
 /** What every tool gets beside its input. */
 export interface ToolContext extends ToolCallOptions {
-  /** A copy of the facts. What the tool changes here is recorded with its result, and is set when the step ends. Calls that run together don't see each other's changes. */
+  /**
+   * A copy of the facts. What the tool changes here is recorded with its result, and is set when
+   * the step ends. Calls that run together don't see each other's changes.
+   */
   readonly facts: Record<string, Json>;
   readonly user: string | undefined;
   /** The step's turn, such as for `turn.ask` and `turn.log`. */
@@ -16,12 +19,18 @@ export interface ToolContext extends ToolCallOptions {
 /** Apart from {@link ToolContext}, because tests make one of those themselves. */
 interface Secrets extends Pick<Turn, "runtimeContext"> {}
 
-interface ToolFields<T, R> extends Omit<Tool, "execute" | "inputSchema" | "needsApproval" | "id" | "description" | "undo" | "limits"> {
+interface ToolFields<T, R>
+  extends Omit<
+    Tool,
+    "execute" | "inputSchema" | "needsApproval" | "id" | "description" | "undo" | "limits"
+  > {
   readonly description: string;
   /** A zod schema, or `jsonSchema(…)` of the AI SDK. */
   readonly inputSchema: FlexibleSchema<T>;
   /** Triad always passes the situation. Your own code may leave it out. */
-  readonly needsApproval?: boolean | ((input: T, ...call: Situation[]) => boolean | Promise<boolean>);
+  readonly needsApproval?:
+    | boolean
+    | ((input: T, ...call: Situation[]) => boolean | Promise<boolean>);
   readonly id?: string | ((input: T) => string);
   readonly limits?: CallLimits<string | ((input: T, call: Situation) => string)>;
   /** See {@link Tool.undo}. */
@@ -29,20 +38,30 @@ interface ToolFields<T, R> extends Omit<Tool, "execute" | "inputSchema" | "needs
 }
 
 interface WrittenTool<T, R> extends ToolFields<T, R> {
-  /** See {@link Tool}. `call.key` is the same when this call is made again. Pass it to services that must not act twice. */
+  /**
+   * See {@link Tool}. `call.key` is the same when this call is made again. Pass it to services that
+   * must not act twice.
+   */
   execute(input: T, call: ToolContext & Secrets): R;
 }
 
 export interface ToolConfig<T, R = unknown> extends ToolFields<T, R> {
   /**
-   * Triad passes a {@link ToolContext}. A wrapper or a test that calls this itself may pass only the {@link ToolCallOptions}. The type parameter allows both:
-   * the function's own code sees its constraint, and a caller its default.
+   * Triad passes a {@link ToolContext}. A wrapper or a test that calls this itself may pass only
+   * the {@link ToolCallOptions}. The type parameter allows both: the function's own code sees its
+   * constraint, and a caller its default.
    */
   // biome-ignore lint/suspicious/noExplicitAny: only `any` fits the constraint and takes both branches
-  execute<Inside extends true = any>(input: T, call: Inside extends true ? ToolContext : ToolCallOptions): R;
+  execute<Inside extends true = any>(
+    input: T,
+    call: Inside extends true ? ToolContext : ToolCallOptions,
+  ): R;
 }
 
-/** Like `tool` of the AI SDK, with Triad's additions: the `key`, `facts` and `user` of a call, `onDoubt`, `onError`, `undo`, `limits`. For `turn.generate` and `turn.tools`. */
+/**
+ * Like `tool` of the AI SDK, with Triad's additions: the `key`, `facts` and `user` of a call,
+ * `onDoubt`, `onError`, `undo`, `limits`. For `turn.generate` and `turn.tools`.
+ */
 export function defineTool<T, R = unknown>(config: WrittenTool<T, R>): AnyTool;
 export function defineTool<T, R = unknown>(config: ToolConfig<T, R>): AnyTool;
 export function defineTool<T, R>(config: ToolFields<T, R>): AnyTool {

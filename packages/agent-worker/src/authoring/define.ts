@@ -1,6 +1,7 @@
 /**
- * `defineAgent` and `defineTeam`, which declare and check a team. All mistakes are reported together, by name, before anything runs. One check is left to the
- * coordinators: whether the step size alpha keeps the proven bound.
+ * `defineAgent` and `defineTeam`, which declare and check a team. All mistakes are reported
+ * together, by name, before anything runs. One check is left to the coordinators: whether the step
+ * size alpha keeps the proven bound.
  */
 
 import util from "node:util";
@@ -21,7 +22,15 @@ import { chatProblems, chatsSchema, titlesOf } from "./chat-fields.ts";
 import { type AgentDefinition, declaredModels, type TeamDefinition } from "./definition.ts";
 import { guarded } from "./guardrails.ts";
 import type { AgentTools, Models } from "./instructed-agent.ts";
-import { AGENT_FIELDS, aFunction, defined, inFullForm, instructedProblems, TEAM_FIELDS, withDefaults } from "./instructed-fields.ts";
+import {
+  AGENT_FIELDS,
+  aFunction,
+  defined,
+  inFullForm,
+  instructedProblems,
+  TEAM_FIELDS,
+  withDefaults,
+} from "./instructed-fields.ts";
 import { modelLimits, modelSchema, models, price, usd } from "./model-fields.ts";
 import { labelOf } from "./model-label.ts";
 import { FREE } from "./price.ts";
@@ -37,23 +46,42 @@ import type {
   WrappedTeamConfig,
 } from "./team-config.ts";
 import type { AnyEmbeddingModel, StepResult, Tool, Turn } from "./turn.ts";
-import { unusedVariants, variantLimitsSchema, variantsSchema, withVariants } from "./variant-fields.ts";
+import {
+  unusedVariants,
+  variantLimitsSchema,
+  variantsSchema,
+  withVariants,
+} from "./variant-fields.ts";
 import { workspaceOf, workspaceSchema } from "./workspace-fields.ts";
 
 export type { AgentDefinition, TeamDefinition } from "./definition.ts";
-export type { AgentConfig, AnyTeamConfig, DefinedAgent, InstructedAgentConfig, TeamConfig } from "./team-config.ts";
+export type {
+  AgentConfig,
+  AnyTeamConfig,
+  DefinedAgent,
+  InstructedAgentConfig,
+  TeamConfig,
+} from "./team-config.ts";
 
-/** In the global symbol registry, so that teams made by another copy of this package are recognized. */
+/**
+ * In the global symbol registry, so that teams made by another copy of this package are recognized.
+ */
 const TEAM: unique symbol = Symbol.for("triad.team") as never;
 
 export function isTeam(value: unknown): value is TeamDefinition {
   return typeof value === "object" && value !== null && TEAM in value;
 }
 
-/** Declares an agent. {@link defineTeam} reports its mistakes, together with those of the other agents. */
+/**
+ * Declares an agent. {@link defineTeam} reports its mistakes, together with those of the other
+ * agents.
+ */
 export function defineAgent(config: HandingAgentConfig): InstructedAgentConfig;
 export function defineAgent<M extends Models = string>(
-  config: Omit<AgentConfig<M>, "prompt"> & { readonly prompt?: never; readonly instructions?: never },
+  config: Omit<AgentConfig<M>, "prompt"> & {
+    readonly prompt?: never;
+    readonly instructions?: never;
+  },
 ): DefinedAgent<M>;
 export function defineAgent(config: InstructedAgentConfig): InstructedAgentConfig;
 export function defineAgent<M extends Models = string>(config: AgentConfig<M>): DefinedAgent<M>;
@@ -64,9 +92,19 @@ export function defineAgent(given: object): unknown {
   return isNumbered ? config : { ...config, prompt: { ...prompt, version: 0 } };
 }
 
-const name = z.string().refine(isToken, `must be 1 to ${limits.NAME_LENGTH_MAX} letters, digits, _ or -, beginning with a letter or digit`);
+const name = z
+  .string()
+  .refine(
+    isToken,
+    `must be 1 to ${limits.NAME_LENGTH_MAX} letters, digits, _ or -, beginning with a letter or digit`,
+  );
 const share = z.number().min(0).max(1);
-const skill = z.string().refine((text) => isToken(text) && isFactName(text), "is not a skill name (letters, digits, _ and -)");
+const skill = z
+  .string()
+  .refine(
+    (text) => isToken(text) && isFactName(text),
+    "is not a skill name (letters, digits, _ and -)",
+  );
 const bytesOf = (text: string): number => new TextEncoder().encode(text).length;
 
 const tools = z.record(
@@ -86,20 +124,30 @@ const agentSchema = z.strictObject({
     {
       template: z
         .string()
-        .refine((text) => bytesOf(text) <= limits.TEMPLATE_BYTES_MAX, `is larger than ${limits.TEMPLATE_BYTES_MAX} bytes`),
+        .refine(
+          (text) => bytesOf(text) <= limits.TEMPLATE_BYTES_MAX,
+          `is larger than ${limits.TEMPLATE_BYTES_MAX} bytes`,
+        ),
       version: z.number().int().min(0).default(0),
     },
     {
       error: (issue) =>
         issue.code === "invalid_type"
-          ? orInstructions("must be an object with a `template`; for a plain text, use `instructions`")(issue)
+          ? orInstructions(
+              "must be an object with a `template`; for a plain text, use `instructions`",
+            )(issue)
           : undefined,
     },
   ),
   capabilities: z.record(skill, share).default({}),
-  examples: z.array(z.string().min(1).max(limits.EXAMPLE_LENGTH_MAX)).max(limits.EXAMPLES_MAX).default([]),
+  examples: z
+    .array(z.string().min(1).max(limits.EXAMPLE_LENGTH_MAX))
+    .max(limits.EXAMPLES_MAX)
+    .default([]),
   description: z.exactOptional(z.string().min(1).max(limits.DESCRIPTION_LENGTH_MAX)),
-  tools: z.exactOptional(z.union([tools, aFunction<(turn: Turn) => AgentTools>()], "must be an object of tools by name")),
+  tools: z.exactOptional(
+    z.union([tools, aFunction<(turn: Turn) => AgentTools>()], "must be an object of tools by name"),
+  ),
   variants: z.exactOptional(variantsSchema),
   workspace: z.exactOptional(workspaceSchema),
   model: models.optional(),
@@ -108,11 +156,26 @@ const agentSchema = z.strictObject({
   timeoutMs: z.number().int().min(1).max(limits.TIMEOUT_MS_MAX).default(limits.TIMEOUT_MS_DEFAULT),
   retry: z
     .strictObject({
-      attempts: z.number().int().min(1).max(limits.RETRY_ATTEMPTS_MAX).default(limits.RETRY_ATTEMPTS_DEFAULT),
-      backoffMs: z.number().int().min(0).max(limits.RETRY_BACKOFF_MS_MAX).default(limits.RETRY_BACKOFF_MS_DEFAULT),
+      attempts: z
+        .number()
+        .int()
+        .min(1)
+        .max(limits.RETRY_ATTEMPTS_MAX)
+        .default(limits.RETRY_ATTEMPTS_DEFAULT),
+      backoffMs: z
+        .number()
+        .int()
+        .min(0)
+        .max(limits.RETRY_BACKOFF_MS_MAX)
+        .default(limits.RETRY_BACKOFF_MS_DEFAULT),
     })
     .prefault({}),
-  concurrency: z.number().int().min(1).max(limits.CONCURRENCY_MAX).default(limits.CONCURRENCY_DEFAULT),
+  concurrency: z
+    .number()
+    .int()
+    .min(1)
+    .max(limits.CONCURRENCY_MAX)
+    .default(limits.CONCURRENCY_DEFAULT),
   contextTokens: z.number().int().min(256).max(limits.CONTEXT_TOKENS_MAX).optional(),
   view: z
     .strictObject({
@@ -120,9 +183,12 @@ const agentSchema = z.strictObject({
       factTokens: z.number().int().min(0).default(limits.VIEW_FACT_TOKENS_DEFAULT),
     })
     .prefault({}),
-  step: z.custom<(turn: Turn) => StepResult | Promise<StepResult>>((value) => typeof value === "function", {
-    error: orInstructions("must be a function"),
-  }),
+  step: z.custom<(turn: Turn) => StepResult | Promise<StepResult>>(
+    (value) => typeof value === "function",
+    {
+      error: orInstructions("must be a function"),
+    },
+  ),
 });
 
 const routingSchema = agentSchema
@@ -132,14 +198,20 @@ const routingSchema = agentSchema
 /** Becomes the time for which users are remembered. */
 const memorySchema = z
   .union([z.boolean(), z.strictObject({ retention: z.union([z.number(), z.string()]) })])
-  .transform((memory) => (typeof memory === "object" ? durationMs(memory.retention) : Number(memory) * limits.USER_RETENTION_MS_DEFAULT))
+  .transform((memory) =>
+    typeof memory === "object"
+      ? durationMs(memory.retention)
+      : Number(memory) * limits.USER_RETENTION_MS_DEFAULT,
+  )
   .pipe(z.number('`retention` must be a time such as "30d"'));
 
 const teamSchema = z.strictObject({
   ...TEAM_FIELDS,
   name,
   description: z.exactOptional(z.string().min(1).max(limits.DESCRIPTION_LENGTH_MAX)),
-  cancelOnDisconnect: z.exactOptional(z.array(z.enum(CLIENT_PROTOCOLS)).max(CLIENT_PROTOCOLS.length)),
+  cancelOnDisconnect: z.exactOptional(
+    z.array(z.enum(CLIENT_PROTOCOLS)).max(CLIENT_PROTOCOLS.length),
+  ),
   memory: z.exactOptional(memorySchema),
   chats: z.exactOptional(chatsSchema),
   model: models.optional(),
@@ -180,7 +252,8 @@ type ParsedTeam = z.infer<typeof teamSchema>;
 
 /**
  * Checks a team and fills in its defaults.
- * @throws TriadError TRIAD_TEAM_INVALID with every problem, or TRIAD_TEMPLATE_INVALID if a single template is the only one
+ * @throws TriadError TRIAD_TEAM_INVALID with every problem, or TRIAD_TEMPLATE_INVALID if a single
+ *   template is the only one
  */
 export function defineTeam(config: AnyTeamConfig): TeamDefinition;
 export function defineTeam(config: RewritingTeamConfig): TeamDefinition;
@@ -188,14 +261,19 @@ export function defineTeam(config: WrappedTeamConfig): TeamDefinition;
 export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
   const parsed = teamSchema.safeParse(withDefaults(config));
   if (!parsed.success) {
-    const label = typeof config === "object" && config !== null && typeof config.name === "string" ? `"${config.name.slice(0, 64)}"` : "?";
+    const label =
+      typeof config === "object" && config !== null && typeof config.name === "string"
+        ? `"${config.name.slice(0, 64)}"`
+        : "?";
     throw teamInvalid(
       label,
       parsed.error.issues.map((issue) => `${placeOf(issue.path, config)}: ${messageOf(issue)}`),
     );
   }
   const { team, problems } = withRouting(parsed.data);
-  const skills = team.skills ?? [...new Set(team.agents.flatMap((agent) => Object.keys(agent.capabilities)))].sort();
+  const skills =
+    team.skills ??
+    [...new Set(team.agents.flatMap((agent) => Object.keys(agent.capabilities)))].sort();
   problems.push(
     ...problemsOf(team, skills),
     ...instructedProblems(parsed.data),
@@ -210,60 +288,98 @@ export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
     } catch (error) {
       if (!(error instanceof TriadError)) throw error;
       templateErrors.push(
-        new TriadError(error.code, `agent "${agent.name}", prompt: ${error.message}`, { agent: agent.name, ...detailsOf(error) }),
+        new TriadError(error.code, `agent "${agent.name}", prompt: ${error.message}`, {
+          agent: agent.name,
+          ...detailsOf(error),
+        }),
       );
     }
   }
   // An old Node lacks this function, and must get far enough to be told which version Triad needs.
   const caller = util.getCallSites?.(2)[1]?.scriptName ?? "";
-  const agents = team.agents.map(({ variants = {}, workspace: declared, ...agent }, i): AgentDefinition => {
-    const viewAsked = (config.agents[i] as AgentConfig | undefined)?.view;
-    const { embedding } = team;
-    const workspace = declared && workspaceOf(agent, declared, caller, problems);
-    const more = {
-      ...(workspace && { workspace }),
-      ...(viewAsked === undefined ? {} : { viewAsked }),
-      ...(embedding === undefined ? {} : { embedding }),
-    };
-    const template = templates.get(agent.name);
-    const asWritten = { ...defined(agent, team), ...more, template: template ?? parseTemplate(""), step: guarded(agent.step, team, agent) };
-    if ("routing" in agent) return Object.freeze(asWritten);
-    // A template's mistake is reported once, not for each variant too.
-    const varied = withVariants(asWritten, variants, team);
-    if (template !== undefined) problems.push(...varied.problems);
-    return Object.freeze({ ...asWritten, ...varied.fields, ...(team.failover === true ? { failover: true as const } : {}) });
-  });
+  const agents = team.agents.map(
+    ({ variants = {}, workspace: declared, ...agent }, i): AgentDefinition => {
+      const viewAsked = (config.agents[i] as AgentConfig | undefined)?.view;
+      const { embedding } = team;
+      const workspace = declared && workspaceOf(agent, declared, caller, problems);
+      const more = {
+        ...(workspace && { workspace }),
+        ...(viewAsked === undefined ? {} : { viewAsked }),
+        ...(embedding === undefined ? {} : { embedding }),
+      };
+      const template = templates.get(agent.name);
+      const asWritten = {
+        ...defined(agent, team),
+        ...more,
+        template: template ?? parseTemplate(""),
+        step: guarded(agent.step, team, agent),
+      };
+      if ("routing" in agent) return Object.freeze(asWritten);
+      // A template's mistake is reported once, not for each variant too.
+      const varied = withVariants(asWritten, variants, team);
+      if (template !== undefined) problems.push(...varied.problems);
+      return Object.freeze({
+        ...asWritten,
+        ...varied.fields,
+        ...(team.failover === true ? { failover: true as const } : {}),
+      });
+    },
+  );
   const scores = scoresOf(team);
   const titles = titlesOf(team);
   const scoring = {
     ...(scores.length === 0 ? {} : { scores }),
     ...(scores.length + titles.length === 0 ? {} : { scorer: scoringAgentOf(scores, titles) }),
   };
-  const whole = { name: team.name, skills, negotiation: Object.freeze(team.negotiation), agents: Object.freeze(agents), ...scoring };
+  const whole = {
+    name: team.name,
+    skills,
+    negotiation: Object.freeze(team.negotiation),
+    agents: Object.freeze(agents),
+    ...scoring,
+  };
   if (templateErrors.length === 0) problems.push(...unusedVariants(team, agents));
   for (const model of modelsOfTwoLimits(whole))
-    problems.push(`agents with the model ${model} declare different limits; declare them on one agent`);
+    problems.push(
+      `agents with the model ${model} declare different limits; declare them on one agent`,
+    );
   const [firstTemplateError] = templateErrors;
-  if (problems.length === 0 && templateErrors.length === 1 && firstTemplateError) throw firstTemplateError;
+  if (problems.length === 0 && templateErrors.length === 1 && firstTemplateError)
+    throw firstTemplateError;
   const all = [...problems, ...templateErrors.map((error) => error.message)];
   if (all.length > 0) throw teamInvalid(`"${team.name}"`, all);
   return Object.freeze({
     ...whole,
     ...(team.description === undefined ? {} : { description: team.description }),
-    ...(team.cancelOnDisconnect === undefined ? {} : { cancelOnDisconnect: team.cancelOnDisconnect }),
+    ...(team.cancelOnDisconnect === undefined
+      ? {}
+      : { cancelOnDisconnect: team.cancelOnDisconnect }),
     ...(team.memory ? { userRetentionMs: team.memory } : {}),
     ...(team.chats === undefined ? {} : { chats: team.chats }),
-    ...([team, ...team.agents].some(({ guardrails = [] }) => guardrails.length > 0) ? { checksMessages: true as const } : {}),
+    ...([team, ...team.agents].some(({ guardrails = [] }) => guardrails.length > 0)
+      ? { checksMessages: true as const }
+      : {}),
     [TEAM]: true,
   });
 }
 
 /** Adds what the router reads of the agents' tools, and the routing agent if the team needs one. */
-function withRouting(given: ParsedTeam): { readonly team: ParsedTeam; readonly problems: string[] } {
-  const agents = given.agents.map((agent) => (typeof agent.tools === "object" ? { ...agent, toolTexts: toolTextsOf(agent.tools) } : agent));
+function withRouting(given: ParsedTeam): {
+  readonly team: ParsedTeam;
+  readonly problems: string[];
+} {
+  const agents = given.agents.map((agent) =>
+    typeof agent.tools === "object" ? { ...agent, toolTexts: toolTextsOf(agent.tools) } : agent,
+  );
   const embedding = given.embedding?.compares === true;
-  if (given.routing === undefined && (!embedding || agents.length === 1)) return { team: { ...given, agents }, problems: [] };
-  const { model, price, limits: own, ...settings } = given.routing ?? routingSchema.parse({ minConfidence: 0 });
+  if (given.routing === undefined && (!embedding || agents.length === 1))
+    return { team: { ...given, agents }, problems: [] };
+  const {
+    model,
+    price,
+    limits: own,
+    ...settings
+  } = given.routing ?? routingSchema.parse({ minConfidence: 0 });
   const { routing, step, problems } = routingAgentOf(
     settings,
     agents.map(({ workspace: _, ...agent }) => defined(agent, given)),
@@ -273,7 +389,9 @@ function withRouting(given: ParsedTeam): { readonly team: ParsedTeam; readonly p
     name: ROUTING_AGENT,
     prompt: { template: "You choose the agent for a message." },
     step,
-    ...(model === undefined && given.model !== undefined ? { model: given.model, price: given.price } : { model, price }),
+    ...(model === undefined && given.model !== undefined
+      ? { model: given.model, price: given.price }
+      : { model, price }),
   };
   // The texts of all agents may pass through it.
   const router = {
@@ -289,13 +407,19 @@ function withRouting(given: ParsedTeam): { readonly team: ParsedTeam; readonly p
 function problemsOf(team: ParsedTeam, skills: readonly string[]): string[] {
   const problems: string[] = [];
   for (const twice of duplicates(skills)) problems.push(`skills: "${twice}" is listed twice`);
-  for (const twice of duplicates(team.agents.map((agent) => agent.name))) problems.push(`agents: two are named "${twice}"`);
+  for (const twice of duplicates(team.agents.map((agent) => agent.name)))
+    problems.push(`agents: two are named "${twice}"`);
   const known = new Set(skills);
   for (const agent of team.agents) {
-    // The examples are sent as an object with the agents' names as keys. Frames with such a key are rejected.
-    if (agent.examples.length > 0 && !isFactName(agent.name)) problems.push(`agent "${agent.name}": this name can't be used with examples`);
+    // The examples are sent as an object with the agents' names as keys. Frames with such a key are
+    // rejected.
+    if (agent.examples.length > 0 && !isFactName(agent.name))
+      problems.push(`agent "${agent.name}": this name can't be used with examples`);
     for (const named of Object.keys(agent.capabilities)) {
-      if (!known.has(named)) problems.push(`agent "${agent.name}", capabilities: "${named}" is not one of the team's skills`);
+      if (!known.has(named))
+        problems.push(
+          `agent "${agent.name}", capabilities: "${named}" is not one of the team's skills`,
+        );
     }
   }
   return problems;
@@ -304,7 +428,9 @@ function problemsOf(team: ParsedTeam, skills: readonly string[]): string[] {
 /** Models for which two agents declare different limits. */
 function modelsOfTwoLimits(team: TeamDefinition): readonly string[] {
   const all = declaredModels(team).flatMap(({ model, limits: own }) =>
-    model === undefined || own === undefined ? [] : [`${labelOf(model)}\n${own.concurrency} ${own.perMinute} ${own.tokensPerMinute}`],
+    model === undefined || own === undefined
+      ? []
+      : [`${labelOf(model)}\n${own.concurrency} ${own.perMinute} ${own.tokensPerMinute}`],
   );
   return duplicates([...new Set(all)].map((one) => one.slice(0, one.indexOf("\n"))));
 }
@@ -326,8 +452,12 @@ function placeOf(path: readonly PropertyKey[], config: RewritingTeamConfig): str
   const [first, index, ...rest] = path;
   if (first !== "agents" || typeof index !== "number") return path.map(String).join(".");
   const agent: unknown = config.agents[index];
-  const named = typeof agent === "object" && agent !== null && "name" in agent ? agent.name : undefined;
-  return [typeof named === "string" ? `agent "${named.slice(0, 64)}"` : `agents[${index}]`, ...rest.map(String)].join(", ");
+  const named =
+    typeof agent === "object" && agent !== null && "name" in agent ? agent.name : undefined;
+  return [
+    typeof named === "string" ? `agent "${named.slice(0, 64)}"` : `agents[${index}]`,
+    ...rest.map(String),
+  ].join(", ");
 }
 
 function detailsOf(error: TriadError): object {
@@ -336,5 +466,7 @@ function detailsOf(error: TriadError): object {
 
 function teamInvalid(label: string, problems: readonly string[]): TriadError {
   const count = problems.length === 1 ? "1 problem" : `${problems.length} problems`;
-  return new TriadError("TRIAD_TEAM_INVALID", `team ${label}: ${count}: ${problems.join("; ")}`, { problems });
+  return new TriadError("TRIAD_TEAM_INVALID", `team ${label}: ${count}: ${problems.join("; ")}`, {
+    problems,
+  });
 }

@@ -10,7 +10,10 @@ import type { WorkspaceDefinition } from "./workspace-fields.ts";
 
 /** An agent with every default filled in. */
 export interface AgentDefinition
-  extends Pick<AgentManifest, "description" | "toolTexts" | "routing" | "variants" | "scores" | "failover">,
+  extends Pick<
+      AgentManifest,
+      "description" | "toolTexts" | "routing" | "variants" | "scores" | "failover"
+    >,
     DeclaredModel,
     InstructedDefinition {
   readonly name: string;
@@ -21,7 +24,12 @@ export interface AgentDefinition
   readonly tools?: Readonly<Record<string, Tool>>;
   readonly workspace?: WorkspaceDefinition;
   /** As the team declares it. */
-  readonly embedding?: { readonly model: AnyEmbeddingModel; readonly price: Price; readonly withinMs: number; readonly compares: boolean };
+  readonly embedding?: {
+    readonly model: AnyEmbeddingModel;
+    readonly price: Price;
+    readonly withinMs: number;
+    readonly compares: boolean;
+  };
   readonly timeoutMs: number;
   readonly retry: { readonly attempts: number; readonly backoffMs: number };
   readonly concurrency: number;
@@ -34,7 +42,8 @@ export interface AgentDefinition
   readonly changes?: ReadonlyMap<string, AgentChange>;
 }
 
-export interface TeamDefinition extends Pick<TeamManifest, "description" | "cancelOnDisconnect" | "userRetentionMs" | "chats"> {
+export interface TeamDefinition
+  extends Pick<TeamManifest, "description" | "cancelOnDisconnect" | "userRetentionMs" | "chats"> {
   readonly name: string;
   readonly skills: readonly string[];
   readonly negotiation: NegotiationManifest;
@@ -48,7 +57,9 @@ export interface TeamDefinition extends Pick<TeamManifest, "description" | "canc
 }
 
 /** What a variant replaces in the definition of its agent. */
-export type AgentChange = Partial<ModelChange & Pick<AgentDefinition, "instructions" | "prompt" | "template">>;
+export type AgentChange = Partial<
+  ModelChange & Pick<AgentDefinition, "instructions" | "prompt" | "template">
+>;
 
 export interface ScoreDefinition extends ModelChange {
   readonly name: string;
@@ -56,8 +67,17 @@ export interface ScoreDefinition extends ModelChange {
   readonly score: ScoreFunction;
 }
 
-/** Every model that the team declares: of its agents, their variants and its scores, with the lists. */
-export function declaredModels({ agents, scorer }: Pick<TeamDefinition, "agents" | "scorer">): readonly Partial<DeclaredModel>[] {
-  const all = [...agents, ...agents.flatMap(({ changes }) => [...(changes?.values() ?? [])]), ...(scorer?.changes?.values() ?? [])];
+/**
+ * Every model that the team declares: of its agents, their variants and its scores, with the lists.
+ */
+export function declaredModels({
+  agents,
+  scorer,
+}: Pick<TeamDefinition, "agents" | "scorer">): readonly Partial<DeclaredModel>[] {
+  const all = [
+    ...agents,
+    ...agents.flatMap(({ changes }) => [...(changes?.values() ?? [])]),
+    ...(scorer?.changes?.values() ?? []),
+  ];
   return all.flatMap((one) => [one, ...(one.fallbacks ?? [])]);
 }

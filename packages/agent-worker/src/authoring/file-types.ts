@@ -13,31 +13,49 @@ export interface FileOptions {
 export interface RecallOptions {
   /** How many messages. Default: 5. */
   readonly k?: number;
-  /** `user` searches the other conversations of the task's user, if the team has `memory`. Default: `conversation`. */
+  /**
+   * `user` searches the other conversations of the task's user, if the team has `memory`. Default:
+   * `conversation`.
+   */
   readonly of?: "conversation" | "user";
 }
 
 /** A message found by `turn.recall`, with its score. */
 export interface Recalled {
-  /** From another conversation, it has only `type`, `at`, `task`, `by` and `text`. Its other fields are empty. */
+  /**
+   * From another conversation, it has only `type`, `at`, `task`, `by` and `text`. Its other fields
+   * are empty.
+   */
   readonly event: TranscriptEvent;
   readonly score: number;
   /** Set if it is from another conversation. */
   readonly conversation?: string;
 }
 
-/** With overloads in place of this type, `list.map(turn.read)` would compile for only one kind of list. `any` counts as an event. */
-type ContentOf<Source> = 0 extends 1 & Source ? string : Source extends TranscriptEvent ? string : ReadableStream<Uint8Array>;
+/**
+ * With overloads in place of this type, `list.map(turn.read)` would compile for only one kind of
+ * list. `any` counts as an event.
+ */
+type ContentOf<Source> = 0 extends 1 & Source
+  ? string
+  : Source extends TranscriptEvent
+    ? string
+    : ReadableStream<Uint8Array>;
 
 export interface TurnFiles {
   /** The files that came with the input. */
   readonly files: readonly FileView[];
   /**
-   * The full text of an event, because the transcript holds only the beginning of a large output. Or the bytes of a file of this conversation, by its
-   * reference or its id.
+   * The full text of an event, because the transcript holds only the beginning of a large output.
+   * Or the bytes of a file of this conversation, by its reference or its id.
    */
-  read<Source extends TranscriptEvent | FileView | string = TranscriptEvent>(source: Source): Promise<ContentOf<Source>>;
-  /** Stores a file, and adds it to the task's answer. If a tool returns the result, the model sees the file. */
+  read<Source extends TranscriptEvent | FileView | string = TranscriptEvent>(
+    source: Source,
+  ): Promise<ContentOf<Source>>;
+  /**
+   * Stores a file, and adds it to the task's answer. If a tool returns the result, the model sees
+   * the file.
+   */
   file(content: FileContent, name: string, options?: FileOptions): Promise<FileView>;
   /** Files by path, which follow the conversation. The user's files are among them. */
   readonly workspace: Workspace;

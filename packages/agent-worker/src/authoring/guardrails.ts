@@ -1,6 +1,7 @@
 /**
- * Guardrails check a user's message before it enters the conversation, and an answer before the user gets it. They run in the task's check and in its last
- * step, so their calls are recorded like any other. If one throws, the attempt fails, and nothing passes.
+ * Guardrails check a user's message before it enters the conversation, and an answer before the
+ * user gets it. They run in the task's check and in its last step, so their calls are recorded like
+ * any other. If one throws, the attempt fails, and nothing passes.
  */
 import { type MessageCheck, TriadError } from "@triad/protocol";
 import type { Rewrite, Rewriting, RewritingOutput } from "./instructed-agent.ts";
@@ -15,10 +16,16 @@ export interface Guardrails {
   readonly outputGuardrails?: readonly RewritingOutput[];
 }
 
-/** The text that the user gets instead, or the text that goes on in place of the checked one. Undefined if that passes as it is. */
+/**
+ * The text that the user gets instead, or the text that goes on in place of the checked one.
+ * Undefined if that passes as it is.
+ */
 export type Verdict = string | Rewrite | undefined;
 
-/** @param own those of the agent. If the message was checked for another one, loop/own-check.ts runs them */
+/**
+ * @param own those of the agent. If the message was checked for another one, loop/own-check.ts runs
+ *   them
+ */
 export function guarded(step: Step, team: Guardrails, own: Guardrails): Step {
   const { guardrails = [] } = team;
   const outputGuardrails = [...(own.outputGuardrails ?? []), ...(team.outputGuardrails ?? [])];
@@ -33,37 +40,54 @@ export function guarded(step: Step, team: Guardrails, own: Guardrails): Step {
     const result = await step(turn);
     // The answers that a judge chooses from have been checked.
     if (!isResult(result) || result.kind !== "finish" || turn.isJudge) return result;
-    const instead = await verdictOf(outputGuardrails, result.output, (check, answer) => check(turn.forGuardrails(), answer));
+    const instead = await verdictOf(outputGuardrails, result.output, (check, answer) =>
+      check(turn.forGuardrails(), answer),
+    );
     if (instead === undefined) return result;
     // The round of the answer goes too, because it has the original.
-    if (typeof instead === "object") return finishResult({ output: instead.text, facts: result.facts });
-    return withExtras(finishResult({ output: instead, facts: result.facts }), { refusal: "output" });
+    if (typeof instead === "object")
+      return finishResult({ output: instead.text, facts: result.facts });
+    return withExtras(finishResult({ output: instead, facts: result.facts }), {
+      refusal: "output",
+    });
   };
   return (given) => {
     const turn = given as LoopTurn;
     // A version without guardrails may get a check too, while another version has some.
     const { check } = turn.admission;
-    if (check !== undefined) return checkMessages(turn, check, [...guardrails, ...(own.guardrails ?? [])]);
-    return turn.isCalled || guardrails.length + outputGuardrails.length === 0 ? step(turn) : guardedStep(turn);
+    if (check !== undefined)
+      return checkMessages(turn, check, [...guardrails, ...(own.guardrails ?? [])]);
+    return turn.isCalled || guardrails.length + outputGuardrails.length === 0
+      ? step(turn)
+      : guardedStep(turn);
   };
 }
 
-export const refusedMessage = (output: string): StepResult => withExtras(finishResult({ output }), { refusal: "input" });
+export const refusedMessage = (output: string): StepResult =>
+  withExtras(finishResult({ output }), { refusal: "input" });
 
 /** For a place where the original would reach a model. @throws TriadError TRIAD_STEP_INVALID */
 export function refusalOnly(verdict: Verdict, place: string): string | undefined {
   if (typeof verdict !== "object") return verdict;
-  throw new TriadError("TRIAD_STEP_INVALID", `a guardrail has rewritten the message, but ${place} can only refuse it`);
+  throw new TriadError(
+    "TRIAD_STEP_INVALID",
+    `a guardrail has rewritten the message, but ${place} can only refuse it`,
+  );
 }
 
-/** A refused message of the history is only dropped. Otherwise a chat that has one could never go on. */
+/**
+ * A refused message of the history is only dropped. Otherwise a chat that has one could never go
+ * on.
+ */
 async function checkMessages(
   turn: LoopTurn,
   { history, observations }: MessageCheck,
   guardrails: readonly Rewriting[],
 ): Promise<StepResult> {
   const verdictOn = (text: string, hasFile: (n: number) => boolean): Promise<Verdict> =>
-    verdictOf(guardrails, text, (check, input) => check(turn.forGuardrails({ input, files: turn.files.filter((_file, n) => hasFile(n)) })));
+    verdictOf(guardrails, text, (check, input) =>
+      check(turn.forGuardrails({ input, files: turn.files.filter((_file, n) => hasFile(n)) })),
+    );
   const own = await verdictOn(turn.input, (n) => !history.some(({ files }) => files.includes(n)));
   if (typeof own === "string") return refusedMessage(own);
   const verdicts = await Promise.all(
@@ -72,15 +96,22 @@ async function checkMessages(
       verdict: await verdictOn(observations[observation]?.text ?? "", (n) => files.includes(n)),
     })),
   );
-  const dropped = verdicts.flatMap(({ observation, verdict }) => (typeof verdict === "string" ? [observation] : []));
-  const earlier = verdicts.flatMap(({ observation, verdict }) => (typeof verdict === "object" ? [{ observation, ...verdict }] : []));
+  const dropped = verdicts.flatMap(({ observation, verdict }) =>
+    typeof verdict === "string" ? [observation] : [],
+  );
+  const earlier = verdicts.flatMap(({ observation, verdict }) =>
+    typeof verdict === "object" ? [{ observation, ...verdict }] : [],
+  );
   const rewritten = own === undefined ? earlier : [own, ...earlier];
-  return withExtras(finishResult({}), { ...(dropped.length === 0 ? {} : { dropped }), ...(rewritten.length === 0 ? {} : { rewritten }) });
+  return withExtras(finishResult({}), {
+    ...(dropped.length === 0 ? {} : { dropped }),
+    ...(rewritten.length === 0 ? {} : { rewritten }),
+  });
 }
 
 /**
- * All run at the same time, and the first of the list that refuses counts. Those after one that rewrites get the new text: at once if it has returned no
- * promise, and else in a second run.
+ * All run at the same time, and the first of the list that refuses counts. Those after one that
+ * rewrites get the new text: at once if it has returned no promise, and else in a second run.
  */
 export async function verdictOf<Check>(
   checks: readonly Check[],
@@ -96,7 +127,9 @@ export async function verdictOf<Check>(
       if (isRewrite(said) && said.text !== text) break;
     }
     const verdicts = (await Promise.all(started)).map(checked);
-    const first = verdicts.findIndex((one) => typeof one === "string" || (one !== undefined && one.text !== text));
+    const first = verdicts.findIndex(
+      (one) => typeof one === "string" || (one !== undefined && one.text !== text),
+    );
     const verdict = verdicts[first];
     if (typeof verdict === "string") return verdict;
     if (verdict === undefined) break;
@@ -115,7 +148,8 @@ function attempt(run: () => unknown): unknown {
   }
 }
 
-const isRewrite = (said: unknown): said is Rewrite => typeof (said as Partial<Rewrite> | null | undefined)?.text === "string";
+const isRewrite = (said: unknown): said is Rewrite =>
+  typeof (said as Partial<Rewrite> | null | undefined)?.text === "string";
 
 function checked(said: unknown): Verdict {
   if (said === undefined || said === null) return undefined;

@@ -1,9 +1,26 @@
-/** Checks the fields of agents with instructions and of their teams, and fills in what follows from them. */
-import { type AgentManifest, ASK, limits, type ModelLimits, TOOL_PREFIX, TRANSFER } from "@triad/protocol";
+/**
+ * Checks the fields of agents with instructions and of their teams, and fills in what follows from
+ * them.
+ */
+import {
+  type AgentManifest,
+  ASK,
+  limits,
+  type ModelLimits,
+  TOOL_PREFIX,
+  TRANSFER,
+} from "@triad/protocol";
 import { z } from "zod";
 import { isSchema } from "./answer-schema.ts";
 import type { Guardrails } from "./guardrails.ts";
-import type { InstructedFields, ModelChoice, ModelSettings, Models, Rewriting, RewritingOutput } from "./instructed-agent.ts";
+import type {
+  InstructedFields,
+  ModelChoice,
+  ModelSettings,
+  Models,
+  Rewriting,
+  RewritingOutput,
+} from "./instructed-agent.ts";
 import type { Handoff, LoopHooks, PrepareStep, StopCondition } from "./loop-controls.ts";
 import type { LoopTurn } from "./loop-turn.ts";
 import { labelOf } from "./model-label.ts";
@@ -24,7 +41,9 @@ export interface DeclaredModel {
 }
 
 interface LoopFields
-  extends Partial<Pick<InstructedFields, "instructions" | "output" | "roundsMax" | "repeatsMax" | "show">>,
+  extends Partial<
+      Pick<InstructedFields, "instructions" | "output" | "roundsMax" | "repeatsMax" | "show">
+    >,
     LoopHooks,
     Guardrails {
   /** The schemas of the hand-offs that have an input, by the next agent. */
@@ -32,7 +51,10 @@ interface LoopFields
 }
 
 export interface InstructedDefinition
-  extends Pick<AgentManifest, "instructed" | "handoffs" | "calls" | "isEntry" | "internal" | "holdsText">,
+  extends Pick<
+      AgentManifest,
+      "instructed" | "handoffs" | "calls" | "isEntry" | "internal" | "holdsText"
+    >,
     LoopFields {
   readonly toolsOf?: (turn: Turn) => unknown;
   readonly settings?: ModelSettings;
@@ -44,20 +66,26 @@ export interface InstructedDefinition
 const ROUND_DEFAULTS = { timeoutMs: 300_000, concurrency: limits.CONCURRENCY_MAX };
 const ROUNDS_MAX = 1_000_000;
 
-export const aFunction = <F>(): z.ZodType<F> => z.custom<F>((value) => typeof value === "function", "must be a function");
+export const aFunction = <F>(): z.ZodType<F> =>
+  z.custom<F>((value) => typeof value === "function", "must be a function");
 const names = z.array(z.string()).max(limits.AGENTS_MAX);
 
 export const settingsSchema: z.ZodType<ModelSettings> = z.strictObject({
   temperature: z.exactOptional(z.number().min(0)),
   topP: z.exactOptional(z.number().min(0).max(1)),
   outputTokensMax: z.exactOptional(z.number().int().min(1)),
-  reasoning: z.exactOptional(z.enum(["provider-default", "none", "minimal", "low", "medium", "high", "xhigh", "max"])),
+  reasoning: z.exactOptional(
+    z.enum(["provider-default", "none", "minimal", "low", "medium", "high", "xhigh", "max"]),
+  ),
   stream: z.exactOptional(z.boolean()),
   cache: z.exactOptional(z.boolean()),
   providerOptions: z.exactOptional(z.record(z.string(), z.record(z.string(), z.json()))),
 });
 const rounds = z.exactOptional(z.number().int().min(1).max(ROUNDS_MAX));
-const aSchema = z.custom<AnswerSchema<unknown>>(isSchema, "must be a zod schema or another Standard Schema");
+const aSchema = z.custom<AnswerSchema<unknown>>(
+  isSchema,
+  "must be a zod schema or another Standard Schema",
+);
 const SHARED_FIELDS = {
   guardrails: z.exactOptional(z.array(aFunction<Rewriting>())),
   outputGuardrails: z.exactOptional(z.array(aFunction<RewritingOutput>())),
@@ -72,22 +100,38 @@ interface AgentFields extends LoopFields {
   readonly internal?: boolean;
   readonly settings?: ModelSettings;
 }
-interface TeamFields extends Pick<AgentFields, "roundsMax" | "repeatsMax" | "settings">, Guardrails {
+interface TeamFields
+  extends Pick<AgentFields, "roundsMax" | "repeatsMax" | "settings">,
+    Guardrails {
   readonly entry?: string;
 }
-type Schemas<Fields> = { readonly [K in keyof Fields]-?: z.ZodExactOptional<z.ZodType<NonNullable<Fields[K]>>> };
+type Schemas<Fields> = {
+  readonly [K in keyof Fields]-?: z.ZodExactOptional<z.ZodType<NonNullable<Fields[K]>>>;
+};
 
 export const AGENT_FIELDS: Schemas<AgentFields> = {
-  instructions: z.exactOptional(z.union([z.string().min(1), aFunction<() => string>()], "must be a text or a function")),
-  handoffs: z.exactOptional(z.array(z.string("must be an agent's name, or `{ to, inputSchema }`")).max(limits.AGENTS_MAX)),
+  instructions: z.exactOptional(
+    z.union([z.string().min(1), aFunction<() => string>()], "must be a text or a function"),
+  ),
+  handoffs: z.exactOptional(
+    z.array(z.string("must be an agent's name, or `{ to, inputSchema }`")).max(limits.AGENTS_MAX),
+  ),
   calls: z.exactOptional(names),
   handoffInputs: z.exactOptional(z.record(z.string(), aSchema)),
   output: z.exactOptional(aSchema),
   internal: z.exactOptional(z.boolean()),
-  show: z.exactOptional(z.strictObject({ reasoning: z.exactOptional(z.boolean()), calls: z.exactOptional(z.boolean()) })),
+  show: z.exactOptional(
+    z.strictObject({
+      reasoning: z.exactOptional(z.boolean()),
+      calls: z.exactOptional(z.boolean()),
+    }),
+  ),
   prepareStep: z.exactOptional(aFunction<PrepareStep>()),
   stopWhen: z.exactOptional(
-    z.union([aFunction<StopCondition>(), z.array(aFunction<StopCondition>())], "must be a function, or a list of them"),
+    z.union(
+      [aFunction<StopCondition>(), z.array(aFunction<StopCondition>())],
+      "must be a function, or a list of them",
+    ),
   ),
   ...SHARED_FIELDS,
 };
@@ -98,30 +142,51 @@ export const TEAM_FIELDS: Schemas<TeamFields> = {
 };
 
 const oneRound = (turn: Turn): Promise<StepResult> => (turn as LoopTurn).round();
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === "object" && value !== null;
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null;
 
-/** Gives a `step` the template that it lacks, and splits hand-offs into names and schemas. What is wrong stays as it is, for the check. */
-export function inFullForm(agent: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+/**
+ * Gives a `step` the template that it lacks, and splits hand-offs into names and schemas. What is
+ * wrong stays as it is, for the check.
+ */
+export function inFullForm(
+  agent: Readonly<Record<string, unknown>>,
+): Readonly<Record<string, unknown>> {
   const { handoffs, prompt, step, instructions } = agent;
   if (prompt === undefined && instructions === undefined && step !== undefined)
     return inFullForm({ ...agent, prompt: { template: PROMPT } });
   const isWhole = (one: unknown): one is Handoff =>
-    isObject(one) && typeof one["to"] === "string" && Object.keys(one).every((field) => field === "to" || field === "inputSchema");
+    isObject(one) &&
+    typeof one["to"] === "string" &&
+    Object.keys(one).every((field) => field === "to" || field === "inputSchema");
   if (!Array.isArray(handoffs) || !handoffs.some(isWhole)) return agent;
-  const inputs = handoffs.filter(isWhole).flatMap(({ to, inputSchema }) => (inputSchema === undefined ? [] : [[to, inputSchema]]));
+  const inputs = handoffs
+    .filter(isWhole)
+    .flatMap(({ to, inputSchema }) => (inputSchema === undefined ? [] : [[to, inputSchema]]));
   const names = handoffs.map((one: unknown) => (isWhole(one) ? one.to : one));
-  return { ...agent, handoffs: names, ...(inputs.length === 0 ? {} : { handoffInputs: Object.fromEntries(inputs) }) };
+  return {
+    ...agent,
+    handoffs: names,
+    ...(inputs.length === 0 ? {} : { handoffInputs: Object.fromEntries(inputs) }),
+  };
 }
 
-/** Before the check: gives each agent the team's model, and one with instructions a prompt and a step. @param config anything */
+/**
+ * Before the check: gives each agent the team's model, and one with instructions a prompt and a
+ * step.
+ * @param config anything
+ */
 export function withDefaults(config: unknown): unknown {
   if (!isObject(config) || !Array.isArray(config["agents"])) return config;
   const { model, price, limits: modelLimits } = config;
-  const shared = Object.fromEntries(Object.entries({ price, limits: modelLimits }).filter(([, value]) => value !== undefined));
+  const shared = Object.fromEntries(
+    Object.entries({ price, limits: modelLimits }).filter(([, value]) => value !== undefined),
+  );
   const agents = config["agents"].map((declared: unknown) => {
     if (!isObject(declared)) return declared;
     const given = inFullForm(declared);
-    const agent = given["model"] === undefined && model !== undefined ? { ...shared, ...given, model } : given;
+    const agent =
+      given["model"] === undefined && model !== undefined ? { ...shared, ...given, model } : given;
     if (agent["instructions"] === undefined) return agent;
     return {
       prompt: { template: PROMPT },
@@ -147,13 +212,22 @@ interface Checked extends AgentFields {
 }
 
 /** The first model and those after it. */
-export function modelsOf({ model, price, limits: own }: Pick<Checked, "model" | "price" | "limits">): readonly DeclaredModel[] {
+export function modelsOf({
+  model,
+  price,
+  limits: own,
+}: Pick<Checked, "model" | "price" | "limits">): readonly DeclaredModel[] {
   if (model === undefined) return [{ model, price }];
   const list: readonly (AnyModel | ModelChoice)[] = Array.isArray(model) ? model : [model];
   return list.map((one, i) => {
-    const choice: ModelChoice = typeof one === "string" || "specificationVersion" in one ? { model: one } : one;
-    const beside = i === 0 ? { price, ...(own === undefined ? {} : { limits: own }) } : { price: FREE };
-    const named = typeof choice.model === "string" ? { model: choice.model } : { model: labelOf(choice.model), modelObject: choice.model };
+    const choice: ModelChoice =
+      typeof one === "string" || "specificationVersion" in one ? { model: one } : one;
+    const beside =
+      i === 0 ? { price, ...(own === undefined ? {} : { limits: own }) } : { price: FREE };
+    const named =
+      typeof choice.model === "string"
+        ? { model: choice.model }
+        : { model: labelOf(choice.model), modelObject: choice.model };
     return { ...beside, ...choice, ...named };
   });
 }
@@ -178,7 +252,10 @@ export function defined<A extends Checked>(agent: A, team: TeamFields): Defined<
     ...rest
   } = agent;
   const [first, ...fallbacks] = modelsOf(agent);
-  const template = typeof instructions === "string" ? instructions.slice(0, limits.TEMPLATE_BYTES_MAX / 4).toWellFormed() : "";
+  const template =
+    typeof instructions === "string"
+      ? instructions.slice(0, limits.TEMPLATE_BYTES_MAX / 4).toWellFormed()
+      : "";
   const instructed = {
     instructions,
     instructed: agent.step === oneRound ? "rounds" : "step",
@@ -195,26 +272,45 @@ export function defined<A extends Checked>(agent: A, team: TeamFields): Defined<
     isEntry: agent.name === team.entry || undefined,
     internal: internal || undefined,
     repeatsMax: agent.step === oneRound ? (agent.repeatsMax ?? team.repeatsMax) : undefined,
-    holdsText: [team, agent].some(({ outputGuardrails = [] }) => outputGuardrails.length > 0) || undefined,
+    holdsText:
+      [team, agent].some(({ outputGuardrails = [] }) => outputGuardrails.length > 0) || undefined,
   };
-  const set = Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== undefined));
-  return { ...rest, ...first, ...set, ...(instructions === undefined ? {} : instructed) } as Defined<A>;
+  const set = Object.fromEntries(
+    Object.entries(optional).filter(([, value]) => value !== undefined),
+  );
+  return {
+    ...rest,
+    ...first,
+    ...set,
+    ...(instructions === undefined ? {} : instructed),
+  } as Defined<A>;
 }
 
 /** Mistakes that the schema can't see. */
 export function instructedProblems(
-  team: TeamFields & { readonly agents: readonly Checked[]; readonly routing?: { readonly fallback?: string } },
+  team: TeamFields & {
+    readonly agents: readonly Checked[];
+    readonly routing?: { readonly fallback?: string };
+  },
 ): readonly string[] {
   const byName = new Map(team.agents.map((agent) => [agent.name, agent]));
   const entry = team.entry === undefined ? undefined : byName.get(team.entry);
   return [
-    ...(team.entry !== undefined && entry === undefined ? [`entry: the team has no agent "${team.entry}"`] : []),
-    ...(entry?.internal === true ? [`entry: "${entry.name}" is internal, so no message may go to it`] : []),
+    ...(team.entry !== undefined && entry === undefined
+      ? [`entry: the team has no agent "${team.entry}"`]
+      : []),
+    ...(entry?.internal === true
+      ? [`entry: "${entry.name}" is internal, so no message may go to it`]
+      : []),
     ...(byName.get(team.routing?.fallback ?? "")?.internal === true
       ? ["routing.fallback: it is internal, so no message may go to it"]
       : []),
-    ...(team.agents.every(({ internal }) => internal === true) ? ["agents: all are internal, so none could get a message"] : []),
-    ...team.agents.flatMap((agent) => agentProblems(agent, byName).map((problem) => `agent "${agent.name}"${problem}`)),
+    ...(team.agents.every(({ internal }) => internal === true)
+      ? ["agents: all are internal, so none could get a message"]
+      : []),
+    ...team.agents.flatMap((agent) =>
+      agentProblems(agent, byName).map((problem) => `agent "${agent.name}"${problem}`),
+    ),
   ];
 }
 
@@ -228,22 +324,39 @@ function agentProblems(agent: Checked, team: ReadonlyMap<string, Checked>): read
   ] as const) {
     for (const [i, to] of list.entries()) {
       if (!team.has(to)) problems.push(`, ${field}: the team has no agent "${to}"`);
-      else if (to === agent.name && field === "handoffs") problems.push(`, ${field}: it can't hand off to itself`);
+      else if (to === agent.name && field === "handoffs")
+        problems.push(`, ${field}: it can't hand off to itself`);
       else if (list.indexOf(to) < i) problems.push(`, ${field}: "${to}" is listed twice`);
-      else if (isLoop && Object.hasOwn(tools, prefix + to)) problems.push(`, tools: the name "${prefix}${to}" is needed for \`${field}\``);
+      else if (isLoop && Object.hasOwn(tools, prefix + to))
+        problems.push(`, tools: the name "${prefix}${to}" is needed for \`${field}\``);
       else if (isLoop && (TOOL_PREFIX + prefix + to).length > limits.NAME_LENGTH_MAX)
         problems.push(`, ${field}: "${to}" is too long for the name of a tool`);
     }
   }
-  for (const field of ["calls", "output", "roundsMax", "repeatsMax", "prepareStep", "stopWhen", "guardrails", "show"] as const) {
-    if (agent[field] !== undefined && !isLoop) problems.push(`: \`${field}\` needs \`instructions\` and no \`step\``);
+  for (const field of [
+    "calls",
+    "output",
+    "roundsMax",
+    "repeatsMax",
+    "prepareStep",
+    "stopWhen",
+    "guardrails",
+    "show",
+  ] as const) {
+    if (agent[field] !== undefined && !isLoop)
+      problems.push(`: \`${field}\` needs \`instructions\` and no \`step\``);
   }
-  if (agent.handoffInputs !== undefined && !isLoop) problems.push(", handoffs: `inputSchema` needs `instructions` and no `step`");
-  if (typeof tools === "function" && !isLoop) problems.push(": `tools` can be a function only with `instructions` and no `step`");
+  if (agent.handoffInputs !== undefined && !isLoop)
+    problems.push(", handoffs: `inputSchema` needs `instructions` and no `step`");
+  if (typeof tools === "function" && !isLoop)
+    problems.push(": `tools` can be a function only with `instructions` and no `step`");
   if (instructions === undefined) return problems;
-  if (agent.prompt.template !== PROMPT) problems.push(": it has `instructions` and `prompt`; remove one of them");
+  if (agent.prompt.template !== PROMPT)
+    problems.push(": it has `instructions` and `prompt`; remove one of them");
   if (isLoop && agent.model === undefined)
-    problems.push(': it has no model; give it or the team one, such as `model: "openai:gpt-4.1-mini"`');
+    problems.push(
+      ': it has no model; give it or the team one, such as `model: "openai:gpt-4.1-mini"`',
+    );
   if (isLoop && typeof tools !== "function")
     problems.push(
       ...Object.entries(tools)

@@ -1,4 +1,7 @@
-/** Lets a folder that a team reads count as its code: it is a part of the team's version, and a saved version has it as it was. */
+/**
+ * Lets a folder that a team reads count as its code: it is a part of the team's version, and a
+ * saved version has it as it was.
+ */
 
 export interface KeptFile {
   readonly url: string;

@@ -17,7 +17,12 @@ export interface LoopStep {
   /** Of the calls that have succeeded. */
   readonly toolResults: readonly (StepCall & { readonly output: unknown })[];
   /** All parts. A call that has failed or was refused has one of the type `tool-error`. */
-  readonly content: readonly { readonly type: string; readonly text?: string; readonly toolName?: string; readonly error?: unknown }[];
+  readonly content: readonly {
+    readonly type: string;
+    readonly text?: string;
+    readonly toolName?: string;
+    readonly error?: unknown;
+  }[];
 }
 
 export interface StepSituation extends Situation {
@@ -36,7 +41,10 @@ export interface StepChanges extends Optional<ModelSettings> {
   /** One of the agent's list. It is asked first. */
   readonly model?: AnyModel | undefined;
   readonly toolChoice?: ToolChoice | undefined;
-  /** The model gets only these tools. Hand-offs and calls are tools too: `transfer_to_NAME` and `ask_NAME`. */
+  /**
+   * The model gets only these tools. Hand-offs and calls are tools too: `transfer_to_NAME` and
+   * `ask_NAME`.
+   */
   readonly activeTools?: readonly string[] | undefined;
   /** The same as `outputTokensMax`. */
   readonly maxOutputTokens?: number | undefined;
@@ -44,15 +52,22 @@ export interface StepChanges extends Optional<ModelSettings> {
   readonly messages?: readonly ModelMessage[] | undefined;
 }
 
-export type PrepareStep = (situation: StepSituation) => StepChanges | undefined | PromiseLike<StepChanges | undefined>;
+export type PrepareStep = (
+  situation: StepSituation,
+) => StepChanges | undefined | PromiseLike<StepChanges | undefined>;
 
 /** Declared as a method, so that the conditions of the AI SDK fit. */
-export type StopCondition = { met(run: { readonly steps: readonly LoopStep[] }): boolean | PromiseLike<boolean> }["met"];
+export type StopCondition = {
+  met(run: { readonly steps: readonly LoopStep[] }): boolean | PromiseLike<boolean>;
+}["met"];
 
 export interface LoopHooks {
   /** Changes the request of a round: its model, tools, instructions, messages or settings. */
   readonly prepareStep?: PrepareStep;
-  /** Ends the task after a round, such as `hasToolCall("reply")` of the AI SDK. That call's result is the task's output. */
+  /**
+   * Ends the task after a round, such as `hasToolCall("reply")` of the AI SDK. That call's result
+   * is the task's output.
+   */
   readonly stopWhen?: StopCondition | readonly StopCondition[];
 }
 

@@ -5,13 +5,19 @@ import type { StepResult, Turn } from "./turn.ts";
 export type Message = Pick<Turn, "input" | "files">;
 
 export interface LoopTurn extends Turn {
-  /** An agent has called the task. So its input is no message of a user, and its output goes to none. */
+  /**
+   * An agent has called the task. So its input is no message of a user, and its output goes to
+   * none.
+   */
   readonly isCalled: boolean;
   /** The step chooses one of an ensemble's answers. */
   readonly isJudge: boolean;
   /** Whether this is the check of the task's message, or the first step after it. */
   readonly admission: Pick<Dispatch, "check" | "checked">;
-  /** The same turn, but `generate` has neither the agent's instructions nor its tools. @param message replaces that of the task */
+  /**
+   * The same turn, but `generate` has neither the agent's instructions nor its tools.
+   * @param message replaces that of the task
+   */
   forGuardrails(message?: Message): Turn;
   /** The step of an agent that has no code of its own. */
   round(): Promise<StepResult>;

@@ -1,9 +1,11 @@
 /**
- * Builds the manifest: the team as the coordinators know it, with everything that `defineTeam` declares, but no code and no paths. Only workers use views and
- * prices. They are included so that workers with different ones do not pass for the same team.
+ * Builds the manifest: the team as the coordinators know it, with everything that `defineTeam`
+ * declares, but no code and no paths. Only workers use views and prices. They are included so that
+ * workers with different ones do not pass for the same team.
  *
- * The idf table and the prototypes of the examples are for clusters below feature level 2, whose rules expect them. The same team
- * file gives the same bytes on every machine, so all workers of a team get the same digest.
+ * The idf table and the prototypes of the examples are for clusters below feature level 2, whose
+ * rules expect them. The same team file gives the same bytes on every machine, so all workers of a
+ * team get the same digest.
  */
 import { hash } from "node:crypto";
 import {
@@ -24,7 +26,10 @@ import {
 import type { AgentDefinition, TeamDefinition } from "./define.ts";
 import { choosePrototypes } from "./prototypes.ts";
 
-/** Maximum size of a manifest. Half of what the cluster accepts in parts is reserved: parts are not always full, and each repeats some fields. */
+/**
+ * Maximum size of a manifest. Half of what the cluster accepts in parts is reserved: parts are not
+ * always full, and each repeats some fields.
+ */
 const BYTES_MAX: number = (limits.MANIFEST_PARTS_MAX * limits.MANIFEST_PART_BYTES) / 2;
 
 /** @throws TriadError TRIAD_TEAM_INVALID if the team is too large for a cluster */
@@ -35,17 +40,24 @@ export function manifestOf(team: TeamDefinition): TeamManifest {
     .filter((agent) => agent.examples.length > 0)
     .map((agent) => {
       const embedded = agent.examples.map((example) => embedText(example, ROUTING_DIM, idf));
-      return [agent.name, choosePrototypes(embedded, limits.PROTOTYPES_MAX).map(quantiseRouting)] as const;
+      return [
+        agent.name,
+        choosePrototypes(embedded, limits.PROTOTYPES_MAX).map(quantiseRouting),
+      ] as const;
     });
   const manifest: TeamManifest = {
     name: team.name,
     ...(team.description === undefined ? {} : { description: team.description }),
     ...(team.userRetentionMs === undefined ? {} : { userRetentionMs: team.userRetentionMs }),
-    ...(team.cancelOnDisconnect === undefined ? {} : { cancelOnDisconnect: team.cancelOnDisconnect }),
+    ...(team.cancelOnDisconnect === undefined
+      ? {}
+      : { cancelOnDisconnect: team.cancelOnDisconnect }),
     ...(team.chats === undefined ? {} : { chats: team.chats }),
     skills: team.skills,
     negotiation: team.negotiation,
-    agents: [...team.agents, ...(team.scorer === undefined ? [] : [team.scorer])].map(agentManifestOf),
+    agents: [...team.agents, ...(team.scorer === undefined ? [] : [team.scorer])].map(
+      agentManifestOf,
+    ),
     idf: idf === undefined ? new Uint8Array(0) : floatsToBytes(idf),
     prototypes: Object.fromEntries(prototypes),
   };
@@ -66,7 +78,9 @@ function canonicalBytes(manifest: TeamManifest): Uint8Array {
   return encodeCanonical(manifest as unknown as Canonical);
 }
 
-function toolNamesOf(tools: NonNullable<AgentDefinition["tools"]>): NonNullable<AgentManifest["toolNames"]> {
+function toolNamesOf(
+  tools: NonNullable<AgentDefinition["tools"]>,
+): NonNullable<AgentManifest["toolNames"]> {
   return Object.entries(tools)
     .slice(0, limits.EXAMPLES_MAX)
     .map(([name, { needsApproval = false }]) => ({ name, asks: needsApproval !== false }));
@@ -82,13 +96,22 @@ function agentManifestOf(agent: AgentDefinition): AgentManifest {
     ...(agent.description === undefined ? {} : { description: agent.description }),
     ...(agent.toolTexts === undefined ? {} : { toolTexts: agent.toolTexts }),
     ...(agent.routing === undefined ? {} : { routing: agent.routing }),
-    ...Object.fromEntries(AGENT_FIELDS_OF_LEVEL_3.flatMap((field) => (agent[field] === undefined ? [] : [[field, agent[field]]]))),
-    ...(agent.instructed === undefined || agent.tools === undefined ? {} : { toolNames: toolNamesOf(agent.tools) }),
+    ...Object.fromEntries(
+      AGENT_FIELDS_OF_LEVEL_3.flatMap((field) =>
+        agent[field] === undefined ? [] : [[field, agent[field]]],
+      ),
+    ),
+    ...(agent.instructed === undefined || agent.tools === undefined
+      ? {}
+      : { toolNames: toolNamesOf(agent.tools) }),
     timeoutMs: agent.timeoutMs,
     retry: agent.retry,
     concurrency: agent.concurrency,
     view: agent.view,
     // The router compares agents by these two. Prices of cached tokens are the worker's business.
-    price: { inputUsdPerMillion: agent.price.inputUsdPerMillion, outputUsdPerMillion: agent.price.outputUsdPerMillion },
+    price: {
+      inputUsdPerMillion: agent.price.inputUsdPerMillion,
+      outputUsdPerMillion: agent.price.outputUsdPerMillion,
+    },
   };
 }

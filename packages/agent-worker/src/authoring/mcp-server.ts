@@ -1,7 +1,13 @@
 export interface McpSessionOptions {
-  /** `conversation`: the session lasts over rounds and messages, and no other conversation shares it. Default: `step`, so each round has a new one. */
+  /**
+   * `conversation`: the session lasts over rounds and messages, and no other conversation shares
+   * it. Default: `step`, so each round has a new one.
+   */
   readonly scope?: "step" | "conversation";
-  /** With `conversation`: the session ends if no step has used it for this long. Default: 30 minutes. */
+  /**
+   * With `conversation`: the session ends if no step has used it for this long. Default: 30
+   * minutes.
+   */
   readonly idleMs?: number;
 }
 
@@ -17,5 +23,8 @@ interface ServerCommand extends McpSessionOptions {
   readonly cwd?: string;
 }
 
-/** An MCP server: its URL, or the command that starts it. The object forms add headers, arguments, environment variables and a scope. */
+/**
+ * An MCP server: its URL, or the command that starts it. The object forms add headers, arguments,
+ * environment variables and a scope.
+ */
 export type McpServer = string | ServerUrl | ServerCommand;

@@ -9,16 +9,24 @@ const { USER_FACT_PREFIX: PREFIX, USER_FACTS_BYTES_MAX: BYTES_MAX } = limits;
 
 function hasRoom(facts: Readonly<Record<string, Json>>): boolean {
   const own = Object.entries(facts).filter(([name]) => name.startsWith(PREFIX));
-  const bytes = own.reduce((sum, [name, value]) => sum + utf8Length(name) + canonicalLength(value as never), 0);
+  const bytes = own.reduce(
+    (sum, [name, value]) => sum + utf8Length(name) + canonicalLength(value as never),
+    0,
+  );
   return own.length <= limits.FACT_NAMES_MAX && bytes <= BYTES_MAX;
 }
 
-/** Lets a model set a fact of the task's user. Each later conversation of that user begins with it. */
+/**
+ * Lets a model set a fact of the task's user. Each later conversation of that user begins with it.
+ */
 export const remember: AnyTool = defineTool({
   description:
     "Keeps something that the user has said about themselves for their later conversations, such as a preference. " +
     "The same name replaces the earlier value. An empty value forgets it.",
-  inputSchema: z.object({ name: z.string().min(1).max(60).describe("Short, such as diet"), value: z.string().max(1_000) }),
+  inputSchema: z.object({
+    name: z.string().min(1).max(60).describe("Short, such as diet"),
+    value: z.string().max(1_000),
+  }),
   execute({ name, value }, { facts, turn }) {
     (turn as unknown as MemoryTurn).needsToRemember();
     const fact = name.startsWith(PREFIX) ? name : PREFIX + name;
@@ -27,7 +35,8 @@ export const remember: AnyTool = defineTool({
       delete facts[fact];
       return "Forgotten.";
     }
-    if (!hasRoom({ ...facts, [fact]: value })) throw new Error("There is no room for more. Forget something first.");
+    if (!hasRoom({ ...facts, [fact]: value }))
+      throw new Error("There is no room for more. Forget something first.");
     facts[fact] = value;
     return "Remembered.";
   },
@@ -35,11 +44,18 @@ export const remember: AnyTool = defineTool({
 
 /** Lets a model search the earlier conversations of the task's user. */
 export const recall: AnyTool = defineTool({
-  description: "Searches your earlier conversations with this user. Returns the messages that fit best.",
-  inputSchema: z.object({ query: z.string().min(1).max(1_000).describe("Words that the messages may have") }),
+  description:
+    "Searches your earlier conversations with this user. Returns the messages that fit best.",
+  inputSchema: z.object({
+    query: z.string().min(1).max(1_000).describe("Words that the messages may have"),
+  }),
   readOnly: true,
   async execute({ query }, { turn }) {
     const found = await turn.recall(query, { of: "user" });
-    return found.map(({ event: { at, by, text } }) => ({ date: new Date(at).toISOString().slice(0, 10), by, text }));
+    return found.map(({ event: { at, by, text } }) => ({
+      date: new Date(at).toISOString().slice(0, 10),
+      by,
+      text,
+    }));
   },
 });

@@ -14,7 +14,10 @@ export function modelSchema<M>(method: "doGenerate" | "doEmbed"): z.ZodType<stri
     "specificationVersion" in value &&
     typeof (value as Readonly<Record<string, unknown>>)[method] === "function";
   const what = method === "doEmbed" ? "an embedding model" : "a model";
-  return z.union([z.string().min(1).max(512), z.custom<M>(isSdkModel)], `must be ${what} of the AI SDK or a name`);
+  return z.union(
+    [z.string().min(1).max(512), z.custom<M>(isSdkModel)],
+    `must be ${what} of the AI SDK or a name`,
+  );
 }
 
 const limit = z.number().int().min(1).max(Number.MAX_SAFE_INTEGER);
@@ -57,7 +60,9 @@ export interface ModelFields {
   readonly settings?: ModelSettings;
 }
 
-export const MODEL_FIELDS: { readonly [K in keyof ModelFields]-?: z.ZodExactOptional<z.ZodType<NonNullable<ModelFields[K]>>> } = {
+export const MODEL_FIELDS: {
+  readonly [K in keyof ModelFields]-?: z.ZodExactOptional<z.ZodType<NonNullable<ModelFields[K]>>>;
+} = {
   model: z.exactOptional(models),
   price: z.exactOptional(price),
   limits: z.exactOptional(modelLimits),
@@ -71,9 +76,18 @@ export interface ModelChange extends DeclaredModel {
 }
 
 /** Nothing of the agent's own models may stay. */
-const NO_MODEL = { modelObject: undefined, limits: undefined, withinMs: undefined, fallbacks: undefined };
+const NO_MODEL = {
+  modelObject: undefined,
+  limits: undefined,
+  withinMs: undefined,
+  fallbacks: undefined,
+};
 
 export function modelChange({ model, price: own = FREE, limits: given }: ModelFields): ModelChange {
-  const [first, ...fallbacks] = modelsOf({ model, price: own, ...(given === undefined ? {} : { limits: given }) });
+  const [first, ...fallbacks] = modelsOf({
+    model,
+    price: own,
+    ...(given === undefined ? {} : { limits: given }),
+  });
   return { ...NO_MODEL, ...first, ...(fallbacks.length === 0 ? {} : { fallbacks }) } as ModelChange;
 }

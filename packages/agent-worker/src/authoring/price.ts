@@ -6,9 +6,15 @@ export interface Price {
   readonly outputUsdPerMillion: number;
   /** For input tokens that the provider read from its cache. Default: `inputUsdPerMillion`. */
   readonly cachedInputUsdPerMillion?: number;
-  /** For input tokens that the provider wrote to its cache, if it bills them apart. Default: `inputUsdPerMillion`. */
+  /**
+   * For input tokens that the provider wrote to its cache, if it bills them apart. Default:
+   * `inputUsdPerMillion`.
+   */
   readonly cacheWriteUsdPerMillion?: number;
-  /** US dollars for each call of a tool that the provider runs, by the tool's name. For example, `{ web_search: 0.01 }`. */
+  /**
+   * US dollars for each call of a tool that the provider runs, by the tool's name. For example,
+   * `{ web_search: 0.01 }`.
+   */
   readonly usdPerCall?: Readonly<Record<string, number>>;
 }
 
@@ -21,31 +27,61 @@ export interface TokenCounts {
   readonly tokensInCacheWrite?: number;
 }
 
-export function costOf({ tokensIn, tokensOut, tokensInCached = 0, tokensInCacheWrite = 0 }: TokenCounts, price: Price): number {
-  const { inputUsdPerMillion: full, outputUsdPerMillion, cachedInputUsdPerMillion = full, cacheWriteUsdPerMillion = full } = price;
+export function costOf(
+  { tokensIn, tokensOut, tokensInCached = 0, tokensInCacheWrite = 0 }: TokenCounts,
+  price: Price,
+): number {
+  const {
+    inputUsdPerMillion: full,
+    outputUsdPerMillion,
+    cachedInputUsdPerMillion = full,
+    cacheWriteUsdPerMillion = full,
+  } = price;
   // Some gateways leave the cached tokens out of the total.
   const uncached = Math.max(0, tokensIn - tokensInCached - tokensInCacheWrite);
-  const input = uncached * full + tokensInCached * cachedInputUsdPerMillion + tokensInCacheWrite * cacheWriteUsdPerMillion;
+  const input =
+    uncached * full +
+    tokensInCached * cachedInputUsdPerMillion +
+    tokensInCacheWrite * cacheWriteUsdPerMillion;
   return (input + tokensOut * outputUsdPerMillion) / 1e6;
 }
 
 /** @param parts those of an answer, in either format of the AI SDK */
 export function feesOf(parts: unknown, { usdPerCall }: Price): number {
   if (usdPerCall === undefined || !Array.isArray(parts)) return 0;
-  const names = (parts as readonly { readonly type: string; readonly providerExecuted?: boolean; readonly toolName: string }[])
+  const names = (
+    parts as readonly {
+      readonly type: string;
+      readonly providerExecuted?: boolean;
+      readonly toolName: string;
+    }[]
+  )
     .filter(({ type, providerExecuted }) => type === "tool-call" && providerExecuted === true)
     .map(({ toolName }) => toolName);
-  return names.reduce((sum, name) => sum + (Object.hasOwn(usdPerCall, name) ? (usdPerCall[name] ?? 0) : 0), 0);
+  return names.reduce(
+    (sum, name) => sum + (Object.hasOwn(usdPerCall, name) ? (usdPerCall[name] ?? 0) : 0),
+    0,
+  );
 }
 
-export const isFree = ({ inputUsdPerMillion, outputUsdPerMillion, usdPerCall = {} }: Price): boolean =>
+export const isFree = ({
+  inputUsdPerMillion,
+  outputUsdPerMillion,
+  usdPerCall = {},
+}: Price): boolean =>
   [inputUsdPerMillion, outputUsdPerMillion, ...Object.values(usdPerCall)].every((usd) => usd === 0);
 
 /** Names the price that these counts need, if it is missing. */
-export function missingPrice({ tokensInCached = 0, tokensInCacheWrite = 0 }: TokenCounts, price: Price): keyof Price | undefined {
+export function missingPrice(
+  { tokensInCached = 0, tokensInCacheWrite = 0 }: TokenCounts,
+  price: Price,
+): keyof Price | undefined {
   if (price.inputUsdPerMillion === 0) return undefined;
-  if (tokensInCached > 0 && price.cachedInputUsdPerMillion === undefined) return "cachedInputUsdPerMillion";
-  return tokensInCacheWrite > 0 && price.cacheWriteUsdPerMillion === undefined ? "cacheWriteUsdPerMillion" : undefined;
+  if (tokensInCached > 0 && price.cachedInputUsdPerMillion === undefined)
+    return "cachedInputUsdPerMillion";
+  return tokensInCacheWrite > 0 && price.cacheWriteUsdPerMillion === undefined
+    ? "cacheWriteUsdPerMillion"
+    : undefined;
 }
 
 export const FREE: Price = { inputUsdPerMillion: 0, outputUsdPerMillion: 0 };

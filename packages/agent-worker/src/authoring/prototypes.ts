@@ -1,10 +1,15 @@
 /**
- * Chooses the few prototype vectors that stand for an agent's examples in routing. Greedy k-center: each next seed is the example farthest from all seeds so
- * far. Each prototype is the mean of the examples nearest to its seed, scaled to unit length. Deterministic: ties go to the earlier example.
+ * Chooses the few prototype vectors that stand for an agent's examples in routing. Greedy k-center:
+ * each next seed is the example farthest from all seeds so far. Each prototype is the mean of the
+ * examples nearest to its seed, scaled to unit length. Deterministic: ties go to the earlier
+ * example.
  */
 
 /** @param examples unit vectors of equal length @returns at most `most` unit vectors */
-export function choosePrototypes(examples: readonly Float32Array[], most: number): readonly Float32Array[] {
+export function choosePrototypes(
+  examples: readonly Float32Array[],
+  most: number,
+): readonly Float32Array[] {
   if (examples.length <= most) return examples;
   const seeds = farthestFirst(examples, most);
   const sums = seeds.map((seed) => new Float64Array(seed.length));
@@ -22,10 +27,12 @@ function farthestFirst(examples: readonly Float32Array[], count: number): readon
   const closeness = examples.map((example) => dot(example, first));
   while (seeds.length < count) {
     let farthest = 0;
-    for (let i = 1; i < examples.length; i++) if ((closeness[i] ?? 1) < (closeness[farthest] ?? 1)) farthest = i;
+    for (let i = 1; i < examples.length; i++)
+      if ((closeness[i] ?? 1) < (closeness[farthest] ?? 1)) farthest = i;
     const seed = examples[farthest] ?? first;
     seeds.push(seed);
-    for (const [i, example] of examples.entries()) closeness[i] = Math.max(closeness[i] ?? -1, dot(example, seed));
+    for (const [i, example] of examples.entries())
+      closeness[i] = Math.max(closeness[i] ?? -1, dot(example, seed));
   }
   return seeds;
 }

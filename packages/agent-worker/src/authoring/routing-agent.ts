@@ -1,5 +1,11 @@
 /** The `routing` of a team: its settings, and the agent that carries them out. */
-import { type AgentManifest, limits, type ModelLimits, ROUTING_AGENT, wordsOfName } from "@triad/protocol";
+import {
+  type AgentManifest,
+  limits,
+  type ModelLimits,
+  ROUTING_AGENT,
+  wordsOfName,
+} from "@triad/protocol";
 import { CONFIDENCE_OF_CHANCE, type Described, takersOf } from "@triad/protocol/meaning";
 import { z } from "zod";
 import { wholeCharacters } from "../core/index.ts";
@@ -35,13 +41,19 @@ export interface RoutingSettings {
   readonly words: Required<NonNullable<RoutingConfig["words"]>>;
 }
 
-export const ROUTING_FIELDS: { readonly [K in Exclude<keyof RoutingSettings, "fallback">]: z.ZodType<RoutingSettings[K]> } = {
+export const ROUTING_FIELDS: {
+  readonly [K in Exclude<keyof RoutingSettings, "fallback">]: z.ZodType<RoutingSettings[K]>;
+} = {
   minConfidence: z.number().min(0).max(1).default(CONFIDENCE_OF_CHANCE),
   modelBelow: z.number().min(0).max(1).default(0.8),
   among: z.number().int().min(1).max(8).default(3),
   words: z
     .strictObject({
-      question: z.string().min(1).max(limits.QUESTION_LENGTH_MAX).default("Which of these is your message about?"),
+      question: z
+        .string()
+        .min(1)
+        .max(limits.QUESTION_LENGTH_MAX)
+        .default("Which of these is your message about?"),
       none: z.string().min(1).max(limits.CHOICE_LENGTH_MAX).default("none of these"),
       sorry: z.string().default("Sorry, nobody here can help with that."),
     })
@@ -52,7 +64,10 @@ export const ROUTING_FIELDS: { readonly [K in Exclude<keyof RoutingSettings, "fa
 export function toolTextsOf(tools: Readonly<Record<string, Tool>>): readonly string[] {
   return Object.entries(tools)
     .slice(0, limits.EXAMPLES_MAX)
-    .map(([name, { description }]) => `${wordsOfName(name)}: ${typeof description === "string" ? description : ""}`)
+    .map(
+      ([name, { description }]) =>
+        `${wordsOfName(name)}: ${typeof description === "string" ? description : ""}`,
+    )
     .map((text) => wholeCharacters(text.slice(0, limits.EXAMPLE_LENGTH_MAX)));
 }
 
@@ -72,15 +87,21 @@ export function routingAgentOf(
   const ranking = has.embedding ? new ModelRanking(takersOf(team, fallback)) : undefined;
   const plan = { ...settings, agents, ranking, modelBelow: has.model ? settings.modelBelow : 0 };
   const problems: string[] = [];
-  if (agents.has(ROUTING_AGENT)) problems.push(`agents: the name "${ROUTING_AGENT}" is needed for routing`);
-  if (fallback !== undefined && !agents.has(fallback)) problems.push(`routing.fallback: the team has no agent "${fallback}"`);
+  if (agents.has(ROUTING_AGENT))
+    problems.push(`agents: the name "${ROUTING_AGENT}" is needed for routing`);
+  if (fallback !== undefined && !agents.has(fallback))
+    problems.push(`routing.fallback: the team has no agent "${fallback}"`);
   if (ranking !== undefined && ranking.texts.length > limits.EMBEDDED_TEXTS_MAX)
     problems.push(
       `embedding: the agents have ${ranking.texts.length} examples and phrases, above the limit of ${limits.EMBEDDED_TEXTS_MAX}; set \`compares: false\``,
     );
   return {
     // Only a worker has the embedding model's vectors, so it must see every text.
-    routing: { minConfidence, modelBelow: has.embedding ? 1 : plan.modelBelow, ...(fallback === undefined ? {} : { fallback }) },
+    routing: {
+      minConfidence,
+      modelBelow: has.embedding ? 1 : plan.modelBelow,
+      ...(fallback === undefined ? {} : { fallback }),
+    },
     step: (turn) => routingStep(turn as Turn & RoutingTurn, plan),
     problems,
   };

@@ -1,5 +1,14 @@
 /** The `scores` of a team: checks them, and makes the agent that computes them. */
-import { isFactName, isToken, limits, type ModelLimits, RATING_SCORE, SCORES_MAX, SCORING_AGENT, TITLE_TASK } from "@triad/protocol";
+import {
+  isFactName,
+  isToken,
+  limits,
+  type ModelLimits,
+  RATING_SCORE,
+  SCORES_MAX,
+  SCORING_AGENT,
+  TITLE_TASK,
+} from "@triad/protocol";
 import { z } from "zod";
 import { parseTemplate } from "../core/index.ts";
 import type { AgentDefinition, ScoreDefinition } from "./definition.ts";
@@ -23,7 +32,9 @@ export interface ScoreOptions {
 }
 
 /** A function of an ended task, or a question that a model answers about it. */
-export type ScoreConfig = ScoreFunction | (ScoreOptions & ({ readonly score: ScoreFunction } | { readonly judge: string }));
+export type ScoreConfig =
+  | ScoreFunction
+  | (ScoreOptions & ({ readonly score: ScoreFunction } | { readonly judge: string }));
 
 interface CheckedScore extends ModelFields {
   readonly share: number;
@@ -54,10 +65,15 @@ const score = z.preprocess(
       },
       {
         error: ({ code }) =>
-          code === "invalid_type" ? 'must be a function, or an object such as `{ judge: "Is the answer polite?" }`' : undefined,
+          code === "invalid_type"
+            ? 'must be a function, or an object such as `{ judge: "Is the answer polite?" }`'
+            : undefined,
       },
     )
-    .refine((one) => (one.score === undefined) !== (one.judge === undefined), "needs either `score` or `judge`"),
+    .refine(
+      (one) => (one.score === undefined) !== (one.judge === undefined),
+      "needs either `score` or `judge`",
+    ),
 );
 
 export const scoresSchema: z.ZodType<Readonly<Record<string, CheckedScore>>> = z
@@ -69,29 +85,52 @@ const CONCURRENCY = 16;
 const RETRY = { attempts: 3, backoffMs: 1_000 };
 
 export function scoresOf(team: CheckedTeam): readonly ScoreDefinition[] {
-  return Object.entries(team.scores ?? {}).map(([name, { share, score: own, judge = "", ...given }]) => {
-    const fields = given.model === undefined ? { model: team.model, price: team.price, limits: team.limits, ...given } : given;
-    const settings = { ...team.settings, ...given.settings };
-    return { name, share, score: own ?? judgeOf(judge), ...modelChange(fields), settings };
-  });
+  return Object.entries(team.scores ?? {}).map(
+    ([name, { share, score: own, judge = "", ...given }]) => {
+      const fields =
+        given.model === undefined
+          ? { model: team.model, price: team.price, limits: team.limits, ...given }
+          : given;
+      const settings = { ...team.settings, ...given.settings };
+      return { name, share, score: own ?? judgeOf(judge), ...modelChange(fields), settings };
+    },
+  );
 }
 
-export function scoreProblems({ scores = {}, learnFrom = RATING_SCORE, model, agents }: CheckedTeam): readonly string[] {
+export function scoreProblems({
+  scores = {},
+  learnFrom = RATING_SCORE,
+  model,
+  agents,
+}: CheckedTeam): readonly string[] {
   const problems = Object.entries(scores).flatMap(([name, one]) =>
-    one.judge !== undefined && (one.model ?? model) === undefined ? [`scores.${name}: a judge needs a model; give it or the team one`] : [],
+    one.judge !== undefined && (one.model ?? model) === undefined
+      ? [`scores.${name}: a judge needs a model; give it or the team one`]
+      : [],
   );
-  if (Object.hasOwn(scores, RATING_SCORE)) problems.push(`scores: the name "${RATING_SCORE}" is needed for people's ratings`);
-  if (Object.hasOwn(scores, TITLE_TASK)) problems.push(`scores: the name "${TITLE_TASK}" is needed for the titles of chats`);
-  if (learnFrom !== RATING_SCORE && !Object.hasOwn(scores, learnFrom)) problems.push(`learnFrom: the team has no score "${learnFrom}"`);
+  if (Object.hasOwn(scores, RATING_SCORE))
+    problems.push(`scores: the name "${RATING_SCORE}" is needed for people's ratings`);
+  if (Object.hasOwn(scores, TITLE_TASK))
+    problems.push(`scores: the name "${TITLE_TASK}" is needed for the titles of chats`);
+  if (learnFrom !== RATING_SCORE && !Object.hasOwn(scores, learnFrom))
+    problems.push(`learnFrom: the team has no score "${learnFrom}"`);
   else if (scores[learnFrom]?.share === 0)
-    problems.push(`learnFrom: the score "${learnFrom}" has the share 0, so nothing could be learned`);
+    problems.push(
+      `learnFrom: the score "${learnFrom}" has the share 0, so nothing could be learned`,
+    );
   if (Object.keys(scores).length > 0 && agents.some(({ name }) => name === SCORING_AGENT))
     problems.push(`agents: the name "${SCORING_AGENT}" is needed for scores`);
   return problems;
 }
 
-/** Each score is a variant of this agent, so that it has its own model. @param others run like scores, but not for each task */
-export function scoringAgentOf(scores: readonly ScoreDefinition[], others: readonly ScoreDefinition[]): AgentDefinition {
+/**
+ * Each score is a variant of this agent, so that it has its own model.
+ * @param others run like scores, but not for each task
+ */
+export function scoringAgentOf(
+  scores: readonly ScoreDefinition[],
+  others: readonly ScoreDefinition[],
+): AgentDefinition {
   const all = [...scores, ...others];
   const functions = new Map(all.map(({ name, score: run }) => [name, run]));
   const template = "{{input:text}}";
@@ -99,11 +138,18 @@ export function scoringAgentOf(scores: readonly ScoreDefinition[], others: reado
     name: SCORING_AGENT,
     prompt: { template, version: 0 },
     template: parseTemplate(template),
-    ...{ capabilities: {}, examples: [], model: undefined, price: FREE },
-    ...{ timeoutMs: limits.TIMEOUT_MS_DEFAULT, retry: RETRY, concurrency: CONCURRENCY },
+    capabilities: {},
+    examples: [],
+    model: undefined,
+    price: FREE,
+    timeoutMs: limits.TIMEOUT_MS_DEFAULT,
+    retry: RETRY,
+    concurrency: CONCURRENCY,
     view: { textTokens: 0, factTokens: 0 },
     scores: scores.map(({ name, share }) => ({ name, share })),
-    changes: new Map(all.map(({ name, share: _share, score: _score, ...change }) => [name, change])),
+    changes: new Map(
+      all.map(({ name, share: _share, score: _score, ...change }) => [name, change]),
+    ),
     step: (turn) => scoringStep(turn as Turn & ScoringTurn, functions),
   };
 }

@@ -16,12 +16,15 @@ const costs = (price: Price | undefined): boolean => price !== undefined && !isF
 function priceWarnings(agents: readonly Agent[]): readonly string[] {
   const changes = agents.flatMap((agent) => (costs(agent.price) ? [...(agent.changes ?? [])] : []));
   const free = new Set(changes.flatMap(([name, { price }]) => (price === FREE ? [name] : [])));
-  return [...free].map((name) => `the variant "${name}" has a \`model\` but no \`price\`, so its calls count as free`);
+  return [...free].map(
+    (name) => `the variant "${name}" has a \`model\` but no \`price\`, so its calls count as free`,
+  );
 }
 
 function feeWarnings({ name, price, tools = {} }: Agent): readonly string[] {
   const unpriced = Object.entries(costs(price) ? tools : {}).filter(
-    ([tool, { type, execute }]) => type === "provider" && execute === undefined && !Object.hasOwn(price?.usdPerCall ?? {}, tool),
+    ([tool, { type, execute }]) =>
+      type === "provider" && execute === undefined && !Object.hasOwn(price?.usdPerCall ?? {}, tool),
   );
   return unpriced.map(
     ([tool]) =>
@@ -32,7 +35,9 @@ function feeWarnings({ name, price, tools = {} }: Agent): readonly string[] {
 function textWarnings(agents: readonly Described[]): readonly string[] {
   const names = withoutTexts(agents).map(({ name }) => name);
   if (names.length === 0) return [];
-  const listed = names.slice(0, NAMES_SHOWN).join(", ") + (names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : "");
+  const listed =
+    names.slice(0, NAMES_SHOWN).join(", ") +
+    (names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : "");
   return [
     `these agents have no \`examples\`, so the router gives them no bare texts: ${listed}. ` +
       "They are reached by name or by skills. To let one get texts, give it `examples`",

@@ -1,6 +1,6 @@
 /**
- * Types of the authoring API: what a step is given and what it may return. Types only, so that a team file is
- * cheap to type-check. steps/turn.ts implements them.
+ * Types of the authoring API: what a step is given and what it may return. Types only, so that a
+ * team file is cheap to type-check. steps/turn.ts implements them.
  */
 import type {
   EmbeddingModelV2,
@@ -10,7 +10,14 @@ import type {
   LanguageModelV3,
   LanguageModelV4,
 } from "@ai-sdk/provider";
-import type { AgentName, FactsDelta, Json, OnDoubt, Requirements, TranscriptEvent } from "@triad/protocol";
+import type {
+  AgentName,
+  FactsDelta,
+  Json,
+  OnDoubt,
+  Requirements,
+  TranscriptEvent,
+} from "@triad/protocol";
 import type { ModelMessage, ToolSet } from "ai";
 import type { Logger } from "pino";
 import type { Recalled, RecallOptions, TurnFiles } from "./file-types.ts";
@@ -55,31 +62,55 @@ export interface HandoffOptions extends ResultOptions {
 }
 
 export interface PromptOptions {
-  /** Token budget for the text of earlier events. Default: the agent's own, else a quarter of `promptTokens`, at most 8,192. */
+  /**
+   * Token budget for the text of earlier events. Default: the agent's own, else a quarter of
+   * `promptTokens`, at most 8,192.
+   */
   readonly textTokens?: number;
-  /** Token budget for the facts. Default: the agent's own, else an eighth of `promptTokens`, at most 2,048. */
+  /**
+   * Token budget for the facts. Default: the agent's own, else an eighth of `promptTokens`, at most
+   * 2,048.
+   */
   readonly factTokens?: number;
   /** Token budget for the whole prompt, with tool results. Default: the agent's `contextTokens`. */
   readonly promptTokens?: number;
 }
 
-/** A model object of the AI SDK, or a name: `openai:NAME`, `openai-compatible:URL#NAME`, `local:FILE.gguf`, `replay:FILE`. */
+/**
+ * A model object of the AI SDK, or a name: `openai:NAME`, `openai-compatible:URL#NAME`,
+ * `local:FILE.gguf`, `replay:FILE`.
+ */
 export type AnyModel = string | LanguageModelV4 | LanguageModelV3 | LanguageModelV2;
 
-/** An embedding model of the AI SDK, or a name: `openai:NAME`, `openai-compatible:URL#NAME`, `local:FILE.onnx`. */
-export type AnyEmbeddingModel = string | EmbeddingModelV4 | EmbeddingModelV3 | EmbeddingModelV2<string>;
+/**
+ * An embedding model of the AI SDK, or a name: `openai:NAME`, `openai-compatible:URL#NAME`,
+ * `local:FILE.onnx`.
+ */
+export type AnyEmbeddingModel =
+  | string
+  | EmbeddingModelV4
+  | EmbeddingModelV3
+  | EmbeddingModelV2<string>;
 
 export type { McpServer };
 
-/** A tool that the model may call. A tool made by `tool({…})` of the AI SDK can be used as it is. */
+/**
+ * A tool that the model may call. A tool made by `tool({…})` of the AI SDK can be used as it is.
+ */
 export interface Tool {
-  /** The AI SDK also allows a function of a context. Here there is no context: the function gets an empty one. */
+  /**
+   * The AI SDK also allows a function of a context. Here there is no context: the function gets an
+   * empty one.
+   */
   readonly description?: string | ((options: never) => string) | undefined;
   /** Schema of the input: a zod schema, or `jsonSchema(…)` of the AI SDK. */
   readonly inputSchema: unknown;
   /** Default: `onDoubt` of the `generate` call, else `sameKey`. */
   readonly onDoubt?: OnDoubt;
-  /** See {@link EffectOptions.id}. One id for all calls of the tool, or a function that makes it from a call's input. */
+  /**
+   * See {@link EffectOptions.id}. One id for all calls of the tool, or a function that makes it
+   * from a call's input.
+   */
   readonly id?: string | ((input: never) => string) | undefined;
   /** See {@link EffectOptions.certain}. */
   readonly certain?: ((error: unknown) => boolean | undefined) | undefined;
@@ -87,13 +118,28 @@ export interface Tool {
   readonly undo?: ((result: never, key: string) => unknown) | undefined;
   /** See {@link EffectOptions.readOnly}. */
   readonly readOnly?: boolean | undefined;
-  /** See {@link CallLimits}. `key` may be a function of a call's input and situation, such as ``(_input, { user }) => `shop:${user}` ``. */
+  /**
+   * See {@link CallLimits}. `key` may be a function of a call's input and situation, such as
+   * ``(_input, { user }) => `shop:${user}` ``.
+   */
   readonly limits?: CallLimits<string | ((input: never, call: never) => string)> | undefined;
-  /** Whether a person must approve a call before it is made, always or for some inputs. If the person refuses, the model is told so. */
-  readonly needsApproval?: boolean | ((input: never, options: never) => boolean | PromiseLike<boolean>) | undefined;
-  /** When `execute` throws: `tell` reports the error to the model, `fail` fails the step. Default: `tell`. */
+  /**
+   * Whether a person must approve a call before it is made, always or for some inputs. If the
+   * person refuses, the model is told so.
+   */
+  readonly needsApproval?:
+    | boolean
+    | ((input: never, options: never) => boolean | PromiseLike<boolean>)
+    | undefined;
+  /**
+   * When `execute` throws: `tell` reports the error to the model, `fail` fails the step. Default:
+   * `tell`.
+   */
   readonly onError?: "tell" | "fail" | undefined;
-  /** `false`: the call is not recorded as an effect. Use it for a tool that calls `turn.effect` or `turn.generate` itself. Its other work may run again. */
+  /**
+   * `false`: the call is not recorded as an effect. Use it for a tool that calls `turn.effect` or
+   * `turn.generate` itself. Its other work may run again.
+   */
   readonly effect?: false | undefined;
   /** As in the AI SDK. */
   readonly toModelOutput?: ((options: never) => unknown) | undefined;
@@ -106,9 +152,10 @@ export interface Tool {
   readonly providerOptions?: unknown;
   readonly outputSchema?: unknown;
   /**
-   * Runs as an effect: once recorded, the call is not made again, and its result is in `toolCalls` of what `generate` returns. The
-   * tool may ask a person with `turn.ask` before it does anything else. It is then called again with the answer. If it returns a
-   * stream of results, as the AI SDK allows, the last one counts.
+   * Runs as an effect: once recorded, the call is not made again, and its result is in `toolCalls`
+   * of what `generate` returns. The tool may ask a person with `turn.ask` before it does anything
+   * else. It is then called again with the answer. If it returns a stream of results, as the AI SDK
+   * allows, the last one counts.
    */
   execute(input: never, call: ToolCallOptions): unknown;
 }
@@ -120,11 +167,16 @@ export type ToolGroup = Readonly<Record<string, unknown>> | readonly object[];
 export type ServerTools = ToolSet & Readonly<Record<string, AnyTool>>;
 
 export interface ToolCallOptions {
-  /** Idempotency key of the call, see {@link Turn.effect}. Empty for a tool with `effect: false`. */
+  /**
+   * Idempotency key of the call, see {@link Turn.effect}. Empty for a tool with `effect: false`.
+   */
   readonly key: string;
   readonly toolCallId: string;
   readonly abortSignal: AbortSignal;
-  /** Tools of the AI SDK expect these two. `generate` leaves them empty: a tool can use the variables of the step that declares it. */
+  /**
+   * Tools of the AI SDK expect these two. `generate` leaves them empty: a tool can use the
+   * variables of the step that declares it.
+   */
   readonly messages: never[];
   readonly context: Record<string, never>;
 }
@@ -141,22 +193,40 @@ export interface GenerateOptions extends PromptOptions {
   readonly stream?: boolean;
   readonly temperature?: number;
   readonly outputTokensMax?: number;
-  /** What to do when the answer was lost with its worker, see {@link EffectOptions.onDoubt}. Default: `sameKey`. */
+  /**
+   * What to do when the answer was lost with its worker, see {@link EffectOptions.onDoubt}.
+   * Default: `sameKey`.
+   */
   readonly onDoubt?: OnDoubt;
-  /** Tools that the model may call, by name. Each call is an effect. Default: the agent's `tools`. */
+  /**
+   * Tools that the model may call, by name. Each call is an effect. Default: the agent's `tools`.
+   */
   readonly tools?: Readonly<Record<string, Tool>>;
-  /** Maximum number of times the model is asked when it calls tools. In the last round it must answer without them. Default: 8. */
+  /**
+   * Maximum number of times the model is asked when it calls tools. In the last round it must
+   * answer without them. Default: 8.
+   */
   readonly roundsMax?: number;
-  /** Schema of the answer, which is then returned as `output`. If an answer does not fit, the model is asked again, at most twice. */
+  /**
+   * Schema of the answer, which is then returned as `output`. If an answer does not fit, the model
+   * is asked again, at most twice.
+   */
   readonly schema?: AnswerSchema<unknown>;
   /**
-   * Looks at the answer before the step gets it. If it returns a text or throws, the model is told so and asked again, at most twice. It must return the same in
-   * every start, so it may not call anything.
+   * Looks at the answer before the step gets it. If it returns a text or throws, the model is told
+   * so and asked again, at most twice. It must return the same in every start, so it may not call
+   * anything.
    */
-  readonly check?: (generated: Generated) => string | undefined | undefined | Promise<string | undefined | undefined>;
-  /** Identifies this call within the step, even if its prompt changes. See {@link EffectOptions.id}. */
+  readonly check?: (
+    generated: Generated,
+  ) => string | undefined | undefined | Promise<string | undefined | undefined>;
+  /**
+   * Identifies this call within the step, even if its prompt changes. See {@link EffectOptions.id}.
+   */
   readonly id?: string;
-  /** Key under which a replay model finds its recorded answer. Default: the SHA-256 of the prompt. */
+  /**
+   * Key under which a replay model finds its recorded answer. Default: the SHA-256 of the prompt.
+   */
   readonly key?: string;
 }
 
@@ -171,9 +241,15 @@ export interface GeneratedToolCall {
 
 export interface Generated {
   readonly text: string;
-  /** In the order in which the model asked for them. Complete in every start of the step, even when recorded calls were not made again. */
+  /**
+   * In the order in which the model asked for them. Complete in every start of the step, even when
+   * recorded calls were not made again.
+   */
   readonly toolCalls: readonly GeneratedToolCall[];
-  /** Set if the answer is incomplete: it reached `outputTokensMax` or the model's own limit (`length`), or the provider withheld the rest (`filter`). */
+  /**
+   * Set if the answer is incomplete: it reached `outputTokensMax` or the model's own limit
+   * (`length`), or the provider withheld the rest (`filter`).
+   */
   readonly cutShort?: "length" | "filter";
   /** The model used up its rounds and had to answer without further tools. */
   readonly roundsSpent?: true;
@@ -186,30 +262,44 @@ export interface Generated {
 
 export interface EffectOptions {
   /**
-   * What to do when nobody knows whether the call happened, because its worker was lost or no answer came in time. `sameKey` calls again with the same key,
-   * `repeat` calls again with a new key, `ask` makes the task wait until a person has said what happened. Default: `sameKey`.
+   * What to do when nobody knows whether the call happened, because its worker was lost or no
+   * answer came in time. `sameKey` calls again with the same key, `repeat` calls again with a new
+   * key, `ask` makes the task wait until a person has said what happened. Default: `sameKey`.
    */
   readonly onDoubt?: OnDoubt;
-  /** Identifies this call within the step: a replay finds its record even if the input has changed. Example: the number of the order being paid. */
+  /**
+   * Identifies this call within the step: a replay finds its record even if the input has changed.
+   * Example: the number of the order being paid.
+   */
   readonly id?: string;
   /**
-   * Tells whether an error proves that the call did not happen: `true` if it did not, `false` if it may have. Where this is undefined, time-outs, aborts and
-   * lost connections mean that it may have happened, and any other error that it did not.
+   * Tells whether an error proves that the call did not happen: `true` if it did not, `false` if it
+   * may have. Where this is undefined, time-outs, aborts and lost connections mean that it may have
+   * happened, and any other error that it did not.
    */
   readonly certain?: (error: unknown) => boolean | undefined;
   /**
-   * Undoes the call if the task fails for good, is cancelled or reaches its deadline. It gets the result and an idempotency key. Calls are undone newest first, those
-   * of called agents too.
+   * Undoes the call if the task fails for good, is cancelled or reaches its deadline. It gets the
+   * result and an idempotency key. Calls are undone newest first, those of called agents too.
    */
   readonly undo?: (result: never, key: string) => unknown;
   readonly limits?: CallLimits;
-  /** The call changes nothing. So Regenerate and `failover` may repeat it. `triad replay` does not count it as an action, and makes it with `--live-reads`. */
+  /**
+   * The call changes nothing. So Regenerate and `failover` may repeat it. `triad replay` does not
+   * count it as an action, and makes it with `--live-reads`.
+   */
   readonly readOnly?: boolean;
 }
 
-/** Limits of another system, for the whole cluster. A call above them waits, and that time does not count against `timeoutMs`. */
+/**
+ * Limits of another system, for the whole cluster. A call above them waits, and that time does not
+ * count against `timeoutMs`.
+ */
 export interface CallLimits<Key = string> {
-  /** All calls with this key share the limits, of whatever agent, tool or space. Default: the name of the effect or the tool. */
+  /**
+   * All calls with this key share the limits, of whatever agent, tool or space. Default: the name
+   * of the effect or the tool.
+   */
   readonly key?: Key;
   /** Calls at the same time. */
   readonly concurrency?: number;
@@ -222,7 +312,9 @@ export interface AnswerSchema<T> {
     readonly version: 1;
     readonly vendor: string;
     readonly validate: (value: unknown) => AnswerCheck<T> | Promise<AnswerCheck<T>>;
-    readonly jsonSchema?: { readonly input: (options: { readonly target: "draft-2020-12" }) => unknown };
+    readonly jsonSchema?: {
+      readonly input: (options: { readonly target: "draft-2020-12" }) => unknown;
+    };
   };
 }
 
@@ -236,18 +328,24 @@ export type AnswerCheck<T> =
     };
 
 export interface AskOptions {
-  /** Identifies this question within the step, even if it is reworded. See {@link EffectOptions.id}. */
+  /**
+   * Identifies this question within the step, even if it is reworded. See {@link EffectOptions.id}.
+   */
   readonly id?: string;
   /** Schema of the answer. An answer that does not fit is refused. */
   readonly schema?: AnswerSchema<unknown>;
   /** The answers to choose from. */
   readonly choices?: readonly string[];
   /**
-   * The conversation's next message is the answer, and its sender gets the result of this task. With `"user"`, only a message of the task's own user is. The
-   * question can still be answered elsewhere.
+   * The conversation's next message is the answer, and its sender gets the result of this task.
+   * With `"user"`, only a message of the task's own user is. The question can still be answered
+   * elsewhere.
    */
   readonly inChat?: boolean | "user";
-  /** How long the question waits: milliseconds, or a text such as "30m", "12h" or "2d". Default: as long as the task may run. */
+  /**
+   * How long the question waits: milliseconds, or a text such as "30m", "12h" or "2d". Default: as
+   * long as the task may run.
+   */
   readonly deadline?: number | string;
   /** What `ask` returns if nobody answers in time. Without it, `ask` throws TRIAD_ANSWER_LATE. */
   readonly otherwise?: unknown;
@@ -257,14 +355,20 @@ export interface AskOptions {
 type AgentAddress = `http://${string}` | `https://${string}`;
 
 /** An agent's name or address, or the skills by which the router chooses one: skill → weight. */
-export type Callee = AgentName | AgentAddress | { readonly requires: Readonly<Record<string, number>> };
+export type Callee =
+  | AgentName
+  | AgentAddress
+  | { readonly requires: Readonly<Record<string, number>> };
 
 export interface CallOptions {
   /** Anything but a string is written as JSON. */
   readonly input: unknown;
   /** Facts for the called task, in addition to those of this conversation. */
   readonly facts?: Readonly<Record<string, unknown>>;
-  /** Milliseconds, or a text such as "30m" or "2 days". The deadline of this step's own task still holds. */
+  /**
+   * Milliseconds, or a text such as "30m" or "2 days". The deadline of this step's own task still
+   * holds.
+   */
   readonly deadline?: number | string;
   /** Cannot exceed what is left of this task's own budget. */
   readonly budgetUsd?: number;
@@ -294,11 +398,17 @@ export interface FanOutCall extends CallOptions {
 export interface FanOutOptions {
   /** Maximum number of calls that run at the same time. Default: 16. */
   readonly atOnce?: number;
-  /** `throw`: the first failure stops the remaining calls and is thrown. `keep`: a failed call has its `error` in the list. Default: `throw`. */
+  /**
+   * `throw`: the first failure stops the remaining calls and is thrown. `keep`: a failed call has
+   * its `error` in the list. Default: `throw`.
+   */
   readonly onError?: "throw" | "keep";
 }
 
-/** For `call` and `fanOut`: the schema of the answers, which are then returned as values. An answer that does not fit throws TRIAD_OUTPUT_INVALID. */
+/**
+ * For `call` and `fanOut`: the schema of the answers, which are then returned as values. An answer
+ * that does not fit throws TRIAD_OUTPUT_INVALID.
+ */
 export interface Typed<T> {
   readonly schema?: AnswerSchema<T>;
 }
@@ -306,7 +416,10 @@ export interface Typed<T> {
 /** The answer of a call, or the error if it failed. */
 export type FanOutResult<T = string> =
   | (Called<T> & { readonly error?: undefined })
-  | { readonly output?: undefined; readonly error: { readonly code: string; readonly message: string } };
+  | {
+      readonly output?: undefined;
+      readonly error: { readonly code: string; readonly message: string };
+    };
 
 /** The answer of one member of an ensemble. */
 export interface Answer {
@@ -322,90 +435,148 @@ export interface Turn extends TurnFiles {
   readonly conversation: string;
   /** Number of the attempt, from 1. A start after a lost worker belongs to the same attempt. */
   readonly attempt: number;
-  /** The person for whom the task is done, as its sender has named them. Called agents have the same one. */
+  /**
+   * The person for whom the task is done, as its sender has named them. Called agents have the same
+   * one.
+   */
   readonly user: string | undefined;
-  /** The secrets of the request, also in a called agent. Keep them out of results, facts and the inputs of effects, which are stored in clear. */
+  /**
+   * The secrets of the request, also in a called agent. Keep them out of results, facts and the
+   * inputs of effects, which are stored in clear.
+   */
   readonly runtimeContext: Readonly<Record<string, Json>>;
-  /** For an agent with `instructions` and its own `step`: its system message. `generate` sends it by itself. Otherwise empty. */
+  /**
+   * For an agent with `instructions` and its own `step`: its system message. `generate` sends it by
+   * itself. Otherwise empty.
+   */
   readonly instructions: string;
   /** The task's input. */
   readonly input: string;
-  /** All facts of the conversation, as they were at the step's first start. Frozen. See `latestFacts`. */
+  /**
+   * All facts of the conversation, as they were at the step's first start. Frozen. See
+   * `latestFacts`.
+   */
   readonly facts: Readonly<Record<string, Json>>;
-  /** The latest events before the step's first start, oldest first, and the answers that it has got in the chat. `recall` finds older ones. Above 128 KiB, `text` holds only the beginning; see `read`. */
+  /**
+   * The latest events before the step's first start, oldest first, and the answers that it has got
+   * in the chat. `recall` finds older ones. Above 128 KiB, `text` holds only the beginning; see
+   * `read`.
+   */
   readonly transcript: readonly TranscriptEvent[];
   /** The skills that were asked for when this agent was chosen: skill → weight. */
   readonly requires: Requirements;
-  /** The agent's context vector (C of its triple), as the steps in `transcript` negotiated it. All zeros if there are none. Computed when it is read. */
+  /**
+   * The agent's context vector (C of its triple), as the steps in `transcript` negotiated it. All
+   * zeros if there are none. Computed when it is read.
+   */
   readonly context: Float32Array;
   /** Fires when the task is cancelled, the step times out, or the worker stops. */
   readonly signal: AbortSignal;
-  /** The same for every attempt and start of this step. Pass it to services that must not act twice. */
+  /**
+   * The same for every attempt and start of this step. Pass it to services that must not act twice.
+   */
   readonly idempotencyKey: string;
   readonly log: Logger;
 
   /**
-   * Renders the prompt template of the agent. The slots `input`, `agent`, `facts` and `transcript` are filled in, within the token budgets; `values` fills the
-   * others. Synchronous: it uses only the events that are loaded, including those that `recall` has read in this turn.
+   * Renders the prompt template of the agent. The slots `input`, `agent`, `facts` and `transcript`
+   * are filled in, within the token budgets; `values` fills the others. Synchronous: it uses only
+   * the events that are loaded, including those that `recall` has read in this turn.
    */
   prompt(values?: Readonly<Record<string, Json | undefined>>, options?: PromptOptions): string;
   /**
-   * The conversation as messages with roles, for a model. The last message is the rendered prompt; before it come the newest messages
-   * that fit the budget. What the user said and was answered in earlier tasks has the roles `user` and `assistant`. What agents handed
-   * on in this task has the role `user` and the agent's name. For an agent with `instructions`: the history with its tool calls, up to the user's message.
+   * The conversation as messages with roles, for a model. The last message is the rendered prompt;
+   * before it come the newest messages that fit the budget. What the user said and was answered in
+   * earlier tasks has the roles `user` and `assistant`. What agents handed on in this task has the
+   * role `user` and the agent's name. For an agent with `instructions`: the history with its tool
+   * calls, up to the user's message.
    */
-  messages(values?: Readonly<Record<string, Json | undefined>>, options?: PromptOptions): ModelMessage[];
-  /** The `k` events of the whole conversation that best match a query, by meaning and by words (default: 5). Older pages are loaded if needed and checked against the hash chain. `{ of: "user" }` searches the other conversations of the user. */
+  messages(
+    values?: Readonly<Record<string, Json | undefined>>,
+    options?: PromptOptions,
+  ): ModelMessage[];
+  /**
+   * The `k` events of the whole conversation that best match a query, by meaning and by words
+   * (default: 5). Older pages are loaded if needed and checked against the hash chain.
+   * `{ of: "user" }` searches the other conversations of the user.
+   */
   recall(query: string, k?: number | RecallOptions): Promise<readonly Recalled[]>;
   /**
-   * For the agent that judges or merges the answers of an ensemble: those answers in full, in the order of the members. Empty in any other step. A judge
-   * finishes with `output: { answer, why }`: the name of the agent whose answer it chooses, and the reason.
+   * For the agent that judges or merges the answers of an ensemble: those answers in full, in the
+   * order of the members. Empty in any other step. A judge finishes with `output: { answer, why }`:
+   * the name of the agent whose answer it chooses, and the reason.
    */
   answers(): Promise<readonly Answer[]>;
   /**
-   * Asks the agent's model. The answer is recorded as an effect, so later attempts and starts get it back and do not pay again. One exception: if the step's
-   * code throws right after an answer, that answer counts as unusable, and the next attempt asks again.
+   * Asks the agent's model. The answer is recorded as an effect, so later attempts and starts get
+   * it back and do not pay again. One exception: if the step's code throws right after an answer,
+   * that answer counts as unusable, and the next attempt asks again.
    */
-  generate<T>(options: GenerateOptions & { readonly schema: AnswerSchema<T> }): Promise<Generated & { readonly output: T }>;
+  generate<T>(
+    options: GenerateOptions & { readonly schema: AnswerSchema<T> },
+  ): Promise<Generated & { readonly output: T }>;
   generate(options?: GenerateOptions): Promise<Generated>;
   /** The vector of a text, by the team's `embedding` model. Recorded as an effect. */
   embed(text: string): Promise<Float32Array>;
   /**
-   * A model for the functions of the AI SDK (`generateText`, `streamText`, agents). Each call is recorded as an effect, and its cost counts towards the step
-   * and the task's budget, as with `generate`. Default: the agent's model.
+   * A model for the functions of the AI SDK (`generateText`, `streamText`, agents). Each call is
+   * recorded as an effect, and its cost counts towards the step and the task's budget, as with
+   * `generate`. Default: the agent's model.
    */
   model(model?: AnyModel): LanguageModelV4;
-  /** Wraps tools of the AI SDK, the OpenAI Agents SDK, Mastra or LangChain. Each call becomes an effect, and a tool with `needsApproval` waits for a person. */
+  /**
+   * Wraps tools of the AI SDK, the OpenAI Agents SDK, Mastra or LangChain. Each call becomes an
+   * effect, and a tool with `needsApproval` waits for a person.
+   */
   tools<T extends ToolGroup>(tools: T): T;
   /**
-   * The tools of an MCP server, for `generate` or `tools`: `await turn.mcp("https://…/mcp")`, `await turn.mcp("npx some-server")`. The list of tools is
-   * recorded. Replays connect to the server only when a tool is called. Without `scope: "conversation"`, the session ends with the step.
+   * The tools of an MCP server, for `generate` or `tools`: `await turn.mcp("https://…/mcp")`,
+   * `await turn.mcp("npx some-server")`. The list of tools is recorded. Replays connect to the
+   * server only when a tool is called. Without `scope: "conversation"`, the session ends with the
+   * step.
    */
   mcp(server: McpServer): Promise<ServerTools>;
-  /** Sends live text to everyone who watches the task. It is not stored. Text beyond the maximum size of an output (16 MiB) is dropped. */
+  /**
+   * Sends live text to everyone who watches the task. It is not stored. Text beyond the maximum
+   * size of an output (16 MiB) is dropped.
+   */
   emit(delta: string): void;
-  /** Sends a chat page the part `data-NAME`. It is stored with the step, and no model sees it. Tools may call this too. */
+  /**
+   * Sends a chat page the part `data-NAME`. It is stored with the step, and no model sees it. Tools
+   * may call this too.
+   */
   show(name: string, data: unknown, options?: ShowOptions): void;
 
   handoff(options: HandoffOptions): HandoffResult;
   finish(options?: ResultOptions): FinishResult;
   /**
-   * Gives another agent a task and returns its answer. The called agent sees this conversation but writes nothing into
-   * it. A step that only waits for answers holds no worker.
-   * @throws TriadError TRIAD_CALL_FAILED if the called task does not complete, TRIAD_OUTPUT_INVALID if its answer does not fit `schema`
+   * Gives another agent a task and returns its answer. The called agent sees this conversation but
+   * writes nothing into it. A step that only waits for answers holds no worker.
+   * @throws TriadError TRIAD_CALL_FAILED if the called task does not complete, TRIAD_OUTPUT_INVALID
+   *   if its answer does not fit `schema`
    */
   call<T = string>(callee: Callee, options: CallOptions & Typed<T>): Promise<Called<NoInfer<T>>>;
-  /** Makes a list of calls, at most `atOnce` at the same time. Returns the answers in the order of the list. */
+  /**
+   * Makes a list of calls, at most `atOnce` at the same time. Returns the answers in the order of
+   * the list.
+   */
   fanOut<T = string>(
     calls: readonly FanOutCall[],
     options: FanOutOptions & Typed<T> & { readonly onError: "keep" },
   ): Promise<FanOutResult<NoInfer<T>>[]>;
-  fanOut<T = string>(calls: readonly FanOutCall[], options?: FanOutOptions & Typed<T>): Promise<Called<NoInfer<T>>[]>;
-  /** Waits for milliseconds, for a text such as "30m" or "2 days", or until a date or a time such as "tomorrow at 9 in Berlin". Meanwhile the step holds no worker, and the conversation goes on. */
+  fanOut<T = string>(
+    calls: readonly FanOutCall[],
+    options?: FanOutOptions & Typed<T>,
+  ): Promise<Called<NoInfer<T>>[]>;
+  /**
+   * Waits for milliseconds, for a text such as "30m" or "2 days", or until a date or a time such as
+   * "tomorrow at 9 in Berlin". Meanwhile the step holds no worker, and the conversation goes on.
+   */
   sleep(time: number | string | Date): Promise<void>;
   /**
-   * Asks a person. The task waits (status `waiting`) and holds no worker. When somebody answers, the step starts again from the beginning, and `ask` returns
-   * the answer. Until then no more of the step's code runs, not even `catch` and `finally`.
+   * Asks a person. The task waits (status `waiting`) and holds no worker. When somebody answers,
+   * the step starts again from the beginning, and `ask` returns the answer. Until then no more of
+   * the step's code runs, not even `catch` and `finally`.
    */
   ask(question: string): Promise<Json>;
   ask<T, const O = never>(
@@ -416,20 +587,40 @@ export interface Turn extends TurnFiles {
     question: string,
     options: AskOptions & { readonly choices: readonly C[]; readonly otherwise?: O },
   ): Promise<C | O>;
-  ask<const O = never>(question: string, options: AskOptions & { readonly otherwise?: O }): Promise<Json | O>;
+  ask<const O = never>(
+    question: string,
+    options: AskOptions & { readonly otherwise?: O },
+  ): Promise<Json | O>;
   /**
-   * Calls something outside and records its result, so that no later attempt, start or worker repeats the call. `run` is called only after a majority
-   * of the coordinators has stored the intent. An error that `run` throws is recorded too. If the step went on after it, replays get the same
-   * error. If it ended the attempt, the next attempt calls again. A record is found by the effect's name and its `id`, or else by name and input. The
-   * order of the calls does not matter (docs/effects.md).
-   * @param run gets an idempotency key, which stays the same when this call is repeated, unless `onDoubt` is `repeat`
+   * Calls something outside and records its result, so that no later attempt, start or worker
+   * repeats the call. `run` is called only after a majority of the coordinators has stored the
+   * intent. An error that `run` throws is recorded too. If the step went on after it, replays get
+   * the same error. If it ended the attempt, the next attempt calls again. A record is found by the
+   * effect's name and its `id`, or else by name and input. The order of the calls does not matter
+   * (docs/effects.md).
+   * @param run gets an idempotency key, which stays the same when this call is repeated, unless
+   *   `onDoubt` is `repeat`
    */
-  effect<T>(name: string, input: unknown, run: (key: string) => T | Promise<T>, options?: EffectOptions): Promise<T>;
-  /** The facts as they are now. Other tasks can change them while this step waits. Recorded as an effect, so a replay gets the same. */
+  effect<T>(
+    name: string,
+    input: unknown,
+    run: (key: string) => T | Promise<T>,
+    options?: EffectOptions,
+  ): Promise<T>;
+  /**
+   * The facts as they are now. Other tasks can change them while this step waits. Recorded as an
+   * effect, so a replay gets the same.
+   */
   latestFacts(): Promise<Readonly<Record<string, Json>>>;
-  /** The time in milliseconds since 1970. It moves on only after a sleep, a question or a called agent. The same in every replay. */
+  /**
+   * The time in milliseconds since 1970. It moves on only after a sleep, a question or a called
+   * agent. The same in every replay.
+   */
   now(): number;
-  /** The time of the latest result that the step got, of any effect. Before the first one, it is `now()`. The same in every replay. */
+  /**
+   * The time of the latest result that the step got, of any effect. Before the first one, it is
+   * `now()`. The same in every replay.
+   */
   lastResultAt(): number;
   /** Like `Math.random()`, but with the same values in every start of the step. */
   random(): number;

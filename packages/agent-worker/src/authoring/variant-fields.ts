@@ -1,4 +1,6 @@
-/** The `variants` of a team and of its agents: checks them, and says what each changes of an agent. */
+/**
+ * The `variants` of a team and of its agents: checks them, and says what each changes of an agent.
+ */
 import {
   AS_WRITTEN,
   limits,
@@ -53,14 +55,25 @@ const variant = z
     ...MODEL_FIELDS,
     add: z.exactOptional(z.string().min(1)),
     instructions: AGENT_FIELDS.instructions,
-    prompt: z.exactOptional(z.strictObject({ template: z.string().max(limits.TEMPLATE_BYTES_MAX) })),
+    prompt: z.exactOptional(
+      z.strictObject({ template: z.string().max(limits.TEMPLATE_BYTES_MAX) }),
+    ),
   })
-  .refine((one) => Object.keys(one).length > 0, "changes nothing; give it `add`, `instructions`, `prompt`, `model` or `settings`")
-  .refine((one) => one.model !== undefined || (one.price ?? one.limits) === undefined, "has `price` or `limits`, but no `model`");
+  .refine(
+    (one) => Object.keys(one).length > 0,
+    "changes nothing; give it `add`, `instructions`, `prompt`, `model` or `settings`",
+  )
+  .refine(
+    (one) => one.model !== undefined || (one.price ?? one.limits) === undefined,
+    "has `price` or `limits`, but no `model`",
+  );
 
 export const variantsSchema: z.ZodType<CheckedVariants> = z
   .record(entryName, variant)
-  .refine((all) => !Object.hasOwn(all, AS_WRITTEN), `the name "${AS_WRITTEN}" is needed for the prompt as written`);
+  .refine(
+    (all) => !Object.hasOwn(all, AS_WRITTEN),
+    `the name "${AS_WRITTEN}" is needed for the prompt as written`,
+  );
 
 export const variantLimitsSchema: z.ZodType<VariantLimits> = z.strictObject({
   scoreMin: z.exactOptional(z.number().min(0).max(1)),
@@ -108,29 +121,60 @@ function changeOf(agent: AgentDefinition, given: Checked): AgentChange {
 }
 
 const digestOf = (parts: readonly unknown[]): string =>
-  sha256(utf8Bytes(JSON.stringify(parts, (_name, part: unknown) => (typeof part === "function" ? String(part) : part)))).slice(
-    0,
-    ID_LENGTH,
-  );
+  sha256(
+    utf8Bytes(
+      JSON.stringify(parts, (_name, part: unknown) =>
+        typeof part === "function" ? String(part) : part,
+      ),
+    ),
+  ).slice(0, ID_LENGTH);
 
-const namesOf = ({ model, fallbacks = [] }: Pick<ModelChange, "model" | "fallbacks">): readonly string[] =>
+const namesOf = ({
+  model,
+  fallbacks = [],
+}: Pick<ModelChange, "model" | "fallbacks">): readonly string[] =>
   [model, ...fallbacks.map((one) => one.model)].map((one) => withoutLogins(one ?? ""));
 
 function aboutOf({ add, instructions, prompt, model, settings }: Checked): string {
   const parts = [
-    ...(instructions === undefined ? [] : [typeof instructions === "string" ? `instructions: ${instructions}` : "other instructions"]),
+    ...(instructions === undefined
+      ? []
+      : [
+          typeof instructions === "string" ? `instructions: ${instructions}` : "other instructions",
+        ]),
     ...(prompt === undefined ? [] : [`template: ${prompt.template}`]),
     ...(add === undefined ? [] : [`adds: ${add}`]),
   ];
-  const named = model === undefined ? [] : [`model: ${namesOf(modelChange({ model }))[0]?.replace(/^.*#/s, "")}`];
-  const text = [...named, ...(settings === undefined ? [] : [`settings: ${Object.keys(settings).join(", ")}`]), ...parts].join("; ");
-  return text.length <= ABOUT_LENGTH_MAX ? text.toWellFormed() : `${wholeCharacters(text.slice(0, ABOUT_LENGTH_MAX)).toWellFormed()}…`;
+  const named =
+    model === undefined
+      ? []
+      : [`model: ${namesOf(modelChange({ model }))[0]?.replace(/^.*#/s, "")}`];
+  const text = [
+    ...named,
+    ...(settings === undefined ? [] : [`settings: ${Object.keys(settings).join(", ")}`]),
+    ...parts,
+  ].join("; ");
+  return text.length <= ABOUT_LENGTH_MAX
+    ? text.toWellFormed()
+    : `${wholeCharacters(text.slice(0, ABOUT_LENGTH_MAX)).toWellFormed()}…`;
 }
 
-function manifestOf(agent: AgentDefinition, name: string, given: Checked, from: string, isShared: boolean): VariantManifest {
+function manifestOf(
+  agent: AgentDefinition,
+  name: string,
+  given: Checked,
+  from: string,
+  isShared: boolean,
+): VariantManifest {
   const { add, instructions = agent.instructions, prompt = agent.prompt, model, settings } = given;
   const models = model === undefined ? undefined : namesOf(modelChange(given));
-  const id = digestOf([from, instructions ?? prompt.template, add, models ?? namesOf(agent), { ...agent.settings, ...settings }]);
+  const id = digestOf([
+    from,
+    instructions ?? prompt.template,
+    add,
+    models ?? namesOf(agent),
+    { ...agent.settings, ...settings },
+  ]);
   const shared = digestOf([from, name, given.instructions, given.prompt, add, models, settings]);
   return { name, id, ...(isShared ? { shared } : {}), about: aboutOf(given) };
 }
@@ -140,8 +184,15 @@ export interface WithVariants {
   readonly problems: readonly string[];
 }
 
-/** An agent's own variant takes the place of the team's with the same name. The team's apply as far as they can change the agent. */
-export function withVariants(agent: AgentDefinition, own: CheckedVariants, team: CheckedTeam): WithVariants {
+/**
+ * An agent's own variant takes the place of the team's with the same name. The team's apply as far
+ * as they can change the agent.
+ */
+export function withVariants(
+  agent: AgentDefinition,
+  own: CheckedVariants,
+  team: CheckedTeam,
+): WithVariants {
   const problems: string[] = [];
   const from = team.learnFrom ?? RATING_SCORE;
   const list: VariantManifest[] = [];
@@ -165,7 +216,9 @@ export function withVariants(agent: AgentDefinition, own: CheckedVariants, team:
     list.push(manifestOf(agent, name, given, from, !isOwn));
   }
   if (list.length > VARIANTS_MAX)
-    problems.push(`agent "${agent.name}", variants: it has more than ${VARIANTS_MAX}, with those of the team`);
+    problems.push(
+      `agent "${agent.name}", variants: it has more than ${VARIANTS_MAX}, with those of the team`,
+    );
   const asWritten = manifestOf(
     agent,
     AS_WRITTEN,
@@ -173,12 +226,24 @@ export function withVariants(agent: AgentDefinition, own: CheckedVariants, team:
     from,
     list.some(({ shared }) => shared !== undefined),
   );
-  return { fields: list.length === 0 ? {} : { variants: { from, list: [asWritten, ...list], ...team.variantLimits }, changes }, problems };
+  return {
+    fields:
+      list.length === 0
+        ? {}
+        : { variants: { from, list: [asWritten, ...list], ...team.variantLimits }, changes },
+    problems,
+  };
 }
 
 /** Variants of the team that no agent has. */
-export function unusedVariants(team: CheckedTeam, agents: readonly AgentDefinition[]): readonly string[] {
+export function unusedVariants(
+  team: CheckedTeam,
+  agents: readonly AgentDefinition[],
+): readonly string[] {
   return Object.keys(team.variants ?? {})
     .filter((name) => !agents.some(({ changes }) => changes?.has(name) === true))
-    .map((name) => `variants.${name}: it changes no agent, because none has the fields that it replaces`);
+    .map(
+      (name) =>
+        `variants.${name}: it changes no agent, because none has the fields that it replaces`,
+    );
 }

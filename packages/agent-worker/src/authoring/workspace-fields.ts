@@ -8,9 +8,15 @@ import type { Turn } from "./turn.ts";
 import type { Sandbox } from "./workspace-types.ts";
 
 export interface WorkspaceConfig {
-  /** `true`: the simulated shell of the package `just-bash`. Or a real sandbox, or a function that returns one for each command. */
+  /**
+   * `true`: the simulated shell of the package `just-bash`. Or a real sandbox, or a function that
+   * returns one for each command.
+   */
   readonly commands?: boolean | Sandbox | ((turn: Turn) => Sandbox | Promise<Sandbox>);
-  /** A folder of Agent Skills, each a folder with a `SKILL.md`. A relative path starts at the file that calls `defineTeam`. */
+  /**
+   * A folder of Agent Skills, each a folder with a `SKILL.md`. A relative path starts at the file
+   * that calls `defineTeam`.
+   */
   readonly skills?: string | URL;
 }
 
@@ -20,7 +26,9 @@ export interface WorkspaceDefinition {
 }
 
 const isSandbox = (value: unknown): boolean =>
-  ["executeCommand", "readFile", "writeFiles"].every((name) => typeof Reflect.get(Object(value), name) === "function");
+  ["executeCommand", "readFile", "writeFiles"].every(
+    (name) => typeof Reflect.get(Object(value), name) === "function",
+  );
 
 export const workspaceSchema: z.ZodType<WorkspaceConfig> = z.strictObject(
   {
@@ -30,15 +38,24 @@ export const workspaceSchema: z.ZodType<WorkspaceConfig> = z.strictObject(
         "must be true, a sandbox with `executeCommand`, `readFile` and `writeFiles`, or a function that returns one",
       ),
     ),
-    skills: z.exactOptional(z.union([z.string().min(1), z.instanceof(URL)], "must be the path of a folder")),
+    skills: z.exactOptional(
+      z.union([z.string().min(1), z.instanceof(URL)], "must be the path of a folder"),
+    ),
   },
-  { error: ({ code }) => (code === "invalid_type" ? "must be an object, such as `{}` or `{ commands: true }`" : undefined) },
+  {
+    error: ({ code }) =>
+      code === "invalid_type"
+        ? "must be an object, such as `{}` or `{ commands: true }`"
+        : undefined,
+  },
 );
 
-const pathOf = (place: string | URL): string => (place instanceof URL || place.startsWith("file:") ? fileURLToPath(place) : place);
+const pathOf = (place: string | URL): string =>
+  place instanceof URL || place.startsWith("file:") ? fileURLToPath(place) : place;
 
 /**
- * @param caller the file that has called `defineTeam`. Code without a file starts at the working directory
+ * @param caller the file that has called `defineTeam`. Code without a file starts at the working
+ *   directory
  * @param problems gets the agent's mistakes
  */
 export function workspaceOf(

@@ -1,4 +1,7 @@
-/** Types of the authoring API for the workspace: files that follow their conversation, a shell, and Agent Skills. */
+/**
+ * Types of the authoring API for the workspace: files that follow their conversation, a shell, and
+ * Agent Skills.
+ */
 
 export interface CommandOutput {
   readonly stdout: string;
@@ -6,7 +9,9 @@ export interface CommandOutput {
   readonly exitCode: number;
 }
 
-/** A place for real programs, such as a container. The interface is that of the package `bash-tool`. */
+/**
+ * A place for real programs, such as a container. The interface is that of the package `bash-tool`.
+ */
 export interface Sandbox {
   /** Runs a line in a POSIX shell. */
   executeCommand(command: string): Promise<CommandOutput>;
@@ -24,7 +29,10 @@ export interface CommandRun extends CommandOutput {
   readonly notKept?: string;
 }
 
-/** The files of a conversation, by relative paths. Each call is recorded, so a replay gets the same and changes nothing twice. */
+/**
+ * The files of a conversation, by relative paths. Each call is recorded, so a replay gets the same
+ * and changes nothing twice.
+ */
 export interface Workspace {
   /** Sorted by path. */
   list(): Promise<readonly { readonly path: string; readonly bytes: number }[]>;

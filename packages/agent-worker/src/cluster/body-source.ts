@@ -1,4 +1,7 @@
-/** Reads large outputs of earlier steps in chunks, from any coordinator. Checks the hash of each chunk, and the whole against its reference. */
+/**
+ * Reads large outputs of earlier steps in chunks, from any coordinator. Checks the hash of each
+ * chunk, and the whole against its reference.
+ */
 import { joinBody, limits, type StoredBody, TriadError, untilAnswered } from "@triad/protocol";
 import type { Bus, Clock } from "../ports.ts";
 import { sha256 } from "../sha256.ts";
@@ -9,13 +12,24 @@ const SEARCH_MS = 2_500;
 /** For one chunk. Long enough for an election. After that, the step gets an error. */
 const READ_MS = 10_000;
 
-/** The returned function @throws TriadError TRIAD_BODY_UNAVAILABLE if a chunk can't be read in time */
-export function bodySource(bus: Bus, clock: Clock, directory: CoordinatorDirectory): (body: StoredBody) => Promise<string> {
+/**
+ * The returned function
+ * @throws TriadError TRIAD_BODY_UNAVAILABLE if a chunk can't be read in time
+ */
+export function bodySource(
+  bus: Bus,
+  clock: Clock,
+  directory: CoordinatorDirectory,
+): (body: StoredBody) => Promise<string> {
   return async (body) => {
     const chunks = new Map<string, Uint8Array>();
     for (const name of new Set(body.chunks)) chunks.set(name, await readChunk(name));
     const whole = joinBody(body, chunks, sha256);
-    if (whole === undefined) throw new TriadError("TRIAD_BODY_UNAVAILABLE", "the chunks of an output do not match its reference");
+    if (whole === undefined)
+      throw new TriadError(
+        "TRIAD_BODY_UNAVAILABLE",
+        "the chunks of an output do not match its reference",
+      );
     return new TextDecoder().decode(whole);
   };
 
@@ -31,10 +45,18 @@ export function bodySource(bus: Bus, clock: Clock, directory: CoordinatorDirecto
           { kind: "chunkGet", hash, scope: "anywhere" },
           limits.LATE_ANSWER_MS,
         );
-        const isFound = answer.kind === "reply" && answer.message.kind === "chunk" && sha256(answer.message.bytes) === hash;
+        const isFound =
+          answer.kind === "reply" &&
+          answer.message.kind === "chunk" &&
+          sha256(answer.message.bytes) === hash;
         return isFound ? { kind: "answer", value: answer.message.bytes } : { kind: "again" };
       },
-      late: () => new TriadError("TRIAD_BODY_UNAVAILABLE", "a chunk of an output could not be read from any coordinator", { hash }),
+      late: () =>
+        new TriadError(
+          "TRIAD_BODY_UNAVAILABLE",
+          "a chunk of an output could not be read from any coordinator",
+          { hash },
+        ),
     });
   }
 }

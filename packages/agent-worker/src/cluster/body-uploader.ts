@@ -1,10 +1,12 @@
 /**
  * Stores a large output in chunks on the coordinators before its reference is proposed.
  *
- * - B4: A chunk is stored when a majority of the coordinators has it on disk. The others get it too if they answer soon.
- * - B5: An upload is repeated until then, like a proposal. It ends early only if the step was ended (`signal`).
- * - B6: Coordinators delete chunks without a reference after a grace time. Chunks that were stored longer ago than
- *   half of it are sent again before the reference is used.
+ * - B4: A chunk is stored when a majority of the coordinators has it on disk. The others get it too
+ *   if they answer soon.
+ * - B5: An upload is repeated until then, like a proposal. It ends early only if the step was ended
+ *   (`signal`).
+ * - B6: Coordinators delete chunks without a reference after a grace time. Chunks that were stored
+ *   longer ago than half of it are sent again before the reference is used.
  */
 import { type BodyRef, limits, pause, splitBody, untilAnswered } from "@triad/protocol";
 import type { Logger } from "pino";
@@ -25,9 +27,15 @@ export interface BodyUploaderOptions {
   readonly log: Logger;
 }
 
-/** How long a coordinator may take to write a chunk. After that and the directory's pace, it is asked again. A late confirmation counts too. */
+/**
+ * How long a coordinator may take to write a chunk. After that and the directory's pace, it is
+ * asked again. A late confirmation counts too.
+ */
 const WRITE_MS = 1_500;
-/** Extra time for coordinators beyond the majority. They can fetch missing chunks from the others later. */
+/**
+ * Extra time for coordinators beyond the majority. They can fetch missing chunks from the others
+ * later.
+ */
 const LAGGARDS_MS = 150;
 /** Maximum number of uploads at the same time, because each output is held in memory. */
 const UPLOADS_AT_ONCE = 4;
@@ -42,7 +50,8 @@ export class NatsBodyUploader implements BodyUploader {
   }
 
   async upload(text: string, signal: AbortSignal): Promise<BodyRef> {
-    while (this.running >= UPLOADS_AT_ONCE) await new Promise<void>((resolve) => this.waiting.push(resolve));
+    while (this.running >= UPLOADS_AT_ONCE)
+      await new Promise<void>((resolve) => this.waiting.push(resolve));
     this.running++;
     try {
       signal.throwIfAborted();
@@ -71,14 +80,22 @@ export class NatsBodyUploader implements BodyUploader {
   }
 
   /** B4, B5 */
-  private async storeChunk(hash: string, bytes: Uint8Array, quorum: Quorum, signal: AbortSignal): Promise<void> {
+  private async storeChunk(
+    hash: string,
+    bytes: Uint8Array,
+    quorum: Quorum,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { clock, directory } = this.options;
     const stored = new Set<string>();
     const reached = Promise.withResolvers<void>();
     await untilAnswered<void>({
-      ...{ clock, signal },
+      clock,
+      signal,
       ask: async () => {
-        const missing = directory.coordinators.filter((id) => !stored.has(id) && !quorum.busy.has(id));
+        const missing = directory.coordinators.filter(
+          (id) => !stored.has(id) && !quorum.busy.has(id),
+        );
         const answers = missing.map(async (id) => {
           const { promise: over, resolve } = Promise.withResolvers<void>();
           const cancel = clock.schedule(WRITE_MS + directory.paceMs, resolve);
@@ -108,19 +125,34 @@ export class NatsBodyUploader implements BodyUploader {
   private async put(id: string, hash: string, bytes: Uint8Array, quorum: Quorum): Promise<boolean> {
     const { bus, directory } = this.options;
     try {
-      const answer = await bus.request(directory.subjects.chunk(id), { kind: "chunkPut", hash, bytes }, limits.LATE_ANSWER_MS);
-      if (answer.kind !== "reply" || answer.message.kind !== "chunkStored" || answer.message.hash !== hash) return false;
+      const answer = await bus.request(
+        directory.subjects.chunk(id),
+        { kind: "chunkPut", hash, bytes },
+        limits.LATE_ANSWER_MS,
+      );
+      if (
+        answer.kind !== "reply" ||
+        answer.message.kind !== "chunkStored" ||
+        answer.message.hash !== hash
+      )
+        return false;
       quorum.heard(answer.message);
       return true;
     } catch (error) {
       // An error of the bus counts as silence, so that the upload goes on.
-      this.options.log.error({ error: error instanceof Error ? error.message : String(error) }, "a chunk could not be sent");
+      this.options.log.error(
+        { error: error instanceof Error ? error.message : String(error) },
+        "a chunk could not be sent",
+      );
       return false;
     }
   }
 }
 
-/** What one upload has learned about the cluster. `busy` holds coordinators that have not answered yet: they are sent no further chunk. */
+/**
+ * What one upload has learned about the cluster. `busy` holds coordinators that have not answered
+ * yet: they are sent no further chunk.
+ */
 class Quorum {
   readonly busy = new Set<string>();
   graceMs: number = Number.POSITIVE_INFINITY;

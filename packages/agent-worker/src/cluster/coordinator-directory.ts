@@ -1,4 +1,7 @@
-/** The known coordinators, and which one probably leads. This is only a guess: a coordinator that does not lead answers `notLeader`. */
+/**
+ * The known coordinators, and which one probably leads. This is only a guess: a coordinator that
+ * does not lead answers `notLeader`.
+ */
 import {
   type Attempt,
   DISCOVER_SUBJECT,
@@ -13,10 +16,16 @@ import {
 } from "@triad/protocol";
 import type { Bus, Clock } from "../ports.ts";
 
-/** How long to collect answers. The first search takes longer, because it must find every cluster on the server. */
+/**
+ * How long to collect answers. The first search takes longer, because it must find every cluster on
+ * the server.
+ */
 const DISCOVER_MS = 150;
 const FIRST_DISCOVER_MS = 400;
-/** A request is repeated after three times the latest round trip of a proposal, within these limits. Repetitions would make a busy leader slower still. */
+/**
+ * A request is repeated after three times the latest round trip of a proposal, within these limits.
+ * Repetitions would make a busy leader slower still.
+ */
 const PACE_MS_MIN = 500;
 const PACE_MS_MAX = 15_000;
 
@@ -44,7 +53,10 @@ export class CoordinatorDirectory {
     this.take(found);
   }
 
-  /** Whom to ask for what only the leader does: the known leader, else the coordinators in turn. After a pause, they are first asked who leads. */
+  /**
+   * Whom to ask for what only the leader does: the known leader, else the coordinators in turn.
+   * After a pause, they are first asked who leads.
+   */
   async leader(pauses: number): Promise<string> {
     if (pauses > 0) await this.refresh();
     return this.known.leader || this.any();
@@ -55,12 +67,18 @@ export class CoordinatorDirectory {
     this.paceMs = Math.min(PACE_MS_MAX, Math.max(PACE_MS_MIN, 3 * ms));
   }
 
-  /** When to repeat a request that any coordinator answers. @param workMs how long the coordinator may work on it */
+  /**
+   * When to repeat a request that any coordinator answers.
+   * @param workMs how long the coordinator may work on it
+   */
   silence(clock: Clock, workMs: number = 0): Silence {
     return (_coordinator, over) => clock.schedule(workMs + this.paceMs, over);
   }
 
-  /** The same for a request to the leader. During a long wait, the coordinators are asked who leads. So a slow pace does not delay a failover. */
+  /**
+   * The same for a request to the leader. During a long wait, the coordinators are asked who leads.
+   * So a slow pace does not delay a failover.
+   */
   silenceOfLeader(clock: Clock, workMs: number = 0): Silence {
     return (coordinator, over) => {
       const overAtMs = clock.monotonicMs() + workMs + this.paceMs;
@@ -84,9 +102,16 @@ export class CoordinatorDirectory {
     };
   }
 
-  /** Sends a request that only the leader answers, and listens for long. Use it with `silenceOfLeader`. */
+  /**
+   * Sends a request that only the leader answers, and listens for long. Use it with
+   * `silenceOfLeader`.
+   */
   async askLeader(coordinator: string, request: Message): Promise<Attempt<Message>> {
-    const answer = await this.bus.request(this.subjects.propose(coordinator), request, limits.LATE_ANSWER_MS);
+    const answer = await this.bus.request(
+      this.subjects.propose(coordinator),
+      request,
+      limits.LATE_ANSWER_MS,
+    );
     if (answer.kind === "reply" && answer.message.kind !== "notLeader") {
       if (this.known.leader === "") this.hint(coordinator);
       return { kind: "answer", value: answer.message };
@@ -138,7 +163,11 @@ export class CoordinatorDirectory {
 
   private async look(): Promise<void> {
     if (!this.bus.connected) return;
-    this.take(await this.bus.gather(DISCOVER_SUBJECT, { kind: "discover" }, DISCOVER_MS, (late) => this.take([late])));
+    this.take(
+      await this.bus.gather(DISCOVER_SUBJECT, { kind: "discover" }, DISCOVER_MS, (late) =>
+        this.take([late]),
+      ),
+    );
   }
 
   private take(answers: readonly Message[]): void {
@@ -163,20 +192,35 @@ export async function discoverCluster(
 ): Promise<CoordinatorDirectory> {
   const late: Message[] = [];
   return untilAnswered({
-    ...{ clock, signal },
+    clock,
+    signal,
     ask: async () => {
-      // Late answers count from the next try on. By then, those of the other clusters have come too.
+      // Late answers count from the next try on. By then, those of the other clusters have come
+      // too.
       const hasLate = late.length > 0;
-      const answers = await bus.gather(DISCOVER_SUBJECT, { kind: "discover" }, FIRST_DISCOVER_MS, (answer) => void late.push(answer));
-      const found = [...(hasLate ? late.splice(0) : []), ...answers].filter((answer) => answer.kind === "discovered");
+      const answers = await bus.gather(
+        DISCOVER_SUBJECT,
+        { kind: "discover" },
+        FIRST_DISCOVER_MS,
+        (answer) => void late.push(answer),
+      );
+      const found = [...(hasLate ? late.splice(0) : []), ...answers].filter(
+        (answer) => answer.kind === "discovered",
+      );
       const names = [...new Set(found.map((answer) => answer.cluster))].sort();
       if (wanted === undefined && names.length > 1) {
-        throw new TriadError("TRIAD_CLUSTER_AMBIGUOUS", `several clusters answer (${names.join(", ")}); name one with --cluster`, {
-          clusters: names,
-        });
+        throw new TriadError(
+          "TRIAD_CLUSTER_AMBIGUOUS",
+          `several clusters answer (${names.join(", ")}); name one with --cluster`,
+          {
+            clusters: names,
+          },
+        );
       }
       const name = names.find((one) => wanted === undefined || one === wanted);
-      return name === undefined ? { kind: "again" } : { kind: "answer", value: new CoordinatorDirectory(bus, name, found) };
+      return name === undefined
+        ? { kind: "again" }
+        : { kind: "answer", value: new CoordinatorDirectory(bus, name, found) };
     },
   });
 }

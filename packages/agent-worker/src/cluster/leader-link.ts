@@ -1,8 +1,11 @@
 /**
- * Sends commands to the leader and returns the results from the replicated state, repeating commands as often as necessary.
+ * Sends commands to the leader and returns the results from the replicated state, repeating
+ * commands as often as necessary.
  *
- * - L1: Commands are collected for one loop turn and sent in one message, at most ENTRY_COMMANDS_MAX commands and FRAME_BYTES_MAX bytes.
- * - L2: A command is repeated until it is answered. Repetition is harmless, because apply answers `duplicate`.
+ * - L1: Commands are collected for one loop turn and sent in one message, at most
+ *   ENTRY_COMMANDS_MAX commands and FRAME_BYTES_MAX bytes.
+ * - L2: A command is repeated until it is answered. Repetition is harmless, because apply answers
+ *   `duplicate`.
  * - L3: A late answer counts. The time that answers take sets the pace of repetitions.
  */
 import {
@@ -51,7 +54,10 @@ export class LeaderLink implements Proposer {
   private waiting: Waiting[] = [];
   private scheduled = false;
   private batches = 0;
-  /** Begins at random, so that the leader takes no batch for one of an earlier process with the same id. */
+  /**
+   * Begins at random, so that the leader takes no batch for one of an earlier process with the same
+   * id.
+   */
   private lastBatch = Math.floor(Math.random() * 2 ** 48);
   private warnedAtMs = Number.NEGATIVE_INFINITY;
   private closed = false;
@@ -98,7 +104,11 @@ export class LeaderLink implements Proposer {
     let bytes = ENVELOPE_BYTES;
     let count = 0;
     for (const { bytes: more } of this.waiting) {
-      if (count > 0 && (bytes + more > limits.FRAME_BYTES_MAX || count >= limits.ENTRY_COMMANDS_MAX)) break;
+      if (
+        count > 0 &&
+        (bytes + more > limits.FRAME_BYTES_MAX || count >= limits.ENTRY_COMMANDS_MAX)
+      )
+        break;
       bytes += more;
       count++;
     }
@@ -124,7 +134,10 @@ export class LeaderLink implements Proposer {
         const attempt = await this.ask(coordinator, request);
         if (attempt.kind === "again") return attempt;
         const { value } = attempt;
-        if ((value.kind === "proposed" && value.results.length === batch.length) || (value.kind === "refused" && !isRetryable(value.code)))
+        if (
+          (value.kind === "proposed" && value.results.length === batch.length) ||
+          (value.kind === "refused" && !isRetryable(value.code))
+        )
           return { kind: "answer", value: { reply: value, tookMs: clock.monotonicMs() - sinceMs } };
         directory.doubt(coordinator);
         return { kind: "again" };
@@ -140,7 +153,10 @@ export class LeaderLink implements Proposer {
     const { clock, log } = this.options;
     if (this.closed || clock.monotonicMs() - this.warnedAtMs < WARN_PAUSE_MS) return;
     this.warnedAtMs = clock.monotonicMs();
-    log.warn({ commands }, `the leader has not answered for ${WARN_MS / 1_000} s; it is overloaded, or can't be reached`);
+    log.warn(
+      { commands },
+      `the leader has not answered for ${WARN_MS / 1_000} s; it is overloaded, or can't be reached`,
+    );
   }
 
   private async ask(coordinator: string, request: ProposeRequest): Promise<Attempt<Message>> {
@@ -150,10 +166,17 @@ export class LeaderLink implements Proposer {
       if (isTooLarge(error))
         return {
           kind: "answer",
-          value: { kind: "refused", code: "TRIAD_FRAME_TOO_LARGE", message: "the command is too large for one message" },
+          value: {
+            kind: "refused",
+            code: "TRIAD_FRAME_TOO_LARGE",
+            message: "the command is too large for one message",
+          },
         };
       // An error of the bus must not lose commands (L2). It is logged and counts as silence.
-      this.options.log.error({ error: error instanceof Error ? error.message : String(error) }, "a proposal could not be sent");
+      this.options.log.error(
+        { error: error instanceof Error ? error.message : String(error) },
+        "a proposal could not be sent",
+      );
       return { kind: "again" };
     }
   }
@@ -161,7 +184,8 @@ export class LeaderLink implements Proposer {
   private settle(batch: readonly Waiting[], results: readonly CommandResult[]): void {
     for (const [index, waiting] of batch.entries()) {
       const result = results[index];
-      if (result === undefined || (result.outcome === "refused" && isRetryable(result.code))) this.again(waiting);
+      if (result === undefined || (result.outcome === "refused" && isRetryable(result.code)))
+        this.again(waiting);
       else waiting.resolve(result);
     }
   }
@@ -174,7 +198,10 @@ export class LeaderLink implements Proposer {
     });
   }
 
-  /** The batch was refused because of a command in it. Each command is sent by itself, so that only the faulty one gets the error. */
+  /**
+   * The batch was refused because of a command in it. Each command is sent by itself, so that only
+   * the faulty one gets the error.
+   */
   private async split(batch: readonly Waiting[], code: string, message: string): Promise<void> {
     const [first, ...others] = batch;
     if (first !== undefined && others.length === 0) {
@@ -191,5 +218,10 @@ function isRetryable(code: string | undefined): boolean {
 }
 
 function isTooLarge(error: unknown): boolean {
-  return typeof error === "object" && error !== null && "code" in error && error.code === "TRIAD_FRAME_TOO_LARGE";
+  return (
+    typeof error === "object" &&
+    error !== null &&
+    "code" in error &&
+    error.code === "TRIAD_FRAME_TOO_LARGE"
+  );
 }

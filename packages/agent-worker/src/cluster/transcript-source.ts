@@ -1,5 +1,16 @@
-/** Asks any coordinator for what a dispatch lacks: older pages of a transcript, files, and the memory of a user. */
-import { errorFromBody, limits, type StepReply, type StepRequest, type TranscriptEvent, TriadError, untilAnswered } from "@triad/protocol";
+/**
+ * Asks any coordinator for what a dispatch lacks: older pages of a transcript, files, and the
+ * memory of a user.
+ */
+import {
+  errorFromBody,
+  limits,
+  type StepReply,
+  type StepRequest,
+  type TranscriptEvent,
+  TriadError,
+  untilAnswered,
+} from "@triad/protocol";
 import type { Bus, Clock, TranscriptReader } from "../ports.ts";
 import { bodySource } from "./body-source.ts";
 import type { CoordinatorDirectory } from "./coordinator-directory.ts";
@@ -8,10 +19,17 @@ import type { CoordinatorDirectory } from "./coordinator-directory.ts";
 const READ_MS = 5_000;
 const STEP_REQUEST_MS = 40_000;
 
-export function transcriptSource(bus: Bus, clock: Clock, directory: CoordinatorDirectory): TranscriptReader {
+export function transcriptSource(
+  bus: Bus,
+  clock: Clock,
+  directory: CoordinatorDirectory,
+): TranscriptReader {
   return { readBody: bodySource(bus, clock, directory), read, ask };
 
-  /** A coordinator that can't answer may be the only one without a store, so the others are asked too. The parts of an upload stay with one. */
+  /**
+   * A coordinator that can't answer may be the only one without a store, so the others are asked
+   * too. The parts of an upload stay with one.
+   */
   async function ask(request: StepRequest): Promise<StepReply> {
     const only = request.kind === "writeFile" ? request.at : undefined;
     const refusing = new Set<string>();
@@ -22,22 +40,37 @@ export function transcriptSource(bus: Bus, clock: Clock, directory: CoordinatorD
       // A write is not repeated while it may be under way.
       ...(request.kind === "writeFile" ? {} : { silence: directory.silence(clock, READ_MS) }),
       ask: async (coordinator) => {
-        const answer = await bus.request(directory.subjects.read(coordinator), request, limits.LATE_ANSWER_MS);
+        const answer = await bus.request(
+          directory.subjects.read(coordinator),
+          request,
+          limits.LATE_ANSWER_MS,
+        );
         const reply = answer.kind === "reply" ? answer.message : undefined;
         if (reply?.kind === "memory" || reply?.kind === "filePart" || reply?.kind === "fileWritten")
           return { kind: "answer", value: reply };
         const error = reply?.kind === "refused" ? errorFromBody(reply) : undefined;
-        const isOfThisOne = error === undefined || error.retryable || error.code === "TRIAD_NOT_AVAILABLE";
-        const isLast = error !== undefined && error.code !== "TRIAD_NO_LEADER" && refusing.size === refusing.add(coordinator).size;
+        const isOfThisOne =
+          error === undefined || error.retryable || error.code === "TRIAD_NOT_AVAILABLE";
+        const isLast =
+          error !== undefined &&
+          error.code !== "TRIAD_NO_LEADER" &&
+          refusing.size === refusing.add(coordinator).size;
         if (only !== undefined || !isOfThisOne || isLast)
-          throw error ?? new TriadError("TRIAD_CLUSTER_UNREACHABLE", `${coordinator} did not answer`);
+          throw (
+            error ?? new TriadError("TRIAD_CLUSTER_UNREACHABLE", `${coordinator} did not answer`)
+          );
         return { kind: "again" };
       },
-      late: () => new TriadError("TRIAD_CLUSTER_UNREACHABLE", "no coordinator answered the step's request"),
+      late: () =>
+        new TriadError("TRIAD_CLUSTER_UNREACHABLE", "no coordinator answered the step's request"),
     });
   }
 
-  function read(conversation: string, from: number, to: number): Promise<readonly TranscriptEvent[]> {
+  function read(
+    conversation: string,
+    from: number,
+    to: number,
+  ): Promise<readonly TranscriptEvent[]> {
     let last = "no coordinator has answered";
     return untilAnswered({
       clock,
@@ -46,12 +79,24 @@ export function transcriptSource(bus: Bus, clock: Clock, directory: CoordinatorD
       whom: (pauses) => (pauses === 0 ? directory.leader(0) : directory.any()),
       ask: async (coordinator) => {
         const request = { kind: "readTranscript", conversation, from, to } as const;
-        const answer = await bus.request(directory.subjects.read(coordinator), request, limits.LATE_ANSWER_MS);
-        if (answer.kind === "reply" && answer.message.kind === "transcript") return { kind: "answer", value: answer.message.events };
-        last = answer.kind === "reply" && answer.message.kind === "refused" ? answer.message.message : answer.kind;
+        const answer = await bus.request(
+          directory.subjects.read(coordinator),
+          request,
+          limits.LATE_ANSWER_MS,
+        );
+        if (answer.kind === "reply" && answer.message.kind === "transcript")
+          return { kind: "answer", value: answer.message.events };
+        last =
+          answer.kind === "reply" && answer.message.kind === "refused"
+            ? answer.message.message
+            : answer.kind;
         return { kind: "again" };
       },
-      late: () => new TriadError("TRIAD_CLUSTER_UNREACHABLE", `events ${from} to ${to} of the conversation could not be read: ${last}`),
+      late: () =>
+        new TriadError(
+          "TRIAD_CLUSTER_UNREACHABLE",
+          `events ${from} to ${to} of the conversation could not be read: ${last}`,
+        ),
     });
   }
 }

@@ -1,6 +1,15 @@
-/** The worker's pure modules: templates, views, actors, supervision, triples, and the verification of transcripts. */
+/**
+ * The worker's pure modules: templates, views, actors, supervision, triples, and the verification
+ * of transcripts.
+ */
 export { fileLine, filesIn, splitAtFiles, withFileLines } from "@triad/protocol";
-export { type ActorInput, type ActorOutput, type ActorState, IDLE_ACTOR, stepActor } from "./actor/actor.ts";
+export {
+  type ActorInput,
+  type ActorOutput,
+  type ActorState,
+  IDLE_ACTOR,
+  stepActor,
+} from "./actor/actor.ts";
 export { isBlocked, judgeDeath, restartBackoff, type Verdict } from "./actor/supervision.ts";
 export { deepFreeze } from "./deep-freeze.ts";
 export {

@@ -1,11 +1,15 @@
 /**
  * Tracks which effects ended an attempt, so that the next attempt calls those again and no others.
  *
- * - A1: A failure ended the attempt if the step threw it, directly, as a `cause` or in an AggregateError, and if the step called nothing after it.
- * - A2: If no failure did, a model's answer after which nothing was called ended it: the answer was unusable.
- * - A3: A failure is final if the step undid earlier work because of it. Otherwise the next attempt could pay for a room that was already given back. A call
- *   counts as an undo if something had been done before, the failure was the last result that the step got, and no call of that name came earlier.
- *   An agent can both do and undo. So a call of any other agent counts too, until what had failed is called again, as in a loop.
+ * - A1: A failure ended the attempt if the step threw it, directly, as a `cause` or in an
+ *   AggregateError, and if the step called nothing after it.
+ * - A2: If no failure did, a model's answer after which nothing was called ended it: the answer was
+ *   unusable.
+ * - A3: A failure is final if the step undid earlier work because of it. Otherwise the next attempt
+ *   could pay for a room that was already given back. A call counts as an undo if something had
+ *   been done before, the failure was the last result that the step got, and no call of that name
+ *   came earlier. An agent can both do and undo. So a call of any other agent counts too, until
+ *   what had failed is called again, as in a loop.
  */
 
 import type { RecordedEffect } from "../core/index.ts";
@@ -27,7 +31,10 @@ export class AttemptEnd {
   private readonly undoneBy = new Map<number, string>();
   /** Failure → what was called. */
   private readonly failedActions = new Map<number, string | undefined>();
-  /** Questions, sleeps and model calls with which the step met a failure. What it calls after their results still follows that failure. */
+  /**
+   * Questions, sleeps and model calls with which the step met a failure. What it calls after their
+   * results still follows that failure.
+   */
   private readonly afterFailure = new WeakMap<EffectCall, number>();
   private readonly undoes = new Set<string>();
   private readonly does = new Set<string>();
@@ -47,20 +54,28 @@ export class AttemptEnd {
       if (this.lastFailure !== undefined) this.afterFailure.set(call, this.lastFailure);
       return;
     }
-    for (const [n, undo] of this.undoneBy) if (undo.startsWith(AGENT) && this.failedActions.get(n) === action) this.undoneBy.delete(n);
+    for (const [n, undo] of this.undoneBy)
+      if (undo.startsWith(AGENT) && this.failedActions.get(n) === action) this.undoneBy.delete(n);
     const { lastFailure } = this;
-    const isOther = action.startsWith(AGENT) ? action !== this.failedActions.get(lastFailure ?? 0) : !this.does.has(action);
+    const isOther = action.startsWith(AGENT)
+      ? action !== this.failedActions.get(lastFailure ?? 0)
+      : !this.does.has(action);
     if (lastFailure !== undefined && this.hasDone && isOther) {
       this.undoneBy.set(lastFailure, action);
       this.undoes.add(action);
     } else if (!this.undoes.has(action)) this.does.add(action);
   }
 
-  /** Text for the error message of an attempt that repeated the previous one: it called nothing new and threw an error of its own. */
+  /**
+   * Text for the error message of an attempt that repeated the previous one: it called nothing new
+   * and threw an error of its own.
+   */
   standstill(thrown: unknown): string | undefined {
     const [first] = this.failures.keys();
     if (!this.hasCalled && this.failures.size === 0 && this.hasAnswers) return KEPT_ANSWER_NOTE;
-    return this.hasCalled || this.failures.size === 0 || this.finalOnes(thrown).size > 0 ? undefined : standstillNote(first);
+    return this.hasCalled || this.failures.size === 0 || this.finalOnes(thrown).size > 0
+      ? undefined
+      : standstillNote(first);
   }
 
   failed(n: number, error: unknown, call: EffectCall): void {
@@ -88,7 +103,10 @@ export class AttemptEnd {
     this.answeredLast.add(n);
   }
 
-  /** Failure → the call that undid the step's work, for failures that the step threw in the end (A3). */
+  /**
+   * Failure → the call that undid the step's work, for failures that the step threw in the end
+   * (A3).
+   */
   finalOnes(thrown: unknown): ReadonlyMap<number, string> {
     const places = new Set<number>();
     this.collect(thrown, places, DEPTH_MAX);
@@ -109,18 +127,29 @@ export class AttemptEnd {
     if (n !== undefined) places.add(n);
     if (!(thrown instanceof Error) || depth === 0) return;
     this.collect(thrown.cause, places, depth - 1);
-    if ("errors" in thrown && Array.isArray(thrown.errors)) for (const error of thrown.errors) this.collect(error, places, depth - 1);
+    if ("errors" in thrown && Array.isArray(thrown.errors))
+      for (const error of thrown.errors) this.collect(error, places, depth - 1);
   }
 }
 
-/** What a call does outside: the name of an effect, or the called agent. Undefined if it changes nothing. */
+/**
+ * What a call does outside: the name of an effect, or the called agent. Undefined if it changes
+ * nothing.
+ */
 function actionOf(call: EffectCall): string | undefined {
   const { order, name } = call;
-  if (order !== undefined) return AGENT + (order.to ?? `for ${Object.keys(order.requires ?? {}).sort()}`);
+  if (order !== undefined)
+    return AGENT + (order.to ?? `for ${Object.keys(order.requires ?? {}).sort()}`);
   return kindOf(call).work === "deed" ? name : undefined;
 }
 
-/** Whether the call ended its attempt. Records of the first release do not say which call did, so there every failure of an earlier attempt counts. */
-export function isCalledAgain({ again, like, attempt, outcome }: RecordedEffect, now: number): boolean {
+/**
+ * Whether the call ended its attempt. Records of the first release do not say which call did, so
+ * there every failure of an earlier attempt counts.
+ */
+export function isCalledAgain(
+  { again, like, attempt, outcome }: RecordedEffect,
+  now: number,
+): boolean {
   return again === true || (like === undefined && outcome?.kind === "threw" && attempt < now);
 }

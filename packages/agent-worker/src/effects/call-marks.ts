@@ -1,4 +1,7 @@
-/** What a call has done beside returning a value. It is recorded with the result, so that a replay knows it too. From feature level 4. */
+/**
+ * What a call has done beside returning a value. It is recorded with the result, so that a replay
+ * knows it too. From feature level 4.
+ */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type FactsDelta, type FileView, type Json, limits } from "@triad/protocol";
 
@@ -40,7 +43,8 @@ export function watchUserFacts(facts: Record<string, Json>): Record<string, Json
         return value;
       },
       set(given: Json) {
-        if (Object.isFrozen(facts)) throw new TypeError(`Cannot assign to read only property '${name}' of the facts`);
+        if (Object.isFrozen(facts))
+          throw new TypeError(`Cannot assign to read only property '${name}' of the facts`);
         value = given;
       },
     });

@@ -1,4 +1,7 @@
-/** Numbers the new results of a start, and knows which result the step's code got last, and when (result-order.ts of the protocol). */
+/**
+ * Numbers the new results of a start, and knows which result the step's code got last, and when
+ * (result-order.ts of the protocol).
+ */
 import { type Dispatch, type EffectDone, seqOfOwn } from "@triad/protocol";
 import { type EffectCall, kindOf } from "./effect-call.ts";
 import { timeRuleOf } from "./step-rules.ts";

@@ -1,7 +1,8 @@
 /**
- * Random values that are the same in every start of a step and need no record. They are derived from the step's key and from the path
- * of effect calls that led to the current code. A plain counter would not do: parallel branches run in any order, and one could get
- * another's values. So each effect call begins a new path.
+ * Random values that are the same in every start of a step and need no record. They are derived
+ * from the step's key and from the path of effect calls that led to the current code. A plain
+ * counter would not do: parallel branches run in any order, and one could get another's values. So
+ * each effect call begins a new path.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { hash } from "node:crypto";
@@ -25,7 +26,10 @@ export class DerivedRandomness {
     this.first = { owner: this, path: "", drawn: 0 };
   }
 
-  /** The step's code calls an effect. Code that runs after that call, and only that code, is on the new path. */
+  /**
+   * The step's code calls an effect. Code that runs after that call, and only that code, is on the
+   * new path.
+   */
   turnOff(name: string): void {
     ways.enterWith({ owner: this, path: sha256(`${this.way.path} ${name}`), drawn: 0 });
   }
@@ -40,7 +44,13 @@ export class DerivedRandomness {
   uuid(): string {
     const hex = this.draw();
     const variant = "89ab"[Number.parseInt(hex[16] ?? "0", 16) % 4];
-    return [hex.slice(0, 8), hex.slice(8, 12), `4${hex.slice(13, 16)}`, `${variant}${hex.slice(17, 20)}`, hex.slice(20, 32)].join("-");
+    return [
+      hex.slice(0, 8),
+      hex.slice(8, 12),
+      `4${hex.slice(13, 16)}`,
+      `${variant}${hex.slice(17, 20)}`,
+      hex.slice(20, 32),
+    ].join("-");
   }
 
   private get way(): Way {

@@ -1,6 +1,6 @@
 /**
- * Texts for people about calls that do not match their records. A person is asked when nobody can know whether a call was
- * made, because its input differs from the recorded one.
+ * Texts for people about calls that do not match their records. A person is asked when nobody can
+ * know whether a call was made, because its input differs from the recorded one.
  */
 import { limits } from "@triad/protocol";
 import type { RecordedEffect } from "../core/index.ts";
@@ -11,9 +11,15 @@ const SHOWN_LENGTH_MAX = 1_000;
 const OTHERS_MAX = 5;
 const SHOWN_SHORT = 200;
 
-export function doubtQuestion(name: string, input: string, others: readonly RecordedEffect[]): string {
+export function doubtQuestion(
+  name: string,
+  input: string,
+  others: readonly RecordedEffect[],
+): string {
   const same = others.filter((other) => other.name === name);
-  const listed = same.slice(0, OTHERS_MAX).map((other) => `effect ${other.n}, which ${endOf(other)}`);
+  const listed = same
+    .slice(0, OTHERS_MAX)
+    .map((other) => `effect ${other.n}, which ${endOf(other)}`);
   const more = same.length > OTHERS_MAX ? `, and ${same.length - OTHERS_MAX} more` : "";
   const question =
     `Was the call "${name}" with the input ${cut(input)} already made? ` +
@@ -22,13 +28,20 @@ export function doubtQuestion(name: string, input: string, others: readonly Reco
   return question.slice(0, limits.QUESTION_LENGTH_MAX);
 }
 
-/** Log message about recorded calls that the step's code did not reach this time: an edit may have removed them, or the data changed. */
+/**
+ * Log message about recorded calls that the step's code did not reach this time: an edit may have
+ * removed them, or the data changed.
+ */
 export function leftOutNote(records: readonly RecordedEffect[]): string | undefined {
   // A recorded tool does not run again, so it shows no data again.
   const calls = records.filter(({ kind }) => kind !== "data");
-  const made = calls.filter(({ outcome }) => outcome?.kind !== "threw" || mayHaveHappened(recordToError(outcome.error)));
+  const made = calls.filter(
+    ({ outcome }) => outcome?.kind !== "threw" || mayHaveHappened(recordToError(outcome.error)),
+  );
   if (made.length === 0) return undefined;
-  const listed = made.map((record) => `effect ${record.n}, "${record.name}", which ${endOf(record)}`).join("; ");
+  const listed = made
+    .map((record) => `effect ${record.n}, "${record.name}", which ${endOf(record)}`)
+    .join("; ");
   return `the step did not reach calls that an earlier start made: ${listed}`;
 }
 
@@ -56,4 +69,5 @@ function endOf({ outcome }: RecordedEffect): string {
   return outcome.value === "" ? "returned nothing" : `returned ${cut(outcome.value)}`;
 }
 
-const cut = (text: string): string => (text.length <= SHOWN_LENGTH_MAX ? text : `${text.slice(0, SHOWN_LENGTH_MAX)}…`);
+const cut = (text: string): string =>
+  text.length <= SHOWN_LENGTH_MAX ? text : `${text.slice(0, SHOWN_LENGTH_MAX)}…`;

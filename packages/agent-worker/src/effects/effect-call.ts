@@ -22,13 +22,19 @@ import { sha256 } from "../sha256.ts";
 import type { StepBegin } from "./guesses/transient-values.ts";
 import { within } from "./within.ts";
 
-/** A part of a model's input that later calls have too, such as a round. The journal reads each of these objects once. */
+/**
+ * A part of a model's input that later calls have too, such as a round. The journal reads each of
+ * these objects once.
+ */
 export interface InputPart {
   readonly value: unknown;
   /** As in EffectCall. */
   readonly lasting?: unknown;
   readonly words?: string;
-  /** The value is compared as it is, without guesses. For example, recorded results are the same in every start. */
+  /**
+   * The value is compared as it is, without guesses. For example, recorded results are the same in
+   * every start.
+   */
   readonly isExact?: boolean;
 }
 
@@ -52,7 +58,10 @@ export interface EffectCall {
   readonly messages?: unknown;
   /** The part of the input that identifies the call. Default: all of it. */
   readonly lasting?: unknown;
-  /** If set, these identify a call of a model, in place of `input`, `lasting` and `words`. Only from level 3 on. */
+  /**
+   * If set, these identify a call of a model, in place of `input`, `lasting` and `words`. Only from
+   * level 3 on.
+   */
   readonly parts?: readonly InputPart[];
   /** What a model gets, as JSON for people. Default: `input`. */
   readonly sent?: () => unknown;
@@ -61,7 +70,9 @@ export interface EffectCall {
   readonly approves?: EffectIntended["approves"];
   /** The model's id for the tool call that this effect runs, or asks about. */
   readonly toolCall?: string;
-  /** For a tool: what it has changed is recorded with its result, and kept when that is delivered. */
+  /**
+   * For a tool: what it has changed is recorded with its result, and kept when that is delivered.
+   */
   readonly facts?: { changes(): FactsDelta | undefined; keep(changes: FactsDelta): void };
   /** See EffectOptions. */
   readonly undo?: ((result: never, key: string) => unknown) | undefined;
@@ -69,27 +80,39 @@ export interface EffectCall {
   readonly certain?: ((error: unknown) => boolean | undefined) | undefined;
   /** See EffectOptions. */
   readonly readOnly?: boolean | undefined;
-  /** For a model that gets more than `input` says: whether this answer, recorded in another run, was to the same request. */
+  /**
+   * For a model that gets more than `input` says: whether this answer, recorded in another run, was
+   * to the same request.
+   */
   readonly isAnsweredBy?: (answer: object) => boolean | Promise<boolean>;
   /** Called before the call is made, if an earlier start has made it too. */
   readonly onRepeat?: () => void;
   /** The model gets tools that its provider defines. */
   readonly hasProviderTools?: boolean;
-  /** For a call with limits: waits until it may be made, or until the signal fires. The returned function frees its place. */
+  /**
+   * For a call with limits: waits until it may be made, or until the signal fires. The returned
+   * function frees its place.
+   */
   readonly place?: ((over: AbortSignal) => Promise<() => void>) | undefined;
 }
 
 /**
- * Why this start can't continue. None of the agent's code runs on. `parked`: the step waits for a person. `again`: it starts anew, because a person must be
- * asked first. `waits`: it starts anew when a called task has ended, a person has answered or a time has come.
+ * Why this start can't continue. None of the agent's code runs on. `parked`: the step waits for a
+ * person. `again`: it starts anew, because a person must be asked first. `waits`: it starts anew
+ * when a called task has ended, a person has answered or a time has come.
  */
 export type Halt = "parked" | "again" | "waits";
 
 /** The journal, as the calls of a step use it. */
 export interface StepJournal {
-  /** Returns what `invoke` returned, now or in an earlier start. @throws what `invoke` threw, and the journal's own TriadErrors */
+  /**
+   * Returns what `invoke` returned, now or in an earlier start.
+   * @throws what `invoke` threw, and the journal's own TriadErrors
+   */
   run(call: EffectCall, invoke: (key: string) => unknown): Promise<unknown>;
-  /** Set in tests, which replace tools and note their calls, also of those that are not recorded. */
+  /**
+   * Set in tests, which replace tools and note their calls, also of those that are not recorded.
+   */
   aroundTool?(
     use: { readonly name: string; readonly tool: Tool; readonly input: unknown },
     options: ToolCallOptions,
@@ -119,25 +142,51 @@ const POLICIES: ReadonlySet<string> = new Set<OnDoubt>(["sameKey", "repeat", "as
 
 export function checkCall(journal: StepJournal, { name, onDoubt, id, question }: EffectCall): void {
   if (typeof name !== "string" || name === "" || name.length > limits.NAME_LENGTH_MAX) {
-    throw new TriadError("TRIAD_STEP_INVALID", `an effect needs a name of 1 to ${limits.NAME_LENGTH_MAX} characters`);
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      `an effect needs a name of 1 to ${limits.NAME_LENGTH_MAX} characters`,
+    );
   }
   if (!POLICIES.has(onDoubt))
-    throw new TriadError("TRIAD_STEP_INVALID", `effect "${name}": \`onDoubt\` must be one of ${[...POLICIES].join(", ")}`);
-  if (id !== undefined && (typeof id !== "string" || id === "" || id.length > limits.KEY_LENGTH_MAX)) {
-    throw new TriadError("TRIAD_STEP_INVALID", `effect "${name}": \`id\` must be a text of 1 to ${limits.KEY_LENGTH_MAX} characters`);
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      `effect "${name}": \`onDoubt\` must be one of ${[...POLICIES].join(", ")}`,
+    );
+  if (
+    id !== undefined &&
+    (typeof id !== "string" || id === "" || id.length > limits.KEY_LENGTH_MAX)
+  ) {
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      `effect "${name}": \`id\` must be a text of 1 to ${limits.KEY_LENGTH_MAX} characters`,
+    );
   }
-  if (question !== undefined && (typeof question !== "string" || question === "" || question.length > limits.QUESTION_LENGTH_MAX)) {
-    throw new TriadError("TRIAD_STEP_INVALID", `a question must be a text of 1 to ${limits.QUESTION_LENGTH_MAX} characters`);
+  if (
+    question !== undefined &&
+    (typeof question !== "string" ||
+      question === "" ||
+      question.length > limits.QUESTION_LENGTH_MAX)
+  ) {
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      `a question must be a text of 1 to ${limits.QUESTION_LENGTH_MAX} characters`,
+    );
   }
   if (within.getStore() === journal) {
-    const advice = "call it before or after that one. If that one is a tool, give the tool `effect: false`";
-    throw new TriadError("TRIAD_STEP_INVALID", `effect "${name}" is called inside another effect; ${advice}`);
+    const advice =
+      "call it before or after that one. If that one is a tool, give the tool `effect: false`";
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      `effect "${name}" is called inside another effect; ${advice}`,
+    );
   }
 }
 
 /** Stable over attempts, starts and workers. A repetition (`round`) has its own key. */
 export function effectKey({ task, step, member }: Dispatch, n: number, round: number): string {
-  return sha256(encodeCanonical(round === 0 ? { task, step, member, n } : { task, step, member, n, round }));
+  return sha256(
+    encodeCanonical(round === 0 ? { task, step, member, n } : { task, step, member, n, round }),
+  );
 }
 
 /** For code that must not run on. */

@@ -6,10 +6,16 @@ import type { DeliveredResults } from "./delivered-results.ts";
 const TIME_READS_MANY = 16;
 
 /** Undos don't count. */
-export function checkCount(n: number, { undoes, undos }: Dispatch, delivered: DeliveredResults): void {
+export function checkCount(
+  n: number,
+  { undoes, undos }: Dispatch,
+  delivered: DeliveredResults,
+): void {
   if (undoes === true || n - (undos?.count ?? 0) <= limits.EFFECTS_MAX) return;
   const { answers, toolResults, timeReads } = delivered;
-  const sentences = [`more than ${limits.EFFECTS_MAX} effects in one step; hand off the rest, to the same agent if you like`];
+  const sentences = [
+    `more than ${limits.EFFECTS_MAX} effects in one step; hand off the rest, to the same agent if you like`,
+  ];
   if (answers > 1 && answers + toolResults > limits.EFFECTS_MAX / 2)
     sentences.push(
       "For a long tool loop, give the agent `instructions` instead of a `step`: each round is then a step of its own (docs/agents.md)",

@@ -1,4 +1,7 @@
-/** Converts an effect's input to what the log keeps: digests, and the beginning of the text for people. */
+/**
+ * Converts an effect's input to what the log keeps: digests, and the beginning of the text for
+ * people.
+ */
 import { limits, utf8Length } from "@triad/protocol";
 import { type SoughtEffect, settledLike } from "../core/index.ts";
 import { type EffectCall, kindOf } from "./effect-call.ts";
@@ -16,13 +19,32 @@ export interface ReadInput {
 export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
   const { name, input, parts, id, words, question } = call;
   const { text, value } = jsonOf(name, input);
-  const inputDigest = parts === undefined ? digestOf(value) : digestOfAll(parts.map((part) => partDigest(name, part)));
-  const digests = id === undefined ? { inputDigest } : { inputDigest: digestOf({ id }), plainDigest: inputDigest };
-  const asks = question === undefined ? {} : { question: question.slice(0, limits.QUESTION_COMPARED_LENGTH) };
+  const inputDigest =
+    parts === undefined
+      ? digestOf(value)
+      : digestOfAll(parts.map((part) => partDigest(name, part)));
+  const digests =
+    id === undefined
+      ? { inputDigest }
+      : { inputDigest: digestOf({ id }), plainDigest: inputDigest };
+  const asks =
+    question === undefined ? {} : { question: question.slice(0, limits.QUESTION_COMPARED_LENGTH) };
   const bytesMax = limits.INPUT_SHOWN_BYTES_MAX;
   return {
-    sought: { name, ...digests, like: likenessOf(call, value, begin), isWorded: words !== undefined || parts !== undefined, ...asks },
-    shown: () => beginningOf(kindOf(call).operation === "chat" ? shortenedPrompt(call.sent?.() ?? value, bytesMax) : text, bytesMax),
+    sought: {
+      name,
+      ...digests,
+      like: likenessOf(call, value, begin),
+      isWorded: words !== undefined || parts !== undefined,
+      ...asks,
+    },
+    shown: () =>
+      beginningOf(
+        kindOf(call).operation === "chat"
+          ? shortenedPrompt(call.sent?.() ?? value, bytesMax)
+          : text,
+        bytesMax,
+      ),
   };
 }
 

@@ -1,13 +1,17 @@
 /**
- * The effects of one start of a step. Each call is logged before it is made, and its outcome afterwards. A replay gets the recorded outcome, and
- * nothing is called (docs/effects.md). core/effects finds the record of a call.
+ * The effects of one start of a step. Each call is logged before it is made, and its outcome
+ * afterwards. A replay gets the recorded outcome, and nothing is called (docs/effects.md).
+ * core/effects finds the record of a call.
  *
- * - J1: `invoke` runs only after the intent and all earlier outcomes are in the log. An outcome and the next intent are sent together.
+ * - J1: `invoke` runs only after the intent and all earlier outcomes are in the log. An outcome and
+ *   the next intent are sent together.
  * - J2: A call that was cut off by the end of the step may have happened. It stays in doubt.
- * - J3: A person is asked whether a call was made only when nothing else of the step is running. From then on, none of the agent's code runs.
- * - J4: Questions, sleeps and calls of agents need no worker, and the cluster records their outcomes. When the step has nothing else to do, it is
- *   suspended. The replay gets the outcomes.
- * - J5: All results are delivered one at a time, recorded or new (result-queue.ts). The log has the order.
+ * - J3: A person is asked whether a call was made only when nothing else of the step is running.
+ *   From then on, none of the agent's code runs.
+ * - J4: Questions, sleeps and calls of agents need no worker, and the cluster records their
+ *   outcomes. When the step has nothing else to do, it is suspended. The replay gets the outcomes.
+ * - J5: All results are delivered one at a time, recorded or new (result-queue.ts). The log has the
+ *   order.
  */
 import { type Dispatch, type EffectOutcome, type StoredBody, TriadError } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
@@ -17,7 +21,15 @@ import { AttemptEnd, isCalledAgain } from "./attempt-end.ts";
 import { markPrivate } from "./call-marks.ts";
 import { DeliveredResults, type Delivery } from "./delivered-results.ts";
 import { doubtQuestion, finalNote, leftOutNote } from "./doubt-question.ts";
-import { checkCall, type EffectCall, effectKey, type JournalPorts, kindOf, never, type StepJournal } from "./effect-call.ts";
+import {
+  checkCall,
+  type EffectCall,
+  effectKey,
+  type JournalPorts,
+  kindOf,
+  never,
+  type StepJournal,
+} from "./effect-call.ts";
 import { checkCount } from "./effect-count.ts";
 import { type ReadInput, readInput, settled } from "./effect-input.ts";
 import { EffectLog, type Place } from "./effect-log.ts";
@@ -67,7 +79,10 @@ export class EffectJournal implements StepJournal {
     this.delivered = new DeliveredResults(dispatch);
     this.ports = ports;
     if (dispatch.undoes === true) this.undoing = new UndoWork(dispatch);
-    const records = [...effects.map(this.undoing === undefined ? judged : ({ again: _, ...entry }) => entry), ...openEffects];
+    const records = [
+      ...effects.map(this.undoing === undefined ? judged : ({ again: _, ...entry }) => entry),
+      ...openEffects,
+    ];
     this.matcher = new EffectMatcher(records);
     this.queue = new ResultQueue(records, () => this.activity.moved());
     this.activity = new StepActivity(() => this.queue.isDelivering);
@@ -92,7 +107,10 @@ export class EffectJournal implements StepJournal {
     return first?.name;
   }
 
-  /** The cluster is being told that the step waits for a person. From now on, the step's code must not notice how this start ends. */
+  /**
+   * The cluster is being told that the step waits for a person. From now on, the step's code must
+   * not notice how this start ends.
+   */
   get isAsking(): boolean {
     return this.phase.gate !== undefined;
   }
@@ -103,7 +121,11 @@ export class EffectJournal implements StepJournal {
   }
 
   /** @param undoing null for the effects of the undo itself */
-  async run(call: EffectCall, invoke: Invoke, undoing: UndoWork | null = this.undoing ?? null): Promise<unknown> {
+  async run(
+    call: EffectCall,
+    invoke: Invoke,
+    undoing: UndoWork | null = this.undoing ?? null,
+  ): Promise<unknown> {
     checkCall(this, call);
     const input = readInput(call, this.ports.begin);
     if (this.phase.isOver) return never();
@@ -133,31 +155,46 @@ export class EffectJournal implements StepJournal {
       return this.begin(call, input, invoke);
     }
     const { outcome } = found;
-    if (outcome !== undefined && this.undoing !== undefined) return this.replay(found, outcome, call);
-    if (outcome === undefined || isCalledAgain(found, this.dispatch.attempt)) return this.begin(call, input, invoke, found);
+    if (outcome !== undefined && this.undoing !== undefined)
+      return this.replay(found, outcome, call);
+    if (outcome === undefined || isCalledAgain(found, this.dispatch.attempt))
+      return this.begin(call, input, invoke, found);
     if (wasMade(outcome) && found.attempt < this.dispatch.attempt) {
       const later = this.matcher.find(sought);
       if (typeof later === "string") return this.askWhetherDone(call, input, [found]);
       this.queue.made(later.n);
-      return later.outcome === undefined ? this.begin(call, input, invoke, later) : this.replay(later, later.outcome, call);
+      return later.outcome === undefined
+        ? this.begin(call, input, invoke, later)
+        : this.replay(later, later.outcome, call);
     }
     return this.replay(found, outcome, call);
   }
 
-  /** Undoes what the step did, for a start that does nothing else. @param code the end of its replay */
+  /**
+   * Undoes what the step did, for a start that does nothing else.
+   * @param code the end of its replay
+   */
   async undo(code: unknown, timeoutMs: number): Promise<void> {
     await this.undoing?.replayed(code, timeoutMs);
     await this.activity.wait("ask");
     await this.undoing?.undoAll((call, invoke) => this.run(call, invoke, null), timeoutMs);
   }
 
-  /** Records a value that the step itself made, before any call that may depend on it. `make` gets the `seq` of the last result that the code got. */
-  note<T>(name: string, make: (after: number) => T, about: Pick<EffectCall, "kind" | "id"> = { kind: "note" }): T {
+  /**
+   * Records a value that the step itself made, before any call that may depend on it. `make` gets
+   * the `seq` of the last result that the code got.
+   */
+  note<T>(
+    name: string,
+    make: (after: number) => T,
+    about: Pick<EffectCall, "kind" | "id"> = { kind: "note" },
+  ): T {
     const call = { ...about, name, input: null, onDoubt: "sameKey" } as const;
     const input = readInput(call, this.ports.begin);
     const found = this.matcher.find(input.sought);
     if (typeof found !== "string") this.queue.made(found.n);
-    if (typeof found !== "string" && found.outcome?.kind === "returned") return textToValue(found.outcome.value) as T;
+    if (typeof found !== "string" && found.outcome?.kind === "returned")
+      return textToValue(found.outcome.value) as T;
     const place = typeof found === "string" ? this.newPlace(input.sought) : found;
     const value = make(this.delivered.lastSeq);
     // The next call waits for both records (J1).
@@ -166,7 +203,10 @@ export class EffectJournal implements StepJournal {
     return value;
   }
 
-  /** The step's code has returned. Stays pending while a person is being asked, because the returned result does not count then. */
+  /**
+   * The step's code has returned. Stays pending while a person is being asked, because the returned
+   * result does not count then.
+   */
   async returned(): Promise<void> {
     if (this.isAsking) await this.phase.gate;
     this.held.record();
@@ -195,7 +235,10 @@ export class EffectJournal implements StepJournal {
     return places.filter((n) => !this.held.has(n));
   }
 
-  /** The called agent had its own attempts. Another attempt of this step would open a new task, which repeats what the failed one had done. */
+  /**
+   * The called agent had its own attempts. Another attempt of this step would open a new task,
+   * which repeats what the failed one had done.
+   */
   isFinal(again: readonly number[]): boolean {
     return again.some((n) => this.failedTasks.has(n));
   }
@@ -204,11 +247,18 @@ export class EffectJournal implements StepJournal {
     return { n: ++this.last, name, inputDigest };
   }
 
-  private async replay(record: RecordedEffect, outcome: EffectOutcome, call: EffectCall): Promise<unknown> {
+  private async replay(
+    record: RecordedEffect,
+    outcome: EffectOutcome,
+    call: EffectCall,
+  ): Promise<unknown> {
     const { n } = record;
     const isFailure = outcome.kind === "threw" && !wasMade(outcome);
     if (isFailure) this.undelivered.add(n);
-    const loading = outcome.kind === "returned" && outcome.body !== undefined ? this.readStored(outcome.body) : undefined;
+    const loading =
+      outcome.kind === "returned" && outcome.body !== undefined
+        ? this.readStored(outcome.body)
+        : undefined;
     await this.queue.wait(n, false, loading);
     if (this.phase.isOver) return never();
     this.undelivered.delete(n);
@@ -216,7 +266,8 @@ export class EffectJournal implements StepJournal {
     if (outcome.kind === "threw") {
       const error = recordToError(outcome.error);
       if (isFailure) this.end.failed(n, error, call);
-      if (call.order !== undefined && outcome.error.code === "TRIAD_CALL_FAILED") this.failedTasks.add(n);
+      if (call.order !== undefined && outcome.error.code === "TRIAD_CALL_FAILED")
+        this.failedTasks.add(n);
       return this.deliverError(error);
     }
     const stored = await loading;
@@ -224,13 +275,24 @@ export class EffectJournal implements StepJournal {
     return this.deliverResult(n, record.seq ?? 0, call, outcome, stored);
   }
 
-  /** A new result is read from its record too, so that the code gets the same value as in a replay. */
-  private deliverResult(n: number, seq: number, call: EffectCall, { value, facts, files, isPrivate }: Returns, stored?: string): unknown {
+  /**
+   * A new result is read from its record too, so that the code gets the same value as in a replay.
+   */
+  private deliverResult(
+    n: number,
+    seq: number,
+    call: EffectCall,
+    { value, facts, files, isPrivate }: Returns,
+    stored?: string,
+  ): unknown {
     this.end.deliversResult(n, call);
     if (facts !== undefined) call.facts?.keep(facts);
     if (files !== undefined) this.files.add(files, call.kind === "note");
     if (isPrivate === true) markPrivate();
-    const result = call.order === undefined ? textToValue(stored ?? value) : { output: stored, ...(JSON.parse(value) as object) };
+    const result =
+      call.order === undefined
+        ? textToValue(stored ?? value)
+        : { output: stored, ...(JSON.parse(value) as object) };
     this.undoing?.deliver(n, seq, result);
     return result;
   }
@@ -241,40 +303,63 @@ export class EffectJournal implements StepJournal {
     throw error;
   }
 
-  /** If a stored result can't be loaded, the journal breaks. The agent's code must not see this as a failure of the call. */
+  /**
+   * If a stored result can't be loaded, the journal breaks. The agent's code must not see this as a
+   * failure of the call.
+   */
   private async readStored(body: StoredBody): Promise<string> {
     try {
       return await this.ports.readBody(body);
     } catch (error) {
-      throw this.log.break(error instanceof TriadError ? error : new TriadError("TRIAD_BODY_UNAVAILABLE", String(error)));
+      throw this.log.break(
+        error instanceof TriadError
+          ? error
+          : new TriadError("TRIAD_BODY_UNAVAILABLE", String(error)),
+      );
     }
   }
 
   /** @param found what an earlier start recorded about the call */
-  private async begin(call: EffectCall, input: ReadInput, invoke: Invoke, found?: RecordedEffect): Promise<unknown> {
-    if (kindOf(call).endedBy !== "worker") return this.leave(found ?? this.newPlace(input.sought), call, input, found);
+  private async begin(
+    call: EffectCall,
+    input: ReadInput,
+    invoke: Invoke,
+    found?: RecordedEffect,
+  ): Promise<unknown> {
+    if (kindOf(call).endedBy !== "worker")
+      return this.leave(found ?? this.newPlace(input.sought), call, input, found);
     const asks = found !== undefined && found.outcome === undefined && call.onDoubt === "ask";
     if (asks) await this.activity.wait("doubt");
     if (this.phase.isOver) return never();
     // Before the intent, so that a crash leaves no doubt about a call that only waited.
-    const free = call.place === undefined ? () => undefined : await this.activity.during(this.phase.placeOf(call.place));
+    const free =
+      call.place === undefined
+        ? () => undefined
+        : await this.activity.during(this.phase.placeOf(call.place));
     if (free === undefined) return never();
     const place = found ?? this.newPlace(input.sought);
     let ended: Ended | undefined;
     this.activity.enter();
     try {
-      const round = asks ? await this.intendAlone(place, call, input) : await this.intend(place, call, input);
+      const round = asks
+        ? await this.intendAlone(place, call, input)
+        : await this.intend(place, call, input);
       if (found !== undefined) call.onRepeat?.();
-      if (round !== undefined) ended = await this.invoke(call, () => invoke(effectKey(this.dispatch, place.n, round)));
+      if (round !== undefined)
+        ended = await this.invoke(call, () => invoke(effectKey(this.dispatch, place.n, round)));
     } finally {
       free();
       this.activity.leave();
     }
     if (ended === undefined) return never();
     if (this.phase.is === "returned")
-      this.ports.warn(`"${call.name}" ended after the step had returned, so the code after it did not run; await every call`);
+      this.ports.warn(
+        `"${call.name}" ended after the step had returned, so the code after it did not run; await every call`,
+      );
     await this.queue.wait(place.n, true);
-    return "error" in ended ? this.failed(place.n, ended, call) : this.succeeded(place.n, ended, call);
+    return "error" in ended
+      ? this.failed(place.n, ended, call)
+      : this.succeeded(place.n, ended, call);
   }
 
   private succeeded(n: number, { value, marks, serviceMs }: Returned, call: EffectCall): unknown {
@@ -282,7 +367,13 @@ export class EffectJournal implements StepJournal {
     const delivery = this.nextDelivery(call);
     const usage = kindOf(call).work === "model" ? usageOf(value) : {};
     // A result that can't be stored is recorded as a failure, but the call was made.
-    this.log.record(n, outcome, serviceMs, { ...usage, ...delivery, ...(outcome.kind === "threw" ? { doubt: true } : {}) }, call);
+    this.log.record(
+      n,
+      outcome,
+      serviceMs,
+      { ...usage, ...delivery, ...(outcome.kind === "threw" ? { doubt: true } : {}) },
+      call,
+    );
     if (this.phase.isOver) return never();
     if (outcome.kind === "threw") return this.deliverError(recordToError(outcome.error));
     if (n <= this.recorded) this.matcher.isGiven(n);
@@ -296,7 +387,12 @@ export class EffectJournal implements StepJournal {
   }
 
   /** Waits without a worker (J4). */
-  private async leave(place: Place, call: EffectCall, input: ReadInput, found: RecordedEffect | undefined): Promise<unknown> {
+  private async leave(
+    place: Place,
+    call: EffectCall,
+    input: ReadInput,
+    found: RecordedEffect | undefined,
+  ): Promise<unknown> {
     const isTask = kindOf(call).endedBy === "task";
     if (found?.isOpen !== true) {
       this.activity.enter();
@@ -325,13 +421,21 @@ export class EffectJournal implements StepJournal {
     this.calls.add(call);
     this.end.hasCalled = true;
     try {
-      return await invocation(call, invoke, { journal: this, nowMs: () => this.ports.nowMs(), isAborted: () => this.phase.isAborted });
+      return await invocation(call, invoke, {
+        journal: this,
+        nowMs: () => this.ports.nowMs(),
+        isAborted: () => this.phase.isAborted,
+      });
     } finally {
       this.calls.delete(call);
     }
   }
 
-  private failed(n: number, { error, serviceMs, isInDoubt }: Threw, call: EffectCall): Promise<never> {
+  private failed(
+    n: number,
+    { error, serviceMs, isInDoubt }: Threw,
+    call: EffectCall,
+  ): Promise<never> {
     if (isInDoubt && call.onDoubt === "ask") {
       void this.startAgain();
       return never();
@@ -352,7 +456,10 @@ export class EffectJournal implements StepJournal {
     return this.deliverError(error);
   }
 
-  /** The next start finds the effect without an outcome. Its intent then makes the cluster ask a person. */
+  /**
+   * The next start finds the effect without an outcome. Its intent then makes the cluster ask a
+   * person.
+   */
   private async startAgain(): Promise<void> {
     this.phase.end("suspended");
     this.held.record();
@@ -361,8 +468,15 @@ export class EffectJournal implements StepJournal {
     this.ports.halt("again");
   }
 
-  /** This call may be one that an earlier start made with another input, and nobody can know. A person is asked, as an effect with its own number. */
-  private askWhetherDone(call: EffectCall, input: ReadInput, others: readonly RecordedEffect[]): Promise<unknown> {
+  /**
+   * This call may be one that an earlier start made with another input, and nobody can know. A
+   * person is asked, as an effect with its own number.
+   */
+  private askWhetherDone(
+    call: EffectCall,
+    input: ReadInput,
+    others: readonly RecordedEffect[],
+  ): Promise<unknown> {
     const question = doubtQuestion(call.name, input.shown(), others);
     this.ports.warn(
       `a person is asked whether "${call.name}" was already called, because its input has changed; to avoid this, give the call an \`id\``,
@@ -372,20 +486,39 @@ export class EffectJournal implements StepJournal {
     });
   }
 
-  /** Records the intent of a question while all other calls wait (J3). If the step is parked, they wait for ever. */
-  private intendAlone(place: Place, call: EffectCall, input: ReadInput): Promise<number | undefined> {
+  /**
+   * Records the intent of a question while all other calls wait (J3). If the step is parked, they
+   * wait for ever.
+   */
+  private intendAlone(
+    place: Place,
+    call: EffectCall,
+    input: ReadInput,
+  ): Promise<number | undefined> {
     return this.phase.asking(async () => {
       await this.phase.unlessAborted(Promise.all(this.log.unrecorded));
       return this.intend(place, call, input);
     });
   }
 
-  /** Records the intent (J1). Returns how many repetitions have given the effect a new key, or undefined if the step waits for a person. */
-  private async intend(place: Place, call: EffectCall, input: ReadInput, more: boolean = false): Promise<number | undefined> {
+  /**
+   * Records the intent (J1). Returns how many repetitions have given the effect a new key, or
+   * undefined if the step waits for a person.
+   */
+  private async intend(
+    place: Place,
+    call: EffectCall,
+    input: ReadInput,
+    more: boolean = false,
+  ): Promise<number | undefined> {
     this.phase.throwIfAborted();
     if (this.log.broken !== undefined) throw this.log.broken;
     checkCount(place.n, this.dispatch, this.delivered);
-    const order = { after: this.delivered.lastSeq, asks: this.asks, ...(call.undo === undefined ? {} : { undo: true as const }) };
+    const order = {
+      after: this.delivered.lastSeq,
+      asks: this.asks,
+      ...(call.undo === undefined ? {} : { undo: true as const }),
+    };
     const intent = this.log.propose(place, call, input, { ...order, ...(more ? { more } : {}) });
     const [result] = await this.phase.unlessAborted(Promise.all([intent, ...this.log.unrecorded]));
     if (this.log.broken !== undefined) throw this.log.broken;
@@ -397,8 +530,12 @@ export class EffectJournal implements StepJournal {
     }
     // The step belongs to another worker now, or its task has ended. This start is over.
     if (result.outcome !== "ok" && result.outcome !== "duplicate") {
-      if (this.isAsking) return this.suspend(); // J3: the answer that it waits for a person may have been lost
-      throw new TriadError("TRIAD_CANCELLED", "the cluster ended the step before an effect was called");
+      // J3: the answer that it waits for a person may have been lost.
+      if (this.isAsking) return this.suspend();
+      throw new TriadError(
+        "TRIAD_CANCELLED",
+        "the cluster ended the step before an effect was called",
+      );
     }
     return result.effect?.round ?? 0;
   }

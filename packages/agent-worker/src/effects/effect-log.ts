@@ -1,4 +1,6 @@
-/** Writes a step's calls to the cluster's log: the intent before a call, and the outcome after it. */
+/**
+ * Writes a step's calls to the cluster's log: the intent before a call, and the outcome after it.
+ */
 import { hash } from "node:crypto";
 import {
   type CommandResult,
@@ -58,7 +60,12 @@ export class EffectLog {
     return this.broken;
   }
 
-  propose({ n, name, inputDigest }: Place, call: EffectCall, { sought, shown }: ReadInput, more: IntentOrder = {}): Promise<CommandResult> {
+  propose(
+    { n, name, inputDigest }: Place,
+    call: EffectCall,
+    { sought, shown }: ReadInput,
+    more: IntentOrder = {},
+  ): Promise<CommandResult> {
     const { task, step, member, fence } = this.dispatch;
     const { kind, approves, onDoubt, question, answer, input: given, order, toolCall } = call;
     const asks = {
@@ -74,12 +81,28 @@ export class EffectLog {
       ...(order === undefined ? {} : { call: { ...order, ...this.idsOf(n) }, assign: [] }),
     };
     return this.recorder.record(
-      { type: "EffectIntended", task, step, member, fence, n, name, kind, inputDigest, onDoubt, like: sought.like, ...asks },
+      {
+        type: "EffectIntended",
+        task,
+        step,
+        member,
+        fence,
+        n,
+        name,
+        kind,
+        inputDigest,
+        onDoubt,
+        like: sought.like,
+        ...asks,
+      },
       COMMAND_BYTES + utf8Length(JSON.stringify(asks)),
     );
   }
 
-  /** Ids for the task that a call opens, in the caller's space. They depend on the fence: if a replay calls again, it opens another task. */
+  /**
+   * Ids for the task that a call opens, in the caller's space. They depend on the fence: if a
+   * replay calls again, it opens another task.
+   */
   private idsOf(n: number): { readonly task: string; readonly conversation: string } {
     const { task, fence } = this.dispatch;
     const idOf = (kind: "task" | "conversation"): string =>
@@ -90,16 +113,29 @@ export class EffectLog {
     return { task: idOf("task"), conversation: idOf("conversation") };
   }
 
-  record(n: number, outcome: EffectOutcome, serviceMs: number, more: Partial<EffectDone> = {}, call?: EffectCall): void {
+  record(
+    n: number,
+    outcome: EffectOutcome,
+    serviceMs: number,
+    more: Partial<EffectDone> = {},
+    call?: EffectCall,
+  ): void {
     const { task, step, member, fence } = this.dispatch;
     const { kept, bytes, isApart } = this.room.take(outcome);
     const sent = toRecord(this.dispatch, this.recorder, call?.request?.());
     const sessions = [...this.sessions.values()].slice(-MCP_SESSIONS_MAX);
     this.sessions.clear();
-    const beside = { ...(sent && { request: sent.request }), ...(sessions.length > 0 && { sessions }) };
+    const beside = {
+      ...(sent && { request: sent.request }),
+      ...(sessions.length > 0 && { sessions }),
+    };
     const done = { task, step, member, fence, n, outcome: kept, serviceMs, ...more, ...beside };
     const recorded = this.recorder
-      .record({ type: "EffectDone", ...done }, COMMAND_BYTES + bytes + (sent?.bytes ?? 0) + JSON.stringify(sessions).length, isApart)
+      .record(
+        { type: "EffectDone", ...done },
+        COMMAND_BYTES + bytes + (sent?.bytes ?? 0) + JSON.stringify(sessions).length,
+        isApart,
+      )
       .then((result) => {
         if (result.outcome === "ok") sent?.stored();
         if (result.outcome === "refused") this.broken ??= refusalOf(result);

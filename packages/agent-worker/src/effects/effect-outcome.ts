@@ -22,29 +22,54 @@ const HASH_BYTES = 68;
 /** Length of an error message when there is hardly any room left. */
 const SHORT_LENGTH = 100;
 
-/** If the result can't be stored, the call is still not made again. Its author gets an error that says what to return instead. */
-export function outcomeOf({ name, facts: own }: Pick<EffectCall, "name" | "facts">, returned: unknown, marks?: CallMarks): EffectOutcome {
+/**
+ * If the result can't be stored, the call is still not made again. Its author gets an error that
+ * says what to return instead.
+ */
+export function outcomeOf(
+  { name, facts: own }: Pick<EffectCall, "name" | "facts">,
+  returned: unknown,
+  marks?: CallMarks,
+): EffectOutcome {
   const happened = `effect "${name}" was called, but its result can't be stored`;
   try {
     const value = valueToText(returned, "result");
     const bytes = utf8Length(value);
-    const facts = marks?.facts === undefined ? own?.changes() : { ...own?.changes(), ...marks.facts };
+    const facts =
+      marks?.facts === undefined ? own?.changes() : { ...own?.changes(), ...marks.facts };
     if (jsonBytes(facts) > limits.TOOL_FACT_BYTES_MAX)
-      throw new TriadError("TRIAD_BODY_TOO_LARGE", `it changed more than ${limits.TOOL_FACT_BYTES_MAX} bytes of facts`);
-    if (bytes <= limits.BODY_BYTES_MAX) return { kind: "returned", value, ...(facts === undefined ? {} : { facts }), ...fieldsOf(marks) };
+      throw new TriadError(
+        "TRIAD_BODY_TOO_LARGE",
+        `it changed more than ${limits.TOOL_FACT_BYTES_MAX} bytes of facts`,
+      );
+    if (bytes <= limits.BODY_BYTES_MAX)
+      return {
+        kind: "returned",
+        value,
+        ...(facts === undefined ? {} : { facts }),
+        ...fieldsOf(marks),
+      };
     const message = `${happened}: it has ${bytes} bytes, and at most ${limits.BODY_BYTES_MAX} are allowed. Return only what the step needs`;
     return {
       kind: "threw",
-      error: { code: "TRIAD_BODY_TOO_LARGE", message, details: { isDone: true, bytes, bytesMax: limits.BODY_BYTES_MAX } },
+      error: {
+        code: "TRIAD_BODY_TOO_LARGE",
+        message,
+        details: { isDone: true, bytes, bytesMax: limits.BODY_BYTES_MAX },
+      },
     };
   } catch (error) {
     if (!(error instanceof UnstorableValue || error instanceof TriadError)) throw error;
     const message = `${happened}: ${error.message}. Return plain data instead`;
-    return { kind: "threw", error: { code: "TRIAD_BODY_INVALID", message, details: { isDone: true } } };
+    return {
+      kind: "threw",
+      error: { code: "TRIAD_BODY_INVALID", message, details: { isDone: true } },
+    };
   }
 }
 
-const jsonBytes = (value: object | undefined): number => (value === undefined ? 0 : utf8Length(JSON.stringify(value)));
+const jsonBytes = (value: object | undefined): number =>
+  value === undefined ? 0 : utf8Length(JSON.stringify(value));
 
 const fieldsOf = ({ files = [], isPrivate = false }: Partial<CallMarks> = {}) => ({
   ...(files.length > 0 && { files }),
@@ -53,23 +78,38 @@ const fieldsOf = ({ files = [], isPrivate = false }: Partial<CallMarks> = {}) =>
 
 /** Tokens and cost of a model's answer, as reported by the code that asked the model. */
 export function usageOf(answer: unknown): { readonly usage?: Usage; readonly fallback?: string } {
-  const { tokensIn, tokensOut, costUsd, fallback } = answer as Partial<Usage> & { readonly fallback?: string };
+  const { tokensIn, tokensOut, costUsd, fallback } = answer as Partial<Usage> & {
+    readonly fallback?: string;
+  };
   if (tokensIn === undefined || tokensOut === undefined || costUsd === undefined) return {};
-  return { usage: { tokensIn, tokensOut, costUsd }, ...(fallback === undefined ? {} : { fallback: fallback.slice(-512) }) };
+  return {
+    usage: { tokensIn, tokensOut, costUsd },
+    ...(fallback === undefined ? {} : { fallback: fallback.slice(-512) }),
+  };
 }
 
 /** Whether the call was made, although its record is an error. */
 export function wasMade(outcome: EffectOutcome): boolean {
   if (outcome.kind !== "threw") return false;
   const { details } = outcome.error;
-  return typeof details === "object" && details !== null && "isDone" in details && details.isDone === true;
+  return (
+    typeof details === "object" &&
+    details !== null &&
+    "isDone" in details &&
+    details.isDone === true
+  );
 }
 
 export function refusalOf(result: CommandResult): TriadError {
-  return errorFromBody({ code: result.code ?? "TRIAD_INTERNAL", message: result.message ?? "the cluster refused the effect" });
+  return errorFromBody({
+    code: result.code ?? "TRIAD_INTERNAL",
+    message: result.message ?? "the cluster refused the effect",
+  });
 }
 
-/** Tracks the size of a step's outcomes in the log, because a replay is sent all of them at once. */
+/**
+ * Tracks the size of a step's outcomes in the log, because a replay is sent all of them at once.
+ */
 export class JournalRoom {
   private bytes = 0;
   private count = 0;
@@ -78,18 +118,34 @@ export class JournalRoom {
     for (const { outcome } of entries) this.add(bytesOf(outcome));
   }
 
-  /** Fits the outcome into the room that is left. `isApart`: its value is to be stored in chunks. */
-  take(outcome: EffectOutcome): { readonly kept: EffectOutcome; readonly bytes: number; readonly isApart: boolean } {
+  /**
+   * Fits the outcome into the room that is left. `isApart`: its value is to be stored in chunks.
+   */
+  take(outcome: EffectOutcome): {
+    readonly kept: EffectOutcome;
+    readonly bytes: number;
+    readonly isApart: boolean;
+  } {
     // Keep room for a reference for each effect that may still come.
-    const left = limits.EFFECTS_BYTES_MAX - this.bytes - Math.max(0, limits.EFFECTS_MAX - this.count) * referenceBytes(0);
+    const left =
+      limits.EFFECTS_BYTES_MAX -
+      this.bytes -
+      Math.max(0, limits.EFFECTS_MAX - this.count) * referenceBytes(0);
     const bytes = bytesOf(outcome);
     if (bytes <= Math.max(referenceBytes(0), Math.min(limits.INLINE_BODY_BYTES_MAX, left))) {
       this.add(bytes);
       return { kept: outcome, bytes, isApart: false };
     }
-    this.add(referenceBytes(bytes) + (outcome.kind === "returned" ? jsonBytes(outcome.facts) + jsonBytes(outcome.files) : 0));
+    this.add(
+      referenceBytes(bytes) +
+        (outcome.kind === "returned" ? jsonBytes(outcome.facts) + jsonBytes(outcome.files) : 0),
+    );
     if (outcome.kind === "returned") return { kept: outcome, bytes, isApart: true };
-    return { kept: { kind: "threw", error: shortened(outcome.error) }, bytes: referenceBytes(0), isApart: false };
+    return {
+      kept: { kind: "threw", error: shortened(outcome.error) },
+      bytes: referenceBytes(0),
+      isApart: false,
+    };
   }
 
   private add(bytes: number): void {
@@ -99,16 +155,29 @@ export class JournalRoom {
 }
 
 function referenceBytes(bytes: number): number {
-  return REFERENCE_BYTES + BEGINNING_BYTES_MAX + Math.max(1, Math.ceil(bytes / limits.CHUNK_BYTES_MAX)) * HASH_BYTES;
+  return (
+    REFERENCE_BYTES +
+    BEGINNING_BYTES_MAX +
+    Math.max(1, Math.ceil(bytes / limits.CHUNK_BYTES_MAX)) * HASH_BYTES
+  );
 }
 
 function bytesOf(outcome: EffectOutcome): number {
   if (outcome.kind === "threw") return utf8Length(JSON.stringify(outcome.error));
-  return utf8Length(outcome.value) + jsonBytes(outcome.facts) + jsonBytes(outcome.files) + jsonBytes(outcome.body);
+  return (
+    utf8Length(outcome.value) +
+    jsonBytes(outcome.facts) +
+    jsonBytes(outcome.files) +
+    jsonBytes(outcome.body)
+  );
 }
 
 /** Keeps the note that the call was made. */
 function shortened({ code, message, details }: TaskError): TaskError {
   const isDone = typeof details === "object" && details !== null && "isDone" in details;
-  return { code, message: message.slice(0, SHORT_LENGTH), ...(isDone ? { details: { isDone: true } } : {}) };
+  return {
+    code,
+    message: message.slice(0, SHORT_LENGTH),
+    ...(isDone ? { details: { isDone: true } } : {}),
+  };
 }

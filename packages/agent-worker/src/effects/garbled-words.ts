@@ -1,6 +1,7 @@
 /**
- * Finds instructions and questions that were read in the wrong encoding, before a model is paid for them or a person reads them. A text of a user may be garbled
- * too. So it is an error only if the step has read nothing but its own files.
+ * Finds instructions and questions that were read in the wrong encoding, before a model is paid for
+ * them or a person reads them. A text of a user may be garbled too. So it is an error only if the
+ * step has read nothing but its own files.
  */
 import { type Dispatch, TriadError } from "@triad/protocol";
 import { garbledAt, textsIn } from "../core/index.ts";
@@ -9,8 +10,16 @@ import type { EffectCall } from "./effect-call.ts";
 /** Characters around the problem that the message shows. */
 const SHOWN = 20;
 
-/** @param hasHeard the step has got results of other calls. @returns a warning @throws TriadError TRIAD_STEP_INVALID */
-export function checkWords({ name, words, messages }: EffectCall, dispatch: Dispatch, hasHeard: boolean): string | undefined {
+/**
+ * @param hasHeard the step has got results of other calls.
+ * @returns a warning
+ * @throws TriadError TRIAD_STEP_INVALID
+ */
+export function checkWords(
+  { name, words, messages }: EffectCall,
+  dispatch: Dispatch,
+  hasHeard: boolean,
+): string | undefined {
   const texts = textsIn(messages ?? words);
   const at = garbledAt(texts);
   if (at < 0) return undefined;
@@ -22,6 +31,10 @@ export function checkWords({ name, words, messages }: EffectCall, dispatch: Disp
   const message = `the text for "${name}" contains U+FFFD or a null character: "${place}"`;
   const { input, facts, events, eventsTotal } = dispatch;
   const known = [input, textsIn(facts), ...events.map(({ text }) => text)];
-  if (hasHeard || events.length < eventsTotal || known.some((text) => garbledAt(text) >= 0)) return `${message}; was it read as UTF-8?`;
-  throw new TriadError("TRIAD_STEP_INVALID", `${message}, so its file is probably not UTF-8; save it as UTF-8`);
+  if (hasHeard || events.length < eventsTotal || known.some((text) => garbledAt(text) >= 0))
+    return `${message}; was it read as UTF-8?`;
+  throw new TriadError(
+    "TRIAD_STEP_INVALID",
+    `${message}, so its file is probably not UTF-8; save it as UTF-8`,
+  );
 }

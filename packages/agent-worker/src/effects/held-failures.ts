@@ -1,6 +1,7 @@
 /**
- * Failures with `onDoubt: "repeat"` whose calls may have happened. They are recorded once the step has gone on. If one ends the attempt, it stays unrecorded, and
- * the next attempt calls with a new key.
+ * Failures with `onDoubt: "repeat"` whose calls may have happened. They are recorded once the step
+ * has gone on. If one ends the attempt, it stays unrecorded, and the next attempt calls with a new
+ * key.
  */
 import type { Delivery } from "./delivered-results.ts";
 import type { EffectLog } from "./effect-log.ts";
@@ -34,6 +35,9 @@ export class HeldFailures {
     const meant = this.held.filter(({ n }) => !ended.includes(n));
     this.held = this.held.filter(({ n }) => ended.includes(n));
     for (const { n, error, serviceMs, delivery } of meant)
-      this.log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, { ...delivery, doubt: true });
+      this.log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, {
+        ...delivery,
+        doubt: true,
+      });
   }
 }

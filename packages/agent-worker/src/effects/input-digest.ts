@@ -8,7 +8,8 @@ import type { InputPart } from "./effect-call.ts";
 /** The order of an object's fields does not count. */
 export const digestOf = (value: Json): string => sha256(encodeCanonical(value as Canonical));
 
-export const digestOfAll = (digests: readonly string[]): string => hash("sha256", digests.join(""), "hex");
+export const digestOfAll = (digests: readonly string[]): string =>
+  hash("sha256", digests.join(""), "hex");
 
 const ofParts = new WeakMap<InputPart, string>();
 
@@ -19,21 +20,35 @@ export function partDigest(name: string, part: InputPart): string {
   return digest;
 }
 
-/** Uses JSON, by which the first release compared inputs. Inputs that JSON can't tell apart, such as two maps, use the format of stored-value.ts. */
-export function jsonOf(name: string, input: unknown): { readonly text: string; readonly value: Json } {
+/**
+ * Uses JSON, by which the first release compared inputs. Inputs that JSON can't tell apart, such as
+ * two maps, use the format of stored-value.ts.
+ */
+export function jsonOf(
+  name: string,
+  input: unknown,
+): { readonly text: string; readonly value: Json } {
   try {
-    const text = holdsMore(input) ? JSON.stringify(valueToText(input, "input")) : (JSON.stringify(input) ?? "null");
+    const text = holdsMore(input)
+      ? JSON.stringify(valueToText(input, "input"))
+      : (JSON.stringify(input) ?? "null");
     return { text, value: JSON.parse(text) as Json };
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause);
-    throw new TriadError("TRIAD_BODY_INVALID", `the input of effect "${name}" cannot be read: ${why}`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_BODY_INVALID",
+      `the input of effect "${name}" cannot be read: ${why}`,
+      undefined,
+      { cause },
+    );
   }
 }
 
 /** Whether the value holds maps, sets, big integers or references to itself. */
 function holdsMore(value: unknown, open: ReadonlySet<unknown> = new Set()): boolean {
   if (typeof value === "bigint") return true;
-  if (typeof value !== "object" || value === null || "toJSON" in value || ArrayBuffer.isView(value)) return false;
+  if (typeof value !== "object" || value === null || "toJSON" in value || ArrayBuffer.isView(value))
+    return false;
   if (value instanceof Map || value instanceof Set || open.has(value)) return true;
   const within = new Set([...open, value]);
   return Object.values(value).some((item) => holdsMore(item, within));

@@ -28,13 +28,21 @@ interface Around {
 }
 
 /** @throws what `invoke` threw, if the step was ended from outside meanwhile */
-export async function invocation(call: EffectCall, invoke: () => unknown, { journal, nowMs, isAborted }: Around): Promise<Ended> {
+export async function invocation(
+  call: EffectCall,
+  invoke: () => unknown,
+  { journal, nowMs, isAborted }: Around,
+): Promise<Ended> {
   const startedAtMs = nowMs();
   const serviceMs = (): number => Math.max(0, Math.round(nowMs() - startedAtMs));
   const once = async (): Promise<Ended> => {
     const marks = newMarks();
     try {
-      return { value: await within.run(journal, () => callMarks.run(marks, invoke)), marks, serviceMs: serviceMs() };
+      return {
+        value: await within.run(journal, () => callMarks.run(marks, invoke)),
+        marks,
+        serviceMs: serviceMs(),
+      };
     } catch (error) {
       if (isAborted()) throw error;
       return { error, serviceMs: serviceMs(), isInDoubt: isUncertain(call, error) };
@@ -42,7 +50,15 @@ export async function invocation(call: EffectCall, invoke: () => unknown, { jour
   };
   const first = await once();
   // With `sameKey`, a call that ended without an answer is made once more at once.
-  if (!("error" in first) || !first.isInDoubt || call.onDoubt !== "sameKey" || kindOf(call).work === "model") return first;
+  if (
+    !("error" in first) ||
+    !first.isInDoubt ||
+    call.onDoubt !== "sameKey" ||
+    kindOf(call).work === "model"
+  )
+    return first;
   const second = await once();
-  return "error" in second ? { ...second, error: neverArrived(second.error) ? first.error : second.error, isInDoubt: true } : second;
+  return "error" in second
+    ? { ...second, error: neverArrived(second.error) ? first.error : second.error, isInDoubt: true }
+    : second;
 }

@@ -1,4 +1,7 @@
-/** Tells the cluster what a call of a model has cost, if no outcome says so: the call was cut off, or its answer came after the end of its step. */
+/**
+ * Tells the cluster what a call of a model has cost, if no outcome says so: the call was cut off,
+ * or its answer came after the end of its step.
+ */
 import type { CallPaid, Dispatch } from "@triad/protocol";
 import type { EffectRecorder } from "../ports.ts";
 import { COMMAND_BYTES } from "./step-command.ts";
@@ -13,5 +16,8 @@ export function recordPaid(
   { model, ...paid }: Pick<CallPaid, "usage" | "effect"> & { readonly model: string | undefined },
 ): void {
   const named = model === undefined ? {} : { model: model.slice(-MODEL_LENGTH_MAX).toWellFormed() };
-  void recorder.record({ type: "CallPaid", task, step, member, fence, n: ++reports, ...paid, ...named }, COMMAND_BYTES + MODEL_LENGTH_MAX);
+  void recorder.record(
+    { type: "CallPaid", task, step, member, fence, n: ++reports, ...paid, ...named },
+    COMMAND_BYTES + MODEL_LENGTH_MAX,
+  );
 }

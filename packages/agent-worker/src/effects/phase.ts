@@ -5,7 +5,8 @@
  *        ↓         ↓
  *     suspended, returned, threw
  *
- * An abort can come in any phase, and changes none: the code of an aborted step runs on, and gets errors from its calls.
+ * An abort can come in any phase, and changes none: the code of an aborted step runs on, and gets
+ * errors from its calls.
  */
 
 type Ended = "suspended" | "returned" | "threw";
@@ -14,7 +15,10 @@ type State =
   | { readonly is: "running" }
   /** The cluster decides whether a person must be asked. The step's code waits for `gate`. */
   | { readonly is: "asking"; readonly gate: Promise<void> }
-  /** None of the step's code gets a result any more. If it was suspended while it was asking, its gate never opens. */
+  /**
+   * None of the step's code gets a result any more. If it was suspended while it was asking, its
+   * gate never opens.
+   */
   | { readonly is: Ended; readonly gate?: Promise<void> };
 
 export class Phase {
@@ -50,8 +54,13 @@ export class Phase {
     this.ending?.abort();
   }
 
-  /** Waits for the place of a call with limits. Undefined if the step's code has ended first. @throws the reason of an abort */
-  async placeOf(wait: (over: AbortSignal) => Promise<() => void>): Promise<(() => void) | undefined> {
+  /**
+   * Waits for the place of a call with limits. Undefined if the step's code has ended first.
+   * @throws the reason of an abort
+   */
+  async placeOf(
+    wait: (over: AbortSignal) => Promise<() => void>,
+  ): Promise<(() => void) | undefined> {
     this.ending ??= new AbortController();
     try {
       const free = await wait(this.ending.signal);
@@ -63,7 +72,9 @@ export class Phase {
     return undefined;
   }
 
-  /** Holds the step's code back while `ask` runs, and for ever if the step is suspended meanwhile. */
+  /**
+   * Holds the step's code back while `ask` runs, and for ever if the step is suspended meanwhile.
+   */
   async asking<T>(ask: () => Promise<T>): Promise<T> {
     const gate = Promise.withResolvers<void>();
     this.state = { is: "asking", gate: gate.promise };

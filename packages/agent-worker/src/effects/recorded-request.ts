@@ -1,4 +1,7 @@
-/** Puts the request of a round into the command with its outcome. Instructions and tools seldom change, so a task sends each text once. */
+/**
+ * Puts the request of a round into the command with its outcome. Instructions and tools seldom
+ * change, so a task sends each text once.
+ */
 import { hash } from "node:crypto";
 import {
   BoundedMap,
@@ -23,7 +26,11 @@ export interface RequestToRecord {
   stored(): void;
 }
 
-export function toRecord({ task }: Dispatch, recorder: EffectRecorder, sent: SentRequest | undefined): RequestToRecord | undefined {
+export function toRecord(
+  { task }: Dispatch,
+  recorder: EffectRecorder,
+  sent: SentRequest | undefined,
+): RequestToRecord | undefined {
   if (sent === undefined || sent.selection.length > SELECTION_LENGTH_MAX) return undefined;
   const digests = known.get(recorder) ?? new BoundedMap<true>(TEXTS_KEPT);
   known.set(recorder, digests);
@@ -32,10 +39,15 @@ export function toRecord({ task }: Dispatch, recorder: EffectRecorder, sent: Sen
     const digest = hash("sha256", text, "hex").slice(0, SENT_DIGEST_LENGTH);
     return { text, digest, key: `${task} ${digest}` };
   });
-  const texts = all.map(({ text, digest, key }) => (digests.get(key) === true ? { digest } : { text }));
+  const texts = all.map(({ text, digest, key }) =>
+    digests.get(key) === true ? { digest } : { text },
+  );
   return {
     request: { selection: sent.selection, texts },
-    bytes: texts.reduce((sum, { text = "" }) => sum + SENT_DIGEST_LENGTH + utf8Length(text), utf8Length(sent.selection)),
+    bytes: texts.reduce(
+      (sum, { text = "" }) => sum + SENT_DIGEST_LENGTH + utf8Length(text),
+      utf8Length(sent.selection),
+    ),
     stored() {
       for (const { key } of all) digests.set(key, true, 1);
     },

@@ -1,6 +1,6 @@
 /**
- * Delivers results to a step's code one at a time. After each, the code runs until it waits: one iteration of the event loop. The order is that of ResultOrder, so a
- * replay takes the same way.
+ * Delivers results to a step's code one at a time. After each, the code runs until it waits: one
+ * iteration of the event loop. The order is that of ResultOrder, so a replay takes the same way.
  */
 import { type DueResult, type RecordedEffect, ResultOrder } from "../core/index.ts";
 
@@ -39,7 +39,10 @@ export class ResultQueue {
     this.wake();
   }
 
-  /** Resolves when this result is next, or at once if the code has ended. @param ready settles when a recorded result is loaded */
+  /**
+   * Resolves when this result is next, or at once if the code has ended.
+   * @param ready settles when a recorded result is loaded
+   */
   async wait(n: number, isNew: boolean, ready?: Promise<unknown>): Promise<void> {
     if (this.isOver) return;
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -73,7 +76,8 @@ export class ResultQueue {
         this.order.told(next.n);
         this.moved();
         next.go();
-      } else if (this.waiting.length > 0 && !(await this.pause(next === undefined))) this.order.leaveOut();
+      } else if (this.waiting.length > 0 && !(await this.pause(next === undefined)))
+        this.order.leaveOut();
     }
     this.isRunning = false;
   }

@@ -1,6 +1,7 @@
 /**
- * Shortens the input of a model call for the log. Its beginning alone would lose the last message, which is what people look for. So long texts and lists
- * lose their middle instead, and the result is still JSON.
+ * Shortens the input of a model call for the log. Its beginning alone would lose the last message,
+ * which is what people look for. So long texts and lists lose their middle instead, and the result
+ * is still JSON.
  */
 import { utf8Length } from "@triad/protocol";
 
@@ -13,7 +14,10 @@ const SHRINK = 0.7;
 function shortened(item: unknown, length: number): unknown {
   if (typeof item === "string" && item.length > length + TEXT_LENGTH_MIN) {
     const half = Math.floor(length / 2);
-    const [begin, end] = [item.slice(0, half).replace(/[\uD800-\uDBFF]$/, ""), item.slice(-half).replace(/^[\uDC00-\uDFFF]/, "")];
+    const [begin, end] = [
+      item.slice(0, half).replace(/[\uD800-\uDBFF]$/, ""),
+      item.slice(-half).replace(/^[\uDC00-\uDFFF]/, ""),
+    ];
     return `${begin}\n[… ${item.length - begin.length - end.length} characters not recorded …]\n${end}`;
   }
   const kept = Math.floor(length / LENGTH_PER_ITEM);
@@ -21,13 +25,17 @@ function shortened(item: unknown, length: number): unknown {
   return [item[0], `[… ${item.length - kept - 1} more not recorded …]`, ...item.slice(-kept)];
 }
 
-/** @param input plain JSON. The result is longer than `bytesMax` only if the input has very many fields. Then its end is incomplete. */
+/**
+ * @param input plain JSON. The result is longer than `bytesMax` only if the input has very many
+ *   fields. Then its end is incomplete.
+ */
 export function shortenedPrompt(input: unknown, bytesMax: number): string {
   const fits = (text: string): boolean => text.length <= bytesMax && utf8Length(text) <= bytesMax;
   const whole = textOf(input, Number.POSITIVE_INFINITY, bytesMax);
   if (fits(whole)) return whole;
   const lengths: number[] = [];
-  for (let length = bytesMax - 512; length >= TEXT_LENGTH_MIN; length *= SHRINK) lengths.push(length);
+  for (let length = bytesMax - 512; length >= TEXT_LENGTH_MIN; length *= SHRINK)
+    lengths.push(length);
   // A binary search for the greatest length that fits.
   let best: string | undefined;
   let last = whole;

@@ -1,14 +1,20 @@
 /**
- * Detects when a step is idle: no call is running, and every branch of its code has come as far as it can. Whatever waits for that moment is released one at a
- * time, because each release may set other branches going.
+ * Detects when a step is idle: no call is running, and every branch of its code has come as far as
+ * it can. Whatever waits for that moment is released one at a time, because each release may set
+ * other branches going.
  */
 
 /** In the order of release: what needs no person comes first. */
 export type Rank = "decide" | "doubt" | "ask" | "await";
 const RANKS: readonly Rank[] = ["decide", "doubt", "ask", "await"];
-/** Iterations of the event loop without a call. By then, pending promises and pipes have done their work. */
+/**
+ * Iterations of the event loop without a call. By then, pending promises and pipes have done their
+ * work.
+ */
 const ITERATIONS = 4;
-/** A branch may pause briefly between two calls. The step waits for a person only after this time. */
+/**
+ * A branch may pause briefly between two calls. The step waits for a person only after this time.
+ */
 const ASK_AFTER_MS = 50;
 
 export class StepActivity {
@@ -52,7 +58,10 @@ export class StepActivity {
     while (this.underWay > 0) await new Promise<void>((go) => this.idle.push(go));
   }
 
-  /** Resolves when no call is running, no branch has moved for a while, and nothing of an earlier rank waits. */
+  /**
+   * Resolves when no call is running, no branch has moved for a while, and nothing of an earlier
+   * rank waits.
+   */
   wait(rank: Rank): Promise<void> {
     this.moves++;
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -70,7 +79,12 @@ export class StepActivity {
       const next = this.first();
       if ((next?.rank === "doubt" || next?.rank === "ask") && this.moves === moves)
         await new Promise((resolve) => setTimeout(resolve, ASK_AFTER_MS));
-      if (this.moves !== moves || next === undefined || (next.rank !== "decide" && this.isDelivering())) continue;
+      if (
+        this.moves !== moves ||
+        next === undefined ||
+        (next.rank !== "decide" && this.isDelivering())
+      )
+        continue;
       this.waiting.splice(this.waiting.indexOf(next), 1);
       this.moves++;
       next.go();

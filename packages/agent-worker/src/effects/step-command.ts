@@ -1,4 +1,7 @@
-/** Builds the command that proposes a step's end to the leader. Fields that the leader fills in (assignments, retry time) are left empty. */
+/**
+ * Builds the command that proposes a step's end to the leader. Fields that the leader fills in
+ * (assignments, retry time) are left empty.
+ */
 import type { Command, DispatchHead } from "@triad/protocol";
 import type { StepOutcome } from "../ports.ts";
 import { killedFailure } from "./step-failure.ts";
@@ -15,7 +18,10 @@ export const COMMAND_BYTES = 768;
 const FAILED_BYTES = 24_576;
 
 /** Undefined if there is nothing to commit. */
-export function commandOfOutcome(dispatch: DispatchHead, outcome: StepOutcome): SizedCommand | undefined {
+export function commandOfOutcome(
+  dispatch: DispatchHead,
+  outcome: StepOutcome,
+): SizedCommand | undefined {
   const { task, step, member, fence } = dispatch;
   const id = { task, step, member, fence };
   switch (outcome.kind) {
@@ -23,27 +29,64 @@ export function commandOfOutcome(dispatch: DispatchHead, outcome: StepOutcome): 
       return undefined;
     case "waits":
       return {
-        command: { type: "StepWaits", ...id, ...(outcome.asks === undefined ? {} : { asks: outcome.asks }), assign: [] },
+        command: {
+          type: "StepWaits",
+          ...id,
+          ...(outcome.asks === undefined ? {} : { asks: outcome.asks }),
+          assign: [],
+        },
         bytes: COMMAND_BYTES,
       };
     case "again":
-      return { command: { type: "StepLost", ...id, alone: false, assign: [] }, bytes: COMMAND_BYTES };
+      return {
+        command: { type: "StepLost", ...id, alone: false, assign: [] },
+        bytes: COMMAND_BYTES,
+      };
     case "failed": {
       const { cause, terminal, error, again, stack } = outcome;
-      const more = { ...(again === undefined ? {} : { again }), ...(stack === undefined ? {} : { stack }) };
-      return { command: { type: "StepFailed", ...id, cause, terminal, error, retryAt: 0, ...more, assign: [] }, bytes: FAILED_BYTES };
+      const more = {
+        ...(again === undefined ? {} : { again }),
+        ...(stack === undefined ? {} : { stack }),
+      };
+      return {
+        command: {
+          type: "StepFailed",
+          ...id,
+          cause,
+          terminal,
+          error,
+          retryAt: 0,
+          ...more,
+          assign: [],
+        },
+        bytes: FAILED_BYTES,
+      };
     }
     case "finished": {
       const { kind: _, bytes, ...result } = outcome;
-      return { command: { type: "StepFinished", ...id, ...result, assign: [] }, bytes: COMMAND_BYTES + bytes };
+      return {
+        command: { type: "StepFinished", ...id, ...result, assign: [] },
+        bytes: COMMAND_BYTES + bytes,
+      };
     }
   }
 }
 
-/** `killed`: the step itself caused the death of its thread. Otherwise it starts again alone, in the same attempt. */
-export function commandOfDeath(dispatch: DispatchHead, outcome: "killed" | "lost" | "again", reason: string): SizedCommand {
+/**
+ * `killed`: the step itself caused the death of its thread. Otherwise it starts again alone, in the
+ * same attempt.
+ */
+export function commandOfDeath(
+  dispatch: DispatchHead,
+  outcome: "killed" | "lost" | "again",
+  reason: string,
+): SizedCommand {
   const { task, step, member, fence } = dispatch;
   const id = { task, step, member, fence };
-  if (outcome !== "killed") return { command: { type: "StepLost", ...id, alone: true, assign: [] }, bytes: COMMAND_BYTES };
-  return { command: { type: "StepFailed", ...id, ...killedFailure(reason), retryAt: 0, assign: [] }, bytes: FAILED_BYTES };
+  if (outcome !== "killed")
+    return { command: { type: "StepLost", ...id, alone: true, assign: [] }, bytes: COMMAND_BYTES };
+  return {
+    command: { type: "StepFailed", ...id, ...killedFailure(reason), retryAt: 0, assign: [] },
+    bytes: FAILED_BYTES,
+  };
 }

@@ -1,8 +1,15 @@
 /**
- * Converts what a step threw to the form in the log. This is the only place that decides whether to retry: an error that every attempt
- * would hit again is terminal, any other uses an attempt.
+ * Converts what a step threw to the form in the log. This is the only place that decides whether to
+ * retry: an error that every attempt would hit again is terminal, any other uses an attempt.
  */
-import { type ErrorCode, type FailureCause, isErrorCode, isJson, type Json, type TaskError } from "@triad/protocol";
+import {
+  type ErrorCode,
+  type FailureCause,
+  isErrorCode,
+  isJson,
+  type Json,
+  type TaskError,
+} from "@triad/protocol";
 
 export interface StepFailure {
   readonly cause: FailureCause;
@@ -16,7 +23,10 @@ const MESSAGE_LENGTH_MAX = 2048;
 const STACK_LENGTH_MAX = 8192;
 /** Nested causes: under `fetch failed`, a refused connection is two levels deep. */
 const CAUSES_MAX = 5;
-/** For an error's details as JSON. Longer details are left out, because the failure itself must always fit the log. */
+/**
+ * For an error's details as JSON. Longer details are left out, because the failure itself must
+ * always fit the log.
+ */
 const DETAILS_LENGTH_MAX = 4096;
 
 const TERMINAL: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
@@ -51,9 +61,14 @@ export function failureOf(thrown: unknown): StepFailure {
   try {
     return readFailure(thrown);
   } catch {
-    // A getter or proxy threw when the error was read. The step has failed, but the thread must go on.
+    // A getter or proxy threw when the error was read. The step has failed, but the thread must go
+    // on.
     const message = "the step threw something that cannot be read";
-    return { cause: "threw", terminal: false, error: { code: "TRIAD_STEP_FAILED", message, details: { message } } };
+    return {
+      cause: "threw",
+      terminal: false,
+      error: { code: "TRIAD_STEP_FAILED", message, details: { message } },
+    };
   }
 }
 
@@ -61,24 +76,33 @@ function readFailure(thrown: unknown): StepFailure {
   const code = codeOf(thrown);
   const message = messageOf(thrown);
   if (code === undefined) {
-    const error = { code: "TRIAD_STEP_FAILED", message: withCauses(message, thrown), details: { message } };
+    const error = {
+      code: "TRIAD_STEP_FAILED",
+      message: withCauses(message, thrown),
+      details: { message },
+    };
     return { cause: "threw", terminal: false, error };
   }
   const details = detailsOf(thrown);
-  const terminal = TERMINAL.has(code) || (code === "TRIAD_MODEL_FAILED" && saysNotRetryable(details));
+  const terminal =
+    TERMINAL.has(code) || (code === "TRIAD_MODEL_FAILED" && saysNotRetryable(details));
   const error: TaskError = details === undefined ? { code, message } : { code, message, details };
   return { cause: INVALID.has(code) ? "invalid" : "threw", terminal, error };
 }
 
 /**
- * The stack of an agent's error with its causes, for the worker's log. Undefined if there is no stack, and
- * for Triad's own errors, whose messages say what to do.
+ * The stack of an agent's error with its causes, for the worker's log. Undefined if there is no
+ * stack, and for Triad's own errors, whose messages say what to do.
  */
 export function stackOf(thrown: unknown): string | undefined {
   try {
     if (codeOf(thrown) !== undefined) return undefined;
     const stacks: string[] = [];
-    for (let error = thrown; error instanceof Error && stacks.length < CAUSES_MAX; error = error.cause) {
+    for (
+      let error = thrown;
+      error instanceof Error && stacks.length < CAUSES_MAX;
+      error = error.cause
+    ) {
       stacks.push(ownPart(error.stack ?? `${error.name}: ${error.message}`));
     }
     return stacks.length === 0 ? undefined : stacks.join("\ncaused by ").slice(0, STACK_LENGTH_MAX);
@@ -88,9 +112,15 @@ export function stackOf(thrown: unknown): string | undefined {
   }
 }
 
-/** Triad's own frames within a call of the step. Bundlers would take `new URL("..", import.meta.url)` for a file to bundle. */
+/**
+ * Triad's own frames within a call of the step. Bundlers would take
+ * `new URL("..", import.meta.url)` for a file to bundle.
+ */
 const BETWEEN = new URL(import.meta.url).pathname.replace(/[^/]*\/[^/]*$/, "");
-/** The file that calls the step. Stack frames above it belong to the agent, those below are the same for every step. */
+/**
+ * The file that calls the step. Stack frames above it belong to the agent, those below are the same
+ * for every step.
+ */
 const RUNNER = `${BETWEEN}steps/step-runner.`;
 
 function ownPart(stack: string): string {
@@ -106,7 +136,8 @@ const LOOP_AT_WORK =
   ". Its model and tools were making progress. If the agent has `instructions` instead of a `step`, the limit holds for each round (docs/agents.md)";
 
 /**
- * @param awaited the model that the step was waiting for. If that took nearly the whole time, another attempt would only pay for the same wait.
+ * @param awaited the model that the step was waiting for. If that took nearly the whole time,
+ *   another attempt would only pay for the same wait.
  * @param call the effect that had not ended
  */
 export function timeoutFailure(
@@ -119,7 +150,11 @@ export function timeoutFailure(
   const why = of === undefined ? "" : `: it was waiting for ${of}`;
   const message = `the step did not end within its ${timeoutMs} ms${why}; to allow more time, raise the agent's \`timeoutMs\`${isLoopAtWork ? LOOP_AT_WORK : ""}`;
   const details = { timeoutMs, ...(awaited === undefined ? {} : { model: awaited.label }) };
-  return { cause: "timeout", terminal: awaited?.isHopeless === true, error: { code: "TRIAD_STEP_TIMEOUT", message, details } };
+  return {
+    cause: "timeout",
+    terminal: awaited?.isHopeless === true,
+    error: { code: "TRIAD_STEP_TIMEOUT", message, details },
+  };
 }
 
 export function killedFailure(reason: string): StepFailure {
@@ -135,13 +170,20 @@ function codeOf(thrown: unknown): ErrorCode | undefined {
 
 function messageOf(thrown: unknown): string {
   const text = thrown instanceof Error ? String(thrown.message) : describe(thrown);
-  return (text === "" ? "the step threw an error without a message" : text).slice(0, MESSAGE_LENGTH_MAX);
+  return (text === "" ? "the step threw an error without a message" : text).slice(
+    0,
+    MESSAGE_LENGTH_MAX,
+  );
 }
 
 /** "fetch failed" says nothing without its cause. */
 function withCauses(message: string, thrown: unknown): string {
   const parts = [message];
-  for (let error = thrown; error instanceof Error && parts.length <= CAUSES_MAX; error = error.cause) {
+  for (
+    let error = thrown;
+    error instanceof Error && parts.length <= CAUSES_MAX;
+    error = error.cause
+  ) {
     const within = error instanceof AggregateError ? error.errors : [error.cause];
     for (const one of within.slice(0, CAUSES_MAX)) {
       const said = one instanceof Error || typeof one === "string" ? messageOf(one) : "";
@@ -152,7 +194,13 @@ function withCauses(message: string, thrown: unknown): string {
 }
 
 function describe(thrown: unknown): string {
-  if (typeof thrown === "object" && thrown !== null && "message" in thrown && typeof thrown.message === "string") return thrown.message;
+  if (
+    typeof thrown === "object" &&
+    thrown !== null &&
+    "message" in thrown &&
+    typeof thrown.message === "string"
+  )
+    return thrown.message;
   if (isJson(thrown)) return typeof thrown === "string" ? thrown : JSON.stringify(thrown);
   return `the step threw ${typeof thrown === "object" ? "an object" : `a value of type ${typeof thrown}`}`;
 }
@@ -166,5 +214,10 @@ function detailsOf(thrown: unknown): Json | undefined {
 }
 
 function saysNotRetryable(details: Json | undefined): boolean {
-  return typeof details === "object" && details !== null && "retryable" in details && details.retryable === false;
+  return (
+    typeof details === "object" &&
+    details !== null &&
+    "retryable" in details &&
+    details.retryable === false
+  );
 }

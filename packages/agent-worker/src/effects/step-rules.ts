@@ -1,7 +1,13 @@
-/** A step keeps the rules of the release under which it made its first effect. Otherwise a replay would not find its records. */
+/**
+ * A step keeps the rules of the release under which it made its first effect. Otherwise a replay
+ * would not find its records.
+ */
 import type { Dispatch } from "@triad/protocol";
 
-/** Whether the step began at feature level 3 or later. Its facts and events are those of its first start. */
+/**
+ * Whether the step began at feature level 3 or later. Its facts and events are those of its first
+ * start.
+ */
 export function isPinned({ unpinned }: Dispatch): boolean {
   return unpinned !== true;
 }
@@ -11,5 +17,9 @@ export function timeRuleOf(dispatch: Dispatch): "waits" | "all" | "none" {
   if (isPinned(dispatch)) return "waits";
   const { effects = [], openEffects = [] } = dispatch;
   // Calls of levels 0 and 1 have no `after`. Notes never have one.
-  return [...effects, ...openEffects].some(({ after, name }) => after === undefined && !name.startsWith("turn.")) ? "none" : "all";
+  return [...effects, ...openEffects].some(
+    ({ after, name }) => after === undefined && !name.startsWith("turn."),
+  )
+    ? "none"
+    : "all";
 }

@@ -1,6 +1,7 @@
 /**
- * Converts what a call threw to a record in the log, and back. The agent's code may decide by an error's `name`, `code` or `status`. A replay must get an
- * error with the same values, or it would take another path.
+ * Converts what a call threw to a record in the log, and back. The agent's code may decide by an
+ * error's `name`, `code` or `status`. A replay must get an error with the same values, or it would
+ * take another path.
  */
 import { errorFromBody, isErrorCode, isJson, type Json, type TaskError } from "@triad/protocol";
 import { failureOf } from "./step-failure.ts";
@@ -9,7 +10,14 @@ import { failureOf } from "./step-failure.ts";
 const FIELDS_LENGTH_MAX = 2048;
 const PLAIN_CODE = "TRIAD_STEP_FAILED";
 /** So that `instanceof` also works in a replay. */
-const OWN_KINDS = { TypeError, RangeError, SyntaxError, ReferenceError, EvalError, URIError } as const;
+const OWN_KINDS = {
+  TypeError,
+  RangeError,
+  SyntaxError,
+  ReferenceError,
+  EvalError,
+  URIError,
+} as const;
 
 interface KeptError {
   readonly message: string;
@@ -32,20 +40,30 @@ export function errorToRecord(thrown: unknown): TaskError {
 }
 
 export function recordToError(error: TaskError): unknown {
-  const kept = error.code === PLAIN_CODE ? (error.details as unknown as KeptError | undefined) : undefined;
+  const kept =
+    error.code === PLAIN_CODE ? (error.details as unknown as KeptError | undefined) : undefined;
   if (kept === undefined || typeof kept !== "object" || kept === null) return errorFromBody(error);
   if ("value" in kept) return kept.value;
   if (kept.name === undefined) return errorFromBody(error);
-  const Kind = Object.hasOwn(OWN_KINDS, kept.name) ? OWN_KINDS[kept.name as keyof typeof OWN_KINDS] : Error;
-  // The recorded message ends with the messages of the causes. They come back as a single cause, so that the full message stays the same.
-  const causes = error.message.startsWith(`${kept.message}: `) ? error.message.slice(kept.message.length + 2) : "";
+  const Kind = Object.hasOwn(OWN_KINDS, kept.name)
+    ? OWN_KINDS[kept.name as keyof typeof OWN_KINDS]
+    : Error;
+  // The recorded message ends with the messages of the causes. They come back as a single cause, so
+  // that the full message stays the same.
+  const causes = error.message.startsWith(`${kept.message}: `)
+    ? error.message.slice(kept.message.length + 2)
+    : "";
   const thrown = causes === "" ? new Kind(kept.message) : new Kind(kept.message, { cause: causes });
-  if (thrown.name !== kept.name) Object.defineProperty(thrown, "name", { value: kept.name, configurable: true, writable: true });
+  if (thrown.name !== kept.name)
+    Object.defineProperty(thrown, "name", { value: kept.name, configurable: true, writable: true });
   return Object.assign(thrown, kept.fields);
 }
 
 function partsOf(thrown: unknown): Partial<KeptError> & { readonly [name: string]: Json } {
-  if (!(thrown instanceof Error)) return isJson(thrown) && JSON.stringify(thrown).length <= FIELDS_LENGTH_MAX ? { value: thrown } : {};
+  if (!(thrown instanceof Error))
+    return isJson(thrown) && JSON.stringify(thrown).length <= FIELDS_LENGTH_MAX
+      ? { value: thrown }
+      : {};
   const fields: Record<string, Json> = {};
   let length = 0;
   // The code of a DOMException is inherited, not an own field.

@@ -1,13 +1,17 @@
 /**
- * Decides whether a call that threw may have happened. An error of the network only says that no answer came. So it is in doubt, unless it is known to come
- * before the request was sent. An answer that refuses, and an error of the code itself, prove that the call did not happen.
+ * Decides whether a call that threw may have happened. An error of the network only says that no
+ * answer came. So it is in doubt, unless it is known to come before the request was sent. An answer
+ * that refuses, and an error of the code itself, prove that the call did not happen.
  */
 import type { JournalEntry } from "@triad/protocol";
 import type { RecordedEffect } from "../core/index.ts";
 import type { EffectCall } from "./effect-call.ts";
 import { recordToError } from "./thrown-error.ts";
 
-/** The codes of errors that come before anything is sent: a wrong request, no address, no connection, or a failed TLS handshake. */
+/**
+ * The codes of errors that come before anything is sent: a wrong request, no address, no
+ * connection, or a failed TLS handshake.
+ */
 const UNSENT_CODE = anyOf(
   /ECONNREFUSED|ENOTFOUND|EAI_\w+|EADDRNOTAVAIL|ERR_INVALID_URL|ERR_SOCKET_(?:BAD_\w+|CONNECTION_TIMEOUT)/,
   /UND_ERR_(?:CONNECT_TIMEOUT|INVALID_ARG|NOT_SUPPORTED|PRX_\w+)/,
@@ -15,12 +19,18 @@ const UNSENT_CODE = anyOf(
   /CERT_\w+|\w*SELF_SIGNED_CERT\w*|UNABLE_TO_GET_ISSUER_CERT\w*|ERR_TLS_CERT_\w+|UNABLE_TO_VERIFY_LEAF_SIGNATURE|HOSTNAME_MISMATCH|ERR_TLS_HANDSHAKE_TIMEOUT/,
   /ERR_SSL_\S*(?:CERTIFICATE\w*|WRONG_VERSION_NUMBER|HANDSHAKE_FAILURE|PROTOCOL_VERSION|UNSUPPORTED_PROTOCOL|UNKNOWN_CA|PACKET_LENGTH_TOO_LONG)/,
 );
-/** The same for errors whose code does not say it. A refused stream of HTTP/2 was not processed (RFC 9113, section 8.7). */
+/**
+ * The same for errors whose code does not say it. A refused stream of HTTP/2 was not processed (RFC
+ * 9113, section 8.7).
+ */
 const UNSENT_MESSAGE =
   /^(?:bad port|unknown scheme|Proxy response \(\d+\) !== 200.*|.* before secure TLS connection was established|.*NGHTTP2_REFUSED_STREAM.*)$/;
 /** A host that can't be reached on an open connection has perhaps got the request. */
 const UNREACHABLE = /^E(?:HOST|NET)(?:UNREACH|DOWN)$/;
-/** The codes of the system's sockets, of Node's HTTP, HTTP/2 and TLS, of undici, axios and MySQL, by their families. */
+/**
+ * The codes of the system's sockets, of Node's HTTP, HTTP/2 and TLS, of undici, axios and MySQL, by
+ * their families.
+ */
 const NETWORK_CODE = anyOf(
   /E(?:CONN\w+|HOST\w+|NET\w+|NOTCONN|PIPE|PROTO|SHUTDOWN|(?:SOCKET)?TIMEDOUT)/,
   /(?:UND_ERR|HPE|ERR_HTTP2|ERR_QUIC|ERR_SOCKET|ERR_SSL|ERR_TLS|ERR_FR)_\S+/,
@@ -28,14 +38,20 @@ const NETWORK_CODE = anyOf(
 );
 /** A gateway lost the server behind it, or gave up waiting for it. */
 const OPEN_STATUSES: ReadonlySet<unknown> = new Set([502, 504, 520, 524]);
-/** `TimeoutError`, `AbortError`, `APIConnectionError`, `MongoNetworkError`, and similar names used by libraries. */
+/**
+ * `TimeoutError`, `AbortError`, `APIConnectionError`, `MongoNetworkError`, and similar names used
+ * by libraries.
+ */
 const OPEN_NAME = /timeout|timedout|abort|(?:connection|network|socket)error$/i;
 /** `fetch` has these two messages for all that goes wrong on its way. */
 const FETCH_MESSAGE = /^(?:fetch failed|terminated)$/;
 /** Clients of gRPC, Postgres and Redis report a lost connection without such a code. */
 const OPEN_MESSAGE =
   /^(?:connection terminated(?: unexpectedly)?|socket closed unexpectedly|\d+ (?:DEADLINE_EXCEEDED|UNAVAILABLE: (?!no connection|name resolution)|INTERNAL: received RST_STREAM).*)$/i;
-/** The client of Postgres never got a connection. The cause of this error has the message for a lost one. */
+/**
+ * The client of Postgres never got a connection. The cause of this error has the message for a lost
+ * one.
+ */
 const CERTAIN_MESSAGE = /^connection terminated due to connection timeout$/i;
 /** Nested errors: under `fetch failed`, a reset connection is two levels deep. */
 const DEPTH_MAX = 8;
@@ -49,7 +65,11 @@ export function isUncertain({ certain }: EffectCall, error: unknown): boolean {
 export function judged(entry: JournalEntry): RecordedEffect {
   const { again, outcome, doubt } = entry;
   // Records before level 3 don't store their doubt.
-  const isVoid = again === true && doubt !== true && outcome.kind === "threw" && !mayHaveHappened(recordToError(outcome.error));
+  const isVoid =
+    again === true &&
+    doubt !== true &&
+    outcome.kind === "threw" &&
+    !mayHaveHappened(recordToError(outcome.error));
   return isVoid ? { ...entry, isVoid } : entry;
 }
 
@@ -74,18 +94,31 @@ function sayOf(thrown: unknown): ReturnType<typeof judge> {
 /** The innermost error that is conclusive decides. Outer errors only pass it on. */
 function judge(error: unknown, depth: number): "open" | "certain" | undefined {
   if (typeof error !== "object" || error === null || depth === 0) return undefined;
-  const { cause, errors, code, name, message, status, statusCode, syscall } = error as Record<string, unknown>;
+  const { cause, errors, code, name, message, status, statusCode, syscall } = error as Record<
+    string,
+    unknown
+  >;
   if (typeof message === "string" && CERTAIN_MESSAGE.test(message)) return "certain";
-  const within = [cause, ...(Array.isArray(errors) ? errors : [])].map((inner) => judge(inner, depth - 1));
+  const within = [cause, ...(Array.isArray(errors) ? errors : [])].map((inner) =>
+    judge(inner, depth - 1),
+  );
   if (within.includes("open")) return "open";
   if (within.includes("certain")) return "certain";
-  const [ofCode = "", ofName = "", ofMessage = ""] = [code, name, message].map((one) => (typeof one === "string" ? one : undefined));
-  const isConnecting = syscall === "connect" || syscall === "getaddrinfo" || (syscall === undefined && UNREACHABLE.test(ofCode));
+  const [ofCode = "", ofName = "", ofMessage = ""] = [code, name, message].map((one) =>
+    typeof one === "string" ? one : undefined,
+  );
+  const isConnecting =
+    syscall === "connect" ||
+    syscall === "getaddrinfo" ||
+    (syscall === undefined && UNREACHABLE.test(ofCode));
   if (isConnecting || UNSENT_CODE.test(ofCode) || UNSENT_MESSAGE.test(ofMessage)) return "certain";
-  const isOpen = NETWORK_CODE.test(ofCode) || OPEN_STATUSES.has(status) || OPEN_STATUSES.has(statusCode);
+  const isOpen =
+    NETWORK_CODE.test(ofCode) || OPEN_STATUSES.has(status) || OPEN_STATUSES.has(statusCode);
   // A recorded error has only the words of its cause, so it can't be judged again.
   const isOfFetch = FETCH_MESSAGE.test(ofMessage) && typeof cause !== "string";
-  return isOpen || isOfFetch || OPEN_NAME.test(ofName) || OPEN_MESSAGE.test(ofMessage) ? "open" : undefined;
+  return isOpen || isOfFetch || OPEN_NAME.test(ofName) || OPEN_MESSAGE.test(ofMessage)
+    ? "open"
+    : undefined;
 }
 
 function anyOf(...patterns: readonly RegExp[]): RegExp {

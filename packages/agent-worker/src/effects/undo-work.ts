@@ -1,10 +1,13 @@
 /**
- * Undoes what a step did. The functions that undo are in the step's code, so the code is replayed: it gets its recorded results, and makes no new call. Then
- * each undo runs as an effect, newest first.
+ * Undoes what a step did. The functions that undo are in the step's code, so the code is replayed:
+ * it gets its recorded results, and makes no new call. Then each undo runs as an effect, newest
+ * first.
  *
- * - U1: In the end, each call with `undo` is undone, or was never made, or a person is asked about it.
- * - U2: A call that may have happened has no result to undo. With `sameKey`, it is called again with its key, which gives the result. With a new key
- *   it would happen twice, so a person is asked.
+ * - U1: In the end, each call with `undo` is undone, or was never made, or a person is asked about
+ *   it.
+ * - U2: A call that may have happened has no result to undo. With `sameKey`, it is called again
+ *   with its key, which gives the result. With a new key it would happen twice, so a person is
+ *   asked.
  * - U3: Each try of an undo has the agent's time limit for itself.
  */
 import { type Dispatch, limits, TriadError } from "@triad/protocol";
@@ -24,7 +27,10 @@ interface Reached {
 
 const TRIES = 3;
 const PAUSE_MS = 500;
-/** How long other branches of the code may take to reach their calls, once one has stopped at a call without a record. */
+/**
+ * How long other branches of the code may take to reach their calls, once one has stopped at a call
+ * without a record.
+ */
 const STOPPED_MS = 1_000;
 const AGENT_CALL = "call";
 
@@ -47,14 +53,20 @@ export class UndoWork {
     if (this.missing.size === 0) this.allReached.resolve();
   }
 
-  /** Notes a call of the code. Returns whether the code gets nothing from it. @param found its record */
+  /**
+   * Notes a call of the code. Returns whether the code gets nothing from it.
+   * @param found its record
+   */
   isLeftOut(call: EffectCall, invoke: Reached["invoke"], found: RecordedEffect | string): boolean {
     if (this.hasBegun) return true;
     if (typeof found !== "string") {
       this.reached.set(found.n, { call, invoke });
       if (this.missing.delete(found.n) && this.missing.size === 0) this.allReached.resolve();
       // With `ask`, a person says whether the call was made, and what it returned.
-      if (found.outcome !== undefined || (call.undo !== undefined && (call.onDoubt === "ask" || found.question !== undefined)))
+      if (
+        found.outcome !== undefined ||
+        (call.undo !== undefined && (call.onDoubt === "ask" || found.question !== undefined))
+      )
         return false;
     }
     this.stopped.resolve();
@@ -67,7 +79,10 @@ export class UndoWork {
     if (reached !== undefined) reached.delivered = { seq, result };
   }
 
-  /** Resolves when the code has reached all calls with `undo`, or never will. However it ends, what counts is what it did. */
+  /**
+   * Resolves when the code has reached all calls with `undo`, or never will. However it ends, what
+   * counts is what it did.
+   */
   async replayed(code: unknown, timeoutMs: number): Promise<void> {
     using limit = timer(timeoutMs);
     const ended = Promise.allSettled([code]);
@@ -99,46 +114,74 @@ export class UndoWork {
   }
 
   /** Returns what a person must know, if the call is not undone. */
-  private async undo(record: RecordedEffect, run: StepJournal["run"], timeoutMs: number): Promise<string | undefined> {
+  private async undo(
+    record: RecordedEffect,
+    run: StepJournal["run"],
+    timeoutMs: number,
+  ): Promise<string | undefined> {
     const reached = this.reached.get(record.n);
     const effect = undoEffect(record, reached?.delivered?.seq ?? record.seq);
     const task = calledTask(record, reached);
     if (task !== undefined)
       return problemOf(
-        run({ ...effect, kind: "agent", order: { input: "undo", facts: {}, undoes: task } }, () => undefined),
+        run(
+          { ...effect, kind: "agent", order: { input: "undo", facts: {}, undoes: task } },
+          () => undefined,
+        ),
         true,
       );
     if (!this.mayHaveHappened(record, reached?.call)) return undefined;
     const undo = reached?.call.undo;
-    if (reached === undefined || undo === undefined) return "the code does not make this call any more, or has no `undo` for it";
+    if (reached === undefined || undo === undefined)
+      return "the code does not make this call any more, or has no `undo` for it";
     const { call, invoke, delivered } = reached;
-    if (record.outcome !== undefined && wasMade(record.outcome)) return "it has happened, but its result could not be stored";
+    if (record.outcome !== undefined && wasMade(record.outcome))
+      return "it has happened, but its result could not be stored";
     // Follows U2.
-    if (delivered === undefined && call.onDoubt !== "sameKey") return "it may have happened, and has no result";
+    if (delivered === undefined && call.onDoubt !== "sameKey")
+      return "it may have happened, and has no result";
     const resultOf = (): unknown =>
-      delivered === undefined ? invoke(effectKey(this.dispatch, record.n, record.round ?? 0)) : delivered.result;
+      delivered === undefined
+        ? invoke(effectKey(this.dispatch, record.n, record.round ?? 0))
+        : delivered.result;
     const undoOnce = async (key: string): Promise<null> => {
       const result = await tried(resultOf, timeoutMs);
       await tried(() => undo(result as never, key), timeoutMs);
       return null;
     };
     const problem = await problemOf(run({ ...effect, place: call.place }, undoOnce), false);
-    if (delivered === undefined) return problem && `it may have happened, and its undo failed: ${problem}`;
+    if (delivered === undefined)
+      return problem && `it may have happened, and its undo failed: ${problem}`;
     const hasLostTry = record.doubt === true && call.onDoubt === "repeat";
-    return problem ?? (hasLostTry ? "its last try is undone, but an earlier one with another key may have happened too" : undefined);
+    return (
+      problem ??
+      (hasLostTry
+        ? "its last try is undone, but an earlier one with another key may have happened too"
+        : undefined)
+    );
   }
 
   /** False also for a call without `undo`, and for one that an earlier undo has taken back. */
-  private mayHaveHappened({ undo, outcome, doubt, again }: RecordedEffect, call: EffectCall | undefined): boolean {
+  private mayHaveHappened(
+    { undo, outcome, doubt, again }: RecordedEffect,
+    call: EffectCall | undefined,
+  ): boolean {
     if (outcome === undefined) return undo === true;
     // An edit may have added the `undo`.
-    if (outcome.kind === "returned") return undo === true || (call?.undo !== undefined && again !== true);
+    if (outcome.kind === "returned")
+      return undo === true || (call?.undo !== undefined && again !== true);
     // Earlier releases did not record the doubt.
-    return undo === true && (doubt === true || (call !== undefined && isUncertain(call, recordToError(outcome.error))));
+    return (
+      undo === true &&
+      (doubt === true || (call !== undefined && isUncertain(call, recordToError(outcome.error))))
+    );
   }
 }
 
-/** A call that is made again after its undo has another `seq`, or another attempt. So its next undo is another effect. */
+/**
+ * A call that is made again after its undo has another `seq`, or another attempt. So its next undo
+ * is another effect.
+ */
 function undoEffect({ n, name, attempt }: RecordedEffect, seq: number | undefined): EffectCall {
   const id = seq === undefined && attempt > 1 ? `${n} 0 ${attempt}` : `${n} ${seq ?? 0}`;
   return {
@@ -152,10 +195,16 @@ function undoEffect({ n, name, attempt }: RecordedEffect, seq: number | undefine
 }
 
 /** The task of a called agent, which undoes its own work. One that failed has done so already. */
-function calledTask({ name, call, outcome }: RecordedEffect, reached: Reached | undefined): string | undefined {
+function calledTask(
+  { name, call, outcome }: RecordedEffect,
+  reached: Reached | undefined,
+): string | undefined {
   if (name !== AGENT_CALL || outcome?.kind === "threw") return undefined;
   return (
-    call ?? (reached?.call.order === undefined ? undefined : (reached.delivered?.result as { readonly task: string } | undefined)?.task)
+    call ??
+    (reached?.call.order === undefined
+      ? undefined
+      : (reached.delivered?.result as { readonly task: string } | undefined)?.task)
   );
 }
 
@@ -165,7 +214,8 @@ async function problemOf(undone: Promise<unknown>, isTask: boolean): Promise<str
     return undefined;
   } catch (error) {
     // The called task has ended, and has undone its work before.
-    if (isTask && error instanceof TriadError && error.code === "TRIAD_CALL_FAILED") return undefined;
+    if (isTask && error instanceof TriadError && error.code === "TRIAD_CALL_FAILED")
+      return undefined;
     return failureOf(error).error.message;
   }
 }
@@ -175,7 +225,11 @@ async function tried(call: () => unknown, timeoutMs: number): Promise<unknown> {
   for (let left = TRIES; ; ) {
     try {
       using limit = timer(timeoutMs);
-      const late = limit.over.then(() => Promise.reject(new TriadError("TRIAD_STEP_TIMEOUT", `it did not end within ${timeoutMs} ms`)));
+      const late = limit.over.then(() =>
+        Promise.reject(
+          new TriadError("TRIAD_STEP_TIMEOUT", `it did not end within ${timeoutMs} ms`),
+        ),
+      );
       return await Promise.race([call(), late]);
     } catch (error) {
       if (--left === 0) throw error;

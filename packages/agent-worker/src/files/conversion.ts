@@ -15,12 +15,22 @@ export type Converted =
   /** `note`: what the model must know about the form that it gets. */
   | { readonly kind: "text"; readonly text: string; readonly note?: string }
   | { readonly kind: "pictures"; readonly pictures: readonly Picture[]; readonly note?: string }
-  /** `why` follows the word "because". `install` is the command for the packages that are missing. */
+  /**
+   * `why` follows the word "because". `install` is the command for the packages that are missing.
+   */
   | { readonly kind: "none"; readonly why: string; readonly install?: string };
 
 export const MIB: number = 1024 * 1024;
 
-type Limit = "bytesMax" | "unpackedBytesMax" | "textLengthMax" | "timeMs" | "memoryMib" | "sideMax" | "pictureBytesMax" | "picturesMax";
+type Limit =
+  | "bytesMax"
+  | "unpackedBytesMax"
+  | "textLengthMax"
+  | "timeMs"
+  | "memoryMib"
+  | "sideMax"
+  | "pictureBytesMax"
+  | "picturesMax";
 
 export const CONVERSION: Readonly<Record<Limit, number>> = {
   /** Of the file. */

@@ -1,6 +1,7 @@
 /**
- * Finds the form in which a model takes a file, by the file's content. A thread keeps the result, so a file is converted once and not in each round. Nothing is
- * stored: the same bytes give the same result on every worker.
+ * Finds the form in which a model takes a file, by the file's content. A thread keeps the result,
+ * so a file is converted once and not in each round. Nothing is stored: the same bytes give the
+ * same result on every worker.
  */
 import { BoundedMap, PICTURE_TYPES } from "@triad/protocol";
 import { CONVERSION, type Conversion, type Converted, MIB } from "./conversion.ts";
@@ -14,7 +15,9 @@ export interface FilePart {
   readonly total: number;
 }
 
-/** The files of one conversation. Each method rejects with a TriadError if the file can't be read. */
+/**
+ * The files of one conversation. Each method rejects with a TriadError if the file can't be read.
+ */
 export interface FileSource {
   readonly conversation: string;
   part(id: string, from: number): Promise<FilePart>;
@@ -70,15 +73,24 @@ export class FileReadings {
 
   private async textOf(source: FileSource, id: string): Promise<Reading> {
     const reading = await this.of(source, id, false);
-    return reading.kind === "asItIs" && reading.type === PDF ? converted(source, id, "pdf", reading.total) : reading;
+    return reading.kind === "asItIs" && reading.type === PDF
+      ? converted(source, id, "pdf", reading.total)
+      : reading;
   }
 }
 
 /** @throws TriadError */
-export async function pageAt(source: FileSource, id: string, reading: TextReading, from: number, bytesMax: number): Promise<TextPage> {
+export async function pageAt(
+  source: FileSource,
+  id: string,
+  reading: TextReading,
+  from: number,
+  bytesMax: number,
+): Promise<TextPage> {
   const { head, total, encoding } = reading;
   const start = encoding.startsWith("utf-16") ? from - (from % 2) : from;
-  if (start + bytesMax < head.length || head.length === total) return pageOf(head.subarray(start), encoding, start, bytesMax);
+  if (start + bytesMax < head.length || head.length === total)
+    return pageOf(head.subarray(start), encoding, start, bytesMax);
   const { bytes } = await source.part(id, start);
   const own = isUndecided(head, encoding) ? await encodingOf(bytes) : undefined;
   return pageOf(bytes, own ?? encoding, start, bytesMax);
@@ -86,7 +98,9 @@ export async function pageAt(source: FileSource, id: string, reading: TextReadin
 
 function sizeOf(reading: Reading): number {
   if (reading.kind === "text") return reading.head.length;
-  return reading.kind === "pictures" ? reading.pictures.reduce((sum, { base64 }) => sum + base64.length, 0) : 0;
+  return reading.kind === "pictures"
+    ? reading.pictures.reduce((sum, { base64 }) => sum + base64.length, 0)
+    : 0;
 }
 
 const none = (why: string): Reading => ({ kind: "none", why });
@@ -96,7 +110,8 @@ async function read(source: FileSource, id: string): Promise<Reading> {
   if (type === PDF) return { kind: "asItIs", type, total };
   if (PICTURE_TYPES.includes(type)) return picture(source, id, { bytes: head, type, total });
   if (OTHER_PICTURES.test(type)) return converted(source, id, "picture", total);
-  if (Buffer.from(head.subarray(0, 4)).toString("latin1") === "PK\x03\x04") return converted(source, id, "office", total);
+  if (Buffer.from(head.subarray(0, 4)).toString("latin1") === "PK\x03\x04")
+    return converted(source, id, "office", total);
   if (type === "application/x-cfb")
     return none(
       "it has a password, or the format of Office before 2007. The user can save it as .docx, .xlsx or .pptx, without a password",
@@ -108,11 +123,17 @@ async function read(source: FileSource, id: string): Promise<Reading> {
     return none(
       `it is ${type === "application/octet-stream" ? "binary data of an unknown kind" : `of the type ${type}`}, and only texts, documents and pictures are shown to you`,
     );
-  const guess = encoding.startsWith("utf-") ? {} : { note: `The file does not name its encoding. It was read as ${encoding}.` };
+  const guess = encoding.startsWith("utf-")
+    ? {}
+    : { note: `The file does not name its encoding. It was read as ${encoding}.` };
   return { kind: "text", head, total, encoding, isPlain, ...guess };
 }
 
-async function picture(source: FileSource, id: string, { bytes: head, type, total }: FilePart): Promise<Reading> {
+async function picture(
+  source: FileSource,
+  id: string,
+  { bytes: head, type, total }: FilePart,
+): Promise<Reading> {
   const asItIs: Reading = { kind: "asItIs", type, total };
   const fit = total <= CONVERSION.pictureBytesMax ? await fitOf(head) : "no";
   if (fit === "yes") return asItIs;
@@ -121,11 +142,16 @@ async function picture(source: FileSource, id: string, { bytes: head, type, tota
   // Without the converter, the provider may still take it.
   if (smaller.install !== undefined) return total <= REQUEST_BYTES_MAX ? asItIs : smaller;
   if (fit === "no") return smaller;
-  source.warn(`the size of the picture ${id} can't be read, because ${smaller.why}; the model gets it as it is`);
+  source.warn(
+    `the size of the picture ${id} can't be read, because ${smaller.why}; the model gets it as it is`,
+  );
   return asItIs;
 }
 
-/** Whether a model takes the picture as it is. `unknown`: its header is damaged, or the size comes after long metadata. */
+/**
+ * Whether a model takes the picture as it is. `unknown`: its header is damaged, or the size comes
+ * after long metadata.
+ */
 async function fitOf(head: Uint8Array): Promise<"yes" | "no" | "unknown"> {
   const { imageMeta } = await import("image-meta");
   try {
@@ -138,8 +164,14 @@ async function fitOf(head: Uint8Array): Promise<"yes" | "no" | "unknown"> {
   }
 }
 
-async function converted(source: FileSource, id: string, of: Conversion["of"], total: number): Promise<Reading> {
-  if (total > CONVERSION.bytesMax) return none(`it has more than ${CONVERSION.bytesMax / MIB} MiB, which is too large to convert`);
+async function converted(
+  source: FileSource,
+  id: string,
+  of: Conversion["of"],
+  total: number,
+): Promise<Reading> {
+  if (total > CONVERSION.bytesMax)
+    return none(`it has more than ${CONVERSION.bytesMax / MIB} MiB, which is too large to convert`);
   const result = await source.convert({ of, bytes: await source.bytes(id) });
   if (result.kind === "none" && result.install !== undefined)
     source.warn(`a picture can't be converted for the model; run ${result.install}`);

@@ -1,4 +1,7 @@
-/** Finds out whether bytes are a text, and in which encoding. Excel and PowerShell write UTF-16, or the code page of their country. */
+/**
+ * Finds out whether bytes are a text, and in which encoding. Excel and PowerShell write UTF-16, or
+ * the code page of their country.
+ */
 import { isAscii, isUtf8 } from "node:buffer";
 
 const SAMPLE_BYTES = 65_536;
@@ -9,13 +12,17 @@ const MARKS: readonly (readonly [encoding: string, hex: string])[] = [
   ["utf-16le", "fffe"],
   ["utf-16be", "feff"],
 ];
-/** Texts have hardly any of these. Tabs, line ends, escapes and the end mark of DOS are not among them. */
+/**
+ * Texts have hardly any of these. Tabs, line ends, escapes and the end mark of DOS are not among
+ * them.
+ */
 const CONTROL = /(?![\t-\r\cZ\p{Cf}\u0080-\u009f])\p{Cc}(?!\[)/gu;
 /** Western words have no three such letters in a row, and no symbol between two letters. */
 const NOT_WESTERN = /[À-ÿ]{4}|\p{L}[£¥³¹¿¯¾¼]\p{L}|[\u0080-\u009f]|[^\p{ASCII}]{5}/u;
 
 /** Leaves out a last character that is not whole. */
-export const decoded = (bytes: Uint8Array, encoding: string): string => new TextDecoder(encoding).decode(bytes, { stream: true });
+export const decoded = (bytes: Uint8Array, encoding: string): string =>
+  new TextDecoder(encoding).decode(bytes, { stream: true });
 
 /**
  * @param bytes the beginning of a file, or any piece that begins with a character
@@ -24,22 +31,33 @@ export const decoded = (bytes: Uint8Array, encoding: string): string => new Text
 export async function encodingOf(bytes: Uint8Array): Promise<string | undefined> {
   const start = Buffer.from(bytes.subarray(0, 3)).toString("hex");
   const [marked] = MARKS.find(([, hex]) => start.startsWith(hex)) ?? [];
-  const encoding = marked ?? unmarkedUtf16(bytes) ?? (isMostlyUtf8(bytes) ? "utf-8" : "windows-1252");
+  const encoding =
+    marked ?? unmarkedUtf16(bytes) ?? (isMostlyUtf8(bytes) ? "utf-8" : "windows-1252");
   const sample = decoded(bytes.subarray(0, SAMPLE_BYTES), encoding);
-  if (countOf(sample, CONTROL) > (sample.length < SHORT ? 0 : Math.ceil(sample.length / 100))) return undefined;
-  return encoding === "windows-1252" && NOT_WESTERN.test(sample) ? codePageOf(bytes.subarray(0, SAMPLE_BYTES)) : encoding;
+  if (countOf(sample, CONTROL) > (sample.length < SHORT ? 0 : Math.ceil(sample.length / 100)))
+    return undefined;
+  return encoding === "windows-1252" && NOT_WESTERN.test(sample)
+    ? codePageOf(bytes.subarray(0, SAMPLE_BYTES))
+    : encoding;
 }
 
 /** Whether later parts of the file may still turn out to have another encoding. */
-export const isUndecided = (head: Uint8Array, encoding: string): boolean => encoding === "utf-8" && isAscii(head);
+export const isUndecided = (head: Uint8Array, encoding: string): boolean =>
+  encoding === "utf-8" && isAscii(head);
 
 const countOf = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
 
 /** In a table or in Latin script, every second byte is zero. */
 function unmarkedUtf16(bytes: Uint8Array): string | undefined {
   const sample = bytes.subarray(0, 4_096);
-  const [even = 0, odd = 0] = [0, 1].map((side) => sample.filter((byte, i) => byte === 0 && i % 2 === side).length);
-  if (Math.max(even, odd) < Math.max(4, sample.length / 4) || Math.min(even, odd) > sample.length / 100) return undefined;
+  const [even = 0, odd = 0] = [0, 1].map(
+    (side) => sample.filter((byte, i) => byte === 0 && i % 2 === side).length,
+  );
+  if (
+    Math.max(even, odd) < Math.max(4, sample.length / 4) ||
+    Math.min(even, odd) > sample.length / 100
+  )
+    return undefined;
   return odd > even ? "utf-16le" : "utf-16be";
 }
 
@@ -53,9 +71,17 @@ function isMostlyUtf8(bytes: Uint8Array): boolean {
 async function codePageOf(sample: Uint8Array): Promise<string> {
   const { analyse } = await import("chardet");
   const names = analyse(sample).map(({ name }) => name.toLowerCase());
-  const best = names.find((name) => /^(?:windows-|iso-8859-|koi8|shift_jis|gb18030|big5|euc-)/.test(name)) ?? "windows-1252";
+  const best =
+    names.find((name) => /^(?:windows-|iso-8859-|koi8|shift_jis|gb18030|big5|euc-)/.test(name)) ??
+    "windows-1252";
   return ON_WINDOWS[best] ?? best;
 }
 
-/** Spreadsheets write these. They differ from the standard in a few letters, which a short sample may lack. */
-const ON_WINDOWS: Readonly<Record<string, string>> = { "iso-8859-1": "windows-1252", "iso-8859-9": "windows-1254" };
+/**
+ * Spreadsheets write these. They differ from the standard in a few letters, which a short sample
+ * may lack.
+ */
+const ON_WINDOWS: Readonly<Record<string, string>> = {
+  "iso-8859-1": "windows-1252",
+  "iso-8859-9": "windows-1254",
+};

@@ -1,4 +1,7 @@
-/** The tools of a round: the agent's own, and those with which its model hands off to another agent, or calls one. */
+/**
+ * The tools of a round: the agent's own, and those with which its model hands off to another agent,
+ * or calls one.
+ */
 import { ASK, TRANSFER, TriadError } from "@triad/protocol";
 import { z } from "zod";
 import { toolProblem } from "../authoring/tool-fields.ts";
@@ -7,7 +10,9 @@ import { withWorkspaceTools } from "../workspace/workspace-tools.ts";
 import type { RoundPorts } from "./round-ports.ts";
 
 const NOTHING = z.object({});
-const REQUEST = z.object({ input: z.string().min(1).describe("What the agent should do or answer.") });
+const REQUEST = z.object({
+  input: z.string().min(1).describe("What the agent should do or answer."),
+});
 
 type Team = ReadonlyMap<string, { readonly description?: string }>;
 
@@ -35,7 +40,8 @@ export function askTools(
 ): Readonly<Record<string, Tool>> {
   const tools = names.map((to) => {
     const tool: Tool = {
-      description: `Gives the agent ${to} a task, and returns its answer. ${about(team, to)}`.trim(),
+      description:
+        `Gives the agent ${to} a task, and returns its answer. ${about(team, to)}`.trim(),
       inputSchema: REQUEST,
       effect: false,
       async execute({ input }: z.infer<typeof REQUEST>, { toolCallId }) {
@@ -49,13 +55,21 @@ export function askTools(
 }
 
 /** The agent's tools, without those for other agents. @throws TriadError TRIAD_STEP_INVALID */
-export async function ownTools({ turn, definition }: Pick<RoundPorts, "turn" | "definition">): Promise<Readonly<Record<string, Tool>>> {
-  if (definition.toolsOf === undefined) return withWorkspaceTools(definition.tools ?? {}, definition.workspace);
+export async function ownTools({
+  turn,
+  definition,
+}: Pick<RoundPorts, "turn" | "definition">): Promise<Readonly<Record<string, Tool>>> {
+  if (definition.toolsOf === undefined)
+    return withWorkspaceTools(definition.tools ?? {}, definition.workspace);
   const tools = (await definition.toolsOf(turn)) as Readonly<Record<string, Tool>>;
   const isGroup = typeof tools === "object" && tools !== null && !Array.isArray(tools);
   const [problem] = isGroup
     ? Object.entries(tools).flatMap(([name, tool]) => toolProblem(name, tool, true) ?? [])
     : ["it must return tools by name"];
-  if (problem !== undefined) throw new TriadError("TRIAD_STEP_INVALID", `\`tools\` of agent "${definition.name}": ${problem}`);
+  if (problem !== undefined)
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      `\`tools\` of agent "${definition.name}": ${problem}`,
+    );
   return withWorkspaceTools(tools, definition.workspace);
 }

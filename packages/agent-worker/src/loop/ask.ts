@@ -1,6 +1,7 @@
 /**
- * Asks the model of a round, as a recorded call. The call is known by its place, and its request is prepared inside the effect. So a replay reads no history, and
- * neither newer events nor edited instructions can change a call that a person has approved.
+ * Asks the model of a round, as a recorded call. The call is known by its place, and its request is
+ * prepared inside the effect. So a replay reads no history, and neither newer events nor edited
+ * instructions can change a call that a person has approved.
  */
 import { type Json, type SentRequest, TriadError } from "@triad/protocol";
 import type { Tool } from "../authoring/turn.ts";
@@ -27,7 +28,11 @@ export interface Answer extends ModelAnswer, Spent, Plan {
 }
 
 /** @param prepare called at most once, and not at all if the answer is recorded */
-export async function ask(prepare: () => Promise<Prepare>, tools: Readonly<Record<string, Tool>>, ports: RoundPorts): Promise<Answer> {
+export async function ask(
+  prepare: () => Promise<Prepare>,
+  tools: Readonly<Record<string, Tool>>,
+  ports: RoundPorts,
+): Promise<Answer> {
   const { dispatch, generation } = ports;
   const input = {
     model: generation.declared,
@@ -37,7 +42,12 @@ export async function ask(prepare: () => Promise<Prepare>, tools: Readonly<Recor
   let sent: SentRequest | undefined;
   let skipped = 0;
   const call: EffectCall = {
-    ...{ kind: "model", name: "generate", id: "round", input, lasting: null, onDoubt: "sameKey" },
+    kind: "model",
+    name: "generate",
+    id: "round",
+    input,
+    lasting: null,
+    onDoubt: "sameKey",
     hasProviderTools: Object.values(tools).some(({ type }) => type === "provider"),
     request: () => sent,
     // A stream that breaks after its first text ends the attempt.
@@ -53,17 +63,30 @@ export async function ask(prepare: () => Promise<Prepare>, tools: Readonly<Recor
     },
   };
   const answer = (await generation.effects.run(call, async (key) => {
-    const tries = new Tries(await (preparing ?? prepare()), await ports.history(), dispatch.attempt >= ports.definition.retry.attempts);
+    const tries = new Tries(
+      await (preparing ?? prepare()),
+      await ports.history(),
+      dispatch.attempt >= ports.definition.retry.attempts,
+    );
     const { first } = await tries.next(generation.declared);
     const askedOf = async (model: string | undefined): Promise<ModelOrder> => {
       const prepared = await tries.next(model);
       sent = prepared.sent;
-      return orderOf(prepared, { model: model ?? "", callsId: key.slice(0, 12), ...tries.whyOf(model) }, key, ports);
+      return orderOf(
+        prepared,
+        { model: model ?? "", callsId: key.slice(0, 12), ...tries.whyOf(model) },
+        key,
+        ports,
+      );
     };
     for (let models = beginningAt(generation.models, first + skipped); ; ) {
       const failures: (readonly [ListedModel, unknown])[] = [];
       try {
-        return await callModel(tools, { ...generation, models, failed: (...failure) => failures.push(failure) }, askedOf);
+        return await callModel(
+          tools,
+          { ...generation, models, failed: (...failure) => failures.push(failure) },
+          askedOf,
+        );
       } catch (error) {
         if (failures.at(-1)?.[1] !== error) throw error;
         models = await tries.after(failures);
@@ -72,12 +95,14 @@ export async function ask(prepare: () => Promise<Prepare>, tools: Readonly<Recor
     }
   })) as Answer;
   generation.spend(answer);
-  if (sent === undefined && streams(ports) && answer.summaryUpTo === undefined) generation.emit(answer.text);
+  if (sent === undefined && streams(ports) && answer.summaryUpTo === undefined)
+    generation.emit(answer.text);
   return answer;
 }
 
 /** A typed answer is no text for people. */
-export const streams = ({ definition, generation }: RoundPorts): boolean => definition.output === undefined && !generation.holdsText;
+export const streams = ({ definition, generation }: RoundPorts): boolean =>
+  definition.output === undefined && !generation.holdsText;
 
 async function orderOf(
   { request, plan, released, isAuthors }: Prepared,
@@ -92,8 +117,14 @@ async function orderOf(
   // Another request must not have the key of the refused one.
   const idempotencyKey = plan.less === undefined ? key : `${key}-${plan.request.slice(0, 8)}`;
   return {
-    request: { ...request, messages: await withFileBytes(request.messages ?? [], generation), idempotencyKey },
-    ...{ released, holdsNotes: true, ...(isAuthors ? {} : { isBuilt: true }) },
+    request: {
+      ...request,
+      messages: await withFileBytes(request.messages ?? [], generation),
+      idempotencyKey,
+    },
+    released,
+    holdsNotes: true,
+    ...(isAuthors ? {} : { isBuilt: true }),
     stream: streams(ports) && !isSummary,
     isReduced: (plan.less?.events.length ?? 0) > 0,
     isLast: isSummary || plan.isLast === true,
@@ -108,7 +139,10 @@ async function orderOf(
 function checkSummary({ text, cutShort, calls }: ModelAnswer): void {
   if (text.trim() !== "" && cutShort === undefined && calls === undefined) return;
   const what = cutShort === undefined ? "wrote no summary" : "could not finish its summary";
-  throw new TriadError("TRIAD_MODEL_FAILED", `the model ${what} of the conversation`, { retryable: true, isBadSummary: true });
+  throw new TriadError("TRIAD_MODEL_FAILED", `the model ${what} of the conversation`, {
+    retryable: true,
+    isBadSummary: true,
+  });
 }
 
 /** Some providers report a prompt that their filter refuses as an empty answer. */
@@ -120,6 +154,8 @@ function withoutNotes(answer: ModelAnswer): ModelAnswer & Pick<Answer, "isForged
   const text = beforeNote(answer.text);
   if (text === answer.text) return answer;
   if (!Array.isArray(answer.parts)) return { ...answer, text, isForged: true };
-  const others = (answer.parts as readonly { readonly type: string }[]).filter(({ type }) => type !== "text");
+  const others = (answer.parts as readonly { readonly type: string }[]).filter(
+    ({ type }) => type !== "text",
+  );
   return { ...answer, text, isForged: true, parts: others as Json };
 }

@@ -1,4 +1,7 @@
-/** Decides what follows a model's answer. Pure: it depends only on the recorded answer and the agent, so every start of a round decides the same. */
+/**
+ * Decides what follows a model's answer. Pure: it depends only on the recorded answer and the
+ * agent, so every start of a round decides the same.
+ */
 import { TriadError } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { ToolCall } from "../model.ts";
@@ -17,8 +20,15 @@ export type Next =
 
 const SAID_LENGTH_MAX = 500;
 
-/** @param rounds how many the task has committed @throws TriadError TRIAD_MODEL_FAILED if the model has had its chances */
-export async function decide(answer: Answer, { output, roundsMax, settings }: AgentDefinition, rounds: number): Promise<Next> {
+/**
+ * @param rounds how many the task has committed
+ * @throws TriadError TRIAD_MODEL_FAILED if the model has had its chances
+ */
+export async function decide(
+  answer: Answer,
+  { output, roundsMax, settings }: AgentDefinition,
+  rounds: number,
+): Promise<Next> {
   const { model, text, calls, summaryUpTo, isLast, mustFit, cutShort } = answer;
   if (summaryUpTo !== undefined) {
     checkSaid(answer, model, settings?.outputTokensMax);
@@ -36,28 +46,40 @@ export async function decide(answer: Answer, { output, roundsMax, settings }: Ag
         },
       );
     if (isLast === true && cutShort === undefined)
-      throw failed(`the model gave no answer in round ${roundsMax}, the last one; raise \`roundsMax\``, { retryable: false, roundsMax });
+      throw failed(
+        `the model gave no answer in round ${roundsMax}, the last one; raise \`roundsMax\``,
+        { retryable: false, roundsMax },
+      );
     // Some models say nothing after a tool's result. The same request would get the same silence.
-    if (rounds > 0 && mustFit !== true && cutShort === undefined) return { kind: "again", reply: "Now answer the user." };
+    if (rounds > 0 && mustFit !== true && cutShort === undefined)
+      return { kind: "again", reply: "Now answer the user." };
     checkSaid(answer, model, settings?.outputTokensMax);
   }
   if (output === undefined) return { kind: "answer", output: text };
   const read = await readAnswer(text, output);
-  return "value" in read ? { kind: "answer", output: read.value } : afterMisfit(answer, read.problem);
+  return "value" in read
+    ? { kind: "answer", output: read.value }
+    : afterMisfit(answer, read.problem);
 }
 
 function afterForgery({ model, isAgain, isLast }: Answer): Next {
   if (isAgain === true || isLast === true)
-    throw failed(`${model || "the model"} wrote one of Triad's notes in place of an answer`, { retryable: true });
+    throw failed(`${model || "the model"} wrote one of Triad's notes in place of an answer`, {
+      retryable: true,
+    });
   return {
     kind: "again",
-    reply: "Your answer had a tag that only the system may write, so nothing of it has happened. Call a tool, or answer in plain words.",
+    reply:
+      "Your answer had a tag that only the system may write, so nothing of it has happened. Call a tool, or answer in plain words.",
   };
 }
 
 function afterMisfit({ model, text, mustFit, cutShort }: Answer, problem: string): Next {
   if (mustFit !== true && cutShort === undefined)
-    return { kind: "again", reply: `This answer does not fit: ${problem}. Answer again, with JSON alone.` };
+    return {
+      kind: "again",
+      reply: `This answer does not fit: ${problem}. Answer again, with JSON alone.`,
+    };
   if (cutShort === "filter") throw withheld(model, text);
   const why = cutShort === "length" ? "it was cut off; raise `outputTokensMax`" : problem;
   throw failed(`the model's answer does not fit \`output\`: ${why}`, {
@@ -66,4 +88,5 @@ function afterMisfit({ model, text, mustFit, cutShort }: Answer, problem: string
   });
 }
 
-const failed = (message: string, details: object): TriadError => new TriadError("TRIAD_MODEL_FAILED", message, details);
+const failed = (message: string, details: object): TriadError =>
+  new TriadError("TRIAD_MODEL_FAILED", message, details);

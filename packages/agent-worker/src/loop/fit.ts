@@ -1,4 +1,7 @@
-/** Selects what a request has of a history: all of it if it fits, else the part that the next summary covers. Pure. */
+/**
+ * Selects what a request has of a history: all of it if it fits, else the part that the next
+ * summary covers. Pure.
+ */
 import {
   type Dispatch,
   entriesFor,
@@ -49,27 +52,72 @@ interface Sized {
 type Asker = Pick<Dispatch, "agent" | "task" | "called" | "user" | "userFacts">;
 
 /** @param room the tokens that the history may have */
-export function fitted(history: History, asker: Asker, model: string | undefined, room: number, less?: Less): Fitted {
-  const { selection, pieces, known, opening, openingTokens } = measured(history, asker, model, room, less?.events);
+export function fitted(
+  history: History,
+  asker: Asker,
+  model: string | undefined,
+  room: number,
+  less?: Less,
+): Fitted {
+  const { selection, pieces, known, opening, openingTokens } = measured(
+    history,
+    asker,
+    model,
+    room,
+    less?.events,
+  );
   const summaryUpTo = less?.summary === "none" ? undefined : toSumUp(pieces, room, openingTokens);
-  if (summaryUpTo === undefined) return { messages: promptOf(opening, pieces, {}), selection, known, keptFrom: 0 };
+  if (summaryUpTo === undefined)
+    return { messages: promptOf(opening, pieces, {}), selection, known, keptFrom: 0 };
   // The summary of several users is for all of them, so it is made without anybody's private parts.
   const user = isShared(history.entries) ? undefined : selection.user;
-  const asked: Selection = { ...selection, user, summaryUpTo, ...(less?.summary === "short" ? { isShort: true } : {}) };
+  const asked: Selection = {
+    ...selection,
+    user,
+    summaryUpTo,
+    ...(less?.summary === "short" ? { isShort: true } : {}),
+  };
   const entries = entriesFor(history.entries, user);
-  // Without the user's facts, because the summary stays in a conversation that other people may share.
-  const messages = promptOf(openingOf(undefined, entries, asked), user === selection.user ? pieces : piecesOf(entries, asked), asked);
-  return { messages, selection: asked, known: undefined, keptFrom: pieces[tooOld(pieces, room * KEPT_SHARE)]?.seq ?? summaryUpTo };
+  // Without the user's facts, because the summary stays in a conversation that other people may
+  // share.
+  const messages = promptOf(
+    openingOf(undefined, entries, asked),
+    user === selection.user ? pieces : piecesOf(entries, asked),
+    asked,
+  );
+  return {
+    messages,
+    selection: asked,
+    known: undefined,
+    keptFrom: pieces[tooOld(pieces, room * KEPT_SHARE)]?.seq ?? summaryUpTo,
+  };
 }
 
 /** For a step that writes no summaries: the newest events that fit. */
-export function newest(history: History, asker: Asker, model: string | undefined, room: number): PromptMessage[] {
-  const { selection, pieces, known, opening, openingTokens } = measured(history, asker, model, room);
+export function newest(
+  history: History,
+  asker: Asker,
+  model: string | undefined,
+  room: number,
+): PromptMessage[] {
+  const { selection, pieces, known, opening, openingTokens } = measured(
+    history,
+    asker,
+    model,
+    room,
+  );
   const first = tooOld(pieces, room - openingTokens);
-  return promptOf(first === 0 ? opening : openingOf(known, history.entries, { ...selection, isCut: true }), pieces.slice(first), {});
+  return promptOf(
+    first === 0 ? opening : openingOf(known, history.entries, { ...selection, isCut: true }),
+    pieces.slice(first),
+    {},
+  );
 }
 
-/** The message of the running task is never cut. It counts only up to its share, or every round would need a summary. */
+/**
+ * The message of the running task is never cut. It counts only up to its share, or every round
+ * would need a summary.
+ */
 function measured(
   { entries, summary, isCut }: History,
   { agent, task, called, user, userFacts }: Asker,
@@ -77,17 +125,29 @@ function measured(
   room: number,
   leftOut: readonly LeftOut[] = [],
 ) {
-  const [tokensMax, openingMax] = [Math.floor(room * EVENT_SHARE), Math.floor(room * SUMMARY_SHARE)];
-  const tooLong = entries.filter((entry) => entry.tokens > tokensMax && !(entry.type === "opened" && entry.task === task));
-  const isSummaryCut = summary !== undefined && !fits(summary.text + (summary.request ?? ""), openingMax);
+  const [tokensMax, openingMax] = [
+    Math.floor(room * EVENT_SHARE),
+    Math.floor(room * SUMMARY_SHARE),
+  ];
+  const tooLong = entries.filter(
+    (entry) => entry.tokens > tokensMax && !(entry.type === "opened" && entry.task === task),
+  );
+  const isSummaryCut =
+    summary !== undefined && !fits(summary.text + (summary.request ?? ""), openingMax);
   const cuts = [
     ...tooLong.map((entry) => [entry.seq, lengthOfEach(entry, tokensMax)] as const),
     ...(isSummaryCut ? [[summary.seq, lengthWithin(summary.text, openingMax)] as const] : []),
   ];
   const selection: Selection = {
-    ...{ agent, model, task, from: entries[0]?.seq ?? 1, to: entries.at(-1)?.seq ?? 0 },
+    agent,
+    model,
+    task,
+    from: entries[0]?.seq ?? 1,
+    to: entries.at(-1)?.seq ?? 0,
     ...(called === true ? { called: task } : {}),
-    ...(entries.some(({ messages }) => messages.some(({ memoryOf }) => memoryOf !== undefined)) ? { user } : {}),
+    ...(entries.some(({ messages }) => messages.some(({ memoryOf }) => memoryOf !== undefined))
+      ? { user }
+      : {}),
     ...(cuts.length === 0 ? {} : { cuts: Object.fromEntries(cuts) }),
     ...(isCut ? { isCut } : {}),
     ...(leftOut.length === 0 ? {} : { leftOut }),
@@ -95,18 +155,26 @@ function measured(
   const sizes = new Map(entries.map(({ seq, tokens }) => [seq, tokens]));
   const pieces: readonly (Piece & Sized)[] = piecesOf(entries, selection).map((piece) => ({
     ...piece,
-    tokens: Math.min(tokensMax, piece.isChanged === true ? tokensOf(piece.messages) : (sizes.get(piece.seq) ?? 0)),
+    tokens: Math.min(
+      tokensMax,
+      piece.isChanged === true ? tokensOf(piece.messages) : (sizes.get(piece.seq) ?? 0),
+    ),
   }));
   const known = knownOf(userFacts, openingMax);
   const opening = openingOf(known, entries, selection);
-  const openingTokens = opening.reduce((sum, { content }) => sum + Math.min(openingMax, countTokens(content as string)), 0);
+  const openingTokens = opening.reduce(
+    (sum, { content }) => sum + Math.min(openingMax, countTokens(content as string)),
+    0,
+  );
   return { selection, pieces, known, opening, openingTokens };
 }
 
 const missing = (count: number): string => `… [${count} more characters are not shown]`;
 
 function lengthWithin(text: string, tokensMax: number): number {
-  return fits(text, tokensMax) ? text.length : beginningWithin(text, tokensMax, missing).lastIndexOf("… [");
+  return fits(text, tokensMax)
+    ? text.length
+    : beginningWithin(text, tokensMax, missing).lastIndexOf("… [");
 }
 
 /** The texts of an event share its room. A short one takes nothing from the others. */
@@ -117,14 +185,22 @@ function lengthOfEach({ messages }: Entry, tokensMax: number): number {
     ...partsIn(messages, "tool-result").map(({ output }) => JSON.stringify(output.value ?? null)),
   ];
   const long = texts.filter((text) => !fits(text, tokensMax / texts.length));
-  const left = texts.reduce((tokens, text) => tokens - (long.includes(text) ? 0 : countTokens(text)), tokensMax);
-  return Math.min(Number.MAX_SAFE_INTEGER, ...long.map((text) => lengthWithin(text, Math.floor(left / long.length))));
+  const left = texts.reduce(
+    (tokens, text) => tokens - (long.includes(text) ? 0 : countTokens(text)),
+    tokensMax,
+  );
+  return Math.min(
+    Number.MAX_SAFE_INTEGER,
+    ...long.map((text) => lengthWithin(text, Math.floor(left / long.length))),
+  );
 }
 
 function knownOf(userFacts: Dispatch["userFacts"] = {}, tokensMax: number): string | undefined {
   const names = Object.keys(userFacts).sort();
   if (names.length === 0) return undefined;
-  const facts = Object.fromEntries(names.map((name) => [name.slice(limits.USER_FACT_PREFIX.length), userFacts[name]]));
+  const facts = Object.fromEntries(
+    names.map((name) => [name.slice(limits.USER_FACT_PREFIX.length), userFacts[name]]),
+  );
   const text = `What is remembered about this user: ${JSON.stringify(facts)}`;
   return fits(text, tokensMax) ? text : beginningWithin(text, tokensMax, missing);
 }
@@ -140,10 +216,14 @@ export function tooOld(pieces: readonly Sized[], tokensMax: number): number {
 }
 
 /**
- * The first event that the next summary does not cover, or undefined if none is needed. An agent with a small window needs several summaries for what a larger one
- * has left.
+ * The first event that the next summary does not cover, or undefined if none is needed. An agent
+ * with a small window needs several summaries for what a larger one has left.
  */
-export function toSumUp(pieces: readonly Sized[], room: number, opening: number): number | undefined {
+export function toSumUp(
+  pieces: readonly Sized[],
+  room: number,
+  opening: number,
+): number | undefined {
   if (pieces.reduce((sum, { tokens }) => sum + tokens, opening) <= room) return undefined;
   const readable = pieces.length - tooOld(pieces.toReversed(), room - opening);
   const covered = Math.min(tooOld(pieces, room * KEPT_SHARE), readable);

@@ -1,7 +1,9 @@
 /**
- * Loads a conversation's history: its latest summary, and the events that this does not cover. Each event is read, parsed and counted once in a thread.
+ * Loads a conversation's history: its latest summary, and the events that this does not cover. Each
+ * event is read, parsed and counted once in a thread.
  *
- * - H1: It is read backwards from the dispatch's root, so the hash chain confirms every event, also a cached one.
+ * - H1: It is read backwards from the dispatch's root, so the hash chain confirms every event, also
+ *   a cached one.
  * - H2: A thread that ran the round before needs no request.
  */
 import {
@@ -37,7 +39,12 @@ export interface History {
 
 export interface EventSource {
   /** At least one event before `before`, up to it. The last one has the id `next`. */
-  readBefore(conversation: string, before: number, next: string, most: number): Promise<readonly TranscriptEvent[]>;
+  readBefore(
+    conversation: string,
+    before: number,
+    next: string,
+    most: number,
+  ): Promise<readonly TranscriptEvent[]>;
   readBody(body: StoredBody): Promise<string>;
 }
 
@@ -57,8 +64,14 @@ export class Histories {
     return this.kept.bytes;
   }
 
-  /** @param tokensMax reading stops here, if no summary comes before @throws TriadError if pages are missing or do not link */
-  async load({ conversation, events, eventsTotal, root, user }: Dispatch, tokensMax: number): Promise<History> {
+  /**
+   * @param tokensMax reading stops here, if no summary comes before
+   * @throws TriadError if pages are missing or do not link
+   */
+  async load(
+    { conversation, events, eventsTotal, root, user }: Dispatch,
+    tokensMax: number,
+  ): Promise<History> {
     const kept = this.kept.get(conversation) ?? [];
     const entries: Entry[] = [];
     let page = events;
@@ -68,7 +81,12 @@ export class Histories {
       let entry = at(kept, seq);
       if (entry?.id !== id) {
         if (at(page, seq)?.id !== id)
-          page = await this.source.readBefore(conversation, seq + 1, id, Math.min(PAGE_EVENTS, seq + 1 - (summary?.from ?? 1)));
+          page = await this.source.readBefore(
+            conversation,
+            seq + 1,
+            id,
+            Math.min(PAGE_EVENTS, seq + 1 - (summary?.from ?? 1)),
+          );
         entry = await this.entryOf(at(page, seq) as TranscriptEvent);
       }
       entries.push(entry);
@@ -84,7 +102,10 @@ export class Histories {
   }
 
   private async entryOf(event: TranscriptEvent): Promise<Entry> {
-    return entryOf(event, event.body === undefined ? event.text : await this.source.readBody(event.body));
+    return entryOf(
+      event,
+      event.body === undefined ? event.text : await this.source.readBody(event.body),
+    );
   }
 }
 
@@ -95,16 +116,36 @@ function at<T extends { readonly seq: number }>(list: readonly T[], seq: number)
 export function entryOf(event: TranscriptEvent, text: string): Entry {
   const { seq, id, prev, type, task, step, by, files } = event;
   const messages = messagesOf({ ...event, text });
-  const head = { seq, id, prev, type, task, step, by, messages, bytes: ENTRY_BYTES + 2 * (text.length + (event.messages?.length ?? 0)) };
+  const head = {
+    seq,
+    id,
+    prev,
+    type,
+    task,
+    step,
+    by,
+    messages,
+    bytes: ENTRY_BYTES + 2 * (text.length + (event.messages?.length ?? 0)),
+  };
   if (type === "round") {
     const made = [
       ...partsIn(messages, "file").flatMap(({ file }) => file ?? []),
       ...partsIn(messages, "tool-result").flatMap((part) => part.files ?? []),
     ];
     const sent = ownForm(messages);
-    return { ...head, text: "", tokens: sent.length === 0 ? 0 : tokensOf(sent) + made.length * FILE_TOKENS };
+    return {
+      ...head,
+      text: "",
+      tokens: sent.length === 0 ? 0 : tokensOf(sent) + made.length * FILE_TOKENS,
+    };
   }
-  const stopped = messages.reduce((sum, message) => sum + (message.isStopped === true ? countTokens(textIn([message])) : 0), 0);
-  const tokens = (files ?? []).reduce((sum, file) => sum + tokensOfFile(file), countTokens(text) + stopped);
+  const stopped = messages.reduce(
+    (sum, message) => sum + (message.isStopped === true ? countTokens(textIn([message])) : 0),
+    0,
+  );
+  const tokens = (files ?? []).reduce(
+    (sum, file) => sum + tokensOfFile(file),
+    countTokens(text) + stopped,
+  );
   return { ...head, text, tokens, ...(files === undefined ? {} : { files }) };
 }

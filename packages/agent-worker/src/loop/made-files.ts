@@ -1,5 +1,16 @@
-/** A file that a model makes is stored like any other. Its message keeps the reference, and its model gets the bytes back. */
-import { type FileView, isFile, type Json, limits, type MessagePart, messageOf, TriadError } from "@triad/protocol";
+/**
+ * A file that a model makes is stored like any other. Its message keeps the reference, and its
+ * model gets the bytes back.
+ */
+import {
+  type FileView,
+  isFile,
+  type Json,
+  limits,
+  type MessagePart,
+  messageOf,
+  TriadError,
+} from "@triad/protocol";
 import type { ModelAnswer } from "../model.ts";
 import type { ModelPorts } from "../models/ask-model.ts";
 import { PICTURES } from "../models/early-end.ts";
@@ -8,25 +19,42 @@ import type { RoundPorts } from "./round-ports.ts";
 const isBase64 = (text: string): boolean => Buffer.from(text, "base64").toString("base64") === text;
 
 /** Replaces the texts and the references in a value, for which `change` has something. */
-async function changed(value: Json, change: (leaf: string | FileView) => Promise<Json | undefined>): Promise<Json> {
+async function changed(
+  value: Json,
+  change: (leaf: string | FileView) => Promise<Json | undefined>,
+): Promise<Json> {
   if (typeof value === "string" || isFile(value)) return (await change(value)) ?? value;
   if (typeof value !== "object" || value === null) return value;
   const fields: [string, Json][] = [];
-  for (const [name, field] of Object.entries(value)) fields.push([name, await changed(field, change)]);
+  for (const [name, field] of Object.entries(value))
+    fields.push([name, await changed(field, change)]);
   return Array.isArray(value) ? fields.map(([, item]) => item) : Object.fromEntries(fields);
 }
 
 /** The files are attached to the task's answer, except those of the model's thoughts. */
-export async function withStoredFiles<A extends ModelAnswer>(answer: A, { turn, dispatch }: RoundPorts): Promise<A> {
+export async function withStoredFiles<A extends ModelAnswer>(
+  answer: A,
+  { turn, dispatch }: RoundPorts,
+): Promise<A> {
   if (!Array.isArray(answer.parts)) return answer;
   let count = 0;
-  const store = async (base64: string, extension: string, attach: boolean): Promise<FileView | undefined> => {
+  const store = async (
+    base64: string,
+    extension: string,
+    attach: boolean,
+  ): Promise<FileView | undefined> => {
     try {
-      return await turn.file(Buffer.from(base64, "base64"), `answer-${dispatch.step}-${++count}.${extension}`, { attach });
+      return await turn.file(
+        Buffer.from(base64, "base64"),
+        `answer-${dispatch.step}-${++count}.${extension}`,
+        { attach },
+      );
     } catch (error) {
       if (!(error instanceof TriadError)) throw error;
       // The answer is paid for, so it must not be lost.
-      turn.log.warn(`a file of the model stays in the transcript, because it could not be stored: ${messageOf(error)}`);
+      turn.log.warn(
+        `a file of the model stays in the transcript, because it could not be stored: ${messageOf(error)}`,
+      );
       return undefined;
     }
   };
@@ -36,15 +64,28 @@ export async function withStoredFiles<A extends ModelAnswer>(answer: A, { turn, 
       const files: FileView[] = [];
       const output = await changed(part.output, async (leaf) => {
         const [, extension] =
-          PICTURES.find(([beginning]) => typeof leaf === "string" && leaf.startsWith(beginning) && isBase64(leaf)) ?? [];
-        const file = extension === undefined ? undefined : await store(leaf as string, extension, true);
+          PICTURES.find(
+            ([beginning]) =>
+              typeof leaf === "string" && leaf.startsWith(beginning) && isBase64(leaf),
+          ) ?? [];
+        const file =
+          extension === undefined ? undefined : await store(leaf as string, extension, true);
         if (file !== undefined) files.push(file);
         return file as Json | undefined;
       });
-      parts.push(files.length === 0 ? part : { ...part, output: output as typeof part.output, files });
-    } else if ((part.type === "file" || part.type === "reasoning-file") && part.data !== undefined) {
+      parts.push(
+        files.length === 0 ? part : { ...part, output: output as typeof part.output, files },
+      );
+    } else if (
+      (part.type === "file" || part.type === "reasoning-file") &&
+      part.data !== undefined
+    ) {
       const { data, ...rest } = part;
-      const file = await store(data, /\/(\w+)/.exec(part.mediaType)?.[1] ?? "bin", part.type === "file");
+      const file = await store(
+        data,
+        /\/(\w+)/.exec(part.mediaType)?.[1] ?? "bin",
+        part.type === "file",
+      );
       parts.push(file === undefined ? part : { ...rest, file });
     } else parts.push(part);
   }
@@ -53,32 +94,47 @@ export async function withStoredFiles<A extends ModelAnswer>(answer: A, { turn, 
 
 const hasReference = (part: object): boolean => "file" in part || "files" in part;
 
-/** Returns the same messages where they refer to no file of a model. @throws TriadError if a file can't be read now */
-export async function withFileBytes(messages: readonly Json[], { wholeFile }: Pick<ModelPorts, "wholeFile">): Promise<readonly Json[]> {
+/**
+ * Returns the same messages where they refer to no file of a model.
+ * @throws TriadError if a file can't be read now
+ */
+export async function withFileBytes(
+  messages: readonly Json[],
+  { wholeFile }: Pick<ModelPorts, "wholeFile">,
+): Promise<readonly Json[]> {
   const bytesOf = ({ id }: FileView): Promise<string | undefined> =>
     wholeFile(id, limits.FILE_BYTES_MAX).then(
       (file) => file?.base64,
       // A deleted file must not end the conversation.
-      (error: unknown) => (error instanceof TriadError && !error.retryable ? undefined : Promise.reject(error)),
+      (error: unknown) =>
+        error instanceof TriadError && !error.retryable ? undefined : Promise.reject(error),
     );
   const whole = async (part: MessagePart): Promise<readonly object[]> => {
     if (part.type === "tool-result") {
       const { files, ...rest } = part;
       const restored = async (leaf: string | FileView): Promise<string | undefined> =>
         typeof leaf === "string" ? undefined : ((await bytesOf(leaf)) ?? "");
-      return [files === undefined ? part : { ...rest, output: await changed(part.output, restored) }];
+      return [
+        files === undefined ? part : { ...rest, output: await changed(part.output, restored) },
+      ];
     }
-    if ((part.type !== "file" && part.type !== "reasoning-file") || part.file === undefined) return [part];
+    if ((part.type !== "file" && part.type !== "reasoning-file") || part.file === undefined)
+      return [part];
     const { file, ...rest } = part;
     const data = await bytesOf(file);
     return data === undefined ? [] : [{ ...rest, data }];
   };
   const all = [...messages];
-  for (const [i, message] of (messages as unknown as readonly { readonly content: string | readonly MessagePart[] }[]).entries()) {
+  for (const [i, message] of (
+    messages as unknown as readonly { readonly content: string | readonly MessagePart[] }[]
+  ).entries()) {
     const { content } = message;
     if (typeof content === "string" || !content.some(hasReference)) continue;
     const parts = (await Promise.all(content.map(whole))).flat();
-    all[i] = { ...message, content: parts.length === 0 ? "(a file that is no longer stored)" : parts } as Json;
+    all[i] = {
+      ...message,
+      content: parts.length === 0 ? "(a file that is no longer stored)" : parts,
+    } as Json;
   }
   return all;
 }

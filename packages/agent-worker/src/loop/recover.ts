@@ -1,6 +1,7 @@
 /**
- * Chooses what to ask a model that has refused a request. The same request would be refused again, and so would that of every later message. So each try
- * has less, and the first that works is remembered with its round.
+ * Chooses what to ask a model that has refused a request. The same request would be refused again,
+ * and so would that of every later message. So each try has less, and the first that works is
+ * remembered with its round.
  */
 import { type LeftOut, messageOf, TriadError } from "@triad/protocol";
 import type { ListedModel } from "../models/model-list.ts";
@@ -10,7 +11,10 @@ import type { Prepare, Prepared } from "./prepare.ts";
 
 interface Refusal {
   readonly why: string;
-  /** The provider says that the request has too many tokens. `limit`: how many it takes, if it says so. */
+  /**
+   * The provider says that the request has too many tokens. `limit`: how many it takes, if it says
+   * so.
+   */
   readonly tooLong?: { readonly limit: number | undefined };
 }
 
@@ -24,13 +28,25 @@ export const TOO_LONG: RegExp =
 const LIMIT = /(?:(?:length|window|size|limit|allowed)(?: is| of|:)? \(?|> ?)(\d{3,})/i;
 const WHY_LENGTH_MAX = 300;
 
-/** Undefined if a smaller request would not help. @param takesAny whether each failure of the model counts */
+/**
+ * Undefined if a smaller request would not help.
+ * @param takesAny whether each failure of the model counts
+ */
 function refusalIn(error: unknown, takesAny: boolean): Refusal | undefined {
   if (!(error instanceof TriadError) || error.code !== "TRIAD_MODEL_FAILED") return undefined;
-  const { status, cutShort, isUnsupported, isBadSummary } = (error.details ?? {}) as Readonly<Record<string, unknown>>;
+  const { status, cutShort, isUnsupported, isBadSummary } = (error.details ?? {}) as Readonly<
+    Record<string, unknown>
+  >;
   const why = messageOf(error).slice(0, WHY_LENGTH_MAX).toWellFormed();
-  if (status !== 429 && TOO_LONG.test(why)) return { why, tooLong: { limit: Number(LIMIT.exec(why)?.[1]) || undefined } };
-  return takesAny || REFUSED.has(status) || cutShort === "filter" || isUnsupported === true || isBadSummary === true ? { why } : undefined;
+  if (status !== 429 && TOO_LONG.test(why))
+    return { why, tooLong: { limit: Number(LIMIT.exec(why)?.[1]) || undefined } };
+  return takesAny ||
+    REFUSED.has(status) ||
+    cutShort === "filter" ||
+    isUnsupported === true ||
+    isBadSummary === true
+    ? { why }
+    : undefined;
 }
 
 interface Course {
@@ -55,7 +71,10 @@ export class Tries {
   }
 
   async next(model: string | undefined): Promise<Prepared> {
-    const course = this.courses.get(model) ?? { prepared: await this.prepare(model), refused: new Set() };
+    const course = this.courses.get(model) ?? {
+      prepared: await this.prepare(model),
+      refused: new Set(),
+    };
     this.courses.set(model, course);
     return course.prepared;
   }
@@ -66,16 +85,22 @@ export class Tries {
   }
 
   /** Returns the models for which there is another try. */
-  async after(failures: readonly (readonly [ListedModel, unknown])[]): Promise<readonly ListedModel[]> {
+  async after(
+    failures: readonly (readonly [ListedModel, unknown])[],
+  ): Promise<readonly ListedModel[]> {
     const models: ListedModel[] = [];
-    for (const [model, error] of failures) if (await this.goesOn(model.declared, error)) models.push(model);
+    for (const [model, error] of failures)
+      if (await this.goesOn(model.declared, error)) models.push(model);
     return models;
   }
 
   private async goesOn(model: string | undefined, error: unknown): Promise<boolean> {
     const course = this.courses.get(model);
     // If the provider is down, the request without the summary fails too, and nothing is lost.
-    const refusal = refusalIn(error, course?.prepared.plan.summaryUpTo !== undefined && this.isLastAttempt);
+    const refusal = refusalIn(
+      error,
+      course?.prepared.plan.summaryUpTo !== undefined && this.isLastAttempt,
+    );
     if (course === undefined || refusal === undefined) return false;
     course.refused.add(course.prepared.plan.request);
     course.why ??= refusal.why;
@@ -113,24 +138,41 @@ function* tries(history: History, first: Tried): Generator<Less, void, Tried> {
     base = { ...base, events: [{ from: 1, to: keptFrom - 1, what: "all" }] };
     tried = yield { ...base, summary: "none" };
   }
-  const tokens = base.tokens ?? Math.max(GUESSED_TOKENS_MIN, Math.floor(tried.prepared.tokens() * SAFE_SHARE));
+  const tokens =
+    base.tokens ?? Math.max(GUESSED_TOKENS_MIN, Math.floor(tried.prepared.tokens() * SAFE_SHARE));
   for (const { events, isOfSize } of suspects(history))
-    yield { ...base, ...(isOfSize === true ? { tokens } : {}), events: [...base.events, ...events], summary: "none" };
+    yield {
+      ...base,
+      ...(isOfSize === true ? { tokens } : {}),
+      events: [...base.events, ...events],
+      summary: "none",
+    };
 }
 
 /** The smallest loss comes first. */
-function suspects({ entries }: History): readonly { readonly events: readonly LeftOut[]; readonly isOfSize?: true }[] {
+function suspects({
+  entries,
+}: History): readonly { readonly events: readonly LeftOut[]; readonly isOfSize?: true }[] {
   const [first, to] = [entries[0]?.seq ?? 1, entries.at(-1)?.seq ?? 0];
   // No model has read what came after the last answer, nor the results of the last round.
   const last = entries.findLast(
-    ({ type, messages }) => type === "step" || (type === "round" && messages.some(({ role }) => role === "assistant")),
+    ({ type, messages }) =>
+      type === "step" || (type === "round" && messages.some(({ role }) => role === "assistant")),
   );
   const answered = last?.seq ?? first;
   const ended = entries.find(({ seq }) => seq === answered + 1)?.type === "ended" ? 1 : 0;
   const unread = last?.type === "step" ? answered + 1 + ended : answered;
   const allFiles: LeftOut = { from: first, to, what: "files" };
-  const olderHalf: LeftOut = { from: first, to: Math.floor((first + answered - 1) / 2), what: "contents" };
-  const newest: LeftOut = { from: last?.type === "step" ? answered - 1 : answered, to, what: "contents" };
+  const olderHalf: LeftOut = {
+    from: first,
+    to: Math.floor((first + answered - 1) / 2),
+    what: "contents",
+  };
+  const newest: LeftOut = {
+    from: last?.type === "step" ? answered - 1 : answered,
+    to,
+    what: "contents",
+  };
   return [
     { events: [{ from: unread, to, what: "files" }] },
     // A model has taken these before. So if this works, the cause was the size.

@@ -1,6 +1,7 @@
 /**
- * The messages that feature level 3 made of a history, with the calls of others as notes. They must never change: the recorded calls of hand-written steps are
- * found by them, and so are the answers in the recordings of that release. The loop itself uses `piecesOf` of the protocol.
+ * The messages that feature level 3 made of a history, with the calls of others as notes. They must
+ * never change: the recorded calls of hand-written steps are found by them, and so are the answers
+ * in the recordings of that release. The loop itself uses `piecesOf` of the protocol.
  */
 import {
   CLUSTER_VOICE,
@@ -38,10 +39,15 @@ function asReleased(entry: NewEntry): readonly Entry[] {
   if (known !== undefined) return known;
   const stored = releasedRound(said);
   const isKept =
-    "calls" in stored && (stored.reply !== undefined || said.some(({ parts }) => parts.some(({ type }) => type === "tool-call")));
+    "calls" in stored &&
+    (stored.reply !== undefined ||
+      said.some(({ parts }) => parts.some(({ type }) => type === "tool-call")));
   const round = isKept ? { ...stored, text: withoutThoughts(stored.text) } : undefined;
   const messages = round && loopMessagesOf(round);
-  const made = round === undefined || messages === undefined ? [] : [{ ...rest, round, messages, tokens: tokensOf(messages) }];
+  const made =
+    round === undefined || messages === undefined
+      ? []
+      : [{ ...rest, round, messages, tokens: tokensOf(messages) }];
   converted.set(entry, made);
   return made;
 }
@@ -79,14 +85,23 @@ const SUMMARY_SHARE = 0.25;
 
 const GOES_ON = "The work on an earlier message goes on.";
 
-const plain = (text: string): string => text.replace(/<(?=[\s\p{Cf}]*\/?[\s\p{Cf}]*triad)/giu, "&lt;");
+const plain = (text: string): string =>
+  text.replace(/<(?=[\s\p{Cf}]*\/?[\s\p{Cf}]*triad)/giu, "&lt;");
 
-const note = (text: string): ModelMessage => ({ role: "user", content: `<triad>${plain(text)}</triad>` });
+const note = (text: string): ModelMessage => ({
+  role: "user",
+  content: `<triad>${plain(text)}</triad>`,
+});
 
 const within = (text: string, tokensMax: number): string =>
-  fits(text, tokensMax) ? text : beginningWithin(text, tokensMax, (missing) => `… [${missing} more characters are not shown]`);
+  fits(text, tokensMax)
+    ? text
+    : beginningWithin(text, tokensMax, (missing) => `… [${missing} more characters are not shown]`);
 
-/** What stands before the events: what is known about the user, the summary, and a word about what is missing. */
+/**
+ * What stands before the events: what is known about the user, the summary, and a word about what
+ * is missing.
+ */
 function openingOf({ summary, isCut }: History, { room, userFacts = {} }: Reader): Part {
   const known = Object.keys(userFacts)
     .sort()
@@ -94,19 +109,29 @@ function openingOf({ summary, isCut }: History, { room, userFacts = {} }: Reader
   const texts = [
     ...(known.length === 0
       ? []
-      : [within(`What is remembered about this user: ${JSON.stringify(Object.fromEntries(known))}`, Math.floor(room * SUMMARY_SHARE))]),
-    ...(summary === undefined ? [] : [within(releasedSummary(summary), Math.floor(room * SUMMARY_SHARE))]),
+      : [
+          within(
+            `What is remembered about this user: ${JSON.stringify(Object.fromEntries(known))}`,
+            Math.floor(room * SUMMARY_SHARE),
+          ),
+        ]),
+    ...(summary === undefined
+      ? []
+      : [within(releasedSummary(summary), Math.floor(room * SUMMARY_SHARE))]),
     ...(isCut ? ["Earlier messages are not shown."] : []),
   ];
   return { seq: 0, messages: texts.map(note), tokens: countTokens(texts.join()) };
 }
 
 function partsOf({ entries: all }: History, reader: Reader): readonly Part[] {
-  const refused = new Set(all.flatMap(({ type, task, text }) => (type === "ended" && text === REFUSED ? [task] : [])));
+  const refused = new Set(
+    all.flatMap(({ type, task, text }) => (type === "ended" && text === REFUSED ? [task] : [])),
+  );
   const entries = all.filter(({ task }) => !refused.has(task)).flatMap(asReleased);
   const tokensMax = Math.floor(reader.room * EVENT_SHARE);
   const parts = entries.flatMap((entry, i) => {
-    const cut = (text: string): string => (entry.tokens > tokensMax ? within(text, tokensMax) : text);
+    const cut = (text: string): string =>
+      entry.tokens > tokensMax ? within(text, tokensMax) : text;
     const before = entries[i - 1];
     const said = messagesOfEntry(entry, before, entries[i + 1], reader, cut);
     if (said.length === 0) return [];
@@ -114,9 +139,12 @@ function partsOf({ entries: all }: History, reader: Reader): readonly Part[] {
     const messages = goesOn ? [note(GOES_ON), ...said] : said;
     return [{ seq: entry.seq, messages, tokens: Math.min(entry.tokens, tokensMax) }];
   });
-  // A retried task comes after the answer to a later message. Providers refuse a history that ends with an answer, or continue it.
+  // A retried task comes after the answer to a later message. Providers refuse a history that ends
+  // with an answer, or continue it.
   const last = entries.at(-1);
-  return last?.type === "ended" ? [...parts, { seq: last.seq + 1, messages: [note(GOES_ON)], tokens: 0 }] : parts;
+  return last?.type === "ended"
+    ? [...parts, { seq: last.seq + 1, messages: [note(GOES_ON)], tokens: 0 }]
+    : parts;
 }
 
 function messagesOfEntry(
@@ -130,29 +158,44 @@ function messagesOfEntry(
   if (round !== undefined) {
     if (isOwn(entry, reader)) return entry.messages ?? [];
     // An answer that was asked for again, or one that the next event has too.
-    return round.calls.length === 0 ? [] : [note(cut(callsOf(by, round)) + handedTo(reader, round))];
+    return round.calls.length === 0
+      ? []
+      : [note(cut(callsOf(by, round)) + handedTo(reader, round))];
   }
   if (text === "") return [];
   if (type === "ended") {
     // A newer message has taken over, and speaks for itself.
-    return text === "completed" || text.endsWith("TRIAD_INTERRUPTED") ? [] : [note(`The work on a message above ended early (${text}).`)];
+    return text === "completed" || text.endsWith("TRIAD_INTERRUPTED")
+      ? []
+      : [note(`The work on a message above ended early (${text}).`)];
   }
   if (by === CLUSTER_VOICE) return [note(cut(text))];
   if (by === "user" && type !== "step") {
-    const said: ModelMessage = { role: "user", content: withFileLines(plain(cut(text)), entry.files) };
+    const said: ModelMessage = {
+      role: "user",
+      content: withFileLines(plain(cut(text)), entry.files),
+    };
     const isCall = type === "opened" && entry.task === reader.called;
-    return isCall ? [note("Another agent gives you the next message, and gets your answer."), said] : [said];
+    return isCall
+      ? [note("Another agent gives you the next message, and gets your answer."), said]
+      : [said];
   }
   const isAnswer = type === "step" && next?.type === "ended" && next.text === "completed";
-  if (isAnswer && before?.task === entry.task && before.step === step && isOwn(before, reader)) return [];
-  // An answer to the user, a question in the chat, or an answer in the history that a chat client has sent.
-  if (isAnswer || (type === "observed" && (step > 0 || by === "assistant"))) return [{ role: "assistant", content: cut(text) }];
+  if (isAnswer && before?.task === entry.task && before.step === step && isOwn(before, reader))
+    return [];
+  // An answer to the user, a question in the chat, or an answer in the history that a chat client
+  // has sent.
+  if (isAnswer || (type === "observed" && (step > 0 || by === "assistant")))
+    return [{ role: "assistant", content: cut(text) }];
   return [note(`${by} said: ${JSON.stringify(cut(text))}`)];
 }
 
 function isOwn({ by, round }: Entry, { agent, model, tools }: Reader): boolean {
   if (round === undefined || by !== agent || round.model !== model) return false;
-  const parts = (round.parts ?? []) as readonly { readonly type: string; readonly toolName?: string }[];
+  const parts = (round.parts ?? []) as readonly {
+    readonly type: string;
+    readonly toolName?: string;
+  }[];
   const used = [
     ...round.calls.map(({ name }) => name),
     ...parts.flatMap(({ type, toolName = "" }) => (type === "tool-call" ? [toolName] : [])),
@@ -163,7 +206,9 @@ function isOwn({ by, round }: Entry, { agent, model, tools }: Reader): boolean {
 /** A model does not know its agent's name. */
 function handedTo({ agent }: Reader, { calls }: Round): string {
   const transfer = calls.find(({ name }) => name.startsWith(TRANSFER));
-  return transfer?.name === TRANSFER + agent ? `\nYou are ${agent}. Go on with the user's message above.` : "";
+  return transfer?.name === TRANSFER + agent
+    ? `\nYou are ${agent}. Go on with the user's message above.`
+    : "";
 }
 
 /** Texts are quoted, so that none can pass for another line. */
@@ -176,12 +221,16 @@ function callsOf(by: string, { text, calls, results, outputs = [], failed = [] }
   return [...(text === "" ? [] : [`${by} said: ${JSON.stringify(text)}`]), ...lines].join("\n");
 }
 
-/** The messages of these parts. Some providers refuse two user messages in a row, or a history that the user does not begin. */
+/**
+ * The messages of these parts. Some providers refuse two user messages in a row, or a history that
+ * the user does not begin.
+ */
 function messagesIn(parts: readonly Pick<Part, "messages">[]): ModelMessage[] {
   const all: ModelMessage[] = [];
   for (const message of parts.flatMap(({ messages }) => messages)) {
     const last = all.at(-1);
-    if (last === undefined && message.role !== "user") all.push(note("Earlier messages are not shown."));
+    if (last === undefined && message.role !== "user")
+      all.push(note("Earlier messages are not shown."));
     if (last?.role === "user" && message.role === "user")
       all[all.length - 1] = { role: "user", content: `${last.content}\n\n${message.content}` };
     else all.push(message);
@@ -193,15 +242,28 @@ function messagesIn(parts: readonly Pick<Part, "messages">[]): ModelMessage[] {
 export function newestMessages(history: History, reader: Reader): ModelMessage[] {
   const parts = partsOf(history, reader);
   const first = tooOld(parts, reader.room - openingOf(history, reader).tokens);
-  return messagesIn([openingOf(first === 0 ? history : { ...history, isCut: true }, reader), ...parts.slice(first)]);
+  return messagesIn([
+    openingOf(first === 0 ? history : { ...history, isCut: true }, reader),
+    ...parts.slice(first),
+  ]);
 }
 
 /** For a round: its messages, and whether they ask for a summary. */
-export function releasedMessages(history: History, reader: Reader): readonly [ModelMessage[], boolean] {
+export function releasedMessages(
+  history: History,
+  reader: Reader,
+): readonly [ModelMessage[], boolean] {
   const opening = openingOf(history, reader);
   const parts = partsOf(history, reader);
   const upTo = toSumUp(parts, reader.room, opening.tokens);
   if (upTo === undefined) return [messagesIn([opening, ...parts]), false];
   const covered = parts.filter(({ seq }) => seq < upTo);
-  return [messagesIn([openingOf(history, { ...reader, userFacts: {} }), ...covered, { messages: [note(SUM_UP)] }]), true];
+  return [
+    messagesIn([
+      openingOf(history, { ...reader, userFacts: {} }),
+      ...covered,
+      { messages: [note(SUM_UP)] },
+    ]),
+    true,
+  ];
 }

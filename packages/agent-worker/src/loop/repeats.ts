@@ -1,4 +1,7 @@
-/** Finds rounds that make no progress: those that were cut off, and those whose calls and results equal an earlier round's of the task. */
+/**
+ * Finds rounds that make no progress: those that were cut off, and those whose calls and results
+ * equal an earlier round's of the task.
+ */
 import { hash } from "node:crypto";
 import { type ConversationMessage, type MessagePart, partsIn, summaryOf } from "@triad/protocol";
 import type { History } from "./history.ts";
@@ -17,7 +20,11 @@ function signatureOf(messages: readonly ConversationMessage[]): string {
   if (known !== undefined) return known;
   const results = partsIn(messages, "tool-result");
   const calls = partsIn(messages, "tool-call").map(({ toolCallId, toolName, input }) =>
-    JSON.stringify([toolName, input, results.find((result) => result.toolCallId === toolCallId)?.output]),
+    JSON.stringify([
+      toolName,
+      input,
+      results.find((result) => result.toolCallId === toolCallId)?.output,
+    ]),
   );
   const signature = hash("sha256", calls.sort().join(), "base64");
   signatures.set(messages, signature);
@@ -26,30 +33,61 @@ function signatureOf(messages: readonly ConversationMessage[]): string {
 
 /** Says how many of the task's latest rounds have made no progress. */
 export function lastRepeats({ entries }: History, task: string): Repeated | undefined {
-  const last = entries.findLast((entry) => entry.task === task && entry.type === "round" && summaryOf(entry) === undefined);
+  const last = entries.findLast(
+    (entry) => entry.task === task && entry.type === "round" && summaryOf(entry) === undefined,
+  );
   return partsIn(last?.messages ?? [], "repeated")[0];
 }
 
-export const isStuck = (last: Repeated | undefined, repeatsMax: number = Number.POSITIVE_INFINITY): boolean =>
-  last !== undefined && last.count >= Math.min(repeatsMax, last.isCut === true ? CUTS_MAX : repeatsMax);
+export const isStuck = (
+  last: Repeated | undefined,
+  repeatsMax: number = Number.POSITIVE_INFINITY,
+): boolean =>
+  last !== undefined &&
+  last.count >= Math.min(repeatsMax, last.isCut === true ? CUTS_MAX : repeatsMax);
 
-/** A provider's tool, such as its code execution, makes the calls. A note would end that tool's run. */
+/**
+ * A provider's tool, such as its code execution, makes the calls. A note would end that tool's run.
+ */
 function isInProvidersTool(messages: readonly ConversationMessage[]): boolean {
   const ended = new Set(partsIn(messages, "tool-result").map(({ toolCallId }) => toolCallId));
-  return partsIn(messages, "tool-call").some(({ providerExecuted, toolCallId }) => providerExecuted === true && !ended.has(toolCallId));
+  return partsIn(messages, "tool-call").some(
+    ({ providerExecuted, toolCallId }) => providerExecuted === true && !ended.has(toolCallId),
+  );
 }
 
 /** Undefined if the round has made progress. */
-export function repeatsOf(round: readonly ConversationMessage[], isCut: boolean, history: History, task: string): Repeated | undefined {
+export function repeatsOf(
+  round: readonly ConversationMessage[],
+  isCut: boolean,
+  history: History,
+  task: string,
+): Repeated | undefined {
   const signature = signatureOf(round);
   if (
     !isCut &&
-    !history.entries.some((entry) => entry.task === task && entry.type === "round" && signatureOf(entry.messages) === signature)
+    !history.entries.some(
+      (entry) =>
+        entry.task === task && entry.type === "round" && signatureOf(entry.messages) === signature,
+    )
   )
     return undefined;
-  if (isInProvidersTool([...history.entries.flatMap((entry) => (entry.task === task ? entry.messages : [])), ...round])) return undefined;
+  if (
+    isInProvidersTool([
+      ...history.entries.flatMap((entry) => (entry.task === task ? entry.messages : [])),
+      ...round,
+    ])
+  )
+    return undefined;
   const count = (lastRepeats(history, task)?.count ?? 0) + 1;
-  const what = isCut ? "were cut off at the output limit, or repeated earlier ones" : "repeated earlier calls, with the same results";
+  const what = isCut
+    ? "were cut off at the output limit, or repeated earlier ones"
+    : "repeated earlier calls, with the same results";
   const text = `The last ${count} rounds ${what}. Unless you wait for a change, try something else, or answer the user.`;
-  return { type: "repeated", count, ...(isCut ? { isCut } : {}), ...(count < TOLD_AFTER ? {} : { text }) };
+  return {
+    type: "repeated",
+    count,
+    ...(isCut ? { isCut } : {}),
+    ...(count < TOLD_AFTER ? {} : { text }),
+  };
 }

@@ -7,9 +7,14 @@ const NAMES_MAX = 3;
 const named = ({ tools }: UsedServer): string =>
   `the server of the tools ${tools.slice(0, NAMES_MAX).join(", ")}${tools.length > NAMES_MAX ? " and others" : ""}`;
 
-/** Sorted, because the servers may answer in any order, and the provider's cache needs the same text. */
+/**
+ * Sorted, because the servers may answer in any order, and the provider's cache needs the same
+ * text.
+ */
 export function instructionsOf(servers: readonly UsedServer[]): string {
-  const texts = servers.flatMap((one) => (one.instructions === undefined ? [] : `\n\nInstructions of ${named(one)}:\n${one.instructions}`));
+  const texts = servers.flatMap((one) =>
+    one.instructions === undefined ? [] : `\n\nInstructions of ${named(one)}:\n${one.instructions}`,
+  );
   return escaped([...new Set(texts)].sort().join(""));
 }
 

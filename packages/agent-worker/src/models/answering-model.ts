@@ -1,4 +1,7 @@
-/** Makes a model of the AI SDK from a function that answers a whole request: a local file, recorded answers, or the script of a test. */
+/**
+ * Makes a model of the AI SDK from a function that answers a whole request: a local file, recorded
+ * answers, or the script of a test.
+ */
 import type {
   LanguageModelV4CallOptions,
   LanguageModelV4Content,
@@ -17,14 +20,22 @@ type Answer = (asked: Asked, signal: AbortSignal) => Promise<ModelAnswer>;
 
 export function answeringModel(label: string, answer: Answer): Model {
   const doGenerate = async (options: CallOptions): Promise<LanguageModelV4GenerateResult> =>
-    resultOf(await answer(askedIn(options), options.abortSignal ?? new AbortController().signal), options);
+    resultOf(
+      await answer(askedIn(options), options.abortSignal ?? new AbortController().signal),
+      options,
+    );
   return {
     label,
     sdk: {
-      ...{ specificationVersion: "v4", provider: OWN_PROVIDER, modelId: label, doGenerate },
+      specificationVersion: "v4",
+      provider: OWN_PROVIDER,
+      modelId: label,
+      doGenerate,
       // So the SDK downloads no file for it.
       supportedUrls: { "*": [/^/] },
-      doStream: async (options) => ({ stream: ReadableStream.from(streamPartsOf(await doGenerate(options))) }),
+      doStream: async (options) => ({
+        stream: ReadableStream.from(streamPartsOf(await doGenerate(options))),
+      }),
     },
   };
 }
@@ -38,21 +49,41 @@ export function inOnePiece(answer: Answer): Answer {
   };
 }
 
-export const askedIn = (options: CallOptions): Asked => options.asked?.() ?? { request: requestOf(options) };
+export const askedIn = (options: CallOptions): Asked =>
+  options.asked?.() ?? { request: requestOf(options) };
 
 /** What `jsonSchema(…)` of the AI SDK returns. This file must not load the SDK. */
-const schemaOf = (jsonSchema: object): object => ({ [Symbol.for("vercel.ai.schema")]: true, jsonSchema, validate: undefined });
+const schemaOf = (jsonSchema: object): object => ({
+  [Symbol.for("vercel.ai.schema")]: true,
+  jsonSchema,
+  validate: undefined,
+});
 
-/** The user's last message is the prompt. What the model said and called after it becomes the rounds. */
+/**
+ * The user's last message is the prompt. What the model said and called after it becomes the
+ * rounds.
+ */
 function requestOf(options: LanguageModelV4CallOptions): ModelRequest {
   const { prompt, tools = [], toolChoice, responseFormat, temperature, maxOutputTokens } = options;
   const last = prompt.findLastIndex(({ role }) => role === "user");
   const schema =
-    responseFormat?.type === "json" ? `Answer with JSON alone, by this JSON Schema: ${JSON.stringify(responseFormat.schema ?? {})}` : "";
-  const system = [...prompt.filter(({ role }) => role === "system").map(textOf), schema].filter((text) => text !== "").join("\n\n");
+    responseFormat?.type === "json"
+      ? `Answer with JSON alone, by this JSON Schema: ${JSON.stringify(responseFormat.schema ?? {})}`
+      : "";
+  const system = [...prompt.filter(({ role }) => role === "system").map(textOf), schema]
+    .filter((text) => text !== "")
+    .join("\n\n");
   const said = prompt.slice(0, last + 1).filter(({ role }) => role !== "system");
   const specs = tools.flatMap((tool) =>
-    tool.type === "function" ? [{ name: tool.name, description: tool.description ?? "", inputSchema: schemaOf(tool.inputSchema) }] : [],
+    tool.type === "function"
+      ? [
+          {
+            name: tool.name,
+            description: tool.description ?? "",
+            inputSchema: schemaOf(tool.inputSchema),
+          },
+        ]
+      : [],
   );
   const text = last === -1 ? "" : textOf(prompt[last] as LanguageModelV4Prompt[number]);
   return {
@@ -68,7 +99,9 @@ function requestOf(options: LanguageModelV4CallOptions): ModelRequest {
 }
 
 function textOf({ content }: LanguageModelV4Prompt[number]): string {
-  return typeof content === "string" ? content : content.map((part) => ("text" in part ? part.text : "")).join("");
+  return typeof content === "string"
+    ? content
+    : content.map((part) => ("text" in part ? part.text : "")).join("");
 }
 
 function roundsOf(messages: LanguageModelV4Prompt): readonly ToolRound[] {
@@ -76,15 +109,20 @@ function roundsOf(messages: LanguageModelV4Prompt): readonly ToolRound[] {
   for (const message of messages) {
     if (message.role !== "tool") continue;
     for (const part of message.content) {
-      if (part.type === "tool-result") results.set(part.toolCallId, "value" in part.output ? (part.output.value as Json) : null);
+      if (part.type === "tool-result")
+        results.set(part.toolCallId, "value" in part.output ? (part.output.value as Json) : null);
     }
   }
   return messages.flatMap((message): ToolRound[] => {
     if (message.role !== "assistant") return [];
     const calls = message.content.flatMap((part) =>
-      part.type === "tool-call" ? [{ id: part.toolCallId, name: part.toolName, input: part.input as Json }] : [],
+      part.type === "tool-call"
+        ? [{ id: part.toolCallId, name: part.toolName, input: part.input as Json }]
+        : [],
     );
-    return [{ text: textOf(message), calls, results: calls.map(({ id }) => results.get(id) ?? null) }];
+    return [
+      { text: textOf(message), calls, results: calls.map(({ id }) => results.get(id) ?? null) },
+    ];
   });
 }
 
@@ -92,12 +130,18 @@ const FINISH = { length: "length", filter: "content-filter" } as const;
 
 function resultOf(answer: ModelAnswer, options: CallOptions): LanguageModelV4GenerateResult {
   const { calls = [], tokensIn, tokensOut, tokensInCached, tokensInCacheWrite, cutShort } = answer;
-  const unified = cutShort === undefined ? (calls.length === 0 ? "stop" : "tool-calls") : FINISH[cutShort];
+  const unified =
+    cutShort === undefined ? (calls.length === 0 ? "stop" : "tool-calls") : FINISH[cutShort];
   return {
     content: contentOf(answer, options),
     finishReason: { unified, raw: undefined },
     usage: {
-      inputTokens: { total: tokensIn, noCache: undefined, cacheRead: tokensInCached, cacheWrite: tokensInCacheWrite },
+      inputTokens: {
+        total: tokensIn,
+        noCache: undefined,
+        cacheRead: tokensInCached,
+        cacheWrite: tokensInCacheWrite,
+      },
       outputTokens: { total: tokensOut, text: undefined, reasoning: undefined },
     },
     warnings: [],
@@ -105,7 +149,10 @@ function resultOf(answer: ModelAnswer, options: CallOptions): LanguageModelV4Gen
 }
 
 /** Of a script's `parts`, the reasoning counts. Its text and its calls have their own fields. */
-function contentOf({ text, calls = [], parts }: ModelAnswer, { tools = [], asked }: CallOptions): LanguageModelV4Content[] {
+function contentOf(
+  { text, calls = [], parts }: ModelAnswer,
+  { tools = [], asked }: CallOptions,
+): LanguageModelV4Content[] {
   const given = (Array.isArray(parts) ? parts : []) as readonly {
     readonly type: string;
     readonly text: string;
@@ -113,14 +160,33 @@ function contentOf({ text, calls = [], parts }: ModelAnswer, { tools = [], asked
   }[];
   return [
     ...given.flatMap(({ type, text: thought, providerOptions }) =>
-      type === "reasoning" ? [{ type, text: thought, ...(providerOptions && { providerMetadata: providerOptions }) } as const] : [],
+      type === "reasoning"
+        ? [
+            {
+              type,
+              text: thought,
+              ...(providerOptions && { providerMetadata: providerOptions }),
+            } as const,
+          ]
+        : [],
     ),
     ...(text === "" ? [] : [{ type: "text", text } as const]),
     ...calls.map(({ id, name, input, sent = input, problem: said }) => {
       // Files of recorded answers have these words.
-      const problem = said ?? (tools.some((tool) => tool.name === name) ? undefined : `there is no tool "${name}"`);
-      const more = problem === undefined || asked === undefined ? {} : { providerMetadata: { [OWN_PROVIDER]: { problem } } };
-      return { type: "tool-call", toolCallId: id, toolName: name, input: JSON.stringify(sent), ...more } as const;
+      const problem =
+        said ??
+        (tools.some((tool) => tool.name === name) ? undefined : `there is no tool "${name}"`);
+      const more =
+        problem === undefined || asked === undefined
+          ? {}
+          : { providerMetadata: { [OWN_PROVIDER]: { problem } } };
+      return {
+        type: "tool-call",
+        toolCallId: id,
+        toolName: name,
+        input: JSON.stringify(sent),
+        ...more,
+      } as const;
     }),
   ];
 }

@@ -1,9 +1,17 @@
 /**
- * Makes one counted call of a model: checks the budget, adds up the cost, and waits while the endpoint refuses calls for their rate. Runs inside an effect, so
- * a recorded answer is never paid again. generate.ts and recorded-model.ts decide what to ask.
+ * Makes one counted call of a model: checks the budget, adds up the cost, and waits while the
+ * endpoint refuses calls for their rate. Runs inside an effect, so a recorded answer is never paid
+ * again. generate.ts and recorded-model.ts decide what to ask.
  */
 import { TriadError } from "@triad/protocol";
-import { costOf, feesOf, isFree, missingPrice, type Price, type TokenCounts } from "../authoring/price.ts";
+import {
+  costOf,
+  feesOf,
+  isFree,
+  missingPrice,
+  type Price,
+  type TokenCounts,
+} from "../authoring/price.ts";
 import type { ModelCall } from "../ports.ts";
 import type { ToolPorts } from "../tools/tool-call.ts";
 import { CallMeter } from "./call-meter.ts";
@@ -20,7 +28,10 @@ export interface ModelPorts extends OverloadPorts, ToolPorts {
   readonly price: Price;
   readonly wholeFile: ShownFiles["whole"];
   readonly files: ReadableFiles & Pick<ShownFiles, "reader">;
-  /** Whether the log identifies a call by the digests of its parts. If not, an earlier release began the step or may go on with it. */
+  /**
+   * Whether the log identifies a call by the digests of its parts. If not, an earlier release began
+   * the step or may go on with it.
+   */
   readonly identifiesByParts: boolean;
   /** What is left of the task's budget at this moment. Undefined if there is no budget. */
   budgetLeftUsd(): number | undefined;
@@ -35,8 +46,10 @@ export interface ModelPorts extends OverloadPorts, ToolPorts {
 }
 
 /**
- * Refuses a call if the task's budget is spent. A running call is never cut off, because its cost is known only at its end. The check is part of the effect, so
- * that its result is recorded: it depends on which parallel calls have ended, and a replay must take the same path. Free models are always allowed.
+ * Refuses a call if the task's budget is spent. A running call is never cut off, because its cost
+ * is known only at its end. The check is part of the effect, so that its result is recorded: it
+ * depends on which parallel calls have ended, and a replay must take the same path. Free models are
+ * always allowed.
  */
 export function checkBudget({ budgetLeftUsd: left, price, effects }: ModelPorts): void {
   const budgetLeftUsd = effects.log?.isBudgetSpent === true ? 0 : left();
@@ -63,12 +76,16 @@ function warnOfPrice(label: string, counts: TokenCounts, { price, warn }: ModelP
   const known = warned.get(price) ?? new Set();
   if (missing === undefined || known.has(missing)) return;
   warned.set(price, known.add(missing));
-  warn(`${label} uses its cache, but \`price\` has no \`${missing}\`; these tokens count at the price of ordinary input`);
+  warn(
+    `${label} uses its cache, but \`price\` has no \`${missing}\`; these tokens count at the price of ordinary input`,
+  );
 }
 
 /**
- * Asks until there is an answer, and adds its cost. If a model has a price and its provider sends no usage, the tokens are estimated.
- * @param line name of the queue in which calls wait for this model. Two endpoints may have models with the same label.
+ * Asks until there is an answer, and adds its cost. If a model has a price and its provider sends
+ * no usage, the tokens are estimated.
+ * @param line name of the queue in which calls wait for this model. Two endpoints may have models
+ *   with the same label.
  * @throws what `ask` throws
  */
 export async function askCounted<T extends Written>(
@@ -81,20 +98,33 @@ export async function askCounted<T extends Written>(
     const startedAtMs = ports.nowMs();
     const arrived = ports.waitFor(label);
     const called = (ok: boolean, spent: Spent): void =>
-      ports.modelCalled({ model: label, ok, ...spent, seconds: (ports.nowMs() - startedAtMs) / 1000 });
+      ports.modelCalled({
+        model: label,
+        ok,
+        ...spent,
+        seconds: (ports.nowMs() - startedAtMs) / 1000,
+      });
     const meter = new CallMeter();
     try {
-      const given = await shownFiles.run({ ...ports.files, whole: ports.wholeFile, warn: ports.warn }, ask, meter);
+      const given = await shownFiles.run(
+        { ...ports.files, whole: ports.wholeFile, warn: ports.warn },
+        ask,
+        meter,
+      );
       const isUntold = given.tokensIn + given.tokensOut === 0 && !isFree(ports.price);
-      const answer = isUntold ? { ...given, ...meter.estimate([given.text, given.calls, given.content]) } : given;
+      const answer = isUntold
+        ? { ...given, ...meter.estimate([given.text, given.calls, given.content]) }
+        : given;
       const { tokensIn, tokensOut } = answer;
-      const costUsd = costOf(answer, ports.price) + feesOf(given.content ?? given.parts, ports.price);
+      const costUsd =
+        costOf(answer, ports.price) + feesOf(given.content ?? given.parts, ports.price);
       warnOfPrice(label, answer, ports);
       called(true, { tokensIn, tokensOut, costUsd });
       return { ...answer, costUsd };
     } catch (error) {
       const counts = !isFree(ports.price) && meter.isBilled(error) ? meter.estimate() : undefined;
-      const spent = counts === undefined ? NOTHING : { ...counts, costUsd: costOf(counts, ports.price) };
+      const spent =
+        counts === undefined ? NOTHING : { ...counts, costUsd: costOf(counts, ports.price) };
       if (counts !== undefined) ports.paidApart(line, spent);
       called(false, spent);
       throw error;

@@ -1,4 +1,7 @@
-/** Compares a text with others by the team's embedding model, as one recorded call with a time limit. */
+/**
+ * Compares a text with others by the team's embedding model, as one recorded call with a time
+ * limit.
+ */
 import { messageOf, quantiseScaled } from "@triad/protocol";
 import { gistOf } from "@triad/protocol/meaning";
 import type { AgentDefinition } from "../authoring/define.ts";
@@ -14,7 +17,9 @@ import { inTime, TeamVectors } from "./team-vectors.ts";
 
 type Embedding = NonNullable<AgentDefinition["embedding"]>;
 /** `vector` is the text's, as int8. */
-type Compared<T> = { readonly result: T; readonly vector: Uint8Array } | { readonly problem: string };
+type Compared<T> =
+  | { readonly result: T; readonly vector: Uint8Array }
+  | { readonly problem: string };
 
 const vectorsOfTeams = new WeakMap<Embedding, TeamVectors>();
 
@@ -29,26 +34,48 @@ export function byVectorsOf(
   const vectors = vectorsOfTeams.get(embedding) ?? new TeamVectors();
   vectorsOfTeams.set(embedding, vectors);
   const embed: Embed = async (...request) => embedOf(await load())(...request);
-  return async <T>(query: string, texts: readonly string[], use: (query: Float32Array, vectorOf: VectorOf) => T) => {
+  return async <T>(
+    query: string,
+    texts: readonly string[],
+    use: (query: Float32Array, vectorOf: VectorOf) => T,
+  ) => {
     const text = wholeCharacters(gistOf(query));
     const compare = async (): Promise<Compared<T>> => {
       checkBudget({ ...ports, price });
-      // Apart, so that a query that the model can't take does not hold up the texts that other steps need.
-      const [own, vectorOf] = await inTime(Promise.all([vectors.of([text], embed), vectors.of(texts, embed)]), withinMs);
+      // Apart, so that a query that the model can't take does not hold up the texts that other
+      // steps need.
+      const [own, vectorOf] = await inTime(
+        Promise.all([vectors.of([text], embed), vectors.of(texts, embed)]),
+        withinMs,
+      );
       return { result: use(own(text), vectorOf), vector: quantiseScaled(own(text)).vector };
     };
     const counted = async (): Promise<Compared<T> & Spent> => {
       const startedAtMs = ports.nowMs();
       const compared = await compare().catch((error: unknown) => ({ problem: messageOf(error) }));
-      if ("problem" in compared) warn(`the built-in vectors are used in place of those of ${model}: ${compared.problem}`);
+      if ("problem" in compared)
+        warn(`the built-in vectors are used in place of those of ${model}: ${compared.problem}`);
       const tokens = { tokensIn: vectors.takeTokens(), tokensOut: 0 };
       const spent = { ...tokens, costUsd: costOf(tokens, price) };
-      ports.modelCalled({ model, ok: "result" in compared, ...spent, seconds: (ports.nowMs() - startedAtMs) / 1_000 });
+      ports.modelCalled({
+        model,
+        ok: "result" in compared,
+        ...spent,
+        seconds: (ports.nowMs() - startedAtMs) / 1_000,
+      });
       return { ...compared, ...spent };
     };
-    const call = { kind: "comparison", name: "turn.compare", input: { model, text }, words: text, onDoubt: "sameKey" } as const;
+    const call = {
+      kind: "comparison",
+      name: "turn.compare",
+      input: { model, text },
+      words: text,
+      onDoubt: "sameKey",
+    } as const;
     // Inside a tool or another effect, the record of that effect is enough.
-    const ended = (await (within.getStore() === ports.effects ? counted() : ports.effects.run(call, counted))) as Compared<T> & Spent;
+    const ended = (await (within.getStore() === ports.effects
+      ? counted()
+      : ports.effects.run(call, counted))) as Compared<T> & Spent;
     ports.spend(ended);
     return "result" in ended ? ended.result : undefined;
   };

@@ -1,10 +1,19 @@
-/** Estimates the tokens of a call for which the provider sends no usage, from the texts that were sent and that have arrived. */
+/**
+ * Estimates the tokens of a call for which the provider sends no usage, from the texts that were
+ * sent and that have arrived.
+ */
 
 import type { TokenCounts } from "../authoring/price.ts";
 import { countTokens } from "../core/index.ts";
 
 /** Fields that hold files, or nothing that a model reads. */
-const UNREAD: ReadonlySet<string> = new Set(["data", "image", "type", "providerOptions", "providerMetadata"]);
+const UNREAD: ReadonlySet<string> = new Set([
+  "data",
+  "image",
+  "type",
+  "providerOptions",
+  "providerMetadata",
+]);
 const DEPTH_MAX = 16;
 
 export class CallMeter {
@@ -20,9 +29,14 @@ export class CallMeter {
     this.text += piece;
   }
 
-  /** Whether a provider bills the call although it has failed: Triad has cut it off, or a part of the answer had come. */
+  /**
+   * Whether a provider bills the call although it has failed: Triad has cut it off, or a part of
+   * the answer had come.
+   */
   isBilled(error: unknown): boolean {
-    const isPartial = (error as { readonly details?: { readonly isPartial?: unknown } } | undefined)?.details?.isPartial === true;
+    const isPartial =
+      (error as { readonly details?: { readonly isPartial?: unknown } } | undefined)?.details
+        ?.isPartial === true;
     return this.call !== undefined && (this.call.signal.aborted || this.text !== "" || isPartial);
   }
 
@@ -37,5 +51,8 @@ function tokensIn(value: unknown, depth: number): number {
   if (typeof value === "number") return 1;
   if (typeof value !== "object" || value === null || depth > DEPTH_MAX) return 0;
   if (!Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype) return 0;
-  return Object.entries(value).reduce((sum, [name, part]) => sum + (UNREAD.has(name) ? 0 : tokensIn(part, depth + 1)), 0);
+  return Object.entries(value).reduce(
+    (sum, [name, part]) => sum + (UNREAD.has(name) ? 0 : tokensIn(part, depth + 1)),
+    0,
+  );
 }

@@ -45,7 +45,10 @@ export interface ModelOrder extends Omit<Asked, "onText" | "onPiece"> {
   readonly finish?: (answer: ModelAnswer) => Promise<ModelAnswer>;
 }
 
-/** Returns the answer as JSON, because people read it in the log. @param askedOf what to ask a model of the agent's list */
+/**
+ * Returns the answer as JSON, because people read it in the log.
+ * @param askedOf what to ask a model of the agent's list
+ */
 export function callModel(
   own: Readonly<Record<string, Tool>>,
   given: GenerationPorts,
@@ -56,7 +59,12 @@ export function callModel(
     const arrived = ports.waitFor(declared ?? "of its agent");
     try {
       const model = await load();
-      const { order, tools, reader, readable } = offered(await askedOf(declared, model), own, model, given);
+      const { order, tools, reader, readable } = offered(
+        await askedOf(declared, model),
+        own,
+        model,
+        given,
+      );
       const { request, stream, recorded, finish, isReduced = false } = order;
       const emit = (text: string): void => {
         if (!stream) return;
@@ -66,14 +74,23 @@ export function callModel(
       // Only a stream tells when a model has begun.
       const isTimed = withinMs !== undefined && !isLast;
       const ask = async (meter: CallMeter): Promise<ModelAnswer> => {
-        meter.sent([request.system, request.messages ?? request.prompt, request.rounds, request.tools], ports.signal());
+        meter.sent(
+          [request.system, request.messages ?? request.prompt, request.rounds, request.tools],
+          ports.signal(),
+        );
         const answer = await (stream || isTimed
           ? streamed(model, { ...order, onPiece: begun.wrote }, { ...ports, emit }, meter)
           : ports.ask(model, order, ports.signal()));
         return { ...answer, text: withoutThoughts(answer.text) };
       };
-      const modelCalled: typeof ports.modelCalled = (call) => ports.modelCalled(isReduced ? { ...call, isReduced } : call);
-      const counted = await askCounted(model.label, ask, { ...ports, modelCalled, files: { ...ports.files, reader } }, declared);
+      const modelCalled: typeof ports.modelCalled = (call) =>
+        ports.modelCalled(isReduced ? { ...call, isReduced } : call);
+      const counted = await askCounted(
+        model.label,
+        ask,
+        { ...ports, modelCalled, files: { ...ports.files, reader } },
+        declared,
+      );
       try {
         order.check?.(counted, declared);
         if (!isLast && isEmpty(counted)) checkSaid(counted, declared, request.outputTokensMax);
@@ -83,18 +100,26 @@ export function callModel(
         throw error;
       }
       const { calls: asked, ...answer } = (await finish?.(counted)) ?? counted;
-      const calls = asked?.map((call, i) => judged(call, request, i === asked.length - 1 && answer.cutShort === "length"));
+      const calls = asked?.map((call, i) =>
+        judged(call, request, i === asked.length - 1 && answer.cutShort === "length"),
+      );
       // `streamed` tells whoever reads the log later that people have seen the text.
       const said = {
         ...answer,
         ...recorded,
-        ...(readable !== undefined && calls?.some(({ name }) => name === READ_FILE) === true ? { readable } : {}),
+        ...(readable !== undefined && calls?.some(({ name }) => name === READ_FILE) === true
+          ? { readable }
+          : {}),
         ...(stream ? { streamed: true } : {}),
         ...(declared === given.declared ? {} : { fallback: declared }),
       };
       if (calls === undefined) return asJson(said);
-      const toolOf = (name: string): Tool | undefined => (Object.hasOwn(tools, name) ? tools[name] : undefined);
-      return asJson({ ...said, calls: await Promise.all(calls.map((call) => recordedCall(call, toolOf(call.name)))) });
+      const toolOf = (name: string): Tool | undefined =>
+        Object.hasOwn(tools, name) ? tools[name] : undefined;
+      return asJson({
+        ...said,
+        calls: await Promise.all(calls.map((call) => recordedCall(call, toolOf(call.name)))),
+      });
     } finally {
       arrived();
     }
@@ -106,33 +131,58 @@ interface Offered extends Pick<ModelAnswer, "readable">, Pick<ShownFiles, "reade
   readonly tools: Readonly<Record<string, Tool>>;
 }
 
-/** Adds `read_file` to a request whose files may be cut, unless the author has a tool of that name. */
-function offered(order: ModelOrder, tools: Offered["tools"], { seesFiles }: Model, { files }: GenerationPorts): Offered {
+/**
+ * Adds `read_file` to a request whose files may be cut, unless the author has a tool of that name.
+ */
+function offered(
+  order: ModelOrder,
+  tools: Offered["tools"],
+  { seesFiles }: Model,
+  { files }: GenerationPorts,
+): Offered {
   const { request, isLast } = order;
   if (Object.hasOwn(tools, READ_FILE)) {
-    const isActive = isReader(tools[READ_FILE]) && request.tools?.some(({ name }) => name === READ_FILE) === true;
+    const isActive =
+      isReader(tools[READ_FILE]) && request.tools?.some(({ name }) => name === READ_FILE) === true;
     return { order, tools, reader: isActive ? "always" : undefined };
   }
   const readable = seesFiles === true ? readableIn(request) : [];
-  if (readable.length === 0 || (isLast === true && request.tools === undefined)) return { order, tools };
+  if (readable.length === 0 || (isLast === true && request.tools === undefined))
+    return { order, tools };
   const added = withReader({}, { readable }, files);
   const more = { tools: [...(request.tools ?? []), ...toolSpecs(added)] };
-  return { order: { ...order, request: { ...request, ...more } }, tools: { ...tools, ...added }, reader: "ifCut", readable };
+  return {
+    order: { ...order, request: { ...request, ...more } },
+    tools: { ...tools, ...added },
+    reader: "ifCut",
+    readable,
+  };
 }
 
 /** Thoughts alone are no answer. */
 export const isEmpty = (answer: ModelAnswer): boolean =>
-  answer.text.trim() === "" && answer.calls === undefined && answer.isPaused !== true && !hasFile(answer);
+  answer.text.trim() === "" &&
+  answer.calls === undefined &&
+  answer.isPaused !== true &&
+  !hasFile(answer);
 
-const CUT_OFF = "Your answer reached its output limit within this call, so the call was not made. Use shorter arguments, or several calls.";
+const CUT_OFF =
+  "Your answer reached its output limit within this call, so the call was not made. Use shorter arguments, or several calls.";
 
 /** The SDK reads missing arguments as `{}`, so a call that was cut off may look whole. */
 function judged(call: ToolCall, { tools = [] }: ModelRequest, isCut: boolean): ToolCall {
   if (isCut) return { ...call, problem: CUT_OFF, isVoid: true };
-  return tools.some(({ name }) => name === call.name) ? call : { problem: `there is no tool "${call.name}"`, ...call, isVoid: true };
+  return tools.some(({ name }) => name === call.name)
+    ? call
+    : { problem: `there is no tool "${call.name}"`, ...call, isVoid: true };
 }
 
-async function streamed(model: Model, order: ModelOrder & Asked, ports: GenerationPorts, meter: CallMeter): Promise<ModelAnswer> {
+async function streamed(
+  model: Model,
+  order: ModelOrder & Asked,
+  ports: GenerationPorts,
+  meter: CallMeter,
+): Promise<ModelAnswer> {
   const thoughts = new ThoughtFilter();
   const notes = order.holdsNotes === true ? new NoteFilter() : undefined;
   const say = (piece: string, isLast: boolean): void => {

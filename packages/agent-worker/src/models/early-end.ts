@@ -1,4 +1,7 @@
-/** Errors for answers that ended early. The same request would end the same way, so the step is not tried again. */
+/**
+ * Errors for answers that ended early. The same request would end the same way, so the step is not
+ * tried again.
+ */
 import type { LanguageModelV4GenerateResult } from "@ai-sdk/provider";
 import { type MessagePart, TriadError } from "@triad/protocol";
 import type { CutShort, ModelAnswer } from "../model.ts";
@@ -11,23 +14,44 @@ export function withheld(model = "the model", text = ""): TriadError {
   const answer = text.slice(0, SAID_LENGTH_MAX);
   const said = text.trim() === "" ? "" : `. It says: ${answer}`;
   const message = `${model} refused to answer, or the model's provider withheld it (content filter)${said}`;
-  return new TriadError("TRIAD_MODEL_FAILED", message, { retryable: false, cutShort: "filter", answer });
+  return new TriadError("TRIAD_MODEL_FAILED", message, {
+    retryable: false,
+    cutShort: "filter",
+    answer,
+  });
 }
 
-/** What the AI SDK throws if it can't read a typed answer. It does not say that the answer ended early. */
-const UNREAD: ReadonlySet<unknown> = new Set(["AI_NoObjectGeneratedError", "AI_NoOutputGeneratedError"]);
+/**
+ * What the AI SDK throws if it can't read a typed answer. It does not say that the answer ended
+ * early.
+ */
+const UNREAD: ReadonlySet<unknown> = new Set([
+  "AI_NoObjectGeneratedError",
+  "AI_NoOutputGeneratedError",
+]);
 
 /** The reason for an error of the AI SDK, if it is that the last answer ended early. */
-export function earlyEnd(thrown: unknown, model: string, last: LanguageModelV4GenerateResult): TriadError | undefined {
+export function earlyEnd(
+  thrown: unknown,
+  model: string,
+  last: LanguageModelV4GenerateResult,
+): TriadError | undefined {
   if (!(thrown instanceof Error) || !UNREAD.has(thrown.name)) return undefined;
   const text = last.content.map((part) => (part.type === "text" ? part.text : "")).join("");
   if (last.finishReason.unified === "content-filter") return withheld(model, text);
   if (last.finishReason.unified !== "length") return undefined;
   const details = { retryable: false, cutShort: "length", answer: text.slice(0, SAID_LENGTH_MAX) };
-  return new TriadError("TRIAD_MODEL_FAILED", `${model}: the answer was cut off; raise \`maxOutputTokens\``, details);
+  return new TriadError(
+    "TRIAD_MODEL_FAILED",
+    `${model}: the answer was cut off; raise \`maxOutputTokens\``,
+    details,
+  );
 }
 
-/** A provider's tool returns a picture as a bare text in base64. These are the beginnings of PNG, JPEG and WebP. */
+/**
+ * A provider's tool returns a picture as a bare text in base64. These are the beginnings of PNG,
+ * JPEG and WebP.
+ */
 export const PICTURES: readonly (readonly [string, string])[] = [
   ["iVBORw0KGgo", "png"],
   ["/9j/", "jpeg"],
@@ -38,23 +62,32 @@ export const PICTURES: readonly (readonly [string, string])[] = [
 export const hasFile = ({ parts = [] }: ModelAnswer): boolean =>
   (parts as unknown as readonly MessagePart[]).some((part) => {
     if (part.type !== "tool-result") return part.type === "file";
-    return part.files !== undefined || PICTURES.some(([beginning]) => JSON.stringify(part.output).includes(`"${beginning}`));
+    return (
+      part.files !== undefined ||
+      PICTURES.some(([beginning]) => JSON.stringify(part.output).includes(`"${beginning}`))
+    );
   });
 
 /** An empty answer is an error. */
-export function checkSaid(answer: ModelAnswer, model: string | undefined, outputTokensMax: number | undefined): void {
+export function checkSaid(
+  answer: ModelAnswer,
+  model: string | undefined,
+  outputTokensMax: number | undefined,
+): void {
   const { text, tokensOut, cutShort } = answer;
   if (text.trim() !== "") return;
   if (cutShort === "filter") throw withheld(model, text);
   const of = `${model ?? "the model"}: the answer is empty`;
   if (cutShort !== "length") throw new TriadError("TRIAD_MODEL_FAILED", of, { retryable: true });
-  const most = outputTokensMax === undefined ? "its own limit" : `\`outputTokensMax\` of ${outputTokensMax}`;
+  const most =
+    outputTokensMax === undefined ? "its own limit" : `\`outputTokensMax\` of ${outputTokensMax}`;
   const message = `${of}: the model reached ${most} after ${tokensOut} tokens, before it wrote any text; raise \`outputTokensMax\``;
   throw new TriadError("TRIAD_MODEL_FAILED", message, { retryable: false });
 }
 
 /** For the log, if an answer is incomplete. */
 export function cutShortNote(cutShort: CutShort | undefined): string | undefined {
-  if (cutShort === "length") return "the model's answer was cut off; raise `outputTokensMax`, up to the model's own limit";
+  if (cutShort === "length")
+    return "the model's answer was cut off; raise `outputTokensMax`, up to the model's own limit";
   return cutShort && "the model's provider withheld the end of its answer";
 }

@@ -1,6 +1,7 @@
 /**
- * The tool `read_file`, with which a model reads the rest of a file that was cut. It joins a request after the request has got its identity, so recorded calls
- * are found as before. The files that it may read are recorded with the answer, so a replay needs no history.
+ * The tool `read_file`, with which a model reads the rest of a file that was cut. It joins a
+ * request after the request has got its identity, so recorded calls are found as before. The files
+ * that it may read are recorded with the answer, so a replay needs no history.
  */
 import { type FileView, filesIn, type Json, splitAtFiles } from "@triad/protocol";
 import { z } from "zod";
@@ -12,25 +13,42 @@ export const READ_FILE = "read_file";
 
 const INPUT = z.object({
   name: z.string().min(1).max(1_024).describe("The name of the file, or its id"),
-  from: z.number().int().min(0).optional().describe("Where to begin: 0, or the `next` of the page before"),
+  from: z
+    .number()
+    .int()
+    .min(0)
+    .optional()
+    .describe("Where to begin: 0, or the `next` of the page before"),
 });
 
-/** Triad's own tools of this name. An author's tool takes other arguments, so no note may point to it. */
+/**
+ * Triad's own tools of this name. An author's tool takes other arguments, so no note may point to
+ * it.
+ */
 const readers = new WeakSet<Tool>();
-export const isReader = (tool: Tool | undefined): boolean => tool !== undefined && readers.has(tool);
+export const isReader = (tool: Tool | undefined): boolean =>
+  tool !== undefined && readers.has(tool);
 
 /** @param read gets a name and a place */
-export function readerTool(description: string, read: (name: string, from: number, call: never) => Promise<unknown>): Tool {
-  const execute = ({ name, from = 0 }: z.infer<typeof INPUT>, call: object): Promise<unknown> => read(name, from, call as never);
+export function readerTool(
+  description: string,
+  read: (name: string, from: number, call: never) => Promise<unknown>,
+): Tool {
+  const execute = ({ name, from = 0 }: z.infer<typeof INPUT>, call: object): Promise<unknown> =>
+    read(name, from, call as never);
   const tool: Tool = { description, inputSchema: INPUT, readOnly: true, execute };
   readers.add(tool);
   return tool;
 }
 
 /** Two pages fit into the results of a round. */
-export const pageBytesOf = ({ contextTokens }: ReadableFiles): number => Math.min(TEXT_BYTES_MAX, Math.floor(contextTokens / 3));
+export const pageBytesOf = ({ contextTokens }: ReadableFiles): number =>
+  Math.min(TEXT_BYTES_MAX, Math.floor(contextTokens / 3));
 
-/** A page of the file's text. For a picture or a scan it is the file, which the model then sees. @throws why the file can't be read */
+/**
+ * A page of the file's text. For a picture or a scan it is the file, which the model then sees.
+ * @throws why the file can't be read
+ */
 export async function readPage(file: FileView, from: number, files: ReadableFiles): Promise<Json> {
   const reading = await files.reading(file.id, true);
   if (reading.kind === "none" && (await files.reading(file.id, false)).kind === "none")
@@ -39,16 +57,28 @@ export async function readPage(file: FileView, from: number, files: ReadableFile
   const { total, note } = reading;
   if (from >= total) throw new Error(`The text of ${file.name} ends at ${total}.`);
   const { text, next } = await files.page(file.id, reading, from, pageBytesOf(files));
-  return { from, ...(next === undefined ? {} : { next }), end: total, ...(note === undefined ? {} : { note }), text };
+  return {
+    from,
+    ...(next === undefined ? {} : { next }),
+    end: total,
+    ...(note === undefined ? {} : { note }),
+    text,
+  };
 }
 
 /** Of several files with one name, the newest counts. */
 export function readerOf(known: readonly FileView[], files: ReadableFiles): Tool {
-  return readerTool("Reads a page of a file of which you see only the beginning. The last page has no `next`.", async (name, from) => {
-    const file = known.findLast((one) => one.name === name || one.id === name);
-    if (file === undefined) throw new Error(`There is no file ${name}. There are: ${known.map((one) => one.name).join(", ")}`);
-    return readPage(file, from, files);
-  });
+  return readerTool(
+    "Reads a page of a file of which you see only the beginning. The last page has no `next`.",
+    async (name, from) => {
+      const file = known.findLast((one) => one.name === name || one.id === name);
+      if (file === undefined)
+        throw new Error(
+          `There is no file ${name}. There are: ${known.map((one) => one.name).join(", ")}`,
+        );
+      return readPage(file, from, files);
+    },
+  );
 }
 
 /** The tools that run the calls of an answer. */
@@ -62,10 +92,13 @@ export function withReader(
 
 interface Message {
   readonly role?: string;
-  readonly content?: string | readonly { readonly text?: string; readonly output?: { readonly value?: unknown } }[];
+  readonly content?:
+    | string
+    | readonly { readonly text?: string; readonly output?: { readonly value?: unknown } }[];
 }
 
-const filesOfText = (text: string): readonly FileView[] => splitAtFiles(text).filter((piece) => typeof piece !== "string");
+const filesOfText = (text: string): readonly FileView[] =>
+  splitAtFiles(text).filter((piece) => typeof piece !== "string");
 /** The messages of a history are the same objects in each round. */
 const ofMessages = new WeakMap<object, readonly FileView[]>();
 
@@ -76,7 +109,10 @@ function filesOf(message: Message): readonly FileView[] {
     ofMessages.get(message) ??
     (typeof content === "string"
       ? filesOfText(content)
-      : content.flatMap(({ text = "", output }) => [...filesOfText(text), ...filesIn(output?.value)]));
+      : content.flatMap(({ text = "", output }) => [
+          ...filesOfText(text),
+          ...filesIn(output?.value),
+        ]));
   ofMessages.set(message, files);
   return files;
 }
@@ -85,7 +121,15 @@ const READABLE_MAX = 100;
 
 /** The files of a request, oldest first. Empty if none of them can be cut. */
 export function readableIn({ prompt, messages, rounds = [] }: ModelRequest): readonly FileView[] {
-  const said = messages === undefined ? filesOfText(prompt) : (messages as readonly Message[]).flatMap(filesOf);
-  const all = [...said, ...rounds.flatMap(({ results }) => results.flatMap((result) => filesIn(result)))];
-  return all.every((file) => isShortText(file) || file.type.startsWith("image/")) ? [] : all.slice(-READABLE_MAX);
+  const said =
+    messages === undefined
+      ? filesOfText(prompt)
+      : (messages as readonly Message[]).flatMap(filesOf);
+  const all = [
+    ...said,
+    ...rounds.flatMap(({ results }) => results.flatMap((result) => filesIn(result))),
+  ];
+  return all.every((file) => isShortText(file) || file.type.startsWith("image/"))
+    ? []
+    : all.slice(-READABLE_MAX);
 }

@@ -43,13 +43,20 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
 export function checkOptions(options: GenerateOptions): void {
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || Object.hasOwn(OPTIONS, name)) continue;
-    const instead = Object.hasOwn(OTHER_NAMES, name) ? `; ${OTHER_NAMES[name]}` : "; for all options of the AI SDK, use `turn.model`";
+    const instead = Object.hasOwn(OTHER_NAMES, name)
+      ? `; ${OTHER_NAMES[name]}`
+      : "; for all options of the AI SDK, use `turn.model`";
     throw invalid(`there is no option \`${name}\`${instead}`);
   }
-  if (options.messages !== undefined && options.prompt !== undefined) throw invalid("pass `prompt` or `messages`, not both");
-  if (options.schema !== undefined && !isSchema(options.schema)) throw invalid("`schema` must be a zod schema or another Standard Schema");
-  if (options.check !== undefined && typeof options.check !== "function") throw invalid("`check` must be a function");
-  const [problem] = Object.entries(options.tools ?? {}).flatMap(([name, tool]) => toolProblem(name, tool, false) ?? []);
+  if (options.messages !== undefined && options.prompt !== undefined)
+    throw invalid("pass `prompt` or `messages`, not both");
+  if (options.schema !== undefined && !isSchema(options.schema))
+    throw invalid("`schema` must be a zod schema or another Standard Schema");
+  if (options.check !== undefined && typeof options.check !== "function")
+    throw invalid("`check` must be a function");
+  const [problem] = Object.entries(options.tools ?? {}).flatMap(
+    ([name, tool]) => toolProblem(name, tool, false) ?? [],
+  );
   if (problem !== undefined) throw invalid(problem);
 }
 
@@ -61,14 +68,19 @@ export function toolSpecs(tools: Readonly<Record<string, Tool>>): readonly ToolS
       const { execute: _execute, needsApproval: _needsApproval, ...more } = tool;
       return { name, description: "", inputSchema, more };
     }
-    const more = Object.fromEntries(TOLD.flatMap((key) => (tool[key] === undefined ? [] : [[key, tool[key]]])));
+    const more = Object.fromEntries(
+      TOLD.flatMap((key) => (tool[key] === undefined ? [] : [[key, tool[key]]])),
+    );
     return {
       name,
-      description: (typeof description === "function" ? description({ context: {} } as never) : description) ?? "",
+      description:
+        (typeof description === "function" ? description({ context: {} } as never) : description) ??
+        "",
       inputSchema,
       ...(Object.keys(more).length === 0 ? {} : { more }),
     };
   });
 }
 
-const invalid = (message: string): TriadError => new TriadError("TRIAD_STEP_INVALID", `turn.generate: ${message}`);
+const invalid = (message: string): TriadError =>
+  new TriadError("TRIAD_STEP_INVALID", `turn.generate: ${message}`);

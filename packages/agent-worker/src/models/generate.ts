@@ -1,6 +1,7 @@
 /**
- * Runs `turn.generate`: asks the model, calls the tools that it asks for, and repeats. Each model call and each tool call is an effect of its own, so a
- * recorded answer is never paid again and a recorded tool call never repeated.
+ * Runs `turn.generate`: asks the model, calls the tools that it asks for, and repeats. Each model
+ * call and each tool call is an effect of its own, so a recorded answer is never paid again and a
+ * recorded tool call never repeated.
  *
  * - What a round asks the model depends only on recorded values, so it is the same in every start.
  */
@@ -31,7 +32,11 @@ const MISFITS_MAX = 2;
 /** How much of an unusable answer its error quotes. */
 const SAID_LENGTH_MAX = 500;
 
-export function generate(asked: ModelRequest, options: GenerateOptions, ports: GenerationPorts): Promise<Generated> {
+export function generate(
+  asked: ModelRequest,
+  options: GenerateOptions,
+  ports: GenerationPorts,
+): Promise<Generated> {
   checkOptions(options);
   return new Generation(asked, options, ports).run();
 }
@@ -47,8 +52,15 @@ class Generation {
 
   constructor(asked: ModelRequest, options: GenerateOptions, ports: GenerationPorts) {
     const { schema, roundsMax = ROUNDS_DEFAULT } = options;
-    const system = schema === undefined ? undefined : [asked.system, askedFor(schema)].filter((part) => part !== undefined).join("\n\n");
-    this.requests = new RoundRequests(system === undefined ? asked : { ...asked, system, schema }, options, ports);
+    const system =
+      schema === undefined
+        ? undefined
+        : [asked.system, askedFor(schema)].filter((part) => part !== undefined).join("\n\n");
+    this.requests = new RoundRequests(
+      system === undefined ? asked : { ...asked, system, schema },
+      options,
+      ports,
+    );
     this.options = options;
     this.ports = ports;
     this.roundsLeft = roundsMax;
@@ -65,11 +77,18 @@ class Generation {
         continue;
       }
       const said = isSpent ? this.lastSaid(text) : text;
-      const more = { ...(cutShort === undefined ? {} : { cutShort }), ...(isSpent ? { roundsSpent: true as const } : {}) };
+      const more = {
+        ...(cutShort === undefined ? {} : { cutShort }),
+        ...(isSpent ? { roundsSpent: true as const } : {}),
+      };
       const generated = { text: said, toolCalls: this.toolCalls, ...this.spent, ...more };
       if (this.options.schema === undefined) {
         if (this.toolCalls.length === 0)
-          checkSaid(answer, this.ports.declared, this.options.outputTokensMax ?? this.ports.settings?.outputTokensMax);
+          checkSaid(
+            answer,
+            this.ports.declared,
+            this.options.outputTokensMax ?? this.ports.settings?.outputTokensMax,
+          );
         const problem = await refusalOf(generated, this.options);
         if (problem === undefined) return generated;
         await this.complain(answer, problem);
@@ -84,7 +103,12 @@ class Generation {
   }
 
   private async ask(toolsOver: boolean): Promise<Answer> {
-    const answer = await askOnce(this.requests.next(toolsOver), this.roundsLeft <= 1, this.options, this.ports);
+    const answer = await askOnce(
+      this.requests.next(toolsOver),
+      this.roundsLeft <= 1,
+      this.options,
+      this.ports,
+    );
     this.spent.tokensIn += answer.tokensIn;
     this.spent.tokensOut += answer.tokensOut;
     this.spent.costUsd += answer.costUsd;
@@ -94,14 +118,22 @@ class Generation {
   private async useTools(answer: Answer, calls: readonly ToolCall[]): Promise<void> {
     const { text, parts } = answer;
     const tools = withReader(this.options.tools ?? {}, answer, this.ports.files);
-    const ends = await useAll(calls, tools, (call) => useTool(call, tools, { onDoubt: this.options.onDoubt }, this.ports));
+    const ends = await useAll(calls, tools, (call) =>
+      useTool(call, tools, { onDoubt: this.options.onDoubt }, this.ports),
+    );
     this.toolCalls.push(...ends.map(({ call }) => call));
-    await this.requests.add({ text, calls, ...roundOf(ends), ...(parts === undefined ? {} : { parts }) });
+    await this.requests.add({
+      text,
+      calls,
+      ...roundOf(ends),
+      ...(parts === undefined ? {} : { parts }),
+    });
   }
 
   /** The text to return if the model still asks for tools in its last round. */
   private lastSaid(text: string): string {
-    const said = text === "" ? this.requests.rounds.findLast((round) => round.text !== "")?.text : text;
+    const said =
+      text === "" ? this.requests.rounds.findLast((round) => round.text !== "")?.text : text;
     if (said !== undefined) return said;
     const { roundsMax = ROUNDS_DEFAULT } = this.options;
     const message = `the model still called tools in round ${roundsMax}, the last one; ${MORE_ROUNDS}`;
@@ -133,7 +165,10 @@ class Generation {
 }
 
 /** What the author's `check` says against the answer. */
-async function refusalOf(generated: Generated, { check }: GenerateOptions): Promise<string | undefined> {
+async function refusalOf(
+  generated: Generated,
+  { check }: GenerateOptions,
+): Promise<string | undefined> {
   try {
     return (await check?.(generated)) ?? undefined;
   } catch (error) {
@@ -149,25 +184,35 @@ async function askOnce(
 ): Promise<Answer> {
   const stream = options.stream === true && !ports.holdsText;
   let isCalled = false;
-  const setupOf = (): Promise<string | undefined> => setupDigest(toolSpecs(options.tools ?? {}), ports.settings);
-  const isAnsweredBy = async ({ setup }: { readonly setup?: string }): Promise<boolean> => setup === (await setupOf());
+  const setupOf = (): Promise<string | undefined> =>
+    setupDigest(toolSpecs(options.tools ?? {}), ports.settings);
+  const isAnsweredBy = async ({ setup }: { readonly setup?: string }): Promise<boolean> =>
+    setup === (await setupOf());
   let { models } = ports;
   // A stream that breaks after its first text ends the attempt.
   const onRepeat = (): void => {
     if (stream) models = beginningAt(ports.models, ports.attempt - 1);
   };
-  const answer = (await ports.effects.run({ ...call, isAnsweredBy, onRepeat }, async (idempotencyKey) => {
-    isCalled = true;
-    const setup = await setupOf();
-    // With another policy, the journal decides about a call that may have happened.
-    const mayRepeat = (error: unknown): boolean => call.onDoubt === "sameKey" || !mayHaveHappened(error);
-    return callModel(options.tools ?? {}, { ...ports, models, mayRepeat }, (_declared, model) => ({
-      request: { ...ports.settings, ...requestFor(model), idempotencyKey },
-      stream,
-      isLast,
-      recorded: { setup },
-    }));
-  })) as Answer;
+  const answer = (await ports.effects.run(
+    { ...call, isAnsweredBy, onRepeat },
+    async (idempotencyKey) => {
+      isCalled = true;
+      const setup = await setupOf();
+      // With another policy, the journal decides about a call that may have happened.
+      const mayRepeat = (error: unknown): boolean =>
+        call.onDoubt === "sameKey" || !mayHaveHappened(error);
+      return callModel(
+        options.tools ?? {},
+        { ...ports, models, mayRepeat },
+        (_declared, model) => ({
+          request: { ...ports.settings, ...requestFor(model), idempotencyKey },
+          stream,
+          isLast,
+          recorded: { setup },
+        }),
+      );
+    },
+  )) as Answer;
   // Counts for this step even if an earlier start paid for it.
   ports.spend(answer);
   // A new call has already emitted its pieces. A recorded answer is emitted as a whole.

@@ -1,4 +1,7 @@
-/** Tracks what a step's time goes to: which model it is waiting for, and how long its clock stood still because an endpoint was overloaded. */
+/**
+ * Tracks what a step's time goes to: which model it is waiting for, and how long its clock stood
+ * still because an endpoint was overloaded.
+ */
 
 /** If a call took this share of the step's time, another attempt is not expected to be faster. */
 const NEARLY_ALL = 0.8;
@@ -21,7 +24,9 @@ export class ModelClock {
     return () => void this.open.delete(key);
   }
 
-  /** Stops the step's clock until the returned function is called. Overlapping pauses count once. */
+  /**
+   * Stops the step's clock until the returned function is called. Overlapping pauses count once.
+   */
   pause(): () => void {
     if (this.pauses++ === 0) this.pausedAtMs = this.nowMs();
     return () => {
@@ -38,7 +43,9 @@ export class ModelClock {
     return this.nowMs() - this.pausedMs;
   }
 
-  /** The model that the step has waited for longest, and whether another attempt would be hopeless. */
+  /**
+   * The model that the step has waited for longest, and whether another attempt would be hopeless.
+   */
   awaited(timeoutMs: number): { readonly label: string; readonly isHopeless: boolean } | undefined {
     const [first] = [...this.open.values()].sort((a, b) => a.sinceMs - b.sinceMs);
     if (first === undefined) return undefined;

@@ -1,4 +1,7 @@
-/** Asks the models of a list in turn, until one answers. Only the last one is waited for while it is overloaded. */
+/**
+ * Asks the models of a list in turn, until one answers. Only the last one is waited for while it is
+ * overloaded.
+ */
 import { TriadError } from "@triad/protocol";
 import type { Price } from "../authoring/price.ts";
 import type { Model } from "../model.ts";
@@ -26,7 +29,10 @@ export interface ListPorts extends ModelPorts {
 }
 
 /** The same list, which begins with the model at this place. */
-export const beginningAt = (models: readonly ListedModel[], place: number): readonly ListedModel[] => [
+export const beginningAt = (
+  models: readonly ListedModel[],
+  place: number,
+): readonly ListedModel[] => [
   ...models.slice(place % models.length),
   ...models.slice(0, place % models.length),
 ];
@@ -42,7 +48,8 @@ export async function firstAnswer<P extends ListPorts, T>(
     const isLast = i === models.length - 1;
     const late = new AbortController();
     const { withinMs } = model;
-    const timer = withinMs === undefined || isLast ? undefined : setTimeout(() => late.abort(), withinMs);
+    const timer =
+      withinMs === undefined || isLast ? undefined : setTimeout(() => late.abort(), withinMs);
     let isShown = false;
     const begun = {
       wrote: () => clearTimeout(timer),
@@ -51,15 +58,23 @@ export async function firstAnswer<P extends ListPorts, T>(
         clearTimeout(timer);
       },
     };
-    const hurried = { mayRepeat: () => false, signal: () => AbortSignal.any([ports.signal(), late.signal]) };
+    const hurried = {
+      mayRepeat: () => false,
+      signal: () => AbortSignal.any([ports.signal(), late.signal]),
+    };
     try {
       return await ask(model, isLast ? priced : { ...priced, ...hurried }, begun, isLast);
     } catch (error) {
-      const isOfModel = late.signal.aborted || (error instanceof TriadError && error.code.startsWith("TRIAD_MODEL_"));
-      if (isShown || !isOfModel || ports.signal().aborted || ports.mayRepeat?.(error) === false) throw error;
+      const isOfModel =
+        late.signal.aborted ||
+        (error instanceof TriadError && error.code.startsWith("TRIAD_MODEL_"));
+      if (isShown || !isOfModel || ports.signal().aborted || ports.mayRepeat?.(error) === false)
+        throw error;
       ports.failed?.(model, error);
       if (isLast) throw error;
-      const why = late.signal.aborted ? `${model.declared} did not answer within ${withinMs} ms` : (error as Error).message;
+      const why = late.signal.aborted
+        ? `${model.declared} did not answer within ${withinMs} ms`
+        : (error as Error).message;
       ports.warn(`the next model is asked: ${why}`);
     } finally {
       clearTimeout(timer);

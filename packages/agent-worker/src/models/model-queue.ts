@@ -1,17 +1,31 @@
 /**
- * Queues a worker's model calls until the leader lets them begin. The leader decides, so that a model's limits hold for the whole cluster.
+ * Queues a worker's model calls until the leader lets them begin. The leader decides, so that a
+ * model's limits hold for the whole cluster.
  *
- * - Q1: If a model has no limits and its endpoint has refused nothing lately, calls begin at once, without asking the leader.
- * - Q2: Each request holds everything that this worker knows about the model. So the next request makes up for a lost one.
+ * - Q1: If a model has no limits and its endpoint has refused nothing lately, calls begin at once,
+ *   without asking the leader.
+ * - Q2: Each request holds everything that this worker knows about the model. So the next request
+ *   makes up for a lost one.
  */
-import { type Attempt, type GateReply, type GateRequest, limits, type ModelLimits, pause, untilAnswered } from "@triad/protocol";
+import {
+  type Attempt,
+  type GateReply,
+  type GateRequest,
+  limits,
+  type ModelLimits,
+  pause,
+  untilAnswered,
+} from "@triad/protocol";
 import type { CoordinatorDirectory } from "../cluster/coordinator-directory.ts";
 import type { CallEnd, CallParty, Clock, ModelTurns } from "../ports.ts";
 
 const MINUTE_MS = 60_000;
 /** Longer than the leader holds back an answer. */
 const HELD_MS = 2_500;
-/** Interval of requests while calls run and none waits. Shorter than the silence after which the leader forgets this worker. */
+/**
+ * Interval of requests while calls run and none waits. Shorter than the silence after which the
+ * leader forgets this worker.
+ */
 const TELL_MS = 2_000;
 /** After an endpoint has refused a call, the leader is asked before each call for this long. */
 const WATCHED_MS = 10 * MINUTE_MS;
@@ -50,7 +64,11 @@ export class ModelQueue implements ModelTurns {
     this.options = options;
   }
 
-  enter(model: string, modelLimits: ModelLimits, party: CallParty = [0, 0]): { readonly call: number; readonly begun: Promise<void> } {
+  enter(
+    model: string,
+    modelLimits: ModelLimits,
+    party: CallParty = [0, 0],
+  ): { readonly call: number; readonly begun: Promise<void> } {
     const line = this.lineOf(model);
     line.limits = modelLimits;
     const call = ++this.last;
@@ -96,13 +114,21 @@ export class ModelQueue implements ModelTurns {
     this.sweptAtMs = nowMs;
     for (const line of this.lines.values()) {
       this.forgetOld(line);
-      if (line.calls.size + line.waiting.size + line.lately.length === 0 && nowMs >= line.watchedUntilMs) this.lines.delete(line.model);
+      if (
+        line.calls.size + line.waiting.size + line.lately.length === 0 &&
+        nowMs >= line.watchedUntilMs
+      )
+        this.lines.delete(line.model);
     }
   }
 
   /** Q1 */
-  private isOpen({ limits: { concurrency, perMinute, tokensPerMinute }, watchedUntilMs }: Line): boolean {
-    const hasLimits = concurrency !== undefined || perMinute !== undefined || tokensPerMinute !== undefined;
+  private isOpen({
+    limits: { concurrency, perMinute, tokensPerMinute },
+    watchedUntilMs,
+  }: Line): boolean {
+    const hasLimits =
+      concurrency !== undefined || perMinute !== undefined || tokensPerMinute !== undefined;
     return !hasLimits && this.options.clock.monotonicMs() >= watchedUntilMs;
   }
 
@@ -135,7 +161,8 @@ export class ModelQueue implements ModelTurns {
         clock,
         whom: (pauses) => directory.leader(pauses),
         silence: directory.silenceOfLeader(clock, HELD_MS),
-        ask: async (coordinator) => (isOver() ? { kind: "answer", value: undefined } : this.ask(line, coordinator)),
+        ask: async (coordinator) =>
+          isOver() ? { kind: "answer", value: undefined } : this.ask(line, coordinator),
       });
       if (reply === undefined) return;
       this.begin(line, reply.begin);
@@ -158,7 +185,10 @@ export class ModelQueue implements ModelTurns {
     }
     // Coordinators of the first release do not know this request. Then all waiting calls begin.
     const isKnown = attempt.value.kind === "gateIs";
-    return { kind: "answer", value: isKnown ? attempt.value : { kind: "gateIs", begin: request.waiting, waiting: 0 } };
+    return {
+      kind: "answer",
+      value: isKnown ? attempt.value : { kind: "gateIs", begin: request.waiting, waiting: 0 },
+    };
   }
 
   /** Keeps the calls of the last minute. */
@@ -174,10 +204,16 @@ export class ModelQueue implements ModelTurns {
     const parties = [...waiting.values()].slice(0, limits.GATE_CALLS_MAX).map(({ party }) => party);
     return {
       kind: "gate",
-      ...{ worker: this.options.worker, model, limits: modelLimits, tokens, pauseMs },
+      worker: this.options.worker,
+      model,
+      limits: modelLimits,
+      tokens,
+      pauseMs,
       calls: [...calls].slice(0, limits.GATE_CALLS_MAX),
       waiting: [...waiting.keys()].slice(0, limits.GATE_CALLS_MAX),
-      ...(parties.some(([space]) => space !== 0) ? { spaces: parties.map(([space]) => space) } : {}),
+      ...(parties.some(([space]) => space !== 0)
+        ? { spaces: parties.map(([space]) => space) }
+        : {}),
       ...(parties.some(([, user]) => user !== 0) ? { users: parties.map(([, user]) => user) } : {}),
       lately: { calls: lately.length, tokens: lately.reduce((sum, one) => sum + one.tokens, 0) },
     };

@@ -1,9 +1,11 @@
 /**
- * Waits while a model's endpoint is overloaded or away. Such a refusal costs time, but no attempt of the step.
+ * Waits while a model's endpoint is overloaded or away. Such a refusal costs time, but no attempt
+ * of the step.
  *
  * - O1: The pauses grow, up to a maximum, whatever the endpoint says.
- * - O2: A limit of the account (429, or a `Retry-After`) holds for the whole cluster, so calls wait in the queue of model-queue.ts. In any other case, and without
- *   a cluster, each call waits on its own, with a random share, so that calls that were refused together do not collide again.
+ * - O2: A limit of the account (429, or a `Retry-After`) holds for the whole cluster, so calls wait
+ *   in the queue of model-queue.ts. In any other case, and without a cluster, each call waits on
+ *   its own, with a random share, so that calls that were refused together do not collide again.
  * - O3: Waiting ends. An endpoint that names a time is believed for longer than one that does not.
  */
 import { setTimeout as sleepFor } from "node:timers/promises";
@@ -19,11 +21,17 @@ const GROWTH = 1.5;
 const PAUSE_MS_MAX = 15_000;
 /** How much longer a call may wait at random, as a share of its pause. */
 const SPREAD = 0.5;
-/** Maximum total wait for one answer if the endpoint says when to come back. After that, the attempt fails. */
+/**
+ * Maximum total wait for one answer if the endpoint says when to come back. After that, the attempt
+ * fails.
+ */
 const WAIT_MS_MAX = 3_600_000;
 /** The same if it does not: it may be gone for good. */
 const UNTOLD_MS_MAX = 25_000;
-/** A longer pause fails the attempt. The leader then waits until the next one, so that the step does not hold its worker. */
+/**
+ * A longer pause fails the attempt. The leader then waits until the next one, so that the step does
+ * not hold its worker.
+ */
 const ASKED_MS_MAX = 300_000;
 /** Gateways round down, and then send a time that says nothing. */
 const TOLD_MS_MIN = 1_000;
@@ -39,7 +47,11 @@ export interface OverloadPorts extends LinePorts {
 }
 
 /** @throws what `ask` throws, unless waiting may help and there is time left to wait */
-export async function waitOutOverload<T extends Tokens>(model: string, ask: () => Promise<T>, ports: OverloadPorts): Promise<T> {
+export async function waitOutOverload<T extends Tokens>(
+  model: string,
+  ask: () => Promise<T>,
+  ports: OverloadPorts,
+): Promise<T> {
   let waitedMs = 0;
   for (let refusals = 0; ; refusals++) {
     const end = await turnAt(model, ports);
@@ -49,7 +61,10 @@ export async function waitOutOverload<T extends Tokens>(model: string, ask: () =
       return answer;
     } catch (error) {
       const refusal = ports.mayRepeat?.(error) === false ? undefined : refusalIn(error);
-      const pauseMs = Math.max(refusal?.askedMs ?? 0, Math.min(PAUSE_MS_MAX, Math.round(PAUSE_MS * GROWTH ** refusals)));
+      const pauseMs = Math.max(
+        refusal?.askedMs ?? 0,
+        Math.min(PAUSE_MS_MAX, Math.round(PAUSE_MS * GROWTH ** refusals)),
+      );
       const isShared = refusal?.isOfAccount === true && ports.turn !== undefined;
       end(isShared ? { pauseMs } : {});
       if (refusal === undefined || waitedMs >= refusal.waitMsMax) throw error;
@@ -77,7 +92,9 @@ async function turnAt(model: string, ports: OverloadPorts): Promise<(end: CallEn
 }
 
 async function pause(ms: number, ports: OverloadPorts): Promise<void> {
-  const { sleep = (duration: number, signal: AbortSignal) => sleepFor(duration, undefined, { signal }) } = ports;
+  const {
+    sleep = (duration: number, signal: AbortSignal) => sleepFor(duration, undefined, { signal }),
+  } = ports;
   const goOn = ports.pause();
   const signal = ports.signal();
   try {
@@ -99,7 +116,9 @@ interface Refusal {
 /** Undefined if waiting can't help, or if a part of the answer has already arrived. */
 function refusalIn(error: unknown): Refusal | undefined {
   if (!(error instanceof TriadError) || error.code !== "TRIAD_MODEL_FAILED") return undefined;
-  const { status, retryable, retryAfterMs, isPartial } = error.details as Readonly<Record<string, unknown>>;
+  const { status, retryable, retryAfterMs, isPartial } = error.details as Readonly<
+    Record<string, unknown>
+  >;
   if (retryable !== true || isPartial === true) return undefined;
   const askedMs = typeof retryAfterMs === "number" ? retryAfterMs : 0;
   const isOfAccount = status === TOO_MANY_REQUESTS || typeof retryAfterMs === "number";

@@ -1,6 +1,7 @@
 /**
- * Shortens tool results in a prompt of the AI SDK as levels 0 to 2 do. They identify a model call by the result, and files of recorded answers hold it. So it
- * must never change. sdk-prompt.ts makes what a provider gets.
+ * Shortens tool results in a prompt of the AI SDK as levels 0 to 2 do. They identify a model call
+ * by the result, and files of recorded answers hold it. So it must never change. sdk-prompt.ts
+ * makes what a provider gets.
  */
 import type { LanguageModelV4CallOptions, LanguageModelV4ToolResultPart } from "@ai-sdk/provider";
 import { countTokens } from "../core/index.ts";
@@ -9,20 +10,29 @@ import { FILE_TOKENS, type Told, toldOf, withTold } from "./told-output.ts";
 
 type Prompt = LanguageModelV4CallOptions["prompt"];
 
-export function withinBudget(options: LanguageModelV4CallOptions, tokensMax: number): LanguageModelV4CallOptions {
+export function withinBudget(
+  options: LanguageModelV4CallOptions,
+  tokensMax: number,
+): LanguageModelV4CallOptions {
   const results = options.prompt.flatMap(resultsOf);
   if (results.length === 0) return options;
   const told = results.map(({ output }) => toldOf(output));
-  const others = options.prompt.flatMap(({ content }) => (typeof content === "string" ? [countTokens(content)] : content.map(tokensIn)));
+  const others = options.prompt.flatMap(({ content }) =>
+    typeof content === "string" ? [countTokens(content)] : content.map(tokensIn),
+  );
   const room = Math.max(0, tokensMax - others.reduce((sum, tokens) => sum + tokens, 0));
   const shown = shownResults(told, room);
-  const cut = new Map(results.flatMap((part, i) => (shown[i] === told[i] ? [] : [[part, shown[i] as Told] as const])));
+  const cut = new Map(
+    results.flatMap((part, i) => (shown[i] === told[i] ? [] : [[part, shown[i] as Told] as const])),
+  );
   if (cut.size === 0) return options;
   const prompt = options.prompt.map((message) => {
     if (message.role !== "tool") return message;
     const content = message.content.map((part) => {
       const less = part.type === "tool-result" ? cut.get(part) : undefined;
-      return less === undefined || part.type !== "tool-result" ? part : { ...part, output: withTold(part.output, less) };
+      return less === undefined || part.type !== "tool-result"
+        ? part
+        : { ...part, output: withTold(part.output, less) };
     });
     return { ...message, content };
   });

@@ -1,9 +1,11 @@
 /**
- * Wraps a model of the AI SDK so that each call is an effect. The SDK's loops, typed outputs and agents can use it, and a replay of the step gets the
- * recorded answers. Imports only types of the SDK, so that the SDK is not loaded before a model is used.
+ * Wraps a model of the AI SDK so that each call is an effect. The SDK's loops, typed outputs and
+ * agents can use it, and a replay of the step gets the recorded answers. Imports only types of the
+ * SDK, so that the SDK is not loaded before a model is used.
  *
- * - Text of a stream is passed on as it arrives. Tool calls and the end are held back until the answer is recorded. Otherwise a tool could ask a person first:
- *   the step would start again, ask the model anew, and perhaps get another answer.
+ * - Text of a stream is passed on as it arrives. Tool calls and the end are held back until the
+ *   answer is recorded. Otherwise a tool could ask a person first: the step would start again, ask
+ *   the model anew, and perhaps get another answer.
  * - An answer is recorded even if nobody reads its stream to the end, because it has been paid for.
  */
 import type {
@@ -56,8 +58,14 @@ export function recordedModel(
     doGenerate: async (options) => {
       return answered(options, ports, async (model, given) => {
         const answer = await model.doGenerate(given);
-        const spoken = (text: string): string => (isTyped(given) ? withoutFence(withoutThoughts(text)) : withoutThoughts(text));
-        return { ...answer, content: answer.content.map((part) => (part.type === "text" ? { ...part, text: spoken(part.text) } : part)) };
+        const spoken = (text: string): string =>
+          isTyped(given) ? withoutFence(withoutThoughts(text)) : withoutThoughts(text);
+        return {
+          ...answer,
+          content: answer.content.map((part) =>
+            part.type === "text" ? { ...part, text: spoken(part.text) } : part,
+          ),
+        };
       });
     },
     doStream: async (options) => {
@@ -77,25 +85,38 @@ export function recordedModel(
   };
 }
 
-const isTyped = ({ responseFormat }: LanguageModelV4CallOptions): boolean => responseFormat?.type === "json";
+const isTyped = ({ responseFormat }: LanguageModelV4CallOptions): boolean =>
+  responseFormat?.type === "json";
 
 /** Hears of each part of a stream, with its text. */
 type Came = (text: string) => void;
-type Ask = (model: LanguageModelV4, options: LanguageModelV4CallOptions, came: Came) => Promise<LanguageModelV4GenerateResult>;
+type Ask = (
+  model: LanguageModelV4,
+  options: LanguageModelV4CallOptions,
+  came: Came,
+) => Promise<LanguageModelV4GenerateResult>;
 
-async function* watched(stream: ReadableStream<LanguageModelV4StreamPart>, came: Came): AsyncGenerator<LanguageModelV4StreamPart> {
+async function* watched(
+  stream: ReadableStream<LanguageModelV4StreamPart>,
+  came: Came,
+): AsyncGenerator<LanguageModelV4StreamPart> {
   for await (const part of stream) {
     came("delta" in part ? part.delta : "");
     yield part;
   }
 }
 
-async function answered(options: LanguageModelV4CallOptions, given: RecordedModelPorts, ask: Ask): Promise<Answer> {
+async function answered(
+  options: LanguageModelV4CallOptions,
+  given: RecordedModelPorts,
+  ask: Ask,
+): Promise<Answer> {
   given.checkTools();
   const read = given.prompts.read(options, given.promptTokens);
   const { tools = [] } = options;
   // The input has only the names of the tools.
-  const setupOf = (): { readonly setup?: string } => (tools.length === 0 ? {} : { setup: shortDigest(tools) });
+  const setupOf = (): { readonly setup?: string } =>
+    tools.length === 0 ? {} : { setup: shortDigest(tools) };
   const call: EffectCall = {
     ...callOf(options, read, given),
     hasProviderTools: tools.some(({ type }) => type === "provider"),
@@ -104,23 +125,49 @@ async function answered(options: LanguageModelV4CallOptions, given: RecordedMode
   const answer = (await given.effects.run(call, (key) =>
     firstAnswer(given, async (model, ports, begun) => {
       const headers = { ...options.headers, "idempotency-key": key };
-      const abortSignal = AbortSignal.any([ports.signal(), ...(options.abortSignal === undefined ? [] : [options.abortSignal])]);
-      const once = async (meter: CallMeter): Promise<LanguageModelV4GenerateResult & TokenCounts> => {
+      const abortSignal = AbortSignal.any([
+        ports.signal(),
+        ...(options.abortSignal === undefined ? [] : [options.abortSignal]),
+      ]);
+      const once = async (
+        meter: CallMeter,
+      ): Promise<LanguageModelV4GenerateResult & TokenCounts> => {
         const loaded = await ports.load(model);
-        const prompt = loaded.findsByResults ? withinBudget(options, ports.promptTokens).prompt : read.fitted();
+        const prompt = loaded.findsByResults
+          ? withinBudget(options, ports.promptTokens).prompt
+          : read.fitted();
         const came: Came = (text) => {
           begun.shown();
           meter.heard(text);
         };
         meter.sent([prompt, options.tools], abortSignal);
-        const { request: _request, response, ...said } = await ask(loaded.sdk, { ...options, prompt, headers, abortSignal }, came);
+        const {
+          request: _request,
+          response,
+          ...said
+        } = await ask(loaded.sdk, { ...options, prompt, headers, abortSignal }, came);
         const { headers: _headers, body: _body, ...about } = response ?? {};
         const { inputTokens, outputTokens } = said.usage;
-        const { total: tokensIn = 0, cacheRead: tokensInCached = 0, cacheWrite: tokensInCacheWrite = 0 } = inputTokens;
-        return { ...said, response: about, tokensIn, tokensOut: outputTokens.total ?? 0, tokensInCached, tokensInCacheWrite };
+        const {
+          total: tokensIn = 0,
+          cacheRead: tokensInCached = 0,
+          cacheWrite: tokensInCacheWrite = 0,
+        } = inputTokens;
+        return {
+          ...said,
+          response: about,
+          tokensIn,
+          tokensOut: outputTokens.total ?? 0,
+          tokensInCached,
+          tokensInCacheWrite,
+        };
       };
       const label = model.declared ?? ports.label;
-      return { ...(await askCounted(label, once, ports)), ...setupOf(), ...(label === ports.label ? {} : { fallback: label }) };
+      return {
+        ...(await askCounted(label, once, ports)),
+        ...setupOf(),
+        ...(label === ports.label ? {} : { fallback: label }),
+      };
     }),
   )) as Answer;
   given.spend(answer);
@@ -128,13 +175,43 @@ async function answered(options: LanguageModelV4CallOptions, given: RecordedMode
   return answer;
 }
 
-/** The parts of a call that identify it. Headers and signals are left out, and tools are represented by their names. */
-function callOf(options: LanguageModelV4CallOptions, read: ReadPrompt, ports: RecordedModelPorts): EffectCall {
-  const { prompt: _prompt, tools, headers: _headers, abortSignal: _signal, includeRawChunks: _raw, ...settings } = options;
+/**
+ * The parts of a call that identify it. Headers and signals are left out, and tools are represented
+ * by their names.
+ */
+function callOf(
+  options: LanguageModelV4CallOptions,
+  read: ReadPrompt,
+  ports: RecordedModelPorts,
+): EffectCall {
+  const {
+    prompt: _prompt,
+    tools,
+    headers: _headers,
+    abortSignal: _signal,
+    includeRawChunks: _raw,
+    ...settings
+  } = options;
   const names = tools === undefined ? {} : { tools: tools.map(({ name }) => name) };
-  const inputOf = (prompt: unknown): object => ({ model: ports.label, prompt, ...settings, ...names });
-  const call = { kind: "model", name: NAME, sent: () => inputOf(read.fittedAsJson()), onDoubt: "sameKey" } as const;
-  if (ports.identifiesByParts) return { ...call, input: null, parts: [{ value: inputOf(null) }, ...read.parts], messages: read.garbled };
+  const inputOf = (prompt: unknown): object => ({
+    model: ports.label,
+    prompt,
+    ...settings,
+    ...names,
+  });
+  const call = {
+    kind: "model",
+    name: NAME,
+    sent: () => inputOf(read.fittedAsJson()),
+    onDoubt: "sameKey",
+  } as const;
+  if (ports.identifiesByParts)
+    return {
+      ...call,
+      input: null,
+      parts: [{ value: inputOf(null) }, ...read.parts],
+      messages: read.garbled,
+    };
   const text = jsonTextOf(withinBudget(options, ports.promptTokens).prompt);
   const messages = JSON.parse(text) as unknown;
   return { ...call, input: inputOf(messages), words: text, messages };

@@ -1,10 +1,13 @@
 /**
  * Fits the rounds of a tool loop into a request. Each round is counted and cut once. Pure.
  *
- * - B1: A request only grows until it no longer fits. So a provider's cache serves all of it but the newest round.
- * - B2: Then one cut frees much room: the newest rounds stay, older ones keep the beginning of their results, and the oldest are left out.
+ * - B1: A request only grows until it no longer fits. So a provider's cache serves all of it but
+ *   the newest round.
+ * - B2: Then one cut frees much room: the newest rounds stay, older ones keep the beginning of
+ *   their results, and the oldest are left out.
  * - B3: The cuts follow from the rounds alone, so every start of a step makes the same ones.
- * - B4: A model imitates its earlier calls. So arguments are shortened only if their round does not fit by itself.
+ * - B4: A model imitates its earlier calls. So arguments are shortened only if their round does not
+ *   fit by itself.
  */
 import { beginningWithin, countTokens, fits } from "../core/index.ts";
 import { briefResults, shownResults, tokensShown } from "./shown-text.ts";
@@ -16,7 +19,10 @@ const WHOLE_SHARE = 1 / 3;
 const KEPT_SHARE = 0.6;
 /** The share that older rounds get even beside a very large one. */
 const OLDER_SHARE = 1 / 8;
-/** The least room for rounds, however long the rest of the request is. Without it, a model would forget each call at once. */
+/**
+ * The least room for rounds, however long the rest of the request is. Without it, a model would
+ * forget each call at once.
+ */
 const ROOM_SHARE_MIN = 1 / 4;
 /** What a provider puts around a call and its result. */
 const CALL_TOKENS = 40;
@@ -57,12 +63,17 @@ export interface ShownRound {
 }
 
 /** Returns undefined for each round that is left out. @param tokensMax for the whole request */
-export function shownRounds(placed: readonly PlacedRound[], tokensMax: number): readonly (ShownRound | undefined)[] {
+export function shownRounds(
+  placed: readonly PlacedRound[],
+  tokensMax: number,
+): readonly (ShownRound | undefined)[] {
   const shown: (ShownRound | undefined)[] = [];
   let tokens = 0;
   for (const { round, fixed, resultTokens } of placed) {
     const room = Math.max(tokensMax - fixed, Math.floor(tokensMax * ROOM_SHARE_MIN)) - NOTE_TOKENS;
-    const newest = once(round, `${room} ${resultTokens}`, () => firstShown(round, room, resultTokens));
+    const newest = once(round, `${room} ${resultTokens}`, () =>
+      firstShown(round, room, resultTokens),
+    );
     shown.push(newest);
     tokens += newest.tokens;
     if (tokens > room) tokens = cut(shown, placed, room);
@@ -74,7 +85,11 @@ export function shownRounds(placed: readonly PlacedRound[], tokensMax: number): 
 }
 
 /** B2. Returns the tokens that are left. */
-function cut(shown: (ShownRound | undefined)[], placed: readonly PlacedRound[], room: number): number {
+function cut(
+  shown: (ShownRound | undefined)[],
+  placed: readonly PlacedRound[],
+  room: number,
+): number {
   let tokens = shown.at(-1)?.tokens ?? 0;
   const keptMax = Math.min(room, Math.max(room * KEPT_SHARE, tokens + room * OLDER_SHARE));
   let staysWhole = true;
@@ -83,7 +98,9 @@ function cut(shown: (ShownRound | undefined)[], placed: readonly PlacedRound[], 
     staysWhole &&= tokens + before.tokens <= room * WHOLE_SHARE;
     const after = staysWhole
       ? before
-      : once(round, `brief ${before.saidMax}`, () => sized(round, briefResults(round.results), before.saidMax));
+      : once(round, `brief ${before.saidMax}`, () =>
+          sized(round, briefResults(round.results), before.saidMax),
+        );
     if (tokens + after.tokens > keptMax) {
       shown.fill(undefined, 0, i + 1);
       break;
@@ -100,7 +117,11 @@ function firstShown(round: SizedRound, room: number, resultTokens: number): Show
   const saidMax = round.said > room / 2 ? Math.floor(room / 2) : undefined; // B4
   // Each result has a beginning, even when the others have used the budget up.
   const least = sized(round, briefResults(round.results), saidMax).tokens;
-  return sized(round, shownResults(round.results, Math.max(0, Math.min(resultTokens, room - least))), saidMax);
+  return sized(
+    round,
+    shownResults(round.results, Math.max(0, Math.min(resultTokens, room - least))),
+    saidMax,
+  );
 }
 
 function sized({ said }: SizedRound, results: readonly Told[], saidMax?: number): ShownRound {
@@ -108,11 +129,20 @@ function sized({ said }: SizedRound, results: readonly Told[], saidMax?: number)
   return { results, tokens, ...(saidMax === undefined ? {} : { saidMax }) };
 }
 
-/** The note is a part of a result, because some providers refuse two messages of the same role in a row. */
+/**
+ * The note is a part of a result, because some providers refuse two messages of the same role in a
+ * row.
+ */
 function noted(shown: ShownRound, missing: number): ShownRound {
   return once(shown, `after ${missing}`, () => {
     const [{ text, files }, ...others] = shown.results as readonly [Told, ...Told[]];
-    return { ...shown, results: [{ text: `[Earlier rounds (${missing}) are no longer shown.]\n${text}`, files }, ...others] };
+    return {
+      ...shown,
+      results: [
+        { text: `[Earlier rounds (${missing}) are no longer shown.]\n${text}`, files },
+        ...others,
+      ],
+    };
   });
 }
 
@@ -125,18 +155,26 @@ function once(of: object, name: string, make: () => ShownRound): ShownRound {
   return version;
 }
 
-const textOf = ({ type, text = "", input }: SaidPart): string => (type === "tool-call" ? (JSON.stringify(input) ?? "") : text);
+const textOf = ({ type, text = "", input }: SaidPart): string =>
+  type === "tool-call" ? (JSON.stringify(input) ?? "") : text;
 
 const tokensAround = ({ type, toolName, toolCallId }: SaidPart): number =>
   type === "tool-call" ? CALL_TOKENS + countTokens(`${toolName} ${toolCallId} ${toolCallId}`) : 0;
 
 /** The size of a text, of reasoning, or of a tool call with its arguments. */
-export const tokensSaid = (part: SaidPart): number => countTokens(textOf(part)) + tokensAround(part);
+export const tokensSaid = (part: SaidPart): number =>
+  countTokens(textOf(part)) + tokensAround(part);
 
-/** Shortens the texts and arguments of an answer. Reasoning stays, because providers check it against its signature. */
+/**
+ * Shortens the texts and arguments of an answer. Reasoning stays, because providers check it
+ * against its signature.
+ */
 export function saidWithin<T extends SaidPart>(parts: readonly T[], tokensMax: number): T[] {
   const isCut = ({ type }: SaidPart): boolean => type === "text" || type === "tool-call";
-  const fixed = parts.reduce((sum, part) => sum + (isCut(part) ? tokensAround(part) : tokensSaid(part)), 0);
+  const fixed = parts.reduce(
+    (sum, part) => sum + (isCut(part) ? tokensAround(part) : tokensSaid(part)),
+    0,
+  );
   const each = Math.max(NOTE_TOKENS, Math.floor((tokensMax - fixed) / parts.filter(isCut).length));
   const note = (missing: number): string => `\n[${missing} more characters are no longer shown.]`;
   return parts.map((part) => {

@@ -2,10 +2,16 @@ import type { Json } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import type { ToolRound } from "../model.ts";
 
-/** A round of `turn.generate` as messages in the AI SDK's format. Each result is JSON, as it has been since the first release. */
+/**
+ * A round of `turn.generate` as messages in the AI SDK's format. Each result is JSON, as it has
+ * been since the first release.
+ */
 export const messagesOf = (round: ToolRound): ModelMessage[] => messagesWith(round, () => "json");
 
-/** A round of an agent with instructions. A text stays a text: as JSON, its quotes and line breaks would be escaped, which costs tokens. */
+/**
+ * A round of an agent with instructions. A text stays a text: as JSON, its quotes and line breaks
+ * would be escaped, which costs tokens.
+ */
 export const loopMessagesOf = (round: ToolRound): ModelMessage[] =>
   messagesWith(round, (result) => (typeof result === "string" && result !== "" ? "text" : "json"));
 
@@ -13,7 +19,12 @@ function messagesWith(round: ToolRound, typeOf: (result: Json) => "json" | "text
   const { text, calls, results, failed = [], outputs = [], parts, reply } = round;
   const said = [
     ...(text === "" ? [] : [{ type: "text", text }]),
-    ...calls.map(({ id, name, input, sent = input }) => ({ type: "tool-call", toolCallId: id, toolName: name, input: sent })),
+    ...calls.map(({ id, name, input, sent = input }) => ({
+      type: "tool-call",
+      toolCallId: id,
+      toolName: name,
+      input: sent,
+    })),
   ];
   const told = calls.map(({ id, name }, i) => {
     const value = results[i] ?? null;
@@ -25,5 +36,7 @@ function messagesWith(round: ToolRound, typeOf: (result: Json) => "json" | "text
     { role: "tool", content: told },
     { role: "user", content: reply ?? [] },
   ];
-  return messages.filter(({ content }) => (content as readonly unknown[]).length > 0) as unknown as ModelMessage[];
+  return messages.filter(
+    ({ content }) => (content as readonly unknown[]).length > 0,
+  ) as unknown as ModelMessage[];
 }

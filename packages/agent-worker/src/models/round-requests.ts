@@ -1,4 +1,7 @@
-/** The requests of one `turn.generate`: what the model gets in each round, and by what the log identifies the call. */
+/**
+ * The requests of one `turn.generate`: what the model gets in each round, and by what the log
+ * identifies the call.
+ */
 import type { Json } from "@triad/protocol";
 import type { GenerateOptions } from "../authoring/turn.ts";
 import { countTokens } from "../core/index.ts";
@@ -6,7 +9,14 @@ import type { EffectCall, InputPart } from "../effects/effect-call.ts";
 import type { Model, ModelRequest, ToolRound, ToolSpec } from "../model.ts";
 import type { GenerationPorts } from "./call-model.ts";
 import { toolSpecs } from "./generate-options.ts";
-import { type PlacedRound, type SaidPart, type ShownRound, saidWithin, shownRounds, tokensSaid } from "./round-budget.ts";
+import {
+  type PlacedRound,
+  type SaidPart,
+  type ShownRound,
+  saidWithin,
+  shownRounds,
+  tokensSaid,
+} from "./round-budget.ts";
 import { tokensOf } from "./told-output.ts";
 import { identifyingRounds, toldIn, toldRounds, withResults } from "./tool-results.ts";
 import { describe } from "./tool-size.ts";
@@ -46,7 +56,8 @@ export class RoundRequests {
 
   async add(round: ToolRound): Promise<void> {
     const { tools = {} } = this.options;
-    const isRecorded = round.reply === undefined && round.calls.every(({ name }) => tools[name]?.effect !== false);
+    const isRecorded =
+      round.reply === undefined && round.calls.every(({ name }) => tools[name]?.effect !== false);
     this.rounds.push(round);
     this.parts.push({ value: recorded(round), isExact: isRecorded });
     this.budget ??= await this.counted();
@@ -64,7 +75,9 @@ export class RoundRequests {
       onDoubt: options.onDoubt ?? "sameKey",
     };
     const requestFor = ({ findsByResults }: Model): ModelRequest => {
-      const told = findsByResults ? toldRounds(rounds, this.budget?.resultTokens ?? 0) : this.fitted();
+      const told = findsByResults
+        ? toldRounds(rounds, this.budget?.resultTokens ?? 0)
+        : this.fitted();
       return { ...asked, ...this.moreOf(this.specs, told, toolsOver) };
     };
     return { call, requestFor };
@@ -78,9 +91,14 @@ export class RoundRequests {
   }
 
   /** As levels 0 to 2 identify a call. It must never change. */
-  private asWhole(toolsOver: boolean): Pick<EffectCall, "input" | "lasting" | "words" | "messages"> {
+  private asWhole(
+    toolsOver: boolean,
+  ): Pick<EffectCall, "input" | "lasting" | "words" | "messages"> {
     const { system, prompt, messages } = this.asked;
-    this.identifyingTokens ??= Math.max(0, this.tokensMax - countTokens(messages === undefined ? prompt : JSON.stringify(messages)));
+    this.identifyingTokens ??= Math.max(
+      0,
+      this.tokensMax - countTokens(messages === undefined ? prompt : JSON.stringify(messages)),
+    );
     const input = this.inputOf(identifyingRounds(this.rounds, this.identifyingTokens), toolsOver);
     return {
       input,
@@ -98,7 +116,11 @@ export class RoundRequests {
   private inputOf(rounds: readonly ToolRound[], toolsOver: boolean): { readonly key: string } {
     const { schema: _, ...asked } = this.asked;
     const names = this.specs.map(({ name }) => name);
-    const input = { model: this.ports.declared, ...asked, ...this.moreOf(names, rounds.map(recorded), toolsOver) };
+    const input = {
+      model: this.ports.declared,
+      ...asked,
+      ...this.moreOf(names, rounds.map(recorded), toolsOver),
+    };
     return input;
   }
 
@@ -121,7 +143,10 @@ export class RoundRequests {
     const { rounds, placed, budget } = this;
     if (budget === undefined) return [];
     for (const round of rounds.slice(placed.length)) {
-      const said = saidIn(round).reduce((sum, part) => sum + tokensSaid(part), countTokens(round.reply ?? ""));
+      const said = saidIn(round).reduce(
+        (sum, part) => sum + tokensSaid(part),
+        countTokens(round.reply ?? ""),
+      );
       placed.push({ ...budget, round: { said, results: toldIn(round) } });
     }
     return shownRounds(placed, this.tokensMax).flatMap((shown, i) => {
@@ -142,14 +167,25 @@ export class RoundRequests {
 }
 
 /** Left out: whatever the provider returned, which follows from the recorded answers. */
-const recorded = ({ parts: _parts, outputs: _outputs, failed: _failed, ...round }: ToolRound): ToolRound => round;
+const recorded = ({
+  parts: _parts,
+  outputs: _outputs,
+  failed: _failed,
+  ...round
+}: ToolRound): ToolRound => round;
 
 function plainParts({ text, calls }: ToolRound): readonly SaidPart[] {
-  const called = calls.map(({ id, name, input, sent = input }) => ({ type: "tool-call", toolCallId: id, toolName: name, input: sent }));
+  const called = calls.map(({ id, name, input, sent = input }) => ({
+    type: "tool-call",
+    toolCallId: id,
+    toolName: name,
+    input: sent,
+  }));
   return [{ type: "text", text }, ...called];
 }
 
-const saidIn = (round: ToolRound): readonly SaidPart[] => (round.parts as readonly SaidPart[] | undefined) ?? plainParts(round);
+const saidIn = (round: ToolRound): readonly SaidPart[] =>
+  (round.parts as readonly SaidPart[] | undefined) ?? plainParts(round);
 
 function asShown(round: ToolRound, { results, saidMax }: ShownRound): ToolRound {
   const told = withResults(round, results);
@@ -158,7 +194,12 @@ function asShown(round: ToolRound, { results, saidMax }: ShownRound): ToolRound 
   return {
     ...told,
     text: said?.text ?? "",
-    calls: round.calls.map(({ sent: _, ...call }, i) => ({ ...call, input: called[i]?.input as Json })),
-    ...(round.parts === undefined ? {} : { parts: saidWithin(saidIn(round), saidMax) as unknown as Json }),
+    calls: round.calls.map(({ sent: _, ...call }, i) => ({
+      ...call,
+      input: called[i]?.input as Json,
+    })),
+    ...(round.parts === undefined
+      ? {}
+      : { parts: saidWithin(saidIn(round), saidMax) as unknown as Json }),
   };
 }

@@ -1,18 +1,30 @@
 /**
- * Reads the prompts that a step sends through `turn.model`. The AI SDK makes all messages anew for each round. A message that an earlier prompt had at the same
- * place is recognized, and is not converted, counted, cut or hashed again.
+ * Reads the prompts that a step sends through `turn.model`. The AI SDK makes all messages anew for
+ * each round. A message that an earlier prompt had at the same place is recognized, and is not
+ * converted, counted, cut or hashed again.
  */
 import type { LanguageModelV4CallOptions, LanguageModelV4Message } from "@ai-sdk/provider";
 import { countTokens, garbledAt, textsIn } from "../core/index.ts";
 import type { InputPart } from "../effects/effect-call.ts";
 import { jsonTextOf } from "./given-messages.ts";
 import { copyOf, isSame } from "./plain-copy.ts";
-import { type PlacedRound, type SaidPart, type ShownRound, type SizedRound, saidWithin, shownRounds, tokensSaid } from "./round-budget.ts";
+import {
+  type PlacedRound,
+  type SaidPart,
+  type ShownRound,
+  type SizedRound,
+  saidWithin,
+  shownRounds,
+  tokensSaid,
+} from "./round-budget.ts";
 import { FILE_TOKENS, type Output, type Told, toldOf, withTold } from "./told-output.ts";
 
 type Message = LanguageModelV4Message;
 
-/** How many different messages are remembered for each place. Loops that run side by side need one each. */
+/**
+ * How many different messages are remembered for each place. Loops that run side by side need one
+ * each.
+ */
 const VARIANTS_MAX = 32;
 /** Searching a longer tool message for times and random values would block the thread. */
 const GUESSED_LENGTH_MAX = 262_144;
@@ -30,34 +42,48 @@ export interface ReadPrompt {
 export class SdkPrompts {
   /** By their place in a prompt, the latest first. */
   private readonly known: KnownMessage[][] = [];
-  private tools: { readonly copy: unknown; readonly tokens: number } = { copy: undefined, tokens: 0 };
+  private tools: { readonly copy: unknown; readonly tokens: number } = {
+    copy: undefined,
+    tokens: 0,
+  };
 
   read(options: LanguageModelV4CallOptions, tokensMax: number): ReadPrompt {
     const messages = options.prompt.map((message, at) => this.recognized(message, at));
     let shown: readonly (KnownMessage | undefined)[] | undefined;
     const within = (): readonly (KnownMessage | undefined)[] => {
-      shown ??= messages.some(({ copy }) => copy.role === "tool") ? fitted(messages, this.tokensOfTools(options), tokensMax) : messages;
+      shown ??= messages.some(({ copy }) => copy.role === "tool")
+        ? fitted(messages, this.tokensOfTools(options), tokensMax)
+        : messages;
       return shown;
     };
     return {
       parts: messages.map(({ part }) => part),
       garbled: messages.filter(({ isGarbled }) => isGarbled).map(({ part }) => part.value),
       // A model may change what it gets, so it never gets the copies.
-      fitted: () => within().flatMap((known, at) => (known === messages[at] ? options.prompt[at] : copyOf(known?.copy)) ?? []),
+      fitted: () =>
+        within().flatMap(
+          (known, at) => (known === messages[at] ? options.prompt[at] : copyOf(known?.copy)) ?? [],
+        ),
       fittedAsJson: () => within().flatMap((known) => known?.part.value ?? []),
     };
   }
 
   private recognized(message: Message, at: number): KnownMessage {
     const variants = this.known[at] ?? [];
-    const known = variants.find(({ copy }) => isSame(copy, message)) ?? new KnownMessage(copyOf(message));
-    if (variants[0] !== known) this.known[at] = [known, ...variants.filter((other) => other !== known)].slice(0, VARIANTS_MAX);
+    const known =
+      variants.find(({ copy }) => isSame(copy, message)) ?? new KnownMessage(copyOf(message));
+    if (variants[0] !== known)
+      this.known[at] = [known, ...variants.filter((other) => other !== known)].slice(
+        0,
+        VARIANTS_MAX,
+      );
     return known;
   }
 
   private tokensOfTools({ tools, responseFormat }: LanguageModelV4CallOptions): number {
     const given = [tools, responseFormat];
-    if (!isSame(this.tools.copy, given)) this.tools = { copy: copyOf(given), tokens: countTokens(JSON.stringify(given)) };
+    if (!isSame(this.tools.copy, given))
+      this.tools = { copy: copyOf(given), tokens: countTokens(JSON.stringify(given)) };
     return this.tools.tokens;
   }
 }
@@ -74,7 +100,11 @@ class KnownMessage {
     const words = jsonTextOf(copy);
     const value = JSON.parse(words) as unknown;
     this.copy = copy;
-    this.part = { value, words, isExact: copy.role === "tool" && words.length > GUESSED_LENGTH_MAX };
+    this.part = {
+      value,
+      words,
+      isExact: copy.role === "tool" && words.length > GUESSED_LENGTH_MAX,
+    };
     this.isGarbled = garbledAt(textsIn(value)) >= 0;
   }
 
@@ -82,7 +112,9 @@ class KnownMessage {
   get tokens(): number {
     const { content } = this.copy;
     this.counted ??=
-      typeof content === "string" ? countTokens(content) : (content as readonly SaidPart[]).reduce((sum, part) => sum + tokensIn(part), 0);
+      typeof content === "string"
+        ? countTokens(content)
+        : (content as readonly SaidPart[]).reduce((sum, part) => sum + tokensIn(part), 0);
     return this.counted;
   }
 }
@@ -95,9 +127,20 @@ function tokensIn(part: SaidPart & { readonly output?: Output }): number {
   return countTokens(text) + files * FILE_TOKENS;
 }
 
-/** For each message: itself, a shorter one, or undefined if it is left out. A round is an answer and the tool messages after it. */
-function fitted(messages: readonly KnownMessage[], toolTokens: number, tokensMax: number): readonly (KnownMessage | undefined)[] {
-  const rounds: (PlacedRound & { fixed: number; readonly from: number; readonly own: readonly KnownMessage[] })[] = [];
+/**
+ * For each message: itself, a shorter one, or undefined if it is left out. A round is an answer and
+ * the tool messages after it.
+ */
+function fitted(
+  messages: readonly KnownMessage[],
+  toolTokens: number,
+  tokensMax: number,
+): readonly (KnownMessage | undefined)[] {
+  const rounds: (PlacedRound & {
+    fixed: number;
+    readonly from: number;
+    readonly own: readonly KnownMessage[];
+  })[] = [];
   let fixed = 0;
   for (let from = 0; from < messages.length; ) {
     const first = messages[from] as KnownMessage;
@@ -105,7 +148,13 @@ function fitted(messages: readonly KnownMessage[], toolTokens: number, tokensMax
     if (first.copy.role === "assistant") while (messages[end]?.copy.role === "tool") end++;
     const own = messages.slice(from, end);
     if (own.at(-1)?.copy.role === "tool")
-      rounds.push({ from, own, round: roundOf(own), fixed, resultTokens: Math.max(0, tokensMax - fixed) });
+      rounds.push({
+        from,
+        own,
+        round: roundOf(own),
+        fixed,
+        resultTokens: Math.max(0, tokensMax - fixed),
+      });
     else fixed += first.tokens;
     const newest = rounds.at(-1);
     if (newest !== undefined) newest.fixed = fixed + toolTokens;
@@ -114,18 +163,30 @@ function fitted(messages: readonly KnownMessage[], toolTokens: number, tokensMax
   const shown: (KnownMessage | undefined)[] = [...messages];
   for (const [i, version] of shownRounds(rounds, tokensMax).entries()) {
     const { from, own, round } = rounds[i] as (typeof rounds)[number];
-    shown.splice(from, own.length, ...(version === undefined ? own.map(() => undefined) : asShown(own, round, version)));
+    shown.splice(
+      from,
+      own.length,
+      ...(version === undefined ? own.map(() => undefined) : asShown(own, round, version)),
+    );
   }
   return shown;
 }
 
 const resultsIn = ({ copy }: KnownMessage): readonly Told[] =>
-  copy.role === "tool" ? copy.content.flatMap((part) => (part.type === "tool-result" ? [toldOf(part.output)] : [])) : [];
+  copy.role === "tool"
+    ? copy.content.flatMap((part) => (part.type === "tool-result" ? [toldOf(part.output)] : []))
+    : [];
 
 function roundOf(messages: readonly KnownMessage[]): SizedRound {
   const last = messages.at(-1) as KnownMessage;
-  if (last.ends?.messages.length !== messages.length || last.ends.messages.some((message, i) => message !== messages[i])) {
-    const said = messages.reduce((sum, message) => sum + (message.copy.role === "tool" ? 0 : message.tokens), 0);
+  if (
+    last.ends?.messages.length !== messages.length ||
+    last.ends.messages.some((message, i) => message !== messages[i])
+  ) {
+    const said = messages.reduce(
+      (sum, message) => sum + (message.copy.role === "tool" ? 0 : message.tokens),
+      0,
+    );
     last.ends = { messages, round: { said, results: messages.flatMap(resultsIn) } };
   }
   return last.ends.round;
@@ -133,7 +194,11 @@ function roundOf(messages: readonly KnownMessage[]): SizedRound {
 
 const shownAs = new WeakMap<ShownRound, readonly KnownMessage[]>();
 
-function asShown(messages: readonly KnownMessage[], round: SizedRound, shown: ShownRound): readonly KnownMessage[] {
+function asShown(
+  messages: readonly KnownMessage[],
+  round: SizedRound,
+  shown: ShownRound,
+): readonly KnownMessage[] {
   const made = shownAs.get(shown);
   if (made !== undefined) return made;
   let at = 0;
@@ -145,9 +210,13 @@ function asShown(messages: readonly KnownMessage[], round: SizedRound, shown: Sh
     const content = copy.content.map((part) => {
       if (part.type !== "tool-result") return part;
       const result = shown.results[at] as Told;
-      return result === round.results[at++] ? part : { ...part, output: withTold(part.output, result) as typeof part.output };
+      return result === round.results[at++]
+        ? part
+        : { ...part, output: withTold(part.output, result) as typeof part.output };
     });
-    return content.every((part, i) => part === copy.content[i]) ? known : new KnownMessage({ ...copy, content });
+    return content.every((part, i) => part === copy.content[i])
+      ? known
+      : new KnownMessage({ ...copy, content });
   });
   shownAs.set(shown, told);
   return told;

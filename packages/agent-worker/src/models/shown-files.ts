@@ -11,7 +11,10 @@ export interface WholeFile {
   readonly base64: string;
 }
 
-/** The files of a step's conversation. Each method rejects with a TriadError if the file can't be read. */
+/**
+ * The files of a step's conversation. Each method rejects with a TriadError if the file can't be
+ * read.
+ */
 export interface ReadableFiles {
   readonly conversation: string;
   /** What the agent's model may get, in all. */
@@ -24,7 +27,10 @@ export interface ReadableFiles {
 export interface ShownFiles extends ReadableFiles {
   /** Undefined if the file is larger. @throws TriadError */
   whole(id: string, bytesMax: number): Promise<WholeFile | undefined>;
-  /** Set if the request has Triad's `read_file`. `ifCut`: the model gets it only if it does not see all of a file. */
+  /**
+   * Set if the request has Triad's `read_file`. `ifCut`: the model gets it only if it does not see
+   * all of a file.
+   */
   readonly reader?: "ifCut" | "always" | undefined;
   warn(message: string): void;
 }
@@ -34,10 +40,12 @@ export const TEXT_BYTES_MAX: number = 32 * 1024;
 /** As in tables and logs. Prose has more. */
 export const BYTES_PER_TOKEN = 2;
 
-export const isShortText = ({ type, bytes }: FileView): boolean => type === "text/plain" && bytes <= TEXT_BYTES_MAX;
+export const isShortText = ({ type, bytes }: FileView): boolean =>
+  type === "text/plain" && bytes <= TEXT_BYTES_MAX;
 
 /** Recorded steps have chosen their messages by this, so it must not change. */
-export const tokensOfFile = (file: FileView): number => (isShortText(file) ? Math.ceil(file.bytes / BYTES_PER_TOKEN) : FILE_TOKENS);
+export const tokensOfFile = (file: FileView): number =>
+  isShortText(file) ? Math.ceil(file.bytes / BYTES_PER_TOKEN) : FILE_TOKENS;
 
 /** Set during a call of a model. */
 export const shownFiles: AsyncLocalStorage<ShownFiles> = new AsyncLocalStorage();

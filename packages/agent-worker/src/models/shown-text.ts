@@ -1,8 +1,10 @@
 /**
- * Fits tool results into a token budget. The newest come first. Of a text that is too long, the beginning is shown, with a note about the rest. Files are shown
- * as long as there is room, and those of the newest result always. Pure.
+ * Fits tool results into a token budget. The newest come first. Of a text that is too long, the
+ * beginning is shown, with a note about the rest. Files are shown as long as there is room, and
+ * those of the newest result always. Pure.
  *
- * Levels 0 to 2 identify a model call by these texts, and files of recorded answers hold them. So they must never change.
+ * Levels 0 to 2 identify a model call by these texts, and files of recorded answers hold them. So
+ * they must never change.
  */
 import { beginningWithin, countTokens, fits } from "../core/index.ts";
 import { FILE_TOKENS, type Told } from "./told-output.ts";
@@ -12,18 +14,29 @@ const SHARE_MAX = 0.25;
 /** Shown of each text even when the budget is used up. */
 const TOKENS_MIN = 64;
 
-/** @param results oldest first @param tokensMax budget for all of them together. @returns the same object where a result is shown in full */
-export function shownResults(results: readonly Told[], tokensMax: number, eachMax: number = tokensMax * SHARE_MAX): readonly Told[] {
+/**
+ * @param results oldest first
+ * @param tokensMax budget for all of them together.
+ * @returns the same object where a result is shown in full
+ */
+export function shownResults(
+  results: readonly Told[],
+  tokensMax: number,
+  eachMax: number = tokensMax * SHARE_MAX,
+): readonly Told[] {
   let room = tokensMax;
   const shown = results.toReversed().map((result, age) => {
     const { text, files } = result;
     const isFull = age === 0 || files * FILE_TOKENS <= room;
     if (isFull) room = Math.max(0, room - files * FILE_TOKENS);
-    const noted = isFull ? text : `${text}\n[Pictures or files of this result (${files}) are no longer shown.]`.trimStart();
+    const noted = isFull
+      ? text
+      : `${text}\n[Pictures or files of this result (${files}) are no longer shown.]`.trimStart();
     const most = Math.max(TOKENS_MIN, Math.floor(Math.min(room, eachMax)));
     const part = noted === text ? beginningOf(result, most) : measured(noted, most);
     room = Math.max(0, room - part.tokens);
-    const told = isFull && part.text === text ? result : { text: part.text, files: isFull ? files : 0 };
+    const told =
+      isFull && part.text === text ? result : { text: part.text, files: isFull ? files : 0 };
     sizes.set(told, part.tokens);
     return told;
   });
@@ -36,14 +49,18 @@ interface Beginning {
   readonly tokens: number;
 }
 
-/** The last beginning of each result. Every round shows the earlier results again, and counting takes long. */
+/**
+ * The last beginning of each result. Every round shows the earlier results again, and counting
+ * takes long.
+ */
 const beginnings = new WeakMap<Told, Beginning>();
 
 /** The tokens of each result that was shown. */
 const sizes = new WeakMap<Told, number>();
 
 /** The size of a result of `shownResults`, which has counted it already. */
-export const tokensShown = (result: Told): number => (sizes.get(result) ?? countTokens(result.text)) + result.files * FILE_TOKENS;
+export const tokensShown = (result: Told): number =>
+  (sizes.get(result) ?? countTokens(result.text)) + result.files * FILE_TOKENS;
 
 function beginningOf(result: Told, tokensMax: number): Beginning {
   const last = beginnings.get(result);

@@ -37,7 +37,10 @@ export class AnswerStream {
     else this.held.push(part);
   }
 
-  /** Call this when the answer is recorded. @param recorded the answer of an earlier start, of which nothing has been passed on yet */
+  /**
+   * Call this when the answer is recorded.
+   * @param recorded the answer of an earlier start, of which nothing has been passed on yet
+   */
   end(recorded: readonly Part[]): void {
     for (const part of [...this.held, ...recorded]) this.controller?.enqueue(part);
     this.controller?.close();
@@ -49,7 +52,11 @@ export class AnswerStream {
 }
 
 /** @throws an error that the model's provider reports within the stream */
-export async function collect(stream: AsyncIterable<Part>, out: AnswerStream, isJson: boolean): Promise<LanguageModelV4GenerateResult> {
+export async function collect(
+  stream: AsyncIterable<Part>,
+  out: AnswerStream,
+  isJson: boolean,
+): Promise<LanguageModelV4GenerateResult> {
   const answer = new CollectedAnswer();
   for await (const part of spoken(stream, isJson)) {
     if (part.type === "error") throw part.error;
@@ -73,7 +80,11 @@ export function streamPartsOf({
     const { type, text, ...more } = part;
     const id = String(i);
     return [
-      { type: `${type}-start`, id, ...(more.providerMetadata && { providerMetadata: more.providerMetadata }) },
+      {
+        type: `${type}-start`,
+        id,
+        ...(more.providerMetadata && { providerMetadata: more.providerMetadata }),
+      },
       { type: `${type}-delta`, id, delta: text },
       { type: `${type}-end`, id, ...more },
     ];
@@ -94,7 +105,8 @@ async function* spoken(stream: AsyncIterable<Part>, isJson: boolean): AsyncGener
     const filter = "id" in part && part.type.startsWith("text") ? thoughts.get(part.id) : undefined;
     const held = part.type === "text-end" ? (filter?.end() ?? "") : "";
     const rest = isJson ? withoutFence(held) : held;
-    if (rest !== "" && part.type === "text-end") yield { type: "text-delta", id: part.id, delta: rest };
+    if (rest !== "" && part.type === "text-end")
+      yield { type: "text-delta", id: part.id, delta: rest };
     if (part.type !== "text-delta" || filter === undefined) yield part;
     else {
       const delta = filter.pass(part.delta);
@@ -161,15 +173,24 @@ export class CollectedAnswer {
 
   private begin(
     type: "text" | "reasoning",
-    { id, providerMetadata }: Pick<Extract<Part, { type: "text-start" }>, "id" | "providerMetadata">,
+    {
+      id,
+      providerMetadata,
+    }: Pick<Extract<Part, { type: "text-start" }>, "id" | "providerMetadata">,
   ): void {
-    const written = { type, text: "", ...(providerMetadata === undefined ? {} : { providerMetadata }) };
+    const written = {
+      type,
+      text: "",
+      ...(providerMetadata === undefined ? {} : { providerMetadata }),
+    };
     this.open.set(`${type} ${id}`, written);
     this.content.push(written);
   }
 
   /** Signatures come with the last pieces. */
-  private goOn(part: Extract<Part, { type: "text-delta" | "reasoning-delta" | "text-end" | "reasoning-end" }>): void {
+  private goOn(
+    part: Extract<Part, { type: "text-delta" | "reasoning-delta" | "text-end" | "reasoning-end" }>,
+  ): void {
     const type = part.type.startsWith("text") ? "text" : "reasoning";
     const key = `${type} ${part.id}`;
     // Some mocks send pieces without a beginning.
@@ -178,7 +199,9 @@ export class CollectedAnswer {
     if (written === undefined) return;
     if (!("delta" in part)) this.open.delete(key);
     if ("delta" in part) written.text += part.delta;
-    if ("citations" in part && part.citations !== undefined && written.type === "text") written.citations = part.citations;
-    if (part.providerMetadata !== undefined) written.providerMetadata = { ...written.providerMetadata, ...part.providerMetadata };
+    if ("citations" in part && part.citations !== undefined && written.type === "text")
+      written.citations = part.citations;
+    if (part.providerMetadata !== undefined)
+      written.providerMetadata = { ...written.providerMetadata, ...part.providerMetadata };
   }
 }

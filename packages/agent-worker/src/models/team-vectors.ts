@@ -1,6 +1,6 @@
 /**
- * The vectors of the team's embedding model, as one thread keeps them. A step waits for them only for a while. The requests go on after that, so that
- * later steps find the vectors here.
+ * The vectors of the team's embedding model, as one thread keeps them. A step waits for them only
+ * for a while. The requests go on after that, so that later steps find the vectors here.
  */
 
 import { randomUUID } from "node:crypto";
@@ -12,12 +12,18 @@ import type { Embed } from "../model.ts";
 
 const BATCH = 64;
 const REQUEST_MS_MAX = 60_000;
-/** Room for the team's own texts, which each routing step uses, and for those of recent conversations. */
+/**
+ * Room for the team's own texts, which each routing step uses, and for those of recent
+ * conversations.
+ */
 const KEPT_MAX: number = limits.EMBEDDED_TEXTS_MAX + 2_048;
 
 export function inTime<T>(work: Promise<T>, withinMs: number): Promise<T> {
   const late = Promise.withResolvers<never>();
-  const timer = setTimeout(() => late.reject(new Error(`they did not come within ${withinMs} ms`)), withinMs);
+  const timer = setTimeout(
+    () => late.reject(new Error(`they did not come within ${withinMs} ms`)),
+    withinMs,
+  );
   return Promise.race([work, late.promise]).finally(() => clearTimeout(timer));
 }
 
@@ -68,7 +74,11 @@ export class TeamVectors {
   }
 
   private async ask(texts: readonly string[], embed: Embed): Promise<readonly Float32Array[]> {
-    const asked = embed(texts.map(wholeCharacters), randomUUID(), AbortSignal.timeout(REQUEST_MS_MAX));
+    const asked = embed(
+      texts.map(wholeCharacters),
+      randomUUID(),
+      AbortSignal.timeout(REQUEST_MS_MAX),
+    );
     // A model may ignore the signal.
     const { vectors, tokensIn } = await inTime(asked, REQUEST_MS_MAX);
     this.tokens += tokensIn;

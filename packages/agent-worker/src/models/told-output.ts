@@ -1,6 +1,7 @@
 /**
- * What a model is told of a tool's result: texts, which can be cut, and pictures and other files, which are shown whole or not at all. Both forms of the AI SDK
- * are understood: that of its messages and that of its providers.
+ * What a model is told of a tool's result: texts, which can be cut, and pictures and other files,
+ * which are shown whole or not at all. Both forms of the AI SDK are understood: that of its
+ * messages and that of its providers.
  */
 import { countTokens } from "../core/index.ts";
 
@@ -23,14 +24,19 @@ export interface Told {
 
 export function toldOf({ type, value }: Output): Told {
   if (typeof value === "string") return { text: value, files: 0 };
-  if (type !== "content" || !Array.isArray(value)) return { text: value === undefined ? "" : JSON.stringify(value), files: 0 };
+  if (type !== "content" || !Array.isArray(value))
+    return { text: value === undefined ? "" : JSON.stringify(value), files: 0 };
   const parts = value as readonly Part[];
-  return { text: parts.map(({ text = "" }) => text).join(""), files: parts.filter(({ type: kind }) => kind !== "text").length };
+  return {
+    text: parts.map(({ text = "" }) => text).join(""),
+    files: parts.filter(({ type: kind }) => kind !== "text").length,
+  };
 }
 
 /** The output with another text, and with or without its files. */
 export function withTold(output: Output, { text, files }: Told): Output {
-  if (files === 0) return { type: output.type.startsWith("error") ? "error-text" : "text", value: text };
+  if (files === 0)
+    return { type: output.type.startsWith("error") ? "error-text" : "text", value: text };
   const kept = (output.value as readonly Part[]).filter(({ type }) => type !== "text");
   return { type: "content", value: [...(text === "" ? [] : [{ type: "text", text }]), ...kept] };
 }

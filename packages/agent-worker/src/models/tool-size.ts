@@ -17,17 +17,32 @@ const described = new WeakMap<object, Map<string, Described>>();
 const NO_SCHEMA = {};
 const DESCRIPTIONS_KEPT = 256;
 
-/** Of what a model gets beside the input of its call, which has only the tools' names. Undefined if there is nothing. */
-export async function setupDigest(tools: readonly ToolSpec[], settings: object = {}): Promise<string | undefined> {
+/**
+ * Of what a model gets beside the input of its call, which has only the tools' names. Undefined if
+ * there is nothing.
+ */
+export async function setupDigest(
+  tools: readonly ToolSpec[],
+  settings: object = {},
+): Promise<string | undefined> {
   if (tools.length + Object.keys(settings).length === 0) return undefined;
   // If a schema can't be described, the model's adapter says so, with the name of the tool.
   const all = await Promise.allSettled(tools.map(describe));
-  return shortDigest([settings, all.map((one, i) => (one.status === "fulfilled" ? one.value.digest : tools[i]?.description))]);
+  return shortDigest([
+    settings,
+    all.map((one, i) => (one.status === "fulfilled" ? one.value.digest : tools[i]?.description)),
+  ]);
 }
 
-export const shortDigest = (value: unknown): string => hash("sha256", JSON.stringify(value), "hex").slice(0, 16);
+export const shortDigest = (value: unknown): string =>
+  hash("sha256", JSON.stringify(value), "hex").slice(0, 16);
 
-export async function describe({ name, description, inputSchema, more }: ToolSpec): Promise<Described> {
+export async function describe({
+  name,
+  description,
+  inputSchema,
+  more,
+}: ToolSpec): Promise<Described> {
   const schema = (inputSchema ?? NO_SCHEMA) as object;
   const byWords = described.get(schema) ?? new Map<string, Described>();
   const words = JSON.stringify([name, description, more?.["id"], more?.["args"]]);
@@ -36,8 +51,14 @@ export async function describe({ name, description, inputSchema, more }: ToolSpe
     const input = await inputSchemaText(inputSchema);
     const text = `${words} ${input ?? ""}`;
     const about =
-      more?.["type"] === "provider" ? { id: more["id"], args: more["args"] } : { description, inputSchema: parsedJson(input ?? "") };
-    known = { digest: hash("sha256", text, "hex"), tokens: countTokens(text), json: JSON.stringify({ name, ...about }) };
+      more?.["type"] === "provider"
+        ? { id: more["id"], args: more["args"] }
+        : { description, inputSchema: parsedJson(input ?? "") };
+    known = {
+      digest: hash("sha256", text, "hex"),
+      tokens: countTokens(text),
+      json: JSON.stringify({ name, ...about }),
+    };
     if (byWords.size >= DESCRIPTIONS_KEPT) byWords.clear();
     described.set(schema, byWords.set(words, known));
   }

@@ -1,4 +1,7 @@
-/** Calls a tool that a model has asked for. What goes wrong is told to the model, unless it must end the step. */
+/**
+ * Calls a tool that a model has asked for. What goes wrong is told to the model, unless it must end
+ * the step.
+ */
 import type { Json } from "@triad/protocol";
 import { isOfPage } from "../authoring/tool-fields.ts";
 import type { GeneratedToolCall, Tool } from "../authoring/turn.ts";
@@ -23,23 +26,40 @@ export async function useTool(
   ports: ToolPorts,
 ): Promise<ToolEnd> {
   const { name, input, id, sent = input } = call;
-  const failed = (error: string): ToolEnd => ({ call: { name, input, result: { error }, error }, told: { error }, output: null });
+  const failed = (error: string): ToolEnd => ({
+    call: { name, input, result: { error }, error },
+    told: { error },
+    output: null,
+  });
   const tool = Object.hasOwn(tools, name) ? tools[name] : undefined;
-  if (tool === undefined || (typeof tool.execute !== "function" && !isOfPage(tool)) || call.problem !== undefined)
+  if (
+    tool === undefined ||
+    (typeof tool.execute !== "function" && !isOfPage(tool)) ||
+    call.problem !== undefined
+  )
     return failed(call.problem ?? `there is no tool "${name}"`);
   try {
     const value = await inputOf(call, tool);
     const changes: Json[] = [];
     const onChanged = (known: Json): void => void changes.push(known);
     const use = { name, tool, input: value, known: sent, toolCallId: id, ...own, onChanged };
-    const result = (await (isOfPage(tool) ? callInBrowser(use, ports.effects) : callTool(use, ports))) ?? null;
+    const result =
+      (await (isOfPage(tool) ? callInBrowser(use, ports.effects) : callTool(use, ports))) ?? null;
     const [changed] = changes;
     const used = changed === undefined ? value : await inputOf({ ...call, sent: changed }, tool);
-    const output = withChangeNote(await tool.toModelOutput?.({ toolCallId: id, input: used, output: result } as never), changed);
+    const output = withChangeNote(
+      await tool.toModelOutput?.({ toolCallId: id, input: used, output: result } as never),
+      changed,
+    );
     const told = changed === undefined ? result : { note: changeNote(changed), result };
-    return { call: { name, input: changed ?? input, result }, told: asJson(told), output: asJson(output) };
+    return {
+      call: { name, input: changed ?? input, result },
+      told: asJson(told),
+      output: asJson(output),
+    };
   } catch (error) {
-    const isTold = error instanceof ToolRefused || (tool.onError !== "fail" && !endsStep(error, ports));
+    const isTold =
+      error instanceof ToolRefused || (tool.onError !== "fail" && !endsStep(error, ports));
     if (!isTold) throw error;
     // In the form in which the journal keeps the error, so that a replay tells the model the same.
     return failed(failureOf(error).error.message);
@@ -70,11 +90,15 @@ export function useAll<T>(
   );
 }
 
-export function roundOf(ends: readonly ToolEnd[]): Pick<ToolRound, "results" | "failed" | "outputs"> {
+export function roundOf(
+  ends: readonly ToolEnd[],
+): Pick<ToolRound, "results" | "failed" | "outputs"> {
   const failed = ends.flatMap(({ call }, i) => (call.error === undefined ? [] : [i]));
   return {
     results: ends.map(({ told }) => told),
     ...(failed.length === 0 ? {} : { failed }),
-    ...(ends.every(({ output }) => output === null) ? {} : { outputs: ends.map(({ output }) => output) }),
+    ...(ends.every(({ output }) => output === null)
+      ? {}
+      : { outputs: ends.map(({ output }) => output) }),
   };
 }

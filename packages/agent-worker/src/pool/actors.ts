@@ -1,5 +1,13 @@
-/** The active actors, each with its state and its thread. core/actor decides what may happen next. */
-import { type ActorInput, type ActorOutput, type ActorState, IDLE_ACTOR, stepActor } from "../core/index.ts";
+/**
+ * The active actors, each with its state and its thread. core/actor decides what may happen next.
+ */
+import {
+  type ActorInput,
+  type ActorOutput,
+  type ActorState,
+  IDLE_ACTOR,
+  stepActor,
+} from "../core/index.ts";
 
 interface Actor {
   state: ActorState;

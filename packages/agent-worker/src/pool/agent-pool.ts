@@ -1,12 +1,23 @@
 /**
- * The actors of a worker. Takes dispatches, runs the steps of each actor one at a time on its thread, and passes the outcomes on for the leader.
+ * The actors of a worker. Takes dispatches, runs the steps of each actor one at a time on its
+ * thread, and passes the outcomes on for the leader.
  *
- * - P1: A fence is accepted once. A second dispatch of it is dropped while the step is held, and for ENDED_FENCES_MS after it ended.
- * - P2: A step is held until the leader has answered for it. So heartbeats name it as long as it may still be committed.
- * - P3: A conversation keeps its thread while that thread is up, because the thread has its history and its sessions.
- * - P4: A permission for a call that comes after a long silence is asked for once more. Another worker may have made the call meanwhile.
+ * - P1: A fence is accepted once. A second dispatch of it is dropped while the step is held, and
+ *   for ENDED_FENCES_MS after it ended.
+ * - P2: A step is held until the leader has answered for it. So heartbeats name it as long as it
+ *   may still be committed.
+ * - P3: A conversation keeps its thread while that thread is up, because the thread has its history
+ *   and its sessions.
+ * - P4: A permission for a call that comes after a long silence is asked for once more. Another
+ *   worker may have made the call meanwhile.
  */
-import { CHECK_STEP, type CommandResult, type DispatchItem, limits, type ViewReport } from "@triad/protocol";
+import {
+  CHECK_STEP,
+  type CommandResult,
+  type DispatchItem,
+  limits,
+  type ViewReport,
+} from "@triad/protocol";
 import type { ActorInput, ActorOutput } from "../core/index.ts";
 import { commandOfDeath, commandOfOutcome } from "../effects/step-command.ts";
 import type {
@@ -36,7 +47,10 @@ export interface AgentPoolOptions {
   readonly clock: Clock;
   readonly fullAgents?: FullAgents;
   timeoutMsOf(agent: string): number;
-  /** A step was given back because its dispatch was incomplete. The leader must hear at once that it is not held. */
+  /**
+   * A step was given back because its dispatch was incomplete. The leader must hear at once that it
+   * is not held.
+   */
   lacking(): void;
 }
 
@@ -118,7 +132,10 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     this.live(fence, "started", "");
   }
 
-  /** The step is neither held nor remembered. The next heartbeat does not name it, so the leader sends it again, complete. */
+  /**
+   * The step is neither held nor remembered. The next heartbeat does not name it, so the leader
+   * sends it again, complete.
+   */
   lacking(fence: number): void {
     const step = this.steps.get(fence);
     if (step === undefined || step.phase !== "running") return;
@@ -140,7 +157,10 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
   retell({ fence, to }: { readonly fence: number; readonly to?: string | undefined }): void {
     const step = this.steps.get(fence);
     if (step === undefined || step.aborted) return;
-    for (const event of to === undefined ? (step.told ?? []) : allTold(step, this.options.worker, to)) this.options.sink.live(event);
+    for (const event of to === undefined
+      ? (step.told ?? [])
+      : allTold(step, this.options.worker, to))
+      this.options.sink.live(event);
   }
 
   modelCalled(call: ModelCall): void {
@@ -148,14 +168,16 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
   }
 
   /**
-   * Records an effect of a running step. If the log refuses it because the step belongs to another worker now, the step ends here. If the step waits for a
-   * person, its thread ends it by itself, without firing the signal.
+   * Records an effect of a running step. If the log refuses it because the step belongs to another
+   * worker now, the step ends here. If the step waits for a person, its thread ends it by itself,
+   * without firing the signal.
    */
   async record(command: EffectCommand, bytes: number, isApart?: boolean): Promise<CommandResult> {
     if (command.type === "CallPaid") return this.options.sink.record(command, bytes);
     const { fence } = command;
     const step = this.steps.get(fence);
-    if (step === undefined || step.phase !== "running" || step.aborted) return { outcome: "fenced" };
+    if (step === undefined || step.phase !== "running" || step.aborted)
+      return { outcome: "fenced" };
     this.options.fullAgents?.recorded(command, step, this.steps);
     const result = await this.confirmed(command, bytes, isApart);
     if (result.outcome === "fenced" || result.outcome === "ended") this.abort([fence]);
@@ -164,16 +186,30 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     return result;
   }
 
-  /** Follows P4. A busy leader answers late too, but it is not silent. So it gets no second command. */
-  private async confirmed(command: EffectCommand, bytes: number, isApart?: boolean): Promise<CommandResult> {
+  /**
+   * Follows P4. A busy leader answers late too, but it is not silent. So it gets no second command.
+   */
+  private async confirmed(
+    command: EffectCommand,
+    bytes: number,
+    isApart?: boolean,
+  ): Promise<CommandResult> {
     const { clock, sink } = this.options;
     const sentMs = clock.monotonicMs();
     const result = await sink.record(command, bytes, isApart);
     const nowMs = clock.monotonicMs();
     if (nowMs - this.answeredMs > limits.WORKER_LOST_MS) this.silenceEndedMs = nowMs;
     this.answeredMs = nowMs;
-    const isOwnCall = command.type === "EffectIntended" && command.question === undefined && command.call === undefined;
-    if (!isOwnCall || result.effect?.parked !== false || this.silenceEndedMs - sentMs <= limits.WORKER_LOST_MS) return result;
+    const isOwnCall =
+      command.type === "EffectIntended" &&
+      command.question === undefined &&
+      command.call === undefined;
+    if (
+      !isOwnCall ||
+      result.effect?.parked !== false ||
+      this.silenceEndedMs - sentMs <= limits.WORKER_LOST_MS
+    )
+      return result;
     if (this.steps.get(command.fence)?.aborted !== false) return { outcome: "fenced" };
     const again = await sink.record(command, bytes, isApart);
     return again.outcome === "fenced" || again.outcome === "ended" ? again : result;
@@ -206,7 +242,11 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
         continue;
       }
       this.options.metrics.stepEnded(step.dispatch.agent, step.aborted ? "aborted" : outcome, 0);
-      this.finish(fence, step, step.aborted ? undefined : commandOfDeath(step.dispatch, outcome, reason));
+      this.finish(
+        fence,
+        step,
+        step.aborted ? undefined : commandOfDeath(step.dispatch, outcome, reason),
+      );
     }
   }
 
@@ -226,7 +266,11 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     this.feed(actorOf(step.dispatch), { type: "abort", fence });
   }
 
-  private finish(fence: number, step: HeldStep, command: ReturnType<typeof commandOfOutcome>): void {
+  private finish(
+    fence: number,
+    step: HeldStep,
+    command: ReturnType<typeof commandOfOutcome>,
+  ): void {
     const key = actorOf(step.dispatch);
     this.leaveThread(step);
     if (command === undefined) {
@@ -273,7 +317,8 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     if (actor === undefined || actor.state.phase === "idle") return;
     const next = actor.state.phase === "starting" ? actor.state.mailbox[0] : actor.state.fence;
     const { member, step, conversation = key } = this.steps.get(next ?? 0)?.dispatch ?? {};
-    const thread = this.threadChoice.for(member === 0 && step !== CHECK_STEP ? conversation : key); // P3
+    // P3.
+    const thread = this.threadChoice.for(member === 0 && step !== CHECK_STEP ? conversation : key);
     if (thread === undefined) {
       this.waitingForThread.push(key);
       return;
@@ -324,12 +369,21 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
 
   private live(fence: number, event: "started" | LiveChannel, text: string): void {
     const step = this.steps.get(fence);
-    if (step === undefined || step.phase !== "running" || step.aborted || step.dispatch.step === CHECK_STEP) return;
+    if (
+      step === undefined ||
+      step.phase !== "running" ||
+      step.aborted ||
+      step.dispatch.step === CHECK_STEP
+    )
+      return;
     this.options.sink.live(liveEvent(step, this.options.worker, event, text));
   }
 }
 
-/** Names hold no line breaks, so the key is unique. A check must not wait for the step that its message wants to steer or interrupt. */
+/**
+ * Names hold no line breaks, so the key is unique. A check must not wait for the step that its
+ * message wants to steer or interrupt.
+ */
 function actorOf({ agent, conversation, task, step }: DispatchItem): string {
   return step === CHECK_STEP ? task : `${agent}\n${conversation}`;
 }

@@ -2,7 +2,10 @@
 import { limits } from "@triad/protocol";
 import type { Clock } from "../ports.ts";
 
-/** V8 finds the oldest key of a map only by passing over all deleted ones, so that is not done for each step. */
+/**
+ * V8 finds the oldest key of a map only by passing over all deleted ones, so that is not done for
+ * each step.
+ */
 const FORGET_EVERY_MS = 1_000;
 
 export class EndedFences {

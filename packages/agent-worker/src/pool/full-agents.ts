@@ -1,4 +1,7 @@
-/** Warns once for each agent whose default `concurrency` is used up by steps that only wait for a model. */
+/**
+ * Warns once for each agent whose default `concurrency` is used up by steps that only wait for a
+ * model.
+ */
 import { effectKind, limits, type TeamManifest } from "@triad/protocol";
 import type { EffectCommand } from "../ports.ts";
 import type { HeldStep } from "./held-step.ts";
@@ -12,8 +15,13 @@ export class FullAgents {
   /** The number of a step's latest call of a model, while it has no answer. */
   private readonly waiting = new WeakMap<HeldStep, number>();
 
-  constructor({ agents }: Pick<TeamManifest, "agents">, warn: (agent: string, message: string) => void) {
-    const withDefault = agents.filter(({ concurrency, instructed }) => concurrency === PLACES && instructed !== "rounds");
+  constructor(
+    { agents }: Pick<TeamManifest, "agents">,
+    warn: (agent: string, message: string) => void,
+  ) {
+    const withDefault = agents.filter(
+      ({ concurrency, instructed }) => concurrency === PLACES && instructed !== "rounds",
+    );
     this.watched = new Set(withDefault.map(({ name }) => name));
     this.warn = warn;
   }

@@ -2,14 +2,17 @@ import { type DispatchItem, type LiveEvent, limits, SHOWN_LENGTH_MAX } from "@tr
 import type { LiveChannel } from "../ports.ts";
 import { deltaPieces } from "./delta-pieces.ts";
 
-/** Nothing is kept of a step that has emitted more, in UTF-16 units. Who comes late then sees its text when the log has it. */
+/**
+ * Nothing is kept of a step that has emitted more, in UTF-16 units. Who comes late then sees its
+ * text when the log has it.
+ */
 const KEPT_LENGTH_MAX = 1_000_000;
 /** One UTF-16 unit takes at most three bytes in UTF-8. */
 const PIECE_LENGTH_MAX = Math.floor(limits.DELTA_BYTES_MAX / 3);
 
 /**
- * A step that this worker received and that the leader has not answered for. Phases: waiting (in a mailbox or for a
- * thread) → running → settling (its command has been sent).
+ * A step that this worker received and that the leader has not answered for. Phases: waiting (in a
+ * mailbox or for a thread) → running → settling (its command has been sent).
  */
 export interface HeldStep {
   readonly dispatch: DispatchItem;
@@ -28,11 +31,25 @@ export interface HeldStep {
 }
 
 export function heldStep(dispatch: DispatchItem): HeldStep {
-  return { dispatch, phase: "waiting", thread: undefined, aborted: false, nextLive: 0, lastEffect: 0, told: [], toldLength: 0 };
+  return {
+    dispatch,
+    phase: "waiting",
+    thread: undefined,
+    aborted: false,
+    nextLive: 0,
+    lastEffect: 0,
+    told: [],
+    toldLength: 0,
+  };
 }
 
 /** Builds the step's next live event, and keeps it. */
-export function liveEvent(held: HeldStep, worker: string, channel: "started" | LiveChannel, text: string): LiveEvent {
+export function liveEvent(
+  held: HeldStep,
+  worker: string,
+  channel: "started" | LiveChannel,
+  text: string,
+): LiveEvent {
   const { task, fence, step, member, attempt, start, agent } = held.dispatch;
   const after = held.lastEffect === 0 ? {} : { after: held.lastEffect };
   const live: LiveEvent = {
@@ -55,12 +72,31 @@ export function liveEvent(held: HeldStep, worker: string, channel: "started" | L
   return live;
 }
 
-/** The text so far, for a coordinator that is about to stop the task. @param to the id under which it listens */
-export function allTold({ dispatch, told = [] }: HeldStep, worker: string, to: string): readonly LiveEvent[] {
+/**
+ * The text so far, for a coordinator that is about to stop the task.
+ * @param to the id under which it listens
+ */
+export function allTold(
+  { dispatch, told = [] }: HeldStep,
+  worker: string,
+  to: string,
+): readonly LiveEvent[] {
   const { fence, step, member, attempt, start, agent } = dispatch;
   const whole = told.map(({ text }) => text).join("");
-  const pieces = whole === "" ? [""] : [...deltaPieces(whole.slice(0, SHOWN_LENGTH_MAX).toWellFormed())];
-  const about = { kind: "live", task: to, fence, step, member, attempt, start, event: "delta", agent, worker } as const;
+  const pieces =
+    whole === "" ? [""] : [...deltaPieces(whole.slice(0, SHOWN_LENGTH_MAX).toWellFormed())];
+  const about = {
+    kind: "live",
+    task: to,
+    fence,
+    step,
+    member,
+    attempt,
+    start,
+    event: "delta",
+    agent,
+    worker,
+  } as const;
   return pieces.map((text, i) => ({ ...about, n: pieces.length - 1 - i, text }));
 }
 
@@ -71,7 +107,15 @@ function keep(held: HeldStep, live: LiveEvent): void {
   const last = held.told.at(-1);
   const text = `${(last?.beside ?? last)?.text ?? ""}${(live.beside ?? live).text}`;
   const goesOn =
-    last?.event === "delta" && last.beside?.of === live.beside?.of && last.after === live.after && text.length <= PIECE_LENGTH_MAX;
-  if (goesOn) held.told[held.told.length - 1] = { ...last, n: live.n, ...(live.beside ? { beside: { ...live.beside, text } } : { text }) };
+    last?.event === "delta" &&
+    last.beside?.of === live.beside?.of &&
+    last.after === live.after &&
+    text.length <= PIECE_LENGTH_MAX;
+  if (goesOn)
+    held.told[held.told.length - 1] = {
+      ...last,
+      n: live.n,
+      ...(live.beside ? { beside: { ...live.beside, text } } : { text }),
+    };
   else held.told.push({ ...live, from: live.n });
 }

@@ -1,9 +1,18 @@
 /**
- * Sends the commands of steps to the leader, and tells the pool when a step's end was answered. Counts commands that were refused because the step belongs to
- * another worker. An output that is too large for the log is stored before its reference is proposed. The failure or loss of a step is sent after the outcomes
- * of its effects, because the next worker must know them.
+ * Sends the commands of steps to the leader, and tells the pool when a step's end was answered.
+ * Counts commands that were refused because the step belongs to another worker. An output that is
+ * too large for the log is stored before its reference is proposed. The failure or loss of a step
+ * is sent after the outcomes of its effects, because the next worker must know them.
  */
-import { type BodyRef, type Command, type CommandResult, type LiveEvent, limits, subjectsOf, utf8Length } from "@triad/protocol";
+import {
+  type BodyRef,
+  type Command,
+  type CommandResult,
+  type LiveEvent,
+  limits,
+  subjectsOf,
+  utf8Length,
+} from "@triad/protocol";
 import type { Logger } from "pino";
 import type { BodyUploader } from "../cluster/body-uploader.ts";
 import { beginningOf } from "../effects/effect-input.ts";
@@ -19,7 +28,9 @@ export interface StepSettlerOptions {
   readonly metrics: Pick<WorkerMetrics, "fencedWrites">;
   readonly log: Logger;
   settled(fence: number): void;
-  /** Runs a function at the end of the loop turn, together with everything else that was deferred. */
+  /**
+   * Runs a function at the end of the loop turn, together with everything else that was deferred.
+   */
   soon(run: () => void): void;
 }
 
@@ -41,10 +52,15 @@ export function stepSettler(options: StepSettlerOptions): StepSink {
     },
     record,
     // Deferred, so that the events of a very short step leave in one write with its result.
-    live: (event: LiveEvent) => options.soon(() => bus.publish(subjects.taskEvents(event.task), event)),
+    live: (event: LiveEvent) =>
+      options.soon(() => bus.publish(subjects.taskEvents(event.task), event)),
   };
 
-  async function record(command: EffectCommand, bytes: number, isApart = false): Promise<CommandResult> {
+  async function record(
+    command: EffectCommand,
+    bytes: number,
+    isApart = false,
+  ): Promise<CommandResult> {
     const { fence } = command;
     const answer = isApart ? recordApart(command, bytes) : link.propose(command, bytes);
     const open = unrecorded.get(fence) ?? new Set();
@@ -56,47 +72,83 @@ export function stepSettler(options: StepSettlerOptions): StepSink {
     return result;
   }
 
-  /** Stores a result that is too large for the log. The log gets a reference, and the beginning of the text for people. */
+  /**
+   * Stores a result that is too large for the log. The log gets a reference, and the beginning of
+   * the text for people.
+   */
   async function recordApart(command: EffectCommand, bytes: number): Promise<CommandResult> {
-    if (command.type !== "EffectDone" || command.outcome.kind !== "returned") return link.propose(command, bytes);
+    if (command.type !== "EffectDone" || command.outcome.kind !== "returned")
+      return link.propose(command, bytes);
     const { value } = command.outcome;
     const stored = await upload(command.fence, value);
     if (stored === undefined) return { outcome: "fenced" };
     const body = { ...stored, head: beginningOf(stored.head, BEGINNING_BYTES_MAX) };
     const outcome = { ...command.outcome, value: "", body };
-    return link.propose({ ...command, outcome }, bytes - utf8Length(value) + BEGINNING_BYTES_MAX + body.chunks.length * CHUNK_NAME_BYTES);
+    return link.propose(
+      { ...command, outcome },
+      bytes - utf8Length(value) + BEGINNING_BYTES_MAX + body.chunks.length * CHUNK_NAME_BYTES,
+    );
   }
 
   async function settle(command: StepCommand, bytes: number): Promise<void> {
     // Results that are still being stored belong to this step's history.
-    if (command.type !== "StepFinished" || uploads.has(command.fence)) await Promise.all(unrecorded.get(command.fence) ?? []);
+    if (command.type !== "StepFinished" || uploads.has(command.fence))
+      await Promise.all(unrecorded.get(command.fence) ?? []);
     const stored = await withStoredOutput(command, bytes);
     if (stored === undefined) return options.settled(command.fence);
     const result = await link.propose(stored.command, stored.bytes);
     if (result.outcome === "fenced") metrics.fencedWrites(1);
-    if (result.outcome === "refused" && command.type !== "StepLost" && command.type !== "StepWaits") {
-      // The cluster will never accept this result or failure. The step fails for that reason instead of hanging.
+    if (
+      result.outcome === "refused" &&
+      command.type !== "StepLost" &&
+      command.type !== "StepWaits"
+    ) {
+      // The cluster will never accept this result or failure. The step fails for that reason
+      // instead of hanging.
       const { task, step, member, fence } = command;
-      const error = { code: result.code ?? "TRIAD_STEP_INVALID", message: result.message ?? "the cluster refused the step's result" };
+      const error = {
+        code: result.code ?? "TRIAD_STEP_INVALID",
+        message: result.message ?? "the cluster refused the step's result",
+      };
       log.error({ code: error.code, fence }, error.message);
       await link.propose(
-        { type: "StepFailed", task, step, member, fence, cause: "invalid", terminal: true, error, retryAt: 0, assign: [] },
+        {
+          type: "StepFailed",
+          task,
+          step,
+          member,
+          fence,
+          cause: "invalid",
+          terminal: true,
+          error,
+          retryAt: 0,
+          assign: [],
+        },
         COMMAND_BYTES + limits.NAME_LENGTH_MAX,
       );
     }
     options.settled(command.fence);
   }
 
-  /** The command as it fits the log. Undefined if the step was ended before its output was stored. */
-  async function withStoredOutput(command: StepCommand, bytes: number): Promise<SizedCommand | undefined> {
-    if (command.type !== "StepFinished" || bytes <= COMMAND_BYTES + limits.INLINE_BODY_BYTES_MAX) return { command, bytes };
+  /**
+   * The command as it fits the log. Undefined if the step was ended before its output was stored.
+   */
+  async function withStoredOutput(
+    command: StepCommand,
+    bytes: number,
+  ): Promise<SizedCommand | undefined> {
+    if (command.type !== "StepFinished" || bytes <= COMMAND_BYTES + limits.INLINE_BODY_BYTES_MAX)
+      return { command, bytes };
     const field = typeof command.round === "string" ? "round" : "output";
     const text = command[field];
     if (typeof text !== "string" || text === "") return { command, bytes };
     const body = await upload(command.fence, text);
     if (body === undefined) return undefined;
     const reference = utf8Length(body.head) + body.chunks.length * CHUNK_NAME_BYTES;
-    const smaller = { command: { ...command, [field]: body }, bytes: bytes - utf8Length(text) + reference };
+    const smaller = {
+      command: { ...command, [field]: body },
+      bytes: bytes - utf8Length(text) + reference,
+    };
     return field === "round" ? withStoredOutput(smaller.command, smaller.bytes) : smaller;
   }
 
@@ -120,7 +172,12 @@ export function stepSettler(options: StepSettlerOptions): StepSink {
 /** Size of a chunk's hash in a command. */
 const CHUNK_NAME_BYTES = 66;
 
-const STEP_ENDS: ReadonlySet<Command["type"]> = new Set<StepCommand["type"]>(["StepFinished", "StepFailed", "StepLost", "StepWaits"]);
+const STEP_ENDS: ReadonlySet<Command["type"]> = new Set<StepCommand["type"]>([
+  "StepFinished",
+  "StepFailed",
+  "StepLost",
+  "StepWaits",
+]);
 
 function isStepCommand(command: Command): command is StepCommand {
   return STEP_ENDS.has(command.type);

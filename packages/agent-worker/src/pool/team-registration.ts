@@ -1,10 +1,18 @@
 /** Registers a team with the cluster. A team that is too large for one command is sent in parts. */
-import { type Canonical, type CommandResult, encodeCanonical, limits, type RegisterTeam, type TeamManifest } from "@triad/protocol";
+import {
+  type Canonical,
+  type CommandResult,
+  encodeCanonical,
+  limits,
+  type RegisterTeam,
+  type TeamManifest,
+} from "@triad/protocol";
 import { partsOf } from "../authoring/manifest-parts.ts";
 import { COMMAND_BYTES } from "../effects/step-command.ts";
 import type { Proposer } from "../ports.ts";
 
-const bytesOf = (manifest: TeamManifest): number => encodeCanonical(manifest as unknown as Canonical).length;
+const bytesOf = (manifest: TeamManifest): number =>
+  encodeCanonical(manifest as unknown as Canonical).length;
 
 export class TeamRegistration {
   private readonly manifest: TeamManifest;
@@ -13,7 +21,11 @@ export class TeamRegistration {
 
   private readonly more: Pick<RegisterTeam, "version" | "share">;
 
-  constructor(manifest: TeamManifest, digest: string, more: Pick<RegisterTeam, "version" | "share"> = {}) {
+  constructor(
+    manifest: TeamManifest,
+    digest: string,
+    more: Pick<RegisterTeam, "version" | "share"> = {},
+  ) {
     this.more = more;
     this.manifest = manifest;
     this.digest = digest;
@@ -24,7 +36,10 @@ export class TeamRegistration {
   async register(link: Proposer): Promise<CommandResult> {
     const { manifest, digest, bytes, more } = this;
     if (bytes <= limits.MANIFEST_BYTES_MAX) {
-      return link.propose({ type: "RegisterTeam", manifest, digest, ...more }, COMMAND_BYTES + bytes);
+      return link.propose(
+        { type: "RegisterTeam", manifest, digest, ...more },
+        COMMAND_BYTES + bytes,
+      );
     }
     // Most workers join a team that the cluster already knows. For them the digest is enough.
     const known = await link.propose({ type: "RegisterTeam", digest, ...more }, COMMAND_BYTES);
@@ -32,9 +47,15 @@ export class TeamRegistration {
     const all = partsOf(manifest);
     const staged = await Promise.all(
       all.map((part, n) =>
-        link.propose({ type: "StageTeam", digest, part: n, parts: all.length, manifest: part }, COMMAND_BYTES + bytesOf(part)),
+        link.propose(
+          { type: "StageTeam", digest, part: n, parts: all.length, manifest: part },
+          COMMAND_BYTES + bytesOf(part),
+        ),
       ),
     );
-    return staged.find(({ outcome }) => outcome === "refused") ?? link.propose({ type: "RegisterTeam", digest, ...more }, COMMAND_BYTES);
+    return (
+      staged.find(({ outcome }) => outcome === "refused") ??
+      link.propose({ type: "RegisterTeam", digest, ...more }, COMMAND_BYTES)
+    );
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Chooses the thread for a conversation, or for an actor that runs beside its other steps. It returns to its last thread while that is up, because its history
- * and its sessions with MCP servers are there.
+ * Chooses the thread for a conversation, or for an actor that runs beside its other steps. It
+ * returns to its last thread while that is up, because its history and its sessions with MCP
+ * servers are there.
  * Otherwise the thread with the fewest running steps is chosen.
  */
 import type { Threads } from "../ports.ts";

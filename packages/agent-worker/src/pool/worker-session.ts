@@ -1,10 +1,15 @@
 /**
- * The worker's registration with the cluster. Registers the team and the worker, sends heartbeats, handles messages from the leader, and drains.
+ * The worker's registration with the cluster. Registers the team and the worker, sends heartbeats,
+ * handles messages from the leader, and drains.
  *
- * - W1: Registration is repeated for ever. Only a refusal that another try can't change ends the process.
- * - W2: A heartbeat describes the present: the steps that are held, and the highest dispatch number of the highest term.
- * - W3: When the token is dead, all running steps are ended before the worker registers again, because they belong to other workers now.
- * - W4: A step of a cluster below the served feature levels is never run. The worker ends, and the step goes to another one.
+ * - W1: Registration is repeated for ever. Only a refusal that another try can't change ends the
+ *   process.
+ * - W2: A heartbeat describes the present: the steps that are held, and the highest dispatch number
+ *   of the highest term.
+ * - W3: When the token is dead, all running steps are ended before the worker registers again,
+ *   because they belong to other workers now.
+ * - W4: A step of a cluster below the served feature levels is never run. The worker ends, and the
+ *   step goes to another one.
  */
 import {
   type CommandResult,
@@ -38,7 +43,10 @@ const FATAL = new Set([
   "TRIAD_FRAME_INVALID",
   "TRIAD_FRAME_TOO_LARGE",
 ]);
-/** Workers of the previous team may have gone without being counted as lost yet. After this time, the refusal is final. */
+/**
+ * Workers of the previous team may have gone without being counted as lost yet. After this time,
+ * the refusal is final.
+ */
 const TEAM_VERSION_PATIENCE_MS: number = limits.WORKER_LOST_MS + 1_000;
 /** How often a drain checks whether everything has been answered. */
 const DRAIN_POLL_MS = 25;
@@ -68,9 +76,13 @@ export interface WorkerSessionOptions {
 }
 
 /** How a session ends: drained on request, or with an error for the user. */
-export type SessionEnd = { readonly kind: "drained" } | { readonly kind: "failed"; readonly error: TriadError };
+export type SessionEnd =
+  | { readonly kind: "drained" }
+  | { readonly kind: "failed"; readonly error: TriadError };
 
-type Standing = { readonly kind: "registering" } | { readonly kind: "registered"; readonly token: number };
+type Standing =
+  | { readonly kind: "registering" }
+  | { readonly kind: "registered"; readonly token: number };
 
 export class WorkerSession {
   readonly ended: Promise<SessionEnd>;
@@ -111,16 +123,25 @@ export class WorkerSession {
   /** What both the registration and the heartbeats say. */
   private get own(): Pick<Heartbeat, "version" | "checksMessages"> {
     const { version, checksMessages } = this.options;
-    return { ...(version === undefined ? {} : { version }), ...(checksMessages === undefined ? {} : { checksMessages }) };
+    return {
+      ...(version === undefined ? {} : { version }),
+      ...(checksMessages === undefined ? {} : { checksMessages }),
+    };
   }
 
   start(): void {
-    this.unsubscribe = this.options.bus.subscribe(this.subjects.inbox(this.options.worker), (message) => this.receive(message));
+    this.unsubscribe = this.options.bus.subscribe(
+      this.subjects.inbox(this.options.worker),
+      (message) => this.receive(message),
+    );
     this.beat();
     void this.register();
   }
 
-  /** Sends a heartbeat at the end of this turn. It shows the leader that something it sent is not held, so the leader sends it again, complete. */
+  /**
+   * Sends a heartbeat at the end of this turn. It shows the leader that something it sent is not
+   * held, so the leader sends it again, complete.
+   */
   beatSoon(): void {
     if (this.beatIsDue) return;
     this.beatIsDue = true;
@@ -137,7 +158,10 @@ export class WorkerSession {
     this.cancelBeat?.();
   }
 
-  /** Asks for no new work, waits for running steps, then ends what is left. Resolves when nothing is held, at the latest shortly after `withinMs`. */
+  /**
+   * Asks for no new work, waits for running steps, then ends what is left. Resolves when nothing is
+   * held, at the latest shortly after `withinMs`.
+   */
   async drain(withinMs: number): Promise<void> {
     this.draining = true;
     const { clock, link, pool, worker } = this.options;
@@ -164,15 +188,22 @@ export class WorkerSession {
     if (this.lastToken > 0) await this.leave();
   }
 
-  /** Tells the leader that this worker leaves. Otherwise its steps would wait until it counts as lost. Gives up after LEAVE_MS, in case the cluster is gone. */
+  /**
+   * Tells the leader that this worker leaves. Otherwise its steps would wait until it counts as
+   * lost. Gives up after LEAVE_MS, in case the cluster is gone.
+   */
   private async leave(): Promise<void> {
     const { clock, link, worker } = this.options;
-    const left = link.propose({ type: "WorkerLost", worker, token: this.lastToken, reason: "left" }, COMMAND_BYTES);
+    const left = link.propose(
+      { type: "WorkerLost", worker, token: this.lastToken, reason: "left" },
+      COMMAND_BYTES,
+    );
     await Promise.race([left, pause(clock, LEAVE_MS)]);
   }
 
   private async register(): Promise<void> {
-    const { worker, bootId, digest, version, manifest, pid, threads, http, link, clock, log } = this.options;
+    const { worker, bootId, digest, version, manifest, pid, threads, http, link, clock, log } =
+      this.options;
     this.standing = { kind: "registering" };
     this.otherTeamSinceMs = undefined;
     await untilAnswered<void>({
@@ -183,12 +214,16 @@ export class WorkerSession {
         if (!isAccepted(team)) return { kind: "again" };
         if (team.outcome === "ok" && team.message !== undefined) log.warn(team.message);
         const { own } = this;
-        const joined = await link.propose({ type: "RegisterWorker", worker, bootId, digest, pid, threads, http, ...own }, COMMAND_BYTES);
+        const joined = await link.propose(
+          { type: "RegisterWorker", worker, bootId, digest, pid, threads, http, ...own },
+          COMMAND_BYTES,
+        );
         if (this.refused(joined)) return { kind: "answer", value: undefined };
         if (!isAccepted(joined) || joined.token === undefined) return { kind: "again" };
         this.lastToken = joined.token;
         this.standing = { kind: "registered", token: joined.token };
-        // At once. Until the leader sees the new token in a heartbeat, it may soon count this worker as lost.
+        // At once. Until the leader sees the new token in a heartbeat, it may soon count this
+        // worker as lost.
         this.beat();
         log.info({ token: joined.token, team: manifest.name, digest, version }, "registered");
         return { kind: "answer", value: undefined };
@@ -201,7 +236,10 @@ export class WorkerSession {
     const { code, message } = result;
     if (isAccepted(result) || code === undefined) return false;
     if (!FATAL.has(code) && !(code === "TRIAD_TEAM_VERSION" && this.isPatienceOver())) {
-      this.options.log.warn({ code, outcome: result.outcome }, message ?? "registration refused; trying again");
+      this.options.log.warn(
+        { code, outcome: result.outcome },
+        message ?? "registration refused; trying again",
+      );
       return false;
     }
     const known = isErrorCode(code) ? code : "TRIAD_TEAM_INVALID";
@@ -239,8 +277,10 @@ export class WorkerSession {
       case "dispatch":
         for (const item of message.items) {
           this.heardNumber(message.term, item.no);
-          // Before its first registration this process holds nothing. The dispatch was meant for an earlier process with the same id, and is void. If it was
-          // meant for this one, and only the answer to the registration is late, the next heartbeat shows that it is missing, and the leader sends it again.
+          // Before its first registration this process holds nothing. The dispatch was meant for an
+          // earlier process with the same id, and is void. If it was meant for this one, and only
+          // the answer to the registration is late, the next heartbeat shows that it is missing,
+          // and the leader sends it again.
           if (this.lastToken > 0 && this.serves(item)) pool.deliver(item);
         }
         return;
@@ -256,13 +296,19 @@ export class WorkerSession {
         pool.abortAll();
         this.end.resolve({
           kind: "failed",
-          error: new TriadError("TRIAD_WORKER_REPLACED", `another process registered as worker "${worker}"; this one ends`),
+          error: new TriadError(
+            "TRIAD_WORKER_REPLACED",
+            `another process registered as worker "${worker}"; this one ends`,
+          ),
         });
         return;
       case "drain":
-        // Before the first registration, the message was meant for an earlier process with the same id.
+        // Before the first registration, the message was meant for an earlier process with the same
+        // id.
         if (!this.draining && this.lastToken > 0)
-          void this.drain(Number.POSITIVE_INFINITY).then(() => this.end.resolve({ kind: "drained" }));
+          void this.drain(Number.POSITIVE_INFINITY).then(() =>
+            this.end.resolve({ kind: "drained" }),
+          );
     }
   }
 
@@ -279,20 +325,33 @@ export class WorkerSession {
     this.isServed = level >= SERVED_LEVEL_MIN;
     if (this.isServed) return true;
     const message = `The cluster is at feature level ${level}, and workers of this version need level ${SERVED_LEVEL_MIN} or higher. Upgrade the coordinators first, and let the level rise (see \`triad level\`).`;
-    this.end.resolve({ kind: "failed", error: new TriadError("TRIAD_LEVEL_TOO_LOW", message, { level, needed: SERVED_LEVEL_MIN }) });
+    this.end.resolve({
+      kind: "failed",
+      error: new TriadError("TRIAD_LEVEL_TOO_LOW", message, { level, needed: SERVED_LEVEL_MIN }),
+    });
     return false;
   }
 
-  /** W3. A token older than the current one belongs to a registration that has already been replaced. */
+  /**
+   * W3. A token older than the current one belongs to a registration that has already been
+   * replaced.
+   */
   private reregister(deadToken: number): void {
-    if (this.standing.kind === "registering" || (deadToken !== 0 && deadToken < this.standing.token)) return;
+    if (
+      this.standing.kind === "registering" ||
+      (deadToken !== 0 && deadToken < this.standing.token)
+    )
+      return;
     const ended = this.options.pool.abortAll();
     // An idle worker counts as one, because anything that it would have written is void too.
     this.options.metrics.fencedWrites(Math.max(1, ended));
     this.standing = { kind: "registering" };
     // A new registration would bring new work, and a draining worker wants none.
     if (this.draining) return;
-    this.options.log.warn({ token: deadToken, ended }, "the registration is no longer valid; registering again");
+    this.options.log.warn(
+      { token: deadToken, ended },
+      "the registration is no longer valid; registering again",
+    );
     void this.register();
   }
 
@@ -324,14 +383,26 @@ export class WorkerSession {
       };
       bus.publish(this.subjects.heartbeat(worker), heartbeat);
     }
-    this.idleBeats = bus.connected && pool.inFlight === 0 && this.standing.kind !== "registering" ? this.idleBeats + 1 : 0;
-    this.cancelBeat = clock.schedule((this.idleBeats > IDLE_BEATS ? 2 : 1) * limits.HEARTBEAT_MS, () => this.beat());
+    this.idleBeats =
+      bus.connected && pool.inFlight === 0 && this.standing.kind !== "registering"
+        ? this.idleBeats + 1
+        : 0;
+    this.cancelBeat = clock.schedule(
+      (this.idleBeats > IDLE_BEATS ? 2 : 1) * limits.HEARTBEAT_MS,
+      () => this.beat(),
+    );
   }
 }
 
-/** After five seconds without work, a worker sends half as many heartbeats. Each one wakes all coordinators. */
+/**
+ * After five seconds without work, a worker sends half as many heartbeats. Each one wakes all
+ * coordinators.
+ */
 const IDLE_BEATS = 20;
-/** How long a drain waits for a cluster that does not answer: to be told of the drain, and of the leaving. */
+/**
+ * How long a drain waits for a cluster that does not answer: to be told of the drain, and of the
+ * leaving.
+ */
 const TELL_MS = 2_000;
 const LEAVE_MS = 1_000;
 

@@ -1,4 +1,7 @@
-/** What the replays of one run may really call, and what they have paid. A replay is outside the cluster's budgets, so it has its own. */
+/**
+ * What the replays of one run may really call, and what they have paid. A replay is outside the
+ * cluster's budgets, so it has its own.
+ */
 import { modelOf, type Recording, usd } from "@triad/protocol";
 import type { SdkPorts } from "../ports.ts";
 import type { ModelOf } from "../testing/test-models.ts";

@@ -1,4 +1,7 @@
-/** Gives the code of a replay the time of its task. Otherwise instructions with the date would differ, and "tomorrow" would mean another day. */
+/**
+ * Gives the code of a replay the time of its task. Otherwise instructions with the date would
+ * differ, and "tomorrow" would mean another day.
+ */
 
 /**
  * Makes `Date` and `Intl.DateTimeFormat` ask this clock.

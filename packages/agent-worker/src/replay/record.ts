@@ -4,23 +4,38 @@
  * - A call is found by its name and its whole input, and each record answers once.
  * - A read may take any equal read of its conversation, if no write lies between the two.
  */
-import { type Dispatch, limits, type RecordedCall, type Recording, TOOL_PREFIX, utf8Length } from "@triad/protocol";
+import {
+  type Dispatch,
+  limits,
+  type RecordedCall,
+  type Recording,
+  TOOL_PREFIX,
+  utf8Length,
+} from "@triad/protocol";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { hasSameInput } from "../core/index.ts";
 
-export type Sought = Pick<RecordedCall, "name" | "input" | "inputDigest" | "like"> & { readonly plainDigest?: string };
+export type Sought = Pick<RecordedCall, "name" | "input" | "inputDigest" | "like"> & {
+  readonly plainDigest?: string;
+};
 export type Place = Pick<Dispatch, "task" | "step" | "attempt">;
 
 /** A character has up to four bytes. */
-const isWhole = (input: string): boolean => utf8Length(input) <= limits.INPUT_SHOWN_BYTES_MAX - 4 && !input.includes(" not recorded …]");
+const isWhole = (input: string): boolean =>
+  utf8Length(input) <= limits.INPUT_SHOWN_BYTES_MAX - 4 && !input.includes(" not recorded …]");
 
 const isAlike = (call: RecordedCall, sought: Sought): boolean =>
-  call.name === sought.name && ((call.input === sought.input && isWhole(call.input)) || hasSameInput(call, sought));
+  call.name === sought.name &&
+  ((call.input === sought.input && isWhole(call.input)) || hasSameInput(call, sought));
 
-export const hasEnded = ({ value, error }: RecordedCall): boolean => value !== undefined || error !== undefined;
+export const hasEnded = ({ value, error }: RecordedCall): boolean =>
+  value !== undefined || error !== undefined;
 
 export class TaskRecord {
-  /** The names of the calls that only read in the new version, which may have declared more. Those of tools that a step makes itself are added when it calls them. */
+  /**
+   * The names of the calls that only read in the new version, which may have declared more. Those
+   * of tools that a step makes itself are added when it calls them.
+   */
   readonly reads: Set<string>;
   private readonly past: Pick<Recording, "calls" | "earlier" | "later">;
   private readonly used = new Map<RecordedCall, Place>();
@@ -28,7 +43,11 @@ export class TaskRecord {
   constructor({ agents }: TeamDefinition, past: Pick<Recording, "calls" | "earlier" | "later">) {
     const tools = agents.flatMap(({ tools: own = {} }) => Object.entries(own));
     const names = (readOnly: boolean): Set<string> =>
-      new Set(tools.flatMap(([name, tool]) => ((tool.readOnly === true) === readOnly ? [TOOL_PREFIX + name] : [])));
+      new Set(
+        tools.flatMap(([name, tool]) =>
+          (tool.readOnly === true) === readOnly ? [TOOL_PREFIX + name] : [],
+        ),
+      );
     const writes = names(false);
     this.reads = new Set([...names(true)].filter((name) => !writes.has(name)));
     this.past = past;
@@ -43,14 +62,23 @@ export class TaskRecord {
     return this.past.calls.filter((call) => this.isAction(call) && !this.used.has(call));
   }
 
-  /** The records that may answer, the best first. A failure or a model's answer that ended an attempt comes again in the next one. */
+  /**
+   * The records that may answer, the best first. A failure or a model's answer that ended an
+   * attempt comes again in the next one.
+   */
   candidates(sought: Sought, place: Place): readonly RecordedCall[] {
-    const isHere = ({ task, step }: Omit<Place, "attempt">): boolean => task === place.task && step === place.step;
+    const isHere = ({ task, step }: Omit<Place, "attempt">): boolean =>
+      task === place.task && step === place.step;
     const alike = this.past.calls.filter((call) => isAlike(call, sought));
     const free = alike.filter((call) => !this.used.has(call));
     const again = alike.filter((call) => {
       const use = this.used.get(call);
-      return use !== undefined && isHere(use) && use.attempt < place.attempt && (call.kind === "model" || call.error !== undefined);
+      return (
+        use !== undefined &&
+        isHere(use) &&
+        use.attempt < place.attempt &&
+        (call.kind === "model" || call.error !== undefined)
+      );
     });
     return [...free.filter(isHere), ...again, ...free.filter((call) => !isHere(call))];
   }
@@ -79,11 +107,17 @@ export class TaskRecord {
       if (isWrite(call)) writes--;
       else if (writes === 0 && hasEnded(call) && isAlike(call, sought)) valid.push(call);
     }
-    return valid.find((call) => calls.includes(call)) ?? valid.findLast((call) => earlier.includes(call)) ?? valid[0];
+    return (
+      valid.find((call) => calls.includes(call)) ??
+      valid.findLast((call) => earlier.includes(call)) ??
+      valid[0]
+    );
   }
 
   /** The value that the step has noted, such as its time. */
   noted(name: string, { task, step }: Place): string | undefined {
-    return this.past.calls.find((call) => call.name === name && call.task === task && call.step === step)?.value;
+    return this.past.calls.find(
+      (call) => call.name === name && call.task === task && call.step === step,
+    )?.value;
   }
 }

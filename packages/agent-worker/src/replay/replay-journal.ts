@@ -1,4 +1,7 @@
-/** The first wall of a replay. Every effect passes this journal, which answers from the record. Only models and allowed reads are really called. */
+/**
+ * The first wall of a replay. Every effect passes this journal, which answers from the record. Only
+ * models and allowed reads are really called.
+ */
 import { type Dispatch, modelOf, type RecordedCall, TOOL_PREFIX } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
 import { type EffectCall, type JournalPorts, kindOf } from "../effects/effect-call.ts";
@@ -26,7 +29,9 @@ export interface JournalOwner {
 }
 
 const shown = (name: string): string =>
-  name.startsWith(TOOL_PREFIX) ? `the tool ${name.slice(TOOL_PREFIX.length)}` : `the effect ${name}`;
+  name.startsWith(TOOL_PREFIX)
+    ? `the tool ${name.slice(TOOL_PREFIX.length)}`
+    : `the effect ${name}`;
 
 export class ReplayJournal extends EffectJournal {
   private readonly place: Dispatch;
@@ -42,23 +47,36 @@ export class ReplayJournal extends EffectJournal {
   }
 
   override run(call: EffectCall, invoke: Invoke, undoing?: UndoWork | null): Promise<unknown> {
-    // The leader in memory ends questions, sleeps and calls of agents. An undo calls the empty function below.
-    if (undoing === null || kindOf(call).endedBy !== "worker") return super.run(call, invoke, undoing);
+    // The leader in memory ends questions, sleeps and calls of agents. An undo calls the empty
+    // function below.
+    if (undoing === null || kindOf(call).endedBy !== "worker")
+      return super.run(call, invoke, undoing);
     let found: RecordedCall | undefined;
     const { facts: own, undo } = call;
-    const facts = own && { facts: { keep: own.keep, changes: () => (found === undefined ? own.changes() : found.facts) } };
+    const facts = own && {
+      facts: { keep: own.keep, changes: () => (found === undefined ? own.changes() : found.facts) },
+    };
     const answer: Invoke = async (key) => {
       // A call whose failure leaves a doubt is made twice.
       found ??= await this.find(call);
       if (found === undefined) return this.unrecorded(call, () => invoke(key));
-      if (!hasEnded(found)) return this.owner.stop("unknown", `${shown(call.name)} has no recorded result`);
+      if (!hasEnded(found))
+        return this.owner.stop("unknown", `${shown(call.name)} has no recorded result`);
       if (found.error !== undefined) throw recordToError(found.error);
       return textToValue(found.value ?? "");
     };
-    return super.run({ ...call, ...facts, place: undefined, undo: undo && (() => undefined) }, answer, undoing);
+    return super.run(
+      { ...call, ...facts, place: undefined, undo: undo && (() => undefined) },
+      answer,
+      undoing,
+    );
   }
 
-  override note<T>(name: string, make: (after: number) => T, about?: Pick<EffectCall, "kind" | "id">): T {
+  override note<T>(
+    name: string,
+    make: (after: number) => T,
+    about?: Pick<EffectCall, "kind" | "id">,
+  ): T {
     const value = about === undefined ? this.owner.record.noted(name, this.place) : undefined;
     return super.note(name, value === undefined ? make : () => textToValue(value) as T, about);
   }
@@ -66,7 +84,10 @@ export class ReplayJournal extends EffectJournal {
   private async find(call: EffectCall): Promise<RecordedCall | undefined> {
     const { record } = this.owner;
     // The digests of a part are cached, with the prompts taken out.
-    const input = readInput({ ...call, ...(call.parts && { parts: call.parts.map((part) => ({ ...part })) }) }, this.began);
+    const input = readInput(
+      { ...call, ...(call.parts && { parts: call.parts.map((part) => ({ ...part })) }) },
+      this.began,
+    );
     const sought = { ...input.sought, input: input.shown() };
     if (kindOf(call).work === "model") return this.findAnswer(call, sought);
     if (call.readOnly !== true) return record.take(sought, this.place);
@@ -74,15 +95,22 @@ export class ReplayJournal extends EffectJournal {
     return record.takeRead(sought, this.place);
   }
 
-  private async findAnswer({ isAnsweredBy }: EffectCall, sought: Sought): Promise<RecordedCall | undefined> {
+  private async findAnswer(
+    { isAnsweredBy }: EffectCall,
+    sought: Sought,
+  ): Promise<RecordedCall | undefined> {
     const { record, live, asksAlways } = this.owner;
     // The digests of a round don't cover its model.
     const candidates = (): readonly RecordedCall[] =>
-      record.candidates(sought, this.place).filter((call) => modelOf(call.input) === modelOf(sought.input));
-    // This builds the request of a round. So the team's own functions, such as `instructions`, run within the seal.
+      record
+        .candidates(sought, this.place)
+        .filter((call) => modelOf(call.input) === modelOf(sought.input));
+    // This builds the request of a round. So the team's own functions, such as `instructions`, run
+    // within the seal.
     await isAnsweredBy?.({});
     for (const call of asksAlways ? [] : candidates()) {
-      // A failure says nothing about its request. It is repeated as long as the task goes the same way.
+      // A failure says nothing about its request. It is repeated as long as the task goes the same
+      // way.
       const fits =
         call.value === undefined
           ? live.modelCalls === 0 && call.task === this.place.task && call.step === this.place.step
@@ -98,14 +126,22 @@ export class ReplayJournal extends EffectJournal {
     const { work } = kindOf(call);
     if (work === "model") {
       if (hasProviderTools === true)
-        return owner.stop("unknown", "the model was not asked, because its provider would run tools of its own");
+        return owner.stop(
+          "unknown",
+          "the model was not asked, because its provider would run tools of its own",
+        );
       await owner.mayAsk();
       owner.live.modelCalls++;
       return unsealed(invoke);
     }
     if (work === "note") return invoke();
-    if (readOnly !== true) return owner.stop("other actions", `${shown(name)} was not called like this before`);
-    if (!owner.liveReads) return owner.stop("unknown", `${shown(name)} only reads, but this call is not recorded; --live-reads makes it`);
+    if (readOnly !== true)
+      return owner.stop("other actions", `${shown(name)} was not called like this before`);
+    if (!owner.liveReads)
+      return owner.stop(
+        "unknown",
+        `${shown(name)} only reads, but this call is not recorded; --live-reads makes it`,
+      );
     owner.live.reads++;
     return unsealed(invoke);
   }

@@ -1,4 +1,6 @@
-/** Scores both sides of a replay with the new version's scores, and says what the differences show. */
+/**
+ * Scores both sides of a replay with the new version's scores, and says what the differences show.
+ */
 import {
   CLUSTER_VOICE,
   type Comparison,
@@ -27,24 +29,44 @@ import { Walls } from "./walls.ts";
 
 const HISTORY_EVENTS = 96;
 /** What a task has only when it has ended. */
-const OF_THE_END: ReadonlySet<unknown> = new Set(["status", "output", "error", "refusal", "facts", "costUsd", "durationMs"]);
+const OF_THE_END: ReadonlySet<unknown> = new Set([
+  "status",
+  "output",
+  "error",
+  "refusal",
+  "facts",
+  "costUsd",
+  "durationMs",
+]);
 const NONE: Scored = { score: null };
 
-export async function withScores(team: TeamDefinition, past: Recording, replayed: Replayed, setup: ReplaySetup): Promise<Replayed> {
+export async function withScores(
+  team: TeamDefinition,
+  past: Recording,
+  replayed: Replayed,
+  setup: ReplaySetup,
+): Promise<Replayed> {
   const { verdict, before, now, live } = replayed;
-  if (team.scores === undefined || verdict === "unknown" || verdict === "not replayable") return replayed;
+  if (team.scores === undefined || verdict === "unknown" || verdict === "not replayable")
+    return replayed;
   const isRepeated = verdict === "same" && live.modelCalls === 0 && before.input === now.input;
   const sides: [Record<string, Scored>, Record<string, Scored>] = [{}, {}];
   for (const score of team.scores) {
     const { name } = score;
     const scoring = { team, past, score, setup };
     // No judge is paid for a task that is repeated exactly.
-    const stored = { score: Object.hasOwn(past.end.scores, name) ? (past.end.scores[name] ?? null) : null };
+    const stored = {
+      score: Object.hasOwn(past.end.scores, name) ? (past.end.scores[name] ?? null) : null,
+    };
     const fresh = await scoreOf(scoring, now, isRepeated ? stored : undefined);
     sides[1][name] = fresh;
     sides[0][name] = isRepeated ? fresh : await scoreOf(scoring, before);
   }
-  return { ...replayed, before: { ...before, scores: sides[0] }, now: { ...now, scores: sides[1] } };
+  return {
+    ...replayed,
+    before: { ...before, scores: sides[0] },
+    now: { ...now, scores: sides[1] },
+  };
 }
 
 interface Scoring {
@@ -54,8 +76,15 @@ interface Scoring {
   readonly setup: ReplaySetup;
 }
 
-/** Runs a score as a step of the scoring agent, behind the walls. @param unasked the result if the score wants a model, which is then not asked */
-async function scoreOf({ team, past, score, setup }: Scoring, side: ReplaySide, unasked?: Scored): Promise<Scored> {
+/**
+ * Runs a score as a step of the scoring agent, behind the walls.
+ * @param unasked the result if the score wants a model, which is then not asked
+ */
+async function scoreOf(
+  { team, past, score, setup }: Scoring,
+  side: ReplaySide,
+  unasked?: Scored,
+): Promise<Scored> {
   const { promise: result, resolve } = Promise.withResolvers<Scored>();
   const instead = (given: Scored): Promise<never> => {
     resolve(given);
@@ -75,7 +104,11 @@ async function scoreOf({ team, past, score, setup }: Scoring, side: ReplaySide, 
     resolve((await runScores({ scores: [score] }, task, () => tools))[score.name] ?? NONE);
     return turn.finish();
   };
-  const walls = new Walls(new TaskRecord(team, { calls: [], earlier: [], later: [] }), setup, past.startedAt + past.end.durationMs);
+  const walls = new Walls(
+    new TaskRecord(team, { calls: [], earlier: [], later: [] }),
+    setup,
+    past.startedAt + past.end.durationMs,
+  );
   const scorer = { ...(team.scorer as AgentDefinition), step };
   const dispatch = dispatchOf(past, scorer.name, score.name);
   const start = walls.seal(() =>
@@ -86,11 +119,16 @@ async function scoreOf({ team, past, score, setup }: Scoring, side: ReplaySide, 
       log: pino({ level: "silent" }, { write: () => undefined }),
     }),
   );
-  const failed = (error: string | undefined): Scored => ({ score: null, error: error ?? "it did not end" });
+  const failed = (error: string | undefined): Scored => ({
+    score: null,
+    error: error ?? "it did not end",
+  });
   return Promise.race([
     result,
     walls.whenStopped.then(() => failed(walls.stopped?.why)),
-    start.outcome.then((outcome) => failed(outcome.kind === "failed" ? outcome.error.message : undefined)),
+    start.outcome.then((outcome) =>
+      failed(outcome.kind === "failed" ? outcome.error.message : undefined),
+    ),
   ])
     .then((scored) => (walls.stopped === undefined ? scored : failed(walls.stopped.why)))
     .finally(() => start.leave());
@@ -98,19 +136,54 @@ async function scoreOf({ team, past, score, setup }: Scoring, side: ReplaySide, 
 
 function dispatchOf({ task, conversation }: Recording, agent: string, variant: string): Dispatch {
   return {
-    ...{ no: 1, fence: 1, task: `${task} ${crypto.randomUUID()}`, step: 1, member: 0, attempt: 1, start: 1, alone: false },
-    ...{ conversation, agent, variant, input: "", requires: {}, facts: {}, ensemble: false, level: FEATURE_LEVEL },
-    ...{ events: [], eventsTotal: 0, root: "", context: new Uint8Array() },
+    no: 1,
+    fence: 1,
+    task: `${task} ${crypto.randomUUID()}`,
+    step: 1,
+    member: 0,
+    attempt: 1,
+    start: 1,
+    alone: false,
+    conversation,
+    agent,
+    variant,
+    input: "",
+    requires: {},
+    facts: {},
+    ensemble: false,
+    level: FEATURE_LEVEL,
+    events: [],
+    eventsTotal: 0,
+    root: "",
+    context: new Uint8Array(),
   };
 }
 
-function taskOf({ task, conversation, request, history, end }: Recording, side: ReplaySide): ScoredTask {
+function taskOf(
+  { task, conversation, request, history, end }: Recording,
+  side: ReplaySide,
+): ScoredTask {
   const { input, output, error, refusal, facts, agents, toolCalls, costUsd } = side;
-  const said = spoken(history).filter(({ type, by, text }) => type !== "ended" && text !== "" && by !== CLUSTER_VOICE);
+  const said = spoken(history).filter(
+    ({ type, by, text }) => type !== "ended" && text !== "" && by !== CLUSTER_VOICE,
+  );
   return {
-    ...{ task, conversation, user: request.user, input, output, error, refusal, facts, agents, toolCalls, costUsd },
+    task,
+    conversation,
+    user: request.user,
+    input,
+    output,
+    error,
+    refusal,
+    facts,
+    agents,
+    toolCalls,
+    costUsd,
     status: side.status === "completed" ? "completed" : "failed",
-    history: [...said.slice(-HISTORY_EVENTS), ...request.observations].map(({ by, text }) => ({ by, text })),
+    history: [...said.slice(-HISTORY_EVENTS), ...request.observations].map(({ by, text }) => ({
+      by,
+      text,
+    })),
     // A replay does not measure time.
     durationMs: end.durationMs,
   };
@@ -132,28 +205,47 @@ export interface ScoreChange {
   readonly errors: number;
 }
 
-const meanOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
+const meanOf = (values: readonly number[]): number =>
+  values.reduce((sum, value) => sum + value, 0) / values.length;
 
-/** Each task is compared with itself. The tasks of a conversation are not independent, so a conversation counts once. */
-export function scoreChanges(names: readonly string[], all: readonly Replayed[]): readonly ScoreChange[] {
+/**
+ * Each task is compared with itself. The tasks of a conversation are not independent, so a
+ * conversation counts once.
+ */
+export function scoreChanges(
+  names: readonly string[],
+  all: readonly Replayed[],
+): readonly ScoreChange[] {
   return names.map((name) => {
     const pairs = all.flatMap(({ conversation, before, now }) => {
       const [old, fresh] = [before.scores?.[name]?.score, now.scores?.[name]?.score];
       return old == null || fresh == null ? [] : [{ conversation, old, fresh }];
     });
     const groups = [...Map.groupBy(pairs, ({ conversation }) => conversation).values()];
-    const means = groups.map((group) => ({ old: meanOf(group.map(({ old }) => old)), fresh: meanOf(group.map(({ fresh }) => fresh)) }));
-    const difference = meanInterval(sumsOf(means.map(({ old, fresh }) => fresh - old)), names.length, -1);
+    const means = groups.map((group) => ({
+      old: meanOf(group.map(({ old }) => old)),
+      fresh: meanOf(group.map(({ fresh }) => fresh)),
+    }));
+    const difference = meanInterval(
+      sumsOf(means.map(({ old, fresh }) => fresh - old)),
+      names.length,
+      -1,
+    );
     const comparison = comparisonOf(difference);
     return {
-      ...{ name, tasks: pairs.length, conversations: groups.length },
+      name,
+      tasks: pairs.length,
+      conversations: groups.length,
       up: pairs.filter(({ old, fresh }) => fresh > old).length,
       down: pairs.filter(({ old, fresh }) => fresh < old).length,
       before: difference === undefined ? null : meanOf(means.map(({ old }) => old)),
       now: difference === undefined ? null : meanOf(means.map(({ fresh }) => fresh)),
       difference: difference ?? null,
       comparison: comparison === "learning" ? "unclear" : comparison,
-      errors: all.filter(({ before, now }) => (now.scores?.[name]?.error ?? before.scores?.[name]?.error) !== undefined).length,
+      errors: all.filter(
+        ({ before, now }) =>
+          (now.scores?.[name]?.error ?? before.scores?.[name]?.error) !== undefined,
+      ).length,
     };
   });
 }

@@ -1,6 +1,14 @@
 /** Replays one task, and compares it with the past: first what the team did, then what it said. */
 import { isDeepStrictEqual } from "node:util";
-import { AS_WRITTEN, hasOnlyAsked, type RecordedCall, type Recording, recordingSchema, TOOL_PREFIX, TriadError } from "@triad/protocol";
+import {
+  AS_WRITTEN,
+  hasOnlyAsked,
+  type RecordedCall,
+  type Recording,
+  recordingSchema,
+  TOOL_PREFIX,
+  TriadError,
+} from "@triad/protocol";
 import { z } from "zod";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { textToValue } from "../authoring/results/stored-value.ts";
@@ -15,20 +23,40 @@ import { Walls } from "./walls.ts";
 export function readRecording(value: unknown, source: string): Recording {
   const read = recordingSchema.safeParse(value);
   if (read.success) return read.data;
-  throw new TriadError("TRIAD_BAD_REQUEST", `${source} is no recording of a task: ${z.prettifyError(read.error).slice(0, 500)}`);
+  throw new TriadError(
+    "TRIAD_BAD_REQUEST",
+    `${source} is no recording of a task: ${z.prettifyError(read.error).slice(0, 500)}`,
+  );
 }
 
 /** @throws TriadError TRIAD_VARIANT_NOT_FOUND, or if a cluster would refuse the team */
-export async function replayRecording(team: TeamDefinition, past: Recording, setup: ReplaySetup): Promise<Replayed> {
+export async function replayRecording(
+  team: TeamDefinition,
+  past: Recording,
+  setup: ReplaySetup,
+): Promise<Replayed> {
   const { variant, input = past.request.input } = setup;
-  if (variant !== undefined && variant !== AS_WRITTEN && !team.agents.some(({ changes }) => changes?.has(variant) === true))
+  if (
+    variant !== undefined &&
+    variant !== AS_WRITTEN &&
+    !team.agents.some(({ changes }) => changes?.has(variant) === true)
+  )
     throw new TriadError("TRIAD_VARIANT_NOT_FOUND", `no agent has a variant "${variant}"`);
   const record = new TaskRecord(team, past);
   const walls = new Walls(record, setup, past.startedAt);
   const result = (verdict: ReplayVerdict, why: string | undefined, now: ReplaySide): Replayed => {
-    return { task: past.task, conversation: past.conversation, verdict, why, before: sideOf(past, record), now, live: walls.live };
+    return {
+      task: past.task,
+      conversation: past.conversation,
+      verdict,
+      why,
+      before: sideOf(past, record),
+      now,
+      live: walls.live,
+    };
   };
-  if (past.obstacle !== undefined) return result("not replayable", past.obstacle, { ...NOTHING, input });
+  if (past.obstacle !== undefined)
+    return result("not replayable", past.obstacle, { ...NOTHING, input });
   const run = new TaskRun(team, past, setup, walls);
   const now = await walls
     .seal(() => run.run())
@@ -36,32 +64,63 @@ export async function replayRecording(team: TeamDefinition, past: Recording, set
       (recording) => sideOf(recording, record),
       (error: unknown): ReplaySide => {
         if (!(error instanceof TriadError)) throw error;
-        return { ...NOTHING, input, status: "failed", error: { code: error.code, message: error.message } };
+        return {
+          ...NOTHING,
+          input,
+          status: "failed",
+          error: { code: error.code, message: error.message },
+        };
       },
     );
-  if (walls.stopped !== undefined) return result(walls.stopped.verdict, walls.stopped.why, { ...now, status: "stopped" });
-  return result(verdictOf(sideOf(past, record), now, record), now.error && `${now.error.code}: ${now.error.message}`, now);
+  if (walls.stopped !== undefined)
+    return result(walls.stopped.verdict, walls.stopped.why, { ...now, status: "stopped" });
+  return result(
+    verdictOf(sideOf(past, record), now, record),
+    now.error && `${now.error.code}: ${now.error.message}`,
+    now,
+  );
 }
 
-/** An action that the past lacks has stopped the replay, so only those that are left out remain to be found. */
+/**
+ * An action that the past lacks has stopped the replay, so only those that are left out remain to
+ * be found.
+ */
 function verdictOf(before: ReplaySide, now: ReplaySide, record: TaskRecord): ReplayVerdict {
   if (now.status === "failed" && before.status !== "failed") return "failed";
-  const course = ({ status, error, refusal, agents }: ReplaySide): unknown => [status, error?.code, refusal, agents];
-  if (record.leftOut.length > 0 || !isDeepStrictEqual(course(before), course(now))) return "other actions";
-  const words = ({ output, facts }: ReplaySide): unknown => JSON.parse(JSON.stringify([output, facts]));
+  const course = ({ status, error, refusal, agents }: ReplaySide): unknown => [
+    status,
+    error?.code,
+    refusal,
+    agents,
+  ];
+  if (record.leftOut.length > 0 || !isDeepStrictEqual(course(before), course(now)))
+    return "other actions";
+  const words = ({ output, facts }: ReplaySide): unknown =>
+    JSON.parse(JSON.stringify([output, facts]));
   return isDeepStrictEqual(words(before), words(now)) ? "same" : "other words";
 }
 
 const NOTHING: Omit<ReplaySide, "input"> = {
-  ...{ status: "stopped", output: "", error: undefined, refusal: undefined },
-  ...{ agents: [], actions: [], toolCalls: [], facts: {}, costUsd: 0 },
+  status: "stopped",
+  output: "",
+  error: undefined,
+  refusal: undefined,
+  agents: [],
+  actions: [],
+  toolCalls: [],
+  facts: {},
+  costUsd: 0,
 };
 
 function sideOf({ task, request, steps, calls, end }: Recording, record: TaskRecord): ReplaySide {
   const { status, output, error, refusal, facts, costUsd } = end;
   const agents = steps.flatMap((step) => (step.task === task ? [step.agent] : []));
   return {
-    ...{ input: request.input, output, refusal, facts, costUsd },
+    input: request.input,
+    output,
+    refusal,
+    facts,
+    costUsd,
     status: status === "completed" || status === "failed" ? status : "stopped",
     error: error && { code: error.code, message: error.message },
     agents: agents.filter((agent, i) => agent !== agents[i - 1]),
@@ -79,7 +138,8 @@ function parsed(text: string): unknown {
   }
 }
 
-const plainName = (name: string): string => (name.startsWith(TOOL_PREFIX) ? name.slice(TOOL_PREFIX.length) : name);
+const plainName = (name: string): string =>
+  name.startsWith(TOOL_PREFIX) ? name.slice(TOOL_PREFIX.length) : name;
 
 function actionOf({ kind, name, input }: RecordedCall): ReplayAction {
   return { name: plainName(name), input: kind === "question" ? input : parsed(input) };
@@ -88,10 +148,19 @@ function actionOf({ kind, name, input }: RecordedCall): ReplayAction {
 const NOT_MADE = "it has no result";
 
 /** A call that waits for its approval counts as intended. */
-function scoredCalls({ kind, agent, name, input, value, error, approves }: RecordedCall): readonly ScoredCall[] {
+function scoredCalls({
+  kind,
+  agent,
+  name,
+  input,
+  value,
+  error,
+  approves,
+}: RecordedCall): readonly ScoredCall[] {
   if (approves !== undefined && value === undefined && error === undefined)
     return [{ agent, name: approves.name, input: parsed(approves.input), error: NOT_MADE }];
   if (kind !== "deed" || hasOnlyAsked(value ?? "")) return [];
-  const ended = value === undefined ? { error: error?.message ?? NOT_MADE } : { result: parsed(value) };
+  const ended =
+    value === undefined ? { error: error?.message ?? NOT_MADE } : { result: parsed(value) };
   return [{ agent, name: plainName(name), input: parsed(input), ...ended }];
 }

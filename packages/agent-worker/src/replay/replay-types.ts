@@ -2,7 +2,14 @@
 import type { Json, Refusal } from "@triad/protocol";
 import type { Scored, ScoredCall } from "../authoring/scores/score-types.ts";
 
-export const VERDICTS = ["same", "other words", "other actions", "failed", "unknown", "not replayable"] as const;
+export const VERDICTS = [
+  "same",
+  "other words",
+  "other actions",
+  "failed",
+  "unknown",
+  "not replayable",
+] as const;
 export type ReplayVerdict = (typeof VERDICTS)[number];
 
 export interface ReplayChanges {

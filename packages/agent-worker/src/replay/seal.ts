@@ -1,6 +1,7 @@
 /**
- * The second wall of a replay. The journal answers every effect, but code outside of effects can still reach the world. So sealed code gets no connection,
- * no other process or thread, and changes no file. This stops accidents, and is no sandbox.
+ * The second wall of a replay. The journal answers every effect, but code outside of effects can
+ * still reach the world. So sealed code gets no connection, no other process or thread, and changes
+ * no file. This stops accidents, and is no sandbox.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import childProcess from "node:child_process";
@@ -36,12 +37,23 @@ export const isSealed = (): boolean => current.getStore() !== undefined;
 
 interface Guard {
   applies?(self: unknown, args: readonly unknown[]): boolean;
-  /** Libraries use sockets in callbacks, where an error would end the process. So these calls do nothing. */
+  /**
+   * Libraries use sockets in callbacks, where an error would end the process. So these calls do
+   * nothing.
+   */
   instead?(self: unknown): unknown;
 }
 
-function guard(owner: object, names: readonly string[], what: string, { applies, instead }: Guard = {}): void {
-  const refuse = (self: unknown, args: readonly unknown[]): { readonly result: unknown } | undefined => {
+function guard(
+  owner: object,
+  names: readonly string[],
+  what: string,
+  { applies, instead }: Guard = {},
+): void {
+  const refuse = (
+    self: unknown,
+    args: readonly unknown[],
+  ): { readonly result: unknown } | undefined => {
     const seal = current.getStore();
     if (seal === undefined || applies?.(self, args) === false) return undefined;
     seal.breach(what);
@@ -52,15 +64,21 @@ function guard(owner: object, names: readonly string[], what: string, { applies,
     const real: unknown = Reflect.get(owner, name);
     if (typeof real !== "function") continue;
     const guarded = new Proxy(real, {
-      apply: (target, self, args) => (refuse(self, args) ?? { result: Reflect.apply(target, self, args) }).result,
-      construct: (target, args, made) => refuse(undefined, args) ?? Reflect.construct(target, args, made),
+      apply: (target, self, args) =>
+        (refuse(self, args) ?? { result: Reflect.apply(target, self, args) }).result,
+      construct: (target, args, made) =>
+        refuse(undefined, args) ?? Reflect.construct(target, args, made),
     });
     Reflect.set(owner, name, guarded);
   }
 }
 
-const CHANGES = "appendFile chmod chown copyFile cp link mkdir mkdtemp rename rm rmdir symlink truncate unlink utimes writeFile".split(" ");
-const withSync = (names: readonly string[]): readonly string[] => names.flatMap((name) => [name, `${name}Sync`]);
+const CHANGES =
+  "appendFile chmod chown copyFile cp link mkdir mkdtemp rename rm rmdir symlink truncate unlink utimes writeFile".split(
+    " ",
+  );
+const withSync = (names: readonly string[]): readonly string[] =>
+  names.flatMap((name) => [name, `${name}Sync`]);
 
 function opensToWrite(_self: unknown, [, flags]: readonly unknown[]): boolean {
   const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
@@ -73,11 +91,16 @@ function install(): void {
   const network = "use the network";
   const output: ReadonlySet<unknown> = new Set([process.stdout, process.stderr]);
   guard(globalThis, ["fetch"], network, { instead: never });
-  guard(Socket.prototype, ["connect"], network, { instead: (socket) => Object.assign(socket as Socket, { connecting: true }) });
+  guard(Socket.prototype, ["connect"], network, {
+    instead: (socket) => Object.assign(socket as Socket, { connecting: true }),
+  });
   // A pool may hold an open connection.
   const isOpen = (socket: unknown): boolean => !output.has(socket);
   guard(Socket.prototype, ["write"], network, { applies: isOpen, instead: () => true });
-  guard(Socket.prototype, ["end"], network, { applies: (socket, [data]) => isOpen(socket) && data != null, instead: (socket) => socket });
+  guard(Socket.prototype, ["end"], network, {
+    applies: (socket, [data]) => isOpen(socket) && data != null,
+    instead: (socket) => socket,
+  });
   guard(dgram.Socket.prototype, ["send"], network, { instead: () => undefined });
   guard(childProcess.ChildProcess.prototype, ["spawn"], "start a process");
   guard(childProcess, ["spawnSync", "execSync", "execFileSync"], "start a process");

@@ -1,7 +1,18 @@
-/** Runs a recorded task on a team, in a cluster in memory. It has the ids, the times and the history that it really had, and people answer as they did. */
+/**
+ * Runs a recorded task on a team, in a cluster in memory. It has the ids, the times and the history
+ * that it really had, and people answer as they did.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { placeHistory, type Question, recordingOf } from "@triad/coordinator/memory";
-import { AS_WRITTEN, type Assignment, CHECK_STEP, type Command, type Dispatch, type RecordedCall, type Recording } from "@triad/protocol";
+import {
+  AS_WRITTEN,
+  type Assignment,
+  CHECK_STEP,
+  type Command,
+  type Dispatch,
+  type RecordedCall,
+  type Recording,
+} from "@triad/protocol";
 import type { TeamDefinition } from "../authoring/define.ts";
 import type { MemoryCluster } from "../testing/memory-cluster.ts";
 import type { ReplayChanges } from "./replay-types.ts";
@@ -55,11 +66,20 @@ export class TaskRun {
     const { leader } = cluster;
     const facts = { ...past.userFacts, ...past.request.facts, ...changes.facts };
     const { conversation, request, check } = past;
-    leader.submit(past.task, { ...request, conversation, input: changes.input ?? request.input, facts, history: check?.history ?? [] });
+    leader.submit(past.task, {
+      ...request,
+      conversation,
+      input: changes.input ?? request.input,
+      facts,
+      history: check?.history ?? [],
+    });
     void walls.whenStopped.then(() => cluster.fail(STOPPED));
     try {
       do await cluster.quiet();
-      while (cluster.isBusy || (walls.stopped === undefined && leader.task(past.task).phase !== "ended" && this.goOn()));
+      while (
+        cluster.isBusy ||
+        (walls.stopped === undefined && leader.task(past.task).phase !== "ended" && this.goOn())
+      );
     } catch (error) {
       if (error !== STOPPED) throw error;
     }
@@ -75,7 +95,9 @@ export class TaskRun {
       void this.walls.stop("other actions", "a person was not asked this before");
       return false;
     }
-    const [{ wait, call } = {}] = waits.sort((a, b) => (a.call?.endedAt ?? Number.MAX_VALUE) - (b.call?.endedAt ?? Number.MAX_VALUE));
+    const [{ wait, call } = {}] = waits.sort(
+      (a, b) => (a.call?.endedAt ?? Number.MAX_VALUE) - (b.call?.endedAt ?? Number.MAX_VALUE),
+    );
     this.nowMs = Math.max(this.nowMs, call?.endedAt ?? 0);
     if (wait === undefined || wait.isSleep || call?.value === undefined) {
       // A sleep, the pause before an attempt, or a question that nobody has answered.
@@ -84,7 +106,11 @@ export class TaskRun {
       return false;
     }
     if (call.said === undefined) leader.resolve(wait, { kind: "done", value: call.value });
-    else leader.submit(`answer-${leader.state.meta().seq}`, { conversation: this.past.conversation, input: call.said });
+    else
+      leader.submit(`answer-${leader.state.meta().seq}`, {
+        conversation: this.past.conversation,
+        input: call.said,
+      });
     return true;
   }
 
@@ -96,28 +122,46 @@ export class TaskRun {
     const known = this.waits.get(key);
     if (known !== undefined) return known;
     const { name, question, inputDigest, like } = effect;
-    const call = this.walls.record.take({ name, input: question ?? "", inputDigest, ...(like && { like }) }, { task, step, attempt: 1 });
+    const call = this.walls.record.take(
+      { name, input: question ?? "", inputDigest, ...(like && { like }) },
+      { task, step, attempt: 1 },
+    );
     if (call !== undefined) this.waits.set(key, call);
     return call;
   }
 
-  /** The router in memory has learned nothing. So the recorded choice holds, as long as the same is asked for. */
+  /**
+   * The router in memory has learned nothing. So the recorded choice holds, as long as the same is
+   * asked for.
+   */
   private picked(pick: Assignment): Assignment {
     if (this.changes.input !== undefined || NO_CHOICE.has(pick.routing.reason)) return pick;
     const { agent = "" } = this.past.check ?? {};
-    if (pick.step === CHECK_STEP) return this.team.agents.some(({ name }) => name === agent) ? { ...pick, agent } : pick;
+    if (pick.step === CHECK_STEP)
+      return this.team.agents.some(({ name }) => name === agent) ? { ...pick, agent } : pick;
     const then = this.past.steps.find(({ task, step }) => task === pick.task && step === pick.step);
-    if (then === undefined || NO_CHOICE.has(then.routing.reason) || !isDeepStrictEqual(then.requires, { ...pick.requires })) return pick;
+    if (
+      then === undefined ||
+      NO_CHOICE.has(then.routing.reason) ||
+      !isDeepStrictEqual(then.requires, { ...pick.requires })
+    )
+      return pick;
     return this.team.agents.some(({ name }) => name === then.agent) ? { ...pick, ...then } : pick;
   }
 
   /** Nothing is drawn by chance, and the user's facts are in their old order. */
   private dispatched(sent: Dispatch): Dispatch {
     const { agent, variant, userFacts } = sent;
-    const wanted = [this.changes.variant, Object.hasOwn(this.past.variants, agent) ? this.past.variants[agent] : undefined];
+    const wanted = [
+      this.changes.variant,
+      Object.hasOwn(this.past.variants, agent) ? this.past.variants[agent] : undefined,
+    ];
     const own = this.team.agents.find(({ name }) => name === agent)?.changes;
-    const chosen = wanted.find((name) => name === AS_WRITTEN || own?.has(name ?? "") === true) ?? AS_WRITTEN;
-    const known = Object.entries(this.past.userFacts).filter(([name]) => Object.hasOwn(userFacts ?? {}, name));
+    const chosen =
+      wanted.find((name) => name === AS_WRITTEN || own?.has(name ?? "") === true) ?? AS_WRITTEN;
+    const known = Object.entries(this.past.userFacts).filter(([name]) =>
+      Object.hasOwn(userFacts ?? {}, name),
+    );
     return {
       ...sent,
       ...(variant === undefined ? {} : { variant: chosen }),
@@ -127,9 +171,17 @@ export class TaskRun {
 
   /** A called task gets its old ids, because keys and random values follow from them. */
   private withRecordedIds(command: Command): Command {
-    if (command.type !== "EffectIntended" || command.call === undefined || command.call.undoes !== undefined) return command;
+    if (
+      command.type !== "EffectIntended" ||
+      command.call === undefined ||
+      command.call.undoes !== undefined
+    )
+      return command;
     const { task, step, name, input = "", inputDigest, like } = command;
-    const then = this.walls.record.take({ name, input, inputDigest, ...(like && { like }) }, { task, step, attempt: 0 });
+    const then = this.walls.record.take(
+      { name, input, inputDigest, ...(like && { like }) },
+      { task, step, attempt: 0 },
+    );
     return { ...command, call: { ...command.call, ...then?.opened } };
   }
 }

@@ -4,7 +4,11 @@ import type { TeamDefinition } from "../authoring/define.ts";
 import { labelOf } from "../authoring/model-label.ts";
 import type { AnyModel } from "../authoring/turn.ts";
 import { never } from "../effects/effect-call.ts";
-import { type ClusterOwner, MemoryCluster, type OwnSurroundings } from "../testing/memory-cluster.ts";
+import {
+  type ClusterOwner,
+  MemoryCluster,
+  type OwnSurroundings,
+} from "../testing/memory-cluster.ts";
 import type { ReplaySetup } from "./allowance.ts";
 import type { TaskRecord } from "./record.ts";
 import { type JournalOwner, ReplayJournal } from "./replay-journal.ts";
@@ -23,7 +27,10 @@ export class Walls implements JournalOwner {
   readonly liveReads: boolean;
   /** Why the code can't go on. */
   stopped: Stop | undefined;
-  /** Resolves a moment after the first stop, when the calls that were made together with it have arrived too. */
+  /**
+   * Resolves a moment after the first stop, when the calls that were made together with it have
+   * arrived too.
+   */
   readonly whenStopped: Promise<void>;
   private readonly setup: ReplaySetup;
   private readonly onStop: () => void;
@@ -44,7 +51,11 @@ export class Walls implements JournalOwner {
 
   stop(verdict: Stop["verdict"], why: string): Promise<never> {
     // A new action is a finding, whatever else is unknown.
-    if (this.stopped === undefined || (verdict === "other actions" && this.stopped.verdict === "unknown")) this.stopped = { verdict, why };
+    if (
+      this.stopped === undefined ||
+      (verdict === "other actions" && this.stopped.verdict === "unknown")
+    )
+      this.stopped = { verdict, why };
     setImmediate(this.onStop);
     return never();
   }
@@ -55,8 +66,12 @@ export class Walls implements JournalOwner {
   }
 
   seal<T>(run: () => T): T {
-    const breach = (what: string): void => void this.stop("unknown", `code outside of an effect has tried to ${what}`);
-    return sealed({ breach, nowMs: () => Math.floor(this.pastMs() + performance.now() - this.beganMs) }, run);
+    const breach = (what: string): void =>
+      void this.stop("unknown", `code outside of an effect has tried to ${what}`);
+    return sealed(
+      { breach, nowMs: () => Math.floor(this.pastMs() + performance.now() - this.beganMs) },
+      run,
+    );
   }
 
   /** Its steps are sealed, because they run in the context in which it was made. */
@@ -64,7 +79,11 @@ export class Walls implements JournalOwner {
     const owner: ClusterOwner = {
       surroundings: (dispatch) => this.surroundings(dispatch),
       warn: () => undefined,
-      ask: () => this.stop("unknown", "it uses a file or the user's other conversations, which a replay does not have"),
+      ask: () =>
+        this.stop(
+          "unknown",
+          "it uses a file or the user's other conversations, which a replay does not have",
+        ),
       ...hooks,
     };
     const cluster = this.seal(() => new MemoryCluster(team, owner));
@@ -79,7 +98,10 @@ export class Walls implements JournalOwner {
         ...sdk,
         mcp: async (server, user) => {
           // A replay must not reach the session of the real conversation, or leave one open.
-          const link = await sdk.mcp(typeof server === "string" ? server : { ...server, scope: "step" }, user);
+          const link = await sdk.mcp(
+            typeof server === "string" ? server : { ...server, scope: "step" },
+            user,
+          );
           // Only a live read opens the connection, but the step's end closes it.
           return { ...link, close: () => unsealed(() => link.close()) };
         },

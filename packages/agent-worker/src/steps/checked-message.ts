@@ -1,4 +1,7 @@
-/** Guardrails see a conversation as it will be if the message passes: with its facts, and with the message as the last event. Nothing of this is stored. */
+/**
+ * Guardrails see a conversation as it will be if the message passes: with its facts, and with the
+ * message as the last event. Nothing of this is stored.
+ */
 import type { Dispatch, Json, TranscriptEvent } from "@triad/protocol";
 import { eventIdOf } from "../core/index.ts";
 import { sha256 } from "../sha256.ts";
@@ -8,8 +11,16 @@ export function withCheckedMessage(dispatch: Dispatch): Dispatch {
   const { check, task, input, files } = dispatch;
   if (check === undefined) return dispatch;
   const said = [
-    ...check.observations.map(({ by, text }) => ({ type: "observed", by, text, facts: {} }) as const),
-    { type: "opened", by: "user", text: input, facts: check.facts, ...(files === undefined ? {} : { files }) } as const,
+    ...check.observations.map(
+      ({ by, text }) => ({ type: "observed", by, text, facts: {} }) as const,
+    ),
+    {
+      type: "opened",
+      by: "user",
+      text: input,
+      facts: check.facts,
+      ...(files === undefined ? {} : { files }),
+    } as const,
   ];
   const events: TranscriptEvent[] = [...dispatch.events];
   let { eventsTotal, root } = dispatch;

@@ -1,11 +1,23 @@
 /**
- * Caches conversations in a step thread. Older events are loaded when needed and checked against the hash chain. An actor stays on its thread, so each page is
- * loaded once per thread, not once per step.
+ * Caches conversations in a step thread. Older events are loaded when needed and checked against
+ * the hash chain. An actor stays on its thread, so each page is loaded once per thread, not once
+ * per step.
  *
- * - Only events that the hash chain confirms are shown. A page that does not link to the known events is an error.
- * - Memory is bounded. The least recently used conversations are dropped first. Of one conversation, the newest RECALL_BYTES_MAX are kept.
+ * - Only events that the hash chain confirms are shown. A page that does not link to the known
+ *   events is an error.
+ * - Memory is bounded. The least recently used conversations are dropped first. Of one
+ *   conversation, the newest RECALL_BYTES_MAX are kept.
  */
-import { type Dispatch, type Json, limits, type StoredBody, spoken, type TranscriptEvent, TriadError, utf8Length } from "@triad/protocol";
+import {
+  type Dispatch,
+  type Json,
+  limits,
+  type StoredBody,
+  spoken,
+  type TranscriptEvent,
+  TriadError,
+  utf8Length,
+} from "@triad/protocol";
 import type { Recalled } from "../authoring/file-types.ts";
 import { type Meaning, relevanceOf, type Sha256Hex, verifyEvents } from "../core/index.ts";
 import { Histories } from "../loop/history.ts";
@@ -15,7 +27,10 @@ import { recallScores } from "./recall-rank.ts";
 import { StepFiles } from "./step-files.ts";
 import type { Search } from "./user-recall.ts";
 
-/** For one conversation, and for all conversations of a thread. Large outputs are not cached: they are loaded each time. */
+/**
+ * For one conversation, and for all conversations of a thread. Large outputs are not cached: they
+ * are loaded each time.
+ */
 const RECALL_BYTES_MAX = 8 * 1024 * 1024;
 const CACHE_BYTES_MAX = 4 * RECALL_BYTES_MAX;
 
@@ -44,7 +59,10 @@ export class ConversationMemory {
     return this.total + this.histories.bytes + this.files.bytes;
   }
 
-  /** The events that are available without a request: the cached ones, followed by those of the dispatch. */
+  /**
+   * The events that are available without a request: the cached ones, followed by those of the
+   * dispatch.
+   */
   atHand(dispatch: Dispatch): readonly TranscriptEvent[] {
     const kept = this.known.get(dispatch.conversation)?.events ?? [];
     const first = dispatch.events[0];
@@ -54,10 +72,14 @@ export class ConversationMemory {
   }
 
   /**
-   * Loads the conversation up to the dispatch, or at least its last `eventsMax` events. Stops at RECALL_BYTES_MAX.
+   * Loads the conversation up to the dispatch, or at least its last `eventsMax` events. Stops at
+   * RECALL_BYTES_MAX.
    * @throws TriadError if pages are missing or do not link
    */
-  async load(dispatch: Dispatch, eventsMax: number = Number.POSITIVE_INFINITY): Promise<readonly TranscriptEvent[]> {
+  async load(
+    dispatch: Dispatch,
+    eventsMax: number = Number.POSITIVE_INFINITY,
+  ): Promise<readonly TranscriptEvent[]> {
     let events = this.atHand(dispatch);
     verifyEvents(dispatch.events, dispatch.root, this.sha256);
     let bytes = bytesOf(events);
@@ -76,13 +98,22 @@ export class ConversationMemory {
   /** The k events that match the query best, best first. */
   async recall(dispatch: Dispatch, { query, k, cosinesOf }: Search): Promise<readonly Recalled[]> {
     const events = (await this.searched(dispatch)).filter((event) => textOf(event) !== "");
-    // The task's own input often has the query's words. That says nothing about the message before it.
-    const part = ({ task, type }: TranscriptEvent): string => (task === dispatch.task && type === "opened" ? "input" : "");
-    const messages = events.map((event) => ({ by: event.by, text: textOf(event), conversation: part(event) }));
+    // The task's own input often has the query's words. That says nothing about the message before
+    // it.
+    const part = ({ task, type }: TranscriptEvent): string =>
+      task === dispatch.task && type === "opened" ? "input" : "";
+    const messages = events.map((event) => ({
+      by: event.by,
+      text: textOf(event),
+      conversation: part(event),
+    }));
     return this.best(events, recallScores(query, messages, await cosinesOf(messages)), k);
   }
 
-  /** The same for a step that began under an earlier release. It keeps that ranking, so that a replay has the same hits. */
+  /**
+   * The same for a step that began under an earlier release. It keeps that ranking, so that a
+   * replay has the same hits.
+   */
   async recallAsBefore(
     dispatch: Dispatch,
     query: string,
@@ -107,7 +138,11 @@ export class ConversationMemory {
       .reverse();
   }
 
-  private best(events: readonly TranscriptEvent[], scores: readonly number[], k: number): Promise<readonly Recalled[]> {
+  private best(
+    events: readonly TranscriptEvent[],
+    scores: readonly number[],
+    k: number,
+  ): Promise<readonly Recalled[]> {
     const found = events
       .map((event, index) => ({ event, score: scores[index] ?? 0 }))
       .filter((found) => found.score > 0)
@@ -116,17 +151,28 @@ export class ConversationMemory {
     return this.withWholeTexts(found);
   }
 
-  /** The facts after the events that came since the step's first start. @throws TriadError if pages are missing or do not link */
-  async latestFacts({ conversation, facts, eventsTotal, newer }: Dispatch): Promise<Readonly<Record<string, Json>>> {
+  /**
+   * The facts after the events that came since the step's first start.
+   * @throws TriadError if pages are missing or do not link
+   */
+  async latestFacts({
+    conversation,
+    facts,
+    eventsTotal,
+    newer,
+  }: Dispatch): Promise<Readonly<Record<string, Json>>> {
     const changed = new Map<string, Json>();
     for (let { seq, root } = newer ?? { seq: 0, root: "" }; seq > eventsTotal; ) {
       const page = await this.readBefore(conversation, seq + 1, root, seq - eventsTotal);
       for (const event of page.toReversed())
-        for (const [name, value] of Object.entries(event.facts)) if (!changed.has(name)) changed.set(name, value);
+        for (const [name, value] of Object.entries(event.facts))
+          if (!changed.has(name)) changed.set(name, value);
       seq -= page.length;
       root = page[0]?.prev ?? "";
     }
-    return Object.fromEntries([...new Map([...Object.entries(facts), ...changed])].filter(([, value]) => value !== null));
+    return Object.fromEntries(
+      [...new Map([...Object.entries(facts), ...changed])].filter(([, value]) => value !== null),
+    );
   }
 
   /** Loads a text that is stored in chunks. @throws TriadError if it can't be loaded in time */
@@ -134,12 +180,18 @@ export class ConversationMemory {
     return this.reader.readBody(body);
   }
 
-  /** The full text of an event, even if the transcript holds only its beginning. @throws TriadError if it can't be loaded in time */
+  /**
+   * The full text of an event, even if the transcript holds only its beginning.
+   * @throws TriadError if it can't be loaded in time
+   */
   async textOf(event: TranscriptEvent): Promise<string> {
     return event.body === undefined ? event.text : this.reader.readBody(event.body);
   }
 
-  /** Search sees only the beginning of a large output. The results get their full texts, best match first, up to RECALL_BODIES_BYTES_MAX. */
+  /**
+   * Search sees only the beginning of a large output. The results get their full texts, best match
+   * first, up to RECALL_BODIES_BYTES_MAX.
+   */
   private async withWholeTexts(found: readonly Recalled[]): Promise<readonly Recalled[]> {
     let room = limits.RECALL_BODIES_BYTES_MAX;
     const whole: Recalled[] = [];
@@ -148,23 +200,36 @@ export class ConversationMemory {
       const bytes = event.body?.bytes ?? 0;
       const fits = bytes <= room;
       if (fits) room -= bytes;
-      whole.push(bytes > 0 && fits ? { event: { ...event, text: await this.textOf(event) }, score } : recalled);
+      whole.push(
+        bytes > 0 && fits
+          ? { event: { ...event, text: await this.textOf(event) }, score }
+          : recalled,
+      );
     }
     return whole;
   }
 
   /**
-   * Loads events before `before`. A coordinator returns a range from its start and may cut it at its size limit. So if a page
-   * does not reach `before`, the range is halved until one does.
+   * Loads events before `before`. A coordinator returns a range from its start and may cut it at
+   * its size limit. So if a page does not reach `before`, the range is halved until one does.
    */
-  async readBefore(conversation: string, before: number, next: string, most: number = PAGE_EVENTS): Promise<readonly TranscriptEvent[]> {
+  async readBefore(
+    conversation: string,
+    before: number,
+    next: string,
+    most: number = PAGE_EVENTS,
+  ): Promise<readonly TranscriptEvent[]> {
     let span = Math.min(most, PAGE_EVENTS);
     for (;;) {
       const from = Math.max(1, before - span);
       const page = await this.reader.read(conversation, from, before - 1);
       const last = page.at(-1);
       if (page[0]?.seq !== from || last === undefined) {
-        throw new TriadError("TRIAD_FRAME_INVALID", `a coordinator did not send event ${from} of the conversation`, { from });
+        throw new TriadError(
+          "TRIAD_FRAME_INVALID",
+          `a coordinator did not send event ${from} of the conversation`,
+          { from },
+        );
       }
       if (last.seq === before - 1) {
         verifyEvents(page, next, this.sha256);
@@ -200,7 +265,11 @@ function firstOf(events: readonly TranscriptEvent[], otherwise: number): number 
 const EVENT_BYTES = 300;
 
 function bytesOf(events: readonly TranscriptEvent[]): number {
-  return events.reduce((sum, event) => sum + EVENT_BYTES + utf8Length(event.text) + utf8Length(JSON.stringify(event.facts)), 0);
+  return events.reduce(
+    (sum, event) =>
+      sum + EVENT_BYTES + utf8Length(event.text) + utf8Length(JSON.stringify(event.facts)),
+    0,
+  );
 }
 
 const textOf = (event: TranscriptEvent): string =>

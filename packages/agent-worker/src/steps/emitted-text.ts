@@ -1,4 +1,7 @@
-/** The live text of a step. It is limited, because a runaway step could fill the worker's memory, and heartbeats queue behind what it emits. */
+/**
+ * The live text of a step. It is limited, because a runaway step could fill the worker's memory,
+ * and heartbeats queue behind what it emits.
+ */
 import { limits } from "@triad/protocol";
 import type { Logger } from "pino";
 import { PieceJoiner } from "../core/index.ts";
@@ -14,7 +17,10 @@ export class EmittedText {
     if (!text || this.length > limits.BODY_BYTES_MAX) return "";
     this.length += text.length;
     if (this.length <= limits.BODY_BYTES_MAX) return this.pieces.next(text);
-    log().warn({ lengthMax: limits.BODY_BYTES_MAX }, `the step emitted more than ${limits.BODY_BYTES_MAX} characters; the rest is dropped`);
+    log().warn(
+      { lengthMax: limits.BODY_BYTES_MAX },
+      `the step emitted more than ${limits.BODY_BYTES_MAX} characters; the rest is dropped`,
+    );
     return "";
   }
 }

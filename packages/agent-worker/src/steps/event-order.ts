@@ -1,7 +1,23 @@
 import type { FileView, TranscriptEvent } from "@triad/protocol";
 
-/** Puts the fields in a fixed order. Events from a coordinator's memory and from its disk then serialize the same in every start. */
-export function inOrder({ seq, prev, id, type, at, task, step, by, text, body, facts, files }: TranscriptEvent): TranscriptEvent {
+/**
+ * Puts the fields in a fixed order. Events from a coordinator's memory and from its disk then
+ * serialize the same in every start.
+ */
+export function inOrder({
+  seq,
+  prev,
+  id,
+  type,
+  at,
+  task,
+  step,
+  by,
+  text,
+  body,
+  facts,
+  files,
+}: TranscriptEvent): TranscriptEvent {
   return {
     seq,
     type,
@@ -18,4 +34,9 @@ export function inOrder({ seq, prev, id, type, at, task, step, by, text, body, f
   };
 }
 
-export const fileInOrder = ({ id, name, type, bytes }: FileView): FileView => ({ id, name, type, bytes });
+export const fileInOrder = ({ id, name, type, bytes }: FileView): FileView => ({
+  id,
+  name,
+  type,
+  bytes,
+});

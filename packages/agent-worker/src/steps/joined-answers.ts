@@ -1,14 +1,23 @@
-/** For the step that judges or merges the answers of an ensemble: collects the answers, and checks the judge's choice. */
+/**
+ * For the step that judges or merges the answers of an ensemble: collects the answers, and checks
+ * the judge's choice.
+ */
 import { choiceOf, type Dispatch, TriadError } from "@triad/protocol";
 import type { Answer } from "../authoring/turn.ts";
 import type { ConversationMemory } from "./conversation-memory.ts";
 
 /** In the order of the members. Empty for any other step. */
-export async function answersOf(dispatch: Dispatch, memory: ConversationMemory): Promise<readonly Answer[]> {
+export async function answersOf(
+  dispatch: Dispatch,
+  memory: ConversationMemory,
+): Promise<readonly Answer[]> {
   const wanted = dispatch.joins?.agents.length ?? 0;
   let events = memory.atHand(dispatch).filter((event) => isJoined(event, dispatch));
-  if (events.length < wanted) events = (await memory.load(dispatch)).filter((event) => isJoined(event, dispatch));
-  return Promise.all(events.map(async (event) => ({ agent: event.by, output: await memory.textOf(event) })));
+  if (events.length < wanted)
+    events = (await memory.load(dispatch)).filter((event) => isJoined(event, dispatch));
+  return Promise.all(
+    events.map(async (event) => ({ agent: event.by, output: await memory.textOf(event) })),
+  );
 }
 
 /** Whether an event is one of the answers that this step judges or merges. */
@@ -16,7 +25,9 @@ export function isJoined(
   { type, task, step }: { readonly type: string; readonly task: string; readonly step: number },
   { joins, ...dispatch }: Dispatch,
 ): boolean {
-  return joins !== undefined && type === "step" && task === dispatch.task && step === dispatch.step - 1;
+  return (
+    joins !== undefined && type === "step" && task === dispatch.task && step === dispatch.step - 1
+  );
 }
 
 /** @throws TriadError TRIAD_CHOICE_INVALID */

@@ -1,16 +1,23 @@
 /**
- * Helps the model of an ensemble's judge to name an agent. The schema of its answer lists the names, and a choice that can only mean one answer is taken: the name
- * in other letters, the name with more text after it, or the text of the answer.
+ * Helps the model of an ensemble's judge to name an agent. The schema of its answer lists the
+ * names, and a choice that can only mean one answer is taken: the name in other letters, the name
+ * with more text after it, or the text of the answer.
  */
 import { choiceOf, type Dispatch } from "@triad/protocol";
 import { schemaText } from "../authoring/answer-schema.ts";
 import type { Answer, AnswerSchema } from "../authoring/turn.ts";
 
 interface ChoiceFields {
-  readonly properties?: { readonly answer?: { readonly type?: string; readonly enum?: unknown }; readonly why?: unknown };
+  readonly properties?: {
+    readonly answer?: { readonly type?: string; readonly enum?: unknown };
+    readonly why?: unknown;
+  };
 }
 
-/** @param answers what the judge chooses from. Returns the same schema if it is not one for `{ answer, why }`. */
+/**
+ * @param answers what the judge chooses from. Returns the same schema if it is not one for
+ *   `{ answer, why }`.
+ */
 export function choiceSchema(
   schema: AnswerSchema<unknown>,
   names: readonly string[],
@@ -19,41 +26,65 @@ export function choiceSchema(
   const described = JSON.parse(schemaText(schema) ?? "{}") as ChoiceFields;
   const { answer, why } = described.properties ?? {};
   if (why === undefined || answer?.type !== "string" || answer.enum !== undefined) return schema;
-  const json = { ...described, properties: { ...described.properties, answer: { ...answer, enum: names } } };
+  const json = {
+    ...described,
+    properties: { ...described.properties, answer: { ...answer, enum: names } },
+  };
   const { validate } = schema["~standard"];
   return {
     "~standard": {
       version: 1,
       vendor: "triad",
       validate: async (given) => {
-        const said = typeof given === "object" && given !== null && "answer" in given ? given.answer : undefined;
-        const name = typeof said === "string" ? memberMeant(said, names, await answers()) : undefined;
-        const checked = await validate(name === undefined ? given : { ...(given as object), answer: name });
+        const said =
+          typeof given === "object" && given !== null && "answer" in given
+            ? given.answer
+            : undefined;
+        const name =
+          typeof said === "string" ? memberMeant(said, names, await answers()) : undefined;
+        const checked = await validate(
+          name === undefined ? given : { ...(given as object), answer: name },
+        );
         if (checked.issues !== undefined || name !== undefined) return checked;
-        return { issues: [{ path: ["answer"], message: `must be the name of an agent: ${names.join(", ")}` }] };
+        return {
+          issues: [
+            { path: ["answer"], message: `must be the name of an agent: ${names.join(", ")}` },
+          ],
+        };
       },
       jsonSchema: { input: () => json },
     },
   };
 }
 
-/** The output with the exact name, for a judge that asked no model with a schema. Any other output stays as it is. */
+/**
+ * The output with the exact name, for a judge that asked no model with a schema. Any other output
+ * stays as it is.
+ */
 export function exactChoice(output: string, { joins }: Dispatch): string {
-  if (joins?.aggregate !== "judge" || typeof choiceOf(output, joins.agents) !== "string") return output;
+  if (joins?.aggregate !== "judge" || typeof choiceOf(output, joins.agents) !== "string")
+    return output;
   const said = parsed(output);
-  const name = typeof said?.answer === "string" ? memberMeant(said.answer, joins.agents, []) : undefined;
+  const name =
+    typeof said?.answer === "string" ? memberMeant(said.answer, joins.agents, []) : undefined;
   return name === undefined ? output : JSON.stringify({ ...said, answer: name });
 }
 
 /** Undefined if the text may mean several members, or none. */
-function memberMeant(said: string, names: readonly string[], answers: readonly Answer[]): string | undefined {
+function memberMeant(
+  said: string,
+  names: readonly string[],
+  answers: readonly Answer[],
+): string | undefined {
   if (names.includes(said)) return said;
   const text = plain(said);
-  const outputOf = (name: string): string => plain(answers.find(({ agent }) => agent === name)?.output ?? "");
+  const outputOf = (name: string): string =>
+    plain(answers.find(({ agent }) => agent === name)?.output ?? "");
   const mentioned = names.filter((name) => mentions(text, plain(name)));
   const rules: readonly ((name: string) => boolean)[] = [
     (name) => plain(name) === text,
-    (name) => outputOf(name) !== "" && [outputOf(name), plain(`${name}: ${outputOf(name)}`)].includes(text),
+    (name) =>
+      outputOf(name) !== "" && [outputOf(name), plain(`${name}: ${outputOf(name)}`)].includes(text),
     (name) => mentioned.length === 1 && mentioned[0] === name && text.startsWith(plain(name)),
   ];
   for (const fits of rules) {
@@ -71,7 +102,8 @@ const plain = (text: string): string =>
     .toLowerCase();
 
 /** Whether the text has this name as a whole word. */
-const mentions = (text: string, name: string): boolean => new RegExp(`(?<![\\w-])${name}(?![\\w-])`).test(text);
+const mentions = (text: string, name: string): boolean =>
+  new RegExp(`(?<![\\w-])${name}(?![\\w-])`).test(text);
 
 function parsed(output: string): { readonly answer?: unknown } | undefined {
   try {

@@ -1,5 +1,14 @@
-/** What a step shows while it runs: its text, its model's thoughts, the progress of its tools, and data for a page. */
-import { type Dispatch, type LivePart, type RecordedData, type ShownData, TriadError } from "@triad/protocol";
+/**
+ * What a step shows while it runs: its text, its model's thoughts, the progress of its tools, and
+ * data for a page.
+ */
+import {
+  type Dispatch,
+  type LivePart,
+  type RecordedData,
+  type ShownData,
+  TriadError,
+} from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { ShowOptions } from "../authoring/show-options.ts";
@@ -19,7 +28,8 @@ interface Ports {
 }
 
 /** A guardrail must see an answer before the user does. */
-export const holdsText = ({ holdsText }: AgentDefinition, { called }: Dispatch): boolean => holdsText === true && called !== true;
+export const holdsText = ({ holdsText }: AgentDefinition, { called }: Dispatch): boolean =>
+  holdsText === true && called !== true;
 
 /** A page gets the part `data-NAME`, and these are Triad's own. */
 const TAKEN = ["file", "agent"];
@@ -47,16 +57,22 @@ export class LiveOutput {
   /** @throws TriadError TRIAD_STEP_INVALID */
   show(name: string, data: unknown, { id, transient }: ShowOptions): void {
     if (typeof name !== "string" || !/^[\w.-]{1,64}$/.test(name) || TAKEN.includes(name))
-      throw invalid('the name must have 1 to 64 letters, digits, "_", "." or "-", and can\'t be "file" or "agent"');
+      throw invalid(
+        'the name must have 1 to 64 letters, digits, "_", "." or "-", and can\'t be "file" or "agent"',
+      );
     if (id !== undefined && typeof id !== "string") throw invalid("`id` must be a text");
     const shown: ShownData = { name, data: asJson(data), ...(id === undefined ? {} : { key: id }) };
     if (transient === true) this.part({ type: "data", ...shown });
     else {
       // The record is known by its content, so code that runs again shows nothing twice.
       const digest = sha256(Buffer.from(JSON.stringify(shown)));
-      this.ports.effects().note("turn.show", (after): RecordedData => ({ ...shown, after }), { kind: "data", id: digest });
+      this.ports.effects().note("turn.show", (after): RecordedData => ({ ...shown, after }), {
+        kind: "data",
+        id: digest,
+      });
     }
   }
 }
 
-const invalid = (message: string): TriadError => new TriadError("TRIAD_STEP_INVALID", `turn.show: ${message}`);
+const invalid = (message: string): TriadError =>
+  new TriadError("TRIAD_STEP_INVALID", `turn.show: ${message}`);

@@ -1,6 +1,7 @@
 /**
- * Finds misspelt option names. They can't be refused: a step may pass any object that has the right fields, such as the answer of another agent. TypeScript
- * finds them too, but `triad dev` runs files without checking types.
+ * Finds misspelt option names. They can't be refused: a step may pass any object that has the right
+ * fields, such as the answer of another agent. TypeScript finds them too, but `triad dev` runs
+ * files without checking types.
  */
 
 import type { AskOptions, HandoffOptions, ResultOptions } from "../authoring/turn.ts";
@@ -9,9 +10,20 @@ import { isTypo } from "../core/index.ts";
 type Names<T> = Readonly<Record<keyof Required<T>, true>>;
 const RESULT: Names<ResultOptions> = { output: true, facts: true, quality: true };
 const HANDOFF: Names<HandoffOptions> = { ...RESULT, to: true, requires: true };
-const ASK: Names<AskOptions> = { schema: true, choices: true, deadline: true, otherwise: true, inChat: true, id: true };
+const ASK: Names<AskOptions> = {
+  schema: true,
+  choices: true,
+  deadline: true,
+  otherwise: true,
+  inChat: true,
+  id: true,
+};
 type Method = "finish" | "handoff" | "ask";
-const KNOWN: Readonly<Record<Method, Readonly<Record<string, true>>>> = { finish: RESULT, handoff: HANDOFF, ask: ASK };
+const KNOWN: Readonly<Record<Method, Readonly<Record<string, true>>>> = {
+  finish: RESULT,
+  handoff: HANDOFF,
+  ask: ASK,
+};
 
 export function misspeltOptions(method: Method, options: unknown): readonly string[] {
   if (typeof options !== "object" || options === null) return [];
@@ -19,7 +31,13 @@ export function misspeltOptions(method: Method, options: unknown): readonly stri
   return Object.keys(options).flatMap((name) => {
     const meant = known.includes(name)
       ? undefined
-      : known.find((one) => !Object.hasOwn(options, one) && (name.toLowerCase() === one.toLowerCase() || isTypo(name, one)));
-    return meant === undefined ? [] : [`turn.${method} has no option \`${name}\`; did you mean \`${meant}\`?`];
+      : known.find(
+          (one) =>
+            !Object.hasOwn(options, one) &&
+            (name.toLowerCase() === one.toLowerCase() || isTypo(name, one)),
+        );
+    return meant === undefined
+      ? []
+      : [`turn.${method} has no option \`${name}\`; did you mean \`${meant}\`?`];
   });
 }

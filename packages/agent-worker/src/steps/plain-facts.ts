@@ -4,7 +4,8 @@ import { watchUserFacts } from "../effects/call-marks.ts";
 
 /** The facts as a step's code gets them. */
 export function plainFacts(given: Readonly<Record<string, Json>>): Readonly<Record<string, Json>> {
-  // No prototype: a fact that was not set must be undefined, even if its name is that of an Object method.
+  // No prototype: a fact that was not set must be undefined, even if its name is that of an Object
+  // method.
   const facts = Object.create(null) as Record<string, Json>;
   // Sorted by name, so that they serialize the same however many dispatches brought them.
   for (const name of Object.keys(given).sort()) facts[name] = deepFreeze(given[name] as Json);

@@ -1,6 +1,7 @@
 /**
- * Ranks messages for `turn.recall`: by the stems of their words, by their meaning, and by their neighbours. An answer such as "The blue one" has none of a
- * query's words, but the question before it has.
+ * Ranks messages for `turn.recall`: by the stems of their words, by their meaning, and by their
+ * neighbours. An answer such as "The blue one" has none of a query's words, but the question before
+ * it has.
  */
 import { stemmer } from "stemmer";
 import { eng } from "stopword";
@@ -20,15 +21,23 @@ const COSINE_MIN = 0.2;
 
 /** The stems are English. Words of other languages mostly stay as they are. */
 function stemsOf(text: string, known: Map<string, string>): string {
-  const stemOf = (word: string): string => known.get(word) ?? (known.set(word, stemmer(word)).get(word) as string);
+  const stemOf = (word: string): string =>
+    known.get(word) ?? (known.set(word, stemmer(word)).get(word) as string);
   return wordsOf(text)
     .filter((word) => !STOP_WORDS.has(word))
     .map(stemOf)
     .join(" ");
 }
 
-/** A score for each message, in order. 0 if neither it nor a neighbour has to do with the query. @param cosines of each message with the query */
-export function recallScores(query: string, messages: readonly Rankable[], cosines: readonly number[]): readonly number[] {
+/**
+ * A score for each message, in order. 0 if neither it nor a neighbour has to do with the query.
+ * @param cosines of each message with the query
+ */
+export function recallScores(
+  query: string,
+  messages: readonly Rankable[],
+  cosines: readonly number[],
+): readonly number[] {
   const known = new Map<string, string>();
   const words = bm25Scores(
     stemsOf(query, known),
@@ -38,7 +47,11 @@ export function recallScores(query: string, messages: readonly Rankable[], cosin
   const own = words.map((score, i) => score / best + Math.max(0, cosines[i] ?? 0));
   return messages.map(({ conversation }, i) => {
     const beside = [i - 1, i + 1].filter((at) => messages[at]?.conversation === conversation);
-    const isRelated = [i, ...beside].some((at) => (words[at] ?? 0) > 0 || (cosines[at] ?? 0) > COSINE_MIN);
-    return isRelated ? (own[i] ?? 0) + NEIGHBOUR_SHARE * Math.max(0, ...beside.map((at) => own[at] ?? 0)) : 0;
+    const isRelated = [i, ...beside].some(
+      (at) => (words[at] ?? 0) > 0 || (cosines[at] ?? 0) > COSINE_MIN,
+    );
+    return isRelated
+      ? (own[i] ?? 0) + NEIGHBOUR_SHARE * Math.max(0, ...beside.map((at) => own[at] ?? 0))
+      : 0;
   });
 }

@@ -40,9 +40,16 @@ export class StepFiles {
   }
 
   private async part({ task }: Asker, id: string, from: number) {
-    if (!isFileId(id)) throw new TriadError("TRIAD_FILE_NOT_FOUND", `"${id.slice(0, 80)}" is not the id of a file`);
-    const reply = await this.reader.ask({ kind: "readFile", task, file: idIn(spaceOf(task), nameIn(id)), from });
-    if (reply.kind !== "filePart") throw new TriadError("TRIAD_FRAME_INVALID", "a coordinator sent no part of the file");
+    if (!isFileId(id))
+      throw new TriadError("TRIAD_FILE_NOT_FOUND", `"${id.slice(0, 80)}" is not the id of a file`);
+    const reply = await this.reader.ask({
+      kind: "readFile",
+      task,
+      file: idIn(spaceOf(task), nameIn(id)),
+      from,
+    });
+    if (reply.kind !== "filePart")
+      throw new TriadError("TRIAD_FRAME_INVALID", "a coordinator sent no part of the file");
     return reply;
   }
 
@@ -57,7 +64,11 @@ export class StepFiles {
     first: { readonly bytes: Uint8Array; readonly total: number },
   ): AsyncGenerator<Uint8Array> {
     for (let { bytes } = first, read = bytes.length; ; read += bytes.length) {
-      if (bytes.length === 0) throw new TriadError("TRIAD_FILE_UNAVAILABLE", "the store has only the beginning of the file");
+      if (bytes.length === 0)
+        throw new TriadError(
+          "TRIAD_FILE_UNAVAILABLE",
+          "the store has only the beginning of the file",
+        );
       yield bytes;
       if (read >= first.total) return;
       ({ bytes } = await this.part(asker, id, read));
@@ -70,7 +81,11 @@ export class StepFiles {
   }
 
   /** The conversation's files in the forms that a model takes. */
-  readable(asker: Asker, contextTokens: number, ports: Pick<FileSource, "convert" | "warn">): ReadableFiles {
+  readable(
+    asker: Asker,
+    contextTokens: number,
+    ports: Pick<FileSource, "convert" | "warn">,
+  ): ReadableFiles {
     const { conversation } = asker;
     const source: FileSource = {
       ...ports,
@@ -102,27 +117,53 @@ export class StepFiles {
   }
 
   /** @throws TriadError */
-  async write({ task }: Asker, content: FileContent, name: string, how: Attaching): Promise<FileView> {
-    const isContent = typeof content === "string" || content instanceof Uint8Array || content instanceof Blob;
+  async write(
+    { task }: Asker,
+    content: FileContent,
+    name: string,
+    how: Attaching,
+  ): Promise<FileView> {
+    const isContent =
+      typeof content === "string" || content instanceof Uint8Array || content instanceof Blob;
     if (!isContent || typeof name !== "string")
-      throw new TriadError("TRIAD_STEP_INVALID", "turn.file needs a text, a Uint8Array or a Blob, and then a name");
+      throw new TriadError(
+        "TRIAD_STEP_INVALID",
+        "turn.file needs a text, a Uint8Array or a Blob, and then a name",
+      );
     const blob = content instanceof Blob ? content : new Blob([content as Uint8Array<ArrayBuffer>]);
     if (blob.size > limits.FILE_BYTES_MAX) throw new TriadError("TRIAD_FILE_TOO_LARGE");
     for (let tries = 1; ; tries++) {
       try {
-        return await this.send({ task, upload: randomUUID(), name: fileNameOf(name), ...how }, blob);
+        return await this.send(
+          { task, upload: randomUUID(), name: fileNameOf(name), ...how },
+          blob,
+        );
       } catch (error) {
         if (tries === TRIES || !(error instanceof TriadError && error.retryable)) throw error;
       }
     }
   }
 
-  private async send(about: Pick<WriteFile, "task" | "upload" | "name"> & Attaching, blob: Blob): Promise<FileView> {
+  private async send(
+    about: Pick<WriteFile, "task" | "upload" | "name"> & Attaching,
+    blob: Blob,
+  ): Promise<FileView> {
     for (let from = 0, at = {}; ; from += limits.FILE_PART_BYTES) {
       const to = from + limits.FILE_PART_BYTES;
       const bytes = new Uint8Array(await blob.slice(from, to).arrayBuffer());
-      const reply = await this.reader.ask({ kind: "writeFile", ...about, ...at, from, bytes, isLast: to >= blob.size });
-      if (reply.kind !== "fileWritten") throw new TriadError("TRIAD_FRAME_INVALID", "a coordinator did not confirm a part of the file");
+      const reply = await this.reader.ask({
+        kind: "writeFile",
+        ...about,
+        ...at,
+        from,
+        bytes,
+        isLast: to >= blob.size,
+      });
+      if (reply.kind !== "fileWritten")
+        throw new TriadError(
+          "TRIAD_FRAME_INVALID",
+          "a coordinator did not confirm a part of the file",
+        );
       if (reply.file !== undefined) return reply.file;
       at = { at: reply.at };
     }

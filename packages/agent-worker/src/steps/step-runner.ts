@@ -1,9 +1,13 @@
 /**
- * Runs the steps of one thread. Takes dispatches and aborts, enforces the time limit, and reports exactly one `ended` event per dispatch.
+ * Runs the steps of one thread. Takes dispatches and aborts, enforces the time limit, and reports
+ * exactly one `ended` event per dispatch.
  *
- * - S1: One shared timer is set for the earliest deadline. A step gets a timer, an AbortController or a logger only if it asks for one.
- * - S2: A step that ignores its abort signal gets SETTLE_GRACE_MS to end. Then its outcome is sent without it, and what it returns later is dropped.
- * - S3: A step that threw ends only when its pending calls have ended, so that the next attempt knows their results. The time limit still applies.
+ * - S1: One shared timer is set for the earliest deadline. A step gets a timer, an AbortController
+ *   or a logger only if it asks for one.
+ * - S2: A step that ignores its abort signal gets SETTLE_GRACE_MS to end. Then its outcome is sent
+ *   without it, and what it returns later is dropped.
+ * - S3: A step that threw ends only when its pending calls have ended, so that the next attempt
+ *   knows their results. The time limit still applies.
  */
 import { type Dispatch, limits, quantiseScaled, TriadError } from "@triad/protocol";
 import { evidenceOf } from "@triad/protocol/negotiation";
@@ -56,9 +60,18 @@ export class StepRunner {
   private readonly running = new Map<number, Running>();
   private timer: { readonly atMs: number; readonly cancel: () => void } | undefined;
 
-  constructor(team: TeamDefinition, clock: Clock, surroundings: TurnSurroundings, events: RunnerEvents) {
+  constructor(
+    team: TeamDefinition,
+    clock: Clock,
+    surroundings: TurnSurroundings,
+    events: RunnerEvents,
+  ) {
     this.clock = clock;
-    this.surroundings = { ...surroundings, warned: new Set(), team: new Map(team.agents.map((agent) => [agent.name, agent])) };
+    this.surroundings = {
+      ...surroundings,
+      warned: new Set(),
+      team: new Map(team.agents.map((agent) => [agent.name, agent])),
+    };
     this.scorer = team.scorer;
     this.events = events;
   }
@@ -76,25 +89,41 @@ export class StepRunner {
     const { fence } = dispatch;
     const agent = this.agentOf(dispatch);
     if (agent === undefined) {
-      const failure = failureOf(new TriadError("TRIAD_AGENT_UNKNOWN", `this worker's team has no agent "${dispatch.agent}"`));
+      const failure = failureOf(
+        new TriadError(
+          "TRIAD_AGENT_UNKNOWN",
+          `this worker's team has no agent "${dispatch.agent}"`,
+        ),
+      );
       this.events.ended(fence, { kind: "failed", ...failure, serviceMs: 0 });
       return;
     }
-    const turn = new StepTurn(dispatch, agent, tripleOf(agent, dispatch), this.surroundings, (how, asks) => this.halt(fence, how, asks));
+    const turn = new StepTurn(
+      dispatch,
+      agent,
+      tripleOf(agent, dispatch),
+      this.surroundings,
+      (how, asks) => this.halt(fence, how, asks),
+    );
     const startedAtMs = this.clock.monotonicMs();
     // Each call of an undo has the time limit for itself.
-    const timeoutAtMs = dispatch.undoes === true ? Number.POSITIVE_INFINITY : startedAtMs + agent.timeoutMs;
+    const timeoutAtMs =
+      dispatch.undoes === true ? Number.POSITIVE_INFINITY : startedAtMs + agent.timeoutMs;
     this.running.set(fence, { dispatch, turn, startedAtMs, timeoutAtMs, ending: undefined });
     this.tickBy(timeoutAtMs);
     this.events.started(fence);
     let returned: unknown;
     try {
       const gathered = turn.gather();
-      returned = gathered === undefined ? agent.step(turn) : gathered.then(() => (this.isOpen(fence) ? agent.step(turn) : undefined));
+      returned =
+        gathered === undefined
+          ? agent.step(turn)
+          : gathered.then(() => (this.isOpen(fence) ? agent.step(turn) : undefined));
     } catch (error) {
       returned = Promise.reject(error);
     }
-    if (dispatch.undoes === true) returned = turn.effects.undo(returned, agent.timeoutMs).then(() => turn.finish());
+    if (dispatch.undoes === true)
+      returned = turn.effects.undo(returned, agent.timeoutMs).then(() => turn.finish());
     Promise.resolve(returned).then(
       (result) => this.returned(fence, result),
       (error: unknown) => this.threw(fence, error),
@@ -103,7 +132,8 @@ export class StepRunner {
 
   /** The agent as the step's variant changes it. */
   private agentOf({ agent: name, variant }: Dispatch): AgentDefinition | undefined {
-    const agent = this.surroundings.team.get(name) ?? (name === this.scorer?.name ? this.scorer : undefined);
+    const agent =
+      this.surroundings.team.get(name) ?? (name === this.scorer?.name ? this.scorer : undefined);
     const change = variant === undefined ? undefined : agent?.changes?.get(variant);
     return agent === undefined || change === undefined ? agent : { ...agent, ...change };
   }
@@ -131,8 +161,10 @@ export class StepRunner {
   private end(held: Running, because: StepFailure | "aborted", reason: TriadError): void {
     held.ending = { because, giveUpAtMs: this.clock.monotonicMs() + SETTLE_GRACE_MS };
     this.tickBy(held.ending.giveUpAtMs);
-    // The leader voids a step that waits for a person, perhaps before it answers the question's intent. The agent's code must not see that as an abort.
-    if (held.turn.effectsSoFar?.isAsking === true) this.close(held.dispatch.fence, this.forcedOutcome(held));
+    // The leader voids a step that waits for a person, perhaps before it answers the question's
+    // intent. The agent's code must not see that as an abort.
+    if (held.turn.effectsSoFar?.isAsking === true)
+      this.close(held.dispatch.fence, this.forcedOutcome(held));
     else held.turn.abort(reason);
   }
 
@@ -159,11 +191,15 @@ export class StepRunner {
     const held = this.running.get(fence);
     if (held === undefined || held.ending !== undefined) return;
     const serviceMs = this.serviceMs(held);
-    if (how === "waits") this.close(fence, { kind: how, serviceMs, ...(asks === undefined ? {} : { asks }) });
+    if (how === "waits")
+      this.close(fence, { kind: how, serviceMs, ...(asks === undefined ? {} : { asks }) });
     else this.close(fence, { kind: how === "parked" ? "aborted" : how, serviceMs });
   }
 
-  /** The step has ended by itself. If it was already being ended from outside, that reason wins over its result. */
+  /**
+   * The step has ended by itself. If it was already being ended from outside, that reason wins over
+   * its result.
+   */
   private settle(fence: number, outcome: () => StepOutcome): void {
     const held = this.running.get(fence);
     if (held === undefined) return;
@@ -196,8 +232,11 @@ export class StepRunner {
     const terminal = failure.terminal || journal?.isFinal(again) === true;
     const standstill = again.length > 0 || terminal ? undefined : journal?.standstill(thrown);
     return {
-      ...{ ...outcome, terminal },
-      ...(standstill === undefined ? {} : { error: { ...outcome.error, message: outcome.error.message + standstill } }),
+      ...outcome,
+      terminal,
+      ...(standstill === undefined
+        ? {}
+        : { error: { ...outcome.error, message: outcome.error.message + standstill } }),
       ...(again.length === 0 ? {} : { again }),
       ...(stack === undefined ? {} : { stack: stack.slice(0, limits.STACK_LENGTH_MAX) }),
     };
@@ -216,17 +255,23 @@ export class StepRunner {
         next,
         extras,
         bytes,
-      } = checkResult(result, dispatch.ensemble, { ...turn.modelsSoFar?.toolFacts.changed, ...turn.workspaceFacts });
+      } = checkResult(result, dispatch.ensemble, {
+        ...turn.modelsSoFar?.toolFacts.changed,
+        ...turn.workspaceFacts,
+      });
       if (dispatch.check === undefined) turn.warnOfTraps(next.kind === "handoff");
       const output = exactChoice(said, dispatch);
       checkChoice(output, dispatch);
       const { tokensIn, tokensOut, costUsd } = turn.modelsSoFar?.usage ?? NOTHING_SPENT;
-      const files = turn.effectsSoFar?.files.checked() ?? (dispatch.effects?.length ? [] : undefined);
+      const files =
+        turn.effectsSoFar?.files.checked() ?? (dispatch.effects?.length ? [] : undefined);
       return {
         kind: "finished",
         output,
         facts,
-        ...(dispatch.terms === undefined ? { evidence: quantiseScaled(evidenceOf(output, facts)) } : {}),
+        ...(dispatch.terms === undefined
+          ? { evidence: quantiseScaled(evidenceOf(output, facts)) }
+          : {}),
         usage: { tokensIn, tokensOut, costUsd },
         serviceMs: this.serviceMs(held),
         next,
@@ -264,7 +309,12 @@ export class StepRunner {
         const awaited = held.turn.modelsSoFar?.clock.awaited(timeoutMs);
         const journal = held.turn.effectsSoFar;
         const isByHand = this.surroundings.team.get(held.dispatch.agent)?.instructed !== "rounds";
-        const failure = timeoutFailure(timeoutMs, awaited, journal?.underWay, isByHand && journal?.delivered.isLoopAtWork);
+        const failure = timeoutFailure(
+          timeoutMs,
+          awaited,
+          journal?.underWay,
+          isByHand && journal?.delivered.isLoopAtWork,
+        );
         this.end(held, failure, new TriadError("TRIAD_STEP_TIMEOUT", failure.error.message));
       }
     }
@@ -276,12 +326,21 @@ export class StepRunner {
 const deadlineOf = ({ ending, timeoutAtMs, turn }: Running): number =>
   ending?.giveUpAtMs ?? timeoutAtMs + (turn.modelsSoFar?.clock.pausedMs ?? 0);
 
-/** Each step changes the conversation, and with it the context. So a triple is not kept for the next one. */
-function tripleOf({ template, prompt, capabilities }: AgentDefinition, { context }: Dispatch): AgentTriple {
+/**
+ * Each step changes the conversation, and with it the context. So a triple is not kept for the next
+ * one.
+ */
+function tripleOf(
+  { template, prompt, capabilities }: AgentDefinition,
+  { context }: Dispatch,
+): AgentTriple {
   return { prompt: template, promptVersion: prompt.version, context, capabilities };
 }
 
 /** If a later attempt succeeds, this log line is the only trace of the failed one. */
 function logFailure(turn: StepTurn, { error }: StepFailure, stack?: string): void {
-  turn.log.warn({ code: error.code, ...(stack === undefined ? {} : { stack }) }, `the attempt failed: ${error.message}`);
+  turn.log.warn(
+    { code: error.code, ...(stack === undefined ? {} : { stack }) },
+    `the attempt failed: ${error.message}`,
+  );
 }

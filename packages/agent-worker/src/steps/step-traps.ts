@@ -1,4 +1,7 @@
-/** Notices steps that work, but hardly do what their author meant. Each warning names the right way. It changes nothing about the step. */
+/**
+ * Notices steps that work, but hardly do what their author meant. Each warning names the right way.
+ * It changes nothing about the step.
+ */
 import { type Dispatch, ROUTING_AGENT } from "@triad/protocol";
 import { DROPPED_RESULT } from "../authoring/results/step-result.ts";
 import type { Template } from "../core/index.ts";
@@ -29,12 +32,27 @@ export class StepTraps {
   }
 
   /** For a step that has returned. */
-  warnings({ step, task, agent, events }: Dispatch, end: { readonly askedModel: boolean; readonly handsOff: boolean }): readonly string[] {
+  warnings(
+    { step, task, agent, events }: Dispatch,
+    end: { readonly askedModel: boolean; readonly handsOff: boolean },
+  ): readonly string[] {
     const warnings = this.hasHandoff && !end.handsOff ? [DROPPED_RESULT] : [];
     // A later agent may work from what was handed on.
-    if (!end.askedModel || agent === ROUTING_AGENT || (step > 1 && events.at(-1)?.by !== ROUTING_AGENT)) return warnings;
-    if (!this.hasMessage) warnings.push(`the model never got the user's message; put {{input:text}} into the template, ${NEW_FORM}`);
-    else if (this.hasPrompt && !this.hasHistory && events.some((event) => event.type === "opened" && event.task !== task))
+    if (
+      !end.askedModel ||
+      agent === ROUTING_AGENT ||
+      (step > 1 && events.at(-1)?.by !== ROUTING_AGENT)
+    )
+      return warnings;
+    if (!this.hasMessage)
+      warnings.push(
+        `the model never got the user's message; put {{input:text}} into the template, ${NEW_FORM}`,
+      );
+    else if (
+      this.hasPrompt &&
+      !this.hasHistory &&
+      events.some((event) => event.type === "opened" && event.task !== task)
+    )
       warnings.push(
         `the model does not see the earlier messages of its conversation; put {{transcript:text}} into the template, ${NEW_FORM}`,
       );

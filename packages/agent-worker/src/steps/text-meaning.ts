@@ -1,10 +1,16 @@
-/** Compares the facts and messages of a conversation with a query, by the vectors that also route texts. */
+/**
+ * Compares the facts and messages of a conversation with a query, by the vectors that also route
+ * texts.
+ */
 import { cosine, gistOf, lengthOf } from "@triad/protocol/meaning";
 import type { ByVectors } from "../authoring/routing/vector-types.ts";
 import type { Meaning } from "../core/index.ts";
 import { builtInVector } from "../text-vectors.ts";
 
-/** So many of the newest texts, and of their characters, are compared by meaning. Older ones are found by their words. */
+/**
+ * So many of the newest texts, and of their characters, are compared by meaning. Older ones are
+ * found by their words.
+ */
 const COMPARED_MAX = 1_024;
 const LENGTH_MAX = 262_144;
 /** In a longer query, all words count the same. */
@@ -21,15 +27,22 @@ function comparedOf(newestFirst: readonly string[]): readonly string[] {
 
 function weightsFor(query: string): Meaning["weightOf"] {
   // A number is a name, however little it means.
-  return (word) => (query.length > WEIGHED_LENGTH_MAX || /\d/.test(word) ? 1 : lengthOf(builtInVector(word)) ** 2);
+  return (word) =>
+    query.length > WEIGHED_LENGTH_MAX || /\d/.test(word) ? 1 : lengthOf(builtInVector(word)) ** 2;
 }
 
 export function builtInMeaning(query: string, newestFirst: readonly string[]): Meaning {
   const asked = builtInVector(gistOf(query));
-  return { cosines: comparedOf(newestFirst).map((text) => cosine(asked, builtInVector(text))), weightOf: weightsFor(query) };
+  return {
+    cosines: comparedOf(newestFirst).map((text) => cosine(asked, builtInVector(text))),
+    weightOf: weightsFor(query),
+  };
 }
 
-/** By the team's embedding model, if it has one that answers in time. @param forModel the same texts as that model gets them */
+/**
+ * By the team's embedding model, if it has one that answers in time.
+ * @param forModel the same texts as that model gets them
+ */
 export async function teamMeaning(
   query: string,
   newestFirst: readonly string[],
@@ -44,5 +57,8 @@ export async function teamMeaning(
   if (found === undefined) return builtInMeaning(query, newestFirst);
   // The result may be from an earlier start, and the conversation may have gone on since.
   const newer = new Array<number>(Math.max(0, newestFirst.length - found.of)).fill(0);
-  return { cosines: [...newer, ...found.thousandths.map((value) => value / 1_000)], weightOf: weightsFor(query) };
+  return {
+    cosines: [...newer, ...found.thousandths.map((value) => value / 1_000)],
+    weightOf: weightsFor(query),
+  };
 }

@@ -1,4 +1,11 @@
-import { type Dispatch, encodeCanonical, type Json, type Requirements, spoken, type TranscriptEvent } from "@triad/protocol";
+import {
+  type Dispatch,
+  encodeCanonical,
+  type Json,
+  type Requirements,
+  spoken,
+  type TranscriptEvent,
+} from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { AskOptions, EffectOptions } from "../authoring/turn.ts";
@@ -46,7 +53,13 @@ export abstract class TurnBase {
   private readonly halt: JournalPorts["halt"];
   protected readonly traps: StepTraps = new StepTraps();
 
-  constructor(dispatch: Dispatch, definition: AgentDefinition, triple: AgentTriple, surroundings: TurnInTeam, halt: JournalPorts["halt"]) {
+  constructor(
+    dispatch: Dispatch,
+    definition: AgentDefinition,
+    triple: AgentTriple,
+    surroundings: TurnInTeam,
+    halt: JournalPorts["halt"],
+  ) {
     this.halt = halt;
     this.task = dispatch.task;
     this.step = dispatch.step;
@@ -58,7 +71,12 @@ export abstract class TurnBase {
     this.definition = definition;
     this.triple = triple;
     this.surroundings = surroundings;
-    this.begin = { atMs: Date.now(), drawn: drawnSoFar(), prompts: this.prompts, version: surroundings.version };
+    this.begin = {
+      atMs: Date.now(),
+      drawn: drawnSoFar(),
+      prompts: this.prompts,
+      version: surroundings.version,
+    };
   }
 
   get input(): string {
@@ -80,14 +98,23 @@ export abstract class TurnBase {
   }
 
   async latestFacts(): Promise<Readonly<Record<string, Json>>> {
-    const call = { kind: "note", name: "turn.latestFacts", input: null, onDoubt: "sameKey" } as const;
-    const facts = await this.callEffects("latestFacts").run(call, () => this.surroundings.memory.latestFacts(this.dispatch));
+    const call = {
+      kind: "note",
+      name: "turn.latestFacts",
+      input: null,
+      onDoubt: "sameKey",
+    } as const;
+    const facts = await this.callEffects("latestFacts").run(call, () =>
+      this.surroundings.memory.latestFacts(this.dispatch),
+    );
     return plainFacts(facts as Readonly<Record<string, Json>>);
   }
 
   /** Sorted by name, like the facts. */
   get requires(): Requirements {
-    this.wanted ??= Object.fromEntries(Object.entries(this.dispatch.requires).sort(([a], [b]) => (a < b ? -1 : 1)));
+    this.wanted ??= Object.fromEntries(
+      Object.entries(this.dispatch.requires).sort(([a], [b]) => (a < b ? -1 : 1)),
+    );
     return this.wanted;
   }
 
@@ -98,7 +125,9 @@ export abstract class TurnBase {
     return answered.length === 0 ? this.events : [...this.events, ...answered.map(inOrder)];
   }
 
-  /** The step's questions in the chat, and their answers, as far as its code has waited for them. */
+  /**
+   * The step's questions in the chat, and their answers, as far as its code has waited for them.
+   */
   protected get answered(): readonly TranscriptEvent[] {
     const waitedAt = this.journal?.delivered.waitedAt ?? 0;
     return this.dispatch.newer?.answered.filter(({ at }) => at <= waitedAt) ?? [];
@@ -118,12 +147,19 @@ export abstract class TurnBase {
   }
 
   get idempotencyKey(): string {
-    this.key ??= sha256(encodeCanonical({ task: this.task, step: this.step, member: this.dispatch.member }));
+    this.key ??= sha256(
+      encodeCanonical({ task: this.task, step: this.step, member: this.dispatch.member }),
+    );
     return this.key;
   }
 
   get log(): Logger {
-    this.logger ??= this.surroundings.log.child({ agent: this.agent, task: this.task, step: this.step, attempt: this.attempt });
+    this.logger ??= this.surroundings.log.child({
+      agent: this.agent,
+      task: this.task,
+      step: this.step,
+      attempt: this.attempt,
+    });
     return this.logger;
   }
 
@@ -149,7 +185,8 @@ export abstract class TurnBase {
 
   private newJournal(): EffectJournal {
     const { dispatch, surroundings, halt, begin } = this;
-    const { journalOf = (ports: JournalPorts) => new EffectJournal(dispatch, ports) } = surroundings;
+    const { journalOf = (ports: JournalPorts) => new EffectJournal(dispatch, ports) } =
+      surroundings;
     return journalOf({
       recorder: surroundings.effects,
       begin,
@@ -187,12 +224,27 @@ export abstract class TurnBase {
 
   protected abstract get linePorts(): LinePorts;
 
-  async effect<T>(name: string, input: unknown, run: (key: string) => T | Promise<T>, options: EffectOptions = {}): Promise<T> {
+  async effect<T>(
+    name: string,
+    input: unknown,
+    run: (key: string) => T | Promise<T>,
+    options: EffectOptions = {},
+  ): Promise<T> {
     this.randomness.turnOff(name);
     const { onDoubt = "sameKey", id, certain, undo, limits, readOnly } = options;
     const place = limits === undefined ? undefined : placeFor(name, limits, this.linePorts);
     return (await this.effects.run(
-      { kind: "effect", name, input, onDoubt, certain, undo, place, readOnly, ...(id === undefined ? {} : { id }) },
+      {
+        kind: "effect",
+        name,
+        input,
+        onDoubt,
+        certain,
+        undo,
+        place,
+        readOnly,
+        ...(id === undefined ? {} : { id }),
+      },
       run,
     )) as T;
   }

@@ -1,4 +1,7 @@
-/** `turn.file`: stores a file, and marks it for the answer. It becomes a part of the answer when the step is committed. */
+/**
+ * `turn.file`: stores a file, and marks it for the answer. It becomes a part of the answer when the
+ * step is committed.
+ */
 import { createHash } from "node:crypto";
 import { type Dispatch, type FileView, fileNameOf, nameIn } from "@triad/protocol";
 import type { FileContent } from "../authoring/file-types.ts";
@@ -16,25 +19,39 @@ interface FilePorts {
   readonly effects: EffectJournal;
 }
 
-export async function makeFile(content: FileContent, name: string, attach: boolean, ports: FilePorts): Promise<FileView> {
+export async function makeFile(
+  content: FileContent,
+  name: string,
+  attach: boolean,
+  ports: FilePorts,
+): Promise<FileView> {
   const { dispatch, effects } = ports;
   const write = (): Promise<FileView> => stored(content, name, attach, ports);
   // Within a tool, the tool's own result is recorded.
   if (within.getStore() === effects) return write();
   const note = { kind: "note", onDoubt: "sameKey" } as const;
   const file = (await effects.run({ ...note, name: NAME, input: { name } }, write)) as FileView;
-  if (!isOfFailedAttempt(dispatch, file) || nameIn(file.id) === (await hashOf(content))) return file;
-  // Within one attempt, the recorded file counts although a new one would differ, for example by a time in it.
+  if (!isOfFailedAttempt(dispatch, file) || nameIn(file.id) === (await hashOf(content)))
+    return file;
+  // Within one attempt, the recorded file counts although a new one would differ, for example by a
+  // time in it.
   return (await effects.run(
     { ...note, name: `${NAME} anew`, input: { name, attempt: dispatch.attempt }, readOnly: true },
     write,
   )) as FileView;
 }
 
-async function stored(content: FileContent, name: string, attach: boolean, { dispatch, files, effects }: FilePorts): Promise<FileView> {
+async function stored(
+  content: FileContent,
+  name: string,
+  attach: boolean,
+  { dispatch, files, effects }: FilePorts,
+): Promise<FileView> {
   const marks = attach ? callMarks.getStore() : undefined;
-  if (marks === undefined) return fileInOrder(await files.write(dispatch, content, name, { attach }));
-  const check = (): unknown => effects.files.checked([...marks.files.map((file) => file.name), fileNameOf(String(name))]);
+  if (marks === undefined)
+    return fileInOrder(await files.write(dispatch, content, name, { attach }));
+  const check = (): unknown =>
+    effects.files.checked([...marks.files.map((file) => file.name), fileNameOf(String(name))]);
   check();
   const file = fileInOrder(await files.write(dispatch, content, name, { attach, atCommit: true }));
   // The call may have made other files meanwhile.
@@ -45,12 +62,17 @@ async function stored(content: FileContent, name: string, attach: boolean, { dis
 
 function isOfFailedAttempt({ effects = [], attempt }: Dispatch, { id }: FileView): boolean {
   return effects.some(
-    (one) => one.name === NAME && one.attempt < attempt && one.outcome.kind === "returned" && one.outcome.value.includes(id),
+    (one) =>
+      one.name === NAME &&
+      one.attempt < attempt &&
+      one.outcome.kind === "returned" &&
+      one.outcome.value.includes(id),
   );
 }
 
 async function hashOf(content: FileContent): Promise<string> {
   const hash = createHash("sha256");
-  for await (const piece of content instanceof Blob ? content.stream() : [content]) hash.update(piece);
+  for await (const piece of content instanceof Blob ? content.stream() : [content])
+    hash.update(piece);
   return hash.digest("hex");
 }

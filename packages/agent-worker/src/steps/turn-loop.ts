@@ -1,4 +1,7 @@
-/** The part of a turn that an agent with instructions needs: its system message, its history, and its rounds. */
+/**
+ * The part of a turn that an agent with instructions needs: its system message, its history, and
+ * its rounds.
+ */
 import { type Dispatch, type TranscriptEvent, TriadError } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { z } from "zod";
@@ -36,7 +39,10 @@ const CHOICE = z.object({ answer: z.string(), why: z.string() });
 
 export class TurnLoop {
   private readonly ports: TurnLoopPorts;
-  /** For a step with its own code. The loop reads both only when it asks the model, so never in a replay. */
+  /**
+   * For a step with its own code. The loop reads both only when it asks the model, so never in a
+   * replay.
+   */
   private gathered: { readonly instructions: string; readonly history: History } | undefined;
 
   constructor(ports: TurnLoopPorts) {
@@ -51,14 +57,19 @@ export class TurnLoop {
   gather(): Promise<void> | undefined {
     const { definition, dispatch, surroundings } = this.ports;
     if (definition.instructed === "rounds" && !dispatch.ensemble) return undefined;
-    const loading = Promise.all([this.readInstructions(), surroundings.memory.histories.load(dispatch, contextTokensOf(definition))]);
+    const loading = Promise.all([
+      this.readInstructions(),
+      surroundings.memory.histories.load(dispatch, contextTokensOf(definition)),
+    ]);
     return loading.then(([instructions, history]) => {
       this.gathered = { instructions, history };
     });
   }
 
   /** Undefined in a step of the loop. @param tools those that the model will be given */
-  messages(tools: Readonly<Record<string, unknown>> = this.ports.definition.tools ?? {}): ModelMessage[] | undefined {
+  messages(
+    tools: Readonly<Record<string, unknown>> = this.ports.definition.tools ?? {},
+  ): ModelMessage[] | undefined {
     const { dispatch, definition, answered } = this.ports;
     if (this.gathered === undefined) return undefined;
     const { instructions, history } = this.gathered;
@@ -66,20 +77,39 @@ export class TurnLoop {
     // The rest is for the tools, and for their results in this step.
     const room = Math.floor((contextTokensOf(definition) - countTokens(instructions)) / 2);
     // With a list, nobody knows yet which model will read them.
-    const model = definition.fallbacks === undefined && definition.model !== undefined ? labelOf(definition.model) : undefined;
-    // A member of an ensemble gets every round as that of another model. A start that an earlier release has recorded must send what it sent then.
+    const model =
+      definition.fallbacks === undefined && definition.model !== undefined
+        ? labelOf(definition.model)
+        : undefined;
+    // A member of an ensemble gets every round as that of another model. A start that an earlier
+    // release has recorded must send what it sent then.
     const isMember =
       definition.instructed === "rounds" &&
-      [...(dispatch.effects ?? []), ...(dispatch.openEffects ?? [])].every(({ kind }) => kind !== undefined);
-    if (isMember) return newest({ ...history, entries }, dispatch, undefined, Math.max(room, 1)) as ModelMessage[];
-    return newestMessages({ ...history, entries }, readerOf(dispatch, model, tools, Math.max(room, 1)));
+      [...(dispatch.effects ?? []), ...(dispatch.openEffects ?? [])].every(
+        ({ kind }) => kind !== undefined,
+      );
+    if (isMember)
+      return newest(
+        { ...history, entries },
+        dispatch,
+        undefined,
+        Math.max(room, 1),
+      ) as ModelMessage[];
+    return newestMessages(
+      { ...history, entries },
+      readerOf(dispatch, model, tools, Math.max(room, 1)),
+    );
   }
 
   /** The options of `turn.generate`, with the instructions and the history where they name none. */
   withDefaults(options: GenerateOptions): GenerateOptions {
     if (this.gathered === undefined) return options;
     const hasOwn = options.prompt !== undefined || options.messages !== undefined;
-    return { system: this.instructions, ...(hasOwn ? {} : { messages: this.messages(options.tools) ?? [] }), ...options };
+    return {
+      system: this.instructions,
+      ...(hasOwn ? {} : { messages: this.messages(options.tools) ?? [] }),
+      ...options,
+    };
   }
 
   async round(): Promise<StepResult> {
@@ -104,22 +134,40 @@ export class TurnLoop {
     return typeof refusal === "string" ? refusedMessage(refusal) : this.asMember();
   }
 
-  /** The members of an ensemble share one step, and must not see each other's rounds. So each makes all its rounds in that step. */
+  /**
+   * The members of an ensemble share one step, and must not see each other's rounds. So each makes
+   * all its rounds in that step.
+   */
   private async asMember(): Promise<StepResult> {
     const { turn, dispatch, definition, surroundings } = this.ports;
     const { calls = [], roundsMax = 1 } = definition;
-    const own = Object.entries(await ownTools(this.ports)).filter(([, tool]) => typeof tool.execute === "function");
-    const tools = { ...Object.fromEntries(own), ...askTools(calls, surroundings.team, turn, () => undefined) };
+    const own = Object.entries(await ownTools(this.ports)).filter(
+      ([, tool]) => typeof tool.execute === "function",
+    );
+    const tools = {
+      ...Object.fromEntries(own),
+      ...askTools(calls, surroundings.team, turn, () => undefined),
+    };
     const schema = dispatch.joins?.aggregate === "judge" ? CHOICE : definition.output;
-    const { text, output = text } = await turn.generate({ tools, roundsMax, ...(schema === undefined ? {} : { schema }) });
+    const { text, output = text } = await turn.generate({
+      tools,
+      roundsMax,
+      ...(schema === undefined ? {} : { schema }),
+    });
     return turn.finish({ output });
   }
 
   private async readInstructions(): Promise<string> {
     const { turn, definition } = this.ports;
     const { instructions } = definition;
-    const text = typeof instructions === "function" ? await instructions({ facts: turn.facts, user: turn.user }) : instructions;
+    const text =
+      typeof instructions === "function"
+        ? await instructions({ facts: turn.facts, user: turn.user })
+        : instructions;
     if (typeof text === "string") return withWorkspaceWords(text, definition.workspace);
-    throw new TriadError("TRIAD_STEP_INVALID", `\`instructions\` of agent "${definition.name}" returned no text`);
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      `\`instructions\` of agent "${definition.name}" returned no text`,
+    );
   }
 }

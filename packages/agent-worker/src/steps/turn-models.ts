@@ -1,4 +1,7 @@
-/** The part of a turn that asks models. It also tracks their cost and the time that the step spent waiting for them. */
+/**
+ * The part of a turn that asks models. It also tracks their cost and the time that the step spent
+ * waiting for them.
+ */
 import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import type { LanguageModelV4, LanguageModelV4GenerateResult } from "@ai-sdk/provider";
@@ -7,7 +10,16 @@ import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { labelOf } from "../authoring/model-label.ts";
 import type { ByVectors } from "../authoring/routing/vector-types.ts";
-import type { AnyEmbeddingModel, AnyModel, Generated, GenerateOptions, Tool, ToolCallOptions, ToolGroup, Turn } from "../authoring/turn.ts";
+import type {
+  AnyEmbeddingModel,
+  AnyModel,
+  Generated,
+  GenerateOptions,
+  Tool,
+  ToolCallOptions,
+  ToolGroup,
+  Turn,
+} from "../authoring/turn.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import { recordPaid } from "../effects/paid-call.ts";
 import { isPinned } from "../effects/step-rules.ts";
@@ -24,7 +36,14 @@ import type { ListedModel } from "../models/model-list.ts";
 import { recordedModel } from "../models/recorded-model.ts";
 import { SdkPrompts } from "../models/sdk-prompt.ts";
 import type { ReadableFiles, ShownFiles } from "../models/shown-files.ts";
-import type { CallParty, EffectRecorder, ModelCall, SdkPorts, Sleep, TurnAtModel } from "../ports.ts";
+import type {
+  CallParty,
+  EffectRecorder,
+  ModelCall,
+  SdkPorts,
+  Sleep,
+  TurnAtModel,
+} from "../ports.ts";
 import { ToolRefused, withChangeNote } from "../tools/approval.ts";
 import { isExecuted } from "../tools/executed-tool.ts";
 import { foreignTool, nameInList } from "../tools/foreign-tools.ts";
@@ -68,7 +87,9 @@ export class TurnModels {
   /** An error of a tool that must end the step, even though the AI SDK reports it to the model. */
   private ended: { readonly error: unknown } | undefined;
   /** The last answer that the AI SDK got. */
-  private last: { readonly model: string; readonly answer: LanguageModelV4GenerateResult } | undefined;
+  private last:
+    | { readonly model: string; readonly answer: LanguageModelV4GenerateResult }
+    | undefined;
 
   constructor(ports: TurnModelsPorts) {
     this.ports = ports;
@@ -88,7 +109,11 @@ export class TurnModels {
     const { cutShort, roundsSpent } = generated;
     if (cutShort !== undefined) ports.log().warn({ cutShort }, cutShortNote(cutShort));
     if (roundsSpent === true)
-      ports.log().warn(`the model used all its rounds and had to answer without further tool calls; to allow more, ${MORE_ROUNDS}`);
+      ports
+        .log()
+        .warn(
+          `the model used all its rounds and had to answer without further tool calls; to allow more, ${MORE_ROUNDS}`,
+        );
     return generated;
   }
 
@@ -145,7 +170,10 @@ export class TurnModels {
 
   /** What really ended the step, if the AI SDK's error does not say it. */
   reasonFor(thrown: unknown): unknown {
-    return (this.last === undefined ? undefined : earlyEnd(thrown, this.last.model, this.last.answer)) ?? thrown;
+    return (
+      (this.last === undefined ? undefined : earlyEnd(thrown, this.last.model, this.last.answer)) ??
+      thrown
+    );
   }
 
   /** A model for the AI SDK whose calls are recorded as effects. */
@@ -153,13 +181,19 @@ export class TurnModels {
     const { ports } = this;
     const chosen = other ?? ports.definition.modelObject ?? ports.definition.model;
     if (chosen === undefined)
-      throw new TriadError("TRIAD_MODEL_UNKNOWN", `agent "${ports.definition.name}" declares no model; pass one to turn.model(…)`);
+      throw new TriadError(
+        "TRIAD_MODEL_UNKNOWN",
+        `agent "${ports.definition.name}" declares no model; pass one to turn.model(…)`,
+      );
     const isNamed = typeof chosen === "string";
     const { price } = ports.definition;
     const models =
-      other === undefined ? this.listed : [{ declared: labelOf(other), price, load: () => ports.model(ports.definition, other) }];
+      other === undefined
+        ? this.listed
+        : [{ declared: labelOf(other), price, load: () => ports.model(ports.definition, other) }];
     const loaders = new Map(models.map((model) => [model, once(() => model.load())]));
-    const load = (model: ListedModel): Promise<Model> => (loaders.get(model) as () => Promise<Model>)();
+    const load = (model: ListedModel): Promise<Model> =>
+      (loaders.get(model) as () => Promise<Model>)();
     const about = isNamed ? { provider: "triad", modelId: chosen, supportedUrls: {} } : chosen;
     return recordedModel(
       { provider: about.provider, modelId: about.modelId, supportedUrls: about.supportedUrls },
@@ -172,7 +206,8 @@ export class TurnModels {
         load,
         answered: (answer) => {
           this.hasAsked = true;
-          for (const warning of this.unrecorded.warnings(this.last?.answer)) ports.log().warn(warning);
+          for (const warning of this.unrecorded.warnings(this.last?.answer))
+            ports.log().warn(warning);
           this.last = { model: labelOf(chosen), answer };
         },
         checkTools: () => this.checkTools(),
@@ -180,10 +215,16 @@ export class TurnModels {
     );
   }
 
-  /** The same tools, with their calls recorded as effects. Tools that the provider runs itself are left as they are. */
+  /**
+   * The same tools, with their calls recorded as effects. Tools that the provider runs itself are
+   * left as they are.
+   */
   tools<T extends ToolGroup>(tools: T): T {
-    if (Array.isArray(tools)) return tools.map((tool) => this.tool(nameInList(tool), tool)) as unknown as T;
-    return Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, this.tool(name, tool as Tool)])) as T;
+    if (Array.isArray(tools))
+      return tools.map((tool) => this.tool(nameInList(tool), tool)) as unknown as T;
+    return Object.fromEntries(
+      Object.entries(tools).map(([name, tool]) => [name, this.tool(name, tool as Tool)]),
+    ) as T;
   }
 
   private tool(name: string, tool: Tool): object {
@@ -198,15 +239,23 @@ export class TurnModels {
     const execute = async (input: never, options: ToolCallOptions): Promise<unknown> => {
       const { toolCallId } = options;
       changes.delete(toolCallId); // Some models use an id again.
-      return this.use({ name, tool, input, toolCallId, options, onChanged: (known) => changes.set(toolCallId, known) });
+      return this.use({
+        name,
+        tool,
+        input,
+        toolCallId,
+        options,
+        onChanged: (known) => changes.set(toolCallId, known),
+      });
     };
     const toModelOutput = (end: unknown): unknown => {
       // Mastra passes the result itself.
-      if (!isEndOfCall(end)) return (tool.toModelOutput ?? ((output) => plainOutput({ output } as never)))(end as never);
+      if (!isEndOfCall(end))
+        return (tool.toModelOutput ?? ((output) => plainOutput({ output } as never)))(end as never);
       const changed = changes.get(end.toolCallId);
       if (changed === undefined) return outputOf(end as never);
-      return inputOf({ id: end.toolCallId, name, input: changed, sent: changed }, tool).then(async (input) =>
-        withChangeNote(await outputOf({ ...end, input } as never), changed),
+      return inputOf({ id: end.toolCallId, name, input: changed, sent: changed }, tool).then(
+        async (input) => withChangeNote(await outputOf({ ...end, input } as never), changed),
       );
     };
     return { ...rest, execute, toModelOutput: toModelOutput as typeof plainOutput };
@@ -217,7 +266,8 @@ export class TurnModels {
     try {
       return await callTool(use, ports);
     } catch (error) {
-      const isTold = error instanceof ToolRefused || (use.tool.onError !== "fail" && !endsStep(error, ports));
+      const isTold =
+        error instanceof ToolRefused || (use.tool.onError !== "fail" && !endsStep(error, ports));
       if (!isTold) this.ended ??= { error };
       throw error;
     }
@@ -232,11 +282,15 @@ export class TurnModels {
       stepTurn: ports.stepTurn,
       wholeFile: ports.wholeFile,
       files: ports.files,
-      progress: (toolCall, output) => ports.live.part({ type: "progress", toolCall, output: asJson(output) }),
+      progress: (toolCall, output) =>
+        ports.live.part({ type: "progress", toolCall, output: asJson(output) }),
       warn: (message) => ports.log().warn(message),
       price: definition.price,
       identifiesByParts: isPinned(dispatch),
-      budgetLeftUsd: () => (dispatch.budgetLeftUsd === undefined ? undefined : dispatch.budgetLeftUsd - this.spent.costUsd),
+      budgetLeftUsd: () =>
+        dispatch.budgetLeftUsd === undefined
+          ? undefined
+          : dispatch.budgetLeftUsd - this.spent.costUsd,
       signal: () => ports.signal(),
       nowMs: () => ports.nowMs(),
       random: Math.random,
@@ -245,7 +299,10 @@ export class TurnModels {
       spend: (spent) => this.spend(spent),
       waitFor: (label) => clock.waitFor(label),
       pause: () => clock.pause(),
-      turn: turnAtModel && ((line, signal, limits) => turnAtModel(line, signal, { limits, party: partyOf(dispatch, ports.stepTurn) })),
+      turn:
+        turnAtModel &&
+        ((line, signal, limits) =>
+          turnAtModel(line, signal, { limits, party: partyOf(dispatch, ports.stepTurn) })),
       paidApart: (model, usage) => recordPaid(dispatch, ports.recorder, { model, usage }),
       sleep: ports.sleep,
     };
@@ -253,21 +310,34 @@ export class TurnModels {
 
   private spend({ tokensIn, tokensOut, costUsd }: Spent): void {
     const { spent } = this;
-    this.spent = { tokensIn: spent.tokensIn + tokensIn, tokensOut: spent.tokensOut + tokensOut, costUsd: spent.costUsd + costUsd };
+    this.spent = {
+      tokensIn: spent.tokensIn + tokensIn,
+      tokensOut: spent.tokensOut + tokensOut,
+      costUsd: spent.costUsd + costUsd,
+    };
   }
 }
 
-const partyOf = ({ task }: Dispatch, { user = "" }: Turn): CallParty => [crc32(spaceOf(task)), crc32(user)];
+const partyOf = ({ task }: Dispatch, { user = "" }: Turn): CallParty => [
+  crc32(spaceOf(task)),
+  crc32(user),
+];
 
 function isEndOfCall(end: unknown): end is { readonly toolCallId: string } {
-  return typeof end === "object" && end !== null && "toolCallId" in end && "input" in end && "output" in end;
+  return (
+    typeof end === "object" &&
+    end !== null &&
+    "toolCallId" in end &&
+    "input" in end &&
+    "output" in end
+  );
 }
 
 /** The SDK's own output for the model, but also for maps, sets and big integers. */
 const plainOutput = (({ output }: { readonly output: unknown }) =>
-  typeof output === "string" ? { type: "text", value: output } : { type: "json", value: asJson(output) }) as NonNullable<
-  Tool["toModelOutput"]
->;
+  typeof output === "string"
+    ? { type: "text", value: output }
+    : { type: "json", value: asJson(output) }) as NonNullable<Tool["toModelOutput"]>;
 
 function requestOf(options: GenerateOptions, promptOf: () => string): ModelRequest {
   const { messages } = options;
@@ -287,7 +357,9 @@ function requestOf(options: GenerateOptions, promptOf: () => string): ModelReque
 function lastTextOf(messages: NonNullable<GenerateOptions["messages"]>): string {
   const { content = "" } = messages.findLast(({ role }) => role === "user") ?? {};
   if (typeof content === "string") return content;
-  return content.map((part) => ("text" in part && typeof part.text === "string" ? part.text : "")).join("");
+  return content
+    .map((part) => ("text" in part && typeof part.text === "string" ? part.text : ""))
+    .join("");
 }
 
 function once<T>(make: () => Promise<T>): () => Promise<T> {

@@ -20,16 +20,31 @@ export interface RecallPorts {
   effects(): StepJournal;
 }
 
-export async function recall(query: string, options: number | RecallOptions, ports: RecallPorts): Promise<readonly Recalled[]> {
+export async function recall(
+  query: string,
+  options: number | RecallOptions,
+  ports: RecallPorts,
+): Promise<readonly Recalled[]> {
   const { dispatch, memory, byVectors } = ports;
-  const { k: wanted = RECALL_DEFAULT, of = "conversation" } = typeof options === "number" ? { k: options } : (options ?? {});
+  const { k: wanted = RECALL_DEFAULT, of = "conversation" } =
+    typeof options === "number" ? { k: options } : (options ?? {});
   const k = Math.max(1, Math.min(wanted, RECALL_MAX));
   const isEmpty = query.trim() === "";
-  const builtIn: CosinesOf = async (messages) => (isEmpty ? [] : builtInMeaning(query, textsOf(messages)).cosines);
+  const builtIn: CosinesOf = async (messages) =>
+    isEmpty ? [] : builtInMeaning(query, textsOf(messages)).cosines;
   if (of === "user") return recallOfUser(query, k, builtIn, ports);
-  if (of !== "conversation") throw new TriadError("TRIAD_STEP_INVALID", 'turn.recall: `of` must be "conversation" or "user"');
+  if (of !== "conversation")
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      'turn.recall: `of` must be "conversation" or "user"',
+    );
   if (!isPinned(dispatch))
-    return memory.recallAsBefore(dispatch, query, k, isEmpty ? undefined : (texts) => teamMeaning(query, texts, byVectors));
+    return memory.recallAsBefore(
+      dispatch,
+      query,
+      k,
+      isEmpty ? undefined : (texts) => teamMeaning(query, texts, byVectors),
+    );
   // An embedding model finds more if it knows who speaks.
   const cosinesOf: CosinesOf = async (messages) => {
     const named = messages.map(({ by, text }) => `${by}: ${text}`);
@@ -38,18 +53,28 @@ export async function recall(query: string, options: number | RecallOptions, por
   return memory.recall(dispatch, { query, k, cosinesOf });
 }
 
-const textsOf = (messages: readonly { readonly text: string }[]): readonly string[] => messages.map(({ text }) => text || "-");
+const textsOf = (messages: readonly { readonly text: string }[]): readonly string[] =>
+  messages.map(({ text }) => text || "-");
 
-async function recallOfUser(query: string, k: number, cosinesOf: CosinesOf, ports: RecallPorts): Promise<readonly Recalled[]> {
+async function recallOfUser(
+  query: string,
+  k: number,
+  cosinesOf: CosinesOf,
+  ports: RecallPorts,
+): Promise<readonly Recalled[]> {
   const { dispatch, memory } = ports;
   needsMemory(dispatch, 'turn.recall with `of: "user"`');
   markPrivate();
-  const search = (): Promise<readonly Place[]> => findPlaces(memory.reader, dispatch, { query, k, cosinesOf });
+  const search = (): Promise<readonly Place[]> =>
+    findPlaces(memory.reader, dispatch, { query, k, cosinesOf });
   const effects = ports.effects();
   // Within a tool, the tool's own result is recorded.
   const places =
     within.getStore() === effects
       ? search()
-      : effects.run({ kind: "note", name: "turn.recall", input: { query, k }, onDoubt: "sameKey" }, search);
+      : effects.run(
+          { kind: "note", name: "turn.recall", input: { query, k }, onDoubt: "sameKey" },
+          search,
+        );
   return readPlaces(memory.reader, dispatch, (await places) as readonly Place[]);
 }

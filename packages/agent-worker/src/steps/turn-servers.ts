@@ -31,16 +31,27 @@ export class TurnServers {
   async tools(server: McpServer): Promise<Readonly<Record<string, Tool>>> {
     const { dispatch, definition, surroundings, effects, warn } = this.ports;
     const { warned, sdk, memory } = surroundings;
-    const isLoop = definition.instructed === "rounds" && !dispatch.ensemble && dispatch.check === undefined;
+    const isLoop =
+      definition.instructed === "rounds" && !dispatch.ensemble && dispatch.check === undefined;
     const link = await sdk.mcp(server, {
-      ...{ cluster: memory, dispatch, tellsOfLoss: isLoop, warn },
+      cluster: memory,
+      dispatch,
+      tellsOfLoss: isLoop,
+      warn,
       note: (session) => effects().log.sessions.set(session.key, session),
       ask: (question) => askForServer(question, effects()),
     });
     this.links.push(link);
     const hasScope = typeof server !== "string" && server.scope !== undefined;
-    if (isLoop && !hasScope && warned.size < warned.add(`${definition.name} ${NO_SCOPE}`).size) warn(NO_SCOPE);
-    const effect = { kind: "listing", name: "mcp", input: { server: link.label }, onDoubt: "sameKey", readOnly: true } as const;
+    if (isLoop && !hasScope && warned.size < warned.add(`${definition.name} ${NO_SCOPE}`).size)
+      warn(NO_SCOPE);
+    const effect = {
+      kind: "listing",
+      name: "mcp",
+      input: { server: link.label },
+      onDoubt: "sameKey",
+      readOnly: true,
+    } as const;
     const definitions = await effects().run(effect, () => link.definitions());
     const tools = link.tools(definitions);
     this.used.push({ tools: Object.keys(tools), ...link.news(definitions) });
@@ -51,7 +62,9 @@ export class TurnServers {
   end(): void {
     for (const link of this.links.splice(0))
       link.close().catch((error: unknown) => {
-        this.ports.warn(`the connection to the MCP server ${withoutLogins(link.label)} was not closed cleanly: ${String(error)}`);
+        this.ports.warn(
+          `the connection to the MCP server ${withoutLogins(link.label)} was not closed cleanly: ${String(error)}`,
+        );
       });
   }
 }

@@ -6,7 +6,14 @@ import type { AnyEmbeddingModel, AnyModel } from "../authoring/turn.ts";
 import type { JournalPorts } from "../effects/effect-call.ts";
 import type { EffectJournal } from "../effects/effect-journal.ts";
 import type { Model } from "../model.ts";
-import type { EffectRecorder, LiveChannel, ModelCall, SdkPorts, Sleep, TurnAtModel } from "../ports.ts";
+import type {
+  EffectRecorder,
+  LiveChannel,
+  ModelCall,
+  SdkPorts,
+  Sleep,
+  TurnAtModel,
+} from "../ports.ts";
 import type { ConversationMemory } from "./conversation-memory.ts";
 
 export interface TurnSurroundings {
@@ -19,7 +26,9 @@ export interface TurnSurroundings {
   readonly sdk: SdkPorts;
   emit(fence: number, text: string, event: LiveChannel): void;
   modelCalled(call: ModelCall): void;
-  /** Decrypts the `runtimeContext` of a dispatch. Absent without a cluster, where it is plain JSON. */
+  /**
+   * Decrypts the `runtimeContext` of a dispatch. Absent without a cluster, where it is plain JSON.
+   */
   readonly openContext?: (sealed: string) => RuntimeContext;
   /** Absent without a cluster. */
   readonly turnAtModel?: TurnAtModel;

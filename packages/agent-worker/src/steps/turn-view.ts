@@ -1,9 +1,13 @@
 /**
- * Builds what an agent's model sees of the conversation, as a prompt or as messages with roles, within the agent's token budget.
+ * Builds what an agent's model sees of the conversation, as a prompt or as messages with roles,
+ * within the agent's token budget.
  *
- * - W1: For an agent that has set `textTokens`, text is chosen by facts and query. The text that was handed on is added if it would be missing.
- * - W2: What others said while the step waited is left out, so that a replay asks the model the same.
- * - W3: No line of a text can pass for a line of another speaker. Steps that began under an earlier release keep their prompts.
+ * - W1: For an agent that has set `textTokens`, text is chosen by facts and query. The text that
+ *   was handed on is added if it would be missing.
+ * - W2: What others said while the step waited is left out, so that a replay asks the model the
+ *   same.
+ * - W3: No line of a text can pass for a line of another speaker. Steps that began under an earlier
+ *   release keep their prompts.
  */
 import {
   CLUSTER_VOICE,
@@ -47,7 +51,10 @@ const LOCAL_CONTEXT_TOKENS = 3_000;
 const ABOVE = "(the messages above)";
 
 export function contextTokensOf({ contextTokens, model }: AgentDefinition): number {
-  return contextTokens ?? (model?.startsWith("local:") === true ? LOCAL_CONTEXT_TOKENS : PROMPT_TOKENS_DEFAULT);
+  return (
+    contextTokens ??
+    (model?.startsWith("local:") === true ? LOCAL_CONTEXT_TOKENS : PROMPT_TOKENS_DEFAULT)
+  );
 }
 
 export interface TurnViewPorts {
@@ -73,26 +80,38 @@ export class TurnView {
     this.ports = ports;
   }
 
-  /** Loads what a step with a model needs: older events, and the full text that was handed on. Returns undefined if nothing has to be loaded. */
+  /**
+   * Loads what a step with a model needs: older events, and the full text that was handed on.
+   * Returns undefined if nothing has to be loaded.
+   */
   gather(): Promise<void> | undefined {
     const { dispatch, definition, memory } = this.ports;
     if (definition.model === undefined) return undefined;
     const isCut = this.elsewhere > 0 && spoken(memory.atHand(dispatch)).length < VIEW_EVENTS_MAX;
     if (!isCut && this.handedOn.every(({ body }) => body === undefined)) return undefined;
     const missing = (error: unknown): void =>
-      this.ports.warn(`a part of the conversation could not be loaded, so the model does not see it: ${String(error)}`);
+      this.ports.warn(
+        `a part of the conversation could not be loaded, so the model does not see it: ${String(error)}`,
+      );
     const readWhole = async (): Promise<void> => {
-      for (const { seq, body } of this.handedOn) if (body !== undefined) this.handedOnWhole.set(seq, await memory.readBody(body));
+      for (const { seq, body } of this.handedOn)
+        if (body !== undefined) this.handedOnWhole.set(seq, await memory.readBody(body));
     };
-    const loaded = isCut ? memory.load(dispatch, VIEW_EVENTS_MAX).then(() => undefined, missing) : Promise.resolve();
+    const loaded = isCut
+      ? memory.load(dispatch, VIEW_EVENTS_MAX).then(() => undefined, missing)
+      : Promise.resolve();
     return loaded.then(() => readWhole().catch(missing));
   }
 
   prompt(values: Values, options: PromptOptions): string {
     const { dispatch, template } = this.ports;
     const isBesideLines =
-      Object.hasOwn(values, "transcript") || template.parts.some((part) => typeof part !== "string" && part.name === "transcript");
-    const input = withFileLines(isBesideLines ? this.ownWords(dispatch.input) : dispatch.input, dispatch.files);
+      Object.hasOwn(values, "transcript") ||
+      template.parts.some((part) => typeof part !== "string" && part.name === "transcript");
+    const input = withFileLines(
+      isBesideLines ? this.ownWords(dispatch.input) : dispatch.input,
+      dispatch.files,
+    );
     const slots = { input, agent: dispatch.agent, ...values };
     const prompt = renderPrompt(template, this.view(options), slots, this.promptTokens(options));
     this.report = prompt.report;
@@ -104,21 +123,37 @@ export class TurnView {
     const { dispatch } = this.ports;
     const prompt = this.prompt({ transcript: ABOVE, ...values }, options);
     const events = this.talk.filter(({ seq }) => seq <= upTo);
-    const room = Math.min(this.budget(options).textTokens, this.promptTokens(options) - countTokens(prompt));
+    const room = Math.min(
+      this.budget(options).textTokens,
+      this.promptTokens(options) - countTokens(prompt),
+    );
     const handedOn = this.handedOnWithin(options);
-    const { shown, leftOut, note } = chooseNewest(events.map(viewEventOf), this.elsewhere, Math.max(0, room), handedOn, this.isSteady);
+    const { shown, leftOut, note } = chooseNewest(
+      events.map(viewEventOf),
+      this.elsewhere,
+      Math.max(0, room),
+      handedOn,
+      this.isSteady,
+    );
     const roles = new Map(events.map((event) => [event.seq, event]));
     const said = shown.flatMap(({ event: { seq, by }, text }): ModelMessage[] => {
       const { type, task, step = 0 } = roles.get(seq) ?? {};
       if (text === "") return [];
       // An agent's question in the chat.
-      if (type === "observed" && step > 0 && by !== "user" && by !== CLUSTER_VOICE) return [{ role: "assistant", content: text }];
-      // An answer in the history that a chat client has sent. Steps that began under an earlier release keep their prompts.
-      if (type === "observed" && by === "assistant" && isPinned(dispatch)) return [{ role: "assistant", content: text }];
-      if (type !== "step" && by !== CLUSTER_VOICE) return [{ role: "user", content: this.ownWords(text) }];
-      // In this task, a step's text is one agent talking to others. In earlier tasks, it is what the user was answered.
+      if (type === "observed" && step > 0 && by !== "user" && by !== CLUSTER_VOICE)
+        return [{ role: "assistant", content: text }];
+      // An answer in the history that a chat client has sent. Steps that began under an earlier
+      // release keep their prompts.
+      if (type === "observed" && by === "assistant" && isPinned(dispatch))
+        return [{ role: "assistant", content: text }];
+      if (type !== "step" && by !== CLUSTER_VOICE)
+        return [{ role: "user", content: this.ownWords(text) }];
+      // In this task, a step's text is one agent talking to others. In earlier tasks, it is what
+      // the user was answered.
       const isLine = task === dispatch.task || by === CLUSTER_VOICE;
-      return isLine ? [{ role: "user", content: `${by}: ${this.afterName(text)}` }] : [{ role: "assistant", content: text }];
+      return isLine
+        ? [{ role: "user", content: `${by}: ${this.afterName(text)}` }]
+        : [{ role: "assistant", content: text }];
     });
     const first: ModelMessage[] = note === undefined ? [] : [{ role: "user", content: note }];
     const { report } = this;
@@ -134,7 +169,9 @@ export class TurnView {
     const budget = this.budget(options);
     const input = {
       facts: this.facts,
-      events: this.talk.map(viewEventOf).map((event) => ({ ...event, text: this.afterName(event.text) })),
+      events: this.talk
+        .map(viewEventOf)
+        .map((event) => ({ ...event, text: this.afterName(event.text) })),
       eventsElsewhere: this.elsewhere,
       query: dispatch.input,
       isSteady: this.isSteady,
@@ -142,7 +179,11 @@ export class TurnView {
       ...budget,
     };
     const handedOn = this.handedOnWithin(options);
-    return buildView({ ...input, isNewestFirst: !this.isAsked(options), ...(handedOn === undefined ? {} : { handedOn }) });
+    return buildView({
+      ...input,
+      isNewestFirst: !this.isAsked(options),
+      ...(handedOn === undefined ? {} : { handedOn }),
+    });
   }
 
   /** W3, for a text that follows its speaker's name. */
@@ -157,11 +198,21 @@ export class TurnView {
 
   private isSpeaker(name: string): boolean {
     const { dispatch, memory, isAgent } = this.ports;
-    this.speakers ??= new Set(["user", CLUSTER_VOICE, ...memory.atHand(dispatch).map(({ by }) => by.toLowerCase())]);
-    return name !== "" && (this.speakers.has(name.toLowerCase()) || isAgent(name) || isAgent(name.toLowerCase()));
+    this.speakers ??= new Set([
+      "user",
+      CLUSTER_VOICE,
+      ...memory.atHand(dispatch).map(({ by }) => by.toLowerCase()),
+    ]);
+    return (
+      name !== "" &&
+      (this.speakers.has(name.toLowerCase()) || isAgent(name) || isAgent(name.toLowerCase()))
+    );
   }
 
-  /** A step with results of an older feature level keeps its prompts, so that it finds the answers to them. */
+  /**
+   * A step with results of an older feature level keeps its prompts, so that it finds the answers
+   * to them.
+   */
   private get isSteady(): boolean {
     const { effects = [] } = this.ports.dispatch;
     return effects.every(({ seq }) => seq !== undefined);
@@ -176,7 +227,10 @@ export class TurnView {
     return promptTokens ?? contextTokensOf(this.ports.definition);
   }
 
-  private budget(options: PromptOptions): { readonly factTokens: number; readonly textTokens: number } {
+  private budget(options: PromptOptions): {
+    readonly factTokens: number;
+    readonly textTokens: number;
+  } {
     const { viewAsked = {} } = this.ports.definition;
     const { factTokens, textTokens } = budgetOf(this.promptTokens(options));
     return {
@@ -185,19 +239,26 @@ export class TurnView {
     };
   }
 
-  /** The text that the previous agent of this task handed on, or the answers that this step judges or merges. */
+  /**
+   * The text that the previous agent of this task handed on, or the answers that this step judges
+   * or merges.
+   */
   private get handedOn(): readonly TranscriptEvent[] {
     const { dispatch, memory } = this.ports;
     const events = memory.atHand(dispatch);
     if (dispatch.joins !== undefined) return events.filter((event) => isJoined(event, dispatch));
-    const last = events.findLast(({ type, task, text }) => type === "step" && task === dispatch.task && text !== "");
+    const last = events.findLast(
+      ({ type, task, text }) => type === "step" && task === dispatch.task && text !== "",
+    );
     return last === undefined ? [] : [last];
   }
 
   private handedOnWithin(options: PromptOptions): HandedOn | undefined {
     const { handedOn } = this;
     if (handedOn.length === 0) return undefined;
-    const tokensMax = this.isAsked(options) ? this.budget(options).textTokens : budgetOf(this.promptTokens(options)).handedOnTokens;
+    const tokensMax = this.isAsked(options)
+      ? this.budget(options).textTokens
+      : budgetOf(this.promptTokens(options)).handedOnTokens;
     return { seqs: handedOn.map(({ seq }) => seq), tokensMax };
   }
 
@@ -206,11 +267,16 @@ export class TurnView {
     return Math.max(0, (memory.atHand(dispatch)[0]?.seq ?? dispatch.eventsTotal + 1) - 1);
   }
 
-  /** Without the input of this task, which has its own slot, and without `ended` events, which hold no talk. */
+  /**
+   * Without the input of this task, which has its own slot, and without `ended` events, which hold
+   * no talk.
+   */
   private get talk(): readonly TranscriptEvent[] {
     const { dispatch, memory } = this.ports;
     const all = [...spoken(memory.atHand(dispatch)), ...this.ports.answered()];
-    const events = all.filter(({ type, task }) => type !== "ended" && !(type === "opened" && task === dispatch.task));
+    const events = all.filter(
+      ({ type, task }) => type !== "ended" && !(type === "opened" && task === dispatch.task),
+    );
     const wholes = this.handedOnWhole;
     if (wholes.size === 0) return events;
     return events.map((event) => {
@@ -219,13 +285,19 @@ export class TurnView {
     });
   }
 
-  /** Sorted by name, so that the same facts give the same bytes. The coordinator sends them oldest first. */
+  /**
+   * Sorted by name, so that the same facts give the same bytes. The coordinator sends them oldest
+   * first.
+   */
   private get facts(): readonly ViewFact[] {
     const { dispatch, memory } = this.ports;
     const names = Object.keys(dispatch.facts);
     const setBy = new Map(names.map((name, i) => [name, i - names.length]));
-    for (const event of memory.atHand(dispatch)) for (const name of Object.keys(event.facts)) setBy.set(name, event.seq);
-    return names.sort().map((name) => ({ name, value: dispatch.facts[name] ?? null, setBy: setBy.get(name) ?? 0 }));
+    for (const event of memory.atHand(dispatch))
+      for (const name of Object.keys(event.facts)) setBy.set(name, event.seq);
+    return names
+      .sort()
+      .map((name) => ({ name, value: dispatch.facts[name] ?? null, setBy: setBy.get(name) ?? 0 }));
   }
 }
 
@@ -244,7 +316,10 @@ function merged(messages: readonly ModelMessage[]): ModelMessage[] {
   for (const message of messages) {
     const last = all.at(-1);
     if (last?.role === message.role)
-      all[all.length - 1] = { role: last.role, content: `${last.content}\n\n${message.content}` } as ModelMessage;
+      all[all.length - 1] = {
+        role: last.role,
+        content: `${last.content}\n\n${message.content}`,
+      } as ModelMessage;
     else all.push(message);
   }
   return all;

@@ -1,10 +1,19 @@
 /**
- * The `turn` object of a step. Expensive parts (facts as a plain object, context vector, abort signal, logger, view) are created on first use. Most steps need
- * few of them, and a step must cost the same after 2 hand-offs as after 1,000.
+ * The `turn` object of a step. Expensive parts (facts as a plain object, context vector, abort
+ * signal, logger, view) are created on first use. Most steps need few of them, and a step must cost
+ * the same after 2 hand-offs as after 1,000.
  */
 
 import type { LanguageModelV4 } from "@ai-sdk/provider";
-import type { FactsDelta, FileView, Json, RuntimeContext, StoredBody, TranscriptEvent, ViewReport } from "@triad/protocol";
+import type {
+  FactsDelta,
+  FileView,
+  Json,
+  RuntimeContext,
+  StoredBody,
+  TranscriptEvent,
+  ViewReport,
+} from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { isSchema } from "../authoring/answer-schema.ts";
 import type { FileContent, FileOptions, RecallOptions } from "../authoring/file-types.ts";
@@ -89,10 +98,15 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   forGuardrails(message?: Message): Turn {
-    const generate = (options: GenerateOptions = {}): Promise<never> => this.generateWith(options, () => (message ?? this.dispatch).input);
+    const generate = (options: GenerateOptions = {}): Promise<never> =>
+      this.generateWith(options, () => (message ?? this.dispatch).input);
     const changed: Partial<StepTurn> = { ...message, generate, step: Math.max(1, this.step) };
-    const own = (name: keyof StepTurn): unknown => (typeof this[name] === "function" ? this[name].bind(this) : this[name]);
-    return new Proxy(this, { get: (_turn, name: keyof StepTurn) => (Object.hasOwn(changed, name) ? changed[name] : own(name)) });
+    const own = (name: keyof StepTurn): unknown =>
+      typeof this[name] === "function" ? this[name].bind(this) : this[name];
+    return new Proxy(this, {
+      get: (_turn, name: keyof StepTurn) =>
+        Object.hasOwn(changed, name) ? changed[name] : own(name),
+    });
   }
 
   /** Decrypted at each use, so that a logged turn does not have it. */
@@ -109,7 +123,10 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return this.viewMade?.report;
   }
 
-  /** Loads the parts of the conversation that a step with a model needs. Returns undefined if nothing has to be loaded. */
+  /**
+   * Loads the parts of the conversation that a step with a model needs. Returns undefined if
+   * nothing has to be loaded.
+   */
   gather(): Promise<void> | undefined {
     if (this.loop !== undefined) return this.loop.gather();
     return this.definition.model === undefined ? undefined : this.view.gather();
@@ -140,7 +157,10 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   private get readableFiles(): ReadableFiles {
     const { dispatch, definition, surroundings } = this;
-    const ports = { convert: surroundings.sdk.convert, warn: (message: string) => this.log.warn(message) };
+    const ports = {
+      convert: surroundings.sdk.convert,
+      warn: (message: string) => this.log.warn(message),
+    };
     return surroundings.memory.files.readable(dispatch, contextTokensOf(definition), ports);
   }
 
@@ -192,20 +212,28 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return this.liveMade;
   }
 
-  prompt(values: Readonly<Record<string, Json | undefined>> = {}, options: PromptOptions = {}): string {
+  prompt(
+    values: Readonly<Record<string, Json | undefined>> = {},
+    options: PromptOptions = {},
+  ): string {
     this.traps.rendered(this.triple.prompt);
     const prompt = this.view.prompt(values, options);
     if (prompt !== "") this.prompts.set(prompt, JSON.stringify(values));
     return prompt;
   }
 
-  messages(values: Readonly<Record<string, Json | undefined>> = {}, options: PromptOptions = {}): ModelMessage[] {
+  messages(
+    values: Readonly<Record<string, Json | undefined>> = {},
+    options: PromptOptions = {},
+  ): ModelMessage[] {
     const history = this.loop?.messages();
     if (history !== undefined) return history;
     this.traps.rendered(this.triple.prompt);
     this.traps.read("history");
     // Other steps see the newest events, so each call notes how many there were.
-    const upTo = isPinned(this.dispatch) ? Number.POSITIVE_INFINITY : this.effects.note("turn.messages", () => this.dispatch.eventsTotal);
+    const upTo = isPinned(this.dispatch)
+      ? Number.POSITIVE_INFINITY
+      : this.effects.note("turn.messages", () => this.dispatch.eventsTotal);
     return this.view.messages(values, options, upTo);
   }
 
@@ -213,7 +241,12 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     const { dispatch, surroundings } = this;
     this.traps.read("history");
     const byVectors: RoutingTurn["byVectors"] = (...given) => this.byVectors(...given);
-    return recall(query, options, { dispatch, memory: surroundings.memory, byVectors, effects: () => this.callEffects("recall") });
+    return recall(query, options, {
+      dispatch,
+      memory: surroundings.memory,
+      byVectors,
+      effects: () => this.callEffects("recall"),
+    });
   }
 
   needsToRemember(): void {
@@ -224,7 +257,11 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return (this.dispatch.files ?? []).map(fileInOrder);
   }
 
-  async file(content: FileContent, name: string, { attach = true }: FileOptions = {}): Promise<FileView> {
+  async file(
+    content: FileContent,
+    name: string,
+    { attach = true }: FileOptions = {},
+  ): Promise<FileView> {
     return makeFile(content, name, attach, {
       dispatch: this.dispatch,
       files: this.surroundings.memory.files,
@@ -233,12 +270,21 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   get workspace(): StepWorkspace {
-    const own = { turn: this, effects: () => this.callEffects("workspace"), answered: () => this.answered };
-    this.workspaceMade ??= workspaceOfTurn(this.dispatch, this.definition, this.surroundings, { ...own, readable: this.readableFiles });
+    const own = {
+      turn: this,
+      effects: () => this.callEffects("workspace"),
+      answered: () => this.answered,
+    };
+    this.workspaceMade ??= workspaceOfTurn(this.dispatch, this.definition, this.surroundings, {
+      ...own,
+      readable: this.readableFiles,
+    });
     return this.workspaceMade;
   }
 
-  /** The facts that name the workspace, if this start of the step or an earlier one has changed it. */
+  /**
+   * The facts that name the workspace, if this start of the step or an earlier one has changed it.
+   */
   get workspaceFacts(): FactsDelta | undefined {
     return this.workspaceMade?.facts ?? factsOfHead(this.dispatch, recordedHead(this.dispatch));
   }
@@ -272,14 +318,19 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     const { memory } = this.surroundings;
     // The type follows from the argument.
     if (typeof what !== "string" && "text" in what) return (await memory.textOf(what)) as never;
-    return (await memory.files.stream(this.dispatch, typeof what === "string" ? what : what.id)) as never;
+    return (await memory.files.stream(
+      this.dispatch,
+      typeof what === "string" ? what : what.id,
+    )) as never;
   }
 
   async generate(given: GenerateOptions = {}): Promise<never> {
     const { tools: own, workspace } = this.definition;
     const tools = workspace === undefined ? own : withWorkspaceTools(own ?? {}, workspace);
     const options = tools === undefined ? given : { tools, ...given };
-    return this.generateWith(this.forJudge(this.loop?.withDefaults(options) ?? options), () => this.prompt(options.values, options));
+    return this.generateWith(this.forJudge(this.loop?.withDefaults(options) ?? options), () =>
+      this.prompt(options.values, options),
+    );
   }
 
   private async generateWith(options: GenerateOptions, prompt: () => string): Promise<never> {
@@ -324,7 +375,10 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   /** @param handsOff what the step has returned */
   warnOfTraps(handsOff: boolean): void {
     const { warned } = this.surroundings;
-    const askedModel = this.modelsMade?.hasAsked === true && this.loop === undefined && this.dispatch.scored === undefined;
+    const askedModel =
+      this.modelsMade?.hasAsked === true &&
+      this.loop === undefined &&
+      this.dispatch.scored === undefined;
     for (const warning of this.traps.warnings(this.dispatch, { askedModel, handsOff })) {
       if (warned.size < warned.add(`${this.agent} ${warning}`).size) this.log.warn(warning);
     }
@@ -346,7 +400,10 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     return (await callAgent(callee, options, this.callPorts("call"))) as never;
   }
 
-  async fanOut(calls: readonly FanOutCall[], options: FanOutOptions & Typed<unknown> = {}): Promise<never> {
+  async fanOut(
+    calls: readonly FanOutCall[],
+    options: FanOutOptions & Typed<unknown> = {},
+  ): Promise<never> {
     // The type follows from the options.
     return (await fanOut(calls, options, this.callPorts("fanOut"))) as never;
   }

@@ -1,6 +1,6 @@
 /**
- * Searches the other conversations of a task's user. The log gets the places of the hits, and not their texts. So a replay finds the same hits, and a
- * removed conversation leaves no copy there.
+ * Searches the other conversations of a task's user. The log gets the places of the hits, and not
+ * their texts. So a replay finds the same hits, and a removed conversation leaves no copy there.
  */
 import { type Dispatch, type Exchange, limits, TriadError } from "@triad/protocol";
 import type { Recalled } from "../authoring/file-types.ts";
@@ -10,19 +10,25 @@ import { recallScores } from "./recall-rank.ts";
 /** An exchange's number and task, whether the hit is its answer, and the score. */
 export type Place = readonly [n: number, task: string, isAnswer: boolean, score: number];
 
-export type CosinesOf = (newestFirst: readonly { readonly by: string; readonly text: string }[]) => Promise<readonly number[]>;
+export type CosinesOf = (
+  newestFirst: readonly { readonly by: string; readonly text: string }[],
+) => Promise<readonly number[]>;
 
 /** @param what needs it, as the beginning of a sentence @throws TriadError TRIAD_USER_MISSING */
 export function needsMemory({ user, userFacts }: Dispatch, what: string): void {
-  if (user === undefined) throw new TriadError("TRIAD_USER_MISSING", `${what} needs a task with a \`user\``);
-  if (userFacts === undefined) throw new TriadError("TRIAD_STEP_INVALID", `${what} needs a team with \`memory: true\``);
+  if (user === undefined)
+    throw new TriadError("TRIAD_USER_MISSING", `${what} needs a task with a \`user\``);
+  if (userFacts === undefined)
+    throw new TriadError("TRIAD_STEP_INVALID", `${what} needs a team with \`memory: true\``);
 }
 
 /** The model reads the error. */
 export function needsToRemember(dispatch: Dispatch): void {
   needsMemory(dispatch, "the tool `remember`");
   if (dispatch.hasOthersAnswer === true)
-    throw new Error("Nothing was changed, because another person has answered in this task. The user can tell you again in a new message.");
+    throw new Error(
+      "Nothing was changed, because another person has answered in this task. The user can tell you again in a new message.",
+    );
 }
 
 interface Page {
@@ -30,9 +36,15 @@ interface Page {
   readonly begunAt?: number;
 }
 
-async function page(reader: TranscriptReader, { task }: Dispatch, before: number, most: number): Promise<Page> {
+async function page(
+  reader: TranscriptReader,
+  { task }: Dispatch,
+  before: number,
+  most: number,
+): Promise<Page> {
   const reply = await reader.ask({ kind: "readMemory", task, before, most });
-  if (reply.kind !== "memory") throw new TriadError("TRIAD_FRAME_INVALID", "a coordinator did not send the user's memory");
+  if (reply.kind !== "memory")
+    throw new TriadError("TRIAD_FRAME_INVALID", "a coordinator did not send the user's memory");
   return reply;
 }
 
@@ -43,22 +55,39 @@ export interface Search {
 }
 
 /** Best first. */
-export async function findPlaces(reader: TranscriptReader, dispatch: Dispatch, { query, k, cosinesOf }: Search): Promise<readonly Place[]> {
+export async function findPlaces(
+  reader: TranscriptReader,
+  dispatch: Dispatch,
+  { query, k, cosinesOf }: Search,
+): Promise<readonly Place[]> {
   const all: Exchange[] = [];
   for (let before: number | undefined = Number.MAX_SAFE_INTEGER; before !== undefined; ) {
-    const { exchanges, begunAt = 0 }: Page = await page(reader, dispatch, before, limits.EXCHANGES_MAX);
+    const { exchanges, begunAt = 0 }: Page = await page(
+      reader,
+      dispatch,
+      before,
+      limits.EXCHANGES_MAX,
+    );
     // The transcript has those of this conversation.
-    all.push(...exchanges.filter(({ conversation, at }) => conversation !== dispatch.conversation || at < begunAt));
+    all.push(
+      ...exchanges.filter(
+        ({ conversation, at }) => conversation !== dispatch.conversation || at < begunAt,
+      ),
+    );
     before = exchanges.at(-1)?.n;
   }
   // The messages of a conversation stand together, so that they are neighbours.
   const conversations = Map.groupBy(all, ({ conversation }) => conversation);
-  const messages = [...conversations.values()].flat().flatMap(({ n, task, conversation, input, agent, output }) => [
-    { n, task, conversation, isAnswer: true, by: agent, text: output },
-    { n, task, conversation, isAnswer: false, by: "user", text: input },
-  ]);
+  const messages = [...conversations.values()]
+    .flat()
+    .flatMap(({ n, task, conversation, input, agent, output }) => [
+      { n, task, conversation, isAnswer: true, by: agent, text: output },
+      { n, task, conversation, isAnswer: false, by: "user", text: input },
+    ]);
   const scores = recallScores(query, messages, await cosinesOf(messages));
-  const places = messages.flatMap(({ n, task, isAnswer, text }, i): Place[] => (text === "" ? [] : [[n, task, isAnswer, scores[i] ?? 0]]));
+  const places = messages.flatMap(({ n, task, isAnswer, text }, i): Place[] =>
+    text === "" ? [] : [[n, task, isAnswer, scores[i] ?? 0]],
+  );
   return places
     .filter(([, , , score]) => score > 0)
     .sort((a, b) => b[3] - a[3])
@@ -66,13 +95,25 @@ export async function findPlaces(reader: TranscriptReader, dispatch: Dispatch, {
 }
 
 /** What has been removed since the search is left out. */
-export async function readPlaces(reader: TranscriptReader, dispatch: Dispatch, places: readonly Place[]): Promise<readonly Recalled[]> {
+export async function readPlaces(
+  reader: TranscriptReader,
+  dispatch: Dispatch,
+  places: readonly Place[],
+): Promise<readonly Recalled[]> {
   const found = places.map(async ([n, task, isAnswer, score]): Promise<Recalled[]> => {
     const [exchange] = (await page(reader, dispatch, n + 1, 1)).exchanges;
     if (exchange?.task !== task) return [];
     const { at, agent, input, output, conversation } = exchange;
-    const said = isAnswer ? ({ type: "step", by: agent, text: output } as const) : ({ type: "opened", by: "user", text: input } as const);
-    return [{ event: { seq: 0, prev: "", id: "", at, task, step: 0, facts: {}, ...said }, score, conversation }];
+    const said = isAnswer
+      ? ({ type: "step", by: agent, text: output } as const)
+      : ({ type: "opened", by: "user", text: input } as const);
+    return [
+      {
+        event: { seq: 0, prev: "", id: "", at, task, step: 0, facts: {}, ...said },
+        score,
+        conversation,
+      },
+    ];
   });
   return (await Promise.all(found)).flat();
 }

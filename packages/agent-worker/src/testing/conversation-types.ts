@@ -1,6 +1,15 @@
 /** Types of `testConversation`: what a test passes in and what it gets back. */
 
-import type { EndStatus, FileView, Json, Refusal, Requirements, Strategy, TranscriptEvent, WhenBusy } from "@triad/protocol";
+import type {
+  EndStatus,
+  FileView,
+  Json,
+  Refusal,
+  Requirements,
+  Strategy,
+  TranscriptEvent,
+  WhenBusy,
+} from "@triad/protocol";
 import type { Scored } from "../authoring/scores/score-types.ts";
 import type { ModelRequest } from "../model.ts";
 import type { StandIns, ToolRun } from "./step-run.ts";
@@ -12,7 +21,10 @@ export interface ConversationGiven extends StandIns {
   readonly runtimeContext?: Readonly<Record<string, Json>>;
   /** The facts that the conversation begins with. */
   readonly facts?: Readonly<Record<string, Json>>;
-  /** Computes all scores of the team after each task, whatever their shares. A judge's call comes after the calls of the agents. */
+  /**
+   * Computes all scores of the team after each task, whatever their shares. A judge's call comes
+   * after the calls of the agents.
+   */
   readonly scores?: boolean;
 }
 
@@ -60,18 +72,30 @@ export interface AgentRequest extends ModelRequest {
   readonly agent: string;
 }
 
-/** Each method resolves when its task has ended or asks a person. It rejects if a cluster would refuse the request. A failed task is in the reply. */
+/**
+ * Each method resolves when its task has ended or asks a person. It rejects if a cluster would
+ * refuse the request. A failed task is in the reply.
+ */
 export interface TestConversation {
   say(input: string, options?: MessageOptions): Promise<Reply>;
-  /** Answers a question or an approval. @param to the reply that asked. Default: the newest one that waits */
+  /**
+   * Answers a question or an approval.
+   * @param to the reply that asked. Default: the newest one that waits
+   */
   answer(value: Json, to?: Reply): Promise<Reply>;
   /** Cancels the newest open task, which undoes its work. */
   cancel(): Promise<Reply>;
   /** Continues the newest failed task. */
   retry(): Promise<Reply>;
-  /** Skips time, such as "2d", so that deadlines pass. Returns the reply of the newest task that was open. */
+  /**
+   * Skips time, such as "2d", so that deadlines pass. Returns the reply of the newest task that was
+   * open.
+   */
   wait(time: number | string): Promise<Reply>;
-  /** Later messages go to a new conversation. It has only what a team with `memory` remembers of the user. */
+  /**
+   * Later messages go to a new conversation. It has only what a team with `memory` remembers of the
+   * user.
+   */
   beginAnother(): void;
   /** Those of the conversation, and those of the `user` that the test began with. */
   readonly facts: Readonly<Record<string, Json>>;

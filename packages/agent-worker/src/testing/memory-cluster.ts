@@ -1,6 +1,7 @@
 /**
- * A cluster in this thread: a leader in memory, and the worker's own code for steps. `runStep`, `testConversation` and the tests of Triad itself run on it.
- * Time is skipped only when its owner says so.
+ * A cluster in this thread: a leader in memory, and the worker's own code for steps. `runStep`,
+ * `testConversation` and the tests of Triad itself run on it. Time is skipped only when its owner
+ * says so.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { MemoryLeader } from "@triad/coordinator/memory";
@@ -40,7 +41,10 @@ export interface ClusterOwner {
   dispatched?(dispatch: Dispatch): Dispatch | undefined;
   /** Sees how a start ended. With `false`, the leader is not told. */
   ended?(dispatch: Dispatch, outcome: StepOutcome): boolean;
-  /** Gets each command of the worker before the leader does. It may change or answer it, or lose the worker. */
+  /**
+   * Gets each command of the worker before the leader does. It may change or answer it, or lose the
+   * worker.
+   */
   intercept?(command: Command): Command | CommandResult | Promise<Command>;
   /** Changes a choice of the router. */
   picked?(pick: Assignment): Assignment;
@@ -91,7 +95,8 @@ export class MemoryCluster {
       },
     );
     const reader = {
-      read: async (conversation: string, from: number, to: number) => this.events(conversation, from, to),
+      read: async (conversation: string, from: number, to: number) =>
+        this.events(conversation, from, to),
       readBody: async (body: StoredBody) => this.textOf(body),
       ask: (request: StepRequest) => owner.ask?.(request) ?? this.leader.steps.answer(request),
     };
@@ -99,7 +104,10 @@ export class MemoryCluster {
     this.sink = stepSettler({
       link: { propose: (command) => this.propose(command) },
       uploader: { upload: async (text) => this.store(text.toWellFormed()) },
-      ...{ bus: { publish: () => undefined }, cluster: "test", metrics: { fencedWrites: () => undefined }, soon: () => undefined },
+      bus: { publish: () => undefined },
+      cluster: "test",
+      metrics: { fencedWrites: () => undefined },
+      soon: () => undefined,
       log: this.logger((message) => owner.warn(message)),
       settled: (fence) => this.release(fence),
     });
@@ -107,7 +115,8 @@ export class MemoryCluster {
 
   /** Resolves when no step runs, or when `isEnough` says so. @throws what `fail` got */
   async quiet(isEnough: () => boolean = () => false): Promise<void> {
-    while (this.failure === undefined && this.running.size > 0 && !isEnough()) await this.changed.promise;
+    while (this.failure === undefined && this.running.size > 0 && !isEnough())
+      await this.changed.promise;
     if (this.failure !== undefined) throw this.failure.error;
   }
 
@@ -126,14 +135,31 @@ export class MemoryCluster {
     for (const [fence, { dispatch }] of [...this.running]) {
       const { task, step, member } = dispatch;
       this.silence(fence);
-      this.leader.propose({ type: "StepLost", task, step, member, fence, alone: false, assign: [] });
+      this.leader.propose({
+        type: "StepLost",
+        task,
+        step,
+        member,
+        fence,
+        alone: false,
+        assign: [],
+      });
     }
   }
 
   /** Starts a step that the leader knows nothing of. */
-  startApart(dispatch: Dispatch, effects: EffectRecorder, warn: ClusterOwner["warn"] = () => undefined): StepStart {
+  startApart(
+    dispatch: Dispatch,
+    effects: EffectRecorder,
+    warn: ClusterOwner["warn"] = () => undefined,
+  ): StepStart {
     const { team = this.team, ...own } = this.owner.surroundings(dispatch);
-    return startStep(team, dispatch, { ...own, memory: this.memory, effects, log: this.logger(warn) });
+    return startStep(team, dispatch, {
+      ...own,
+      memory: this.memory,
+      effects,
+      log: this.logger(warn),
+    });
   }
 
   events(
@@ -141,11 +167,17 @@ export class MemoryCluster {
     from: number = 1,
     to: number = this.leader.state.conversation(conversation)?.events ?? 0,
   ): TranscriptEvent[] {
-    return Array.from({ length: to - from + 1 }, (_, i) => this.leader.state.event(conversation, from + i) ?? []).flat();
+    return Array.from(
+      { length: to - from + 1 },
+      (_, i) => this.leader.state.event(conversation, from + i) ?? [],
+    ).flat();
   }
 
   textOf(body: Body | StoredBody): string {
-    const text = typeof body === "string" ? body : (this.bodies.get(body.ref) ?? this.leader.state.chunk(body.ref)?.text);
+    const text =
+      typeof body === "string"
+        ? body
+        : (this.bodies.get(body.ref) ?? this.leader.state.chunk(body.ref)?.text);
     if (text === undefined) throw new Error("a stored text is missing");
     return text;
   }
@@ -159,9 +191,14 @@ export class MemoryCluster {
     const openEffects = (dispatch.openEffects ?? []).map((open) =>
       open.until === undefined ? open : { ...open, until: open.until - aheadMs },
     );
-    const running: Running = { dispatch: { ...dispatch, openEffects, facts: { ...dispatch.facts, ...dispatch.userFacts } } };
+    const running: Running = {
+      dispatch: { ...dispatch, openEffects, facts: { ...dispatch.facts, ...dispatch.userFacts } },
+    };
     this.running.set(dispatch.fence, running);
-    this.outside(queueMicrotask, () => void this.perform(running).catch((error: unknown) => this.fail(error)));
+    this.outside(
+      queueMicrotask,
+      () => void this.perform(running).catch((error: unknown) => this.fail(error)),
+    );
   }
 
   private async perform(running: Running): Promise<void> {
@@ -171,7 +208,10 @@ export class MemoryCluster {
     running.start = this.startApart(dispatch, this.sink, (message) => this.owner.warn(message));
     const outcome = await running.start.outcome;
     if (this.lost.has(fence)) return;
-    const end = this.owner.ended?.(dispatch, outcome) === false ? undefined : commandOfOutcome(dispatch, outcome);
+    const end =
+      this.owner.ended?.(dispatch, outcome) === false
+        ? undefined
+        : commandOfOutcome(dispatch, outcome);
     if (end === undefined) this.release(fence);
     else this.sink.settle(end.command, end.bytes);
   }
@@ -197,9 +237,17 @@ export class MemoryCluster {
 
   /** The worker has computed the length of a sleep until a date by its own clock. */
   private inLogTime(command: Command): Command {
-    if (command.type !== "EffectIntended" || !isSleep(command) || command.answer?.withinMs === undefined) return command;
+    if (
+      command.type !== "EffectIntended" ||
+      !isSleep(command) ||
+      command.answer?.withinMs === undefined
+    )
+      return command;
     if (!Object.hasOwn(Object(parsedJson(command.input ?? "")), "until")) return command;
-    return { ...command, answer: { ...command.answer, withinMs: Math.max(1, command.answer.withinMs - this.aheadMs) } };
+    return {
+      ...command,
+      answer: { ...command.answer, withinMs: Math.max(1, command.answer.withinMs - this.aheadMs) },
+    };
   }
 
   private get aheadMs(): number {
@@ -230,6 +278,9 @@ export class MemoryCluster {
   }
 
   private logger(warn: ClusterOwner["warn"]): pino.Logger {
-    return pino({ level: "warn", base: null }, { write: (line) => warn((JSON.parse(line) as { readonly msg?: string }).msg ?? line) });
+    return pino(
+      { level: "warn", base: null },
+      { write: (line) => warn((JSON.parse(line) as { readonly msg?: string }).msg ?? line) },
+    );
   }
 }

@@ -1,8 +1,9 @@
 /**
- * A model whose answers are in a file that people can read and edit. One run with the agent's own model
- * writes them. Later runs need neither an endpoint nor a key.
+ * A model whose answers are in a file that people can read and edit. One run with the agent's own
+ * model writes them. Later runs need neither an endpoint nor a key.
  *
- * An answer is found by the instructions, the prompt, and the tool results so far. If the file has none, an error says how to record it.
+ * An answer is found by the instructions, the prompt, and the tool results so far. If the file has
+ * none, an error says how to record it.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
@@ -41,12 +42,19 @@ export function recordedAnswers(file: string | URL): RecordedAnswers {
 }
 
 /** @param real asks the agent's own model, only for recording */
-export function modelOfAnswers({ answersFile }: RecordedAnswers, real: (asked: Asked, signal: AbortSignal) => Promise<ModelAnswer>): Model {
-  const answerTo = async ({ request, released }: Asked, signal: AbortSignal): Promise<ModelAnswer> => {
+export function modelOfAnswers(
+  { answersFile }: RecordedAnswers,
+  real: (asked: Asked, signal: AbortSignal) => Promise<ModelAnswer>,
+): Model {
+  const answerTo = async (
+    { request, released }: Asked,
+    signal: AbortSignal,
+  ): Promise<ModelAnswer> => {
     const question = questionOf(request);
     const entries = readEntries(answersFile);
     const entryFor = (sought: Question): Entry | undefined =>
-      entries.find((entry) => sameQuestion(entry, sought)) ?? entries.find((entry) => sameQuestion(plain(entry), plain(sought)));
+      entries.find((entry) => sameQuestion(entry, sought)) ??
+      entries.find((entry) => sameQuestion(plain(entry), plain(sought)));
     const found = entryFor(question) ?? (released && entryFor(questionOf(released())));
     if (found !== undefined) return answerOf(found);
     if (!process.env[RECORD]) throw missing(answersFile, question);
@@ -77,14 +85,23 @@ const sameQuestion = (a: Question, b: Question): boolean =>
 
 const UNKEPT: ReadonlySet<string> = new Set(["providerOptions", "toolCallId", "input"]);
 
-/** A file keeps only the text and the calls of an answer. So a replayed history lacks the thoughts and the ids that the recorded one had. */
+/**
+ * A file keeps only the text and the calls of an answer. So a replayed history lacks the thoughts
+ * and the ids that the recorded one had.
+ */
 function plain(question: Question): Question {
   const messages = parsedJson(question.asked);
   if (!Array.isArray(messages)) return question;
-  const asked = JSON.stringify(messages, function (this: { readonly type?: string }, name, field: unknown) {
-    if (UNKEPT.has(name) && /^(text|tool-call|tool-result)$/.test(this.type ?? "")) return undefined;
-    return name === "content" && Array.isArray(field) ? field.filter((part: typeof this | null) => part?.type !== "reasoning") : field;
-  });
+  const asked = JSON.stringify(
+    messages,
+    function (this: { readonly type?: string }, name, field: unknown) {
+      if (UNKEPT.has(name) && /^(text|tool-call|tool-result)$/.test(this.type ?? ""))
+        return undefined;
+      return name === "content" && Array.isArray(field)
+        ? field.filter((part: typeof this | null) => part?.type !== "reasoning")
+        : field;
+    },
+  );
   return { ...question, asked };
 }
 
@@ -93,15 +110,25 @@ function answerOf({ answer, calls = [], cutShort, tokensIn, tokensOut }: Entry):
     text: answer,
     tokensIn,
     tokensOut,
-    ...(calls.length === 0 ? {} : { calls: calls.map(({ tool, input }, i) => ({ id: `call-${i + 1}`, name: tool, input })) }),
+    ...(calls.length === 0
+      ? {}
+      : { calls: calls.map(({ tool, input }, i) => ({ id: `call-${i + 1}`, name: tool, input })) }),
     ...(cutShort === undefined ? {} : { cutShort }),
   };
 }
 
-function entryOf({ text, calls, cutShort, tokensIn, tokensOut }: ModelAnswer): Omit<Entry, keyof Question> {
+function entryOf({
+  text,
+  calls,
+  cutShort,
+  tokensIn,
+  tokensOut,
+}: ModelAnswer): Omit<Entry, keyof Question> {
   return {
     answer: text,
-    ...(calls === undefined ? {} : { calls: calls.map(({ name, input }) => ({ tool: name, input })) }),
+    ...(calls === undefined
+      ? {}
+      : { calls: calls.map(({ name, input }) => ({ tool: name, input })) }),
     ...(cutShort === undefined ? {} : { cutShort }),
     tokensIn,
     tokensOut,
@@ -115,7 +142,12 @@ function readEntries(file: string): readonly Entry[] {
     return z.array(entrySchema).parse(parse(readFileSync(file, "utf8")) ?? []);
   } catch (cause) {
     const why = cause instanceof z.ZodError ? z.prettifyError(cause) : String(cause);
-    throw new TriadError("TRIAD_MODEL_UNKNOWN", `the answers in ${file} cannot be read: ${why}`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_MODEL_UNKNOWN",
+      `the answers in ${file} cannot be read: ${why}`,
+      undefined,
+      { cause },
+    );
   }
 }
 
@@ -126,5 +158,8 @@ function write(file: string, entries: readonly Entry[]): void {
 
 function missing(file: string, { asked, after }: Question): TriadError {
   const what = `${JSON.stringify(asked.slice(0, SHOWN_LENGTH))}${after === undefined ? "" : `, after ${after.length} tool calls`}`;
-  return new TriadError("TRIAD_REPLAY_MISS", `${file} has no answer to ${what}; run the test once with ${RECORD}=1 to record it`);
+  return new TriadError(
+    "TRIAD_REPLAY_MISS",
+    `${file} has no answer to ${what}; run the test once with ${RECORD}=1 to record it`,
+  );
 }

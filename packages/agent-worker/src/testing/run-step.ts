@@ -1,12 +1,21 @@
 /**
- * Runs one attempt of a step on a cluster in memory. The cluster is put where the test says, and is stopped when the attempt has ended.
+ * Runs one attempt of a step on a cluster in memory. The cluster is put where the test says, and is
+ * stopped when the attempt has ended.
  *
- * - If the step asked a person, it is replayed with the answer. Recorded effects are not called again.
+ * - If the step asked a person, it is replayed with the answer. Recorded effects are not called
+ *   again.
  * - An agent with instructions makes its rounds until it answers, hands off, fails or waits.
  * - A step that called something runs once more from its records (second-run.ts).
  */
 import { journalAfter, placeStep } from "@triad/coordinator/memory";
-import { type Dispatch, type ErrorCode, type JournalEntry, limits, type NegotiationManifest, releasedText } from "@triad/protocol";
+import {
+  type Dispatch,
+  type ErrorCode,
+  type JournalEntry,
+  limits,
+  type NegotiationManifest,
+  releasedText,
+} from "@triad/protocol";
 import { resolveAlpha } from "@triad/protocol/negotiation";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { valueToText } from "../authoring/results/stored-value.ts";
@@ -28,9 +37,18 @@ interface Last {
 }
 
 /** See testing.ts. */
-export async function runStepWith(adapters: TestAdapters, team: TeamDefinition, agent: string, given: StepGiven): Promise<StepRun> {
+export async function runStepWith(
+  adapters: TestAdapters,
+  team: TeamDefinition,
+  agent: string,
+  given: StepGiven,
+): Promise<StepRun> {
   const definition = team.agents.find(({ name }) => name === agent);
-  if (definition === undefined) return { ...NOTHING, ...endOf(failure("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`)) };
+  if (definition === undefined)
+    return {
+      ...NOTHING,
+      ...endOf(failure("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`)),
+    };
   watchTransientValues();
   const attempt = new Attempt(adapters, team, given, definition.instructed === "rounds");
   const { cluster, standIns, warnings } = attempt.test;
@@ -42,14 +60,22 @@ export async function runStepWith(adapters: TestAdapters, team: TeamDefinition, 
   const run: StepRun = {
     ...withRounds(ended, attempt.rounds),
     ...attempt.seen,
-    ...{ warnings: [...warnings], unusedStandIns: standIns.unused },
-    ...{ journal: effects.map((entry) => withWholeText(cluster, entry)), openEffects },
+    warnings: [...warnings],
+    unusedStandIns: standIns.unused,
+    journal: effects.map((entry) => withWholeText(cluster, entry)),
+    openEffects,
   };
   if (given.secondRun === false || effects.length === 0) return run;
   // A call that has ended this attempt is made again only in the next one.
-  const second = await replayed(cluster, { ...dispatch, effects: effects.map(({ again: _, ...entry }) => entry), openEffects });
+  const second = await replayed(cluster, {
+    ...dispatch,
+    effects: effects.map(({ again: _, ...entry }) => entry),
+    openEffects,
+  });
   const problem = typeof second === "string" ? second : differenceOf(outcome, second, begin);
-  return problem === undefined ? run : { ...run, ...endOf(failure("TRIAD_EFFECT_MISMATCH", problem)) };
+  return problem === undefined
+    ? run
+    : { ...run, ...endOf(failure("TRIAD_EFFECT_MISMATCH", problem)) };
 }
 
 class Attempt {
@@ -77,13 +103,18 @@ class Attempt {
     return asked && questionText(asked);
   }
 
-  /** A replay passes the same calls again, so only the last start of each step counts. But it asks no model and runs no tool again. */
+  /**
+   * A replay passes the same calls again, so only the last start of each step counts. But it asks
+   * no model and runs no tool again.
+   */
   get seen(): Pick<StepRun, "prompts" | "modelRequests" | "effects" | "toolCalls" | "deltas"> {
     const { starts } = this.test;
     const last = starts.filter(({ dispatch }, i) => starts[i + 1]?.dispatch.step !== dispatch.step);
     return {
       prompts: last.flatMap(({ prompts }) => prompts),
-      modelRequests: (this.isInRounds ? starts : last).flatMap(({ modelRequests }) => modelRequests),
+      modelRequests: (this.isInRounds ? starts : last).flatMap(
+        ({ modelRequests }) => modelRequests,
+      ),
       effects: last.flatMap(({ effects }) => effects),
       toolCalls: starts.flatMap(({ toolCalls }) => toolCalls),
       deltas: last.flatMap(({ deltas }) => deltas),
@@ -99,29 +130,50 @@ class Attempt {
       const waiting = this.isOver ? [] : leader.waiting();
       const asked = waiting.find(({ isSleep }) => !isSleep);
       // Answers are given before time passes.
-      if (asked !== undefined && answers.length > 0) leader.resolve(asked, { kind: "done", value: valueToText(answers.shift(), "answer") });
+      if (asked !== undefined && answers.length > 0)
+        leader.resolve(asked, { kind: "done", value: valueToText(answers.shift(), "answer") });
       else if (!waiting.some(({ isSleep }) => isSleep) || !leader.skip()) break;
     }
     if (this.last === undefined) throw new Error("the step has not started");
     return this.last;
   }
 
-  /** A test names the skills and the answers to join, without the router and the ensemble that they come from. */
+  /**
+   * A test names the skills and the answers to join, without the router and the ensemble that they
+   * come from.
+   */
   private dispatched(sent: Dispatch): Dispatch {
     const { requires = {}, joins } = this.given;
-    const joined = joins === undefined ? {} : { joins: { aggregate: joins.aggregate, agents: Object.keys(joins.answers) } };
-    // A test's texts may be longer than any that a cluster keeps in its events, so their size is no reason to leave one out.
+    const joined =
+      joins === undefined
+        ? {}
+        : { joins: { aggregate: joins.aggregate, agents: Object.keys(joins.answers) } };
+    // A test's texts may be longer than any that a cluster keeps in its events, so their size is no
+    // reason to leave one out.
     const events = this.test.cluster.events(
       sent.conversation,
       Math.max(1, sent.eventsTotal - limits.DISPATCH_EVENTS_MAX + 1),
       sent.eventsTotal,
     );
-    const dispatch = { ...sent, requires, events, ...joined, ensemble: this.isInRounds && joins !== undefined };
-    this.last = { dispatch, begin: { atMs: Date.now(), drawn: drawnSoFar() }, outcome: { kind: "aborted", serviceMs: 0 } };
+    const dispatch = {
+      ...sent,
+      requires,
+      events,
+      ...joined,
+      ensemble: this.isInRounds && joins !== undefined,
+    };
+    this.last = {
+      dispatch,
+      begin: { atMs: Date.now(), drawn: drawnSoFar() },
+      outcome: { kind: "aborted", serviceMs: 0 },
+    };
     return dispatch;
   }
 
-  /** The leader must learn of a failure, because it marks the calls that the next attempt makes again. */
+  /**
+   * The leader must learn of a failure, because it marks the calls that the next attempt makes
+   * again.
+   */
   private ended({ fence }: Dispatch, outcome: StepOutcome): boolean {
     if (this.last?.dispatch.fence === fence) this.last.outcome = outcome;
     if (outcome.kind === "finished" && outcome.goesOn !== undefined) {
@@ -134,10 +186,17 @@ class Attempt {
   }
 }
 
-/** All agents have the same weight, because a test has no statistics for trust. A step size that a cluster would refuse is cut. */
+/**
+ * All agents have the same weight, because a test has no statistics for trust. A step size that a
+ * cluster would refuse is cut.
+ */
 function withoutStatistics(negotiation: NegotiationManifest): NegotiationManifest {
   const resolved = resolveAlpha(negotiation);
-  return { ...negotiation, weights: "uniform", ...(resolved.ok ? {} : { alpha: resolved.alphaMax }) };
+  return {
+    ...negotiation,
+    weights: "uniform",
+    ...(resolved.ok ? {} : { alpha: resolved.alphaMax }),
+  };
 }
 
 /** A later run has another cluster, which lacks the texts that this one has stored. */
@@ -151,16 +210,26 @@ function withWholeText(cluster: MemoryCluster, entry: JournalEntry): JournalEntr
 function withRounds(run: StepRun, rounds: readonly RoundRun[]): StepRun {
   if (rounds.length === 0) return run;
   const all = [...rounds, run];
-  const sum = (name: keyof StepRun["usage"]): number => all.reduce((total, { usage }) => total + usage[name], 0);
+  const sum = (name: keyof StepRun["usage"]): number =>
+    all.reduce((total, { usage }) => total + usage[name], 0);
   const usage = { tokensIn: sum("tokensIn"), tokensOut: sum("tokensOut"), costUsd: sum("costUsd") };
   return { ...run, rounds, usage, facts: Object.assign({}, ...all.map(({ facts }) => facts)) };
 }
 
 function failure(code: ErrorCode, message: string): StepOutcome {
-  return { kind: "failed", cause: "invalid", terminal: true, error: { code, message }, serviceMs: 0 };
+  return {
+    kind: "failed",
+    cause: "invalid",
+    terminal: true,
+    error: { code, message },
+    serviceMs: 0,
+  };
 }
 
-/** A test's team may hold only the agents under test. So unlike in a cluster, a skill counts as available if the team names it. */
+/**
+ * A test's team may hold only the agents under test. So unlike in a cluster, a skill counts as
+ * available if the team names it.
+ */
 function checkedHandoff({ agents, skills }: TeamDefinition, outcome: StepOutcome): StepOutcome {
   if (outcome.kind !== "finished" || outcome.next.kind !== "handoff") return outcome;
   const { to, requires = {} } = outcome.next;
@@ -168,32 +237,55 @@ function checkedHandoff({ agents, skills }: TeamDefinition, outcome: StepOutcome
     return agents.some(({ name }) => name === to)
       ? outcome
       : failure("TRIAD_HANDOFF_UNKNOWN_AGENT", `there is no agent "${to}" to hand off to`);
-  const unknown = Object.keys(requires).filter((skill) => (requires[skill] ?? 0) > 0 && !skills.includes(skill));
-  return unknown.length === 0 ? outcome : failure("TRIAD_HANDOFF_NO_CANDIDATE", `no agent has all of: ${unknown.join(", ")}`);
+  const unknown = Object.keys(requires).filter(
+    (skill) => (requires[skill] ?? 0) > 0 && !skills.includes(skill),
+  );
+  return unknown.length === 0
+    ? outcome
+    : failure("TRIAD_HANDOFF_NO_CANDIDATE", `no agent has all of: ${unknown.join(", ")}`);
 }
 
 const NOTHING: Omit<StepRun, "outcome"> = {
-  ...{
-    output: "",
-    facts: {},
-    quality: undefined,
-    to: undefined,
-    requires: undefined,
-    error: undefined,
-    question: undefined,
-    refusal: undefined,
-  },
-  ...{ prompts: [], modelRequests: [], effects: [], toolCalls: [], deltas: [], warnings: [], unusedStandIns: [] },
-  ...{ usage: { tokensIn: 0, tokensOut: 0, costUsd: 0 }, rounds: [], journal: [], openEffects: [] },
+  output: "",
+  facts: {},
+  quality: undefined,
+  to: undefined,
+  requires: undefined,
+  error: undefined,
+  question: undefined,
+  refusal: undefined,
+  prompts: [],
+  modelRequests: [],
+  effects: [],
+  toolCalls: [],
+  deltas: [],
+  warnings: [],
+  unusedStandIns: [],
+  usage: { tokensIn: 0, tokensOut: 0, costUsd: 0 },
+  rounds: [],
+  journal: [],
+  openEffects: [],
 };
 
-function endOf(outcome: StepOutcome, question?: string): Pick<StepRun, "outcome"> & Partial<StepRun> {
+function endOf(
+  outcome: StepOutcome,
+  question?: string,
+): Pick<StepRun, "outcome"> & Partial<StepRun> {
   if (outcome.kind === "finished") {
     const { output, facts, quality, usage, next, refusal } = outcome;
-    const handoff = next.kind === "handoff" ? { outcome: next.kind, to: next.to, requires: next.requires } : {};
+    const handoff =
+      next.kind === "handoff" ? { outcome: next.kind, to: next.to, requires: next.requires } : {};
     return { outcome: "finished", output, facts, quality, usage, refusal, ...handoff };
   }
   if (outcome.kind !== "failed") return { outcome: "waiting", question };
   const { error, terminal, stack } = outcome;
-  return { outcome: "failed", error: { code: error.code, message: error.message, terminal, ...(stack === undefined ? {} : { stack }) } };
+  return {
+    outcome: "failed",
+    error: {
+      code: error.code,
+      message: error.message,
+      terminal,
+      ...(stack === undefined ? {} : { stack }),
+    },
+  };
 }

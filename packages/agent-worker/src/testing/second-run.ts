@@ -1,6 +1,7 @@
 /**
- * Runs a step again from its records, as after the loss of its worker. It must make no new call and end the same way. In production, a difference would make a
- * person be asked or a call be repeated. Here the author is told which call it is.
+ * Runs a step again from its records, as after the loss of its worker. It must make no new call and
+ * end the same way. In production, a difference would make a person be asked or a call be repeated.
+ * Here the author is told which call it is.
  */
 import type { CommandResult, Dispatch, Json } from "@triad/protocol";
 import { unsettled } from "../core/index.ts";
@@ -15,15 +16,22 @@ const MEND =
 /** How long the step may go on beside a call without an outcome. */
 const LEFT_BEHIND_MS = 500;
 
-/** Returns how the step ends, or the first call that the records lack. @param dispatch with all records of the step */
-export async function replayed(cluster: MemoryCluster, dispatch: Dispatch): Promise<StepOutcome | string> {
+/**
+ * Returns how the step ends, or the first call that the records lack.
+ * @param dispatch with all records of the step
+ */
+export async function replayed(
+  cluster: MemoryCluster,
+  dispatch: Dispatch,
+): Promise<StepOutcome | string> {
   const { effects = [], openEffects = [] } = dispatch;
   const problem = Promise.withResolvers<string>();
   const closed: EffectRecorder = {
     async record(command): Promise<CommandResult> {
       if (command.type !== "EffectIntended") return { outcome: "ok" };
       // Calls without an outcome stay open. If a race left them behind, the step ends without them.
-      if (openEffects.some(({ n }) => n === command.n)) await new Promise((resolve) => setTimeout(resolve, LEFT_BEHIND_MS));
+      if (openEffects.some(({ n }) => n === command.n))
+        await new Promise((resolve) => setTimeout(resolve, LEFT_BEHIND_MS));
       else {
         const input = command.input ?? JSON.stringify(command.question ?? null);
         problem.resolve(
@@ -33,12 +41,19 @@ export async function replayed(cluster: MemoryCluster, dispatch: Dispatch): Prom
       return { outcome: "ok", effect: { round: 0, parked: true } };
     },
   };
-  const start = cluster.startApart({ ...dispatch, start: dispatch.start + 1, effects: effects.map(unsettled) }, closed);
+  const start = cluster.startApart(
+    { ...dispatch, start: dispatch.start + 1, effects: effects.map(unsettled) },
+    closed,
+  );
   return Promise.race([problem.promise, start.outcome]);
 }
 
 /** How the two runs ended differently. Undefined if they did not. */
-export function differenceOf(first: StepOutcome, second: StepOutcome, begin: StepBegin): string | undefined {
+export function differenceOf(
+  first: StepOutcome,
+  second: StepOutcome,
+  begin: StepBegin,
+): string | undefined {
   const [a, b] = [summaryOf(first, begin), summaryOf(second, begin)];
   if (a === b) return undefined;
   return `when the step runs again from its records, it ends differently: ${b}, not ${a}. Variables that an effect's function sets are not set then; use what the effect returns.`;

@@ -1,8 +1,11 @@
 /**
- * The stand-ins of a test, by the names of the calls that they replace. A misspelt name must not let the real call run silently:
+ * The stand-ins of a test, by the names of the calls that they replace. A misspelt name must not
+ * let the real call run silently:
  *
- * - Where a name can be checked, the test is stopped before the real call: for tools, and for agents elsewhere.
- * - The name of a `turn.effect` is known only once the code reaches it, and a stand-in may be meant for another branch. So it is reported afterwards.
+ * - Where a name can be checked, the test is stopped before the real call: for tools, and for
+ *   agents elsewhere.
+ * - The name of a `turn.effect` is known only once the code reaches it, and a stand-in may be meant
+ *   for another branch. So it is reported afterwards.
  */
 import { type Json, TOOL_PREFIX, TriadError } from "@triad/protocol";
 import type { TeamDefinition } from "../authoring/define.ts";
@@ -25,24 +28,42 @@ export class StandIns {
   private readonly real = new Set<string>();
   private readonly refusesTypos: boolean;
 
-  /** @param refusesTypos also stops a `turn.effect` whose name differs by one letter from that of an unused stand-in */
-  constructor({ agents }: TeamDefinition, { effects = {}, calls = {} }: Given, refusesTypos: boolean) {
+  /**
+   * @param refusesTypos also stops a `turn.effect` whose name differs by one letter from that of an
+   *   unused stand-in
+   */
+  constructor(
+    { agents }: TeamDefinition,
+    { effects = {}, calls = {} }: Given,
+    refusesTypos: boolean,
+  ) {
     this.effects = new Map(Object.entries(effects).filter(([, standIn]) => standIn !== undefined));
-    this.calls = new Map(Object.entries(calls).map(([name, answer]) => [(isAddress(name) && URL.parse(name)?.href) || name, answer]));
+    this.calls = new Map(
+      Object.entries(calls).map(([name, answer]) => [
+        (isAddress(name) && URL.parse(name)?.href) || name,
+        answer,
+      ]),
+    );
     this.refusesTypos = refusesTypos;
     for (const { tools = {} } of agents) this.met(Object.keys(tools));
   }
 
   /** Those that no call has used so far. `*` is never among them. */
   get unused(): readonly string[] {
-    const calls = [...this.calls.keys()].filter((name) => name !== ANY && !this.usedCalls.has(name));
+    const calls = [...this.calls.keys()].filter(
+      (name) => name !== ANY && !this.usedCalls.has(name),
+    );
     return [...this.unusedEffects, ...calls];
   }
 
-  /** Set if no call is known for a stand-in, and one that it may have been meant for ran as written. */
+  /**
+   * Set if no call is known for a stand-in, and one that it may have been meant for ran as written.
+   */
   get warning(): string | undefined {
     const isKnown = (name: string): boolean => this.tools.has(name) || this.used.has(name);
-    const unknown = this.unusedEffects.filter((name) => !isKnown(name.startsWith(UNDO) ? name.slice(UNDO.length) : name));
+    const unknown = this.unusedEffects.filter(
+      (name) => !isKnown(name.startsWith(UNDO) ? name.slice(UNDO.length) : name),
+    );
     if (unknown.length === 0 || this.real.size === 0) return undefined;
     return `no call has used the stand-ins ${quoted(unknown)}, and ${quoted([...this.real])} ran as written; check the names`;
   }
@@ -51,7 +72,10 @@ export class StandIns {
     for (const name of tools) this.tools.add(TOOL_PREFIX + name);
   }
 
-  /** The stand-in with this very name. It counts as used once it runs, or once `use` says that its call was found in the records. */
+  /**
+   * The stand-in with this very name. It counts as used once it runs, or once `use` says that its
+   * call was found in the records.
+   */
   named(name: string): EffectStandIn | undefined {
     const standIn = this.effects.get(name);
     if (standIn === undefined) return undefined;
@@ -79,16 +103,29 @@ export class StandIns {
   }
 
   /** Call this before a call runs as written. Returns why it must not. */
-  objection(name: string, is: "tool" | "unrecorded tool" | "effect" | "address"): TriadError | undefined {
+  objection(
+    name: string,
+    is: "tool" | "unrecorded tool" | "effect" | "address",
+  ): TriadError | undefined {
     if (is === "tool" || is === "unrecorded tool") this.tools.add(name);
-    const meant = is === "address" ? this.unused.filter(isAddress) : this.unusedEffects.filter((one) => this.mayMean(one, name, is));
+    const meant =
+      is === "address"
+        ? this.unused.filter(isAddress)
+        : this.unusedEffects.filter((one) => this.mayMean(one, name, is));
     if (meant.length === 0) return void this.real.add(name);
     const advice = `Correct the name, or give "${name}" a stand-in too`;
     const message = `"${name}" was about to run as written, but no call has matched the stand-in ${quoted(meant)}. ${advice}`;
-    return new TriadError("TRIAD_STAND_IN_UNKNOWN", message, { call: name, standIns: meant as Json });
+    return new TriadError("TRIAD_STAND_IN_UNKNOWN", message, {
+      call: name,
+      standIns: meant as Json,
+    });
   }
 
-  private mayMean(standIn: string, name: string, is: "tool" | "unrecorded tool" | "effect"): boolean {
+  private mayMean(
+    standIn: string,
+    name: string,
+    is: "tool" | "unrecorded tool" | "effect",
+  ): boolean {
     if (name.startsWith(UNDO + TOOL_PREFIX)) return this.isUnknownTool(standIn, UNDO);
     if (is === "effect") return this.refusesTypos && isTypo(standIn, name);
     // A tool that is not recorded may call `turn.effect` under its own name.
@@ -96,7 +133,9 @@ export class StandIns {
   }
 
   private isUnknownTool(standIn: string, prefix: string): boolean {
-    return standIn.startsWith(prefix + TOOL_PREFIX) && !this.tools.has(standIn.slice(prefix.length));
+    return (
+      standIn.startsWith(prefix + TOOL_PREFIX) && !this.tools.has(standIn.slice(prefix.length))
+    );
   }
 
   private get unusedEffects(): readonly string[] {

@@ -16,19 +16,29 @@ export interface SaidBefore {
 /** A text, or an answer with tool calls. A call needs only its `name`. */
 export type ScriptedAnswer =
   | string
-  | (Partial<Omit<ModelAnswer, "calls">> & { readonly calls?: readonly (Partial<ToolCall> & Pick<ToolCall, "name">)[] });
+  | (Partial<Omit<ModelAnswer, "calls">> & {
+      readonly calls?: readonly (Partial<ToolCall> & Pick<ToolCall, "name">)[];
+    });
 
 /** A `ModelScript` whose list has only texts. */
 export type ScriptedModel =
   | readonly string[]
-  | ((request: ModelRequest) => string | Partial<ModelAnswer> | Promise<string | Partial<ModelAnswer>>);
+  | ((
+      request: ModelRequest,
+    ) => string | Partial<ModelAnswer> | Promise<string | Partial<ModelAnswer>>);
 
 /** The model's answers: a list in the order of the calls, or a function of the request. */
 export type ModelScript =
   | readonly ScriptedAnswer[]
-  | ((request: ModelRequest, ...asker: { readonly agent: string }[]) => ScriptedAnswer | Promise<ScriptedAnswer>);
+  | ((
+      request: ModelRequest,
+      ...asker: { readonly agent: string }[]
+    ) => ScriptedAnswer | Promise<ScriptedAnswer>);
 
-/** Runs instead of the function of a call. @param tool for a tool: what its `execute` would get besides the input */
+/**
+ * Runs instead of the function of a call.
+ * @param tool for a tool: what its `execute` would get besides the input
+ */
 export type EffectStandIn = (input: unknown, key: string, tool?: ToolContext) => unknown;
 
 /** What a test puts in place of the world. */
@@ -38,11 +48,15 @@ export interface StandIns {
   /** Scripted answers, or `recordedAnswers` with a file. */
   readonly model?: ModelScript | RecordedAnswers;
   /**
-   * Functions to run instead of the step's own, by the name of the effect: that of a `turn.effect`, `tool:NAME`, `undo NAME`, `mcp` or `turn.embed`. `*` stands
-   * for any other tool or `turn.effect`. Without it, these run as written.
+   * Functions to run instead of the step's own, by the name of the effect: that of a `turn.effect`,
+   * `tool:NAME`, `undo NAME`, `mcp` or `turn.embed`. `*` stands for any other tool or
+   * `turn.effect`. Without it, these run as written.
    */
   readonly effects?: Readonly<Record<string, EffectStandIn>>;
-  /** Answers of called agents, by name or A2A address, or `*` for any. Either a text or a function of the input. */
+  /**
+   * Answers of called agents, by name or A2A address, or `*` for any. Either a text or a function
+   * of the input.
+   */
   readonly calls?: Readonly<Record<string, string | ((input: string) => string)>>;
 }
 
@@ -54,21 +68,35 @@ export interface StepGiven extends StandIns {
   readonly facts?: Readonly<Record<string, Json>>;
   /** Oldest first. */
   readonly transcript?: readonly SaidBefore[];
-  /** What other agents said earlier in this task, oldest first. The last one handed on to this step. */
+  /**
+   * What other agents said earlier in this task, oldest first. The last one handed on to this step.
+   */
   readonly handedOn?: readonly SaidBefore[];
-  /** For an agent that judges or merges the answers of an ensemble: those answers, by agent name. */
-  readonly joins?: { readonly aggregate: "judge" | "merge"; readonly answers: Readonly<Record<string, string>> };
+  /**
+   * For an agent that judges or merges the answers of an ensemble: those answers, by agent name.
+   */
+  readonly joins?: {
+    readonly aggregate: "judge" | "merge";
+    readonly answers: Readonly<Record<string, string>>;
+  };
   /** The skills that were asked for when this agent was chosen. */
   readonly requires?: Requirements;
-  /** A person's answers, in order, to `turn.ask` and to calls in doubt. When none is left, the step ends as `waiting`. */
+  /**
+   * A person's answers, in order, to `turn.ask` and to calls in doubt. When none is left, the step
+   * ends as `waiting`.
+   */
   readonly answers?: readonly Json[];
   /** Number of the attempt, from 1. A later attempt calls again what ended the one before. */
   readonly attempt?: number;
-  /** An earlier run of the same step. Its recorded effects are not called again, as after the loss of a worker. */
+  /**
+   * An earlier run of the same step. Its recorded effects are not called again, as after the loss
+   * of a worker.
+   */
   readonly after?: StepRun;
   /**
-   * If the step called something, it runs again from its records, as after the loss of a worker. This second run must make no new call and end the same way.
-   * Otherwise `error` of the result names the call. `false` skips it. Default: true.
+   * If the step called something, it runs again from its records, as after the loss of a worker.
+   * This second run must make no new call and end the same way. Otherwise `error` of the result
+   * names the call. `false` skips it. Default: true.
    */
   readonly secondRun?: boolean;
 }
@@ -77,14 +105,20 @@ export interface StepGiven extends StandIns {
 export interface EffectRun {
   readonly name: string;
   readonly input: unknown;
-  /** The idempotency key. Undefined if nothing was called, because an earlier run had recorded the result. */
+  /**
+   * The idempotency key. Undefined if nothing was called, because an earlier run had recorded the
+   * result.
+   */
   readonly key: string | undefined;
   /** What the call returned. Undefined if it threw. */
   readonly result: unknown;
   readonly error: unknown;
 }
 
-/** A tool that ran, or its stand-in. A result that a replay took from the records is not listed again. */
+/**
+ * A tool that ran, or its stand-in. A result that a replay took from the records is not listed
+ * again.
+ */
 export interface ToolRun {
   readonly agent: string;
   readonly name: string;
@@ -112,7 +146,14 @@ export interface StepRun {
   readonly to: string | undefined;
   readonly requires: Requirements | undefined;
   /** Why the step failed. `terminal`: it would not be tried again. */
-  readonly error: { readonly code: string; readonly message: string; readonly terminal: boolean; readonly stack?: string } | undefined;
+  readonly error:
+    | {
+        readonly code: string;
+        readonly message: string;
+        readonly terminal: boolean;
+        readonly stack?: string;
+      }
+    | undefined;
   readonly question: string | undefined;
   /** What a guardrail has refused: the message, or the answer. */
   readonly refusal: Refusal | undefined;
@@ -127,7 +168,11 @@ export interface StepRun {
   readonly unusedStandIns: readonly string[];
   /** The texts passed to `turn.emit`. */
   readonly deltas: readonly string[];
-  readonly usage: { readonly tokensIn: number; readonly tokensOut: number; readonly costUsd: number };
+  readonly usage: {
+    readonly tokensIn: number;
+    readonly tokensOut: number;
+    readonly costUsd: number;
+  };
   /** The rounds before the last one, for the `after` option of a later run. */
   readonly rounds: readonly RoundRun[];
   /** Recorded effects, for the `after` option of a later run. */

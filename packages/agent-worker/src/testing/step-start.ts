@@ -17,7 +17,11 @@ export interface StepStart {
   leave(): void;
 }
 
-export function startStep(team: TeamDefinition, dispatch: Dispatch, given: StartSurroundings): StepStart {
+export function startStep(
+  team: TeamDefinition,
+  dispatch: Dispatch,
+  given: StartSurroundings,
+): StepStart {
   watchTransientValues();
   const { promise, resolve } = Promise.withResolvers<StepOutcome>();
   let tick: NodeJS.Timeout | undefined;
@@ -30,9 +34,21 @@ export function startStep(team: TeamDefinition, dispatch: Dispatch, given: Start
     random: () => 0.5,
   };
   // A test does not wait for an overloaded endpoint.
-  const defaults = { nowMs: clock.monotonicMs, emit: () => undefined, modelCalled: () => undefined, sleep: () => Promise.resolve() };
-  const events = { started: () => undefined, ended: (_fence: number, outcome: StepOutcome) => resolve(outcome) };
+  const defaults = {
+    nowMs: clock.monotonicMs,
+    emit: () => undefined,
+    modelCalled: () => undefined,
+    sleep: () => Promise.resolve(),
+  };
+  const events = {
+    started: () => undefined,
+    ended: (_fence: number, outcome: StepOutcome) => resolve(outcome),
+  };
   const runner = new StepRunner(team, clock, { ...defaults, ...given }, events);
   runner.run(dispatch);
-  return { outcome: promise, abort: () => runner.abort(dispatch.fence), leave: () => clearTimeout(tick) };
+  return {
+    outcome: promise,
+    abort: () => runner.abort(dispatch.fence),
+    leave: () => clearTimeout(tick),
+  };
 }

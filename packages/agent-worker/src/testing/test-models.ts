@@ -22,25 +22,41 @@ export interface TestAdapters {
   readonly sdk: SdkPorts;
 }
 
-export function modelsOf(script: ModelScript | RecordedAnswers | undefined, adapters: TestAdapters): ModelOf {
+export function modelsOf(
+  script: ModelScript | RecordedAnswers | undefined,
+  adapters: TestAdapters,
+): ModelOf {
   if (script === undefined) return adapters.of;
   if ("answersFile" in script)
     return async (agent, other) =>
-      modelOfAnswers(script, async (...call) => adapters.sdk.ask(await adapters.real(agent, other, script.answersFile), ...call));
+      modelOfAnswers(script, async (...call) =>
+        adapters.sdk.ask(await adapters.real(agent, other, script.answersFile), ...call),
+      );
   let calls = 0;
   return async ({ name: agent }) =>
     answeringModel(
       "scripted",
       inOnePiece(async ({ request }) => {
         const n = ++calls;
-        const said = typeof script === "function" ? await script(request, { agent }) : script[n - 1];
+        const said =
+          typeof script === "function" ? await script(request, { agent }) : script[n - 1];
         if (said === undefined) {
           const message = `the test's \`model\` has no answer for call ${n}, of the agent "${agent}"`;
           throw new TriadError("TRIAD_REPLAY_MISS", message, { retryable: false });
         }
-        const { text = "", calls: wanted, ...rest } = typeof said === "string" ? { text: said } : said;
+        const {
+          text = "",
+          calls: wanted,
+          ...rest
+        } = typeof said === "string" ? { text: said } : said;
         const tools = wanted?.map((call, i) => ({ id: `call-${n}-${i + 1}`, input: {}, ...call }));
-        return { tokensIn: countTokens(request.prompt), tokensOut: countTokens(text), ...rest, text, ...(tools && { calls: tools }) };
+        return {
+          tokensIn: countTokens(request.prompt),
+          tokensOut: countTokens(text),
+          ...rest,
+          text,
+          ...(tools && { calls: tools }),
+        };
       }),
     );
 }
@@ -56,12 +72,17 @@ const embedSimulated: Embed = async (texts) => ({
 export function watchedModel(model: Model, asked: (request: ModelRequest) => void): Model {
   const { sdk } = model;
   const watched = (options: CallOptions): CallOptions => {
-    if (options.asked !== undefined || sdk.provider === OWN_PROVIDER) asked(askedIn(options).request);
+    if (options.asked !== undefined || sdk.provider === OWN_PROVIDER)
+      asked(askedIn(options).request);
     return options;
   };
   return {
     embed: embedSimulated,
     ...model,
-    sdk: { ...sdk, doGenerate: (options) => sdk.doGenerate(watched(options)), doStream: (options) => sdk.doStream(watched(options)) },
+    sdk: {
+      ...sdk,
+      doGenerate: (options) => sdk.doGenerate(watched(options)),
+      doStream: (options) => sdk.doStream(watched(options)),
+    },
   };
 }

@@ -1,8 +1,17 @@
-/** The journal of a step in a test. It runs stand-ins in place of the step's own functions, and notes the calls. */
+/**
+ * The journal of a step in a test. It runs stand-ins in place of the step's own functions, and
+ * notes the calls.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { type Dispatch, TOOL_PREFIX } from "@triad/protocol";
 import type { ToolContext } from "../authoring/define-tool.ts";
-import { type EffectCall, type JournalPorts, kindOf, never, type StepJournal } from "../effects/effect-call.ts";
+import {
+  type EffectCall,
+  type JournalPorts,
+  kindOf,
+  never,
+  type StepJournal,
+} from "../effects/effect-call.ts";
 import { EffectJournal } from "../effects/effect-journal.ts";
 import type { UndoWork } from "../effects/undo-work.ts";
 import { questionIn } from "../tools/tool-question.ts";
@@ -40,8 +49,14 @@ export class WatchedJournal extends EffectJournal {
   override run(call: EffectCall, invoke: Invoke, undoing?: UndoWork | null): Promise<unknown> {
     const { name, input } = call;
     const kind = kindOf(call);
-    // The effects of an undo call the functions that were replaced when the step's code reached them.
-    if (undoing === null || kind.endedBy !== "worker" || kind.work === "model" || typeof name !== "string")
+    // The effects of an undo call the functions that were replaced when the step's code reached
+    // them.
+    if (
+      undoing === null ||
+      kind.endedBy !== "worker" ||
+      kind.work === "model" ||
+      typeof name !== "string"
+    )
       return super.run(call, invoke, undoing);
     // The stand-in of an agent elsewhere replaces the whole agent.
     if (call.kind === "message" || call.kind === "poll") return super.run(call, invoke);
@@ -49,9 +64,16 @@ export class WatchedJournal extends EffectJournal {
     standIns.use(name);
     const isDeed = kind.work === "deed";
     const standIn = isDeed ? standIns.ofDeed(name) : standIns.named(name);
-    const undo = call.undo && isDeed ? { undo: this.undoOf(name, call.undo, standIn !== undefined) } : {};
+    const undo =
+      call.undo && isDeed ? { undo: this.undoOf(name, call.undo, standIn !== undefined) } : {};
     if (kind.operation === "execute_tool") return super.run({ ...call, ...undo }, invoke);
-    const seen: Writable<EffectRun> = { name, input, key: undefined, result: undefined, error: undefined };
+    const seen: Writable<EffectRun> = {
+      name,
+      input,
+      key: undefined,
+      result: undefined,
+      error: undefined,
+    };
     if (call.kind === "effect") this.watch.effects.push(seen);
     const replaced: Invoke = (key) => {
       seen.key = key;
@@ -61,37 +83,64 @@ export class WatchedJournal extends EffectJournal {
     return noted(super.run({ ...call, ...undo }, replaced), seen);
   }
 
-  aroundTool(...[tool, options, execute]: Parameters<NonNullable<StepJournal["aroundTool"]>>): unknown {
+  aroundTool(
+    ...[tool, options, execute]: Parameters<NonNullable<StepJournal["aroundTool"]>>
+  ): unknown {
     const { input } = tool;
     const name = TOOL_PREFIX + tool.name;
-    if (this.watch.agentTools.includes(tool.name) && this.watch.standIns.named(name) === undefined) return execute();
+    if (this.watch.agentTools.includes(tool.name) && this.watch.standIns.named(name) === undefined)
+      return execute();
     const standIn = this.watch.standIns.ofDeed(name);
     const isUnrecorded = tool.tool.effect === false;
     // A replay runs such a tool again, but it is still one call.
-    const at = isUnrecorded ? this.replayed.findIndex((one) => one.name === tool.name && isDeepStrictEqual(one.input, input)) : -1;
+    const at = isUnrecorded
+      ? this.replayed.findIndex(
+          (one) => one.name === tool.name && isDeepStrictEqual(one.input, input),
+        )
+      : -1;
     const [earlier] = at === -1 ? [] : this.replayed.splice(at, 1);
-    const seen: Writable<ToolRun> = earlier ?? { agent: this.agent, name: tool.name, input, result: undefined, error: undefined };
+    const seen: Writable<ToolRun> = earlier ?? {
+      agent: this.agent,
+      name: tool.name,
+      input,
+      result: undefined,
+      error: undefined,
+    };
     const call = async (): Promise<unknown> => {
       if (earlier === undefined) this.watch.toolCalls.push(seen);
       if (earlier === undefined && isUnrecorded) this.watch.unrecorded.push(seen);
-      return standIn === undefined ? execute() : standIn(input, options.key, options as ToolContext);
+      return standIn === undefined
+        ? execute()
+        : standIn(input, options.key, options as ToolContext);
     };
     const run = (): Promise<unknown> => noted(call(), seen);
-    return standIn === undefined ? this.asWritten(name, isUnrecorded ? "unrecorded tool" : "tool", run) : run();
+    return standIn === undefined
+      ? this.asWritten(name, isUnrecorded ? "unrecorded tool" : "tool", run)
+      : run();
   }
 
   /** What a stand-in has done is never undone by the real function. */
-  private undoOf(name: string, undo: NonNullable<EffectCall["undo"]>, isReplaced: boolean): EffectCall["undo"] {
+  private undoOf(
+    name: string,
+    undo: NonNullable<EffectCall["undo"]>,
+    isReplaced: boolean,
+  ): EffectCall["undo"] {
     const { standIns } = this.watch;
     return (result, key) => {
       if (questionIn(result) !== undefined) return undefined;
       const standIn = standIns.named(UNDO + name);
       if (standIn !== undefined) return standIn(result, key);
-      return isReplaced ? undefined : this.asWritten(UNDO + name, "effect", () => undo(result, key));
+      return isReplaced
+        ? undefined
+        : this.asWritten(UNDO + name, "effect", () => undo(result, key));
     };
   }
 
-  private asWritten(name: string, is: Parameters<StandIns["objection"]>[1], call: () => unknown): unknown {
+  private asWritten(
+    name: string,
+    is: Parameters<StandIns["objection"]>[1],
+    call: () => unknown,
+  ): unknown {
     const objection = this.watch.standIns.objection(name, is);
     if (objection === undefined) return call();
     this.watch.fail(objection);
@@ -99,7 +148,10 @@ export class WatchedJournal extends EffectJournal {
   }
 }
 
-function noted(ended: Promise<unknown>, seen: { result: unknown; error: unknown }): Promise<unknown> {
+function noted(
+  ended: Promise<unknown>,
+  seen: { result: unknown; error: unknown },
+): Promise<unknown> {
   // The caller gets the same promise, and with it the error.
   ended.then(
     (result) => Object.assign(seen, { result, error: undefined }),

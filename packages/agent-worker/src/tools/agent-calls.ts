@@ -1,9 +1,18 @@
 /**
- * `turn.call` and `turn.fanOut`. Each call is an effect, so a step that starts again continues with the results it already has.
+ * `turn.call` and `turn.fanOut`. Each call is an effect, so a step that starts again continues with
+ * the results it already has.
  */
 import { type FactsDelta, type Json, limits, TriadError, utf8Length } from "@triad/protocol";
 import { checkBySchema, isSchema } from "../authoring/answer-schema.ts";
-import type { Called, Callee, CallOptions, FanOutCall, FanOutOptions, FanOutResult, Typed } from "../authoring/turn.ts";
+import type {
+  Called,
+  Callee,
+  CallOptions,
+  FanOutCall,
+  FanOutOptions,
+  FanOutResult,
+  Typed,
+} from "../authoring/turn.ts";
 import { wholeCharacters } from "../core/index.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
 import { invalid, millisecondsOf } from "./arguments.ts";
@@ -18,33 +27,60 @@ const SAID_LENGTH_MAX = 500;
 type AnyCall = CallOptions & Typed<unknown>;
 
 /** @param caller name of the function that the step called, for error messages */
-export async function callAgent(callee: Callee, options: AnyCall, ports: CallPorts, caller = "turn.call"): Promise<Called<unknown>> {
+export async function callAgent(
+  callee: Callee,
+  options: AnyCall,
+  ports: CallPorts,
+  caller = "turn.call",
+): Promise<Called<unknown>> {
   const { schema } = options;
-  if (schema !== undefined && !isSchema(schema)) throw invalid(caller, "`schema` must be a zod schema or another Standard Schema");
-  const input = typeof options.input === "string" ? wholeCharacters(options.input) : (JSON.stringify(options.input) ?? "");
+  if (schema !== undefined && !isSchema(schema))
+    throw invalid(caller, "`schema` must be a zod schema or another Standard Schema");
+  const input =
+    typeof options.input === "string"
+      ? wholeCharacters(options.input)
+      : (JSON.stringify(options.input) ?? "");
   if (input === "") throw invalid(caller, "`input` is missing");
   checkSize(typeof callee === "string" ? `"${callee}"` : "an agent", input, options.facts);
-  const deadlineMs = options.deadline === undefined ? undefined : millisecondsOf(caller, "`deadline`", options.deadline);
+  const deadlineMs =
+    options.deadline === undefined
+      ? undefined
+      : millisecondsOf(caller, "`deadline`", options.deadline);
   const address = addressOf(callee, options, caller);
   const { id, headers = {} } = options;
   const called =
     address === undefined
-      ? ((await ports.journal.run(callInTeam(callee, input, options, deadlineMs, ports), notCalled)) as Called)
+      ? ((await ports.journal.run(
+          callInTeam(callee, input, options, deadlineMs, ports),
+          notCalled,
+        )) as Called)
       : await new RemoteCall({ address, input, headers, id, deadlineMs }, ports).run();
   return schema === undefined ? called : { ...called, output: await outputOf(called, schema) };
 }
 
 /** Undefined for an agent of the team. */
-function addressOf(callee: Callee, { facts, budgetUsd }: CallOptions, caller: string): URL | undefined {
+function addressOf(
+  callee: Callee,
+  { facts, budgetUsd }: CallOptions,
+  caller: string,
+): URL | undefined {
   if (typeof callee !== "string" || !/^https?:/i.test(callee)) return undefined;
   const address = URL.parse(callee);
   if (address === null) throw invalid(caller, "the agent's address is no valid URL");
-  if (address.username + address.password !== "") throw invalid(caller, "the address is recorded, so pass its password in `headers`");
-  if (facts !== undefined || budgetUsd !== undefined) throw invalid(caller, "an agent elsewhere can't get `facts` or `budgetUsd`");
+  if (address.username + address.password !== "")
+    throw invalid(caller, "the address is recorded, so pass its password in `headers`");
+  if (facts !== undefined || budgetUsd !== undefined)
+    throw invalid(caller, "an agent elsewhere can't get `facts` or `budgetUsd`");
   return address;
 }
 
-function callInTeam(callee: Callee, input: string, options: CallOptions, deadlineMs: number | undefined, ports: CallPorts): EffectCall {
+function callInTeam(
+  callee: Callee,
+  input: string,
+  options: CallOptions,
+  deadlineMs: number | undefined,
+  ports: CallPorts,
+): EffectCall {
   const { id } = options;
   const to = typeof callee === "string" ? { to: callee } : { requires: callee.requires };
   const order = {
@@ -57,7 +93,11 @@ function callInTeam(callee: Callee, input: string, options: CallOptions, deadlin
   return {
     kind: "agent",
     name: "call",
-    input: { ...to, input, ...(options.facts === undefined ? {} : { facts: options.facts as Json }) },
+    input: {
+      ...to,
+      input,
+      ...(options.facts === undefined ? {} : { facts: options.facts as Json }),
+    },
     words: input,
     onDoubt: "sameKey",
     order,
@@ -66,13 +106,20 @@ function callInTeam(callee: Callee, input: string, options: CallOptions, deadlin
 }
 
 /** The called agent is not asked again: it may have done something that must not happen twice. */
-async function outputOf({ agent, task, output }: Called, schema: NonNullable<AnyCall["schema"]>): Promise<unknown> {
+async function outputOf(
+  { agent, task, output }: Called,
+  schema: NonNullable<AnyCall["schema"]>,
+): Promise<unknown> {
   const read = await readAnswer(output, schema);
   // A schema for texts.
   const checked = "value" in read ? read : await checkBySchema(output, schema);
   if ("value" in checked) return checked.value;
   const message = `the answer of agent "${agent}" (task ${task}) does not fit the schema: ${"problem" in read ? read.problem : checked.problem}`;
-  throw new TriadError("TRIAD_OUTPUT_INVALID", message, { agent, task, output: output.slice(0, SAID_LENGTH_MAX) });
+  throw new TriadError("TRIAD_OUTPUT_INVALID", message, {
+    agent,
+    task,
+    output: output.slice(0, SAID_LENGTH_MAX),
+  });
 }
 
 function checkSize(callee: string, input: string, facts: CallOptions["facts"]): void {
@@ -92,8 +139,12 @@ export async function fanOut(
   const { atOnce = AT_ONCE_DEFAULT, onError = "throw", schema } = options;
   if (!Array.isArray(calls)) throw invalid("turn.fanOut", "pass a list of calls");
   if (calls.length > limits.EFFECTS_MAX)
-    throw invalid("turn.fanOut", `at most ${limits.EFFECTS_MAX} calls are allowed, not ${calls.length}`);
-  if (!Number.isSafeInteger(atOnce) || atOnce < 1) throw invalid("turn.fanOut", "`atOnce` must be a whole number of at least 1");
+    throw invalid(
+      "turn.fanOut",
+      `at most ${limits.EFFECTS_MAX} calls are allowed, not ${calls.length}`,
+    );
+  if (!Number.isSafeInteger(atOnce) || atOnce < 1)
+    throw invalid("turn.fanOut", "`atOnce` must be a whole number of at least 1");
   const results: FanOutResult<unknown>[] = [];
   let next = 0;
   let hasFailed = false;
@@ -102,9 +153,17 @@ export async function fanOut(
       const at = next++;
       const { to, requires = {}, ...rest } = calls[at] as FanOutCall;
       try {
-        results[at] = await callAgent(to ?? { requires }, schema === undefined ? rest : { ...rest, schema }, ports, "turn.fanOut");
+        results[at] = await callAgent(
+          to ?? { requires },
+          schema === undefined ? rest : { ...rest, schema },
+          ports,
+          "turn.fanOut",
+        );
       } catch (error) {
-        hasFailed ||= onError === "throw" || !(error instanceof TriadError) || error.code === "TRIAD_STEP_INVALID";
+        hasFailed ||=
+          onError === "throw" ||
+          !(error instanceof TriadError) ||
+          error.code === "TRIAD_STEP_INVALID";
         if (hasFailed) throw error;
         const { code, message } = error as TriadError;
         results[at] = { error: { code, message } };

@@ -1,7 +1,15 @@
 /** Asks a person whether a tool may be called. The person may also change the arguments. */
 
 import { isDeepStrictEqual } from "node:util";
-import { type AnswerRules, changedArguments, type Json, limits, parsedJson, refusalReason, utf8Length } from "@triad/protocol";
+import {
+  type AnswerRules,
+  changedArguments,
+  type Json,
+  limits,
+  parsedJson,
+  refusalReason,
+  utf8Length,
+} from "@triad/protocol";
 import type { Checked } from "../authoring/answer-schema.ts";
 import type { Tool } from "../authoring/turn.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
@@ -22,7 +30,10 @@ export interface WantedCall {
   readonly toolCallId: string;
   /** Identifies the call within its step, unless the tool has an `id` of its own. */
   readonly id?: string;
-  /** Gets the arguments if a person changes them, to tell the model. Without it, nobody can change them. */
+  /**
+   * Gets the arguments if a person changes them, to tell the model. Without it, nobody can change
+   * them.
+   */
   readonly onChanged?: (changed: Json) => void;
 }
 
@@ -35,7 +46,10 @@ export class ToolRefused extends Error {
 export async function approved<T extends WantedCall>(use: T, effects: StepJournal): Promise<T> {
   const { name, input, known = input, toolCallId, id } = use;
   const text = JSON.stringify(known) ?? "";
-  const shown = text.length <= INPUT_LENGTH_MAX ? text : `${text.slice(0, INPUT_LENGTH_MAX)}… (${text.length} characters)`;
+  const shown =
+    text.length <= INPUT_LENGTH_MAX
+      ? text
+      : `${text.slice(0, INPUT_LENGTH_MAX)}… (${text.length} characters)`;
   const about = {
     ...(id === undefined ? {} : { id }),
     kind: "approval" as const,
@@ -47,21 +61,32 @@ export async function approved<T extends WantedCall>(use: T, effects: StepJourna
   return (await askUntilFits(question, about, (given) => read(given, use), effects)) as T;
 }
 
-/** Arguments can be changed only if the cluster can check them, and if the schema leaves alone those that the person does not touch. */
-async function changeable({ name, tool, input, onChanged }: WantedCall, text: string): Promise<Pick<AnswerRules, "tool">> {
+/**
+ * Arguments can be changed only if the cluster can check them, and if the schema leaves alone those
+ * that the person does not touch.
+ */
+async function changeable(
+  { name, tool, input, onChanged }: WantedCall,
+  text: string,
+): Promise<Pick<AnswerRules, "tool">> {
   if (onChanged === undefined || text.length > limits.ARGUMENTS_LENGTH_MAX) return {};
-  // What is shown may have been transformed already, such as euros to cents. A schema may refuse such values, or transform them again.
+  // What is shown may have been transformed already, such as euros to cents. A schema may refuse
+  // such values, or transform them again.
   const again = await readBy(tool.inputSchema, parsedJson(text) ?? null).catch(() => undefined);
   if (!isDeepStrictEqual(again, { value: input })) return {};
   const schema = await inputSchemaText(tool.inputSchema);
-  return schema === undefined || utf8Length(schema) > limits.ANSWER_SCHEMA_BYTES_MAX ? {} : { tool: { name, arguments: text, schema } };
+  return schema === undefined || utf8Length(schema) > limits.ANSWER_SCHEMA_BYTES_MAX
+    ? {}
+    : { tool: { name, arguments: text, schema } };
 }
 
 async function read(given: unknown, use: WantedCall): Promise<Checked> {
   if (given === "yes") return { value: use };
   const reason = given === "no" ? "" : refusalReason(given)?.trim();
   if (reason !== undefined)
-    throw new ToolRefused(`a person did not allow this call of "${use.name}"${reason === "" ? "" : `. The reason: ${reason}`}`);
+    throw new ToolRefused(
+      `a person did not allow this call of "${use.name}"${reason === "" ? "" : `. The reason: ${reason}`}`,
+    );
   const known = changedArguments(given);
   if (known === undefined) return { problem: `it must be one of ${CHOICES.join(", ")}` };
   const checked = await readBy(use.tool.inputSchema, known);
@@ -71,13 +96,24 @@ async function read(given: unknown, use: WantedCall): Promise<Checked> {
 }
 
 /** A model that does not learn of the change reports what it had asked for. */
-export const changeNote = (changed: Json): string => `A person changed the arguments. The tool was called with ${JSON.stringify(changed)}.`;
+export const changeNote = (changed: Json): string =>
+  `A person changed the arguments. The tool was called with ${JSON.stringify(changed)}.`;
 
 /** Adds the note to a result in the form that `toModelOutput` returns. */
 export function withChangeNote(output: unknown, changed: Json | undefined): unknown {
-  if (changed === undefined || typeof output !== "object" || output === null || !("type" in output && "value" in output)) return output;
+  if (
+    changed === undefined ||
+    typeof output !== "object" ||
+    output === null ||
+    !("type" in output && "value" in output)
+  )
+    return output;
   const { type, value } = output;
   const note = changeNote(changed);
-  if (type === "content" && Array.isArray(value)) return { ...output, value: [{ type: "text", text: note }, ...value] };
-  return { ...output, value: typeof value === "string" ? `${note}\n${value}` : { note, result: value } };
+  if (type === "content" && Array.isArray(value))
+    return { ...output, value: [{ type: "text", text: note }, ...value] };
+  return {
+    ...output,
+    value: typeof value === "string" ? `${note}\n${value}` : { note, result: value },
+  };
 }

@@ -8,4 +8,5 @@ export function millisecondsOf(caller: string, what: string, duration: number | 
   throw invalid(caller, `${what} must be ${expected}, not ${JSON.stringify(duration)}`);
 }
 
-export const invalid = (caller: string, message: string): TriadError => new TriadError("TRIAD_STEP_INVALID", `${caller}: ${message}`);
+export const invalid = (caller: string, message: string): TriadError =>
+  new TriadError("TRIAD_STEP_INVALID", `${caller}: ${message}`);

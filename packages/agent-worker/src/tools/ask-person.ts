@@ -1,6 +1,6 @@
 /**
- * `turn.ask`. The cluster refuses answers that do not fit the choices or the JSON Schema. What only the author's own schema can check is
- * checked here, and the person is asked again if it fails.
+ * `turn.ask`. The cluster refuses answers that do not fit the choices or the JSON Schema. What only
+ * the author's own schema can check is checked here, and the person is asked again if it fails.
  */
 import { type AnswerRules, durationMs, limits, TriadError } from "@triad/protocol";
 import { type Checked, checkBySchema, isSchema, schemaText } from "../authoring/answer-schema.ts";
@@ -19,7 +19,11 @@ export async function askPerson(
   if (typeof text !== "string") throw invalid("the question must be a text");
   const answer = rulesOf(options);
   const { id } = options;
-  const about = { kind, ...(id === undefined ? {} : { id }), ...(answer === undefined ? {} : { answer }) };
+  const about = {
+    kind,
+    ...(id === undefined ? {} : { id }),
+    ...(answer === undefined ? {} : { answer }),
+  };
   return askUntilFits(text, about, (given) => check(given, options, answer), journal);
 }
 
@@ -32,14 +36,30 @@ export async function askUntilFits(
 ): Promise<unknown> {
   const question = wholeCharacters(text);
   for (let complaint = ""; ; ) {
-    const call: EffectCall = { name: "ask", input: question, words: question, onDoubt: "ask", ...about, question: question + complaint };
+    const call: EffectCall = {
+      name: "ask",
+      input: question,
+      words: question,
+      onDoubt: "ask",
+      ...about,
+      question: question + complaint,
+    };
     const checked = await read((await (askedByTool(call) ?? journal.run(call, notCalled))) ?? null);
     if ("value" in checked) return checked.value;
-    complaint = `\n\nThe last answer did not fit: ${checked.problem}`.slice(0, limits.QUESTION_LENGTH_MAX - question.length);
+    complaint = `\n\nThe last answer did not fit: ${checked.problem}`.slice(
+      0,
+      limits.QUESTION_LENGTH_MAX - question.length,
+    );
   }
 }
 
-function rulesOf({ schema, choices, deadline, otherwise, inChat }: AskOptions): AnswerRules | undefined {
+function rulesOf({
+  schema,
+  choices,
+  deadline,
+  otherwise,
+  inChat,
+}: AskOptions): AnswerRules | undefined {
   const rules = {
     ...(choices === undefined ? {} : { choices: checkedChoices(choices) }),
     ...(schema === undefined ? {} : jsonSchemaOf(schema)),
@@ -54,9 +74,17 @@ function rulesOf({ schema, choices, deadline, otherwise, inChat }: AskOptions): 
 }
 
 function checkedChoices(choices: readonly string[]): readonly string[] {
-  const fits = (choice: unknown): boolean => typeof choice === "string" && choice !== "" && choice.length <= limits.CHOICE_LENGTH_MAX;
-  if (!Array.isArray(choices) || choices.length === 0 || choices.length > limits.CHOICES_MAX || !choices.every(fits)) {
-    throw invalid(`\`choices\` must be a list of 1 to ${limits.CHOICES_MAX} texts, each of 1 to ${limits.CHOICE_LENGTH_MAX} characters`);
+  const fits = (choice: unknown): boolean =>
+    typeof choice === "string" && choice !== "" && choice.length <= limits.CHOICE_LENGTH_MAX;
+  if (
+    !Array.isArray(choices) ||
+    choices.length === 0 ||
+    choices.length > limits.CHOICES_MAX ||
+    !choices.every(fits)
+  ) {
+    throw invalid(
+      `\`choices\` must be a list of 1 to ${limits.CHOICES_MAX} texts, each of 1 to ${limits.CHOICE_LENGTH_MAX} characters`,
+    );
   }
   return choices;
 }
@@ -65,21 +93,35 @@ function checkedChoices(choices: readonly string[]): readonly string[] {
 function millisecondsOf(deadline: number | string): number {
   const ms = durationMs(deadline);
   if (ms !== undefined) return ms;
-  throw invalid(`\`deadline\` must be a number of milliseconds or a text such as "30m", "12h" or "2d", not ${JSON.stringify(deadline)}`);
+  throw invalid(
+    `\`deadline\` must be a number of milliseconds or a text such as "30m", "12h" or "2d", not ${JSON.stringify(deadline)}`,
+  );
 }
 
-/** Empty if the schema can't be expressed as JSON Schema, or is too long. Then only this worker checks the answer. */
+/**
+ * Empty if the schema can't be expressed as JSON Schema, or is too long. Then only this worker
+ * checks the answer.
+ */
 function jsonSchemaOf(schema: AnswerSchema<unknown>): { readonly schema?: string } {
   if (!isSchema(schema)) throw invalid("`schema` must be a zod schema or another Standard Schema");
   const text = schemaText(schema);
-  return text === undefined || text.length * 3 > limits.ANSWER_SCHEMA_BYTES_MAX ? {} : { schema: text };
+  return text === undefined || text.length * 3 > limits.ANSWER_SCHEMA_BYTES_MAX
+    ? {}
+    : { schema: text };
 }
 
-async function check(given: unknown, { schema, choices }: AskOptions, rules: AnswerRules | undefined): Promise<Checked> {
+async function check(
+  given: unknown,
+  { schema, choices }: AskOptions,
+  rules: AnswerRules | undefined,
+): Promise<Checked> {
   // The author's `otherwise` value need not fit the schema.
-  if (rules?.otherwise !== undefined && valueToText(given, "answer") === rules.otherwise) return { value: given };
-  if (choices !== undefined && !choices.includes(given as string)) return { problem: `it must be one of ${choices.join(", ")}` };
+  if (rules?.otherwise !== undefined && valueToText(given, "answer") === rules.otherwise)
+    return { value: given };
+  if (choices !== undefined && !choices.includes(given as string))
+    return { problem: `it must be one of ${choices.join(", ")}` };
   return schema === undefined ? { value: given } : checkBySchema(given, schema);
 }
 
-const invalid = (message: string): TriadError => new TriadError("TRIAD_STEP_INVALID", `turn.ask: ${message}`);
+const invalid = (message: string): TriadError =>
+  new TriadError("TRIAD_STEP_INVALID", `turn.ask: ${message}`);

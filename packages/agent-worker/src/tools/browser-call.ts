@@ -1,19 +1,45 @@
-/** The call of a tool that the chat page runs. It is a question, so it waits without a worker, and survives a restart. */
+/**
+ * The call of a tool that the chat page runs. It is a question, so it waits without a worker, and
+ * survives a restart.
+ */
 import { TOOL_PREFIX } from "@triad/protocol";
 import type { StepJournal } from "../effects/effect-call.ts";
 import type { WantedCall } from "./approval.ts";
 import { readBy } from "./input-schema.ts";
 import { notCalled } from "./tool-question.ts";
 
-/** @throws Error, for the model, if the page reports one, if its result does not fit, or if a person writes instead */
-export async function callInBrowser({ name, tool, known, toolCallId, id }: WantedCall, effects: StepJournal): Promise<unknown> {
+/**
+ * @throws Error, for the model, if the page reports one, if its result does not fit, or if a person
+ *   writes instead
+ */
+export async function callInBrowser(
+  { name, tool, known, toolCallId, id }: WantedCall,
+  effects: StepJournal,
+): Promise<unknown> {
   const question = `The page must run the tool "${name}".`;
-  const call = { kind: "browser", name: TOOL_PREFIX + name, input: known, onDoubt: "ask", question, toolCall: toolCallId } as const;
-  const given = await effects.run({ ...call, answer: { inChat: true }, ...(id === undefined ? {} : { id }) }, notCalled);
+  const call = {
+    kind: "browser",
+    name: TOOL_PREFIX + name,
+    input: known,
+    onDoubt: "ask",
+    question,
+    toolCall: toolCallId,
+  } as const;
+  const given = await effects.run(
+    { ...call, answer: { inChat: true }, ...(id === undefined ? {} : { id }) },
+    notCalled,
+  );
   const answer = typeof given === "object" && given !== null ? given : {};
   if ("error" in answer) throw new Error(String(answer.error));
-  if (!("output" in answer)) throw new Error(`The page has not answered this call. The user wrote instead: ${JSON.stringify(given)}`);
-  const read = tool.outputSchema === undefined ? { value: answer.output } : await readBy(tool.outputSchema, answer.output as never);
-  if ("problem" in read) throw new Error(`The page's result does not fit the tool's \`outputSchema\`: ${read.problem}`);
+  if (!("output" in answer))
+    throw new Error(
+      `The page has not answered this call. The user wrote instead: ${JSON.stringify(given)}`,
+    );
+  const read =
+    tool.outputSchema === undefined
+      ? { value: answer.output }
+      : await readBy(tool.outputSchema, answer.output as never);
+  if ("problem" in read)
+    throw new Error(`The page's result does not fit the tool's \`outputSchema\`: ${read.problem}`);
   return read.value;
 }

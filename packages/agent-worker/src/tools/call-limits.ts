@@ -1,4 +1,7 @@
-/** Limits of tools and effects by a key. Their calls wait in a line of the leader, as the calls of a model do. */
+/**
+ * Limits of tools and effects by a key. Their calls wait in a line of the leader, as the calls of a
+ * model do.
+ */
 import { type ModelLimits, TriadError } from "@triad/protocol";
 import type { EffectCall } from "../effects/effect-call.ts";
 import type { CallEnd } from "../ports.ts";
@@ -8,7 +11,9 @@ export interface LinePorts {
   /** Stops the step's clock until the returned function is called. */
   pause(): () => void;
   /** Undefined without a cluster. Then no call waits. */
-  readonly turn: ((line: string, signal: AbortSignal, limits?: ModelLimits) => Promise<(end: CallEnd) => void>) | undefined;
+  readonly turn:
+    | ((line: string, signal: AbortSignal, limits?: ModelLimits) => Promise<(end: CallEnd) => void>)
+    | undefined;
 }
 
 const KEY_LENGTH_MAX = 200;
@@ -34,16 +39,27 @@ export function placeFor(name: string, given: unknown, ports: LinePorts): Effect
 }
 
 function checked(name: string, given: unknown): ModelLimits & { readonly key: string } {
-  const invalid = (problem: string): TriadError => new TriadError("TRIAD_STEP_INVALID", `"${name}": \`limits\` ${problem}`);
-  if (typeof given !== "object" || given === null) throw invalid('must be an object such as { key: "shop", concurrency: 2 }');
-  const { key = name, concurrency, perMinute, ...rest } = given as Readonly<Record<string, unknown>>;
+  const invalid = (problem: string): TriadError =>
+    new TriadError("TRIAD_STEP_INVALID", `"${name}": \`limits\` ${problem}`);
+  if (typeof given !== "object" || given === null)
+    throw invalid('must be an object such as { key: "shop", concurrency: 2 }');
+  const {
+    key = name,
+    concurrency,
+    perMinute,
+    ...rest
+  } = given as Readonly<Record<string, unknown>>;
   const [unknown] = Object.keys(rest);
-  if (unknown !== undefined) throw invalid(`has no field \`${unknown}\`, only \`key\`, \`concurrency\` and \`perMinute\``);
+  if (unknown !== undefined)
+    throw invalid(`has no field \`${unknown}\`, only \`key\`, \`concurrency\` and \`perMinute\``);
   if (typeof key !== "string" || key === "" || key.length > KEY_LENGTH_MAX)
     throw invalid(`needs a \`key\` that is a text of 1 to ${KEY_LENGTH_MAX} characters`);
-  const numbers = Object.entries({ concurrency, perMinute }).filter(([, limit]) => limit !== undefined);
+  const numbers = Object.entries({ concurrency, perMinute }).filter(
+    ([, limit]) => limit !== undefined,
+  );
   if (numbers.length === 0) throw invalid("needs `concurrency` or `perMinute`");
   for (const [field, limit] of numbers)
-    if (!Number.isSafeInteger(limit) || (limit as number) < 1) throw invalid(`needs a whole number from 1 as \`${field}\``);
+    if (!Number.isSafeInteger(limit) || (limit as number) < 1)
+      throw invalid(`needs a whole number from 1 as \`${field}\``);
   return { key: key.toWellFormed(), ...Object.fromEntries(numbers) };
 }

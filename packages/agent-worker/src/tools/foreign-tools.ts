@@ -1,6 +1,7 @@
 /**
- * Records the tools of other frameworks. A tool is recognised by its shape, so no framework is a dependency. Its copy has the same shape, and runs the original
- * as an effect. Triad asks for approvals itself, so the framework never stops its run for one.
+ * Records the tools of other frameworks. A tool is recognised by its shape, so no framework is a
+ * dependency. Its copy has the same shape, and runs the original as an effect. Triad asks for
+ * approvals itself, so the framework never stops its run for one.
  */
 import { TriadError } from "@triad/protocol";
 import type { Tool } from "../authoring/turn.ts";
@@ -8,12 +9,17 @@ import { ToolRefused } from "./approval.ts";
 import type { ToolUse } from "./tool-call.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
-type Approval<Args extends readonly unknown[]> = boolean | ((...args: Args) => boolean | PromiseLike<boolean>) | undefined;
+type Approval<Args extends readonly unknown[]> =
+  | boolean
+  | ((...args: Args) => boolean | PromiseLike<boolean>)
+  | undefined;
 
 interface Call {
   readonly input: unknown;
   readonly id: string | undefined;
-  /** The framework's own object for this call. The tool finds its idempotency key there, as `key`. */
+  /**
+   * The framework's own object for this call. The tool finds its idempotency key there, as `key`.
+   */
   readonly context: object;
   readonly needsApproval: Tool["needsApproval"];
   run(): unknown;
@@ -22,7 +28,11 @@ type Recorder = (call: Call) => Promise<unknown>;
 
 interface OpenAiTool {
   readonly needsApproval?: Approval<[run: unknown, input: unknown, id: string | undefined]>;
-  invoke(run: unknown, text: string, details?: { readonly toolCall?: { readonly callId?: string } }): unknown;
+  invoke(
+    run: unknown,
+    text: string,
+    details?: { readonly toolCall?: { readonly callId?: string } },
+  ): unknown;
 }
 interface MastraTool {
   readonly requireApproval?: Approval<[input: unknown, context: object]>;
@@ -39,11 +49,19 @@ interface MastraContext {
 interface LangChainTool {
   readonly effect?: false;
   readonly needsApproval?: Tool["needsApproval"];
-  _call(input: unknown, manager: unknown, config?: { readonly toolCall?: { readonly id?: string } }): unknown;
+  _call(
+    input: unknown,
+    manager: unknown,
+    config?: { readonly toolCall?: { readonly id?: string } },
+  ): unknown;
 }
 
 /** Undefined if the tool is of none of these frameworks. */
-export function foreignTool(name: string, tool: unknown, use: (use: ToolUse) => Promise<unknown>): object | undefined {
+export function foreignTool(
+  name: string,
+  tool: unknown,
+  use: (use: ToolUse) => Promise<unknown>,
+): object | undefined {
   if (typeof tool !== "object" || tool === null) return undefined;
   const record: Recorder = ({ input, id = name, context, needsApproval, run }) => {
     const execute: Tool["execute"] = (_input, { key }) => {
@@ -51,18 +69,31 @@ export function foreignTool(name: string, tool: unknown, use: (use: ToolUse) => 
       return run();
     };
     // Triad's own options count, such as `onDoubt`. But Mastra's `id` names the tool, not a call.
-    return use({ name, input, toolCallId: id, tool: { ...(tool as Tool), id: undefined, needsApproval, execute } });
+    return use({
+      name,
+      input,
+      toolCallId: id,
+      tool: { ...(tool as Tool), id: undefined, needsApproval, execute },
+    });
   };
   const has = (method: string): boolean => typeof (tool as Fields)[method] === "function";
-  const copy = (changes: object): object => Object.assign(Object.create(Object.getPrototypeOf(tool)), tool, changes);
-  if (has("invoke") && (tool as Fields)["type"] === "function") return copy(ofOpenAi(tool as OpenAiTool, record));
-  if (has("execute") && Symbol.for("mastra.core.tool.Tool") in tool) return copy(ofMastra(name, tool as MastraTool, record));
-  return has("invoke") && has("_call") ? copy(ofLangChain(name, tool as LangChainTool, record)) : undefined;
+  const copy = (changes: object): object =>
+    Object.assign(Object.create(Object.getPrototypeOf(tool)), tool, changes);
+  if (has("invoke") && (tool as Fields)["type"] === "function")
+    return copy(ofOpenAi(tool as OpenAiTool, record));
+  if (has("execute") && Symbol.for("mastra.core.tool.Tool") in tool)
+    return copy(ofMastra(name, tool as MastraTool, record));
+  return has("invoke") && has("_call")
+    ? copy(ofLangChain(name, tool as LangChainTool, record))
+    : undefined;
 }
 
 export function nameInList(tool: Fields | null | undefined): string {
   if (typeof tool?.["name"] === "string") return tool["name"];
-  throw new TriadError("TRIAD_STEP_INVALID", "turn.tools: a tool in a list needs a `name`; pass an object with the names instead");
+  throw new TriadError(
+    "TRIAD_STEP_INVALID",
+    "turn.tools: a tool in a list needs a `name`; pass an object with the names instead",
+  );
 }
 
 function ofOpenAi(tool: OpenAiTool, record: Recorder): OpenAiTool {
@@ -88,13 +119,29 @@ function ofOpenAi(tool: OpenAiTool, record: Recorder): OpenAiTool {
 }
 
 function ofMastra(name: string, tool: MastraTool, record: Recorder): MastraTool {
-  if (tool.suspendSchema !== undefined) throw refused(name, "suspends its run", "Use `requireApproval`, or call `turn.ask` in it");
+  if (tool.suspendSchema !== undefined)
+    throw refused(name, "suspends its run", "Use `requireApproval`, or call `turn.ask` in it");
   return {
-    ...{ requireApproval: false, needsApprovalFn: undefined, needsApproval: undefined },
+    requireApproval: false,
+    needsApprovalFn: undefined,
+    needsApproval: undefined,
     execute(input, context = {}) {
-      const about = { ...context, requestContext: Object.fromEntries(context.requestContext?.entries() ?? []) };
-      const needsApproval = bound(tool.needsApproval ?? tool.needsApprovalFn ?? tool.requireApproval, input, about);
-      return record({ input, id: (context.agent ?? context).toolCallId, context, needsApproval, run: () => tool.execute(input, context) });
+      const about = {
+        ...context,
+        requestContext: Object.fromEntries(context.requestContext?.entries() ?? []),
+      };
+      const needsApproval = bound(
+        tool.needsApproval ?? tool.needsApprovalFn ?? tool.requireApproval,
+        input,
+        about,
+      );
+      return record({
+        input,
+        id: (context.agent ?? context).toolCallId,
+        context,
+        needsApproval,
+        run: () => tool.execute(input, context),
+      });
     },
   };
 }
@@ -106,21 +153,33 @@ function ofLangChain(name: string, tool: LangChainTool, record: Recorder): LangC
     if (tool.effect === false) return call();
     try {
       const result = (await call()) as Fields | undefined;
-      if (result?.["lc_direct_tool_output"] === true) throw refused(name, "returns a Command or a ToolMessage", advice);
+      if (result?.["lc_direct_tool_output"] === true)
+        throw refused(name, "returns a Command or a ToolMessage", advice);
       return result;
     } catch (error) {
-      throw (error as Fields | undefined)?.["is_bubble_up"] === true ? refused(name, "interrupts its graph", advice) : error;
+      throw (error as Fields | undefined)?.["is_bubble_up"] === true
+        ? refused(name, "interrupts its graph", advice)
+        : error;
     }
   };
   const { needsApproval } = tool;
   return {
     _call: (input, manager, context = {}) =>
-      record({ input, id: context.toolCall?.id, context, needsApproval, run: () => plain(() => tool._call(input, manager, context)) }),
+      record({
+        input,
+        id: context.toolCall?.id,
+        context,
+        needsApproval,
+        run: () => plain(() => tool._call(input, manager, context)),
+      }),
   };
 }
 
 /** The frameworks take any true value as a yes. */
-function bound<Args extends readonly unknown[]>(approval: Approval<Args>, ...args: Args): Tool["needsApproval"] {
+function bound<Args extends readonly unknown[]>(
+  approval: Approval<Args>,
+  ...args: Args
+): Tool["needsApproval"] {
   return typeof approval === "function" ? async () => Boolean(await approval(...args)) : approval;
 }
 
@@ -134,4 +193,7 @@ function parsed(text: string): unknown {
 }
 
 const refused = (name: string, does: string, advice: string): TriadError =>
-  new TriadError("TRIAD_STEP_INVALID", `turn.tools: the tool "${name}" ${does}, which can't be recorded. ${advice}`);
+  new TriadError(
+    "TRIAD_STEP_INVALID",
+    `turn.tools: the tool "${name}" ${does}, which can't be recorded. ${advice}`,
+  );

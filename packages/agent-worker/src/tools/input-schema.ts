@@ -1,15 +1,21 @@
-/** A tool's `inputSchema` in all its forms: a Standard Schema, `jsonSchema(…)` of the AI SDK, or a function that returns one. */
+/**
+ * A tool's `inputSchema` in all its forms: a Standard Schema, `jsonSchema(…)` of the AI SDK, or a
+ * function that returns one.
+ */
 import { type Json, messageOf } from "@triad/protocol";
 import { type Checked, checkBySchema, isSchema, schemaText } from "../authoring/answer-schema.ts";
 
-type Validated = { readonly success: true; readonly value: unknown } | { readonly success: false; readonly error?: unknown };
+type Validated =
+  | { readonly success: true; readonly value: unknown }
+  | { readonly success: false; readonly error?: unknown };
 
 interface SdkSchema {
   readonly jsonSchema?: unknown;
   readonly validate?: (value: unknown) => Validated | PromiseLike<Validated>;
 }
 
-export const schemaOf = (given: unknown): unknown => (typeof given === "function" && !isSchema(given) ? given() : given);
+export const schemaOf = (given: unknown): unknown =>
+  typeof given === "function" && !isSchema(given) ? given() : given;
 
 /** The values that the schema makes of the input, or why it does not fit. */
 export async function readBy(given: unknown, input: Json): Promise<Checked> {
@@ -23,5 +29,7 @@ export async function readBy(given: unknown, input: Json): Promise<Checked> {
 /** Undefined if the schema can't be expressed as JSON Schema. */
 export async function inputSchemaText(given: unknown): Promise<string | undefined> {
   const schema = schemaOf(given);
-  return isSchema(schema) ? schemaText(schema) : JSON.stringify(await (schema as SdkSchema | undefined)?.jsonSchema);
+  return isSchema(schema)
+    ? schemaText(schema)
+    : JSON.stringify(await (schema as SdkSchema | undefined)?.jsonSchema);
 }

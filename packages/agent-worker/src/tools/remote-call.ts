@@ -1,10 +1,14 @@
 /**
- * `turn.call` of an agent elsewhere. It is made of ordinary effects, so the cluster needs to know nothing of A2A.
+ * `turn.call` of an agent elsewhere. It is made of ordinary effects, so the cluster needs to know
+ * nothing of A2A.
  *
  * - R1: The message is sent once. If its answer was lost, it is repeated with the same id.
- * - R2: A2A tells nobody when a task has ended. So the step watches it for a while, and then sleeps without a worker, longer each time.
- * - R3: An answer is sent only if its question is still open. Otherwise a "yes" could approve the next question.
- * - R4: The undo that cancels the task belongs to an effect of its own. A retry makes again what was undone, and must not send the message again.
+ * - R2: A2A tells nobody when a task has ended. So the step watches it for a while, and then sleeps
+ *   without a worker, longer each time.
+ * - R3: An answer is sent only if its question is still open. Otherwise a "yes" could approve the
+ *   next question.
+ * - R4: The undo that cancels the task belongs to an effect of its own. A retry makes again what
+ *   was undone, and must not send the message again.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { approvalIn, type FactsDelta, limits, TriadError, textOf } from "@triad/protocol";
@@ -15,7 +19,10 @@ import { askPerson } from "./ask-person.ts";
 import { sleep } from "./sleep.ts";
 
 export interface CallPorts {
-  /** Facts that the step has not committed yet, and that a called agent gets. They don't identify the call. */
+  /**
+   * Facts that the step has not committed yet, and that a called agent gets. They don't identify
+   * the call.
+   */
   facts?(): FactsDelta | undefined;
   readonly journal: StepJournal;
   remote(address: URL, headers: Readonly<Record<string, string>>): Promise<RemoteAgent>;
@@ -62,12 +69,22 @@ export class RemoteCall {
 
   async run(): Promise<Called> {
     const { address, input, id, deadlineMs = Number.POSITIVE_INFINITY } = this.order;
-    const call = { kind: "message" as const, name: "a2a.send", input: { to: address.href, input }, ...(id === undefined ? {} : { id }) };
-    const first = await this.effect(call, async (agent, key) => ({ key, at: Date.now(), ...(await agent.send(key, input)) })); // R1
+    const call = {
+      kind: "message" as const,
+      name: "a2a.send",
+      input: { to: address.href, input },
+      ...(id === undefined ? {} : { id }),
+    };
+    const first = await this.effect(call, async (agent, key) => ({
+      key,
+      at: Date.now(),
+      ...(await agent.send(key, input)),
+    })); // R1
     this.key = first.key;
     this.endAt = first.at + deadlineMs;
     const undo = async (): Promise<void> => (await this.agent()).cancel(first.id);
-    if (OPEN.has(first.state)) await this.effect({ ...this.next("poll", "a2a.open", first), undo }, async () => null); // R4
+    if (OPEN.has(first.state))
+      await this.effect({ ...this.next("poll", "a2a.open", first), undo }, async () => null); // R4
     let seen: Seen = first;
     for (let since = seen.at; seen.state !== "completed"; ) {
       const last = seen;
@@ -76,9 +93,14 @@ export class RemoteCall {
         since = seen.at;
         continue;
       }
-      const sleepMs = Math.min(Math.max(WATCH_MS, (last.at - since) * PAUSE_SHARE), this.endAt - last.at);
+      const sleepMs = Math.min(
+        Math.max(WATCH_MS, (last.at - since) * PAUSE_SHARE),
+        this.endAt - last.at,
+      );
       if (last.at > since) await sleep(Math.max(1, Math.ceil(sleepMs)), this.ports.journal); // R2
-      seen = await this.effect(this.next("poll", "a2a.wait", last), (agent) => this.watch(agent, last).finally(this.ports.pauseClock()));
+      seen = await this.effect(this.next("poll", "a2a.wait", last), (agent) =>
+        this.watch(agent, last).finally(this.ports.pauseClock()),
+      );
     }
     return { output: seen.text, facts: {}, agent: address.href, task: seen.id, costUsd: 0 };
   }
@@ -91,8 +113,13 @@ export class RemoteCall {
   private async relay(asked: Seen): Promise<Seen> {
     const { journal } = this.ports;
     const call = this.next("message", "a2a.answer", asked);
-    const limit = Number.isFinite(this.endAt) ? { deadline: Math.max(1, this.endAt - asked.at), otherwise: null } : {};
-    const question = `${this.order.address.host} asks: ${asked.text}`.slice(0, limits.QUESTION_LENGTH_MAX);
+    const limit = Number.isFinite(this.endAt)
+      ? { deadline: Math.max(1, this.endAt - asked.at), otherwise: null }
+      : {};
+    const question = `${this.order.address.host} asks: ${asked.text}`.slice(
+      0,
+      limits.QUESTION_LENGTH_MAX,
+    );
     // A2A has no form for an approval. Another Triad asks for one in its usual words.
     const answer = await askPerson(
       question,
@@ -103,38 +130,70 @@ export class RemoteCall {
     this.marks.add(asked.mark);
     return this.effect(call, async (agent, key) => {
       const now = await agent.get(asked.id);
-      const isOpen = now.state === ASKS && this.marks.has(now.mark) && Date.now() < this.endAt; // R3
-      return { ...(isOpen ? await agent.send(key, textOf(answer as never), now) : now), at: Date.now() };
+      // R3.
+      const isOpen = now.state === ASKS && this.marks.has(now.mark) && Date.now() < this.endAt;
+      return {
+        ...(isOpen ? await agent.send(key, textOf(answer as never), now) : now),
+        at: Date.now(),
+      };
     });
   }
 
-  /** Returns when the task has completed or asks, or after WATCH_MS. @throws TriadError TRIAD_CALL_FAILED */
+  /**
+   * Returns when the task has completed or asks, or after WATCH_MS.
+   * @throws TriadError TRIAD_CALL_FAILED
+   */
   private async watch(agent: RemoteAgent, { id }: RemoteTask): Promise<Seen> {
     for (const began = Date.now(); ; ) {
       const watchedMs = Date.now() - began;
       const isLast = watchedMs >= WATCH_MS || Date.now() >= this.endAt;
       // The agent may be restarting.
-      const task = await agent.get(id).catch((error: unknown) => (isLast ? Promise.reject(error) : undefined));
+      const task = await agent
+        .get(id)
+        .catch((error: unknown) => (isLast ? Promise.reject(error) : undefined));
       if (task !== undefined) await this.check(agent, task);
-      if (task !== undefined && (isLast || task.state === "completed" || this.asks(task))) return { ...task, at: Date.now() };
-      await pause(Math.min(LOOK_MS_MAX, LOOK_MS_MIN + watchedMs * PAUSE_SHARE), undefined, { signal: this.ports.signal() });
+      if (task !== undefined && (isLast || task.state === "completed" || this.asks(task)))
+        return { ...task, at: Date.now() };
+      await pause(Math.min(LOOK_MS_MAX, LOOK_MS_MIN + watchedMs * PAUSE_SHARE), undefined, {
+        signal: this.ports.signal(),
+      });
     }
   }
 
   private async check(agent: RemoteAgent, { id, state, text }: RemoteTask): Promise<void> {
     if (state === "completed" || (OPEN.has(state) && Date.now() < this.endAt)) return;
     if (OPEN.has(state)) await agent.cancel(id);
-    const how = Date.now() >= this.endAt ? "has missed its deadline" : `has the state ${state}: ${text.slice(0, REASON_LENGTH_MAX)}`;
+    const how =
+      Date.now() >= this.endAt
+        ? "has missed its deadline"
+        : `has the state ${state}: ${text.slice(0, REASON_LENGTH_MAX)}`;
     const { href } = this.order.address;
-    throw new TriadError("TRIAD_CALL_FAILED", `task ${id} of the agent at ${href} ${how}`, { agent: href, task: id });
+    throw new TriadError("TRIAD_CALL_FAILED", `task ${id} of the agent at ${href} ${how}`, {
+      agent: href,
+      task: id,
+    });
   }
 
-  private next(kind: "poll" | "message", name: string, { id: task }: RemoteTask): Omit<EffectCall, "onDoubt"> & { readonly id: string } {
-    return { kind, name, input: { to: this.order.address.href, task }, id: `${this.key} ${++this.count}` };
+  private next(
+    kind: "poll" | "message",
+    name: string,
+    { id: task }: RemoteTask,
+  ): Omit<EffectCall, "onDoubt"> & { readonly id: string } {
+    return {
+      kind,
+      name,
+      input: { to: this.order.address.href, task },
+      id: `${this.key} ${++this.count}`,
+    };
   }
 
-  private effect<T>(call: Omit<EffectCall, "onDoubt">, run: (agent: RemoteAgent, key: string) => Promise<T>): Promise<T> {
-    return this.ports.journal.run({ ...call, onDoubt: "sameKey" }, async (key) => run(await this.agent(), key)) as Promise<T>;
+  private effect<T>(
+    call: Omit<EffectCall, "onDoubt">,
+    run: (agent: RemoteAgent, key: string) => Promise<T>,
+  ): Promise<T> {
+    return this.ports.journal.run({ ...call, onDoubt: "sameKey" }, async (key) =>
+      run(await this.agent(), key),
+    ) as Promise<T>;
   }
 
   private agent(): Promise<RemoteAgent> {

@@ -9,19 +9,44 @@ const DECLINE = "decline";
 const isObject = (value: unknown): value is Readonly<Record<string, Json>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** A person may answer with the whole form, with the value of its only field, or with "decline". A form without fields takes yes or no. */
-export async function askForServer({ message, requestedSchema }: Elicitation, journal: StepJournal): Promise<ElicitResult> {
+/**
+ * A person may answer with the whole form, with the value of its only field, or with "decline". A
+ * form without fields takes yes or no.
+ */
+export async function askForServer(
+  { message, requestedSchema }: Elicitation,
+  journal: StepJournal,
+): Promise<ElicitResult> {
   const { type: _, ...form } = isObject(requestedSchema) ? requestedSchema : {};
   const fields = Object.entries(isObject(form["properties"]) ? form["properties"] : {});
   const [only] = fields.length === 1 ? fields : [];
-  const schema = JSON.stringify({ ...form, anyOf: [{ type: "object" }, ...(only === undefined ? [] : [only[1]]), { const: DECLINE }] });
-  const rules = fields.length === 0 ? { choices: ["yes", "no"] } : utf8Length(schema) > limits.ANSWER_SCHEMA_BYTES_MAX ? {} : { schema };
+  const schema = JSON.stringify({
+    ...form,
+    anyOf: [{ type: "object" }, ...(only === undefined ? [] : [only[1]]), { const: DECLINE }],
+  });
+  const rules =
+    fields.length === 0
+      ? { choices: ["yes", "no"] }
+      : utf8Length(schema) > limits.ANSWER_SCHEMA_BYTES_MAX
+        ? {}
+        : { schema };
   const resultOf = (given: unknown): ElicitResult => {
     if (given === DECLINE || (fields.length === 0 && given !== "yes")) return { action: "decline" };
     const typed = typeof given === "string" ? parsedJson(given) : given;
-    return { action: "accept", content: isObject(typed) ? typed : only === undefined ? {} : { [only[0]]: given as Json } };
+    return {
+      action: "accept",
+      content: isObject(typed) ? typed : only === undefined ? {} : { [only[0]]: given as Json },
+    };
   };
-  const text = (message || "The server of a tool needs an answer.").slice(0, limits.QUESTION_LENGTH_MAX / 2);
+  const text = (message || "The server of a tool needs an answer.").slice(
+    0,
+    limits.QUESTION_LENGTH_MAX / 2,
+  );
   const about = { kind: "question", answer: { ...rules, inChat: true }, isExact: true } as const;
-  return (await askUntilFits(text, about, async (given) => ({ value: resultOf(given) }), journal)) as ElicitResult;
+  return (await askUntilFits(
+    text,
+    about,
+    async (given) => ({ value: resultOf(given) }),
+    journal,
+  )) as ElicitResult;
 }

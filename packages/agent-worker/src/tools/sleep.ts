@@ -7,23 +7,40 @@ import { notCalled } from "./tool-question.ts";
 
 /** A sleep is a question that nobody sees. It ends at its deadline. */
 export async function sleep(time: number | string | Date, journal: StepJournal): Promise<void> {
-  if (time instanceof Date && Number.isNaN(time.getTime())) throw invalid("turn.sleep", "the date is invalid");
+  if (time instanceof Date && Number.isNaN(time.getTime()))
+    throw invalid("turn.sleep", "the date is invalid");
   const until = untilOf(time);
   // A time in the past ends the sleep at once, also when the step starts again after it.
   const withinMs =
-    until === undefined ? millisecondsOf("turn.sleep", "the time", time as number | string) : Math.max(1, until.at - Date.now());
-  const words = until === undefined ? `for ${typeof time === "number" ? `${time} ms` : time}` : `until ${until.text}`;
+    until === undefined
+      ? millisecondsOf("turn.sleep", "the time", time as number | string)
+      : Math.max(1, until.at - Date.now());
+  const words =
+    until === undefined
+      ? `for ${typeof time === "number" ? `${time} ms` : time}`
+      : `until ${until.text}`;
   const answer = { withinMs, otherwise: valueToText(undefined, "sleep") };
   const input = until === undefined ? { ms: withinMs } : { until: until.text };
-  // "In ten minutes" gives another time whenever the step starts. `lasting: null` makes it match the recorded sleep.
+  // "In ten minutes" gives another time whenever the step starts. `lasting: null` makes it match
+  // the recorded sleep.
   await journal.run(
-    { kind: "sleep", name: limits.SLEEP, input, lasting: null, question: `sleeps ${words}`, answer, onDoubt: "ask" },
+    {
+      kind: "sleep",
+      name: limits.SLEEP,
+      input,
+      lasting: null,
+      question: `sleeps ${words}`,
+      answer,
+      onDoubt: "ask",
+    },
     notCalled,
   );
 }
 
 /** Undefined if the sleep has a length instead of an end. */
-function untilOf(time: number | string | Date): { readonly at: number; readonly text: string } | undefined {
+function untilOf(
+  time: number | string | Date,
+): { readonly at: number; readonly text: string } | undefined {
   if (time instanceof Date) return { at: time.getTime(), text: time.toISOString() };
   const start = typeof time === "string" ? parseStart(time) : undefined;
   return start !== undefined && "at" in start ? { at: start.at, text: String(time) } : undefined;

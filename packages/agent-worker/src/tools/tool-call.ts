@@ -1,9 +1,18 @@
 /**
- * Calls a tool for a step. Each call is an effect. If the tool needs approval, a person is asked first.
+ * Calls a tool for a step. Each call is an effect. If the tool needs approval, a person is asked
+ * first.
  *
- * Errors of the journal are not errors of the tool: they end the step and are not reported to the model.
+ * Errors of the journal are not errors of the tool: they end the step and are not reported to the
+ * model.
  */
-import { isErrorCode, type Json, limits, type OnDoubt, TOOL_PREFIX, TriadError } from "@triad/protocol";
+import {
+  isErrorCode,
+  type Json,
+  limits,
+  type OnDoubt,
+  TOOL_PREFIX,
+  TriadError,
+} from "@triad/protocol";
 import { DROPPED_RESULT, isResult } from "../authoring/results/step-result.ts";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
 import { callMarks, newMarks } from "../effects/call-marks.ts";
@@ -28,7 +37,10 @@ export interface ToolUse extends WantedCall {
   readonly onDoubt?: OnDoubt | undefined;
 }
 
-/** Returns the tool's result, recorded or new. @throws ToolRefused, what the tool threw, and the journal's own errors */
+/**
+ * Returns the tool's result, recorded or new.
+ * @throws ToolRefused, what the tool threw, and the journal's own errors
+ */
 export async function callTool(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
   const marks = newMarks();
   const result = await callMarks.run(marks, () => callMarked(wanted, ports));
@@ -39,7 +51,11 @@ export async function callTool(wanted: ToolUse, ports: ToolPorts): Promise<unkno
 async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
   const { name, tool } = wanted;
   const { execute } = tool;
-  if (execute === undefined) throw new TriadError("TRIAD_STEP_INVALID", `the tool "${name}" has no \`execute\`, so it can't be called`);
+  if (execute === undefined)
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      `the tool "${name}" has no \`execute\`, so it can't be called`,
+    );
   const ofEffects = (["undo", "limits"] as const).find((field) => tool[field] !== undefined);
   if (ofEffects !== undefined && tool.effect === false)
     throw new TriadError(
@@ -53,14 +69,23 @@ async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
   const call = async (key: string): Promise<unknown> => {
     const abortSignal = options.abortSignal ?? ports.signal();
     const { stepTurn: turn } = ports;
-    const given = { messages: [], context: {}, ...options, abortSignal, key, toolCallId, user: turn.user };
+    const given = {
+      messages: [],
+      context: {},
+      ...options,
+      abortSignal,
+      key,
+      toolCallId,
+      user: turn.user,
+    };
     // Not enumerable, so that a tool can still log or copy its options.
     Object.defineProperties(given, {
       facts: { get: facts.begin() },
       turn: { value: turn },
       runtimeContext: { get: () => turn.runtimeContext },
     });
-    const run = (): Promise<unknown> => lastOf(execute(input as never, given), (output) => ports.progress(toolCallId, output));
+    const run = (): Promise<unknown> =>
+      lastOf(execute(input as never, given), (output) => ports.progress(toolCallId, output));
     const result = await (ports.effects.aroundTool?.(use, given, run) ?? run());
     if (isResult(result)) ports.warn(DROPPED_RESULT);
     return result;
@@ -71,7 +96,12 @@ async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
   return result;
 }
 
-async function callAsEffect(use: ToolUse, call: (key: string) => unknown, facts: CallFacts, ports: ToolPorts): Promise<unknown> {
+async function callAsEffect(
+  use: ToolUse,
+  call: (key: string) => unknown,
+  facts: CallFacts,
+  ports: ToolPorts,
+): Promise<unknown> {
   const { name, tool, input, known = input, onDoubt, toolCallId } = use;
   // Provider tools of the AI SDK have an `id` with another meaning.
   const ownId = tool.type === "provider" ? undefined : tool.id;
@@ -83,7 +113,8 @@ async function callAsEffect(use: ToolUse, call: (key: string) => unknown, facts:
     const effect = {
       kind: "tool" as const,
       name: `${TOOL_PREFIX}${name}`,
-      input: given.length === 0 ? known : { input: known, answers: given.map(({ value }) => value) },
+      input:
+        given.length === 0 ? known : { input: known, answers: given.map(({ value }) => value) },
       onDoubt: policy,
       toolCall: toolCallId,
       certain: tool.certain,
@@ -93,20 +124,30 @@ async function callAsEffect(use: ToolUse, call: (key: string) => unknown, facts:
       place,
       ...(id === undefined ? {} : { id: given.length === 0 ? id : `${id} ${given.length}` }),
     };
-    const returned = await ports.effects.run(effect, (key) => untilAsked(given, policy === "repeat" ? key : (firstKey ?? key), call));
+    const returned = await ports.effects.run(effect, (key) =>
+      untilAsked(given, policy === "repeat" ? key : (firstKey ?? key), call),
+    );
     const asked = questionIn(returned);
     if (asked === undefined) return returned;
     firstKey = asked.key;
-    given.push({ words: asked.question.words, value: await ports.effects.run(asked.question, notCalled) });
+    given.push({
+      words: asked.question.words,
+      value: await ports.effects.run(asked.question, notCalled),
+    });
   }
 }
 
-function placeOf({ name, tool: { limits: given }, input }: ToolUse, ports: ToolPorts): EffectCall["place"] {
+function placeOf(
+  { name, tool: { limits: given }, input }: ToolUse,
+  ports: ToolPorts,
+): EffectCall["place"] {
   if (given === undefined) return undefined;
   const { facts, user } = ports.stepTurn;
   return placeFor(
     name,
-    typeof given?.key === "function" ? { ...given, key: given.key(input as never, { facts, user } as never) ?? "" } : given,
+    typeof given?.key === "function"
+      ? { ...given, key: given.key(input as never, { facts, user } as never) ?? "" }
+      : given,
     ports,
   );
 }
@@ -115,11 +156,20 @@ function placeOf({ name, tool: { limits: given }, input }: ToolUse, ports: ToolP
 function undoOf(tool: Tool, turn: Turn): EffectCall["undo"] {
   const undo: ((result: never, key: string, call: object) => unknown) | undefined = tool.undo;
   const call = Object.defineProperty({}, "runtimeContext", { get: () => turn.runtimeContext });
-  return undo && ((result, key) => (questionIn(result) === undefined ? undo(result, key, call) : undefined));
+  return (
+    undo &&
+    ((result, key) => (questionIn(result) === undefined ? undo(result, key, call) : undefined))
+  );
 }
 
-/** A `needsApproval` function may depend on things that change. So its result is recorded and holds for every start. */
-async function needsApproval({ name, tool, input, known = input, toolCallId, options, id }: ToolUse, ports: ToolPorts): Promise<boolean> {
+/**
+ * A `needsApproval` function may depend on things that change. So its result is recorded and holds
+ * for every start.
+ */
+async function needsApproval(
+  { name, tool, input, known = input, toolCallId, options, id }: ToolUse,
+  ports: ToolPorts,
+): Promise<boolean> {
   const { needsApproval: wanted } = tool;
   if (typeof wanted !== "function") return wanted === true;
   const effect = {
@@ -131,7 +181,12 @@ async function needsApproval({ name, tool, input, known = input, toolCallId, opt
   } as const;
   const { facts, user } = ports.stepTurn;
   const given = { messages: [], context: {}, ...options, toolCallId, facts, user } as never;
-  return (await ports.effects.run(effect, async () => (await wanted(input as never, given)) === true)) === true;
+  return (
+    (await ports.effects.run(
+      effect,
+      async () => (await wanted(input as never, given)) === true,
+    )) === true
+  );
 }
 
 /** Codes of errors of the journal, of the end of the step, and of wrong use by the author. */
@@ -151,12 +206,23 @@ const OF_THE_STEP: ReadonlySet<string> = new Set([
 /** Whether the error must end the step, whatever the tool's `onError` says. */
 export function endsStep(error: unknown, { effects }: ToolPorts): boolean {
   if (effects.broken !== undefined) return true;
-  return typeof error === "object" && error !== null && "code" in error && isErrorCode(error.code) && OF_THE_STEP.has(error.code);
+  return (
+    typeof error === "object" &&
+    error !== null &&
+    "code" in error &&
+    isErrorCode(error.code) &&
+    OF_THE_STEP.has(error.code)
+  );
 }
 
-/** The value as JSON, for the model. Big integers become texts, sets become lists, and maps become objects, or lists of pairs if a key is not a text. */
+/**
+ * The value as JSON, for the model. Big integers become texts, sets become lists, and maps become
+ * objects, or lists of pairs if a key is not a text.
+ */
 export function asJson(value: unknown): Json {
-  return JSON.parse(JSON.stringify(value, (_name, item: unknown) => plainOf(item)) ?? "null") as Json;
+  return JSON.parse(
+    JSON.stringify(value, (_name, item: unknown) => plainOf(item)) ?? "null",
+  ) as Json;
 }
 
 function plainOf(item: unknown): unknown {
@@ -169,7 +235,8 @@ function plainOf(item: unknown): unknown {
 
 /** Tools of the AI SDK may yield preliminary results. The last one counts. */
 async function lastOf(result: unknown, show: (output: unknown) => void): Promise<unknown> {
-  if (typeof result !== "object" || result === null || !(Symbol.asyncIterator in result)) return result;
+  if (typeof result !== "object" || result === null || !(Symbol.asyncIterator in result))
+    return result;
   let last: unknown;
   for await (const one of result as AsyncIterable<unknown>) {
     show(one);
@@ -181,5 +248,8 @@ async function lastOf(result: unknown, show: (output: unknown) => void): Promise
 export function checkToolName(name: string): void {
   const most = limits.NAME_LENGTH_MAX - TOOL_PREFIX.length;
   if (name.length > most)
-    throw new TriadError("TRIAD_STEP_INVALID", `a tool's name can have at most ${most} characters: "${name.slice(0, 80)}"`);
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      `a tool's name can have at most ${most} characters: "${name.slice(0, 80)}"`,
+    );
 }

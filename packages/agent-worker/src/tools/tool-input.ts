@@ -1,6 +1,6 @@
 /**
- * Reads a tool's input by its schema. A schema may make other values of it: dates, sets, objects of a class. The log holds JSON, so each start of a step reads
- * what the model had sent once more.
+ * Reads a tool's input by its schema. A schema may make other values of it: dates, sets, objects of
+ * a class. The log holds JSON, so each start of a step reads what the model had sent once more.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Tool } from "../authoring/turn.ts";
@@ -8,14 +8,19 @@ import type { ToolCall } from "../model.ts";
 import { readBy } from "./input-schema.ts";
 import { asJson } from "./tool-call.ts";
 
-/** The call as it is recorded. What the model sent is kept if JSON can't hold the schema's values. */
+/**
+ * The call as it is recorded. What the model sent is kept if JSON can't hold the schema's values.
+ */
 export async function recordedCall(call: ToolCall, tool: Tool | undefined): Promise<ToolCall> {
   if (tool === undefined || call.problem !== undefined) return call;
   const read = await readBy(tool.inputSchema, call.input);
   // Not every model checks its calls: a test's script and recorded answers don't.
-  if ("problem" in read) return { ...call, problem: `Invalid input for tool ${call.name}: ${read.problem}` };
+  if ("problem" in read)
+    return { ...call, problem: `Invalid input for tool ${call.name}: ${read.problem}` };
   const input = asJson(read.value);
-  return isDeepStrictEqual(input, read.value) ? { ...call, input } : { ...call, input, sent: call.input };
+  return isDeepStrictEqual(input, read.value)
+    ? { ...call, input }
+    : { ...call, input, sent: call.input };
 }
 
 /** The values that the tool gets. */

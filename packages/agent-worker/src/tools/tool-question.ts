@@ -1,7 +1,8 @@
 /**
- * Lets a tool ask a person. A tool call is an effect, and no question can be asked inside an effect. So the effect ends with the question
- * as its result, the person is asked, and the tool is called again with the answer. The second call is an effect of its own. What the tool
- * did before it asked is done again, with the same key.
+ * Lets a tool ask a person. A tool call is an effect, and no question can be asked inside an
+ * effect. So the effect ends with the question as its result, the person is asked, and the tool is
+ * called again with the answer. The second call is an effect of its own. What the tool did before
+ * it asked is done again, with the same key.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { ASKED } from "@triad/protocol";
@@ -23,14 +24,27 @@ type Answerer = (question: EffectCall) => Promise<unknown>;
 const answerers = new AsyncLocalStorage<Answerer>();
 
 /** Undefined if the caller is not a tool. */
-export const askedByTool = (question: EffectCall): Promise<unknown> | undefined => answerers.getStore()?.(question);
+export const askedByTool = (question: EffectCall): Promise<unknown> | undefined =>
+  answerers.getStore()?.(question);
 
-/** Returns the tool's result, or its first question that has no answer in `given`. @param key idempotency key for the tool */
-export function untilAsked(given: readonly GivenAnswer[], key: string, call: (key: string) => unknown): Promise<unknown> {
+/**
+ * Returns the tool's result, or its first question that has no answer in `given`.
+ * @param key idempotency key for the tool
+ */
+export function untilAsked(
+  given: readonly GivenAnswer[],
+  key: string,
+  call: (key: string) => unknown,
+): Promise<unknown> {
   const asked = Promise.withResolvers<Asked>();
   let used = 0;
   const answer: Answerer = (question) => {
-    while (question.isExact === true && used < given.length && given[used]?.words !== question.words) used++;
+    while (
+      question.isExact === true &&
+      used < given.length &&
+      given[used]?.words !== question.words
+    )
+      used++;
     if (used < given.length) return Promise.resolve(given[used++]?.value);
     asked.resolve({ [ASKED]: question, key });
     return never();
@@ -38,7 +52,9 @@ export function untilAsked(given: readonly GivenAnswer[], key: string, call: (ke
   return Promise.race([asked.promise, answerers.run(answer, async () => call(key))]);
 }
 
-export function questionIn(returned: unknown): { readonly question: EffectCall; readonly key: string } | undefined {
+export function questionIn(
+  returned: unknown,
+): { readonly question: EffectCall; readonly key: string } | undefined {
   if (typeof returned !== "object" || returned === null || !(ASKED in returned)) return undefined;
   const { [ASKED]: question, key } = returned as Asked;
   return { question, key };

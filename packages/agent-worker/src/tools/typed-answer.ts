@@ -1,4 +1,7 @@
-/** Asks for an answer by schema, and reads it. The schema is also described in words, for models that do not support schemas. */
+/**
+ * Asks for an answer by schema, and reads it. The schema is also described in words, for models
+ * that do not support schemas.
+ */
 
 import { type Checked, checkBySchema, schemaText } from "../authoring/answer-schema.ts";
 import type { AnswerSchema } from "../authoring/turn.ts";
@@ -28,7 +31,10 @@ export async function readAnswer(text: string, schema: AnswerSchema<unknown>): P
   return { problem };
 }
 
-/** The only field of the object in which a provider gets a list, a choice or a union, because it accepts only objects. */
+/**
+ * The only field of the object in which a provider gets a list, a choice or a union, because it
+ * accepts only objects.
+ */
 export const WRAPPER = "answer";
 
 function unwrapped(said: unknown): unknown {
@@ -37,12 +43,23 @@ function unwrapped(said: unknown): unknown {
 }
 
 /** The JSON of an answer that is one Markdown block. Any other text stays as it is. */
-export const withoutFence = (text: string): string => /^\s*```\w*\s*\n([\s\S]*?)\n?\s*```\s*$/.exec(text)?.[1] ?? text;
+export const withoutFence = (text: string): string =>
+  /^\s*```\w*\s*\n([\s\S]*?)\n?\s*```\s*$/.exec(text)?.[1] ?? text;
 
-/** Parts of the answer that may be the JSON. Many models think aloud first, use a Markdown block, or add a friendly sentence. */
+/**
+ * Parts of the answer that may be the JSON. Many models think aloud first, use a Markdown block, or
+ * add a friendly sentence.
+ */
 function readings(text: string): readonly string[] {
   const said = withoutThoughts(text);
-  const blocks = [...said.matchAll(/^\s*```\w*\s*\n([\s\S]*?)\n?\s*```\s*$/gm)].map(([, block = ""]) => block);
+  const blocks = [...said.matchAll(/^\s*```\w*\s*\n([\s\S]*?)\n?\s*```\s*$/gm)].map(
+    ([, block = ""]) => block,
+  );
   const object = /[{[][\s\S]*[}\]]/.exec(said)?.[0];
-  return [text, said, ...(blocks.length === 1 ? blocks : []), ...(object === undefined ? [] : [object])];
+  return [
+    text,
+    said,
+    ...(blocks.length === 1 ? blocks : []),
+    ...(object === undefined ? [] : [object]),
+  ];
 }

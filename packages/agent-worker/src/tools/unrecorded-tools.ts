@@ -1,4 +1,7 @@
-/** Notices tools that a model of `turn.model` has called although they did not go through `turn.tools`. */
+/**
+ * Notices tools that a model of `turn.model` has called although they did not go through
+ * `turn.tools`.
+ */
 import type { LanguageModelV4GenerateResult } from "@ai-sdk/provider";
 
 /** The hand-offs of other frameworks are tools that do nothing outside. */
@@ -11,10 +14,18 @@ export class UnrecordedTools {
     this.known.add(name);
   }
 
-  /** One for each such tool. @param answer one after which the model was asked again, so its tools have run */
+  /**
+   * One for each such tool.
+   * @param answer one after which the model was asked again, so its tools have run
+   */
   *warnings(answer: LanguageModelV4GenerateResult | undefined): Generator<string> {
     for (const part of answer?.content ?? []) {
-      if (part.type !== "tool-call" || part.providerExecuted === true || this.known.has(part.toolName) || HAND_OFF.test(part.toolName))
+      if (
+        part.type !== "tool-call" ||
+        part.providerExecuted === true ||
+        this.known.has(part.toolName) ||
+        HAND_OFF.test(part.toolName)
+      )
         continue;
       this.known.add(part.toolName);
       yield `the tool "${part.toolName}" is not in turn.tools, so it runs again whenever the step starts again; if that is intended, pass it with \`effect: false\``;

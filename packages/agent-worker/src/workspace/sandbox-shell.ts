@@ -1,6 +1,7 @@
 /**
- * Runs a command in an author's sandbox. Each command gets a new folder there, with a copy of the files. The changes are copied out, and the folder is removed.
- * So the sandbox has no state that could be lost, or that a deletion would miss.
+ * Runs a command in an author's sandbox. Each command gets a new folder there, with a copy of the
+ * files. The changes are copied out, and the folder is removed. So the sandbox has no state that
+ * could be lost, or that a deletion would miss.
  */
 import { hash, randomUUID } from "node:crypto";
 import { messageOf } from "@triad/protocol";
@@ -12,7 +13,13 @@ const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 
 /** A sandbox may pass a whole line as one argument, which Linux limits to 128 KiB. */
 const PATHS_AT_ONCE = 40;
-const LISTS = ["-type d", "-type l", "-type f -perm -100", "-type f -exec sha256sum {} +", "-type f -exec wc -c {} +"];
+const LISTS = [
+  "-type d",
+  "-type l",
+  "-type f -perm -100",
+  "-type f -exec sha256sum {} +",
+  "-type f -exec wc -c {} +",
+];
 
 class Folder {
   readonly path = `/tmp/triad-${randomUUID()}`;
@@ -26,20 +33,27 @@ class Folder {
   async must(command: string): Promise<string> {
     const { stdout, stderr, exitCode } = await this.sandbox.executeCommand(command);
     if (exitCode === 0) return stdout;
-    throw new Error(`the sandbox could not run \`${command.slice(0, 100)}\`: ${stderr.slice(0, 300)}`);
+    throw new Error(
+      `the sandbox could not run \`${command.slice(0, 100)}\`: ${stderr.slice(0, 300)}`,
+    );
   }
 
   private async forEach(command: string, paths: readonly string[]): Promise<void> {
     const words = paths.map((path) => quoted(`${this.path}/${path}`));
-    for (let i = 0; i < words.length; i += PATHS_AT_ONCE) await this.must(`${command} ${words.slice(i, i + PATHS_AT_ONCE).join(" ")}`);
+    for (let i = 0; i < words.length; i += PATHS_AT_ONCE)
+      await this.must(`${command} ${words.slice(i, i + PATHS_AT_ONCE).join(" ")}`);
   }
 
   async fill(all: readonly ShellFile[], read: Parameters<Shell>[1]): Promise<void> {
-    const folders = all.flatMap(({ path, sha256 }) => [...foldersOf(path), ...(sha256 === undefined ? [path] : [])]);
+    const folders = all.flatMap(({ path, sha256 }) => [
+      ...foldersOf(path),
+      ...(sha256 === undefined ? [path] : []),
+    ]);
     await this.forEach("mkdir -p", ["", ...new Set(folders)]);
     const files: { path: string; content: Buffer }[] = [];
     for (const { path, sha256 } of all)
-      if (sha256 !== undefined) files.push({ path: `${this.path}/${path}`, content: Buffer.from(await read(sha256)) });
+      if (sha256 !== undefined)
+        files.push({ path: `${this.path}/${path}`, content: Buffer.from(await read(sha256)) });
     if (files.length > 0) await this.sandbox.writeFiles(files);
     await this.forEach(
       "chmod +x",
@@ -47,14 +61,27 @@ class Folder {
     );
   }
 
-  async changes({ files: before, bytesMax, filesMax }: ShellOrder): Promise<Pick<ShellEnd, "files" | "contents" | "others">> {
-    const listed = await this.must(`cd ${this.path} && ${LISTS.map((test) => `find . ${test} && echo //`).join(" && ")}`);
-    const [folders = [], links = [], executable = [], sums = [], sizes = []] = listed.split(/^\/\/$/m).map(linesOf);
+  async changes({
+    files: before,
+    bytesMax,
+    filesMax,
+  }: ShellOrder): Promise<Pick<ShellEnd, "files" | "contents" | "others">> {
+    const listed = await this.must(
+      `cd ${this.path} && ${LISTS.map((test) => `find . ${test} && echo //`).join(" && ")}`,
+    );
+    const [folders = [], links = [], executable = [], sums = [], sizes = []] = listed
+      .split(/^\/\/$/m)
+      .map(linesOf);
     if (folders.length + sums.length > filesMax) return { files: "too large" };
     const known = new Set(before.map(({ sha256 }) => sha256));
     const sizeOf = new Map(sizes);
-    const fresh = new Map(sums.flatMap(([path, sha256]) => (known.has(sha256) ? [] : [[sha256, path] as const])));
-    if ([...fresh.values()].reduce((sum, path) => sum + Number(sizeOf.get(path) ?? 0), 0) > bytesMax) return { files: "too large" };
+    const fresh = new Map(
+      sums.flatMap(([path, sha256]) => (known.has(sha256) ? [] : [[sha256, path] as const])),
+    );
+    if (
+      [...fresh.values()].reduce((sum, path) => sum + Number(sizeOf.get(path) ?? 0), 0) > bytesMax
+    )
+      return { files: "too large" };
     const contents = new Map<string, Uint8Array>();
     for (const [sha256, path] of fresh) contents.set(sha256, await this.content(path, sha256));
     const marked = new Map(executable);
@@ -72,14 +99,21 @@ class Folder {
     if (hash("sha256", text, "hex") === sha256) return text;
     const bytes = Buffer.from(await this.must(`base64 < ${quoted(path)}`), "base64");
     if (hash("sha256", bytes, "hex") === sha256) return bytes;
-    throw new Error(`the sandbox did not give the whole file ${name}. It may cut long outputs, or a program still writes the file`);
+    throw new Error(
+      `the sandbox did not give the whole file ${name}. It may cut long outputs, or a program still writes the file`,
+    );
   }
 }
 
-/** Each path, with the word before it. sha256sum escapes a name with a backslash, and marks its line. */
+/**
+ * Each path, with the word before it. sha256sum escapes a name with a backslash, and marks its
+ * line.
+ */
 function linesOf(text: string): readonly (readonly [path: string, word: string])[] {
   return [...text.matchAll(/^(\\?) *(\w*) *\.\/(.+)$/gm)].map(([, mark, word = "", path = ""]) => [
-    mark === "" ? path : path.replace(/\\(.)/g, (_all, letter: string) => ({ n: "\n", r: "\r" })[letter] ?? letter),
+    mark === ""
+      ? path
+      : path.replace(/\\(.)/g, (_all, letter: string) => ({ n: "\n", r: "\r" })[letter] ?? letter),
     word,
   ]);
 }
@@ -91,12 +125,16 @@ export function sandboxShell(sandbox: Sandbox, warn: (message: string) => void):
       await folder.fill(order.files, read);
       signal.throwIfAborted();
       // In a subshell, so that `exit` and `cd` don't reach a shell that the sandbox keeps.
-      const output = await sandbox.executeCommand(`(cd ${folder.path} && eval ${quoted(order.command)})`);
+      const output = await sandbox.executeCommand(
+        `(cd ${folder.path} && eval ${quoted(order.command)})`,
+      );
       return { ...outputOf(output), ...(await folder.changes(order)) };
     } finally {
       await folder
         .must(`rm -rf ${folder.path}`)
-        .catch((error: unknown) => warn(`${folder.path} stays in the sandbox: ${messageOf(error)}`));
+        .catch((error: unknown) =>
+          warn(`${folder.path} stays in the sandbox: ${messageOf(error)}`),
+        );
     }
   };
 }

@@ -1,4 +1,7 @@
-/** Finds the files that users have sent in a conversation, also those that a summary covers. A thread reads each event once. */
+/**
+ * Finds the files that users have sent in a conversation, also those that a summary covers. A
+ * thread reads each event once.
+ */
 import { BoundedMap, type Dispatch, type FileView, type TranscriptEvent } from "@triad/protocol";
 
 interface Known {
@@ -9,7 +12,12 @@ interface Known {
 }
 
 export interface EventPages {
-  readBefore(conversation: string, before: number, next: string, most: number): Promise<readonly TranscriptEvent[]>;
+  readBefore(
+    conversation: string,
+    before: number,
+    next: string,
+    most: number,
+  ): Promise<readonly TranscriptEvent[]>;
 }
 
 const FILES_KEPT = 65_536;

@@ -26,7 +26,11 @@ export interface ShellEnd extends CommandOutput {
 }
 
 /** @param read gives the content that has this SHA-256 */
-export type Shell = (order: ShellOrder, read: (sha256: string) => Promise<Uint8Array>, signal: AbortSignal) => Promise<ShellEnd>;
+export type Shell = (
+  order: ShellOrder,
+  read: (sha256: string) => Promise<Uint8Array>,
+  signal: AbortSignal,
+) => Promise<ShellEnd>;
 
 /** The folder of the simulated shell. Models write paths with it too. */
 export const HOME = "/workspace";

@@ -1,4 +1,7 @@
-/** `turn.workspace`. In a step's own code, each call is an effect. Within a tool or another effect, that one's result is recorded with the change. */
+/**
+ * `turn.workspace`. In a step's own code, each call is an effect. Within a tool or another effect,
+ * that one's result is recorded with the change.
+ */
 import { hash } from "node:crypto";
 import { type FactsDelta, isFileId, type Json, limits, TriadError } from "@triad/protocol";
 import type { FileContent } from "../authoring/file-types.ts";
@@ -29,7 +32,10 @@ const PATHS_NAMED = 30;
 export class StepWorkspace implements Workspace {
   private readonly ports: StepWorkspacePorts;
   private readonly files: WorkspaceFiles;
-  /** The step's own calls follow each other, so that a recorded one never builds on one that may run again. */
+  /**
+   * The step's own calls follow each other, so that a recorded one never builds on one that may run
+   * again.
+   */
   private last: Promise<unknown> = Promise.resolve();
 
   constructor(ports: StepWorkspacePorts) {
@@ -41,11 +47,22 @@ export class StepWorkspace implements Workspace {
     return this.files.facts;
   }
 
-  private async recorded<T>(name: string, input: object, work: () => Promise<T>, kind: EffectCall["kind"] = "note"): Promise<T> {
+  private async recorded<T>(
+    name: string,
+    input: object,
+    work: () => Promise<T>,
+    kind: EffectCall["kind"] = "note",
+  ): Promise<T> {
     const effects = this.ports.effects();
     if (within.getStore() === effects) return work();
     // Nobody must be asked whether a file was read or written, because doing it again does no harm.
-    const call = { kind, name: `turn.workspace.${name}`, input, onDoubt: "sameKey", readOnly: kind === "note" } as const;
+    const call = {
+      kind,
+      name: `turn.workspace.${name}`,
+      input,
+      onDoubt: "sameKey",
+      readOnly: kind === "note",
+    } as const;
     const done = this.last.then(() => effects.run(call, work));
     // The caller gets the error.
     this.last = done.catch(() => undefined);
@@ -53,22 +70,31 @@ export class StepWorkspace implements Workspace {
   }
 
   list(): ReturnType<Workspace["list"]> {
-    return this.recorded("list", {}, async () => [...(await this.files.list())].map(([path, { bytes }]) => ({ path, bytes })));
+    return this.recorded("list", {}, async () =>
+      [...(await this.files.list())].map(([path, { bytes }]) => ({ path, bytes })),
+    );
   }
 
   private async fileAt(path: string): Promise<StoredFile> {
     const { file, paths } = await this.recorded("read", { path }, async () => {
       const all = await this.files.list();
-      return all.has(path) ? { file: all.get(path) } : { paths: [...all.keys()].slice(0, PATHS_NAMED) };
+      return all.has(path)
+        ? { file: all.get(path) }
+        : { paths: [...all.keys()].slice(0, PATHS_NAMED) };
     });
     if (file !== undefined) return file;
-    throw new TriadError("TRIAD_FILE_NOT_FOUND", `the workspace has no file ${path}. It has: ${paths?.join(", ") || "nothing"}`);
+    throw new TriadError(
+      "TRIAD_FILE_NOT_FOUND",
+      `the workspace has no file ${path}. It has: ${paths?.join(", ") || "nothing"}`,
+    );
   }
 
   async read(given: string): Promise<Buffer> {
     const path = pathOf(given);
     const skill = this.files.skill(path);
-    return skill === undefined ? this.files.bytesOf(await this.fileAt(path)) : Buffer.from(skill.content);
+    return skill === undefined
+      ? this.files.bytesOf(await this.fileAt(path))
+      : Buffer.from(skill.content);
   }
 
   /** For the tool `read_file`. @param name a path, or the id of any file of the conversation */
@@ -79,17 +105,31 @@ export class StepWorkspace implements Workspace {
     const { content } = this.files.skill(path) ?? {};
     if (content === undefined) {
       const { id, type, bytes } = await this.fileAt(path);
-      return bytes === 0 ? { from: 0, end: 0, text: "" } : readPage({ id, name: path, type, bytes }, from, readable);
+      return bytes === 0
+        ? { from: 0, end: 0, text: "" }
+        : readPage({ id, name: path, type, bytes }, from, readable);
     }
     const encoding = await encodingOf(content);
-    if (encoding === undefined) throw new Error(`${path} is no text. To see it, copy it out of its folder.`);
-    return { from, end: content.length, ...pageOf(content.subarray(from), encoding, from, pageBytesOf(readable)) };
+    if (encoding === undefined)
+      throw new Error(`${path} is no text. To see it, copy it out of its folder.`);
+    return {
+      from,
+      end: content.length,
+      ...pageOf(content.subarray(from), encoding, from, pageBytesOf(readable)),
+    };
   }
 
   async write(given: string, content: FileContent): Promise<void> {
     const path = pathOf(given);
-    if (typeof content !== "string" && !(content instanceof Uint8Array) && !(content instanceof Blob))
-      throw new TriadError("TRIAD_STEP_INVALID", "turn.workspace.write needs a path, and then a text, a Uint8Array or a Blob");
+    if (
+      typeof content !== "string" &&
+      !(content instanceof Uint8Array) &&
+      !(content instanceof Blob)
+    )
+      throw new TriadError(
+        "TRIAD_STEP_INVALID",
+        "turn.workspace.write needs a path, and then a text, a Uint8Array or a Blob",
+      );
     const blob = content instanceof Blob ? content : new Blob([content as Uint8Array<ArrayBuffer>]);
     if (blob.size > limits.WORKSPACE_BYTES_MAX) throw new TriadError("TRIAD_WORKSPACE_FULL", FULL);
     const { attempt } = this.ports.dispatch;
@@ -99,8 +139,10 @@ export class StepWorkspace implements Workspace {
       return { attempt, sha256: await sha256() };
     };
     const written = await this.recorded("write", { path }, write);
-    // Within one attempt, the recorded content counts although a new one would differ, for example by a time in it.
-    if (written.attempt < attempt && written.sha256 !== (await sha256())) await this.recorded("write anew", { path, attempt }, write);
+    // Within one attempt, the recorded content counts although a new one would differ, for example
+    // by a time in it.
+    if (written.attempt < attempt && written.sha256 !== (await sha256()))
+      await this.recorded("write anew", { path, attempt }, write);
   }
 
   async remove(given: string): Promise<void> {
@@ -111,10 +153,15 @@ export class StepWorkspace implements Workspace {
   async run(command: string): Promise<CommandRun> {
     const { commands, turn, simulatedShell, warn } = this.ports;
     if (commands === undefined || typeof command !== "string")
-      throw new TriadError("TRIAD_STEP_INVALID", "turn.workspace.run needs a command, and an agent with `workspace: { commands }`");
+      throw new TriadError(
+        "TRIAD_STEP_INVALID",
+        "turn.workspace.run needs a command, and an agent with `workspace: { commands }`",
+      );
     const run = async (): Promise<CommandRun> => {
       const shell =
-        commands === true ? simulatedShell : sandboxShell(typeof commands === "function" ? await commands(turn) : commands, warn);
+        commands === true
+          ? simulatedShell
+          : sandboxShell(typeof commands === "function" ? await commands(turn) : commands, warn);
       return this.files.run(command, shell, turn.signal);
     };
     return this.recorded("run", { command }, run, "effect");

@@ -1,6 +1,17 @@
-/** The workspace of one start of a step: reads it, and changes it one call at a time. A change counts once its contents and its map are stored. */
+/**
+ * The workspace of one start of a step: reads it, and changes it one call at a time. A change
+ * counts once its contents and its map are stored.
+ */
 import { hash } from "node:crypto";
-import { type Dispatch, type FactsDelta, type FileView, limits, nameIn, parsedJson, TriadError } from "@triad/protocol";
+import {
+  type Dispatch,
+  type FactsDelta,
+  type FileView,
+  limits,
+  nameIn,
+  parsedJson,
+  TriadError,
+} from "@triad/protocol";
 import { type AgentSkills, SKILLS_FOLDER, type SkillFile } from "../authoring/agent-skills.ts";
 import type { CommandRun } from "../authoring/workspace-types.ts";
 import { callMarks } from "../effects/call-marks.ts";
@@ -42,7 +53,13 @@ interface Fresh extends StoredFile {
 const sha256Of = (content: Uint8Array): string => hash("sha256", content, "hex");
 const EMPTY = sha256Of(new Uint8Array());
 const shaOf = ({ id }: StoredFile): string => (id === "" ? EMPTY : nameIn(id));
-const fresh = (content: Uint8Array): Fresh => ({ kind: "file", id: "", type: "text/plain", bytes: content.length, content });
+const fresh = (content: Uint8Array): Fresh => ({
+  kind: "file",
+  id: "",
+  type: "text/plain",
+  bytes: content.length,
+  content,
+});
 const STORED_AT_ONCE = 8;
 const PATHS_NAMED = 5;
 
@@ -85,7 +102,9 @@ export class WorkspaceFiles {
     });
     const map = mapOf(parsedJson(stored.toString()));
     if (map === undefined)
-      this.ports.warn(`the workspace goes on without its earlier files, because the conversation no longer has their map ${id}`);
+      this.ports.warn(
+        `the workspace goes on without its earlier files, because the conversation no longer has their map ${id}`,
+      );
     return map === undefined ? [] : [map];
   }
 
@@ -104,7 +123,14 @@ export class WorkspaceFiles {
 
   /** Without the skills. */
   list(): Promise<ReadonlyMap<string, StoredFile>> {
-    return this.alone((map) => new Map([...this.visible(map)].flatMap(([path, one]) => (one.kind === "file" ? [[path, one]] : []))));
+    return this.alone(
+      (map) =>
+        new Map(
+          [...this.visible(map)].flatMap(([path, one]) =>
+            one.kind === "file" ? [[path, one]] : [],
+          ),
+        ),
+    );
   }
 
   async bytesOf({ id }: Pick<StoredFile, "id">): Promise<Buffer> {
@@ -116,12 +142,20 @@ export class WorkspaceFiles {
       this.checkWritable(path);
       const all = this.visible(map);
       const file = foldersOf(path).find((folder) => all.get(folder)?.kind === "file");
-      if (file !== undefined) throw new TriadError("TRIAD_WORKSPACE_PATH", `${file} is a file, so it can't be a folder`);
+      if (file !== undefined)
+        throw new TriadError("TRIAD_WORKSPACE_PATH", `${file} is a file, so it can't be a folder`);
       const before = all.get(path);
-      if (before?.kind === "folder") throw new TriadError("TRIAD_WORKSPACE_PATH", `${path} is a folder`);
+      if (before?.kind === "folder")
+        throw new TriadError("TRIAD_WORKSPACE_PATH", `${path} is a folder`);
       const folders = foldersOf(path).map((folder) => [folder, { kind: "folder" }] as const);
-      const mode = before?.kind === "file" && before.isExecutable === true ? { isExecutable: true as const } : {};
-      return this.change(map, new Map<string, Content>([...folders, [path, { ...fresh(content), ...mode }]]));
+      const mode =
+        before?.kind === "file" && before.isExecutable === true
+          ? { isExecutable: true as const }
+          : {};
+      return this.change(
+        map,
+        new Map<string, Content>([...folders, [path, { ...fresh(content), ...mode }]]),
+      );
     });
   }
 
@@ -134,24 +168,44 @@ export class WorkspaceFiles {
   }
 
   private checkWritable(path: string): void {
-    if (this.isOfSkills(path)) throw new TriadError("TRIAD_WORKSPACE_PATH", `the folder ${SKILLS_FOLDER} is read-only`);
+    if (this.isOfSkills(path))
+      throw new TriadError("TRIAD_WORKSPACE_PATH", `the folder ${SKILLS_FOLDER} is read-only`);
   }
 
   run(command: string, shell: Shell, signal: AbortSignal): Promise<CommandRun> {
     return this.alone(async (map) => {
       const before = this.visible(map);
       const skills = this.ports.skills?.files ?? [];
-      const stored = new Map([...before.values()].flatMap((one) => (one.kind === "file" ? [[shaOf(one), one]] : [])));
+      const stored = new Map(
+        [...before.values()].flatMap((one) => (one.kind === "file" ? [[shaOf(one), one]] : [])),
+      );
       const read = async (sha256: string): Promise<Uint8Array> =>
-        skills.find((file) => file.sha256 === sha256)?.content ?? this.bytesOf(stored.get(sha256) ?? { id: sha256 });
+        skills.find((file) => file.sha256 === sha256)?.content ??
+        this.bytesOf(stored.get(sha256) ?? { id: sha256 });
       const files: readonly ShellFile[] = [
         ...[...before].map(([path, one]) =>
-          one.kind === "file" ? { path, sha256: shaOf(one), isExecutable: one.isExecutable === true } : { path },
+          one.kind === "file"
+            ? { path, sha256: shaOf(one), isExecutable: one.isExecutable === true }
+            : { path },
         ),
-        ...skills.map(({ path, sha256, content }) => ({ path, sha256, isExecutable: content.subarray(0, 2).toString() === "#!" })),
+        ...skills.map(({ path, sha256, content }) => ({
+          path,
+          sha256,
+          isExecutable: content.subarray(0, 2).toString() === "#!",
+        })),
       ];
-      const room = { bytesMax: limits.WORKSPACE_BYTES_MAX, filesMax: 2 * files.length + limits.WORKSPACE_FILES_MAX };
-      const { files: after, contents, others = [], stdout, stderr, exitCode } = await shell({ command, files, ...room }, read, signal);
+      const room = {
+        bytesMax: limits.WORKSPACE_BYTES_MAX,
+        filesMax: 2 * files.length + limits.WORKSPACE_FILES_MAX,
+      };
+      const {
+        files: after,
+        contents,
+        others = [],
+        stdout,
+        stderr,
+        exitCode,
+      } = await shell({ command, files, ...room }, read, signal);
       const output = { stdout, stderr, exitCode };
       const nothing = (why: string): CommandRun => ({
         ...output,
@@ -159,35 +213,48 @@ export class WorkspaceFiles {
         removed: [],
         notKept: `No change was kept, because ${why}.`,
       });
-      if (after === undefined || after === "too large") return nothing(after === undefined ? "the command was stopped" : FULL);
+      if (after === undefined || after === "too large")
+        return nothing(after === undefined ? "the command was stopped" : FULL);
       const kept = after.filter(({ path }) => isPath(path) && !this.isOfSkills(path));
       const changes = await changesOf(
         before,
         kept,
-        async (sha256) => stored.get(sha256) ?? fresh(contents?.get(sha256) ?? (await read(sha256))),
+        async (sha256) =>
+          stored.get(sha256) ?? fresh(contents?.get(sha256) ?? (await read(sha256))),
       );
       try {
         await this.change(map, changes);
       } catch (error) {
-        if (error instanceof TriadError && error.code === "TRIAD_WORKSPACE_FULL") return nothing(FULL);
+        if (error instanceof TriadError && error.code === "TRIAD_WORKSPACE_FULL")
+          return nothing(FULL);
         throw error;
       }
       const isLost = ({ path, sha256 }: ShellFile): boolean =>
         !isPath(path) || (this.isOfSkills(path) && sha256 !== this.skill(path)?.sha256);
-      return { ...output, ...pathsOf(before, changes), ...notKept([...others, ...after.filter(isLost).map(({ path }) => path)]) };
+      return {
+        ...output,
+        ...pathsOf(before, changes),
+        ...notKept([...others, ...after.filter(isLost).map(({ path }) => path)]),
+      };
     });
   }
 
-  private async change(map: WorkspaceMap, wanted: ReadonlyMap<string, Content | Fresh>): Promise<void> {
+  private async change(
+    map: WorkspaceMap,
+    wanted: ReadonlyMap<string, Content | Fresh>,
+  ): Promise<void> {
     if (wanted.size === 0) return;
     checkSize(map, withChanges(map, wanted, 0));
     const changes = new Map(wanted);
-    const unstored = [...wanted].flatMap(([path, one]) => ("content" in one ? [[path, one] as const] : []));
+    const unstored = [...wanted].flatMap(([path, one]) =>
+      "content" in one ? [[path, one] as const] : [],
+    );
     const store = async ([path, { content, ...file }]: readonly [string, Fresh]): Promise<void> => {
       const { id, type } = content.length === 0 ? file : await this.ports.store(content, path);
       changes.set(path, { ...file, id, type });
     };
-    for (let i = 0; i < unstored.length; i += STORED_AT_ONCE) await Promise.all(unstored.slice(i, i + STORED_AT_ONCE).map(store));
+    for (let i = 0; i < unstored.length; i += STORED_AT_ONCE)
+      await Promise.all(unstored.slice(i, i + STORED_AT_ONCE).map(store));
     const version = Math.max(0, ...this.heads.map((head) => head.version)) + 1;
     const next = withChanges(map, changes, version);
     const { id } = await this.ports.store(Buffer.from(mapText(next)), "workspace.json");
@@ -220,14 +287,22 @@ async function changesOf(
   return changes;
 }
 
-function pathsOf(before: ReadonlyMap<string, Content>, changes: ReadonlyMap<string, Content>): Pick<CommandRun, "changed" | "removed"> {
+function pathsOf(
+  before: ReadonlyMap<string, Content>,
+  changes: ReadonlyMap<string, Content>,
+): Pick<CommandRun, "changed" | "removed"> {
   const paths = [...changes.keys()].sort();
   const isFile = (path: string): boolean => changes.get(path)?.kind === "file";
-  return { changed: paths.filter(isFile), removed: paths.filter((path) => !isFile(path) && before.get(path)?.kind === "file") };
+  return {
+    changed: paths.filter(isFile),
+    removed: paths.filter((path) => !isFile(path) && before.get(path)?.kind === "file"),
+  };
 }
 
 function notKept(paths: readonly string[]): Pick<CommandRun, "notKept"> {
   if (paths.length === 0) return {};
   const why = `The folder ${SKILLS_FOLDER} is read-only, and a workspace has no links and no odd names`;
-  return { notKept: `${why}. Not kept: ${JSON.stringify(paths.slice(0, PATHS_NAMED))}${paths.length > PATHS_NAMED ? " and more" : ""}` };
+  return {
+    notKept: `${why}. Not kept: ${JSON.stringify(paths.slice(0, PATHS_NAMED))}${paths.length > PATHS_NAMED ? " and more" : ""}`,
+  };
 }

@@ -1,8 +1,11 @@
 /**
- * How the facts name a workspace. So it is committed with its step, and an undo, a called agent, an ensemble and a branch of a chat treat it like any fact. Pure.
+ * How the facts name a workspace. So it is committed with its step, and an undo, a called agent, an
+ * ensemble and a branch of a chat treat it like any fact. Pure.
  *
- * - H1: A step sets a fact of its own, and removes those that it has read. Two steps that ran side by side leave two facts, and the next reader merges their maps.
- * - H2: Each recorded call has the step's whole workspace after its change. So a later start goes on from the latest one, before any call is replayed.
+ * - H1: A step sets a fact of its own, and removes those that it has read. Two steps that ran side
+ *   by side leave two facts, and the next reader merges their maps.
+ * - H2: Each recorded call has the step's whole workspace after its change. So a later start goes
+ *   on from the latest one, before any call is replayed.
  */
 import { hash } from "node:crypto";
 import type { Dispatch, FactsDelta, Json } from "@triad/protocol";
@@ -17,7 +20,8 @@ function isHead(value: Json | undefined): value is Head {
   return typeof map === "string" && Number.isSafeInteger(version);
 }
 
-const ownName = ({ task, step, member }: Dispatch): string => PREFIX + hash("sha256", `${task} ${step} ${member}`, "hex").slice(0, 12);
+const ownName = ({ task, step, member }: Dispatch): string =>
+  PREFIX + hash("sha256", `${task} ${step} ${member}`, "hex").slice(0, 12);
 
 const namesIn = ({ facts }: Dispatch): readonly string[] =>
   Object.keys(facts)
@@ -45,5 +49,10 @@ export function recordedHead(dispatch: Dispatch): Head | undefined {
 
 /** H1 */
 export function factsOfHead(dispatch: Dispatch, head: Head | undefined): FactsDelta | undefined {
-  return head && { ...Object.fromEntries(namesIn(dispatch).map((name) => [name, null])), [ownName(dispatch)]: head };
+  return (
+    head && {
+      ...Object.fromEntries(namesIn(dispatch).map((name) => [name, null])),
+      [ownName(dispatch)]: head,
+    }
+  );
 }

@@ -1,8 +1,10 @@
 /**
  * A workspace is a map from paths to stored files. Pure.
  *
- * - M1: Each entry has the version that set it, and a removed path keeps an entry. So the maps of steps that ran side by side merge: the later change of a path wins.
- * - M2: A user's file enters once for each time that it was sent. An earlier file of its name gets another name, and is not lost.
+ * - M1: Each entry has the version that set it, and a removed path keeps an entry. So the maps of
+ *   steps that ran side by side merge: the later change of a path wins.
+ * - M2: A user's file enters once for each time that it was sent. An earlier file of its name gets
+ *   another name, and is not lost.
  */
 import { posix } from "node:path";
 import { type FileView, limits, TriadError } from "@triad/protocol";
@@ -61,7 +63,8 @@ export interface WorkspaceMap {
 
 export const REMOVED: Content = { kind: "removed" };
 
-export const mapText = ({ entries, taken }: WorkspaceMap): string => JSON.stringify({ entries: [...entries], taken: [...taken] });
+export const mapText = ({ entries, taken }: WorkspaceMap): string =>
+  JSON.stringify({ entries: [...entries], taken: [...taken] });
 
 /** Undefined if this is no map. Any request can set a fact, so its paths are checked too. */
 export function mapOf(json: unknown): WorkspaceMap | undefined {
@@ -71,24 +74,41 @@ export function mapOf(json: unknown): WorkspaceMap | undefined {
 
 /** M1 */
 export function merged(maps: readonly WorkspaceMap[]): WorkspaceMap {
-  const all = maps.flatMap(({ entries }) => [...entries]).sort(([, a], [, b]) => a.version - b.version || a.upload - b.upload);
-  return { entries: new Map(all), taken: new Map(maps.flatMap(({ taken }) => [...taken]).sort(([, a], [, b]) => a - b)) };
+  const all = maps
+    .flatMap(({ entries }) => [...entries])
+    .sort(([, a], [, b]) => a.version - b.version || a.upload - b.upload);
+  return {
+    entries: new Map(all),
+    taken: new Map(maps.flatMap(({ taken }) => [...taken]).sort(([, a], [, b]) => a - b)),
+  };
 }
 
 /** The files and folders that exist, sorted by path. */
 export const contentsOf = ({ entries }: WorkspaceMap): ReadonlyMap<string, Content> =>
   new Map(
     [...entries]
-      .flatMap(([path, { content }]) => (content.kind === "removed" ? [] : [[path, content] as const]))
+      .flatMap(([path, { content }]) =>
+        content.kind === "removed" ? [] : [[path, content] as const],
+      )
       .sort(([a], [b]) => (a < b ? -1 : 1)),
   );
 
-export const foldersOf = (path: string): readonly string[] => [...path.matchAll(/\//g)].map(({ index }) => path.slice(0, index));
+export const foldersOf = (path: string): readonly string[] =>
+  [...path.matchAll(/\//g)].map(({ index }) => path.slice(0, index));
 
 /** M2. @param uploads all that the user has sent, oldest first */
 export function withUploads(map: WorkspaceMap, uploads: readonly FileView[]): WorkspaceMap {
-  const [entries, taken, seen] = [new Map(map.entries), new Map(map.taken), new Map<string, number>()];
-  const folders = new Set([...contentsOf(map)].flatMap(([path, { kind }]) => [...foldersOf(path), ...(kind === "folder" ? [path] : [])]));
+  const [entries, taken, seen] = [
+    new Map(map.entries),
+    new Map(map.taken),
+    new Map<string, number>(),
+  ];
+  const folders = new Set(
+    [...contentsOf(map)].flatMap(([path, { kind }]) => [
+      ...foldersOf(path),
+      ...(kind === "folder" ? [path] : []),
+    ]),
+  );
   const put = (path: string, content: Content): void => {
     const { version = 0, upload = 0 } = entries.get(path) ?? {};
     entries.set(path, { content, version, upload: upload + 1 });
@@ -97,7 +117,11 @@ export function withUploads(map: WorkspaceMap, uploads: readonly FileView[]): Wo
     const { dir, name, ext } = posix.parse(path);
     const pathAt = (n: number): string => posix.join(dir, `${name}.${n}${ext}`);
     let n = 1;
-    while (folders.has(pathAt(n)) || (entries.get(pathAt(n))?.content.kind ?? "removed") !== "removed") n++;
+    while (
+      folders.has(pathAt(n)) ||
+      (entries.get(pathAt(n))?.content.kind ?? "removed") !== "removed"
+    )
+      n++;
     put(pathAt(n), content);
   };
   for (const { id, name, type, bytes } of uploads) {
@@ -121,23 +145,40 @@ export function withUploads(map: WorkspaceMap, uploads: readonly FileView[]): Wo
   return { entries, taken };
 }
 
-export function withChanges({ entries, taken }: WorkspaceMap, changes: ReadonlyMap<string, Content>, version: number): WorkspaceMap {
-  const all = new Map([...entries, ...[...changes].map(([path, content]) => [path, { content, version, upload: 0 }] as const)]);
-  const removed = [...all].filter(([, { content }]) => content.kind === "removed").sort(([, a], [, b]) => b.version - a.version);
+export function withChanges(
+  { entries, taken }: WorkspaceMap,
+  changes: ReadonlyMap<string, Content>,
+  version: number,
+): WorkspaceMap {
+  const all = new Map([
+    ...entries,
+    ...[...changes].map(([path, content]) => [path, { content, version, upload: 0 }] as const),
+  ]);
+  const removed = [...all]
+    .filter(([, { content }]) => content.kind === "removed")
+    .sort(([, a], [, b]) => b.version - a.version);
   for (const [path] of removed.slice(REMOVED_KEPT)) all.delete(path);
   return { entries: all, taken };
 }
 
 export const FULL: string = `a workspace may have ${limits.WORKSPACE_BYTES_MAX / 2 ** 20} MiB, and ${limits.WORKSPACE_FILES_MAX} files and folders`;
 
-/** A workspace that is too large after a merge can still shrink. @throws TriadError TRIAD_WORKSPACE_FULL */
+/**
+ * A workspace that is too large after a merge can still shrink.
+ * @throws TriadError TRIAD_WORKSPACE_FULL
+ */
 export function checkSize(before: WorkspaceMap, after: WorkspaceMap): void {
   const sizeOf = (map: WorkspaceMap): readonly [bytes: number, count: number] => {
-    const own = [...contentsOf(map).values()].filter((one) => one.kind !== "file" || one.isUpload !== true);
+    const own = [...contentsOf(map).values()].filter(
+      (one) => one.kind !== "file" || one.isUpload !== true,
+    );
     return [own.reduce((sum, one) => sum + (one.kind === "file" ? one.bytes : 0), 0), own.length];
   };
   const [[bytes, files], [bytesBefore, filesBefore]] = [sizeOf(after), sizeOf(before)];
-  if (bytes > Math.max(bytesBefore, limits.WORKSPACE_BYTES_MAX) || files > Math.max(filesBefore, limits.WORKSPACE_FILES_MAX))
+  if (
+    bytes > Math.max(bytesBefore, limits.WORKSPACE_BYTES_MAX) ||
+    files > Math.max(filesBefore, limits.WORKSPACE_FILES_MAX)
+  )
     throw new TriadError("TRIAD_WORKSPACE_FULL", FULL);
 }
 
@@ -146,5 +187,8 @@ export function pathOf(given: string): string {
   const path = typeof given === "string" ? posix.relative(HOME, posix.resolve(HOME, given)) : "";
   if (isPath(path)) return path;
   const wanted = `a path is relative, stays in the workspace, and has at most ${PATH_LENGTH_MAX} characters`;
-  throw new TriadError("TRIAD_WORKSPACE_PATH", `${JSON.stringify(String(given).slice(0, 80))} is not possible: ${wanted}`);
+  throw new TriadError(
+    "TRIAD_WORKSPACE_PATH",
+    `${JSON.stringify(String(given).slice(0, 80))} is not possible: ${wanted}`,
+  );
 }

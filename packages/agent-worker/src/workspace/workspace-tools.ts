@@ -19,7 +19,9 @@ const FILE_TOOLS: Tools = {
   [READ_FILE]: readerTool(
     "Reads a page of a file of the workspace: a text, a document or a picture. The last page has no `next`. The name . lists all files.",
     async (path, from, { turn }: ToolContext) =>
-      /^\.\/?$/.test(path) ? turn.workspace.list() : (turn.workspace as StepWorkspace).page(path, from),
+      /^\.\/?$/.test(path)
+        ? turn.workspace.list()
+        : (turn.workspace as StepWorkspace).page(path, from),
   ),
   write_file: defineTool({
     description: "Writes a text file into the workspace. It replaces a file of that name.",
@@ -30,7 +32,8 @@ const FILE_TOOLS: Tools = {
     },
   }),
   attach: defineTool({
-    description: "Gives a file of the workspace to the user, with your answer. The user gets no file without this.",
+    description:
+      "Gives a file of the workspace to the user, with your answer. The user gets no file without this.",
     inputSchema: z.object({ name }),
     async execute(input, { turn }) {
       const content = await turn.workspace.read(input.name);
@@ -51,12 +54,23 @@ const bashOf = (description: string): Tool =>
     description,
     inputSchema: z.object({ command: z.string().min(1) }),
     async execute({ command }, { turn }) {
-      const { stdout, stderr, exitCode, changed, removed, notKept } = await turn.workspace.run(command);
+      const { stdout, stderr, exitCode, changed, removed, notKept } =
+        await turn.workspace.run(command);
       const paths = Object.entries({ changed, removed }).flatMap(([kind, all]) =>
-        all.length === 0 ? [] : [[kind, all.length > PATHS_SHOWN ? [...all.slice(0, PATHS_SHOWN), "…"] : all]],
+        all.length === 0
+          ? []
+          : [[kind, all.length > PATHS_SHOWN ? [...all.slice(0, PATHS_SHOWN), "…"] : all]],
       );
-      const output = { stdout: shortened(stdout, SHOWN_LENGTH_MAX), stderr: shortened(stderr, SHOWN_LENGTH_MAX / 4) };
-      return { exitCode, ...Object.fromEntries(paths), ...(notKept === undefined ? {} : { notKept }), ...output };
+      const output = {
+        stdout: shortened(stdout, SHOWN_LENGTH_MAX),
+        stderr: shortened(stderr, SHOWN_LENGTH_MAX / 4),
+      };
+      return {
+        exitCode,
+        ...Object.fromEntries(paths),
+        ...(notKept === undefined ? {} : { notKept }),
+        ...output,
+      };
     },
   });
 const [SIMULATED_BASH, REAL_BASH] = [bashOf(`${RUNS} ${SIMULATED}`), bashOf(RUNS)];
@@ -65,17 +79,26 @@ const [SIMULATED_BASH, REAL_BASH] = [bashOf(`${RUNS} ${SIMULATED}`), bashOf(RUNS
 export function withWorkspaceTools(own: Tools, workspace: WorkspaceDefinition | undefined): Tools {
   if (workspace === undefined) return own;
   const { commands } = workspace;
-  const ready: Tools = { ...FILE_TOOLS, ...(commands === undefined ? {} : { bash: commands === true ? SIMULATED_BASH : REAL_BASH }) };
+  const ready: Tools = {
+    ...FILE_TOOLS,
+    ...(commands === undefined ? {} : { bash: commands === true ? SIMULATED_BASH : REAL_BASH }),
+  };
   const tools = { ...ready, ...own };
   for (const tool of Object.keys(ready)) runInOrder(tools[tool] as Tool);
   return tools;
 }
 
-export function withWorkspaceWords(instructions: string, workspace: WorkspaceDefinition | undefined): string {
+export function withWorkspaceWords(
+  instructions: string,
+  workspace: WorkspaceDefinition | undefined,
+): string {
   if (workspace === undefined) return instructions;
   const files =
     "You have a workspace: a folder whose files last as long as this conversation. The user's files are in it, under their names.";
-  const skills = workspace.skills?.list.map((skill) => `- ${skill.name} (${skill.path}): ${skill.description}`) ?? [];
+  const skills =
+    workspace.skills?.list.map(
+      (skill) => `- ${skill.name} (${skill.path}): ${skill.description}`,
+    ) ?? [];
   const about =
     `Its read-only folder ${SKILLS_FOLDER} has these skills. If one fits the task, read its SKILL.md first, and follow it. ` +
     "The paths in a skill start at its own folder.";

@@ -1,4 +1,7 @@
-/** Which step loses an attempt when a thread dies, when a thread counts as blocked, and how fast the next one starts. */
+/**
+ * Which step loses an attempt when a thread dies, when a thread counts as blocked, and how fast the
+ * next one starts.
+ */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { isBlocked, judgeDeath, restartBackoff } from "../../src/core/index.ts";
@@ -15,7 +18,9 @@ describe("judgeDeath", () => {
   });
 
   test("blames no step if several ran, and each starts again alone", () => {
-    expect(judgeDeath([begun(1), begun(2), waiting(3)], false).map(({ outcome }) => outcome)).toEqual(["lost", "lost", "again"]);
+    expect(
+      judgeDeath([begun(1), begun(2), waiting(3)], false).map(({ outcome }) => outcome),
+    ).toEqual(["lost", "lost", "again"]);
   });
 
   test("blames the step on the extra thread", () => {
@@ -23,20 +28,29 @@ describe("judgeDeath", () => {
   });
 
   test("judges every step once and blames at most one", () => {
-    const held = fc.uniqueArray(fc.record({ fence: fc.nat(), begun: fc.boolean() }), { selector: (step) => step.fence });
+    const held = fc.uniqueArray(fc.record({ fence: fc.nat(), begun: fc.boolean() }), {
+      selector: (step) => step.fence,
+    });
     fc.assert(
       fc.property(held, (steps) => {
         const verdicts = judgeDeath(steps, false);
         expect(verdicts.map(({ fence }) => fence)).toEqual(steps.map(({ fence }) => fence));
-        expect(verdicts.filter(({ outcome }) => outcome === "killed").length).toBeLessThanOrEqual(1);
-        expect(verdicts.every(({ outcome }, i) => (outcome === "again") === !steps[i]?.begun)).toBe(true);
+        expect(verdicts.filter(({ outcome }) => outcome === "killed").length).toBeLessThanOrEqual(
+          1,
+        );
+        expect(verdicts.every(({ outcome }, i) => (outcome === "again") === !steps[i]?.begun)).toBe(
+          true,
+        );
       }),
     );
   });
 });
 
 describe("isBlocked", () => {
-  const sight = (unansweredSinceMs: number | undefined, ...overdueAtMs: number[]) => ({ unansweredSinceMs, overdueAtMs });
+  const sight = (unansweredSinceMs: number | undefined, ...overdueAtMs: number[]) => ({
+    unansweredSinceMs,
+    overdueAtMs,
+  });
 
   test("is false for a thread that answers, however late its steps are", () => {
     expect(isBlocked(sight(undefined, 0), 1e9, 500, 1_000)).toBe(false);

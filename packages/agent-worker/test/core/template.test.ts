@@ -1,10 +1,14 @@
-/** Templates: what parses, which mistakes are reported and where, and that rendering never evaluates anything. */
+/**
+ * Templates: what parses, which mistakes are reported and where, and that rendering never evaluates
+ * anything.
+ */
 import { TriadError } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseTemplate, renderTemplate, type SlotValues } from "../../src/index.ts";
 
-const render = (text: string, values: SlotValues): string => renderTemplate(parseTemplate(text), values);
+const render = (text: string, values: SlotValues): string =>
+  renderTemplate(parseTemplate(text), values);
 
 function refusal(run: () => unknown): TriadError {
   try {
@@ -45,14 +49,26 @@ describe("parsing a template", () => {
   });
 
   test("treats an escaped brace as text", () => {
-    expect(render("write \\{{name:text}} as {{a:text}}", { a: "{{b:text}}" })).toBe("write {{name:text}} as {{b:text}}");
+    expect(render("write \\{{name:text}} as {{a:text}}", { a: "{{b:text}}" })).toBe(
+      "write {{name:text}} as {{b:text}}",
+    );
   });
 });
 
 describe("rendering a template", () => {
   test("writes each type in its own form", () => {
-    const text = "{{t:text}}|{{i:int}}|{{f:float}}|{{b:bool}}|{{e:enum(north|south)}}|{{l:list<text>}}|{{r:ref}}|{{j:json}}";
-    const values = { t: "x", i: -3, f: 0.5, b: false, e: "south", l: ["a", "b"], r: 7, j: { a: [1, null] } };
+    const text =
+      "{{t:text}}|{{i:int}}|{{f:float}}|{{b:bool}}|{{e:enum(north|south)}}|{{l:list<text>}}|{{r:ref}}|{{j:json}}";
+    const values = {
+      t: "x",
+      i: -3,
+      f: 0.5,
+      b: false,
+      e: "south",
+      l: ["a", "b"],
+      r: 7,
+      j: { a: [1, null] },
+    };
     expect(render(text, values)).toBe('x|-3|0.5|false|south|- a\n- b|#7|{"a":[1,null]}');
   });
 
@@ -71,12 +87,15 @@ describe("rendering a template", () => {
     expect(refusal(() => render(text, { a: value })).code).toBe("TRIAD_SLOT_TYPE");
   });
 
-  test.each([undefined, null, "", " \n"])("refuses a blank value for a required slot: %j", (value) => {
-    expect(refusal(() => render("{{a:text:required}}", { a: value }))).toMatchObject({
-      code: "TRIAD_SLOT_MISSING",
-      details: { slot: "a" },
-    });
-  });
+  test.each([undefined, null, "", " \n"])(
+    "refuses a blank value for a required slot: %j",
+    (value) => {
+      expect(refusal(() => render("{{a:text:required}}", { a: value }))).toMatchObject({
+        code: "TRIAD_SLOT_MISSING",
+        details: { slot: "a" },
+      });
+    },
+  );
 
   test("leaves an optional slot without a value empty, also if it is named like a property of Object.prototype", () => {
     expect(render("[{{a:text}}{{toString:text}}{{constructor:json}}]", {})).toBe("[]");
@@ -95,7 +114,23 @@ describe("rendering a template", () => {
   });
 
   test("starts with parsing, which accepts any text or fails with TRIAD_TEMPLATE_INVALID, line and column", () => {
-    const piece = fc.constantFrom("{{", "}}", ":", "a", "text", "int", "required", "enum(", "|", ")", "list<", ">", "\\", "\n", " ");
+    const piece = fc.constantFrom(
+      "{{",
+      "}}",
+      ":",
+      "a",
+      "text",
+      "int",
+      "required",
+      "enum(",
+      "|",
+      ")",
+      "list<",
+      ">",
+      "\\",
+      "\n",
+      " ",
+    );
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 20 }), (pieces) => {
         try {

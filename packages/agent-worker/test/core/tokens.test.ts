@@ -1,4 +1,7 @@
-/** Compares the token estimate with counts of a real vocabulary, and with what any vocabulary does with running text. */
+/**
+ * Compares the token estimate with counts of a real vocabulary, and with what any vocabulary does
+ * with running text.
+ */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { countTokens } from "../../src/index.ts";
@@ -41,7 +44,10 @@ describe("countTokens", () => {
   });
 });
 
-/** The estimate as it was released. Where a prompt is cut depends on it, so a waiting step would not find its calls with another one. */
+/**
+ * The estimate as it was released. Where a prompt is cut depends on it, so a waiting step would not
+ * find its calls with another one.
+ */
 function released(text: string): number {
   const pieces = text.match(
     /[A-Za-z]+|[0-9]+|\p{Script=Han}|\p{Script=Hiragana}|\p{Script=Katakana}|\p{L}+|\n+|[^\S\n]{2,}|[^\s\p{L}0-9]/gu,

@@ -28,7 +28,9 @@ describe("verifyEvents", () => {
       [[b, a, c], root],
       [[{ ...a, prev: b.id }, b, c], root],
     ] as const) {
-      expect(() => verifyEvents(events, next, sha256)).toThrow(expect.objectContaining({ code: "TRIAD_FRAME_INVALID" }));
+      expect(() => verifyEvents(events, next, sha256)).toThrow(
+        expect.objectContaining({ code: "TRIAD_FRAME_INVALID" }),
+      );
     }
   });
 

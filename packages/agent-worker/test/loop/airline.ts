@@ -1,9 +1,22 @@
-/** A small team of agents with instructions, and short ways to script its model and to read what the model got. */
+/**
+ * A small team of agents with instructions, and short ways to script its model and to read what the
+ * model got.
+ */
 import { z } from "zod";
-import { type AgentConfig, defineAgent, defineTeam, defineTool, type TeamConfig, type TeamDefinition } from "../../src/index.ts";
+import {
+  type AgentConfig,
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type TeamConfig,
+  type TeamDefinition,
+} from "../../src/index.ts";
 import type { AgentRequest, ScriptedAnswer } from "../../src/testing.ts";
 
-export const call = (name: string, input: Record<string, string | number> = {}): ScriptedAnswer => ({ calls: [{ name, input }] });
+export const call = (
+  name: string,
+  input: Record<string, string | number> = {},
+): ScriptedAnswer => ({ calls: [{ name, input }] });
 
 interface Part {
   readonly text?: string;
@@ -15,9 +28,16 @@ interface Part {
 /** One line for each message. */
 export function lines(request: AgentRequest | undefined): readonly string[] {
   const said = ({ text, toolName, input, output }: Part): string =>
-    text ?? (output === undefined ? `${toolName}(${JSON.stringify(input)})` : JSON.stringify(output.value));
-  const messages = (request?.messages ?? []) as unknown as readonly { role: string; content: string | readonly Part[] }[];
-  return messages.map(({ role, content }) => `${role}: ${typeof content === "string" ? content : content.map(said).join(" ")}`);
+    text ??
+    (output === undefined ? `${toolName}(${JSON.stringify(input)})` : JSON.stringify(output.value));
+  const messages = (request?.messages ?? []) as unknown as readonly {
+    role: string;
+    content: string | readonly Part[];
+  }[];
+  return messages.map(
+    ({ role, content }) =>
+      `${role}: ${typeof content === "string" ? content : content.map(said).join(" ")}`,
+  );
 }
 
 export interface Airline {
@@ -53,11 +73,23 @@ export function airline(team: Partial<TeamConfig> = {}, seats: Partial<AgentConf
     execute: (_input, { facts }) => world.push(`pay ${String(facts["seat"])}`),
   });
   const agents = [
-    defineAgent({ name: "triage", instructions: "Find the booking.", tools: { findTrip }, handoffs: ["seats"] }),
     defineAgent({
-      ...{ name: "seats", description: "Changes seats.", instructions: "Ask which seat." },
-      ...{ tools: { holdSeat, pay }, handoffs: ["triage"], ...seats },
+      name: "triage",
+      instructions: "Find the booking.",
+      tools: { findTrip },
+      handoffs: ["seats"],
+    }),
+    defineAgent({
+      name: "seats",
+      description: "Changes seats.",
+      instructions: "Ask which seat.",
+      tools: { holdSeat, pay },
+      handoffs: ["triage"],
+      ...seats,
     } as AgentConfig),
   ];
-  return { team: defineTeam({ name: "airline", model: "openai:any", entry: "triage", agents, ...team }), world };
+  return {
+    team: defineTeam({ name: "airline", model: "openai:any", entry: "triage", agents, ...team }),
+    world,
+  };
 }

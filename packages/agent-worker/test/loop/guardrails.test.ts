@@ -4,19 +4,28 @@ import { defineAgent, defineTeam, type Guardrail } from "../../src/index.ts";
 import { testConversation } from "../../src/testing.ts";
 import { airline, call, lines } from "./airline.ts";
 
-const noPoems: Guardrail = ({ input }) => (input.includes("poem") ? "I only help with trips." : undefined);
+const noPoems: Guardrail = ({ input }) =>
+  input.includes("poem") ? "I only help with trips." : undefined;
 
 test("a refused message reaches no agent, now or later, and the conversation stays with its agent", async () => {
-  const chat = testConversation(airline({ guardrails: [noPoems] }).team, { model: [call("transfer_to_seats"), "Which seat?", "Fine."] });
+  const chat = testConversation(airline({ guardrails: [noPoems] }).team, {
+    model: [call("transfer_to_seats"), "Which seat?", "Fine."],
+  });
   await chat.say("Another seat.");
-  expect(await chat.say("Write a poem.")).toMatchObject({ status: "completed", refusal: "input", output: "I only help with trips." });
+  expect(await chat.say("Write a poem.")).toMatchObject({
+    status: "completed",
+    refusal: "input",
+    output: "I only help with trips.",
+  });
   expect(await chat.say("3A")).toMatchObject({ agents: ["seats"], refusal: undefined });
   expect(chat.modelRequests.flatMap(lines).join()).not.toMatch(/poem|only help/);
 });
 
 test("a guardrail runs once for a message, and its model has neither instructions nor tools", async () => {
   const check: Guardrail = async (turn) =>
-    (await turn.generate({ prompt: `Off topic? ${turn.input}` })).text === "yes" ? "No." : undefined;
+    (await turn.generate({ prompt: `Off topic? ${turn.input}` })).text === "yes"
+      ? "No."
+      : undefined;
   const chat = testConversation(airline({ guardrails: [check] }).team, {
     model: ["no", call("findTrip"), call("transfer_to_seats"), "Which?"],
   });
@@ -26,15 +35,26 @@ test("a guardrail runs once for a message, and its model has neither instruction
 });
 
 test("a refused answer is replaced, also in the history", async () => {
-  const { team } = airline({ outputGuardrails: [(_turn, answer) => (answer.includes("ZULU-QX") ? "I can't say that." : undefined)] });
+  const { team } = airline({
+    outputGuardrails: [
+      (_turn, answer) => (answer.includes("ZULU-QX") ? "I can't say that." : undefined),
+    ],
+  });
   const chat = testConversation(team, { model: ["The code is ZULU-QX.", "Hello."] });
-  expect(await chat.say("The code?")).toMatchObject({ refusal: "output", output: "I can't say that." });
+  expect(await chat.say("The code?")).toMatchObject({
+    refusal: "output",
+    output: "I can't say that.",
+  });
   expect(await chat.say("Hello")).toMatchObject({ refusal: undefined, output: "Hello." });
   expect(JSON.stringify([chat.transcript, chat.modelRequests])).not.toContain("ZULU-QX");
 });
 
 test("guardrails check hand-written steps too", async () => {
-  const agent = defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step: (turn) => turn.finish({ output: "Roses…" }) });
+  const agent = defineAgent({
+    name: "a",
+    prompt: { template: "{{input:text}}" },
+    step: (turn) => turn.finish({ output: "Roses…" }),
+  });
   const chat = testConversation(defineTeam({ name: "t", guardrails: [noPoems], agents: [agent] }));
   expect((await chat.say("A poem!")).refusal).toBe("input");
 });

@@ -1,9 +1,20 @@
-/** A message is checked before it enters the conversation, steers or interrupts. The model is scripted. */
+/**
+ * A message is checked before it enters the conversation, steers or interrupts. The model is
+ * scripted.
+ */
 import { readFileSync } from "node:fs";
 import type { Recording } from "@triad/protocol";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineAgent, defineTeam, defineTool, type Guardrail, type TeamConfig, type TeamDefinition, type Turn } from "../../src/index.ts";
+import {
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type Guardrail,
+  type TeamConfig,
+  type TeamDefinition,
+  type Turn,
+} from "../../src/index.ts";
 import { replayTask, type TestConversation, testConversation } from "../../src/testing.ts";
 import { clusterOf, EXACT, recorded } from "../support/replays.ts";
 import { airline, call, lines } from "./airline.ts";
@@ -25,33 +36,50 @@ function gate(): { readonly reached: Promise<void>; pass(): Promise<void>; open(
 
 const byHand = (step: (turn: Turn) => unknown, more: Partial<TeamConfig>): TeamDefinition => {
   const finish = async (turn: Turn) => turn.finish({ output: JSON.stringify(await step(turn)) });
-  return defineTeam({ name: "t", agents: [defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step: finish })], ...more });
+  return defineTeam({
+    name: "t",
+    agents: [defineAgent({ name: "a", prompt: { template: "{{input:text}}" }, step: finish })],
+    ...more,
+  });
 };
 
 describe("a message that has not passed", () => {
-  test.each(["cancelled", "interrupted"])("reaches no model if its task is %s during the check", async (how) => {
-    const check = gate();
-    const slow: Guardrail = ({ input }) => (input.includes("poem") ? check.pass().then(() => undefined) : undefined);
-    const chat = testConversation(airline({ guardrails: [slow] }).team, { model: ["Hello."] });
-    const first = chat.say("Write a poem.");
-    await check.reached;
-    if (how === "cancelled") await chat.cancel();
-    expect((await chat.say("Do that.", how === "interrupted" ? { whenBusy: "interrupt" } : {})).output).toBe("Hello.");
-    expect((await first).status).toBe("cancelled");
-    expect(JSON.stringify([chat.transcript, chat.modelRequests])).not.toContain("poem");
-  });
+  test.each(["cancelled", "interrupted"])(
+    "reaches no model if its task is %s during the check",
+    async (how) => {
+      const check = gate();
+      const slow: Guardrail = ({ input }) =>
+        input.includes("poem") ? check.pass().then(() => undefined) : undefined;
+      const chat = testConversation(airline({ guardrails: [slow] }).team, { model: ["Hello."] });
+      const first = chat.say("Write a poem.");
+      await check.reached;
+      if (how === "cancelled") await chat.cancel();
+      expect(
+        (await chat.say("Do that.", how === "interrupted" ? { whenBusy: "interrupt" } : {})).output,
+      ).toBe("Hello.");
+      expect((await first).status).toBe("cancelled");
+      expect(JSON.stringify([chat.transcript, chat.modelRequests])).not.toContain("poem");
+    },
+  );
 
   test("stays outside if a guardrail throws, and is checked again by a retry", async () => {
     let isDown = true;
-    const shaky: Guardrail = ({ input }) => (isDown && input === "First." ? JSON.parse("") : undefined);
-    const chat = testConversation(airline({ guardrails: [shaky] }).team, { model: ["Two.", "One."] });
+    const shaky: Guardrail = ({ input }) =>
+      isDown && input === "First." ? JSON.parse("") : undefined;
+    const chat = testConversation(airline({ guardrails: [shaky] }).team, {
+      model: ["Two.", "One."],
+    });
     expect((await chat.say("First.")).status).toBe("failed");
     await chat.say("Second.");
     expect((await chat.retry()).status).toBe("failed");
     expect(read(chat)).toBe("user: Second.");
     isDown = false;
     expect(await chat.retry()).toMatchObject({ status: "completed", output: "One." });
-    expect(lines(chat.modelRequests.at(-1))).toEqual(["user: Second.", "assistant: Two.", "user: First."]);
+    expect(lines(chat.modelRequests.at(-1))).toEqual([
+      "user: Second.",
+      "assistant: Two.",
+      "user: First.",
+    ]);
   });
 
   test("leaves no event, no fact, no file and nothing in the user's memory", async () => {
@@ -61,22 +89,36 @@ describe("a message that has not passed", () => {
       turn.files,
       await turn.recall("poem", { of: "user" }),
     ];
-    const chat = testConversation(byHand(seen, { guardrails: [noPoems], memory: true }), { user: "ada" });
-    const refused = await chat.say("A poem!", { facts: { mood: "poem", "user:likes": "poem" }, files: { "poem.txt": "Roses" } });
-    expect([refused.refusal, refused.output, chat.transcript, chat.facts]).toEqual(["input", NO, [], {}]);
+    const chat = testConversation(byHand(seen, { guardrails: [noPoems], memory: true }), {
+      user: "ada",
+    });
+    const refused = await chat.say("A poem!", {
+      facts: { mood: "poem", "user:likes": "poem" },
+      files: { "poem.txt": "Roses" },
+    });
+    expect([refused.refusal, refused.output, chat.transcript, chat.facts]).toEqual([
+      "input",
+      NO,
+      [],
+      {},
+    ]);
     expect(JSON.parse((await chat.say("Hi")).output)).toEqual([["Hi"], {}, [], []]);
   });
 
   test("is not overtaken by a later one", async () => {
     const check = gate();
-    const slow: Guardrail = ({ input }) => (input === "One." ? check.pass().then(() => undefined) : undefined);
+    const slow: Guardrail = ({ input }) =>
+      input === "One." ? check.pass().then(() => undefined) : undefined;
     const chat = testConversation(byHand(({ input }) => input, { guardrails: [slow] }));
     const replies = [chat.say("One."), chat.say("Two.", { whenBusy: "steer" })];
     await check.reached;
     await clusterOf(chat).quiet(() => taskOf(chat, "task-2").check?.state === "passed");
     check.open();
     await Promise.all(replies);
-    expect(chat.transcript.flatMap(({ type, text }) => (type === "opened" ? [text] : []))).toEqual(["One.", "Two."]);
+    expect(chat.transcript.flatMap(({ type, text }) => (type === "opened" ? [text] : []))).toEqual([
+      "One.",
+      "Two.",
+    ]);
   });
 });
 
@@ -93,9 +135,15 @@ describe("work that is under way", () => {
       });
     const tools = { hold: tool("hold", hold.pass), pay: tool("pay", () => undefined) };
     const agents = [defineAgent({ name: "clerk", instructions: "Book.", tools, concurrency: 1 })];
-    const chat = testConversation(defineTeam({ name: "desk", model: "openai:any", guardrails: [noPoems], agents }), {
-      model: (request) => (JSON.stringify(request).includes("3B") ? "3B it is." : ([call("hold"), call("pay")][world.length] ?? "Booked.")),
-    });
+    const chat = testConversation(
+      defineTeam({ name: "desk", model: "openai:any", guardrails: [noPoems], agents }),
+      {
+        model: (request) =>
+          JSON.stringify(request).includes("3B")
+            ? "3B it is."
+            : ([call("hold"), call("pay")][world.length] ?? "Booked."),
+      },
+    );
     const first = chat.say("Book 3A.");
     await hold.reached;
     const second = chat.say(message, { whenBusy });
@@ -105,21 +153,33 @@ describe("work that is under way", () => {
     return { first: await first, second: await second, world: [...new Set(world)] };
   }
 
-  test.each(["steer", "interrupt"] as const)("goes on after a refused message that wants to %s it", async (whenBusy) => {
-    const { first, second, world } = await booking(whenBusy, "A poem!");
-    expect([first.output, second.refusal, world]).toEqual(["Booked.", "input", ["hold", "pay"]]);
-  });
+  test.each(["steer", "interrupt"] as const)(
+    "goes on after a refused message that wants to %s it",
+    async (whenBusy) => {
+      const { first, second, world } = await booking(whenBusy, "A poem!");
+      expect([first.output, second.refusal, world]).toEqual(["Booked.", "input", ["hold", "pay"]]);
+    },
+  );
 
   test.each([
     ["steer", ["hold"]],
     ["interrupt", ["hold", "undo hold"]],
-  ] as const)("ends after a message that has passed, and wants to %s it", async (whenBusy, done) => {
-    const { first, second, world } = await booking(whenBusy, "Take 3B.");
-    expect([first.error?.code, second.output, world]).toEqual(["TRIAD_INTERRUPTED", "3B it is.", done]);
-  });
+  ] as const)(
+    "ends after a message that has passed, and wants to %s it",
+    async (whenBusy, done) => {
+      const { first, second, world } = await booking(whenBusy, "Take 3B.");
+      expect([first.error?.code, second.output, world]).toEqual([
+        "TRIAD_INTERRUPTED",
+        "3B it is.",
+        done,
+      ]);
+    },
+  );
 
   test("still waits for its approval after a refused interruption, but not after one that has passed", async () => {
-    const chat = testConversation(airline({ guardrails: [noPoems], entry: "seats" }).team, { model: [call("pay"), "Stopped."] });
+    const chat = testConversation(airline({ guardrails: [noPoems], entry: "seats" }).team, {
+      model: [call("pay"), "Stopped."],
+    });
     const { task } = await chat.say("Pay.");
     const before = chat.transcript;
     await chat.say("A poem!", { whenBusy: "interrupt" });
@@ -133,7 +193,9 @@ describe("a guardrail", () => {
   test("sees the conversation as it would be with the message, and runs once", async () => {
     const seen: unknown[] = [];
     const look: Guardrail = async (turn) => {
-      const files = await Promise.all(turn.files.map(async (file) => new Response(await turn.read(file)).text()));
+      const files = await Promise.all(
+        turn.files.map(async (file) => new Response(await turn.read(file)).text()),
+      );
       seen.push([turn.step, turn.transcript.map(({ text }) => text), turn.facts, files]);
       return undefined;
     };
@@ -149,7 +211,8 @@ describe("a guardrail", () => {
   });
 
   test("may ask a person, and later messages go on meanwhile", async () => {
-    const asks: Guardrail = async (turn) => (turn.input === "Odd." && (await turn.ask("Allow it?")) !== "yes" ? NO : undefined);
+    const asks: Guardrail = async (turn) =>
+      turn.input === "Odd." && (await turn.ask("Allow it?")) !== "yes" ? NO : undefined;
     const chat = testConversation(byHand(({ input }) => input, { guardrails: [asks] }));
     expect((await chat.say("Odd.")).question).toBe("Allow it?");
     expect((await chat.say("Plain.")).output).toBe('"Plain."');
@@ -159,8 +222,12 @@ describe("a guardrail", () => {
   test("has its calls undone if the task fails, and is not asked again by the retry", async () => {
     const world: string[] = [];
     const quota: Guardrail = (turn) =>
-      turn.effect("take", {}, () => void world.push("taken"), { undo: () => void world.push("given back") });
-    const chat = testConversation(byHand(() => world.length > 1 || JSON.parse(""), { guardrails: [quota] }));
+      turn.effect("take", {}, () => void world.push("taken"), {
+        undo: () => void world.push("given back"),
+      });
+    const chat = testConversation(
+      byHand(() => world.length > 1 || JSON.parse(""), { guardrails: [quota] }),
+    );
     expect([(await chat.say("Hi")).status, world]).toEqual(["failed", ["taken", "given back"]]);
     expect([(await chat.retry()).status, world.length]).toEqual(["completed", 2]);
   });
@@ -168,22 +235,43 @@ describe("a guardrail", () => {
   test("runs once for an ensemble", async () => {
     let checks = 0;
     const agents = ["a", "b"].map((name) => defineAgent({ name, instructions: "Vote." }));
-    const team = defineTeam({ name: "t", model: "openai:any", agents, guardrails: [() => void checks++] });
+    const team = defineTeam({
+      name: "t",
+      model: "openai:any",
+      agents,
+      guardrails: [() => void checks++],
+    });
     const strategy = { kind: "ensemble", agents: 2, aggregate: "majority" } as const;
-    expect([(await testConversation(team, { model: () => "Yes." }).say("Well?", { strategy })).output, checks]).toEqual(["Yes.", 1]);
+    expect([
+      (await testConversation(team, { model: () => "Yes." }).say("Well?", { strategy })).output,
+      checks,
+    ]).toEqual(["Yes.", 1]);
   });
 });
 
 test("a refused message of a client's history is dropped with its answer and its file, and the chat goes on", async () => {
   const chat = testConversation(
-    byHand((turn) => [turn.transcript.map(({ text }) => text), turn.files.map(({ name }) => name)], { guardrails: [noPoems] }),
+    byHand(
+      (turn) => [turn.transcript.map(({ text }) => text), turn.files.map(({ name }) => name)],
+      { guardrails: [noPoems] },
+    ),
   );
   const cluster = clusterOf(chat);
-  const add = (name: string) => cluster.leader.files.add({ space: "", name, bytes: [Buffer.from(name)] });
-  const observations = ["Hi", "Hello", "A poem!", NO].map((text, n) => ({ by: n % 2 === 0 ? "user" : "assistant", text }));
+  const add = (name: string) =>
+    cluster.leader.files.add({ space: "", name, bytes: [Buffer.from(name)] });
+  const observations = ["Hi", "Hello", "A poem!", NO].map((text, n) => ({
+    by: n % 2 === 0 ? "user" : "assistant",
+    text,
+  }));
   const history = [0, 1].map((n) => ({ observation: 2 * n, files: [n] }));
   const files = [await add("hi.txt"), await add("roses.txt"), await add("now.txt")];
-  cluster.leader.submit("t", { conversation: "c", input: "Do that.", observations, history, files });
+  cluster.leader.submit("t", {
+    conversation: "c",
+    input: "Do that.",
+    observations,
+    history,
+    files,
+  });
   await cluster.quiet();
   expect(JSON.parse(String(taskOf(chat, "t").output))).toEqual([
     ["Hi", "Hello", "Do that."],
@@ -193,10 +281,13 @@ test("a refused message of a client's history is dropped with its answer and its
 
 describe("a replay", () => {
   const asks: Guardrail = async (turn) =>
-    (await turn.generate({ prompt: `Off topic? ${turn.input}` })).text === "yes" ? "No." : undefined;
+    (await turn.generate({ prompt: `Off topic? ${turn.input}` })).text === "yes"
+      ? "No."
+      : undefined;
   const agents = [defineAgent({ name: "clerk", instructions: "Help." })];
   const team = defineTeam({ name: "desk", model: "openai:any", guardrails: [asks], agents });
-  const replayed = (pasts: readonly Recording[]) => Promise.all(pasts.map((past) => replayTask(team, past)));
+  const replayed = (pasts: readonly Recording[]) =>
+    Promise.all(pasts.map((past) => replayTask(team, past)));
 
   test("finds the calls of the check, and has the history that a refused message had", async () => {
     const chat = testConversation(team, { model: ["yes", "no", "Hello."] });
@@ -210,7 +301,12 @@ describe("a replay", () => {
   });
 
   test("finds the calls that c4d135e1 has recorded in the first step", async () => {
-    const pasts = JSON.parse(readFileSync(new URL("../fixtures/guarded-recordings-c4d135e1.json", import.meta.url), "utf8"));
+    const pasts = JSON.parse(
+      readFileSync(
+        new URL("../fixtures/guarded-recordings-c4d135e1.json", import.meta.url),
+        "utf8",
+      ),
+    );
     expect(await replayed(pasts)).toMatchObject([EXACT, EXACT]);
   });
 });

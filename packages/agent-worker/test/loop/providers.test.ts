@@ -1,4 +1,7 @@
-/** The requests of agents with instructions, against servers that refuse what OpenAI refuses. They are simulated on loopback. */
+/**
+ * The requests of agents with instructions, against servers that refuse what OpenAI refuses. They
+ * are simulated on loopback.
+ */
 import { createOpenAI } from "@ai-sdk/openai";
 import { type ModelReply, ModelServer } from "@triad/testkit";
 import { describe, expect, test } from "vitest";
@@ -10,49 +13,75 @@ import { airline } from "./airline.ts";
 const calling = (...names: readonly string[]): ModelReply => ({
   calls: names.map((name) => ({ name, input: name === "holdSeat" ? { seat: "3A" } : {} })),
 });
-const scripted = (replies: ModelReply[]): Promise<ModelServer> => ModelServer.start(() => replies.shift() ?? { text: "Done." });
-const openAi = ({ url }: ModelServer, fetch: typeof globalThis.fetch = globalThis.fetch): ReturnType<typeof createOpenAI> =>
-  createOpenAI({ baseURL: url, apiKey: "k", fetch });
+const scripted = (replies: ModelReply[]): Promise<ModelServer> =>
+  ModelServer.start(() => replies.shift() ?? { text: "Done." });
+const openAi = (
+  { url }: ModelServer,
+  fetch: typeof globalThis.fetch = globalThis.fetch,
+): ReturnType<typeof createOpenAI> => createOpenAI({ baseURL: url, apiKey: "k", fetch });
 
-test.each(["chat", "responses"] as const)("a conversation with hand-offs, an approval and an undo passes the %s API", async (api) => {
-  await using server = await scripted([
-    ...[calling("findTrip", "transfer_to_seats"), { text: "Which seat?" }],
-    ...[calling("holdSeat"), calling("pay")],
-    ...[calling("transfer_to_triage", "transfer_to_triage"), calling("nothing"), { text: "Anything else?" }],
-  ]);
-  const settings = { providerOptions: { openai: { store: false } } };
-  const { team, world } = airline({ model: openAi(server)[api]("gpt-5"), settings });
-  const chat = testConversation(team);
-  expect((await chat.say("Another seat.")).output).toBe("Which seat?");
-  expect((await chat.say("3A")).status).toBe("waiting");
-  await chat.cancel();
-  expect(await chat.say("Forget it.")).toMatchObject({ agents: ["seats", "triage"], output: "Anything else?" });
-  expect([world, server.requests.length]).toEqual([["hold 3A on LH400", "free 3A"], 7]);
-  // An agent gets back its own thoughts, and nobody else's.
-  const thoughts = server.requests.map(({ input = [] }) => input.filter(({ type }) => type === "reasoning").length);
-  if (api === "responses") expect(thoughts.slice(0, 4)).toEqual([0, 0, 0, 1]);
-});
+test.each(["chat", "responses"] as const)(
+  "a conversation with hand-offs, an approval and an undo passes the %s API",
+  async (api) => {
+    await using server = await scripted([
+      ...[calling("findTrip", "transfer_to_seats"), { text: "Which seat?" }],
+      ...[calling("holdSeat"), calling("pay")],
+      ...[
+        calling("transfer_to_triage", "transfer_to_triage"),
+        calling("nothing"),
+        { text: "Anything else?" },
+      ],
+    ]);
+    const settings = { providerOptions: { openai: { store: false } } };
+    const { team, world } = airline({ model: openAi(server)[api]("gpt-5"), settings });
+    const chat = testConversation(team);
+    expect((await chat.say("Another seat.")).output).toBe("Which seat?");
+    expect((await chat.say("3A")).status).toBe("waiting");
+    await chat.cancel();
+    expect(await chat.say("Forget it.")).toMatchObject({
+      agents: ["seats", "triage"],
+      output: "Anything else?",
+    });
+    expect([world, server.requests.length]).toEqual([["hold 3A on LH400", "free 3A"], 7]);
+    // An agent gets back its own thoughts, and nobody else's.
+    const thoughts = server.requests.map(
+      ({ input = [] }) => input.filter(({ type }) => type === "reasoning").length,
+    );
+    if (api === "responses") expect(thoughts.slice(0, 4)).toEqual([0, 0, 0, 1]);
+  },
+);
 
 test("a tool does not run with an input that its schema refuses", async () => {
   await using server = await scripted([{ calls: [{ name: "holdSeat", input: { row: 3 } }] }]);
   const { team, world } = airline({ model: openAi(server).chat("gpt-5") });
   expect((await testConversation(team).say("A seat.", { to: "seats" })).output).toBe("Done.");
-  expect([world, server.requests[1]?.messages?.at(-1)]).toMatchObject([[], { role: "tool", content: expect.stringContaining("seat") }]);
+  expect([world, server.requests[1]?.messages?.at(-1)]).toMatchObject([
+    [],
+    { role: "tool", content: expect.stringContaining("seat") },
+  ]);
 });
 
 test("settings, the schema of the answer and the provider's own tools are sent", async () => {
   await using server = await scripted([{ text: '{"found":true}' }]);
   const provider = openAi(server);
   const agent = defineAgent({
-    ...{ name: "a", instructions: "Search.", output: z.object({ found: z.boolean() }) },
-    ...{ tools: { search: provider.tools.webSearch({}) }, settings: { outputTokensMax: 99 } },
+    name: "a",
+    instructions: "Search.",
+    output: z.object({ found: z.boolean() }),
+    tools: { search: provider.tools.webSearch({}) },
+    settings: { outputTokensMax: 99 },
   });
   const settings = { temperature: 0.2, providerOptions: { openai: { promptCacheKey: "shop" } } };
-  const chat = testConversation(defineTeam({ name: "t", model: provider("gpt-4.1"), settings, agents: [agent] }));
+  const chat = testConversation(
+    defineTeam({ name: "t", model: provider("gpt-4.1"), settings, agents: [agent] }),
+  );
   expect((await chat.say("Bees?")).output).toBe('{"found":true}');
   expect(server.requests[0]).toMatchObject({
-    ...{ temperature: 0.2, max_output_tokens: 99, prompt_cache_key: "shop" },
-    ...{ tools: [{ type: "web_search" }], text: { format: { type: "json_schema", strict: true } } },
+    temperature: 0.2,
+    max_output_tokens: 99,
+    prompt_cache_key: "shop",
+    tools: [{ type: "web_search" }],
+    text: { format: { type: "json_schema", strict: true } },
   });
 });
 
@@ -66,7 +95,9 @@ describe("of a list of models, the next is asked", () => {
     async () =>
       Response.json({ error: { message: "not now" } }, { status });
   const silent: typeof fetch = (_url, init) =>
-    new Promise((_resolve, reject) => init?.signal?.addEventListener("abort", () => reject(init.signal?.reason)));
+    new Promise((_resolve, reject) =>
+      init?.signal?.addEventListener("abort", () => reject(init.signal?.reason)),
+    );
 
   test.each([
     ["is overloaded", failing(429)],
@@ -74,9 +105,19 @@ describe("of a list of models, the next is asked", () => {
     ["can't be reached", (() => Promise.reject(new TypeError("fetch failed"))) as typeof fetch],
     ["is silent", silent],
   ])("if the first %s, at its own price", async (_what, fetch) => {
-    await using server = await scripted([calling("findTrip"), { text: "Found." }, calling("findTrip")]);
-    const first = { model: openAi(server, fetch).chat("first"), price: price(100), ...(fetch === silent && { withinMs: 50 }) };
-    const chat = testConversation(airline({ model: [first, { model: openAi(server).chat("second"), price: price(1) }] }).team);
+    await using server = await scripted([
+      calling("findTrip"),
+      { text: "Found." },
+      calling("findTrip"),
+    ]);
+    const first = {
+      model: openAi(server, fetch).chat("first"),
+      price: price(100),
+      ...(fetch === silent && { withinMs: 50 }),
+    };
+    const chat = testConversation(
+      airline({ model: [first, { model: openAi(server).chat("second"), price: price(1) }] }).team,
+    );
     // A call has 11 tokens of input.
     expect((await chat.say("My trip?", { budgetUsd: 12 })).output).toBe("Found.");
     expect((await chat.say("Again?", { budgetUsd: 10 })).error?.code).toBe("TRIAD_BUDGET_EXCEEDED");

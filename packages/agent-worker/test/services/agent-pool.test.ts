@@ -1,5 +1,14 @@
-/** The pool of actors with simulated threads: which dispatches it accepts, what it proposes, and what heartbeats would report. */
-import { type Command, type CommandResult, type DispatchItem, type LiveEvent, limits } from "@triad/protocol";
+/**
+ * The pool of actors with simulated threads: which dispatches it accepts, what it proposes, and
+ * what heartbeats would report.
+ */
+import {
+  type Command,
+  type CommandResult,
+  type DispatchItem,
+  type LiveEvent,
+  limits,
+} from "@triad/protocol";
 import { describe, expect, test } from "vitest";
 import { AgentPool } from "../../src/pool/agent-pool.ts";
 import type { EffectCommand, StepOutcome, Threads, WorkerMetrics } from "../../src/ports.ts";
@@ -73,12 +82,16 @@ function bench(count = 2) {
     viewRecall: () => undefined,
     frameDropped: () => undefined,
   };
-  const answers: { readonly command: EffectCommand; readonly answer: (result: CommandResult) => void }[] = [];
+  const answers: {
+    readonly command: EffectCommand;
+    readonly answer: (result: CommandResult) => void;
+  }[] = [];
   const sink = {
     settle: (command: Command) => void commands.push(command),
     abandon: (fence: number) => void abandoned.push(fence),
     live: (event: LiveEvent) => void live.push(event),
-    record: (command: EffectCommand) => new Promise<CommandResult>((answer) => void answers.push({ command, answer })),
+    record: (command: EffectCommand) =>
+      new Promise<CommandResult>((answer) => void answers.push({ command, answer })),
   };
   const pool = new AgentPool({
     worker: "w1",
@@ -140,34 +153,40 @@ describe("an effect of a step", () => {
     [{ outcome: "ended" }, [1], false],
     // The step waits for a person. Its signal does not fire, and its result does not count.
     [{ outcome: "ok", effect: { round: 0, parked: true } }, [], false],
-  ])("whose record is answered with %j aborts the step or lets it continue", async (result, aborted, isOpen) => {
-    const { pool, threads, answers, commands } = bench();
-    pool.deliver(itemOf(1, "a", ""));
-    const recorded = pool.record(intent(1), 100);
-    answers[0]?.answer(result);
-    expect(await recorded).toEqual(result);
-    expect(threads.aborted).toEqual(aborted);
-    // If it was ended, its thread's outcome is ignored.
-    pool.ended(1, DONE);
-    expect(commands.length).toBe(isOpen ? 1 : 0);
-  });
+  ])(
+    "whose record is answered with %j aborts the step or lets it continue",
+    async (result, aborted, isOpen) => {
+      const { pool, threads, answers, commands } = bench();
+      pool.deliver(itemOf(1, "a", ""));
+      const recorded = pool.record(intent(1), 100);
+      answers[0]?.answer(result);
+      expect(await recorded).toEqual(result);
+      expect(threads.aborted).toEqual(aborted);
+      // If it was ended, its thread's outcome is ignored.
+      pool.ended(1, DONE);
+      expect(commands.length).toBe(isOpen ? 1 : 0);
+    },
+  );
 
   const allowed: CommandResult = { outcome: "ok", effect: { round: 0, parked: false } };
 
   test.each<[CommandResult, CommandResult, number[]]>([
     [{ outcome: "fenced" }, { outcome: "fenced" }, [1]],
     [{ ...allowed, outcome: "duplicate" }, allowed, []],
-  ])("that is allowed after a long silence asks again, and follows the answer %j", async (second, result, aborted) => {
-    const { pool, threads, answers, clock } = bench();
-    pool.deliver(itemOf(1, "a", ""));
-    const recorded = pool.record(intent(1), 100);
-    await clock.advance(20_000);
-    answers[0]?.answer(allowed);
-    await clock.advance(20_000);
-    expect(answers.map(({ command }) => command)).toEqual([intent(1), intent(1)]);
-    answers[1]?.answer(second);
-    expect([await recorded, threads.aborted]).toEqual([result, aborted]);
-  });
+  ])(
+    "that is allowed after a long silence asks again, and follows the answer %j",
+    async (second, result, aborted) => {
+      const { pool, threads, answers, clock } = bench();
+      pool.deliver(itemOf(1, "a", ""));
+      const recorded = pool.record(intent(1), 100);
+      await clock.advance(20_000);
+      answers[0]?.answer(allowed);
+      await clock.advance(20_000);
+      expect(answers.map(({ command }) => command)).toEqual([intent(1), intent(1)]);
+      answers[1]?.answer(second);
+      expect([await recorded, threads.aborted]).toEqual([result, aborted]);
+    },
+  );
 
   test("does not ask a leader again that is slow but not silent", async () => {
     const { pool, answers, clock } = bench();
@@ -257,7 +276,8 @@ describe("the pool of agents", () => {
 
   test("does not hold a step whose mailbox is full, and accepts it when it is sent again", () => {
     const { pool, threads } = bench();
-    for (let fence = 1; fence <= limits.MAILBOX_MAX + 2; fence++) pool.deliver(itemOf(fence, "a", "", same));
+    for (let fence = 1; fence <= limits.MAILBOX_MAX + 2; fence++)
+      pool.deliver(itemOf(fence, "a", "", same));
     expect(pool.fences.length).toBe(limits.MAILBOX_MAX + 1);
     pool.ended(1, DONE);
     pool.deliver(itemOf(limits.MAILBOX_MAX + 2, "a", "", same));
@@ -295,7 +315,13 @@ describe("the pool of agents", () => {
     pool.died(dead, [{ fence: 1, outcome: "killed" }], "it exited with 7");
     pool.died(dead, [{ fence: 3, outcome: "again" }], "it exited with 7");
     expect(commands).toMatchObject([
-      { type: "StepFailed", fence: 1, cause: "killed", terminal: false, error: { code: "TRIAD_STEP_KILLED" } },
+      {
+        type: "StepFailed",
+        fence: 1,
+        cause: "killed",
+        terminal: false,
+        error: { code: "TRIAD_STEP_KILLED" },
+      },
     ]);
     expect(threads.ran.at(-1)).toEqual({ thread: 1 - dead, fence: 3 });
     pool.died(1 - dead, [{ fence: 2, outcome: "lost" }], "gone");
@@ -333,13 +359,22 @@ describe("the pool of agents", () => {
     expect(live.map((event) => event.n)).toEqual(Array.from({ length: live.length }, (_, i) => i));
     expect(live.length).toBeGreaterThan(2);
     expect(live.every((event) => event.text.isWellFormed())).toBe(true);
-    expect(live[0]).toMatchObject({ event: "started", fence: 1, attempt: 2, start: 3, agent: "a", worker: "w1" });
+    expect(live[0]).toMatchObject({
+      event: "started",
+      fence: 1,
+      attempt: 2,
+      start: 3,
+      agent: "a",
+      worker: "w1",
+    });
     expect(
       live
         .slice(1)
         .map((event) => event.text)
         .join(""),
     ).toBe(text);
-    expect(live.every((event) => Buffer.byteLength(event.text) <= limits.DELTA_BYTES_MAX)).toBe(true);
+    expect(live.every((event) => Buffer.byteLength(event.text) <= limits.DELTA_BYTES_MAX)).toBe(
+      true,
+    );
   });
 });

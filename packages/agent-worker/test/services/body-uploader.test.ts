@@ -1,5 +1,13 @@
 /** Storing a large output: a majority must confirm every chunk, whatever the coordinators do. */
-import { type ChunkPut, type DiscoverReply, limits, type Message, splitBody, subjectsOf, utf8Length } from "@triad/protocol";
+import {
+  type ChunkPut,
+  type DiscoverReply,
+  limits,
+  type Message,
+  splitBody,
+  subjectsOf,
+  utf8Length,
+} from "@triad/protocol";
 import fc from "fast-check";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
@@ -12,7 +20,14 @@ import { MemoryBus } from "../support/memory-bus.ts";
 
 const subjects = subjectsOf("c");
 const IDS = ["c1", "c2", "c3"];
-const found = (id: string): DiscoverReply => ({ kind: "discovered", cluster: "c", id, leader: "", term: 1, http: "" });
+const found = (id: string): DiscoverReply => ({
+  kind: "discovered",
+  cluster: "c",
+  id,
+  leader: "",
+  term: 1,
+  http: "",
+});
 
 /** How a coordinator reacts to the n-th chunk that it receives. */
 type Mood = (put: ChunkPut, n: number) => "stored" | "silent" | "noResponder" | "refused";
@@ -29,7 +44,8 @@ function bench(mood: (id: string) => Mood, known: readonly string[] = IDS, grace
       const disk = disks.get(id);
       if (message.kind === "chunkGet") {
         const bytes = disk?.get(message.hash);
-        if (bytes === undefined) return { kind: "refused", code: "TRIAD_BODY_UNAVAILABLE", message: "" };
+        if (bytes === undefined)
+          return { kind: "refused", code: "TRIAD_BODY_UNAVAILABLE", message: "" };
         return { kind: "chunk", hash: message.hash, bytes };
       }
       if (message.kind !== "chunkPut") throw new Error(`a ${message.kind} was sent as a chunk`);
@@ -52,7 +68,11 @@ const expected = splitBody(text, new TextEncoder().encode(text), sha256);
 const live = (): AbortSignal => new AbortController().signal;
 
 /** Waits for the outcome of an upload, and advances the clock as needed. */
-async function run<T>(clock: ManualClock, upload: Promise<T>, withinMs = 600_000): Promise<T | "open"> {
+async function run<T>(
+  clock: ManualClock,
+  upload: Promise<T>,
+  withinMs = 600_000,
+): Promise<T | "open"> {
   let result: T | "open" = "open";
   void upload.then((value) => {
     result = value;
@@ -70,12 +90,22 @@ describe("the upload of a large output", () => {
   });
 
   test("ends only after a majority stored every chunk, although coordinators refuse or don't answer", async () => {
-    const moods = fc.array(fc.constantFrom("stored" as const, "silent" as const, "noResponder" as const, "refused" as const), {
-      maxLength: 12,
-    });
+    const moods = fc.array(
+      fc.constantFrom(
+        "stored" as const,
+        "silent" as const,
+        "noResponder" as const,
+        "refused" as const,
+      ),
+      {
+        maxLength: 12,
+      },
+    );
     await fc.assert(
       fc.asyncProperty(fc.tuple(moods, moods, moods), async (all) => {
-        const { uploader, clock, copies } = bench((id) => (_, n) => all[IDS.indexOf(id)]?.[n - 1] ?? "stored");
+        const { uploader, clock, copies } = bench(
+          (id) => (_, n) => all[IDS.indexOf(id)]?.[n - 1] ?? "stored",
+        );
         expect(await run(clock, uploader.upload(text, live()))).toEqual(expected.body);
         for (const hash of expected.chunks.keys()) expect(copies(hash)).toBeGreaterThanOrEqual(2);
       }),
@@ -84,12 +114,21 @@ describe("the upload of a large output", () => {
   });
 
   test("continues while only a minority stores chunks, and ends when its step is aborted", async () => {
-    const { uploader, clock, bus } = bench((id) => () => (id === "c1" ? "stored" : "noResponder"), ["c1"]);
+    const { uploader, clock, bus } = bench(
+      (id) => () => (id === "c1" ? "stored" : "noResponder"),
+      ["c1"],
+    );
     bus.answer("triad.discover", () => "noResponder");
     const controller = new AbortController();
     const upload = uploader.upload(text, controller.signal);
     const ended = expect(upload).rejects.toThrow();
-    expect(await run(clock, Promise.race([upload.catch(() => "rejected"), new Promise<never>(() => undefined)]), 20_000)).toBe("open");
+    expect(
+      await run(
+        clock,
+        Promise.race([upload.catch(() => "rejected"), new Promise<never>(() => undefined)]),
+        20_000,
+      ),
+    ).toBe("open");
     controller.abort();
     await clock.advance(5_000);
     await ended;
@@ -98,28 +137,32 @@ describe("the upload of a large output", () => {
   test.each([
     [1_000, 2],
     [300_000, 1],
-  ])("with a grace period of %d ms sends a chunk that took a second %d times, and the others once", async (graceMs, times) => {
-    const puts = new Map<string, number>();
-    const { uploader, clock } = bench(
-      (id) =>
-        ({ hash }, n) => {
-          if (id !== "c3") return n <= 20 ? "refused" : "stored";
-          puts.set(hash, (puts.get(hash) ?? 0) + 1);
-          return "stored";
-        },
-      IDS,
-      graceMs,
-    );
-    expect(await run(clock, uploader.upload(text, live()))).toEqual(expected.body);
-    expect([...expected.chunks.keys()].map((hash) => puts.get(hash))).toEqual(
-      [...expected.chunks.keys()].map((_, i) => (i === 0 ? times : 1)),
-    );
-  });
+  ])(
+    "with a grace period of %d ms sends a chunk that took a second %d times, and the others once",
+    async (graceMs, times) => {
+      const puts = new Map<string, number>();
+      const { uploader, clock } = bench(
+        (id) =>
+          ({ hash }, n) => {
+            if (id !== "c3") return n <= 20 ? "refused" : "stored";
+            puts.set(hash, (puts.get(hash) ?? 0) + 1);
+            return "stored";
+          },
+        IDS,
+        graceMs,
+      );
+      expect(await run(clock, uploader.upload(text, live()))).toEqual(expected.body);
+      expect([...expected.chunks.keys()].map((hash) => puts.get(hash))).toEqual(
+        [...expected.chunks.keys()].map((_, i) => (i === 0 ? times : 1)),
+      );
+    },
+  );
 
   test("can be read back from any coordinators that have the chunks, and fails if no one has them", async () => {
     const { uploader, clock, bus, directory, disks } = bench(() => () => "stored");
     await run(clock, uploader.upload(text, live()));
-    for (const [i, hash] of [...expected.chunks.keys()].entries()) disks.get(IDS[i % 3] ?? "")?.delete(hash);
+    for (const [i, hash] of [...expected.chunks.keys()].entries())
+      disks.get(IDS[i % 3] ?? "")?.delete(hash);
     const read = bodySource(bus, clock, directory);
     expect((await run(clock, read(expected.body))) === text).toBe(true);
     for (const disk of disks.values()) disk.clear();
@@ -131,6 +174,9 @@ describe("the upload of a large output", () => {
     const { uploader, clock } = bench(() => () => "stored");
     const broken = `\ud800${"x".repeat(limits.INLINE_BODY_BYTES_MAX)}`;
     const body = await run(clock, uploader.upload(broken, live()));
-    expect(body).toMatchObject({ bytes: utf8Length(broken), head: expect.stringMatching(/^\ufffdx/) });
+    expect(body).toMatchObject({
+      bytes: utf8Length(broken),
+      head: expect.stringMatching(/^\ufffdx/),
+    });
   });
 });

@@ -1,11 +1,19 @@
-/** Recall: pages are loaded once, verified, and limited in size. A dispatch continues what is cached. */
+/**
+ * Recall: pages are loaded once, verified, and limited in size. A dispatch continues what is
+ * cached.
+ */
 import { limits, type StoredBody, type TranscriptEvent } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ConversationMemory } from "../../src/steps/conversation-memory.ts";
 import { chainOf, dispatchOf, sha256 } from "../support/make.ts";
 
-const chain = chainOf(Array.from({ length: 300 }, (_, i) => ({ by: i % 2 ? "hotels" : "trains", text: `turn ${i} about topic${i % 30}` })));
+const chain = chainOf(
+  Array.from({ length: 300 }, (_, i) => ({
+    by: i % 2 ? "hotels" : "trains",
+    text: `turn ${i} about topic${i % 30}`,
+  })),
+);
 
 /** Serves pages of at most `pageMax` events and counts the requests. */
 function readerOf(events: readonly TranscriptEvent[], pageMax: number) {
@@ -34,7 +42,10 @@ const at = (total: number, tail: number) =>
 describe("the memory of conversations", () => {
   test("finds the best matches in the whole conversation, the newest first if they are equal", async () => {
     const memory = new ConversationMemory(readerOf(chain, 512), sha256);
-    for (const found of [await memory.recall(at(300, 5), search("topic7", 3)), await memory.recallAsBefore(at(300, 5), "topic7", 3)])
+    for (const found of [
+      await memory.recall(at(300, 5), search("topic7", 3)),
+      await memory.recallAsBefore(at(300, 5), "topic7", 3),
+    ])
       expect(found.map(({ event }) => event.seq)).toEqual([278, 248, 218]);
     expect(await memory.recall(at(300, 5), search("nothing of the kind"))).toEqual([]);
   });
@@ -74,15 +85,25 @@ describe("the memory of conversations", () => {
     const forged = chain.map((event) => (event.seq === 50 ? { ...event, text: "forged" } : event));
     for (const events of [forged, chain.slice(10), []]) {
       const memory = new ConversationMemory(readerOf(events, 512), sha256);
-      await expect(memory.recall(at(300, 5), search("topic7"))).rejects.toMatchObject({ code: "TRIAD_FRAME_INVALID" });
+      await expect(memory.recall(at(300, 5), search("topic7"))).rejects.toMatchObject({
+        code: "TRIAD_FRAME_INVALID",
+      });
     }
   });
 
   test("stays within its size limit over many conversations", async () => {
-    const long = chainOf(Array.from({ length: 40 }, (_, i) => ({ by: "a", text: `${i} ${"x".repeat(100_000)}` })));
+    const long = chainOf(
+      Array.from({ length: 40 }, (_, i) => ({ by: "a", text: `${i} ${"x".repeat(100_000)}` })),
+    );
     const memory = new ConversationMemory(readerOf(long, 512), sha256);
     for (let i = 0; i < 20; i++) {
-      await memory.load(dispatchOf(1, "a", "", { conversation: `c-${i}`, eventsTotal: 40, root: long[39]?.id ?? "" }));
+      await memory.load(
+        dispatchOf(1, "a", "", {
+          conversation: `c-${i}`,
+          eventsTotal: 40,
+          root: long[39]?.id ?? "",
+        }),
+      );
       expect(memory.bytes).toBeLessThan(40 * 1024 * 1024);
     }
   });
@@ -96,9 +117,18 @@ describe("the memory of conversations", () => {
     ];
     const events = chainOf(large);
     const memory = new ConversationMemory(readerOf(events, 512), sha256);
-    const dispatch = dispatchOf(1, "a", "", { conversation: "c", events, eventsTotal: 3, root: events[2]?.id ?? "" });
+    const dispatch = dispatchOf(1, "a", "", {
+      conversation: "c",
+      events,
+      eventsTotal: 3,
+      root: events[2]?.id ?? "",
+    });
     const found = await memory.recallAsBefore(dispatch, "topic", 5);
-    expect(found.map(({ event }) => event.text)).toEqual(["whole first", "topic and more", "whole third"]);
+    expect(found.map(({ event }) => event.text)).toEqual([
+      "whole first",
+      "topic and more",
+      "whole third",
+    ]);
     expect(await memory.textOf(events[1] as TranscriptEvent)).toBe("whole second");
     const { body: _, ...plain } = events[1] as TranscriptEvent;
     expect(await memory.textOf(plain)).toBe("topic and more");

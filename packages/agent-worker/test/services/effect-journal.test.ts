@@ -1,4 +1,7 @@
-/** A step's calls over several starts, attempts and edits of the code. No recorded call is repeated, and none gets the record of another. */
+/**
+ * A step's calls over several starts, attempts and edits of the code. No recorded call is repeated,
+ * and none gets the record of another.
+ */
 
 import { randomBytes, randomInt } from "node:crypto";
 import { limits, type StoredBody } from "@triad/protocol";
@@ -8,7 +11,10 @@ import type { Turn } from "../../src/index.ts";
 import { StepStarts } from "../support/step-starts.ts";
 import { virtualTime } from "../support/virtual-time.ts";
 
-/** A quarter of an hour from now. Never with whole seconds: such a time counts as given by a person, and one in a thousand would have them by chance. */
+/**
+ * A quarter of an hour from now. Never with whole seconds: such a time counts as given by a person,
+ * and one in a thousand would have them by chance.
+ */
 function inAQuarter(): string {
   const atMs = Date.now() + 15 * 60_000;
   return new Date(atMs % 1_000 === 0 ? atMs + 1 : atMs).toISOString();
@@ -67,7 +73,9 @@ describe("a repeated call", () => {
     await starts.start();
     // The second row may or may not be the first. Nobody can know, so a person is asked.
     expect(await starts.start()).toMatchObject({ kind: "waits" });
-    expect(starts.journal.question).toMatch(/Was the call "pay" with the input .*7a02.* already made\?/);
+    expect(starts.journal.question).toMatch(
+      /Was the call "pay" with the input .*7a02.* already made\?/,
+    );
     starts.journal.resolve("repeat");
     expect(await starts.start()).toMatchObject({ kind: "finished" });
     expect(done).toEqual(rows);
@@ -91,7 +99,12 @@ describe("a repeated call", () => {
   test("that got an id in an edit of the code still gets its result", async () => {
     const { done, does } = ledger();
     const starts = new StepStarts(async (turn) => {
-      await turn.effect("pay", { order: 7 }, does("paid", 1), turn.attempt === 1 ? {} : { id: "7" });
+      await turn.effect(
+        "pay",
+        { order: 7 },
+        does("paid", 1),
+        turn.attempt === 1 ? {} : { id: "7" },
+      );
       if (turn.attempt === 1) throw new Error("later");
       return turn.finish();
     });
@@ -113,12 +126,22 @@ describe("a repeated call", () => {
     ["a random text", () => Math.random().toString(36).slice(2, 10)],
     ["the date in words", () => `It is ${new Date().toString()}`],
     ["the time to the minute", () => new Date().toISOString().slice(0, 16)],
-    ["the time in another time zone", () => new Date().toLocaleString("de-DE", { timeZone: "Asia/Kolkata" })],
-    ["the time in another calendar", () => new Intl.DateTimeFormat("ar-SA", { dateStyle: "full", timeStyle: "medium" }).format()],
+    [
+      "the time in another time zone",
+      () => new Date().toLocaleString("de-DE", { timeZone: "Asia/Kolkata" }),
+    ],
+    [
+      "the time in another calendar",
+      () => new Intl.DateTimeFormat("ar-SA", { dateStyle: "full", timeStyle: "medium" }).format(),
+    ],
   ])("gets its result although its input contains %s", async (_what, passing) => {
     const { done, does } = ledger();
     const starts = new StepStarts(async (turn) => {
-      const receipt = await turn.effect("pay", { order: 7, passing: passing() }, does("paid", "receipt"));
+      const receipt = await turn.effect(
+        "pay",
+        { order: 7, passing: passing() },
+        does("paid", "receipt"),
+      );
       if (turn.attempt === 1) throw new Error("later");
       return turn.finish({ output: receipt });
     });
@@ -133,7 +156,11 @@ describe("a repeated call", () => {
     const { done, does } = ledger();
     const starts = new StepStarts(async (turn) => {
       const order = await turn.effect("order", {}, () => crypto.randomUUID());
-      const receipt = await turn.effect("pay", { order, trace: crypto.randomUUID() }, does("paid", "receipt"));
+      const receipt = await turn.effect(
+        "pay",
+        { order, trace: crypto.randomUUID() },
+        does("paid", "receipt"),
+      );
       if (turn.attempt === 1) throw new Error("later");
       return turn.finish({ output: receipt });
     });
@@ -145,7 +172,11 @@ describe("a repeated call", () => {
   test("whose input has changed makes a person decide whether it is the same call", async () => {
     const { done, does } = ledger();
     const starts = new StepStarts(async (turn) => {
-      const receipt = await turn.effect("pay", { price: 10 + turn.attempt }, does("paid", "receipt"));
+      const receipt = await turn.effect(
+        "pay",
+        { price: 10 + turn.attempt },
+        does("paid", "receipt"),
+      );
       if (turn.attempt === 1) throw new Error("later");
       return turn.finish({ output: receipt });
     });
@@ -161,27 +192,34 @@ describe("a repeated call", () => {
   test.each<[string, { readonly value: string } | "repeat", number]>([
     ["is the same call", { value: '"the receipt"' }, 1],
     ["is another call", "repeat", 2],
-  ])("whose input changes at every start is asked about only twice if a person says that it %s", async (_what, word, paid) => {
-    const { done, does } = ledger();
-    let price = 0;
-    const starts = new StepStarts(async (turn) => {
-      await turn.effect("pay", { price: ++price }, does("paid", "receipt"));
-      if (turn.attempt === 1) throw new Error("later");
-      return turn.finish();
-    });
-    await starts.start();
-    let asked = 0;
-    while ((await starts.start()).kind === "waits" && asked++ < 10) starts.journal.resolve(word);
-    expect([asked, done.length]).toEqual([2, paid]);
-  });
+  ])(
+    "whose input changes at every start is asked about only twice if a person says that it %s",
+    async (_what, word, paid) => {
+      const { done, does } = ledger();
+      let price = 0;
+      const starts = new StepStarts(async (turn) => {
+        await turn.effect("pay", { price: ++price }, does("paid", "receipt"));
+        if (turn.attempt === 1) throw new Error("later");
+        return turn.finish();
+      });
+      await starts.start();
+      let asked = 0;
+      while ((await starts.start()).kind === "waits" && asked++ < 10) starts.journal.resolve(word);
+      expect([asked, done.length]).toEqual([2, paid]);
+    },
+  );
 
   test("of a model or a question gets the answer for its own row when rows come in another order", async () => {
     let rows = [17, 18];
     const starts = new StepStarts(async (turn) => {
       const said: unknown[] = [];
       for (const row of rows) {
-        const { text } = await turn.generate({ prompt: `Write a kind letter to the customer of order ${row}` });
-        said.push(`${row} ${text} ${await turn.ask(`Shall I send the letter about order ${row}?`)}`);
+        const { text } = await turn.generate({
+          prompt: `Write a kind letter to the customer of order ${row}`,
+        });
+        said.push(
+          `${row} ${text} ${await turn.ask(`Shall I send the letter about order ${row}?`)}`,
+        );
       }
       return turn.finish({ output: said });
     });
@@ -189,10 +227,14 @@ describe("a repeated call", () => {
     for (const order of [[18, 17], [17, 18], rows]) {
       const outcome = await starts.start();
       if (outcome.kind === "finished") break;
-      starts.journal.resolve({ value: JSON.stringify(`answer to ${starts.journal.question?.slice(-3)}`) });
+      starts.journal.resolve({
+        value: JSON.stringify(`answer to ${starts.journal.question?.slice(-3)}`),
+      });
       rows = order;
     }
-    expect(await starts.start()).toMatchObject({ output: '["17 letter 17 answer to 17?","18 letter 18 answer to 18?"]' });
+    expect(await starts.start()).toMatchObject({
+      output: '["17 letter 17 answer to 17?","18 letter 18 answer to 18?"]',
+    });
     expect(starts.requests).toHaveLength(2);
   });
 
@@ -205,7 +247,9 @@ describe("a repeated call", () => {
     });
     for (const next of [bosses, ["Cem", "Ada", "Ben"], ["Cem", "Ada", "Ben"]]) {
       await starts.start();
-      starts.journal.resolve({ value: JSON.stringify(`yes, ${starts.journal.question?.slice(0, 3)}`) });
+      starts.journal.resolve({
+        value: JSON.stringify(`yes, ${starts.journal.question?.slice(0, 3)}`),
+      });
       bosses = next;
     }
     expect(await starts.start()).toMatchObject({ output: '["yes, Cem","yes, Ada","yes, Ben"]' });
@@ -215,17 +259,24 @@ describe("a repeated call", () => {
     ["Shal I send it?", "Shall I send it?"],
     ["Shall I send it?", "May I send it now?"],
     ["Should I send the letter to Ada?", "May I send this letter to Ada?"],
-  ])("of turn.ask gets its answer although the question was reworded: %s %s", async (before, after) => {
-    const starts = new StepStarts(async (turn) => turn.finish({ output: await turn.ask(before) }));
-    await starts.start();
-    starts.journal.resolve({ value: '"yes"' });
-    starts.step = async (turn) => turn.finish({ output: await turn.ask(after) });
-    expect(await starts.start()).toMatchObject({ output: "yes" });
-  });
+  ])(
+    "of turn.ask gets its answer although the question was reworded: %s %s",
+    async (before, after) => {
+      const starts = new StepStarts(async (turn) =>
+        turn.finish({ output: await turn.ask(before) }),
+      );
+      await starts.start();
+      starts.journal.resolve({ value: '"yes"' });
+      starts.step = async (turn) => turn.finish({ output: await turn.ask(after) });
+      expect(await starts.start()).toMatchObject({ output: "yes" });
+    },
+  );
 
   test("of turn.ask whose numbers change at every start is asked only twice", async () => {
     let price = 100;
-    const starts = new StepStarts(async (turn) => turn.finish({ output: await turn.ask(`The price is ${++price}. Shall I buy?`) }));
+    const starts = new StepStarts(async (turn) =>
+      turn.finish({ output: await turn.ask(`The price is ${++price}. Shall I buy?`) }),
+    );
     for (const answer of ['"yes"', '"yes, still"']) {
       expect(await starts.start()).toMatchObject({ kind: "waits" });
       starts.journal.resolve({ value: answer });
@@ -241,8 +292,13 @@ describe("a repeated call", () => {
     await starts.start();
     starts.journal.resolve({ value: '"yes"' });
     starts.step = async (turn) => {
-      const { text } = await turn.generate({ prompt: "Please tell 12 customers that we are closed.", id: "letter" });
-      return turn.finish({ output: [text, await turn.ask("May it go out in 3 days?", { id: "send" })] });
+      const { text } = await turn.generate({
+        prompt: "Please tell 12 customers that we are closed.",
+        id: "letter",
+      });
+      return turn.finish({
+        output: [text, await turn.ask("May it go out in 3 days?", { id: "send" })],
+      });
     };
     expect(await starts.start()).toMatchObject({ output: '["answer","yes"]' });
     expect(starts.requests).toHaveLength(1);
@@ -257,14 +313,19 @@ describe("a repeated call", () => {
     starts.template = "{{transcript:text}}\n{{facts:json}}\n{{input:text}}";
     await starts.start();
     starts.journal.resolve({ value: '"yes"' });
-    expect(await starts.start({ facts: { address: "5 New Road", orders: [1, 2, 3] } })).toMatchObject({ output: "yes" });
+    expect(
+      await starts.start({ facts: { address: "5 New Road", orders: [1, 2, 3] } }),
+    ).toMatchObject({ output: "yes" });
     expect(starts.requests).toHaveLength(2);
   });
 
   test("with the same name and input as another one has a separate result", async () => {
     let count = 0;
     const starts = new StepStarts(async (turn) => {
-      const drawn = [await turn.effect("draw", null, () => ++count), await turn.effect("draw", null, () => ++count)];
+      const drawn = [
+        await turn.effect("draw", null, () => ++count),
+        await turn.effect("draw", null, () => ++count),
+      ];
       if (turn.attempt === 1) throw new Error("later");
       return turn.finish({ output: drawn });
     });
@@ -292,7 +353,9 @@ describe("a repeated call", () => {
   });
 
   test("of turn.ask does not get the answer to another question", async () => {
-    const starts = new StepStarts(async (turn) => turn.finish({ output: await turn.ask("Shall I send the letter?") }));
+    const starts = new StepStarts(async (turn) =>
+      turn.finish({ output: await turn.ask("Shall I send the letter?") }),
+    );
     await starts.start();
     starts.journal.resolve({ value: '"yes"' });
     starts.step = async (turn) => {
@@ -312,7 +375,8 @@ describe("a failed call", () => {
     const starts = new StepStarts(async (turn) => {
       const pay = (card: string) =>
         turn.effect("charge", { card }, () => {
-          if (card === "first" && turn.attempt === 1) throw Object.assign(new Error("refused"), { name: "CardError", code: "declined" });
+          if (card === "first" && turn.attempt === 1)
+            throw Object.assign(new Error("refused"), { name: "CardError", code: "declined" });
           done.push(card);
           return card;
         });
@@ -327,7 +391,8 @@ describe("a failed call", () => {
       });
       return turn.finish({ output: card });
     });
-    for (const again of [[3], [3]]) expect(await starts.start()).toMatchObject({ kind: "failed", again });
+    for (const again of [[3], [3]])
+      expect(await starts.start()).toMatchObject({ kind: "failed", again });
     expect(await starts.start()).toMatchObject({ output: "second" });
     expect(done).toEqual(["second", "mailed"]);
   });
@@ -336,10 +401,17 @@ describe("a failed call", () => {
     ["unchanged", (_turn, call) => call()],
     [
       "as the cause of another error",
-      (_turn, call) => call().catch((cause: unknown) => Promise.reject(new Error("no payment", { cause }))),
+      (_turn, call) =>
+        call().catch((cause: unknown) => Promise.reject(new Error("no payment", { cause }))),
     ],
-    ["as another error", (_turn, call) => call().catch(() => Promise.reject(new Error("no payment")))],
-    ["in an AggregateError", (_turn, call) => Promise.any([call(), Promise.reject(new Error("x"))])],
+    [
+      "as another error",
+      (_turn, call) => call().catch(() => Promise.reject(new Error("no payment"))),
+    ],
+    [
+      "in an AggregateError",
+      (_turn, call) => Promise.any([call(), Promise.reject(new Error("x"))]),
+    ],
     [
       "after another call",
       async (turn, call) => {
@@ -354,7 +426,8 @@ describe("a failed call", () => {
   ])("is repeated by the next attempt if it was thrown %s", async (_how, wrap) => {
     let calls = 0;
     const starts = new StepStarts(async (turn) => {
-      const call = () => turn.effect("pay", 1, () => (++calls === 1 ? Promise.reject(new Error("closed")) : "paid"));
+      const call = () =>
+        turn.effect("pay", 1, () => (++calls === 1 ? Promise.reject(new Error("closed")) : "paid"));
       return turn.finish({ output: await wrap(turn, call) });
     });
     expect(await starts.start()).toMatchObject({ kind: "failed", again: [1] });
@@ -366,15 +439,27 @@ describe("a failed call", () => {
     const starts = new StepStarts(async (turn) => {
       const room = await turn.effect("hold", { room: 7 }, does("held", "room 7"));
       try {
-        await turn.effect("pay", { room }, () => (turn.attempt === 1 ? Promise.reject(new Error("declined")) : done.push("paid")));
+        await turn.effect("pay", { room }, () =>
+          turn.attempt === 1 ? Promise.reject(new Error("declined")) : done.push("paid"),
+        );
       } catch (error) {
-        await turn.effect("release", { room }, () => (turn.attempt === 1 ? Promise.reject(new Error("busy")) : done.push("released")));
+        await turn.effect("release", { room }, () =>
+          turn.attempt === 1 ? Promise.reject(new Error("busy")) : done.push("released"),
+        );
         throw error;
       }
       return turn.finish({ output: room });
     });
-    expect(await starts.start()).toMatchObject({ kind: "failed", error: { message: "busy" }, again: [3] });
-    for (let i = 0; i < 2; i++) expect(await starts.start()).toMatchObject({ kind: "failed", error: { message: "declined" } });
+    expect(await starts.start()).toMatchObject({
+      kind: "failed",
+      error: { message: "busy" },
+      again: [3],
+    });
+    for (let i = 0; i < 2; i++)
+      expect(await starts.start()).toMatchObject({
+        kind: "failed",
+        error: { message: "declined" },
+      });
     expect(done).toEqual(["held", "released"]);
     expect(starts.logged.join()).toContain('after the failure, the step called \\"release\\"');
   });
@@ -385,7 +470,12 @@ describe("a failed call", () => {
       const id = `attempt ${turn.attempt}`;
       const room = await turn.effect("hold", {}, does("held", 7), { id });
       try {
-        await turn.effect("pay", {}, () => (turn.attempt === 1 ? Promise.reject(new Error("declined")) : done.push("paid")), { id });
+        await turn.effect(
+          "pay",
+          {},
+          () => (turn.attempt === 1 ? Promise.reject(new Error("declined")) : done.push("paid")),
+          { id },
+        );
       } catch (error) {
         await turn.effect("release", {}, does("released", null), { id });
         throw error;
@@ -397,33 +487,43 @@ describe("a failed call", () => {
     expect(done).toEqual(["held", "released", "held", "paid"]);
   });
 
-  test.each(["one after the other", "at once"])("in one of several rows that run %s is the only call that is repeated", async (how) => {
-    const { done } = ledger();
-    const letters: string[] = [];
-    const starts = new StepStarts(async (turn) => {
-      const pay = async (row: number): Promise<void> => {
-        await turn.effect("find", { row }, () => row);
-        await turn.effect("pay", { row }, () =>
-          row === 2 && turn.attempt === 1 ? Promise.reject(new Error("down")) : done.push(`${row}`),
-        );
-        const { text } = await turn.generate({ prompt: `Write a kind letter to the customer of order ${row}` });
-        letters.push(text);
-        await turn.effect("mail", { row }, () => null);
-      };
-      const failed: unknown[] = [];
-      letters.length = 0;
-      const rows = [1, 2, 3].map((row) => () => pay(row).catch((error) => failed.push(error)));
-      if (how === "at once") await Promise.all(rows.map((row) => row()));
-      else for (const row of rows) await row();
-      if (failed.length > 0) throw new AggregateError(failed, "some rows failed");
-      return turn.finish({ output: "ok" });
-    });
-    starts.answer = ({ prompt }) => `letter ${prompt.slice(-1)}`;
-    expect(await starts.start()).toMatchObject({ kind: "failed", error: { message: "some rows failed: down" } });
-    expect(await starts.start()).toMatchObject({ output: "ok" });
-    expect(done).toEqual(["1", "3", "2"]);
-    expect(letters.toSorted()).toEqual(["letter 1", "letter 2", "letter 3"]);
-  });
+  test.each(["one after the other", "at once"])(
+    "in one of several rows that run %s is the only call that is repeated",
+    async (how) => {
+      const { done } = ledger();
+      const letters: string[] = [];
+      const starts = new StepStarts(async (turn) => {
+        const pay = async (row: number): Promise<void> => {
+          await turn.effect("find", { row }, () => row);
+          await turn.effect("pay", { row }, () =>
+            row === 2 && turn.attempt === 1
+              ? Promise.reject(new Error("down"))
+              : done.push(`${row}`),
+          );
+          const { text } = await turn.generate({
+            prompt: `Write a kind letter to the customer of order ${row}`,
+          });
+          letters.push(text);
+          await turn.effect("mail", { row }, () => null);
+        };
+        const failed: unknown[] = [];
+        letters.length = 0;
+        const rows = [1, 2, 3].map((row) => () => pay(row).catch((error) => failed.push(error)));
+        if (how === "at once") await Promise.all(rows.map((row) => row()));
+        else for (const row of rows) await row();
+        if (failed.length > 0) throw new AggregateError(failed, "some rows failed");
+        return turn.finish({ output: "ok" });
+      });
+      starts.answer = ({ prompt }) => `letter ${prompt.slice(-1)}`;
+      expect(await starts.start()).toMatchObject({
+        kind: "failed",
+        error: { message: "some rows failed: down" },
+      });
+      expect(await starts.start()).toMatchObject({ output: "ok" });
+      expect(done).toEqual(["1", "3", "2"]);
+      expect(letters.toSorted()).toEqual(["letter 1", "letter 2", "letter 3"]);
+    },
+  );
 
   test("in one branch does not interrupt other branches, and is the only call that is repeated", async () => {
     using _time = virtualTime();
@@ -433,11 +533,14 @@ describe("a failed call", () => {
         await pause(30);
         done.push("charged");
       });
-      const mail = turn.effect("mail", {}, () => (turn.attempt < 3 ? Promise.reject(new Error("down")) : null));
+      const mail = turn.effect("mail", {}, () =>
+        turn.attempt < 3 ? Promise.reject(new Error("down")) : null,
+      );
       await Promise.all([charge, mail]);
       return turn.finish();
     });
-    for (const kind of ["failed", "failed", "finished"]) expect((await starts.start()).kind).toBe(kind);
+    for (const kind of ["failed", "failed", "finished"])
+      expect((await starts.start()).kind).toBe(kind);
     expect(done).toEqual(["charged"]);
   });
 
@@ -445,7 +548,9 @@ describe("a failed call", () => {
     using _time = virtualTime();
     const starts = new StepStarts(async (turn) => {
       const call = (n: number) =>
-        turn.effect("call", n, () => pause(n).then(() => (turn.attempt === 1 ? Promise.reject(new Error("down")) : n)));
+        turn.effect("call", n, () =>
+          pause(n).then(() => (turn.attempt === 1 ? Promise.reject(new Error("down")) : n)),
+        );
       return turn.finish({ output: await Promise.all([call(1), call(10), call(20)]) });
     });
     expect(await starts.start()).toMatchObject({ again: [1, 2, 3] });
@@ -459,7 +564,8 @@ describe("a failed call", () => {
       const { text } = await turn.generate({ prompt: "a trip as JSON" });
       return turn.finish({ output: JSON.parse(text) });
     });
-    starts.answer = () => (starts.requests.length === 1 ? 'Here it is: {"city":' : '{"city":"Bath"}');
+    starts.answer = () =>
+      starts.requests.length === 1 ? 'Here it is: {"city":' : '{"city":"Bath"}';
     expect(await starts.start()).toMatchObject({ kind: "failed", again: [2] });
     expect(await starts.start()).toMatchObject({ output: '{"city":"Bath"}' });
     const [first, second] = starts.requests;
@@ -496,19 +602,22 @@ describe("a call with an uncertain outcome", () => {
   test.each([
     ["sameKey", 1],
     ["repeat", 2],
-  ] as const)("is repeated in the next attempt if onDoubt is %s, with %i different keys", async (onDoubt, count) => {
-    const keys = new Set<string>();
-    const starts = new StepStarts(async (turn) => {
-      const charge = (key: string) => {
-        keys.add(key);
-        return turn.attempt === 1 ? timeout() : "paid";
-      };
-      return turn.finish({ output: await turn.effect("charge", {}, charge, { onDoubt }) });
-    });
-    await starts.start();
-    expect(await starts.start()).toMatchObject({ output: "paid" });
-    expect(keys.size).toBe(count);
-  });
+  ] as const)(
+    "is repeated in the next attempt if onDoubt is %s, with %i different keys",
+    async (onDoubt, count) => {
+      const keys = new Set<string>();
+      const starts = new StepStarts(async (turn) => {
+        const charge = (key: string) => {
+          keys.add(key);
+          return turn.attempt === 1 ? timeout() : "paid";
+        };
+        return turn.finish({ output: await turn.effect("charge", {}, charge, { onDoubt }) });
+      });
+      await starts.start();
+      expect(await starts.start()).toMatchObject({ output: "paid" });
+      expect(keys.size).toBe(count);
+    },
+  );
 
   test("is repeated with the same key before the step can handle the failure", async () => {
     const charged = new Map<string, Set<string>>();
@@ -530,10 +639,16 @@ describe("a call with an uncertain outcome", () => {
 
   test.each<[string, Error, string]>([
     ["was refused", Object.assign(new Error("declined"), { status: 402 }), "declined"],
-    ["reached nobody", Object.assign(new Error("down"), { code: "ECONNREFUSED" }), "no answer in time"],
+    [
+      "reached nobody",
+      Object.assign(new Error("down"), { code: "ECONNREFUSED" }),
+      "no answer in time",
+    ],
   ])("fails with the right error if the second call %s", async (_what, second, told) => {
     let calls = 0;
-    const starts = new StepStarts((turn) => turn.effect("charge", {}, () => (++calls === 1 ? timeout() : Promise.reject(second))));
+    const starts = new StepStarts((turn) =>
+      turn.effect("charge", {}, () => (++calls === 1 ? timeout() : Promise.reject(second))),
+    );
     expect(await starts.start()).toMatchObject({ kind: "failed", error: { message: told } });
   });
 
@@ -544,7 +659,9 @@ describe("a call with an uncertain outcome", () => {
         done.push("1");
         return timeout();
       };
-      await turn.effect("charge", 1, charge, { onDoubt: "repeat" }).catch(() => turn.effect("charge", 2, does("2", null)));
+      await turn
+        .effect("charge", 1, charge, { onDoubt: "repeat" })
+        .catch(() => turn.effect("charge", 2, does("2", null)));
       if (turn.attempt === 1) throw new Error("later");
       return turn.finish();
     });
@@ -558,7 +675,9 @@ describe("a call with an uncertain outcome", () => {
     const certain = (error: unknown) => error instanceof DOMException;
     const starts = new StepStarts(async (turn) => {
       const charge = () => (++calls === 1 ? timeout() : "paid");
-      return turn.finish({ output: await turn.effect("charge", {}, charge, { onDoubt: "ask", certain }) });
+      return turn.finish({
+        output: await turn.effect("charge", {}, charge, { onDoubt: "ask", certain }),
+      });
     });
     expect(await starts.start()).toMatchObject({ kind: "failed", again: [1] });
     expect(await starts.start()).toMatchObject({ output: "paid" });
@@ -577,8 +696,12 @@ describe("a step that waits for a person", () => {
       });
       turn.signal.addEventListener("abort", () => done.push("signal"));
       try {
-        const late = pause(200).then(() => turn.effect("release", {}, () => void done.push("released")));
-        return turn.finish({ output: await Promise.all([charge, Promise.race([turn.ask("Today or tomorrow?"), late])]) });
+        const late = pause(200).then(() =>
+          turn.effect("release", {}, () => void done.push("released")),
+        );
+        return turn.finish({
+          output: await Promise.all([charge, Promise.race([turn.ask("Today or tomorrow?"), late])]),
+        });
       } catch (error) {
         done.push("undone");
         throw error;
@@ -605,7 +728,9 @@ describe("a step that waits for a person", () => {
           throw new DOMException("no answer", "TimeoutError");
         };
         try {
-          return turn.finish({ output: await turn.effect("charge", {}, charge, { onDoubt: "ask" }) });
+          return turn.finish({
+            output: await turn.effect("charge", {}, charge, { onDoubt: "ask" }),
+          });
         } catch (error) {
           heard.push(String(error));
           throw error;
@@ -645,7 +770,10 @@ describe("a step that waits for a person", () => {
         .effect(
           "wait",
           {},
-          () => new Promise<never>((_, reject) => turn.signal.addEventListener("abort", () => reject(turn.signal.reason))),
+          () =>
+            new Promise<never>((_, reject) =>
+              turn.signal.addEventListener("abort", () => reject(turn.signal.reason)),
+            ),
         )
         .catch((error) => {
           heard.push((error as { code: string }).code);
@@ -667,7 +795,11 @@ describe("turn.ask", () => {
         schema: z.object({ day: z.coerce.date() }).transform(({ day }) => day),
         deadline: "2d",
       });
-      const size: "large" | "small" | 0 = await turn.ask("Which box?", { choices: ["large", "small"], deadline: 1_000, otherwise: 0 });
+      const size: "large" | "small" | 0 = await turn.ask("Which box?", {
+        choices: ["large", "small"],
+        deadline: 1_000,
+        otherwise: 0,
+      });
       return turn.finish({ output: [when.getUTCFullYear(), size] });
     });
     const commands: unknown[] = [];
@@ -700,8 +832,12 @@ describe("turn.ask", () => {
     ["a default answer without a deadline", { otherwise: 1 }],
     ["an empty list of choices", { choices: [] }],
   ])("refuses %s", async (_what, options) => {
-    const starts = new StepStarts(async (turn) => turn.finish({ output: await turn.ask("?", options as never) }));
-    expect(await starts.start()).toMatchObject({ error: { code: "TRIAD_STEP_INVALID", message: expect.stringContaining("turn.ask: ") } });
+    const starts = new StepStarts(async (turn) =>
+      turn.finish({ output: await turn.ask("?", options as never) }),
+    );
+    expect(await starts.start()).toMatchObject({
+      error: { code: "TRIAD_STEP_INVALID", message: expect.stringContaining("turn.ask: ") },
+    });
   });
 });
 
@@ -728,19 +864,28 @@ describe("the result of an effect", () => {
     });
     for (let i = 0; i < 2; i++) await starts.start();
     for (const one of seen) expect(one).toEqual({ ...value, money: { euros: 3 } });
-    expect(starts.journal.effects[0]?.outcome).toMatchObject({ value: expect.stringMatching(/^devalue /) });
+    expect(starts.journal.effects[0]?.outcome).toMatchObject({
+      value: expect.stringMatching(/^devalue /),
+    });
   });
 
   test("that can't be stored fails the step with the place of the problem, and only a person can repeat the call", async () => {
     const { done, does } = ledger();
     const starts = new StepStarts(async (turn) => {
-      const paid = await turn.effect("pay", 1, does("paid", { lines: [{ amount: () => 1 }] }) as () => unknown);
+      const paid = await turn.effect(
+        "pay",
+        1,
+        does("paid", { lines: [{ amount: () => 1 }] }) as () => unknown,
+      );
       return turn.finish({ output: paid });
     });
     const failed = await starts.start();
     expect(failed).toMatchObject({
       terminal: true,
-      error: { code: "TRIAD_BODY_INVALID", message: expect.stringContaining("result.lines[0].amount is a function") },
+      error: {
+        code: "TRIAD_BODY_INVALID",
+        message: expect.stringContaining("result.lines[0].amount is a function"),
+      },
     });
     expect(failed).not.toHaveProperty("again");
     // The author has fixed the code, and the task is retried.
@@ -755,19 +900,31 @@ describe("the result of an effect", () => {
     const called: number[] = [];
     const starts = new StepStarts(async (turn) => {
       const lengths: number[] = [];
-      for (let i = 0; i < 3; i++) lengths.push((await turn.effect("read", i, () => `${called.push(i)}${large}`)).length);
+      for (let i = 0; i < 3; i++)
+        lengths.push((await turn.effect("read", i, () => `${called.push(i)}${large}`)).length);
       return turn.finish({ output: lengths });
     });
     starts.recorder = {
       record: async (command, _bytes, isApart = false) => {
-        if (command.type !== "EffectDone" || command.outcome.kind !== "returned" || !isApart) return starts.journal.record(command);
-        const body = { ref: `body ${command.n}`, bytes: 1, chunks: [], head: "" } satisfies StoredBody & { head: string };
+        if (command.type !== "EffectDone" || command.outcome.kind !== "returned" || !isApart)
+          return starts.journal.record(command);
+        const body = {
+          ref: `body ${command.n}`,
+          bytes: 1,
+          chunks: [],
+          head: "",
+        } satisfies StoredBody & { head: string };
         starts.stored.set(body.ref, command.outcome.value);
-        return starts.journal.record({ ...command, outcome: { kind: "returned", value: "", body } });
+        return starts.journal.record({
+          ...command,
+          outcome: { kind: "returned", value: "", body },
+        });
       },
     };
     for (let i = 0; i < 2; i++)
-      expect(await starts.start()).toMatchObject({ output: JSON.stringify([1, 1, 1].map((n) => n + large.length)) });
+      expect(await starts.start()).toMatchObject({
+        output: JSON.stringify([1, 1, 1].map((n) => n + large.length)),
+      });
     expect([called, starts.stored.size]).toEqual([[0, 1, 2], 3]);
   });
 });
@@ -782,12 +939,16 @@ describe("time and randomness of a turn", () => {
       };
       const slow = isFirst ? 20 : 0;
       isFirst = false;
-      return turn.finish({ output: [await Promise.all([branch("a", slow), branch("b", 1)]), turn.uuid()] });
+      return turn.finish({
+        output: [await Promise.all([branch("a", slow), branch("b", 1)]), turn.uuid()],
+      });
     });
     const first = await starts.start();
     await pause(5);
     const second = await starts.start();
-    expect(first.kind === "finished" && second.kind === "finished" && first.output === second.output).toBe(true);
+    expect(
+      first.kind === "finished" && second.kind === "finished" && first.output === second.output,
+    ).toBe(true);
     const uuids = (first.kind === "finished" ? first.output : "").match(
       /[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}/g,
     );
@@ -804,7 +965,9 @@ test("the record of turn.show names the last result that the code had got", asyn
   await starts.start();
   const [render, ...shown] = starts.journal.effects.toSorted((a, b) => a.n - b.n);
   expect(render?.seq).toBeGreaterThan(0);
-  expect(shown.map(({ outcome }) => outcome.kind === "returned" && JSON.parse(outcome.value))).toEqual([
+  expect(
+    shown.map(({ outcome }) => outcome.kind === "returned" && JSON.parse(outcome.value)),
+  ).toEqual([
     { name: "status", data: "within", after: 0 },
     { name: "status", data: "afterwards", after: render?.seq },
   ]);
@@ -824,19 +987,25 @@ test("turn.generate returns the tool calls with their inputs in every start", as
     calls: rounds.length === 0 ? [{ id: "1", name: "answer", input: { city: "Bath" } }] : [],
   });
   await starts.start();
-  expect(await starts.start()).toMatchObject({ output: '[{"name":"answer","input":{"city":"Bath"},"result":"ok"}]' });
+  expect(await starts.start()).toMatchObject({
+    output: '[{"name":"answer","input":{"city":"Bath"},"result":"ok"}]',
+  });
 });
 
 test("an attempt that could only repeat the previous failure says why", async () => {
   const starts = new StepStarts(async (turn) => {
     const failed: unknown[] = [];
     for (const row of [1, 2]) {
-      await turn.effect("mail", { row }, () => (row === 1 ? Promise.reject(new Error("no address")) : null)).catch((e) => failed.push(e));
+      await turn
+        .effect("mail", { row }, () => (row === 1 ? Promise.reject(new Error("no address")) : null))
+        .catch((e) => failed.push(e));
     }
     throw new Error(`${failed.length} row failed`);
   });
   expect(await starts.start()).toMatchObject({ error: { message: "1 row failed" } });
-  const message = expect.stringMatching(/^1 row failed \(the call that failed with "no address" is not repeated, .*`cause`\)$/);
+  const message = expect.stringMatching(
+    /^1 row failed \(the call that failed with "no address" is not repeated, .*`cause`\)$/,
+  );
   expect(await starts.start()).toMatchObject({ error: { message } });
 });
 
@@ -846,8 +1015,12 @@ test("a step that times out names the call that it waited for and the setting fo
     turn.finish({ output: await turn.effect("report", {}, () => new Promise(() => undefined)) }),
   );
   starts.timeoutMs = 50;
-  const message = 'the step did not end within its 50 ms: it was waiting for "report"; to allow more time, raise the agent\'s `timeoutMs`';
-  expect(await starts.start()).toMatchObject({ kind: "failed", error: { code: "TRIAD_STEP_TIMEOUT", message } });
+  const message =
+    'the step did not end within its 50 ms: it was waiting for "report"; to allow more time, raise the agent\'s `timeoutMs`';
+  expect(await starts.start()).toMatchObject({
+    kind: "failed",
+    error: { code: "TRIAD_STEP_TIMEOUT", message },
+  });
 });
 
 test("a call that ends after its step has returned is reported in the log", async () => {
@@ -855,7 +1028,9 @@ test("a call that ends after its step has returned is reported in the log", asyn
   const { done, does } = ledger();
   const starts = new StepStarts((turn) => {
     for (const row of [1, 2])
-      void turn.effect("charge", { row }, does("charged", row)).then(() => turn.effect("mail", { row }, does("mailed", row)));
+      void turn
+        .effect("charge", { row }, does("charged", row))
+        .then(() => turn.effect("mail", { row }, does("mailed", row)));
     return turn.finish();
   });
   expect(await starts.start()).toMatchObject({ kind: "finished" });

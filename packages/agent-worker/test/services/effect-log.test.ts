@@ -1,4 +1,7 @@
-/** What a step writes to the log about its effects, and what it does with the log's answers. A call is made only after its intent is in the log. */
+/**
+ * What a step writes to the log about its effects, and what it does with the log's answers. A call
+ * is made only after its intent is in the log.
+ */
 import type { CommandResult } from "@triad/protocol";
 import { limits } from "@triad/protocol";
 import pino from "pino";
@@ -15,7 +18,9 @@ import { fakeModel, MODELS_ONLY } from "../support/models.ts";
 
 type Step = AgentConfig["step"];
 
-/** Starts a step again and again with the same journal, as after lost workers and failed attempts. */
+/**
+ * Starts a step again and again with the same journal, as after lost workers and failed attempts.
+ */
 class Starts {
   readonly journal = new MemoryJournal();
   readonly clock = new ManualClock();
@@ -27,7 +32,13 @@ class Starts {
   private fence = 0;
 
   constructor(step: Step, model: (request: ModelRequest) => string | ModelAnswer = () => "answer") {
-    const agent = defineAgent({ name: "a", prompt: { template: "{{input:text}}", version: 1 }, model: "fake:m", timeoutMs: 1_000, step });
+    const agent = defineAgent({
+      name: "a",
+      prompt: { template: "{{input:text}}", version: 1 },
+      model: "fake:m",
+      timeoutMs: 1_000,
+      step,
+    });
     const answer = async (request: ModelRequest) => {
       this.requests.push(request);
       const said = model(request);
@@ -49,7 +60,10 @@ class Starts {
         emit: (_fence, text) => void this.deltas.push(text),
         modelCalled: (call) => void this.modelCalls.push(call),
       },
-      { started: () => undefined, ended: (fence, outcome) => void this.outcomes.set(fence, outcome) },
+      {
+        started: () => undefined,
+        ended: (fence, outcome) => void this.outcomes.set(fence, outcome),
+      },
     );
   }
 
@@ -57,7 +71,14 @@ class Starts {
   begin(attempt = 1): number {
     this.journal.attempt = attempt;
     const fence = ++this.fence;
-    this.runner.run(dispatchOf(fence, "a", "in", { task: "t", attempt, start: fence, effects: [...this.journal.entries.values()] }));
+    this.runner.run(
+      dispatchOf(fence, "a", "in", {
+        task: "t",
+        attempt,
+        start: fence,
+        effects: [...this.journal.entries.values()],
+      }),
+    );
     return fence;
   }
 
@@ -82,14 +103,21 @@ describe("an effect with a known outcome", () => {
       });
       return turn.finish({ output: seat });
     });
-    for (const attempt of [1, 1, 2]) expect(await starts.start(attempt)).toMatchObject({ kind: "finished", output: '{"booked":7}' });
+    for (const attempt of [1, 1, 2])
+      expect(await starts.start(attempt)).toMatchObject({
+        kind: "finished",
+        output: '{"booked":7}',
+      });
     expect(keys).toEqual([expect.stringMatching(/^[0-9a-f]{64}$/)]);
     expect(starts.journal.said).toEqual(["intend 1", "returned 1"]);
   });
 
   test("returns undefined again if it returned undefined", async () => {
-    const starts = new Starts(async (turn) => turn.finish({ output: `${await turn.effect("tell", null, () => undefined)}` }));
-    for (const attempt of [1, 1]) expect(await starts.start(attempt)).toMatchObject({ output: "undefined" });
+    const starts = new Starts(async (turn) =>
+      turn.finish({ output: `${await turn.effect("tell", null, () => undefined)}` }),
+    );
+    for (const attempt of [1, 1])
+      expect(await starts.start(attempt)).toMatchObject({ output: "undefined" });
     expect(starts.journal.said).toEqual(["intend 1", "returned 1"]);
   });
 });
@@ -130,7 +158,9 @@ describe("an effect without a known outcome", () => {
 
   test("is not called if its step waits for a person, and no more of the agent's code runs", async () => {
     let calls = 0;
-    const starts = new Starts((turn) => turn.effect("pay", null, () => ++calls).finally(() => ++calls) as never);
+    const starts = new Starts(
+      (turn) => turn.effect("pay", null, () => ++calls).finally(() => ++calls) as never,
+    );
     starts.journal.answer = () => ({ outcome: "ok", effect: { round: 0, parked: true } });
     expect(await starts.start()).toMatchObject({ kind: "aborted" });
     expect(calls).toBe(0);
@@ -140,16 +170,23 @@ describe("an effect without a known outcome", () => {
     "is not called if its intent is answered with %j",
     async (answer) => {
       let calls = 0;
-      const starts = new Starts(async (turn) => turn.finish({ output: await turn.effect("pay", null, () => ++calls) }));
+      const starts = new Starts(async (turn) =>
+        turn.finish({ output: await turn.effect("pay", null, () => ++calls) }),
+      );
       starts.journal.answer = () => answer;
-      expect(await starts.start()).toMatchObject({ kind: "failed", error: { code: "TRIAD_CANCELLED" } });
+      expect(await starts.start()).toMatchObject({
+        kind: "failed",
+        error: { code: "TRIAD_CANCELLED" },
+      });
       expect(calls).toBe(0);
     },
   );
 
   test("waits for a leader, and is not called if the step is aborted meanwhile", async () => {
     let calls = 0;
-    const starts = new Starts(async (turn) => turn.finish({ output: await turn.effect("pay", null, () => ++calls) }));
+    const starts = new Starts(async (turn) =>
+      turn.finish({ output: await turn.effect("pay", null, () => ++calls) }),
+    );
     starts.journal.answer = () => new Promise<never>(() => undefined);
     const fence = starts.begin();
     await settle();
@@ -177,10 +214,14 @@ describe("an effect without a known outcome", () => {
 
   test("gets a new key if the log counts the repetition as a new call", async () => {
     const keys: string[] = [];
-    const starts = new Starts(async (turn) => turn.finish({ output: await turn.effect("pay", null, (key) => void keys.push(key)) }));
+    const starts = new Starts(async (turn) =>
+      turn.finish({ output: await turn.effect("pay", null, (key) => void keys.push(key)) }),
+    );
     for (const round of [0, 1, 1]) {
       starts.journal.answer = (command) =>
-        command.type === "EffectIntended" ? { outcome: "ok", effect: { round, parked: false } } : { outcome: "ok" };
+        command.type === "EffectIntended"
+          ? { outcome: "ok", effect: { round, parked: false } }
+          : { outcome: "ok" };
       await starts.start();
     }
     expect(keys[0]).not.toBe(keys[1]);
@@ -190,9 +231,17 @@ describe("an effect without a known outcome", () => {
 
 describe("an invalid effect", () => {
   test.each<[string, string, Step]>([
-    ["a call within a call", "TRIAD_STEP_INVALID", async (turn) => turn.effect("a", 1, () => turn.effect("b", 2, () => 3))],
+    [
+      "a call within a call",
+      "TRIAD_STEP_INVALID",
+      async (turn) => turn.effect("a", 1, () => turn.effect("b", 2, () => 3)),
+    ],
     ["no name", "TRIAD_STEP_INVALID", async (turn) => turn.effect("", 1, () => 3)],
-    ["an unknown policy", "TRIAD_STEP_INVALID", async (turn) => turn.effect("a", 1, () => 3, { onDoubt: "guess" as never })],
+    [
+      "an unknown policy",
+      "TRIAD_STEP_INVALID",
+      async (turn) => turn.effect("a", 1, () => 3, { onDoubt: "guess" as never }),
+    ],
     [
       "too many",
       "TRIAD_EFFECTS_TOO_MANY",
@@ -201,9 +250,16 @@ describe("an invalid effect", () => {
         return turn.finish();
       },
     ],
-  ] as [string, string, Step][])("fails the step without a retry: %s, %s", async (_what, code, step) => {
-    expect(await new Starts(step).start()).toMatchObject({ kind: "failed", terminal: true, error: { code } });
-  });
+  ] as [string, string, Step][])(
+    "fails the step without a retry: %s, %s",
+    async (_what, code, step) => {
+      expect(await new Starts(step).start()).toMatchObject({
+        kind: "failed",
+        terminal: true,
+        error: { code },
+      });
+    },
+  );
 
   test("fails the step if the log refuses its outcome", async () => {
     const starts = new Starts(async (turn) => {
@@ -212,8 +268,14 @@ describe("an invalid effect", () => {
       return turn.finish();
     });
     starts.journal.answer = (command) =>
-      command.type === "EffectDone" ? { outcome: "refused", code: "TRIAD_EFFECTS_TOO_LARGE", message: "full" } : undefined;
-    expect(await starts.start()).toMatchObject({ kind: "failed", terminal: true, error: { code: "TRIAD_EFFECTS_TOO_LARGE" } });
+      command.type === "EffectDone"
+        ? { outcome: "refused", code: "TRIAD_EFFECTS_TOO_LARGE", message: "full" }
+        : undefined;
+    expect(await starts.start()).toMatchObject({
+      kind: "failed",
+      terminal: true,
+      error: { code: "TRIAD_EFFECTS_TOO_LARGE" },
+    });
   });
 });
 
@@ -224,7 +286,10 @@ describe("turn.generate", () => {
       return turn.finish({ output: text });
     });
     for (const attempt of [1, 1, 2]) {
-      expect(await starts.start(attempt)).toMatchObject({ output: "answer", usage: { tokensIn: 3, tokensOut: 2 } });
+      expect(await starts.start(attempt)).toMatchObject({
+        output: "answer",
+        usage: { tokensIn: 3, tokensOut: 2 },
+      });
     }
     expect([starts.requests.length, starts.modelCalls.length]).toEqual([1, 1]);
     expect(starts.requests[0]?.idempotencyKey).toMatch(/^[0-9a-f]{64}$/);

@@ -1,18 +1,29 @@
 /**
- * Runs random small programs of effects. Workers are lost and calls fail at random. A ledger shows what was really done: no call is made twice, gets the result
- * of another one, or is forgotten. If nobody can know, a person is asked and looks into the ledger. A failure prints its seed.
+ * Runs random small programs of effects. Workers are lost and calls fail at random. A ledger shows
+ * what was really done: no call is made twice, gets the result of another one, or is forgotten. If
+ * nobody can know, a person is asked and looks into the ledger. A failure prints its seed.
  */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Turn } from "../../src/index.ts";
 import { StepStarts } from "../support/step-starts.ts";
 
-/** How the outside answers a call. `done`: done. `refused`: not done. `lost`: done, but no answer came. `cut`: not done, and no answer came. */
+/**
+ * How the outside answers a call. `done`: done. `refused`: not done. `lost`: done, but no answer
+ * came. `cut`: not done, and no answer came.
+ */
 type Answer = "done" | "refused" | "lost" | "cut";
 
 type Program =
-  | { readonly kind: "call"; readonly answers: readonly Answer[]; readonly onDoubt: "sameKey" | "ask" }
-  | { readonly kind: "sequence" | "branches" | "rows" | "fallback"; readonly parts: readonly Program[] };
+  | {
+      readonly kind: "call";
+      readonly answers: readonly Answer[];
+      readonly onDoubt: "sameKey" | "ask";
+    }
+  | {
+      readonly kind: "sequence" | "branches" | "rows" | "fallback";
+      readonly parts: readonly Program[];
+    };
 
 const call = fc.record({
   kind: fc.constant("call" as const),
@@ -24,14 +35,22 @@ const program = fc.letrec<{ program: Program }>((tie) => ({
     { maxDepth: 3, withCrossShrink: true },
     call,
     fc.record({
-      kind: fc.constantFrom("sequence" as const, "branches" as const, "rows" as const, "fallback" as const),
+      kind: fc.constantFrom(
+        "sequence" as const,
+        "branches" as const,
+        "rows" as const,
+        "fallback" as const,
+      ),
       parts: fc.array(tie("program"), { minLength: 1, maxLength: 3 }),
     }),
   ),
 })).program;
 
 /** At which command of a run the worker is lost, and whether the log has accepted that command. */
-const losses = fc.array(fc.record({ after: fc.integer({ min: 0, max: 12 }), isTaken: fc.boolean() }), { maxLength: 4 });
+const losses = fc.array(
+  fc.record({ after: fc.integer({ min: 0, max: 12 }), isTaken: fc.boolean() }),
+  { maxLength: 4 },
+);
 const STARTS_MAX = 200;
 
 class Outside {
@@ -43,7 +62,8 @@ class Outside {
     const times = this.asked.get(label) ?? 0;
     this.asked.set(label, times + 1);
     const answer = answers[times] ?? "done";
-    if (answer === "done" || answer === "lost") this.done.set(label, (this.done.get(label) ?? new Set()).add(key));
+    if (answer === "done" || answer === "lost")
+      this.done.set(label, (this.done.get(label) ?? new Set()).add(key));
     await new Promise((resolve) => setImmediate(resolve));
     if (answer === "refused") throw new Error("refused");
     if (answer !== "done") throw Object.assign(new Error("no answer"), { code: "ECONNRESET" });
@@ -61,16 +81,26 @@ interface Run {
   readonly start: number;
 }
 
-/** @param isCaught the code around it may go on after a failure, so all branches must have ended by then */
+/**
+ * @param isCaught the code around it may go on after a failure, so all branches must have ended by
+ *   then
+ */
 async function perform(part: Program, label: string, run: Run, isCaught = false): Promise<void> {
   if (part.kind === "call") {
     run.called.add(label);
     const { answers, onDoubt } = part;
-    const given = await run.turn.effect("call", { label }, (key) => run.outside.call(label, key, answers), { onDoubt });
+    const given = await run.turn.effect(
+      "call",
+      { label },
+      (key) => run.outside.call(label, key, answers),
+      { onDoubt },
+    );
     if (given !== label) run.mistaken.push(`${label} was given ${given}`);
     return;
   }
-  const parts = part.parts.map((one, i) => () => perform(one, `${label}.${i}`, run, isCaught || part.kind === "fallback"));
+  const parts = part.parts.map(
+    (one, i) => () => perform(one, `${label}.${i}`, run, isCaught || part.kind === "fallback"),
+  );
   switch (part.kind) {
     case "branches": {
       const branches = parts.map((one) => one());
@@ -100,7 +130,10 @@ function labelOf(input = "{}"): string {
 }
 
 /** Runs a program to its end, in as many starts as necessary. */
-async function runToEnd(whole: Program, lost: readonly { readonly after: number; readonly isTaken: boolean }[]) {
+async function runToEnd(
+  whole: Program,
+  lost: readonly { readonly after: number; readonly isTaken: boolean }[],
+) {
   const outside = new Outside();
   const left = [...lost];
   /** Inputs by effect number, as people see them. */
@@ -129,7 +162,9 @@ async function runToEnd(whole: Program, lost: readonly { readonly after: number;
     if (ended === "gone") continue;
     starts.settle(ended);
     if (ended.kind === "finished") {
-      const noted = [...starts.logged.join().matchAll(/effect (\d+), /g)].map(([, n]) => labelOf(inputs.get(Number(n))));
+      const noted = [...starts.logged.join().matchAll(/effect (\d+), /g)].map(([, n]) =>
+        labelOf(inputs.get(Number(n))),
+      );
       return { outside, last, noted };
     }
     const { asked } = starts.journal;
@@ -145,9 +180,16 @@ test("random programs with lost workers and failing calls repeat no call, mix up
     fc.asyncProperty(program, losses, async (whole, lost) => {
       const { outside, last, noted } = await runToEnd(whole, lost);
       const twice = [...outside.done].filter(([, keys]) => keys.size > 1).map(([label]) => label);
-      // If the rows come in another order, the step may take another path. The log then lists the calls that it did not reach.
-      const forgotten = [...outside.done.keys()].filter((label) => !last?.called.has(label) && !noted.includes(label));
-      expect({ twice, forgotten, mistaken: last?.mistaken }).toEqual({ twice: [], forgotten: [], mistaken: [] });
+      // If the rows come in another order, the step may take another path. The log then lists the
+      // calls that it did not reach.
+      const forgotten = [...outside.done.keys()].filter(
+        (label) => !last?.called.has(label) && !noted.includes(label),
+      );
+      expect({ twice, forgotten, mistaken: last?.mistaken }).toEqual({
+        twice: [],
+        forgotten: [],
+        mistaken: [],
+      });
     }),
     { numRuns: 60 },
   );

@@ -12,17 +12,34 @@ test.each([
   { what: "the model has answered", steps: 16, isAnswered: true, warnings: 0 },
   { what: "they wait for tools", steps: 16, name: "tool:read", warnings: 0 },
   { what: "the author chose a number", steps: 16, concurrency: 20, warnings: 0 },
-])("$warnings warnings if $what", ({ steps, warnings, isAnswered = false, name = "generate", concurrency = 16 }) => {
-  const agent = defineAgent({ name: "clerk", prompt: { template: "a" }, concurrency, step: (turn) => turn.finish() });
-  const said: string[] = [];
-  const full = new FullAgents(manifestOf(defineTeam({ name: "desk", agents: [agent] })), (_, message) => said.push(message));
-  const held = new Map<number, HeldStep>();
-  for (let fence = 1; fence <= steps; fence++) {
-    const step = heldStep(itemOf(fence, "clerk", "hello"));
-    full.recorded({ type: "EffectIntended", n: 1, name } as EffectCommand, step, held.set(fence, step));
-    if (isAnswered) full.recorded({ type: "EffectDone", n: 1 } as EffectCommand, step, held);
-  }
-  expect(said).toEqual(
-    Array.from({ length: warnings }, () => expect.stringMatching(/"clerk".*`concurrency`.*`instructions`.*docs\/agents\.md/)),
-  );
-});
+])(
+  "$warnings warnings if $what",
+  ({ steps, warnings, isAnswered = false, name = "generate", concurrency = 16 }) => {
+    const agent = defineAgent({
+      name: "clerk",
+      prompt: { template: "a" },
+      concurrency,
+      step: (turn) => turn.finish(),
+    });
+    const said: string[] = [];
+    const full = new FullAgents(
+      manifestOf(defineTeam({ name: "desk", agents: [agent] })),
+      (_, message) => said.push(message),
+    );
+    const held = new Map<number, HeldStep>();
+    for (let fence = 1; fence <= steps; fence++) {
+      const step = heldStep(itemOf(fence, "clerk", "hello"));
+      full.recorded(
+        { type: "EffectIntended", n: 1, name } as EffectCommand,
+        step,
+        held.set(fence, step),
+      );
+      if (isAnswered) full.recorded({ type: "EffectDone", n: 1 } as EffectCommand, step, held);
+    }
+    expect(said).toEqual(
+      Array.from({ length: warnings }, () =>
+        expect.stringMatching(/"clerk".*`concurrency`.*`instructions`.*docs\/agents\.md/),
+      ),
+    );
+  },
+);

@@ -1,4 +1,7 @@
-/** What a retry asks for again: a refused answer of a model, but not one after which the step went on. */
+/**
+ * What a retry asks for again: a refused answer of a model, but not one after which the step went
+ * on.
+ */
 import { expect, test } from "vitest";
 import { StepStarts } from "../support/step-starts.ts";
 
@@ -8,7 +11,10 @@ const badAtFirst = (starts: StepStarts): void => {
 
 test("`check` refuses a bad answer within the call, and the model is told why", async () => {
   const starts = new StepStarts(async (turn) => {
-    const { text } = await turn.generate({ prompt: "a trip", check: ({ text: said }) => void JSON.parse(said) });
+    const { text } = await turn.generate({
+      prompt: "a trip",
+      check: ({ text: said }) => void JSON.parse(said),
+    });
     await turn.effect("keep", { text }, () => null);
     return turn.finish({ output: text });
   });
@@ -25,7 +31,10 @@ test("an answer after which the step called something stays, and the error names
   });
   badAtFirst(starts);
   await starts.start();
-  expect(await starts.start()).toMatchObject({ kind: "failed", error: { message: expect.stringContaining("`check`") } });
+  expect(await starts.start()).toMatchObject({
+    kind: "failed",
+    error: { message: expect.stringContaining("`check`") },
+  });
   expect(starts.requests).toHaveLength(1);
 });
 
@@ -36,37 +45,43 @@ test.each([
   ["Shall dhl bring the Invoice?", "Shall DHL bring the invoice?", true],
   ["Soll Anna die Rechnung bezahlen?", "Soll Jonas die Rechnung bezahlen?", false],
   ["Soll ich Rechnung 17 bezahlen?", "Soll ich Rechnung 18 bezahlen?", false],
-])("an edited question keeps its answer only if it is about the same: %s %s", async (before, after, isKept) => {
-  const starts = new StepStarts(async (turn) => turn.finish({ output: await turn.ask(before) }));
-  await starts.start();
-  starts.journal.resolve({ value: '"yes"' });
-  starts.step = async (turn) => turn.finish({ output: await turn.ask(after) });
-  expect((await starts.start()).kind).toBe(isKept ? "finished" : "waits");
-});
+])(
+  "an edited question keeps its answer only if it is about the same: %s %s",
+  async (before, after, isKept) => {
+    const starts = new StepStarts(async (turn) => turn.finish({ output: await turn.ask(before) }));
+    await starts.start();
+    starts.journal.resolve({ value: '"yes"' });
+    starts.step = async (turn) => turn.finish({ output: await turn.ask(after) });
+    expect((await starts.start()).kind).toBe(isKept ? "finished" : "waits");
+  },
+);
 
 test.each([
   ["now", {}, 2],
   ["lastResultAt", {}, 3],
   ["now", { unpinned: true }, 3],
-] as const)("turn.%s() of a step with %j has %i values, and is the same in replays", async (clock, rules, values) => {
-  const seen: number[][] = [];
-  const starts = new StepStarts(async (turn) => {
-    const times = [turn[clock]()];
-    await turn.effect("work", {}, () => new Promise((resolve) => setTimeout(resolve, 20)));
-    times.push(turn[clock]());
-    await turn.sleep("1h");
-    seen.push([...times, turn[clock]()]);
-    return turn.finish();
-  });
-  await starts.start(rules);
-  await new Promise((resolve) => setTimeout(resolve, 20));
-  starts.journal.wake();
-  for (let i = 0; i < 2; i++) await starts.start(rules);
-  const [first = []] = seen;
-  expect(seen[1]).toEqual(first);
-  expect(first.toSorted((a, b) => a - b)).toEqual(first);
-  expect(new Set(first).size).toBe(values);
-});
+] as const)(
+  "turn.%s() of a step with %j has %i values, and is the same in replays",
+  async (clock, rules, values) => {
+    const seen: number[][] = [];
+    const starts = new StepStarts(async (turn) => {
+      const times = [turn[clock]()];
+      await turn.effect("work", {}, () => new Promise((resolve) => setTimeout(resolve, 20)));
+      times.push(turn[clock]());
+      await turn.sleep("1h");
+      seen.push([...times, turn[clock]()]);
+      return turn.finish();
+    });
+    await starts.start(rules);
+    await new Promise((resolve) => setTimeout(resolve, 20));
+    starts.journal.wake();
+    for (let i = 0; i < 2; i++) await starts.start(rules);
+    const [first = []] = seen;
+    expect(seen[1]).toEqual(first);
+    expect(first.toSorted((a, b) => a - b)).toEqual(first);
+    expect(new Set(first).size).toBe(values);
+  },
+);
 
 test("the time of a step that began at feature level 1 stands still", async () => {
   const starts = new StepStarts(async (turn) => {

@@ -1,4 +1,7 @@
-/** The link to the leader: batches, hints, silence and refusals. An unanswered command is never given up. */
+/**
+ * The link to the leader: batches, hints, silence and refusals. An unanswered command is never
+ * given up.
+ */
 import {
   type Command,
   type CommandResult,
@@ -19,8 +22,23 @@ import { ManualClock, settle } from "../support/manual-clock.ts";
 import { MemoryBus } from "../support/memory-bus.ts";
 
 const subjects = subjectsOf("c");
-const found = (id: string, leader: string, term = 1): DiscoverReply => ({ kind: "discovered", cluster: "c", id, leader, term, http: "" });
-const lost = (fence: number): Command => ({ type: "StepLost", task: "t", step: 1, member: 0, fence, alone: false, assign: [] });
+const found = (id: string, leader: string, term = 1): DiscoverReply => ({
+  kind: "discovered",
+  cluster: "c",
+  id,
+  leader,
+  term,
+  http: "",
+});
+const lost = (fence: number): Command => ({
+  type: "StepLost",
+  task: "t",
+  step: 1,
+  member: 0,
+  fence,
+  alone: false,
+  assign: [],
+});
 const finished = (fence: number, output: string): Command => ({
   type: "StepFinished",
   task: "t",
@@ -46,7 +64,13 @@ function bench(...coordinators: readonly DiscoverReply[]): Bench {
   const bus = new MemoryBus();
   const clock = new ManualClock();
   const directory = new CoordinatorDirectory(bus, "c", coordinators);
-  const link = new LeaderLink({ clock, directory, worker: "w1", log: pino({ level: "silent" }), soon: setImmediate });
+  const link = new LeaderLink({
+    clock,
+    directory,
+    worker: "w1",
+    log: pino({ level: "silent" }),
+    soon: setImmediate,
+  });
   return { bus, clock, link, directory };
 }
 
@@ -55,16 +79,24 @@ const accepting = (message: Message): Message => ({
   kind: "proposed",
   results:
     message.kind === "propose"
-      ? message.commands.map((command): CommandResult => ({ outcome: "ok", index: "fence" in command ? command.fence : 0 }))
+      ? message.commands.map(
+          (command): CommandResult => ({
+            outcome: "ok",
+            index: "fence" in command ? command.fence : 0,
+          }),
+        )
       : [],
 });
-const batches = (bus: MemoryBus): number[] => bus.requests.map(({ message }) => (message.kind === "propose" ? message.commands.length : 0));
+const batches = (bus: MemoryBus): number[] =>
+  bus.requests.map(({ message }) => (message.kind === "propose" ? message.commands.length : 0));
 
 describe("the link to the leader", () => {
   test("L1: sends one message per loop turn with at most 256 commands, and returns results in order", async () => {
     const { bus, link } = bench(found("c1", "c1"));
     bus.answer(subjects.propose("c1"), accepting);
-    const results = await Promise.all(Array.from({ length: 600 }, (_, i) => link.propose(lost(i), 100)));
+    const results = await Promise.all(
+      Array.from({ length: 600 }, (_, i) => link.propose(lost(i), 100)),
+    );
     expect(batches(bus)).toEqual([256, 256, 88]);
     expect(results.map((result) => result.index)).toEqual(Array.from({ length: 600 }, (_, i) => i));
   });
@@ -72,11 +104,16 @@ describe("the link to the leader", () => {
   test("L1: stays below the maximum size of a message, and still sends every command", async () => {
     await fc.assert(
       fc.asyncProperty(
-        fc.array(fc.integer({ min: 1, max: limits.INLINE_BODY_BYTES_MAX - 200 }), { minLength: 1, maxLength: 40 }),
+        fc.array(fc.integer({ min: 1, max: limits.INLINE_BODY_BYTES_MAX - 200 }), {
+          minLength: 1,
+          maxLength: 40,
+        }),
         async (sizes) => {
           const { bus, link } = bench(found("c1", "c1"));
           bus.answer(subjects.propose("c1"), accepting);
-          const results = await Promise.all(sizes.map((size, i) => link.propose(finished(i, "x".repeat(size)), size + 768)));
+          const results = await Promise.all(
+            sizes.map((size, i) => link.propose(finished(i, "x".repeat(size)), size + 768)),
+          );
           expect(results.map((result) => result.index)).toEqual(sizes.map((_, i) => i));
         },
       ),
@@ -89,7 +126,10 @@ describe("the link to the leader", () => {
     bus.answer(subjects.propose("c1"), () => ({ kind: "notLeader", leader: "c2" }));
     bus.answer(subjects.propose("c2"), accepting);
     expect(await link.propose(lost(1), 10)).toMatchObject({ outcome: "ok" });
-    expect(bus.requests.map(({ subject }) => subject)).toEqual([subjects.propose("c1"), subjects.propose("c2")]);
+    expect(bus.requests.map(({ subject }) => subject)).toEqual([
+      subjects.propose("c1"),
+      subjects.propose("c2"),
+    ]);
   });
 
   test("L3: waits after one hint if two coordinators refer to each other", async () => {
@@ -148,7 +188,8 @@ describe("the link to the leader", () => {
   test("repeats the commands of a refused batch one by one, and returns the error only for the invalid one", async () => {
     const { bus, link } = bench(found("c1", "c1"));
     bus.answer(subjects.propose("c1"), (message) =>
-      message.kind === "propose" && message.commands.some((command) => "fence" in command && command.fence === 2)
+      message.kind === "propose" &&
+      message.commands.some((command) => "fence" in command && command.fence === 2)
         ? { kind: "refused", code: "TRIAD_FRAME_INVALID", message: "bad" }
         : accepting(message),
     );
@@ -160,7 +201,10 @@ describe("the link to the leader", () => {
   test("refuses a command that is too large for a message, and sends the others", async () => {
     const { bus, link } = bench(found("c1", "c1"));
     bus.answer(subjects.propose("c1"), accepting);
-    const results = await Promise.all([link.propose(lost(1), 10), link.propose(finished(2, "x".repeat(limits.FRAME_BYTES_MAX)), 10)]);
+    const results = await Promise.all([
+      link.propose(lost(1), 10),
+      link.propose(finished(2, "x".repeat(limits.FRAME_BYTES_MAX)), 10),
+    ]);
     expect(results.map((result) => result.outcome)).toEqual(["ok", "refused"]);
     expect(results[1]?.code).toBe("TRIAD_FRAME_TOO_LARGE");
   });
@@ -176,8 +220,9 @@ describe("the link to the leader", () => {
 });
 
 describe("a slow leader", () => {
-  const after = (clock: ManualClock, ms: number, reply: (message: Message) => Message) => (message: Message) =>
-    pause(clock, ms).then(() => reply(message));
+  const after =
+    (clock: ManualClock, ms: number, reply: (message: Message) => Message) => (message: Message) =>
+      pause(clock, ms).then(() => reply(message));
 
   /** The leader has answered one command after 4 s. */
   async function slow(): Promise<Bench> {
@@ -192,7 +237,9 @@ describe("a slow leader", () => {
 
   test("is heard, gets the same number with each repetition, and then gets no repetition", async () => {
     const { bus, clock, link } = await slow();
-    const numbers = bus.requests.splice(0).map(({ message }) => message.kind === "propose" && message.batch);
+    const numbers = bus.requests
+      .splice(0)
+      .map(({ message }) => message.kind === "propose" && message.batch);
     expect([numbers.length > 1, new Set(numbers).size]).toEqual([true, 1]);
     const result = link.propose(lost(2), 10);
     await clock.advance(4_000);
@@ -219,8 +266,8 @@ describe("a slow leader", () => {
       subjects.read("c1"),
       after(clock, 2_000, () => ({ kind: "transcript", events: [] })),
     );
-    const read = discoverCluster(bus, clock, undefined, new AbortController().signal).then((directory) =>
-      transcriptSource(bus, clock, directory).read("chat", 1, 2),
+    const read = discoverCluster(bus, clock, undefined, new AbortController().signal).then(
+      (directory) => transcriptSource(bus, clock, directory).read("chat", 1, 2),
     );
     await clock.advance(5_000);
     expect(await read).toEqual([]);

@@ -12,7 +12,9 @@ test("a misspelt option is named in the log, with the right name", async () => {
   expect(await warnings((turn) => turn.finish({ output: "x", fact: { a: 1 } } as never))).toEqual([
     "turn.finish has no option `fact`; did you mean `facts`?",
   ]);
-  expect(await warnings((turn) => turn.handoff({ to: "b", qualiti: 1, Output: "x" } as never))).toEqual([
+  expect(
+    await warnings((turn) => turn.handoff({ to: "b", qualiti: 1, Output: "x" } as never)),
+  ).toEqual([
     "turn.handoff has no option `qualiti`; did you mean `quality`?",
     "turn.handoff has no option `Output`; did you mean `output`?",
   ]);

@@ -1,4 +1,7 @@
-/** Calls whose words differ between starts. Either an edit of the code reworded them, or they are about something else. */
+/**
+ * Calls whose words differ between starts. Either an edit of the code reworded them, or they are
+ * about something else.
+ */
 import { expect, test } from "vitest";
 import type { Turn } from "../../src/index.ts";
 import { chainOf } from "../support/make.ts";
@@ -28,7 +31,9 @@ test("a row that was added while the step waited does not get the answer of anot
 
 test("an approval does not count for a similar question about something else", async () => {
   let goods = "red shoes";
-  const starts = new StepStarts(async (turn) => turn.finish({ output: await turn.ask(`May the ${goods} be paid back?`) }));
+  const starts = new StepStarts(async (turn) =>
+    turn.finish({ output: await turn.ask(`May the ${goods} be paid back?`) }),
+  );
   starts.version = "1111";
   await starts.start();
   starts.journal.resolve({ value: '"yes"' });
@@ -67,14 +72,20 @@ test("in a step of an earlier release, an answer in the conversation is added to
     return turn.finish({ output: (await turn.generate({ messages: turn.messages() })).text });
   });
   starts.version = "1111";
-  starts.answer = ({ messages = [] }) => (messages.length === 1 ? "For how many?" : JSON.stringify(messages));
+  starts.answer = ({ messages = [] }) =>
+    messages.length === 1 ? "For how many?" : JSON.stringify(messages);
   await starts.start({ unpinned: true, events: [], eventsTotal: 0 });
   starts.journal.resolve({ value: '"four"' });
   const said = chainOf([
     { by: "a", text: "For how many?" },
     { by: "user", text: "four" },
   ]).map((event) => ({ ...event, type: "observed" as const, task: "t", step: 1 }));
-  const { output } = (await starts.start({ unpinned: true, events: said, eventsTotal: 2, root: said[1]?.id ?? "" })) as {
+  const { output } = (await starts.start({
+    unpinned: true,
+    events: said,
+    eventsTotal: 2,
+    root: said[1]?.id ?? "",
+  })) as {
     readonly output: string;
   };
   expect(JSON.parse(output)).toEqual([

@@ -9,10 +9,17 @@ test.each([
   [2_000, 40],
 ])("with %i earlier messages of %i characters", (count, length) => {
   const text = "😀語".repeat(length / 2);
-  const earlier = Array.from({ length: count }, () => ({ role: "assistant", content: [{ type: "text", text }] }));
+  const earlier = Array.from({ length: count }, () => ({
+    role: "assistant",
+    content: [{ type: "text", text }],
+  }));
   const given = {
     model: "m",
-    prompt: [{ role: "system", content: `first ${text}` }, ...earlier, { role: "user", content: `${text} last` }],
+    prompt: [
+      { role: "system", content: `first ${text}` },
+      ...earlier,
+      { role: "user", content: `${text} last` },
+    ],
   };
   const input = shortenedPrompt(given, limits.INPUT_SHOWN_BYTES_MAX);
   expect(utf8Length(input)).toBeLessThanOrEqual(limits.INPUT_SHOWN_BYTES_MAX);

@@ -1,4 +1,7 @@
-/** The step runner with a manual clock: each dispatch has exactly one outcome, whatever the step does. */
+/**
+ * The step runner with a manual clock: each dispatch has exactly one outcome, whatever the step
+ * does.
+ */
 import { CONTEXT_DIM, floatsToBytes, limits, TriadError } from "@triad/protocol";
 import { contextAfter } from "@triad/protocol/negotiation";
 import pino from "pino";
@@ -76,7 +79,10 @@ function bench(step: Step, more: Partial<AgentConfig> = {}, model?: Model): Benc
 }
 
 /** Runs one dispatch of agent `a` and returns the outcome. */
-async function outcomeOf(step: Step, more: Parameters<typeof dispatchOf>[3] = {}): Promise<StepOutcome> {
+async function outcomeOf(
+  step: Step,
+  more: Parameters<typeof dispatchOf>[3] = {},
+): Promise<StepOutcome> {
   const b = bench(step);
   b.runner.run(dispatchOf(1, "a", "hello", more));
   await settle();
@@ -89,7 +95,11 @@ async function outcomeOf(step: Step, more: Parameters<typeof dispatchOf>[3] = {}
 describe("the result of a step", () => {
   test("contains output, facts, quality and evidence", async () => {
     const outcome = await outcomeOf((turn) =>
-      turn.finish({ output: { a: [1] }, facts: { area: "north", gone: null, absent: undefined }, quality: 0.5 }),
+      turn.finish({
+        output: { a: [1] },
+        facts: { area: "north", gone: null, absent: undefined },
+        quality: 0.5,
+      }),
     );
     expect(outcome).toMatchObject({
       kind: "finished",
@@ -104,7 +114,9 @@ describe("the result of a step", () => {
   });
 
   test("contains a hand-off by name or by skills", async () => {
-    expect(await outcomeOf((turn) => turn.handoff({ to: "b" }))).toMatchObject({ next: { kind: "handoff", to: "b" } });
+    expect(await outcomeOf((turn) => turn.handoff({ to: "b" }))).toMatchObject({
+      next: { kind: "handoff", to: "b" },
+    });
     expect(await outcomeOf((turn) => turn.handoff({ requires: { s: 1 } }))).toMatchObject({
       next: { kind: "handoff", requires: { s: 1 } },
     });
@@ -112,7 +124,10 @@ describe("the result of a step", () => {
 
   test.each<[string, Step]>([
     ["undefined", () => undefined as never],
-    ["an object that turn.finish did not create", () => ({ kind: "finish", output: "", facts: {} })],
+    [
+      "an object that turn.finish did not create",
+      () => ({ kind: "finish", output: "", facts: {} }),
+    ],
     ["null", () => null as never],
     ["a hand-off without a target", (turn) => turn.handoff({})],
     ["a hand-off to a number", (turn) => turn.handoff({ to: 7 as never })],
@@ -133,7 +148,9 @@ describe("the result of a step", () => {
       terminal: true,
       error: { code: "TRIAD_STEP_INVALID" },
     });
-    expect(await outcomeOf((turn) => turn.finish(), { ensemble: true })).toMatchObject({ kind: "finished" });
+    expect(await outcomeOf((turn) => turn.finish(), { ensemble: true })).toMatchObject({
+      kind: "finished",
+    });
   });
 
   const circular: Record<string, unknown> = {};
@@ -144,7 +161,10 @@ describe("the result of a step", () => {
     ["a Date as a fact", (turn) => turn.finish({ facts: { when: new Date(0) } })],
     ["a list with a missing element", (turn) => turn.finish({ facts: { list: new Array(2) } })],
     ["NaN as a fact", (turn) => turn.finish({ facts: { n: Number.NaN } })],
-    ["a fact with the name __proto__", (turn) => turn.finish({ facts: JSON.parse('{"__proto__": 1}') as Record<string, unknown> })],
+    [
+      "a fact with the name __proto__",
+      (turn) => turn.finish({ facts: JSON.parse('{"__proto__": 1}') as Record<string, unknown> }),
+    ],
     ["a list instead of facts", (turn) => turn.finish({ facts: [] as never })],
   ])("is refused with TRIAD_BODY_INVALID without a retry: %s", async (_what, step) => {
     expect(await outcomeOf(step)).toMatchObject({
@@ -156,17 +176,24 @@ describe("the result of a step", () => {
   });
 
   test.each<[unknown, string]>([
-    [{ lines: [{ amount: 10n }] }, "order.lines[0].amount is a BigInt, which is not JSON: write it as text or as a number"],
+    [
+      { lines: [{ amount: 10n }] },
+      "order.lines[0].amount is a BigInt, which is not JSON: write it as text or as a number",
+    ],
     [{ constructor: "red team" }, 'order.constructor: no field may have the name "constructor"'],
     [circular, "order.self contains itself"],
     [{ "two words": [undefined] }, 'order["two words"][0] is undefined, which is not JSON'],
   ])("is refused with the place of the value that is not JSON: %o", async (order, message) => {
-    expect(await outcomeOf((turn) => turn.finish({ facts: { order } }))).toMatchObject({ error: { code: "TRIAD_BODY_INVALID", message } });
+    expect(await outcomeOf((turn) => turn.finish({ facts: { order } }))).toMatchObject({
+      error: { code: "TRIAD_BODY_INVALID", message },
+    });
   });
 
   test("omits nested fields that are undefined", async () => {
     const value = { note: undefined, paid: true };
-    const outcome = await outcomeOf((turn) => turn.finish({ output: [value], facts: { order: value } }));
+    const outcome = await outcomeOf((turn) =>
+      turn.finish({ output: [value], facts: { order: value } }),
+    );
     expect(outcome).toMatchObject({ output: '[{"paid":true}]', facts: { order: { paid: true } } });
   });
 
@@ -189,18 +216,29 @@ describe("the result of a step", () => {
       list.push(2);
       return result;
     });
-    expect(structuredClone(outcome)).toMatchObject({ kind: "finished", facts: { list: [1], proxy: { a: 1 }, getter: { looks: 2 } } });
+    expect(structuredClone(outcome)).toMatchObject({
+      kind: "finished",
+      facts: { list: [1], proxy: { a: 1 }, getter: { looks: 2 } },
+    });
   });
 
   test("contains facts in a fixed order, whatever the order in the step", async () => {
-    const outcome = await outcomeOf((turn) => turn.finish({ facts: { z: { b: [{ y: 1, x: 2 }], a: 1 }, k: 1 } }));
-    expect(outcome.kind === "finished" && JSON.stringify(outcome.facts)).toBe('{"k":1,"z":{"a":1,"b":[{"x":2,"y":1}]}}');
+    const outcome = await outcomeOf((turn) =>
+      turn.finish({ facts: { z: { b: [{ y: 1, x: 2 }], a: 1 }, k: 1 } }),
+    );
+    expect(outcome.kind === "finished" && JSON.stringify(outcome.facts)).toBe(
+      '{"k":1,"z":{"a":1,"b":[{"x":2,"y":1}]}}',
+    );
   });
 
   test("has a size that includes the facts as the cluster counts them", async () => {
     const output = "x".repeat(100_000);
-    const outcome = await outcomeOf((turn) => turn.finish({ output, facts: { numbers: new Array(5_000).fill(0.5) } }));
-    expect(outcome.kind === "finished" && outcome.bytes).toBeGreaterThan(limits.INLINE_BODY_BYTES_MAX);
+    const outcome = await outcomeOf((turn) =>
+      turn.finish({ output, facts: { numbers: new Array(5_000).fill(0.5) } }),
+    );
+    expect(outcome.kind === "finished" && outcome.bytes).toBeGreaterThan(
+      limits.INLINE_BODY_BYTES_MAX,
+    );
   });
 
   test("has separate size limits in bytes for output and facts", async () => {
@@ -208,11 +246,20 @@ describe("the result of a step", () => {
     // 5 bytes are for the fact's name and the header of a text of that length.
     const facts = { f: "y".repeat(limits.INLINE_BODY_BYTES_MAX - 5) };
     const fits = await outcomeOf((turn) => turn.finish({ output: "ü".repeat(half), facts }));
-    expect(fits).toMatchObject({ kind: "finished", bytes: limits.BODY_BYTES_MAX + limits.INLINE_BODY_BYTES_MAX });
+    expect(fits).toMatchObject({
+      kind: "finished",
+      bytes: limits.BODY_BYTES_MAX + limits.INLINE_BODY_BYTES_MAX,
+    });
     const tooLarge = { terminal: true, error: { code: "TRIAD_BODY_TOO_LARGE" } };
-    expect(await outcomeOf((turn) => turn.finish({ output: `${"ü".repeat(half)}x` }))).toMatchObject(tooLarge);
-    expect(await outcomeOf((turn) => turn.finish({ facts: { f: `${facts.f}y` } }))).toMatchObject(tooLarge);
-    const names = Object.fromEntries(Array.from({ length: 400 }, (_, i) => [`${i}`.padEnd(limits.FACT_NAME_LENGTH_MAX, "漢"), 1]));
+    expect(
+      await outcomeOf((turn) => turn.finish({ output: `${"ü".repeat(half)}x` })),
+    ).toMatchObject(tooLarge);
+    expect(await outcomeOf((turn) => turn.finish({ facts: { f: `${facts.f}y` } }))).toMatchObject(
+      tooLarge,
+    );
+    const names = Object.fromEntries(
+      Array.from({ length: 400 }, (_, i) => [`${i}`.padEnd(limits.FACT_NAME_LENGTH_MAX, "漢"), 1]),
+    );
     expect(await outcomeOf((turn) => turn.finish({ facts: names }))).toMatchObject(tooLarge);
   });
 });
@@ -241,7 +288,9 @@ describe("a step that fails", () => {
     [7, "7"],
   ])("can throw any value, here %j", async (thrown, message) => {
     const outcome = await outcomeOf(() => Promise.reject(thrown));
-    expect(outcome).toMatchObject({ error: { code: "TRIAD_STEP_FAILED", message: expect.stringContaining(message) } });
+    expect(outcome).toMatchObject({
+      error: { code: "TRIAD_STEP_FAILED", message: expect.stringContaining(message) },
+    });
   });
 
   const unreadable = new Proxy(
@@ -260,7 +309,11 @@ describe("a step that fails", () => {
     ["details with a missing element", new TriadError("TRIAD_STEP_FAILED", "x", new Array(1))],
   ])("has a small and valid failure for the log although it throws %s", async (_what, thrown) => {
     const outcome = await outcomeOf(() => Promise.reject(thrown));
-    expect(outcome).toMatchObject({ kind: "failed", cause: "threw", error: { code: "TRIAD_STEP_FAILED", message: expect.any(String) } });
+    expect(outcome).toMatchObject({
+      kind: "failed",
+      cause: "threw",
+      error: { code: "TRIAD_STEP_FAILED", message: expect.any(String) },
+    });
     expect(JSON.stringify(structuredClone(outcome)).length).toBeLessThan(16_384);
   });
 
@@ -278,7 +331,9 @@ describe("a step that fails", () => {
         msg: "the attempt failed: fetch failed: connect ECONNREFUSED",
       }),
     ]);
-    expect(b.logged[0]?.["stack"]).toMatch(/^TypeError: fetch failed\n.*step-runner\.test\.ts.*\ncaused by Error: connect ECONNREFUSED\n/s);
+    expect(b.logged[0]?.["stack"]).toMatch(
+      /^TypeError: fetch failed\n.*step-runner\.test\.ts.*\ncaused by Error: connect ECONNREFUSED\n/s,
+    );
     // The stack holds no frames of the worker itself.
     expect(b.logged[0]?.["stack"]).not.toContain("agent-worker/src/");
     const late = bench(() => new Promise(() => undefined));
@@ -290,25 +345,40 @@ describe("a step that fails", () => {
   test("has the code TRIAD_AGENT_UNKNOWN if the team has no such agent, and is not retried", async () => {
     const b = bench((turn) => turn.finish());
     b.runner.run(dispatchOf(1, "nobody", ""));
-    expect(b.outcomes.get(1)).toMatchObject({ kind: "failed", terminal: true, error: { code: "TRIAD_AGENT_UNKNOWN" } });
+    expect(b.outcomes.get(1)).toMatchObject({
+      kind: "failed",
+      terminal: true,
+      error: { code: "TRIAD_AGENT_UNKNOWN" },
+    });
   });
 });
 
 describe("a step that times out or is aborted", () => {
-  const patient: Step = (turn) => new Promise((_, reject) => turn.signal.addEventListener("abort", () => reject(turn.signal.reason)));
+  const patient: Step = (turn) =>
+    new Promise((_, reject) =>
+      turn.signal.addEventListener("abort", () => reject(turn.signal.reason)),
+    );
   const deaf: Step = () => new Promise(() => undefined);
 
   test("gets the signal at its timeout and fails, whatever it returns then", async () => {
     for (const step of [
       patient,
-      ((turn: Turn) => new Promise((resolve) => turn.signal.addEventListener("abort", () => resolve(turn.finish())))) as Step,
+      ((turn: Turn) =>
+        new Promise((resolve) =>
+          turn.signal.addEventListener("abort", () => resolve(turn.finish())),
+        )) as Step,
     ]) {
       const b = bench(step);
       b.runner.run(dispatchOf(1, "a", ""));
       await b.clock.advance(999);
       expect(b.outcomes.size).toBe(0);
       await b.clock.advance(30);
-      expect(b.outcomes.get(1)).toMatchObject({ kind: "failed", cause: "timeout", terminal: false, error: { code: "TRIAD_STEP_TIMEOUT" } });
+      expect(b.outcomes.get(1)).toMatchObject({
+        kind: "failed",
+        cause: "timeout",
+        terminal: false,
+        error: { code: "TRIAD_STEP_TIMEOUT" },
+      });
     }
   });
 
@@ -347,10 +417,20 @@ describe("a step that times out or is aborted", () => {
     let calls = 0;
     const generate = (): Promise<never> =>
       ++calls < 3
-        ? Promise.reject(new TriadError("TRIAD_MODEL_FAILED", "status 429", { status: 429, retryable: true, retryAfterMs: 5_000 }))
+        ? Promise.reject(
+            new TriadError("TRIAD_MODEL_FAILED", "status 429", {
+              status: 429,
+              retryable: true,
+              retryAfterMs: 5_000,
+            }),
+          )
         : new Promise(() => undefined);
     const ask: Step = async (turn) => turn.finish({ output: (await turn.generate()).text });
-    const b = bench((turn) => (turn.input === "ask" ? ask(turn) : patient(turn)), {}, fakeModel("busy", generate));
+    const b = bench(
+      (turn) => (turn.input === "ask" ? ask(turn) : patient(turn)),
+      {},
+      fakeModel("busy", generate),
+    );
     b.runner.run(dispatchOf(1, "a", "ask"));
     await until(() => calls === 1, "the first call");
     await b.clock.advance(3_300);
@@ -393,19 +473,26 @@ describe("the turn of a step", () => {
 
   test("has the same idempotency key for every attempt and start, but not for another task, step or member", async () => {
     const keyOf = async (more: Parameters<typeof dispatchOf>[3]): Promise<string> => {
-      const outcome = await outcomeOf((turn) => turn.finish({ output: turn.idempotencyKey }), { task: "t-1", ...more });
+      const outcome = await outcomeOf((turn) => turn.finish({ output: turn.idempotencyKey }), {
+        task: "t-1",
+        ...more,
+      });
       return outcome.kind === "finished" ? outcome.output : "";
     };
     const key = await keyOf({});
     expect(key).toMatch(/^[0-9a-f]{64}$/);
     expect(await keyOf({ attempt: 3, start: 9, fence: 1 })).toBe(key);
-    for (const other of [{ task: "t-2" }, { step: 2 }, { member: 1 }]) expect(await keyOf(other)).not.toBe(key);
+    for (const other of [{ task: "t-2" }, { step: 2 }, { member: 1 }])
+      expect(await keyOf(other)).not.toBe(key);
   });
 
   test("has the negotiated context, or zeros for a new agent", async () => {
     const context = Float32Array.from({ length: CONTEXT_DIM }, (_, i) => i / 1024);
-    const read: Step = (turn) => turn.finish({ output: `${turn.context.length} ${turn.context[5]}` });
-    expect(await outcomeOf(read, { context: floatsToBytes(context) })).toMatchObject({ output: `${CONTEXT_DIM} ${5 / 1024}` });
+    const read: Step = (turn) =>
+      turn.finish({ output: `${turn.context.length} ${turn.context[5]}` });
+    expect(await outcomeOf(read, { context: floatsToBytes(context) })).toMatchObject({
+      output: `${CONTEXT_DIM} ${5 / 1024}`,
+    });
     expect(await outcomeOf(read)).toMatchObject({ output: `${CONTEXT_DIM} 0` });
   });
 
@@ -413,7 +500,12 @@ describe("the turn of a step", () => {
     const events = chainOf([{ by: "b", text: "a room for two" }]);
     const terms = [0.2, 1, 0.2, null] as const;
     const read: Step = (turn) => turn.finish({ output: turn.context.join() });
-    const outcome = await outcomeOf(read, { events, eventsTotal: 1, root: events[0]?.id ?? "", terms });
+    const outcome = await outcomeOf(read, {
+      events,
+      eventsTotal: 1,
+      root: events[0]?.id ?? "",
+      terms,
+    });
     const wanted = contextAfter(events, "a", terms);
     expect(Math.hypot(...wanted)).toBeGreaterThan(0.5);
     expect(outcome).toMatchObject({ output: wanted.join() });
@@ -422,26 +514,36 @@ describe("the turn of a step", () => {
 
   test("renders the prompt, and the outcome reports what the view showed", async () => {
     const events = chainOf([{ by: "b", text: "hi" }]);
-    const outcome = await outcomeOf((turn) => turn.finish({ output: turn.prompt({ agent: "me" }) }), {
-      facts: { area: "north" },
-      events,
-      eventsTotal: 5,
-      root: events[0]?.id ?? "",
+    const outcome = await outcomeOf(
+      (turn) => turn.finish({ output: turn.prompt({ agent: "me" }) }),
+      {
+        facts: { area: "north" },
+        events,
+        eventsTotal: 5,
+        root: events[0]?.id ?? "",
+      },
+    );
+    expect(outcome).toMatchObject({
+      output: 'me: hello {"area":"north"}',
+      view: { factsShown: 1, eventsShown: 0 },
     });
-    expect(outcome).toMatchObject({ output: 'me: hello {"area":"north"}', view: { factsShown: 1, eventsShown: 0 } });
   });
 
   test("refuses a prompt with a blank required slot, and the step is not retried", async () => {
     const b = bench((turn) => turn.finish({ output: turn.prompt() }));
     b.runner.run(dispatchOf(1, "a", " "));
     await settle();
-    expect(b.outcomes.get(1)).toMatchObject({ terminal: true, error: { code: "TRIAD_SLOT_MISSING" } });
+    expect(b.outcomes.get(1)).toMatchObject({
+      terminal: true,
+      error: { code: "TRIAD_SLOT_MISSING" },
+    });
   });
 });
 
 describe("turn.generate", () => {
   const model = fakeModel("fake", async (request, _signal, piece) => {
-    if (piece === undefined) return { text: `answer to ${request.prompt}`, tokensIn: 1_000_000, tokensOut: 500_000 };
+    if (piece === undefined)
+      return { text: `answer to ${request.prompt}`, tokensIn: 1_000_000, tokensOut: 500_000 };
     for (const part of ["a", "b"]) piece(part);
     return { text: "ab", tokensIn: 1, tokensOut: 2 };
   });
@@ -481,7 +583,11 @@ describe("the budget of a task", () => {
     asked++;
     return answered;
   });
-  const spend = async (budgetLeftUsd: number, times: number, more: Partial<AgentConfig> = { price }): Promise<StepOutcome | undefined> => {
+  const spend = async (
+    budgetLeftUsd: number,
+    times: number,
+    more: Partial<AgentConfig> = { price },
+  ): Promise<StepOutcome | undefined> => {
     asked = 0;
     const step = async (turn: Turn) => {
       for (let i = 0; i < times; i++) await turn.generate({ prompt: `question ${i}` });
@@ -495,7 +601,11 @@ describe("the budget of a task", () => {
 
   test("allows a model call while anything is left, and none after that", async () => {
     expect(await spend(1.5, 2)).toMatchObject({ kind: "finished", usage: { costUsd: 2 } });
-    expect(await spend(1.5, 3)).toMatchObject({ kind: "failed", terminal: true, error: { code: "TRIAD_BUDGET_EXCEEDED" } });
+    expect(await spend(1.5, 3)).toMatchObject({
+      kind: "failed",
+      terminal: true,
+      error: { code: "TRIAD_BUDGET_EXCEEDED" },
+    });
     expect(asked).toBe(2);
   });
 
@@ -520,14 +630,24 @@ describe("the budget of a task", () => {
     b.runner.run(dispatchOf(1, "a", "hello", { task: "t", budgetLeftUsd: 1.5 }));
     await until(() => b.outcomes.has(1), "the end of the step");
     expect(b.outcomes.get(1)).toMatchObject({ kind: "finished", usage: { costUsd: 3 } });
-    b.runner.run(dispatchOf(2, "a", "hello", { task: "t", start: 2, budgetLeftUsd: 1.5, effects: [...b.journal.entries.values()] }));
+    b.runner.run(
+      dispatchOf(2, "a", "hello", {
+        task: "t",
+        start: 2,
+        budgetLeftUsd: 1.5,
+        effects: [...b.journal.entries.values()],
+      }),
+    );
     await until(() => b.outcomes.has(2), "the end of the step");
     expect(b.outcomes.get(2)).toMatchObject({ kind: "finished", usage: { costUsd: 3 } });
     expect(calls).toBe(3);
   });
 
   test("of 0 allows only models that cost nothing", async () => {
-    expect(await spend(0, 1)).toMatchObject({ kind: "failed", error: { code: "TRIAD_BUDGET_EXCEEDED", details: { leftUsd: 0 } } });
+    expect(await spend(0, 1)).toMatchObject({
+      kind: "failed",
+      error: { code: "TRIAD_BUDGET_EXCEEDED", details: { leftUsd: 0 } },
+    });
     expect(asked).toBe(0);
     expect(await spend(0, 1, {})).toMatchObject({ kind: "finished", usage: { costUsd: 0 } });
   });

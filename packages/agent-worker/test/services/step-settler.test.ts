@@ -1,4 +1,7 @@
-/** A step's result is proposed until it is answered. If the cluster can't accept it, the step fails instead of hanging. */
+/**
+ * A step's result is proposed until it is answered. If the cluster can't accept it, the step fails
+ * instead of hanging.
+ */
 import { type BodyRef, type Command, type CommandResult, limits } from "@triad/protocol";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
@@ -68,7 +71,12 @@ const failed = (fence: number) =>
   }) as const;
 
 describe("the failure of a step", () => {
-  const done = { type: "EffectDone", ...place, n: 1, outcome: { kind: "returned", value: "1" } } as const;
+  const done = {
+    type: "EffectDone",
+    ...place,
+    n: 1,
+    outcome: { kind: "returned", value: "1" },
+  } as const;
 
   test("is proposed only after the outcomes of the step's effects, without delaying other steps", async () => {
     const order: string[] = [];
@@ -76,7 +84,9 @@ describe("the failure of a step", () => {
     const link = {
       propose: (command: Command) => {
         order.push(`${command.type} ${"fence" in command ? command.fence : ""}`);
-        return command.type === "EffectDone" ? answer.promise : Promise.resolve<CommandResult>({ outcome: "ok" });
+        return command.type === "EffectDone"
+          ? answer.promise
+          : Promise.resolve<CommandResult>({ outcome: "ok" });
       },
     };
     const metrics = { fencedWrites: () => undefined } as unknown as WorkerMetrics;
@@ -105,15 +115,24 @@ describe("the failure of a step", () => {
 });
 
 describe("the settler of steps", () => {
-  test.each(["ok", "duplicate", "ended", "fenced"] as const)("settles a step whose result is answered with %s", async (outcome) => {
-    const b = bench(() => ({ outcome }));
-    await settle();
-    expect([b.settled, b.proposed.length, b.fenced()]).toEqual([[7], 1, outcome === "fenced" ? 1 : 0]);
-  });
+  test.each(["ok", "duplicate", "ended", "fenced"] as const)(
+    "settles a step whose result is answered with %s",
+    async (outcome) => {
+      const b = bench(() => ({ outcome }));
+      await settle();
+      expect([b.settled, b.proposed.length, b.fenced()]).toEqual([
+        [7],
+        1,
+        outcome === "fenced" ? 1 : 0,
+      ]);
+    },
+  );
 
   test("proposes a failure without a retry and with the cluster's reason if a result is refused", async () => {
     const b = bench((command) =>
-      command.type === "StepFinished" ? { outcome: "refused", code: "TRIAD_FACTS_TOO_LARGE", message: "too many" } : { outcome: "ok" },
+      command.type === "StepFinished"
+        ? { outcome: "refused", code: "TRIAD_FACTS_TOO_LARGE", message: "too many" }
+        : { outcome: "ok" },
     );
     await settle();
     expect(b.proposed[1]).toMatchObject({
@@ -134,7 +153,12 @@ describe("the settler of steps", () => {
     );
     b.sink.settle(failed(8), 1);
     await settle();
-    expect(b.proposed.at(-1)).toMatchObject({ type: "StepFailed", fence: 8, terminal: true, error: { code: "TRIAD_FRAME_TOO_LARGE" } });
+    expect(b.proposed.at(-1)).toMatchObject({
+      type: "StepFailed",
+      fence: 8,
+      terminal: true,
+      error: { code: "TRIAD_FRAME_TOO_LARGE" },
+    });
     expect(b.settled).toEqual([7, 8]);
   });
 
@@ -154,7 +178,9 @@ describe("the settler of steps", () => {
       worker: "w",
       text: "",
     });
-    expect(b.bus.published).toMatchObject([{ subject: "triad.c.task.t-7.events", message: { kind: "live", fence: 7 } }]);
+    expect(b.bus.published).toMatchObject([
+      { subject: "triad.c.task.t-7.events", message: { kind: "live", fence: 7 } },
+    ]);
   });
 
   test("stores a large output before it proposes its reference, and proposes a small one directly", async () => {
@@ -177,8 +203,13 @@ describe("the settler of steps", () => {
   });
 
   test("settles a step without a proposal if it is aborted while its output is being stored", async () => {
-    const upload: Upload = (_text, signal) => new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
-    const b = bench(() => ({ outcome: "ok" }), "x".repeat(limits.INLINE_BODY_BYTES_MAX + 1), upload);
+    const upload: Upload = (_text, signal) =>
+      new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
+    const b = bench(
+      () => ({ outcome: "ok" }),
+      "x".repeat(limits.INLINE_BODY_BYTES_MAX + 1),
+      upload,
+    );
     b.sink.abandon(7);
     await settle();
     expect([b.proposed, b.settled]).toEqual([[], [7]]);

@@ -22,10 +22,22 @@ import { MemoryBus } from "../support/memory-bus.ts";
 
 const subjects = subjectsOf("c");
 const manifest = manifestOf(
-  defineTeam({ name: "t", agents: [defineAgent({ name: "a", prompt: { template: "x", version: 1 }, step: (turn) => turn.finish() })] }),
+  defineTeam({
+    name: "t",
+    agents: [
+      defineAgent({
+        name: "a",
+        prompt: { template: "x", version: 1 },
+        step: (turn) => turn.finish(),
+      }),
+    ],
+  }),
 );
 
-function bench(judge: (command: Command) => CommandResult | Promise<CommandResult>, team: TeamManifest = manifest) {
+function bench(
+  judge: (command: Command) => CommandResult | Promise<CommandResult>,
+  team: TeamManifest = manifest,
+) {
   const bus = new MemoryBus();
   const clock = new ManualClock();
   const proposed: Command[] = [];
@@ -56,7 +68,15 @@ function bench(judge: (command: Command) => CommandResult | Promise<CommandResul
     live: () => undefined,
     record: async (): Promise<CommandResult> => ({ outcome: "fenced" }),
   };
-  const pool = new AgentPool({ worker: "w1", threads, sink, metrics, clock, timeoutMsOf: () => 1_000, lacking: () => undefined });
+  const pool = new AgentPool({
+    worker: "w1",
+    threads,
+    sink,
+    metrics,
+    clock,
+    timeoutMsOf: () => 1_000,
+    lacking: () => undefined,
+  });
   const link = {
     propose: async (command: Command) => {
       proposed.push(command);
@@ -66,13 +86,32 @@ function bench(judge: (command: Command) => CommandResult | Promise<CommandResul
   const directory = new CoordinatorDirectory(bus, "c", []);
   const log = pino({ level: "silent" });
   const digest = digestOf(team);
-  const identity = { worker: "w1", bootId: "b-1", pid: 1, threads: 1, http: "", manifest: team, digest };
-  const session = new WorkerSession({ ...identity, bus, clock, directory, link, pool, metrics, log, lagMs: () => 0 });
+  const identity = {
+    worker: "w1",
+    bootId: "b-1",
+    pid: 1,
+    threads: 1,
+    http: "",
+    manifest: team,
+    digest,
+  };
+  const session = new WorkerSession({
+    ...identity,
+    bus,
+    clock,
+    directory,
+    link,
+    pool,
+    metrics,
+    log,
+    lagMs: () => 0,
+  });
   let end: SessionEnd | undefined;
   void session.ended.then((ended) => {
     end = ended;
   });
-  const beats = (): Heartbeat[] => bus.published.flatMap(({ message }) => (message.kind === "heartbeat" ? [message] : []));
+  const beats = (): Heartbeat[] =>
+    bus.published.flatMap(({ message }) => (message.kind === "heartbeat" ? [message] : []));
   return { bus, clock, proposed, pool, session, beats, end: () => end, fenced: () => fenced };
 }
 
@@ -85,7 +124,9 @@ const accepting =
 describe("the session of a worker", () => {
   test("sends heartbeats with token 0 until it is registered, and then immediately with its token", async () => {
     const joined = Promise.withResolvers<CommandResult>();
-    const b = bench((command) => (command.type === "RegisterWorker" ? joined.promise : { outcome: "ok" }));
+    const b = bench((command) =>
+      command.type === "RegisterWorker" ? joined.promise : { outcome: "ok" },
+    );
     b.session.start();
     await b.clock.advance(3 * limits.HEARTBEAT_MS - 1);
     expect(b.beats().map((beat) => beat.token)).toEqual([0, 0, 0]);
@@ -105,17 +146,25 @@ describe("the session of a worker", () => {
     const judge = (command: Command): CommandResult => {
       if (command.type === "StageTeam") staged++;
       const isThere = command.type !== "RegisterTeam" || staged > 1;
-      return isThere ? accepting(7)(command) : { outcome: "refused", code: "TRIAD_TEAM_INCOMPLETE" };
+      return isThere
+        ? accepting(7)(command)
+        : { outcome: "refused", code: "TRIAD_TEAM_INCOMPLETE" };
     };
     const first = bench(judge, large);
     first.session.start();
     await first.clock.advance(0);
     expect(first.session.isRegistered).toBe(true);
-    const parts = first.proposed.flatMap((command) => (command.type === "StageTeam" ? [command] : []));
+    const parts = first.proposed.flatMap((command) =>
+      command.type === "StageTeam" ? [command] : [],
+    );
     expect(parts.flatMap(({ manifest: part }) => part.agents)).toEqual(large.agents);
-    expect(parts.map(({ part, parts: of }) => [part, of])).toEqual(parts.map((_, n) => [n, parts.length]));
+    expect(parts.map(({ part, parts: of }) => [part, of])).toEqual(
+      parts.map((_, n) => [n, parts.length]),
+    );
     for (const part of parts)
-      expect(encodeMessage({ kind: "propose", from: "w1", commands: [part] }).length).toBeLessThan(limits.ENTRY_BYTES_MAX);
+      expect(encodeMessage({ kind: "propose", from: "w1", commands: [part] }).length).toBeLessThan(
+        limits.ENTRY_BYTES_MAX,
+      );
 
     const second = bench(judge, large);
     second.session.start();
@@ -137,7 +186,8 @@ describe("the session of a worker", () => {
 
   test("waits for a while if the cluster has another team, and then fails with TRIAD_TEAM_VERSION", async () => {
     let other = true;
-    const judge = (command: Command): CommandResult => (other ? { outcome: "refused", code: "TRIAD_TEAM_VERSION" } : accepting(7)(command));
+    const judge = (command: Command): CommandResult =>
+      other ? { outcome: "refused", code: "TRIAD_TEAM_VERSION" } : accepting(7)(command);
     const patient = bench(judge);
     patient.session.start();
     await patient.clock.advance(limits.WORKER_LOST_MS);
@@ -159,21 +209,31 @@ describe("the session of a worker", () => {
   test("registers its team again if the cluster has lost it", async () => {
     let lost = 2;
     const b = bench((command) =>
-      command.type === "RegisterWorker" && lost-- > 0 ? { outcome: "refused", code: "TRIAD_NO_TEAM" } : accepting(7)(command),
+      command.type === "RegisterWorker" && lost-- > 0
+        ? { outcome: "refused", code: "TRIAD_NO_TEAM" }
+        : accepting(7)(command),
     );
     b.session.start();
     await b.clock.advance(2_000);
     expect(b.session.isRegistered).toBe(true);
-    expect(b.proposed.map((command) => command.type)).toEqual(Array.from({ length: 3 }, () => ["RegisterTeam", "RegisterWorker"]).flat());
+    expect(b.proposed.map((command) => command.type)).toEqual(
+      Array.from({ length: 3 }, () => ["RegisterTeam", "RegisterWorker"]).flat(),
+    );
   });
 
   test("accepts no step before its registration, and accepts it when it is sent again", async () => {
     const joined = Promise.withResolvers<CommandResult>();
-    const b = bench((command) => (command.type === "RegisterWorker" ? joined.promise : { outcome: "ok" }));
+    const b = bench((command) =>
+      command.type === "RegisterWorker" ? joined.promise : { outcome: "ok" },
+    );
     b.session.start();
     await b.clock.advance(0);
     const dispatch = (no: number): void =>
-      b.bus.deliver(subjects.inbox("w1"), { kind: "dispatch", ...header, items: [itemOf(2_000, "a", "", { no })] });
+      b.bus.deliver(subjects.inbox("w1"), {
+        kind: "dispatch",
+        ...header,
+        items: [itemOf(2_000, "a", "", { no })],
+      });
     dispatch(1);
     joined.resolve({ outcome: "ok", token: 7 });
     await b.clock.advance(limits.HEARTBEAT_MS);
@@ -187,7 +247,11 @@ describe("the session of a worker", () => {
     const b = bench(accepting(7));
     b.session.start();
     await b.clock.advance(0);
-    b.bus.deliver(subjects.inbox("w1"), { kind: "dispatch", ...header, items: [itemOf(1, "a", "", { level: SERVED_LEVEL_MIN - 1 })] });
+    b.bus.deliver(subjects.inbox("w1"), {
+      kind: "dispatch",
+      ...header,
+      items: [itemOf(1, "a", "", { level: SERVED_LEVEL_MIN - 1 })],
+    });
     await b.clock.advance(0);
     expect(b.end()).toMatchObject({ kind: "failed", error: { code: "TRIAD_LEVEL_TOO_LOW" } });
     expect(b.pool.fences).toEqual([]);
@@ -195,7 +259,9 @@ describe("the session of a worker", () => {
 
   test("ignores a drain before its registration, which is for its predecessor, and obeys one after it", async () => {
     const joined = Promise.withResolvers<CommandResult>();
-    const b = bench((command) => (command.type === "RegisterWorker" ? joined.promise : { outcome: "ok" }));
+    const b = bench((command) =>
+      command.type === "RegisterWorker" ? joined.promise : { outcome: "ok" },
+    );
     b.session.start();
     await b.clock.advance(0);
     b.bus.deliver(subjects.inbox("w1"), { kind: "drain", ...header });
@@ -240,7 +306,8 @@ describe("the session of a worker", () => {
     b.session.start();
     await b.clock.advance(0);
     token = 8;
-    for (let i = 0; i < 5; i++) b.bus.deliver(subjects.inbox("w1"), { kind: "reregister", ...header, token: 7 });
+    for (let i = 0; i < 5; i++)
+      b.bus.deliver(subjects.inbox("w1"), { kind: "reregister", ...header, token: 7 });
     await b.clock.advance(0);
     b.bus.deliver(subjects.inbox("w1"), { kind: "reregister", ...header, token: 7 });
     await b.clock.advance(1_000);
@@ -285,10 +352,15 @@ describe("the session of a worker", () => {
     });
     await b.clock.advance(100);
     expect(drained).toBe(true);
-    expect(b.proposed.slice(2).map((command) => command.type)).toEqual(["DrainWorker", "WorkerLost"]);
+    expect(b.proposed.slice(2).map((command) => command.type)).toEqual([
+      "DrainWorker",
+      "WorkerLost",
+    ]);
 
     const silent = bench((command) =>
-      command.type === "DrainWorker" || command.type === "WorkerLost" ? new Promise(() => undefined) : accepting(7)(command),
+      command.type === "DrainWorker" || command.type === "WorkerLost"
+        ? new Promise(() => undefined)
+        : accepting(7)(command),
     );
     silent.session.start();
     await silent.clock.advance(0);
@@ -308,7 +380,8 @@ describe("the session of a worker", () => {
     b.bus.deliver(subjects.inbox("w1"), { kind: "drain", ...header });
     await b.clock.advance(1_000);
     expect(b.end()).toBeUndefined();
-    for (let i = 0; i < 3; i++) b.bus.deliver(subjects.inbox("w1"), { kind: "reregister", ...header, token: 7 });
+    for (let i = 0; i < 3; i++)
+      b.bus.deliver(subjects.inbox("w1"), { kind: "reregister", ...header, token: 7 });
     b.pool.ended(1, { kind: "aborted", serviceMs: 0 });
     await b.clock.advance(1_000);
     expect(b.end()).toEqual({ kind: "drained" });

@@ -2,7 +2,9 @@
 import { strToU8, zipSync } from "fflate";
 
 export const zip = (parts: Readonly<Record<string, string>>): Buffer =>
-  Buffer.from(zipSync(Object.fromEntries(Object.entries(parts).map(([path, xml]) => [path, strToU8(xml)]))));
+  Buffer.from(
+    zipSync(Object.fromEntries(Object.entries(parts).map(([path, xml]) => [path, strToU8(xml)]))),
+  );
 
 /** The same archive, whose first part claims this size. */
 export function claiming(archive: Buffer, bytes: number): Buffer {
@@ -12,7 +14,8 @@ export function claiming(archive: Buffer, bytes: number): Buffer {
 }
 
 export const paragraph = (text: string): string => `<w:p><w:r><w:t>${text}</w:t></w:r></w:p>`;
-export const docx = (body: string): Buffer => zip({ "word/document.xml": `<w:document><w:body>${body}</w:body></w:document>` });
+export const docx = (body: string): Buffer =>
+  zip({ "word/document.xml": `<w:document><w:body>${body}</w:body></w:document>` });
 
 const links = (targets: readonly string[], type: string): string => {
   const about = `Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/${type}"`;
@@ -25,20 +28,37 @@ export function pptx(slides: readonly string[]): Buffer {
   return zip({
     "ppt/presentation.xml": `<p:presentation>${slides.map((_, i) => `<p:sldId r:id="r${i}"/>`).join("")}</p:presentation>`,
     "ppt/_rels/presentation.xml.rels": links(paths, "slide"),
-    ...Object.fromEntries(slides.map((text, i) => [`ppt/${paths[i]}`, `<p:sld><a:p><a:r><a:t>${text}</a:t></a:r></a:p></p:sld>`])),
+    ...Object.fromEntries(
+      slides.map((text, i) => [
+        `ppt/${paths[i]}`,
+        `<p:sld><a:p><a:r><a:t>${text}</a:t></a:r></a:p></p:sld>`,
+      ]),
+    ),
   });
 }
 
 /** A number in a list is a day, as Excel counts it. */
-export function xlsx(sheets: Readonly<Record<string, readonly (readonly (string | number | [number])[])[]>>): Buffer {
+export function xlsx(
+  sheets: Readonly<Record<string, readonly (readonly (string | number | [number])[])[]>>,
+): Buffer {
   const cell = (value: string | number | [number], at: string): string => {
-    if (typeof value !== "string") return `<c r="${at}" s="${Number(Array.isArray(value))}"><v>${value}</v></c>`;
+    if (typeof value !== "string")
+      return `<c r="${at}" s="${Number(Array.isArray(value))}"><v>${value}</v></c>`;
     if (value.startsWith("=")) return `<c r="${at}"><f>${value.slice(1)}</f><v/></c>`;
-    return value.startsWith("#") ? `<c r="${at}" t="e"><v>${value}</v></c>` : `<c r="${at}" t="inlineStr"><is><t>${value}</t></is></c>`;
+    return value.startsWith("#")
+      ? `<c r="${at}" t="e"><v>${value}</v></c>`
+      : `<c r="${at}" t="inlineStr"><is><t>${value}</t></is></c>`;
   };
   const all = Object.entries(sheets).map(([name, rows], i) => {
-    const xml = rows.map((row, y) => `<row r="${y + 1}">${row.map((value, x) => cell(value, `${"ABCDEF"[x]}${y + 1}`)).join("")}</row>`);
-    return { name, path: `worksheets/sheet${i + 1}.xml`, xml: `<worksheet><sheetData>${xml.join("")}</sheetData></worksheet>` };
+    const xml = rows.map(
+      (row, y) =>
+        `<row r="${y + 1}">${row.map((value, x) => cell(value, `${"ABCDEF"[x]}${y + 1}`)).join("")}</row>`,
+    );
+    return {
+      name,
+      path: `worksheets/sheet${i + 1}.xml`,
+      xml: `<worksheet><sheetData>${xml.join("")}</sheetData></worksheet>`,
+    };
   });
   const styles =
     '<Relationship Id="s" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/styles" Target="styles.xml"/>';
@@ -48,7 +68,8 @@ export function xlsx(sheets: Readonly<Record<string, readonly (readonly (string 
       all.map(({ path }) => path),
       "worksheet",
     ).replace("</R", `${styles}</R`),
-    "xl/styles.xml": '<styleSheet><cellXfs><xf numFmtId="0"/><xf numFmtId="14"/></cellXfs></styleSheet>',
+    "xl/styles.xml":
+      '<styleSheet><cellXfs><xf numFmtId="0"/><xf numFmtId="14"/></cellXfs></styleSheet>',
     ...Object.fromEntries(all.map(({ path, xml }) => [`xl/${path}`, xml])),
   });
 }
@@ -63,5 +84,7 @@ export function pdf(text: string): Buffer {
     `<</Length ${stream.length}>>\nstream\n${stream}\nendstream`,
     "<</Type/Font/Subtype/Type1/BaseFont/Helvetica>>",
   ];
-  return Buffer.from(`%PDF-1.4\n${objects.map((one, i) => `${i + 1} 0 obj\n${one}\nendobj\n`).join("")}trailer\n<</Root 1 0 R>>\n%%EOF`);
+  return Buffer.from(
+    `%PDF-1.4\n${objects.map((one, i) => `${i + 1} 0 obj\n${one}\nendobj\n`).join("")}trailer\n<</Root 1 0 R>>\n%%EOF`,
+  );
 }

@@ -1,4 +1,7 @@
-/** A fake coordinator on a real NATS connection. It answers discovery, proposals and reads, and sends what the test wants. */
+/**
+ * A fake coordinator on a real NATS connection. It answers discovery, proposals and reads, and
+ * sends what the test wants.
+ */
 import { connect, type Msg, type NatsConnection } from "@nats-io/transport-node";
 import {
   type Command,
@@ -45,17 +48,24 @@ export class FakeCoordinator implements AsyncDisposable {
   }
 
   static async start(url: string, options: FakeCoordinatorOptions = {}): Promise<FakeCoordinator> {
-    const fake = new FakeCoordinator(await connect({ servers: url, maxReconnectAttempts: -1, reconnectTimeWait: 50 }), options);
+    const fake = new FakeCoordinator(
+      await connect({ servers: url, maxReconnectAttempts: -1, reconnectTimeWait: 50 }),
+      options,
+    );
     await fake.listen();
     return fake;
   }
 
   accept(command: Command): CommandResult {
-    return command.type === "RegisterWorker" ? { outcome: "ok", token: this.token } : { outcome: "ok" };
+    return command.type === "RegisterWorker"
+      ? { outcome: "ok", token: this.token }
+      : { outcome: "ok" };
   }
 
   of<T extends Command["type"]>(type: T): Extract<Command, { type: T }>[] {
-    return this.commands.filter((command): command is Extract<Command, { type: T }> => command.type === type);
+    return this.commands.filter(
+      (command): command is Extract<Command, { type: T }> => command.type === type,
+    );
   }
 
   send(worker: string, message: InboxMessage): void {
@@ -76,10 +86,20 @@ export class FakeCoordinator implements AsyncDisposable {
       term: this.term,
       http: "",
     }));
-    this.on(subjects.propose(this.id), (message) => (message.kind === "propose" ? this.propose(message.commands) : undefined));
-    this.on(subjects.read(this.id), (message) => (message.kind === "readTranscript" ? this.read(message) : undefined));
-    this.on(subjects.heartbeatAll(), (message) => void (message.kind === "heartbeat" && this.heartbeats.push(message)));
-    this.on(`triad.${this.cluster}.task.*.events`, (message) => void (message.kind === "live" && this.live.push(message)));
+    this.on(subjects.propose(this.id), (message) =>
+      message.kind === "propose" ? this.propose(message.commands) : undefined,
+    );
+    this.on(subjects.read(this.id), (message) =>
+      message.kind === "readTranscript" ? this.read(message) : undefined,
+    );
+    this.on(
+      subjects.heartbeatAll(),
+      (message) => void (message.kind === "heartbeat" && this.heartbeats.push(message)),
+    );
+    this.on(
+      `triad.${this.cluster}.task.*.events`,
+      (message) => void (message.kind === "live" && this.live.push(message)),
+    );
     await this.connection.flush();
   }
 
@@ -87,7 +107,9 @@ export class FakeCoordinator implements AsyncDisposable {
     if (this.leader !== this.id) return { kind: "notLeader", leader: this.leader };
     this.commands.push(...commands);
     const results = commands.map((command) => this.judge(command));
-    return results.some((result) => result === undefined) ? undefined : { kind: "proposed", results: results as CommandResult[] };
+    return results.some((result) => result === undefined)
+      ? undefined
+      : { kind: "proposed", results: results as CommandResult[] };
   }
 
   private on(subject: string, answer: (message: Message) => Message | undefined): void {

@@ -14,7 +14,12 @@ import { eventIdOf } from "../../src/index.ts";
 
 export const sha256 = (bytes: Uint8Array): string => hash("sha256", bytes, "hex");
 
-export function dispatchOf(fence: number, agent: string, input: string, more: Partial<Dispatch> = {}): Dispatch {
+export function dispatchOf(
+  fence: number,
+  agent: string,
+  input: string,
+  more: Partial<Dispatch> = {},
+): Dispatch {
   return {
     no: fence,
     fence,
@@ -47,15 +52,37 @@ export function itemOf(
   more: Partial<Dispatch> & { readonly since?: number } = {},
 ): DispatchItem {
   const { since = 0, ...rest } = more;
-  const { no, task, step, member, attempt, start, alone, conversation, ...others } = dispatchOf(fence, agent, input, rest);
+  const { no, task, step, member, attempt, start, alone, conversation, ...others } = dispatchOf(
+    fence,
+    agent,
+    input,
+    rest,
+  );
   const { agent: _, fence: __, ...contents } = others;
   const body: DispatchBody = { ...contents, since };
-  return { no, fence, task, step, member, attempt, start, alone, conversation, agent, body: encodeDispatchBody(body) };
+  return {
+    no,
+    fence,
+    task,
+    step,
+    member,
+    attempt,
+    start,
+    alone,
+    conversation,
+    agent,
+    body: encodeDispatchBody(body),
+  };
 }
 
 /** A transcript with a valid hash chain. Each line is a step of `by`. */
 export function chainOf(
-  lines: readonly { readonly by: string; readonly text: string; readonly body?: StoredBody; readonly facts?: FactsDelta }[],
+  lines: readonly {
+    readonly by: string;
+    readonly text: string;
+    readonly body?: StoredBody;
+    readonly facts?: FactsDelta;
+  }[],
 ): TranscriptEvent[] {
   const events: TranscriptEvent[] = [];
   for (const [index, { by, text, body, facts = {} }] of lines.entries()) {
@@ -79,7 +106,11 @@ export function chainOf(
 }
 
 /** Waits for a condition. The time limit only catches broken tests. */
-export async function until(condition: () => boolean, what: string, withinMs = 60_000): Promise<void> {
+export async function until(
+  condition: () => boolean,
+  what: string,
+  withinMs = 60_000,
+): Promise<void> {
   const untilMs = performance.now() + withinMs;
   while (!condition()) {
     if (performance.now() > untilMs) throw new Error(`waited in vain: ${what}`);

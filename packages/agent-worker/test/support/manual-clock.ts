@@ -26,7 +26,9 @@ export class ManualClock implements Clock {
     const untilMs = this.now + ms;
     for (;;) {
       await settle();
-      const next = this.due.filter((entry) => entry.atMs <= untilMs).sort((a, b) => a.atMs - b.atMs)[0];
+      const next = this.due
+        .filter((entry) => entry.atMs <= untilMs)
+        .sort((a, b) => a.atMs - b.atMs)[0];
       if (next === undefined) break;
       this.due = this.due.filter((entry) => entry !== next);
       this.now = Math.max(this.now, next.atMs);

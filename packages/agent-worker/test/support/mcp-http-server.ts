@@ -5,21 +5,30 @@ import type { AddressInfo } from "node:net";
 export interface McpRequest {
   readonly id?: number;
   readonly method: string;
-  readonly params?: { readonly name?: string; readonly cursor?: string; readonly protocolVersion?: string };
+  readonly params?: {
+    readonly name?: string;
+    readonly cursor?: string;
+    readonly protocolVersion?: string;
+  };
 }
 
 export class McpHttpServer {
   /** Methods of all requests, and `GET` for a resumed stream. */
   readonly asked: string[] = [];
   session = "1";
-  tools: readonly object[] = [{ name: "look", inputSchema: { type: "object" }, annotations: { readOnlyHint: true } }];
+  tools: readonly object[] = [
+    { name: "look", inputSchema: { type: "object" }, annotations: { readOnlyHint: true } },
+  ];
   /** Answers a call, or writes the response itself and returns undefined. */
-  call: (response: ServerResponse, request: McpRequest) => object | undefined = () => ({ content: [{ type: "text", text: "seen" }] });
+  call: (response: ServerResponse, request: McpRequest) => object | undefined = () => ({
+    content: [{ type: "text", text: "seen" }],
+  });
   /** Answers the list of tools. */
   list: (request: McpRequest) => object = () => ({ tools: this.tools });
   /** Handles a request before anything else. Returns whether it did. */
   first: (incoming: IncomingMessage, response: ServerResponse) => boolean = () => false;
-  resumed: (lastEvent: string, response: ServerResponse) => void = (_lastEvent, response) => void response.writeHead(405).end();
+  resumed: (lastEvent: string, response: ServerResponse) => void = (_lastEvent, response) =>
+    void response.writeHead(405).end();
   private server: Server | undefined;
   private port = 0;
 
@@ -60,9 +69,19 @@ export class McpHttpServer {
     if (!isBegin && headers["mcp-session-id"] !== this.session)
       return json(404, { id: null, error: { code: -32_001, message: "Session not found" } });
     if (id === undefined) return void response.writeHead(202).end();
-    const about = { protocolVersion: params.protocolVersion, capabilities: { tools: {} }, serverInfo: { name: "s", version: "1" } };
-    if (method === "server/discover") return json(200, { error: { code: -32_601, message: "Method not found" } });
-    const result = method === "initialize" ? about : method === "tools/list" ? this.list(request) : this.call(response, request);
+    const about = {
+      protocolVersion: params.protocolVersion,
+      capabilities: { tools: {} },
+      serverInfo: { name: "s", version: "1" },
+    };
+    if (method === "server/discover")
+      return json(200, { error: { code: -32_601, message: "Method not found" } });
+    const result =
+      method === "initialize"
+        ? about
+        : method === "tools/list"
+          ? this.list(request)
+          : this.call(response, request);
     if (result !== undefined) json(200, { result });
   }
 }

@@ -32,7 +32,12 @@ export class MemoryBus implements Bus {
     return typeof answer === "string" ? { kind: answer } : { kind: "reply", message: await answer };
   }
 
-  async gather(subject: string, message: Message, _waitMs: number, late: (reply: Message) => void): Promise<readonly Message[]> {
+  async gather(
+    subject: string,
+    message: Message,
+    _waitMs: number,
+    late: (reply: Message) => void,
+  ): Promise<readonly Message[]> {
     if (!this.connected) return [];
     const answer = this.responders.get(subject)?.(message) ?? "silent";
     if (answer instanceof Promise) void answer.then(late);

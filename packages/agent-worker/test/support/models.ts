@@ -7,7 +7,13 @@ import type { SdkPorts } from "../../src/ports.ts";
 const unused = (): Promise<never> => Promise.reject(new Error("this test uses no other protocol"));
 
 /** Already loaded, so that no test waits for an import. */
-export const MODELS_ONLY: SdkPorts = { ask: askModel, mcp: unused, a2a: unused, convert: unused, shell: unused };
+export const MODELS_ONLY: SdkPorts = {
+  ask: askModel,
+  mcp: unused,
+  a2a: unused,
+  convert: unused,
+  shell: unused,
+};
 
 type OnText = (piece: string) => void;
 
@@ -17,5 +23,9 @@ export const fakeModel = (
 ): Model => answeringModel(label, ({ request, onText }, signal) => answer(request, signal, onText));
 
 /** @param onText asks for a stream */
-export const answerOf = (model: Model, request: ModelRequest, signal: AbortSignal, onText?: OnText): Promise<ModelAnswer> =>
-  askModel(model, { request, onText }, signal);
+export const answerOf = (
+  model: Model,
+  request: ModelRequest,
+  signal: AbortSignal,
+  onText?: OnText,
+): Promise<ModelAnswer> => askModel(model, { request, onText }, signal);

@@ -7,9 +7,14 @@ export interface NatsServer extends AsyncDisposable {
   readonly process: ChildProcess;
 }
 
-export async function startNatsServer(args: readonly string[] = [], port?: number): Promise<NatsServer> {
+export async function startNatsServer(
+  args: readonly string[] = [],
+  port?: number,
+): Promise<NatsServer> {
   const chosen = port ?? (await freePort());
-  const child = spawn("nats-server", ["-a", "127.0.0.1", "-p", String(chosen), ...args], { stdio: ["ignore", "ignore", "pipe"] });
+  const child = spawn("nats-server", ["-a", "127.0.0.1", "-p", String(chosen), ...args], {
+    stdio: ["ignore", "ignore", "pipe"],
+  });
   const ready = Promise.withResolvers<void>();
   let said = "";
   child.stderr?.on("data", (data: Buffer) => {

@@ -12,16 +12,26 @@ export const MODEL = "openai:simulated";
 export const EXACT = { verdict: "same", why: undefined, live: { modelCalls: 0, reads: 0 } };
 export const call = (name: string, input = {}) => ({ calls: [{ name, input }] });
 
-export const clusterOf = (chat: TestConversation): MemoryCluster => Reflect.get(chat, "cluster") as MemoryCluster;
+export const clusterOf = (chat: TestConversation): MemoryCluster =>
+  Reflect.get(chat, "cluster") as MemoryCluster;
 
 /** As JSON, like a kept file. */
 export async function recorded(chat: TestConversation, task = "task-1"): Promise<Recording> {
   const cluster = clusterOf(chat);
   const { state } = cluster.leader;
-  return JSON.parse(JSON.stringify(await recordingOf(state, cluster.leader.task(task), async (body) => cluster.textOf(body))));
+  return JSON.parse(
+    JSON.stringify(
+      await recordingOf(state, cluster.leader.task(task), async (body) => cluster.textOf(body)),
+    ),
+  );
 }
 
 export function setupOf(model: ModelScript, more: Partial<ReplaySetup> = {}): ReplaySetup {
   const none = (): never => expect.unreachable();
-  return { models: modelsOf(model, { of: none, real: none, sdk: LAZY_SDK }), sdk: LAZY_SDK, allowance: new Allowance(), ...more };
+  return {
+    models: modelsOf(model, { of: none, real: none, sdk: LAZY_SDK }),
+    sdk: LAZY_SDK,
+    allowance: new Allowance(),
+    ...more,
+  };
 }

@@ -1,6 +1,21 @@
-/** Starts a step again and again with the same journal, as after lost workers, failed attempts and answers. */
-import { journalAfter, MemoryLeader, placeStep, type Question, startAgain } from "@triad/coordinator/memory";
-import type { CommandResult, Dispatch, JournalEntry, OpenEffect, StoredBody } from "@triad/protocol";
+/**
+ * Starts a step again and again with the same journal, as after lost workers, failed attempts and
+ * answers.
+ */
+import {
+  journalAfter,
+  MemoryLeader,
+  placeStep,
+  type Question,
+  startAgain,
+} from "@triad/coordinator/memory";
+import type {
+  CommandResult,
+  Dispatch,
+  JournalEntry,
+  OpenEffect,
+  StoredBody,
+} from "@triad/protocol";
 import pino from "pino";
 import { commandOfOutcome } from "../../src/effects/step-command.ts";
 import { type AgentConfig, defineAgent, defineTeam, manifestOf } from "../../src/index.ts";
@@ -11,8 +26,23 @@ import { type StepStart, startStep } from "../../src/testing/step-start.ts";
 import { sha256 } from "./make.ts";
 import { fakeModel, MODELS_ONLY } from "./models.ts";
 
-const STEP = { task: "t", conversation: "c", agent: "a", input: "in", step: 1, attempt: 1, events: [], facts: {}, effects: [] };
-const MANIFEST = manifestOf(defineTeam({ name: "t", agents: [{ name: "a", prompt: { template: "a" }, step: (turn) => turn.finish() }] }));
+const STEP = {
+  task: "t",
+  conversation: "c",
+  agent: "a",
+  input: "in",
+  step: 1,
+  attempt: 1,
+  events: [],
+  facts: {},
+  effects: [],
+};
+const MANIFEST = manifestOf(
+  defineTeam({
+    name: "t",
+    agents: [{ name: "a", prompt: { template: "a" }, step: (turn) => turn.finish() }],
+  }),
+);
 
 /** The step's journal in a leader. Only the test decides when the step starts. */
 class Journal implements EffectRecorder {
@@ -29,8 +59,12 @@ class Journal implements EffectRecorder {
 
   /** Each agent that the step calls fails. */
   async record(command: EffectCommand): Promise<CommandResult> {
-    if (command.type !== "EffectIntended" || command.call === undefined) return this.leader.propose(command);
-    return this.leader.answerCall(command, { kind: "threw", error: { code: "TRIAD_CALL_FAILED", message: "the called task has failed" } });
+    if (command.type !== "EffectIntended" || command.call === undefined)
+      return this.leader.propose(command);
+    return this.leader.answerCall(command, {
+      kind: "threw",
+      error: { code: "TRIAD_CALL_FAILED", message: "the called task has failed" },
+    });
   }
 
   get effects(): readonly JournalEntry[] {
@@ -98,8 +132,16 @@ export class StepStarts {
   /** Starts the step with everything that is journaled so far. */
   begin(more: Partial<Dispatch> = {}): StepStart {
     const { timeoutMs, contextTokens, step, recorder, template } = this;
-    const agent = defineAgent({ name: "a", prompt: { template, version: 1 }, model: "fake:m", timeoutMs, contextTokens, step });
-    const readBody = async ({ ref }: StoredBody): Promise<string> => this.stored.get(ref) ?? Promise.reject(new Error("not stored"));
+    const agent = defineAgent({
+      name: "a",
+      prompt: { template, version: 1 },
+      model: "fake:m",
+      timeoutMs,
+      contextTokens,
+      step,
+    });
+    const readBody = async ({ ref }: StoredBody): Promise<string> =>
+      this.stored.get(ref) ?? Promise.reject(new Error("not stored"));
     this.last = { ...this.journal.next(), ...more };
     return this.starter(defineTeam({ name: "t", agents: [agent] }), this.last, {
       memory: new ConversationMemory(
@@ -125,10 +167,15 @@ export class StepStarts {
     return outcome;
   }
 
-  /** Tells the leader how the start ended. The task never ends, so that the step can start again. */
+  /**
+   * Tells the leader how the start ended. The task never ends, so that the step can start again.
+   */
   settle(outcome: StepOutcome): void {
     if (this.last === undefined || outcome.kind === "finished") return;
-    const end = commandOfOutcome(this.last, outcome.kind === "failed" ? { ...outcome, terminal: false } : outcome);
+    const end = commandOfOutcome(
+      this.last,
+      outcome.kind === "failed" ? { ...outcome, terminal: false } : outcome,
+    );
     if (end !== undefined) this.journal.leader.propose(end.command);
   }
 

@@ -1,4 +1,6 @@
-/** A step whose simulated model calls a tool in each round, with `turn.generate` or with the AI SDK. */
+/**
+ * A step whose simulated model calls a tool in each round, with `turn.generate` or with the AI SDK.
+ */
 import type { Json } from "@triad/protocol";
 import { generateText, isStepCount, type ToolSet } from "ai";
 import { z } from "zod";
@@ -22,10 +24,12 @@ export interface Loop {
   readonly tool?: Partial<Tool>;
 }
 
-export const fileOf = (n: number, lines: number = 250): string => `line of file ${n} `.repeat(lines);
+export const fileOf = (n: number, lines: number = 250): string =>
+  `line of file ${n} `.repeat(lines);
 
 /** The number of the last round that a request shows. */
-export const roundIn = ({ rounds = [] }: ModelRequest): number => Number(rounds.at(-1)?.calls[0]?.id.split("_")[1] ?? 0);
+export const roundIn = ({ rounds = [] }: ModelRequest): number =>
+  Number(rounds.at(-1)?.calls[0]?.id.split("_")[1] ?? 0);
 
 export function stepOf(
   { form, system = () => "You read files.", result = fileOf, tool }: Loop,
@@ -35,7 +39,14 @@ export function stepOf(
     called.push(n);
     return result(n);
   };
-  const tools = { read: { description: "reads", inputSchema: z.object({ n: z.number(), text: z.string() }), execute, ...tool } as Tool };
+  const tools = {
+    read: {
+      description: "reads",
+      inputSchema: z.object({ n: z.number(), text: z.string() }),
+      execute,
+      ...tool,
+    } as Tool,
+  };
   return async (turn) => {
     const asked = { system: system(), prompt: "Read all." };
     const { text } =
@@ -51,10 +62,21 @@ export function stepOf(
   };
 }
 
-export function answerOf({ rounds, text = "", argument = "", calls = 1 }: Loop, request: ModelRequest): ModelAnswer {
+export function answerOf(
+  { rounds, text = "", argument = "", calls = 1 }: Loop,
+  request: ModelRequest,
+): ModelAnswer {
   const n = roundIn(request) + 1;
-  const wanted = Array.from({ length: calls }, (_, i) => ({ id: `c_${n}_${i}`, name: "read", input: { n, text: argument } }));
-  return { tokensIn: 1, tokensOut: 1, ...(n > rounds ? { text: "done" } : { text, calls: wanted }) };
+  const wanted = Array.from({ length: calls }, (_, i) => ({
+    id: `c_${n}_${i}`,
+    name: "read",
+    input: { n, text: argument },
+  }));
+  return {
+    tokensIn: 1,
+    tokensOut: 1,
+    ...(n > rounds ? { text: "done" } : { text, calls: wanted }),
+  };
 }
 
 export class ToolLoop extends StepStarts {

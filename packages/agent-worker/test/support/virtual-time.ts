@@ -1,8 +1,9 @@
 import { vi } from "vitest";
 
 /**
- * Makes each iteration of the event loop last exactly one millisecond, for `setTimeout`, `performance.now` and `Date.now`. So timers and promises come in the
- * same order on any machine. Use it only for code that waits for no file and no socket.
+ * Makes each iteration of the event loop last exactly one millisecond, for `setTimeout`,
+ * `performance.now` and `Date.now`. So timers and promises come in the same order on any machine.
+ * Use it only for code that waits for no file and no socket.
  */
 export function virtualTime(): Disposable {
   const beganMs = Date.now();

@@ -7,11 +7,23 @@ import { note } from "../output.ts";
 /** A pause lasts four times as long, so an election does not end it. */
 const PAUSE_AGAIN_MS = 30_000;
 
-/** Returns the body from the first coordinator that delivers one. If none does, throws the last refusal. */
-export async function ask(urls: readonly string[], path: string, body?: object): Promise<ReadableStream<Uint8Array>> {
+/**
+ * Returns the body from the first coordinator that delivers one. If none does, throws the last
+ * refusal.
+ */
+export async function ask(
+  urls: readonly string[],
+  path: string,
+  body?: object,
+): Promise<ReadableStream<Uint8Array>> {
   const token = apiToken();
-  const headers: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  const sent = body && { method: "POST", headers: { ...headers, "content-type": "application/json" }, body: JSON.stringify(body) };
+  const headers: Record<string, string> =
+    token === undefined ? {} : { authorization: `Bearer ${token}` };
+  const sent = body && {
+    method: "POST",
+    headers: { ...headers, "content-type": "application/json" },
+    body: JSON.stringify(body),
+  };
   let refusal = new TriadError(
     "TRIAD_CLUSTER_UNREACHABLE",
     `no coordinator answers at ${urls.join(", ")}; to back up a stopped cluster, use --from DIR`,
@@ -28,10 +40,14 @@ export async function ask(urls: readonly string[], path: string, body?: object):
 
 async function refusalOf(response: Response): Promise<TriadError> {
   const body: unknown = await response.json().catch(() => undefined);
-  const error = typeof body === "object" && body !== null && "error" in body ? body.error : undefined;
+  const error =
+    typeof body === "object" && body !== null && "error" in body ? body.error : undefined;
   if (typeof error === "object" && error !== null && "code" in error && "message" in error)
     return errorFromBody({ code: String(error.code), message: String(error.message) });
-  return new TriadError("TRIAD_BACKUP_FAILED", `${response.url} answered with status ${response.status}`);
+  return new TriadError(
+    "TRIAD_BACKUP_FAILED",
+    `${response.url} answered with status ${response.status}`,
+  );
 }
 
 export const filesOfCluster =
@@ -42,14 +58,18 @@ export const filesOfCluster =
       throw error;
     });
 
-/** Retention removes no file until the result is disposed of. Without a pause, the backup goes on: it counts the files that it misses. */
+/**
+ * Retention removes no file until the result is disposed of. Without a pause, the backup goes on:
+ * it counts the files that it misses.
+ */
 export async function pauseRetention(urls: readonly string[]): Promise<Disposable> {
   let hasWarned = false;
   const pause = async (): Promise<void> => {
     try {
       await (await ask(urls, "/v1/backup/pause-retention", {})).cancel();
     } catch (error) {
-      if (!hasWarned) note(`warning: retention may remove files during the backup: ${messageOf(error)}`);
+      if (!hasWarned)
+        note(`warning: retention may remove files during the backup: ${messageOf(error)}`);
       hasWarned = true;
     }
   };

@@ -1,4 +1,7 @@
-/** Marks a cluster as bootstrapped once all of its coordinators were ready. After that, none of them is started with --bootstrap again. */
+/**
+ * Marks a cluster as bootstrapped once all of its coordinators were ready. After that, none of them
+ * is started with --bootstrap again.
+ */
 import { messageOf } from "@triad/protocol/words";
 import type { ClusterFiles } from "./cluster-files.ts";
 
@@ -12,10 +15,13 @@ export interface MarkOptions {
 }
 
 /**
- * Resolves when the mark is on disk or `signal` fires. A failed write (a full disk, for example) is retried: without the mark, a store that is lost later would
- * be taken for a new one.
+ * Resolves when the mark is on disk or `signal` fires. A failed write (a full disk, for example) is
+ * retried: without the mark, a store that is lost later would be taken for a new one.
  */
-export async function markWhenReady(files: ClusterFiles, { ready, log, signal }: MarkOptions): Promise<void> {
+export async function markWhenReady(
+  files: ClusterFiles,
+  { ready, log, signal }: MarkOptions,
+): Promise<void> {
   let problem = "";
   while (!signal.aborted && !files.bootstrapped) {
     if (await ready()) {
@@ -24,7 +30,8 @@ export async function markWhenReady(files: ClusterFiles, { ready, log, signal }:
         log("every coordinator was ready: the cluster is bootstrapped");
         return;
       } catch (error) {
-        if (messageOf(error) !== problem) log(`can't mark the cluster as bootstrapped, retrying: ${messageOf(error)}`);
+        if (messageOf(error) !== problem)
+          log(`can't mark the cluster as bootstrapped, retrying: ${messageOf(error)}`);
         problem = messageOf(error);
       }
     }

@@ -1,9 +1,15 @@
 /**
- * Adds and removes members of a cluster that `triad up` manages, and reports the progress. This is the command's side only: the leader and the supervisor
- * finish a change even if the command ends early.
+ * Adds and removes members of a cluster that `triad up` manages, and reports the progress. This is
+ * the command's side only: the leader and the supervisor finish a change even if the command ends
+ * early.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import type { CatchUpView, ClusterMembersView, ClusterMemberView, TriadClient } from "@triad/client";
+import type {
+  CatchUpView,
+  ClusterMembersView,
+  ClusterMemberView,
+  TriadClient,
+} from "@triad/client";
 import { limits, messageOf, TriadError } from "@triad/protocol/words";
 import { portFree } from "../nats/ports.ts";
 import { isAlive, signal } from "../processes/process-identity.ts";
@@ -32,8 +38,14 @@ export class ManagedMembers {
     this.client = client;
   }
 
-  /** Starts a coordinator. Returns when it votes and, if it replaces another one, when that one has left. */
-  async add(replaces: string | undefined, say: Say): Promise<{ readonly id: string; readonly view: ClusterMembersView }> {
+  /**
+   * Starts a coordinator. Returns when it votes and, if it replaces another one, when that one has
+   * left.
+   */
+  async add(
+    replaces: string | undefined,
+    say: Say,
+  ): Promise<{ readonly id: string; readonly view: ClusterMembersView }> {
     const before = await this.client.coordinators();
     const joiner = await this.joinerFor(before, replaces);
     claimJoiner(this.files, joiner);
@@ -44,7 +56,8 @@ export class ManagedMembers {
       endJoiner(this.files, joiner.id);
       return { id: joiner.id, view };
     } catch (error) {
-      if (error instanceof TriadError && error.code === "TRIAD_JOIN_FAILED") await this.giveUp(joiner.id);
+      if (error instanceof TriadError && error.code === "TRIAD_JOIN_FAILED")
+        await this.giveUp(joiner.id);
       throw error;
     }
   }
@@ -71,18 +84,28 @@ export class ManagedMembers {
       );
     if (replaces !== undefined) assertMember(view, replaces);
     if (replaces === undefined && coordinators.length >= limits.COORDINATORS_MAX)
-      throw new TriadError("TRIAD_MEMBERS_MAX", `the cluster has ${coordinators.length} coordinators, the maximum`);
+      throw new TriadError(
+        "TRIAD_MEMBERS_MAX",
+        `the cluster has ${coordinators.length} coordinators, the maximum`,
+      );
     const { host } = readPlan(this.files);
     const taken = new Set(coordinators.map(({ http }) => Number(new URL(http).port)));
     let port = Math.min(...taken);
     while (taken.has(port) || !(await portFree(host, port))) {
       port++;
-      if (port > PORT_MAX) throw new TriadError("TRIAD_PORT_TAKEN", `no port above ${Math.min(...taken)} is free on ${host}`);
+      if (port > PORT_MAX)
+        throw new TriadError(
+          "TRIAD_PORT_TAKEN",
+          `no port above ${Math.min(...taken)} is free on ${host}`,
+        );
     }
     return { id: this.freeId(coordinators), port, ...(replaces === undefined ? {} : { replaces }) };
   }
 
-  /** Never reuses the name of an earlier coordinator: someone may still need to look into its folder. */
+  /**
+   * Never reuses the name of an earlier coordinator: someone may still need to look into its
+   * folder.
+   */
   private freeId(coordinators: readonly ClusterMemberView[]): string {
     let n = Math.max(...coordinators.map(({ raftId }) => raftId)) + 1;
     while (coordinators.some(({ id }) => id === `c${n}`) || this.files.hasStore(`c${n}`)) n++;
@@ -95,11 +118,19 @@ export class ManagedMembers {
       const view = await this.look();
       const member = view?.coordinators.find((one) => one.id === id);
       if (view !== undefined && member?.role === "voter") {
-        const hasLeft = replaces === undefined || !view.coordinators.some((one) => one.id === replaces);
+        const hasLeft =
+          replaces === undefined || !view.coordinators.some((one) => one.id === replaces);
         if (hasLeft && (replaces === undefined || this.child(replaces) === undefined)) return view;
-        say(hasLeft ? `${replaces} has left the cluster and is stopping` : `${id} votes now; ${replaces} is leaving`);
+        say(
+          hasLeft
+            ? `${replaces} has left the cluster and is stopping`
+            : `${id} votes now; ${replaces} is leaving`,
+        );
       } else {
-        this.assertHopeful(id, member === undefined && performance.now() - startedAt > START_MS_MAX);
+        this.assertHopeful(
+          id,
+          member === undefined && performance.now() - startedAt > START_MS_MAX,
+        );
         say(member?.catchUp === undefined ? `${id} is starting` : describe(id, member.catchUp));
       }
       await pause(POLL_MS);
@@ -119,12 +150,16 @@ export class ManagedMembers {
 
   private assertHopeful(id: string, isLate: boolean): void {
     const child = this.child(id);
-    const isHopeless = child !== undefined && (child.lastDeath === "final" || child.deaths >= HOPELESS_DEATHS);
+    const isHopeless =
+      child !== undefined && (child.lastDeath === "final" || child.deaths >= HOPELESS_DEATHS);
     if (!isHopeless && !isLate) return;
     const log = this.files.logFile(id);
     const words = lastWords(log);
     const why = isHopeless ? "cannot start" : `did not join within ${START_MS_MAX / 1_000} s`;
-    throw new TriadError("TRIAD_JOIN_FAILED", `${id} ${why}${words === undefined ? "" : `: ${words}`} (log: ${log})`);
+    throw new TriadError(
+      "TRIAD_JOIN_FAILED",
+      `${id} ${why}${words === undefined ? "" : `: ${words}`} (log: ${log})`,
+    );
   }
 
   private async giveUp(id: string): Promise<void> {
@@ -132,12 +167,16 @@ export class ManagedMembers {
     try {
       await this.client.removeCoordinator(id);
     } catch (error) {
-      // Either it never became a member, or there is no leader. In the second case it stays listed as joining.
+      // Either it never became a member, or there is no leader. In the second case it stays listed
+      // as joining.
       if (!(error instanceof TriadError)) throw new Error(messageOf(error));
     }
   }
 
-  /** The supervisor writes the members to cluster.json a moment later. Without a new voter, the next `up` may find no majority. */
+  /**
+   * The supervisor writes the members to cluster.json a moment later. Without a new voter, the next
+   * `up` may find no majority.
+   */
   private async listed(id: string): Promise<void> {
     const until = performance.now() + END_MS_MAX;
     while (!this.files.readIdentity()?.coordinators.some((one) => one.id === id)) {
@@ -158,7 +197,10 @@ export class ManagedMembers {
   private running(): SupervisorState {
     const state = readState(this.files.stateFile);
     if (state !== undefined && isAlive(state.supervisor)) return state;
-    throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", `the cluster in ${this.files.dataDir} was stopped in the meantime`);
+    throw new TriadError(
+      "TRIAD_CLUSTER_UNREACHABLE",
+      `the cluster in ${this.files.dataDir} was stopped in the meantime`,
+    );
   }
 }
 
@@ -173,8 +215,14 @@ function assertMember({ coordinators }: ClusterMembersView, id: string): void {
 const MB = 1_000_000;
 
 /** `c4 catches up: 3.1 of 12.0 MB` */
-export function describe(id: string, { bytes, bytesTotal, entriesLeft, outputsLeft }: CatchUpView): string {
-  if (bytesTotal > 0) return `${id} catches up: ${(bytes / MB).toFixed(1)} of ${(bytesTotal / MB).toFixed(1)} MB`;
+export function describe(
+  id: string,
+  { bytes, bytesTotal, entriesLeft, outputsLeft }: CatchUpView,
+): string {
+  if (bytesTotal > 0)
+    return `${id} catches up: ${(bytes / MB).toFixed(1)} of ${(bytesTotal / MB).toFixed(1)} MB`;
   if (entriesLeft > 0) return `${id} catches up: ${entriesLeft} entries left`;
-  return outputsLeft === null || outputsLeft === 0 ? `${id} has caught up` : `${id} fetches large outputs: ${outputsLeft} left`;
+  return outputsLeft === null || outputsLeft === 0
+    ? `${id} has caught up`
+    : `${id} fetches large outputs: ${outputsLeft} left`;
 }

@@ -1,4 +1,7 @@
-/** Loads a team in a separate process, because it is user code and may do anything, and returns the loaded code. */
+/**
+ * Loads a team in a separate process, because it is user code and may do anything, and returns the
+ * loaded code.
+ */
 import { spawn } from "node:child_process";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
@@ -8,7 +11,9 @@ import { ENTRY_FILE } from "../compile-cache.ts";
 import { note } from "../output.ts";
 import type { KeptVersion } from "./kept-versions.ts";
 
-/** Loading a team file runs its code. A team that takes longer would block every worker thread too. */
+/**
+ * Loading a team file runs its code. A team that takes longer would block every worker thread too.
+ */
 const TEAM_LOAD_MS = 30_000;
 /** Enough for the line that says what is wrong. */
 const TEAM_ERROR_CHARACTERS_MAX = 8_192;
@@ -27,7 +32,9 @@ export async function checkTeam(team: string): Promise<KeptVersion> {
   const kept = text(child.stdio[3] as Readable);
   const ended = new Promise<void>((resolve, reject) => {
     child.once("error", reject);
-    child.once("close", (code, killedBy) => (code === 0 ? resolve() : reject(teamError(team, said, killedBy))));
+    child.once("close", (code, killedBy) =>
+      code === 0 ? resolve() : reject(teamError(team, said, killedBy)),
+    );
   });
   const [code] = await Promise.all([kept, ended]);
   for (const line of said.split("\n")) if (line.startsWith(TEAM_WARNING)) note(line);
@@ -35,9 +42,17 @@ export async function checkTeam(team: string): Promise<KeptVersion> {
 }
 
 function teamError(team: string, said: string, killedBy: NodeJS.Signals | null): TriadError {
-  if (killedBy !== null) return new TriadError("TRIAD_TEAM_INVALID", `${team} did not load within ${TEAM_LOAD_MS / 1_000} s`);
+  if (killedBy !== null)
+    return new TriadError(
+      "TRIAD_TEAM_INVALID",
+      `${team} did not load within ${TEAM_LOAD_MS / 1_000} s`,
+    );
   const [, code, message] = /^error (TRIAD_[A-Z_]+): (.*)$/m.exec(said) ?? [];
-  if (code !== undefined && message !== undefined && isErrorCode(code)) return new TriadError(code, message);
+  if (code !== undefined && message !== undefined && isErrorCode(code))
+    return new TriadError(code, message);
   const last = said.trim().split("\n").at(-1) ?? "";
-  return new TriadError("TRIAD_TEAM_INVALID", `${team} can't be loaded${last === "" ? " (no error message)" : `: ${last}`}`);
+  return new TriadError(
+    "TRIAD_TEAM_INVALID",
+    `${team} can't be loaded${last === "" ? " (no error message)" : `: ${last}`}`,
+  );
 }

@@ -1,4 +1,7 @@
-/** Builds the supervisor's specs for a cluster's processes (nats-server, coordinators, workers), with their flags and environment. */
+/**
+ * Builds the supervisor's specs for a cluster's processes (nats-server, coordinators, workers),
+ * with their flags and environment.
+ */
 import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
@@ -9,7 +12,10 @@ import { type Joiner, readJoiners } from "./joiners.ts";
 import { codeFile } from "./kept-versions.ts";
 import { type ClusterPlan, natsUrlFor } from "./plan.ts";
 
-/** Set in the environment of every process of a cluster, so that `down` finds processes that no file names. */
+/**
+ * Set in the environment of every process of a cluster, so that `down` finds processes that no file
+ * names.
+ */
 export const CLUSTER_MARK = "TRIAD_DATA_DIR_ID";
 export const ROLE_MARK = "TRIAD_ROLE";
 /** The data directory. A copy of it has the same cluster, and may run on the same machine. */
@@ -17,7 +23,10 @@ export const FOLDER_MARK = "TRIAD_DATA_DIR_PATH";
 /** Tells a worker which file holds its team's code. */
 export const CODE_FILE = "TRIAD_CODE_FILE";
 
-/** About half a minute of retries: time to put a missing folder back. After that, `triad up` starts the child again. */
+/**
+ * About half a minute of retries: time to put a missing folder back. After that, `triad up` starts
+ * the child again.
+ */
 const GIVE_UP_AFTER = 10;
 
 /** With this few cores, more nats-server threads would only compete with the coordinators. */
@@ -28,21 +37,38 @@ export const isSupervised = (role: ChildKind): boolean => process.env[ROLE_MARK]
 
 export type Role = ChildKind | "supervisor";
 
-/** The caller's environment plus the marks. The token and the NATS address travel here, not in the command line, which other users can list. */
-export function markedEnvironment(cluster: string, role: Role, more: Readonly<Record<string, string>> = {}): Record<string, string> {
-  const inherited = Object.fromEntries(Object.entries(process.env).filter((entry): entry is [string, string] => entry[1] !== undefined));
+/**
+ * The caller's environment plus the marks. The token and the NATS address travel here, not in the
+ * command line, which other users can list.
+ */
+export function markedEnvironment(
+  cluster: string,
+  role: Role,
+  more: Readonly<Record<string, string>> = {},
+): Record<string, string> {
+  const inherited = Object.fromEntries(
+    Object.entries(process.env).filter(
+      (entry): entry is [string, string] => entry[1] !== undefined,
+    ),
+  );
   return { ...inherited, ...more, [CLUSTER_MARK]: cluster, [ROLE_MARK]: role };
 }
 
 /**
- * Limits V8's young generation to three parts of 16 MiB. It only grows so far under load. With 4 MiB, steps in flight outlive two collections, which costs a
- * tenth more processor time. More than 16 MiB only takes memory. The operator's own value in NODE_OPTIONS wins.
+ * Limits V8's young generation to three parts of 16 MiB. It only grows so far under load. With 4
+ * MiB, steps in flight outlive two collections, which costs a tenth more processor time. More than
+ * 16 MiB only takes memory. The operator's own value in NODE_OPTIONS wins.
  */
 function heapFlags(): readonly string[] {
-  return process.env.NODE_OPTIONS?.includes("--max-semi-space-size") ? [] : ["--max-semi-space-size=16"];
+  return process.env.NODE_OPTIONS?.includes("--max-semi-space-size")
+    ? []
+    : ["--max-semi-space-size=16"];
 }
 
-function nodeEnvironment(plan: ClusterPlan, role: "coordinator" | "worker"): Record<string, string> {
+function nodeEnvironment(
+  plan: ClusterPlan,
+  role: "coordinator" | "worker",
+): Record<string, string> {
   return markedEnvironment(plan.identity.cluster, role, {
     TRIAD_NATS_URL: natsUrlFor(plan, role),
   });
@@ -55,12 +81,17 @@ export function natsChild(plan: ClusterPlan, files: ClusterFiles): ChildSpec | u
     name: "nats",
     kind: "nats",
     command: server.binary,
-    // Always loopback, whatever --host says. NATS stores nothing: durable data is in the coordinators' logs.
+    // Always loopback, whatever --host says. NATS stores nothing: durable data is in the
+    // coordinators' logs.
     args: () => [
       ...["--addr", "127.0.0.1", "--port", String(server.port)],
       ...(server.passwords === undefined ? [] : ["--config", files.natsConfigFile]),
     ],
-    env: markedEnvironment(plan.identity.cluster, "nats", availableParallelism() <= FEW_CORES ? { GOMAXPROCS: "1" } : {}),
+    env: markedEnvironment(
+      plan.identity.cluster,
+      "nats",
+      availableParallelism() <= FEW_CORES ? { GOMAXPROCS: "1" } : {},
+    ),
     logFile: files.logFile("nats"),
     stopMs: STOP_MS.nats,
     mayFinish: false,
@@ -68,10 +99,16 @@ export function natsChild(plan: ClusterPlan, files: ClusterFiles): ChildSpec | u
 }
 
 export function coordinatorChildren(plan: ClusterPlan, files: ClusterFiles): ChildSpec[] {
-  return plan.identity.coordinators.map(({ id }, index) => coordinatorChild(plan, files, { id, port: plan.ports[index] ?? 0 }));
+  return plan.identity.coordinators.map(({ id }, index) =>
+    coordinatorChild(plan, files, { id, port: plan.ports[index] ?? 0 }),
+  );
 }
 
-export function coordinatorChild(plan: ClusterPlan, files: ClusterFiles, { id, port, replaces }: Joiner): ChildSpec {
+export function coordinatorChild(
+  plan: ClusterPlan,
+  files: ClusterFiles,
+  { id, port, replaces }: Joiner,
+): ChildSpec {
   return {
     name: id,
     kind: "coordinator",
@@ -86,7 +123,8 @@ export function coordinatorChild(plan: ClusterPlan, files: ClusterFiles, { id, p
       ...["--http-host", plan.host],
       ...["--http-port", String(port)],
       ...(isToJoin(files, id) ? joinFlags(plan, replaces) : bootstrapFlags(files)),
-      // Native code reads the applied state, and a damaged page can crash it. After such a crash, the next start checks the store first.
+      // Native code reads the applied state, and a damaged page can crash it. After such a crash,
+      // the next start checks the store first.
       ...(lastDeath?.kind === "fault" ? ["--check-store"] : []),
     ],
     giveUpAfter: GIVE_UP_AFTER,
@@ -103,8 +141,12 @@ export function coordinatorChild(plan: ClusterPlan, files: ClusterFiles, { id, p
   };
 }
 
-/** Evaluated at every start: once all coordinators were ready, an empty folder means a lost store, which must not bootstrap again. */
-const bootstrapFlags = (files: ClusterFiles): readonly string[] => (files.bootstrapped ? [] : ["--bootstrap"]);
+/**
+ * Evaluated at every start: once all coordinators were ready, an empty folder means a lost store,
+ * which must not bootstrap again.
+ */
+const bootstrapFlags = (files: ClusterFiles): readonly string[] =>
+  files.bootstrapped ? [] : ["--bootstrap"];
 
 const joinFlags = ({ identity }: ClusterPlan, replaces: string | undefined): readonly string[] => [
   "--join",
@@ -114,7 +156,8 @@ const joinFlags = ({ identity }: ClusterPlan, replaces: string | undefined): rea
 
 /** Also true if the cluster ended while this coordinator was joining. */
 const isToJoin = (files: ClusterFiles, id: string): boolean =>
-  readJoiners(files).some((joiner) => joiner.id === id) || existsSync(join(files.storeFolder(id), "joining.json"));
+  readJoiners(files).some((joiner) => joiner.id === id) ||
+  existsSync(join(files.storeFolder(id), "joining.json"));
 
 /** Workers that run one version of the team. */
 export interface WorkersOf {
@@ -128,7 +171,12 @@ export function workersOf({ team, teamVersion, workers, next }: ClusterPlan): re
   return [{ team, version: teamVersion, workers }, ...(next === undefined ? [] : [next])];
 }
 
-export function workerChild(plan: ClusterPlan, files: ClusterFiles, id: string, { team, version, share }: WorkersOf): ChildSpec {
+export function workerChild(
+  plan: ClusterPlan,
+  files: ClusterFiles,
+  id: string,
+  { team, version, share }: WorkersOf,
+): ChildSpec {
   return {
     name: id,
     ...(version === undefined ? {} : { group: version }),
@@ -156,7 +204,10 @@ export function workerChild(plan: ClusterPlan, files: ClusterFiles, id: string, 
   };
 }
 
-/** The lowest free `w<n>`: a restarted worker gets its old id back, and a worker that still drains keeps its own. */
+/**
+ * The lowest free `w<n>`: a restarted worker gets its old id back, and a worker that still drains
+ * keeps its own.
+ */
 export function freeWorkerId(taken: ReadonlySet<string>): string {
   let n = 1;
   while (taken.has(`w${n}`)) n++;

@@ -99,7 +99,10 @@ export class ClusterFiles {
     return existsSync(this.bootstrappedFile);
   }
 
-  /** If the folder was removed meanwhile, it is not created again: a folder with only this mark would stop the next cluster from bootstrapping. */
+  /**
+   * If the folder was removed meanwhile, it is not created again: a folder with only this mark
+   * would stop the next cluster from bootstrapping.
+   */
   markBootstrapped(): void {
     if (!existsSync(this.clusterFile)) throw new Error(`${this.clusterFile} is gone`);
     writeWhole(
@@ -109,13 +112,26 @@ export class ClusterFiles {
     );
   }
 
-  /** The last port of the cluster's own nats-server, and its passwords. Clusters of version 0.1 have no passwords. */
+  /**
+   * The last port of the cluster's own nats-server, and its passwords. Clusters of version 0.1 have
+   * no passwords.
+   */
   readNats(): { readonly port?: number; readonly passwords?: NatsPasswords } {
     const value = readJson(this.natsFile);
-    if (typeof value !== "object" || value === null || !("port" in value) || !Number.isInteger(value.port)) return {};
-    const passwords = "passwords" in value ? (value.passwords as Partial<NatsPasswords> | null) : undefined;
+    if (
+      typeof value !== "object" ||
+      value === null ||
+      !("port" in value) ||
+      !Number.isInteger(value.port)
+    )
+      return {};
+    const passwords =
+      "passwords" in value ? (value.passwords as Partial<NatsPasswords> | null) : undefined;
     const isWhole = NATS_ROLES.every((role) => typeof passwords?.[role] === "string");
-    return { port: Number(value.port), ...(isWhole ? { passwords: passwords as NatsPasswords } : {}) };
+    return {
+      port: Number(value.port),
+      ...(isWhole ? { passwords: passwords as NatsPasswords } : {}),
+    };
   }
 
   readNatsPort(): number | undefined {
@@ -130,8 +146,14 @@ export class ClusterFiles {
   /** The `url` in the file is for programs that use the client over NATS. */
   writeNats(cluster: string, port: number, passwords: NatsPasswords): void {
     const url = natsUrlOf(port, "owner", passwords);
-    writeWhole(this.natsFile, `${JSON.stringify({ port, url, passwords }, undefined, 1)}\n`, { sync: false, mode: OWNER_ONLY });
-    writeWhole(this.natsConfigFile, natsConfig(cluster, passwords), { sync: false, mode: OWNER_ONLY });
+    writeWhole(this.natsFile, `${JSON.stringify({ port, url, passwords }, undefined, 1)}\n`, {
+      sync: false,
+      mode: OWNER_ONLY,
+    });
+    writeWhole(this.natsConfigFile, natsConfig(cluster, passwords), {
+      sync: false,
+      mode: OWNER_ONLY,
+    });
   }
 
   /** Call this only when no process runs any more. */
@@ -140,15 +162,28 @@ export class ClusterFiles {
   }
 }
 
-/** Reads and checks a cluster file from any path: `triad coordinator` may get one on another machine. */
+/**
+ * Reads and checks a cluster file from any path: `triad coordinator` may get one on another
+ * machine.
+ */
 export function readIdentityFile(file: string): ClusterIdentity {
   const identity = readJson(file);
-  if (!isIdentity(identity)) throw new TriadError("TRIAD_DATA_DIR_FOREIGN", `${file} does not exist or is not a Triad cluster file`);
+  if (!isIdentity(identity))
+    throw new TriadError(
+      "TRIAD_DATA_DIR_FOREIGN",
+      `${file} does not exist or is not a Triad cluster file`,
+    );
   return identity;
 }
 
 function isIdentity(value: unknown): value is ClusterIdentity {
-  if (typeof value !== "object" || value === null || !("cluster" in value) || !("coordinators" in value)) return false;
+  if (
+    typeof value !== "object" ||
+    value === null ||
+    !("cluster" in value) ||
+    !("coordinators" in value)
+  )
+    return false;
   const { cluster, coordinators } = value;
   return (
     typeof cluster === "string" &&
@@ -176,6 +211,11 @@ function isCoordinator(value: unknown): value is CoordinatorIdentity {
 export function mintIdentity(urls: readonly string[]): ClusterIdentity {
   return {
     cluster: mintId("cluster", (count) => randomBytes(count)),
-    coordinators: urls.map((http, index) => ({ id: `c${index + 1}`, raftId: index + 1, node: randomUUID(), http })),
+    coordinators: urls.map((http, index) => ({
+      id: `c${index + 1}`,
+      raftId: index + 1,
+      node: randomUUID(),
+      http,
+    })),
   };
 }

@@ -1,4 +1,7 @@
-/** Makes the key for `runtimeContext`, unless the operator has set one. It lies beside the data, and is in no backup. */
+/**
+ * Makes the key for `runtimeContext`, unless the operator has set one. It lies beside the data, and
+ * is in no backup.
+ */
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -9,7 +12,10 @@ export function provideContextKey(dataDir: string): void {
   const file = resolve(join(dataDir, "context.key"));
   if (!existsSync(file)) {
     mkdirSync(dataDir, { recursive: true });
-    writeFileSync(`${file}.new`, randomBytes(32).toString("base64url"), { mode: 0o600, flush: true });
+    writeFileSync(`${file}.new`, randomBytes(32).toString("base64url"), {
+      mode: 0o600,
+      flush: true,
+    });
     renameSync(`${file}.new`, file);
   }
   process.env.TRIAD_CONTEXT_KEY_FILE = file;

@@ -1,6 +1,7 @@
 /**
- * Finds out which coordinator of which cluster a folder belongs to. It is either listed in the cluster file, or has joined (then its own folder says so, which
- * takes precedence), or is about to join.
+ * Finds out which coordinator of which cluster a folder belongs to. It is either listed in the
+ * cluster file, or has joined (then its own folder says so, which takes precedence), or is about to
+ * join.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -34,22 +35,30 @@ export async function readCoordinatorFolder(
 ): Promise<CoordinatorFolder> {
   const { id, join: wantsToJoin = false, bootstrap = false } = flags;
   if (wantsToJoin && bootstrap)
-    throw new TriadError("TRIAD_USAGE", "--bootstrap starts a new cluster and --join joins a running one; give only one of them");
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "--bootstrap starts a new cluster and --join joins a running one; give only one of them",
+    );
   for (const [flag, name] of [
     ["--id", id],
     ["--replaces", flags.replaces],
     ["--cluster", flags.cluster],
   ] as const) {
     if (wantsToJoin && name !== undefined && !isToken(name))
-      throw new TriadError("TRIAD_USAGE", `${flag} must consist of at most 64 letters, digits, - and _, not "${name}"`);
+      throw new TriadError(
+        "TRIAD_USAGE",
+        `${flag} must consist of at most 64 letters, digits, - and _, not "${name}"`,
+      );
   }
-  if (flags.replaces !== undefined && !wantsToJoin) throw new TriadError("TRIAD_USAGE", "--replaces requires --join");
+  if (flags.replaces !== undefined && !wantsToJoin)
+    throw new TriadError("TRIAD_USAGE", "--replaces requires --join");
   const listed = started?.coordinators.find((one) => one.id === id);
   const http = addressOf(flags.advertise, listed, listens);
   const joined = await joinedFolder(flags, dataDir, http);
   if (joined !== undefined) return joined;
   if (started === undefined || listed === undefined) {
-    const ids = started?.coordinators.map((one) => one.id).join(", ") ?? "the coordinators in --cluster-file";
+    const ids =
+      started?.coordinators.map((one) => one.id).join(", ") ?? "the coordinators in --cluster-file";
     throw new TriadError("TRIAD_USAGE", `--id must be one of ${ids}, not "${id}"`);
   }
   return { ...withAddress(started, { ...listed, http: http ?? listed.http }), bootstrap };
@@ -70,7 +79,10 @@ function addressOf(
   return port === undefined ? undefined : `http://${callableHost(host)}:${port}`;
 }
 
-/** Undefined if the coordinator did not join but belongs to the cluster file, as the cluster's first coordinators do. */
+/**
+ * Undefined if the coordinator did not join but belongs to the cluster file, as the cluster's first
+ * coordinators do.
+ */
 async function joinedFolder(
   flags: CoordinatorFolderFlags,
   dataDir: string,
@@ -80,12 +92,18 @@ async function joinedFolder(
   if (flags.join !== true && !existsSync(join(dataDir, "cluster.json"))) return undefined;
   const { joinCluster, mustJoin, readJoined } = await import("@triad/coordinator/main");
   const isNew = flags.join === true && mustJoin(dataDir);
-  // The folder already belongs to a coordinator of the cluster file, perhaps from a version without joining. It stays one.
+  // The folder already belongs to a coordinator of the cluster file, perhaps from a version without
+  // joining. It stays one.
   if (!isNew && !existsSync(join(dataDir, "cluster.json"))) return undefined;
-  if (isNew && http === undefined) throw new TriadError("TRIAD_USAGE", "--join requires --http-port or --advertise");
+  if (isNew && http === undefined)
+    throw new TriadError("TRIAD_USAGE", "--join requires --http-port or --advertise");
   const found = isNew
     ? await joinCluster({
-        ...{ id, dataDir, nats, http: http ?? "", say: sayOnce() },
+        id,
+        dataDir,
+        nats,
+        http: http ?? "",
+        say: sayOnce(),
         ...(cluster === undefined ? {} : { cluster }),
         ...(replaces === undefined ? {} : { replaces }),
       })
@@ -96,14 +114,22 @@ async function joinedFolder(
       "TRIAD_DATA_DIR_FOREIGN",
       `the coordinator in ${dataDir} did not join as ${id}; give the --id that it joined with, or another --data-dir`,
     );
-  return { ...withAddress(found, { ...self, http: http ?? self.http }), bootstrap: isNew, firstVoters: found.firstVoters };
+  return {
+    ...withAddress(found, { ...self, http: http ?? self.http }),
+    bootstrap: isNew,
+    firstVoters: found.firstVoters,
+  };
 }
 
 function withAddress(
   { cluster, coordinators }: ClusterIdentity,
   self: CoordinatorIdentity,
 ): ClusterIdentity & { self: CoordinatorIdentity } {
-  return { cluster, coordinators: coordinators.map((one) => (one.id === self.id ? self : one)), self };
+  return {
+    cluster,
+    coordinators: coordinators.map((one) => (one.id === self.id ? self : one)),
+    self,
+  };
 }
 
 /** The wait may be long, so a reason is printed only when it changes. */

@@ -1,9 +1,11 @@
 /**
- * Deploys another version of the team to a running cluster, or takes it back. Workers of both versions run for a while. The old ones drain and end once the new
- * ones have shown that they work.
+ * Deploys another version of the team to a running cluster, or takes it back. Workers of both
+ * versions run for a while. The old ones drain and end once the new ones have shown that they work.
  *
- * D1: the working version loses nothing until the next one has started and has either completed a step or had none to do.
- * D2: each stage is written to the plan. If this process dies between two stages, running the same command again continues the deployment.
+ * D1: the working version loses nothing until the next one has started and has either completed a
+ * step or had none to do.
+ * D2: each stage is written to the plan. If this process dies between two stages, running the same
+ * command again continues the deployment.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterView, TriadClient, VersionView } from "@triad/client";
@@ -35,7 +37,10 @@ export interface Deploying {
 export function supervisorOf(files: ClusterFiles): SupervisorState {
   const state = readState(files.stateFile);
   if (state !== undefined && isAlive(state.supervisor)) return state;
-  throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", `no cluster started by \`triad up\` is running in ${files.dataDir}`);
+  throw new TriadError(
+    "TRIAD_CLUSTER_UNREACHABLE",
+    `no cluster started by \`triad up\` is running in ${files.dataDir}`,
+  );
 }
 
 function follow(files: ClusterFiles, plan: ClusterPlan): void {
@@ -43,11 +48,15 @@ function follow(files: ClusterFiles, plan: ClusterPlan): void {
   signal(supervisorOf(files).supervisor, "SIGHUP");
 }
 
-/** Runs `next` beside the current version, or in its place if its share is 1. Returns the version's name in the cluster. */
+/**
+ * Runs `next` beside the current version, or in its place if its share is 1. Returns the version's
+ * name in the cluster.
+ */
 export async function deploy(deploying: Deploying, next: NextVersion): Promise<string> {
   const { files, client } = deploying;
   const before = readPlan(files);
-  if (before.next !== undefined && before.next.version !== next.version) await removeNext(deploying, before);
+  if (before.next !== undefined && before.next.version !== next.version)
+    await removeNext(deploying, before);
   const plan = readPlan(files);
   follow(files, { ...plan, next });
   try {
@@ -69,7 +78,9 @@ export async function removeNext(deploying: Deploying, plan: ClusterPlan): Promi
   const { next, ...rest } = plan;
   if (next === undefined) return;
   const { client, files } = deploying;
-  const own = supervisorOf(files).children.filter(({ kind, group }) => kind === "worker" && group === plan.teamVersion);
+  const own = supervisorOf(files).children.filter(
+    ({ kind, group }) => kind === "worker" && group === plan.teamVersion,
+  );
   const version = versionOf(await client.cluster(), own);
   if (version !== undefined) await client.shareVersion(version, 1);
   follow(files, rest);
@@ -85,33 +96,56 @@ function versionOf({ workers }: ClusterView, children: readonly ChildState[]): s
 async function started({ files, client, say }: Deploying, next: NextVersion): Promise<string> {
   const until = performance.now() + START_MS_MAX;
   for (;;) {
-    const children = supervisorOf(files).children.filter(({ kind, group }) => kind === "worker" && group === next.version);
-    const broken = children.find(({ deaths, lastDeath }) => deaths >= HOPELESS_DEATHS || lastDeath === "final");
-    if (broken !== undefined) throw failed(`${broken.name} can't start (${broken.lastExit ?? "it ended"})`, broken.logFile);
+    const children = supervisorOf(files).children.filter(
+      ({ kind, group }) => kind === "worker" && group === next.version,
+    );
+    const broken = children.find(
+      ({ deaths, lastDeath }) => deaths >= HOPELESS_DEATHS || lastDeath === "final",
+    );
+    if (broken !== undefined)
+      throw failed(`${broken.name} can't start (${broken.lastExit ?? "it ended"})`, broken.logFile);
     const view = await client.cluster();
-    const up = new Set(view.workers.flatMap(({ pid, state, version }) => (state === "up" && version !== undefined ? [pid] : [])));
-    const missing = next.workers - children.filter(({ process }) => process !== undefined && up.has(process.pid)).length;
+    const up = new Set(
+      view.workers.flatMap(({ pid, state, version }) =>
+        state === "up" && version !== undefined ? [pid] : [],
+      ),
+    );
+    const missing =
+      next.workers -
+      children.filter(({ process }) => process !== undefined && up.has(process.pid)).length;
     const version = missing > 0 ? undefined : versionOf(view, children);
     if (version !== undefined) return version;
     if (performance.now() > until)
-      throw failed(`not up within ${START_MS_MAX / 1_000} s`, children[0]?.logFile ?? files.logFile("supervisor"));
+      throw failed(
+        `not up within ${START_MS_MAX / 1_000} s`,
+        children[0]?.logFile ?? files.logFile("supervisor"),
+      );
     say(`waiting for ${missing} of ${next.workers} workers to start`);
     await pause(POLL_MS);
   }
 }
 
-/** D1. Resolves when the version has completed a step, had none to do for IDLE_MS, or still runs its first steps after PROOF_MS_MAX. */
+/**
+ * D1. Resolves when the version has completed a step, had none to do for IDLE_MS, or still runs its
+ * first steps after PROOF_MS_MAX.
+ */
 async function proven({ client, say }: Deploying, version: string): Promise<void> {
   const sinceMs = performance.now();
   let idleSinceMs = sinceMs;
   for (;;) {
     const all = await client.versions();
     const own = all.find((one) => one.version === version);
-    if (own === undefined || own.takenBack !== undefined) throw new TriadError("TRIAD_VERSION_FAILED", takenBack(version, own));
+    if (own === undefined || own.takenBack !== undefined)
+      throw new TriadError("TRIAD_VERSION_FAILED", takenBack(version, own));
     const nowMs = performance.now();
     if (own.running > 0 || own.failures > 0) idleSinceMs = nowMs;
-    if (own.unproven !== true || nowMs - idleSinceMs > IDLE_MS || nowMs - sinceMs > PROOF_MS_MAX) return;
-    say(own.running > 0 ? "the new version runs its first steps" : "waiting for the first step of the new version");
+    if (own.unproven !== true || nowMs - idleSinceMs > IDLE_MS || nowMs - sinceMs > PROOF_MS_MAX)
+      return;
+    say(
+      own.running > 0
+        ? "the new version runs its first steps"
+        : "waiting for the first step of the new version",
+    );
     await pause(POLL_MS);
   }
 }
@@ -119,18 +153,29 @@ async function proven({ client, say }: Deploying, version: string): Promise<void
 const takenBack = (version: string, own: VersionView | undefined): string =>
   `version ${version} was rolled back: ${own?.takenBack ?? "its workers have ended"}`;
 
-/** Drains the workers of all other versions that this machine's supervisor started. They end when their steps have ended. */
-async function replace(deploying: Deploying, { team, version: teamVersion }: NextVersion, version: string): Promise<void> {
+/**
+ * Drains the workers of all other versions that this machine's supervisor started. They end when
+ * their steps have ended.
+ */
+async function replace(
+  deploying: Deploying,
+  { team, version: teamVersion }: NextVersion,
+  version: string,
+): Promise<void> {
   const { files, client } = deploying;
   const { next: _next, ...plan } = readPlan(files);
-  const old = supervisorOf(files).children.filter(({ kind, group }) => kind === "worker" && group !== teamVersion);
+  const old = supervisorOf(files).children.filter(
+    ({ kind, group }) => kind === "worker" && group !== teamVersion,
+  );
   follow(files, { ...plan, team, teamVersion });
   await drain(client, old, (one) => one !== version);
 }
 
 /** Drains the workers of a version that is not wanted any more. */
 async function drainOthers({ files, client }: Deploying, group: string): Promise<void> {
-  const children = supervisorOf(files).children.filter((child) => child.kind === "worker" && child.group === group);
+  const children = supervisorOf(files).children.filter(
+    (child) => child.kind === "worker" && child.group === group,
+  );
   await drain(client, children, () => true);
 }
 
@@ -141,7 +186,8 @@ async function drain(
 ): Promise<void> {
   const pids = new Set(children.map(({ process }) => process?.pid));
   const { workers } = await client.cluster();
-  for (const { id, pid, state, version } of workers) if (state === "up" && pids.has(pid) && isMeant(version)) await client.drainWorker(id);
+  for (const { id, pid, state, version } of workers)
+    if (state === "up" && pids.has(pid) && isMeant(version)) await client.drainWorker(id);
 }
 
 function failed(why: string, logFile: string): TriadError {

@@ -1,6 +1,7 @@
 /**
- * Detects that a starting cluster has no disk space. On a full disk its processes die one after another, and neither the state file nor the logs can record
- * why. Without this check, `up` would wait until its timeout and report no reason.
+ * Detects that a starting cluster has no disk space. On a full disk its processes die one after
+ * another, and neither the state file nor the logs can record why. Without this check, `up` would
+ * wait until its timeout and report no reason.
  */
 import { statfsSync } from "node:fs";
 

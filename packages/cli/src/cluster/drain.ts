@@ -1,6 +1,8 @@
 /**
- * The one way in which workers of this machine leave. The cluster gives a worker no more steps, and it ends when those that it runs have ended. A task's next round
- * goes elsewhere, so a drain lasts one round, not one task. Steps that still run when the time is over are cut, and start again on another worker.
+ * The one way in which workers of this machine leave. The cluster gives a worker no more steps, and
+ * it ends when those that it runs have ended. A task's next round goes elsewhere, so a drain lasts
+ * one round, not one task. Steps that still run when the time is over are cut, and start again on
+ * another worker.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterView } from "@triad/client";
@@ -25,7 +27,9 @@ export interface Draining {
   readonly say: Say;
 }
 
-async function firstView(files: ClusterFiles): Promise<{ readonly http: string; readonly view: ClusterView } | undefined> {
+async function firstView(
+  files: ClusterFiles,
+): Promise<{ readonly http: string; readonly view: ClusterView } | undefined> {
   for (const { http } of files.readIdentity()?.coordinators ?? []) {
     const view = await clusterView(http, apiToken());
     if (view !== undefined) return { http, view };
@@ -33,15 +37,22 @@ async function firstView(files: ClusterFiles): Promise<{ readonly http: string; 
   return undefined;
 }
 
-const shownAs = (view: ClusterView | undefined, { pid }: ProcessIdentity): ClusterView["workers"][number] | undefined =>
+const shownAs = (
+  view: ClusterView | undefined,
+  { pid }: ProcessIdentity,
+): ClusterView["workers"][number] | undefined =>
   view?.workers.find((worker) => worker.pid === pid && worker.state !== "down");
 
 /** Resolves with the number of cut steps when all these workers have ended. */
-export async function drainWorkers(workers: readonly ProcessIdentity[], draining: Draining): Promise<number> {
+export async function drainWorkers(
+  workers: readonly ProcessIdentity[],
+  draining: Draining,
+): Promise<number> {
   const { http = "", view } = (await firstView(draining.files)) ?? {};
   for (const worker of workers) {
     const id = shownAs(view, worker)?.id;
-    // A worker that the cluster can't tell drains by itself, within the time that it was started with.
+    // A worker that the cluster can't tell drains by itself, within the time that it was started
+    // with.
     if (id === undefined || !(await askToDrain(http, apiToken(), id))) signal(worker, "SIGTERM");
     signal(worker, "SIGCONT");
   }
@@ -49,11 +60,15 @@ export async function drainWorkers(workers: readonly ProcessIdentity[], draining
 }
 
 /** The same for workers that were told to drain already. */
-export async function awaitDrain(workers: readonly ProcessIdentity[], { files, drainMs, say }: Draining): Promise<number> {
+export async function awaitDrain(
+  workers: readonly ProcessIdentity[],
+  { files, drainMs, say }: Draining,
+): Promise<number> {
   const sinceMs = performance.now();
   let view: ClusterView | undefined;
   let lookAtMs = sinceMs + LOOK_MS;
-  const busy = (): readonly ClusterView["workers"][number][] => workers.filter(isAlive).flatMap((worker) => shownAs(view, worker) ?? []);
+  const busy = (): readonly ClusterView["workers"][number][] =>
+    workers.filter(isAlive).flatMap((worker) => shownAs(view, worker) ?? []);
   const look = async (): Promise<void> => {
     lookAtMs = Number.POSITIVE_INFINITY;
     // Without a view, only the number of cut steps is not known. The drain must go on.
@@ -62,14 +77,20 @@ export async function awaitDrain(workers: readonly ProcessIdentity[], { files, d
   };
   while (workers.some(isAlive) && performance.now() - sinceMs < drainMs) {
     if (performance.now() >= lookAtMs) void look();
-    const lines = busy().flatMap(({ id, inFlight }) => (inFlight === 0 ? [] : [`${id} finishes ${steps(inFlight)}`]));
+    const lines = busy().flatMap(({ id, inFlight }) =>
+      inFlight === 0 ? [] : [`${id} finishes ${steps(inFlight)}`],
+    );
     if (lines.length > 0) say(lines.join(", "));
     await pause(POLL_MS);
   }
   const cut = busy().reduce((sum, { inFlight }) => sum + inFlight, 0);
   for (const name of [CUT_SIGNAL, "SIGKILL"] as const) {
     for (const worker of workers) signal(worker, name);
-    for (const untilMs = performance.now() + END_MS; workers.some(isAlive) && performance.now() < untilMs; ) await pause(POLL_MS);
+    for (
+      const untilMs = performance.now() + END_MS;
+      workers.some(isAlive) && performance.now() < untilMs;
+    )
+      await pause(POLL_MS);
   }
   return cut;
 }

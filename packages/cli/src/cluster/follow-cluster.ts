@@ -1,4 +1,7 @@
-/** The foreground part of `up`: shows a live status line until the cluster ends or the user interrupts. */
+/**
+ * The foreground part of `up`: shows a live status line until the cluster ends or the user
+ * interrupts.
+ */
 import type { ClusterView } from "@triad/client";
 import { isAlive } from "../processes/process-identity.ts";
 import { readState } from "../supervisor/state-file.ts";
@@ -31,7 +34,10 @@ export async function followCluster(
   }
 }
 
-async function firstView(plan: ClusterPlan, token: string | undefined): Promise<ClusterView | undefined> {
+async function firstView(
+  plan: ClusterPlan,
+  token: string | undefined,
+): Promise<ClusterView | undefined> {
   for (const { http } of plan.identity.coordinators) {
     const view = await clusterView(http, token);
     if (view !== undefined) return view;
@@ -50,7 +56,10 @@ function describe(plan: ClusterPlan, view: ClusterView | undefined): string {
 function statusLine(): { set(line: string): void; clear(): void } {
   if (!process.stderr.isTTY) return { set: () => undefined, clear: () => undefined };
   return {
-    set: (line) => process.stderr.write(`\r\x1b[K${line.slice(0, Math.max(20, (process.stderr.columns || 80) - 1))}`),
+    set: (line) =>
+      process.stderr.write(
+        `\r\x1b[K${line.slice(0, Math.max(20, (process.stderr.columns || 80) - 1))}`,
+      ),
     clear: () => process.stderr.write("\r\x1b[K"),
   };
 }

@@ -1,8 +1,10 @@
 /**
- * Brings the processes and files of a data directory in line with the cluster's member list. It ends coordinators that have left, starts missing ones, and
- * writes the current members to cluster.json, for the next `up` and for clients that look for an address.
+ * Brings the processes and files of a data directory in line with the cluster's member list. It
+ * ends coordinators that have left, starts missing ones, and writes the current members to
+ * cluster.json, for the next `up` and for clients that look for an address.
  *
- * F1: a coordinator is ended only after the leader reports that it has left. The leader does so when the others can work without it.
+ * F1: a coordinator is ended only after the leader reports that it has left. The leader does so
+ * when the others can work without it.
  * F2: a coordinator that is still joining is left alone.
  */
 import { existsSync } from "node:fs";
@@ -23,17 +25,24 @@ export interface FollowOptions {
   readonly log: (line: string) => void;
 }
 
-export async function followMembers({ supervisor, files, token, log }: FollowOptions): Promise<void> {
+export async function followMembers({
+  supervisor,
+  files,
+  token,
+  log,
+}: FollowOptions): Promise<void> {
   const known = files.readIdentity();
   if (known === undefined || supervisor.state.stopping) return;
-  // Must be read before the leader is asked: a joiner that had joined by now and is missing from the answer was removed.
+  // Must be read before the leader is asked: a joiner that had joined by now and is missing from
+  // the answer was removed.
   const joiners = readJoiners(files).map((joiner) => ({
     joiner,
     hadJoined: existsSync(join(files.storeFolder(joiner.id), "identity.json")),
   }));
   const view = await askAny(known, token);
   if (view === undefined || supervisor.state.stopping) return;
-  const roleOf = (id: string): ClusterMemberView["role"] | undefined => view.coordinators.find((one) => one.id === id)?.role;
+  const roleOf = (id: string): ClusterMemberView["role"] | undefined =>
+    view.coordinators.find((one) => one.id === id)?.role;
   for (const { joiner, hadJoined } of joiners) {
     const role = roleOf(joiner.id);
     if (role === "voter" || (role === undefined && hadJoined)) endJoiner(files, joiner.id);
@@ -45,19 +54,30 @@ export async function followMembers({ supervisor, files, token, log }: FollowOpt
   const plan = readPlan(files);
   for (const { name } of supervisor.active("coordinator")) {
     if (roleOf(name) !== undefined || joining.has(name)) continue;
-    log(`${name} has left the cluster and is stopping; you can delete its folder ${files.storeFolder(name)}`);
+    log(
+      `${name} has left the cluster and is stopping; you can delete its folder ${files.storeFolder(name)}`,
+    );
     supervisor.remove(name).catch((error: unknown) => log(String(error)));
   }
   addMissing(supervisor, plan, files, here);
 }
 
-function addMissing(supervisor: Supervisor, plan: ClusterPlan, files: ClusterFiles, here: readonly CoordinatorIdentity[]): void {
+function addMissing(
+  supervisor: Supervisor,
+  plan: ClusterPlan,
+  files: ClusterFiles,
+  here: readonly CoordinatorIdentity[],
+): void {
   for (const { id, http } of here) {
-    if (!supervisor.names.has(id)) supervisor.add(coordinatorChild(plan, files, { id, port: Number(new URL(http).port) }));
+    if (!supervisor.names.has(id))
+      supervisor.add(coordinatorChild(plan, files, { id, port: Number(new URL(http).port) }));
   }
 }
 
-async function askAny({ coordinators }: ClusterIdentity, token: string | undefined): Promise<ClusterMembersView | undefined> {
+async function askAny(
+  { coordinators }: ClusterIdentity,
+  token: string | undefined,
+): Promise<ClusterMembersView | undefined> {
   for (const { http } of coordinators) {
     const view = await membersView(http, token);
     if (view !== undefined) return view;
@@ -65,8 +85,15 @@ async function askAny({ coordinators }: ClusterIdentity, token: string | undefin
   return undefined;
 }
 
-/** A member on another machine has no folder here. A member whose folder was lost is still listed in cluster.json. */
-function isHere(files: ClusterFiles, known: ClusterIdentity, { id, node }: CoordinatorIdentity): boolean {
+/**
+ * A member on another machine has no folder here. A member whose folder was lost is still listed in
+ * cluster.json.
+ */
+function isHere(
+  files: ClusterFiles,
+  known: ClusterIdentity,
+  { id, node }: CoordinatorIdentity,
+): boolean {
   if (known.coordinators.some((one) => one.node === node)) return true;
   return ["identity.json", "joining.json"].some((name) => {
     const value = readJson(join(files.storeFolder(id), name));
@@ -74,11 +101,25 @@ function isHere(files: ClusterFiles, known: ClusterIdentity, { id, node }: Coord
   });
 }
 
-function writeMembers(files: ClusterFiles, known: ClusterIdentity, here: readonly CoordinatorIdentity[]): void {
-  // `up` decides the addresses and the coordinators report them to the cluster, so the local address wins over the reported one.
-  const addressOf = ({ node, http }: CoordinatorIdentity): string => known.coordinators.find((one) => one.node === node)?.http ?? http;
-  const coordinators = here.map((member) => ({ id: member.id, raftId: member.raftId, node: member.node, http: addressOf(member) }));
+function writeMembers(
+  files: ClusterFiles,
+  known: ClusterIdentity,
+  here: readonly CoordinatorIdentity[],
+): void {
+  // `up` decides the addresses and the coordinators report them to the cluster, so the local
+  // address wins over the reported one.
+  const addressOf = ({ node, http }: CoordinatorIdentity): string =>
+    known.coordinators.find((one) => one.node === node)?.http ?? http;
+  const coordinators = here.map((member) => ({
+    id: member.id,
+    raftId: member.raftId,
+    node: member.node,
+    http: addressOf(member),
+  }));
   if (!existsSync(files.clusterFile)) return; // removed meanwhile: do not create it again
-  if (coordinators.length > 0 && JSON.stringify(coordinators) !== JSON.stringify(known.coordinators))
+  if (
+    coordinators.length > 0 &&
+    JSON.stringify(coordinators) !== JSON.stringify(known.coordinators)
+  )
     files.writeIdentity({ cluster: known.cluster, coordinators });
 }

@@ -1,6 +1,7 @@
 /**
- * The coordinators that are about to join the cluster of a data directory. Each has a small file under `run/joining`. The command that adds a coordinator
- * writes it, and the supervisor reads it and starts the coordinator. The file is removed when the coordinator votes or was given up.
+ * The coordinators that are about to join the cluster of a data directory. Each has a small file
+ * under `run/joining`. The command that adds a coordinator writes it, and the supervisor reads it
+ * and starts the coordinator. The file is removed when the coordinator votes or was given up.
  */
 import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

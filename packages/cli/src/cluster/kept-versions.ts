@@ -1,6 +1,7 @@
 /**
- * `<data-dir>/versions/` keeps the code of each team version that `up` or `deploy` brought. A restarted worker runs the same code as before, and `deploy
- * --back` can return to an earlier version. `order.json` lists the versions in the order they came; the last one is the current one.
+ * `<data-dir>/versions/` keeps the code of each team version that `up` or `deploy` brought. A
+ * restarted worker runs the same code as before, and `deploy --back` can return to an earlier
+ * version. `order.json` lists the versions in the order they came; the last one is the current one.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -17,7 +18,8 @@ export interface KeptVersion {
 
 const KEPT = 10;
 
-const fileOf = (files: ClusterFiles, version: string): string => join(files.dataDir, "versions", `${version}.json`);
+const fileOf = (files: ClusterFiles, version: string): string =>
+  join(files.dataDir, "versions", `${version}.json`);
 const orderFile = (files: ClusterFiles): string => join(files.dataDir, "versions", "order.json");
 
 function order(files: ClusterFiles): readonly string[] {
@@ -30,7 +32,10 @@ const writeOrder = (files: ClusterFiles, versions: readonly string[]): void =>
 
 /** Only the owner may read it: it is the user's source code. */
 export function keepCode(files: ClusterFiles, kept: KeptVersion): void {
-  writeWhole(fileOf(files, kept.version), `${JSON.stringify(kept)}\n`, { sync: false, mode: 0o600 });
+  writeWhole(fileOf(files, kept.version), `${JSON.stringify(kept)}\n`, {
+    sync: false,
+    mode: 0o600,
+  });
 }
 
 /** Makes this version the current one. */
@@ -47,7 +52,9 @@ export function versionBefore(files: ClusterFiles, version: string): KeptVersion
   return before === undefined ? undefined : readKept(fileOf(files, before));
 }
 
-/** Removes `version` from the order after a return to the one before it, which is the latest now. */
+/**
+ * Removes `version` from the order after a return to the one before it, which is the latest now.
+ */
 export function noteLeft(files: ClusterFiles, version: string): void {
   writeOrder(
     files,
@@ -59,5 +66,7 @@ export const codeFile: typeof fileOf = fileOf;
 
 export function readKept(file: string): KeptVersion | undefined {
   const kept = readJson(file);
-  return typeof kept === "object" && kept !== null && "code" in kept && "version" in kept ? (kept as KeptVersion) : undefined;
+  return typeof kept === "object" && kept !== null && "code" in kept && "version" in kept
+    ? (kept as KeptVersion)
+    : undefined;
 }

@@ -1,4 +1,7 @@
-/** Finds the logs of a cluster's coordinators on this machine. A coordinator that is down, or was never heard of, can't name its own. */
+/**
+ * Finds the logs of a cluster's coordinators on this machine. A coordinator that is down, or was
+ * never heard of, can't name its own.
+ */
 import { existsSync } from "node:fs";
 import type { ClusterView } from "@triad/client";
 import type { ClusterFiles } from "./cluster-files.ts";

@@ -1,8 +1,10 @@
 /**
- * Starts a cluster from a checked plan. It writes the plan, starts a detached supervisor, and waits until every coordinator has a leader and every worker is
- * up. If this throws, the caller stops whatever was started.
+ * Starts a cluster from a checked plan. It writes the plan, starts a detached supervisor, and waits
+ * until every coordinator has a leader and every worker is up. If this throws, the caller stops
+ * whatever was started.
  *
- * L1: a new cluster is up when all of its coordinators are. One that was up before needs only a majority, so a coordinator that lost its store does not keep
+ * L1: a new cluster is up when all of its coordinators are. One that was up before needs only a
+ * majority, so a coordinator that lost its store does not keep
  *     the others down.
  */
 import { type ChildProcess, spawn } from "node:child_process";
@@ -19,11 +21,15 @@ import { DiskWatch } from "./disk-watch.ts";
 import { type ClusterPlan, writePlan } from "./plan.ts";
 import { askToRaise, clusterView, coordinatorReady } from "./readiness.ts";
 
-/** Elections and the first registration take a second or two. The rest is for slow machines and large teams. */
+/**
+ * Elections and the first registration take a second or two. The rest is for slow machines and
+ * large teams.
+ */
 const READY_MS_MAX = 90_000;
 const POLL_MS = 100;
 /**
- * A process that died this often in a row (about three seconds) will not recover by waiting. A death that the process itself reports as final counts at once.
+ * A process that died this often in a row (about three seconds) will not recover by waiting. A
+ * death that the process itself reports as final counts at once.
  */
 const HOPELESS_DEATHS = 5;
 
@@ -39,11 +45,18 @@ export interface Launched {
   readonly absent: readonly string[];
 }
 
-export async function launch(plan: ClusterPlan, files: ClusterFiles, options: LaunchOptions): Promise<Launched> {
-  const absentMax = files.bootstrapped ? Math.floor((plan.identity.coordinators.length - 1) / 2) : 0; // L1
+export async function launch(
+  plan: ClusterPlan,
+  files: ClusterFiles,
+  options: LaunchOptions,
+): Promise<Launched> {
+  const absentMax = files.bootstrapped
+    ? Math.floor((plan.identity.coordinators.length - 1) / 2)
+    : 0; // L1
   files.writeIdentity(plan.identity);
   const { port, passwords } = plan.natsServer ?? {};
-  if (port !== undefined && passwords !== undefined) files.writeNats(plan.identity.cluster, port, passwords);
+  if (port !== undefined && passwords !== undefined)
+    files.writeNats(plan.identity.cluster, port, passwords);
   writePlan(files, plan);
   const supervisor = startSupervisor(plan, files);
   let exited: string | undefined;
@@ -57,14 +70,29 @@ export async function launch(plan: ClusterPlan, files: ClusterFiles, options: La
   const disk = new DiskWatch(files.dataDir);
   for (;;) {
     options.signal.throwIfAborted();
-    if (exited !== undefined) throw failed(`the supervisor ended (${exited})`, files.logFile("supervisor"));
-    if (disk.isFull()) throw new TriadError("TRIAD_UP_FAILED", `the disk of ${files.dataDir} is full; free some space, then start again`);
+    if (exited !== undefined)
+      throw failed(`the supervisor ended (${exited})`, files.logFile("supervisor"));
+    if (disk.isFull())
+      throw new TriadError(
+        "TRIAD_UP_FAILED",
+        `the disk of ${files.dataDir} is full; free some space, then start again`,
+      );
     const state = readState(files.stateFile);
     if (state !== undefined && state.supervisor.pid === supervisor.pid) {
-      const hopeless = state.children.filter(({ deaths, lastDeath }) => deaths >= HOPELESS_DEATHS || lastDeath === "final");
-      const fatal = hopeless.length > absentMax ? hopeless[0] : hopeless.find(({ kind }) => kind !== "coordinator");
+      const hopeless = state.children.filter(
+        ({ deaths, lastDeath }) => deaths >= HOPELESS_DEATHS || lastDeath === "final",
+      );
+      const fatal =
+        hopeless.length > absentMax
+          ? hopeless[0]
+          : hopeless.find(({ kind }) => kind !== "coordinator");
       if (fatal !== undefined) throw new TriadError("TRIAD_UP_FAILED", whyHopeless(fatal));
-      const missing = await whatIsMissing(plan, state, new Set(hopeless.map(({ name }) => name)), options.token);
+      const missing = await whatIsMissing(
+        plan,
+        state,
+        new Set(hopeless.map(({ name }) => name)),
+        options.token,
+      );
       if (missing.length === 0) return { state, absent: hopeless.map(whyHopeless) };
       options.say(missing.map(({ what }) => what).join(", "));
       if (performance.now() > until)
@@ -106,17 +134,25 @@ async function whatIsMissing(
 ): Promise<readonly Missing[]> {
   const coordinators = plan.identity.coordinators.filter(({ id }) => !absent.has(id));
   const ready = await Promise.all(coordinators.map(({ http }) => coordinatorReady(http, token)));
-  const child = (name: string): SupervisorState["children"][number] | undefined => state.children.find((one) => one.name === name);
+  const child = (name: string): SupervisorState["children"][number] | undefined =>
+    state.children.find((one) => one.name === name);
   const missing: Missing[] = [];
   for (const [index, { id }] of coordinators.entries()) {
-    if (ready[index] !== true) missing.push({ what: `${id} is not ready`, logFile: child(id)?.logFile ?? "" });
+    if (ready[index] !== true)
+      missing.push({ what: `${id} is not ready`, logFile: child(id)?.logFile ?? "" });
   }
-  if (missing.length > 0 && absent.size > 0 && plan.holdLevel !== true) await raiseIfUnserved(coordinators[0]?.http ?? "", token);
+  if (missing.length > 0 && absent.size > 0 && plan.holdLevel !== true)
+    await raiseIfUnserved(coordinators[0]?.http ?? "", token);
   if (missing.length > 0) return missing;
-  // Compared by pid, because a view may still list workers of an earlier run. All coordinators must see the workers, because a
-  // client may ask any of them first.
+  // Compared by pid, because a view may still list workers of an earlier run. All coordinators must
+  // see the workers, because a client may ask any of them first.
   const views = await Promise.all(coordinators.map(({ http }) => clusterView(http, token)));
-  const up = views.map((view) => new Set((view?.workers ?? []).filter((worker) => worker.state === "up").map(({ pid }) => pid)));
+  const up = views.map(
+    (view) =>
+      new Set(
+        (view?.workers ?? []).filter((worker) => worker.state === "up").map(({ pid }) => pid),
+      ),
+  );
   const workers = state.children.filter(({ kind }) => kind === "worker");
   for (const worker of workers) {
     const { process } = worker;
@@ -124,22 +160,37 @@ async function whatIsMissing(
       missing.push({ what: `${worker.name} is not up`, logFile: worker.logFile });
   }
   if (workers.length < plan.workers)
-    missing.push({ what: `${plan.workers - workers.length} workers were not started yet`, logFile: child("nats")?.logFile ?? "" });
-  if (missing.length === 0 && absent.size === 0 && plan.holdLevel !== true && views.some((view) => view !== undefined && willRise(view)))
-    missing.push({ what: "the feature level is not raised yet", logFile: child(coordinators[0]?.id ?? "")?.logFile ?? "" });
+    missing.push({
+      what: `${plan.workers - workers.length} workers were not started yet`,
+      logFile: child("nats")?.logFile ?? "",
+    });
+  if (
+    missing.length === 0 &&
+    absent.size === 0 &&
+    plan.holdLevel !== true &&
+    views.some((view) => view !== undefined && willRise(view))
+  )
+    missing.push({
+      what: "the feature level is not raised yet",
+      logFile: child(coordinators[0]?.id ?? "")?.logFile ?? "",
+    });
   return missing;
 }
 
-/** L1: old data would wait for every coordinator before it takes commands. If the request fails, the next look repeats it. */
+/**
+ * L1: old data would wait for every coordinator before it takes commands. If the request fails, the
+ * next look repeats it.
+ */
 async function raiseIfUnserved(base: string, token: string | undefined): Promise<void> {
   const view = await clusterView(base, token);
   const { SERVED_LEVEL_MIN } = await import("@triad/protocol");
-  if (view !== undefined && view.leader !== null && (view.level ?? 0) < SERVED_LEVEL_MIN) await askToRaise(base, token);
+  if (view !== undefined && view.leader !== null && (view.level ?? 0) < SERVED_LEVEL_MIN)
+    await askToRaise(base, token);
 }
 
 /**
- * Whether the feature level is about to rise. A task accepted before that has only the features of the old level: the effects of a failed step would not be
- * kept, for example.
+ * Whether the feature level is about to rise. A task accepted before that has only the features of
+ * the old level: the effects of a failed step would not be kept, for example.
  */
 function willRise({ level = 0, coordinators }: ClusterView): boolean {
   return coordinators.every(({ supportsLevel = 0 }) => supportsLevel > level);
@@ -151,7 +202,8 @@ function failed(why: string, logFile: string): TriadError {
 }
 
 function whyHopeless(child: ChildState): string {
-  const how = child.lastDeath === "final" ? "cannot start" : `died ${child.deaths} times (${child.lastExit})`;
+  const how =
+    child.lastDeath === "final" ? "cannot start" : `died ${child.deaths} times (${child.lastExit})`;
   return withLastWords(`${child.name} ${how}`, child.logFile);
 }
 

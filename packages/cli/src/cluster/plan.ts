@@ -1,6 +1,7 @@
 /**
- * `<data-dir>/run/plan.json` says what the supervisor keeps running. `up`, `scale` and `deploy` write it; the supervisor reads it when it starts and on SIGHUP.
- * Only the owner may read it, because it may hold the credentials of an external nats-server.
+ * `<data-dir>/run/plan.json` says what the supervisor keeps running. `up`, `scale` and `deploy`
+ * write it; the supervisor reads it when it starts and on SIGHUP. Only the owner may read it,
+ * because it may hold the credentials of an external nats-server.
  */
 import { type NatsRole, TriadError } from "@triad/protocol/words";
 import { readJson, writeWhole } from "../durable-file.ts";
@@ -12,8 +13,15 @@ export interface ClusterPlan {
   readonly identity: ClusterIdentity;
   /** Without the credentials of the cluster's own nats-server; `natsUrlFor` adds them. */
   readonly natsUrl: string;
-  /** Absent: the nats-server is the user's own. Without passwords: version 0.1 started it, and it asks for none. */
-  readonly natsServer?: { readonly binary: string; readonly port: number; readonly passwords?: NatsPasswords };
+  /**
+   * Absent: the nats-server is the user's own. Without passwords: version 0.1 started it, and it
+   * asks for none.
+   */
+  readonly natsServer?: {
+    readonly binary: string;
+    readonly port: number;
+    readonly passwords?: NatsPasswords;
+  };
   /** The address on which the coordinators listen. */
   readonly host: string;
   /** Ports of the coordinators, in the order of the identity. */
@@ -43,13 +51,18 @@ export interface NextVersion {
 }
 
 export function natsUrlFor({ natsUrl, natsServer }: ClusterPlan, role: NatsRole): string {
-  return natsServer?.passwords === undefined ? natsUrl : natsUrlOf(natsServer.port, role, natsServer.passwords);
+  return natsServer?.passwords === undefined
+    ? natsUrl
+    : natsUrlOf(natsServer.port, role, natsServer.passwords);
 }
 
 const OWNER_ONLY = 0o600;
 
 export function writePlan(files: ClusterFiles, plan: ClusterPlan): void {
-  writeWhole(files.planFile, `${JSON.stringify(plan, undefined, 1)}\n`, { sync: false, mode: OWNER_ONLY });
+  writeWhole(files.planFile, `${JSON.stringify(plan, undefined, 1)}\n`, {
+    sync: false,
+    mode: OWNER_ONLY,
+  });
 }
 
 export function readPlan(files: ClusterFiles): ClusterPlan {
@@ -62,5 +75,9 @@ export function readPlan(files: ClusterFiles): ClusterPlan {
   }
   // Members may have changed since the plan was written.
   const identity = files.readIdentity() ?? (plan as ClusterPlan).identity;
-  return { ...(plan as ClusterPlan), identity, ports: identity.coordinators.map(({ http }) => Number(new URL(http).port)) };
+  return {
+    ...(plan as ClusterPlan),
+    identity,
+    ports: identity.coordinators.map(({ http }) => Number(new URL(http).port)),
+  };
 }

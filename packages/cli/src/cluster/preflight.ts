@@ -1,4 +1,7 @@
-/** All the checks that `up` can do before it starts or writes anything, so that a mistake leaves no half-started cluster behind. */
+/**
+ * All the checks that `up` can do before it starts or writes anything, so that a mistake leaves no
+ * half-started cluster behind.
+ */
 import { existsSync, statSync } from "node:fs";
 import { maxPayloadError, TriadError, takesFrames } from "@triad/protocol/words";
 import { chatRules } from "../chat-settings.ts";
@@ -54,14 +57,22 @@ export async function preflight(settings: UpSettings, files: ClusterFiles): Prom
   signInOptions(settings.token); // read by the coordinators, but a mistake in it must be reported here
   chatRules(); // the same
   resolveSettings({ mcpModelApproves, mcpStrict }, { flags: {}, env: process.env, file: {} }); // the same
-  if (!existsSync(settings.team)) throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${settings.team}`);
+  if (!existsSync(settings.team))
+    throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${settings.team}`);
   if (statSync(files.dataDir, { throwIfNoEntry: false })?.isDirectory() === false)
     throw new TriadError("TRIAD_USAGE", `--data-dir ${files.dataDir} is not a directory`);
   const known = files.readIdentity();
   const identity = identityFor(settings, known);
-  refuseRunning(files, `, or deploy another version of the team with \`triad deploy ${settings.team}\``);
+  refuseRunning(
+    files,
+    `, or deploy another version of the team with \`triad deploy ${settings.team}\``,
+  );
   const ports = identity.coordinators.map(({ http }) => portOf(http));
-  const [kept, , nats] = await Promise.all([checkTeam(settings.team), checkPorts(settings.host, ports), planNats(settings, files, ports)]);
+  const [kept, , nats] = await Promise.all([
+    checkTeam(settings.team),
+    checkPorts(settings.host, ports),
+    planNats(settings, files, ports),
+  ]);
   const plan: ClusterPlan = {
     version: 1,
     identity,
@@ -81,7 +92,10 @@ export async function preflight(settings: UpSettings, files: ClusterFiles): Prom
   return { plan, kept };
 }
 
-/** Called again while the `up` lock is held: checking a team takes seconds, and another `up` may have started a cluster meanwhile. */
+/**
+ * Called again while the `up` lock is held: checking a team takes seconds, and another `up` may
+ * have started a cluster meanwhile.
+ */
 export function refuseRunning(files: ClusterFiles, otherwise: string = ""): void {
   const running = runningProcesses(files);
   if (running.length === 0) return;
@@ -103,13 +117,23 @@ function identityFor(settings: UpSettings, known: ClusterIdentity | undefined): 
   const first = settings.http ?? (known === undefined ? HTTP_DEFAULT : undefined);
   const last = (first ?? 1) + count - 1;
   if (last > PORT_MAX)
-    throw new TriadError("TRIAD_USAGE", `--http ${first} leaves no room for ${count} coordinators: the last one would get port ${last}`);
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `--http ${first} leaves no room for ${count} coordinators: the last one would get port ${last}`,
+    );
   const urls = Array.from({ length: count }, (_, index) => {
-    const port = first === undefined ? portOf(known?.coordinators[index]?.http ?? "") : first + index;
+    const port =
+      first === undefined ? portOf(known?.coordinators[index]?.http ?? "") : first + index;
     return `http://${callableHost(settings.host)}:${port}`;
   });
   if (known === undefined) return mintIdentity(urls);
-  return { ...known, coordinators: known.coordinators.map((one, index) => ({ ...one, http: urls[index] ?? one.http })) };
+  return {
+    ...known,
+    coordinators: known.coordinators.map((one, index) => ({
+      ...one,
+      http: urls[index] ?? one.http,
+    })),
+  };
 }
 
 async function checkPorts(host: string, ports: readonly number[]): Promise<void> {
@@ -130,7 +154,8 @@ async function planNats(
 ): Promise<Pick<ClusterPlan, "natsUrl" | "natsServer">> {
   if (settings.nats !== undefined) {
     const { maxPayloadBytes } = await probeNats(settings.nats);
-    if (!takesFrames({ max_payload: maxPayloadBytes })) throw maxPayloadError(shownNatsUrl(settings.nats), maxPayloadBytes);
+    if (!takesFrames({ max_payload: maxPayloadBytes }))
+      throw maxPayloadError(shownNatsUrl(settings.nats), maxPayloadBytes);
     return { natsUrl: settings.nats };
   }
   const binary = findNatsServer();

@@ -1,4 +1,7 @@
-/** Queries a cluster from outside. Each function asks once and never retries; callers poll while a cluster starts or stops. */
+/**
+ * Queries a cluster from outside. Each function asks once and never retries; callers poll while a
+ * cluster starts or stops.
+ */
 import { text } from "node:stream/consumers";
 import type { ClusterMembersView, ClusterView } from "@triad/client";
 import { lightGet } from "../light-get.ts";
@@ -27,11 +30,16 @@ export async function coordinatorReady(base: string, token: string | undefined):
   return (await look(`${base}/readyz`, token))?.status === 200;
 }
 
-export const clusterView = (base: string, token: string | undefined): Promise<ClusterView | undefined> => ask(`${base}/v1/cluster`, token);
+export const clusterView = (
+  base: string,
+  token: string | undefined,
+): Promise<ClusterView | undefined> => ask(`${base}/v1/cluster`, token);
 
 /** The leader answers this, whichever coordinator is asked. */
-export const membersView = (base: string, token: string | undefined): Promise<ClusterMembersView | undefined> =>
-  ask(`${base}/v1/coordinators`, token);
+export const membersView = (
+  base: string,
+  token: string | undefined,
+): Promise<ClusterMembersView | undefined> => ask(`${base}/v1/coordinators`, token);
 
 /** Asks for a higher feature level. The caller sees in the cluster's view whether it rose. */
 export async function askToRaise(base: string, token: string | undefined): Promise<void> {
@@ -39,13 +47,24 @@ export async function askToRaise(base: string, token: string | undefined): Promi
 }
 
 /** True if the cluster has accepted it. */
-export const askToDrain = (base: string, token: string | undefined, worker: string): Promise<boolean> =>
-  post(`${base}/v1/workers/${worker}/drain`, token);
+export const askToDrain = (
+  base: string,
+  token: string | undefined,
+  worker: string,
+): Promise<boolean> => post(`${base}/v1/workers/${worker}/drain`, token);
 
 async function post(url: string, token: string | undefined): Promise<boolean> {
-  const headers = { "content-type": "application/json", ...(token === undefined ? {} : { authorization: `Bearer ${token}` }) };
+  const headers = {
+    "content-type": "application/json",
+    ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+  };
   try {
-    const response = await fetch(url, { method: "POST", headers, body: "{}", signal: AbortSignal.timeout(POST_MS) });
+    const response = await fetch(url, {
+      method: "POST",
+      headers,
+      body: "{}",
+      signal: AbortSignal.timeout(POST_MS),
+    });
     await response.text();
     return response.ok;
   } catch {

@@ -1,8 +1,9 @@
 /**
- * Creates a new cluster from a backup in an empty data directory. Everything is written to `restoring/` and then moved into place.
- * `cluster.json` is written last.
+ * Creates a new cluster from a backup in an empty data directory. Everything is written to
+ * `restoring/` and then moved into place. `cluster.json` is written last.
  *
- * R1: without `cluster.json`, the directory belongs to no cluster. So whatever lies beside `restoring/` comes from an interrupted restore,
+ * R1: without `cluster.json`, the directory belongs to no cluster. So whatever lies beside
+ * `restoring/` comes from an interrupted restore,
  *     and the next restore removes it.
  * R2: a directory that holds anything else is not touched.
  */
@@ -26,7 +27,10 @@ export interface RestoreRequest {
   readonly progress: (read: number, size: number) => void;
 }
 
-export async function restoreCluster(files: ClusterFiles, request: RestoreRequest): Promise<ClusterIdentity> {
+export async function restoreCluster(
+  files: ClusterFiles,
+  request: RestoreRequest,
+): Promise<ClusterIdentity> {
   const { failedRestore, restoreMembers } = await import("@triad/coordinator/backup");
   assertEmpty(files);
   const isNew = !existsSync(files.dataDir);
@@ -39,7 +43,11 @@ export async function restoreCluster(files: ClusterFiles, request: RestoreReques
     mkdirSync(work, { mode: 0o700 });
     const identity = mintIdentity(addressesOf(request));
     const { cluster, coordinators } = identity;
-    const members = coordinators.map(({ id, node, raftId }) => ({ folder: join(work, id), node, raftId }));
+    const members = coordinators.map(({ id, node, raftId }) => ({
+      folder: join(work, id),
+      node,
+      raftId,
+    }));
     await restoreMembers({ file: request.file, cluster, members, progress: request.progress });
     for (const { id } of coordinators) renameSync(join(work, id), files.storeFolder(id));
     syncFolder(files.dataDir);
@@ -52,7 +60,8 @@ export async function restoreCluster(files: ClusterFiles, request: RestoreReques
     throw failedRestore(files.dataDir, error);
   } finally {
     files.removeRunFiles();
-    if (isNew && existsSync(files.dataDir) && readdirSync(files.dataDir).length === 0) rmdirSync(files.dataDir);
+    if (isNew && existsSync(files.dataDir) && readdirSync(files.dataDir).length === 0)
+      rmdirSync(files.dataDir);
   }
 }
 
@@ -74,7 +83,12 @@ function namesIn(folder: string): readonly string[] {
     return readdirSync(folder);
   } catch (error) {
     if (error instanceof Error && "code" in error && error.code === "ENOENT") return [];
-    throw new TriadError("TRIAD_USAGE", `--data-dir ${folder} can't be used: ${String(error)}`, undefined, { cause: error });
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `--data-dir ${folder} can't be used: ${String(error)}`,
+      undefined,
+      { cause: error },
+    );
   }
 }
 
@@ -86,11 +100,16 @@ function remainsIn(names: readonly string[]): readonly string[] {
 
 function removeRemains({ dataDir }: ClusterFiles): void {
   // `restoring/` goes last: without it, the remains would look like someone else's files.
-  const remains = remainsIn(namesIn(dataDir)).toSorted((a, b) => Number(a === RESTORING) - Number(b === RESTORING));
+  const remains = remainsIn(namesIn(dataDir)).toSorted(
+    (a, b) => Number(a === RESTORING) - Number(b === RESTORING),
+  );
   for (const name of remains) rmSync(join(dataDir, name), { recursive: true, force: true });
 }
 
-/** The old cluster's addresses, and the ports after the first one for further coordinators. `up --http` can change them. */
+/**
+ * The old cluster's addresses, and the ports after the first one for further coordinators.
+ * `up --http` can change them.
+ */
 function addressesOf({ contents, coordinators }: RestoreRequest): readonly string[] {
   const { http } = contents;
   const first = new URL(http[0] ?? HTTP_DEFAULT);

@@ -1,13 +1,21 @@
 /**
- * Stops every process of a data directory, whatever state it is in. A healthy cluster is stopped through its supervisor; processes that a crash left behind are
- * ended directly. They are found by the state file and by their environment. Before each signal, the process is checked to still be the same one.
+ * Stops every process of a data directory, whatever state it is in. A healthy cluster is stopped
+ * through its supervisor; processes that a crash left behind are ended directly. They are found by
+ * the state file and by their environment. Before each signal, the process is checked to still be
+ * the same one.
  *
  * D1: the supervisor ends first, so that it can't restart what is killed.
  * D2: workers drain while the coordinators and NATS still run.
  */
 import { existsSync, realpathSync } from "node:fs";
 import { DRAIN_MS, TriadError } from "@triad/protocol/words";
-import { findByEnvironment, isAlive, type ProcessIdentity, signal, variableOf } from "../processes/process-identity.ts";
+import {
+  findByEnvironment,
+  isAlive,
+  type ProcessIdentity,
+  signal,
+  variableOf,
+} from "../processes/process-identity.ts";
 import { type ChildKind, STOP_MS, STOP_ORDER } from "../supervisor/child-spec.ts";
 import { readState } from "../supervisor/state-file.ts";
 import { CLUSTER_MARK, FOLDER_MARK, ROLE_MARK, type Role } from "./cluster-children.ts";
@@ -29,14 +37,21 @@ export function runningProcesses(files: ClusterFiles): RunningProcess[] {
   const found = new Map<number, RunningProcess>();
   const state = readState(files.stateFile);
   if (state !== undefined) {
-    if (isAlive(state.supervisor)) found.set(state.supervisor.pid, { ...state.supervisor, role: "supervisor" });
+    if (isAlive(state.supervisor))
+      found.set(state.supervisor.pid, { ...state.supervisor, role: "supervisor" });
     for (const { process, kind } of state.children)
-      if (process !== undefined && isAlive(process)) found.set(process.pid, { ...process, role: kind });
+      if (process !== undefined && isAlive(process))
+        found.set(process.pid, { ...process, role: kind });
   }
   const cluster = clusterOf(files);
   if (cluster !== undefined) {
     for (const one of findByEnvironment(CLUSTER_MARK, cluster, ROLE_MARK)) {
-      if (!found.has(one.pid)) found.set(one.pid, { pid: one.pid, start: one.start, role: isRole(one.role) ? one.role : "" });
+      if (!found.has(one.pid))
+        found.set(one.pid, {
+          pid: one.pid,
+          start: one.start,
+          role: isRole(one.role) ? one.role : "",
+        });
     }
   }
   return [...found.values()].filter(({ pid }) => !runsElsewhere(pid, files.dataDir));
@@ -45,11 +60,15 @@ export function runningProcesses(files: ClusterFiles): RunningProcess[] {
 /** Whether the process belongs to another folder. If that folder is gone, it was moved here. */
 function runsElsewhere(pid: number, dataDir: string): boolean {
   const folder = variableOf(pid, FOLDER_MARK);
-  if (folder === undefined || folder === dataDir || !existsSync(folder) || !existsSync(dataDir)) return false;
+  if (folder === undefined || folder === dataDir || !existsSync(folder) || !existsSync(dataDir))
+    return false;
   return realpathSync(folder) !== realpathSync(dataDir);
 }
 
-/** An unreadable cluster file identifies no processes. Those that the state file names are still ended. */
+/**
+ * An unreadable cluster file identifies no processes. Those that the state file names are still
+ * ended.
+ */
 function clusterOf(files: ClusterFiles): string | undefined {
   try {
     return files.readIdentity()?.cluster;
@@ -63,8 +82,15 @@ function isRole(text: string): text is Role {
   return text === "supervisor" || STOP_ORDER.some((kind) => kind === text);
 }
 
-/** Returns how many processes were ended. `say` is told what is being waited for, and `onCut` how many steps were cut. */
-export async function stopCluster(files: ClusterFiles, say: (line: string) => void, onCut?: (steps: number) => void): Promise<number> {
+/**
+ * Returns how many processes were ended. `say` is told what is being waited for, and `onCut` how
+ * many steps were cut.
+ */
+export async function stopCluster(
+  files: ClusterFiles,
+  say: (line: string) => void,
+  onCut?: (steps: number) => void,
+): Promise<number> {
   const ended = new Set<number>();
   const remember = (processes: readonly RunningProcess[]): void => {
     for (const { pid } of processes) ended.add(pid);
@@ -74,7 +100,10 @@ export async function stopCluster(files: ClusterFiles, say: (line: string) => vo
   const isSupervised = running.some(({ role }) => role === "supervisor");
   const workers = running.filter(({ role }) => role === "worker" && isSupervised);
   // The supervisor tells the workers to drain. Their own time for that may be longer.
-  let [cut] = await Promise.all([awaitDrain(workers, { files, drainMs: DRAIN_MS, say }), stopSupervisor(running, say)]);
+  let [cut] = await Promise.all([
+    awaitDrain(workers, { files, drainMs: DRAIN_MS, say }),
+    stopSupervisor(running, say),
+  ]);
   for (let sweep = 0; sweep < SWEEPS_MAX; sweep++) {
     const left = runningProcesses(files);
     if (left.length === 0) break;
@@ -82,14 +111,18 @@ export async function stopCluster(files: ClusterFiles, say: (line: string) => vo
     cut += await stopOrphans(files, left, say);
   }
   const left = runningProcesses(files);
-  if (left.length > 0) throw new Error(`processes ${left.map(({ pid }) => pid).join(", ")} of the cluster do not end`);
+  if (left.length > 0)
+    throw new Error(`processes ${left.map(({ pid }) => pid).join(", ")} of the cluster do not end`);
   files.removeRunFiles();
   onCut?.(cut);
   return ended.size;
 }
 
 /** D1 */
-async function stopSupervisor(running: readonly RunningProcess[], say: (line: string) => void): Promise<void> {
+async function stopSupervisor(
+  running: readonly RunningProcess[],
+  say: (line: string) => void,
+): Promise<void> {
   const supervisors = running.filter(({ role }) => role === "supervisor");
   if (supervisors.length === 0) return;
   say("draining workers, then stopping coordinators and nats-server");
@@ -98,7 +131,11 @@ async function stopSupervisor(running: readonly RunningProcess[], say: (line: st
 }
 
 /** D2. Processes without a role (started by an agent, for example) end last. */
-async function stopOrphans(files: ClusterFiles, left: readonly RunningProcess[], say: (line: string) => void): Promise<number> {
+async function stopOrphans(
+  files: ClusterFiles,
+  left: readonly RunningProcess[],
+  say: (line: string) => void,
+): Promise<number> {
   let cut = 0;
   await end(
     left.filter(({ role }) => role === "supervisor"),
@@ -107,7 +144,9 @@ async function stopOrphans(files: ClusterFiles, left: readonly RunningProcess[],
   for (const kind of [...STOP_ORDER, ""] as const) {
     const some = left.filter(({ role }) => role === kind);
     if (some.length === 0) continue;
-    say(`stopping ${some.length} ${kind === "" ? "other" : kind} process${some.length === 1 ? "" : "es"} without a supervisor`);
+    say(
+      `stopping ${some.length} ${kind === "" ? "other" : kind} process${some.length === 1 ? "" : "es"} without a supervisor`,
+    );
     for (const one of some) signal(one, "SIGCONT");
     const draining = kind === "worker" ? awaitDrain(some, { files, drainMs: DRAIN_MS, say }) : 0;
     await end(some, orphanMs(kind));

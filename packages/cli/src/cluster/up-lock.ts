@@ -8,7 +8,12 @@ import { takeProcessLock } from "../processes/process-lock.ts";
 export function takeUpLock(file: string): Disposable {
   makeDataFolder(dirname(file));
   return takeProcessLock(file, (pid) => {
-    const who = pid === undefined ? "another process" : pid === process.pid ? "this process" : `process ${pid}`;
+    const who =
+      pid === undefined
+        ? "another process"
+        : pid === process.pid
+          ? "this process"
+          : `process ${pid}`;
     const folder = dirname(dirname(file));
     return new TriadError(
       "TRIAD_CLUSTER_RUNNING",

@@ -22,7 +22,8 @@ function taken<T>(flag: string, parsed: Parsed<T>): T {
 function rightsOf(words: string): KeyRequest["can"] {
   const wanted = words.split(",").map((word) => word.trim());
   const unknown = wanted.find((word) => !(ALL_RIGHTS as readonly string[]).includes(word));
-  if (unknown !== undefined) throw new TriadError("TRIAD_USAGE", `--can knows ${ALL_RIGHTS.join(", ")}, not "${unknown}"`);
+  if (unknown !== undefined)
+    throw new TriadError("TRIAD_USAGE", `--can knows ${ALL_RIGHTS.join(", ")}, not "${unknown}"`);
   return ALL_RIGHTS.filter((right) => wanted.includes(right));
 }
 
@@ -30,7 +31,8 @@ function rightsOf(words: string): KeyRequest["can"] {
 export async function runKeysCreate(name: string, flags: CreateFlags): Promise<number> {
   const { space, expires } = flags;
   const request = {
-    ...{ name, can: rightsOf(flags.can) },
+    name,
+    can: rightsOf(flags.can),
     ...(space === undefined ? {} : { space }),
     ...(expires === undefined ? {} : { lifetimeMs: taken("--expires", parseAgeMs(expires)) }),
   };
@@ -41,10 +43,14 @@ export async function runKeysCreate(name: string, flags: CreateFlags): Promise<n
     note(`The secret of ${added.key}. It can't be shown again:`);
     data(added.secret);
     if (added.expiresAt !== undefined)
-      note(`It expires at ${added.expiresAt}. No key lasts longer than the key or the sign-in that made it.`);
+      note(
+        `It expires at ${added.expiresAt}. No key lasts longer than the key or the sign-in that made it.`,
+      );
   }
   if ((await client.me()).who === "unchecked")
-    note("This cluster has no TRIAD_API_TOKEN, so everybody on its machine may do everything without a key.");
+    note(
+      "This cluster has no TRIAD_API_TOKEN, so everybody on its machine may do everything without a key.",
+    );
   return EXIT.done;
 }
 
@@ -81,7 +87,16 @@ export async function runKeysRevoke(names: readonly string[], flags: Flags): Pro
 const limitOf = (limit: number | undefined, shown: (value: number) => string = String): string =>
   limit === undefined ? "" : ` of ${shown(limit)}`;
 
-const cellsOf = ({ space, tasks, usdThisMonth, limits, waiting = 0, steps = 0, queued = 0, queuedSince }: SpaceView): readonly string[] => [
+const cellsOf = ({
+  space,
+  tasks,
+  usdThisMonth,
+  limits,
+  waiting = 0,
+  steps = 0,
+  queued = 0,
+  queuedSince,
+}: SpaceView): readonly string[] => [
   space,
   `${tasks}${limitOf(limits.tasks)}`,
   limits.tasksPerMinute === undefined ? "" : `${limits.tasksPerMinute}`,
@@ -92,7 +107,16 @@ const cellsOf = ({ space, tasks, usdThisMonth, limits, waiting = 0, steps = 0, q
   queuedSince === undefined ? "" : duration(Math.max(0, Date.now() - Date.parse(queuedSince))),
 ];
 
-const SPACE_COLUMNS = ["SPACE", "TASKS", "NEW A MINUTE", "THIS MONTH", "ACTIVE", "STEPS", "QUEUED", "OLDEST WAIT"];
+const SPACE_COLUMNS = [
+  "SPACE",
+  "TASKS",
+  "NEW A MINUTE",
+  "THIS MONTH",
+  "ACTIVE",
+  "STEPS",
+  "QUEUED",
+  "OLDEST WAIT",
+];
 
 export async function runSpacesList(flags: Flags): Promise<number> {
   const spaces = await (await connectCluster(flags)).spaces();
@@ -115,13 +139,22 @@ export async function runSpacesLimit(name: string, flags: LimitFlags): Promise<n
   const { tasks, activeTasks, steps, tasksPerMinute, fileMib, usdPerMonth } = flags;
   const dollars = Number(usdPerMonth);
   if (usdPerMonth !== undefined && !(usdPerMonth.trim() !== "" && dollars >= 0))
-    throw new TriadError("TRIAD_USAGE", `--usd-per-month must be an amount such as 50, not "${usdPerMonth}"`);
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `--usd-per-month must be an amount such as 50, not "${usdPerMonth}"`,
+    );
   const limits = {
     ...(tasks === undefined ? {} : { tasks: taken("--tasks", parseWhole(tasks, 0, 65_536)) }),
-    ...(activeTasks === undefined ? {} : { activeTasks: taken("--active-tasks", parseWhole(activeTasks, 0, 65_536)) }),
+    ...(activeTasks === undefined
+      ? {}
+      : { activeTasks: taken("--active-tasks", parseWhole(activeTasks, 0, 65_536)) }),
     ...(steps === undefined ? {} : { steps: taken("--steps", parseWhole(steps, 0, 65_536)) }),
-    ...(tasksPerMinute === undefined ? {} : { tasksPerMinute: taken("--tasks-per-minute", parseWhole(tasksPerMinute, 0, 1_000_000)) }),
-    ...(fileMib === undefined ? {} : { fileMib: taken("--file-mib", parseWhole(fileMib, 0, 1_000_000_000)) }),
+    ...(tasksPerMinute === undefined
+      ? {}
+      : { tasksPerMinute: taken("--tasks-per-minute", parseWhole(tasksPerMinute, 0, 1_000_000)) }),
+    ...(fileMib === undefined
+      ? {}
+      : { fileMib: taken("--file-mib", parseWhole(fileMib, 0, 1_000_000_000)) }),
     ...(usdPerMonth === undefined ? {} : { usdPerMonth: dollars }),
   };
   const space = await (await connectCluster(flags)).limitSpace(name, limits);
@@ -136,9 +169,12 @@ export async function runSpacesWebhook(
   url: string | undefined,
   flags: Flags & { readonly remove?: boolean },
 ): Promise<number> {
-  if ((url === undefined) !== (flags.remove === true)) throw new TriadError("TRIAD_USAGE", "give either an address or --remove");
+  if ((url === undefined) !== (flags.remove === true))
+    throw new TriadError("TRIAD_USAGE", "give either an address or --remove");
   const client = await connectCluster(flags);
-  const set = await (url === undefined ? client.removeSpaceWebhook(name) : client.setSpaceWebhook(name, { url }));
+  const set = await (url === undefined
+    ? client.removeSpaceWebhook(name)
+    : client.setSpaceWebhook(name, { url }));
   if (flags.json === true) json(set);
   else if ("secret" in set) {
     note(`The webhooks of ${name} go to ${set.url}. Their secret can't be shown again:`);
@@ -167,7 +203,12 @@ const DEEDS: Readonly<Record<string, string>> = {
   NoteBackup: "downloaded a backup",
 };
 
-const deedCells = ({ at, who, did, on }: DeedView): readonly string[] => [at, who, DEEDS[did] ?? did, on];
+const deedCells = ({ at, who, did, on }: DeedView): readonly string[] => [
+  at,
+  who,
+  DEEDS[did] ?? did,
+  on,
+];
 
 export async function runAudit(flags: Flags & { readonly all?: boolean }): Promise<number> {
   const client = await connectCluster(flags);

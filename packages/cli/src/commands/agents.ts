@@ -3,7 +3,9 @@ import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json, table } from "../output.ts";
 
-export async function runAgents(flags: ClusterFlags & { readonly json?: boolean }): Promise<number> {
+export async function runAgents(
+  flags: ClusterFlags & { readonly json?: boolean },
+): Promise<number> {
   const agents = await (await connectCluster(flags)).agents();
   if (flags.json === true) {
     json({ agents });
@@ -11,7 +13,13 @@ export async function runAgents(flags: ClusterFlags & { readonly json?: boolean 
   }
   const rows = agents.flatMap((agent) => {
     const skills = Object.entries(agent.triple.capabilities);
-    const head = [agent.id, agent.status, agent.workers.join(","), agent.actors, `v${agent.triple.prompt.version}`];
+    const head = [
+      agent.id,
+      agent.status,
+      agent.workers.join(","),
+      agent.actors,
+      `v${agent.triple.prompt.version}`,
+    ];
     if (skills.length === 0) return [[...head, "", "", "", "", ""]];
     return skills.map(([skill, s], line) => [
       ...(line === 0 ? head : ["", "", "", "", ""]),
@@ -22,7 +30,18 @@ export async function runAgents(flags: ClusterFlags & { readonly json?: boolean 
       s.latencyMs.toFixed(1),
     ]);
   });
-  const head = ["AGENT", "STATUS", "WORKERS", "ACTORS", "PROMPT", "SKILL", "QUALITY", "DONE", "SAMPLES", "LATENCY MS"];
+  const head = [
+    "AGENT",
+    "STATUS",
+    "WORKERS",
+    "ACTORS",
+    "PROMPT",
+    "SKILL",
+    "QUALITY",
+    "DONE",
+    "SAMPLES",
+    "LATENCY MS",
+  ];
   data(table(head, rows, { texts: ["WORKERS"], optional: ["ACTORS", "PROMPT", "DONE", "STATUS"] }));
   return EXIT.done;
 }

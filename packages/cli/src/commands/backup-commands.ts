@@ -7,18 +7,34 @@ export function addBackupCommands(program: Command, done: (code: number) => void
     .description("write everything that the cluster has accepted into one file")
     .argument("<file>", "the file to write; an existing one is replaced")
     .option("--url <url>", "address of a coordinator, such as http://127.0.0.1:7070")
-    .option("--data-dir <dir>", "data directory of a cluster that `triad up` started (default: .triad)")
-    .option("--from <dir>", "back up a stopped cluster: the folder of one coordinator, or the whole data directory")
-    .option("--files <dir>", "also copy the uploaded files into this folder; those that it has already are skipped")
+    .option(
+      "--data-dir <dir>",
+      "data directory of a cluster that `triad up` started (default: .triad)",
+    )
+    .option(
+      "--from <dir>",
+      "back up a stopped cluster: the folder of one coordinator, or the whole data directory",
+    )
+    .option(
+      "--files <dir>",
+      "also copy the uploaded files into this folder; those that it has already are skipped",
+    )
     .option("--json", "print JSON")
-    .action(async (file: string, options) => done(await (await import("./backup.ts")).runBackup(file, options)));
+    .action(async (file: string, options) =>
+      done(await (await import("./backup.ts")).runBackup(file, options)),
+    );
   program
     .command("restore")
     .description("create a new cluster from a backup; `triad up` starts it")
     .argument("<file>", "the backup file")
     .option("--data-dir <dir>", "an empty data directory for the cluster (default: .triad)")
     .option("--coordinators <n>", "number of coordinators (default: as many as before)")
-    .option("--files <dir>", "the folder of `triad backup --files`; its files go to TRIAD_FILES, or else into the data directory")
+    .option(
+      "--files <dir>",
+      "the folder of `triad backup --files`; its files go to TRIAD_FILES, or else into the data directory",
+    )
     .option("--json", "print JSON")
-    .action(async (file: string, options) => done(await (await import("./restore.ts")).runRestore(file, options)));
+    .action(async (file: string, options) =>
+      done(await (await import("./restore.ts")).runRestore(file, options)),
+    );
 }

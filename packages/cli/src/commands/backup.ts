@@ -1,4 +1,7 @@
-/** `triad backup FILE`: writes everything that a cluster has accepted to one file. The source is the running cluster, or the folders of a stopped one. */
+/**
+ * `triad backup FILE`: writes everything that a cluster has accepted to one file. The source is the
+ * running cluster, or the folders of a stopped one.
+ */
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { BackupContents, BackupProgress, CopiedFiles } from "@triad/coordinator/backup";
@@ -27,11 +30,17 @@ export async function runBackup(word: string, flags: BackupFlags): Promise<numbe
   const file = pathOf("FILE", word);
   const folder = flags.files === undefined ? undefined : pathOf("--files", flags.files);
   const origin = await originOf(flags);
-  using _pause = folder !== undefined && "urls" in origin ? await pauseRetention(origin.urls) : undefined;
+  using _pause =
+    folder !== undefined && "urls" in origin ? await pauseRetention(origin.urls) : undefined;
   const contents = await withProgress(`writing ${file}`, (say) =>
-    "urls" in origin ? fromCluster(file, origin.urls, progressOf(say)) : fromFolder(file, origin.from, progressOf(say)),
+    "urls" in origin
+      ? fromCluster(file, origin.urls, progressOf(say))
+      : fromFolder(file, origin.from, progressOf(say)),
   );
-  const copied = folder === undefined ? undefined : await withProgress(`copying files to ${folder}`, () => takeFiles(file, origin, folder));
+  const copied =
+    folder === undefined
+      ? undefined
+      : await withProgress(`copying files to ${folder}`, () => takeFiles(file, origin, folder));
   report(file, contents, copied, flags.json === true);
   return EXIT.done;
 }
@@ -47,9 +56,14 @@ async function originOf(flags: BackupFlags): Promise<Origin> {
 }
 
 async function takeFiles(file: string, origin: Origin, folder: string): Promise<CopiedFiles> {
-  const { copyFiles, filesOfBackup, folderStore, sourceOf, storeOf } = await import("@triad/coordinator/backup");
+  const { copyFiles, filesOfBackup, folderStore, sourceOf, storeOf } = await import(
+    "@triad/coordinator/backup"
+  );
   try {
-    const source = "urls" in origin ? filesOfCluster(origin.urls) : sourceOf(await storeOf(process.env, filesFolderOf(origin.from)));
+    const source =
+      "urls" in origin
+        ? filesOfCluster(origin.urls)
+        : sourceOf(await storeOf(process.env, filesFolderOf(origin.from)));
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     return await copyFiles(await filesOfBackup(file), source, folderStore(folder));
   } catch (cause) {
@@ -61,7 +75,9 @@ async function takeFiles(file: string, origin: Origin, folder: string): Promise<
 /** @param from a data directory, or the folder of a coordinator in one */
 function filesFolderOf(from: string): string {
   const own = new ClusterFiles(from).filesFolder;
-  return existsSync(own) || existsSync(join(from, "cluster.json")) ? own : new ClusterFiles(dirname(from)).filesFolder;
+  return existsSync(own) || existsSync(join(from, "cluster.json"))
+    ? own
+    : new ClusterFiles(dirname(from)).filesFolder;
 }
 
 export function pathOf(name: string, word: string): string {
@@ -83,15 +99,28 @@ export function megabytes(bytes: number): string {
   return `${(bytes / 1e6).toFixed(1)} MB`;
 }
 
-async function fromCluster(file: string, urls: readonly string[], progress: BackupProgress): Promise<BackupContents> {
+async function fromCluster(
+  file: string,
+  urls: readonly string[],
+  progress: BackupProgress,
+): Promise<BackupContents> {
   const { writeBackup } = await import("@triad/coordinator/backup");
   return writeBackup(file, () => ask(urls, "/v1/backup"), progress);
 }
 
-/** `from` is one coordinator's folder, or a whole cluster's. In that case the coordinator with the latest end of the log is used. */
-async function fromFolder(file: string, from: string, progress: BackupProgress): Promise<BackupContents> {
+/**
+ * `from` is one coordinator's folder, or a whole cluster's. In that case the coordinator with the
+ * latest end of the log is used.
+ */
+async function fromFolder(
+  file: string,
+  from: string,
+  progress: BackupProgress,
+): Promise<BackupContents> {
   const { backupFolder } = await import("@triad/coordinator/backup");
-  const [folder = from, ...others] = existsSync(join(from, "cluster.json")) ? await foldersIn(new ClusterFiles(from)) : [from];
+  const [folder = from, ...others] = existsSync(join(from, "cluster.json"))
+    ? await foldersIn(new ClusterFiles(from))
+    : [from];
   return backupFolder({ folder, others, file, http: addressesFor(folder), progress });
 }
 
@@ -110,9 +139,15 @@ async function foldersIn(files: ClusterFiles): Promise<readonly string[]> {
       note(`warning: ${id} is skipped: ${messageOf(error)}`);
     }
   }
-  if (found.length === 0) throw new TriadError("TRIAD_STORE_EMPTY", `no coordinator's folder in ${files.dataDir} can be read`);
+  if (found.length === 0)
+    throw new TriadError(
+      "TRIAD_STORE_EMPTY",
+      `no coordinator's folder in ${files.dataDir} can be read`,
+    );
   if (found.length * 2 <= coordinators.length)
-    note("warning: less than a majority of the coordinators can be read; the backup may lack the latest changes");
+    note(
+      "warning: less than a majority of the coordinators can be read; the backup may lack the latest changes",
+    );
   return found.sort((a, b) => b.term - a.term || b.index - a.index).map(({ folder }) => folder);
 }
 
@@ -125,17 +160,28 @@ function addressesFor(folder: string): readonly string[] {
 
 const WITHOUT_FILES = "a backup has no uploaded files; if tasks have any, add --files DIR";
 
-function report(file: string, contents: BackupContents, copied: CopiedFiles | undefined, asJson: boolean): void {
+function report(
+  file: string,
+  contents: BackupContents,
+  copied: CopiedFiles | undefined,
+  asJson: boolean,
+): void {
   const { cluster, takenAt, index, state, chunks, missingChunks } = contents;
   const bytes = state.bytes + chunks.bytes;
   if (missingChunks > 0)
-    note(`warning: ${missingChunks} chunks of large outputs are missing; their tasks are in the backup, their full texts are not`);
+    note(
+      `warning: ${missingChunks} chunks of large outputs are missing; their tasks are in the backup, their full texts are not`,
+    );
   if (copied !== undefined && copied.missingFiles > 0)
     note(
       `warning: ${copied.missingFiles} of ${copied.files} files are missing: the store has lost them, or somebody deleted them meanwhile`,
     );
   if (!asJson && copied === undefined) note(WITHOUT_FILES);
   const files = copied === undefined ? "" : `, and ${copied.files - copied.missingFiles} files`;
-  if (asJson) json({ file, cluster, takenAt, index, bytes, chunks: chunks.count, missingChunks, ...copied });
-  else data(`${file} has the data of cluster ${cluster} up to entry ${index}: ${megabytes(bytes)}${files}`);
+  if (asJson)
+    json({ file, cluster, takenAt, index, bytes, chunks: chunks.count, missingChunks, ...copied });
+  else
+    data(
+      `${file} has the data of cluster ${cluster} up to entry ${index}: ${megabytes(bytes)}${files}`,
+    );
 }

@@ -1,6 +1,7 @@
 /**
- * Loads a team file as a worker's threads do, then exits. `up` runs this in a separate process before it starts anything. A team file outside of any checkout
- * can still import `triad` and `@triad/*`.
+ * Loads a team file as a worker's threads do, then exits. `up` runs this in a separate process
+ * before it starts anything. A team file outside of any checkout can still import `triad` and
+ * `@triad/*`.
  */
 
 import { existsSync, fstatSync } from "node:fs";
@@ -19,12 +20,13 @@ export const TEAM_WARNING = "warning: ";
 
 export async function runCheckTeam(word: string): Promise<number> {
   const file = resolve(word);
-  if (!existsSync(file)) throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${file}`);
+  if (!existsSync(file))
+    throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${file}`);
   resolveTriadFromHere();
-  const [{ isTeam, manifestOf, digestOf }, { CodeKeeper, packageWarnings, teamWarnings, versionOf }] = await Promise.all([
-    import("@triad/agent-worker"),
-    import("@triad/agent-worker/team-file"),
-  ]);
+  const [
+    { isTeam, manifestOf, digestOf },
+    { CodeKeeper, packageWarnings, teamWarnings, versionOf },
+  ] = await Promise.all([import("@triad/agent-worker"), import("@triad/agent-worker/team-file")]);
   const keeper = new CodeKeeper(undefined);
   let team: unknown;
   try {
@@ -33,7 +35,8 @@ export async function runCheckTeam(word: string): Promise<number> {
     throw await unloadable(file, cause);
   }
   // A single agent, or another export of a module, is an object too.
-  if (!isTeam(team)) throw new TriadError("TRIAD_TEAM_INVALID", `${file} must \`export default defineTeam({…})\``);
+  if (!isTeam(team))
+    throw new TriadError("TRIAD_TEAM_INVALID", `${file} must \`export default defineTeam({…})\``);
   const code = keeper.stop();
   let digest: string;
   try {
@@ -41,15 +44,19 @@ export async function runCheckTeam(word: string): Promise<number> {
   } catch (cause) {
     throw await unloadable(file, cause);
   }
-  await handOver(JSON.stringify({ version: versionOf(digest, code, pathToFileURL(file).href), code }));
-  for (const warning of [...teamWarnings(team), ...packageWarnings(team, pathToFileURL(file).href)]) note(TEAM_WARNING + warning);
+  await handOver(
+    JSON.stringify({ version: versionOf(digest, code, pathToFileURL(file).href), code }),
+  );
+  for (const warning of [...teamWarnings(team), ...packageWarnings(team, pathToFileURL(file).href)])
+    note(TEAM_WARNING + warning);
   await warnOfModels(team, pathToFileURL(file).href);
   return EXIT.done;
 }
 
 /**
- * Sends the result to the parent process on its own file descriptor, apart from what the team prints. Does nothing if the command was run by hand. Must be
- * awaited, because the process exits afterwards.
+ * Sends the result to the parent process on its own file descriptor, apart from what the team
+ * prints. Does nothing if the command was run by hand. Must be awaited, because the process exits
+ * afterwards.
  */
 async function handOver(text: string): Promise<void> {
   try {
@@ -63,7 +70,10 @@ async function handOver(text: string): Promise<void> {
 
 const HAND_OVER = 3;
 
-async function warnOfModels({ agents, scores = [] }: TeamDefinition, teamUrl: string): Promise<void> {
+async function warnOfModels(
+  { agents, scores = [] }: TeamDefinition,
+  teamUrl: string,
+): Promise<void> {
   const variants = new Map(agents.flatMap(({ changes }) => [...(changes ?? [])]));
   const users = [
     ...agents.map((agent) => ({ ...agent, name: `agent ${agent.name}` })),
@@ -76,20 +86,35 @@ async function warnOfModels({ agents, scores = [] }: TeamDefinition, teamUrl: st
   const embedding = agents[0]?.embedding?.model;
   if (embedding === undefined && users.every(({ model }) => model === undefined)) return;
   const { modelLacks } = await import("@triad/agent-worker/team-file");
-  const missing = typeof embedding === "string" ? modelLacks(embedding, { teamUrl, env: process.env }) : undefined;
-  if (missing !== undefined) note(`${TEAM_WARNING}the embedding model ${withoutLogins(String(embedding))} ${missing}`);
+  const missing =
+    typeof embedding === "string"
+      ? modelLacks(embedding, { teamUrl, env: process.env })
+      : undefined;
+  if (missing !== undefined)
+    note(`${TEAM_WARNING}the embedding model ${withoutLogins(String(embedding))} ${missing}`);
   for (const { name, model, modelObject } of users) {
-    // A model object made by the author brings its own provider and key, so there is nothing to check.
-    const lacks = model === undefined || modelObject !== undefined ? undefined : modelLacks(model, { teamUrl, env: process.env });
-    if (lacks !== undefined) note(`${TEAM_WARNING}${name} can't answer yet: ${withoutLogins(String(model))} ${lacks}`);
+    // A model object made by the author brings its own provider and key, so there is nothing to
+    // check.
+    const lacks =
+      model === undefined || modelObject !== undefined
+        ? undefined
+        : modelLacks(model, { teamUrl, env: process.env });
+    if (lacks !== undefined)
+      note(`${TEAM_WARNING}${name} can't answer yet: ${withoutLogins(String(model))} ${lacks}`);
   }
 }
 
-/** Recognises our errors by name and code, not by class: a team may bring its own copy of the package. Every other error is the team's fault. */
+/**
+ * Recognises our errors by name and code, not by class: a team may bring its own copy of the
+ * package. Every other error is the team's fault.
+ */
 async function unloadable(file: string, cause: unknown): Promise<TriadError> {
   const own = cause instanceof Error && cause.name === "TriadError";
-  const code = own && "code" in cause && isErrorCode(cause.code) ? cause.code : "TRIAD_TEAM_INVALID";
-  const why = own ? messageOf(cause) : (await import("@triad/agent-worker/team-file")).loadProblem(cause);
+  const code =
+    own && "code" in cause && isErrorCode(cause.code) ? cause.code : "TRIAD_TEAM_INVALID";
+  const why = own
+    ? messageOf(cause)
+    : (await import("@triad/agent-worker/team-file")).loadProblem(cause);
   return new TriadError(code, `${file} can't be loaded: ${why}`, undefined, { cause });
 }
 
@@ -101,7 +126,8 @@ export function resolveTriadFromHere(): void {
       } catch (error) {
         if (!/^(?:@triad\/|triad(?:\/|$))/.test(specifier)) throw error;
         // The single published package contains it, but not under this name.
-        if (specifier === "@triad/agent-worker") return { url: import.meta.resolve("@triad/agent-worker"), shortCircuit: true };
+        if (specifier === "@triad/agent-worker")
+          return { url: import.meta.resolve("@triad/agent-worker"), shortCircuit: true };
         return next(specifier, { ...context, parentURL: import.meta.url });
       }
     },

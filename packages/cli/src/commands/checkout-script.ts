@@ -1,6 +1,7 @@
 /**
- * Runs `triad bench` and `triad experiment`. They are scripts of the checkout and not part of an installed package. Each runs in its own process, with our
- * streams and every argument after its name.
+ * Runs `triad bench` and `triad experiment`. They are scripts of the checkout and not part of an
+ * installed package. Each runs in its own process, with our streams and every argument after its
+ * name.
  */
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -22,11 +23,15 @@ export function runCheckoutScript(which: CheckoutScript, args: readonly string[]
     );
   }
   const file = join(root, SCRIPTS[which]);
-  if (!existsSync(file)) throw new TriadError("TRIAD_NOT_AVAILABLE", `this checkout has no ${SCRIPTS[which]}`);
+  if (!existsSync(file))
+    throw new TriadError("TRIAD_NOT_AVAILABLE", `this checkout has no ${SCRIPTS[which]}`);
   return runScript(file, args);
 }
 
-/** Returns the script's exit code. The terminal sends SIGINT to both processes; this one waits until the script has cleaned up. */
+/**
+ * Returns the script's exit code. The terminal sends SIGINT to both processes; this one waits until
+ * the script has cleaned up.
+ */
 function runScript(file: string, args: readonly string[]): Promise<number> {
   const child = spawn(process.execPath, [file, ...args], { stdio: "inherit" });
   const fromTerminal = (): void => undefined;

@@ -1,4 +1,7 @@
-/** `triad completion SHELL`: prints a completion script for the shell, generated from the current commands. */
+/**
+ * `triad completion SHELL`: prints a completion script for the shell, generated from the current
+ * commands.
+ */
 import type { Command } from "commander";
 import { bashScript } from "../completion/bash.ts";
 import { type CommandNode, commandTree } from "../completion/command-tree.ts";

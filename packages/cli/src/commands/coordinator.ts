@@ -1,4 +1,7 @@
-/** `triad coordinator`: runs one coordinator in the foreground. This file reads the flags; @triad/coordinator does the work. */
+/**
+ * `triad coordinator`: runs one coordinator in the foreground. This file reads the
+ * flags; @triad/coordinator does the work.
+ */
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { messageOf, TriadError } from "@triad/protocol/words";
@@ -58,7 +61,12 @@ const chunkGraceMs: Setting<number, undefined> = {
   fallback: undefined,
   parse: (word) => parseWhole(word, 1_000, CHUNK_GRACE_MS_MAX),
 };
-const onlyEnv = (env: string, key: string, low: number, high: number): Setting<number, undefined> => ({
+const onlyEnv = (
+  env: string,
+  key: string,
+  low: number,
+  high: number,
+): Setting<number, undefined> => ({
   flag: env,
   env,
   key,
@@ -66,12 +74,18 @@ const onlyEnv = (env: string, key: string, low: number, high: number): Setting<n
   parse: (word) => parseWhole(word, low, high),
 });
 const GIB = 1024 ** 3;
-/** The size of a log segment on disk, and how much of the log is kept beyond what is needed (docs/operations.md). */
+/**
+ * The size of a log segment on disk, and how much of the log is kept beyond what is needed
+ * (docs/operations.md).
+ */
 const logSegmentBytes = onlyEnv("TRIAD_LOG_SEGMENT_BYTES", "logSegmentBytes", 4_096, GIB);
 const logTailEntries = onlyEnv("TRIAD_LOG_TAIL_ENTRIES", "logTailEntries", 0, 1e9);
 const logTailBytes = onlyEnv("TRIAD_LOG_TAIL_BYTES", "logTailBytes", 0, 1024 * GIB);
 const logBytesMax = onlyEnv("TRIAD_LOG_BYTES_MAX", "logBytesMax", 4_096, 1024 * GIB);
-/** Marks the cluster as an experiment's, which accepts teams with stepPolicy `unsafe`. It is set when the cluster is created, and its log keeps it for good. */
+/**
+ * Marks the cluster as an experiment's, which accepts teams with stepPolicy `unsafe`. It is set
+ * when the cluster is created, and its log keeps it for good.
+ */
 const experiment: Setting<boolean> = {
   flag: "TRIAD_EXPERIMENT",
   env: "TRIAD_EXPERIMENT",
@@ -128,19 +142,35 @@ function makeDataDir(dataDir: string): void {
   try {
     makeFolder(dataDir, 0o700);
   } catch (cause) {
-    throw new TriadError("TRIAD_STORE_FAILED", `can't create the data directory: ${messageOf(cause)}`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_STORE_FAILED",
+      `can't create the data directory: ${messageOf(cause)}`,
+      undefined,
+      { cause },
+    );
   }
 }
 
 async function coordinate(flags: CoordinatorFlags): Promise<number> {
   const dataDir = pathOf("--data-dir", flags.dataDir);
-  const clusterFile = flags.clusterFile === undefined ? undefined : pathOf("--cluster-file", flags.clusterFile);
+  const clusterFile =
+    flags.clusterFile === undefined ? undefined : pathOf("--cluster-file", flags.clusterFile);
   if (clusterFile === undefined && flags.join !== true)
-    throw new TriadError("TRIAD_USAGE", "--cluster-file is required; to join a running cluster, give --join instead");
-  const layers = { flags: { ...flags }, env: process.env, file: await readConfigFile(process.cwd()) };
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "--cluster-file is required; to join a running cluster, give --join instead",
+    );
+  const layers = {
+    flags: { ...flags },
+    env: process.env,
+    file: await readConfigFile(process.cwd()),
+  };
   const settings = resolveSettings(SETTINGS, layers);
   if (settings.nats === undefined)
-    throw new TriadError("TRIAD_USAGE", "--nats is required: the nats-server of the cluster (or TRIAD_NATS_URL)");
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "--nats is required: the nats-server of the cluster (or TRIAD_NATS_URL)",
+    );
   const natsUrl = await withOwnCredentials(settings.nats, "coordinator");
   const started = clusterFile === undefined ? undefined : readIdentityFile(clusterFile);
   const token = apiToken();
@@ -152,10 +182,15 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
   }
   const signIn = signInOptions(token);
   makeDataDir(dataDir);
-  const { self, cluster, coordinators, ...place } = await readCoordinatorFolder({ ...flags, nats: natsUrl }, dataDir, started, {
-    host: settings.httpHost,
-    port: settings.httpPort,
-  });
+  const { self, cluster, coordinators, ...place } = await readCoordinatorFolder(
+    { ...flags, nats: natsUrl },
+    dataDir,
+    started,
+    {
+      host: settings.httpHost,
+      port: settings.httpPort,
+    },
+  );
   const { runCoordinatorProcess } = await import("@triad/coordinator/main");
   return runCoordinatorProcess({
     id: self.id,
@@ -177,7 +212,9 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
     mcpStrict: settings.mcpStrict,
     trustedOrigins: settings.httpOrigins,
     logLevel: settings.logLevel,
-    ...(settings.logSegmentBytes === undefined ? {} : { logSegmentBytes: settings.logSegmentBytes }),
+    ...(settings.logSegmentBytes === undefined
+      ? {}
+      : { logSegmentBytes: settings.logSegmentBytes }),
     logRetention: {
       ...(settings.logTailEntries === undefined ? {} : { tailEntries: settings.logTailEntries }),
       ...(settings.logTailBytes === undefined ? {} : { tailBytes: settings.logTailBytes }),

@@ -1,4 +1,7 @@
-/** `triad coordinators …` and `triad scale coordinators N`: list the cluster's members and change them while it runs. */
+/**
+ * `triad coordinators …` and `triad scale coordinators N`: list the cluster's members and change
+ * them while it runs.
+ */
 import type { ClusterMembersView, ClusterMemberView, TriadClient } from "@triad/client";
 import { limits, TriadError } from "@triad/protocol/words";
 import { describe, ManagedMembers } from "../cluster/change-members.ts";
@@ -21,31 +24,58 @@ export async function runCoordinatorsList(flags: Flags): Promise<number> {
   const view = await client.coordinators();
   if (flags.json === true) json(view);
   else {
-    const rows = view.coordinators.map((one) => [one.id, roleOf(one, view), one.live ? "up" : styled("red", "down"), one.http, one.node]);
+    const rows = view.coordinators.map((one) => [
+      one.id,
+      roleOf(one, view),
+      one.live ? "up" : styled("red", "down"),
+      one.http,
+      one.node,
+    ]);
     data(table(["COORDINATOR", "ROLE", "STATE", "HTTP", "NODE"], rows, { optional: ["NODE"] }));
   }
   await client.close();
   return EXIT.done;
 }
 
-function roleOf({ id, role, catchUp, replaces }: ClusterMemberView, { leader }: ClusterMembersView): string {
+function roleOf(
+  { id, role, catchUp, replaces }: ClusterMemberView,
+  { leader }: ClusterMembersView,
+): string {
   if (id === leader) return styled("green", "leader");
   if (role === "voter") return "voter";
   return `learner${replaces === undefined ? "" : ` for ${replaces}`}${catchUp === undefined ? "" : ` (${describe(id, catchUp)})`}`;
 }
 
 export async function runCoordinatorsAdd(flags: ManagedFlags): Promise<number> {
-  return change(flags, "adding a coordinator", async (members, say) => (await members.add(undefined, say)).view);
+  return change(
+    flags,
+    "adding a coordinator",
+    async (members, say) => (await members.add(undefined, say)).view,
+  );
 }
 
 export async function runCoordinatorsReplace(id: string, flags: ManagedFlags): Promise<number> {
-  return change(flags, `replacing ${id}`, async (members, say) => (await members.add(id, say)).view);
+  return change(
+    flags,
+    `replacing ${id}`,
+    async (members, say) => (await members.add(id, say)).view,
+  );
 }
 
-/** Works on any cluster. If `triad up` does not manage it, the operator must end the removed coordinator's process. */
-export async function runCoordinatorsRemove(id: string, flags: Flags & { readonly force?: boolean }): Promise<number> {
+/**
+ * Works on any cluster. If `triad up` does not manage it, the operator must end the removed
+ * coordinator's process.
+ */
+export async function runCoordinatorsRemove(
+  id: string,
+  flags: Flags & { readonly force?: boolean },
+): Promise<number> {
   const force = flags.force === true;
-  if (flags.url === undefined && flags.nats === undefined && (await managedFiles(flags)) !== undefined)
+  if (
+    flags.url === undefined &&
+    flags.nats === undefined &&
+    (await managedFiles(flags)) !== undefined
+  )
     return change(flags, `removing ${id}`, (members, say) => members.remove(id, force, say));
   const client = await connectCluster(flags);
   report(await client.removeCoordinator(id, { force }), flags.json === true);
@@ -59,18 +89,26 @@ export async function runScaleCoordinators(word: string, flags: ManagedFlags): P
   return change(flags, `scaling to ${count.value} coordinators`, async (members, say, client) => {
     let view = await client.coordinators();
     while (view.coordinators.length < count.value) view = (await members.add(undefined, say)).view;
-    while (view.coordinators.length > count.value) view = await members.remove(dispensable(view), false, say);
+    while (view.coordinators.length > count.value)
+      view = await members.remove(dispensable(view), false, say);
     return view;
   });
 }
 
-/** Chooses the coordinator to remove: one that is down first, then the newest. The leader comes last, because it would have to hand over its leadership. */
+/**
+ * Chooses the coordinator to remove: one that is down first, then the newest. The leader comes
+ * last, because it would have to hand over its leadership.
+ */
 function dispensable({ coordinators, leader }: ClusterMembersView): string {
   const cost = ({ id, live }: ClusterMemberView): number => (id === leader ? 2 : live ? 1 : 0);
   return coordinators.toSorted((a, b) => cost(a) - cost(b) || b.raftId - a.raftId)[0]!.id;
 }
 
-type Change = (members: ManagedMembers, say: (line: string) => void, client: TriadClient) => Promise<ClusterMembersView>;
+type Change = (
+  members: ManagedMembers,
+  say: (line: string) => void,
+  client: TriadClient,
+) => Promise<ClusterMembersView>;
 
 async function change(flags: ManagedFlags, title: string, run: Change): Promise<number> {
   const files = await managedFiles(flags);
@@ -81,7 +119,9 @@ async function change(flags: ManagedFlags, title: string, run: Change): Promise<
     );
   }
   const client = await connectCluster({ dataDir: files.dataDir });
-  const view = await withProgress(title, (say) => run(new ManagedMembers(files, client), say, client));
+  const view = await withProgress(title, (say) =>
+    run(new ManagedMembers(files, client), say, client),
+  );
   report(view, flags.json === true);
   await client.close();
   return EXIT.done;
@@ -90,7 +130,10 @@ async function change(flags: ManagedFlags, title: string, run: Change): Promise<
 /** Undefined if no supervisor of `triad up` runs on the data directory. */
 async function managedFiles(flags: ManagedFlags): Promise<ClusterFiles | undefined> {
   const given = flags.dataDir === undefined ? {} : { dataDir: flags.dataDir };
-  const settings = resolveSettings({ dataDir }, { flags: given, env: process.env, file: await readConfigFile(process.cwd()) });
+  const settings = resolveSettings(
+    { dataDir },
+    { flags: given, env: process.env, file: await readConfigFile(process.cwd()) },
+  );
   const files = new ClusterFiles(settings.dataDir);
   const state = readState(files.stateFile);
   return state !== undefined && isAlive(state.supervisor) ? files : undefined;
@@ -105,5 +148,7 @@ function report(view: ClusterMembersView, asJson: boolean): void {
       `${voters.length} coordinators vote: ${voters.map(({ id }) => id).join(" ")}; ${voters.length - majority} of them may fail at the same time`,
     );
   if (voters.length % 2 === 0)
-    note(`an even number tolerates no more failures than ${voters.length - 1}: ${majority} of ${voters.length} must be up`);
+    note(
+      `an even number tolerates no more failures than ${voters.length - 1}: ${majority} of ${voters.length} must be up`,
+    );
 }

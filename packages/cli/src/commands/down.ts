@@ -1,4 +1,7 @@
-/** `triad down`: ends what `up` started, even after a crash of any part of it. Succeeds if nothing runs. */
+/**
+ * `triad down`: ends what `up` started, even after a crash of any part of it. Succeeds if nothing
+ * runs.
+ */
 import { DRAIN_MS } from "@triad/protocol/words";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { type Draining, drainWorkers, noteCut } from "../cluster/drain.ts";
@@ -11,9 +14,16 @@ import { signal } from "../processes/process-identity.ts";
 import { withProgress } from "../progress.ts";
 import { dataDir, drain } from "../settings.ts";
 
-export async function runDown(flags: { readonly dataDir?: string; readonly drain?: string; readonly json?: boolean }): Promise<number> {
+export async function runDown(flags: {
+  readonly dataDir?: string;
+  readonly drain?: string;
+  readonly json?: boolean;
+}): Promise<number> {
   const { json: asJson, ...given } = flags;
-  const settings = resolveSettings({ dataDir }, { flags: given, env: process.env, file: await readConfigFile(process.cwd()) });
+  const settings = resolveSettings(
+    { dataDir },
+    { flags: given, env: process.env, file: await readConfigFile(process.cwd()) },
+  );
   // Only the flag counts, so that a cluster with a long drain still stops soon.
   const { drain: drainMs } = resolveSettings({ drain }, { flags: given, env: {}, file: {} });
   const files = new ClusterFiles(settings.dataDir);
@@ -29,7 +39,9 @@ export async function runDown(flags: { readonly dataDir?: string; readonly drain
   if (asJson === true) json({ dataDir: files.dataDir, ended, cut });
   else
     data(
-      ended === 0 ? `no cluster is running in ${files.dataDir}` : `the cluster in ${files.dataDir} is stopped: ${ended} processes ended`,
+      ended === 0
+        ? `no cluster is running in ${files.dataDir}`
+        : `the cluster in ${files.dataDir} is stopped: ${ended} processes ended`,
     );
   return EXIT.done;
 }

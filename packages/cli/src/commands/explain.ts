@@ -1,4 +1,6 @@
-/** `triad explain`: a dry run of a routing decision. It shows each part of every candidate's score. */
+/**
+ * `triad explain`: a dry run of a routing decision. It shows each part of every candidate's score.
+ */
 
 import { reasonInWords } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
@@ -14,11 +16,19 @@ const TITLES: ReadonlyMap<string, string> = new Map([
 
 export async function runExplain(
   text: string,
-  flags: ClusterFlags & { readonly require?: readonly string[]; readonly conversation?: string; readonly json?: boolean },
+  flags: ClusterFlags & {
+    readonly require?: readonly string[];
+    readonly conversation?: string;
+    readonly json?: boolean;
+  },
 ): Promise<number> {
   const requirements = requirementsOf(flags.require);
   const within = flags.conversation === undefined ? {} : { conversation: flags.conversation };
-  const view = await (await connectCluster(flags)).explain({ input: text, ...requirements, ...within });
+  const view = await (await connectCluster(flags)).explain({
+    input: text,
+    ...requirements,
+    ...within,
+  });
   if (flags.json === true) {
     json(view);
     return EXIT.done;
@@ -28,14 +38,26 @@ export async function runExplain(
     data(`${verdict}\nThe router compares no agents.`);
     return EXIT.done;
   }
-  // Takes the parts from the answer, not from a fixed list: a newer cluster may use parts that this version does not know.
-  const candidates = view.candidates.map((c) => ({ ...c, parts: new Map(Object.entries(c.parts)) }));
+  // Takes the parts from the answer, not from a fixed list: a newer cluster may use parts that this
+  // version does not know.
+  const candidates = view.candidates.map((c) => ({
+    ...c,
+    parts: new Map(Object.entries(c.parts)),
+  }));
   const parts = [...new Set(candidates.flatMap((c) => [...c.parts.keys()]))];
-  const rows = candidates.map((c) => [c.agent, c.score.toFixed(3), ...parts.map((part) => (c.parts.get(part) ?? 0).toFixed(3))]);
+  const rows = candidates.map((c) => [
+    c.agent,
+    c.score.toFixed(3),
+    ...parts.map((part) => (c.parts.get(part) ?? 0).toFixed(3)),
+  ]);
   data(
     rows.length === 0
       ? "no agent is a candidate"
-      : table(["AGENT", "SCORE", ...parts.map((part) => (TITLES.get(part) ?? part).toUpperCase())], rows, { texts: ["AGENT"] }),
+      : table(
+          ["AGENT", "SCORE", ...parts.map((part) => (TITLES.get(part) ?? part).toUpperCase())],
+          rows,
+          { texts: ["AGENT"] },
+        ),
   );
   if (rows.length > 0) data(`\n${verdict}\nA higher score is better. Only the differences count.`);
   return EXIT.done;

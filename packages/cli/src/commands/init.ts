@@ -1,4 +1,7 @@
-/** `triad init`: creates a project with a team of two agents and a test that passes. It never overwrites a file. */
+/**
+ * `triad init`: creates a project with a team of two agents and a test that passes. It never
+ * overwrites a file.
+ */
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { messageOf, TriadError } from "@triad/protocol/words";
@@ -27,7 +30,10 @@ export interface InitFlags {
 
 export async function runInit(word: string | undefined, flags: InitFlags): Promise<number> {
   const folder = resolve(word ?? ".");
-  const origin: Origin = flags.from === undefined ? originOf(PACKAGE_FOLDER) : { kind: "tarball", file: tarballIn(resolve(flags.from)) };
+  const origin: Origin =
+    flags.from === undefined
+      ? originOf(PACKAGE_FOLDER)
+      : { kind: "tarball", file: tarballIn(resolve(flags.from)) };
   const triad = packageFrom(origin, folder);
   const manager = packageManagerOf(process.env["npm_config_user_agent"] ?? "", triad);
   const files = new Map([...projectFiles(folder, triad), ...Object.entries(manager.files)]);
@@ -37,11 +43,19 @@ export async function runInit(word: string | undefined, flags: InitFlags): Promi
     // "wx" also protects a file that was created after the check.
     for (const [name, text] of files) writeFileSync(join(folder, name), text, { flag: "wx" });
   } catch (cause) {
-    throw new TriadError("TRIAD_USAGE", `the project can't be written to ${folder}: ${messageOf(cause)}`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `the project can't be written to ${folder}: ${messageOf(cause)}`,
+      undefined,
+      { cause },
+    );
   }
   const next = nextCommands(folder, origin, manager);
   if (flags.json === true) json({ folder, files: [...files.keys()], next });
-  else data(`${folder}: ${[...files.keys()].join(", ")}\n\nNext:\n${next.map((line) => `  ${line}`).join("\n")}`);
+  else
+    data(
+      `${folder}: ${[...files.keys()].join(", ")}\n\nNext:\n${next.map((line) => `  ${line}`).join("\n")}`,
+    );
   return EXIT.done;
 }
 
@@ -64,7 +78,11 @@ function packageFrom(origin: Origin, folder: string): string {
   }
 }
 
-function refuseOverwriting(folder: string, names: readonly string[], from: string | undefined): void {
+function refuseOverwriting(
+  folder: string,
+  names: readonly string[],
+  from: string | undefined,
+): void {
   if (existsSync(folder) && !statSync(folder).isDirectory())
     throw new TriadError("TRIAD_USAGE", `${folder} is a file; name a folder for the project`);
   const there = names.filter((name) => existsSync(join(folder, name)));
@@ -78,10 +96,16 @@ function refuseOverwriting(folder: string, names: readonly string[], from: strin
   throw new TriadError("TRIAD_USAGE", message);
 }
 
-function nextCommands(folder: string, origin: Origin, { install, test, run }: PackageManager): readonly string[] {
+function nextCommands(
+  folder: string,
+  origin: Origin,
+  { install, test, run }: PackageManager,
+): readonly string[] {
   const here = relative(process.cwd(), folder);
   return [
-    ...(origin.kind === "checkout" ? [`(cd ${shellWord(origin.root)} && ${packCommand(join(folder, TARBALLS_FOLDER))})`] : []),
+    ...(origin.kind === "checkout"
+      ? [`(cd ${shellWord(origin.root)} && ${packCommand(join(folder, TARBALLS_FOLDER))})`]
+      : []),
     ...(here === "" ? [] : [`cd ${shellWord(here)}`]),
     install,
     test,

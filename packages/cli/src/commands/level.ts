@@ -23,7 +23,9 @@ export async function runLevelShow(flags: LevelFlags): Promise<number> {
       supported.map(({ id, supportsLevel }) => [id, supportsLevel ?? "down"]),
     ),
   );
-  const next = supported.every(({ supportsLevel }) => supportsLevel !== null && supportsLevel > level);
+  const next = supported.every(
+    ({ supportsLevel }) => supportsLevel !== null && supportsLevel > level,
+  );
   if (next)
     data(
       `\nEvery coordinator supports level ${level + 1}. \`triad level raise\` raises the cluster to it; older versions can't open the data afterwards.`,

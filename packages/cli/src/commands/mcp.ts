@@ -1,6 +1,7 @@
 /**
- * `triad mcp`: passes MCP's messages between stdio and `/mcp` of the cluster. If a coordinator fails, the next one gets the same request with the same
- * idempotency key. The command also starts while the cluster is down, and then answers each request with the reason.
+ * `triad mcp`: passes MCP's messages between stdio and `/mcp` of the cluster. If a coordinator
+ * fails, the next one gets the same request with the same idempotency key. The command also starts
+ * while the cluster is down, and then answers each request with the reason.
  */
 import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
@@ -15,7 +16,11 @@ interface Message {
   readonly jsonrpc?: unknown;
   readonly id?: unknown;
   readonly method?: unknown;
-  readonly params?: { readonly requestId?: unknown; readonly name?: unknown; readonly _meta?: Readonly<Record<string, unknown>> };
+  readonly params?: {
+    readonly requestId?: unknown;
+    readonly name?: unknown;
+    readonly _meta?: Readonly<Record<string, unknown>>;
+  };
 }
 
 /** Together longer than an election. */
@@ -30,9 +35,18 @@ export async function runMcp(flags: ClusterFlags): Promise<number> {
   const urls = await clusterUrls(flags);
   const token = apiToken();
   // A cancellation finds its call by the session's id.
-  const own = { "mcp-session-id": crypto.randomUUID(), ...(token === undefined ? {} : { authorization: `Bearer ${token}` }) };
-  const open = new Map<unknown, { readonly stop: AbortController; readonly done: Promise<unknown> }>();
-  if (process.stdin.isTTY) note("This command is for MCP clients, which start it themselves. It reads their messages. Ctrl-D ends it.");
+  const own = {
+    "mcp-session-id": crypto.randomUUID(),
+    ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+  };
+  const open = new Map<
+    unknown,
+    { readonly stop: AbortController; readonly done: Promise<unknown> }
+  >();
+  if (process.stdin.isTTY)
+    note(
+      "This command is for MCP clients, which start it themselves. It reads their messages. Ctrl-D ends it.",
+    );
   for await (const line of createInterface({ input: process.stdin })) {
     const message = messageIn(line);
     const { id, method, params } = message;
@@ -64,14 +78,30 @@ function messageIn(line: string): Message {
 }
 
 function fail(id: unknown, code: number, error: unknown): void {
-  jsonLine({ jsonrpc: "2.0", id, error: { code, message: `${error instanceof TriadError ? `${error.code}: ` : ""}${messageOf(error)}` } });
+  jsonLine({
+    jsonrpc: "2.0",
+    id,
+    error: {
+      code,
+      message: `${error instanceof TriadError ? `${error.code}: ` : ""}${messageOf(error)}`,
+    },
+  });
 }
 
 /** Over HTTP, MCP repeats these parts of a message in headers. */
 function headersOf({ method, params }: Message): Readonly<Record<string, string>> {
-  const said = { "mcp-method": method, "mcp-name": params?.name, "mcp-protocol-version": params?._meta?.[VERSION] };
-  const encoded = (text: string): string => (/^[\w./-]+$/.test(text) ? text : `=?base64?${Buffer.from(text).toString("base64")}?=`);
-  return Object.fromEntries(Object.entries(said).flatMap(([name, value]) => (typeof value === "string" ? [[name, encoded(value)]] : [])));
+  const said = {
+    "mcp-method": method,
+    "mcp-name": params?.name,
+    "mcp-protocol-version": params?._meta?.[VERSION],
+  };
+  const encoded = (text: string): string =>
+    /^[\w./-]+$/.test(text) ? text : `=?base64?${Buffer.from(text).toString("base64")}?=`;
+  return Object.fromEntries(
+    Object.entries(said).flatMap(([name, value]) =>
+      typeof value === "string" ? [[name, encoded(value)]] : [],
+    ),
+  );
 }
 
 async function pass(
@@ -82,7 +112,9 @@ async function pass(
   signal: AbortSignal,
 ): Promise<void> {
   const headers = {
-    ...{ "content-type": "application/json", accept: "application/json, text/event-stream", "idempotency-key": crypto.randomUUID() },
+    "content-type": "application/json",
+    accept: "application/json, text/event-stream",
+    "idempotency-key": crypto.randomUUID(),
     ...own,
   };
   let problem = "";
@@ -90,13 +122,19 @@ async function pass(
     if (tries >= urls.length) await pause(PAUSE_MS, undefined, { signal });
     try {
       const url = urls[tries % urls.length]?.replace(/\/+$/, "");
-      return await printAnswer(await fetch(`${url}/mcp`, { method: "POST", headers, body, signal }), id);
+      return await printAnswer(
+        await fetch(`${url}/mcp`, { method: "POST", headers, body, signal }),
+        id,
+      );
     } catch (error) {
       signal.throwIfAborted();
       problem = messageOf((error as Error).cause ?? error);
     }
   }
-  throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", `no coordinator answers at ${urls.join(", ")}: ${problem}`);
+  throw new TriadError(
+    "TRIAD_CLUSTER_UNREACHABLE",
+    `no coordinator answers at ${urls.join(", ")}: ${problem}`,
+  );
 }
 
 /** @throws if the response lacks the answer */
@@ -104,7 +142,8 @@ async function printAnswer(response: Response, id: unknown): Promise<void> {
   if (id === undefined && response.ok) return;
   if (!response.headers.get("content-type")?.startsWith("text/event-stream")) {
     const message = (await response.json()) as Message;
-    if (id === undefined || response.status === ANOTHER_CAN || message.jsonrpc === undefined) throw new Error(JSON.stringify(message));
+    if (id === undefined || response.status === ANOTHER_CAN || message.jsonrpc === undefined)
+      throw new Error(JSON.stringify(message));
     // A wrong key is refused before the id is read.
     return jsonLine({ ...message, id });
   }

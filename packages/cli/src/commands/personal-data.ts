@@ -1,6 +1,16 @@
-/** `triad data export` and `triad data delete`: everything about a user or a conversation, with the tasks that agents called. */
+/**
+ * `triad data export` and `triad data delete`: everything about a user or a conversation, with the
+ * tasks that agents called.
+ */
 import type { FileView, TaskView, TriadClient, UserView } from "@triad/client";
-import { idIn, isSpace, plural, type ScheduleView, spaceOf, TriadError } from "@triad/protocol/words";
+import {
+  idIn,
+  isSpace,
+  plural,
+  type ScheduleView,
+  spaceOf,
+  TriadError,
+} from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json, jsonLine, note } from "../output.ts";
@@ -27,21 +37,36 @@ async function find(flags: WhoseFlags): Promise<Found> {
   if ((user === undefined) === (conversation === undefined))
     throw new TriadError("TRIAD_USAGE", "name either a --user or a --conversation");
   if (typeof flags.space === "string" && !isSpace(flags.space))
-    throw new TriadError("TRIAD_USAGE", "--space must be the name of a space: letters, digits, _ and -");
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "--space must be the name of a space: letters, digits, _ and -",
+    );
   const space = flags.space === false ? "" : flags.space;
   const client = await connectCluster(flags);
   if (user !== undefined) return { client, ...(await ofUser(client, user, space)) };
   const name = conversation ?? "";
-  if (space === "" && spaceOf(name) !== "") throw new TriadError("TRIAD_USAGE", `--no-space does not fit ${name}, which is in a space`);
-  return { client, conversations: new Set([space === undefined || spaceOf(name) === space ? name : idIn(space, name)]), schedules: [] };
+  if (space === "" && spaceOf(name) !== "")
+    throw new TriadError("TRIAD_USAGE", `--no-space does not fit ${name}, which is in a space`);
+  return {
+    client,
+    conversations: new Set([
+      space === undefined || spaceOf(name) === space ? name : idIn(space, name),
+    ]),
+    schedules: [],
+  };
 }
 
 /** A person is a name within a space. The same name in another space is somebody else. */
-async function ofUser(client: TriadClient, user: string, space: string | undefined): Promise<Omit<Found, "client">> {
+async function ofUser(
+  client: TriadClient,
+  user: string,
+  space: string | undefined,
+): Promise<Omit<Found, "client">> {
   const isWanted = (id: string): boolean => space === undefined || spaceOf(id) === space;
   const conversations = new Set<string>();
   try {
-    for await (const id of client.users.conversations(user, space ? { space } : {})) if (isWanted(id)) conversations.add(id);
+    for await (const id of client.users.conversations(user, space ? { space } : {}))
+      if (isWanted(id)) conversations.add(id);
   } catch (error) {
     ofEarlierRelease(error);
   }
@@ -50,13 +75,23 @@ async function ofUser(client: TriadClient, user: string, space: string | undefin
     if (isWanted(conversation)) conversations.add(conversation);
     return true;
   });
-  const schedules = (await client.schedules()).filter((schedule) => schedule.user === user && isWanted(schedule.id));
-  const people = (await client.users.find(user).catch(ofEarlierRelease)).filter((one) => space === undefined || one.space === space);
+  const schedules = (await client.schedules()).filter(
+    (schedule) => schedule.user === user && isWanted(schedule.id),
+  );
+  const people = (await client.users.find(user).catch(ofEarlierRelease)).filter(
+    (one) => space === undefined || one.space === space,
+  );
   const ids = [...conversations, ...schedules.map(({ id }) => id)];
   const spaces = [...new Set([...ids.map(spaceOf), ...people.map((one) => one.space)])].sort();
   if (spaces.length > 1) {
-    const choices = spaces.map((name) => (name === "" ? "--no-space" : `--space ${name}`)).join(", ");
-    throw new TriadError("TRIAD_USAGE", `several spaces have a user ${user}; add one of these: ${choices}`, { spaces });
+    const choices = spaces
+      .map((name) => (name === "" ? "--no-space" : `--space ${name}`))
+      .join(", ");
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `several spaces have a user ${user}; add one of these: ${choices}`,
+      { spaces },
+    );
   }
   return { conversations, schedules, remembered: people[0] };
 }
@@ -87,25 +122,35 @@ export async function runDataExport(flags: WhoseFlags): Promise<number> {
   for (const id of conversations) {
     const conversation = await client.conversation(id);
     jsonLine({ conversation });
-    for (const file of conversation.events.flatMap((event) => event.files ?? [])) files.set(file.id, file);
+    for (const file of conversation.events.flatMap((event) => event.files ?? []))
+      files.set(file.id, file);
     for (const { task: taskId } of conversation.tasks) {
       const task = await client.task(taskId);
       jsonLine({ task });
       for (const file of task.outputFiles ?? []) files.set(file.id, file);
       for (const step of await stepsOf(client, task)) {
         jsonLine({ step });
-        for (const { call } of step.effects ?? []) if (call !== undefined) conversations.add(call.conversation);
+        for (const { call } of step.effects ?? [])
+          if (call !== undefined) conversations.add(call.conversation);
       }
     }
   }
   for (const file of files.values()) jsonLine({ file });
-  if (files.size > 0) note(`the export names ${plural(files.size, "file")}; \`triad files get ID --out FILE\` saves one`);
-  note(`exported ${plural(conversations.size, "conversation")} and ${plural(schedules.length, "schedule")}`);
+  if (files.size > 0)
+    note(
+      `the export names ${plural(files.size, "file")}; \`triad files get ID --out FILE\` saves one`,
+    );
+  note(
+    `exported ${plural(conversations.size, "conversation")} and ${plural(schedules.length, "schedule")}`,
+  );
   return EXIT.done;
 }
 
 /** The committed steps, and the one that is open or failed, if there is one. */
-async function stepsOf(client: TriadClient, { task, steps }: TaskView): Promise<readonly Awaited<ReturnType<TriadClient["step"]>>[]> {
+async function stepsOf(
+  client: TriadClient,
+  { task, steps }: TaskView,
+): Promise<readonly Awaited<ReturnType<TriadClient["step"]>>[]> {
   const found = await Promise.all(steps.map(({ n }) => client.step(task, n, { request: false })));
   try {
     return [...found, await client.step(task, steps.length + 1)];
@@ -117,17 +162,28 @@ async function stepsOf(client: TriadClient, { task, steps }: TaskView): Promise<
 
 const OPEN: readonly string[] = ["queued", "running", "waiting"];
 
-const isGone = (error: unknown): boolean => error instanceof TriadError && error.code === "TRIAD_CONVERSATION_NOT_FOUND";
+const isGone = (error: unknown): boolean =>
+  error instanceof TriadError && error.code === "TRIAD_CONVERSATION_NOT_FOUND";
 
 /** Before anything is deleted. The cluster checks each conversation again. */
-async function refuseIfBusy(client: TriadClient, { user }: WhoseFlags, conversations: ReadonlySet<string>): Promise<void> {
+async function refuseIfBusy(
+  client: TriadClient,
+  { user }: WhoseFlags,
+  conversations: ReadonlySet<string>,
+): Promise<void> {
   if (user === undefined) return;
   // The open task of a shared conversation may be somebody else's.
   for (const id of conversations) {
-    const found = await client.conversation(id, { last: 1 }).catch((error: unknown) => (isGone(error) ? undefined : Promise.reject(error)));
+    const found = await client
+      .conversation(id, { last: 1 })
+      .catch((error: unknown) => (isGone(error) ? undefined : Promise.reject(error)));
     const { task } = found?.tasks.find(({ status }) => OPEN.includes(status)) ?? {};
     if (task !== undefined)
-      throw new TriadError("TRIAD_CONVERSATION_BUSY", `task ${task} has not ended; cancel it first. Nothing was deleted`, { task });
+      throw new TriadError(
+        "TRIAD_CONVERSATION_BUSY",
+        `task ${task} has not ended; cancel it first. Nothing was deleted`,
+        { task },
+      );
   }
 }
 
@@ -145,10 +201,18 @@ export async function runDataDelete(flags: WhoseFlags): Promise<number> {
     }
   }
   // Last, because a task that ends adds to it.
-  if (remembered !== undefined) await client.users.forget(remembered.user, { space: remembered.space });
+  if (remembered !== undefined)
+    await client.users.forget(remembered.user, { space: remembered.space });
   const memory = remembered === undefined ? "" : ", and what the team remembered of the user";
   if (flags.json === true)
-    json({ conversations: [...conversations], schedules: schedules.map(({ id }) => id), ...(remembered && { memory: true }) });
-  else data(`deleted ${plural(conversations.size, "conversation")} and ${plural(schedules.length, "schedule")}${memory}`);
+    json({
+      conversations: [...conversations],
+      schedules: schedules.map(({ id }) => id),
+      ...(remembered && { memory: true }),
+    });
+  else
+    data(
+      `deleted ${plural(conversations.size, "conversation")} and ${plural(schedules.length, "schedule")}${memory}`,
+    );
   return EXIT.done;
 }

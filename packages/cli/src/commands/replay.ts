@@ -1,4 +1,7 @@
-/** `triad replay` runs past tasks on a team in this process, and compares them with what happened. It only reads from the cluster. */
+/**
+ * `triad replay` runs past tasks on a team in this process, and compares them with what happened.
+ * It only reads from the cluster.
+ */
 import { Console } from "node:console";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -36,8 +39,17 @@ export async function runReplay(file: string | undefined, flags: ReplayFlags): P
   globalThis.console = new Console(process.stderr);
   resolveTriadFromHere();
   const { team, ...adapters } = await loadForReplay(pathToFileURL(teamFile).href);
-  const allowance = new Allowance(plan.budgetUsd, [...recordings.flatMap(modelsIn), ...(flags.allowModel ?? [])]);
-  const setup = { ...adapters, ...plan.changes, allowance, asksAlways: flags.ask === "always", liveReads: flags.liveReads === true };
+  const allowance = new Allowance(plan.budgetUsd, [
+    ...recordings.flatMap(modelsIn),
+    ...(flags.allowModel ?? []),
+  ]);
+  const setup = {
+    ...adapters,
+    ...plan.changes,
+    allowance,
+    asksAlways: flags.ask === "always",
+    liveReads: flags.liveReads === true,
+  };
   const replayed = await withBar(
     `replaying ${plural(recordings.length, "task")}`,
     recordings,
@@ -47,7 +59,8 @@ export async function runReplay(file: string | undefined, flags: ReplayFlags): P
       return flags.keep === undefined ? withScores(team, past, one, setup) : one;
     },
   );
-  if (flags.keep !== undefined) return keepFirst(flags, teamFile, recordings[0] as Recording, replayed[0] as Replayed);
+  if (flags.keep !== undefined)
+    return keepFirst(flags, teamFile, recordings[0] as Recording, replayed[0] as Replayed);
   const names = (team.scores ?? []).map(({ name }) => name);
   const report = reportOf(replayed, scoreChanges(names, replayed), allowance, tooLarge);
   if (flags.json === true) json(report);
@@ -56,10 +69,18 @@ export async function runReplay(file: string | undefined, flags: ReplayFlags): P
   return report.problems.length === 0 ? EXIT.done : EXIT.failed;
 }
 
-function keepFirst({ keep: name = "", json: isJson }: ReplayFlags, teamFile: string, past: Recording, { before }: Replayed): number {
+function keepFirst(
+  { keep: name = "", json: isJson }: ReplayFlags,
+  teamFile: string,
+  past: Recording,
+  { before }: Replayed,
+): number {
   const files = keep(name, teamFile, past, before);
   if (isJson === true) json(files);
-  else data(`wrote ${files.test} and ${files.recording}\nThey contain what the user wrote. Read them before you commit them.`);
+  else
+    data(
+      `wrote ${files.test} and ${files.recording}\nThey contain what the user wrote. Read them before you commit them.`,
+    );
   return EXIT.done;
 }
 
@@ -68,12 +89,20 @@ async function recordingsOf(
   client: TriadClient,
   plan: ReplayPlan,
 ): Promise<{ recordings: readonly Recording[]; tooLarge: readonly string[] }> {
-  const read = async (task: string): Promise<Recording> => readRecording(await client.recording(task), `the answer for ${task}`);
+  const read = async (task: string): Promise<Recording> =>
+    readRecording(await client.recording(task), `the answer for ${task}`);
   if (plan.task !== undefined) return { recordings: [await read(plan.task)], tooLarge: [] };
   const tasks: string[] = [];
-  await eachTask(client, plan.filter, ({ task, calledBy }) => calledBy !== undefined || tasks.push(task) < plan.last);
+  await eachTask(
+    client,
+    plan.filter,
+    ({ task, calledBy }) => calledBy !== undefined || tasks.push(task) < plan.last,
+  );
   if (tasks.length === 0)
-    throw new TriadError("TRIAD_TASK_NOT_FOUND", "no completed or failed task was found, so there is nothing to replay");
+    throw new TriadError(
+      "TRIAD_TASK_NOT_FOUND",
+      "no completed or failed task was found, so there is nothing to replay",
+    );
   const tooLarge: string[] = [];
   const recordings = await withBar(`reading ${plural(tasks.length, "task")}`, tasks, 2, (task) =>
     read(task).catch((error: unknown) => {
@@ -88,7 +117,12 @@ async function recordingsOf(
 }
 
 /** Works on several items at once, and keeps their order. A pipe gets a line for each tenth. */
-function withBar<T, R>(title: string, items: readonly T[], atOnce: number, work: (item: T) => Promise<R>): Promise<readonly R[]> {
+function withBar<T, R>(
+  title: string,
+  items: readonly T[],
+  atOnce: number,
+  work: (item: T) => Promise<R>,
+): Promise<readonly R[]> {
   return withProgress(title, async (say) => {
     const results: R[] = [];
     const left = items.entries();
@@ -98,7 +132,8 @@ function withBar<T, R>(title: string, items: readonly T[], atOnce: number, work:
       for (const [i, item] of left) {
         results[i] = await work(item);
         const filled = Math.round((BAR_COLUMNS * ++done) / items.length);
-        if (done % every === 0) say(`${"█".repeat(filled).padEnd(BAR_COLUMNS, "░")} ${done} of ${items.length}`);
+        if (done % every === 0)
+          say(`${"█".repeat(filled).padEnd(BAR_COLUMNS, "░")} ${done} of ${items.length}`);
       }
     };
     await Promise.all(Array.from({ length: atOnce }, lane));

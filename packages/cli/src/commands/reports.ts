@@ -30,18 +30,31 @@ function countOf(flag: string, word: string, most: number): number {
 }
 
 function narrowing({ agent, model, space }: Flags): Omit<UsageFilter, "days"> {
-  return Object.fromEntries(Object.entries({ agent, model, space }).filter(([, value]) => value !== undefined));
+  return Object.fromEntries(
+    Object.entries({ agent, model, space }).filter(([, value]) => value !== undefined),
+  );
 }
 
 export async function runQuestions(flags: Flags): Promise<number> {
   const limit = countOf("--limit", flags.limit ?? "20", limits.QUESTIONS_LISTED_MAX);
   const list = await (await connectCluster(flags)).questions({ ...narrowing(flags), limit });
-  const rows = list.questions.map(({ task, dueAt, waiting }) => [task, dueWords(dueAt, Date.now()), waiting.agent, questionWords(waiting)]);
+  const rows = list.questions.map(({ task, dueAt, waiting }) => [
+    task,
+    dueWords(dueAt, Date.now()),
+    waiting.agent,
+    questionWords(waiting),
+  ]);
   if (flags.json === true) json(list);
   else if (rows.length === 0) data("no open questions");
   else {
-    data(table(["TASK", "DUE", "AGENT", "QUESTION"], rows, { texts: ["QUESTION"], optional: ["AGENT"] }));
-    if (list.total > rows.length) note(`only the first ${rows.length} of ${whole(list.total)} are shown; --limit shows more`);
+    data(
+      table(["TASK", "DUE", "AGENT", "QUESTION"], rows, {
+        texts: ["QUESTION"],
+        optional: ["AGENT"],
+      }),
+    );
+    if (list.total > rows.length)
+      note(`only the first ${rows.length} of ${whole(list.total)} are shown; --limit shows more`);
     note(`to read one in full: ${hint(`tasks show ${list.questions[0]?.task}`)}`);
   }
   return EXIT.done;
@@ -57,10 +70,18 @@ export async function runUsage(flags: Flags): Promise<number> {
     ...[row.calls, row.failedCalls, row.tokensIn + row.tokensOut, costWords(row)],
   ]);
   const title = per.toUpperCase();
-  const head = [title, ...(per === "model" ? [] : ["STEPS", "FAILED"]), "CALLS", "CALLS FAILED", "TOKENS", "COST"];
+  const head = [
+    title,
+    ...(per === "model" ? [] : ["STEPS", "FAILED"]),
+    "CALLS",
+    "CALLS FAILED",
+    "TOKENS",
+    "COST",
+  ];
   if (flags.json === true) json(report);
   else data(table(head, rows, { texts: [title], optional: ["TOKENS"] }));
-  if (report.incompleteUntil !== undefined) note(`sums up to ${report.incompleteUntil} were removed to make room`);
+  if (report.incompleteUntil !== undefined)
+    note(`sums up to ${report.incompleteUntil} were removed to make room`);
   return EXIT.done;
 }
 
@@ -74,7 +95,8 @@ export async function runHistory(flags: Flags): Promise<number> {
     if (page.length === 0) break;
     history.push(...page.slice(0, limit - history.length));
   }
-  // A silence is noted only after a while, so it may have a later number than what followed from it.
+  // A silence is noted only after a while, so it may have a later number than what followed from
+  // it.
   const rows = history
     .toSorted((a, b) => b.at.localeCompare(a.at))
     .map((entry) => {

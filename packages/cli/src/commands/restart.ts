@@ -1,6 +1,7 @@
 /**
- * `triad restart`: restarts the cluster's processes one by one and waits for each replacement, while work continues. This is how you upgrade: install the new
- * version's files first, and every restarted process runs them.
+ * `triad restart`: restarts the cluster's processes one by one and waits for each replacement,
+ * while work continues. This is how you upgrade: install the new version's files first, and every
+ * restarted process runs them.
  */
 import { DRAIN_MS, SERVED_LEVEL_MIN, TriadError } from "@triad/protocol";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
@@ -31,23 +32,34 @@ export async function runRestart(
   flags: { readonly dataDir?: string; readonly drain?: string; readonly json?: boolean },
 ): Promise<number> {
   const { json: asJson, ...given } = flags;
-  const settings = resolveSettings({ dataDir, drain }, { flags: given, env: process.env, file: await readConfigFile(process.cwd()) });
+  const settings = resolveSettings(
+    { dataDir, drain },
+    { flags: given, env: process.env, file: await readConfigFile(process.cwd()) },
+  );
   const files = new ClusterFiles(settings.dataDir);
   const children = childrenOf(files);
   const unknown = names.filter((name) => !children.some((child) => child.name === name));
   if (unknown.length > 0) {
     const known = children.map(({ name }) => name).join(", ");
-    throw new TriadError("TRIAD_USAGE", `this cluster has no process named ${unknown.join(", ")}; its processes are ${known}`);
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `this cluster has no process named ${unknown.join(", ")}; its processes are ${known}`,
+    );
   }
-  const chosen = names.length === 0 ? children : children.filter(({ name }) => names.includes(name));
+  const chosen =
+    names.length === 0 ? children : children.filter(({ name }) => names.includes(name));
   const plan = readPlan(files);
   await assertServed(plan);
   const drainMs = settings.drain ?? plan.drainMs ?? DRAIN_MS;
-  const restarted = await withProgress(`restarting ${chosen.length} processes, one at a time`, async (say) => {
-    const done: Restarted[] = [];
-    for (const child of await inOrder(chosen, plan)) done.push(await replace(child, plan, { files, drainMs, say }));
-    return done;
-  });
+  const restarted = await withProgress(
+    `restarting ${chosen.length} processes, one at a time`,
+    async (say) => {
+      const done: Restarted[] = [];
+      for (const child of await inOrder(chosen, plan))
+        done.push(await replace(child, plan, { files, drainMs, say }));
+      return done;
+    },
+  );
   const cut = restarted.reduce((sum, one) => sum + one.cut, 0);
   noteCut(cut, drainMs);
   if (asJson === true) json({ restarted: restarted.map(({ name, pid }) => ({ name, pid })), cut });
@@ -55,41 +67,68 @@ export async function runRestart(
   return EXIT.done;
 }
 
-/** Coordinators and workers only: nats-server has its own version, so an upgrade of Triad does not restart it. */
+/**
+ * Coordinators and workers only: nats-server has its own version, so an upgrade of Triad does not
+ * restart it.
+ */
 function childrenOf(files: ClusterFiles): readonly ChildState[] {
   const state = readState(files.stateFile);
   if (state === undefined || !isAlive(state.supervisor)) {
-    throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", `no cluster started by \`triad up\` is running in ${files.dataDir}`);
+    throw new TriadError(
+      "TRIAD_CLUSTER_UNREACHABLE",
+      `no cluster started by \`triad up\` is running in ${files.dataDir}`,
+    );
   }
-  return state.children.filter(({ kind, stopping, surplus }) => kind !== "nats" && !stopping && surplus !== true);
+  return state.children.filter(
+    ({ kind, stopping, surplus }) => kind !== "nats" && !stopping && surplus !== true,
+  );
 }
 
 /** A process of this version would not work with the others, so none is stopped. */
 async function assertServed(plan: ClusterPlan): Promise<void> {
-  const views = await Promise.all(plan.identity.coordinators.map(({ http }) => clusterView(http, apiToken())));
-  const levels = views.flatMap((view) => (view === undefined || view.leader === null ? [] : [view.level ?? 0]));
+  const views = await Promise.all(
+    plan.identity.coordinators.map(({ http }) => clusterView(http, apiToken())),
+  );
+  const levels = views.flatMap((view) =>
+    view === undefined || view.leader === null ? [] : [view.level ?? 0],
+  );
   const level = Math.max(...levels);
   if (levels.length === 0 || level >= SERVED_LEVEL_MIN) return;
   const message = `the cluster is at feature level ${level}, and this version can join it only from level ${SERVED_LEVEL_MIN} on; nothing was restarted. Stop it once with \`triad down\`, then run \`triad up\`. To upgrade without a pause, go one release at a time`;
   throw new TriadError("TRIAD_LEVEL_TOO_LOW", message, { level, needed: SERVED_LEVEL_MIN });
 }
 
-/** Coordinators first, because workers of the previous version can talk to them. The leader last of these, so that leadership moves only once. */
-async function inOrder(children: readonly ChildState[], plan: ClusterPlan): Promise<readonly ChildState[]> {
+/**
+ * Coordinators first, because workers of the previous version can talk to them. The leader last of
+ * these, so that leadership moves only once.
+ */
+async function inOrder(
+  children: readonly ChildState[],
+  plan: ClusterPlan,
+): Promise<readonly ChildState[]> {
   let leader: string | null = null;
-  for (const { http } of plan.identity.coordinators) leader ??= (await clusterView(http, apiToken()))?.leader ?? null;
-  const rank = ({ kind, name }: ChildState): number => (kind === "worker" ? 2 : name === leader ? 1 : 0);
+  for (const { http } of plan.identity.coordinators)
+    leader ??= (await clusterView(http, apiToken()))?.leader ?? null;
+  const rank = ({ kind, name }: ChildState): number =>
+    kind === "worker" ? 2 : name === leader ? 1 : 0;
   return children.toSorted((a, b) => rank(a) - rank(b));
 }
 
-async function replace(child: ChildState, plan: ClusterPlan, draining: Draining): Promise<Restarted> {
+async function replace(
+  child: ChildState,
+  plan: ClusterPlan,
+  draining: Draining,
+): Promise<Restarted> {
   const { files, say } = draining;
   const workers = new Set(
-    childrenOf(files).flatMap(({ kind, process }) => (kind === "worker" && process !== undefined ? [process.pid] : [])),
+    childrenOf(files).flatMap(({ kind, process }) =>
+      kind === "worker" && process !== undefined ? [process.pid] : [],
+    ),
   );
   say(`stopping ${child.name}`);
   let cut = 0;
-  if (child.process !== undefined && child.kind === "worker") cut = await drainWorkers([child.process], draining);
+  if (child.process !== undefined && child.kind === "worker")
+    cut = await drainWorkers([child.process], draining);
   else if (child.process !== undefined) signal(child.process, "SIGTERM");
   const until = performance.now() + REPLACE_MS_MAX;
   for (;;) {
@@ -105,20 +144,37 @@ async function replace(child: ChildState, plan: ClusterPlan, draining: Draining)
   }
 }
 
-/** A coordinator comes back under its own name. A drained worker is replaced by one with a new name. */
-function successorOf(child: ChildState, now: readonly ChildState[], workersBefore: ReadonlySet<number>): ChildState | undefined {
+/**
+ * A coordinator comes back under its own name. A drained worker is replaced by one with a new name.
+ */
+function successorOf(
+  child: ChildState,
+  now: readonly ChildState[],
+  workersBefore: ReadonlySet<number>,
+): ChildState | undefined {
   if (child.kind === "worker")
-    return now.find(({ kind, process }) => kind === "worker" && process !== undefined && !workersBefore.has(process.pid));
-  return now.find(({ name, process }) => name === child.name && process !== undefined && process.pid !== child.process?.pid);
+    return now.find(
+      ({ kind, process }) =>
+        kind === "worker" && process !== undefined && !workersBefore.has(process.pid),
+    );
+  return now.find(
+    ({ name, process }) =>
+      name === child.name && process !== undefined && process.pid !== child.process?.pid,
+  );
 }
 
-async function isReady(child: ChildState, { pid }: ProcessIdentity, plan: ClusterPlan): Promise<boolean> {
+async function isReady(
+  child: ChildState,
+  { pid }: ProcessIdentity,
+  plan: ClusterPlan,
+): Promise<boolean> {
   const token = apiToken();
   const own = plan.identity.coordinators.find(({ id }) => id === child.name);
   if (own !== undefined) return coordinatorReady(own.http, token);
   for (const { http } of plan.identity.coordinators) {
     const view = await clusterView(http, token);
-    if (view !== undefined) return view.workers.some((worker) => worker.pid === pid && worker.state === "up");
+    if (view !== undefined)
+      return view.workers.some((worker) => worker.pid === pid && worker.state === "up");
   }
   return false;
 }

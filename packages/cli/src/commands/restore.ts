@@ -1,4 +1,7 @@
-/** `triad restore FILE`: checks a backup and creates a data directory from it, which `triad up` can start. */
+/**
+ * `triad restore FILE`: checks a backup and creates a data directory from it, which `triad up` can
+ * start.
+ */
 import { statSync } from "node:fs";
 import type { CopiedFiles } from "@triad/coordinator/backup";
 import { messageOf, TriadError } from "@triad/protocol/words";
@@ -23,18 +26,32 @@ export async function runRestore(word: string, flags: RestoreFlags): Promise<num
   const file = pathOf("FILE", word);
   const folder = named === undefined ? undefined : pathOf("--files", named);
   if (folder !== undefined && statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
-    throw new TriadError("TRIAD_BACKUP_NOT_FOUND", `--files ${folder} is not a folder`, { file: folder });
+    throw new TriadError("TRIAD_BACKUP_NOT_FOUND", `--files ${folder} is not a folder`, {
+      file: folder,
+    });
   const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
   const settings = resolveSettings({ dataDir, coordinators }, layers);
   const files = new ClusterFiles(settings.dataDir);
   const { readBackup } = await import("@triad/coordinator/backup");
   assertEmpty(files);
-  const { contents, identity } = await withProgress(`restoring ${file} into ${files.dataDir}`, async (say) => {
-    const shown = process.stderr.isTTY ? say : () => undefined;
-    const contents = await readBackup(file, { progress: progressOf(say).checked });
-    const progress = (read: number, size: number): void => shown(`${megabytes(read)} of ${megabytes(size)} restored`);
-    return { contents, identity: await restoreCluster(files, { file, contents, coordinators: settings.coordinators, progress }) };
-  });
+  const { contents, identity } = await withProgress(
+    `restoring ${file} into ${files.dataDir}`,
+    async (say) => {
+      const shown = process.stderr.isTTY ? say : () => undefined;
+      const contents = await readBackup(file, { progress: progressOf(say).checked });
+      const progress = (read: number, size: number): void =>
+        shown(`${megabytes(read)} of ${megabytes(size)} restored`);
+      return {
+        contents,
+        identity: await restoreCluster(files, {
+          file,
+          contents,
+          coordinators: settings.coordinators,
+          progress,
+        }),
+      };
+    },
+  );
   const { missingChunks, takenAt, index } = contents;
   if (missingChunks > 0)
     note(
@@ -49,7 +66,16 @@ export async function runRestore(word: string, flags: RestoreFlags): Promise<num
     note(
       `warning: ${copied.missingFiles} of ${copied.files} files are missing from ${placeOfFiles(files)}; copy them there, or their tasks lack them`,
     );
-  if (asJson === true) json({ cluster, dataDir: files.dataDir, from: contents.cluster, takenAt, index, missingChunks, ...copied });
+  if (asJson === true)
+    json({
+      cluster,
+      dataDir: files.dataDir,
+      from: contents.cluster,
+      takenAt,
+      index,
+      missingChunks,
+      ...copied,
+    });
   else
     data(
       `cluster ${cluster} is in ${files.dataDir}, with the data of ${contents.cluster} from ${takenAt}; start it with \`triad up --data-dir ${files.dataDir}\``,
@@ -57,11 +83,21 @@ export async function runRestore(word: string, flags: RestoreFlags): Promise<num
   return EXIT.done;
 }
 
-const placeOfFiles = (files: ClusterFiles): string => process.env["TRIAD_FILES"] || files.filesFolder;
+const placeOfFiles = (files: ClusterFiles): string =>
+  process.env["TRIAD_FILES"] || files.filesFolder;
 
-/** Copies the files if there is a folder, and counts those that the store lacks. Returns nothing if the store can't be asked. */
-async function restoreFiles(files: ClusterFiles, coordinator: string, folder: string | undefined): Promise<CopiedFiles | undefined> {
-  const { copyFiles, filesIn, folderStore, sourceOf, stateFolder, storeOf } = await import("@triad/coordinator/backup");
+/**
+ * Copies the files if there is a folder, and counts those that the store lacks. Returns nothing if
+ * the store can't be asked.
+ */
+async function restoreFiles(
+  files: ClusterFiles,
+  coordinator: string,
+  folder: string | undefined,
+): Promise<CopiedFiles | undefined> {
+  const { copyFiles, filesIn, folderStore, sourceOf, stateFolder, storeOf } = await import(
+    "@triad/coordinator/backup"
+  );
   try {
     const named = filesIn(stateFolder(files.storeFolder(coordinator)));
     const source = folder === undefined ? undefined : sourceOf(folderStore(folder));

@@ -1,6 +1,7 @@
 /**
- * `triad run FILE.jsonl`: runs a batch of tasks and writes one result per line. An interrupted batch resumes where it stopped. Every line is checked before the
- * first one is submitted. The first Ctrl-C stops submitting and waits for running tasks; the second one exits at once.
+ * `triad run FILE.jsonl`: runs a batch of tasks and writes one result per line. An interrupted
+ * batch resumes where it stopped. Every line is checked before the first one is submitted. The
+ * first Ctrl-C stops submitting and waits for running tasks; the second one exits at once.
  */
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { resolve } from "node:path";
@@ -34,15 +35,23 @@ export interface RunFlags extends ClusterFlags {
 }
 
 export async function runRun(file: string, flags: RunFlags): Promise<number> {
-  const concurrency = parseWhole(flags.concurrency ?? String(CONCURRENCY_DEFAULT), 1, CONCURRENCY_MAX);
+  const concurrency = parseWhole(
+    flags.concurrency ?? String(CONCURRENCY_DEFAULT),
+    1,
+    CONCURRENCY_MAX,
+  );
   if (!concurrency.ok) throw new TriadError("TRIAD_USAGE", `--concurrency ${concurrency.problem}`);
   const out = flags.out === undefined ? undefined : resolve(flags.out);
   if (flags.out === "") throw new TriadError("TRIAD_USAGE", "--out must be a path");
-  if (out !== undefined && sameFile(file, out)) throw new TriadError("TRIAD_USAGE", "--out is the input itself: choose another file");
+  if (out !== undefined && sameFile(file, out))
+    throw new TriadError("TRIAD_USAGE", "--out is the input itself: choose another file");
   if (out !== undefined) isTable(out); // throws if it is a workbook
   const retryFailed = flags.retryFailed === true;
   if (retryFailed && (out === undefined || flags.fresh === true))
-    throw new TriadError("TRIAD_USAGE", "--retry-failed requires --out and can't be combined with --fresh");
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "--retry-failed requires --out and can't be combined with --fresh",
+    );
   const name = file === "-" ? "stdin" : file;
   const { SUBMIT_FIELDS, submitRefusal } = await import("@triad/coordinator/submit-check");
   const read = readBatch(name, await readInput(file), submitRefusal, SUBMIT_FIELDS);
@@ -55,8 +64,16 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
       : await openResults(out, batch, flags.fresh === true, retryFailed);
   const startedAt = performance.now();
   try {
-    const counts = await follow(batch, client, results, { concurrency: concurrency.value, retryFailed });
-    return report(counts, results, { name, out: flags.out, json: flags.json === true, ms: performance.now() - startedAt });
+    const counts = await follow(batch, client, results, {
+      concurrency: concurrency.value,
+      retryFailed,
+    });
+    return report(counts, results, {
+      name,
+      out: flags.out,
+      json: flags.json === true,
+      ms: performance.now() - startedAt,
+    });
   } finally {
     await results.close();
   }
@@ -64,7 +81,10 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
 
 async function readInput(file: string): Promise<Uint8Array> {
   const tooLarge = (): TriadError =>
-    new TriadError("TRIAD_USAGE", `the input is larger than ${BATCH_BYTES_MAX / 1024 / 1024} MiB: split it into several files`);
+    new TriadError(
+      "TRIAD_USAGE",
+      `the input is larger than ${BATCH_BYTES_MAX / 1024 / 1024} MiB: split it into several files`,
+    );
   if (file === "-") {
     const chunks: Buffer[] = [];
     let bytes = 0;
@@ -80,7 +100,9 @@ async function readInput(file: string): Promise<Uint8Array> {
     return readFileSync(file);
   } catch (cause) {
     if (cause instanceof TriadError) throw cause;
-    throw new TriadError("TRIAD_USAGE", `${file} can't be read: ${messageOf(cause)}`, undefined, { cause });
+    throw new TriadError("TRIAD_USAGE", `${file} can't be read: ${messageOf(cause)}`, undefined, {
+      cause,
+    });
   }
 }
 
@@ -102,7 +124,10 @@ async function follow(
   const now = (): number => performance.now();
   const progress: BatchProgress = batchProgress(process.stderr, now);
   const atOnce = new AbortController();
-  const besideBar: Results = { ...results, append: (text) => progress.around(() => results.append(text)) };
+  const besideBar: Results = {
+    ...results,
+    append: (text) => progress.around(() => results.append(text)),
+  };
   let latest: Readonly<BatchCounts> | undefined;
   const runner = new BatchRunner(batch, client, besideBar, {
     ...how,
@@ -121,7 +146,9 @@ async function follow(
       return;
     }
     asked = true;
-    progress.note(`no more tasks are submitted; waiting for ${latest?.running ?? 0} running tasks (press Ctrl-C again to exit at once)`);
+    progress.note(
+      `no more tasks are submitted; waiting for ${latest?.running ?? 0} running tasks (press Ctrl-C again to exit at once)`,
+    );
     runner.stop();
   });
   process.on("SIGINT", onSignal).on("SIGTERM", onSignal);
@@ -144,8 +171,8 @@ async function follow(
 }
 
 /**
- * Adds to the error how many lines have a result. A retryable error means that the cluster accepted nothing for the whole retry time:
- * it is reported as unreachable.
+ * Adds to the error how many lines have a result. A retryable error means that the cluster accepted
+ * nothing for the whole retry time: it is reported as unreachable.
  */
 function stopped(error: unknown, counts: Readonly<BatchCounts> | undefined, batch: Batch): unknown {
   if (!(error instanceof TriadError)) return error;
@@ -162,26 +189,44 @@ interface ReportOptions {
   readonly ms: number;
 }
 
-function report(counts: Readonly<BatchCounts>, results: Results, { name, out, json: asJson, ms }: ReportOptions): number {
+function report(
+  counts: Readonly<BatchCounts>,
+  results: Results,
+  { name, out, json: asJson, ms }: ReportOptions,
+): number {
   const earlier = [...results.before.values()];
   const completed = counts.completed + earlier.filter((status) => status === "completed").length;
   const refused = counts.refused + earlier.filter((status) => status === "refused").length;
   const done = doneOf(counts);
   const failed = done - completed - refused;
   const left = counts.total - done;
-  const summary = { file: name, out: out ?? null, lines: counts.total, skipped: counts.before, completed, failed, refused, left };
+  const summary = {
+    file: name,
+    out: out ?? null,
+    lines: counts.total,
+    skipped: counts.before,
+    completed,
+    failed,
+    refused,
+    left,
+  };
   // Without --out the results go to stdout, and a summary there would look like one more result.
   if (asJson && out !== undefined) json({ ...summary, ms: Math.round(ms) });
   note(
     [
       `${counts.total} lines: ${completed} completed, ${failed} failed, ${refused} refused`,
       ...(left === 0 ? [] : [`${left} left: the same command continues with them`]),
-      ...(failed + refused === 0 || out === undefined ? [] : ["the same command with --retry-failed runs the failed lines again"]),
+      ...(failed + refused === 0 || out === undefined
+        ? []
+        : ["the same command with --retry-failed runs the failed lines again"]),
       ...(counts.before === 0 ? [] : [`${counts.before} already had a result`]),
-      // Without --out, nothing else tells the user that these are results of an earlier run. They may have wanted a new one.
+      // Without --out, nothing else tells the user that these are results of an earlier run. They
+      // may have wanted a new one.
       ...(counts.earlier === 0 || out !== undefined
         ? []
-        : [`${counts.earlier} results come from an earlier run of this input (--fresh starts new tasks)`]),
+        : [
+            `${counts.earlier} results come from an earlier run of this input (--fresh starts new tasks)`,
+          ]),
       `${(ms / 1_000).toFixed(1)} s`,
     ].join("; "),
   );

@@ -1,4 +1,7 @@
-/** `triad scale workers N`: tells the supervisor, then waits until exactly N workers are up and the removed ones have drained. */
+/**
+ * `triad scale workers N`: tells the supervisor, then waits until exactly N workers are up and the
+ * removed ones have drained.
+ */
 import { existsSync } from "node:fs";
 import { DRAIN_MS, TriadError } from "@triad/protocol/words";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
@@ -25,25 +28,39 @@ export async function runScaleWorkers(
   const count = parseWhole(word, 0, WORKERS_MAX);
   if (!count.ok) throw new TriadError("TRIAD_USAGE", `scale workers: N ${count.problem}`);
   const { json: asJson, ...given } = flags;
-  const settings = resolveSettings({ dataDir, drain }, { flags: given, env: process.env, file: await readConfigFile(process.cwd()) });
+  const settings = resolveSettings(
+    { dataDir, drain },
+    { flags: given, env: process.env, file: await readConfigFile(process.cwd()) },
+  );
   const files = new ClusterFiles(settings.dataDir);
   const state = readState(files.stateFile);
   if (state === undefined || !isAlive(state.supervisor)) {
-    throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", `no cluster started by \`triad up\` is running in ${files.dataDir}`);
+    throw new TriadError(
+      "TRIAD_CLUSTER_UNREACHABLE",
+      `no cluster started by \`triad up\` is running in ${files.dataDir}`,
+    );
   }
   const plan = { ...readPlan(files), workers: count.value };
   writePlan(files, plan);
   signal(state.supervisor, "SIGHUP");
   const drainMs = settings.drain ?? plan.drainMs ?? DRAIN_MS;
-  const { workers, cut } = await withProgress(`scaling to ${count.value} workers`, (say) => settled(plan, { files, drainMs, say }));
+  const { workers, cut } = await withProgress(`scaling to ${count.value} workers`, (say) =>
+    settled(plan, { files, drainMs, say }),
+  );
   noteCut(cut, drainMs);
-  if (asJson === true) json({ workers: workers.map(({ name, process }) => ({ id: name, pid: process?.pid })), cut });
+  if (asJson === true)
+    json({ workers: workers.map(({ name, process }) => ({ id: name, pid: process?.pid })), cut });
   else
-    data(`${workers.length === 1 ? "1 worker is" : `${workers.length} workers are`} up${workers.map(({ name }) => ` ${name}`).join("")}`);
+    data(
+      `${workers.length === 1 ? "1 worker is" : `${workers.length} workers are`} up${workers.map(({ name }) => ` ${name}`).join("")}`,
+    );
   return EXIT.done;
 }
 
-async function settled(plan: ClusterPlan, leaving: Draining): Promise<{ readonly workers: readonly ChildState[]; readonly cut: number }> {
+async function settled(
+  plan: ClusterPlan,
+  leaving: Draining,
+): Promise<{ readonly workers: readonly ChildState[]; readonly cut: number }> {
   const { files, say } = leaving;
   const token = apiToken();
   let until = performance.now() + SCALE_MS_MAX;
@@ -51,26 +68,45 @@ async function settled(plan: ClusterPlan, leaving: Draining): Promise<{ readonly
   for (;;) {
     const state = readState(files.stateFile);
     if (state === undefined || !existsSync(files.planFile))
-      throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", `the cluster in ${files.dataDir} was stopped in the meantime`);
+      throw new TriadError(
+        "TRIAD_CLUSTER_UNREACHABLE",
+        `the cluster in ${files.dataDir} was stopped in the meantime`,
+      );
     // Excludes workers of a version that is being tried or removed.
-    const workers = state.children.filter(({ kind, group }) => kind === "worker" && group === plan.teamVersion);
+    const workers = state.children.filter(
+      ({ kind, group }) => kind === "worker" && group === plan.teamVersion,
+    );
     const pids = workers.flatMap(({ process }) => (process === undefined ? [] : [process.pid]));
     const surplus = workers.flatMap((one) =>
-      one.surplus === true && one.process !== undefined && isAlive(one.process) ? [one.process] : [],
+      one.surplus === true && one.process !== undefined && isAlive(one.process)
+        ? [one.process]
+        : [],
     );
     // The supervisor lets them go one after the other.
-    if (surplus.length > 0 && workers.filter((one) => one.surplus !== true).length <= plan.workers) {
+    if (
+      surplus.length > 0 &&
+      workers.filter((one) => one.surplus !== true).length <= plan.workers
+    ) {
       cut += await drainWorkers(surplus, leaving);
       until = performance.now() + SCALE_MS_MAX;
     }
     const up = await workersUp(plan, token);
     const draining = workers.filter((one) => one.stopping || one.surplus === true).length;
-    if (workers.length === plan.workers && draining === 0 && pids.length === plan.workers && pids.every((pid) => up.has(pid)))
+    if (
+      workers.length === plan.workers &&
+      draining === 0 &&
+      pids.length === plan.workers &&
+      pids.every((pid) => up.has(pid))
+    )
       return { workers, cut };
-    // The supervisor follows the latest request. If another command has replaced ours, our number will never be reached.
+    // The supervisor follows the latest request. If another command has replaced ours, our number
+    // will never be reached.
     const { workers: wanted } = readPlan(files);
     if (wanted !== plan.workers)
-      throw new TriadError("TRIAD_UP_FAILED", `another \`triad scale workers\` changed the number to ${wanted} in the meantime`);
+      throw new TriadError(
+        "TRIAD_UP_FAILED",
+        `another \`triad scale workers\` changed the number to ${wanted} in the meantime`,
+      );
     if (performance.now() > until)
       throw new TriadError(
         "TRIAD_UP_FAILED",
@@ -81,10 +117,14 @@ async function settled(plan: ClusterPlan, leaving: Draining): Promise<{ readonly
   }
 }
 
-async function workersUp(plan: ClusterPlan, token: string | undefined): Promise<ReadonlySet<number>> {
+async function workersUp(
+  plan: ClusterPlan,
+  token: string | undefined,
+): Promise<ReadonlySet<number>> {
   for (const { http } of plan.identity.coordinators) {
     const view = await clusterView(http, token);
-    if (view !== undefined) return new Set(view.workers.filter(({ state }) => state === "up").map(({ pid }) => pid));
+    if (view !== undefined)
+      return new Set(view.workers.filter(({ state }) => state === "up").map(({ pid }) => pid));
   }
   return new Set();
 }

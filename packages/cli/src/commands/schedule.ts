@@ -1,6 +1,13 @@
 /** `triad schedule add`, `list` and `remove`: manage tasks that run repeatedly. */
 import type { ScheduleView } from "@triad/client";
-import { isToken, type Labels, labelsOf, limits, TriadError, type WhenBusy } from "@triad/protocol/words";
+import {
+  isToken,
+  type Labels,
+  labelsOf,
+  limits,
+  TriadError,
+  type WhenBusy,
+} from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json, table } from "../output.ts";
@@ -25,9 +32,13 @@ export async function runScheduleAdd(cron: string, text: string, flags: AddFlags
     const message = `--id must consist of at most ${limits.SCHEDULE_ID_LENGTH_MAX} letters, digits, - and _, not "${id}"`;
     throw new TriadError("TRIAD_USAGE", message);
   }
-  if (replace === true && id === undefined) throw new TriadError("TRIAD_USAGE", "--replace needs --id, the schedule to replace");
+  if (replace === true && id === undefined)
+    throw new TriadError("TRIAD_USAGE", "--replace needs --id, the schedule to replace");
   if (whenBusy !== undefined && conversation === undefined)
-    throw new TriadError("TRIAD_USAGE", "--when-busy needs --conversation: without it, each task has its own");
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "--when-busy needs --conversation: without it, each task has its own",
+    );
   const task = {
     input: text,
     ...requirementsOf(flags.require),
@@ -38,7 +49,8 @@ export async function runScheduleAdd(cron: string, text: string, flags: AddFlags
   };
   const client = await connectCluster(flags);
   const added = await client.addSchedule({
-    ...{ cron, task },
+    cron,
+    task,
     ...(zone === undefined ? {} : { zone }),
     ...(id === undefined ? {} : { id }),
     ...(replace === undefined ? {} : { replace }),
@@ -53,16 +65,31 @@ export async function runScheduleList(flags: Flags): Promise<number> {
   if (flags.json === true) json({ schedules });
   else if (schedules.length === 0) data("there are no schedules");
   else {
-    data(table(["SCHEDULE", "WHEN", "ZONE", "NEXT", "LAST TASK", "MISSED", "ASKED"], schedules.map(cellsOf), FIT));
+    data(
+      table(
+        ["SCHEDULE", "WHEN", "ZONE", "NEXT", "LAST TASK", "MISSED", "ASKED"],
+        schedules.map(cellsOf),
+        FIT,
+      ),
+    );
     for (const { id, zone, lastMissed } of schedules)
-      if (lastMissed !== undefined) data(`\n${id} missed ${timeOf(lastMissed.at, zone)}: ${lastMissed.error.message}`);
+      if (lastMissed !== undefined)
+        data(`\n${id} missed ${timeOf(lastMissed.at, zone)}: ${lastMissed.error.message}`);
   }
   return EXIT.done;
 }
 
 const FIT = { texts: ["ASKED"], optional: ["ZONE", "LAST TASK"] };
 
-const cellsOf = ({ id, cron, zone, nextAt, last, missed, input }: ScheduleView): readonly (string | number)[] => [
+const cellsOf = ({
+  id,
+  cron,
+  zone,
+  nextAt,
+  last,
+  missed,
+  input,
+}: ScheduleView): readonly (string | number)[] => [
   ...[id, cron, zone, timeOf(nextAt, zone), last?.task ?? ""],
   ...[missed, input],
 ];
@@ -70,7 +97,11 @@ const cellsOf = ({ id, cron, zone, nextAt, last, missed, input }: ScheduleView):
 /** In the schedule's own time zone, like its pattern: 2030-12-24 08:00. */
 function timeOf(at: string | undefined, zone: string): string {
   if (at === undefined) return "never";
-  return new Date(at).toLocaleString("sv-SE", { timeZone: zone, dateStyle: "short", timeStyle: "short" });
+  return new Date(at).toLocaleString("sv-SE", {
+    timeZone: zone,
+    dateStyle: "short",
+    timeStyle: "short",
+  });
 }
 
 export async function runScheduleRemove(id: string, flags: Flags): Promise<number> {

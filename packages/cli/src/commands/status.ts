@@ -1,5 +1,11 @@
 /** `triad status`: shows the cluster as one coordinator sees it. */
-import { type CoordinatorView, clusterFaults, clusterHealth, type HealthState, messageOf } from "@triad/protocol/words";
+import {
+  type CoordinatorView,
+  clusterFaults,
+  clusterHealth,
+  type HealthState,
+  messageOf,
+} from "@triad/protocol/words";
 import { withLogs } from "../cluster/known-logs.ts";
 import { type ClusterFlags, connectCluster, dataFiles } from "../connect.ts";
 import { sizeText } from "../doctor/finding.ts";
@@ -20,11 +26,14 @@ function diskOf({ diskFreeBytes, diskFull }: CoordinatorView): string {
   return diskFull === true ? styled("red", text) : text;
 }
 
-export async function runStatus(flags: ClusterFlags & { readonly json?: boolean }): Promise<number> {
+export async function runStatus(
+  flags: ClusterFlags & { readonly json?: boolean },
+): Promise<number> {
   const client = await connectCluster(flags);
   const view = await client.cluster();
   // Below feature level 1 there is only one version, and the API for versions does not exist.
-  const versions = (view.level ?? 0) === 0 ? [] : view.leader ? await client.versions().catch(notNow) : undefined;
+  const versions =
+    (view.level ?? 0) === 0 ? [] : view.leader ? await client.versions().catch(notNow) : undefined;
   if (flags.json === true) {
     json(versions === undefined ? view : { ...view, versions });
     return EXIT.done;
@@ -41,17 +50,40 @@ export async function runStatus(flags: ClusterFlags & { readonly json?: boolean 
   data(
     table(
       ["COORDINATOR", "ROLE", "TERM", "COMMIT", "APPLIED", "PID", "HTTP", "DISK FREE"],
-      view.coordinators.map((c) => [c.id, roleOf(c), c.term, c.commitIndex, c.appliedIndex, c.pid ?? "—", c.http, diskOf(c)]),
+      view.coordinators.map((c) => [
+        c.id,
+        roleOf(c),
+        c.term,
+        c.commitIndex,
+        c.appliedIndex,
+        c.pid ?? "—",
+        c.http,
+        diskOf(c),
+      ]),
       { optional: ["PID", "TERM", "COMMIT", "DISK FREE"] },
     ),
   );
   if (view.workers.length === 0) data(`\nno worker has registered`);
   else {
     // The cluster remembers the last workers that ended. They need no rows of their own.
-    const [working, down] = [view.workers.filter(({ state }) => state !== "down"), view.workers.filter(({ state }) => state === "down")];
-    const rows = working.map((w) => [w.id, styled(w.state === "up" ? "green" : "yellow", w.state), w.threads, w.agents, w.inFlight, w.pid]);
+    const [working, down] = [
+      view.workers.filter(({ state }) => state !== "down"),
+      view.workers.filter(({ state }) => state === "down"),
+    ];
+    const rows = working.map((w) => [
+      w.id,
+      styled(w.state === "up" ? "green" : "yellow", w.state),
+      w.threads,
+      w.agents,
+      w.inFlight,
+      w.pid,
+    ]);
     if (versions !== undefined && versions.length > 0) data(`\n${showVersions(versions)}`);
-    data(rows.length === 0 ? "\nno worker is up" : `\n${table(["WORKER", "STATE", "THREADS", "AGENTS", "IN FLIGHT", "PID"], rows)}`);
+    data(
+      rows.length === 0
+        ? "\nno worker is up"
+        : `\n${table(["WORKER", "STATE", "THREADS", "AGENTS", "IN FLIGHT", "PID"], rows)}`,
+    );
     if (down.length > 0) data(`down: ${down.map(({ id }) => id).join(", ")}`);
   }
   if (view.models !== undefined) {

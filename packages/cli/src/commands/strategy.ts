@@ -1,6 +1,15 @@
-/** Reads the flags of `triad submit` that choose which agents answer and how their answers are combined. */
+/**
+ * Reads the flags of `triad submit` that choose which agents answer and how their answers are
+ * combined.
+ */
 import type { SubmitRequest } from "@triad/client";
-import { aggregateNames, aggregationOf, type Joiner, limits, TriadError } from "@triad/protocol/words";
+import {
+  aggregateNames,
+  aggregationOf,
+  type Joiner,
+  limits,
+  TriadError,
+} from "@triad/protocol/words";
 import { type Parsed, parseShare, parseWhole } from "../values.ts";
 import { requirementsOf } from "./requirements.ts";
 
@@ -29,23 +38,39 @@ export function strategyOf(flags: StrategyFlags): Pick<SubmitRequest, "strategy"
     if (flag !== undefined) throw usage(`${flag} requires --strategy ensemble`);
     return {};
   }
-  if (flags.strategy !== "ensemble") throw usage(`--strategy must be single or ensemble, not "${flags.strategy}"`);
-  const agents = parsedOf("--agents", parseWhole(flags.agents ?? String(limits.ENSEMBLE_DEFAULT), 1, limits.ENSEMBLE_MAX));
+  if (flags.strategy !== "ensemble")
+    throw usage(`--strategy must be single or ensemble, not "${flags.strategy}"`);
+  const agents = parsedOf(
+    "--agents",
+    parseWhole(flags.agents ?? String(limits.ENSEMBLE_DEFAULT), 1, limits.ENSEMBLE_MAX),
+  );
   const aggregate = aggregateNames().find((one) => one === (flags.aggregate ?? "weighted"));
-  if (aggregate === undefined) throw usage(`--aggregate must be one of ${aggregateNames().join(", ")}, not "${flags.aggregate}"`);
+  if (aggregate === undefined)
+    throw usage(
+      `--aggregate must be one of ${aggregateNames().join(", ")}, not "${flags.aggregate}"`,
+    );
   const { kind } = aggregationOf(aggregate);
   const [votes, joins] = [aggregateNames("vote").join(" or "), aggregateNames("join").join(" or ")];
-  if (kind === "join" && flags.by === undefined) throw usage(`--aggregate ${aggregate} needs --by: an agent's name, or skill=weight`);
+  if (kind === "join" && flags.by === undefined)
+    throw usage(`--aggregate ${aggregate} needs --by: an agent's name, or skill=weight`);
   if (kind !== "join" && flags.by !== undefined) throw usage(`--by requires --aggregate ${joins}`);
-  if (kind !== "vote" && flags.moreThan !== undefined) throw usage(`--more-than requires --aggregate ${votes}`);
-  if (kind !== "vote" && flags.awaitAll !== undefined) throw usage(`--await-all requires --aggregate ${votes}`);
+  if (kind !== "vote" && flags.moreThan !== undefined)
+    throw usage(`--more-than requires --aggregate ${votes}`);
+  if (kind !== "vote" && flags.awaitAll !== undefined)
+    throw usage(`--await-all requires --aggregate ${votes}`);
   return {
     strategy: {
-      ...{ kind: "ensemble", agents, aggregate },
+      kind: "ensemble",
+      agents,
+      aggregate,
       ...(flags.by === undefined ? {} : { by: joinerOf(flags.by) }),
-      ...(flags.moreThan === undefined ? {} : { moreThan: parsedOf("--more-than", parseShare(flags.moreThan)) }),
+      ...(flags.moreThan === undefined
+        ? {}
+        : { moreThan: parsedOf("--more-than", parseShare(flags.moreThan)) }),
       ...(flags.awaitAll === true ? { awaitAll: true } : {}),
-      ...(flags.quorum === undefined ? {} : { quorum: parsedOf("--quorum", parseWhole(flags.quorum, 1, agents)) }),
+      ...(flags.quorum === undefined
+        ? {}
+        : { quorum: parsedOf("--quorum", parseWhole(flags.quorum, 1, agents)) }),
     },
   };
 }
@@ -54,7 +79,8 @@ export function strategyOf(flags: StrategyFlags): Pick<SubmitRequest, "strategy"
 function joinerOf(words: readonly string[]): Joiner {
   const [first = ""] = words;
   if (words.length === 1 && !first.includes("=")) return { to: first };
-  if (words.some((word) => !word.includes("="))) throw usage("--by takes one agent's name, or skill=weight for each skill");
+  if (words.some((word) => !word.includes("=")))
+    throw usage("--by takes one agent's name, or skill=weight for each skill");
   return { requires: requirementsOf(words, "--by").requires ?? {} };
 }
 

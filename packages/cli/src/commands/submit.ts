@@ -1,5 +1,14 @@
-/** `triad submit`: submits one task and prints its answer to stdout. If the task does not complete, it prints the error to stderr and exits with 1. */
-import { type SubmitRequest, type Task, type TaskEvent, TaskFailedError, type TaskView } from "@triad/client";
+/**
+ * `triad submit`: submits one task and prints its answer to stdout. If the task does not complete,
+ * it prints the error to stderr and exits with 1.
+ */
+import {
+  type SubmitRequest,
+  type Task,
+  type TaskEvent,
+  TaskFailedError,
+  type TaskView,
+} from "@triad/client";
 import {
   type Labels,
   labelsOf,
@@ -41,7 +50,11 @@ export async function runSubmit(text: string, flags: SubmitFlags): Promise<numbe
   checkFiles(flags.file ?? []);
   const client = await connectCluster(flags);
   const files = await uploadFiles(client, flags.file ?? [], spaceOf(flags.conversation ?? ""));
-  const task = await withNoteIfSlow(client.submit(files.length === 0 ? request : { ...request, files }, { follow: flags.stream === true }));
+  const task = await withNoteIfSlow(
+    client.submit(files.length === 0 ? request : { ...request, files }, {
+      follow: flags.stream === true,
+    }),
+  );
   if (flags.startAt !== undefined) return laterTask(task, flags);
   if (process.stderr.isTTY) note(`task ${task.id} in conversation ${task.conversation}`);
   const ended = new AbortController();
@@ -67,10 +80,16 @@ export async function runSubmit(text: string, flags: SubmitFlags): Promise<numbe
   return EXIT.failed;
 }
 
-/** The client repeats a refused request for half a minute. A person at a terminal should know that. */
+/**
+ * The client repeats a refused request for half a minute. A person at a terminal should know that.
+ */
 function withNoteIfSlow(submitted: Promise<Task>): Promise<Task> {
   if (!process.stderr.isTTY) return submitted;
-  const timer = setTimeout(() => note("the cluster has not accepted the task yet; still trying. `triad status` may say why"), SLOW_MS);
+  const timer = setTimeout(
+    () =>
+      note("the cluster has not accepted the task yet; still trying. `triad status` may say why"),
+    SLOW_MS,
+  );
   return submitted.finally(() => clearTimeout(timer));
 }
 
@@ -78,7 +97,10 @@ function withNoteIfSlow(submitted: Promise<Task>): Promise<Task> {
 async function laterTask(task: Task, flags: SubmitFlags): Promise<number> {
   const view = await task.view();
   if (flags.json === true) json(view);
-  else data(view.startAt === undefined ? `${task.id} has begun` : `${task.id} begins at ${view.startAt}`);
+  else
+    data(
+      view.startAt === undefined ? `${task.id} has begun` : `${task.id} begins at ${view.startAt}`,
+    );
   return EXIT.done;
 }
 
@@ -104,15 +126,23 @@ function requestOf(text: string, flags: SubmitFlags): SubmitRequest {
 }
 
 interface Streamed {
-  /** Text of the last step that streamed. If it equals the output, the output is not printed again. */
+  /**
+   * Text of the last step that streamed. If it equals the output, the output is not printed again.
+   */
   readonly text: string;
   readonly midLine: boolean;
 }
 
-/** Prints deltas as they arrive until the task ends. With --json it prints every event, one per line. */
+/**
+ * Prints deltas as they arrive until the task ends. With --json it prints every event, one per
+ * line.
+ */
 class Streaming {
   readonly #asJson: boolean;
-  /** The latest start of each step. If another attempt follows, the log of that start's worker says why. */
+  /**
+   * The latest start of each step. If another attempt follows, the log of that start's worker says
+   * why.
+   */
   readonly #starts = new Map<number, Start>();
   #text = "";
   #fresh = true;
@@ -148,7 +178,10 @@ class Streaming {
     this.#midLine = !this.#text.endsWith("\n") && this.#text !== "";
   }
 
-  /** Only a higher attempt number means a failure: a step that lost its worker restarts with the same number. */
+  /**
+   * Only a higher attempt number means a failure: a step that lost its worker restarts with the
+   * same number.
+   */
   #noteStart(start: Start): void {
     const last = this.#starts.get(start.step);
     this.#starts.set(start.step, start);
@@ -167,18 +200,33 @@ interface Start {
 
 /** Reads a step's start from its event. */
 function startOf(value: unknown): Start | undefined {
-  if (typeof value !== "object" || value === null || !("attempt" in value) || !("step" in value) || !("worker" in value)) return undefined;
+  if (
+    typeof value !== "object" ||
+    value === null ||
+    !("attempt" in value) ||
+    !("step" in value) ||
+    !("worker" in value)
+  )
+    return undefined;
   const { attempt, step, worker } = value;
-  return typeof attempt === "number" && typeof step === "number" && typeof worker === "string" ? { step, attempt, worker } : undefined;
+  return typeof attempt === "number" && typeof step === "number" && typeof worker === "string"
+    ? { step, attempt, worker }
+    : undefined;
 }
 
 function deltaText(value: unknown): string {
   if (typeof value === "string") return value;
-  return typeof value === "object" && value !== null && "text" in value && typeof value.text === "string" ? value.text : "";
+  return typeof value === "object" &&
+    value !== null &&
+    "text" in value &&
+    typeof value.text === "string"
+    ? value.text
+    : "";
 }
 
 function answer(view: TaskView, streamed: Streamed | undefined): void {
   if (streamed?.midLine) data("");
   const { output = "" } = view;
-  if (streamed === undefined || streamed.text.trim() !== output.trim()) answerText(output.endsWith("\n") ? output : `${output}\n`);
+  if (streamed === undefined || streamed.text.trim() !== output.trim())
+    answerText(output.endsWith("\n") ? output : `${output}\n`);
 }

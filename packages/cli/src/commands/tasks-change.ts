@@ -19,7 +19,10 @@ import { withProgress } from "../progress.ts";
 import { parseWhole } from "../values.ts";
 import { eachTask, filterOf, type ListFlags } from "./tasks-list.ts";
 
-/** Upper bound for effect and member numbers. The coordinator checks whether the task waits at that number. */
+/**
+ * Upper bound for effect and member numbers. The coordinator checks whether the task waits at that
+ * number.
+ */
 const NUMBER_MAX = 999_999;
 
 type Flags = ClusterFlags & { readonly json?: boolean };
@@ -31,15 +34,27 @@ export interface AnswerFlags extends Flags {
   readonly by?: string;
 }
 
-export async function runTasksAnswer(id: string, answer: string, flags: AnswerFlags): Promise<number> {
+export async function runTasksAnswer(
+  id: string,
+  answer: string,
+  flags: AnswerFlags,
+): Promise<number> {
   const n = wholeOf("--effect", flags.effect, 1);
   const member = wholeOf("--member", flags.member, 0);
   const by = flags.by ?? userName();
-  const options = { ...(n === undefined ? {} : { n }), ...(member === undefined ? {} : { member }), ...(by === undefined ? {} : { by }) };
+  const options = {
+    ...(n === undefined ? {} : { n }),
+    ...(member === undefined ? {} : { member }),
+    ...(by === undefined ? {} : { by }),
+  };
   const { reason } = flags;
   if (reason !== undefined && answer.trim().toLowerCase() !== "no")
     throw new TriadError("TRIAD_USAGE", "tasks answer: --reason goes only with the answer no");
-  const task = await (await connectCluster(flags)).answer(id, reason === undefined ? answer : { no: reason }, options);
+  const task = await (await connectCluster(flags)).answer(
+    id,
+    reason === undefined ? answer : { no: reason },
+    options,
+  );
   if (flags.json === true) json(task);
   else data(`${task.task}  ${task.status}`);
   return EXIT.done;
@@ -69,7 +84,10 @@ export async function runTasksChange(
   const filter = filterOf(flags);
   const isAll = flags.all === true;
   if (isAll ? ids.length > 0 : ids.length === 0 || Object.keys(filter).length > 0)
-    throw new TriadError("TRIAD_USAGE", `tasks ${change}: give either task ids, or --all with any filters`);
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `tasks ${change}: give either task ids, or --all with any filters`,
+    );
   if (isAll) return changeAll(change, filter, flags);
   const client = await connectCluster(flags);
   return eachOf(ids, flags, (id) => client[change](id));
@@ -79,7 +97,10 @@ export async function runTasksChange(
 async function changeAll(change: TaskChange, filter: TaskFilter, flags: Flags): Promise<number> {
   const status = changeableAmong(change, filter.status);
   if (status.length === 0)
-    throw new TriadError("TRIAD_USAGE", `tasks ${change}: --status must be one of ${changeableAmong(change).join(", ")}`);
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `tasks ${change}: --status must be one of ${changeableAmong(change).join(", ")}`,
+    );
   const client = await connectCluster(flags);
   const tasks: ChangedTask[] = [];
   await withProgress(`${change} all tasks that match`, async (say) => {
@@ -102,14 +123,19 @@ async function changeAll(change: TaskChange, filter: TaskFilter, flags: Flags): 
 async function eachOf(
   ids: readonly string[],
   flags: Flags,
-  change: (id: string) => Promise<{ readonly task: string; readonly status: string; readonly undoing?: string }>,
+  change: (
+    id: string,
+  ) => Promise<{ readonly task: string; readonly status: string; readonly undoing?: string }>,
 ): Promise<number> {
   let code: number = EXIT.done;
   for (const id of ids) {
     try {
       const task = await change(id);
       if (flags.json === true) json(task);
-      else data(`${task.task}  ${task.undoing === undefined ? task.status : `undoes its work, and is then ${task.undoing}`}`);
+      else
+        data(
+          `${task.task}  ${task.undoing === undefined ? task.status : `undoes its work, and is then ${task.undoing}`}`,
+        );
     } catch (error) {
       if (ids.length === 1) throw error;
       note(errorLine(error));

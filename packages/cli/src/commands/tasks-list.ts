@@ -1,6 +1,19 @@
-/** `triad tasks list` shows open tasks first, then the latest that ended. `triad conversations list` shows the same by conversation. */
+/**
+ * `triad tasks list` shows open tasks first, then the latest that ended. `triad conversations list`
+ * shows the same by conversation.
+ */
 import type { TaskFilter, TaskRow, TaskStatus, TriadClient } from "@triad/client";
-import { costWords, duration, type Labels, labelsOf, plural, RATING_SCORE, TASK_STATUSES, TriadError, usd } from "@triad/protocol/words";
+import {
+  costWords,
+  duration,
+  type Labels,
+  labelsOf,
+  plural,
+  RATING_SCORE,
+  TASK_STATUSES,
+  TriadError,
+  usd,
+} from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { hint } from "../hints.ts";
@@ -12,7 +25,10 @@ const LIMIT_DEFAULT = 20;
 const LIMIT_MAX = 10_000;
 /** Rows per request to a coordinator. */
 const PAGE = 200;
-/** More and longer questions would push the table out of the window. `tasks show` has the whole text. */
+/**
+ * More and longer questions would push the table out of the window. `tasks show` has the whole
+ * text.
+ */
 const QUESTIONS_SHOWN = 3;
 const QUESTION_COLUMNS = 160;
 
@@ -34,19 +50,30 @@ export async function runTasksList(flags: ListFlags): Promise<number> {
   const limit = limitOf("tasks list", flags.limit);
   const filter = filterOf(flags);
   const rows: TaskRow[] = [];
-  const isWhole = await eachTask(await connectCluster(flags), filter, (row) => rows.push(row) < limit);
+  const isWhole = await eachTask(
+    await connectCluster(flags),
+    filter,
+    (row) => rows.push(row) < limit,
+  );
   if (flags.json === true) {
     json({ tasks: rows });
     return EXIT.done;
   }
   if (rows.length === 0) data("no tasks found");
-  else data(tableOf(rows, flags.score ?? ((flags.below ?? flags.above) === undefined ? undefined : RATING_SCORE)));
+  else
+    data(
+      tableOf(
+        rows,
+        flags.score ?? ((flags.below ?? flags.above) === undefined ? undefined : RATING_SCORE),
+      ),
+    );
   const asked = rows.flatMap(rowQuestions);
   for (const { task, waiting, isOnly } of asked.slice(0, QUESTIONS_SHOWN)) {
     const [question = "", ...how] = questionLines(task, waiting, isOnly);
     data(["", clip(question, Math.min(windowColumns(), QUESTION_COLUMNS)), ...how].join("\n"));
   }
-  if (asked.length > QUESTIONS_SHOWN) data(`\n${plural(asked.length - QUESTIONS_SHOWN, "more question")}: ${hint("questions")}`);
+  if (asked.length > QUESTIONS_SHOWN)
+    data(`\n${plural(asked.length - QUESTIONS_SHOWN, "more question")}: ${hint("questions")}`);
   if (!isWhole) note(`only the first ${rows.length} are shown; --limit shows more`);
   return EXIT.done;
 }
@@ -57,7 +84,9 @@ const FIT = { texts: ["ASKED"], optional: ["STEPS", "COST", "AGENT", "TOOK"] };
 function tableOf(rows: readonly TaskRow[], score: string | undefined): string {
   const head = ["TASK", "STATUS", "TOOK", "COST", "STEPS", "AGENT", "ASKED"];
   if (score === undefined) return table(head, rows.map(cellsOf), FIT);
-  const scored = rows.map((row) => cellsOf(row).toSpliced(2, 0, row.scores?.[score]?.score?.toFixed(2) ?? ""));
+  const scored = rows.map((row) =>
+    cellsOf(row).toSpliced(2, 0, row.scores?.[score]?.score?.toFixed(2) ?? ""),
+  );
   return table(head.toSpliced(2, 0, "SCORE"), scored, FIT);
 }
 
@@ -95,17 +124,30 @@ export async function runConversationsList(flags: Omit<ListFlags, "status">): Pr
   });
   const found = [...latest.values()];
   if (flags.json === true) {
-    json({ conversations: found.map((row) => ({ conversation: row.conversation, latestTask: row })) });
+    json({
+      conversations: found.map((row) => ({ conversation: row.conversation, latestTask: row })),
+    });
     return EXIT.done;
   }
-  const rows = found.map((row) => [row.conversation, row.status, ageOf(row), row.lastAgent ?? "", row.input]);
+  const rows = found.map((row) => [
+    row.conversation,
+    row.status,
+    ageOf(row),
+    row.lastAgent ?? "",
+    row.input,
+  ]);
   const fit = { texts: ["ASKED LAST"], optional: ["AGENT"] };
-  data(rows.length === 0 ? "no conversations found" : table(["CONVERSATION", "STATUS", "AGO", "AGENT", "ASKED LAST"], rows, fit));
+  data(
+    rows.length === 0
+      ? "no conversations found"
+      : table(["CONVERSATION", "STATUS", "AGO", "AGENT", "ASKED LAST"], rows, fit),
+  );
   if (!isWhole) note(`only the first ${rows.length} are shown; --limit shows more`);
   return EXIT.done;
 }
 
-const ageOf = ({ openedAt, endedAt = openedAt }: TaskRow): string => duration(Math.max(0, Date.now() - Date.parse(endedAt)));
+const ageOf = ({ openedAt, endedAt = openedAt }: TaskRow): string =>
+  duration(Math.max(0, Date.now() - Date.parse(endedAt)));
 
 function limitOf(command: string, word: string | undefined): number {
   const limit = parseWhole(word ?? String(LIMIT_DEFAULT), 1, LIMIT_MAX);
@@ -115,16 +157,32 @@ function limitOf(command: string, word: string | undefined): number {
 
 function boundOf(flag: string, word: string): number {
   const value = word.trim() === "" ? Number.NaN : Number(word);
-  if (!(value >= 0 && value <= 1)) throw new TriadError("TRIAD_USAGE", `${flag} must be a number from 0 to 1, not "${word}"`);
+  if (!(value >= 0 && value <= 1))
+    throw new TriadError("TRIAD_USAGE", `${flag} must be a number from 0 to 1, not "${word}"`);
   return value;
 }
 
-export function filterOf({ status, agent, refused, find, since, score, below, above, variant, ...others }: ListFlags): TaskFilter {
+export function filterOf({
+  status,
+  agent,
+  refused,
+  find,
+  since,
+  score,
+  below,
+  above,
+  variant,
+  ...others
+}: ListFlags): TaskFilter {
   const span = since === undefined ? undefined : parseAgeMs(since);
   if (span?.ok === false) throw new TriadError("TRIAD_USAGE", `--since ${span.problem}`);
   const wanted = (status ?? []).flatMap((word) => word.split(","));
   const unknown = wanted.find((word) => !(TASK_STATUSES as readonly string[]).includes(word));
-  if (unknown !== undefined) throw new TriadError("TRIAD_USAGE", `--status must be one of ${TASK_STATUSES.join(", ")}, not "${unknown}"`);
+  if (unknown !== undefined)
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `--status must be one of ${TASK_STATUSES.join(", ")}, not "${unknown}"`,
+    );
   return {
     ...(wanted.length === 0 ? {} : { status: wanted as TaskStatus[] }),
     ...(agent === undefined ? {} : { agent }),
@@ -140,10 +198,19 @@ export function filterOf({ status, agent, refused, find, since, score, below, ab
 }
 
 /** Reads page by page until `take` returns false. Returns false if there may be more tasks. */
-export async function eachTask(client: TriadClient, filter: TaskFilter, take: (row: TaskRow) => boolean): Promise<boolean> {
+export async function eachTask(
+  client: TriadClient,
+  filter: TaskFilter,
+  take: (row: TaskRow) => boolean,
+): Promise<boolean> {
   for (let after: string | undefined; ; ) {
-    const { tasks, next } = await client.tasks({ ...filter, limit: PAGE, ...(after === undefined ? {} : { after }) });
-    for (const [i, row] of tasks.entries()) if (!take(row)) return next === undefined && i === tasks.length - 1;
+    const { tasks, next } = await client.tasks({
+      ...filter,
+      limit: PAGE,
+      ...(after === undefined ? {} : { after }),
+    });
+    for (const [i, row] of tasks.entries())
+      if (!take(row)) return next === undefined && i === tasks.length - 1;
     if (next === undefined) return true;
     after = next;
   }

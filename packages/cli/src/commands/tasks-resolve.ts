@@ -1,4 +1,7 @@
-/** `triad tasks resolve`: a person decides about an effect whose outcome is unknown, and the task's step continues. */
+/**
+ * `triad tasks resolve`: a person decides about an effect whose outcome is unknown, and the task's
+ * step continues.
+ */
 import { longNumberIn, longNumberProblem, parsedJson, TriadError } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
@@ -13,10 +16,17 @@ export interface ResolveFlags extends ClusterFlags {
   readonly by?: string;
 }
 
-/** Upper bound for effect and member numbers. The coordinator checks whether the task waits at that number. */
+/**
+ * Upper bound for effect and member numbers. The coordinator checks whether the task waits at that
+ * number.
+ */
 const NUMBER_MAX = 999_999;
 
-export async function runTasksResolve(id: string, place: string, flags: ResolveFlags): Promise<number> {
+export async function runTasksResolve(
+  id: string,
+  place: string,
+  flags: ResolveFlags,
+): Promise<number> {
   const n = wholeOf("N", place, 1);
   const member = flags.member === undefined ? undefined : wholeOf("--member", flags.member, 0);
   if ((flags.done === undefined) === (flags.repeat !== true)) {
@@ -25,9 +35,13 @@ export async function runTasksResolve(id: string, place: string, flags: ResolveF
       "tasks resolve: give either --done VALUE (the result of the effect) or --repeat (to call it again)",
     );
   }
-  const word = flags.done === undefined ? ({ repeat: true } as const) : { done: saidValue(flags.done) };
+  const word =
+    flags.done === undefined ? ({ repeat: true } as const) : { done: saidValue(flags.done) };
   const client = await connectCluster(flags);
-  const about = { ...(member === undefined ? {} : { member }), ...(flags.by === undefined ? {} : { by: flags.by }) };
+  const about = {
+    ...(member === undefined ? {} : { member }),
+    ...(flags.by === undefined ? {} : { by: flags.by }),
+  };
   const task = await client.resolveEffect(id, n, { ...word, ...about });
   if (flags.json === true) json(task);
   else data(`${task.task}  ${task.status}`);
@@ -40,11 +54,15 @@ function wholeOf(what: string, word: string, min: number): number {
   return parsed.value;
 }
 
-/** Parsed as JSON if possible, else used as text: `--done 7`, `--done '{"paid": true}'`, `--done "the blue one"`. */
+/**
+ * Parsed as JSON if possible, else used as text: `--done 7`, `--done '{"paid": true}'`,
+ * `--done "the blue one"`.
+ */
 function saidValue(word: string): unknown {
   const value = parsedJson(word);
   if (value === undefined) return word;
   const long = longNumberIn(word);
-  if (long !== undefined) throw new TriadError("TRIAD_USAGE", `tasks resolve: ${longNumberProblem(long)}`);
+  if (long !== undefined)
+    throw new TriadError("TRIAD_USAGE", `tasks resolve: ${longNumberProblem(long)}`);
   return value;
 }

@@ -1,6 +1,18 @@
-/** `triad tasks show`: prints a task's input, what each step did, what it waits for, and how it ended. */
+/**
+ * `triad tasks show`: prints a task's input, what each step did, what it waits for, and how it
+ * ended.
+ */
 import type { TaskView, TriadClient } from "@triad/client";
-import { begunAt, costWords, duration, plural, refusalWords, scoreWords, stepNumbers, TriadError } from "@triad/protocol/words";
+import {
+  begunAt,
+  costWords,
+  duration,
+  plural,
+  refusalWords,
+  scoreWords,
+  stepNumbers,
+  TriadError,
+} from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { hint } from "../hints.ts";
@@ -12,7 +24,10 @@ import { fileWords } from "./files.ts";
 /** Details are fetched for the latest steps only, because each needs its own request. */
 const STEPS_TOLD = 50;
 
-export async function runTasksShow(id: string, flags: ClusterFlags & { readonly json?: boolean }): Promise<number> {
+export async function runTasksShow(
+  id: string,
+  flags: ClusterFlags & { readonly json?: boolean },
+): Promise<number> {
   const client = await connectCluster(flags);
   const task = await client.task(id);
   const told = await workOf(client, task);
@@ -22,7 +37,10 @@ export async function runTasksShow(id: string, flags: ClusterFlags & { readonly 
 }
 
 /** What each of the latest steps did, including the one that is not committed yet. */
-async function workOf(client: TriadClient, { task, steps, status }: TaskView): Promise<readonly ShownStep[]> {
+async function workOf(
+  client: TriadClient,
+  { task, steps, status }: TaskView,
+): Promise<readonly ShownStep[]> {
   const last = steps.at(-1)?.n ?? 0;
   const count = Math.min(last, STEPS_TOLD);
   const numbers = Array.from({ length: count }, (_, i) => last - count + i + 1);
@@ -32,14 +50,18 @@ async function workOf(client: TriadClient, { task, steps, status }: TaskView): P
     try {
       told.push(await client.step(task, n));
     } catch (error) {
-      // The step has not begun, or this coordinator lags a little behind the one that returned the task.
+      // The step has not begun, or this coordinator lags a little behind the one that returned the
+      // task.
       if (!(error instanceof TriadError && error.code === "TRIAD_TASK_NOT_FOUND")) throw error;
     }
   }
   return told;
 }
 
-/** The task as the API returns it, with the details of each step. `openStep` is the step that is not committed yet. */
+/**
+ * The task as the API returns it, with the details of each step. `openStep` is the step that is not
+ * committed yet.
+ */
 function withWork(task: TaskView, told: readonly ShownStep[]): object {
   const steps = task.steps.map((step) => {
     const own = told.filter(({ n }) => n <= step.n && n >= (step.joined?.from ?? step.n));
@@ -56,12 +78,17 @@ function withWork(task: TaskView, told: readonly ShownStep[]): object {
 
 const isOpen = ({ outcome }: ShownStep): boolean => outcome === "open" || outcome === "failed";
 
-async function print(client: TriadClient, task: TaskView, told: readonly ShownStep[]): Promise<void> {
+async function print(
+  client: TriadClient,
+  task: TaskView,
+  told: readonly ShownStep[],
+): Promise<void> {
   data(`${styled("bold", task.task)}  ${task.status}  in conversation ${task.conversation}`);
   const open = told.find(isOpen);
   if (task.input !== undefined) data(`asked: ${task.input}`);
   for (const file of task.files ?? []) data(`with ${fileWords(file)}`);
-  if (task.calledBy !== undefined) data(`called by step ${task.calledBy.step} of ${task.calledBy.task}`);
+  if (task.calledBy !== undefined)
+    data(`called by step ${task.calledBy.step} of ${task.calledBy.task}`);
   const cost = usageLine(task, open);
   data([...timesOf(task), ...(cost === undefined ? [] : [`cost ${cost}`])].join(", "));
   printSteps(task, told);
@@ -74,8 +101,12 @@ async function print(client: TriadClient, task: TaskView, told: readonly ShownSt
   printScores(task);
   const asked = await questionsOf(client, task);
   if (asked.length > 0) data("");
-  for (const { task: by, waiting, isOnly } of asked) data(questionLines(by, waiting, isOnly).join("\n"));
-  const standstill = task.endedAt === undefined && asked.length === 0 ? standstillOf(task, await client.cluster()) : undefined;
+  for (const { task: by, waiting, isOnly } of asked)
+    data(questionLines(by, waiting, isOnly).join("\n"));
+  const standstill =
+    task.endedAt === undefined && asked.length === 0
+      ? standstillOf(task, await client.cluster())
+      : undefined;
   if (standstill !== undefined) data(`\n${standstill}`);
   for (const line of task.steps.flatMap(memberLines)) data(line);
   if (task.refusal !== undefined) data(`\n${refusalWords(task.refusal)}`);
@@ -84,13 +115,17 @@ async function print(client: TriadClient, task: TaskView, told: readonly ShownSt
   if (task.error !== undefined) data(`\n${styled("red", task.error.code)}: ${task.error.message}`);
   // If no agent could take a hand-off, no step began, and there is none to retry.
   if (task.status === "failed" && open !== undefined && open.agent !== null)
-    data(`after fixing the cause, continue from step ${open.n} with: ${hint(`tasks retry ${task.task}`)}`);
+    data(
+      `after fixing the cause, continue from step ${open.n} with: ${hint(`tasks retry ${task.task}`)}`,
+    );
 }
 
 function printScores({ scores = {}, variants = {}, steps }: TaskView): void {
   const lines = [
     ...steps.flatMap(({ agent, routing: { replaces } }) =>
-      replaces === undefined ? [] : [`${agent} took over, because ${replaces.join(" and ")} had failed`],
+      replaces === undefined
+        ? []
+        : [`${agent} took over, because ${replaces.join(" and ")} had failed`],
     ),
     ...Object.entries(variants).map(([agent, variant]) => `variant of ${agent}: ${variant}`),
     ...Object.entries(scores).map(([name, score]) => `score ${name}: ${scoreWords(score)}`),
@@ -100,7 +135,8 @@ function printScores({ scores = {}, variants = {}, steps }: TaskView): void {
 
 function timesOf({ openedAt, endedAt }: TaskView): readonly string[] {
   if (openedAt === undefined) return []; // the view does not come from a coordinator
-  const took = endedAt === undefined ? [] : [`took ${duration(Date.parse(endedAt) - Date.parse(openedAt))}`];
+  const took =
+    endedAt === undefined ? [] : [`took ${duration(Date.parse(endedAt) - Date.parse(openedAt))}`];
   return [`opened ${openedAt}`, ...took];
 }
 
@@ -114,10 +150,16 @@ function printSteps({ steps }: TaskView, told: readonly ShownStep[]): void {
     step.attempt,
     step.outcome,
     step.routing.score.toFixed(3),
-    duration(Date.parse(step.finishedAt) - begunAt(byStep.get(step.joined?.from ?? step.n) ?? step)),
+    duration(
+      Date.parse(step.finishedAt) - begunAt(byStep.get(step.joined?.from ?? step.n) ?? step),
+    ),
     step.usage === undefined ? "" : costWords(step.usage),
-    step.output === "" && step.members !== undefined ? `(${plural(step.members.length, "answer")}, see below)` : step.output,
+    step.output === "" && step.members !== undefined
+      ? `(${plural(step.members.length, "answer")}, see below)`
+      : step.output,
   ]);
   const head = ["STEP", "AGENT", "WORKER", "ATTEMPT", "OUTCOME", "SCORE", "TOOK", "COST", "OUTPUT"];
-  data(`\n${table(head, rows, { texts: ["OUTPUT"], optional: ["SCORE", "ATTEMPT", "WORKER", "OUTCOME"] })}`);
+  data(
+    `\n${table(head, rows, { texts: ["OUTPUT"], optional: ["SCORE", "ATTEMPT", "WORKER", "OUTCOME"] })}`,
+  );
 }

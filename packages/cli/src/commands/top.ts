@@ -1,4 +1,7 @@
-/** `triad top`: shows the cluster live in the terminal, or once as text. It reads everything over HTTP and changes nothing. */
+/**
+ * `triad top`: shows the cluster live in the terminal, or once as text. It reads everything over
+ * HTTP and changes nothing.
+ */
 import { TriadError } from "@triad/protocol/words";
 import { apiToken } from "../configuration.ts";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
@@ -25,9 +28,13 @@ export interface TopFlags extends ClusterFlags {
 export async function runTop(flags: TopFlags): Promise<number> {
   const intervalMs = intervalOf(flags.interval);
   const view = await (await connectCluster(flags)).cluster();
-  const urls = [...(flags.url === undefined ? [] : [flags.url.replace(/\/+$/, "")]), ...view.coordinators.map(({ http }) => http)];
+  const urls = [
+    ...(flags.url === undefined ? [] : [flags.url.replace(/\/+$/, "")]),
+    ...view.coordinators.map(({ http }) => http),
+  ];
   const lookout = new Lookout(urls, apiToken());
-  if (flags.once === true || flags.json === true || !process.stdout.isTTY) return once(lookout, intervalMs, flags.json === true);
+  if (flags.once === true || flags.json === true || !process.stdout.isTTY)
+    return once(lookout, intervalMs, flags.json === true);
   return new LiveTop(lookout, intervalMs).run();
 }
 
@@ -45,9 +52,15 @@ async function once(lookout: Lookout, intervalMs: number, asJson: boolean): Prom
   const before = await lookout.look();
   await new Promise((resolve) => setTimeout(resolve, intervalMs));
   const model = topModel(before, await lookout.look());
-  if (model === undefined) throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", "no coordinator answers any more");
+  if (model === undefined)
+    throw new TriadError("TRIAD_CLUSTER_UNREACHABLE", "no coordinator answers any more");
   if (asJson) json(model);
-  else data(textLines({ model, nowMs: Date.now(), state: START, paint: styled }, windowColumns()).join("\n"));
+  else
+    data(
+      textLines({ model, nowMs: Date.now(), state: START, paint: styled }, windowColumns()).join(
+        "\n",
+      ),
+    );
   return EXIT.done;
 }
 
@@ -70,7 +83,10 @@ class LiveTop {
     const end = (): void => this.#ended.abort();
     const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
     for (const signal of signals) process.on(signal, end);
-    const screen = new FullScreen(process.stdout, process.stdin, { keys: (chunk) => this.#keys(chunk), resize: () => this.#draw() });
+    const screen = new FullScreen(process.stdout, process.stdin, {
+      keys: (chunk) => this.#keys(chunk),
+      resize: () => this.#draw(),
+    });
     this.#screen = screen;
     try {
       await this.#loop();
@@ -129,7 +145,10 @@ class LiveTop {
     else if (key === "quit") this.#state = { ...this.#state, help: false };
     else if (key === "suspend") this.#screen?.suspend();
     else if (this.#model !== undefined) {
-      const shapes = topTables(this.#model, 0).map(({ columns, rows }) => ({ columns: columns.length, rows: rows.length }));
+      const shapes = topTables(this.#model, 0).map(({ columns, rows }) => ({
+        columns: columns.length,
+        rows: rows.length,
+      }));
       this.#state = afterKey(this.#state, key, shapes);
     }
   }
@@ -141,8 +160,13 @@ class LiveTop {
       screen.draw([this.#silentSince === undefined ? "connecting …" : "no coordinator answers"]);
       return;
     }
-    const model = this.#silentSince === undefined ? this.#model : silent(this.#model, this.#silentSince);
-    screen.draw(screenLines({ model, nowMs: Date.now(), state: this.#state, paint: styled }, screen.size).map(shown));
+    const model =
+      this.#silentSince === undefined ? this.#model : silent(this.#model, this.#silentSince);
+    screen.draw(
+      screenLines({ model, nowMs: Date.now(), state: this.#state, paint: styled }, screen.size).map(
+        shown,
+      ),
+    );
   }
 }
 
@@ -150,6 +174,8 @@ class LiveTop {
 function silent(model: TopModel, since: number): TopModel {
   return {
     ...model,
-    problems: [`no coordinator has answered since ${new Date(since).toLocaleTimeString("en-GB")}; this is the last known state`],
+    problems: [
+      `no coordinator has answered since ${new Date(since).toLocaleTimeString("en-GB")}; this is the last known state`,
+    ],
   };
 }

@@ -1,4 +1,7 @@
-/** `triad up`: checks, starts and watches a cluster, in the background with --detach or in the foreground until Ctrl-C. */
+/**
+ * `triad up`: checks, starts and watches a cluster, in the background with --detach or in the
+ * foreground until Ctrl-C.
+ */
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { DRAIN_MS, TriadError } from "@triad/protocol/words";
 import { addCoordinators } from "../cluster/add-coordinators.ts";
@@ -7,7 +10,13 @@ import { noteCut } from "../cluster/drain.ts";
 import { keepCode, noteWanted } from "../cluster/kept-versions.ts";
 import { type Launched, launch } from "../cluster/launch.ts";
 import { type ClusterPlan, natsUrlFor } from "../cluster/plan.ts";
-import { COORDINATORS_DEFAULT, HTTP_DEFAULT, preflight, refuseRunning, type UpSettings } from "../cluster/preflight.ts";
+import {
+  COORDINATORS_DEFAULT,
+  HTTP_DEFAULT,
+  preflight,
+  refuseRunning,
+  type UpSettings,
+} from "../cluster/preflight.ts";
 import { stopCluster } from "../cluster/stop-cluster.ts";
 import { takeUpLock } from "../cluster/up-lock.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../configuration.ts";
@@ -41,13 +50,17 @@ export interface UpFlags {
 
 /** The shell's exit code for a program that Ctrl-C ended. */
 const EXIT_INTERRUPTED = 130;
-/** From this number on, the kernel picks ports for outgoing connections and for a `startTriad` without a port. */
+/**
+ * From this number on, the kernel picks ports for outgoing connections and for a `startTriad`
+ * without a port.
+ */
 const KERNEL_PORTS = 32_768;
 
 /** Refuses data whose level can't be held, before anything in its folder is changed. */
 async function assertHoldable(files: ClusterFiles): Promise<void> {
   const { assertServed } = await import("@triad/coordinator/main");
-  for (const { id } of files.readIdentity()?.coordinators ?? []) assertServed({ dataDir: files.storeFolder(id), holdLevel: true });
+  for (const { id } of files.readIdentity()?.coordinators ?? [])
+    assertServed({ dataDir: files.storeFolder(id), holdLevel: true });
 }
 
 export async function runUp(flags: UpFlags): Promise<number> {
@@ -60,7 +73,9 @@ export async function runUp(flags: UpFlags): Promise<number> {
   let launched: Launched;
   {
     using _lock = takeUpLock(files.lockFile);
-    refuseRunning(files); // must come before the `try`: its error handling stops the cluster, which may be another command's
+    // Must come before the `try`: its error handling stops the cluster, which may be another
+    // command's.
+    refuseRunning(files);
     try {
       keepCode(files, kept);
       noteWanted(files, kept.version);
@@ -79,19 +94,30 @@ export async function runUp(flags: UpFlags): Promise<number> {
       if (interrupted.signal.aborted) return EXIT_INTERRUPTED;
       throw error instanceof TriadError
         ? error
-        : new TriadError("TRIAD_UP_FAILED", `${String(error)} (log: ${files.logFile("supervisor")})`, undefined, { cause: error });
+        : new TriadError(
+            "TRIAD_UP_FAILED",
+            `${String(error)} (log: ${files.logFile("supervisor")})`,
+            undefined,
+            { cause: error },
+          );
     }
   }
-  // The supervisor runs on its own. If a closed stdout ended this process, nobody would stop the cluster.
+  // The supervisor runs on its own. If a closed stdout ended this process, nobody would stop the
+  // cluster.
   if (flags.detach !== true) outliveReaders();
   if (lostToken(files, token))
     note(
       "warning: this cluster required a token before, and now every user of this machine can use its API; set TRIAD_API_TOKEN to require one",
     );
-  for (const why of launched.absent) note(`warning: the cluster runs without one of its coordinators: ${why}`);
-  if (launched.absent.length > 0) note("`triad coordinators replace ID` replaces it with a new one");
+  for (const why of launched.absent)
+    note(`warning: the cluster runs without one of its coordinators: ${why}`);
+  if (launched.absent.length > 0)
+    note("`triad coordinators replace ID` replaces it with a new one");
   if (flags.json === true) json(report(plan, files, launched.state));
-  else data(`cluster ${plan.identity.cluster} is up: ${plan.identity.coordinators.map(({ http }) => http).join(" ")}`);
+  else
+    data(
+      `cluster ${plan.identity.cluster} is up: ${plan.identity.coordinators.map(({ http }) => http).join(" ")}`,
+    );
   if (flags.detach === true) return EXIT.done;
   const { followCluster } = await import("../cluster/follow-cluster.ts");
   note("press Ctrl-C to stop it");
@@ -111,7 +137,10 @@ export async function runUp(flags: UpFlags): Promise<number> {
   return exitCodeOf(lost);
 }
 
-/** Remembers whether this start requires a token. Returns true if the last one did, and this one does not. */
+/**
+ * Remembers whether this start requires a token. Returns true if the last one did, and this one
+ * does not.
+ */
 function lostToken(files: ClusterFiles, token: string | undefined): boolean {
   const had = existsSync(files.securedFile);
   if (token === undefined) rmSync(files.securedFile, { force: true });
@@ -128,13 +157,42 @@ interface Settings extends UpSettings {
 async function settingsOf(flags: UpFlags): Promise<Settings> {
   const { detach: _detach, json: _json, from, ...given } = flags;
   const layers = { flags: given, env: process.env, file: await readConfigFile(process.cwd()) };
-  const { team, host, coordinators, workers, threads, http, dataDir, nats, retention, keyTtl, holdLevel, queueWait, drain } = settings;
+  const {
+    team,
+    host,
+    coordinators,
+    workers,
+    threads,
+    http,
+    dataDir,
+    nats,
+    retention,
+    keyTtl,
+    holdLevel,
+    queueWait,
+    drain,
+  } = settings;
   const values = resolveSettings(
-    { team, host, coordinators, workers, threads, http, dataDir, nats, retention, keyTtl, holdLevel, queueWait, drain },
+    {
+      team,
+      host,
+      coordinators,
+      workers,
+      threads,
+      http,
+      dataDir,
+      nats,
+      retention,
+      keyTtl,
+      holdLevel,
+      queueWait,
+      drain,
+    },
     layers,
   );
   const file = values.team ?? settings.defaultTeamFile();
-  if (file === undefined) throw new TriadError("TRIAD_USAGE", "--team is required: the file with the team's agents");
+  if (file === undefined)
+    throw new TriadError("TRIAD_USAGE", "--team is required: the file with the team's agents");
   const settled = { ...values, team: file, token: apiToken(), grown: 0 };
   if (from === undefined) return { ...settled, files: new ClusterFiles(values.dataDir) };
   if (flags.dataDir !== undefined)
@@ -154,8 +212,13 @@ function settingsFrom(
   if (!folder.ok) throw new TriadError("TRIAD_USAGE", `--from ${folder.problem}`);
   const files = new ClusterFiles(folder.value);
   const known = files.readIdentity();
-  if (known === undefined) throw new TriadError("TRIAD_USAGE", `--from ${from} contains no data of \`triad dev\` or \`startTriad\``);
-  takeUpLock(files.lockFile)[Symbol.dispose](); // reports a process that uses the folder, before its port is reported as taken
+  if (known === undefined)
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `--from ${from} contains no data of \`triad dev\` or \`startTriad\``,
+    );
+  // Reports a process that uses the folder, before its port is reported as taken.
+  takeUpLock(files.lockFile)[Symbol.dispose]();
   const port = settings.portOf(known.coordinators[0]?.http ?? "");
   return {
     files,
@@ -165,23 +228,33 @@ function settingsFrom(
   };
 }
 
-const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? "" : "s"}`;
+const counted = (count: number, what: string): string =>
+  `${count} ${what}${count === 1 ? "" : "s"}`;
 
 /** The output of `--json`; its fields are a public contract. */
 function report(plan: ClusterPlan, files: ClusterFiles, state: SupervisorState): object {
   const pids = (kind: string): number[] =>
-    state.children.flatMap((child) => (child.kind === kind && child.process !== undefined ? [child.process.pid] : []));
+    state.children.flatMap((child) =>
+      child.kind === kind && child.process !== undefined ? [child.process.pid] : [],
+    );
   return {
     cluster: plan.identity.cluster,
     // The URL includes the credentials, so that programs can connect with it.
     nats: plan.natsServer === undefined ? shownNatsUrl(plan.natsUrl) : natsUrlFor(plan, "owner"),
     http: plan.identity.coordinators.map(({ http }) => http),
     dataDir: files.dataDir,
-    pids: { supervisor: state.supervisor.pid, nats: pids("nats")[0] ?? null, coordinators: pids("coordinator"), workers: pids("worker") },
+    pids: {
+      supervisor: state.supervisor.pid,
+      nats: pids("nats")[0] ?? null,
+      coordinators: pids("coordinator"),
+      workers: pids("worker"),
+    },
   };
 }
 
-/** The first signal requests a clean end. Further signals are caught and ignored while that goes on. */
+/**
+ * The first signal requests a clean end. Further signals are caught and ignored while that goes on.
+ */
 function interruptions(): Disposable & { readonly signal: AbortSignal } {
   const controller = new AbortController();
   const names = ["SIGINT", "SIGTERM", "SIGHUP"] as const;

@@ -1,4 +1,7 @@
-/** `triad variants` shows what the agents have learned about their variants, and stops and starts them. `triad scores` shows the scores by version. */
+/**
+ * `triad variants` shows what the agents have learned about their variants, and stops and starts
+ * them. `triad scores` shows the scores by version.
+ */
 import type { AgentVariantsView, VariantView } from "@triad/client";
 import { duration, intervalWords, RATING_SCORE, TriadError, usd } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
@@ -15,7 +18,18 @@ interface Flags extends ClusterFlags {
 const NOTHING = "—";
 const BARS = "▁▂▃▄▅▆▇█";
 const PLOT_COLUMNS = 16;
-const COLUMNS = ["VARIANT", "STATE", "SHARE", "OVER TIME", "CONVERSATIONS", "SCORED", "SCORE", "DIFFERENCE", "COST", "TOOK"];
+const COLUMNS = [
+  "VARIANT",
+  "STATE",
+  "SHARE",
+  "OVER TIME",
+  "CONVERSATIONS",
+  "SCORED",
+  "SCORE",
+  "DIFFERENCE",
+  "COST",
+  "TOOK",
+];
 /** The history needs a request for each agent. */
 const PLOTS_MAX = 20;
 
@@ -26,12 +40,17 @@ export async function runVariants(flags: Flags): Promise<number> {
     json({ agents });
     return EXIT.done;
   }
-  if (agents.length === 0) data(`${flags.agent === undefined ? "no agent has" : `${flags.agent} has no`} variants`);
+  if (agents.length === 0)
+    data(`${flags.agent === undefined ? "no agent has" : `${flags.agent} has no`} variants`);
   for (const [i, view] of agents.entries()) {
-    const [whole = view] = view.history === undefined && agents.length <= PLOTS_MAX ? await client.variants({ agent: view.agent }) : [];
+    const [whole = view] =
+      view.history === undefined && agents.length <= PLOTS_MAX
+        ? await client.variants({ agent: view.agent })
+        : [];
     data(`${i === 0 ? "" : "\n"}${showAgent(whole)}`);
   }
-  if (agents.length > 0) note("SCORE and DIFFERENCE have 95 % intervals, which hold however often you look");
+  if (agents.length > 0)
+    note("SCORE and DIFFERENCE have 95 % intervals, which hold however often you look");
   return EXIT.done;
 }
 
@@ -40,7 +59,9 @@ function showAgent({ agent, learnsFrom, variants, history = [] }: AgentVariantsV
     one.name,
     stateOf(one),
     `${Math.round(100 * one.share)} %`,
-    plotOf(history.map(({ shares }) => (Object.hasOwn(shares, one.name) ? shares[one.name] : undefined))),
+    plotOf(
+      history.map(({ shares }) => (Object.hasOwn(shares, one.name) ? shares[one.name] : undefined)),
+    ),
     one.conversations,
     one.scored,
     one.score === undefined ? NOTHING : intervalWords(one.score),
@@ -51,17 +72,25 @@ function showAgent({ agent, learnsFrom, variants, history = [] }: AgentVariantsV
   const reasons = variants.flatMap(({ name, stopped }) =>
     stopped === undefined
       ? []
-      : [`${name} was stopped: ${stopped.reason}. To start it anew: ${hint(`variants start ${name} --agent ${agent}`)}`],
+      : [
+          `${name} was stopped: ${stopped.reason}. To start it anew: ${hint(`variants start ${name} --agent ${agent}`)}`,
+        ],
   );
   const shown = table(COLUMNS, rows, { optional: ["CONVERSATIONS", "TOOK", "OVER TIME", "COST"] });
-  return [`${styled("bold", agent)} learns from ${learnsFrom === RATING_SCORE ? "people's ratings" : learnsFrom}`, shown, ...reasons].join(
-    "\n",
-  );
+  return [
+    `${styled("bold", agent)} learns from ${learnsFrom === RATING_SCORE ? "people's ratings" : learnsFrom}`,
+    shown,
+    ...reasons,
+  ].join("\n");
 }
 
 function stateOf({ state }: VariantView): string {
   if (state === undefined) return "";
-  return state === "better" ? styled("green", state) : state === "stopped" || state === "worse" ? styled("red", state) : state;
+  return state === "better"
+    ? styled("green", state)
+    : state === "stopped" || state === "worse"
+      ? styled("red", state)
+      : state;
 }
 
 function plotOf(shares: readonly (number | undefined)[]): string {
@@ -76,9 +105,12 @@ function plotOf(shares: readonly (number | undefined)[]): string {
 export async function runSetVariant(variant: string, runs: boolean, flags: Flags): Promise<number> {
   const client = await connectCluster(flags);
   const having = async (): Promise<readonly string[]> =>
-    (await client.variants()).flatMap(({ agent, variants }) => (variants.some(({ name }) => name === variant) ? [agent] : []));
+    (await client.variants()).flatMap(({ agent, variants }) =>
+      variants.some(({ name }) => name === variant) ? [agent] : [],
+    );
   const agents = flags.agent === undefined ? await having() : [flags.agent];
-  if (agents.length === 0) throw new TriadError("TRIAD_VARIANT_NOT_FOUND", `no agent has a variant "${variant}"`);
+  if (agents.length === 0)
+    throw new TriadError("TRIAD_VARIANT_NOT_FOUND", `no agent has a variant "${variant}"`);
   for (const agent of agents) {
     await client.setVariant(agent, { variant, runs });
     if (flags.json !== true) data(`${variant} of ${agent} ${runs ? "runs" : "is stopped"}`);
@@ -89,7 +121,8 @@ export async function runSetVariant(variant: string, runs: boolean, flags: Flags
 
 export async function runScores(flags: Flags): Promise<number> {
   const versions = await (await connectCluster(flags)).versions();
-  if (flags.json === true) json({ versions: versions.map(({ version, scores = [] }) => ({ version, scores })) });
+  if (flags.json === true)
+    json({ versions: versions.map(({ version, scores = [] }) => ({ version, scores })) });
   else data(showScores(versions) ?? "no task has a score or a rating yet");
   return EXIT.done;
 }

@@ -1,4 +1,7 @@
-/** Prints the team's versions as a table: their workers, their share of the tasks, and the results of their steps. */
+/**
+ * Prints the team's versions as a table: their workers, their share of the tasks, and the results
+ * of their steps.
+ */
 import type { VersionView } from "@triad/client";
 import { duration, intervalWords, number, usd } from "@triad/protocol/words";
 import { styled, table } from "../output.ts";
@@ -19,12 +22,24 @@ export function showVersions(versions: readonly VersionView[]): string {
     one.latencyMs === null ? NOTHING : duration(one.latencyMs),
     one.costUsd === null ? NOTHING : usd(one.costUsd),
   ]);
-  const columns = ["VERSION", "TASKS", "WORKERS", "RUNNING", "STEPS", "FAILED", "QUALITY", "TOOK", "COST"];
+  const columns = [
+    "VERSION",
+    "TASKS",
+    "WORKERS",
+    "RUNNING",
+    "STEPS",
+    "FAILED",
+    "QUALITY",
+    "TOOK",
+    "COST",
+  ];
   const reasons = versions.flatMap(({ version, takenBack }) =>
     takenBack === undefined ? [] : [`${version} was rolled back: ${takenBack}`],
   );
   const scores = showScores(versions);
-  return [table(columns, rows), ...reasons, ...(scores === undefined ? [] : ["", scores])].join("\n");
+  return [table(columns, rows), ...reasons, ...(scores === undefined ? [] : ["", scores])].join(
+    "\n",
+  );
 }
 
 /** Undefined if no version has a score. */

@@ -1,4 +1,7 @@
-/** `triad worker`: runs one worker in the foreground. This file reads the flags; @triad/agent-worker does the work. */
+/**
+ * `triad worker`: runs one worker in the foreground. This file reads the flags; @triad/agent-worker
+ * does the work.
+ */
 import { randomBytes } from "node:crypto";
 import { isToken, TriadError } from "@triad/protocol/words";
 import { CODE_FILE, isSupervised } from "../cluster/cluster-children.ts";
@@ -6,7 +9,16 @@ import { readKept } from "../cluster/kept-versions.ts";
 import { readConfigFile, resolveSettings, type Setting } from "../configuration.ts";
 import { supervisedExitCodeOf, withFinalExit } from "../exit-code.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
-import { defaultTeamFile, drain, host, logLevel, nats, PORT_MAX, team, threads } from "../settings.ts";
+import {
+  defaultTeamFile,
+  drain,
+  host,
+  logLevel,
+  nats,
+  PORT_MAX,
+  team,
+  threads,
+} from "../settings.ts";
 import { parsePart, parseWhole } from "../values.ts";
 
 export interface WorkerFlags {
@@ -22,7 +34,12 @@ export interface WorkerFlags {
   readonly drain?: string;
 }
 
-const httpHost: Setting<string> = { ...host, flag: "--http-host", env: "TRIAD_WORKER_HOST", key: "workerHost" };
+const httpHost: Setting<string> = {
+  ...host,
+  flag: "--http-host",
+  env: "TRIAD_WORKER_HOST",
+  key: "workerHost",
+};
 const httpPort: Setting<number> = {
   flag: "--http-port",
   env: "TRIAD_WORKER_PORT",
@@ -36,19 +53,33 @@ export function runWorker(flags: WorkerFlags): Promise<number> {
 }
 
 async function work(flags: WorkerFlags): Promise<number> {
-  const layers = { flags: { ...flags }, env: process.env, file: await readConfigFile(process.cwd()) };
-  const settings = resolveSettings({ nats, team, threads, httpHost, httpPort, drain, logLevel }, layers);
+  const layers = {
+    flags: { ...flags },
+    env: process.env,
+    file: await readConfigFile(process.cwd()),
+  };
+  const settings = resolveSettings(
+    { nats, team, threads, httpHost, httpPort, drain, logLevel },
+    layers,
+  );
   if (settings.nats === undefined)
-    throw new TriadError("TRIAD_USAGE", "--nats is required: the nats-server of the cluster to join (or TRIAD_NATS_URL)");
+    throw new TriadError(
+      "TRIAD_USAGE",
+      "--nats is required: the nats-server of the cluster to join (or TRIAD_NATS_URL)",
+    );
   const teamFile = settings.team ?? defaultTeamFile();
-  if (teamFile === undefined) throw new TriadError("TRIAD_USAGE", "--team is required: the file with the team's agents");
+  if (teamFile === undefined)
+    throw new TriadError("TRIAD_USAGE", "--team is required: the file with the team's agents");
   const id = flags.id ?? `w-${randomBytes(4).toString("hex")}`;
   for (const [flag, word] of [
     ["--id", id],
     ["--cluster", flags.cluster],
   ] as const) {
     if (word !== undefined && !isToken(word))
-      throw new TriadError("TRIAD_USAGE", `${flag} must consist of at most 64 letters, digits, - and _, not "${word}"`);
+      throw new TriadError(
+        "TRIAD_USAGE",
+        `${flag} must consist of at most 64 letters, digits, - and _, not "${word}"`,
+      );
   }
   const share = flags.share === undefined ? undefined : parsePart(flags.share);
   if (share?.ok === false) throw new TriadError("TRIAD_USAGE", `--share ${share.problem}`);
@@ -66,5 +97,7 @@ async function work(flags: WorkerFlags): Promise<number> {
     ...(share === undefined ? {} : { share: share.value }),
     ...(kept === undefined ? {} : { code: kept.code }),
   };
-  return isSupervised("worker") ? runWorkerProcess(options, supervisedExitCodeOf) : runWorkerProcess(options);
+  return isSupervised("worker")
+    ? runWorkerProcess(options, supervisedExitCodeOf)
+    : runWorkerProcess(options);
 }

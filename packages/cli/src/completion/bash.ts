@@ -1,4 +1,7 @@
-/** Completion for bash ≥ 4. It avoids associative arrays and mapfile, so the bash 3.2 of macOS can read it too. Needs no bash-completion package. */
+/**
+ * Completion for bash ≥ 4. It avoids associative arrays and mapfile, so the bash 3.2 of macOS can
+ * read it too. Needs no bash-completion package.
+ */
 import { type CommandNode, shellQuoted, type ValueKind, valueOptions } from "./command-tree.ts";
 
 export function bashScript(nodes: readonly CommandNode[]): string {
@@ -70,20 +73,28 @@ function optionCases(node: CommandNode): string[] {
   return node.options.flatMap(({ long, short, value }) => {
     if (value === undefined || value.kind === "text") return [];
     const flags = short === undefined ? [long] : [long, short];
-    return [`      ${flags.map((flag) => shellQuoted(`${pathOf(node)}:${flag}`)).join("|")}) ${assignment(value)} ;;`];
+    return [
+      `      ${flags.map((flag) => shellQuoted(`${pathOf(node)}:${flag}`)).join("|")}) ${assignment(value)} ;;`,
+    ];
   });
 }
 
 function argumentCases(node: CommandNode): string[] {
   if (node.subcommands.length > 0) {
     const words = node.subcommands.map(({ name }) => name);
-    return [`      ${shellQuoted(`${pathOf(node)}:0`)}) ${assignment({ kind: "words", words })} ;;`];
+    return [
+      `      ${shellQuoted(`${pathOf(node)}:0`)}) ${assignment({ kind: "words", words })} ;;`,
+    ];
   }
   return node.values.flatMap((value, place) =>
-    value.kind === "text" ? [] : [`      ${shellQuoted(`${pathOf(node)}:${place}`)}) ${assignment(value)} ;;`],
+    value.kind === "text"
+      ? []
+      : [`      ${shellQuoted(`${pathOf(node)}:${place}`)}) ${assignment(value)} ;;`],
   );
 }
 
 function assignment(value: ValueKind): string {
-  return value.kind === "words" ? `kind=words words=${shellQuoted(value.words.join(" "))}` : `kind=${value.kind}`;
+  return value.kind === "words"
+    ? `kind=words words=${shellQuoted(value.words.join(" "))}`
+    : `kind=${value.kind}`;
 }

@@ -1,8 +1,13 @@
-/** Describes the command line for shell completion: every command with its subcommands, options and arguments, read from commander's tree. */
+/**
+ * Describes the command line for shell completion: every command with its subcommands, options and
+ * arguments, read from commander's tree.
+ */
 import type { Argument, Command, Option } from "commander";
 
 /** What a value may be. `text`: anything, so there is nothing to complete. */
-export type ValueKind = { readonly kind: "text" | "file" | "folder" } | { readonly kind: "words"; readonly words: readonly string[] };
+export type ValueKind =
+  | { readonly kind: "text" | "file" | "folder" }
+  | { readonly kind: "words"; readonly words: readonly string[] };
 
 export interface OptionNode {
   readonly long: string;
@@ -27,12 +32,20 @@ export function commandTree(command: Command, path: readonly string[] = []): Com
   const visible = help.visibleCommands(command);
   const node: CommandNode = {
     path,
-    subcommands: visible.map((one) => ({ name: one.name(), description: one.summary() || one.description() })),
+    subcommands: visible.map((one) => ({
+      name: one.name(),
+      description: one.summary() || one.description(),
+    })),
     options: help.visibleOptions(command).flatMap(optionNode),
     values: command.registeredArguments.map(argumentKind),
   };
   // Commander's implicit `help` is visible but not a command of its own.
-  return [node, ...visible.filter((one) => command.commands.includes(one)).flatMap((one) => commandTree(one, [...path, one.name()]))];
+  return [
+    node,
+    ...visible
+      .filter((one) => command.commands.includes(one))
+      .flatMap((one) => commandTree(one, [...path, one.name()])),
+  ];
 }
 
 function optionNode(option: Option): OptionNode[] {
@@ -43,7 +56,14 @@ function optionNode(option: Option): OptionNode[] {
       long: option.long,
       ...(option.short === undefined ? {} : { short: option.short }),
       description: option.description,
-      ...(takesValue ? { value: kindOf(/<([^>]*)>|\[([^\]]*)\]/.exec(option.flags)?.[1] ?? "", option.argChoices) } : {}),
+      ...(takesValue
+        ? {
+            value: kindOf(
+              /<([^>]*)>|\[([^\]]*)\]/.exec(option.flags)?.[1] ?? "",
+              option.argChoices,
+            ),
+          }
+        : {}),
     },
   ];
 }
@@ -60,10 +80,15 @@ function kindOf(name: string, choices: readonly string[] | undefined): ValueKind
   return { kind: "text" };
 }
 
-/** Options of any command that take a value. The shell skips the word after them when it looks for the command. */
+/**
+ * Options of any command that take a value. The shell skips the word after them when it looks for
+ * the command.
+ */
 export function valueOptions(nodes: readonly CommandNode[]): string[] {
   const flags = nodes.flatMap(({ options }) =>
-    options.filter(({ value }) => value !== undefined).flatMap(({ long, short }) => (short === undefined ? [long] : [long, short])),
+    options
+      .filter(({ value }) => value !== undefined)
+      .flatMap(({ long, short }) => (short === undefined ? [long] : [long, short])),
   );
   return [...new Set(flags)].sort();
 }

@@ -37,25 +37,33 @@ ${nodes.flatMap(linesOf).join("\n")}
 }
 
 /** In fish's single quotes only a quote and a backslash are special. */
-const quoted = (text: string): string => `'${text.replaceAll("\\", "\\\\").replaceAll("'", "\\'")}'`;
+const quoted = (text: string): string =>
+  `'${text.replaceAll("\\", "\\\\").replaceAll("'", "\\'")}'`;
 
 function linesOf(node: CommandNode): string[] {
   const path = quoted(node.path.join(" "));
-  const at = (place?: number): string => quoted(`__triad_at ${path}${place === undefined ? "" : ` ${place}`}`);
+  const at = (place?: number): string =>
+    quoted(`__triad_at ${path}${place === undefined ? "" : ` ${place}`}`);
   const start = (place?: number): string => `complete -c triad -n ${at(place)}`;
   return [
-    ...node.subcommands.map(({ name, description }) => `${start(0)} -a ${quoted(name)} -d ${quoted(description)}`),
+    ...node.subcommands.map(
+      ({ name, description }) => `${start(0)} -a ${quoted(name)} -d ${quoted(description)}`,
+    ),
     ...node.options.map((option) => `${start()}${flags(option)} -d ${quoted(option.description)}`),
     ...(node.subcommands.length > 0
       ? []
-      : node.values.flatMap((value, place) => (value.kind === "text" ? [] : [`${start(place)}${offer(value)}`]))),
+      : node.values.flatMap((value, place) =>
+          value.kind === "text" ? [] : [`${start(place)}${offer(value)}`],
+        )),
   ];
 }
 
 function flags({ long, short, value }: OptionNode): string {
   const names = ` -l ${long.replace(/^--/, "")}${short === undefined ? "" : ` -s ${short.replace(/^-/, "")}`}`;
   // -r: a value follows; -x: a value follows that is not a file.
-  return value === undefined ? names : `${names} ${value.kind === "file" ? "-r" : "-x"}${offer(value)}`;
+  return value === undefined
+    ? names
+    : `${names} ${value.kind === "file" ? "-r" : "-x"}${offer(value)}`;
 }
 
 function offer(value: ValueKind): string {

@@ -1,5 +1,14 @@
-/** Completion for zsh, with descriptions. Use it as a file `_triad` on $fpath, or with `source <(triad completion zsh)`. */
-import { type CommandNode, type OptionNode, shellQuoted, type ValueKind, valueOptions } from "./command-tree.ts";
+/**
+ * Completion for zsh, with descriptions. Use it as a file `_triad` on $fpath, or with
+ * `source <(triad completion zsh)`.
+ */
+import {
+  type CommandNode,
+  type OptionNode,
+  shellQuoted,
+  type ValueKind,
+  valueOptions,
+} from "./command-tree.ts";
 
 export function zshScript(nodes: readonly CommandNode[]): string {
   return `#compdef triad
@@ -51,7 +60,8 @@ if [[ $funcstack[1] == _triad ]]; then _triad "$@"; else compdef _triad triad; f
 }
 
 /** \`name:description\`. A colon in the name must be escaped. */
-const entry = (name: string, description: string): string => shellQuoted(`${name.replaceAll(":", "\\:")}:${description}`);
+const entry = (name: string, description: string): string =>
+  shellQuoted(`${name.replaceAll(":", "\\:")}:${description}`);
 
 function described({ long, short, description }: OptionNode): string[] {
   return [entry(long, description), ...(short === undefined ? [] : [entry(short, description)])];
@@ -61,17 +71,25 @@ function optionCases(node: CommandNode): string[] {
   return node.options.flatMap(({ long, short, value }) => {
     if (value === undefined) return [];
     const flags = short === undefined ? [long] : [long, short];
-    return [`      (${flags.map((flag) => shellQuoted(`${node.path.join(" ")}:${flag}`)).join("|")}) ${offer(value)} ;;`];
+    return [
+      `      (${flags.map((flag) => shellQuoted(`${node.path.join(" ")}:${flag}`)).join("|")}) ${offer(value)} ;;`,
+    ];
   });
 }
 
 function argumentCases(node: CommandNode): string[] {
   const path = node.path.join(" ");
   if (node.subcommands.length > 0) {
-    const found = node.subcommands.map(({ name, description }) => entry(name, description)).join(" ");
-    return [`    (${shellQuoted(`${path}:0`)}) found=(${found}); _describe -t commands command found ;;`];
+    const found = node.subcommands
+      .map(({ name, description }) => entry(name, description))
+      .join(" ");
+    return [
+      `    (${shellQuoted(`${path}:0`)}) found=(${found}); _describe -t commands command found ;;`,
+    ];
   }
-  return node.values.map((value, place) => `    (${shellQuoted(`${path}:${place}`)}) ${offer(value)} ;;`);
+  return node.values.map(
+    (value, place) => `    (${shellQuoted(`${path}:${place}`)}) ${offer(value)} ;;`,
+  );
 }
 
 function offer(value: ValueKind): string {

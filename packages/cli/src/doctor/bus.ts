@@ -1,4 +1,7 @@
-/** Checks the nats-server: the one that the user named, else the running cluster's, else the binary that `up` would start. */
+/**
+ * Checks the nats-server: the one that the user named, else the running cluster's, else the binary
+ * that `up` would start.
+ */
 import { spawnSync } from "node:child_process";
 import { limits, messageOf, TriadError } from "@triad/protocol/words";
 import { apiToken } from "../configuration.ts";
@@ -18,7 +21,9 @@ const TRIES = 3;
 /** `where` tells the reader whose address it is. */
 export async function checkServers(addresses: string, where: string): Promise<Finding[]> {
   const parts = addresses.split(",").map((address) => address.trim());
-  const findings = (await Promise.all(parts.map((address) => checkServer(address, addresses, where)))).flat();
+  const findings = (
+    await Promise.all(parts.map((address) => checkServer(address, addresses, where)))
+  ).flat();
   if (parts.length === 1 || findings.some(({ status }) => status === "fail")) return findings;
   const apart = judgeRoutes(await reachedThrough(parts, addresses));
   return apart === undefined ? findings : [...findings, apart];
@@ -33,7 +38,13 @@ async function checkServer(address: string, all: string, where: string): Promise
       const again = await timed(address, all);
       if (again[1] < rttMs) [info, rttMs] = again;
     }
-    return judgeServer(info, { shown, where, host: new URL(address).hostname, rttMs, hasToken: apiToken() !== undefined });
+    return judgeServer(info, {
+      shown,
+      where,
+      host: new URL(address).hostname,
+      rttMs,
+      hasToken: apiToken() !== undefined,
+    });
   } catch (error) {
     const advice =
       error instanceof TriadError && error.code === "TRIAD_NATS_UNAUTHORIZED"
@@ -59,7 +70,10 @@ export interface ServerFacts {
   readonly rttMs: number;
 }
 
-export function judgeServer(info: NatsInfo, { shown, where, host, rttMs, hasToken }: ServerFacts): Finding[] {
+export function judgeServer(
+  info: NatsInfo,
+  { shown, where, host, rttMs, hasToken }: ServerFacts,
+): Finding[] {
   const values = { url: shown, ...info, connectMs: Math.round(rttMs * 10) / 10 };
   const at = `nats-server ${info.version} at ${shown} (${where})`;
   const problems: Finding[] = [];
@@ -73,7 +87,14 @@ export function judgeServer(info: NatsInfo, { shown, where, host, rttMs, hasToke
       ),
     );
   if (compareVersions(info.version, TESTED_FROM) < 0)
-    problems.push(warn("nats", `${at} is older than ${TESTED_FROM}, the oldest tested version`, "install a newer one", values));
+    problems.push(
+      warn(
+        "nats",
+        `${at} is older than ${TESTED_FROM}, the oldest tested version`,
+        "install a newer one",
+        values,
+      ),
+    );
   if (!info.authRequired && !isLoopback(host))
     problems.push(
       warn(
@@ -128,7 +149,12 @@ export function checkBinary(): Finding {
   }
   const answer = spawnSync(file, ["--version"], { encoding: "utf8", timeout: VERSION_MS });
   const version = /v?(\d+\.\d+\.\d+\S*)/.exec(answer.stdout ?? "")?.[1];
-  if (version === undefined) return fail("nats", `${file} does not run`, "install nats-server again, or name a running one with --nats");
+  if (version === undefined)
+    return fail(
+      "nats",
+      `${file} does not run`,
+      "install nats-server again, or name a running one with --nats",
+    );
   const values = { file, version };
   if (compareVersions(version, TESTED_FROM) < 0)
     return warn(

@@ -1,6 +1,6 @@
 /**
- * Checks a running cluster. Every coordinator is asked separately, because a single one may be wrong. `lookAt` collects the answers; `judgeCluster` is pure and
- * evaluates them.
+ * Checks a running cluster. Every coordinator is asked separately, because a single one may be
+ * wrong. `lookAt` collects the answers; `judgeCluster` is pure and evaluates them.
  */
 import type { ClusterView } from "@triad/client";
 import { type ClusterFault, clusterFaults, messageOf } from "@triad/protocol/words";
@@ -16,35 +16,53 @@ export interface CoordinatorLook {
   readonly problem?: string;
   readonly unauthorized?: boolean;
   readonly version?: string;
-  /** Its clock minus ours, as a range: its date has whole seconds only, and the request takes time. */
+  /**
+   * Its clock minus ours, as a range: its date has whole seconds only, and the request takes time.
+   */
   readonly clockMs?: { readonly least: number; readonly most: number };
 }
 
 export async function lookAt(http: string, token: string | undefined): Promise<CoordinatorLook> {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-  const ask = (path: string): Promise<Response> => fetch(`${http}${path}`, { headers, signal: AbortSignal.timeout(LOOK_MS) });
+  const ask = (path: string): Promise<Response> =>
+    fetch(`${http}${path}`, { headers, signal: AbortSignal.timeout(LOOK_MS) });
   try {
     const sentAt = Date.now();
     const response = await ask("/v1/cluster");
     const heardAt = Date.now();
     if (response.status !== 200) {
       await response.body?.cancel();
-      return { http, problem: `answered with status ${response.status}`, unauthorized: response.status === 401 };
+      return {
+        http,
+        problem: `answered with status ${response.status}`,
+        unauthorized: response.status === 401,
+      };
     }
     const view = (await response.json()) as ClusterView;
-    // Older coordinators tell their version only in the description of the API, which takes them long to write.
+    // Older coordinators tell their version only in the description of the API, which takes them
+    // long to write.
     const version =
       response.headers.get("triad-api-version") ??
-      ((await (await ask("/openapi.json")).json()) as { readonly info?: { readonly version?: string } }).info?.version;
+      (
+        (await (await ask("/openapi.json")).json()) as {
+          readonly info?: { readonly version?: string };
+        }
+      ).info?.version;
     const dated = Date.parse(response.headers.get("date") ?? "");
     return {
       http,
       view,
       ...(version === undefined ? {} : { version }),
-      ...(Number.isNaN(dated) ? {} : { clockMs: { least: dated - heardAt, most: dated + 1_000 - sentAt } }),
+      ...(Number.isNaN(dated)
+        ? {}
+        : { clockMs: { least: dated - heardAt, most: dated + 1_000 - sentAt } }),
     };
   } catch (error) {
-    return { http, problem: error instanceof DOMException ? `no answer in ${LOOK_MS} ms` : messageOf(causeOf(error)) };
+    return {
+      http,
+      problem:
+        error instanceof DOMException ? `no answer in ${LOOK_MS} ms` : messageOf(causeOf(error)),
+    };
   }
 }
 
@@ -59,7 +77,13 @@ export function judgeCluster(looks: readonly CoordinatorLook[]): Finding[] {
   const views = looks.flatMap(({ view }) => (view === undefined ? [] : [view]));
   const silent = looks.filter(({ view }) => view === undefined);
   if (looks.some(({ unauthorized }) => unauthorized === true))
-    return [fail(CHECK, "the coordinators require a token", "set TRIAD_API_TOKEN, or TRIAD_API_TOKEN_FILE")];
+    return [
+      fail(
+        CHECK,
+        "the coordinators require a token",
+        "set TRIAD_API_TOKEN, or TRIAD_API_TOKEN_FILE",
+      ),
+    ];
   const said = silent.map(({ http, problem }) => `${http} (${problem})`).join(", ");
   const [first] = views;
   if (first === undefined)
@@ -93,9 +117,21 @@ function judgeReach(looks: readonly CoordinatorLook[], view: ClusterView, said: 
   const fault = faultOf(view, "majority") ?? faultOf(view, "down");
   const more = fault === undefined ? found : `${found}; ${fault.title}. ${fault.what}`;
   if (up <= looks.length / 2)
-    return fail(CHECK, more, fault?.next ?? "without a majority the cluster accepts nothing: start the other coordinators again", values);
+    return fail(
+      CHECK,
+      more,
+      fault?.next ??
+        "without a majority the cluster accepts nothing: start the other coordinators again",
+      values,
+    );
   if (up < looks.length || down.length > 0)
-    return warn(CHECK, more, fault?.next ?? "the other coordinators hear from it: check the network between it and this machine", values);
+    return warn(
+      CHECK,
+      more,
+      fault?.next ??
+        "the other coordinators hear from it: check the network between it and this machine",
+      values,
+    );
   return ok(CHECK, found, values);
 }
 
@@ -106,7 +142,9 @@ function faultOf(view: ClusterView, key: ClusterFault["key"]): ClusterFault | un
 
 function judgeMishap(view: ClusterView, key: "copy" | "crashed"): Finding | undefined {
   const fault = faultOf(view, key);
-  return fault === undefined ? undefined : warn(key === "copy" ? "copy" : "crashes", `${fault.title}. ${fault.what}`, fault.next);
+  return fault === undefined
+    ? undefined
+    : warn(key === "copy" ? "copy" : "crashes", `${fault.title}. ${fault.what}`, fault.next);
 }
 
 /** An even number of voters costs one more machine and tolerates no more failures. */
@@ -117,7 +155,12 @@ function judgeMembers({ coordinators }: ClusterView): Finding | undefined {
   if (learners.length > 0) {
     const advice =
       "it votes once it has caught up; `triad coordinators list` shows its progress, `triad coordinators remove` cancels the join";
-    return warn("members", `${learners.join(", ")} is joining and does not vote yet`, advice, values);
+    return warn(
+      "members",
+      `${learners.join(", ")} is joining and does not vote yet`,
+      advice,
+      values,
+    );
   }
   if (voters % 2 === 1) return undefined;
   return warn(
@@ -132,7 +175,8 @@ function judgeLeader(views: readonly ClusterView[]): Finding {
   const leaders = [...new Set(views.map(({ leader }) => leader ?? "none"))];
   const terms = [...new Set(views.map(({ term }) => term))];
   const values = { leaders, terms };
-  if (leaders.length === 1 && leaders[0] !== "none") return ok("leader", `${leaders[0]} leads, in term ${terms.join(", ")}`, values);
+  if (leaders.length === 1 && leaders[0] !== "none")
+    return ok("leader", `${leaders[0]} leads, in term ${terms.join(", ")}`, values);
   if (leaders.every((leader) => leader === "none"))
     return fail(
       "leader",
@@ -152,13 +196,23 @@ function judgeLeader(views: readonly ClusterView[]): Finding {
 const LAG_LARGE = 2_000;
 
 function judgeLag(views: readonly ClusterView[]): Finding {
-  const own = views.flatMap(({ coordinators }) => coordinators.filter(({ role }) => role !== "down"));
+  const own = views.flatMap(({ coordinators }) =>
+    coordinators.filter(({ role }) => role !== "down"),
+  );
   const commit = Math.max(0, ...own.map(({ commitIndex }) => commitIndex));
   const newest = new Map<string, number>();
-  for (const { id, appliedIndex } of own) newest.set(id, Math.max(newest.get(id) ?? 0, appliedIndex));
-  const behind = [...newest].map(([id, applied]) => [id, commit - applied] as const).filter(([, lag]) => lag > LAG_LARGE);
+  for (const { id, appliedIndex } of own)
+    newest.set(id, Math.max(newest.get(id) ?? 0, appliedIndex));
+  const behind = [...newest]
+    .map(([id, applied]) => [id, commit - applied] as const)
+    .filter(([, lag]) => lag > LAG_LARGE);
   const values = { commitIndex: commit, applied: Object.fromEntries(newest) };
-  if (behind.length === 0) return ok("lag", `all coordinators have applied the log up to entry ${commit}, or nearly`, values);
+  if (behind.length === 0)
+    return ok(
+      "lag",
+      `all coordinators have applied the log up to entry ${commit}, or nearly`,
+      values,
+    );
   const words = behind.map(([id, lag]) => `${id} by ${lag}`).join(", ");
   return warn(
     "lag",
@@ -170,15 +224,24 @@ function judgeLag(views: readonly ClusterView[]): Finding {
   );
 }
 
-/** Hashes can be compared only between coordinators that have applied the same entry. Others remember the last hash of one that is gone. */
-function judgeHashes(views: readonly ClusterView[], silent: ReadonlySet<string>): Finding | undefined {
+/**
+ * Hashes can be compared only between coordinators that have applied the same entry. Others
+ * remember the last hash of one that is gone.
+ */
+function judgeHashes(
+  views: readonly ClusterView[],
+  silent: ReadonlySet<string>,
+): Finding | undefined {
   const byIndex = new Map<number, Map<string, Set<string>>>();
   let compared = 0;
   for (const { coordinators } of views) {
     for (const { id, appliedIndex, stateHash, role, http } of coordinators) {
       if (appliedIndex === 0 || stateHash === "" || role === "down" || silent.has(http)) continue;
       const hashes = byIndex.get(appliedIndex) ?? new Map<string, Set<string>>();
-      byIndex.set(appliedIndex, hashes.set(stateHash, (hashes.get(stateHash) ?? new Set<string>()).add(id)));
+      byIndex.set(
+        appliedIndex,
+        hashes.set(stateHash, (hashes.get(stateHash) ?? new Set<string>()).add(id)),
+      );
     }
   }
   for (const [index, hashes] of byIndex) {
@@ -200,7 +263,8 @@ function judgeHashes(views: readonly ClusterView[], silent: ReadonlySet<string>)
 const VERSION_LENGTH = 12;
 
 function judgeWorkers({ workers }: ClusterView): Finding {
-  const of = (state: string): string[] => workers.filter((worker) => worker.state === state).map(({ id }) => id);
+  const of = (state: string): string[] =>
+    workers.filter((worker) => worker.state === state).map(({ id }) => id);
   const [up, draining, down] = [of("up"), of("draining"), of("down")];
   const values = { up, draining, down };
   if (up.length === 0)
@@ -214,17 +278,25 @@ function judgeWorkers({ workers }: ClusterView): Finding {
     workers.filter(({ state, version }) => state === "up" && version !== undefined),
     ({ version = "" }) => version.slice(0, VERSION_LENGTH),
   );
-  const versions = [...running].map(([version, own]) => `${version} on ${own.map(({ id }) => id).join(" ")}`);
-  const side = versions.length < 2 ? "" : `; several versions of the team are running: ${versions.join(", ")}`;
+  const versions = [...running].map(
+    ([version, own]) => `${version} on ${own.map(({ id }) => id).join(" ")}`,
+  );
+  const side =
+    versions.length < 2 ? "" : `; several versions of the team are running: ${versions.join(", ")}`;
   const words = `${up.length} up${draining.length > 0 ? `, ${draining.length} draining` : ""}${down.length > 0 ? `, down: ${down.join(", ")}` : ""}${side}`;
   return ok("workers", words, values);
 }
 
 function judgeVersions(looks: readonly CoordinatorLook[]): Finding | undefined {
-  const versions = [...new Set(looks.flatMap(({ version }) => (version === undefined ? [] : [version])))];
+  const versions = [
+    ...new Set(looks.flatMap(({ version }) => (version === undefined ? [] : [version]))),
+  ];
   if (versions.length === 0) return undefined;
-  if (versions.length === 1) return ok("versions", `every coordinator serves API ${versions[0]}`, { versions });
-  const words = looks.flatMap(({ http, version }) => (version === undefined ? [] : [`${http} ${version}`])).join(", ");
+  if (versions.length === 1)
+    return ok("versions", `every coordinator serves API ${versions[0]}`, { versions });
+  const words = looks
+    .flatMap(({ http, version }) => (version === undefined ? [] : [`${http} ${version}`]))
+    .join(", ");
   return warn(
     "versions",
     `coordinators serve different APIs: ${words}`,
@@ -237,15 +309,31 @@ function judgeVersions(looks: readonly CoordinatorLook[]): Finding | undefined {
 const CLOCK_OFFSET_MS = 2_000;
 
 function judgeClocks(looks: readonly CoordinatorLook[]): Finding | undefined {
-  const offsets = looks.flatMap(({ http, clockMs }) => (clockMs === undefined ? [] : [{ http, ...clockMs }]));
+  const offsets = looks.flatMap(({ http, clockMs }) =>
+    clockMs === undefined ? [] : [{ http, ...clockMs }],
+  );
   if (offsets.length === 0) return undefined;
-  const values = { offsets: offsets.map(({ http, least, most }) => ({ http, leastMs: least, mostMs: most })) };
-  const off = offsets.filter(({ least, most }) => least > CLOCK_OFFSET_MS || most < -CLOCK_OFFSET_MS);
-  const spread = Math.max(...offsets.map(({ least }) => least)) - Math.min(...offsets.map(({ most }) => most));
+  const values = {
+    offsets: offsets.map(({ http, least, most }) => ({ http, leastMs: least, mostMs: most })),
+  };
+  const off = offsets.filter(
+    ({ least, most }) => least > CLOCK_OFFSET_MS || most < -CLOCK_OFFSET_MS,
+  );
+  const spread =
+    Math.max(...offsets.map(({ least }) => least)) - Math.min(...offsets.map(({ most }) => most));
   if (off.length === 0 && spread <= CLOCK_OFFSET_MS)
-    return ok("clocks", "the coordinators' clocks agree with this machine's, within two seconds", values);
+    return ok(
+      "clocks",
+      "the coordinators' clocks agree with this machine's, within two seconds",
+      values,
+    );
   const words = (off.length > 0 ? off : offsets)
     .map(({ http, least, most }) => `${http} by ${Math.round((least + most) / 2_000)} s`)
     .join(", ");
-  return warn("clocks", `clocks are off: ${words}`, "run NTP on every machine: deadlines and retention follow the leader's clock", values);
+  return warn(
+    "clocks",
+    `clocks are off: ${words}`,
+    "run NTP on every machine: deadlines and retention follow the leader's clock",
+    values,
+  );
 }

@@ -1,5 +1,18 @@
-/** Checks the disk of the data directory. Every commit waits for a sync on a majority, so the disk's latency is the cluster's. */
-import { accessSync, closeSync, constants, existsSync, fdatasyncSync, openSync, rmSync, statfsSync, writeSync } from "node:fs";
+/**
+ * Checks the disk of the data directory. Every commit waits for a sync on a majority, so the disk's
+ * latency is the cluster's.
+ */
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  fdatasyncSync,
+  openSync,
+  rmSync,
+  statfsSync,
+  writeSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { messageOf } from "@triad/protocol/words";
 import { type Finding, fail, ok, sizeText, warn } from "./finding.ts";
@@ -7,11 +20,17 @@ import { type Finding, fail, ok, sizeText, warn } from "./finding.ts";
 const SYNCS = 100;
 const SYNC_TOTAL_MS_MAX = 2_000;
 const RECORD_BYTES = 4_096;
-/** No disk syncs faster than this. The sync did nothing, or it reached only memory, which needs a battery to survive a power cut. */
+/**
+ * No disk syncs faster than this. The sync did nothing, or it reached only memory, which needs a
+ * battery to survive a power cut.
+ */
 const SYNC_MS_TOO_GOOD = 0.005;
 const SYNC_P50_MS_SLOW = 20;
 const SYNC_P99_MS_SLOW = 150;
-/** An election starts after 300 ms of silence. If a leader's syncs take longer, it loses its leadership again and again. */
+/**
+ * An election starts after 300 ms of silence. If a leader's syncs take longer, it loses its
+ * leadership again and again.
+ */
 const SYNC_P50_MS_HOPELESS = 300;
 const FREE_BYTES_LOW: number = 2 * 1024 ** 3;
 /** Half a log segment for each coordinator, and the state. */
@@ -35,7 +54,9 @@ const MEMORY = {
   advice: "put --data-dir on a disk",
 } as const;
 
-/** Keyed by the magic number of statfs(2). File systems that are not listed are assumed to be fine. */
+/**
+ * Keyed by the magic number of statfs(2). File systems that are not listed are assumed to be fine.
+ */
 const BAD_KINDS: ReadonlyMap<number, FileSystemKind> = new Map<number, FileSystemKind>([
   [0x6969, { name: "nfs", ...NETWORK }],
   [0xff534d42, { name: "cifs", ...NETWORK }],
@@ -86,7 +107,12 @@ export function checkDisk(dataDir: string): Finding[] {
   try {
     accessSync(folder, constants.W_OK);
     const { type, bavail, bsize } = statfsSync(folder);
-    return judgeDisk({ folder, kind: type, freeBytes: bavail * bsize, syncMs: measureSyncs(folder) });
+    return judgeDisk({
+      folder,
+      kind: type,
+      freeBytes: bavail * bsize,
+      syncMs: measureSyncs(folder),
+    });
   } catch (error) {
     return [
       fail(
@@ -127,7 +153,9 @@ function measureSyncs(folder: string): number[] {
 }
 
 export function percentile(ascending: readonly number[], share: number): number {
-  return ascending[Math.min(ascending.length - 1, Math.floor(ascending.length * share))] ?? Number.NaN;
+  return (
+    ascending[Math.min(ascending.length - 1, Math.floor(ascending.length * share))] ?? Number.NaN
+  );
 }
 
 export function judgeDisk(facts: DiskFacts): Finding[] {
@@ -139,9 +167,19 @@ function judgeSyncs({ folder, syncMs }: DiskFacts): Finding {
   const values = { folder, p50Ms: round(p50), p99Ms: round(p99), samples: syncMs.length };
   const found = `a sync in ${folder} takes p50 ${round(p50)} ms, p99 ${round(p99)} ms`;
   if (p50 > SYNC_P50_MS_HOPELESS)
-    return fail("disk", found, "choose another disk: a leader that waits so long for its disk loses its leadership", values);
+    return fail(
+      "disk",
+      found,
+      "choose another disk: a leader that waits so long for its disk loses its leadership",
+      values,
+    );
   if (p50 > SYNC_P50_MS_SLOW || p99 > SYNC_P99_MS_SLOW)
-    return warn("disk", found, "every commit waits for a sync: choose an SSD, or check what else is writing to this disk", values);
+    return warn(
+      "disk",
+      found,
+      "every commit waits for a sync: choose an SSD, or check what else is writing to this disk",
+      values,
+    );
   if (p50 < SYNC_MS_TOO_GOOD)
     return warn(
       "disk",
@@ -155,7 +193,13 @@ function judgeSyncs({ folder, syncMs }: DiskFacts): Finding {
 function judgeSpace({ folder, freeBytes }: DiskFacts): Finding {
   const values = { folder, freeBytes };
   const found = `${sizeText(freeBytes)} free in ${folder}`;
-  if (freeBytes < FREE_BYTES_NONE) return fail("space", found, "free some space: a coordinator stops when it can't write its log", values);
+  if (freeBytes < FREE_BYTES_NONE)
+    return fail(
+      "space",
+      found,
+      "free some space: a coordinator stops when it can't write its log",
+      values,
+    );
   if (freeBytes < FREE_BYTES_LOW)
     return warn(
       "space",
@@ -170,7 +214,14 @@ function judgeKind({ folder, kind }: DiskFacts): Finding[] {
   const bad = BAD_KINDS.get(kind);
   if (bad === undefined) return [];
   const values = { folder, kind: bad.name };
-  return [(bad.status === "fail" ? fail : warn)("file system", `${folder} (${bad.name}) ${bad.why}`, bad.advice, values)];
+  return [
+    (bad.status === "fail" ? fail : warn)(
+      "file system",
+      `${folder} (${bad.name}) ${bad.why}`,
+      bad.advice,
+      values,
+    ),
+  ];
 }
 
 const round = (ms: number): number => Math.round(ms * 1_000) / 1_000;

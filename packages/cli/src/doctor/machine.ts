@@ -1,10 +1,16 @@
-/** Checks the machine: clock, open files, memory, processors, and the ports that a cluster would use. */
+/**
+ * Checks the machine: clock, open files, memory, processors, and the ports that a cluster would
+ * use.
+ */
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { portFree } from "../nats/ports.ts";
 import { type Finding, fail, ok, sizeText, warn } from "./finding.ts";
 
-/** If the wall clock moves by more than this in half a second, relative to the monotonic clock, it is being set, not slewed. */
+/**
+ * If the wall clock moves by more than this in half a second, relative to the monotonic clock, it
+ * is being set, not slewed.
+ */
 const CLOCK_JUMP_MS = 50;
 const CLOCK_LOOK_MS = 500;
 
@@ -26,7 +32,10 @@ export function judgeClock(jumpMs: number): Finding {
   return ok("clock", "the wall clock runs as steadily as the monotonic one", values);
 }
 
-/** Each held request or stream needs a socket. NATS, the log and the other processes need about as many files again. */
+/**
+ * Each held request or stream needs a socket. NATS, the log and the other processes need about as
+ * many files again.
+ */
 const OPEN_FILES_LOW = 4_096;
 const OPEN_FILES_NONE = 512;
 
@@ -38,15 +47,21 @@ export function checkOpenFiles(): Finding | undefined {
     return undefined; // only Linux has this file
   }
   const found = /^Max open files\s+(\S+)/m.exec(text)?.[1];
-  return found === undefined ? undefined : judgeOpenFiles(found === "unlimited" ? Number.POSITIVE_INFINITY : Number(found));
+  return found === undefined
+    ? undefined
+    : judgeOpenFiles(found === "unlimited" ? Number.POSITIVE_INFINITY : Number(found));
 }
 
 export function judgeOpenFiles(most: number): Finding {
-  const found = Number.isFinite(most) ? `a process may open ${most} files` : "a process may open any number of files";
+  const found = Number.isFinite(most)
+    ? `a process may open ${most} files`
+    : "a process may open any number of files";
   const values = { openFilesMax: Number.isFinite(most) ? most : null };
   const advice = "raise it: ulimit -n 65536, or LimitNOFILE= of the service";
   if (most < OPEN_FILES_NONE) return fail("open files", found, advice, values);
-  return most < OPEN_FILES_LOW ? warn("open files", found, advice, values) : ok("open files", found, values);
+  return most < OPEN_FILES_LOW
+    ? warn("open files", found, advice, values)
+    : ok("open files", found, values);
 }
 
 /** The six processes of a small cluster use about 100 MiB each. */
@@ -61,18 +76,26 @@ export function checkMemory(): Finding {
 export function judgeMemory(availableBytes: number): Finding {
   const found = `${sizeText(availableBytes)} of memory available`;
   const values = { availableBytes };
-  const advice = "three coordinators, two workers and a nats-server need about 600 MiB when idle: run fewer workers, or add memory";
+  const advice =
+    "three coordinators, two workers and a nats-server need about 600 MiB when idle: run fewer workers, or add memory";
   if (availableBytes < MEMORY_BYTES_NONE) return fail("memory", found, advice, values);
-  return availableBytes < MEMORY_BYTES_LOW ? warn("memory", found, advice, values) : ok("memory", found, values);
+  return availableBytes < MEMORY_BYTES_LOW
+    ? warn("memory", found, advice, values)
+    : ok("memory", found, values);
 }
 
 export function checkProcessors(): Finding {
   const count = availableParallelism();
   const found = `${count} processor${count === 1 ? "" : "s"}`;
   return count < 2
-    ? warn("processors", found, "a coordinator misses heartbeats while a worker uses the only processor: use at least two", {
-        processors: count,
-      })
+    ? warn(
+        "processors",
+        found,
+        "a coordinator misses heartbeats while a worker uses the only processor: use at least two",
+        {
+          processors: count,
+        },
+      )
     : ok("processors", found, { processors: count });
 }
 

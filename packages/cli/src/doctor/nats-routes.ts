@@ -1,5 +1,6 @@
 /**
- * Finds nats-servers that answer, but lost the routes between them. Coordinators and workers at one of them then don't hear those at the others.
+ * Finds nats-servers that answer, but lost the routes between them. Coordinators and workers at one
+ * of them then don't hear those at the others.
  */
 import { DISCOVER_SUBJECT, decodeMessage, encodeMessage } from "@triad/protocol";
 import { connectNats, newInbox, ServerSearch } from "@triad/protocol/nats";
@@ -18,8 +19,13 @@ class OneServer extends ServerSearch {
 }
 
 /** The coordinators that answer through each server. `all` has the credentials. */
-export async function reachedThrough(servers: readonly string[], all: string): Promise<ReadonlyMap<string, readonly string[]>> {
-  const found = await Promise.all(servers.map(async (server) => [shownNatsUrl(server), await reached(server, all)] as const));
+export async function reachedThrough(
+  servers: readonly string[],
+  all: string,
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const found = await Promise.all(
+    servers.map(async (server) => [shownNatsUrl(server), await reached(server, all)] as const),
+  );
   return new Map(found);
 }
 
@@ -48,13 +54,24 @@ async function reached(server: string, all: string): Promise<readonly string[]> 
   return [...ids].sort();
 }
 
-export function judgeRoutes(reachedBy: ReadonlyMap<string, readonly string[]>): Finding | undefined {
+export function judgeRoutes(
+  reachedBy: ReadonlyMap<string, readonly string[]>,
+): Finding | undefined {
   const everybody = new Set([...reachedBy.values()].flat());
   const cut = [...reachedBy].filter(([, ids]) => ids.length < everybody.size);
   if (cut.length === 0) return undefined;
   const words = [...reachedBy]
-    .map(([server, ids]) => `${server} reaches ${ids.length === 0 ? "no coordinator" : ids.join(", ")}`)
+    .map(
+      ([server, ids]) =>
+        `${server} reaches ${ids.length === 0 ? "no coordinator" : ids.join(", ")}`,
+    )
     .join("; ");
-  const advice = "open the port of their routes (6222) between the machines, and check `routes` and its password in their configurations";
-  return warn("nats routes", `the nats-servers don't reach each other: ${words}`, advice, Object.fromEntries(reachedBy));
+  const advice =
+    "open the port of their routes (6222) between the machines, and check `routes` and its password in their configurations";
+  return warn(
+    "nats routes",
+    `the nats-servers don't reach each other: ${words}`,
+    advice,
+    Object.fromEntries(reachedBy),
+  );
 }

@@ -38,7 +38,8 @@ export function checkRuntime(): Finding {
 
 /** Negative if `a` is older. Compares only the numbers. */
 export function compareVersions(a: string, b: string): number {
-  const numbers = (text: string): number[] => (/\d+(?:\.\d+)*/.exec(text)?.[0] ?? "0").split(".").map(Number);
+  const numbers = (text: string): number[] =>
+    (/\d+(?:\.\d+)*/.exec(text)?.[0] ?? "0").split(".").map(Number);
   const [left, right] = [numbers(a), numbers(b)];
   for (let place = 0; place < Math.max(left.length, right.length); place++) {
     const difference = (left[place] ?? 0) - (right[place] ?? 0);
@@ -47,17 +48,25 @@ export function compareVersions(a: string, b: string): number {
   return 0;
 }
 
-/** The oldest Node is in the nearest manifest that has `engines`. A checkout also names the version that it is tested on. */
+/**
+ * The oldest Node is in the nearest manifest that has `engines`. A checkout also names the version
+ * that it is tested on.
+ */
 function manifestFacts(): Pick<RuntimeFacts, "oldest" | "pinned"> {
   let oldest: string | undefined;
   for (let at = import.meta.dirname; at !== dirname(at) && oldest === undefined; at = dirname(at))
     oldest = manifestIn(at).engines?.["node"]?.replace(/^[^\d]*/, "");
   const root = checkoutRoot();
-  const tested = root === undefined ? undefined : manifestIn(join(root, "packages", "testkit")).optionalDependencies;
+  const tested =
+    root === undefined
+      ? undefined
+      : manifestIn(join(root, "packages", "testkit")).optionalDependencies;
   return { oldest, pinned: Object.values(tested ?? {})[0] };
 }
 
-type Manifest = Readonly<Partial<Record<"engines" | "optionalDependencies", Readonly<Record<string, string>>>>>;
+type Manifest = Readonly<
+  Partial<Record<"engines" | "optionalDependencies", Readonly<Record<string, string>>>>
+>;
 
 function manifestIn(folder: string): Manifest {
   const manifest = readJson(join(folder, "package.json"));

@@ -1,6 +1,7 @@
 /**
- * Finds out where the running package was installed from. `triad init` derives a new project's dependency from it. A package name that we have not published must
- * never be looked up in a registry, because a stranger could register it.
+ * Finds out where the running package was installed from. `triad init` derives a new project's
+ * dependency from it. A package name that we have not published must never be looked up in a
+ * registry, because a stranger could register it.
  */
 import { basename, dirname, join, resolve } from "node:path";
 import { checkoutRoot } from "../checkout.ts";
@@ -15,21 +16,26 @@ export type Origin =
   /** Neither a project nor npm names the place that the package came from. */
   | { readonly kind: "unknown" };
 
-/** `packageFolder`: the folder of the command-line package, anywhere within an installed package. */
+/**
+ * `packageFolder`: the folder of the command-line package, anywhere within an installed package.
+ */
 export function originOf(packageFolder: string): Origin {
   const modules = parentsOf(packageFolder).find((folder) => basename(folder) === "node_modules");
   if (modules === undefined) {
     const root = checkoutRoot();
     return root === undefined ? { kind: "unknown" } : { kind: "checkout", root };
   }
-  // The project that depends on the package. Some package managers keep the files elsewhere, so it may only be above the working directory.
+  // The project that depends on the package. Some package managers keep the files elsewhere, so it
+  // may only be above the working directory.
   for (const folder of [...parentsOf(dirname(modules)), ...parentsOf(process.cwd())]) {
     const wanted = dependencyOf(readJson(join(folder, "package.json")));
     if (wanted !== undefined) return originFrom(wanted, folder, commitOf(packageFolder));
   }
   const resolved = globalInstallation(readJson(join(modules, ".package-lock.json")));
   if (resolved === undefined) return { kind: "unknown" };
-  return /^https?:/.test(resolved) ? { kind: "registry" } : originFrom(resolved, dirname(modules), undefined);
+  return /^https?:/.test(resolved)
+    ? { kind: "registry" }
+    : originFrom(resolved, dirname(modules), undefined);
 }
 
 /** The folder and all folders around it. */
@@ -40,24 +46,35 @@ function parentsOf(folder: string): readonly string[] {
 const OWN_NAMES = ["triad", "@triad/cli"];
 
 function field(value: unknown, name: string): unknown {
-  return typeof value === "object" && value !== null ? (value as Readonly<Record<string, unknown>>)[name] : undefined;
+  return typeof value === "object" && value !== null
+    ? (value as Readonly<Record<string, unknown>>)[name]
+    : undefined;
 }
 
-/** What a project's manifest says about our package: `^1.2.0`, `file:../triad-1.2.0.tgz`, `git+https://…`. */
+/**
+ * What a project's manifest says about our package: `^1.2.0`, `file:../triad-1.2.0.tgz`,
+ * `git+https://…`.
+ */
 function dependencyOf(manifest: unknown): string | undefined {
   return ["dependencies", "devDependencies"]
     .flatMap((list) => OWN_NAMES.map((name) => field(field(manifest, list), name)))
     .find((wanted) => typeof wanted === "string");
 }
 
-/** npm installs a package for all projects without a manifest, and notes its source in the lockfile inside node_modules. */
+/**
+ * npm installs a package for all projects without a manifest, and notes its source in the lockfile
+ * inside node_modules.
+ */
 function globalInstallation(lockfile: unknown): string | undefined {
-  return OWN_NAMES.map((name) => field(field(field(lockfile, "packages"), `node_modules/${name}`), "resolved")).find(
-    (resolved) => typeof resolved === "string",
-  );
+  return OWN_NAMES.map((name) =>
+    field(field(field(lockfile, "packages"), `node_modules/${name}`), "resolved"),
+  ).find((resolved) => typeof resolved === "string");
 }
 
-/** The commit that a package from a git repository was built from. scripts/prepare.js notes it in the manifest. */
+/**
+ * The commit that a package from a git repository was built from. scripts/prepare.js notes it in
+ * the manifest.
+ */
 function commitOf(packageFolder: string): string | undefined {
   const commit = parentsOf(packageFolder)
     .map((folder) => field(readJson(join(folder, "package.json")), "gitHead"))
@@ -68,7 +85,11 @@ function commitOf(packageFolder: string): string | undefined {
 /** @param folder the folder that a relative path starts from */
 function originFrom(wanted: string, folder: string, commit: string | undefined): Origin {
   if (/^[\d^~<>=*]|^latest$/.test(wanted) && !wanted.startsWith("~/")) return { kind: "registry" };
-  if (wanted.endsWith(".tgz") && !/^https?:/.test(wanted)) return { kind: "tarball", file: resolve(folder, wanted.replace(/^file:/, "")) };
+  if (wanted.endsWith(".tgz") && !/^https?:/.test(wanted))
+    return { kind: "tarball", file: resolve(folder, wanted.replace(/^file:/, "")) };
   if (!/[/]/.test(wanted)) return { kind: "unknown" }; // `workspace:*`, `catalog:`
-  return { kind: "url", url: commit === undefined ? wanted : `${wanted.replace(/#.*$/, "")}#${commit}` };
+  return {
+    kind: "url",
+    url: commit === undefined ? wanted : `${wanted.replace(/#.*$/, "")}#${commit}`,
+  };
 }

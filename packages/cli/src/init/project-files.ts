@@ -1,4 +1,7 @@
-/** The files of a new project: this package's template/ folder with the project's name filled in, and a package.json that depends on Triad. */
+/**
+ * The files of a new project: this package's template/ folder with the project's name filled in,
+ * and a package.json that depends on Triad.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative, resolve, sep } from "node:path";
 import { messageOf, TriadError } from "@triad/protocol/words";
@@ -10,7 +13,10 @@ export const PACKAGE_FOLDER: string = resolve(import.meta.dirname, "..", "..");
 const RENAMED: Readonly<Record<string, string>> = { gitignore: ".gitignore" };
 /** This single package contains all of Triad. */
 const PACKAGE = "triad";
-/** The template imports these. With the versions that Triad itself has, they are installed only once. */
+/**
+ * The template imports these. With the versions that Triad itself has, they are installed only
+ * once.
+ */
 const LIBRARIES = { ai: "7.0.173", zod: "4.6.7" };
 const TYPES = { "@types/node": "^26.0.0", typescript: "^7.0.0" };
 /** The file name that `pnpm pack` gives the package. */
@@ -18,13 +24,19 @@ const TARBALL = /^triad-(\d+\.\d+\.\d+\S*)\.tgz$/;
 /** The folder with the tarball, in a project made from a checkout. */
 export const TARBALLS_FOLDER = "triad-packages";
 
-/** Returns the files' texts by path. `triad` is the dependency's value in package.json: a version range or a file. */
+/**
+ * Returns the files' texts by path. `triad` is the dependency's value in package.json: a version
+ * range or a file.
+ */
 export function projectFiles(folder: string, triad: string): ReadonlyMap<string, string> {
   const name = packageName(folder);
   const template = join(PACKAGE_FOLDER, "template");
   const files = readdirSync(template)
     .sort()
-    .map((file): [string, string] => [RENAMED[file] ?? file, readFileSync(join(template, file), "utf8").replaceAll("{{name}}", name)]);
+    .map((file): [string, string] => [
+      RENAMED[file] ?? file,
+      readFileSync(join(template, file), "utf8").replaceAll("{{name}}", name),
+    ]);
   return new Map([["package.json", manifestOf(name, triad)], ...files]);
 }
 
@@ -58,7 +70,8 @@ export function packageName(folder: string): string {
 export const publishedPackage = (): string => `^${packageVersion()}`;
 
 /** This version, from a tarball that must still be packed into the project. */
-export const packageToPack = (): string => `file:${TARBALLS_FOLDER}/${PACKAGE}-${packageVersion()}.tgz`;
+export const packageToPack = (): string =>
+  `file:${TARBALLS_FOLDER}/${PACKAGE}-${packageVersion()}.tgz`;
 
 /** The path of the tarball in the folder `from`. */
 export function tarballIn(from: string): string {
@@ -77,17 +90,22 @@ export function tarballIn(from: string): string {
 }
 
 /** The tarball `file`, by its path from the project. */
-export const packedPackage = (file: string, project: string): string => `file:${relative(project, file).replaceAll(sep, "/")}`;
+export const packedPackage = (file: string, project: string): string =>
+  `file:${relative(project, file).replaceAll(sep, "/")}`;
 
 function filesOf(from: string): readonly string[] {
   try {
     return readdirSync(from).sort();
   } catch (cause) {
-    throw new TriadError("TRIAD_USAGE", `--from ${from}: ${messageOf(cause)}`, undefined, { cause });
+    throw new TriadError("TRIAD_USAGE", `--from ${from}: ${messageOf(cause)}`, undefined, {
+      cause,
+    });
   }
 }
 
 /** Must be run in a checkout. */
-export const packCommand = (into: string): string => `scripts/pnpm --silent --filter ${PACKAGE} pack --pack-destination ${shellWord(into)}`;
+export const packCommand = (into: string): string =>
+  `scripts/pnpm --silent --filter ${PACKAGE} pack --pack-destination ${shellWord(into)}`;
 
-export const shellWord = (text: string): string => (/^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
+export const shellWord = (text: string): string =>
+  /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;

@@ -1,13 +1,22 @@
 /**
- * Checks that an external nats-server answers and accepts our credentials, before anything is started. It speaks only the first lines of the NATS client
- * protocol (INFO, CONNECT, PING).
+ * Checks that an external nats-server answers and accepts our credentials, before anything is
+ * started. It speaks only the first lines of the NATS client protocol (INFO, CONNECT, PING).
  */
 import { connect, isIP, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { type NatsAddress, parseNatsAddress, TriadError, tlsProblem, withoutTls } from "@triad/protocol/words";
+import {
+  type NatsAddress,
+  parseNatsAddress,
+  TriadError,
+  tlsProblem,
+  withoutTls,
+} from "@triad/protocol/words";
 
 const PROBE_MS = 3_000;
-/** The INFO of a large NATS cluster lists its servers. A longer answer can't come from a nats-server. */
+/**
+ * The INFO of a large NATS cluster lists its servers. A longer answer can't come from a
+ * nats-server.
+ */
 const ANSWER_CHARACTERS_MAX: number = 64 * 1024;
 
 /** The address without credentials. */
@@ -27,7 +36,10 @@ export interface NatsInfo {
   readonly jetStream: boolean;
 }
 
-/** Succeeds if one of the addresses works, as the clients try them in turn. Throws TRIAD_NATS_UNREACHABLE or TRIAD_NATS_UNAUTHORIZED. */
+/**
+ * Succeeds if one of the addresses works, as the clients try them in turn. Throws
+ * TRIAD_NATS_UNREACHABLE or TRIAD_NATS_UNAUTHORIZED.
+ */
 export async function probeNats(address: string): Promise<NatsInfo> {
   let failure: unknown;
   for (const part of address.split(",")) {
@@ -40,7 +52,10 @@ export async function probeNats(address: string): Promise<NatsInfo> {
   throw failure;
 }
 
-/** Probes one address. Like the clients, it uses the first credentials found in `all` if the address itself has none. */
+/**
+ * Probes one address. Like the clients, it uses the first credentials found in `all` if the address
+ * itself has none.
+ */
 export function probeOne(address: string, all: string = address): Promise<NatsInfo> {
   const url = new URL(address);
   const credentials = parseNatsAddress(all);
@@ -56,10 +71,13 @@ export function probeOne(address: string, all: string = address): Promise<NatsIn
       else reject(error);
     };
     const unreachable = (why: string): void =>
-      settle(new TriadError("TRIAD_NATS_UNREACHABLE", `no nats-server answers at ${shown} (${why})`));
+      settle(
+        new TriadError("TRIAD_NATS_UNREACHABLE", `no nats-server answers at ${shown} (${why})`),
+      );
     const hear = (chunk: Buffer): void => {
       text += chunk.toString("utf8");
-      if (text.length > ANSWER_CHARACTERS_MAX) unreachable("the program there is not a nats-server");
+      if (text.length > ANSWER_CHARACTERS_MAX)
+        unreachable("the program there is not a nats-server");
       for (let cut = text.indexOf("\r\n"); cut >= 0; cut = text.indexOf("\r\n")) {
         const line = text.slice(0, cut);
         text = text.slice(cut + 2);
@@ -70,9 +88,15 @@ export function probeOne(address: string, all: string = address): Promise<NatsIn
       if (line.startsWith("INFO ")) greet(line.slice(5));
       else if (line === "PONG") settle();
       else if (/^-ERR.*(authorization|authentication|credentials|permission)/i.test(line))
-        settle(new TriadError("TRIAD_NATS_UNAUTHORIZED", `the nats-server at ${shown} refused the credentials`));
+        settle(
+          new TriadError(
+            "TRIAD_NATS_UNAUTHORIZED",
+            `the nats-server at ${shown} refused the credentials`,
+          ),
+        );
       else if (line.startsWith("-ERR")) unreachable(line.slice(0, 120));
-      else if (line !== "PING" && line !== "+OK") unreachable("the program there is not a nats-server");
+      else if (line !== "PING" && line !== "+OK")
+        unreachable("the program there is not a nats-server");
     };
     const greet = (words: string): void => {
       info = parsed(words);
@@ -124,6 +148,7 @@ function infoOf(info: Readonly<Record<string, unknown>>): NatsInfo {
 }
 
 function hello({ user, pass, token }: NatsAddress): string {
-  const credentials = token === undefined ? (user === undefined ? {} : { user, pass }) : { auth_token: token };
+  const credentials =
+    token === undefined ? (user === undefined ? {} : { user, pass }) : { auth_token: token };
   return `CONNECT ${JSON.stringify({ verbose: false, pedantic: false, lang: "triad", version: "0", protocol: 1, ...credentials })}\r\nPING\r\n`;
 }

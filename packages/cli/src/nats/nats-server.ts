@@ -23,19 +23,26 @@ export function findNatsServer(path: string = process.env.PATH ?? ""): string {
 }
 
 /**
- * The range ends below 32768, because the kernel picks ports for outgoing connections from there on. One of those could take our
- * port while the server restarts.
+ * The range ends below 32768, because the kernel picks ports for outgoing connections from there
+ * on. One of those could take our port while the server restarts.
  */
 const PORT_FIRST = 27_000;
 const PORT_LAST = 32_000;
 const PORT_TRIES_MAX = 200;
 
 /** The last port if it is still free, else another free port that is not in `avoid`. */
-export async function chooseNatsPort(last: number | undefined, avoid: readonly number[]): Promise<number> {
-  if (last !== undefined && !avoid.includes(last) && (await portFree("127.0.0.1", last))) return last;
+export async function chooseNatsPort(
+  last: number | undefined,
+  avoid: readonly number[],
+): Promise<number> {
+  if (last !== undefined && !avoid.includes(last) && (await portFree("127.0.0.1", last)))
+    return last;
   for (let tries = 0; tries < PORT_TRIES_MAX; tries++) {
     const port = PORT_FIRST + Math.floor(Math.random() * (PORT_LAST - PORT_FIRST));
     if (!avoid.includes(port) && (await portFree("127.0.0.1", port))) return port;
   }
-  throw new TriadError("TRIAD_PORT_TAKEN", `no free port for nats-server between ${PORT_FIRST} and ${PORT_LAST}`);
+  throw new TriadError(
+    "TRIAD_PORT_TAKEN",
+    `no free port for nats-server between ${PORT_FIRST} and ${PORT_LAST}`,
+  );
 }

@@ -1,7 +1,9 @@
 /**
- * Adds a local cluster's credentials to the address of its nats-server, for commands that got only the address.
+ * Adds a local cluster's credentials to the address of its nats-server, for commands that got only
+ * the address.
  *
- * A1: an address with its own credentials stays as it is. The exception is the owner's address of this same server.
+ * A1: an address with its own credentials stays as it is. The exception is the owner's address of
+ * this same server.
  */
 import { type NatsRole, parseNatsAddress, TriadError } from "@triad/protocol/words";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
@@ -10,21 +12,34 @@ import { dataDir, isLoopback } from "../settings.ts";
 import { natsUrlOf } from "./nats-access.ts";
 
 /**
- * The address with the role's credentials, if it is the address of the nats-server that belongs to the cluster in `folder` (A1).
+ * The address with the role's credentials, if it is the address of the nats-server that belongs to
+ * the cluster in `folder` (A1).
  * @param folder absent: the data directory from the settings
  */
-export async function withOwnCredentials(address: string, role: NatsRole, folder?: string): Promise<string> {
+export async function withOwnCredentials(
+  address: string,
+  role: NatsRole,
+  folder?: string,
+): Promise<string> {
   const { servers, user, token, tls } = parseNatsAddress(address);
   const [server = "", ...others] = servers;
   const [host = "", port] = server.split(/:(?=\d+$)/);
-  if ((user !== undefined && user !== "owner") || token !== undefined || tls !== undefined || others.length > 0 || !isLoopback(host))
+  if (
+    (user !== undefined && user !== "owner") ||
+    token !== undefined ||
+    tls !== undefined ||
+    others.length > 0 ||
+    !isLoopback(host)
+  )
     return address;
   const layers = { flags: {}, env: process.env, file: await readConfigFile(process.cwd()) };
   const files = new ClusterFiles(folder ?? resolveSettings({ dataDir }, layers).dataDir);
   try {
     const { port: own, passwords } = files.readNats();
     // `up --json` prints the address with the owner's credentials.
-    const isOwn = own === Number(port) && (user === undefined || address === natsUrlOf(own, "owner", passwords));
+    const isOwn =
+      own === Number(port) &&
+      (user === undefined || address === natsUrlOf(own, "owner", passwords));
     return isOwn ? natsUrlOf(own, role, passwords) : address;
   } catch (cause) {
     // The file belongs to another user, and so do the credentials.

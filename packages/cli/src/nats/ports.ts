@@ -16,7 +16,9 @@ export function anyPort(host: string): Promise<number> {
     server.once("error", reject);
     server.listen({ host, port: 0, exclusive: true }, () => {
       const address = server.address();
-      server.close(() => resolve(typeof address === "object" && address !== null ? address.port : 0));
+      server.close(() =>
+        resolve(typeof address === "object" && address !== null ? address.port : 0),
+      );
     });
   });
 }

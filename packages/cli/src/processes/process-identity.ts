@@ -1,6 +1,6 @@
 /**
- * Identifies a process by its pid and its start time, because pids are reused. On Linux the start time comes from /proc and includes the boot id; elsewhere
- * `ps` reports it.
+ * Identifies a process by its pid and its start time, because pids are reused. On Linux the start
+ * time comes from /proc and includes the boot id; elsewhere `ps` reports it.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -22,20 +22,29 @@ function readProc(path: string): string | undefined {
   }
 }
 
-const bootId: string = PROC_AVAILABLE ? (readProc("/proc/sys/kernel/random/boot_id") ?? "").trim() : "";
+const bootId: string = PROC_AVAILABLE
+  ? (readProc("/proc/sys/kernel/random/boot_id") ?? "").trim()
+  : "";
 
-/** When the process started. Undefined if no process has that pid. A zombie counts as ended: only its parent has not collected it yet. */
+/**
+ * When the process started. Undefined if no process has that pid. A zombie counts as ended: only
+ * its parent has not collected it yet.
+ */
 export function startOf(pid: number): string | undefined {
   if (!PROC_AVAILABLE) {
-    const answer = spawnSync("ps", ["-o", "stat=,lstart=", "-p", String(pid)], { encoding: "utf8" });
+    const answer = spawnSync("ps", ["-o", "stat=,lstart=", "-p", String(pid)], {
+      encoding: "utf8",
+    });
     const line = answer.stdout?.trim() ?? "";
     return line === "" || line.startsWith("Z") ? undefined : line.replace(/^\S+\s+/, "");
   }
   const stat = readProc(`/proc/${pid}/stat`);
   if (stat === undefined) return undefined;
-  // The command's name stands in brackets and may contain spaces and brackets itself, so the fields start after the last bracket.
+  // The command's name stands in brackets and may contain spaces and brackets itself, so the fields
+  // start after the last bracket.
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  // A killed process shows as a zombie as soon as its main thread has ended. Its ports and locks stay until the last thread has.
+  // A killed process shows as a zombie as soon as its main thread has ended. Its ports and locks
+  // stay until the last thread has.
   const hasEnded = fields[0] === "X" || (fields[0] === "Z" && Number(fields[17]) <= 1);
   const startTicks = fields[19]; // field 22 of proc(5); the list starts at field 3
   return hasEnded || startTicks === undefined ? undefined : `${bootId}:${startTicks}`;
@@ -50,7 +59,10 @@ export function isAlive(process: ProcessIdentity): boolean {
   return startOf(process.pid) === process.start;
 }
 
-/** Signals exactly this process, and returns false if it is gone. Throws if it belongs to another user, because waiting for its end would never succeed. */
+/**
+ * Signals exactly this process, and returns false if it is gone. Throws if it belongs to another
+ * user, because waiting for its end would never succeed.
+ */
 export function signal(target: ProcessIdentity, name: NodeJS.Signals): boolean {
   if (!isAlive(target)) return false;
   try {
@@ -73,8 +85,15 @@ export const variableOf = (pid: number, name: string): string | undefined =>
 const valueIn = (environment: readonly string[], name: string): string | undefined =>
   environment.find((line) => line.startsWith(`${name}=`))?.slice(name.length + 1);
 
-/** Finds live processes with `name=value` in their environment, except this one, and reads their `roleName` variable. Finds none outside Linux. */
-export function findByEnvironment(name: string, value: string, roleName: string): (ProcessIdentity & { readonly role: string })[] {
+/**
+ * Finds live processes with `name=value` in their environment, except this one, and reads their
+ * `roleName` variable. Finds none outside Linux.
+ */
+export function findByEnvironment(
+  name: string,
+  value: string,
+  roleName: string,
+): (ProcessIdentity & { readonly role: string })[] {
   if (!PROC_AVAILABLE) return [];
   const wanted = `${name}=${value}`;
   const found: (ProcessIdentity & { role: string })[] = [];

@@ -1,9 +1,12 @@
 /**
- * A lock that records its holder's process: a folder with one file in it. If that process is gone, the lock is free.
+ * A lock that records its holder's process: a folder with one file in it. If that process is gone,
+ * the lock is free.
  *
- * L1: the folder is filled before it is renamed to the lock's path, and a rename never replaces a non-empty folder. So only one of several contenders gets the
+ * L1: the folder is filled before it is renamed to the lock's path, and a rename never replaces a
+ * non-empty folder. So only one of several contenders gets the
  *     lock, and nobody sees it without its holder.
- * L2: a stale lock is first renamed away and then checked again. If a live process took it in between, it is renamed back. A holder that releases the lock at
+ * L2: a stale lock is first renamed away and then checked again. If a live process took it in
+ * between, it is renamed back. A holder that releases the lock at
  *     that moment waits until it is back.
  */
 import { randomBytes } from "node:crypto";
@@ -19,13 +22,22 @@ const HOLDER = "holder.json";
 const AWAY_TRIES_MAX = 20;
 const AWAY_PAUSE_MS = 1;
 
-/** Takes the lock; disposing the returned value releases it. `busy` creates the error for a lock that is held. The parent folder must exist. */
-export function takeProcessLock(path: string, busy: (pid: number | undefined) => Error): Disposable {
+/**
+ * Takes the lock; disposing the returned value releases it. `busy` creates the error for a lock
+ * that is held. The parent folder must exist.
+ */
+export function takeProcessLock(
+  path: string,
+  busy: (pid: number | undefined) => Error,
+): Disposable {
   const mine = besides(path);
   mkdirSync(mine);
   try {
     const nonce = randomBytes(8).toString("hex");
-    writeFileSync(join(mine, HOLDER), JSON.stringify({ ...(identityOf(process.pid) ?? { pid: process.pid, start: "" }), nonce }));
+    writeFileSync(
+      join(mine, HOLDER),
+      JSON.stringify({ ...(identityOf(process.pid) ?? { pid: process.pid, start: "" }), nonce }),
+    );
     for (let tries = 0; tries < TRIES_MAX; tries++) {
       if (moved(mine, path)) return { [Symbol.dispose]: () => letGo(path, nonce) }; // L1
       const held = instanceOf(path);
@@ -40,7 +52,8 @@ export function takeProcessLock(path: string, busy: (pid: number | undefined) =>
   throw busy(undefined);
 }
 
-const besides = (path: string): string => `${path}.${process.pid}-${randomBytes(4).toString("hex")}`;
+const besides = (path: string): string =>
+  `${path}.${process.pid}-${randomBytes(4).toString("hex")}`;
 const remove = (path: string): void => rmSync(path, { recursive: true, force: true });
 
 /** Renames the lock before it deletes it, so that no contender sees it without its holder. */
@@ -88,7 +101,9 @@ function instanceOf(path: string): string | undefined {
 
 function nonceOf(path: string): unknown {
   const holder = readJson(join(path, HOLDER));
-  return typeof holder === "object" && holder !== null && "nonce" in holder ? holder.nonce : undefined;
+  return typeof holder === "object" && holder !== null && "nonce" in holder
+    ? holder.nonce
+    : undefined;
 }
 
 function holderOf(path: string): ProcessIdentity | undefined {

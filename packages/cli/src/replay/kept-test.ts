@@ -1,4 +1,6 @@
-/** Turns a task into a test of the user's project: its recording, and a file that `triad test` runs. */
+/**
+ * Turns a task into a test of the user's project: its recording, and a file that `triad test` runs.
+ */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, relative, sep } from "node:path";
 import type { ReplaySide } from "@triad/agent-worker/replay";
@@ -6,17 +8,30 @@ import type { Recording } from "@triad/protocol";
 import { messageOf, TriadError } from "@triad/protocol/words";
 
 /** @param given the path of the files, with or without an ending @throws TriadError TRIAD_USAGE */
-export function keep(given: string, teamFile: string, past: Recording, before: ReplaySide): Record<"test" | "recording", string> {
+export function keep(
+  given: string,
+  teamFile: string,
+  past: Recording,
+  before: ReplaySide,
+): Record<"test" | "recording", string> {
   const name = given.replace(/\.(?:json|test\.ts)$/, "");
   const files = { test: `${name}.test.ts`, recording: `${name}.json` };
-  if (past.obstacle !== undefined) throw new TriadError("TRIAD_USAGE", `the task ${past.task} can't be replayed: ${past.obstacle}`);
+  if (past.obstacle !== undefined)
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `the task ${past.task} can't be replayed: ${past.obstacle}`,
+    );
   const taken = Object.values(files).find((file) => existsSync(file));
-  if (taken !== undefined) throw new TriadError("TRIAD_USAGE", `${taken} exists; give --keep another name`);
+  if (taken !== undefined)
+    throw new TriadError("TRIAD_USAGE", `${taken} exists; give --keep another name`);
   const team = relative(dirname(name), teamFile).split(sep).join("/");
   try {
     mkdirSync(dirname(name), { recursive: true });
     writeFileSync(files.recording, `${JSON.stringify(past, undefined, 2)}\n`);
-    writeFileSync(files.test, testOf(basename(name), team.startsWith("../") ? team : `./${team}`, before));
+    writeFileSync(
+      files.test,
+      testOf(basename(name), team.startsWith("../") ? team : `./${team}`, before),
+    );
   } catch (cause) {
     throw new TriadError("TRIAD_USAGE", `--keep: ${messageOf(cause)}`, undefined, { cause });
   }
@@ -24,10 +39,12 @@ export function keep(given: string, teamFile: string, past: Recording, before: R
 }
 
 function testOf(name: string, team: string, { status, output, actions }: ReplaySide): string {
-  const source = (value: unknown): string => JSON.stringify(value, undefined, 2).replaceAll("\n", "\n  ");
+  const source = (value: unknown): string =>
+    JSON.stringify(value, undefined, 2).replaceAll("\n", "\n  ");
   // In two parts, because bundlers for tests replace the whole name even in a text.
   const meta = "import.meta";
-  const beside = (ending: string): string => `new URL(${source(`./${encodeURIComponent(name)}${ending}`)}, ${meta}.url)`;
+  const beside = (ending: string): string =>
+    `new URL(${source(`./${encodeURIComponent(name)}${ending}`)}, ${meta}.url)`;
   return `import assert from "node:assert/strict";
 import { test } from "node:test";
 import { recordedAnswers, replayTask } from "triad/testing";

@@ -38,12 +38,20 @@ const usage = (problem: string): TriadError => new TriadError("TRIAD_USAGE", `re
 export function planOf(flags: ReplayFlags): ReplayPlan {
   const { variant, ...selection } = flags;
   const { task, input, fact, keep, budget = "5" } = flags;
-  const [misplaced] = (task === undefined ? OF_ONE_TASK : SELECTING).filter((name) => flags[name] !== undefined);
-  if (misplaced !== undefined) throw usage(`--${misplaced} ${task === undefined ? "needs --task" : "can't be combined with --task"}`);
+  const [misplaced] = (task === undefined ? OF_ONE_TASK : SELECTING).filter(
+    (name) => flags[name] !== undefined,
+  );
+  if (misplaced !== undefined)
+    throw usage(
+      `--${misplaced} ${task === undefined ? "needs --task" : "can't be combined with --task"}`,
+    );
   if (task !== undefined && !isId(task)) throw usage("--task must be the id of a task");
-  if (keep !== undefined && (input ?? fact ?? variant) !== undefined) throw usage("--keep keeps the task as it was; change it in the test");
-  if (keep !== undefined && !parsePath(keep).ok) throw usage("--keep must be a path such as test/refund");
-  if (!/^\d{1,6}(?:\.\d{1,6})?$/.test(budget)) throw usage("--budget must be a number of US dollars, such as 5 or 0.50");
+  if (keep !== undefined && (input ?? fact ?? variant) !== undefined)
+    throw usage("--keep keeps the task as it was; change it in the test");
+  if (keep !== undefined && !parsePath(keep).ok)
+    throw usage("--keep must be a path such as test/refund");
+  if (!/^\d{1,6}(?:\.\d{1,6})?$/.test(budget))
+    throw usage("--budget must be a number of US dollars, such as 5 or 0.50");
   return {
     task,
     filter: filterOf({ ...selection, status: ["completed", "failed"] }),

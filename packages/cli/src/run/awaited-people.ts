@@ -1,4 +1,7 @@
-/** Finds out which tasks of a batch wait for a person. It sends one request per interval, however many tasks run. */
+/**
+ * Finds out which tasks of a batch wait for a person. It sends one request per interval, however
+ * many tasks run.
+ */
 import { setTimeout as pause } from "node:timers/promises";
 import type { TaskRow, TriadClient } from "@triad/client";
 import { questionLines, rowQuestions } from "../tasks/standstill.ts";
@@ -16,7 +19,11 @@ export interface AwaitedPeople {
 }
 
 /** Runs until `signal` fires. */
-export async function watchAwaitedPeople(client: Pick<TriadClient, "tasks">, batch: AwaitedPeople, signal: AbortSignal): Promise<void> {
+export async function watchAwaitedPeople(
+  client: Pick<TriadClient, "tasks">,
+  batch: AwaitedPeople,
+  signal: AbortSignal,
+): Promise<void> {
   const told = new Set<string>();
   while (!signal.aborted) {
     try {
@@ -24,16 +31,21 @@ export async function watchAwaitedPeople(client: Pick<TriadClient, "tasks">, bat
       const { tasks } = await client.tasks({ status: ["waiting"], limit: ROWS_MAX }, { signal });
       const running = batch.running();
       // The waiting task may have been called by a task of the batch.
-      const lineOf = ({ task, calledBy }: TaskRow): string => (running.has(task) ? task : (calledBy?.task ?? ""));
+      const lineOf = ({ task, calledBy }: TaskRow): string =>
+        running.has(task) ? task : (calledBy?.task ?? "");
       const waiting = tasks.filter((row) => running.has(lineOf(row)));
       batch.counted(new Set(waiting.map(lineOf)).size);
       for (const { task, waiting: asked, isOnly } of waiting.flatMap(rowQuestions)) {
         const key = `${task}/${asked.step}/${asked.n}`;
-        if (!told.has(key)) batch.say(`task ${task} waits for a person: ${questionLines(task, asked, isOnly).join("\n")}`);
+        if (!told.has(key))
+          batch.say(
+            `task ${task} waits for a person: ${questionLines(task, asked, isOnly).join("\n")}`,
+          );
         told.add(key);
       }
     } catch {
-      // Either the batch has ended, or the cluster does not answer. If that lasts, the batch's own requests report it.
+      // Either the batch has ended, or the cluster does not answer. If that lasts, the batch's own
+      // requests report it.
     }
   }
 }

@@ -1,9 +1,11 @@
 /**
- * Parses and checks a file of tasks with one JSON body per line. It reports the problems of all lines before anything is submitted. Pure.
+ * Parses and checks a file of tasks with one JSON body per line. It reports the problems of all
+ * lines before anything is submitted. Pure.
  *
  * F1: a line's number counts blank lines too, so it matches the number in an editor.
  * F2: exactly the checked bytes are submitted: they stay in memory, and the file is not read again.
- * F3: the hash depends only on the tasks, not on how another program has written them: spaces, empty lines, the order of fields, a list or lines.
+ * F3: the hash depends only on the tasks, not on how another program has written them: spaces,
+ * empty lines, the order of fields, a list or lines.
  */
 import { createHash } from "node:crypto";
 import type { SubmitRequest } from "@triad/client";
@@ -50,7 +52,10 @@ export interface Batch {
   readonly lines: readonly BatchLine[];
   /** The separator between cells, if the file is a table. */
   readonly delimiter?: string;
-  /** Says which two lines have the same id, if any do. Both run, but their results can't be told apart by it. */
+  /**
+   * Says which two lines have the same id, if any do. Both run, but their results can't be told
+   * apart by it.
+   */
   readonly sameId?: string;
   /** `hash` and `writtenHash` of a file that had only these lines. */
   hashesOf(lines: readonly BatchLine[]): Pick<Batch, "hash" | "writtenHash">;
@@ -64,7 +69,12 @@ export interface Batch {
 export type BodyCheck = (body: unknown) => TriadError | undefined;
 
 /** Throws TRIAD_USAGE with the line numbers and fields of all problems. */
-export function readBatch(name: string, file: Uint8Array, check: BodyCheck, fields: readonly string[] = ["input"]): Batch {
+export function readBatch(
+  name: string,
+  file: Uint8Array,
+  check: BodyCheck,
+  fields: readonly string[] = ["input"],
+): Batch {
   const { bytes, unit, delimiter } = jsonLinesOf(name, file, fields);
   const lines: BatchLine[] = [];
   const problems: string[] = [];
@@ -80,23 +90,36 @@ export function readBatch(name: string, file: Uint8Array, check: BodyCheck, fiel
       lines.push({ ...line, place: lines.length + 1 });
       hash.update(sortedJson(task)).update("\n");
       const before = id === undefined ? undefined : lineOfId.get(id);
-      if (id !== undefined && before !== undefined) sameId ??= `${unit}s ${before} and ${line.line} have the same id ${JSON.stringify(id)}`;
+      if (id !== undefined && before !== undefined)
+        sameId ??= `${unit}s ${before} and ${line.line} have the same id ${JSON.stringify(id)}`;
       else if (id !== undefined) lineOfId.set(id, line.line);
-    } else if (++problemCount <= PROBLEMS_SHOWN_MAX) problems.push(`${unit} ${place.line}: ${found}`);
+    } else if (++problemCount <= PROBLEMS_SHOWN_MAX)
+      problems.push(`${unit} ${place.line}: ${found}`);
   }
   if (problemCount > 0) {
-    const more = problemCount > problems.length ? `; and ${problemCount - problems.length} more ${unit}s` : "";
-    throw new TriadError("TRIAD_USAGE", `${name}: ${problems.join("; ")}${more}; nothing was submitted`, problems);
+    const more =
+      problemCount > problems.length ? `; and ${problemCount - problems.length} more ${unit}s` : "";
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `${name}: ${problems.join("; ")}${more}; nothing was submitted`,
+      problems,
+    );
   }
   if (lines.length === 0)
-    throw new TriadError("TRIAD_USAGE", `${name} contains no tasks; write one JSON object per line, as for POST /v1/tasks`);
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `${name} contains no tasks; write one JSON object per line, as for POST /v1/tasks`,
+    );
   const sorted = (line: BatchLine): string => `${sortedJson(JSON.parse(textOf(bytes, line)))}\n`;
   return {
     hashesOf: (some) => ({
-      hash: some.reduce((sum, line) => sum.update(sorted(line)), createHash("sha256")).digest("hex"),
+      hash: some
+        .reduce((sum, line) => sum.update(sorted(line)), createHash("sha256"))
+        .digest("hex"),
       writtenHash: hashOf(bytes, some),
     }),
-    digestOf: (line) => createHash("sha256").update(sorted(line)).digest("base64url").slice(0, DIGEST_LENGTH),
+    digestOf: (line) =>
+      createHash("sha256").update(sorted(line)).digest("base64url").slice(0, DIGEST_LENGTH),
     hash: hash.digest("hex"),
     writtenHash: hashOf(bytes, lines),
     fileHash: createHash("sha256").update(file).digest("hex"),
@@ -146,7 +169,8 @@ function* placesOf(bytes: Uint8Array): Generator<Place, void, undefined> {
 }
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
-const textOf = (bytes: Uint8Array, place: Pick<Place, "start" | "end">): string => decoder.decode(bytes.subarray(place.start, place.end));
+const textOf = (bytes: Uint8Array, place: Pick<Place, "start" | "end">): string =>
+  decoder.decode(bytes.subarray(place.start, place.end));
 
 interface ReadLine extends Omit<BatchLine, "place"> {
   readonly id?: OwnId;
@@ -154,7 +178,11 @@ interface ReadLine extends Omit<BatchLine, "place"> {
 }
 
 /** Returns the line, or a text that says what is wrong with it, or undefined if it is blank. */
-function readLine(bytes: Uint8Array, place: Place, check: BodyCheck): ReadLine | string | undefined {
+function readLine(
+  bytes: Uint8Array,
+  place: Place,
+  check: BodyCheck,
+): ReadLine | string | undefined {
   const text = textOf(bytes, place);
   if (text.trim() === "") return undefined;
   let value: unknown;
@@ -164,13 +192,16 @@ function readLine(bytes: Uint8Array, place: Place, check: BodyCheck): ReadLine |
     // Only this line was parsed, so the line and column in the parser's message would mislead.
     return `is not JSON (${(error instanceof Error ? error.message : String(error)).replace(/ \(line \d+ column \d+\)/, "")})`;
   }
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return "is not a JSON object";
+  if (typeof value !== "object" || value === null || Array.isArray(value))
+    return "is not a JSON object";
   const long = longNumberIn(text);
   if (long !== undefined) return `${long.path.join(".")}: ${longNumberProblem(long)}`;
   const { id, ...body } = value as { id?: unknown; conversation?: string };
-  if (id !== undefined && !isOwnId(id)) return `id: must be a number, or a text of at most ${OWN_ID_LENGTH_MAX} characters`;
+  if (id !== undefined && !isOwnId(id))
+    return `id: must be a number, or a text of at most ${OWN_ID_LENGTH_MAX} characters`;
   const refusal = check(body);
-  if (refusal !== undefined) return withTexts(refusal.message.replace(/\.$/, ""), body); // more text follows
+  // More text follows.
+  if (refusal !== undefined) return withTexts(refusal.message.replace(/\.$/, ""), body);
   return {
     ...place,
     task: value,
@@ -182,10 +213,18 @@ function readLine(bytes: Uint8Array, place: Place, check: BodyCheck): ReadLine |
 const NOT_A_STRING = /([\w.]+)(: must be [^;]*, not a string)/g;
 const SHOWN_LENGTH_MAX = 40;
 
-/** Adds the text to "must be a number, not a string". In a table, a person looks for a cell, and often finds a comma: 0,5. */
+/**
+ * Adds the text to "must be a number, not a string". In a table, a person looks for a cell, and
+ * often finds a comma: 0,5.
+ */
 function withTexts(message: string, body: object): string {
   return message.replaceAll(NOT_A_STRING, (all, path: string) => {
-    const value = path.split(".").reduce<unknown>((at, name) => (at as Readonly<Record<string, unknown>> | undefined)?.[name], body);
+    const value = path
+      .split(".")
+      .reduce<unknown>(
+        (at, name) => (at as Readonly<Record<string, unknown>> | undefined)?.[name],
+        body,
+      );
     if (typeof value !== "string") return all;
     const advice = /^-?\d+,\d+$/.test(value) ? ` (write ${value.replace(",", ".")})` : "";
     return `${all} ${JSON.stringify(value.length > SHOWN_LENGTH_MAX ? `${value.slice(0, SHOWN_LENGTH_MAX)}…` : value)}${advice}`;
@@ -193,5 +232,7 @@ function withTexts(message: string, body: object): string {
 }
 
 function isOwnId(value: unknown): value is OwnId {
-  return typeof value === "number" || (typeof value === "string" && value.length <= OWN_ID_LENGTH_MAX);
+  return (
+    typeof value === "number" || (typeof value === "string" && value.length <= OWN_ID_LENGTH_MAX)
+  );
 }

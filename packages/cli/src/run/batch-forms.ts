@@ -1,9 +1,12 @@
 /**
- * Converts the supported input formats to JSON Lines, so that the rest of the code handles only one format. Supported are JSON Lines, a JSON array, a table
- * (table.ts), and a .txt file with one input per line.
+ * Converts the supported input formats to JSON Lines, so that the rest of the code handles only one
+ * format. Supported are JSON Lines, a JSON array, a table (table.ts), and a .txt file with one
+ * input per line.
  *
- * W1: a task keeps its line number. The tasks of a JSON array are numbered in order instead, because one line may hold all of them.
- * W2: plain text is read as inputs only if the file's name ends in .txt. Otherwise a mistake in another file could become paid tasks.
+ * W1: a task keeps its line number. The tasks of a JSON array are numbered in order instead,
+ * because one line may hold all of them.
+ * W2: plain text is read as inputs only if the file's name ends in .txt. Otherwise a mistake in
+ * another file could become paid tasks.
  */
 import { longNumberIn, longNumberProblem, TriadError } from "@triad/protocol/words";
 import { findHeader, readTable, type TableRow } from "./table.ts";
@@ -17,25 +20,36 @@ export interface JsonLines {
   readonly delimiter?: string;
 }
 
-const FORMS = "JSON Lines, a JSON array, a table with a column `input` (CSV, TSV), or a .txt file with one input per line";
+const FORMS =
+  "JSON Lines, a JSON array, a table with a column `input` (CSV, TSV), or a .txt file with one input per line";
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** `fields` are the fields of a task. If the file has none of the formats, throws TRIAD_USAGE and says what to do. */
+/**
+ * `fields` are the fields of a task. If the file has none of the formats, throws TRIAD_USAGE and
+ * says what to do.
+ */
 export function jsonLinesOf(name: string, file: Uint8Array, fields: readonly string[]): JsonLines {
   const bytes = utf8Of(name, file);
   const start = bytes.findIndex((byte) => byte > 0x20);
   if (start < 0) return { bytes, unit: "line" };
   const first = String.fromCharCode(bytes[start] ?? 0);
-  if (first === "{" && !isSpread(bytes, start) && !isWrapped(bytes, start)) return { bytes, unit: "line" };
+  if (first === "{" && !isSpread(bytes, start) && !isWrapped(bytes, start))
+    return { bytes, unit: "line" };
   const text = decoder.decode(bytes);
-  if (first === "{" || first === "[") return { bytes: asLines(tasksOfJson(name, text, first)), unit: "task" };
+  if (first === "{" || first === "[")
+    return { bytes: asLines(tasksOfJson(name, text, first)), unit: "task" };
   const header = findHeader(text);
   if (header !== undefined) {
-    return { bytes: asLines(readTable(name, text, header, fields)), unit: "line", delimiter: header.delimiter };
+    return {
+      bytes: asLines(readTable(name, text, header, fields)),
+      unit: "line",
+      delimiter: header.delimiter,
+    };
   }
   // One bad line among good ones is reported by its number, like any other problem.
   if (/^\s*\{/m.test(text)) return { bytes, unit: "line" };
-  if (/\.txt$/i.test(name) && !text.includes("\t")) return { bytes: asLines(inputsOf(text)), unit: "line" };
+  if (/\.txt$/i.test(name) && !text.includes("\t"))
+    return { bytes: asLines(inputsOf(text)), unit: "line" };
   if (/\.(csv|tsv|tab)$/i.test(name) || text.includes("\t")) {
     const row = JSON.stringify(text.trimStart().split("\n", 1)[0]?.trim().slice(0, 100));
     throw new TriadError(
@@ -43,26 +57,38 @@ export function jsonLinesOf(name: string, file: Uint8Array, fields: readonly str
       `${name} has no column \`input\`: rename the column with the texts to \`input\`; the first row is ${row}`,
     );
   }
-  throw new TriadError("TRIAD_USAGE", `${name} has none of the formats that triad run reads: ${FORMS}`);
+  throw new TriadError(
+    "TRIAD_USAGE",
+    `${name} has none of the formats that triad run reads: ${FORMS}`,
+  );
 }
 
 /** Whether the first object continues on the next line, as in pretty-printed JSON. */
 function isSpread(bytes: Uint8Array, start: number): boolean {
   const newline = bytes.indexOf(0x0a, start);
-  const line = decoder.decode(bytes.subarray(start, newline < 0 ? bytes.length : newline)).trimEnd();
+  const line = decoder
+    .decode(bytes.subarray(start, newline < 0 ? bytes.length : newline))
+    .trimEnd();
   return newline >= 0 && /[{[,]$/.test(line) && !/\}\s*,$/.test(line);
 }
 
-/** Whether the whole file is one object on one line whose only field is a list, as in `{"tasks": […]}`. */
+/**
+ * Whether the whole file is one object on one line whose only field is a list, as in
+ * `{"tasks": […]}`.
+ */
 function isWrapped(bytes: Uint8Array, start: number): boolean {
   const newline = bytes.indexOf(0x0a, start);
   const isOneLine = newline < 0 || bytes.subarray(newline).every((byte) => byte <= 0x20);
-  return isOneLine && /^\{\s*"[^"]*"\s*:\s*\[[\s\S]*\]\s*\}\s*$/.test(decoder.decode(bytes.subarray(start)));
+  return (
+    isOneLine &&
+    /^\{\s*"[^"]*"\s*:\s*\[[\s\S]*\]\s*\}\s*$/.test(decoder.decode(bytes.subarray(start)))
+  );
 }
 
 /** The list in an object's only field; undefined if there is none. */
 function listWithin(value: unknown): readonly unknown[] | undefined {
-  const [only, ...others] = typeof value === "object" && value !== null ? (Object.values(value) as readonly unknown[]) : [];
+  const [only, ...others] =
+    typeof value === "object" && value !== null ? (Object.values(value) as readonly unknown[]) : [];
   return Array.isArray(only) && others.length === 0 ? (only as readonly unknown[]) : undefined;
 }
 
@@ -76,20 +102,39 @@ function tasksOfJson(name: string, text: string, first: "{" | "["): readonly Tab
       throw new TriadError("TRIAD_USAGE", message, undefined, { cause });
     }
     const why = (cause instanceof Error ? cause.message : String(cause)).replace(/\s+/g, " ");
-    throw new TriadError("TRIAD_USAGE", `${name} starts like a JSON array but is not valid JSON: ${why}`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `${name} starts like a JSON array but is not valid JSON: ${why}`,
+      undefined,
+      { cause },
+    );
   }
   const long = longNumberIn(text);
   const within = Array.isArray(value) ? undefined : listWithin(value);
   if (long !== undefined) {
-    const [index, ...path] = Array.isArray(value) ? long.path : within === undefined ? [0, ...long.path] : long.path.slice(1);
-    throw new TriadError("TRIAD_USAGE", `${name}: task ${Number(index) + 1}: ${path.join(".")}: ${longNumberProblem(long)}`);
+    const [index, ...path] = Array.isArray(value)
+      ? long.path
+      : within === undefined
+        ? [0, ...long.path]
+        : long.path.slice(1);
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `${name}: task ${Number(index) + 1}: ${path.join(".")}: ${longNumberProblem(long)}`,
+    );
   }
   const list = Array.isArray(value) ? (value as readonly unknown[]) : (within ?? [value]);
-  return list.map((task, index) => ({ line: index + 1, task: (typeof task === "string" ? { input: task } : task) as TableRow["task"] }));
+  return list.map((task, index) => ({
+    line: index + 1,
+    task: (typeof task === "string" ? { input: task } : task) as TableRow["task"],
+  }));
 }
 
 function inputsOf(text: string): readonly TableRow[] {
-  return text.split("\n").flatMap((line, index) => (line.trim() === "" ? [] : [{ line: index + 1, task: { input: line.trim() } }]));
+  return text
+    .split("\n")
+    .flatMap((line, index) =>
+      line.trim() === "" ? [] : [{ line: index + 1, task: { input: line.trim() } }],
+    );
 }
 
 /** Puts every task on the line of its number and leaves the lines between empty. */

@@ -1,7 +1,13 @@
-/** Shows the progress of a batch on stderr: a bar that is redrawn on a terminal, or a line every few seconds elsewhere. */
+/**
+ * Shows the progress of a batch on stderr: a bar that is redrawn on a terminal, or a line every few
+ * seconds elsewhere.
+ */
 import type { BatchCounts } from "./batch-runner.ts";
 
-/** Only the last seconds count, so that the estimate of the remaining time follows the current speed. */
+/**
+ * Only the last seconds count, so that the estimate of the remaining time follows the current
+ * speed.
+ */
 const RATE_WINDOW_MS = 15_000;
 const REDRAW_MS = 100;
 const PLAIN_LINE_MS = 10_000;
@@ -9,7 +15,8 @@ const BAR_CELLS_MAX = 30;
 const BAR_CELLS_MIN = 8;
 const COLUMNS_DEFAULT = 80;
 
-export const doneOf = ({ before, completed, failed, refused }: Readonly<BatchCounts>): number => before + completed + failed + refused;
+export const doneOf = ({ before, completed, failed, refused }: Readonly<BatchCounts>): number =>
+  before + completed + failed + refused;
 
 interface Sample {
   readonly atMs: number;
@@ -22,8 +29,10 @@ export class Rate {
 
   add(atMs: number, done: number): void {
     const [previous, last] = [this.#samples.at(-2), this.#samples.at(-1)];
-    // Keeps at most one sample per REDRAW_MS, however many lines end: a newer sample replaces the last one until then.
-    if (previous !== undefined && last !== undefined && last.atMs - previous.atMs < REDRAW_MS) this.#samples.pop();
+    // Keeps at most one sample per REDRAW_MS, however many lines end: a newer sample replaces the
+    // last one until then.
+    if (previous !== undefined && last !== undefined && last.atMs - previous.atMs < REDRAW_MS)
+      this.#samples.pop();
     this.#samples.push({ atMs, done });
     const oldest = this.#samples.findIndex(({ atMs: at }) => at >= atMs - RATE_WINDOW_MS);
     if (oldest > 1) this.#samples = this.#samples.slice(oldest - 1);
@@ -32,16 +41,26 @@ export class Rate {
   perSecond(nowMs: number): number | undefined {
     const [first] = this.#samples;
     const last = this.#samples.at(-1);
-    if (first === undefined || last === undefined || last.done === first.done || nowMs <= first.atMs) return undefined;
+    if (
+      first === undefined ||
+      last === undefined ||
+      last.done === first.done ||
+      nowMs <= first.atMs
+    )
+      return undefined;
     return ((last.done - first.done) * 1_000) / (nowMs - first.atMs);
   }
 }
 
 /**
- * `[#####·····] 120/1000 12% 34.5/s 0:25 left 32 running 2 failed`, at most `columns` wide. The time left excludes tasks that wait for a person, because their
- * end can't be predicted.
+ * `[#####·····] 120/1000 12% 34.5/s 0:25 left 32 running 2 failed`, at most `columns` wide. The
+ * time left excludes tasks that wait for a person, because their end can't be predicted.
  */
-export function progressLine(counts: Readonly<BatchCounts>, perSecond: number | undefined, columns: number): string {
+export function progressLine(
+  counts: Readonly<BatchCounts>,
+  perSecond: number | undefined,
+  columns: number,
+): string {
   const done = doneOf(counts);
   const { waiting = 0 } = counts;
   const left = counts.total - done - waiting;
@@ -64,7 +83,11 @@ export function progressLine(counts: Readonly<BatchCounts>, perSecond: number | 
 /** `0:25`, `1:02:03` */
 function clock(seconds: number): string {
   const whole = Math.ceil(seconds);
-  const [hours, minutes, rest] = [Math.floor(whole / 3600), Math.floor(whole / 60) % 60, whole % 60];
+  const [hours, minutes, rest] = [
+    Math.floor(whole / 3600),
+    Math.floor(whole / 60) % 60,
+    whole % 60,
+  ];
   const two = (value: number): string => String(value).padStart(2, "0");
   return hours > 0 ? `${hours}:${two(minutes)}:${two(rest)}` : `${minutes}:${two(rest)}`;
 }
@@ -95,7 +118,11 @@ function onTerminal(stream: ProgressStream, now: () => number): BatchProgress {
   let shown = "";
   const draw = (): void => {
     if (latest === undefined) return;
-    const line = progressLine(latest, rate.perSecond(now()), (stream.columns || COLUMNS_DEFAULT) - 1);
+    const line = progressLine(
+      latest,
+      rate.perSecond(now()),
+      (stream.columns || COLUMNS_DEFAULT) - 1,
+    );
     if (line !== shown) stream.write(`\r\x1b[K${line}`);
     shown = line;
   };
@@ -110,7 +137,8 @@ function onTerminal(stream: ProgressStream, now: () => number): BatchProgress {
       rate.add(now(), doneOf(counts));
     },
     around: (write) => {
-      // Clears the bar if stdout is the same terminal, so that a result is not written into it. The timer redraws the bar.
+      // Clears the bar if stdout is the same terminal, so that a result is not written into it. The
+      // timer redraws the bar.
       if (process.stdout.isTTY) clear();
       return write();
     },
@@ -129,7 +157,8 @@ function inPipe(stream: ProgressStream, now: () => number): BatchProgress {
   const rate = new Rate();
   let latest: Readonly<BatchCounts> | undefined;
   const timer = setInterval(() => {
-    if (latest !== undefined) stream.write(`${progressLine(latest, rate.perSecond(now()), COLUMNS_DEFAULT)}\n`);
+    if (latest !== undefined)
+      stream.write(`${progressLine(latest, rate.perSecond(now()), COLUMNS_DEFAULT)}\n`);
   }, PLAIN_LINE_MS);
   return {
     update: (counts) => {

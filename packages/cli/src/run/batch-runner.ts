@@ -1,9 +1,12 @@
 /**
- * Runs a batch: submits lines in the order of the schedule, follows each task to its end, and stores one result per line.
+ * Runs a batch: submits lines in the order of the schedule, follows each task to its end, and
+ * stores one result per line.
  *
  * B1: a result is counted after it is stored.
- * B2: a permanent refusal becomes the line's result. Overload is waited out. Any other error stops the batch, and the next start resumes it.
- * B3: `stop` lets running tasks finish. Aborting `signal` leaves them running in the cluster, without results here.
+ * B2: a permanent refusal becomes the line's result. Overload is waited out. Any other error stops
+ * the batch, and the next start resumes it.
+ * B3: `stop` lets running tasks finish. Aborting `signal` leaves them running in the cluster,
+ * without results here.
  */
 import type { SubmitRequest, Task, TaskView, TriadClient } from "@triad/client";
 import { type ErrorCode, TriadError } from "@triad/protocol/words";
@@ -38,18 +41,31 @@ export interface BatchOptions {
   readonly now: () => number;
   /** Wall-clock time of this start, which tells earlier tasks apart in the summary. */
   readonly startedAtMs: number;
-  /** Continues tasks of earlier starts that did not complete, or submits them anew if they can't continue. */
+  /**
+   * Continues tasks of earlier starts that did not complete, or submits them anew if they can't
+   * continue.
+   */
   readonly retryFailed?: boolean;
   /** Called on every change. */
   readonly changed: (counts: Readonly<BatchCounts>) => void;
 }
 
 /** These errors would affect every request, not only one line, so the batch stops. */
-const FATAL: ReadonlySet<ErrorCode> = new Set(["TRIAD_UNAUTHORIZED", "TRIAD_ROUTE_NOT_FOUND", "TRIAD_METHOD_NOT_ALLOWED"]);
+const FATAL: ReadonlySet<ErrorCode> = new Set([
+  "TRIAD_UNAUTHORIZED",
+  "TRIAD_ROUTE_NOT_FOUND",
+  "TRIAD_METHOD_NOT_ALLOWED",
+]);
 /** The cluster can be reached but is overloaded. */
-const OVERLOAD: ReadonlySet<ErrorCode> = new Set(["TRIAD_OVERLOADED", "TRIAD_QUEUE_FULL", "TRIAD_DISK_FULL"]);
+const OVERLOAD: ReadonlySet<ErrorCode> = new Set([
+  "TRIAD_OVERLOADED",
+  "TRIAD_QUEUE_FULL",
+  "TRIAD_DISK_FULL",
+]);
 
-type Submitted = { readonly kind: "task"; readonly task: Task } | { readonly kind: "refused"; readonly error: TriadError };
+type Submitted =
+  | { readonly kind: "task"; readonly task: Task }
+  | { readonly kind: "refused"; readonly error: TriadError };
 
 export class BatchRunner {
   readonly #batch: Batch;
@@ -75,7 +91,15 @@ export class BatchRunner {
     this.#schedule = new Schedule(open, options.concurrency);
     this.#signal = AbortSignal.any([options.signal, this.#giveUp.signal]);
     const before = batch.lines.length - open.length;
-    this.#counts = { total: batch.lines.length, before, completed: 0, failed: 0, refused: 0, earlier: 0, running: 0 };
+    this.#counts = {
+      total: batch.lines.length,
+      before,
+      completed: 0,
+      failed: 0,
+      refused: 0,
+      earlier: 0,
+      running: 0,
+    };
   }
 
   /** Accepted tasks that have not ended. */
@@ -96,7 +120,10 @@ export class BatchRunner {
     this.#wake();
   }
 
-  /** Resolves when every line has its result or the batch was stopped. Rejects with the error that stopped it. */
+  /**
+   * Resolves when every line has its result or the batch was stopped. Rejects with the error that
+   * stopped it.
+   */
   async run(): Promise<Readonly<BatchCounts>> {
     for (;;) {
       this.#fill();
@@ -158,10 +185,18 @@ export class BatchRunner {
     this.#schedule.accepted(line);
     this.#wake();
     if (submitted.kind === "refused")
-      return refusedResult(line.line, id, body.conversation, submitted.error, this.#options.now() - startedAt);
+      return refusedResult(
+        line.line,
+        id,
+        body.conversation,
+        submitted.error,
+        this.#options.now() - startedAt,
+      );
     const { task } = submitted;
     this.#tasks.add(task.id);
-    const view: TaskView = await task.ended({ signal: this.#signal }).finally(() => this.#tasks.delete(task.id));
+    const view: TaskView = await task
+      .ended({ signal: this.#signal })
+      .finally(() => this.#tasks.delete(task.id));
     if (Date.parse(view.openedAt) < this.#options.startedAtMs) this.#counts.earlier++;
     return endedResult(line.line, id, view, this.#options.now() - startedAt);
   }
@@ -170,8 +205,10 @@ export class BatchRunner {
   async #submit(line: BatchLine, body: SubmitRequest): Promise<Submitted | undefined> {
     const known = this.#results.tasks.get(line.line);
     const followed = known === undefined ? undefined : await this.#follow(known);
-    if (followed !== undefined && (await this.#goesOn(followed.id))) return { kind: "task", task: followed };
-    // A task that can't continue is replaced by one new task. The new key is derived from the old task's id, so repeated attempts create only one.
+    if (followed !== undefined && (await this.#goesOn(followed.id)))
+      return { kind: "task", task: followed };
+    // A task that can't continue is replaced by one new task. The new key is derived from the old
+    // task's id, so repeated attempts create only one.
     const idempotencyKey =
       followed === undefined
         ? (body.idempotencyKey ?? lineKey(this.#results.run, line, body))
@@ -185,12 +222,16 @@ export class BatchRunner {
         if (!error.retryable) return { kind: "refused", error };
         if (!OVERLOAD.has(error.code)) throw error;
         if (this.#stopped) return undefined;
-        // The client has already backed off for its own time limit. Try again, because overload passes.
+        // The client has already backed off for its own time limit. Try again, because overload
+        // passes.
       }
     }
   }
 
-  /** Whether the line keeps the task of an earlier start. With `retryFailed`, a failed task is restarted from its failed step. */
+  /**
+   * Whether the line keeps the task of an earlier start. With `retryFailed`, a failed task is
+   * restarted from its failed step.
+   */
   async #goesOn(task: string): Promise<boolean> {
     if (this.#options.retryFailed !== true) return true;
     const { status } = await this.#client.task(task, { signal: this.#signal });

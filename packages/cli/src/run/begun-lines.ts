@@ -1,4 +1,7 @@
-/** Finds the tasks that a run already has in an input that may have more. A task is the same if its id and its body are the same. */
+/**
+ * Finds the tasks that a run already has in an input that may have more. A task is the same if its
+ * id and its body are the same.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { parsedJson } from "@triad/protocol/words";
 import { parse } from "csv-parse/sync";
@@ -16,8 +19,15 @@ export interface Begun {
   readonly digests?: readonly string[];
 }
 
-/** The run's tasks in its order, each with its number in the results. Undefined if one is missing or has changed. */
-export function begunLines(out: string, begun: Begun, batch: Batch): readonly BatchLine[] | undefined {
+/**
+ * The run's tasks in its order, each with its number in the results. Undefined if one is missing or
+ * has changed.
+ */
+export function begunLines(
+  out: string,
+  begun: Begun,
+  batch: Batch,
+): readonly BatchLine[] | undefined {
   const numbered = (lines: readonly BatchLine[]): readonly BatchLine[] =>
     lines.map((line, i) => ({ ...line, line: begun.at?.[i] ?? i + 1 }));
   if (begun.input === batch.hash) return numbered(batch.lines);
@@ -36,7 +46,11 @@ export function begunLines(out: string, begun: Begun, batch: Batch): readonly Ba
 }
 
 /** The line for each wanted key. Lines with the same key are taken in their order. */
-function matched(lines: readonly BatchLine[], keyOf: (line: BatchLine) => string, wanted: readonly string[]): BatchLine[] | undefined {
+function matched(
+  lines: readonly BatchLine[],
+  keyOf: (line: BatchLine) => string,
+  wanted: readonly string[],
+): BatchLine[] | undefined {
   const byKey = Map.groupBy(lines.toReversed(), keyOf);
   const found = wanted.flatMap((key) => byKey.get(key)?.pop() ?? []);
   return found.length === wanted.length ? found : undefined;
@@ -54,7 +68,10 @@ function linesWithResults(out: string, batch: Batch): readonly BatchLine[] | und
     .filter(({ line }) => line > 0)
     .sort((a, b) => a.line - b.line);
   const ids = rows.map(({ id }) => id);
-  return matched(batch.lines, (line) => String(batch.task(line).id), ids)?.map((line, i) => ({ ...line, line: rows[i]?.line ?? 0 }));
+  return matched(batch.lines, (line) => String(batch.task(line).id), ids)?.map((line, i) => ({
+    ...line,
+    line: rows[i]?.line ?? 0,
+  }));
 }
 
 /** Leaves out what it can't read. Damage is reported when the results are opened. */
@@ -69,5 +86,10 @@ function resultsIn(out: string): readonly Row[] {
   });
   if (rows.length > 0) return rows;
   const delimiter = /[,;\t|]/.exec(first)?.[0] ?? ",";
-  return parse<Row>(readFileSync(out), { bom: true, columns: true, delimiter, skip_records_with_error: true });
+  return parse<Row>(readFileSync(out), {
+    bom: true,
+    columns: true,
+    delimiter,
+    skip_records_with_error: true,
+  });
 }

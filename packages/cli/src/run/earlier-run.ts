@@ -1,7 +1,8 @@
 /**
- * Finds out whether the second release began to run this input without `--out`. Its idempotency keys depended on how the file is written, and such a run must go on after
- * an upgrade. The cluster has no route that looks a key up. So one task is submitted with its old key and for an agent that can't exist: the answer says whether
- * the key is known, and no task is created.
+ * Finds out whether the second release began to run this input without `--out`. Its idempotency
+ * keys depended on how the file is written, and such a run must go on after an upgrade. The cluster
+ * has no route that looks a key up. So one task is submitted with its old key and for an agent that
+ * can't exist: the answer says whether the key is known, and no task is created.
  */
 import { TriadError } from "@triad/protocol/words";
 import type { Batch } from "./batch-file.ts";
@@ -11,12 +12,20 @@ import { earlierRunOfInput, lineKey, runOfInput } from "./run-record.ts";
 const NO_AGENT = "no-agent-has-this-name";
 
 /** The identity for a run without a record. */
-export async function runOnStdout(batch: Batch, client: Pick<BatchClient, "submit">, fresh: boolean): Promise<string> {
+export async function runOnStdout(
+  batch: Batch,
+  client: Pick<BatchClient, "submit">,
+  fresh: boolean,
+): Promise<string> {
   const earlier = earlierRunOfInput(batch);
   return !fresh && (await isKnown(earlier, batch, client)) ? earlier : runOfInput(batch, fresh);
 }
 
-async function isKnown(run: string, batch: Batch, client: Pick<BatchClient, "submit">): Promise<boolean> {
+async function isKnown(
+  run: string,
+  batch: Batch,
+  client: Pick<BatchClient, "submit">,
+): Promise<boolean> {
   const line = batch.lines.find((one) => batch.task(one).body.idempotencyKey === undefined);
   if (line === undefined) return false;
   const { body } = batch.task(line);

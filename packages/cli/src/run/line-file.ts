@@ -1,9 +1,12 @@
 /**
- * An append-only file of lines. It can be read back after any crash of its writer. A line that was reported as written is on disk.
+ * An append-only file of lines. It can be read back after any crash of its writer. A line that was
+ * reported as written is on disk.
  *
- * L1: a line counts only with its newline. Anything after the last newline is cut off before the next append.
+ * L1: a line counts only with its newline. Anything after the last newline is cut off before the
+ * next append.
  * L2: lines that arrive during a sync share the next sync.
- * L3: after a failed write nothing more is written, because the file may end in the middle of a line.
+ * L3: after a failed write nothing more is written, because the file may end in the middle of a
+ * line.
  */
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
@@ -13,7 +16,10 @@ import { syncFolder } from "../durable-file.ts";
 const CHUNK_BYTES: number = 1024 * 1024;
 const NEWLINE = 0x0a;
 
-/** Calls `take` with every complete line of an existing file; `line` starts at 1. Returns the length in bytes of the complete lines. */
+/**
+ * Calls `take` with every complete line of an existing file; `line` starts at 1. Returns the length
+ * in bytes of the complete lines.
+ */
 export function readLines(file: string, take: (text: string, line: number) => void): number {
   const handle = openSync(file, "r");
   try {
@@ -25,7 +31,11 @@ export function readLines(file: string, take: (text: string, line: number) => vo
       const read = readSync(handle, chunk, 0, CHUNK_BYTES, at);
       if (read === 0) return whole;
       let start = 0;
-      for (let end = chunk.indexOf(NEWLINE); end >= 0 && end < read; end = chunk.indexOf(NEWLINE, start)) {
+      for (
+        let end = chunk.indexOf(NEWLINE);
+        end >= 0 && end < read;
+        end = chunk.indexOf(NEWLINE, start)
+      ) {
         const text = Buffer.concat([...parts, chunk.subarray(start, end)]).toString("utf8");
         parts = [];
         start = end + 1;
@@ -63,7 +73,10 @@ export class LineAppender {
     this.#sync = sync;
   }
 
-  /** Creates the file if needed. With `sync`, appended lines survive a power cut; without it, only the end of this process. */
+  /**
+   * Creates the file if needed. With `sync`, appended lines survive a power cut; without it, only
+   * the end of this process.
+   */
   static async open(file: string, options: { readonly sync: boolean }): Promise<LineAppender> {
     const handle = await open(file, "a");
     if (options.sync) syncFolder(dirname(file));
@@ -74,7 +87,8 @@ export class LineAppender {
   append(line: string): Promise<void> {
     this.#waiting.push(line);
     // A running flush has already taken its lines, so this line goes with the next one.
-    this.#flushing = this.#flushing === undefined ? this.#flush() : this.#flushing.then(() => this.#flush()); // L3: a rejection stays
+    this.#flushing =
+      this.#flushing === undefined ? this.#flush() : this.#flushing.then(() => this.#flush()); // L3: a rejection stays
     return this.#flushing;
   }
 

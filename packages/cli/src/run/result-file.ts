@@ -3,9 +3,18 @@
  *
  * R1: a line that has a result is never run again.
  * R2: a file that this command did not create is never written to, whatever the flags.
- * R3: an editor may have saved the results again: a byte-order mark, other line endings and empty lines are accepted.
+ * R3: an editor may have saved the results again: a byte-order mark, other line endings and empty
+ * lines are accepted.
  */
-import { appendFileSync, closeSync, existsSync, openSync, readSync, rmSync, statSync } from "node:fs";
+import {
+  appendFileSync,
+  closeSync,
+  existsSync,
+  openSync,
+  readSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { messageOf, TriadError } from "@triad/protocol/words";
 import { writeWhole } from "../durable-file.ts";
 import { takeProcessLock } from "../processes/process-lock.ts";
@@ -35,20 +44,36 @@ export function resultsOnStdout(run: string): Results {
     before: new Map(),
     tasks: new Map(),
     accepted: () => Promise.resolve(),
-    append: (text) => new Promise((resolve, reject) => process.stdout.write(`${text}\n`, (error) => (error ? reject(error) : resolve()))),
+    append: (text) =>
+      new Promise((resolve, reject) =>
+        process.stdout.write(`${text}\n`, (error) => (error ? reject(error) : resolve())),
+      ),
     close: () => Promise.resolve(),
   };
 }
 
-/** Opens or creates a run's results. `fresh` first removes the results of an earlier run; `retryFailed` removes those of lines that did not complete. */
-export async function openResults(out: string, batch: Batch, fresh: boolean, retryFailed: boolean = false): Promise<Results> {
+/**
+ * Opens or creates a run's results. `fresh` first removes the results of an earlier run;
+ * `retryFailed` removes those of lines that did not complete.
+ */
+export async function openResults(
+  out: string,
+  batch: Batch,
+  fresh: boolean,
+  retryFailed: boolean = false,
+): Promise<Results> {
   const lock = lockRun(out);
   try {
     const size = sizeOf(out);
     // Version 0.1 wrote JSON Lines whatever the file's name, and such a run can still be resumed.
-    const table = isTable(out) && (size === 0 || firstBytes(out)[0] !== 0x7b) ? new ResultTable(out, batch) : undefined;
+    const table =
+      isTable(out) && (size === 0 || firstBytes(out)[0] !== 0x7b)
+        ? new ResultTable(out, batch)
+        : undefined;
     const { before, wholeBytes } =
-      size === 0 ? { before: new Map<number, string>(), wholeBytes: 0 } : await (table?.read() ?? readResults(out));
+      size === 0
+        ? { before: new Map<number, string>(), wholeBytes: 0 }
+        : await (table?.read() ?? readResults(out));
     if (fresh) {
       rmSync(out, { force: true });
       removeRecord(out);
@@ -64,7 +89,8 @@ export async function openResults(out: string, batch: Batch, fresh: boolean, ret
     if (retryFailed) await forgetFailed(out, before, table);
     if (fresh || size === 0) table?.begin();
     const appender = await LineAppender.open(out, { sync: true });
-    const textOf = (result: string): string => table?.row(JSON.parse(result) as LineResult) ?? result;
+    const textOf = (result: string): string =>
+      table?.row(JSON.parse(result) as LineResult) ?? result;
     return {
       run: record.run,
       before,
@@ -86,7 +112,11 @@ export async function openResults(out: string, batch: Batch, fresh: boolean, ret
 }
 
 /** Keeps only the results of completed lines. */
-async function forgetFailed(out: string, before: Map<number, string>, table: ResultTable | undefined): Promise<void> {
+async function forgetFailed(
+  out: string,
+  before: Map<number, string>,
+  table: ResultTable | undefined,
+): Promise<void> {
   const failed = [...before].filter(([, status]) => status !== "completed");
   if (failed.length === 0) return;
   for (const [line] of failed) before.delete(line);
@@ -103,7 +133,12 @@ async function kept(out: string, appender: LineAppender, text: string): Promise<
   try {
     await appender.append(text);
   } catch (cause) {
-    throw new TriadError("TRIAD_STORE_FAILED", `results can't be written to ${out}: ${messageOf(cause)}`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_STORE_FAILED",
+      `results can't be written to ${out}: ${messageOf(cause)}`,
+      undefined,
+      { cause },
+    );
   }
 }
 
@@ -112,12 +147,18 @@ function lockRun(out: string): Disposable {
   const file = `${recordFileOf(out)}.lock`;
   try {
     return takeProcessLock(file, (pid) => {
-      const who = pid === undefined ? "another `triad run`" : `another \`triad run\` (process ${pid})`;
+      const who =
+        pid === undefined ? "another `triad run`" : `another \`triad run\` (process ${pid})`;
       return new TriadError("TRIAD_USAGE", `${who} is writing to ${out}`);
     });
   } catch (error) {
     if (error instanceof TriadError) throw error;
-    throw new TriadError("TRIAD_USAGE", `--out ${out} can't be written: ${messageOf(error)}`, undefined, { cause: error });
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `--out ${out} can't be written: ${messageOf(error)}`,
+      undefined,
+      { cause: error },
+    );
   }
 }
 
@@ -131,7 +172,10 @@ function firstBytes(file: string): Uint8Array {
   }
 }
 
-/** R3: an editor may drop the last newline. Without it, a complete result would be taken for a torn line and removed. */
+/**
+ * R3: an editor may drop the last newline. Without it, a complete result would be taken for a torn
+ * line and removed.
+ */
 function endLastLine(out: string): void {
   const whole = readLines(out, () => undefined);
   const { size } = statSync(out);
@@ -152,7 +196,10 @@ function sizeOf(out: string): number {
   if (found === undefined) return 0;
   if (!found.isFile()) throw new TriadError("TRIAD_USAGE", `--out ${out} is not a file`);
   if (utf16Of(firstBytes(out)) !== undefined)
-    throw new TriadError("TRIAD_USAGE", `--out ${out} is UTF-16: save it again as UTF-8, then run the same command again`);
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `--out ${out} is UTF-16: save it again as UTF-8, then run the same command again`,
+    );
   return found.size;
 }
 
@@ -164,10 +211,16 @@ function readResults(out: string): { before: Map<number, string>; wholeBytes: nu
     if (text.trim() === "") return; // R3; trim() removes the byte-order mark too
     const result = parseResult(text);
     if (result === undefined)
-      throw new TriadError("TRIAD_USAGE", `line ${line} of --out ${out} is not a result of triad run: choose another file`);
+      throw new TriadError(
+        "TRIAD_USAGE",
+        `line ${line} of --out ${out} is not a result of triad run: choose another file`,
+      );
     if (!before.has(result.line)) before.set(result.line, result.status);
   });
   if (wholeBytes === 0 && !existsSync(recordFileOf(out)))
-    throw new TriadError("TRIAD_USAGE", `--out ${out} is not a results file of triad run: choose another file`);
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `--out ${out} is not a results file of triad run: choose another file`,
+    );
   return { before, wholeBytes };
 }

@@ -1,4 +1,7 @@
-/** Reads a results table back, row by row. It tells a last row that a crash left incomplete from damage that a person did. */
+/**
+ * Reads a results table back, row by row. It tells a last row that a crash left incomplete from
+ * damage that a person did.
+ */
 import { createReadStream, statSync } from "node:fs";
 import { appendFile, open } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
@@ -15,11 +18,12 @@ export interface TableForm {
 const NEWLINE = 0x0a;
 const TASK = /^t-[0-9a-z]{26}$/;
 
-export const refused = (out: string, why: string): TriadError => new TriadError("TRIAD_USAGE", `--out ${out} ${why}`);
+export const refused = (out: string, why: string): TriadError =>
+  new TriadError("TRIAD_USAGE", `--out ${out} ${why}`);
 
 /**
- * Calls `take` with the cells of each complete row below the header. Bytes after `wholeBytes` are the start of one row that a crash left incomplete. Throws
- * TRIAD_USAGE if they can't be that.
+ * Calls `take` with the cells of each complete row below the header. Bytes after `wholeBytes` are
+ * the start of one row that a crash left incomplete. Throws TRIAD_USAGE if they can't be that.
  */
 export async function readRows(
   out: string,
@@ -44,14 +48,19 @@ export async function readRows(
     },
   });
   parser.resume();
-  const checked = async function* (source: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void, undefined> {
+  const checked = async function* (
+    source: AsyncIterable<Buffer>,
+  ): AsyncGenerator<Buffer, void, undefined> {
     const decoder = new TextDecoder("utf-8", { fatal: true });
     for await (const chunk of source) {
       last = chunk.at(-1) ?? last;
       try {
         decoder.decode(chunk, { stream: true });
       } catch {
-        throw refused(out, "is not UTF-8: save it again as CSV UTF-8, then run the same command again");
+        throw refused(
+          out,
+          "is not UTF-8: save it again as CSV UTF-8, then run the same command again",
+        );
       }
       yield chunk;
     }
@@ -66,7 +75,9 @@ export async function readRows(
   if (held === undefined) return { wholeBytes };
   const isHeader = rows === 1;
   const isWhole =
-    last === NEWLINE || isHeader || (held.length === columns.length && columns.at(-1) === "task" && TASK.test(held.at(-1) ?? ""));
+    last === NEWLINE ||
+    isHeader ||
+    (held.length === columns.length && columns.at(-1) === "task" && TASK.test(held.at(-1) ?? ""));
   if (!isWhole) return { wholeBytes };
   if (!isHeader && held.some((cell) => cell !== "")) take(held);
   if (last === NEWLINE) return { wholeBytes: size };
@@ -74,7 +85,10 @@ export async function readRows(
   return { wholeBytes: size + rowEnd.length };
 }
 
-/** Whether more than the start of one row follows. Then a quote is missing earlier in the file, and the rest must not be cut off. */
+/**
+ * Whether more than the start of one row follows. Then a quote is missing earlier in the file, and
+ * the rest must not be cut off.
+ */
 async function hasRowsAfter(out: string, start: number, delimiter: string): Promise<boolean> {
   const handle = await open(out);
   try {
@@ -83,7 +97,12 @@ async function hasRowsAfter(out: string, start: number, delimiter: string): Prom
     const text = rest.toString("utf8");
     return text
       .split("\n")
-      .some((line, index) => index > 0 && /^"?\d+"?$/.test(line.split(delimiter, 1)[0] ?? "") && line.includes(delimiter));
+      .some(
+        (line, index) =>
+          index > 0 &&
+          /^"?\d+"?$/.test(line.split(delimiter, 1)[0] ?? "") &&
+          line.includes(delimiter),
+      );
   } finally {
     await handle.close();
   }

@@ -2,8 +2,10 @@
  * Writes the results as a table for spreadsheets, if `--out` ends in `.csv` or `.tsv`.
  *
  * T1: text that a spreadsheet would read as a formula gets an apostrophe in front.
- * T2: a person may have saved the table with another separator, reordered its columns or added some. New rows follow the header in the file.
- * T3: a row counts only with its line ending. A row that a crash left incomplete is cut off, and its result is written again from its task. Any other damage is
+ * T2: a person may have saved the table with another separator, reordered its columns or added
+ * some. New rows follow the header in the file.
+ * T3: a row counts only with its line ending. A row that a crash left incomplete is cut off, and
+ * its result is written again from its task. Any other damage is
  *     refused, and the file stays unchanged.
  */
 import { open } from "node:fs/promises";
@@ -14,16 +16,30 @@ import type { Batch } from "./batch-file.ts";
 import type { LineResult } from "./result.ts";
 import { readRows, refused, type TableForm } from "./result-rows.ts";
 
-const COLUMNS = ["line", "id", "input", "output", "status", "error", "ms", "conversation", "task"] as const;
+const COLUMNS = [
+  "line",
+  "id",
+  "input",
+  "output",
+  "status",
+  "error",
+  "ms",
+  "conversation",
+  "task",
+] as const;
 type Column = (typeof COLUMNS)[number];
 const DELIMITERS = [",", ";", "\t", "|"] as const;
 const STATUSES: ReadonlySet<string> = new Set([...END_STATUSES, "refused"]);
 /** Tells spreadsheets that the file is UTF-8. */
 const BYTE_ORDER_MARK = "\ufeff";
 
-/** Whether a file of this name should be a table. Throws TRIAD_USAGE for workbooks, because rows can't be appended to them. */
+/**
+ * Whether a file of this name should be a table. Throws TRIAD_USAGE for workbooks, because rows
+ * can't be appended to them.
+ */
 export function isTable(out: string): boolean {
-  if (/\.(xlsx?|ods|numbers)$/i.test(out)) throw refused(out, "is a workbook: choose a .csv file instead, which spreadsheets can open");
+  if (/\.(xlsx?|ods|numbers)$/i.test(out))
+    throw refused(out, "is a workbook: choose a .csv file instead, which spreadsheets can open");
   return /\.(csv|tsv|tab)$/i.test(out);
 }
 
@@ -38,7 +54,9 @@ export class ResultTable {
     this.#out = out;
     this.#batch = batch;
     // If the input used semicolons, the user's spreadsheet probably expects them.
-    const delimiter = /\.csv$/i.test(out) ? (DELIMITERS.find((one) => one === batch.delimiter) ?? ",") : "\t";
+    const delimiter = /\.csv$/i.test(out)
+      ? (DELIMITERS.find((one) => one === batch.delimiter) ?? ",")
+      : "\t";
     this.#form = { columns: COLUMNS, delimiter, rowEnd: "\r\n" }; // as in RFC 4180
   }
 
@@ -53,7 +71,10 @@ export class ResultTable {
       // A missing quote shifts the cells after it.
       if (!Number.isInteger(line) || line < 1 || !STATUSES.has(status)) {
         const row = JSON.stringify(cells.join(" ").slice(0, 100));
-        throw refused(this.#out, `has a row without a valid line number or status (${row}): restore them, or choose another file`);
+        throw refused(
+          this.#out,
+          `has a row without a valid line number or status (${row}): restore them, or choose another file`,
+        );
       }
       if (!before.has(line)) before.set(line, status);
     });
@@ -63,7 +84,9 @@ export class ResultTable {
   /** Creates the table with only its header. */
   begin(): void {
     const { columns, rowEnd } = this.#form;
-    writeWhole(this.#out, `${BYTE_ORDER_MARK}${this.#text(columns, false)}${rowEnd}`, { sync: true });
+    writeWhole(this.#out, `${BYTE_ORDER_MARK}${this.#text(columns, false)}${rowEnd}`, {
+      sync: true,
+    });
   }
 
   /** Keeps only the rows of these lines. */
@@ -71,7 +94,8 @@ export class ResultTable {
     const { columns, rowEnd } = this.#form;
     const kept = [BYTE_ORDER_MARK, this.#text(columns, false), rowEnd];
     await readRows(this.#out, this.#form, (cells) => {
-      if (lines.has(Number(cells[columns.indexOf("line")]))) kept.push(this.#text(cells, false), rowEnd);
+      if (lines.has(Number(cells[columns.indexOf("line")])))
+        kept.push(this.#text(cells, false), rowEnd);
     });
     writeWhole(this.#out, kept.join(""), { sync: true });
   }
@@ -97,11 +121,20 @@ export class ResultTable {
 
   /** T1. Line breaks within a cell become single newlines, as spreadsheets write them. */
   #text(cells: readonly (string | number | null)[], isNew: boolean): string {
-    const plain = cells.map((cell) => (typeof cell === "string" ? cell.replaceAll(/\r\n?/g, "\n") : cell));
-    return stringify([plain], { delimiter: this.#form.delimiter, eof: false, escape_formulas: isNew });
+    const plain = cells.map((cell) =>
+      typeof cell === "string" ? cell.replaceAll(/\r\n?/g, "\n") : cell,
+    );
+    return stringify([plain], {
+      delimiter: this.#form.delimiter,
+      eof: false,
+      escape_formulas: isNew,
+    });
   }
 
-  /** Throws TRIAD_USAGE if the first row is not the header of a results table (R2 of result-file.ts). */
+  /**
+   * Throws TRIAD_USAGE if the first row is not the header of a results table (R2 of
+   * result-file.ts).
+   */
   async #readHeader(): Promise<TableForm> {
     const handle = await open(this.#out);
     let first = "";

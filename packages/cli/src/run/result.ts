@@ -18,7 +18,12 @@ export interface LineResult {
   readonly ms: number;
 }
 
-export function endedResult(line: number, id: OwnId | undefined, view: TaskView, ms: number): LineResult {
+export function endedResult(
+  line: number,
+  id: OwnId | undefined,
+  view: TaskView,
+  ms: number,
+): LineResult {
   return {
     line,
     ...(id === undefined ? {} : { id }),
@@ -59,7 +64,13 @@ export function parseResult(text: string): Pick<LineResult, "line" | "status"> |
   } catch {
     return undefined;
   }
-  if (typeof value !== "object" || value === null || !("line" in value) || !("status" in value)) return undefined;
+  if (typeof value !== "object" || value === null || !("line" in value) || !("status" in value))
+    return undefined;
   const { line, status } = value;
-  return typeof line === "number" && Number.isInteger(line) && line > 0 && typeof status === "string" ? { line, status } : undefined;
+  return typeof line === "number" &&
+    Number.isInteger(line) &&
+    line > 0 &&
+    typeof status === "string"
+    ? { line, status }
+    : undefined;
 }

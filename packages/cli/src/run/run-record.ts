@@ -1,13 +1,18 @@
 /**
- * Stores a batch's progress in `OUT.run`, beside its results. The first line identifies the batch; each further line records a task that the cluster accepted.
- * An interrupted batch uses it to continue with the same tasks.
+ * Stores a batch's progress in `OUT.run`, beside its results. The first line identifies the batch;
+ * each further line records a task that the cluster accepted. An interrupted batch uses it to
+ * continue with the same tasks.
  *
- * K1: the record is on disk before the first submission, so a run keeps its identity however often it is started.
- * K2: a line's idempotency key depends only on that identity, the line's place and its body. So a task that was accepted but not yet recorded when the process
+ * K1: the record is on disk before the first submission, so a run keeps its identity however often
+ * it is started.
+ * K2: a line's idempotency key depends only on that identity, the line's place and its body. So a
+ * task that was accepted but not yet recorded when the process
  *     was killed is found again.
  * K3: a recorded task is followed by its id, even after the cluster has forgotten its key.
- * K4: a run keeps the line numbers of its first start, because its results contain them. Another program may have written the same tasks to other lines.
- * K5: the input may get more tasks. They are numbered after the earlier ones, and are in the record before one of them is submitted.
+ * K4: a run keeps the line numbers of its first start, because its results contain them. Another
+ * program may have written the same tasks to other lines.
+ * K5: the input may get more tasks. They are numbered after the earlier ones, and are in the record
+ * before one of them is submitted.
  */
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
@@ -32,12 +37,21 @@ export const recordFileOf = (out: string): string => `${out}.run`;
 const BY_TASKS = "tasks-";
 
 /** K2. Runs that the second release began keep its keys. */
-export function lineKey(run: string, { line, place }: Pick<BatchLine, "line" | "place">, body: unknown): string {
-  const text = run.startsWith(BY_TASKS) ? sortedJson([run, place, body]) : JSON.stringify([run, line, body]);
+export function lineKey(
+  run: string,
+  { line, place }: Pick<BatchLine, "line" | "place">,
+  body: unknown,
+): string {
+  const text = run.startsWith(BY_TASKS)
+    ? sortedJson([run, place, body])
+    : JSON.stringify([run, line, body]);
   return `run-${createHash("sha256").update(text).digest("base64url")}`;
 }
 
-/** The identity of a run without a record. The same tasks are the same run, as long as the cluster keeps its idempotency keys. */
+/**
+ * The identity of a run without a record. The same tasks are the same run, as long as the cluster
+ * keeps its idempotency keys.
+ */
 export function runOfInput(batch: Batch, fresh: boolean): string {
   return BY_TASKS + (fresh ? randomUUID() : batch.hash);
 }
@@ -70,15 +84,24 @@ export interface OpenRecord {
   close(): Promise<void>;
 }
 
-/** Opens a run's record or creates it. Throws TRIAD_USAGE if the record belongs to another input. */
+/**
+ * Opens a run's record or creates it. Throws TRIAD_USAGE if the record belongs to another input.
+ */
 export async function openRecord(out: string, batch: Batch): Promise<OpenRecord> {
   const file = recordFileOf(out);
   const lines = batch.lines.toSorted((a, b) => a.place - b.place);
-  const { header, tasks } = existsSync(file) ? readRecord(file, batch, lines) : { header: undefined, tasks: new Map<number, string>() };
+  const { header, tasks } = existsSync(file)
+    ? readRecord(file, batch, lines)
+    : { header: undefined, tasks: new Map<number, string>() };
   const run = header?.run ?? BY_TASKS + randomUUID();
   if (header?.digests?.length !== lines.length) {
-    const records = [headerOf(run, batch, lines), ...[...tasks].map(([line, task]) => ({ line, task }))];
-    writeWhole(file, records.map((record) => `${JSON.stringify(record)}\n`).join(""), { sync: true }); // K1, K5
+    const records = [
+      headerOf(run, batch, lines),
+      ...[...tasks].map(([line, task]) => ({ line, task })),
+    ];
+    writeWhole(file, records.map((record) => `${JSON.stringify(record)}\n`).join(""), {
+      sync: true,
+    }); // K1, K5
   }
   // No sync needed: if a power cut loses a record, the idempotency key finds the task (K2).
   const appender = await LineAppender.open(file, { sync: false });
@@ -112,17 +135,27 @@ function contentOf(file: string): {
 function headerOf(run: string, batch: Batch, lines: readonly BatchLine[]): Header {
   const isCounted = lines.every(({ line, place }) => line === place);
   return {
-    ...{ version: VERSION, run, input: batch.hashesOf(lines).hash, lines: lines.length },
+    version: VERSION,
+    run,
+    input: batch.hashesOf(lines).hash,
+    lines: lines.length,
     ...(isCounted ? {} : { at: lines.map(({ line }) => line) }),
     digests: lines.map((line) => batch.digestOf(line)),
   };
 }
 
 /** @param lines in the order of their places */
-function readRecord(file: string, batch: Batch, lines: readonly BatchLine[]): { header: Header; tasks: Map<number, string> } {
+function readRecord(
+  file: string,
+  batch: Batch,
+  lines: readonly BatchLine[],
+): { header: Header; tasks: Map<number, string> } {
   const { header, tasks, wholeBytes } = contentOf(file);
   if (header === undefined)
-    throw new TriadError("TRIAD_USAGE", `${file} can't be read by this version of triad run; start over with --fresh`);
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `${file} can't be read by this version of triad run; start over with --fresh`,
+    );
   const { hash, writtenHash } = batch.hashesOf(lines.slice(0, header.lines));
   if (![hash, writtenHash, batch.fileHash].includes(header.input)) {
     const counts = `${header.lines} tasks then, ${lines.length} now`;
@@ -136,7 +169,8 @@ function readRecord(file: string, batch: Batch, lines: readonly BatchLine[]): { 
 }
 
 function adviceFor({ digests, at }: Header, batch: Batch): string {
-  if (digests === undefined) return "restore the input and run it once; after that, you can add lines";
+  if (digests === undefined)
+    return "restore the input and run it once; after that, you can add lines";
   const present = new Set(batch.lines.map((line) => batch.digestOf(line)));
   const i = digests.findIndex((digest) => !present.has(digest));
   return `${i < 0 ? "a task" : `the task of line ${at?.[i] ?? i + 1}`} was changed or removed. Restore it; lines may only be added`;
@@ -151,11 +185,24 @@ function parsed(text: string): unknown {
 }
 
 function isHeader(value: unknown): value is Header {
-  if (typeof value !== "object" || value === null || !("version" in value) || value.version !== VERSION) return false;
-  return "run" in value && typeof value.run === "string" && "input" in value && typeof value.input === "string" && "lines" in value;
+  if (
+    typeof value !== "object" ||
+    value === null ||
+    !("version" in value) ||
+    value.version !== VERSION
+  )
+    return false;
+  return (
+    "run" in value &&
+    typeof value.run === "string" &&
+    "input" in value &&
+    typeof value.input === "string" &&
+    "lines" in value
+  );
 }
 
 function isAccepted(value: unknown): value is { line: number; task: string } {
-  if (typeof value !== "object" || value === null || !("line" in value) || !("task" in value)) return false;
+  if (typeof value !== "object" || value === null || !("line" in value) || !("task" in value))
+    return false;
   return typeof value.line === "number" && typeof value.task === "string";
 }

@@ -1,10 +1,13 @@
 /**
- * Decides which line of a batch is submitted next. Pure: the caller reports accepted and ended lines, and asks for the next one.
+ * Decides which line of a batch is submitted next. Pure: the caller reports accepted and ended
+ * lines, and asks for the next one.
  *
  * S1: at most `concurrency` lines run at once.
- * S2: a line is given out only after every earlier line of its conversation was accepted or refused, so that the cluster gets them in order.
+ * S2: a line is given out only after every earlier line of its conversation was accepted or
+ * refused, so that the cluster gets them in order.
  * S3: of the lines that may run, the first one in the file is next.
- * S4: a conversation has at most PER_CONVERSATION lines in the cluster. The cluster runs them one after another, so more would only take places from other
+ * S4: a conversation has at most PER_CONVERSATION lines in the cluster. The cluster runs them one
+ * after another, so more would only take places from other
  *     conversations.
  */
 
@@ -49,7 +52,14 @@ export class Schedule<T extends Schedulable> {
       }
       const known = this.#conversations.get(line.conversation);
       if (known !== undefined) known.waiting.push(line);
-      else this.#conversations.set(line.conversation, { waiting: [line], next: 0, running: 0, submitting: false, listed: false });
+      else
+        this.#conversations.set(line.conversation, {
+          waiting: [line],
+          next: 0,
+          running: 0,
+          submitting: false,
+          listed: false,
+        });
     }
     for (const conversation of this.#conversations.values()) this.#list(conversation);
   }
@@ -68,7 +78,8 @@ export class Schedule<T extends Schedulable> {
     if (this.#running >= this.#concurrency) return undefined; // S1
     const free = this.#free[this.#freeNext];
     const head = this.#heap[0];
-    const line = head === undefined || (free !== undefined && free.line < head.line) ? free : head; // S3
+    // S3.
+    const line = head === undefined || (free !== undefined && free.line < head.line) ? free : head;
     if (line === undefined) return undefined;
     this.#running++;
     this.#left--;
@@ -111,7 +122,13 @@ export class Schedule<T extends Schedulable> {
   /** S2, S4 */
   #list(conversation: Conversation<T>): void {
     const next = conversation.waiting[conversation.next];
-    if (next === undefined || conversation.listed || conversation.submitting || conversation.running >= PER_CONVERSATION) return;
+    if (
+      next === undefined ||
+      conversation.listed ||
+      conversation.submitting ||
+      conversation.running >= PER_CONVERSATION
+    )
+      return;
     conversation.listed = true;
     this.#insert(next);
   }
@@ -137,7 +154,10 @@ export class Schedule<T extends Schedulable> {
     for (;;) {
       const left = heap[2 * at + 1];
       const right = heap[2 * at + 2];
-      const [below, child] = right !== undefined && left !== undefined && right.line < left.line ? [2 * at + 2, right] : [2 * at + 1, left];
+      const [below, child] =
+        right !== undefined && left !== undefined && right.line < left.line
+          ? [2 * at + 2, right]
+          : [2 * at + 1, left];
       if (child === undefined || child.line > last.line) break;
       heap[at] = child;
       at = below;

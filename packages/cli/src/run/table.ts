@@ -1,7 +1,9 @@
 /**
- * Reads tasks from a table, as spreadsheets save it: a header with a column `input`, then one task per row.
+ * Reads tasks from a table, as spreadsheets save it: a header with a column `input`, then one task
+ * per row.
  *
- * T1: a cell keeps its text, so 007 and dates stay unchanged. Only fields that are not texts are parsed as JSON.
+ * T1: a cell keeps its text, so 007 and dates stay unchanged. Only fields that are not texts are
+ * parsed as JSON.
  * T2: a column that is not a field of a task becomes a fact of that name.
  */
 import { longNumberIn, TriadError } from "@triad/protocol/words";
@@ -52,14 +54,23 @@ const plainName = (cell: string): string =>
     .toLowerCase();
 
 /** Throws TRIAD_USAGE with the line that can't be read as a table. */
-export function readTable(name: string, text: string, header: Header, fields: readonly string[]): readonly TableRow[] {
+export function readTable(
+  name: string,
+  text: string,
+  header: Header,
+  fields: readonly string[],
+): readonly TableRow[] {
   const rows: TableRow[] = [];
   let last = header.line;
   let columns: readonly (readonly string[])[] | undefined;
   const take = (cells: readonly string[], endLine: number): void => {
     const line = endLine - cells.reduce((sum, cell) => sum + cell.split("\n").length - 1, 0);
     last = endLine;
-    if (cells.every((cell) => cell === "") || (header.delimiter === "|" && cells.every((cell) => RULE.test(cell)))) return;
+    if (
+      cells.every((cell) => cell === "") ||
+      (header.delimiter === "|" && cells.every((cell) => RULE.test(cell)))
+    )
+      return;
     if (columns === undefined) columns = columnsOf(name, cells, fields);
     else rows.push({ line, task: taskOf(`${name}: line ${line}`, cells, columns) });
   };
@@ -83,7 +94,12 @@ export function readTable(name: string, text: string, header: Header, fields: re
       throw new TriadError("TRIAD_USAGE", message, undefined, { cause });
     }
     const from = header.line === 1 ? "" : ` (lines counted from the header in line ${header.line})`;
-    throw new TriadError("TRIAD_USAGE", `${name} is a table that can't be read: ${cause.message}${from}`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `${name} is a table that can't be read: ${cause.message}${from}`,
+      undefined,
+      { cause },
+    );
   }
   return rows;
 }
@@ -92,7 +108,11 @@ export function readTable(name: string, text: string, header: Header, fields: re
 const wordOf = (name: string): string => name.toLowerCase().replace(/[\s_-]/g, "");
 
 /** For each column, the path of its value in a task (T2). Empty if the column has no name. */
-function columnsOf(name: string, cells: readonly string[], fields: readonly string[]): readonly (readonly string[])[] {
+function columnsOf(
+  name: string,
+  cells: readonly string[],
+  fields: readonly string[],
+): readonly (readonly string[])[] {
   const known = new Map(["id", ...fields].map((field) => [wordOf(field), field]));
   const columns = cells.map((cell): readonly string[] => {
     if (cell === "") return [];
@@ -106,23 +126,37 @@ function columnsOf(name: string, cells: readonly string[], fields: readonly stri
   for (const [index, path] of columns.entries()) {
     const key = path.join(".");
     if (key !== "" && seen.has(key))
-      throw new TriadError("TRIAD_USAGE", `${name} has two columns named ${cells[index]}: rename one of them`);
+      throw new TriadError(
+        "TRIAD_USAGE",
+        `${name} has two columns named ${cells[index]}: rename one of them`,
+      );
     seen.add(key);
   }
   return columns;
 }
 
-function taskOf(place: string, cells: readonly string[], columns: readonly (readonly string[])[]): Readonly<Record<string, unknown>> {
+function taskOf(
+  place: string,
+  cells: readonly string[],
+  columns: readonly (readonly string[])[],
+): Readonly<Record<string, unknown>> {
   const task: Record<string, unknown> = {};
   for (const [index, cell] of cells.entries()) {
     if (cell === "") continue;
     const [field, inner] = columns[index] ?? [];
     if (field === undefined) {
       const advice = "name the column, or put quotes around a text that contains the separator";
-      throw new TriadError("TRIAD_USAGE", `${place}: cell ${index + 1} has no column name; ${advice}`);
+      throw new TriadError(
+        "TRIAD_USAGE",
+        `${place}: cell ${index + 1} has no column name; ${advice}`,
+      );
     }
     if (inner === undefined) task[field] = TEXT_FIELDS.has(field) ? cell : jsonOrText(cell);
-    else task[field] = { ...(task[field] as object | undefined), [inner]: field === "facts" ? cell : jsonOrText(cell) };
+    else
+      task[field] = {
+        ...(task[field] as object | undefined),
+        [inner]: field === "facts" ? cell : jsonOrText(cell),
+      };
   }
   return task;
 }

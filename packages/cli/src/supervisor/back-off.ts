@@ -7,7 +7,10 @@ export interface BackOffTiming {
   readonly resetAfterMs: number;
 }
 
-/** Short enough that a killed leader is back within an election, and long enough that a broken file does not keep a core busy. */
+/**
+ * Short enough that a killed leader is back within an election, and long enough that a broken file
+ * does not keep a core busy.
+ */
 export const BACK_OFF_DEFAULT: BackOffTiming = { minMs: 100, maxMs: 5_000, resetAfterMs: 10_000 };
 
 /** Deaths in a row, including the latest one after `livedMs`. */

@@ -1,12 +1,27 @@
-/** Logs of child processes: opens and rotates them, also while the process writes, and finds the last error in them. */
-import { closeSync, copyFileSync, openSync, readSync, renameSync, statSync, truncateSync, writeSync } from "node:fs";
+/**
+ * Logs of child processes: opens and rotates them, also while the process writes, and finds the
+ * last error in them.
+ */
+import {
+  closeSync,
+  copyFileSync,
+  openSync,
+  readSync,
+  renameSync,
+  statSync,
+  truncateSync,
+  writeSync,
+} from "node:fs";
 import { dirname } from "node:path";
 import { makeFolder } from "../make-folder.ts";
 
 /** A process's logs take at most twice this on disk, plus what is written between two checks. */
 export const LOG_BYTES_MAX: number = 16 * 1024 * 1024;
 
-/** Returns a descriptor to append to. A file above the limit is first renamed to `<file>.1`, replacing the one before. */
+/**
+ * Returns a descriptor to append to. A file above the limit is first renamed to `<file>.1`,
+ * replacing the one before.
+ */
 export function openLog(file: string, bytesMax: number = LOG_BYTES_MAX): number {
   makeFolder(dirname(file));
   const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
@@ -18,8 +33,10 @@ export function openLog(file: string, bytesMax: number = LOG_BYTES_MAX): number 
 export const LOG_LOOK_MS = 5_000;
 
 /**
- * Rotates a log while its process keeps writing. The process holds an open descriptor, so the file is copied and truncated instead of renamed. Lines written in
- * the microseconds between the two are lost. The alternative, a pipe through the supervisor, would lose all logging if the supervisor died.
+ * Rotates a log while its process keeps writing. The process holds an open descriptor, so the file
+ * is copied and truncated instead of renamed. Lines written in the microseconds between the two are
+ * lost. The alternative, a pipe through the supervisor, would lose all logging if the supervisor
+ * died.
  */
 export function rotateLog(file: string, bytesMax: number = LOG_BYTES_MAX): boolean {
   if ((statSync(file, { throwIfNoEntry: false })?.size ?? 0) <= bytesMax) return false;

@@ -1,6 +1,7 @@
 /**
- * `<data-dir>/run/state.json` lists the running processes, for `down`, `scale` and others. Only the supervisor writes it, as a whole, at every change. It is
- * not synced: after a power cut, none of its processes run anyway.
+ * `<data-dir>/run/state.json` lists the running processes, for `down`, `scale` and others. Only the
+ * supervisor writes it, as a whole, at every change. It is not synced: after a power cut, none of
+ * its processes run anyway.
  */
 import { readJson, writeWhole } from "../durable-file.ts";
 import type { ProcessIdentity } from "../processes/process-identity.ts";

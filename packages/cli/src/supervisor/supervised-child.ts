@@ -1,11 +1,16 @@
 /**
  * Keeps one process running until it is stopped.
  *
- * C1: at most one process of a child runs at a time. The next one starts only after the last one's exit was seen.
- * C2: after `stop()`, no process is started again. The promise resolves when the last one has ended.
- * C3: if `mayFinish` is set and the process exits with code 0, the child counts as stopped and is not started again.
- * C4: a child that reached `giveUpAfter` failures stays in the state file as given up. Only `revive()` starts it again.
- * C5: after `letGo()`, the child runs until it ends by itself, in whatever way, and is not started again.
+ * C1: at most one process of a child runs at a time. The next one starts only after the last one's
+ * exit was seen.
+ * C2: after `stop()`, no process is started again. The promise resolves when the last one has
+ * ended.
+ * C3: if `mayFinish` is set and the process exits with code 0, the child counts as stopped and is
+ * not started again.
+ * C4: a child that reached `giveUpAfter` failures stays in the state file as given up. Only
+ * `revive()` starts it again.
+ * C5: after `letGo()`, the child runs until it ends by itself, in whatever way, and is not started
+ * again.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync } from "node:fs";
@@ -17,7 +22,12 @@ import { openLog } from "./log-file.ts";
 import type { ChildState } from "./state-file.ts";
 
 type Phase =
-  | { readonly kind: "running"; readonly process: ChildProcess; readonly identity: ProcessIdentity | undefined; readonly startedAt: number }
+  | {
+      readonly kind: "running";
+      readonly process: ChildProcess;
+      readonly identity: ProcessIdentity | undefined;
+      readonly startedAt: number;
+    }
   | { readonly kind: "waiting"; readonly timer: NodeJS.Timeout }
   | { readonly kind: "gaveUp" }
   | { readonly kind: "ended" };
@@ -67,7 +77,10 @@ export class SupervisedChild {
     try {
       const log = openLog(this.spec.logFile);
       try {
-        process = spawn(this.spec.command, this.spec.args(this.#lastDeath), { env: this.spec.env, stdio: ["ignore", log, log] });
+        process = spawn(this.spec.command, this.spec.args(this.#lastDeath), {
+          env: this.spec.env,
+          stdio: ["ignore", log, log],
+        });
       } finally {
         closeSync(log); // the child has its own descriptor
       }
@@ -86,8 +99,10 @@ export class SupervisedChild {
       else once(deathOf(code, name));
     });
     process.once("error", (error) => {
-      // Some errors don't end a process, such as a signal that could not be sent. Without a pid, it never ran.
-      if (process.pid === undefined) once({ how: `could not start: ${error.message}`, kind: "mendable" });
+      // Some errors don't end a process, such as a signal that could not be sent. Without a pid, it
+      // never ran.
+      if (process.pid === undefined)
+        once({ how: `could not start: ${error.message}`, kind: "mendable" });
     });
     const identity = process.pid === undefined ? undefined : identityOf(process.pid);
     this.#phase = { kind: "running", process, identity, startedAt };
@@ -106,7 +121,8 @@ export class SupervisedChild {
       return;
     }
     this.#deaths = deathsInARow(this.#deaths, livedMs, this.#timing);
-    this.#hopeless = death.kind === "mendable" ? 0 : deathsInARow(this.#hopeless, livedMs, this.#timing);
+    this.#hopeless =
+      death.kind === "mendable" ? 0 : deathsInARow(this.#hopeless, livedMs, this.#timing);
     if (this.#hopeless >= (this.spec.giveUpAfter ?? Number.POSITIVE_INFINITY)) {
       this.#log(
         `${this.spec.name} died (${how}) after ${Math.round(livedMs)} ms, ${this.#hopeless} times in a row, and restarting does not help; ` +
@@ -117,7 +133,9 @@ export class SupervisedChild {
       return;
     }
     const delayMs = restartDelayMs(this.#deaths, this.#timing);
-    this.#log(`${this.spec.name} died (${how}) after ${Math.round(livedMs)} ms; restarting in ${delayMs} ms`);
+    this.#log(
+      `${this.spec.name} died (${how}) after ${Math.round(livedMs)} ms; restarting in ${delayMs} ms`,
+    );
     this.#phase = { kind: "waiting", timer: setTimeout(() => this.#again(), delayMs) };
     this.#changed();
   }
@@ -155,7 +173,9 @@ export class SupervisedChild {
     this.#again();
   }
 
-  /** C2. Sends SIGTERM, then SIGCONT in case the process is suspended, and SIGKILL after `stopMs`. */
+  /**
+   * C2. Sends SIGTERM, then SIGCONT in case the process is suspended, and SIGKILL after `stopMs`.
+   */
   stop(): Promise<void> {
     if (this.#stopping) return this.#ended.promise;
     this.#stopping = true;
@@ -179,7 +199,8 @@ export class SupervisedChild {
 
   /** Kills the process at once, if there is no time for a clean stop. */
   kill(): void {
-    if (this.#phase.kind === "running" && this.#phase.identity !== undefined) signal(this.#phase.identity, "SIGKILL");
+    if (this.#phase.kind === "running" && this.#phase.identity !== undefined)
+      signal(this.#phase.identity, "SIGKILL");
   }
 
   get state(): ChildState {
@@ -193,7 +214,9 @@ export class SupervisedChild {
       ...(this.#surplus ? { surplus: true as const } : {}),
       starts: this.#starts,
       deaths: this.#deaths,
-      ...(this.#lastDeath === undefined ? {} : { lastExit: this.#lastDeath.how, lastDeath: this.#lastDeath.kind }),
+      ...(this.#lastDeath === undefined
+        ? {}
+        : { lastExit: this.#lastDeath.how, lastDeath: this.#lastDeath.kind }),
       ...(this.#phase.kind === "gaveUp" ? { gaveUp: true } : {}),
       logFile: this.spec.logFile,
     };

@@ -1,9 +1,11 @@
 /**
  * Keeps a set of processes running, and lists them in a state file.
  *
- * S1: the state file is updated before the current turn of the event loop ends. If it can't be written (a full disk), the processes keep running and the write
+ * S1: the state file is updated before the current turn of the event loop ends. If it can't be
+ * written (a full disk), the processes keep running and the write
  *     is retried until it succeeds.
- * S2: `stop()` stops one kind after another, in STOP_ORDER. After the call no child is added, and a child that was stopped is not started again. A coordinator
+ * S2: `stop()` stops one kind after another, in STOP_ORDER. After the call no child is added, and a
+ * child that was stopped is not started again. A coordinator
  *     that dies while workers still drain is restarted, because they need it.
  */
 import { messageOf } from "@triad/protocol/words";
@@ -76,7 +78,9 @@ export class Supervisor {
     return new Set(this.#children.keys());
   }
 
-  /** The children of a kind that are not stopping or leaving, in the order in which they were added. */
+  /**
+   * The children of a kind that are not stopping or leaving, in the order in which they were added.
+   */
   active(kind: ChildSpec["kind"]): readonly ChildSpec[] {
     return [...this.#children.values()]
       .filter((child) => child.spec.kind === kind && !child.stopping && !child.leaving)
@@ -102,7 +106,11 @@ export class Supervisor {
 
   async #stopAll(): Promise<void> {
     for (const kind of STOP_ORDER) {
-      await Promise.all([...this.#children.values()].filter((child) => child.spec.kind === kind).map((child) => child.stop()));
+      await Promise.all(
+        [...this.#children.values()]
+          .filter((child) => child.spec.kind === kind)
+          .map((child) => child.stop()),
+      );
     }
     clearTimeout(this.#writeAgain); // nothing runs any more, so the file need not be updated
   }
@@ -129,7 +137,8 @@ export class Supervisor {
       clearTimeout(this.#writeAgain);
       this.#writeAgain = undefined;
     } catch (error) {
-      if (this.#writeAgain === undefined) this.#options.log(`can't write the state file, retrying: ${messageOf(error)}`);
+      if (this.#writeAgain === undefined)
+        this.#options.log(`can't write the state file, retrying: ${messageOf(error)}`);
       clearTimeout(this.#writeAgain);
       this.#writeAgain = setTimeout(() => this.#write(), WRITE_AGAIN_MS);
     }

@@ -1,4 +1,7 @@
-/** Describes the answer that a JSON Schema allows, in the form in which a person types it: `{"guests": number, "outside": boolean}`. Pure. */
+/**
+ * Describes the answer that a JSON Schema allows, in the form in which a person types it:
+ * `{"guests": number, "outside": boolean}`. Pure.
+ */
 import type { Json } from "@triad/protocol";
 
 /** Deeper parts are shown as `…`. */
@@ -13,8 +16,17 @@ export function answerShape(schema: Json | undefined): string | undefined {
 const UNKNOWN = "…";
 
 function shapeOf(schema: Json | undefined, depth: number): string {
-  if (typeof schema !== "object" || schema === null || Array.isArray(schema) || depth > DEPTH_MAX) return UNKNOWN;
-  const { type, properties, required, items, enum: choices, const: only, anyOf } = schema as Readonly<Record<string, Json | undefined>>;
+  if (typeof schema !== "object" || schema === null || Array.isArray(schema) || depth > DEPTH_MAX)
+    return UNKNOWN;
+  const {
+    type,
+    properties,
+    required,
+    items,
+    enum: choices,
+    const: only,
+    anyOf,
+  } = schema as Readonly<Record<string, Json | undefined>>;
   if (only !== undefined) return JSON.stringify(only);
   if (Array.isArray(choices)) return choices.map((choice) => JSON.stringify(choice)).join("|");
   if (Array.isArray(anyOf)) return anyOf.map((one) => shapeOf(one, depth + 1)).join("|");
@@ -23,7 +35,8 @@ function shapeOf(schema: Json | undefined, depth: number): string {
   if (type !== "object") return typeof type === "string" ? type : UNKNOWN;
   const needed: readonly Json[] = Array.isArray(required) ? required : [];
   const fields = Object.entries((properties ?? {}) as Readonly<Record<string, Json>>).map(
-    ([name, of]) => `${JSON.stringify(name)}${needed.includes(name) ? "" : "?"}: ${shapeOf(of, depth + 1)}`,
+    ([name, of]) =>
+      `${JSON.stringify(name)}${needed.includes(name) ? "" : "?"}: ${shapeOf(of, depth + 1)}`,
   );
   return `{${fields.join(", ")}}`;
 }

@@ -1,4 +1,7 @@
-/** Shows tasks in `triad dev`: when they begin, when they ask a person, and when they end, with their steps. */
+/**
+ * Shows tasks in `triad dev`: when they begin, when they ask a person, and when they end, with
+ * their steps.
+ */
 
 import { hash } from "node:crypto";
 import { json, text } from "node:stream/consumers";
@@ -10,7 +13,8 @@ import { data, note, styled } from "../output.ts";
 import { isUnderWay, type ShownTask, taskLines } from "./dev-lines.ts";
 
 /**
- * Tasks shown per event, which covers 200 ms. Most need a request, and nobody reads more. If more tasks change, only those that need attention are shown.
+ * Tasks shown per event, which covers 200 ms. Most need a request, and nobody reads more. If more
+ * tasks change, only those that need attention are shown.
  */
 const SHOWN_MAX = 20;
 const NEEDS_LOOK: ReadonlySet<string> = new Set(["failed", "expired", "waiting"]);
@@ -26,13 +30,19 @@ export interface DevFeedOptions {
 }
 
 /** Reads from the coordinator at `url`. */
-export function feedOf(url: string, token: string | undefined, signal: AbortSignal): DevFeedOptions {
+export function feedOf(
+  url: string,
+  token: string | undefined,
+  signal: AbortSignal,
+): DevFeedOptions {
   const get = async (path: string): Promise<AsyncIterable<string>> => {
     const response = await lightGet(`${url}${path}`, token, signal);
-    if (response.statusCode !== 200) throw new Error(`GET ${path} answered ${response.statusCode}: ${await text(response)}`);
+    if (response.statusCode !== 200)
+      throw new Error(`GET ${path} answered ${response.statusCode}: ${await text(response)}`);
     return response.setEncoding("utf8");
   };
-  const taskOf = async (id: string): Promise<TaskView> => (await json(await get(`/v1/tasks/${encodeURIComponent(id)}`))) as TaskView;
+  const taskOf = async (id: string): Promise<TaskView> =>
+    (await json(await get(`/v1/tasks/${encodeURIComponent(id)}`))) as TaskView;
   return { open: () => get("/v1/events"), taskOf, signal };
 }
 
@@ -41,10 +51,14 @@ interface Changed {
 }
 
 /**
- * Resolves when it is listening; the returned `over` resolves after `signal` was aborted. A broken stream is opened again, because a busy coordinator closes
- * streams that are read too slowly.
+ * Resolves when it is listening; the returned `over` resolves after `signal` was aborted. A broken
+ * stream is opened again, because a busy coordinator closes streams that are read too slowly.
  */
-export async function showTasks({ open, taskOf, signal }: DevFeedOptions): Promise<{ readonly over: Promise<void> }> {
+export async function showTasks({
+  open,
+  taskOf,
+  signal,
+}: DevFeedOptions): Promise<{ readonly over: Promise<void> }> {
   const known = new Map<string, string>();
   const printed = new Map<string, string>();
 
@@ -58,7 +72,10 @@ export async function showTasks({ open, taskOf, signal }: DevFeedOptions): Promi
       known.delete(task);
       printed.delete(task);
     }
-    const shown = changed.length > SHOWN_MAX ? changed.filter(({ status }) => NEEDS_LOOK.has(status)).slice(0, SHOWN_MAX) : changed;
+    const shown =
+      changed.length > SHOWN_MAX
+        ? changed.filter(({ status }) => NEEDS_LOOK.has(status)).slice(0, SHOWN_MAX)
+        : changed;
     for (const row of shown) {
       const { task, status } = row;
       // The task may have gone on since the event. The events that say so are still to come.
@@ -67,7 +84,8 @@ export async function showTasks({ open, taskOf, signal }: DevFeedOptions): Promi
       if (printed.get(task) !== digest) data(taskLines(view));
       printed.set(task, digest);
     }
-    if (changed.length > shown.length) data(styled("dim", `${changed.length - shown.length} more tasks; the dashboard lists them`));
+    if (changed.length > shown.length)
+      data(styled("dim", `${changed.length - shown.length} more tasks; the dashboard lists them`));
   };
 
   const follow = async (first: AsyncIterable<string>): Promise<void> => {
@@ -91,6 +109,8 @@ async function* changesOf(stream: AsyncIterable<string>): AsyncGenerator<Changed
   for await (const piece of stream) {
     const events = (rest + piece).split("\n\n");
     rest = events.pop() ?? "";
-    for (const event of events) if (/^event: tasks$/m.test(event)) yield JSON.parse(/^data: (.*)$/m.exec(event)?.[1] ?? "{}") as Changed;
+    for (const event of events)
+      if (/^event: tasks$/m.test(event))
+        yield JSON.parse(/^data: (.*)$/m.exec(event)?.[1] ?? "{}") as Changed;
   }
 }

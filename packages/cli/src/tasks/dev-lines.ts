@@ -1,4 +1,6 @@
-/** Formats a task for `triad dev`: one line for the task and one per step, at most 80 columns wide. */
+/**
+ * Formats a task for `triad dev`: one line for the task and one per step, at most 80 columns wide.
+ */
 import type { TaskView } from "@triad/client";
 import { refusalWords, stepNumbers } from "@triad/protocol/words";
 import { clip, styled } from "../output.ts";
@@ -13,7 +15,16 @@ export type ShownTask = Pick<TaskView, "task" | "status"> & Partial<TaskView>;
 /** The steps of such a task are incomplete, so it has only one line. */
 export const isUnderWay = (status: string): boolean => status === "running" || status === "queued";
 
-export function taskLines({ task, status, input = "", steps = [], error, refusal, steeredBy, waitingFor = [] }: ShownTask): string {
+export function taskLines({
+  task,
+  status,
+  input = "",
+  steps = [],
+  error,
+  refusal,
+  steeredBy,
+  waitingFor = [],
+}: ShownTask): string {
   const style = status === "completed" ? "green" : status === "failed" ? "red" : "dim";
   const first = `${styled(style, status.padEnd(STATUS_COLUMNS))}${clip(`${task}  ${input}`, COLUMNS - STATUS_COLUMNS)}`;
   if (isUnderWay(status)) return first;
@@ -22,10 +33,15 @@ export function taskLines({ task, status, input = "", steps = [], error, refusal
     const who = `${stepNumbers(step).padStart(4)}  ${clip(agent, AGENT_COLUMNS).padEnd(AGENT_COLUMNS)}  `;
     return `${who}${clip(output, COLUMNS - who.length)}`;
   });
-  const why = error === undefined || error === null ? [] : [`      ${styled("red", clip(`${error.code}: ${error.message}`, COLUMNS - 6))}`];
+  const why =
+    error === undefined || error === null
+      ? []
+      : [`      ${styled("red", clip(`${error.code}: ${error.message}`, COLUMNS - 6))}`];
   const refused = refusal === undefined ? [] : [`      ${refusalWords(refusal)}`];
   // Questions are not cut, because the user answers them from here.
-  const asked = waitingFor.flatMap((waiting) => questionLines(task, waiting, waitingFor.length === 1));
+  const asked = waitingFor.flatMap((waiting) =>
+    questionLines(task, waiting, waitingFor.length === 1),
+  );
   return [
     first,
     ...lines,

@@ -16,7 +16,8 @@ export function standstillOf(
   }
   if (status !== "running") return undefined;
   if (undoing !== undefined) return `the task undoes its work, and is then ${undoing}`;
-  if (leader === null) return "the cluster has no leader: nothing is committed until a majority of its coordinators is up (`triad status`)";
+  if (leader === null)
+    return "the cluster has no leader: nothing is committed until a majority of its coordinators is up (`triad status`)";
   if (workers.some(({ state }) => state === "up")) return undefined;
   return "no worker is up: the task waits until one is (`triad status` lists them, `triad worker` starts one)";
 }
@@ -33,25 +34,38 @@ export interface AskedBy {
 const CALLS_LOOKED_AT = 8;
 
 /** All questions in a row of the task list. */
-export function rowQuestions({ task, waitingFor, alsoWaitingFor = [] }: TaskRow): readonly AskedBy[] {
+export function rowQuestions({
+  task,
+  waitingFor,
+  alsoWaitingFor = [],
+}: TaskRow): readonly AskedBy[] {
   const all = waitingFor === undefined ? [] : [waitingFor, ...alsoWaitingFor];
   return all.map((waiting) => ({ task, waiting, isOnly: all.length === 1 }));
 }
 
 /** The questions of a task and of the tasks that it called. */
-export async function questionsOf(client: TriadClient, view: TaskView, signal?: AbortSignal): Promise<readonly AskedBy[]> {
+export async function questionsOf(
+  client: TriadClient,
+  view: TaskView,
+  signal?: AbortSignal,
+): Promise<readonly AskedBy[]> {
   const { task, waitingFor = [], awaits = [] } = view;
   const own = waitingFor.map((waiting) => ({ task, waiting, isOnly: waitingFor.length === 1 }));
   const called: AskedBy[] = [];
   for (const call of awaits.slice(0, CALLS_LOOKED_AT)) {
     const options = signal === undefined ? {} : { signal };
-    if (call.status !== "queued") called.push(...(await questionsOf(client, await client.task(call.task, options), signal)));
+    if (call.status !== "queued")
+      called.push(...(await questionsOf(client, await client.task(call.task, options), signal)));
   }
   return [...own, ...called];
 }
 
 /** The full question, its possible answers, and the command to answer it. */
-export function questionLines(task: string, waiting: WaitingView, isOnly: boolean): readonly string[] {
+export function questionLines(
+  task: string,
+  waiting: WaitingView,
+  isOnly: boolean,
+): readonly string[] {
   const { n, name, agent, question, choices = [], until, input, schema } = waiting;
   const shape = choices.length === 0 ? answerShape(schema) : choices.map(shellWord).join(" or ");
   const effect = isOnly ? "" : ` --effect ${n}`;
@@ -70,6 +84,8 @@ export function questionLines(task: string, waiting: WaitingView, isOnly: boolea
         ];
   return [
     `${agent === "" ? name : agent} asks: ${questionWords(waiting)}`,
-    ...[...(until === undefined ? [] : [`it waits until ${until}`]), ...how].map((line) => `  ${line}`),
+    ...[...(until === undefined ? [] : [`it waits until ${until}`]), ...how].map(
+      (line) => `  ${line}`,
+    ),
   ];
 }

@@ -1,5 +1,15 @@
-/** Formats what a step did for `tasks show`: its calls, questions and failed attempts in order. Pure. */
-import type { AttemptView, EffectView, OpenStepView, StepDetailView, StepView, TaskView } from "@triad/client";
+/**
+ * Formats what a step did for `tasks show`: its calls, questions and failed attempts in order.
+ * Pure.
+ */
+import type {
+  AttemptView,
+  EffectView,
+  OpenStepView,
+  StepDetailView,
+  StepView,
+  TaskView,
+} from "@triad/client";
 import {
   answererOf,
   costWords,
@@ -42,14 +52,27 @@ export function stepLines(step: ShownStep, columns: number): readonly string[] {
     isEnsemble ? `member ${member + 1}: ${first}` : first,
     ...more,
   ];
-  const effects = called.map((effect): Part => ({ at: effect.startedAt ?? "", lines: by(effect.member, effectLines(effect, room)) }));
-  const failed = failedAttempts.map((attempt): Part => ({ at: attempt.endedAt, lines: by(attempt.member, attemptLines(attempt, room)) }));
+  const effects = called.map(
+    (effect): Part => ({
+      at: effect.startedAt ?? "",
+      lines: by(effect.member, effectLines(effect, room)),
+    }),
+  );
+  const failed = failedAttempts.map(
+    (attempt): Part => ({
+      at: attempt.endedAt,
+      lines: by(attempt.member, attemptLines(attempt, room)),
+    }),
+  );
   const parts = [...effects, ...failed].sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0));
   // Of a step that runs, this says at least where.
-  if (parts.length === 0) return step.outcome === "open" && step.agent !== null ? [styled("bold", titleOf(step))] : [];
+  if (parts.length === 0)
+    return step.outcome === "open" && step.agent !== null ? [styled("bold", titleOf(step))] : [];
   return [
     styled("bold", titleOf(step)),
-    ...parts.flatMap(({ at, lines }) => lines.map((line, i) => (i === 0 ? `  ${timeOf(at)}${line}` : line))),
+    ...parts.flatMap(({ at, lines }) =>
+      lines.map((line, i) => (i === 0 ? `  ${timeOf(at)}${line}` : line)),
+    ),
   ];
 }
 
@@ -63,15 +86,21 @@ export function memberLines({ n, members = [], verdict }: StepView): readonly st
     output ?? "",
     facts === undefined ? "" : JSON.stringify(facts),
   ]);
-  const answers = table(["AGENT", "OUTCOME", "ANSWER", "FACTS"], rows, { texts: ["ANSWER", "FACTS"] });
+  const answers = table(["AGENT", "OUTCOME", "ANSWER", "FACTS"], rows, {
+    texts: ["ANSWER", "FACTS"],
+  });
   return [`\n${styled("bold", `Answers of step ${n}`)}`, answers, ...words];
 }
 
 function titleOf(step: ShownStep): string {
   // A cancelled or expired task has no record of who had its step.
   if (step.agent === null && step.outcome === "failed") return `What step ${step.n} did`;
-  const who = step.agent === null ? "no agent yet" : `${step.agent}${step.worker ? ` on ${step.worker}` : ""}`;
-  const state = step.outcome === "failed" ? ", failed" : step.outcome === "open" ? ", not finished" : "";
+  const who =
+    step.agent === null
+      ? "no agent yet"
+      : `${step.agent}${step.worker ? ` on ${step.worker}` : ""}`;
+  const state =
+    step.outcome === "failed" ? ", failed" : step.outcome === "open" ? ", not finished" : "";
   return `What step ${step.n} did (${who}${state})`;
 }
 
@@ -83,10 +112,15 @@ function effectLines(effect: EffectView, room: number): readonly string[] {
   const { title, input, output } = effectWords(effect);
   const { endedBy, operation } = effectKind(effect);
   const { sent = [] } = (operation === "chat" ? modelCallWords(effect) : undefined) ?? {};
-  const took = startedAt === undefined || endedAt === undefined ? "" : duration(Date.parse(endedAt) - Date.parse(startedAt));
+  const took =
+    startedAt === undefined || endedAt === undefined
+      ? ""
+      : duration(Date.parse(endedAt) - Date.parse(startedAt));
   const facts = [
     took,
-    ...(usage === undefined ? [] : [`${whole(usage.tokensIn)} + ${whole(usage.tokensOut)} tokens`, costWords(usage)]),
+    ...(usage === undefined
+      ? []
+      : [`${whole(usage.tokensIn)} + ${whole(usage.tokensOut)} tokens`, costWords(usage)]),
     ...(call === undefined ? [] : [usd(call.costUsd)]),
     state === "done" ? "" : state === "waiting" && endedBy === "time" ? "sleeps" : STATES[state],
   ].filter((fact) => fact !== "");
@@ -94,13 +128,20 @@ function effectLines(effect: EffectView, room: number): readonly string[] {
   const answerer = answererOf(effect);
   const by = answerer === undefined ? "" : ` by ${answerer}`;
   const size = outputBytes === undefined ? "" : ` (first part of ${whole(outputBytes)} bytes)`;
-  const line = (what: string, text: string): string[] => (text === "" ? [] : [`${INDENT}${clip(`${what} ${text}`, room)}`]);
+  const line = (what: string, text: string): string[] =>
+    text === "" ? [] : [`${INDENT}${clip(`${what} ${text}`, room)}`];
   return [
     `${clip(title, Math.max(TITLE_COLUMNS_MIN, room - TIME_COLUMNS - facts.join(", ").length))}${facts.map((fact) => `, ${fact}`).join("")}`,
     ...(call === undefined ? [] : line(`task ${call.task}:`, call.status)),
     ...(request === undefined ? [] : line("system:", request.instructions)),
-    ...line("tools:", (request?.tools ?? []).map((tool) => (tool as { readonly name: string }).name).join(", ")),
-    ...line("settings:", Object.keys(request?.settings ?? {}).length === 0 ? "" : JSON.stringify(request?.settings)),
+    ...line(
+      "tools:",
+      (request?.tools ?? []).map((tool) => (tool as { readonly name: string }).name).join(", "),
+    ),
+    ...line(
+      "settings:",
+      Object.keys(request?.settings ?? {}).length === 0 ? "" : JSON.stringify(request?.settings),
+    ),
     ...(sent.length > 1
       ? sent
           .slice(request === undefined ? 0 : 1)
@@ -121,7 +162,10 @@ const STATES: Readonly<Record<EffectView["state"], string>> = {
   again: "will be called again",
 };
 
-function attemptLines({ attempt, agent, worker, startedAt, endedAt, error, stack = "" }: AttemptView, room: number): readonly string[] {
+function attemptLines(
+  { attempt, agent, worker, startedAt, endedAt, error, stack = "" }: AttemptView,
+  room: number,
+): readonly string[] {
   const took = duration(Date.parse(endedAt) - Date.parse(startedAt));
   const places = stack.split("\n").filter((line) => /^\s+at /.test(line));
   return [
@@ -132,12 +176,16 @@ function attemptLines({ attempt, agent, worker, startedAt, endedAt, error, stack
 }
 
 /** The task's cost and tokens, including those of the open or failed step so far. */
-export function usageLine({ usage, steps }: TaskView, open: ShownStep | undefined): string | undefined {
+export function usageLine(
+  { usage, steps }: TaskView,
+  open: ShownStep | undefined,
+): string | undefined {
   const used = [
     ...(usage === undefined ? steps.map((step) => step.usage) : [usage]),
     ...(open?.effects ?? []).map((effect) => effect.usage),
   ].filter((one) => one !== undefined);
-  const sum = (of: (one: (typeof used)[number]) => number): number => used.reduce((total, one) => total + of(one), 0);
+  const sum = (of: (one: (typeof used)[number]) => number): number =>
+    used.reduce((total, one) => total + of(one), 0);
   const [tokensIn, tokensOut] = [sum((one) => one.tokensIn), sum((one) => one.tokensOut)];
   if (tokensIn + tokensOut === 0) return undefined;
   return `${costWords({ tokensIn, tokensOut, costUsd: sum((one) => one.costUsd) })} for ${whole(tokensIn)} + ${whole(tokensOut)} tokens`;

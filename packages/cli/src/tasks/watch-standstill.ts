@@ -7,7 +7,12 @@ import { questionLines, questionsOf, standstillOf } from "./standstill.ts";
 const FIRST_LOOK_MS = 1_000;
 const LOOK_EVERY_MS = 2_000;
 
-export async function watchStandstill(client: TriadClient, task: Task, say: (text: string) => void, signal: AbortSignal): Promise<void> {
+export async function watchStandstill(
+  client: TriadClient,
+  task: Task,
+  say: (text: string) => void,
+  signal: AbortSignal,
+): Promise<void> {
   const told = new Set<string>();
   const once = (key: string, text: string): void => {
     if (!told.has(key)) say(text);
@@ -20,12 +25,17 @@ export async function watchStandstill(client: TriadClient, task: Task, say: (tex
       const asked = await questionsOf(client, view, signal);
       for (const { task: by, waiting, isOnly } of asked) {
         const lines = questionLines(by, waiting, isOnly);
-        once(`${by}/${waiting.step}/${waiting.member}/${waiting.n}`, `the task waits for a person: ${lines.join("\n")}`);
+        once(
+          `${by}/${waiting.step}/${waiting.member}/${waiting.n}`,
+          `the task waits for a person: ${lines.join("\n")}`,
+        );
       }
-      const standstill = asked.length > 0 ? undefined : standstillOf(view, await client.cluster({ signal }));
+      const standstill =
+        asked.length > 0 ? undefined : standstillOf(view, await client.cluster({ signal }));
       if (standstill !== undefined) once(standstill, standstill);
     }
   } catch {
-    // The task has ended, or the cluster does not answer. The code that waits for the task reports the error.
+    // The task has ended, or the cluster does not answer. The code that waits for the task reports
+    // the error.
   }
 }

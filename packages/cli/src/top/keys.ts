@@ -1,7 +1,17 @@
 /** Translates terminal input to keys, and keys to changes of the screen's state. Pure. */
 import { type ScreenState, sortOf } from "./screen.ts";
 
-export type Key = "quit" | "suspend" | "help" | "next" | "previous" | "left" | "right" | "up" | "down" | "reverse";
+export type Key =
+  | "quit"
+  | "suspend"
+  | "help"
+  | "next"
+  | "previous"
+  | "left"
+  | "right"
+  | "up"
+  | "down"
+  | "reverse";
 
 const ESCAPE = "\u001b";
 const KEYS: Readonly<Record<string, Key>> = {
@@ -28,12 +38,16 @@ const KEYS: Readonly<Record<string, Key>> = {
   j: "down",
 };
 
-/** The keys in a chunk of terminal input. A terminal sends each key's sequence in one piece. Unknown keys are skipped. */
+/**
+ * The keys in a chunk of terminal input. A terminal sends each key's sequence in one piece. Unknown
+ * keys are skipped.
+ */
 export function keysOf(chunk: string): Key[] {
   const keys: Key[] = [];
   for (let rest = chunk; rest !== ""; ) {
     // Escape sequences are checked first, because they start with the character of the Esc key.
-    const length = rest.startsWith(`${ESCAPE}[`) || rest.startsWith(`${ESCAPE}O`) ? sequenceLength(rest) : 1;
+    const length =
+      rest.startsWith(`${ESCAPE}[`) || rest.startsWith(`${ESCAPE}O`) ? sequenceLength(rest) : 1;
     const key = KEYS[rest.slice(0, length)];
     if (key !== undefined) keys.push(key);
     rest = rest.slice(length);
@@ -52,7 +66,10 @@ export interface TableShape {
   readonly rows: number;
 }
 
-/** The state after a key. `tables` are the tables on the screen. Quitting and suspending don't change the state. */
+/**
+ * The state after a key. `tables` are the tables on the screen. Quitting and suspending don't
+ * change the state.
+ */
 export function afterKey(state: ScreenState, key: Key, tables: readonly TableShape[]): ScreenState {
   const count = Math.max(1, tables.length);
   const focus = Math.min(state.focus, count - 1);
@@ -68,13 +85,32 @@ export function afterKey(state: ScreenState, key: Key, tables: readonly TableSha
     case "left":
     case "right": {
       const column = (sort.column + (key === "right" ? 1 : shape.columns - 1)) % shape.columns;
-      return { ...state, sorts: replaced(state.sorts, focus, { column, reversed: false }, { column: 0, reversed: false }) };
+      return {
+        ...state,
+        sorts: replaced(
+          state.sorts,
+          focus,
+          { column, reversed: false },
+          { column: 0, reversed: false },
+        ),
+      };
     }
     case "reverse":
-      return { ...state, sorts: replaced(state.sorts, focus, { ...sort, reversed: !sort.reversed }, { column: 0, reversed: false }) };
+      return {
+        ...state,
+        sorts: replaced(
+          state.sorts,
+          focus,
+          { ...sort, reversed: !sort.reversed },
+          { column: 0, reversed: false },
+        ),
+      };
     case "up":
     case "down": {
-      const scroll = Math.max(0, Math.min((state.scroll[focus] ?? 0) + (key === "down" ? 1 : -1), shape.rows - 1));
+      const scroll = Math.max(
+        0,
+        Math.min((state.scroll[focus] ?? 0) + (key === "down" ? 1 : -1), shape.rows - 1),
+      );
       return { ...state, scroll: replaced(state.scroll, focus, scroll, 0) };
     }
     case "quit":
@@ -84,5 +120,7 @@ export function afterKey(state: ScreenState, key: Key, tables: readonly TableSha
 }
 
 function replaced<T>(list: readonly T[], place: number, value: T, fallback: T): T[] {
-  return Array.from({ length: Math.max(list.length, place + 1) }, (_, index) => (index === place ? value : (list[index] ?? fallback)));
+  return Array.from({ length: Math.max(list.length, place + 1) }, (_, index) =>
+    index === place ? value : (list[index] ?? fallback),
+  );
 }

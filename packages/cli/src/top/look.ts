@@ -1,4 +1,7 @@
-/** Takes a snapshot of the cluster: its view and the metrics of every process. All are requested in parallel, so a hanging process only loses its own row. */
+/**
+ * Takes a snapshot of the cluster: its view and the metrics of every process. All are requested in
+ * parallel, so a hanging process only loses its own row.
+ */
 import type { ClusterView } from "@triad/client";
 import { type Metrics, parseMetrics } from "@triad/client/metrics";
 import { clusterView } from "../cluster/readiness.ts";
@@ -43,9 +46,17 @@ export class Lookout {
 
   async look(): Promise<Look> {
     const urls = [...this.#urls];
-    const views = (await Promise.all(urls.map((url) => clusterView(url, this.#token)))).filter((view) => view !== undefined);
+    const views = (await Promise.all(urls.map((url) => clusterView(url, this.#token)))).filter(
+      (view) => view !== undefined,
+    );
     const view = views.toSorted(newestFirst)[0];
-    if (view === undefined) return { atMs: performance.now(), coordinators: new Map(), workers: new Map(), running: undefined };
+    if (view === undefined)
+      return {
+        atMs: performance.now(),
+        coordinators: new Map(),
+        workers: new Map(),
+        running: undefined,
+      };
     for (const { http } of view.coordinators) this.#urls.add(http);
     const leader = view.coordinators.find(({ id }) => id === view.leader)?.http ?? urls[0] ?? "";
     const [coordinators, workers, running] = await Promise.all([
@@ -56,10 +67,13 @@ export class Lookout {
     return { atMs: performance.now(), view, coordinators, workers, running };
   }
 
-  async #metricsOf(processes: readonly { readonly id: string; readonly http?: string }[]): Promise<ReadonlyMap<string, Metrics>> {
+  async #metricsOf(
+    processes: readonly { readonly id: string; readonly http?: string }[],
+  ): Promise<ReadonlyMap<string, Metrics>> {
     const answers = await Promise.all(
       processes.map(async ({ id, http }) => {
-        const text = http === undefined || http === "" ? undefined : await this.#text(`${http}/metrics`);
+        const text =
+          http === undefined || http === "" ? undefined : await this.#text(`${http}/metrics`);
         return text === undefined ? [] : [[id, parseMetrics(text)] as const];
       }),
     );
@@ -101,6 +115,7 @@ export class Lookout {
 }
 
 function newestFirst(a: ClusterView, b: ClusterView): number {
-  const applied = (view: ClusterView): number => Math.max(0, ...view.coordinators.map(({ appliedIndex }) => appliedIndex));
+  const applied = (view: ClusterView): number =>
+    Math.max(0, ...view.coordinators.map(({ appliedIndex }) => appliedIndex));
   return b.term - a.term || applied(b) - applied(a);
 }

@@ -31,7 +31,10 @@ export interface WorkerRow {
 export interface AgentRow {
   readonly agent: string;
   readonly stepsPerSecond: number | undefined;
-  /** Failed attempts since the coordinator started. Attempts lost with their worker don't count, because they start again elsewhere. */
+  /**
+   * Failed attempts since the coordinator started. Attempts lost with their worker don't count,
+   * because they start again elsewhere.
+   */
   readonly failed: number;
   readonly failedPerSecond: number | undefined;
   readonly committed: number;
@@ -66,17 +69,21 @@ export function topModel(before: Look | undefined, now: Look): TopModel | undefi
   const { view } = now;
   if (view === undefined) return undefined;
   const seconds = before === undefined ? 0 : (now.atMs - before.atMs) / MS;
-  // Every coordinator counts what it applies, so one is enough. It must be the same one in both snapshots.
+  // Every coordinator counts what it applies, so one is enough. It must be the same one in both
+  // snapshots.
   const counter = [view.leader ?? "", ...now.coordinators.keys()].find(
     (id) => now.coordinators.has(id) && before?.coordinators.has(id) !== false,
   );
   const [countedBefore, counted] =
-    counter === undefined ? [undefined, undefined] : [before?.coordinators.get(counter), now.coordinators.get(counter)];
+    counter === undefined
+      ? [undefined, undefined]
+      : [before?.coordinators.get(counter), now.coordinators.get(counter)];
   const rate = (name: string, labels: Readonly<Record<string, string>> = {}): number | undefined =>
     counted === undefined ? undefined : rateOf(countedBefore, counted, name, labels, seconds);
   const leader = view.leader === null ? undefined : now.coordinators.get(view.leader);
   const leaderBefore = view.leader === null ? undefined : before?.coordinators.get(view.leader);
-  const commit = (share: number): number | undefined => leader && quantileMs(leaderBefore, leader, "triad_commit_seconds", share);
+  const commit = (share: number): number | undefined =>
+    leader && quantileMs(leaderBefore, leader, "triad_commit_seconds", share);
   return {
     cluster: view.cluster,
     leader: view.leader,
@@ -96,10 +103,15 @@ export function topModel(before: Look | undefined, now: Look): TopModel | undefi
 }
 
 function problemsOf(view: ClusterView, now: Look): string[] {
-  const named = (list: readonly { readonly id: string }[]): string => list.map(({ id }) => id).join(", ");
+  const named = (list: readonly { readonly id: string }[]): string =>
+    list.map(({ id }) => id).join(", ");
   const down = view.coordinators.filter(({ role }) => role === "down");
-  const mute = view.coordinators.filter(({ id, role }) => role !== "down" && !now.coordinators.has(id));
-  const behind = view.coordinators.filter(({ role, appliedIndex }) => role !== "down" && highestCommit(view) - appliedIndex > LAG_LARGE);
+  const mute = view.coordinators.filter(
+    ({ id, role }) => role !== "down" && !now.coordinators.has(id),
+  );
+  const behind = view.coordinators.filter(
+    ({ role, appliedIndex }) => role !== "down" && highestCommit(view) - appliedIndex > LAG_LARGE,
+  );
   const up = view.workers.filter(({ state }) => state === "up");
   return [
     ...(view.leader === null ? ["no leader"] : []),
@@ -110,13 +122,20 @@ function problemsOf(view: ClusterView, now: Look): string[] {
   ];
 }
 
-const highestCommit = (view: ClusterView): number => Math.max(0, ...view.coordinators.map(({ commitIndex }) => commitIndex));
+const highestCommit = (view: ClusterView): number =>
+  Math.max(0, ...view.coordinators.map(({ commitIndex }) => commitIndex));
 
-function coordinatorRows(view: ClusterView, before: Look | undefined, now: Look, seconds: number): CoordinatorRow[] {
+function coordinatorRows(
+  view: ClusterView,
+  before: Look | undefined,
+  now: Look,
+  seconds: number,
+): CoordinatorRow[] {
   const commitIndex = highestCommit(view);
   return view.coordinators.map(({ id, role, term, appliedIndex, learner }) => {
     const [then, metrics] = [before?.coordinators.get(id), now.coordinators.get(id)];
-    const quantile = (name: string, share: number): number | undefined => metrics && quantileMs(then, metrics, name, share);
+    const quantile = (name: string, share: number): number | undefined =>
+      metrics && quantileMs(then, metrics, name, share);
     return {
       id,
       role: learner === true && role !== "down" ? "learner" : role,
@@ -131,7 +150,12 @@ function coordinatorRows(view: ClusterView, before: Look | undefined, now: Look,
   });
 }
 
-function workerRows(view: ClusterView, before: Look | undefined, now: Look, seconds: number): WorkerRow[] {
+function workerRows(
+  view: ClusterView,
+  before: Look | undefined,
+  now: Look,
+  seconds: number,
+): WorkerRow[] {
   return view.workers.map(({ id, state, threads, inFlight }) => {
     const [then, metrics] = [before?.workers.get(id), now.workers.get(id)];
     const lag = metrics && total(metrics, "triad_event_loop_lag_seconds");
@@ -161,8 +185,10 @@ function processFigures(
 
 function agentRows(before: Metrics | undefined, now: Metrics, seconds: number): AgentRow[] {
   return labelValues(now, "triad_steps_total", "agent").map((agent) => {
-    const count = (outcome: string): number => total(now, "triad_steps_total", { agent, outcome }) ?? 0;
-    const rate = (outcome: string): number | undefined => rateOf(before, now, "triad_steps_total", { agent, outcome }, seconds);
+    const count = (outcome: string): number =>
+      total(now, "triad_steps_total", { agent, outcome }) ?? 0;
+    const rate = (outcome: string): number | undefined =>
+      rateOf(before, now, "triad_steps_total", { agent, outcome }, seconds);
     return {
       agent,
       committed: count("committed"),
@@ -197,6 +223,7 @@ function quantileMs(
   labels: Readonly<Record<string, string>> = {},
 ): number | undefined {
   // Without a previous snapshot, the quantile would cover the process's whole life.
-  const found = before === undefined ? undefined : quantileBetween(before, now, name, share, labels);
+  const found =
+    before === undefined ? undefined : quantileBetween(before, now, name, share, labels);
   return found === undefined ? undefined : found * MS;
 }

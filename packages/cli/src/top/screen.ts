@@ -24,7 +24,8 @@ export interface ScreenState {
 }
 
 export const START: ScreenState = { focus: 0, sorts: [], scroll: [], help: false };
-export const sortOf = (state: ScreenState, table: number): Sort => state.sorts[table] ?? { column: 0, reversed: false };
+export const sortOf = (state: ScreenState, table: number): Sort =>
+  state.sorts[table] ?? { column: 0, reversed: false };
 
 export type Paint = (style: Style, text: string) => string;
 
@@ -71,14 +72,22 @@ export function textLines(input: ScreenInput, columns: number = Number.MAX_SAFE_
   const tables = topTables(input.model, input.nowMs);
   return [
     ...healthLines(input, { ...wide, columns: Number.MAX_SAFE_INTEGER }),
-    ...tables.flatMap((table, place) => ["", ...tableLines(table, place, input, wide, table.rows.length, false)]),
+    ...tables.flatMap((table, place) => [
+      "",
+      ...tableLines(table, place, input, wide, table.rows.length, false),
+    ]),
   ];
 }
 
 /** Renders what fits a terminal of this size. */
 export function screenLines(input: ScreenInput, size: ScreenSize): string[] {
   const head = healthLines(input, size);
-  if (input.state.help) return [...head, "", ...HELP.map((text) => paintLine([{ text }], size.columns, input.paint))].slice(0, size.rows);
+  if (input.state.help)
+    return [
+      ...head,
+      "",
+      ...HELP.map((text) => paintLine([{ text }], size.columns, input.paint)),
+    ].slice(0, size.rows);
   const tables = topTables(input.model, input.nowMs);
   const footer = paintLine(
     [{ text: "q quit  Tab table  ← → sort  r reverse  ↑ ↓ scroll  ? help", style: "dim" }],
@@ -87,14 +96,17 @@ export function screenLines(input: ScreenInput, size: ScreenSize): string[] {
   );
   const room = size.rows - head.length - 1;
   const places = placesShown(tables, room, input.state.focus);
-  // Each table needs a blank line and its titles. The remaining rows are shared, small tables first.
+  // Each table needs a blank line and its titles. The remaining rows are shared, small tables
+  // first.
   const shares = shareRows(
     places.map((place) => tables[place]?.rows.length ?? 0),
     room - 2 * places.length,
   );
   const body = places.flatMap((place, index) => {
     const table = tables[place];
-    return table === undefined ? [] : ["", ...tableLines(table, place, input, size, shares[index] ?? 0, true)];
+    return table === undefined
+      ? []
+      : ["", ...tableLines(table, place, input, size, shares[index] ?? 0, true)];
   });
   const lines = [...head, ...body].slice(0, Math.max(0, size.rows - 1));
   return [...lines, footer].slice(0, size.rows);
@@ -105,7 +117,10 @@ const TABLE_ROWS_MIN = 2;
 
 /** All tables if each has enough room, else only the one with the focus. */
 function placesShown(tables: readonly TopTable[], room: number, focus: number): number[] {
-  const needed = tables.reduce((sum, { rows }) => sum + 2 + Math.min(rows.length, TABLE_ROWS_MIN), 0);
+  const needed = tables.reduce(
+    (sum, { rows }) => sum + 2 + Math.min(rows.length, TABLE_ROWS_MIN),
+    0,
+  );
   return needed <= room ? tables.map((_, place) => place) : [Math.min(focus, tables.length - 1)];
 }
 
@@ -124,15 +139,19 @@ export function shareRows(wanted: readonly number[], room: number): number[] {
 
 function healthLines({ model, paint }: ScreenInput, { columns }: ScreenSize): string[] {
   const healthy = model.problems.length === 0;
-  const rate = (value: number | undefined): string => (value === undefined ? "—" : value.toFixed(value < 10 ? 1 : 0));
-  const ms = (value: number | undefined): string => (value === undefined ? "—" : `${value.toFixed(1)}`);
+  const rate = (value: number | undefined): string =>
+    value === undefined ? "—" : value.toFixed(value < 10 ? 1 : 0);
+  const ms = (value: number | undefined): string =>
+    value === undefined ? "—" : `${value.toFixed(1)}`;
   const { running, completed, failed } = model.tasks;
   return [
     paintLine(
       [
         { text: model.cluster, style: "bold" },
         { text: "  " },
-        healthy ? { text: "healthy", style: "green" } : { text: model.problems.join("; "), style: "red" },
+        healthy
+          ? { text: "healthy", style: "green" }
+          : { text: model.problems.join("; "), style: "red" },
         { text: `  leader ${model.leader ?? "none"}  term ${model.term}` },
       ],
       columns,
@@ -160,7 +179,8 @@ function healthLines({ model, paint }: ScreenInput, { columns }: ScreenSize): st
   ];
 }
 
-const failedSpan = (failed: number): Span => (failed === 0 ? { text: "0 failed" } : { text: `${failed} failed`, style: "yellow" });
+const failedSpan = (failed: number): Span =>
+  failed === 0 ? { text: "0 failed" } : { text: `${failed} failed`, style: "yellow" };
 
 const NAME_COLUMNS_MIN = 16;
 
@@ -181,14 +201,18 @@ function tableLines(
   const names = table.columns.findIndex(({ title }) => title === "AGENT");
   const excess = widths.reduce((sum, width) => sum + width + 2, -2) - columns;
   const wanted = widths[names];
-  if (wanted !== undefined) widths[names] = Math.min(wanted, Math.max(NAME_COLUMNS_MIN, wanted - excess));
+  if (wanted !== undefined)
+    widths[names] = Math.min(wanted, Math.max(NAME_COLUMNS_MIN, wanted - excess));
   const rows = sorted(table, sort);
   const from = keys ? Math.max(0, Math.min(state.scroll[place] ?? 0, rows.length - rowsMax)) : 0;
   const shown = rows.slice(from, from + rowsMax);
   const focused = keys && state.focus === place;
   const titles = table.columns.map(({ title, right }, column): Span[] => {
     const mark = keys && sort.column === column ? (sort.reversed ? "▴" : "▾") : "";
-    return [{ text: pad(`${title}${mark}`, widths[column] ?? 0, right), style: focused ? "cyan" : "dim" }, { text: "  " }];
+    return [
+      { text: pad(`${title}${mark}`, widths[column] ?? 0, right), style: focused ? "cyan" : "dim" },
+      { text: "  " },
+    ];
   });
   // V2: the hint always stays, even if it covers titles.
   const hint = `  ${shown.length === 0 ? 0 : `${from + 1}–${from + shown.length}`} of ${rows.length}`;
@@ -196,14 +220,22 @@ function tableLines(
   const heading = paintLine(titles.flat(), hinted ? columns - hint.length : columns, paint);
   return [
     hinted ? heading + paint("dim", hint) : heading,
-    ...(rows.length === 0 ? [paintLine([{ text: `no ${table.name}`, style: "dim" }], columns, paint)].slice(0, keys ? rowsMax : 1) : []),
+    ...(rows.length === 0
+      ? [paintLine([{ text: `no ${table.name}`, style: "dim" }], columns, paint)].slice(
+          0,
+          keys ? rowsMax : 1,
+        )
+      : []),
     ...shown.map((row) => paintLine(rowSpans(row, table, widths), columns, paint)),
   ];
 }
 
 function rowSpans(row: readonly Cell[], table: TopTable, widths: readonly number[]): Span[] {
   return row.flatMap(({ text, style }, column): Span[] => [
-    { text: pad(text, widths[column] ?? 0, table.columns[column]?.right ?? false), ...(style === undefined ? {} : { style }) },
+    {
+      text: pad(text, widths[column] ?? 0, table.columns[column]?.right ?? false),
+      ...(style === undefined ? {} : { style }),
+    },
     { text: "  " },
   ]);
 }

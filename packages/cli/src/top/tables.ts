@@ -17,23 +17,37 @@ export interface TopTable {
   readonly rows: readonly (readonly Cell[])[];
 }
 
-const word = (text: string, style?: Style): Cell => ({ text: plain(text), key: text, ...(style === undefined ? {} : { style }) });
+const word = (text: string, style?: Style): Cell => ({
+  text: plain(text),
+  key: text,
+  ...(style === undefined ? {} : { style }),
+});
 const whole = (value: number): Cell => ({ text: String(value), key: value });
 /** Sorts below every known number. */
 const UNKNOWN: Cell = { text: "—", key: -1 };
 const number = (value: number | undefined, digits: (value: number) => number, unit = ""): Cell =>
   value === undefined ? UNKNOWN : { text: `${value.toFixed(digits(value))}${unit}`, key: value };
-const perSecond = (value: number | undefined): Cell => number(value, (v) => (v < 10 && v > 0 ? 1 : 0));
+const perSecond = (value: number | undefined): Cell =>
+  number(value, (v) => (v < 10 && v > 0 ? 1 : 0));
 const millis = (value: number | undefined): Cell => number(value, (v) => (v < 10 ? 1 : 0));
-const share = (value: number | undefined): Cell => (value === undefined ? UNKNOWN : { text: `${Math.round(value * 100)}%`, key: value });
-const bytes = (value: number | undefined): Cell => (value === undefined ? UNKNOWN : { text: sizeText(value), key: value });
-const alarming = (cell: Cell, when: boolean, style: Style): Cell => (when ? { ...cell, style } : cell);
+const share = (value: number | undefined): Cell =>
+  value === undefined ? UNKNOWN : { text: `${Math.round(value * 100)}%`, key: value };
+const bytes = (value: number | undefined): Cell =>
+  value === undefined ? UNKNOWN : { text: sizeText(value), key: value };
+const alarming = (cell: Cell, when: boolean, style: Style): Cell =>
+  when ? { ...cell, style } : cell;
 
 const left = (title: string): TopTable["columns"][number] => ({ title, right: false });
 const right = (title: string): TopTable["columns"][number] => ({ title, right: true });
 
 const ROLE_STYLES: Readonly<Record<string, Style>> = { leader: "green", down: "red" };
-const STATE_STYLES: Readonly<Record<string, Style>> = { up: "green", draining: "yellow", down: "red", waiting: "yellow", queued: "dim" };
+const STATE_STYLES: Readonly<Record<string, Style>> = {
+  up: "green",
+  draining: "yellow",
+  down: "red",
+  waiting: "yellow",
+  queued: "dim",
+};
 
 /** `nowMs` is the wall-clock time, used for ages. */
 export function topTables(model: TopModel, nowMs: number): readonly TopTable[] {
@@ -100,7 +114,15 @@ function workerTable(model: TopModel): TopTable {
 function agentTable(model: TopModel): TopTable {
   return {
     name: "agents",
-    columns: [left("AGENT"), right("STEPS/S"), right("P50 MS"), right("P99"), right("COMMITTED"), right("FAILED"), right("FAILED/S")],
+    columns: [
+      left("AGENT"),
+      right("STEPS/S"),
+      right("P50 MS"),
+      right("P99"),
+      right("COMMITTED"),
+      right("FAILED"),
+      right("FAILED/S"),
+    ],
     rows: model.agents.map((a) => [
       word(a.agent),
       perSecond(a.stepsPerSecond),
@@ -116,7 +138,14 @@ function agentTable(model: TopModel): TopTable {
 function runningTable(running: NonNullable<TopModel["running"]>, nowMs: number): TopTable {
   return {
     name: "running tasks",
-    columns: [left("TASK"), left("STATUS"), right("AGE S"), right("STEPS"), left("AGENT"), left("INPUT")],
+    columns: [
+      left("TASK"),
+      left("STATUS"),
+      right("AGE S"),
+      right("STEPS"),
+      left("AGENT"),
+      left("INPUT"),
+    ],
     rows: running.map((task) => [
       word(task.task),
       word(task.status, STATE_STYLES[task.status]),
@@ -141,7 +170,10 @@ export interface Sort {
 /** Sorts numbers descending and words from A to Z. The first column breaks ties. */
 export function sorted(table: TopTable, { column, reversed }: Sort): readonly (readonly Cell[])[] {
   const direction = reversed ? -1 : 1;
-  return table.rows.toSorted((a, b) => direction * compareKeys(a[column]?.key, b[column]?.key) || compareKeys(a[0]?.key, b[0]?.key));
+  return table.rows.toSorted(
+    (a, b) =>
+      direction * compareKeys(a[column]?.key, b[column]?.key) || compareKeys(a[0]?.key, b[0]?.key),
+  );
 }
 
 function compareKeys(a: number | string | undefined, b: number | string | undefined): number {

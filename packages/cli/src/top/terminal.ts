@@ -39,7 +39,10 @@ export class FullScreen implements Disposable {
   }
 
   draw(lines: readonly string[]): void {
-    if (this.#entered) this.#out.write(`${HOME}${lines.map((line) => `${line}${CLEAR_LINE}`).join("\r\n")}${CLEAR_BELOW}`);
+    if (this.#entered)
+      this.#out.write(
+        `${HOME}${lines.map((line) => `${line}${CLEAR_LINE}`).join("\r\n")}${CLEAR_BELOW}`,
+      );
   }
 
   /** Ctrl-Z: returns the terminal to the shell until SIGCONT arrives. */

@@ -41,8 +41,16 @@ describe("a process lock", () => {
 
   it("is never held by two threads at the same time", async () => {
     const shared = new SharedArrayBuffer(16);
-    const takers = Array.from({ length: 3 }, () => new Worker(TAKER, { workerData: { file, rounds: 500, shared } }));
-    await Promise.all(takers.map((taker) => new Promise((resolve, reject) => taker.once("message", resolve).once("error", reject))));
+    const takers = Array.from(
+      { length: 3 },
+      () => new Worker(TAKER, { workerData: { file, rounds: 500, shared } }),
+    );
+    await Promise.all(
+      takers.map(
+        (taker) =>
+          new Promise((resolve, reject) => taker.once("message", resolve).once("error", reject)),
+      ),
+    );
     const [, taken, clashes] = new Int32Array(shared);
     expect(taken).toBeGreaterThan(0);
     expect(clashes).toBe(0);

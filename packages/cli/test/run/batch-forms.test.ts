@@ -1,11 +1,19 @@
-/** Tests files of tasks as people and programs save them. Each gives the same tasks as a clean file, or one sentence that says what to do. */
+/**
+ * Tests files of tasks as people and programs save them. Each gives the same tasks as a clean file,
+ * or one sentence that says what to do.
+ */
 import { gzipSync } from "node:zlib";
 import { SUBMIT_FIELDS, submitRefusal } from "@triad/coordinator/submit-check";
 import { describe, expect, it } from "vitest";
 import { type Batch, type BatchTask, readBatch } from "../../src/run/batch-file.ts";
 
 const read = (name: string, file: string | Uint8Array): Batch =>
-  readBatch(name, typeof file === "string" ? Buffer.from(file) : file, submitRefusal, SUBMIT_FIELDS);
+  readBatch(
+    name,
+    typeof file === "string" ? Buffer.from(file) : file,
+    submitRefusal,
+    SUBMIT_FIELDS,
+  );
 const tasksOf = (name: string, file: string | Uint8Array): readonly [number, BatchTask][] => {
   const batch = read(name, file);
   return batch.lines.map((line) => [line.line, batch.task(line)]);
@@ -27,7 +35,10 @@ describe("a table of tasks", () => {
     ["UTF-16 in big-endian order", utf16(CLEAN).swap16()],
     ["semicolons", 'id;input;order\n007;hello;1234567890123456789\n2;"good, bye";\n;;\n'],
     ["tabs", "id\tinput\torder\n007\thello\t1234567890123456789\n2\tgood, bye\n"],
-    ["spaces and capital letters", 'ID , Input, order\n007, hello , 1234567890123456789\n2, "good, bye",\n'],
+    [
+      "spaces and capital letters",
+      'ID , Input, order\n007, hello , 1234567890123456789\n2, "good, bye",\n',
+    ],
   ])("can have %s", (_how, file) => {
     expect(tasksOf("tasks.csv", file)).toEqual(TASKS);
     expect(read("tasks.csv", file).hash).toBe(read("tasks.csv", CLEAN).hash);
@@ -47,18 +58,32 @@ describe("a table of tasks", () => {
   });
 
   it("can have a single column whose text contains commas", () => {
-    expect(tasksOf("tasks.csv", "input\nwhat, now?\n").map(([, { body }]) => body)).toEqual([{ input: "what, now?" }]);
+    expect(tasksOf("tasks.csv", "input\nwhat, now?\n").map(([, { body }]) => body)).toEqual([
+      { input: "what, now?" },
+    ]);
   });
 
   it.each([
-    ["question,answer\nwhy,so\n", /^t\.csv has no column `input`: rename the column .* the first row is "question,answer"$/],
+    [
+      "question,answer\nwhy,so\n",
+      /^t\.csv has no column `input`: rename the column .* the first row is "question,answer"$/,
+    ],
     ["id,input\n1,why, oh why\n", /^t\.csv: line 2: cell 3 has no column name; .*quotes/],
     ["input,Input\na,b\n", /^t\.csv has two columns named Input: rename one/],
     ['id,input\n1,"open\n', /^t\.csv: line 2: a cell starts with a quote that is never closed/],
     ["input,deadlineMs\na,soon\n", /^t\.csv: line 2: deadlineMs: /],
-    ["input;Deadline ms\na;5.000\n", /^t\.csv: line 2: deadlineMs: must be a number, not a string "5\.000"/],
-    ["input;budgetUsd\na;0,5\n", /^t\.csv: line 2: budgetUsd: must be a number, not a string "0,5" \(write 0\.5\); nothing/],
-    [Buffer.from("id,input\n1,Grüße\n", "latin1"), /^t\.csv: line 2: is not UTF-8; save the file again as UTF-8/],
+    [
+      "input;Deadline ms\na;5.000\n",
+      /^t\.csv: line 2: deadlineMs: must be a number, not a string "5\.000"/,
+    ],
+    [
+      "input;budgetUsd\na;0,5\n",
+      /^t\.csv: line 2: budgetUsd: must be a number, not a string "0,5" \(write 0\.5\); nothing/,
+    ],
+    [
+      Buffer.from("id,input\n1,Grüße\n", "latin1"),
+      /^t\.csv: line 2: is not UTF-8; save the file again as UTF-8/,
+    ],
   ])("is refused with a solution in one sentence: %j", (file, why) => {
     expect(() => read("t.csv", file)).toThrow(why);
   });
@@ -70,7 +95,9 @@ describe("a file of tasks in another format", () => {
       [1, { body: { input: "a" } }],
       [2, { body: { input: "b" } }],
     ];
-    expect(tasksOf("t.json", JSON.stringify([{ input: "a" }, { input: "b" }], undefined, 2))).toEqual(both);
+    expect(
+      tasksOf("t.json", JSON.stringify([{ input: "a" }, { input: "b" }], undefined, 2)),
+    ).toEqual(both);
     expect(tasksOf("t.json", '["a","b"]')).toEqual(both);
     expect(tasksOf("t.json", '{\n  "input": "a"\n}\n')).toEqual(both.slice(0, 1));
     expect(tasksOf("t.json", '{"tasks":[{"input":"a"},"b"]}\n')).toEqual(both);
@@ -80,9 +107,21 @@ describe("a file of tasks in another format", () => {
   });
 
   it.each([
-    ["t.jsonl", "What is this?\nAnd that?\n", /^t\.jsonl has none of the formats that triad run reads: .*a \.txt file/],
-    ["t.json", '{\n"input": "a"\n}\n{\n"input": "b"\n}\n', /JSON values that span several lines; .*: `jq -c \. FILE \| triad run -`/],
-    ["t.json", '[{"input": "a"},\n{"input": "b"},\n]', /^t\.json starts like a JSON array but is not valid JSON/],
+    [
+      "t.jsonl",
+      "What is this?\nAnd that?\n",
+      /^t\.jsonl has none of the formats that triad run reads: .*a \.txt file/,
+    ],
+    [
+      "t.json",
+      '{\n"input": "a"\n}\n{\n"input": "b"\n}\n',
+      /JSON values that span several lines; .*: `jq -c \. FILE \| triad run -`/,
+    ],
+    [
+      "t.json",
+      '[{"input": "a"},\n{"input": "b"},\n]',
+      /^t\.json starts like a JSON array but is not valid JSON/,
+    ],
     [
       "t.json",
       '[{"input":"a"},{"input":"b","facts":{"order":9007199254740993}}]',

@@ -2,22 +2,36 @@ import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { batchProgress, progressLine, Rate } from "../../src/run/batch-progress.ts";
 
-const counts = { total: 1_000, before: 0, completed: 120, failed: 2, refused: 1, earlier: 0, running: 32 };
+const counts = {
+  total: 1_000,
+  before: 0,
+  completed: 120,
+  failed: 2,
+  refused: 1,
+  earlier: 0,
+  running: 32,
+};
 
 describe("the progress line of a batch", () => {
   it("shows progress, speed, remaining time and failures", () => {
-    expect(progressLine(counts, 34.5, 100)).toBe("[####··························] 123/1000  12%  35/s  0:26 left  32 running  3 failed");
-    expect(progressLine({ ...counts, failed: 0, refused: 0, completed: 1_000, running: 0 }, 2, 100)).toMatch(
-      /^\[#{30}\] 1000\/1000 {2}100% {2}2\.0\/s {2}0 running$/,
+    expect(progressLine(counts, 34.5, 100)).toBe(
+      "[####··························] 123/1000  12%  35/s  0:26 left  32 running  3 failed",
     );
+    expect(
+      progressLine({ ...counts, failed: 0, refused: 0, completed: 1_000, running: 0 }, 2, 100),
+    ).toMatch(/^\[#{30}\] 1000\/1000 {2}100% {2}2\.0\/s {2}0 running$/);
     expect(progressLine(counts, undefined, 100)).not.toMatch(/left|\/s/);
     expect(progressLine(counts, 0.1, 100)).toContain("2:26:10 left");
   });
 
   it("leaves tasks that wait for a person out of the remaining time", () => {
     const last = { ...counts, completed: 996, running: 1, waiting: 1 };
-    expect(progressLine(last, 34.5, 100)).toMatch(/999\/1000 {2}99% {2}35\/s {2}1 waits for a person {2}0 running/);
-    expect(progressLine({ ...last, completed: 900, waiting: 2 }, 95, 100)).toContain("2 wait for a person  0:01 left");
+    expect(progressLine(last, 34.5, 100)).toMatch(
+      /999\/1000 {2}99% {2}35\/s {2}1 waits for a person {2}0 running/,
+    );
+    expect(progressLine({ ...last, completed: 900, waiting: 2 }, 95, 100)).toContain(
+      "2 wait for a person  0:01 left",
+    );
   });
 
   it("is never wider than the terminal", () => {
@@ -40,7 +54,8 @@ describe("the speed of a batch", () => {
     expect(rate.perSecond(1_000)).toBeUndefined();
     for (let second = 1; second <= 60; second++) rate.add(second * 1_000, 500 + second * 10);
     expect(rate.perSecond(60_000)).toBeCloseTo(10, 5);
-    for (let second = 61; second <= 100; second++) rate.add(second * 1_000, 1_100 + (second - 60) * 50);
+    for (let second = 61; second <= 100; second++)
+      rate.add(second * 1_000, 1_100 + (second - 60) * 50);
     expect(rate.perSecond(100_000)).toBeCloseTo(50, 5);
   });
 
@@ -64,7 +79,10 @@ describe("a message during the progress line", () => {
     vi.useFakeTimers();
     try {
       const written: string[] = [];
-      const progress = batchProgress({ isTTY: true, columns: 80, write: (text) => written.push(text) }, () => 0);
+      const progress = batchProgress(
+        { isTTY: true, columns: 80, write: (text) => written.push(text) },
+        () => 0,
+      );
       progress.update(counts);
       vi.advanceTimersByTime(200);
       progress.note("no more is submitted");

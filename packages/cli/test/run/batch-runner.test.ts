@@ -1,4 +1,7 @@
-/** Tests a batch against a simulated cluster: which requests are sent, in which order, and what each answer means for its line. */
+/**
+ * Tests a batch against a simulated cluster: which requests are sent, in which order, and what each
+ * answer means for its line.
+ */
 import type { SubmitRequest, Task, TaskView } from "@triad/client";
 import { TriadError } from "@triad/protocol/words";
 import { describe, expect, it } from "vitest";
@@ -100,7 +103,11 @@ async function start(
   } = {},
 ): Promise<Started> {
   const { concurrency = 8, before = [], cluster = new PlayedCluster() } = options;
-  const batch = readBatch("in", new TextEncoder().encode(tasks.map((task) => JSON.stringify(task)).join("\n")), () => undefined);
+  const batch = readBatch(
+    "in",
+    new TextEncoder().encode(tasks.map((task) => JSON.stringify(task)).join("\n")),
+    () => undefined,
+  );
   const kept: LineResult[] = [];
   const accepted = new Map<number, string>();
   const results: Results = {
@@ -130,9 +137,18 @@ const inputs = (cluster: PlayedCluster): string[] => cluster.submitted.map(({ in
 
 describe("the runner of a batch", () => {
   it("writes one result per line of the input, in the order in which tasks end, with the user's id", async () => {
-    const { cluster, kept, accepted, ended } = await start([{ input: "a", id: "first" }, { input: "b", id: 2 }, { input: "c" }]);
+    const { cluster, kept, accepted, ended } = await start([
+      { input: "a", id: "first" },
+      { input: "b", id: 2 },
+      { input: "c" },
+    ]);
     for (const input of ["c", "a", "b"]) {
-      cluster.end(input, input === "b" ? { status: "failed", error: { code: "TRIAD_STEP_FAILED", message: "no" } } : {});
+      cluster.end(
+        input,
+        input === "b"
+          ? { status: "failed", error: { code: "TRIAD_STEP_FAILED", message: "no" } }
+          : {},
+      );
       await settled();
     }
     expect(await ended).toMatchObject({ completed: 2, failed: 1, refused: 0, running: 0 });
@@ -168,7 +184,9 @@ describe("the runner of a batch", () => {
   });
 
   it("submits the lines of a conversation in order, at most two at a time", async () => {
-    const { cluster, ended } = await start(["a", "b", "c"].map((input) => ({ input, conversation: "one" })));
+    const { cluster, ended } = await start(
+      ["a", "b", "c"].map((input) => ({ input, conversation: "one" })),
+    );
     expect(inputs(cluster)).toEqual(["a", "b"]);
     cluster.end("a");
     await settled();
@@ -187,14 +205,26 @@ describe("the runner of a batch", () => {
       new TriadError("TRIAD_OVERLOADED"),
     ]);
     const { kept, ended } = await start(
-      [{ input: "bad", conversation: "one" }, { input: "after", conversation: "one" }, { input: "late" }],
+      [
+        { input: "bad", conversation: "one" },
+        { input: "after", conversation: "one" },
+        { input: "late" },
+      ],
       { cluster },
     );
     cluster.end("after");
     cluster.end("late");
     expect(await ended).toMatchObject({ completed: 2, refused: 1 });
-    expect(kept[0]).toMatchObject({ line: 1, task: null, conversation: "one", status: "refused", error: { code: "TRIAD_SKILL_UNKNOWN" } });
-    const keys = cluster.submitted.filter(({ input }) => input === "late").map(({ idempotencyKey }) => idempotencyKey);
+    expect(kept[0]).toMatchObject({
+      line: 1,
+      task: null,
+      conversation: "one",
+      status: "refused",
+      error: { code: "TRIAD_SKILL_UNKNOWN" },
+    });
+    const keys = cluster.submitted
+      .filter(({ input }) => input === "late")
+      .map(({ idempotencyKey }) => idempotencyKey);
     expect([keys.length, new Set(keys).size]).toEqual([4, 1]);
   });
 
@@ -203,7 +233,10 @@ describe("the runner of a batch", () => {
     async (code) => {
       const cluster = new PlayedCluster();
       cluster.refusals.set("b", [new TriadError(code)]);
-      const { kept, ended } = await start([{ input: "a" }, { input: "b" }, { input: "c" }], { cluster, concurrency: 2 });
+      const { kept, ended } = await start([{ input: "a" }, { input: "b" }, { input: "c" }], {
+        cluster,
+        concurrency: 2,
+      });
       await expect(ended).rejects.toMatchObject({ code });
       expect([kept, inputs(cluster)]).toEqual([[], ["a", "b"]]);
     },
@@ -220,7 +253,11 @@ describe("the runner of a batch", () => {
         [2, "t-b"],
         [3, "t-c"],
       ];
-      const { ended } = await start([{ input: "a" }, { input: "b" }, { input: "c" }], { cluster, tasks, retryFailed: true });
+      const { ended } = await start([{ input: "a" }, { input: "b" }, { input: "c" }], {
+        cluster,
+        tasks,
+        retryFailed: true,
+      });
       for (const name of ["a", "b", "c"]) cluster.end(name);
       expect(await ended).toMatchObject({ completed: 3 });
       expect([cluster.retried, inputs(cluster)]).toEqual([["t-a"], ["b"]]);
@@ -231,13 +268,17 @@ describe("the runner of a batch", () => {
 
   it("stops if a result can't be written", async () => {
     const { cluster, ended } = await start([{ input: "a" }]);
-    cluster.end("a", { output: 1n as unknown as string }); // can't be written as JSON, so storing it fails, like on a full disk
+    // can't be written as JSON, so storing it fails, like on a full disk.
+    cluster.end("a", { output: 1n as unknown as string });
     await expect(ended).rejects.toThrow(/BigInt/);
   });
 
   it("submits no more tasks after stop(), and waits for the running ones", async () => {
     const cluster = new PlayedCluster();
-    const { kept, runner, ended } = await start([{ input: "a" }, { input: "b" }], { cluster, concurrency: 1 });
+    const { kept, runner, ended } = await start([{ input: "a" }, { input: "b" }], {
+      cluster,
+      concurrency: 1,
+    });
     runner.stop();
     await settled();
     cluster.end("a");

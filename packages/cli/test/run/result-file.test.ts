@@ -1,5 +1,16 @@
-/** Tests results and run records on disk: torn lines, foreign files, changed inputs, and two runs at once. */
-import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+/**
+ * Tests results and run records on disk: torn lines, foreign files, changed inputs, and two runs at
+ * once.
+ */
+import {
+  appendFileSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
@@ -17,9 +28,11 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const batchOf = (text: string): Batch => readBatch("in", new TextEncoder().encode(text), () => undefined);
+const batchOf = (text: string): Batch =>
+  readBatch("in", new TextEncoder().encode(text), () => undefined);
 const batch = batchOf('{"input":"a"}\n{"input":"b"}\n{"input":"c"}\n');
-const result = (line: number): string => JSON.stringify({ line, task: `t-${line}`, status: "completed" });
+const result = (line: number): string =>
+  JSON.stringify({ line, task: `t-${line}`, status: "completed" });
 
 async function leave(lines: readonly number[]): Promise<string> {
   const results = await openResults(out, batch, false);
@@ -35,7 +48,11 @@ describe("openResults", () => {
   it("continues an earlier run with its results and accepted tasks", async () => {
     const run = await leave([2]);
     const again = await openResults(out, batch, false);
-    expect([again.run, [...again.before], [...again.tasks]]).toEqual([run, [[2, "completed"]], [[2, "t-2"]]]);
+    expect([again.run, [...again.before], [...again.tasks]]).toEqual([
+      run,
+      [[2, "completed"]],
+      [[2, "t-2"]],
+    ]);
     await again.close();
   });
 
@@ -55,10 +72,17 @@ describe("openResults", () => {
   it("refuses a changed input, unless a new run without the old results is requested", async () => {
     const run = await leave([1, 3]);
     const other = batchOf('{"input":"other"}\n');
-    await expect(openResults(out, other, false)).rejects.toThrow(/input has changed since this run began \(3 tasks then, 1 now\).*--fresh/);
+    await expect(openResults(out, other, false)).rejects.toThrow(
+      /input has changed since this run began \(3 tasks then, 1 now\).*--fresh/,
+    );
     expect(readFileSync(out, "utf8")).toContain('"line":3');
     const fresh = await openResults(out, other, true);
-    expect([fresh.run === run, fresh.before.size, fresh.tasks.size, statSync(out).size]).toEqual([false, 0, 0, 0]);
+    expect([fresh.run === run, fresh.before.size, fresh.tasks.size, statSync(out).size]).toEqual([
+      false,
+      0,
+      0,
+      0,
+    ]);
     await fresh.close();
   });
 
@@ -66,7 +90,12 @@ describe("openResults", () => {
     const run = await leave([1, 2]);
     const clean = readFileSync(out, "utf8");
     const windows = batchOf('\ufeff{"input":"a"}\r\n{"input":"b"}\r\n{"input":"c"}\r\n\r\n');
-    for (const text of [`${clean}\n`, `\ufeff${clean}`, clean.replaceAll("\n", "\r\n"), clean.trimEnd()]) {
+    for (const text of [
+      `${clean}\n`,
+      `\ufeff${clean}`,
+      clean.replaceAll("\n", "\r\n"),
+      clean.trimEnd(),
+    ]) {
       writeFileSync(out, text);
       const again = await openResults(out, windows, false);
       expect([again.run, [...again.before.keys()]]).toEqual([run, [1, 2]]);
@@ -77,21 +106,34 @@ describe("openResults", () => {
       await last.close();
     }
     writeFileSync(out, Buffer.from(`\ufeff${clean}`, "utf16le"));
-    await expect(openResults(out, batch, false)).rejects.toThrow(/is UTF-16: save it again as UTF-8/);
+    await expect(openResults(out, batch, false)).rejects.toThrow(
+      /is UTF-16: save it again as UTF-8/,
+    );
   });
 
   it("removes results of lines that did not complete if they are to run again", async () => {
     await leave([1, 3]);
     appendFileSync(out, `${JSON.stringify({ line: 2, task: "t-2", status: "failed" })}\n`);
     const again = await openResults(out, batch, false, true);
-    expect([[...again.before.keys()], readFileSync(out, "utf8")]).toEqual([[1, 3], `${result(1)}\n${result(3)}\n`]);
+    expect([[...again.before.keys()], readFileSync(out, "utf8")]).toEqual([
+      [1, 3],
+      `${result(1)}\n${result(3)}\n`,
+    ]);
     await again.close();
   });
 
   it("refuses a file that triad run did not write, also for a new run", async () => {
-    for (const text of ["a letter to a friend\n", "a letter without a newline", '{"input":"a task"}\n', `${result(1)}\nnotes\n`]) {
+    for (const text of [
+      "a letter to a friend\n",
+      "a letter without a newline",
+      '{"input":"a task"}\n',
+      `${result(1)}\nnotes\n`,
+    ]) {
       writeFileSync(out, text);
-      for (const fresh of [false, true]) await expect(openResults(out, batch, fresh)).rejects.toThrow(/not a result(s file)? of triad run/);
+      for (const fresh of [false, true])
+        await expect(openResults(out, batch, fresh)).rejects.toThrow(
+          /not a result(s file)? of triad run/,
+        );
       expect([readFileSync(out, "utf8"), existsSync(`${out}.run`)]).toEqual([text, false]);
     }
   });
@@ -104,13 +146,17 @@ describe("openResults", () => {
 
   it("refuses a file to which another run is writing", async () => {
     const first = await openResults(out, batch, false);
-    await expect(openResults(out, batch, false)).rejects.toThrow(new RegExp(`process ${process.pid}\\) is writing to`));
+    await expect(openResults(out, batch, false)).rejects.toThrow(
+      new RegExp(`process ${process.pid}\\) is writing to`),
+    );
     await first.close();
     await (await openResults(out, batch, false)).close();
   });
 
   it("says why a file can't be written", async () => {
-    await expect(openResults(join(folder, "none", "out"), batch, false)).rejects.toThrow(/--out .* can't be written: ENOENT/);
+    await expect(openResults(join(folder, "none", "out"), batch, false)).rejects.toThrow(
+      /--out .* can't be written: ENOENT/,
+    );
     await expect(openResults(folder, batch, false)).rejects.toThrow(/is not a file/);
   });
 });

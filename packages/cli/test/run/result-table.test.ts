@@ -1,5 +1,15 @@
-/** Tests results as a table: spreadsheets can open it, and a run can resume from it even after a person has edited it. */
-import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+/**
+ * Tests results as a table: spreadsheets can open it, and a run can resume from it even after a
+ * person has edited it.
+ */
+import {
+  appendFileSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
@@ -16,11 +26,20 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const batchOf = (text: string): Batch => readBatch("in", new TextEncoder().encode(text), () => undefined);
+const batchOf = (text: string): Batch =>
+  readBatch("in", new TextEncoder().encode(text), () => undefined);
 const batch = batchOf('id,input\r\n007,größe\r\nb,"two, three"\r\nc,four\r\n');
 const taskOf = (line: number): string => `t-${String(line).padStart(26, "0")}`;
 const result = (line: number, more: Partial<LineResult> = {}): string =>
-  JSON.stringify({ line, task: taskOf(line), conversation: "c-1", status: "completed", output: `answer ${line}`, ms: 7, ...more });
+  JSON.stringify({
+    line,
+    task: taskOf(line),
+    conversation: "c-1",
+    status: "completed",
+    output: `answer ${line}`,
+    ms: 7,
+    ...more,
+  });
 
 async function add(results: readonly string[], retryFailed = false): Promise<readonly number[]> {
   const opened = await openResults(out, batch, false, retryFailed);
@@ -32,19 +51,38 @@ async function add(results: readonly string[], retryFailed = false): Promise<rea
   }
 }
 
-const table = (delimiter = ","): Record<string, string>[] => parse(readFileSync(out), { columns: true, bom: true, delimiter });
+const table = (delimiter = ","): Record<string, string>[] =>
+  parse(readFileSync(out), { columns: true, bom: true, delimiter });
 
 describe("a table of results", () => {
   it("has a header, the input next to the answer, and a byte order mark for spreadsheet programs", async () => {
     const error = { code: "TRIAD_STEP_FAILED", message: "the endpoint is down" };
-    await add([result(2, { id: "007" }), result(3, { id: "b", status: "failed", output: null, error })]);
+    await add([
+      result(2, { id: "007" }),
+      result(3, { id: "b", status: "failed", output: null, error }),
+    ]);
     expect(readFileSync(out).subarray(0, 3)).toEqual(Buffer.from([0xef, 0xbb, 0xbf]));
     const same = { conversation: "c-1", ms: "7" };
     expect(table()).toEqual([
-      { ...same, line: "2", id: "007", input: "größe", output: "answer 2", status: "completed", error: "", task: taskOf(2) },
       {
-        ...{ ...same, line: "3", id: "b", input: "two, three", output: "", status: "failed" },
-        ...{ error: "TRIAD_STEP_FAILED: the endpoint is down", task: taskOf(3) },
+        ...same,
+        line: "2",
+        id: "007",
+        input: "größe",
+        output: "answer 2",
+        status: "completed",
+        error: "",
+        task: taskOf(2),
+      },
+      {
+        ...same,
+        line: "3",
+        id: "b",
+        input: "two, three",
+        output: "",
+        status: "failed",
+        error: "TRIAD_STEP_FAILED: the endpoint is down",
+        task: taskOf(3),
       },
     ]);
   });
@@ -52,7 +90,14 @@ describe("a table of results", () => {
   it("marks text that starts like a formula as text, and keeps line breaks within a cell", async () => {
     const texts = ["=1+1", "+49 30 1", "-2+3", "@SUM(A1)", "a\r\nb", 'say "no"; or yes'];
     await add(texts.map((output, i) => result(2, { line: i + 2, output })));
-    expect(table().map(({ output }) => output)).toEqual(["'=1+1", "'+49 30 1", "'-2+3", "'@SUM(A1)", "a\nb", 'say "no"; or yes']);
+    expect(table().map(({ output }) => output)).toEqual([
+      "'=1+1",
+      "'+49 30 1",
+      "'-2+3",
+      "'@SUM(A1)",
+      "a\nb",
+      'say "no"; or yes',
+    ]);
   });
 
   it("has the separator of the input, or tabs if its name ends with .tsv", async () => {
@@ -64,15 +109,25 @@ describe("a table of results", () => {
       const opened = await openResults(join(folder, name), german, false);
       await opened.append(result(2));
       await opened.close();
-      expect(readFileSync(join(folder, name), "utf8")).toContain(["input", "output", "status"].join(delimiter));
+      expect(readFileSync(join(folder, name), "utf8")).toContain(
+        ["input", "output", "status"].join(delimiter),
+      );
     }
   });
 
   it("is not written as a workbook or over a file that triad run did not write", async () => {
-    await expect(openResults(join(folder, "out.xlsx"), batch, false)).rejects.toThrow(/is a workbook: choose a \.csv file/);
+    await expect(openResults(join(folder, "out.xlsx"), batch, false)).rejects.toThrow(
+      /is a workbook: choose a \.csv file/,
+    );
     writeFileSync(out, "name,price\r\ntea,3\r\n");
-    for (const fresh of [false, true]) await expect(openResults(out, batch, fresh)).rejects.toThrow(/not a results file of triad run/);
-    expect([readFileSync(out, "utf8"), existsSync(`${out}.run`)]).toEqual(["name,price\r\ntea,3\r\n", false]);
+    for (const fresh of [false, true])
+      await expect(openResults(out, batch, fresh)).rejects.toThrow(
+        /not a results file of triad run/,
+      );
+    expect([readFileSync(out, "utf8"), existsSync(`${out}.run`)]).toEqual([
+      "name,price\r\ntea,3\r\n",
+      false,
+    ]);
   });
 
   it("is continued as JSON Lines if an earlier version has written those", async () => {
@@ -119,7 +174,10 @@ describe("a run that continues a table of results", () => {
     await add([result(2), result(3), result(4)]);
     const clean = readFileSync(out, "utf8");
     const cases: readonly (readonly [string | Buffer, RegExp])[] = [
-      [Buffer.from(clean.slice(1).replace("answer 2", "größer"), "latin1"), /is not UTF-8: save it again as CSV UTF-8/],
+      [
+        Buffer.from(clean.slice(1).replace("answer 2", "größer"), "latin1"),
+        /is not UTF-8: save it again as CSV UTF-8/,
+      ],
       [clean.replace("answer 3", '"answer 3'), /can't be read after row 2/],
       [clean.replace("answer 2", '"answer 2'), /has a row without a valid line number or status/],
       [clean.replace("\n2,", "\ntwo,"), /has a row without a valid line number or status \("two /],
@@ -133,7 +191,10 @@ describe("a run that continues a table of results", () => {
 
   it("removes rows that did not complete if they are to run again, and keeps a person's columns", async () => {
     await add([]);
-    writeFileSync(out, `line,status,note,task\r\n2,completed,"=A1, kept",${taskOf(2)}\r\n3,failed,,${taskOf(3)}\r\n`);
+    writeFileSync(
+      out,
+      `line,status,note,task\r\n2,completed,"=A1, kept",${taskOf(2)}\r\n3,failed,,${taskOf(3)}\r\n`,
+    );
     expect(await add([result(3)], true)).toEqual([2]);
     expect(table()).toEqual([
       { line: "2", status: "completed", note: "=A1, kept", task: taskOf(2) },

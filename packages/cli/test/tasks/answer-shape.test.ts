@@ -3,7 +3,10 @@ import { z } from "zod";
 import { answerShape } from "../../src/tasks/answer-shape.ts";
 
 it.each([
-  [z.object({ guests: z.number(), outside: z.boolean().optional() }), '{"guests": number, "outside"?: boolean}'],
+  [
+    z.object({ guests: z.number(), outside: z.boolean().optional() }),
+    '{"guests": number, "outside"?: boolean}',
+  ],
   [z.array(z.enum(["red", "blue"])), '["red"|"blue", …]'],
   [z.union([z.number(), z.null()]), "number|null"],
   [z.boolean(), "boolean"],
@@ -14,5 +17,6 @@ it.each([
 });
 
 it("a schema that is not one has no shape", () => {
-  for (const wrong of [undefined, null, true, [], "object", { type: 1 }]) expect(answerShape(wrong)).toBeUndefined();
+  for (const wrong of [undefined, null, true, [], "object", { type: 1 }])
+    expect(answerShape(wrong)).toBeUndefined();
 });

@@ -1,16 +1,24 @@
-/** Tests what `triad dev` shows of changing tasks, with a stream that breaks off and one with too many tasks to show. */
+/**
+ * Tests what `triad dev` shows of changing tasks, with a stream that breaks off and one with too
+ * many tasks to show.
+ */
 import { Readable } from "node:stream";
 import type { TaskView } from "@triad/client";
 import { expect, it, vi } from "vitest";
 import { showTasks } from "../../src/tasks/dev-feed.ts";
 import { eventually } from "../eventually.ts";
 
-const event = (name: string, data: object): string => `event: ${name}\ndata: ${JSON.stringify(data)}\n\n`;
+const event = (name: string, data: object): string =>
+  `event: ${name}\ndata: ${JSON.stringify(data)}\n\n`;
 const rows = (status: string, ...tasks: readonly string[]): string =>
   event("tasks", { tasks: tasks.map((task) => ({ task, status })), more: false });
-const view = (task: string): TaskView => ({ task, status: "completed", input: "x", steps: [] }) as unknown as TaskView;
+const view = (task: string): TaskView =>
+  ({ task, status: "completed", input: "x", steps: [] }) as unknown as TaskView;
 
-/** Each stream is sent on one connection; the last one stays open. Resolves with the printed lines once one of them matches `last`. */
+/**
+ * Each stream is sent on one connection; the last one stays open. Resolves with the printed lines
+ * once one of them matches `last`.
+ */
 async function shown(streams: readonly string[], last: RegExp): Promise<readonly string[]> {
   let text = "";
   const write = vi.spyOn(process.stdout, "write").mockImplementation((piece) => {
@@ -22,10 +30,16 @@ async function shown(streams: readonly string[], last: RegExp): Promise<readonly
   const open = async (): Promise<AsyncIterable<string>> => {
     const { value } = bodies.next();
     if (value !== undefined) return Readable.from([value]);
-    return new ReadableStream<string>({ start: (control) => stop.signal.addEventListener("abort", () => control.close()) });
+    return new ReadableStream<string>({
+      start: (control) => stop.signal.addEventListener("abort", () => control.close()),
+    });
   };
   try {
-    const { over } = await showTasks({ open, taskOf: async (task) => view(task), signal: stop.signal });
+    const { over } = await showTasks({
+      open,
+      taskOf: async (task) => view(task),
+      signal: stop.signal,
+    });
     await eventually("the last line", () => last.test(text));
     stop.abort();
     await over;
@@ -37,14 +51,27 @@ async function shown(streams: readonly string[], last: RegExp): Promise<readonly
 
 it("triad dev continues to show tasks after its stream broke off, and shows none twice", async () => {
   const lines = await shown(
-    [event("hello", {}) + rows("running", "t-1") + rows("running", "t-1"), rows("completed", "t-1") + rows("completed", "t-2")],
+    [
+      event("hello", {}) + rows("running", "t-1") + rows("running", "t-1"),
+      rows("completed", "t-1") + rows("completed", "t-2"),
+    ],
     /t-2/,
   );
-  expect(lines.map((line) => line.split(/\s+/, 2).join(" "))).toEqual(["running t-1", "completed t-1", "completed t-2"]);
+  expect(lines.map((line) => line.split(/\s+/, 2).join(" "))).toEqual([
+    "running t-1",
+    "completed t-1",
+    "completed t-2",
+  ]);
 });
 
 it("triad dev shows the failed tasks of a batch and counts the others", async () => {
-  const many = Array.from({ length: 50 }, (_, i) => ({ task: `t-${i}`, status: i === 7 ? "failed" : "completed" }));
+  const many = Array.from({ length: 50 }, (_, i) => ({
+    task: `t-${i}`,
+    status: i === 7 ? "failed" : "completed",
+  }));
   const lines = await shown([event("tasks", { tasks: many, more: false })], /more tasks/);
-  expect(lines).toEqual([expect.stringContaining("t-7"), expect.stringContaining("49 more tasks; the dashboard lists them")]);
+  expect(lines).toEqual([
+    expect.stringContaining("t-7"),
+    expect.stringContaining("49 more tasks; the dashboard lists them"),
+  ]);
 });

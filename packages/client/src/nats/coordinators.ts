@@ -1,16 +1,28 @@
 /** Finds the coordinators and clusters on a nats-server. */
 import type { NatsConnection } from "@nats-io/transport-node";
-import { DISCOVER_SUBJECT, type DiscoverReply, decodeMessage, encodeMessage, TriadError } from "@triad/protocol";
+import {
+  DISCOVER_SUBJECT,
+  type DiscoverReply,
+  decodeMessage,
+  encodeMessage,
+  TriadError,
+} from "@triad/protocol";
 import { newInbox } from "@triad/protocol/nats";
 import { later } from "./later.ts";
 
-/** How long to collect answers. Without a cluster's name, the first search takes longer, because it must see every cluster on the server. */
+/**
+ * How long to collect answers. Without a cluster's name, the first search takes longer, because it
+ * must see every cluster on the server.
+ */
 export const FIRST_DISCOVER_MS = 400;
 export const DISCOVER_MS = 150;
 const NO_RESPONDERS = 503;
 
 /** Returns the coordinators that answer within `waitMs`, or at once if none is listening. */
-export async function discover(connection: NatsConnection, waitMs: number): Promise<readonly DiscoverReply[]> {
+export async function discover(
+  connection: NatsConnection,
+  waitMs: number,
+): Promise<readonly DiscoverReply[]> {
   const found: DiscoverReply[] = [];
   const inbox = newInbox(connection);
   const { promise: over, resolve } = later<void>();
@@ -37,19 +49,32 @@ function replyOf(data: Uint8Array): DiscoverReply | undefined {
     const { message } = decodeMessage(data);
     return message.kind === "discovered" ? message : undefined;
   } catch (error) {
-    if (error instanceof TriadError) return undefined; // not a message of Triad: counts as no answer
+    // Not a message of Triad: counts as no answer.
+    if (error instanceof TriadError) return undefined;
     throw error;
   }
 }
 
-/** Selects the cluster. Undefined if it does not answer. @throws TriadError TRIAD_CLUSTER_AMBIGUOUS */
-export function chooseCluster(found: readonly DiscoverReply[], wanted: string | undefined): { cluster: string; ids: string[] } | undefined {
+/**
+ * Selects the cluster. Undefined if it does not answer.
+ * @throws TriadError TRIAD_CLUSTER_AMBIGUOUS
+ */
+export function chooseCluster(
+  found: readonly DiscoverReply[],
+  wanted: string | undefined,
+): { cluster: string; ids: string[] } | undefined {
   const names = [...new Set(found.map(({ cluster }) => cluster))].sort();
   if (wanted === undefined && names.length > 1)
-    throw new TriadError("TRIAD_CLUSTER_AMBIGUOUS", `${names.length} clusters answer: ${names.join(", ")}; choose one with \`cluster\``, {
-      clusters: names,
-    });
+    throw new TriadError(
+      "TRIAD_CLUSTER_AMBIGUOUS",
+      `${names.length} clusters answer: ${names.join(", ")}; choose one with \`cluster\``,
+      {
+        clusters: names,
+      },
+    );
   const cluster = wanted ?? names[0];
   const ids = found.filter((reply) => reply.cluster === cluster).map(({ id }) => id);
-  return cluster === undefined || ids.length === 0 ? undefined : { cluster, ids: [...new Set(ids)].sort() };
+  return cluster === undefined || ids.length === 0
+    ? undefined
+    : { cluster, ids: [...new Set(ids)].sort() };
 }

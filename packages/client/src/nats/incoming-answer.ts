@@ -1,16 +1,21 @@
 /**
- * Receives one answer over NATS. Pieces are put in order and passed on as the body of a Response. Each is acknowledged when
- * it is read, so that a slow reader is not sent too much.
+ * Receives one answer over NATS. Pieces are put in order and passed on as the body of a Response.
+ * Each is acknowledged when it is read, so that a slow reader is not sent too much.
  *
- * - I1: If a piece is missing, the answer fails, because NATS repeats nothing. The caller must ask again.
- * - I2: After API_SILENT_MS of silence, the answer fails, because a coordinator sends beats more often. After two missed beats, the last acknowledgement is
- *   sent again as a request. If the coordinator is gone, nats-server then reports that nobody is listening.
+ * - I1: If a piece is missing, the answer fails, because NATS repeats nothing. The caller must ask
+ *   again.
+ * - I2: After API_SILENT_MS of silence, the answer fails, because a coordinator sends beats more
+ *   often. After two missed beats, the last acknowledgement is sent again as a request. If the
+ *   coordinator is gone, nats-server then reports that nobody is listening.
  */
 import { type ApiAnswer, limits } from "@triad/protocol";
 import { later } from "./later.ts";
 
 export interface AnswerPorts {
-  /** All pieces up to `n` have been read. `asks`: send it as a request, to learn whether anybody is listening. */
+  /**
+   * All pieces up to `n` have been read. `asks`: send it as a request, to learn whether anybody is
+   * listening.
+   */
   took(n: number, asks: boolean): void;
   /** The reader stopped before the end of the answer. */
   stop(): void;
@@ -57,7 +62,8 @@ export class IncomingAnswer {
   check(nowMs: number): void {
     if (this.#over || this.#queue.length > 0) return;
     const silentMs = nowMs - this.#heardAtMs;
-    if (silentMs > limits.API_SILENT_MS) this.fail(new Error(`the coordinator sent nothing for ${limits.API_SILENT_MS} ms`));
+    if (silentMs > limits.API_SILENT_MS)
+      this.fail(new Error(`the coordinator sent nothing for ${limits.API_SILENT_MS} ms`));
     else if (silentMs > 2 * limits.API_BEAT_MS) this.#ports.took(this.#taken, true);
   }
 
@@ -90,7 +96,10 @@ export class IncomingAnswer {
   }
 
   #responseOf({ status, contentType, retryAfter }: NonNullable<ApiAnswer["head"]>): Response {
-    const headers = { "content-type": contentType, ...(retryAfter === "" ? {} : { "retry-after": retryAfter }) };
+    const headers = {
+      "content-type": contentType,
+      ...(retryAfter === "" ? {} : { "retry-after": retryAfter }),
+    };
     const body = new ReadableStream<Uint8Array<ArrayBuffer>>(
       {
         pull: (controller) => this.#pull(controller),

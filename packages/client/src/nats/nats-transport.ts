@@ -1,8 +1,10 @@
 /**
- * Reaches a cluster over NATS. It asks on the server which coordinators are there, and sends each request to the `api` subject of one of them. Answers are
- * Response objects like those of `fetch`, so the rest of the client is the same as for HTTP. Loaded only if it is used.
+ * Reaches a cluster over NATS. It asks on the server which coordinators are there, and sends each
+ * request to the `api` subject of one of them. Answers are Response objects like those of `fetch`,
+ * so the rest of the client is the same as for HTTP. Loaded only if it is used.
  *
- * N1: Nothing is published while disconnected. The NATS client would send it after the reconnect, long after the request was given up.
+ * N1: Nothing is published while disconnected. The NATS client would send it after the reconnect,
+ * long after the request was given up.
  */
 import { type Msg, type NatsConnection, PermissionViolationError } from "@nats-io/transport-node";
 import {
@@ -27,7 +29,10 @@ import type { NatsOptions } from "./options.ts";
 const SCHEME = "nats://";
 const NO_RESPONDERS = 503;
 
-/** @throws TriadError TRIAD_CLUSTER_UNREACHABLE, TRIAD_NATS_UNAUTHORIZED, TRIAD_NATS_MAX_PAYLOAD, TRIAD_CLUSTER_AMBIGUOUS */
+/**
+ * @throws TriadError TRIAD_CLUSTER_UNREACHABLE, TRIAD_NATS_UNAUTHORIZED, TRIAD_NATS_MAX_PAYLOAD,
+ *   TRIAD_CLUSTER_AMBIGUOUS
+ */
 export async function openNatsTransport(options: NatsOptions): Promise<Transport> {
   const search = new ServerSearch();
   const connection = await openConnection(options, search);
@@ -41,11 +46,19 @@ export async function openNatsTransport(options: NatsOptions): Promise<Transport
   }
 }
 
-async function openConnection({ servers, creds, unreachableMs }: NatsOptions, search: ServerSearch): Promise<NatsConnection> {
+async function openConnection(
+  { servers, creds, unreachableMs }: NatsOptions,
+  search: ServerSearch,
+): Promise<NatsConnection> {
   parseNatsAddress(servers); // refuses an invalid address
   const auth = creds === undefined ? {} : { creds: new TextEncoder().encode(creds) };
   try {
-    return await connectNats(servers, { name: "triad-client", timeoutMs: unreachableMs, search, ...auth });
+    return await connectNats(servers, {
+      name: "triad-client",
+      timeoutMs: unreachableMs,
+      search,
+      ...auth,
+    });
   } catch (cause) {
     if (!(cause instanceof TriadError)) throw cause;
     // For users of the client, the cluster is unreachable.
@@ -75,7 +88,9 @@ class NatsTransport implements Transport {
     this.#inbox = newInbox(connection);
     this.#connection = connection;
     this.#wanted = wanted;
-    connection.subscribe(`${this.#inbox}.*`, { callback: (error, received) => (error === null ? this.#receive(received) : undefined) });
+    connection.subscribe(`${this.#inbox}.*`, {
+      callback: (error, received) => (error === null ? this.#receive(received) : undefined),
+    });
     void this.#watch();
   }
 
@@ -91,7 +106,8 @@ class NatsTransport implements Transport {
       if (await this.#look(this.#wanted === undefined ? FIRST_DISCOVER_MS : DISCOVER_MS)) return;
       if (this.#denied !== undefined) throw unauthorized(this.#denied);
       if (performance.now() - startedAtMs > unreachableMs) {
-        const who = this.#wanted === undefined ? "No cluster" : `No coordinator of cluster ${this.#wanted}`;
+        const who =
+          this.#wanted === undefined ? "No cluster" : `No coordinator of cluster ${this.#wanted}`;
         throw new TriadError(
           "TRIAD_CLUSTER_UNREACHABLE",
           `${who} answers on the nats-server at ${this.#connection.getServer()}; is it up?`,
@@ -106,7 +122,10 @@ class NatsTransport implements Transport {
   }
 
   async #look(waitMs: number): Promise<boolean> {
-    const found = chooseCluster(await discover(this.#connection, waitMs), this.#wanted ?? this.#cluster);
+    const found = chooseCluster(
+      await discover(this.#connection, waitMs),
+      this.#wanted ?? this.#cluster,
+    );
     this.#search.turn(found !== undefined, performance.now());
     if (found === undefined) return false;
     this.#cluster = found.cluster;
@@ -117,17 +136,24 @@ class NatsTransport implements Transport {
 
   readonly fetch = async (url: string, init: RequestInit): Promise<Response> => {
     init.signal?.throwIfAborted();
-    if (this.#connection.isClosed()) throw new TriadError("TRIAD_BAD_REQUEST", "The client was closed."); // no try can succeed
-    if (!this.#connected || this.#subjects === undefined) throw new Error("there is no connection to NATS"); // N1
+    if (this.#connection.isClosed())
+      throw new TriadError("TRIAD_BAD_REQUEST", "The client was closed."); // no try can succeed
+    if (!this.#connected || this.#subjects === undefined)
+      throw new Error("there is no connection to NATS"); // N1
     const slash = url.indexOf("/", SCHEME.length);
     const subject = this.#subjects.api(url.slice(SCHEME.length, slash));
     const stream = mintId("request", (count) => crypto.getRandomValues(new Uint8Array(count)));
     const reply = `${this.#inbox}.${stream}`;
     const flow = (taken: number, stop: boolean, asks = false): void => {
       if (this.#connected)
-        this.#connection.publish(subject, encodeMessage({ kind: "apiFlow", stream, taken, stop }), asks ? { reply } : {});
+        this.#connection.publish(
+          subject,
+          encodeMessage({ kind: "apiFlow", stream, taken, stop }),
+          asks ? { reply } : {},
+        );
     };
-    const abort = (): void => answer.fail(init.signal?.reason instanceof Error ? init.signal.reason : new Error("aborted"));
+    const abort = (): void =>
+      answer.fail(init.signal?.reason instanceof Error ? init.signal.reason : new Error("aborted"));
     const answer = new IncomingAnswer(
       {
         took: (n, asks) => flow(n, false, asks),
@@ -161,16 +187,21 @@ class NatsTransport implements Transport {
     const answer = this.#open.get(stream);
     if (answer === undefined) return;
     try {
-      if (received.headers?.code === NO_RESPONDERS) throw new Error("the coordinator is not connected to NATS");
+      if (received.headers?.code === NO_RESPONDERS)
+        throw new Error("the coordinator is not connected to NATS");
       const { message } = decodeMessage(received.data);
-      if (message.kind !== "apiAnswer") throw new Error(`received a message of kind ${message.kind} instead of an answer`);
+      if (message.kind !== "apiAnswer")
+        throw new Error(`received a message of kind ${message.kind} instead of an answer`);
       answer.receive(message, performance.now());
     } catch (error) {
       answer.fail(error instanceof Error ? error : new Error(String(error)));
     }
   }
 
-  /** The server drops messages that a user may not publish, and reports it only here. Any open request may be affected, so all of them fail. */
+  /**
+   * The server drops messages that a user may not publish, and reports it only here. Any open
+   * request may be affected, so all of them fail.
+   */
   #deny(error: PermissionViolationError): void {
     this.#denied = error;
     for (const answer of this.#open.values()) answer.fail(unauthorized(error));
@@ -190,9 +221,15 @@ class NatsTransport implements Transport {
 
   async #watch(): Promise<void> {
     for await (const status of this.#connection.status()) {
-      if (status.type === "disconnect" || status.type === "staleConnection" || status.type === "close") this.#connected = false;
+      if (
+        status.type === "disconnect" ||
+        status.type === "staleConnection" ||
+        status.type === "close"
+      )
+        this.#connected = false;
       else if (status.type === "reconnect") this.#connected = true;
-      else if (status.type === "error" && status.error instanceof PermissionViolationError) this.#deny(status.error);
+      else if (status.type === "error" && status.error instanceof PermissionViolationError)
+        this.#deny(status.error);
     }
   }
 }
@@ -210,9 +247,13 @@ function requestBytes(stream: string, path: string, init: RequestInit): Uint8Arr
   const headers = new Headers(init.headers);
   const method = init.method ?? "GET";
   const authorization = headers.get("authorization");
-  if (method !== "GET" && method !== "POST" && method !== "DELETE") throw new Error(`the API does not support the method ${method}`);
+  if (method !== "GET" && method !== "POST" && method !== "DELETE")
+    throw new Error(`the API does not support the method ${method}`);
   if (init.body instanceof Blob || path.startsWith("/v1/files/"))
-    throw new TriadError("TRIAD_NOT_AVAILABLE", "Files travel only over HTTP. Connect with `url` instead of `servers`.");
+    throw new TriadError(
+      "TRIAD_NOT_AVAILABLE",
+      "Files travel only over HTTP. Connect with `url` instead of `servers`.",
+    );
   try {
     return encodeMessage({
       kind: "apiRequest",
@@ -228,7 +269,12 @@ function requestBytes(stream: string, path: string, init: RequestInit): Uint8Arr
   } catch (cause) {
     // The same error as over HTTP.
     if (cause instanceof TriadError && cause.code === "TRIAD_FRAME_TOO_LARGE")
-      throw new TriadError("TRIAD_BODY_TOO_LARGE", `The body is larger than ${limits.FRAME_BYTES_MAX} bytes.`, undefined, { cause });
+      throw new TriadError(
+        "TRIAD_BODY_TOO_LARGE",
+        `The body is larger than ${limits.FRAME_BYTES_MAX} bytes.`,
+        undefined,
+        { cause },
+      );
     throw cause;
   }
 }

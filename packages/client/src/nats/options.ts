@@ -1,6 +1,9 @@
 /** Options for a connection over NATS. See ConnectOptions. */
 export interface NatsOptions {
-  /** `nats://host:port`, several separated by commas. Credentials as `nats://user:password@host` or `nats://token@host`. */
+  /**
+   * `nats://host:port`, several separated by commas. Credentials as `nats://user:password@host` or
+   * `nats://token@host`.
+   */
   readonly servers: string;
   /** The content of a .creds file. */
   readonly creds?: string;

@@ -1,4 +1,7 @@
-/** Writes a backup file atomically: writes to a temporary file, syncs it, reads it again and checks it, then renames it. */
+/**
+ * Writes a backup file atomically: writes to a temporary file, syncs it, reads it again and checks
+ * it, then renames it.
+ */
 import { closeSync, existsSync, openSync, readSync, rmSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { TriadError } from "@triad/protocol";
@@ -12,7 +15,10 @@ export interface BackupProgress {
   readonly checked?: (bytes: number, size: number) => void;
 }
 
-/** @throws TriadError TRIAD_USAGE, before anything is read, if the file exists and is not a backup; TRIAD_BACKUP_FAILED */
+/**
+ * @throws TriadError TRIAD_USAGE, before anything is read, if the file exists and is not a backup;
+ *   TRIAD_BACKUP_FAILED
+ */
 export async function writeBackup(
   file: string,
   source: () => Promise<AsyncIterable<Uint8Array>>,
@@ -22,7 +28,10 @@ export async function writeBackup(
   const beside = `${file}.part`;
   try {
     await writeSynced(beside, await source(), progress);
-    const contents = await readBackup(beside, progress.checked === undefined ? {} : { progress: progress.checked });
+    const contents = await readBackup(
+      beside,
+      progress.checked === undefined ? {} : { progress: progress.checked },
+    );
     const disk = new NodeDisk();
     disk.rename(beside, file);
     disk.syncFolder(dirname(resolve(file)));
@@ -33,7 +42,11 @@ export async function writeBackup(
   }
 }
 
-function writeSynced(file: string, source: AsyncIterable<Uint8Array>, { written }: BackupProgress): Promise<void> {
+function writeSynced(
+  file: string,
+  source: AsyncIterable<Uint8Array>,
+  { written }: BackupProgress,
+): Promise<void> {
   // Overwrites what an interrupted run left there.
   return withFile(file, "w", async (handle) => {
     let bytes = 0;
@@ -60,15 +73,26 @@ function assertReplaceable(file: string): void {
   } catch {
     // A folder, or a file that can't be read, is not a backup.
   }
-  if (head.toString() !== PARTS.head) throw new TriadError("TRIAD_USAGE", `${file} exists and is not a backup; choose another file`);
+  if (head.toString() !== PARTS.head)
+    throw new TriadError("TRIAD_USAGE", `${file} exists and is not a backup; choose another file`);
 }
 
 /**
- * Errors that a person can fix already have a code. All others come from the disk, or from a coordinator that broke off, and become
- * TRIAD_BACKUP_FAILED.
+ * Errors that a person can fix already have a code. All others come from the disk, or from a
+ * coordinator that broke off, and become TRIAD_BACKUP_FAILED.
  */
 function failedBackup(file: string, error: unknown): unknown {
-  if (error instanceof TriadError && error.code !== "TRIAD_BACKUP_INVALID" && error.code !== "TRIAD_BACKUP_NOT_FOUND") return error;
+  if (
+    error instanceof TriadError &&
+    error.code !== "TRIAD_BACKUP_INVALID" &&
+    error.code !== "TRIAD_BACKUP_NOT_FOUND"
+  )
+    return error;
   const why = error instanceof Error ? error.message : String(error);
-  return new TriadError("TRIAD_BACKUP_FAILED", `${file} was not written: ${why}`, { file }, { cause: error });
+  return new TriadError(
+    "TRIAD_BACKUP_FAILED",
+    `${file} was not written: ${why}`,
+    { file },
+    { cause: error },
+  );
 }

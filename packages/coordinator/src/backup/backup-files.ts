@@ -1,8 +1,11 @@
 /**
- * Copies the files that a backup names, from a cluster to a folder and from there to a store. The folder has the form of a store, so it can serve as one.
+ * Copies the files that a backup names, from a cluster to a folder and from there to a store. The
+ * folder has the form of a store, so it can serve as one.
  *
- * - B1: Each copy is checked against the file's id, which is its SHA-256. A damaged file counts as missing.
- * - B2: An object never changes. One that the target has already is not copied again, so many backups can share a folder.
+ * - B1: Each copy is checked against the file's id, which is its SHA-256. A damaged file counts as
+ *   missing.
+ * - B2: An object never changes. One that the target has already is not copied again, so many
+ *   backups can share a folder.
  */
 import { createHash } from "node:crypto";
 import { mkdirSync, rmSync } from "node:fs";
@@ -47,7 +50,9 @@ export async function filesOfBackup(file: string): Promise<readonly NamedFile[]>
   mkdirSync(work, { recursive: true, mode: 0o700 });
   try {
     await withFile(`${work}/data.mdb`, "w", (state) =>
-      readBackup(file, { take: async (part, piece) => (part === "state" ? state.writeFile(piece) : undefined) }),
+      readBackup(file, {
+        take: async (part, piece) => (part === "state" ? state.writeFile(piece) : undefined),
+      }),
     );
     return filesIn(work);
   } finally {
@@ -55,8 +60,14 @@ export async function filesOfBackup(file: string): Promise<readonly NamedFile[]>
   }
 }
 
-/** The store that TRIAD_FILES names, or else this folder. @throws TriadError TRIAD_CONFIG_INVALID */
-export async function storeOf(env: Readonly<Record<string, string | undefined>>, folder: string): Promise<ObjectStore> {
+/**
+ * The store that TRIAD_FILES names, or else this folder.
+ * @throws TriadError TRIAD_CONFIG_INVALID
+ */
+export async function storeOf(
+  env: Readonly<Record<string, string | undefined>>,
+  folder: string,
+): Promise<ObjectStore> {
   return (await namedStore(env)) ?? folderStore(folder);
 }
 
@@ -69,23 +80,34 @@ export const sourceOf =
     });
 
 /** Without a source, it only counts what the target lacks. */
-export async function copyFiles(files: readonly NamedFile[], source: FileSource | undefined, target: ObjectStore): Promise<CopiedFiles> {
+export async function copyFiles(
+  files: readonly NamedFile[],
+  source: FileSource | undefined,
+  target: ObjectStore,
+): Promise<CopiedFiles> {
   const left = [...files];
   let missingFiles = 0;
   const lane = async (): Promise<void> => {
-    for (let file = left.pop(); file !== undefined; file = left.pop()) if (!(await copy(file, source, target))) missingFiles++;
+    for (let file = left.pop(); file !== undefined; file = left.pop())
+      if (!(await copy(file, source, target))) missingFiles++;
   };
   const stop = (error: unknown): never => {
     left.length = 0;
     throw error;
   };
-  for (const one of await Promise.allSettled(Array.from({ length: AT_ONCE }, () => lane().catch(stop))))
+  for (const one of await Promise.allSettled(
+    Array.from({ length: AT_ONCE }, () => lane().catch(stop)),
+  ))
     if (one.status === "rejected") throw one.reason;
   return { files: files.length, missingFiles };
 }
 
 /** Returns whether the target has the file afterwards. */
-async function copy(file: NamedFile, source: FileSource | undefined, target: ObjectStore): Promise<boolean> {
+async function copy(
+  file: NamedFile,
+  source: FileSource | undefined,
+  target: ObjectStore,
+): Promise<boolean> {
   // Follows B2. An interrupted copy lacks its last byte.
   const end = await sourceOf(target, ({ bytes }) => bytes - 1)(file);
   if (end !== undefined && (await buffer(end)).length > 0) return true;
@@ -102,8 +124,14 @@ async function copy(file: NamedFile, source: FileSource | undefined, target: Obj
   }
 }
 
-/** Follows B1. The last piece comes only after the check, so a damaged copy never has its whole length. */
-async function* checked(pieces: AsyncIterable<Uint8Array>, { id, bytes }: NamedFile): AsyncGenerator<Uint8Array> {
+/**
+ * Follows B1. The last piece comes only after the check, so a damaged copy never has its whole
+ * length.
+ */
+async function* checked(
+  pieces: AsyncIterable<Uint8Array>,
+  { id, bytes }: NamedFile,
+): AsyncGenerator<Uint8Array> {
   const hash = createHash("sha256");
   let left = bytes;
   for await (const piece of pieces) {

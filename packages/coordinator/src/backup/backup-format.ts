@@ -7,7 +7,8 @@
  *     contents.json        the origin of the backup, and the SHA-256 and length of each part
  *     contents.sha256      SHA-256 of contents.json
  *
- * The descriptions come last because a backup is written in one pass, while its parts are being read.
+ * The descriptions come last because a backup is written in one pass, while its parts are being
+ * read.
  */
 import { FEATURE_LEVEL, isToken, TriadError } from "@triad/protocol";
 
@@ -52,16 +53,26 @@ export function headText(level: number): string {
 }
 
 export function invalidBackup(file: string, why: string, cause?: unknown): TriadError {
-  return new TriadError("TRIAD_BACKUP_INVALID", `${file} can't be restored: ${why}`, { file, why }, { cause });
+  return new TriadError(
+    "TRIAD_BACKUP_INVALID",
+    `${file} can't be restored: ${why}`,
+    { file, why },
+    { cause },
+  );
 }
 
 /** Throws TRIAD_BACKUP_NEWER or TRIAD_BACKUP_INVALID if this version can't read the backup. */
 export function checkHead(file: string, text: string): void {
   const { format, level } = fieldsOf(text);
-  if (typeof format !== "number" || typeof level !== "number") throw invalidBackup(file, `its ${PARTS.head} is damaged`);
+  if (typeof format !== "number" || typeof level !== "number")
+    throw invalidBackup(file, `its ${PARTS.head} is damaged`);
   if (format > BACKUP_FORMAT || level > FEATURE_LEVEL) {
     const found = { format, level };
-    throw new TriadError("TRIAD_BACKUP_NEWER", `${file} was written by a newer version of Triad; restore it with that version`, found);
+    throw new TriadError(
+      "TRIAD_BACKUP_NEWER",
+      `${file} was written by a newer version of Triad; restore it with that version`,
+      found,
+    );
   }
 }
 
@@ -80,13 +91,22 @@ function fieldsOf(text: string): Readonly<Record<string, unknown>> {
   }
 }
 
-const isCount = (value: unknown): value is number => typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
+const isCount = (value: unknown): value is number =>
+  typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
 
 function isPart(value: unknown): boolean {
-  return typeof value === "object" && value !== null && "bytes" in value && isCount(value.bytes) && "sha256" in value;
+  return (
+    typeof value === "object" &&
+    value !== null &&
+    "bytes" in value &&
+    isCount(value.bytes) &&
+    "sha256" in value
+  );
 }
 
-function isContents(value: Readonly<Record<string, unknown>>): value is BackupContents & Readonly<Record<string, unknown>> {
+function isContents(
+  value: Readonly<Record<string, unknown>>,
+): value is BackupContents & Readonly<Record<string, unknown>> {
   const { cluster, http, coordinators, takenAt, index, term, state, chunks, missingChunks } = value;
   return (
     typeof cluster === "string" &&

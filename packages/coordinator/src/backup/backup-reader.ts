@@ -1,23 +1,39 @@
 /**
- * Reads a backup file in one pass and checks every part against its SHA-256. Callers may take the parts as they come, but must not use them until the
- * whole file has been read without an error.
+ * Reads a backup file in one pass and checks every part against its SHA-256. Callers may take the
+ * parts as they come, but must not use them until the whole file has been read without an error.
  */
 import { createHash } from "node:crypto";
 import { createReadStream, statSync } from "node:fs";
 import { Readable } from "node:stream";
 import { messageOf, TriadError } from "@triad/protocol";
 import { createTarDecoder, type ParsedTarEntry } from "modern-tar";
-import { type BackupContents, checkHead, DESCRIPTION_BYTES_MAX, invalidBackup, PARTS, parseContents } from "./backup-format.ts";
+import {
+  type BackupContents,
+  checkHead,
+  DESCRIPTION_BYTES_MAX,
+  invalidBackup,
+  PARTS,
+  parseContents,
+} from "./backup-format.ts";
 
 export interface BackupReading {
-  /** Receives the pieces of a part: the state, or the chunk with that hash. Without it, the backup is only checked. */
+  /**
+   * Receives the pieces of a part: the state, or the chunk with that hash. Without it, the backup
+   * is only checked.
+   */
   readonly take?: (part: "state" | { readonly chunk: string }, piece: Uint8Array) => Promise<void>;
   /** Called with the bytes read so far and the size of the file. */
   readonly progress?: (read: number, size: number) => void;
 }
 
-/** @throws TriadError TRIAD_BACKUP_NOT_FOUND, TRIAD_BACKUP_INVALID, TRIAD_BACKUP_NEWER; and any error of `take` */
-export async function readBackup(file: string, reading: BackupReading = {}): Promise<BackupContents> {
+/**
+ * @throws TriadError TRIAD_BACKUP_NOT_FOUND, TRIAD_BACKUP_INVALID, TRIAD_BACKUP_NEWER; and any
+ *   error of `take`
+ */
+export async function readBackup(
+  file: string,
+  reading: BackupReading = {},
+): Promise<BackupContents> {
   const size = sizeOf(file);
   let read = 0;
   const bytes = Readable.toWeb(
@@ -81,15 +97,22 @@ class Check {
   }
 
   end(): BackupContents {
-    if (!this.#whole || this.#contents === undefined) throw invalidBackup(this.#file, "it is incomplete");
+    if (!this.#whole || this.#contents === undefined)
+      throw invalidBackup(this.#file, "it is incomplete");
     const contents = parseContents(this.#file, this.#contents.text);
     const { state, chunks } = contents;
-    if (state.sha256 !== this.#state?.sha256 || state.bytes !== this.#state.bytes) throw this.#damaged(PARTS.state);
-    if (chunks.count !== this.#chunks.count || chunks.sha256 !== this.#names.digest("hex")) throw this.#damaged(PARTS.chunks);
+    if (state.sha256 !== this.#state?.sha256 || state.bytes !== this.#state.bytes)
+      throw this.#damaged(PARTS.state);
+    if (chunks.count !== this.#chunks.count || chunks.sha256 !== this.#names.digest("hex"))
+      throw this.#damaged(PARTS.chunks);
     return contents;
   }
 
-  async #digest(name: string, body: ReadableStream<Uint8Array>, part: "state" | { readonly chunk: string }): Promise<string> {
+  async #digest(
+    name: string,
+    body: ReadableStream<Uint8Array>,
+    part: "state" | { readonly chunk: string },
+  ): Promise<string> {
     const digest = createHash("sha256");
     for await (const piece of this.#pieces(name, body)) {
       digest.update(piece);
@@ -98,7 +121,11 @@ class Check {
     return digest.digest("hex");
   }
 
-  async #text(name: string, size: number, body: ReadableStream<Uint8Array>): Promise<{ text: string; sha256: string }> {
+  async #text(
+    name: string,
+    size: number,
+    body: ReadableStream<Uint8Array>,
+  ): Promise<{ text: string; sha256: string }> {
     if (size > DESCRIPTION_BYTES_MAX) throw this.#damaged(name);
     const pieces: Uint8Array[] = [];
     for await (const piece of this.#pieces(name, body)) pieces.push(piece);
@@ -122,7 +149,10 @@ class Check {
   }
 
   #unknown(name: string): TriadError {
-    return invalidBackup(this.#file, `it has an unknown part: ${JSON.stringify(name.slice(0, 100))}`);
+    return invalidBackup(
+      this.#file,
+      `it has an unknown part: ${JSON.stringify(name.slice(0, 100))}`,
+    );
   }
 }
 
@@ -131,7 +161,12 @@ function sizeOf(file: string): number {
     const found = statSync(file);
     if (found.isFile()) return found.size;
   } catch (cause) {
-    throw new TriadError("TRIAD_BACKUP_NOT_FOUND", `${file} can't be read: ${messageOf(cause)}`, { file }, { cause });
+    throw new TriadError(
+      "TRIAD_BACKUP_NOT_FOUND",
+      `${file} can't be read: ${messageOf(cause)}`,
+      { file },
+      { cause },
+    );
   }
   throw new TriadError("TRIAD_BACKUP_NOT_FOUND", `${file} is not a file`, { file });
 }
@@ -139,6 +174,15 @@ function sizeOf(file: string): number {
 function unreadable(file: string, begun: boolean, cause: unknown): TriadError {
   // Disk errors have a code and a syscall. Errors of the archive reader do not.
   if (cause instanceof Error && "code" in cause && "syscall" in cause)
-    return new TriadError("TRIAD_BACKUP_NOT_FOUND", `${file} can't be read: ${cause.message}`, { file }, { cause });
-  return invalidBackup(file, begun ? `it is incomplete or damaged: ${messageOf(cause)}` : "it is not a backup of Triad", cause);
+    return new TriadError(
+      "TRIAD_BACKUP_NOT_FOUND",
+      `${file} can't be read: ${cause.message}`,
+      { file },
+      { cause },
+    );
+  return invalidBackup(
+    file,
+    begun ? `it is incomplete or damaged: ${messageOf(cause)}` : "it is not a backup of Triad",
+    cause,
+  );
 }

@@ -23,7 +23,10 @@ export interface BackupSource {
   readonly readChunk: (hash: string) => Promise<Uint8Array | undefined>;
 }
 
-/** The bytes of the archive. If the source fails, the stream fails too, and what was read so far is not a valid backup. */
+/**
+ * The bytes of the archive. If the source fails, the stream fails too, and what was read so far is
+ * not a valid backup.
+ */
 export function packBackup(source: BackupSource): ReadableStream<Uint8Array> {
   const { readable, controller } = createTarPacker();
   packParts(source, controller).then(
@@ -51,7 +54,15 @@ async function packParts(source: BackupSource, controller: TarPackController): P
     bytes += found.length;
   }
   const chunks = { count, bytes, sha256: names.digest("hex") };
-  const contents: BackupContents = { ...origin, takenAt: new Date().toISOString(), index, term, state, chunks, missingChunks };
+  const contents: BackupContents = {
+    ...origin,
+    takenAt: new Date().toISOString(),
+    index,
+    term,
+    state,
+    chunks,
+    missingChunks,
+  };
   const text = `${JSON.stringify(contents, undefined, 2)}\n`;
   await addText(controller, PARTS.contents, text);
   await addText(controller, PARTS.contentsDigest, `${hash("sha256", text)}\n`);
@@ -61,20 +72,33 @@ function addText(controller: TarPackController, name: string, text: string): Pro
   return addBytes(controller, name, new TextEncoder().encode(text));
 }
 
-async function addBytes(controller: TarPackController, name: string, bytes: Uint8Array): Promise<void> {
+async function addBytes(
+  controller: TarPackController,
+  name: string,
+  bytes: Uint8Array,
+): Promise<void> {
   const writer = controller.add({ name, size: bytes.length }).getWriter();
   await writer.write(bytes);
   await writer.close();
 }
 
-function addFile(controller: TarPackController, name: string, path: string): Promise<BackupContents["state"]> {
+function addFile(
+  controller: TarPackController,
+  name: string,
+  path: string,
+): Promise<BackupContents["state"]> {
   return withFile(path, "r", async (file) => {
     const { size } = await file.stat();
     const writer = controller.add({ name, size }).getWriter();
     const digest = createHash("sha256");
     for (let at = 0; at < size; ) {
       // Uses a new buffer each time, because the reader may still hold the previous one.
-      const { buffer, bytesRead } = await file.read(new Uint8Array(Math.min(READ_BYTES, size - at)), 0, undefined, at);
+      const { buffer, bytesRead } = await file.read(
+        new Uint8Array(Math.min(READ_BYTES, size - at)),
+        0,
+        undefined,
+        at,
+      );
       if (bytesRead === 0) throw new Error(`${path} became shorter while it was read`);
       const piece = buffer.subarray(0, bytesRead);
       digest.update(piece);

@@ -3,7 +3,15 @@
 export { stateFolder } from "../log/disk/state-folder.ts";
 export { folderStore } from "../log/files/folder-store.ts";
 export { type BackupProgress, writeBackup } from "./backup-file.ts";
-export { type CopiedFiles, copyFiles, type FileSource, filesIn, filesOfBackup, sourceOf, storeOf } from "./backup-files.ts";
+export {
+  type CopiedFiles,
+  copyFiles,
+  type FileSource,
+  filesIn,
+  filesOfBackup,
+  sourceOf,
+  storeOf,
+} from "./backup-files.ts";
 export type { BackupContents } from "./backup-format.ts";
 export { readBackup } from "./backup-reader.ts";
 export { backupFolder, logEnd } from "./folder-backup.ts";

@@ -1,6 +1,7 @@
 /**
- * Creates the data folders of new coordinators from a backup. All start with the same state and an empty log after the state's last entry, in that
- * entry's term and without a vote, as if each had installed the state as a snapshot. They get new identities, so that no coordinator of the old
+ * Creates the data folders of new coordinators from a backup. All start with the same state and an
+ * empty log after the state's last entry, in that entry's term and without a vote, as if each had
+ * installed the state as a snapshot. They get new identities, so that no coordinator of the old
  * cluster takes them for its own peers.
  */
 import { constants, copyFileSync, mkdirSync } from "node:fs";
@@ -37,7 +38,12 @@ export interface RestoreOptions {
 }
 
 /** The file must have been read without an error before. If this throws, remove the folders. */
-export async function restoreMembers({ file, cluster, members, progress }: RestoreOptions): Promise<void> {
+export async function restoreMembers({
+  file,
+  cluster,
+  members,
+  progress,
+}: RestoreOptions): Promise<void> {
   const folders = members.map(({ folder }) => folder);
   for (const folder of folders) mkdirSync(stateFolder(folder), { recursive: true, mode: 0o700 });
   const contents = await unpack(file, folders, progress);
@@ -53,9 +59,19 @@ export async function restoreMembers({ file, cluster, members, progress }: Resto
     await withFile(`${other}/data.mdb`, "r+", (copy) => copy.sync());
   }
   const voters = members.map(({ raftId }) => raftId).sort((a, b) => a - b);
-  const confState = { voters, learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
+  const confState = {
+    voters,
+    learners: [],
+    votersOutgoing: [],
+    learnersNext: [],
+    autoLeave: false,
+  };
   for (const { folder, node, raftId } of members) {
-    await beginLog(folder, { cluster, node, raftId, confState, ...(level === 0 ? {} : { level }) }, contents);
+    await beginLog(
+      folder,
+      { cluster, node, raftId, confState, ...(level === 0 ? {} : { level }) },
+      contents,
+    );
     disk.syncFolder(stateFolder(folder));
     disk.syncFolder(folder);
   }
@@ -78,9 +94,16 @@ async function forgetMembers(folder: string): Promise<void> {
 }
 
 /** Writes the state to the first folder only, and the chunks to all. */
-async function unpack(file: string, folders: readonly string[], progress: BackupReading["progress"]): Promise<BackupContents> {
+async function unpack(
+  file: string,
+  folders: readonly string[],
+  progress: BackupReading["progress"],
+): Promise<BackupContents> {
   const written = new Set<string>();
-  let current: { readonly name: string; readonly files: readonly FileHandle[] } = { name: "", files: [] };
+  let current: { readonly name: string; readonly files: readonly FileHandle[] } = {
+    name: "",
+    files: [],
+  };
   const finish = async (): Promise<void> => {
     const { files } = current;
     current = { name: "", files: [] };
@@ -98,8 +121,13 @@ async function unpack(file: string, folders: readonly string[], progress: Backup
         if (name !== current.name) {
           await finish();
           const paths =
-            part === "state" ? [`${stateFolder(folders[0]!)}/data.mdb`] : folders.map((folder) => chunkPath(folder, part.chunk, written));
-          current = { name, files: await Promise.all(paths.map((path) => open(path, "wx", 0o600))) };
+            part === "state"
+              ? [`${stateFolder(folders[0]!)}/data.mdb`]
+              : folders.map((folder) => chunkPath(folder, part.chunk, written));
+          current = {
+            name,
+            files: await Promise.all(paths.map((path) => open(path, "wx", 0o600))),
+          };
         }
         for (const one of current.files) await one.writeFile(piece);
       },
@@ -120,14 +148,21 @@ function chunkPath(folder: string, chunk: string, written: Set<string>): string 
   return `${fan}/${chunk}`;
 }
 
-function beginLog(folder: string, identity: Identity & { readonly confState: ConfState }, { index, term }: BackupContents): Promise<void> {
+function beginLog(
+  folder: string,
+  identity: Identity & { readonly confState: ConfState },
+  { index, term }: BackupContents,
+): Promise<void> {
   return new Promise((resolve, reject) => {
     const { cluster, confState } = identity;
-    const dir = openDataDir({ ...{ disk, folder, cluster, bootstrap: identity }, onFatal: reject });
+    const dir = openDataDir({ disk, folder, cluster, bootstrap: identity, onFatal: reject });
     const snapshot = { index, term, confState, data: new Uint8Array(0) };
-    dir.log.append({ entries: [], hardState: { term, vote: 0, commit: index }, snapshot }, (error) => {
-      dir.close().then(() => (error === null ? resolve() : reject(error)), reject);
-    });
+    dir.log.append(
+      { entries: [], hardState: { term, vote: 0, commit: index }, snapshot },
+      (error) => {
+        dir.close().then(() => (error === null ? resolve() : reject(error)), reject);
+      },
+    );
   });
 }
 
@@ -135,5 +170,10 @@ function beginLog(folder: string, identity: Identity & { readonly confState: Con
 export function failedRestore(folder: string, error: unknown): unknown {
   if (error instanceof TriadError && error.code !== "TRIAD_STORE_FAILED") return error;
   const why = error instanceof Error ? error.message : String(error);
-  return new TriadError("TRIAD_BACKUP_FAILED", `nothing was restored into ${folder}: ${why}`, { folder }, { cause: error });
+  return new TriadError(
+    "TRIAD_BACKUP_FAILED",
+    `nothing was restored into ${folder}: ${why}`,
+    { folder },
+    { cause: error },
+  );
 }

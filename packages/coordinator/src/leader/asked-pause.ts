@@ -1,4 +1,7 @@
-/** Returns how long to wait before retrying a failed step: `retryAfterMs` from its error's details, as an overloaded model endpoint sends it, or 0. */
+/**
+ * Returns how long to wait before retrying a failed step: `retryAfterMs` from its error's details,
+ * as an overloaded model endpoint sends it, or 0.
+ */
 import { type Json, limits } from "@triad/protocol";
 
 export function askedPauseMs(details: Json | undefined): number {

@@ -1,6 +1,7 @@
 /**
- * Publishes what the leader has committed: the end of the log and the routing decisions. Everything from one iteration of the event loop leaves in one
- * message of each kind, together with the resulting dispatches, because each write to a socket wakes the bus.
+ * Publishes what the leader has committed: the end of the log and the routing decisions. Everything
+ * from one iteration of the event loop leaves in one message of each kind, together with the
+ * resulting dispatches, because each write to a socket wakes the bus.
  */
 import type { Assignment, DecisionsPublished } from "@triad/protocol";
 import type { Clock, Messenger } from "../ports.ts";
@@ -24,10 +25,19 @@ export class CommitPublisher {
     this.messenger = messenger;
   }
 
-  /** Notes an applied entry with this many commands. It is published at the end of the iteration, or earlier by `flush`. */
-  add({ index, term }: { readonly index: number; readonly term: number }, commands: number, events: readonly StateEvent[]): void {
+  /**
+   * Notes an applied entry with this many commands. It is published at the end of the iteration, or
+   * earlier by `flush`.
+   */
+  add(
+    { index, term }: { readonly index: number; readonly term: number },
+    commands: number,
+    events: readonly StateEvent[],
+  ): void {
     const before = this.unpublished;
-    const decisions = events.flatMap((event) => (event.kind === "routed" ? [decisionOf(event.pick, event.fence)] : []));
+    const decisions = events.flatMap((event) =>
+      event.kind === "routed" ? [decisionOf(event.pick, event.fence)] : [],
+    );
     this.unpublished = {
       index,
       term,
@@ -43,11 +53,22 @@ export class CommitPublisher {
     if (unpublished === undefined || !messenger.connected) return;
     const { index, term, commands, decisions } = unpublished;
     messenger.publishCommit(index, term, commands);
-    if (decisions.length > 0) messenger.publishDecisions({ kind: "decisions", index, term, decisions });
+    if (decisions.length > 0)
+      messenger.publishDecisions({ kind: "decisions", index, term, decisions });
   }
 }
 
 function decisionOf(pick: Assignment, fence: number) {
   const { task, step, member, agent, worker, routing } = pick;
-  return { task, step, member, agent, worker, fence, score: routing.score, runnerUp: routing.runnerUp, reason: routing.reason };
+  return {
+    task,
+    step,
+    member,
+    agent,
+    worker,
+    fence,
+    score: routing.score,
+    runnerUp: routing.runnerUp,
+    reason: routing.reason,
+  };
 }

@@ -1,6 +1,12 @@
 /** Builds the dispatch of an assigned step from Φ: all that its worker needs to run it. */
 
-import { type DispatchBody, type DispatchHead, eventBytes, limits, type TranscriptEvent } from "@triad/protocol";
+import {
+  type DispatchBody,
+  type DispatchHead,
+  eventBytes,
+  limits,
+  type TranscriptEvent,
+} from "@triad/protocol";
 import { leftOf, tightestBudget } from "../rules/state/accounts/budget.ts";
 import { type PinnedView, viewOf } from "../rules/state/conversations/pinned-view.ts";
 import { hasOthersAnswer, userFactsAt } from "../rules/state/conversations/user-facts.ts";
@@ -21,16 +27,27 @@ import { scoredOf } from "./scored-dispatch.ts";
 export type SentTranscript = Pick<DispatchBody, "since" | "facts" | "events">;
 
 /** For a worker that has nothing of the conversation. */
-export function wholeTranscript(tx: StateReader, { conversation, sees, facts }: PinnedView): SentTranscript {
-  return { since: 0, facts: factsByAge(tx, facts()), events: lastEvents(tx, conversation.id, sees, limits.DISPATCH_EVENTS_MAX) };
+export function wholeTranscript(
+  tx: StateReader,
+  { conversation, sees, facts }: PinnedView,
+): SentTranscript {
+  return {
+    since: 0,
+    facts: factsByAge(tx, facts()),
+    events: lastEvents(tx, conversation.id, sees, limits.DISPATCH_EVENTS_MAX),
+  };
 }
 
-/** Undefined if the task has no such open step any more. @param transcriptOf may leave out what the worker has already */
+/**
+ * Undefined if the task has no such open step any more.
+ * @param transcriptOf may leave out what the worker has already
+ */
 export function dispatchOf(
   tx: StateReader,
   id: string,
   k: number,
-  transcriptOf: (member: Member, view: PinnedView) => SentTranscript = (_member, view) => wholeTranscript(tx, view),
+  transcriptOf: (member: Member, view: PinnedView) => SentTranscript = (_member, view) =>
+    wholeTranscript(tx, view),
 ): { readonly head: Omit<DispatchHead, "no">; readonly body: DispatchBody } | undefined {
   const task = tx.task(id);
   const member = task?.step?.members[k];
@@ -75,7 +92,20 @@ export function dispatchOf(
     ...(member.variant === undefined ? {} : { variant: member.variant }),
     ...(task.scores === undefined ? {} : scoredOf(tx, task)),
   };
-  return { head: { fence, task: id, step, member: k, attempt, start, alone, conversation: conversation.id, agent }, body };
+  return {
+    head: {
+      fence,
+      task: id,
+      step,
+      member: k,
+      attempt,
+      start,
+      alone,
+      conversation: conversation.id,
+      agent,
+    },
+    body,
+  };
 }
 
 function checkOf(
@@ -96,11 +126,23 @@ function checkOf(
 function joinsOf(tx: StateReader, task: TaskRecord): Pick<DispatchBody, "joins"> {
   const { strategy } = task;
   if (task.step?.joins !== true || strategy.kind !== "ensemble") return {};
-  return { joins: { aggregate: strategy.aggregate, agents: answersToJoin({ tx }, task).map(({ agent }) => agent) } };
+  return {
+    joins: {
+      aggregate: strategy.aggregate,
+      agents: answersToJoin({ tx }, task).map(({ agent }) => agent),
+    },
+  };
 }
 
-/** Each member of a step gets an equal share. The step's own answers are not taken off here, because the worker does that as it replays them. */
-function budgetOf(tx: StateReader, task: TaskRecord, step: OpenStep): Pick<DispatchBody, "budgetLeftUsd"> {
+/**
+ * Each member of a step gets an equal share. The step's own answers are not taken off here, because
+ * the worker does that as it replays them.
+ */
+function budgetOf(
+  tx: StateReader,
+  task: TaskRecord,
+  step: OpenStep,
+): Pick<DispatchBody, "budgetLeftUsd"> {
   const budget = tightestBudget(tx, task);
   if (budget === undefined) return {};
   const leftUsd = leftOf(budget) + (paidInStep(tx, task.id, step)?.costUsd ?? 0);
@@ -108,7 +150,12 @@ function budgetOf(tx: StateReader, task: TaskRecord, step: OpenStep): Pick<Dispa
 }
 
 /** The last events of a conversation, oldest first, limited in number and bytes. */
-export function lastEvents(tx: StateReader, conversation: string, total: number, eventsMax: number): readonly TranscriptEvent[] {
+export function lastEvents(
+  tx: StateReader,
+  conversation: string,
+  total: number,
+  eventsMax: number,
+): readonly TranscriptEvent[] {
   const events: TranscriptEvent[] = [];
   let bytes = 0;
   for (let seq = total; seq > 0 && events.length < eventsMax; seq--) {

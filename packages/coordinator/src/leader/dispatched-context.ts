@@ -1,4 +1,7 @@
-/** What a dispatch says about C, the agent's context vector. Most steps never read it, so the worker computes it from the transcript if one does. */
+/**
+ * What a dispatch says about C, the agent's context vector. Most steps never read it, so the worker
+ * computes it from the transcript if one does.
+ */
 import type { DispatchBody, TranscriptEvent } from "@triad/protocol";
 import { termsOf, trustOf } from "../rules/state/learning/learning.ts";
 import type { StateReader } from "../rules/state/store/state-reader.ts";
@@ -11,7 +14,10 @@ export interface Receiver {
   readonly transcript: () => readonly TranscriptEvent[];
 }
 
-export function contextFor(state: StateReader, receiver: Receiver): Pick<DispatchBody, "context" | "terms" | "trust"> {
+export function contextFor(
+  state: StateReader,
+  receiver: Receiver,
+): Pick<DispatchBody, "context" | "terms" | "trust"> {
   const { agent, transcript } = receiver;
   const team = state.team();
   if (team === undefined) return { context: NO_BYTES };

@@ -1,4 +1,7 @@
-/** What the passing of time does to an open task: it starts, expires, tries a step again, or ends a sleep or a question. */
+/**
+ * What the passing of time does to an open task: it starts, expires, tries a step again, or ends a
+ * sleep or a question.
+ */
 import type { Command } from "@triad/protocol";
 import type { TaskRecord } from "../rules/state/records/records.ts";
 import { asked } from "../rules/state/store/journal.ts";
@@ -8,22 +11,42 @@ import type { StateReader } from "../rules/state/store/state-reader.ts";
 export function dueTimes(tx: StateReader, task: TaskRecord): readonly number[] {
   const times = task.startAt === undefined ? [] : [task.startAt];
   if (task.step === null) return times;
-  for (const { state, retryAt } of task.step.members) if (state === "waiting" && retryAt > 0) times.push(retryAt);
-  for (const { effect } of asked(tx, task.id, task.step)) if (effect.until !== undefined) times.push(effect.until);
+  for (const { state, retryAt } of task.step.members)
+    if (state === "waiting" && retryAt > 0) times.push(retryAt);
+  for (const { effect } of asked(tx, task.id, task.step))
+    if (effect.until !== undefined) times.push(effect.until);
   return times;
 }
 
-/** The commands that are due at this log time. A step whose next attempt is due needs none: it only has to be assigned. */
-export function dueCommands(tx: StateReader, { id: task, deadlineAt, startAt, step }: TaskRecord, at: number): readonly Command[] {
+/**
+ * The commands that are due at this log time. A step whose next attempt is due needs none: it only
+ * has to be assigned.
+ */
+export function dueCommands(
+  tx: StateReader,
+  { id: task, deadlineAt, startAt, step }: TaskRecord,
+  at: number,
+): readonly Command[] {
   if (deadlineAt !== null && deadlineAt <= at) {
     const error = { code: "TRIAD_DEADLINE", message: "the deadline passed before the task ended" };
     return [{ type: "EndTask", task, status: "expired", error, assign: [] }];
   }
   if (startAt !== undefined && startAt <= at) return [{ type: "StartTask", task, assign: [] }];
   if (step === null) return [];
-  return asked(tx, task, step).flatMap(({ member: { member }, effect: { n, until } }): readonly Command[] =>
-    until === undefined || until > at
-      ? []
-      : [{ type: "EffectResolved", task, n, member, verdict: { kind: "late" }, request: `late ${step.n} ${n} ${until}`, assign: [] }],
+  return asked(tx, task, step).flatMap(
+    ({ member: { member }, effect: { n, until } }): readonly Command[] =>
+      until === undefined || until > at
+        ? []
+        : [
+            {
+              type: "EffectResolved",
+              task,
+              n,
+              member,
+              verdict: { kind: "late" },
+              request: `late ${step.n} ${n} ${until}`,
+              assign: [],
+            },
+          ],
   );
 }

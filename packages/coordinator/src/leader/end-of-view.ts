@@ -1,18 +1,31 @@
-/** What a dispatch says about the end of the conversation: where the step's view of it ends, and what has come since. */
+/**
+ * What a dispatch says about the end of the conversation: where the step's view of it ends, and
+ * what has come since.
+ */
 import { type DispatchBody, eventBytes, limits, type TranscriptEvent } from "@triad/protocol";
 import type { PinnedView } from "../rules/state/conversations/pinned-view.ts";
 import type { StateReader } from "../rules/state/store/state-reader.ts";
 
-export function endOfView(tx: StateReader, view: PinnedView): Pick<DispatchBody, "eventsTotal" | "root" | "newer" | "unpinned"> {
+export function endOfView(
+  tx: StateReader,
+  view: PinnedView,
+): Pick<DispatchBody, "eventsTotal" | "root" | "newer" | "unpinned"> {
   const { conversation, sees, isPinned } = view;
   const { id, events, root } = conversation;
   if (!isPinned) return { eventsTotal: events, root, unpinned: true };
   if (sees >= events) return { eventsTotal: events, root };
-  return { eventsTotal: sees, root: tx.event(id, sees)?.id ?? "", newer: { seq: events, root, answered: answersOf(tx, view) } };
+  return {
+    eventsTotal: sees,
+    root: tx.event(id, sees)?.id ?? "",
+    newer: { seq: events, root, answered: answersOf(tx, view) },
+  };
 }
 
 /** The newest questions and answers that fit a dispatch. The last pair is always there. */
-function answersOf(tx: StateReader, { conversation, answered }: PinnedView): readonly TranscriptEvent[] {
+function answersOf(
+  tx: StateReader,
+  { conversation, answered }: PinnedView,
+): readonly TranscriptEvent[] {
   const events = answered.flatMap((seq) => tx.event(conversation.id, seq) ?? []);
   let bytes = 0;
   const tooOld = events.findLastIndex((event) => {

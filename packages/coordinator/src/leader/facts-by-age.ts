@@ -3,7 +3,10 @@
 import type { Fact, Facts, FactsDelta } from "@triad/protocol";
 import type { StateReader } from "../rules/state/store/state-reader.ts";
 
-/** Values by name, oldest first. The worker can't tell the age of facts whose events are not part of the dispatch. */
+/**
+ * Values by name, oldest first. The worker can't tell the age of facts whose events are not part of
+ * the dispatch.
+ */
 export function factsByAge(tx: StateReader, all: Facts): FactsDelta {
   const facts = Object.entries(all);
   const places = new Map<string, number>();

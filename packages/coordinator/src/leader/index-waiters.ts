@@ -2,7 +2,10 @@
 import { TriadError } from "@triad/protocol";
 import type { Clock } from "../ports.ts";
 
-/** After this long, this coordinator is probably cut off from the leader. The reader should ask another one. */
+/**
+ * After this long, this coordinator is probably cut off from the leader. The reader should ask
+ * another one.
+ */
 const APPLY_WAIT_MS = 10_000;
 
 interface IndexWaiter {
@@ -22,8 +25,8 @@ export class IndexWaiters {
   }
 
   /**
-   * Resolves when this index has been applied here. Rejects with TRIAD_NO_LEADER if that takes too long or this coordinator stops, because a read
-   * without it may be stale.
+   * Resolves when this index has been applied here. Rejects with TRIAD_NO_LEADER if that takes too
+   * long or this coordinator stops, because a read without it may be stale.
    */
   whenApplied(index: number): Promise<void> {
     if (this.appliedIndex() >= index) return Promise.resolve();
@@ -32,7 +35,13 @@ export class IndexWaiters {
         cancel();
         this.waiters.delete(waiter);
         if (applied) resolve();
-        else reject(new TriadError("TRIAD_NO_LEADER", "this coordinator did not receive what the leader has committed in time"));
+        else
+          reject(
+            new TriadError(
+              "TRIAD_NO_LEADER",
+              "this coordinator did not receive what the leader has committed in time",
+            ),
+          );
       };
       const waiter: IndexWaiter = { index, settle };
       const cancel = this.clock.schedule(APPLY_WAIT_MS, () => settle(false));

@@ -1,9 +1,10 @@
 /**
  * The leader's wall clock, adjusted so that it never falls behind log time.
  *
- * Log time is ahead of the wall clock if the clock was set back or the previous leader's clock ran ahead. Log time never goes back. If it stood still
- * until the clock caught up, deadlines given meanwhile would be past already or never come. So it advances with the monotonic clock at 0.9 times its
- * speed until the wall clock has caught up.
+ * Log time is ahead of the wall clock if the clock was set back or the previous leader's clock ran
+ * ahead. Log time never goes back. If it stood still until the clock caught up, deadlines given
+ * meanwhile would be past already or never come. So it advances with the monotonic clock at 0.9
+ * times its speed until the wall clock has caught up.
  */
 
 import type { Clock, NextPass } from "../ports.ts";

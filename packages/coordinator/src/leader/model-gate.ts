@@ -1,8 +1,10 @@
 /**
- * Decides when workers may call a model whose endpoint has limits, or anything else that has limits by a key. Only the leader does this, from memory. A new leader knows everything again once
- * every worker has reported.
+ * Decides when workers may call a model whose endpoint has limits, or anything else that has limits
+ * by a key. Only the leader does this, from memory. A new leader knows everything again once every
+ * worker has reported.
  *
- * A reply is held back until one of the worker's calls may begin, at most HOLD_MS, so that free capacity is used at once.
+ * A reply is held back until one of the worker's calls may begin, at most HOLD_MS, so that free
+ * capacity is used at once.
  */
 import { type GateReply, type GateRequest, limits, type ModelLineView } from "@triad/protocol";
 import type { Clock } from "../ports.ts";
@@ -36,21 +38,32 @@ export class ModelGate {
 
   /** Models with waiting calls, the longest line first. */
   get lines(): readonly ModelLineView[] {
-    const lines = [...this.gates].map(([model, { places }]) => ({ model, calls: places.underWay, waiting: places.waiting }));
+    const lines = [...this.gates].map(([model, { places }]) => ({
+      model,
+      calls: places.underWay,
+      waiting: places.waiting,
+    }));
     return lines
       .filter(({ waiting }) => waiting > 0)
       .sort((a, b) => b.waiting - a.waiting)
       .slice(0, limits.MODEL_LINES_SHOWN);
   }
 
-  /** @param term the term in which this coordinator leads. What it knows from an earlier term has gaps and is dropped. */
+  /**
+   * @param term the term in which this coordinator leads. What it knows from an earlier term has
+   *   gaps and is dropped.
+   */
   ask(request: GateRequest, term: number): Promise<GateReply> {
     if (term !== this.term) this.close();
     this.term = term;
     const { worker, model, waiting } = request;
     const nowMs = this.clock.monotonicMs();
     this.sweep(nowMs);
-    const gate = this.gates.get(model) ?? { places: new ModelPlaces(nowMs), held: new Map(), wake: undefined };
+    const gate = this.gates.get(model) ?? {
+      places: new ModelPlaces(nowMs),
+      held: new Map(),
+      wake: undefined,
+    };
     this.gates.set(model, gate);
     gate.places.hear(request, nowMs);
     this.answer(gate, worker);
@@ -70,7 +83,8 @@ export class ModelGate {
   private sweep(nowMs: number): void {
     if (nowMs - this.sweptAtMs < HOLD_MS) return;
     this.sweptAtMs = nowMs;
-    for (const [name, { places }] of this.gates) if (places.isForgotten(nowMs)) this.gates.delete(name);
+    for (const [name, { places }] of this.gates)
+      if (places.isForgotten(nowMs)) this.gates.delete(name);
   }
 
   private close(): void {
@@ -81,20 +95,28 @@ export class ModelGate {
     this.gates.clear();
   }
 
-  /** Answers workers whose calls may begin now, and schedules the next look if only time is missing. */
+  /**
+   * Answers workers whose calls may begin now, and schedules the next look if only time is missing.
+   */
   private look(gate: Gate): void {
     const nowMs = this.clock.monotonicMs();
-    for (const worker of [...gate.held.keys()]) if (gate.places.begin(worker, nowMs).length > 0) this.answer(gate, worker);
+    for (const worker of [...gate.held.keys()])
+      if (gate.places.begin(worker, nowMs).length > 0) this.answer(gate, worker);
     gate.wake?.();
     gate.wake = undefined;
     const nextMs = gate.places.nextMs(nowMs);
-    if (gate.held.size > 0 && nextMs <= HOLD_MS) gate.wake = this.clock.schedule(nextMs, () => this.look(gate));
+    if (gate.held.size > 0 && nextMs <= HOLD_MS)
+      gate.wake = this.clock.schedule(nextMs, () => this.look(gate));
   }
 
   private answer(gate: Gate, worker: string): void {
     const held = gate.held.get(worker);
     if (held === undefined) return;
     held.cancel();
-    held.answer({ kind: "gateIs", begin: gate.places.begin(worker, this.clock.monotonicMs()), waiting: gate.places.waiting });
+    held.answer({
+      kind: "gateIs",
+      begin: gate.places.begin(worker, this.clock.monotonicMs()),
+      waiting: gate.places.waiting,
+    });
   }
 }

@@ -1,9 +1,22 @@
-/** Knows the workers whose version is more than one release older. They would run steps by other rules, so they get none. */
-import { BoundedMap, type Command, type CommandResult, type Heartbeat, SERVED_LEVEL_MIN } from "@triad/protocol";
+/**
+ * Knows the workers whose version is more than one release older. They would run steps by other
+ * rules, so they get none.
+ */
+import {
+  BoundedMap,
+  type Command,
+  type CommandResult,
+  type Heartbeat,
+  SERVED_LEVEL_MIN,
+} from "@triad/protocol";
 
 /** Worker ids come from outside. */
 const WORKERS_KEPT = 4_096;
-const REGISTRATIONS: ReadonlySet<Command["type"]> = new Set<Command["type"]>(["StageTeam", "RegisterTeam", "RegisterWorker"]);
+const REGISTRATIONS: ReadonlySet<Command["type"]> = new Set<Command["type"]>([
+  "StageTeam",
+  "RegisterTeam",
+  "RegisterWorker",
+]);
 
 const messageFor = (worker: string): string =>
   `The worker ${worker} runs a version of Triad that is more than one release older than the coordinators'. It gets no steps. Restart it with their version.`;

@@ -1,14 +1,27 @@
 /** What the step that computes a score is told about the scored task, beside the conversation. */
-import { calledName, type DispatchBody, hasOnlyAsked, isAgentsDeed, SCORED_CALLS_MAX, type ScoredDispatch } from "@triad/protocol";
+import {
+  calledName,
+  type DispatchBody,
+  hasOnlyAsked,
+  isAgentsDeed,
+  SCORED_CALLS_MAX,
+  type ScoredDispatch,
+} from "@triad/protocol";
 import { heardInput } from "../rules/state/records/input-records.ts";
 import type { EffectRecord, TaskRecord } from "../rules/state/records/records.ts";
 import type { StateReader } from "../rules/state/store/state-reader.ts";
 
-/** For the inputs and results of all calls, in UTF-16 units. Older calls are left out, so that the dispatch fits a frame. */
+/**
+ * For the inputs and results of all calls, in UTF-16 units. Older calls are left out, so that the
+ * dispatch fits a frame.
+ */
 const CALLS_LENGTH_MAX = 48_000;
 const RESULT_LENGTH_MAX = 8_000;
 
-export function scoredOf(tx: StateReader, { scores }: TaskRecord): Partial<Pick<DispatchBody, "input" | "user" | "variant" | "scored">> {
+export function scoredOf(
+  tx: StateReader,
+  { scores }: TaskRecord,
+): Partial<Pick<DispatchBody, "input" | "user" | "variant" | "scored">> {
   const task = scores === undefined ? undefined : tx.task(scores.task);
   if (scores === undefined || task?.phase !== "ended") return {};
   const { id, error, refusal, user } = task;
@@ -22,10 +35,18 @@ export function scoredOf(tx: StateReader, { scores }: TaskRecord): Partial<Pick<
     costUsd: task.usage?.costUsd ?? 0,
     durationMs: Math.max(0, (task.endedAt ?? 0) - task.openedAt),
   };
-  return { input: heardInput(tx.input(id)), ...(user === undefined ? {} : { user }), variant: scores.name, scored };
+  return {
+    input: heardInput(tx.input(id)),
+    ...(user === undefined ? {} : { user }),
+    variant: scores.name,
+    scored,
+  };
 }
 
-/** Of the task's last steps, with the one in which it failed. The calls of an ensemble's members are not among them. */
+/**
+ * Of the task's last steps, with the one in which it failed. The calls of an ensemble's members are
+ * not among them.
+ */
 function workOf(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "agents" | "calls"> {
   const agents: string[] = [];
   const calls: ScoredDispatch["calls"][number][] = [];
@@ -52,6 +73,10 @@ function workOf(tx: StateReader, task: TaskRecord): Pick<ScoredDispatch, "agents
 function callOf(agent: string, effect: EffectRecord): ScoredDispatch["calls"][number] {
   const { input = "", outcome } = effect;
   const call = { agent, name: calledName(effect), input };
-  if (outcome?.kind !== "returned") return { ...call, error: outcome?.error.message ?? "it has no result" };
-  return { ...call, result: (outcome.body?.head ?? outcome.value).slice(0, RESULT_LENGTH_MAX).toWellFormed() };
+  if (outcome?.kind !== "returned")
+    return { ...call, error: outcome?.error.message ?? "it has no result" };
+  return {
+    ...call,
+    result: (outcome.body?.head ?? outcome.value).slice(0, RESULT_LENGTH_MAX).toWellFormed(),
+  };
 }

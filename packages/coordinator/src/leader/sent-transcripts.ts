@@ -1,8 +1,10 @@
 /**
- * Remembers how much of each conversation was sent to a worker's actors in this term, so that the next dispatch carries only new events.
+ * Remembers how much of each conversation was sent to a worker's actors in this term, so that the
+ * next dispatch carries only new events.
  *
- * This is a guess: a message may be lost, or a thread may have ended or dropped its transcript. The worker notices by the hash chain and asks for
- * everything. Kept in memory only, with the same size limit as on the worker's side.
+ * This is a guess: a message may be lost, or a thread may have ended or dropped its transcript. The
+ * worker notices by the hash chain and asks for everything. Kept in memory only, with the same size
+ * limit as on the worker's side.
  */
 import { BoundedMap, limits } from "@triad/protocol";
 

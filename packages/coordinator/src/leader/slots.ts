@@ -1,9 +1,12 @@
 /**
- * Computes the slots of a schedule in its time zone. Only the leader does this and writes the result to the log.
+ * Computes the slots of a schedule in its time zone. Only the leader does this and writes the
+ * result to the log.
  *
- * The library knows the pattern, but not what people expect when clocks change: of a list or range of times, it drops the skipped ones and repeats those that
- * occur twice. So it finds the local times here, as in a zone whose clocks never change. If clocks are set forward, a slot in the skipped hour moves to
- * the end of that hour. If they are set back, a time that occurs twice is one slot. Only a pattern for every hour follows the hours as they pass.
+ * The library knows the pattern, but not what people expect when clocks change: of a list or range
+ * of times, it drops the skipped ones and repeats those that occur twice. So it finds the local
+ * times here, as in a zone whose clocks never change. If clocks are set forward, a slot in the
+ * skipped hour moves to the end of that hour. If they are set back, a time that occurs twice is one
+ * slot. Only a pattern for every hour follows the hours as they pass.
  */
 import { localOf, momentOf } from "@triad/protocol";
 import { Cron } from "croner";
@@ -20,32 +23,44 @@ export interface DueSlots {
 }
 
 /** Returns what is wrong with a pattern or a time zone, or undefined. */
-export function slotProblem(cron: string, zone: string): { readonly field: "cron" | "zone"; readonly message: string } | undefined {
+export function slotProblem(
+  cron: string,
+  zone: string,
+): { readonly field: "cron" | "zone"; readonly message: string } | undefined {
   try {
     new Intl.DateTimeFormat("en", { timeZone: zone });
   } catch {
-    return { field: "zone", message: `"${zone}" is not a time zone; use a name such as Europe/Berlin, or UTC` };
+    return {
+      field: "zone",
+      message: `"${zone}" is not a time zone; use a name such as Europe/Berlin, or UTC`,
+    };
   }
-  const wanted = 'five fields (minute, hour, day of the month, month, day of the week) such as "0 8 * * 1-5", or @daily';
+  const wanted =
+    'five fields (minute, hour, day of the month, month, day of the week) such as "0 8 * * 1-5", or @daily';
   // The library also accepts a date, and fields for seconds and years.
-  if (!/^\s*(?:@[a-z]+|\S+(?:\s+\S+){4})\s*$/i.test(cron)) return { field: "cron", message: `"${cron}" must be ${wanted}` };
+  if (!/^\s*(?:@[a-z]+|\S+(?:\s+\S+){4})\s*$/i.test(cron))
+    return { field: "cron", message: `"${cron}" must be ${wanted}` };
   try {
     patternOf(cron, zone);
     return undefined;
   } catch (error) {
-    const why = error instanceof Error ? error.message.replace(/^CronPattern: /, "") : String(error);
+    const why =
+      error instanceof Error ? error.message.replace(/^CronPattern: /, "") : String(error);
     return { field: "cron", message: `"${cron}" must be ${wanted}: ${why}` };
   }
 }
 
-const patternOf = (cron: string, zone: string): Cron => new Cron(cron, { mode: "5-part", timezone: zone });
+const patternOf = (cron: string, zone: string): Cron =>
+  new Cron(cron, { mode: "5-part", timezone: zone });
 
 const HOUR_MS = 3_600_000;
 
 function isEveryHour(cron: string): boolean {
   const [, hour] = cron.trim().split(/\s+/);
   if (hour === undefined) return cron.trim().toLowerCase() === "@hourly";
-  return patternOf(`0 ${hour} * * *`, "UTC").nextRuns(24, new Date(0)).at(-1)?.getTime() === 24 * HOUR_MS;
+  return (
+    patternOf(`0 ${hour} * * *`, "UTC").nextRuns(24, new Date(0)).at(-1)?.getTime() === 24 * HOUR_MS
+  );
 }
 
 /** Returns the function that finds the first slot after a time. */
@@ -57,7 +72,8 @@ function slotsOf(cron: string, zone: string): (afterMs: number) => number | unde
   const pattern = patternOf(cron, "UTC");
   return (afterMs) => {
     let local = pattern.nextRun(new Date(localOf(afterMs, zone)));
-    while (local !== null && momentOf(local.getTime(), zone) <= afterMs) local = pattern.nextRun(local);
+    while (local !== null && momentOf(local.getTime(), zone) <= afterMs)
+      local = pattern.nextRun(local);
     return local === null ? undefined : momentOf(local.getTime(), zone);
   };
 }
@@ -72,7 +88,8 @@ export function dueSlots(cron: string, zone: string, first: number, nowMs: numbe
   const after = slotsOf(cron, zone);
   let due = [first, ...slotsUntil(after, first, nowMs, COUNTED_MAX)];
   const count = due.length - 1;
-  // There are more. The latest two are looked for in a period before now, which becomes longer until it has them.
+  // There are more. The latest two are looked for in a period before now, which becomes longer
+  // until it has them.
   if (count === COUNTED_MAX) {
     for (let periodMs = HOUR_MS / 60; ; periodMs *= 2) {
       const late = slotsUntil(after, nowMs - periodMs, nowMs, Number.POSITIVE_INFINITY);
@@ -90,8 +107,18 @@ export function dueSlots(cron: string, zone: string, first: number, nowMs: numbe
   };
 }
 
-function slotsUntil(after: (atMs: number) => number | undefined, fromMs: number, endMs: number, most: number): number[] {
+function slotsUntil(
+  after: (atMs: number) => number | undefined,
+  fromMs: number,
+  endMs: number,
+  most: number,
+): number[] {
   const found: number[] = [];
-  for (let next = after(fromMs); next !== undefined && next <= endMs && found.length < most; next = after(next)) found.push(next);
+  for (
+    let next = after(fromMs);
+    next !== undefined && next <= endMs && found.length < most;
+    next = after(next)
+  )
+    found.push(next);
   return found;
 }

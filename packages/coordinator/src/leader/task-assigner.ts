@@ -1,4 +1,7 @@
-/** Assigns waiting tasks to workers, at the leader. Only one `Assign` command is in flight at a time. */
+/**
+ * Assigns waiting tasks to workers, at the leader. Only one `Assign` command is in flight at a
+ * time.
+ */
 import type { Command, CommandResult } from "@triad/protocol";
 import type { Clock } from "../ports.ts";
 import type { LiveIndex } from "./live/live-index.ts";
@@ -22,7 +25,10 @@ export class TaskAssigner {
   private readonly ports: TaskAssignerPorts;
   private isScheduled = false;
   private isAssigning = false;
-  /** The last Assign was refused, so no applied entry will trigger the next one. The coming pass does. */
+  /**
+   * The last Assign was refused, so no applied entry will trigger the next one. The coming pass
+   * does.
+   */
   private isRefused = false;
 
   constructor(ports: TaskAssignerPorts) {
@@ -38,7 +44,10 @@ export class TaskAssigner {
     newTasks.changed(task, waits ? index.workingTasks().get(task) : undefined);
   }
 
-  /** Call this after each applied entry. @param isPlaceFreed whether an agent may have free capacity again */
+  /**
+   * Call this after each applied entry.
+   * @param isPlaceFreed whether an agent may have free capacity again
+   */
   applied(isPlaceFreed: boolean): void {
     if (isPlaceFreed) this.ports.waiting.placeFreed();
     if (this.ports.waiting.hasUntried) this.schedule();

@@ -1,7 +1,9 @@
 /**
- * Times at which the leader looks at a task again, for deadlines, retries and the like. A new leader rebuilds them from the state.
+ * Times at which the leader looks at a task again, for deadlines, retries and the like. A new
+ * leader rebuilds them from the state.
  *
- * A binary heap. A due timer is checked against the state, so a timer need not be removed when its task changes.
+ * A binary heap. A due timer is checked against the state, so a timer need not be removed when its
+ * task changes.
  */
 
 import { spaceOf } from "@triad/protocol";
@@ -38,7 +40,11 @@ export class TimerQueue {
   /** Removes and returns the timers that are due, earliest first. */
   takeDue(nowMs: number, most: number = Number.POSITIVE_INFINITY): readonly Timer[] {
     const due: Timer[] = [];
-    for (let first = this.heap[0]; first !== undefined && first.at <= nowMs && due.length < most; first = this.heap[0]) {
+    for (
+      let first = this.heap[0];
+      first !== undefined && first.at <= nowMs && due.length < most;
+      first = this.heap[0]
+    ) {
       due.push(first);
       this.removeFirst();
     }
@@ -65,7 +71,10 @@ export class TimerQueue {
   }
 }
 
-/** Per space and pass. A million reminders may be due at nine o'clock, and the leader can't propose so many commands at once. */
+/**
+ * Per space and pass. A million reminders may be due at nine o'clock, and the leader can't propose
+ * so many commands at once.
+ */
 const DUE_MAX = 256;
 
 /** Timers by space, so that those of one space don't make those of another late. */

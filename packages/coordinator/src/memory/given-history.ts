@@ -6,17 +6,31 @@ import { Application } from "../rules/state/store/application.ts";
 import { newConversation } from "../rules/state/tasks/task-lifecycle.ts";
 import type { MemoryLeader } from "./memory-leader.ts";
 
-/** The events keep their times, and so their ids. @param store keeps a text that is too large for an event */
-export function placeHistory(leader: MemoryLeader, past: Recording, store: (text: string) => StoredBody): void {
+/**
+ * The events keep their times, and so their ids.
+ * @param store keeps a text that is too large for an event
+ */
+export function placeHistory(
+  leader: MemoryLeader,
+  past: Recording,
+  store: (text: string) => StoredBody,
+): void {
   leader.edit((app) => {
     let conversation = { ...newConversation(past.conversation), lastAgent: past.lastAgent ?? null };
     // The steps keep the order of the facts.
     for (const [step, [name, value]] of Object.entries(factsAfter(past.history)).entries())
-      conversation = mergeFacts(app, conversation, { [name]: value }, { task: "", step, agent: "" }) ?? conversation;
+      conversation =
+        mergeFacts(app, conversation, { [name]: value }, { task: "", step, agent: "" }) ??
+        conversation;
     for (const { at, whole, ...event } of past.history) {
       const stored = whole === undefined ? undefined : store(whole);
-      const body = stored && { body: { ref: stored.ref, bytes: stored.bytes, chunks: stored.chunks } };
-      conversation = new Application(app.tx, at, app.seq, app.sha256).append(conversation, { ...event, ...body });
+      const body = stored && {
+        body: { ref: stored.ref, bytes: stored.bytes, chunks: stored.chunks },
+      };
+      conversation = new Application(app.tx, at, app.seq, app.sha256).append(conversation, {
+        ...event,
+        ...body,
+      });
     }
     app.putConversation(conversation);
   });

@@ -2,8 +2,8 @@
  * Sends one HTTP answer over NATS in numbered pieces, with flow control.
  *
  * A1: At most API_PIECES_MAX pieces may be unacknowledged.
- * A2: If nothing is in flight, an empty piece is sent after API_BEAT_MS of silence. The client must acknowledge it like any other, so that each side
- * notices within seconds if the other is gone.
+ * A2: If nothing is in flight, an empty piece is sent after API_BEAT_MS of silence. The client must
+ * acknowledge it like any other, so that each side notices within seconds if the other is gone.
  */
 import { type ApiAnswer, limits } from "@triad/protocol";
 
@@ -16,7 +16,10 @@ export class OutgoingAnswer {
   private sent = 0;
   private taken = 0;
   private sentAtMs: number;
-  /** When the oldest unacknowledged piece was sent, or the last acknowledgement arrived, whichever is later. */
+  /**
+   * When the oldest unacknowledged piece was sent, or the last acknowledgement arrived, whichever
+   * is later.
+   */
   private waitingSinceMs: number;
   private wake: (() => void) | undefined;
   private stopped = false;
@@ -28,15 +31,31 @@ export class OutgoingAnswer {
   }
 
   /** Sends a piece. Call this only after `room` has resolved with true. */
-  send(nowMs: number, piece: { readonly head?: ApiHead | undefined; readonly bytes?: Uint8Array; readonly last?: boolean }): void {
+  send(
+    nowMs: number,
+    piece: {
+      readonly head?: ApiHead | undefined;
+      readonly bytes?: Uint8Array;
+      readonly last?: boolean;
+    },
+  ): void {
     if (this.stopped) return;
     if (this.sent === this.taken) this.waitingSinceMs = nowMs;
     this.sentAtMs = nowMs;
     const { head, bytes = NOTHING, last = false } = piece;
-    this.publish({ kind: "apiAnswer", n: ++this.sent, ...(head === undefined ? {} : { head }), bytes, last });
+    this.publish({
+      kind: "apiAnswer",
+      n: ++this.sent,
+      ...(head === undefined ? {} : { head }),
+      bytes,
+      last,
+    });
   }
 
-  /** Resolves with true once another piece may be sent (A1), and with false if the client wants no more. */
+  /**
+   * Resolves with true once another piece may be sent (A1), and with false if the client wants no
+   * more.
+   */
   async room(): Promise<boolean> {
     while (!this.stopped && this.sent - this.taken >= limits.API_PIECES_MAX) {
       await new Promise<void>((resolve) => {
@@ -55,7 +74,8 @@ export class OutgoingAnswer {
 
   /** Follows A2. */
   beat(nowMs: number): void {
-    if (this.sent === this.taken && nowMs - this.sentAtMs >= limits.API_BEAT_MS) this.send(nowMs, {});
+    if (this.sent === this.taken && nowMs - this.sentAtMs >= limits.API_BEAT_MS)
+      this.send(nowMs, {});
   }
 
   /** How long unacknowledged pieces have waited without any acknowledgement. */

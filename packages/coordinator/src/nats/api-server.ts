@@ -1,11 +1,15 @@
 /**
- * Serves the client API over NATS. Requests on this coordinator's `api` subject go to its own HTTP server through an in-memory connection, so routes,
- * checks and errors are the same. Answers are sent in pieces that the client acknowledges (api-answer.ts).
+ * Serves the client API over NATS. Requests on this coordinator's `api` subject go to its own HTTP
+ * server through an in-memory connection, so routes, checks and errors are the same. Answers are
+ * sent in pieces that the client acknowledges (api-answer.ts).
  *
- * D1: Every process that may publish on this subject may use the API. NATS has its own credentials, and they allow more than the API does. A request
- * without a key therefore carries this coordinator's own bearer token.
- * D2: If the client reads nothing for STALLED_READER_MS, the request is aborted and its answer dropped.
- * D3: No message may cause an exception in the NATS client's reader. That would end the reader, and this coordinator would receive nothing more.
+ * D1: Every process that may publish on this subject may use the API. NATS has its own credentials,
+ * and they allow more than the API does. A request without a key therefore carries this
+ * coordinator's own bearer token.
+ * D2: If the client reads nothing for STALLED_READER_MS, the request is aborted and its answer
+ * dropped.
+ * D3: No message may cause an exception in the NATS client's reader. That would end the reader, and
+ * this coordinator would receive nothing more.
  */
 import type { IncomingMessage, Server } from "node:http";
 import { duplexPair } from "node:stream";
@@ -75,24 +79,34 @@ export class NatsApiServer {
         if (error) return;
         try {
           const { message } = decodeMessage(data);
-          if (message.kind === "apiRequest" && reply !== undefined && reply !== "") this.serve(message, reply);
+          if (message.kind === "apiRequest" && reply !== undefined && reply !== "")
+            this.serve(message, reply);
           else if (message.kind === "apiFlow") this.flow(message);
           else this.options.dropped("invalid", subject);
         } catch (cause) {
           this.options.dropped("invalid", subject); // Follows D3.
-          if (!(cause instanceof TriadError)) this.options.warn("a message to the API could not be handled", { error: String(cause) });
+          if (!(cause instanceof TriadError))
+            this.options.warn("a message to the API could not be handled", {
+              error: String(cause),
+            });
         }
       },
     });
     this.timer = setInterval(() => this.beat(), limits.API_BEAT_MS);
   }
 
-  /** Refuses new requests, so that clients try another coordinator at once. Running requests end with the HTTP server, which must be closed next. */
+  /**
+   * Refuses new requests, so that clients try another coordinator at once. Running requests end
+   * with the HTTP server, which must be closed next.
+   */
   close(): void {
     this.closing = true;
   }
 
-  /** Call this after the HTTP server has closed. Waits up to DRAIN_MS for unfinished answers, then aborts them. */
+  /**
+   * Call this after the HTTP server has closed. Waits up to DRAIN_MS for unfinished answers, then
+   * aborts them.
+   */
   async stop(): Promise<void> {
     if (this.open.size > 0) {
       const { promise, resolve } = Promise.withResolvers<void>();
@@ -113,7 +127,11 @@ export class NatsApiServer {
     const asked = this.admit(request);
     if (asked instanceof TriadError) {
       const { status, headers, body } = answerOf(asked);
-      const head = { status, contentType: headers["content-type"] ?? "", retryAfter: headers["retry-after"] ?? "" };
+      const head = {
+        status,
+        contentType: headers["content-type"] ?? "",
+        retryAfter: headers["retry-after"] ?? "",
+      };
       answer.send(monotonicMs(), { head, bytes: Buffer.from(body), last: true });
       return;
     }
@@ -121,8 +139,8 @@ export class NatsApiServer {
     this.open.set(request.stream, open);
     pump(asked.response, answer, monotonicMs)
       .catch((error: unknown) => {
-        // If the client stopped reading, there is nothing to report. Otherwise the server broke off the answer. The client then gets no more beats
-        // and asks another coordinator.
+        // If the client stopped reading, there is nothing to report. Otherwise the server broke off
+        // the answer. The client then gets no more beats and asks another coordinator.
         if (this.open.get(request.stream) === open)
           warn("an answer over NATS was interrupted", { path: request.path, error: String(error) });
       })
@@ -131,15 +149,29 @@ export class NatsApiServer {
 
   /** Starts the request, or returns why not. */
   private admit(request: ApiRequest): Asked | TriadError {
-    if (this.closing) return new TriadError("TRIAD_NOT_READY", "This coordinator is stopping. Repeat the request at another one.");
+    if (this.closing)
+      return new TriadError(
+        "TRIAD_NOT_READY",
+        "This coordinator is stopping. Repeat the request at another one.",
+      );
     if (this.open.size >= HELD_REQUESTS_MAX) {
-      return new TriadError("TRIAD_OVERLOADED", "Too many requests are open at this coordinator. Repeat this one later.");
+      return new TriadError(
+        "TRIAD_OVERLOADED",
+        "Too many requests are open at this coordinator. Repeat this one later.",
+      );
     }
     return this.ask(request);
   }
 
   /** Sends the request to this coordinator's own HTTP server. */
-  private ask({ method, path, accept, lastEventId, body, authorization = this.own }: ApiRequest): Asked {
+  private ask({
+    method,
+    path,
+    accept,
+    lastEventId,
+    body,
+    authorization = this.own,
+  }: ApiRequest): Asked {
     const [near, far] = duplexPair();
     // If one side of the connection closes, close the other too.
     near.once("close", () => far.destroy());
@@ -157,7 +189,9 @@ export class NatsApiServer {
           host: "127.0.0.1",
           accept,
           ...(lastEventId === "" ? {} : { "last-event-id": lastEventId }),
-          ...(body === "" ? {} : { "content-type": "application/json", "content-length": Buffer.byteLength(body) }),
+          ...(body === ""
+            ? {}
+            : { "content-type": "application/json", "content-length": Buffer.byteLength(body) }),
           ...(authorization === undefined ? {} : { authorization }), // Follows D1.
         },
       },
@@ -200,13 +234,21 @@ export class NatsApiServer {
 }
 
 /**
- * Sends the response in pieces. The pieces of an event stream leave immediately. Otherwise one piece is held back, so that a short answer fits one
- * message.
+ * Sends the response in pieces. The pieces of an event stream leave immediately. Otherwise one
+ * piece is held back, so that a short answer fits one message.
  */
-async function pump(asked: Promise<IncomingMessage>, answer: OutgoingAnswer, monotonicMs: () => number): Promise<void> {
+async function pump(
+  asked: Promise<IncomingMessage>,
+  answer: OutgoingAnswer,
+  monotonicMs: () => number,
+): Promise<void> {
   const response = await asked;
   const contentType = response.headers["content-type"] ?? "";
-  let head: ApiHead | undefined = { status: response.statusCode ?? 500, contentType, retryAfter: response.headers["retry-after"] ?? "" };
+  let head: ApiHead | undefined = {
+    status: response.statusCode ?? 500,
+    contentType,
+    retryAfter: response.headers["retry-after"] ?? "",
+  };
   const send = async (bytes: Uint8Array, last: boolean): Promise<boolean> => {
     if (!(await answer.room())) return false;
     answer.send(monotonicMs(), { head, bytes, last });

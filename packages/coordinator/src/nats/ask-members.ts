@@ -1,4 +1,7 @@
-/** Sends one request about the members to one coordinator. Used by coordinators, and by a process that wants to join. */
+/**
+ * Sends one request about the members to one coordinator. Used by coordinators, and by a process
+ * that wants to join.
+ */
 import { type NatsConnection, RequestError, TimeoutError } from "@nats-io/transport-node";
 import { decodeMessage, encodeMessage, type MembersQuestion, TriadError } from "@triad/protocol";
 import type { MembersAnswer } from "../leader/members/member-changes.ts";
@@ -11,11 +14,24 @@ export async function askMembers(
   timeoutMs: number,
 ): Promise<MembersAnswer | undefined> {
   try {
-    const { data } = await connection.request(subject, encodeMessage({ kind: "members", question }), { timeout: Math.max(1, timeoutMs) });
+    const { data } = await connection.request(
+      subject,
+      encodeMessage({ kind: "members", question }),
+      { timeout: Math.max(1, timeoutMs) },
+    );
     const { message } = decodeMessage(data);
-    return message.kind === "membersAre" || message.kind === "notLeader" || message.kind === "refused" ? message : undefined;
+    return message.kind === "membersAre" ||
+      message.kind === "notLeader" ||
+      message.kind === "refused"
+      ? message
+      : undefined;
   } catch (error) {
-    if (error instanceof RequestError || error instanceof TimeoutError || error instanceof TriadError) return undefined;
+    if (
+      error instanceof RequestError ||
+      error instanceof TimeoutError ||
+      error instanceof TriadError
+    )
+      return undefined;
     throw error;
   }
 }

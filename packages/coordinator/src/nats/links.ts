@@ -1,6 +1,6 @@
 /**
- * Opens a coordinator's two NATS connections: one for small, urgent messages and one for snapshots, so that snapshot data in a socket buffer does not
- * delay heartbeats.
+ * Opens a coordinator's two NATS connections: one for small, urgent messages and one for snapshots,
+ * so that snapshot data in a socket buffer does not delay heartbeats.
  */
 import { ServerSearch } from "@triad/protocol/nats";
 import type { Logger } from "pino";
@@ -16,14 +16,25 @@ export interface Links {
 }
 
 /** @param bus an in-process bus that replaces the nats-server */
-export async function openLinks({ id, nats }: CoordinatorOptions, bus: LocalNats | undefined, log: Logger): Promise<Links> {
-  if (bus !== undefined) return { link: linkOf(bus.connect(true)), snapshotLink: linkOf(bus.connect(true)), seek: () => undefined };
+export async function openLinks(
+  { id, nats }: CoordinatorOptions,
+  bus: LocalNats | undefined,
+  log: Logger,
+): Promise<Links> {
+  if (bus !== undefined)
+    return {
+      link: linkOf(bus.connect(true)),
+      snapshotLink: linkOf(bus.connect(true)),
+      seek: () => undefined,
+    };
   const search = new ServerSearch();
   const link = await openLink(
     nats,
     `triad-${id}`,
     (connected, unfit) =>
-      unfit === undefined ? log.info({ connected }, "nats connection") : log.error({ code: unfit.code }, unfit.message),
+      unfit === undefined
+        ? log.info({ connected }, "nats connection")
+        : log.error({ code: unfit.code }, unfit.message),
     search,
   );
   const seek = (hasLeader: boolean, nowMs: number): void => {
@@ -35,7 +46,11 @@ export async function openLinks({ id, nats }: CoordinatorOptions, bus: LocalNats
       );
   };
   try {
-    return { link, snapshotLink: await openLink(nats, `triad-${id}-snapshots`, () => undefined, search), seek };
+    return {
+      link,
+      snapshotLink: await openLink(nats, `triad-${id}-snapshots`, () => undefined, search),
+      seek,
+    };
   } catch (error) {
     await link.close();
     throw error;

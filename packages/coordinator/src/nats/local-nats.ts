@@ -1,10 +1,19 @@
 /**
- * An in-process replacement for a nats-server, with the features that coordinators and workers use: subjects with wildcards, requests, and the "no
- * responders" error. A single process then needs no server and still runs the same code as a cluster.
+ * An in-process replacement for a nats-server, with the features that coordinators and workers use:
+ * subjects with wildcards, requests, and the "no responders" error. A single process then needs no
+ * server and still runs the same code as a cluster.
  *
- * L1: A message is delivered in a later iteration of the event loop, in the order of publishing, as over a socket.
+ * L1: A message is delivered in a later iteration of the event loop, in the order of publishing, as
+ * over a socket.
  */
-import { errors, type Msg, type NatsConnection, RequestError, type Subscription, TimeoutError } from "@nats-io/transport-node";
+import {
+  errors,
+  type Msg,
+  type NatsConnection,
+  RequestError,
+  type Subscription,
+  TimeoutError,
+} from "@nats-io/transport-node";
 import { limits } from "@triad/protocol";
 
 type Receive = (error: Error | null, message: Msg) => void;
@@ -48,17 +57,25 @@ export class LocalNats {
   }
 
   leave(owner: LocalConnection): void {
-    for (const some of this.listeners.values()) for (const listener of some) if (listener.owner === owner) this.remove(listener);
+    for (const some of this.listeners.values())
+      for (const listener of some) if (listener.owner === owner) this.remove(listener);
   }
 
   /** @returns the number of listeners */
-  publish(from: LocalConnection, subject: string, data: Uint8Array, reply: string | undefined): number {
+  publish(
+    from: LocalConnection,
+    subject: string,
+    data: Uint8Array,
+    reply: string | undefined,
+  ): number {
     let count = 0;
     const deliver = (some: ReadonlySet<Listener> | undefined): void =>
       some?.forEach((listener) => {
         if (listener.owner === from && from.noEcho) return;
         count++;
-        this.soon(() => some.has(listener) && listener.receive(null, this.messageOf(subject, data, reply)));
+        this.soon(
+          () => some.has(listener) && listener.receive(null, this.messageOf(subject, data, reply)),
+        );
       });
     deliver(this.listeners.get(subject));
     this.patterns.forEach((pattern, name) => {
@@ -102,26 +119,44 @@ class LocalConnection {
     this.noEcho = noEcho;
   }
 
-  publish(subject: string, data: Uint8Array = new Uint8Array(0), { reply }: { readonly reply?: string } = {}): void {
+  publish(
+    subject: string,
+    data: Uint8Array = new Uint8Array(0),
+    { reply }: { readonly reply?: string } = {},
+  ): void {
     if (!this.isOver) this.bus.publish(this, subject, data, reply);
   }
 
-  subscribe(subject: string, { callback }: { readonly callback: Receive }): Pick<Subscription, "unsubscribe"> {
+  subscribe(
+    subject: string,
+    { callback }: { readonly callback: Receive },
+  ): Pick<Subscription, "unsubscribe"> {
     return { unsubscribe: this.bus.listen({ owner: this, subject, receive: callback }) };
   }
 
-  request(subject: string, data: Uint8Array, { timeout }: { readonly timeout: number }): Promise<Msg> {
+  request(
+    subject: string,
+    data: Uint8Array,
+    { timeout }: { readonly timeout: number },
+  ): Promise<Msg> {
     return new Promise((resolve, reject) => {
       const inbox = this.bus.newInbox();
       const timer = setTimeout(() => done(() => reject(new TimeoutError())), timeout);
-      const { unsubscribe } = this.subscribe(inbox, { callback: (_error, message) => done(() => resolve(message)) });
+      const { unsubscribe } = this.subscribe(inbox, {
+        callback: (_error, message) => done(() => resolve(message)),
+      });
       const done = (settle: () => void): void => {
         clearTimeout(timer);
         unsubscribe();
         settle();
       };
       const isHeard = this.bus.publish(this, subject, data, inbox) > 0;
-      if (!isHeard) done(() => reject(new RequestError("no responders", { cause: new errors.NoRespondersError(subject) })));
+      if (!isHeard)
+        done(() =>
+          reject(
+            new RequestError("no responders", { cause: new errors.NoRespondersError(subject) }),
+          ),
+        );
     });
   }
 
@@ -149,10 +184,17 @@ class LocalConnection {
   }
 }
 
-/** Publishes the answers to requests. It has no subscriptions of its own, so every listener gets them. */
+/**
+ * Publishes the answers to requests. It has no subscriptions of its own, so every listener gets
+ * them.
+ */
 const OUTSIDE = new LocalConnection(new LocalNats(), false);
 
 function patternOf(subject: string): RegExp {
-  const tokens = subject.split(".").map((token) => (token === ">" ? ".+" : token === "*" ? "[^.]+" : token.replace(/\W/g, "\\$&")));
+  const tokens = subject
+    .split(".")
+    .map((token) =>
+      token === ">" ? ".+" : token === "*" ? "[^.]+" : token.replace(/\W/g, "\\$&"),
+    );
   return new RegExp(`^${tokens.join("\\.")}$`);
 }

@@ -1,6 +1,7 @@
 /**
- * A NATS connection that knows whether it is connected. Nothing is published while it is not, because the NATS client would buffer the messages and
- * send a burst of stale votes and appends after the reconnect.
+ * A NATS connection that knows whether it is connected. Nothing is published while it is not,
+ * because the NATS client would buffer the messages and send a burst of stale votes and appends
+ * after the reconnect.
  */
 import type { NatsConnection } from "@nats-io/transport-node";
 import { maxPayloadError, parseNatsAddress, type TriadError, takesFrames } from "@triad/protocol";
@@ -30,10 +31,17 @@ export async function openLink(
   onStatus: OnStatus,
   search: ServerSearch = new ServerSearch(),
 ): Promise<NatsLink> {
-  const connection = await connectNats(address, { name, timeoutMs: CONNECT_TIMEOUT_MS, noEcho: true, search });
+  const connection = await connectNats(address, {
+    name,
+    timeoutMs: CONNECT_TIMEOUT_MS,
+    noEcho: true,
+    search,
+  });
   // After a reconnect, the server may accept only smaller messages than before.
   const tooSmall = (): TriadError | undefined =>
-    takesFrames(connection.info) ? undefined : maxPayloadError(parseNatsAddress(address).servers.join(", "), connection.info?.max_payload);
+    takesFrames(connection.info)
+      ? undefined
+      : maxPayloadError(parseNatsAddress(address).servers.join(", "), connection.info?.max_payload);
   const state = { connected: true };
   void watch(connection, (connected) => {
     state.connected = connected;
@@ -42,16 +50,25 @@ export async function openLink(
   return {
     connection,
     get connected() {
-      // A server that came back with a smaller max_payload can't be used, because publishing would throw.
+      // A server that came back with a smaller max_payload can't be used, because publishing would
+      // throw.
       return state.connected && takesFrames(connection.info);
     },
     close: () => connection.close(),
   };
 }
 
-async function watch(connection: NatsConnection, note: (connected: boolean) => void): Promise<void> {
+async function watch(
+  connection: NatsConnection,
+  note: (connected: boolean) => void,
+): Promise<void> {
   for await (const status of connection.status()) {
-    if (status.type === "disconnect" || status.type === "staleConnection" || status.type === "close") note(false);
+    if (
+      status.type === "disconnect" ||
+      status.type === "staleConnection" ||
+      status.type === "close"
+    )
+      note(false);
     else if (status.type === "reconnect") note(true);
   }
 }

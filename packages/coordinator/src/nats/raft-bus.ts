@@ -1,4 +1,7 @@
-/** Carries Raft frames over NATS subjects, without queue groups or requests. A reply is an ordinary frame to the sender's subject. */
+/**
+ * Carries Raft frames over NATS subjects, without queue groups or requests. A reply is an ordinary
+ * frame to the sender's subject.
+ */
 import type { Subjects } from "@triad/protocol";
 import { frameSender } from "../log/driver/frame.ts";
 import type { RaftBus } from "../log/driver/ports.ts";
@@ -13,7 +16,10 @@ export interface RaftBusOptions {
   readonly onError: (error: Error) => void;
 }
 
-/** Larger frames contain entries. They use another subject than votes and heartbeats, so that an observer can tell them apart. */
+/**
+ * Larger frames contain entries. They use another subject than votes and heartbeats, so that an
+ * observer can tell them apart.
+ */
 const CONTROL_BYTES_MAX = 512;
 
 export function natsRaftBus(options: RaftBusOptions): RaftBus {
@@ -25,7 +31,10 @@ export function natsRaftBus(options: RaftBusOptions): RaftBus {
     send(to, frame) {
       const name = options.nameOf(to);
       if (name === "" || !link.connected) return;
-      link.connection.publish(subjects.raft(name, frame.length <= CONTROL_BYTES_MAX ? "control" : "replicate"), frame);
+      link.connection.publish(
+        subjects.raft(name, frame.length <= CONTROL_BYTES_MAX ? "control" : "replicate"),
+        frame,
+      );
     },
     onFrame(handler) {
       // Snapshots have their own connection.

@@ -1,4 +1,6 @@
-/** Encrypts the `runtimeContext` of a request. protocol/src/tasks/runtime-context.ts has the format. */
+/**
+ * Encrypts the `runtimeContext` of a request. protocol/src/tasks/runtime-context.ts has the format.
+ */
 import { createCipheriv, hash, randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { CONTEXT_CIPHER, contextSecret, type RuntimeContext } from "@triad/protocol";

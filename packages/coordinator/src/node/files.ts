@@ -13,7 +13,9 @@ import type { Parts } from "./parts.ts";
 
 const PASS_MS = 1_000;
 
-/** Without a named store, the folder of the cluster serves while all coordinators share its machine. */
+/**
+ * Without a named store, the folder of the cluster serves while all coordinators share its machine.
+ */
 export function createFileKeeper(
   { options, store, objects, disk }: Parts,
   directory: MemberDirectory,
@@ -23,21 +25,39 @@ export function createFileKeeper(
   const chosen = (): ObjectStore => {
     if (objects !== undefined) return objects;
     const hosts = new Set(directory.members.map(({ http }) => URL.parse(http)?.hostname));
-    if (options.filesFolder !== undefined && hosts.size <= 1) return folderStore(options.filesFolder);
+    if (options.filesFolder !== undefined && hosts.size <= 1)
+      return folderStore(options.filesFolder);
     const why =
       "These coordinators share no folder for files. Start each with TRIAD_FILES=s3://BUCKET, or with a folder that all of them mount.";
     throw new TriadError("TRIAD_NOT_AVAILABLE", why);
   };
-  // The folder of the cluster lies on this coordinator's disk, which one upload could fill between two heartbeats.
-  const isDiskFull = (): boolean => (objects === undefined && roomOf(disk.measure()) < 0) || knowledge.isDiskFull(disk.status.isFull);
-  return new FileKeeper({ isDiskFull, self: options.id, state: store.history, store: chosen, write: (command) => commands.write(command) });
+  // The folder of the cluster lies on this coordinator's disk, which one upload could fill between
+  // two heartbeats.
+  const isDiskFull = (): boolean =>
+    (objects === undefined && roomOf(disk.measure()) < 0) ||
+    knowledge.isDiskFull(disk.status.isFull);
+  return new FileKeeper({
+    isDiskFull,
+    self: options.id,
+    state: store.history,
+    store: chosen,
+    write: (command) => commands.write(command),
+  });
 }
 
 /** Returns the function that stops it. */
-export function startSweeping({ clock, log, metrics }: Parts, replica: Replica, { garbage }: FileKeeper): () => void {
+export function startSweeping(
+  { clock, log, metrics }: Parts,
+  replica: Replica,
+  { garbage }: FileKeeper,
+): () => void {
   let isStopped = false;
   const warn = (error: unknown): void => {
-    if (!isStopped) log.warn({ error: messageOf(error) }, "removed files are still in the store; this is tried again");
+    if (!isStopped)
+      log.warn(
+        { error: messageOf(error) },
+        "removed files are still in the store; this is tried again",
+      );
   };
   const pass = (): void => {
     if (replica.leader !== "") garbage.sweep(clock.monotonicMs()).catch(warn);

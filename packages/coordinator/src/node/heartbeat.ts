@@ -1,8 +1,9 @@
 /**
- * Publishes this coordinator's status four times a second, or twice while nothing in it changes. It also checks whether its state still matches the majority's.
+ * Publishes this coordinator's status four times a second, or twice while nothing in it changes. It
+ * also checks whether its state still matches the majority's.
  *
- * B1: Once a coordinator finds itself in the minority, it votes for nobody, commits nothing and confirms no read until it ends. Its folder is marked
- * first, so that no restart brings it back.
+ * B1: Once a coordinator finds itself in the minority, it votes for nobody, commits nothing and
+ * confirms no read until it ends. Its folder is marked first, so that no restart brings it back.
  */
 import { type CoordinatorStatus, limits } from "@triad/protocol";
 import type { ClusterKnowledge } from "../leader/cluster-status/cluster-knowledge.ts";
@@ -18,7 +19,10 @@ import { tripleBytes } from "../rules/state/learning/triple-bytes.ts";
 import { noteLog } from "./log-upkeep.ts";
 import type { Parts } from "./parts.ts";
 
-/** Time for the last status to leave, so that the others can count the difference. The state had been wrong for up to one heartbeat already. */
+/**
+ * Time for the last status to leave, so that the others can count the difference. The state had
+ * been wrong for up to one heartbeat already.
+ */
 const LAST_STATUS_MS = 10;
 
 export interface HeartbeatPorts {
@@ -80,7 +84,10 @@ export function startHeartbeat(
   const history = new HistoryKeeper({ state: store, replica, view: () => knowledge.view() });
   let weighedIndex = -1;
   return runHeartbeat({
-    ...{ status, knowledge, levels, onFatal },
+    status,
+    knowledge,
+    levels,
+    onFatal,
     schedule: (beat) => schedulePass(clock, limits.HEARTBEAT_MS, beat).cancel,
     seek: () => seek(driver.status().leader !== NONE, clock.monotonicMs()),
     publish: (now) => messenger.publishStatus(now),

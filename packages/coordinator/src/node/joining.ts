@@ -1,15 +1,25 @@
 /**
- * Lets a new coordinator join a running cluster. With an empty folder, it generates a node id, asks the leader to be admitted, and saves the answer.
- * Its first start uses that answer, every later one the folder.
+ * Lets a new coordinator join a running cluster. With an empty folder, it generates a node id, asks
+ * the leader to be admitted, and saves the answer. Its first start uses that answer, every later
+ * one the folder.
  *
- * J1: An empty folder never takes the place of a lost one. It gets its own node id and its own Raft id.
- * J2: An interrupted join continues with the same node id (`joining.json`), and so gets the same Raft id. That file is removed once the folder has
- * its identity.
+ * J1: An empty folder never takes the place of a lost one. It gets its own node id and its own Raft
+ * id.
+ * J2: An interrupted join continues with the same node id (`joining.json`), and so gets the same
+ * Raft id. That file is removed once the folder has its identity.
  */
 import { randomUUID } from "node:crypto";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { DISCOVER_SUBJECT, type DiscoverReply, decodeMessage, encodeMessage, subjectsOf, TriadError, untilAnswered } from "@triad/protocol";
+import {
+  DISCOVER_SUBJECT,
+  type DiscoverReply,
+  decodeMessage,
+  encodeMessage,
+  subjectsOf,
+  TriadError,
+  untilAnswered,
+} from "@triad/protocol";
 import type { CoordinatorPeer } from "../config.ts";
 import { attemptOf } from "../leader/members/members-client.ts";
 import { NodeDisk } from "../log/disk/wal-disk-node.ts";
@@ -31,7 +41,10 @@ export interface JoinOptions {
   readonly say: (why: string) => void;
 }
 
-/** The start options of a joined coordinator. Saved as a file, this is also a valid cluster file for `triad coordinator`. */
+/**
+ * The start options of a joined coordinator. Saved as a file, this is also a valid cluster file for
+ * `triad coordinator`.
+ */
 export interface JoinedCluster {
   readonly cluster: string;
   readonly firstVoters: readonly number[];
@@ -43,7 +56,10 @@ const JOINED = "cluster.json";
 const DISCOVER_MS = 400;
 const ASK_MS = 5_000;
 
-/** Whether the folder must still join: it has no identity, and is either empty or an interrupted join. */
+/**
+ * Whether the folder must still join: it has no identity, and is either empty or an interrupted
+ * join.
+ */
 export function mustJoin(dataDir: string): boolean {
   const has = (name: string): boolean => existsSync(join(dataDir, name));
   return !has("identity.json") && (has(JOINING) || !has(JOINED));
@@ -55,7 +71,12 @@ export function readJoined(dataDir: string): JoinedCluster {
   try {
     return JSON.parse(readFileSync(file, "utf8")) as JoinedCluster;
   } catch (cause) {
-    throw new TriadError("TRIAD_STORE_CORRUPT", `${file} can't be read; replace this coordinator`, { file }, { cause });
+    throw new TriadError(
+      "TRIAD_STORE_CORRUPT",
+      `${file} can't be read; replace this coordinator`,
+      { file },
+      { cause },
+    );
   }
 }
 
@@ -64,7 +85,10 @@ export function endJoining(dataDir: string): void {
   rmSync(join(dataDir, JOINING), { force: true });
 }
 
-/** Joins the cluster. Waits for a leader, and for other membership changes to end. @throws TriadError if the leader refuses for good */
+/**
+ * Joins the cluster. Waits for a leader, and for other membership changes to end.
+ * @throws TriadError if the leader refuses for good
+ */
 export async function joinCluster(options: JoinOptions): Promise<JoinedCluster> {
   const { dataDir } = options;
   const node = nodeOf(dataDir);
@@ -81,7 +105,8 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedCluster> 
 /** Follows J1 and J2. */
 function nodeOf(dataDir: string): string {
   const file = join(dataDir, JOINING);
-  if (existsSync(file)) return (JSON.parse(readFileSync(file, "utf8")) as { readonly node: string }).node;
+  if (existsSync(file))
+    return (JSON.parse(readFileSync(file, "utf8")) as { readonly node: string }).node;
   const node = randomUUID();
   writeDurably(dataDir, JOINING, { node });
   return node;
@@ -102,23 +127,44 @@ function writeDurably(dataDir: string, name: string, value: object): void {
   disk.syncFolder(dataDir);
 }
 
-async function askUntilTaken(link: NatsLink, node: string, options: JoinOptions): Promise<JoinedCluster> {
+async function askUntilTaken(
+  link: NatsLink,
+  node: string,
+  options: JoinOptions,
+): Promise<JoinedCluster> {
   const { id, http, replaces, say } = options;
-  const question = { ask: "join", id, node, http, ...(replaces === undefined ? {} : { replaces }) } as const;
+  const question = {
+    ask: "join",
+    id,
+    node,
+    http,
+    ...(replaces === undefined ? {} : { replaces }),
+  } as const;
   let cluster = "";
   const { view, firstVoters } = await untilAnswered({
     clock: new NodeClock(),
     whom: async () => {
       const found = choose(await discover(link), options.cluster);
       cluster = found?.cluster ?? "";
-      if (!found?.leader) say("waiting for the leader of a cluster to answer (to start a new cluster, use --bootstrap)");
+      if (!found?.leader)
+        say(
+          "waiting for the leader of a cluster to answer (to start a new cluster, use --bootstrap)",
+        );
       return found?.leader ?? "";
     },
     ask: async (leader) => {
       try {
-        return attemptOf(await askMembers(link.connection, subjectsOf(cluster).propose(leader), question, ASK_MS));
+        return attemptOf(
+          await askMembers(link.connection, subjectsOf(cluster).propose(leader), question, ASK_MS),
+        );
       } catch (error) {
-        if (!(error instanceof TriadError && (error.retryable || error.code === "TRIAD_MEMBERS_CHANGING"))) throw error;
+        if (
+          !(
+            error instanceof TriadError &&
+            (error.retryable || error.code === "TRIAD_MEMBERS_CHANGING")
+          )
+        )
+          throw error;
         say(error.message);
         return { kind: "again" };
       }
@@ -130,20 +176,30 @@ async function askUntilTaken(link: NatsLink, node: string, options: JoinOptions)
   return { cluster: view.cluster, firstVoters, coordinators };
 }
 
-function choose(found: readonly DiscoverReply[], wanted: string | undefined): DiscoverReply | undefined {
+function choose(
+  found: readonly DiscoverReply[],
+  wanted: string | undefined,
+): DiscoverReply | undefined {
   const names = [...new Set(found.map(({ cluster }) => cluster))].sort();
   if (wanted === undefined && names.length > 1)
-    throw new TriadError("TRIAD_CLUSTER_AMBIGUOUS", `several clusters answer (${names.join(", ")}); name one with --cluster`);
+    throw new TriadError(
+      "TRIAD_CLUSTER_AMBIGUOUS",
+      `several clusters answer (${names.join(", ")}); name one with --cluster`,
+    );
   const ours = found.filter(({ cluster }) => wanted === undefined || cluster === wanted);
   return ours.toSorted((a, b) => b.term - a.term).find(({ leader }) => leader !== "") ?? ours[0];
 }
 
 async function discover({ connection }: NatsLink): Promise<readonly DiscoverReply[]> {
   const found: DiscoverReply[] = [];
-  const replies = await connection.requestMany(DISCOVER_SUBJECT, encodeMessage({ kind: "discover" }), {
-    strategy: "timer",
-    maxWait: DISCOVER_MS,
-  });
+  const replies = await connection.requestMany(
+    DISCOVER_SUBJECT,
+    encodeMessage({ kind: "discover" }),
+    {
+      strategy: "timer",
+      maxWait: DISCOVER_MS,
+    },
+  );
   try {
     for await (const { data } of replies) {
       const { message } = decodeMessage(data);

@@ -1,4 +1,6 @@
-/** Creates the body store, with its files on this disk and its connection to the other coordinators. */
+/**
+ * Creates the body store, with its files on this disk and its connection to the other coordinators.
+ */
 import { createHash } from "node:crypto";
 import { limits } from "@triad/protocol";
 import type { Logger } from "pino";
@@ -23,7 +25,10 @@ interface Parts {
 /** Incremental SHA-256. */
 function digest() {
   const running = createHash("sha256");
-  return { update: (bytes: Uint8Array) => void running.update(bytes), hex: () => running.digest("hex") };
+  return {
+    update: (bytes: Uint8Array) => void running.update(bytes),
+    hex: () => running.digest("hex"),
+  };
 }
 
 export function createBodyStore(
@@ -31,9 +36,14 @@ export function createBodyStore(
   peers: NatsMessenger,
   directory: MemberDirectory,
 ): { readonly bodies: BodyStore; readonly files: ChunkStore } {
-  const files = new ChunkStore({ disk: new NodeDisk(), folder: `${options.dataDir}/chunks`, sha256 });
+  const files = new ChunkStore({
+    disk: new NodeDisk(),
+    folder: `${options.dataDir}/chunks`,
+    sha256,
+  });
   const bodies = new BodyStore({
-    ...{ files, peers },
+    files,
+    peers,
     others: () => directory.others,
     voters: () => ({ count: directory.voters.length, isOne: directory.own?.role === "voter" }),
     state: store,

@@ -1,6 +1,6 @@
 /**
- * Creates the parts that keep a coordinator's log short: cutting the log, creating snapshots for members that were away, and installing received
- * ones.
+ * Creates the parts that keep a coordinator's log short: cutting the log, creating snapshots for
+ * members that were away, and installing received ones.
  */
 import type { Subjects } from "@triad/protocol";
 import type { Logger } from "pino";
@@ -40,7 +40,10 @@ export interface LogUpkeepParts {
   readonly directory: MemberDirectory;
   /** Called before a state of this feature level is put into the folder. */
   readonly noteLevel: (level: number) => void;
-  /** Called after a snapshot replaced the state. Everything derived from the old state must be rebuilt. */
+  /**
+   * Called after a snapshot replaced the state. Everything derived from the old state must be
+   * rebuilt.
+   */
   readonly restored: () => void;
 }
 
@@ -108,7 +111,10 @@ export function createLogUpkeep(parts: LogUpkeepParts): LogUpkeep {
   });
   wal.useSnapshots(() => images.latest());
   // On a small disk, the tail alone could leave no room for new work.
-  const tailBytes = Math.min(RETENTION_DEFAULT.tailBytes, Math.floor(parts.disk.totalBytes / 8) || Number.POSITIVE_INFINITY);
+  const tailBytes = Math.min(
+    RETENTION_DEFAULT.tailBytes,
+    Math.floor(parts.disk.totalBytes / 8) || Number.POSITIVE_INFINITY,
+  );
   const keeper = new LogKeeper({
     log: wal,
     clock,
@@ -136,16 +142,32 @@ export function createLogUpkeep(parts: LogUpkeepParts): LogUpkeep {
   };
 }
 
-/** A member that was away waits for the copy. Another one that is up to date may have the space for it, so it leads from now on. */
-function copyFailed({ metrics, log, wal, directory }: LogUpkeepParts, driver: RaftDriver, error: Error): void {
+/**
+ * A member that was away waits for the copy. Another one that is up to date may have the space for
+ * it, so it leads from now on.
+ */
+function copyFailed(
+  { metrics, log, wal, directory }: LogUpkeepParts,
+  driver: RaftDriver,
+  error: Error,
+): void {
   metrics.snapshots.inc("failed");
   const peers = driver.peers();
-  const waiting = peers.filter(({ match }) => match < wal.firstIndex() - 1).map(({ id }) => directory.nameOf(id));
-  log.warn({ error: error.message, waiting }, "the state could not be copied for another coordinator");
-  if (peers.some(({ match, silentMs }) => silentMs < HEARD_MS && wal.lastIndex() - match < NEAR)) void driver.transferLeadership();
+  const waiting = peers
+    .filter(({ match }) => match < wal.firstIndex() - 1)
+    .map(({ id }) => directory.nameOf(id));
+  log.warn(
+    { error: error.message, waiting },
+    "the state could not be copied for another coordinator",
+  );
+  if (peers.some(({ match, silentMs }) => silentMs < HEARD_MS && wal.lastIndex() - match < NEAR))
+    void driver.transferLeadership();
 }
 
-async function install({ options, log, metrics, store, restored }: LogUpkeepParts, { index, term }: Snapshot): Promise<void> {
+async function install(
+  { options, log, metrics, store, restored }: LogUpkeepParts,
+  { index, term }: Snapshot,
+): Promise<void> {
   const folder = nextStateFolder(options.dataDir);
   await store.replaceBy(folder, () => {
     assertAnnounced(folder, store.applied, { index, term });

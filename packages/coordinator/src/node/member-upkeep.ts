@@ -1,4 +1,7 @@
-/** Creates the parts that manage the cluster's members: changes at the leader, and this coordinator's own membership. */
+/**
+ * Creates the parts that manage the cluster's members: changes at the leader, and this
+ * coordinator's own membership.
+ */
 import type { Server } from "node:http";
 import type { Logger } from "pino";
 import type { CoordinatorOptions } from "../config.ts";
@@ -41,8 +44,9 @@ export interface MemberUpkeep {
 }
 
 /**
- * Closes all client connections after this coordinator has left the cluster, because it learns of no further commits. Clients retry a broken
- * connection at the next coordinator immediately. This coordinator keeps voting until the leader says that it may stop.
+ * Closes all client connections after this coordinator has left the cluster, because it learns of
+ * no further commits. Clients retry a broken connection at the next coordinator immediately. This
+ * coordinator keeps voting until the leader says that it may stop.
  */
 function turnAway(server: Server, replica: Replica): void {
   replica.stop();
@@ -51,9 +55,29 @@ function turnAway(server: Server, replica: Replica): void {
 }
 
 export function createMemberUpkeep(parts: MemberUpkeepParts): MemberUpkeep {
-  const { options, log, clock, store, replica, driver, directory, messenger, bodies, files, snapshots, firstVoters, onRemoved } = parts;
+  const {
+    options,
+    log,
+    clock,
+    store,
+    replica,
+    driver,
+    directory,
+    messenger,
+    bodies,
+    files,
+    snapshots,
+    firstVoters,
+    onRemoved,
+  } = parts;
   const changes = new MemberChanges({
-    ...{ cluster: options.cluster, raftId: options.raftId, firstVoters, directory, replica, driver, clock },
+    cluster: options.cluster,
+    raftId: options.raftId,
+    firstVoters,
+    directory,
+    replica,
+    driver,
+    clock,
     transfer: (raftId) => snapshots.transferTo(raftId),
     log: (message, details) => log.info(details, message),
   });
@@ -63,7 +87,8 @@ export function createMemberUpkeep(parts: MemberUpkeepParts): MemberUpkeep {
     leader: () => replica.leader,
     isMember: (id) => directory.isMember(id),
     here: (question) => changes.answer(question),
-    there: (coordinator, question, timeoutMs) => messenger.askMembers(coordinator, question, timeoutMs),
+    there: (coordinator, question, timeoutMs) =>
+      messenger.askMembers(coordinator, question, timeoutMs),
   });
   const chunks = new MissingChunks({
     state: store,
@@ -72,18 +97,25 @@ export function createMemberUpkeep(parts: MemberUpkeepParts): MemberUpkeep {
     warn: (message, details) => log.warn(details, message),
   });
   const membership = new OwnMembership({
-    ...{ self: options.id, node: options.node, directory, clock, replica },
+    self: options.id,
+    node: options.node,
+    directory,
+    clock,
+    replica,
     http: options.peers.find(({ raftId }) => raftId === options.raftId)?.http ?? "",
     outputs: () => chunks.fetchSome(),
     ask: (question) => api.ask(question),
-    askAt: (coordinator, question, timeoutMs) => messenger.askMembers(coordinator, question, timeoutMs),
+    askAt: (coordinator, question, timeoutMs) =>
+      messenger.askMembers(coordinator, question, timeoutMs),
     removed: () => {
       replica.stop(); // Also ends requests that arrived over the bus meanwhile.
       onRemoved();
     },
   });
   return {
-    ...{ changes, membership, api },
+    changes,
+    membership,
+    api,
     start: (server) => {
       directory.whenLeft(() => turnAway(server, replica));
       changes.start();

@@ -2,8 +2,8 @@
 import type { Clock, NextPass } from "../ports.ts";
 
 /**
- * A shared pass runs at the multiples of its period, which is a multiple of this time. They count from the start of the process, so the coordinators do not tick
- * at the same moments.
+ * A shared pass runs at the multiples of its period, which is a multiple of this time. They count
+ * from the start of the process, so the coordinators do not tick at the same moments.
  */
 const PASS_GRID_MS = 50;
 /** A longer time is a pause, which must not end early. */
@@ -11,7 +11,10 @@ const SHARED_MS_MAX = 1_000;
 
 export class NodeClock implements Clock {
   private due: (() => void)[] = [];
-  private readonly passes = new Map<number, { readonly timer: NodeJS.Timeout; readonly runs: Set<() => void> }>();
+  private readonly passes = new Map<
+    number,
+    { readonly timer: NodeJS.Timeout; readonly runs: Set<() => void> }
+  >();
 
   monotonicMs(): number {
     return performance.now();
@@ -33,7 +36,10 @@ export class NodeClock implements Clock {
       this.passes.delete(dueMs);
       runEach(shared.runs);
     };
-    const shared = this.passes.get(dueMs) ?? { timer: setTimeout(fire, Math.max(0, dueMs - performance.now())), runs: new Set() };
+    const shared = this.passes.get(dueMs) ?? {
+      timer: setTimeout(fire, Math.max(0, dueMs - performance.now())),
+      runs: new Set(),
+    };
     this.passes.set(dueMs, shared);
     const own = (): void => run(); // The same function may be scheduled twice.
     shared.runs.add(own);
@@ -47,8 +53,9 @@ export class NodeClock implements Clock {
   }
 
   /**
-   * Runs all callbacks of an iteration from a single setImmediate. Between two setImmediate callbacks Node runs the microtasks, in which the NATS client
-   * writes to its socket. The messages of one iteration would then leave in several writes, and each write wakes the bus.
+   * Runs all callbacks of an iteration from a single setImmediate. Between two setImmediate
+   * callbacks Node runs the microtasks, in which the NATS client writes to its socket. The messages
+   * of one iteration would then leave in several writes, and each write wakes the bus.
    */
   soon(run: () => void): void {
     this.due.push(run);

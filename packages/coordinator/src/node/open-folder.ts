@@ -13,29 +13,56 @@ import { heldTooLow } from "../rules/released/older-levels.ts";
 import { endJoining } from "./joining.ts";
 import type { NodeClock } from "./node-clock.ts";
 
-/** Call this after a start that ended without a message. Reads the state in another process first, where a damaged page can do no harm. */
+/**
+ * Call this after a start that ended without a message. Reads the state in another process first,
+ * where a damaged page can do no harm.
+ */
 export function checkStates(dataDir: string, logBase: number, log: Logger): void {
   const check = (folder: string): void => {
     const reading = checkState(folder);
     if (reading !== undefined)
-      log.warn({ folder, ...reading }, "the last start crashed, so the applied state was checked; no damage was found");
+      log.warn(
+        { folder, ...reading },
+        "the last start crashed, so the applied state was checked; no damage was found",
+      );
   };
   check(stateFolder(dataDir));
-  // A received state is opened only if the log begins after the current one. Otherwise it is removed without being read.
+  // A received state is opened only if the log begins after the current one. Otherwise it is
+  // removed without being read.
   if ((readCheckpoint(stateFolder(dataDir))?.index ?? 0) < logBase) check(nextStateFolder(dataDir));
 }
 
-/** Refuses a folder that this version could serve only by raising a level that is held. Nothing in it is changed. */
-export function assertServed({ dataDir, holdLevel }: Pick<CoordinatorOptions, "dataDir" | "holdLevel">): void {
-  const identity = holdLevel === true && existsSync(dataDir) ? readIdentity(new NodeDisk(), dataDir) : undefined;
-  if (identity !== undefined && (identity.level ?? 0) < SERVED_LEVEL_MIN) throw heldTooLow(identity.level ?? 0, dataDir);
+/**
+ * Refuses a folder that this version could serve only by raising a level that is held. Nothing in
+ * it is changed.
+ */
+export function assertServed({
+  dataDir,
+  holdLevel,
+}: Pick<CoordinatorOptions, "dataDir" | "holdLevel">): void {
+  const identity =
+    holdLevel === true && existsSync(dataDir) ? readIdentity(new NodeDisk(), dataDir) : undefined;
+  if (identity !== undefined && (identity.level ?? 0) < SERVED_LEVEL_MIN)
+    throw heldTooLow(identity.level ?? 0, dataDir);
 }
 
-export function openFolder(options: CoordinatorOptions, clock: NodeClock, onFatal: (error: Error) => void): DataDir {
+export function openFolder(
+  options: CoordinatorOptions,
+  clock: NodeClock,
+  onFatal: (error: Error) => void,
+): DataDir {
   assertServed(options);
   const { cluster, node, raftId } = options;
-  const voters = [...(options.firstVoters ?? options.peers.map((peer) => peer.raftId))].sort((a, b) => a - b);
-  const confState = { voters, learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
+  const voters = [...(options.firstVoters ?? options.peers.map((peer) => peer.raftId))].sort(
+    (a, b) => a - b,
+  );
+  const confState = {
+    voters,
+    learners: [],
+    votersOutgoing: [],
+    learnersNext: [],
+    autoLeave: false,
+  };
   const opened = openDataDir({
     disk: new NodeDisk({ mayBlock: options.mayBlock === true }),
     folder: options.dataDir,
@@ -44,7 +71,9 @@ export function openFolder(options: CoordinatorOptions, clock: NodeClock, onFata
     schedule: (afterMs, run) => clock.schedule(afterMs, run),
     onFatal,
     ...(options.logSegmentBytes === undefined ? {} : { segmentBytes: options.logSegmentBytes }),
-    bootstrap: options.bootstrap ? { cluster, node, raftId, confState, level: SERVED_LEVEL_MIN } : undefined,
+    bootstrap: options.bootstrap
+      ? { cluster, node, raftId, confState, level: SERVED_LEVEL_MIN }
+      : undefined,
   });
   endJoining(options.dataDir);
   return opened;

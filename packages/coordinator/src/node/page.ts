@@ -5,12 +5,16 @@ import type { MemberDirectory } from "../leader/members/member-directory.ts";
 
 /** The files of the page at `/`, and the origins of all coordinators that it may switch to. */
 export function createPage(directory: MemberDirectory): PageOptions {
-  let known: { readonly members: MemberDirectory["members"]; readonly origins: readonly string[] } | undefined;
+  let known:
+    | { readonly members: MemberDirectory["members"]; readonly origins: readonly string[] }
+    | undefined;
   return {
-    ...{ folder: pageFolder, experimentsFolder },
+    folder: pageFolder,
+    experimentsFolder,
     get origins() {
       const { members } = directory;
-      if (known?.members !== members) known = { members, origins: originsOf(members.map(({ http }) => http)) };
+      if (known?.members !== members)
+        known = { members, origins: originsOf(members.map(({ http }) => http)) };
       return known.origins;
     },
   };

@@ -1,10 +1,16 @@
-/** Describes this process for the other coordinators, so that they can still tell about it when it is gone. */
+/**
+ * Describes this process for the other coordinators, so that they can still tell about it when it
+ * is gone.
+ */
 import { readlinkSync, statSync } from "node:fs";
 import type { ProcessRun } from "@triad/protocol";
 
 const STANDARD_OUTPUT = "/proc/self/fd/1";
 
-/** The file that standard output is written to. Undefined for a terminal or a pipe, and on systems without /proc. */
+/**
+ * The file that standard output is written to. Undefined for a terminal or a pipe, and on systems
+ * without /proc.
+ */
 function logFile(): string | undefined {
   try {
     return statSync(STANDARD_OUTPUT).isFile() ? readlinkSync(STANDARD_OUTPUT) : undefined;

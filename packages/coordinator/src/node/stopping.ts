@@ -61,7 +61,10 @@ export async function stopAll({
 }
 
 /** Stops the parts that have started, because the HTTP server could not listen. */
-export async function stopEarly({ observer, bodies, members, driver, upkeep }: BegunParts, error: unknown): Promise<never> {
+export async function stopEarly(
+  { observer, bodies, members, driver, upkeep }: BegunParts,
+  error: unknown,
+): Promise<never> {
   observer.stop();
   bodies.stop();
   members.stop();

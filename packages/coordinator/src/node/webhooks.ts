@@ -1,4 +1,7 @@
-/** Starts the webhooks once there is an address, or if the log still has messages for addresses that are not set any more. Their code is loaded only then. */
+/**
+ * Starts the webhooks once there is an address, or if the log still has messages for addresses that
+ * are not set any more. Their code is loaded only then.
+ */
 import { TriadError } from "@triad/protocol";
 import type { Reads } from "../api/reads/reads.ts";
 import type { Commands } from "../api/requests/commands.ts";
@@ -15,17 +18,26 @@ export async function startWebhooks(
   api: { readonly reads: Reads; readonly commands: Commands },
   { TRIAD_WEBHOOKS: addresses = "", TRIAD_WEBHOOK_SECRET: secret = "" }: Environment,
 ): Promise<() => void> {
-  const urls = addresses.split(",").flatMap((word) => (word.trim() === "" ? [] : [addressOf(word.trim())]));
-  const isNeeded = (): boolean => urls.length > 0 || store.outbox() !== undefined || store.history.first(keys.webhooks, 1).size > 0;
+  const urls = addresses
+    .split(",")
+    .flatMap((word) => (word.trim() === "" ? [] : [addressOf(word.trim())]));
+  const isNeeded = (): boolean =>
+    urls.length > 0 ||
+    store.outbox() !== undefined ||
+    store.history.first(keys.webhooks, 1).size > 0;
   let isStopped = false;
   let stop = replica.onApplied(({ events, restored }) => {
-    if ((restored === true || events.some(({ kind }) => kind === "webhook")) && isNeeded()) start().catch(onFatal);
+    if ((restored === true || events.some(({ kind }) => kind === "webhook")) && isNeeded())
+      start().catch(onFatal);
   });
   async function start(): Promise<void> {
     stop();
     const { Webhooks } = await import("../protocols/webhooks/webhooks.ts");
     if (isStopped) return;
-    const webhooks = new Webhooks({ ...api, replica, clock, sha256, log, metrics, state: store.history }, { urls, secret });
+    const webhooks = new Webhooks(
+      { ...api, replica, clock, sha256, log, metrics, state: store.history },
+      { urls, secret },
+    );
     stop = () => webhooks.stop();
   }
   if (isNeeded()) await start();
@@ -39,5 +51,8 @@ function addressOf(word: string): string {
   const url = URL.canParse(word) ? new URL(word) : undefined;
   if (url?.protocol === "http:" || url?.protocol === "https:") return url.href;
   // Not repeated, because it may hold a password.
-  throw new TriadError("TRIAD_CONFIG_INVALID", "TRIAD_WEBHOOKS must be http:// or https:// addresses, separated by commas.");
+  throw new TriadError(
+    "TRIAD_CONFIG_INVALID",
+    "TRIAD_WEBHOOKS must be http:// or https:// addresses, separated by commas.",
+  );
 }

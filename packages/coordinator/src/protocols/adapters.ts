@@ -1,4 +1,7 @@
-/** Loads the adapters of the protocols beside Triad's own. Each one is loaded with its first request. */
+/**
+ * Loads the adapters of the protocols beside Triad's own. Each one is loaded with its first
+ * request.
+ */
 import type { OpenAdapter } from "../api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "./adapter-ports.ts";
 

@@ -1,4 +1,7 @@
-/** Handles reports from the state machine: entries were applied, a snapshot was installed, a joint configuration can end. */
+/**
+ * Handles reports from the state machine: entries were applied, a snapshot was installed, a joint
+ * configuration can end.
+ */
 import { LEAVE_JOINT } from "./conf-change.ts";
 import { encodeConfChange } from "./conf-change-codec.ts";
 import { encodedBytes, payloadBytes } from "./entry-size.ts";
@@ -27,19 +30,25 @@ function appliedTo(raft: RaftState, index: number, sizeBytes: number): void {
   const applied = Math.max(index, raft.log.applied);
   raft.log.appliedTo(applied, sizeBytes);
   const { membership } = raft.tracker;
-  if (membership.autoLeave && applied >= raft.pendingConfIndex && raft.role === "StateLeader") leaveJoint(raft);
+  if (membership.autoLeave && applied >= raft.pendingConfIndex && raft.role === "StateLeader")
+    leaveJoint(raft);
 }
 
 /**
- * The node that leads when the joint configuration is applied ends it. If the proposal is dropped, for example during a leadership transfer, the next
- * applied entry or the next leader tries again.
+ * The node that leads when the joint configuration is applied ends it. If the proposal is dropped,
+ * for example during a leadership transfer, the next applied entry or the next leader tries again.
  */
 function leaveJoint(raft: RaftState): void {
   const { type, data } = encodeConfChange(LEAVE_JOINT);
   const described = describeMembership(raft.tracker.membership);
-  const outcome = handleProposal(raft, createMessage("MsgProp", NONE, { entries: [{ term: 0, index: 0, type, data }] }));
+  const outcome = handleProposal(
+    raft,
+    createMessage("MsgProp", NONE, { entries: [{ term: 0, index: 0, type, data }] }),
+  );
   if (outcome.kind === "dropped") {
-    raft.logger?.debug(`not initiating automatic transition out of joint configuration ${described}: raft proposal dropped`);
+    raft.logger?.debug(
+      `not initiating automatic transition out of joint configuration ${described}: raft proposal dropped`,
+    );
   } else {
     raft.logger?.info(`initiating automatic transition out of joint configuration ${described}`);
   }

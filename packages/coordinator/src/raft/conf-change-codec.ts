@@ -1,9 +1,17 @@
 /**
- * Encodes and decodes conf changes in etcd's wire format (protobuf: ConfChange and ConfChangeV2). Written by hand because the core imports nothing.
+ * Encodes and decodes conf changes in etcd's wire format (protobuf: ConfChange and ConfChangeV2).
+ * Written by hand because the core imports nothing.
  *
  * Invariant: decode(encode(x)) equals x. Malformed bytes cause a {@link MalformedConfChangeError}.
  */
-import type { ConfChange, ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV1, ConfChangeV2 } from "./conf-change.ts";
+import type {
+  ConfChange,
+  ConfChangeSingle,
+  ConfChangeTransition,
+  ConfChangeType,
+  ConfChangeV1,
+  ConfChangeV2,
+} from "./conf-change.ts";
 import { isConfChangeV1 } from "./conf-change.ts";
 import type { EntryType } from "./types.ts";
 
@@ -33,7 +41,10 @@ export class MalformedConfChangeError extends Error {
 }
 
 /** Returns the entry type and the data for a conf change. */
-export function encodeConfChange(change: ConfChange): { readonly type: EntryType; readonly data: Uint8Array } {
+export function encodeConfChange(change: ConfChange): {
+  readonly type: EntryType;
+  readonly data: Uint8Array;
+} {
   const out: number[] = [];
   if (isConfChangeV1(change)) {
     writeVarintField(out, 2, CHANGE_TYPES.indexOf(change.type));
@@ -137,7 +148,10 @@ function writeVarint(out: number[], value: number): void {
   out.push(rest);
 }
 
-function forEachField(data: Uint8Array, visit: (field: number, value: number | Uint8Array) => void): void {
+function forEachField(
+  data: Uint8Array,
+  visit: (field: number, value: number | Uint8Array) => void,
+): void {
   let at = 0;
   const readVarint = (): number => {
     let value = 0;

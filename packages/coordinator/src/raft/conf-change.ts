@@ -1,12 +1,23 @@
-/** Membership changes as data, as proposed. Whether a change is legal is checked elsewhere (membership-changer.ts). */
+/**
+ * Membership changes as data, as proposed. Whether a change is legal is checked elsewhere
+ * (membership-changer.ts).
+ */
 
-export type ConfChangeType = "ConfChangeAddNode" | "ConfChangeRemoveNode" | "ConfChangeUpdateNode" | "ConfChangeAddLearnerNode";
+export type ConfChangeType =
+  | "ConfChangeAddNode"
+  | "ConfChangeRemoveNode"
+  | "ConfChangeUpdateNode"
+  | "ConfChangeAddLearnerNode";
 
 /**
- * How to reach the new configuration. `Auto` makes a single change directly, and uses joint consensus with automatic leave for several.
- * `JointImplicit` always uses joint consensus with automatic leave. `JointExplicit` stays joint until an empty change is proposed.
+ * How to reach the new configuration. `Auto` makes a single change directly, and uses joint
+ * consensus with automatic leave for several. `JointImplicit` always uses joint consensus with
+ * automatic leave. `JointExplicit` stays joint until an empty change is proposed.
  */
-export type ConfChangeTransition = "ConfChangeTransitionAuto" | "ConfChangeTransitionJointImplicit" | "ConfChangeTransitionJointExplicit";
+export type ConfChangeTransition =
+  | "ConfChangeTransitionAuto"
+  | "ConfChangeTransitionJointImplicit"
+  | "ConfChangeTransitionJointExplicit";
 
 export interface ConfChangeSingle {
   readonly type: ConfChangeType;
@@ -19,7 +30,10 @@ export interface ConfChangeV1 extends ConfChangeSingle {
   readonly context?: Uint8Array;
 }
 
-/** Any number of changes. Stored as EntryConfChangeV2. Without changes and with transition `Auto` it means: leave the joint configuration. */
+/**
+ * Any number of changes. Stored as EntryConfChangeV2. Without changes and with transition `Auto` it
+ * means: leave the joint configuration.
+ */
 export interface ConfChangeV2 {
   readonly transition: ConfChangeTransition;
   readonly changes: readonly ConfChangeSingle[];
@@ -53,12 +67,17 @@ export function routeOf(change: ConfChangeV2): ConfChangeRoute {
   const auto = change.transition === "ConfChangeTransitionAuto";
   if (auto && change.changes.length === 0) return { kind: "leaveJoint" };
   if (auto && change.changes.length === 1) return { kind: "simple" };
-  return { kind: "enterJoint", autoLeave: change.transition !== "ConfChangeTransitionJointExplicit" };
+  return {
+    kind: "enterJoint",
+    autoLeave: change.transition !== "ConfChangeTransitionJointExplicit",
+  };
 }
 
 /** One line for logs. */
 export function describeConfChange(change: ConfChange): string {
   const general = asConfChangeV2(change);
-  const changes = general.changes.map((single) => ` changes:{type:${single.type} node_id:${single.nodeId}}`).join("");
+  const changes = general.changes
+    .map((single) => ` changes:{type:${single.type} node_id:${single.nodeId}}`)
+    .join("");
   return `transition:${general.transition}${changes}`;
 }

@@ -1,11 +1,13 @@
 /**
- * Elections: campaigning, answering vote requests, counting votes (§5.2, §5.4.1; pre-vote: thesis 9.6). The role changes themselves are in raft.ts.
+ * Elections: campaigning, answering vote requests, counting votes (§5.2, §5.4.1; pre-vote: thesis
+ * 9.6). The role changes themselves are in raft.ts.
  *
  * Invariants:
- * - A node casts at most one real vote per term, and the vote is durable before it is sent. Votes wait in messagesAfterAppend, including the
- *   candidate's own.
+ * - A node casts at most one real vote per term, and the vote is durable before it is sent. Votes
+ *   wait in messagesAfterAppend, including the candidate's own.
  * - A pre-vote changes nothing at the voter.
- * - A node with a committed but unapplied conf change does not campaign, because it might count by an old quorum.
+ * - A node with a committed but unapplied conf change does not campaign, because it might count by
+ *   an old quorum.
  */
 import { TRANSFER_CONTEXT } from "./campaign-context.ts";
 import { handleAppendEntries, handleHeartbeat, handleSnapshot } from "./follower-log.ts";
@@ -58,7 +60,8 @@ function campaign(raft: RaftState, type: CampaignType): void {
   const context = type === "transfer" ? TRANSFER_CONTEXT : undefined;
   for (const id of voterIds(raft.tracker.membership)) {
     if (id === raft.id) {
-      // The vote for itself is counted like any other: when its response arrives, after it is durable.
+      // The vote for itself is counted like any other: when its response arrives, after it is
+      // durable.
       raft.send(responseTo(request), id, { term });
       continue;
     }
@@ -79,14 +82,16 @@ export function handleVoteRequest(raft: RaftState, message: Message): void {
     (message.type === "MsgPreVote" && message.term > raft.term);
   const last = raft.log.lastEntryId();
   const candidateLast = { term: message.logTerm, index: message.index };
-  // A learner votes when asked. The candidate may already know that it was promoted, while it does not know yet itself.
+  // A learner votes when asked. The candidate may already know that it was promoted, while it does
+  // not know yet itself.
   if (!canVote || !raft.log.isUpToDate(candidateLast)) {
     logVote(raft, "rejected", "from", message, last);
     raft.send(responseTo(message.type), message.from, { term: raft.term, reject: true });
     return;
   }
   logVote(raft, "cast", "for", message, last);
-  // Uses the term of the request, not ours. The candidate checks its own term, and for pre-votes the two differ.
+  // Uses the term of the request, not ours. The candidate checks its own term, and for pre-votes
+  // the two differ.
   raft.send(responseTo(message.type), message.from, { term: message.term });
   if (message.type === "MsgVote") {
     raft.electionElapsed = 0;
@@ -116,10 +121,13 @@ export function stepCandidate(raft: RaftState, message: Message): StepOutcome {
     case "MsgVoteResp":
     case "MsgPreVoteResp":
       // Ignores a late pre-vote response after the real campaign has begun, and vice versa.
-      if ((message.type === "MsgPreVoteResp") === (raft.role === "StatePreCandidate")) countVote(raft, message);
+      if ((message.type === "MsgPreVoteResp") === (raft.role === "StatePreCandidate"))
+        countVote(raft, message);
       return ACCEPTED;
     case "MsgTimeoutNow":
-      raft.logger?.debug(`${hex(raft.id)} [term ${raft.term} state ${raft.role}] ignored MsgTimeoutNow from ${hex(message.from)}`);
+      raft.logger?.debug(
+        `${hex(raft.id)} [term ${raft.term} state ${raft.role}] ignored MsgTimeoutNow from ${hex(message.from)}`,
+      );
       return ACCEPTED;
     default:
       return ACCEPTED;
@@ -128,10 +136,14 @@ export function stepCandidate(raft: RaftState, message: Message): StepOutcome {
 
 function countVote(raft: RaftState, message: Message): void {
   const { type, from, reject } = message;
-  raft.logger?.info(`${hex(raft.id)} received ${type}${reject ? " rejection" : ""} from ${hex(from)} at term ${raft.term}`);
+  raft.logger?.info(
+    `${hex(raft.id)} received ${type}${reject ? " rejection" : ""} from ${hex(from)} at term ${raft.term}`,
+  );
   raft.tracker.recordVote(from, !reject);
   const { granted, rejected, result } = raft.tracker.tallyVotes();
-  raft.logger?.info(`${hex(raft.id)} has received ${granted} ${type} votes and ${rejected} vote rejections`);
+  raft.logger?.info(
+    `${hex(raft.id)} has received ${granted} ${type} votes and ${rejected} vote rejections`,
+  );
   if (result === "VoteWon") {
     if (raft.role === "StatePreCandidate") {
       campaign(raft, "election");
@@ -161,7 +173,13 @@ function responseTo(request: MessageType): MessageType {
   return request === "MsgPreVote" ? "MsgPreVoteResp" : "MsgVoteResp";
 }
 
-function logVote(raft: RaftState, verb: string, preposition: string, message: Message, last: EntryId): void {
+function logVote(
+  raft: RaftState,
+  verb: string,
+  preposition: string,
+  message: Message,
+  last: EntryId,
+): void {
   raft.logger?.info(
     `${hex(raft.id)} [logterm: ${last.term}, index: ${last.index}, vote: ${hex(raft.vote)}] ${verb} ${message.type} ${preposition} ` +
       `${hex(message.from)} [logterm: ${message.logTerm}, index: ${message.index}] at term ${raft.term}`,

@@ -1,6 +1,7 @@
 /**
- * Sizes of entries, for limits on messages and batches. There are two measures: the payload (what a client proposed), and the encoded size (in etcd's
- * wire format). The encoded size keeps batch boundaries comparable to etcd's, and approximates the overhead of any codec.
+ * Sizes of entries, for limits on messages and batches. There are two measures: the payload (what a
+ * client proposed), and the encoded size (in etcd's wire format). The encoded size keeps batch
+ * boundaries comparable to etcd's, and approximates the overhead of any codec.
  */
 import type { Entry } from "./types.ts";
 
@@ -24,10 +25,16 @@ export function encodedBytes(entries: readonly Entry[]): number {
 }
 
 /**
- * Returns the longest run of `entries[from, to)` whose encoded size is within `maxBytes`, but at least one entry, because an entry larger than the
- * limit must still be sent. Copies only what it returns.
+ * Returns the longest run of `entries[from, to)` whose encoded size is within `maxBytes`, but at
+ * least one entry, because an entry larger than the limit must still be sent. Copies only what it
+ * returns.
  */
-export function sliceWithinBytes(entries: readonly Entry[], from: number, to: number, maxBytes: number): readonly Entry[] {
+export function sliceWithinBytes(
+  entries: readonly Entry[],
+  from: number,
+  to: number,
+  maxBytes: number,
+): readonly Entry[] {
   if (from >= to) return [];
   let size = encodedEntryBytes(entries[from]!);
   let end = from + 1;

@@ -1,9 +1,9 @@
 /**
- * How a follower changes its log on the leader's request: append, commit, install a snapshot (§5.3, §7). A candidate that finds a leader uses the
- * same functions.
+ * How a follower changes its log on the leader's request: append, commit, install a snapshot (§5.3,
+ * §7). A candidate that finds a leader uses the same functions.
  *
- * Invariants: committed entries are never replaced. Entries are removed only if they conflict. Every response waits until what it promises is
- * durable.
+ * Invariants: committed entries are never replaced. Entries are removed only if they conflict.
+ * Every response waits until what it promises is durable.
  */
 import { switchToConfiguration } from "./apply-conf-change.ts";
 import { restoreMembership } from "./membership-changer.ts";
@@ -15,7 +15,8 @@ import { NONE } from "./types.ts";
 export function handleAppendEntries(raft: RaftState, message: Message): void {
   const { log } = raft;
   if (message.index < log.committed) {
-    // A late message: these entries are already committed here. Report how far, so that the leader need not probe.
+    // A late message: these entries are already committed here. Report how far, so that the leader
+    // need not probe.
     raft.send("MsgAppResp", message.from, { index: log.committed });
     return;
   }
@@ -29,10 +30,15 @@ export function handleAppendEntries(raft: RaftState, message: Message): void {
     `${hex(raft.id)} [logterm: ${log.term(message.index) ?? 0}, index: ${message.index}] rejected MsgApp ` +
       `[logterm: ${message.logTerm}, index: ${message.index}] from ${hex(message.from)}`,
   );
-  // By log matching, all entries here of a higher term than the leader's previous entry are wrong. The hint points below them, so that each round
-  // trip skips a term and not just an entry.
+  // By log matching, all entries here of a higher term than the leader's previous entry are wrong.
+  // The hint points below them, so that each round trip skips a term and not just an entry.
   const hint = log.findConflictByTerm(Math.min(message.index, log.lastIndex()), message.logTerm);
-  raft.send("MsgAppResp", message.from, { index: message.index, reject: true, rejectHint: hint.index, logTerm: hint.term });
+  raft.send("MsgAppResp", message.from, {
+    index: message.index,
+    reject: true,
+    rejectHint: hint.index,
+    logTerm: hint.term,
+  });
 }
 
 export function handleHeartbeat(raft: RaftState, message: Message): void {
@@ -48,15 +54,21 @@ export function handleSnapshot(raft: RaftState, message: Message): void {
     `${hex(raft.id)} [commit: ${raft.log.committed}] ${restored ? "restored" : "ignored"} snapshot ` +
       `[index: ${snapshot.index}, term: ${snapshot.term}]`,
   );
-  raft.send("MsgAppResp", message.from, { index: restored ? raft.log.lastIndex() : raft.log.committed });
+  raft.send("MsgAppResp", message.from, {
+    index: restored ? raft.log.lastIndex() : raft.log.committed,
+  });
 }
 
-/** Replaces the log and the configuration by the snapshot. Returns false if the snapshot has nothing new or is not for this node. */
+/**
+ * Replaces the log and the configuration by the snapshot. Returns false if the snapshot has nothing
+ * new or is not for this node.
+ */
 function restore(raft: RaftState, snapshot: Snapshot): boolean {
   const { log, logger } = raft;
   if (snapshot.index <= log.committed) return false;
   if (raft.role !== "StateFollower") {
-    // A node becomes a follower before it handles a snapshot. If that ever fails, at least no node leads with a replaced log.
+    // A node becomes a follower before it handles a snapshot. If that ever fails, at least no node
+    // leads with a replaced log.
     logger?.warning(`${hex(raft.id)} attempted to restore snapshot as leader; should never happen`);
     raft.becomeFollower(raft.term + 1, NONE);
     return false;
@@ -64,11 +76,14 @@ function restore(raft: RaftState, snapshot: Snapshot): boolean {
   const { confState } = snapshot;
   const members = [...confState.voters, ...confState.learners, ...confState.votersOutgoing];
   if (!members.includes(raft.id)) {
-    logger?.warning(`${hex(raft.id)} attempted to restore snapshot but it is not in its configuration; should never happen`);
+    logger?.warning(
+      `${hex(raft.id)} attempted to restore snapshot but it is not in its configuration; should never happen`,
+    );
     return false;
   }
   if (log.matchTerm(snapshot)) {
-    // The log contains the snapshot's entry, and therefore everything before it. Keep the log, because it may be longer.
+    // The log contains the snapshot's entry, and therefore everything before it. Keep the log,
+    // because it may be longer.
     const last = log.lastEntryId();
     logger?.info(
       `${hex(raft.id)} [commit: ${log.committed}, lastindex: ${last.index}, lastterm: ${last.term}] fast-forwarded commit to ` +
@@ -78,7 +93,11 @@ function restore(raft: RaftState, snapshot: Snapshot): boolean {
     return false;
   }
   log.restore(snapshot);
-  switchToConfiguration(raft, restoreMembership(raft.tracker, confState, log.lastIndex()), confState);
+  switchToConfiguration(
+    raft,
+    restoreMembership(raft.tracker, confState, log.lastIndex()),
+    confState,
+  );
   const last = log.lastEntryId();
   logger?.info(
     `${hex(raft.id)} [commit: ${log.committed}, lastindex: ${last.index}, lastterm: ${last.term}] restored snapshot ` +

@@ -1,8 +1,10 @@
 /**
- * A ring buffer of the MsgApp sent to one follower and not yet acknowledged, limited by messages and by bytes.
+ * A ring buffer of the MsgApp sent to one follower and not yet acknowledged, limited by messages
+ * and by bytes.
  *
- * Invariants: entries are in ascending index order; count ≤ messagesMax; `bytes` is the sum over the ring. The last message may exceed the byte
- * limit, so that a message larger than the limit can still be sent.
+ * Invariants: entries are in ascending index order; count ≤ messagesMax; `bytes` is the sum over
+ * the ring. The last message may exceed the byte limit, so that a message larger than the limit can
+ * still be sent.
  */
 export class Inflights {
   readonly #messagesMax: number;
@@ -10,7 +12,10 @@ export class Inflights {
   #start = 0;
   #count = 0;
   #bytes = 0;
-  /** The last index and the payload bytes of each message, in the same slot. Grows by doubling, because most followers never fill it. */
+  /**
+   * The last index and the payload bytes of each message, in the same slot. Grows by doubling,
+   * because most followers never fill it.
+   */
   #lastIndexes: number[] = [];
   #sizes: number[] = [];
 

@@ -1,8 +1,9 @@
 /**
- * Messages to the local storage threads, and their responses (async storage writes). This file defines which messages must wait for which writes:
+ * Messages to the local storage threads, and their responses (async storage writes). This file
+ * defines which messages must wait for which writes:
  *
- * - MsgStorageAppend contains the entries, hard state and snapshot to write. Its `responses` may be sent once these are durable: responses to other
- *   nodes, and a MsgStorageAppendResp to this one.
+ * - MsgStorageAppend contains the entries, hard state and snapshot to write. Its `responses` may be
+ *   sent once these are durable: responses to other nodes, and a MsgStorageAppendResp to this one.
  * - MsgStorageApply contains committed entries to apply, and a MsgStorageApplyResp in `responses`.
  *
  * Each thread works in order, and the driver delivers its responses reliably and in order.
@@ -20,7 +21,13 @@ export function storageAppendMessage(
   snapshot: Snapshot | undefined,
 ): Message | undefined {
   const waiting = raft.messagesAfterAppend;
-  if (entries.length === 0 && hardState === undefined && snapshot === undefined && waiting.length === 0) return undefined;
+  if (
+    entries.length === 0 &&
+    hardState === undefined &&
+    snapshot === undefined &&
+    waiting.length === 0
+  )
+    return undefined;
   const response = storageAppendResponse(raft, snapshot);
   return createMessage("MsgStorageAppend", LOCAL_APPEND_THREAD, {
     from: raft.id,
@@ -35,11 +42,16 @@ export function storageAppendMessage(
 }
 
 /**
- * Tells the core that its log is durable. Its term is the term of the write. While entries are unstable, it names the log's last entry even if this
- * write contains none. An earlier write of the same entries may have been confirmed in a term that is over, and its response ignored. Only a response
- * of the current term can confirm them. (ABA problem: one leader overwrote the entries, and another one restored them.)
+ * Tells the core that its log is durable. Its term is the term of the write. While entries are
+ * unstable, it names the log's last entry even if this write contains none. An earlier write of the
+ * same entries may have been confirmed in a term that is over, and its response ignored. Only a
+ * response of the current term can confirm them. (ABA problem: one leader overwrote the entries,
+ * and another one restored them.)
  */
-export function storageAppendResponse(raft: RaftState, snapshot: Snapshot | undefined): Message | undefined {
+export function storageAppendResponse(
+  raft: RaftState,
+  snapshot: Snapshot | undefined,
+): Message | undefined {
   const unstable = raft.log.unstable.length > 0;
   if (!unstable && snapshot === undefined) return undefined;
   const last = unstable ? raft.log.lastEntryId() : { index: 0, term: 0 };

@@ -1,6 +1,6 @@
 /**
- * Computes the next configuration: `simple`, `enterJoint`, `leaveJoint`, and `restoreMembership` from a stored conf state. Pure: it works on copies,
- * so a refused change has no effect.
+ * Computes the next configuration: `simple`, `enterJoint`, `leaveJoint`, and `restoreMembership`
+ * from a stored conf state. Pure: it works on copies, so a refused change has no effect.
  *
  * Invariants:
  * - A simple change adds or removes at most one voter, so that old and new majorities overlap.
@@ -40,7 +40,8 @@ export class MembershipChanger {
   constructor(tracker: ProgressTracker, current: ChangedMembership, lastIndex: number) {
     this.#newProgress = (isLearner) => {
       const progress = tracker.newProgress(0, Math.max(lastIndex, 1), isLearner);
-      // A new member counts as active. Otherwise the next quorum check could depose the leader before the member can answer.
+      // A new member counts as active. Otherwise the next quorum check could depose the leader
+      // before the member can answer.
       progress.recentActive = true;
       return progress;
     };
@@ -54,7 +55,8 @@ export class MembershipChanger {
   }
 
   simple(changes: readonly ConfChangeSingle[]): ChangedMembership {
-    if (isJoint(this.#before)) throw new ConfChangeError("can't apply simple config change in joint config");
+    if (isJoint(this.#before))
+      throw new ConfChangeError("can't apply simple config change in joint config");
     this.#apply(changes);
     if (symmetricDifference(this.#before.incoming, this.#incoming) > 1) {
       throw new ConfChangeError("more than one voter changed without entering joint config");
@@ -64,7 +66,8 @@ export class MembershipChanger {
 
   enterJoint(autoLeave: boolean, changes: readonly ConfChangeSingle[]): ChangedMembership {
     if (isJoint(this.#before)) throw new ConfChangeError("config is already joint");
-    if (this.#incoming.length === 0) throw new ConfChangeError("can't make a zero-voter config joint");
+    if (this.#incoming.length === 0)
+      throw new ConfChangeError("can't make a zero-voter config joint");
     this.#outgoing = this.#incoming;
     this.#apply(changes);
     return this.#finish(autoLeave);
@@ -124,7 +127,8 @@ export class MembershipChanger {
     this.#remove(id);
     this.#progress.set(id, progress);
     if (this.#outgoing.includes(id)) {
-      // It is still a voter of the outgoing set, and a member can't be both. It becomes a learner when the joint configuration is left.
+      // It is still a voter of the outgoing set, and a member can't be both. It becomes a learner
+      // when the joint configuration is left.
       this.#learnersNext = withId(this.#learnersNext, id);
     } else {
       progress.isLearner = true;
@@ -155,11 +159,21 @@ export class MembershipChanger {
   }
 }
 
-/** Restores the configuration of a stored conf state, using the same operations that built it originally. */
-export function restoreMembership(tracker: ProgressTracker, confState: ConfState, lastIndex: number): ChangedMembership {
+/**
+ * Restores the configuration of a stored conf state, using the same operations that built it
+ * originally.
+ */
+export function restoreMembership(
+  tracker: ProgressTracker,
+  confState: ConfState,
+  lastIndex: number,
+): ChangedMembership {
   const add = (nodeId: number): ConfChangeSingle => ({ type: "ConfChangeAddNode", nodeId });
   const remove = (nodeId: number): ConfChangeSingle => ({ type: "ConfChangeRemoveNode", nodeId });
-  const learn = (nodeId: number): ConfChangeSingle => ({ type: "ConfChangeAddLearnerNode", nodeId });
+  const learn = (nodeId: number): ConfChangeSingle => ({
+    type: "ConfChangeAddLearnerNode",
+    nodeId,
+  });
   const incoming = [
     ...confState.votersOutgoing.map(remove),
     ...confState.voters.map(add),
@@ -171,9 +185,13 @@ export function restoreMembership(tracker: ProgressTracker, confState: ConfState
   for (const change of joint ? confState.votersOutgoing.map(add) : incoming) {
     current = new MembershipChanger(tracker, current, lastIndex).simple([change]);
   }
-  return joint ? new MembershipChanger(tracker, current, lastIndex).enterJoint(confState.autoLeave, incoming) : current;
+  return joint
+    ? new MembershipChanger(tracker, current, lastIndex).enterJoint(confState.autoLeave, incoming)
+    : current;
 }
 
 function symmetricDifference(one: readonly number[], other: readonly number[]): number {
-  return one.filter((id) => !other.includes(id)).length + other.filter((id) => !one.includes(id)).length;
+  return (
+    one.filter((id) => !other.includes(id)).length + other.filter((id) => !one.includes(id)).length
+  );
 }

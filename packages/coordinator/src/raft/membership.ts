@@ -1,8 +1,9 @@
 /**
  * A configuration: the voters, the learners, and whether two voter sets are joined. Immutable.
  *
- * Invariants, checked by {@link membershipViolation}: all lists are ascending without duplicates. A learner is in neither voter set. A member of
- * `learnersNext` is in `outgoing`. Outside joint configurations, `outgoing` and `learnersNext` are empty and `autoLeave` is false.
+ * Invariants, checked by {@link membershipViolation}: all lists are ascending without duplicates. A
+ * learner is in neither voter set. A member of `learnersNext` is in `outgoing`. Outside joint
+ * configurations, `outgoing` and `learnersNext` are empty and `autoLeave` is false.
  */
 import type { ConfState } from "./types.ts";
 
@@ -12,13 +13,22 @@ export interface Membership {
   /** The old voters of a joint configuration, otherwise empty. */
   readonly outgoing: readonly number[];
   readonly learners: readonly number[];
-  /** Old voters that become learners when the joint configuration is left. A member can't be both at once. */
+  /**
+   * Old voters that become learners when the joint configuration is left. A member can't be both at
+   * once.
+   */
   readonly learnersNext: readonly number[];
   /** Whether the leader automatically proposes to leave the joint configuration. */
   readonly autoLeave: boolean;
 }
 
-export const EMPTY_MEMBERSHIP: Membership = { incoming: [], outgoing: [], learners: [], learnersNext: [], autoLeave: false };
+export const EMPTY_MEMBERSHIP: Membership = {
+  incoming: [],
+  outgoing: [],
+  learners: [],
+  learnersNext: [],
+  autoLeave: false,
+};
 
 export function isJoint(membership: Membership): boolean {
   return membership.outgoing.length > 0;
@@ -66,8 +76,14 @@ export function confStatesEquivalent(one: ConfState, other: ConfState): boolean 
   );
 }
 
-/** Returns why the configuration is malformed, or undefined. `isTrackedLearner` returns undefined for ids without progress. */
-export function membershipViolation(membership: Membership, isTrackedLearner: (id: number) => boolean | undefined): string | undefined {
+/**
+ * Returns why the configuration is malformed, or undefined. `isTrackedLearner` returns undefined
+ * for ids without progress.
+ */
+export function membershipViolation(
+  membership: Membership,
+  isTrackedLearner: (id: number) => boolean | undefined,
+): string | undefined {
   for (const id of [...voterIds(membership), ...membership.learners, ...membership.learnersNext]) {
     if (isTrackedLearner(id) === undefined) return `no progress for ${id}`;
   }
@@ -92,7 +108,8 @@ export function describeMembership(membership: Membership): string {
   let text = `voters=${describeIds(membership.incoming)}`;
   if (isJoint(membership)) text += `&&${describeIds(membership.outgoing)}`;
   if (membership.learners.length > 0) text += ` learners=${describeIds(membership.learners)}`;
-  if (membership.learnersNext.length > 0) text += ` learners_next=${describeIds(membership.learnersNext)}`;
+  if (membership.learnersNext.length > 0)
+    text += ` learners_next=${describeIds(membership.learnersNext)}`;
   if (membership.autoLeave) text += " autoleave";
   return text;
 }

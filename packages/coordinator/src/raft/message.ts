@@ -1,4 +1,7 @@
-/** Creates messages, and tells which types are local or responses. Every message has all fields, so that all have the same shape (faster in V8). */
+/**
+ * Creates messages, and tells which types are local or responses. Every message has all fields, so
+ * that all have the same shape (faster in V8).
+ */
 import type { Entry, Message, MessageType, Snapshot } from "./types.ts";
 import { LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, NONE } from "./types.ts";
 
@@ -26,8 +29,17 @@ export function createMessage(type: MessageType, to: number, fields: MessageFiel
   return createMessageOfTerm(type, fields.from ?? NONE, to, fields.term ?? 0, fields);
 }
 
-/** Like createMessage, but with sender and term as separate arguments. The hot path then need not copy `fields`. */
-export function createMessageOfTerm(type: MessageType, from: number, to: number, term: number, fields: MessageFields): Message {
+/**
+ * Like createMessage, but with sender and term as separate arguments. The hot path then need not
+ * copy `fields`.
+ */
+export function createMessageOfTerm(
+  type: MessageType,
+  from: number,
+  to: number,
+  term: number,
+  fields: MessageFields,
+): Message {
   const message: Building = {
     type,
     to,

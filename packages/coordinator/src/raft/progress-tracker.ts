@@ -1,7 +1,9 @@
 /**
- * Tracks the active configuration, the progress of each member, and the votes of the current election. Used by leaders and candidates.
+ * Tracks the active configuration, the progress of each member, and the votes of the current
+ * election. Used by leaders and candidates.
  *
- * Invariants: `progress` contains exactly the members of `membership`. `ids` are its keys in ascending order, which is the order of all broadcasts.
+ * Invariants: `progress` contains exactly the members of `membership`. `ids` are its keys in
+ * ascending order, which is the order of all broadcasts.
  */
 import { Inflights } from "./inflights.ts";
 import type { Membership } from "./membership.ts";
@@ -56,10 +58,18 @@ export class ProgressTracker {
   }
 
   newProgress(match: number, next: number, isLearner: boolean): Progress {
-    return new Progress(match, next, isLearner, new Inflights(this.#maxInflightMessages, this.#maxInflightBytes));
+    return new Progress(
+      match,
+      next,
+      isLearner,
+      new Inflights(this.#maxInflightMessages, this.#maxInflightBytes),
+    );
   }
 
-  /** Resets the progress of every member, as needed after each change of term or role. `self` keeps the end of its own log. */
+  /**
+   * Resets the progress of every member, as needed after each change of term or role. `self` keeps
+   * the end of its own log.
+   */
   resetProgress(self: number, lastIndex: number): void {
     const fresh = new Map<number, Progress>();
     for (const id of this.#ids) {
@@ -83,7 +93,9 @@ export class ProgressTracker {
       const progress = this.#progress.get(id);
       return progress === undefined || progress.isLearner ? undefined : progress.recentActive;
     };
-    return jointVoteResult(this.#membership.incoming, this.#membership.outgoing, active) === "VoteWon";
+    return (
+      jointVoteResult(this.#membership.incoming, this.#membership.outgoing, active) === "VoteWon"
+    );
   }
 
   resetVotes(): void {
@@ -104,6 +116,10 @@ export class ProgressTracker {
       if (vote === true) granted++;
       else if (vote === false) rejected++;
     }
-    return { granted, rejected, result: jointVoteResult(this.#membership.incoming, this.#membership.outgoing, this.#voteOf) };
+    return {
+      granted,
+      rejected,
+      result: jointVoteResult(this.#membership.incoming, this.#membership.outgoing, this.#voteOf),
+    };
   }
 }

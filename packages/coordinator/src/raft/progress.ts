@@ -1,13 +1,15 @@
 /**
  * What the leader knows about one member's log, and how it may send to that member.
  *
- * Invariants: match < next. When replicating, entries in (match, next) are in flight. In StateSnapshot nothing is sent.
+ * Invariants: match < next. When replicating, entries in (match, next) are in flight. In
+ * StateSnapshot nothing is sent.
  */
 import type { Inflights } from "./inflights.ts";
 
 /**
- * `StateProbe`: one message per heartbeat interval until the log position is known. `StateReplicate`: optimistic pipelining, limited by the inflight
- * window. `StateSnapshot`: the needed entries were compacted; paused until the snapshot is acknowledged or reported.
+ * `StateProbe`: one message per heartbeat interval until the log position is known.
+ * `StateReplicate`: optimistic pipelining, limited by the inflight window. `StateSnapshot`: the
+ * needed entries were compacted; paused until the snapshot is acknowledged or reported.
  */
 export type ProgressState = "StateProbe" | "StateReplicate" | "StateSnapshot";
 
@@ -16,7 +18,10 @@ export class Progress {
   match: number;
   /** The first index to send next. */
   next: number;
-  /** The highest commit index sent. When an acknowledgement arrives, it shows whether the member needs a newer one. */
+  /**
+   * The highest commit index sent. When an acknowledgement arrives, it shows whether the member
+   * needs a newer one.
+   */
   #sentCommit = 0;
   state: ProgressState = "StateProbe";
   /** The index of the snapshot being sent, or 0. */
@@ -35,7 +40,10 @@ export class Progress {
     this.inflights = inflights;
   }
 
-  /** Copies this for a configuration being computed. Both share the inflight window, because only one of them remains in use. */
+  /**
+   * Copies this for a configuration being computed. Both share the inflight window, because only
+   * one of them remains in use.
+   */
   clone(): Progress {
     const copy = new Progress(this.match, this.next, this.isLearner, this.inflights);
     copy.#sentCommit = this.#sentCommit;
@@ -47,8 +55,12 @@ export class Progress {
   }
 
   becomeProbe(): void {
-    // After a snapshot, the member may already be past it, so probing starts after the higher of the two.
-    const next = this.state === "StateSnapshot" ? Math.max(this.match, this.pendingSnapshot) + 1 : this.match + 1;
+    // After a snapshot, the member may already be past it, so probing starts after the higher of
+    // the two.
+    const next =
+      this.state === "StateSnapshot"
+        ? Math.max(this.match, this.pendingSnapshot) + 1
+        : this.match + 1;
     this.#resetState("StateProbe");
     this.next = next;
     this.#lowerSentCommit();
@@ -68,7 +80,8 @@ export class Progress {
 
   /** Records that a MsgApp with `count` entries of `sizeBytes` payload is being sent. */
   sentEntries(count: number, sizeBytes: number): void {
-    if (this.state === "StateSnapshot") throw new Error("append sent to a member that waits for a snapshot");
+    if (this.state === "StateSnapshot")
+      throw new Error("append sent to a member that waits for a snapshot");
     if (this.state === "StateProbe") {
       // One probe at a time. An empty one is cheap and does not count.
       if (count > 0) this.appendFlowPaused = true;
@@ -85,7 +98,10 @@ export class Progress {
     this.#sentCommit = commit;
   }
 
-  /** Whether sending `commit` could advance the member's commit index. For that, it must have entries after the last commit index sent. */
+  /**
+   * Whether sending `commit` could advance the member's commit index. For that, it must have
+   * entries after the last commit index sent.
+   */
   canBumpCommit(commit: number): boolean {
     return commit > this.#sentCommit && this.#sentCommit < this.next - 1;
   }
@@ -100,8 +116,9 @@ export class Progress {
   }
 
   /**
-   * Handles a rejection of the append at `rejected`, with the member's hint where its log may match. Returns false if the rejection is stale.
-   * Rejections may be reordered or repeated, and must never move `next` to `match` or below.
+   * Handles a rejection of the append at `rejected`, with the member's hint where its log may
+   * match. Returns false if the rejection is stale. Rejections may be reordered or repeated, and
+   * must never move `next` to `match` or below.
    */
   maybeDecrementTo(rejected: number, matchHint: number): boolean {
     if (this.state === "StateReplicate") {
@@ -110,7 +127,8 @@ export class Progress {
       this.#lowerSentCommit();
       return true;
     }
-    // Probing sends one message at a time, so only the rejection of exactly that message is current.
+    // Probing sends one message at a time, so only the rejection of exactly that message is
+    // current.
     if (this.next - 1 !== rejected) return false;
     this.next = Math.max(Math.min(rejected, matchHint + 1), this.match + 1);
     this.#lowerSentCommit();
@@ -128,7 +146,8 @@ export class Progress {
     if (this.paused) text += " paused";
     if (this.pendingSnapshot > 0) text += ` pendingSnap=${this.pendingSnapshot}`;
     if (!this.recentActive) text += " inactive";
-    if (this.inflights.count > 0) text += ` inflight=${this.inflights.count}${this.inflights.full ? "[full]" : ""}`;
+    if (this.inflights.count > 0)
+      text += ` inflight=${this.inflights.count}${this.inflights.full ? "[full]" : ""}`;
     return text;
   }
 

@@ -1,8 +1,9 @@
 /**
  * Proposals at the leader: what is appended, what is dropped, and which conf changes are legal now.
  *
- * Invariant: at most one conf change is unapplied at a time, and a joint configuration must be left before the next change. An illegal change becomes
- * an empty entry, so that the other entries of the same proposal keep their indexes.
+ * Invariant: at most one conf change is unapplied at a time, and a joint configuration must be left
+ * before the next change. An illegal change becomes an empty entry, so that the other entries of
+ * the same proposal keep their indexes.
  */
 import type { ConfChange } from "./conf-change.ts";
 import { asConfChangeV2, describeConfChange } from "./conf-change.ts";
@@ -32,7 +33,11 @@ export function handleProposal(raft: RaftState, message: Message): StepOutcome {
   let confChangeRefused: ConfChangeRefusal | undefined;
   const entries = message.entries.map((entry, at) => {
     if (entry.type === "EntryNormal") return entry;
-    const refusal = admitConfChange(raft, decodeConfChange(entry.type, entry.data), firstIndex + at);
+    const refusal = admitConfChange(
+      raft,
+      decodeConfChange(entry.type, entry.data),
+      firstIndex + at,
+    );
     if (refusal === undefined) return entry;
     confChangeRefused = refusal;
     return EMPTY_ENTRY;
@@ -46,7 +51,11 @@ export function handleProposal(raft: RaftState, message: Message): StepOutcome {
 
 const EMPTY_ENTRY: Entry = { term: 0, index: 0, type: "EntryNormal", data: NO_DATA };
 
-function admitConfChange(raft: RaftState, change: ConfChange, index: number): ConfChangeRefusal | undefined {
+function admitConfChange(
+  raft: RaftState,
+  change: ConfChange,
+  index: number,
+): ConfChangeRefusal | undefined {
   const refusal = whyIllegal(raft, change);
   if (refusal !== undefined && !raft.config.disableConfChangeValidation) {
     raft.logger?.info(
@@ -60,8 +69,9 @@ function admitConfChange(raft: RaftState, change: ConfChange, index: number): Co
 }
 
 /**
- * Checks a change against this leader's view, which may be behind the log, because a change takes effect only when applied. A change that is legal
- * here may be illegal by then. The application must cancel it in that case.
+ * Checks a change against this leader's view, which may be behind the log, because a change takes
+ * effect only when applied. A change that is legal here may be illegal by then. The application
+ * must cancel it in that case.
  */
 function whyIllegal(raft: RaftState, change: ConfChange): ConfChangeRefusal | undefined {
   if (raft.pendingConfIndex > raft.log.applied) return "pendingConfChange";

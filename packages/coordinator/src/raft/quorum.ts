@@ -1,7 +1,8 @@
 /**
  * Majority arithmetic over one voter set or a joint pair, with ascending id lists.
  *
- * Invariant: a joint decision needs both majorities. An empty set agrees to everything, so a joint pair with an empty half equals the other half.
+ * Invariant: a joint decision needs both majorities. An empty set agrees to everything, so a joint
+ * pair with an empty half equals the other half.
  */
 
 export type VoteResult = "VotePending" | "VoteLost" | "VoteWon";
@@ -16,10 +17,14 @@ export function majoritySize(voterCount: number): number {
 }
 
 /** The highest index acknowledged by a majority of `voters`, or Infinity if there are none. */
-export function majorityCommittedIndex(voters: readonly number[], acknowledged: AcknowledgedIndex): number {
+export function majorityCommittedIndex(
+  voters: readonly number[],
+  acknowledged: AcknowledgedIndex,
+): number {
   const count = voters.length;
   if (count === 0) return Number.POSITIVE_INFINITY;
-  // Insertion sort in descending order. Voter sets are small, and this runs for every acknowledgement.
+  // Insertion sort in descending order. Voter sets are small, and this runs for every
+  // acknowledgement.
   const descending: number[] = [];
   for (const voter of voters) {
     const index = acknowledged(voter) ?? 0;
@@ -35,7 +40,11 @@ export function majorityCommittedIndex(voters: readonly number[], acknowledged: 
 }
 
 /** The highest index acknowledged by a majority of both sets. */
-export function jointCommittedIndex(incoming: readonly number[], outgoing: readonly number[], acknowledged: AcknowledgedIndex): number {
+export function jointCommittedIndex(
+  incoming: readonly number[],
+  outgoing: readonly number[],
+  acknowledged: AcknowledgedIndex,
+): number {
   const first = majorityCommittedIndex(incoming, acknowledged);
   if (outgoing.length === 0) return first;
   const second = majorityCommittedIndex(outgoing, acknowledged);
@@ -56,7 +65,11 @@ export function majorityVoteResult(voters: readonly number[], cast: CastVote): V
   return granted + missing >= needed ? "VotePending" : "VoteLost";
 }
 
-export function jointVoteResult(incoming: readonly number[], outgoing: readonly number[], cast: CastVote): VoteResult {
+export function jointVoteResult(
+  incoming: readonly number[],
+  outgoing: readonly number[],
+  cast: CastVote,
+): VoteResult {
   const first = majorityVoteResult(incoming, cast);
   const second = majorityVoteResult(outgoing, cast);
   if (first === second) return first;

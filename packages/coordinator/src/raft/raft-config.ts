@@ -13,7 +13,10 @@ export type ReadOnlyMode = "safe" | "leaseBased";
 export interface RaftConfig {
   /** This node's id. Not 0, and never reused. */
   readonly id: number;
-  /** Ticks without a message from a leader before an election. The actual timeout is random in [electionTick, 2·electionTick − 1]. */
+  /**
+   * Ticks without a message from a leader before an election. The actual timeout is random in
+   * [electionTick, 2·electionTick − 1].
+   */
   readonly electionTick: number;
   /** Ticks between a leader's heartbeats. Should be well below electionTick. */
   readonly heartbeatTick: number;
@@ -24,21 +27,33 @@ export interface RaftConfig {
   readonly asyncStorageWrites?: boolean;
   /** Limit for the encoded entries of one MsgApp. One entry is always allowed. */
   readonly maxSizePerMessageBytes?: number;
-  /** Limit for entries handed out for applying and not yet applied. Defaults to maxSizePerMessageBytes. */
+  /**
+   * Limit for entries handed out for applying and not yet applied. Defaults to
+   * maxSizePerMessageBytes.
+   */
   readonly maxCommittedSizePerReadyBytes?: number;
   /** Limit for a leader's payload bytes not yet applied here. Proposals beyond it are dropped. */
   readonly maxUncommittedBytes?: number;
   /** Limits for the unacknowledged MsgApp to one follower. */
   readonly maxInflightMessages?: number;
   readonly maxInflightBytes?: number;
-  /** A leader that hears from no quorum for an election timeout steps down. Followers refuse votes while their leader is alive. */
+  /**
+   * A leader that hears from no quorum for an election timeout steps down. Followers refuse votes
+   * while their leader is alive.
+   */
   readonly checkQuorum?: boolean;
-  /** Ask for votes before raising the term, so that a node that was cut off does not disturb the others (thesis 9.6). */
+  /**
+   * Ask for votes before raising the term, so that a node that was cut off does not disturb the
+   * others (thesis 9.6).
+   */
   readonly preVote?: boolean;
   readonly readOnly?: ReadOnlyMode;
   /** A follower drops proposals instead of sending them to the leader. */
   readonly disableProposalForwarding?: boolean;
-  /** Do not check conf changes against this leader's view when they are proposed. The application must then ensure that they are legal. */
+  /**
+   * Do not check conf changes against this leader's view when they are proposed. The application
+   * must then ensure that they are legal.
+   */
   readonly disableConfChangeValidation?: boolean;
   /** A leader that is removed or demoted steps down when it applies the change. */
   readonly stepDownOnRemoval?: boolean;
@@ -49,7 +64,10 @@ export interface RaftConfig {
 
 /** One message should fit a transport frame with room to spare. A larger batch is split. */
 export const DEFAULT_MAX_SIZE_PER_MESSAGE_BYTES: number = 1024 * 1024;
-/** Enough to keep a link with a latency of some milliseconds busy, but small enough to resend when it breaks. */
+/**
+ * Enough to keep a link with a latency of some milliseconds busy, but small enough to resend when
+ * it breaks.
+ */
 export const DEFAULT_MAX_INFLIGHT_MESSAGES = 256;
 
 /** The options with all defaults filled in. */
@@ -84,7 +102,8 @@ export class RaftConfigError extends Error {
 
 /** Fills in the defaults, and throws if the options are invalid. */
 export function resolveRaftConfig(config: RaftConfig): ResolvedRaftConfig {
-  const maxSizePerMessageBytes = config.maxSizePerMessageBytes ?? DEFAULT_MAX_SIZE_PER_MESSAGE_BYTES;
+  const maxSizePerMessageBytes =
+    config.maxSizePerMessageBytes ?? DEFAULT_MAX_SIZE_PER_MESSAGE_BYTES;
   const resolved: ResolvedRaftConfig = {
     id: config.id,
     electionTick: config.electionTick,
@@ -114,14 +133,18 @@ function validate(config: ResolvedRaftConfig): void {
   require(Number.isSafeInteger(config.id) && config.id > NONE, "id must be a positive integer");
   require(!isLocalTarget(config.id), "id must not be that of a local storage thread");
   require(config.heartbeatTick > 0, "heartbeat tick must be greater than 0");
-  require(config.electionTick > config.heartbeatTick, "election tick must be greater than heartbeat tick");
+  require(config.electionTick >
+    config.heartbeatTick, "election tick must be greater than heartbeat tick");
   require(config.maxSizePerMessageBytes > 0, "max size per message must be greater than 0");
-  require(config.maxCommittedSizePerReadyBytes > 0, "max committed size per ready must be greater than 0");
+  require(config.maxCommittedSizePerReadyBytes >
+    0, "max committed size per ready must be greater than 0");
   require(config.maxUncommittedBytes > 0, "max uncommitted bytes must be greater than 0");
   require(config.maxInflightMessages > 0, "max inflight messages must be greater than 0");
-  require(config.maxInflightBytes >= config.maxSizePerMessageBytes, "max inflight bytes must be >= max message size");
+  require(config.maxInflightBytes >=
+    config.maxSizePerMessageBytes, "max inflight bytes must be >= max message size");
   // Without the quorum check, a deposed leader would rely on its lease forever.
-  require(config.readOnly !== "leaseBased" || config.checkQuorum, "check quorum must be on for lease-based reads");
+  require(config.readOnly !== "leaseBased" ||
+    config.checkQuorum, "check quorum must be on for lease-based reads");
 }
 
 function require(condition: boolean, detail: string): void {

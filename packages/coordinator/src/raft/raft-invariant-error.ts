@@ -1,6 +1,6 @@
 /**
- * An invariant of the core was violated: the storage is damaged or lost, or there is a bug. The node must stop immediately, because it might
- * otherwise answer from a log that no majority has.
+ * An invariant of the core was violated: the storage is damaged or lost, or there is a bug. The
+ * node must stop immediately, because it might otherwise answer from a log that no majority has.
  */
 export class RaftInvariantError extends Error {
   constructor(detail: string) {

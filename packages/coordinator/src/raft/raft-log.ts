@@ -1,8 +1,10 @@
 /**
- * Combines stable storage and the unstable entries after it into one log, with the commit and apply positions.
+ * Combines stable storage and the unstable entries after it into one log, with the commit and apply
+ * positions.
  *
- * Invariants: applied ≤ applying ≤ committed ≤ lastIndex(). `committed` is only changed by commitTo and restore and never decreases. `applying`
- * advances when committed entries are handed out, `applied` when they are reported as applied. Committed entries are never truncated.
+ * Invariants: applied ≤ applying ≤ committed ≤ lastIndex(). `committed` is only changed by commitTo
+ * and restore and never decreases. `applying` advances when committed entries are handed out,
+ * `applied` when they are reported as applied. Committed entries are never truncated.
  */
 import { encodedBytes } from "./entry-size.ts";
 import { invariant } from "./raft-invariant-error.ts";
@@ -18,7 +20,9 @@ export interface EntryId {
 }
 
 /** A page of entries, or the reason why there is none. */
-export type EntriesResult = { readonly kind: "entries"; readonly entries: readonly Entry[] } | { readonly kind: "compacted" };
+export type EntriesResult =
+  | { readonly kind: "entries"; readonly entries: readonly Entry[] }
+  | { readonly kind: "compacted" };
 
 export class RaftLog {
   readonly storage: RaftStorage;
@@ -76,24 +80,34 @@ export class RaftLog {
     return this.term(id.index) === id.term;
   }
 
-  /** §5.4.1: the log whose last entry has the later term is more up to date. With equal terms, the longer log is. */
+  /**
+   * §5.4.1: the log whose last entry has the later term is more up to date. With equal terms, the
+   * longer log is.
+   */
   isUpToDate(their: EntryId): boolean {
     const our = this.lastEntryId();
     return their.term > our.term || (their.term === our.term && their.index >= our.index);
   }
 
   /**
-   * Appends the leader's entries at a follower (§5.3). Returns the index of the last new entry, or undefined if the log does not contain `previous`.
+   * Appends the leader's entries at a follower (§5.3). Returns the index of the last new entry, or
+   * undefined if the log does not contain `previous`.
    */
   maybeAppend(previous: EntryId, entries: readonly Entry[], committed: number): number | undefined {
     if (!this.matchTerm(previous)) return undefined;
     const lastNew = previous.index + entries.length;
     const conflict = this.#findConflict(entries);
     if (conflict !== undefined) {
-      invariant(conflict > this.committed, () => `entry ${conflict} conflict with committed entry [committed(${this.committed})]`);
-      this.append(conflict === previous.index + 1 ? entries : entries.slice(conflict - previous.index - 1));
+      invariant(
+        conflict > this.committed,
+        () => `entry ${conflict} conflict with committed entry [committed(${this.committed})]`,
+      );
+      this.append(
+        conflict === previous.index + 1 ? entries : entries.slice(conflict - previous.index - 1),
+      );
     }
-    // Never commits beyond what this append verified. Entries after lastNew may come from another leader.
+    // Never commits beyond what this append verified. Entries after lastNew may come from another
+    // leader.
     this.commitTo(Math.min(committed, lastNew));
     return lastNew;
   }
@@ -101,13 +115,17 @@ export class RaftLog {
   append(entries: readonly Entry[]): void {
     if (entries.length === 0) return;
     const after = entries[0]!.index - 1;
-    invariant(after >= this.committed, () => `after(${after}) is out of range [committed(${this.committed})]`);
+    invariant(
+      after >= this.committed,
+      () => `after(${after}) is out of range [committed(${this.committed})]`,
+    );
     this.unstable.truncateAndAppend(entries);
   }
 
   /**
-   * Returns the largest index at or below `index` whose term is at most `term` (or term 0 if the term is unknown). This is the best guess where a log
-   * ending in (index, term) can match this one, and it skips whole terms per round trip.
+   * Returns the largest index at or below `index` whose term is at most `term` (or term 0 if the
+   * term is unknown). This is the best guess where a log ending in (index, term) can match this
+   * one, and it skips whole terms per round trip.
    */
   findConflictByTerm(index: number, term: number): EntryId {
     for (let at = index; at > 0; at--) {
@@ -129,7 +147,8 @@ export class RaftLog {
     const last = this.lastIndex();
     invariant(
       index <= last,
-      () => `tocommit(${index}) is out of range [lastIndex(${last})]. Was the raft log corrupted, truncated, or lost?`,
+      () =>
+        `tocommit(${index}) is out of range [lastIndex(${last})]. Was the raft log corrupted, truncated, or lost?`,
     );
     this.committed = index;
   }
@@ -138,7 +157,8 @@ export class RaftLog {
   appliedTo(index: number, sizeBytes: number): void {
     invariant(
       index <= this.committed && index >= this.applied,
-      () => `applied(${index}) is out of range [prevApplied(${this.applied}), committed(${this.committed})]`,
+      () =>
+        `applied(${index}) is out of range [prevApplied(${this.applied}), committed(${this.committed})]`,
     );
     this.applied = index;
     this.applying = Math.max(this.applying, index);
@@ -150,22 +170,35 @@ export class RaftLog {
   acceptApplying(index: number, sizeBytes: number, allowUnstable: boolean): void {
     invariant(
       index <= this.committed,
-      () => `applying(${index}) is out of range [prevApplying(${this.applying}), committed(${this.committed})]`,
+      () =>
+        `applying(${index}) is out of range [prevApplying(${this.applying}), committed(${this.committed})]`,
     );
     this.applying = index;
     this.#applyingBytes += sizeBytes;
-    // Also pauses if the limit cut this batch short. The next entry would exceed the limit, even if the current sum is below it.
-    this.#applyingPaused = this.#applyingBytes >= this.maxApplyingBytes || index < this.#maxAppliableIndex(allowUnstable);
+    // Also pauses if the limit cut this batch short. The next entry would exceed the limit, even if
+    // the current sum is below it.
+    this.#applyingPaused =
+      this.#applyingBytes >= this.maxApplyingBytes ||
+      index < this.#maxAppliableIndex(allowUnstable);
   }
 
-  /** The committed entries to apply next. Without `allowUnstable`, only those that are stable here. */
+  /**
+   * The committed entries to apply next. Without `allowUnstable`, only those that are stable here.
+   */
   nextCommittedEntries(allowUnstable: boolean): readonly Entry[] {
     if (!this.hasNextCommittedEntries(allowUnstable)) return [];
     const high = this.#maxAppliableIndex(allowUnstable) + 1;
     const room = this.maxApplyingBytes - this.#applyingBytes;
-    invariant(room > 0, () => `applying entry size (${this.maxApplyingBytes}-${this.#applyingBytes})=${room} not positive`);
+    invariant(
+      room > 0,
+      () =>
+        `applying entry size (${this.maxApplyingBytes}-${this.#applyingBytes})=${room} not positive`,
+    );
     const result = this.slice(this.applying + 1, high, room);
-    invariant(result.kind === "entries", () => `unapplied entries from ${this.applying + 1} are compacted`);
+    invariant(
+      result.kind === "entries",
+      () => `unapplied entries from ${this.applying + 1} are compacted`,
+    );
     return result.entries;
   }
 
@@ -180,7 +213,9 @@ export class RaftLog {
   }
 
   restore(snapshot: Snapshot): void {
-    this.#logger?.info(`log [${this}] starts to restore snapshot [index: ${snapshot.index}, term: ${snapshot.term}]`);
+    this.#logger?.info(
+      `log [${this}] starts to restore snapshot [index: ${snapshot.index}, term: ${snapshot.term}]`,
+    );
     this.committed = snapshot.index;
     this.unstable.restore(snapshot);
   }
@@ -201,7 +236,8 @@ export class RaftLog {
     invariant(high <= last + 1, () => `slice[${low},${high}) out of bound [${first},${last}]`);
     if (low === high) return { kind: "entries", entries: [] };
     const offset = this.unstable.offset;
-    if (low >= offset) return { kind: "entries", entries: this.unstable.slice(low, high, maxBytes) };
+    if (low >= offset)
+      return { kind: "entries", entries: this.unstable.slice(low, high, maxBytes) };
     return this.#sliceAcross(low, high, offset, maxBytes);
   }
 
@@ -219,7 +255,8 @@ export class RaftLog {
     try {
       stable = this.storage.entries(low, cut, maxBytes);
     } catch (error) {
-      if (error instanceof RaftStorageError && error.reason === "compacted") return { kind: "compacted" };
+      if (error instanceof RaftStorageError && error.reason === "compacted")
+        return { kind: "compacted" };
       throw error;
     }
     // Storage stopped at the byte limit, or there is nothing after it.
@@ -228,7 +265,8 @@ export class RaftLog {
     if (size >= maxBytes) return { kind: "entries", entries: stable };
     const rest = this.unstable.slice(offset, high, maxBytes - size);
     // slice returns at least one entry, which may exceed the limit here.
-    if (rest.length === 1 && size + encodedBytes(rest) > maxBytes) return { kind: "entries", entries: stable };
+    if (rest.length === 1 && size + encodedBytes(rest) > maxBytes)
+      return { kind: "entries", entries: stable };
     return { kind: "entries", entries: [...stable, ...rest] };
   }
 
@@ -237,7 +275,9 @@ export class RaftLog {
       const our = this.term(entry.index);
       if (our === entry.term) continue;
       if (entry.index <= this.lastIndex()) {
-        this.#logger?.info(`found conflict at index ${entry.index} [existing term: ${our ?? 0}, conflicting term: ${entry.term}]`);
+        this.#logger?.info(
+          `found conflict at index ${entry.index} [existing term: ${our ?? 0}, conflicting term: ${entry.term}]`,
+        );
       }
       return entry.index;
     }

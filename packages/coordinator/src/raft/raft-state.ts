@@ -1,5 +1,6 @@
 /**
- * The state of one Raft node, and its role changes. How messages are handled is in raft.ts and the step files.
+ * The state of one Raft node, and its role changes. How messages are handled is in raft.ts and the
+ * step files.
  *
  * Invariants:
  * - `term` never decreases. `vote` changes only from none, or together with the term.
@@ -29,14 +30,23 @@ export class RaftState {
   vote: number = NONE;
   lead: number = NONE;
   role: Role = "StateFollower";
-  /** The member that leadership is being transferred to, or NONE. Proposals are dropped while it is set. */
+  /**
+   * The member that leadership is being transferred to, or NONE. Proposals are dropped while it is
+   * set.
+   */
   leadTransferee: number = NONE;
-  /** A conf change at or below this index may be unapplied. A leader proposes no other one while this is above `log.applied`. */
+  /**
+   * A conf change at or below this index may be unapplied. A leader proposes no other one while
+   * this is above `log.applied`.
+   */
   pendingConfIndex = 0;
   /** Payload bytes of a leader's unapplied entries. May be too low, never too high. */
   uncommittedBytes = 0;
   readOnly: ReadOnly = new ReadOnly();
-  /** Reads that arrived before this leader committed an entry of its term. Until then its commit index may be stale. */
+  /**
+   * Reads that arrived before this leader committed an entry of its term. Until then its commit
+   * index may be stale.
+   */
   readsBeforeFirstCommit: Message[] = [];
   electionElapsed = 0;
   heartbeatElapsed = 0;
@@ -55,7 +65,10 @@ export class RaftState {
     this.tracker = new ProgressTracker(config.maxInflightMessages, config.maxInflightBytes);
   }
 
-  /** Queues a message of this term. Responses that promise something about the log or the vote wait until it is durable. */
+  /**
+   * Queues a message of this term. Responses that promise something about the log or the vote wait
+   * until it is durable.
+   */
   send(type: MessageType, to: number, fields: MessageFields): void {
     const message = createMessageOfTerm(type, this.id, to, fields.term ?? this.term, fields);
     if (type === "MsgAppResp" || type === "MsgVoteResp" || type === "MsgPreVoteResp") {
@@ -66,11 +79,22 @@ export class RaftState {
     this.messages.push(message);
   }
 
-  /** Forwards a request to the leader. Requests have no term, so they stay valid if it changes on the way. */
+  /**
+   * Forwards a request to the leader. Requests have no term, so they stay valid if it changes on
+   * the way.
+   */
   forwardToLeader(message: Message): void {
-    invariant(this.lead !== this.id, () => `message should not be self-addressed when sending ${message.type}`);
+    invariant(
+      this.lead !== this.id,
+      () => `message should not be self-addressed when sending ${message.type}`,
+    );
     const term = message.type === "MsgProp" || message.type === "MsgReadIndex" ? 0 : this.term;
-    this.messages.push({ ...message, to: this.lead, from: message.from === NONE ? this.id : message.from, term });
+    this.messages.push({
+      ...message,
+      to: this.lead,
+      from: message.from === NONE ? this.id : message.from,
+      term,
+    });
   }
 
   becomeFollower(term: number, lead: number): void {
@@ -106,7 +130,8 @@ export class RaftState {
     invariant(self !== undefined, () => `${hex(this.id)} leads without being a member`);
     self.becomeReplicate();
     self.recentActive = true;
-    // The unapplied entries may contain a conf change of an earlier term. Assuming so is cheaper than checking.
+    // The unapplied entries may contain a conf change of an earlier term. Assuming so is cheaper
+    // than checking.
     this.pendingConfIndex = this.log.lastIndex();
     const appended = this.appendOwn([{ term: 0, index: 0, type: "EntryNormal", data: NO_DATA }]);
     invariant(appended, () => "empty entry was dropped");
@@ -130,16 +155,30 @@ export class RaftState {
   /** Appends a leader's own entries. Returns false if there are too many uncommitted bytes. */
   appendOwn(entries: readonly Entry[]): boolean {
     const size = payloadBytes(entries);
-    // Empty entries (of a new leader, or to leave a joint configuration) are always accepted. So is a proposal when nothing is uncommitted, because a
-    // large one could otherwise never pass.
-    if (this.uncommittedBytes > 0 && size > 0 && this.uncommittedBytes + size > this.config.maxUncommittedBytes) {
-      this.logger?.warning(`${hex(this.id)} appending new entries to log would exceed uncommitted entry size limit; dropping proposal`);
+    // Empty entries (of a new leader, or to leave a joint configuration) are always accepted. So is
+    // a proposal when nothing is uncommitted, because a large one could otherwise never pass.
+    if (
+      this.uncommittedBytes > 0 &&
+      size > 0 &&
+      this.uncommittedBytes + size > this.config.maxUncommittedBytes
+    ) {
+      this.logger?.warning(
+        `${hex(this.id)} appending new entries to log would exceed uncommitted entry size limit; dropping proposal`,
+      );
       return false;
     }
     this.uncommittedBytes += size;
     const last = this.log.lastIndex();
-    this.log.append(entries.map((entry, at) => ({ term: this.term, index: last + 1 + at, type: entry.type, data: entry.data })));
-    // The leader acknowledges its own entries like a follower, when its write is durable. Only then may they count towards a quorum.
+    this.log.append(
+      entries.map((entry, at) => ({
+        term: this.term,
+        index: last + 1 + at,
+        type: entry.type,
+        data: entry.data,
+      })),
+    );
+    // The leader acknowledges its own entries like a follower, when its write is durable. Only then
+    // may they count towards a quorum.
     this.send("MsgAppResp", this.id, { index: last + entries.length });
     return true;
   }
@@ -152,7 +191,8 @@ export class RaftState {
     this.lead = NONE;
     this.electionElapsed = 0;
     this.heartbeatElapsed = 0;
-    this.randomizedElectionTimeout = this.config.electionTick + Math.floor(this.config.rng() * this.config.electionTick);
+    this.randomizedElectionTimeout =
+      this.config.electionTick + Math.floor(this.config.rng() * this.config.electionTick);
     this.abortLeaderTransfer();
     this.tracker.resetVotes();
     this.tracker.resetProgress(this.id, this.log.lastIndex());

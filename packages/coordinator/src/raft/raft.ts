@@ -1,7 +1,8 @@
 /**
- * The Raft state machine: dispatches each message and each tick. It has no clock (it counts ticks), no I/O (outputs are collected in `messages`) and
- * no own randomness, and is synchronous. Messages are handled by role in step-leader, step-follower and elections. Replication is in replication.ts,
- * state and role changes in raft-state.ts.
+ * The Raft state machine: dispatches each message and each tick. It has no clock (it counts ticks),
+ * no I/O (outputs are collected in `messages`) and no own randomness, and is synchronous. Messages
+ * are handled by role in step-leader, step-follower and elections. Replication is in
+ * replication.ts, state and role changes in raft-state.ts.
  */
 import { entriesApplied, snapshotStable } from "./applied.ts";
 import { applyConfChange, switchToConfiguration } from "./apply-conf-change.ts";
@@ -33,7 +34,8 @@ export class Raft extends RaftState {
       const { committed } = this.log;
       invariant(
         hardState.commit >= committed && hardState.commit <= last.index,
-        () => `${hex(this.id)} state.commit ${hardState.commit} is out of range [${committed}, ${last.index}]`,
+        () =>
+          `${hex(this.id)} state.commit ${hardState.commit} is out of range [${committed}, ${last.index}]`,
       );
       this.log.committed = hardState.commit;
       this.term = hardState.term;

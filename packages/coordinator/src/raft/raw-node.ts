@@ -1,20 +1,33 @@
 /**
- * The interface of the Raft core: method calls as inputs, Ready values as outputs. Single-threaded and synchronous. A driver provides the clock, the
- * disk and the network.
+ * The interface of the Raft core: method calls as inputs, Ready values as outputs. Single-threaded
+ * and synchronous. A driver provides the clock, the disk and the network.
  *
- * Without async storage writes, the driver handles one Ready at a time, in the order described at its type, and then calls advance(). With async
- * storage writes, it may call ready() at any time. It sends `messages`, passes those for LOCAL_APPEND_THREAD and LOCAL_APPLY_THREAD to its two
+ * Without async storage writes, the driver handles one Ready at a time, in the order described at
+ * its type, and then calls advance(). With async storage writes, it may call ready() at any time.
+ * It sends `messages`, passes those for LOCAL_APPEND_THREAD and LOCAL_APPLY_THREAD to its two
  * threads, and delivers their `responses` when they are done (those to this node by step()).
  *
- * Invariant: nothing is handed out twice. Every entry, message, state and committed entry is in exactly one Ready.
+ * Invariant: nothing is handed out twice. Every entry, message, state and committed entry is in
+ * exactly one Ready.
  */
 import type { ConfChange } from "./conf-change.ts";
 import { asConfChangeV2 } from "./conf-change.ts";
 import { encodeConfChange } from "./conf-change-codec.ts";
 import { campaignTypeFor, startElection } from "./elections.ts";
 import { encodedBytes } from "./entry-size.ts";
-import { storageAppendMessage, storageAppendResponse, storageApplyMessage, storageApplyResponse } from "./local-storage-messages.ts";
-import { createMessage, hasSoundNumbers, isLocalMessageType, isLocalTarget, isResponseMessageType } from "./message.ts";
+import {
+  storageAppendMessage,
+  storageAppendResponse,
+  storageApplyMessage,
+  storageApplyResponse,
+} from "./local-storage-messages.ts";
+import {
+  createMessage,
+  hasSoundNumbers,
+  isLocalMessageType,
+  isLocalTarget,
+  isResponseMessageType,
+} from "./message.ts";
 import { Raft } from "./raft.ts";
 import type { RaftConfig } from "./raft-config.ts";
 import { resolveRaftConfig } from "./raft-config.ts";
@@ -35,11 +48,17 @@ export class RawNode {
   readonly #asyncStorageWrites: boolean;
   #previousSoftState: SoftState;
   #previousHardState: HardState;
-  /** Storage responses to step on advance(). Without async storage writes, the caller takes the role of the storage thread. */
+  /**
+   * Storage responses to step on advance(). Without async storage writes, the caller takes the role
+   * of the storage thread.
+   */
   #stepsOnAdvance: Message[] = [];
   #awaitsAdvance = false;
 
-  /** Throws RaftConfigError if the options are invalid, and RaftInvariantError if the storage is inconsistent. */
+  /**
+   * Throws RaftConfigError if the options are invalid, and RaftInvariantError if the storage is
+   * inconsistent.
+   */
   constructor(config: RaftConfig) {
     const resolved = resolveRaftConfig(config);
     this.#asyncStorageWrites = resolved.asyncStorageWrites;
@@ -84,38 +103,57 @@ export class RawNode {
   step(message: Message): StepOutcome {
     const fromLocalThread = isLocalTarget(message.from);
     if (!hasSoundNumbers(message)) return { kind: "refused", reason: "malformed" };
-    if (isLocalMessageType(message.type) && !fromLocalThread) return { kind: "refused", reason: "localMessage" };
-    if (isResponseMessageType(message.type) && !fromLocalThread && this.#raft.tracker.get(message.from) === undefined) {
+    if (isLocalMessageType(message.type) && !fromLocalThread)
+      return { kind: "refused", reason: "localMessage" };
+    if (
+      isResponseMessageType(message.type) &&
+      !fromLocalThread &&
+      this.#raft.tracker.get(message.from) === undefined
+    ) {
       return { kind: "refused", reason: "unknownPeer" };
     }
     return this.#raft.step(message);
   }
 
-  /** Proposes one command. See StepOutcome: a proposal is never dropped silently here, but may be lost on the way to the leader. */
+  /**
+   * Proposes one command. See StepOutcome: a proposal is never dropped silently here, but may be
+   * lost on the way to the leader.
+   */
   propose(data: Uint8Array): StepOutcome {
     return this.proposeBatch([data]);
   }
 
-  /** Proposes several commands with one append per follower instead of one per command. They are accepted or dropped together. */
+  /**
+   * Proposes several commands with one append per follower instead of one per command. They are
+   * accepted or dropped together.
+   */
   proposeBatch(commands: readonly Uint8Array[]): StepOutcome {
-    const entries = commands.map((data): Entry => ({ term: 0, index: 0, type: "EntryNormal", data }));
+    const entries = commands.map(
+      (data): Entry => ({ term: 0, index: 0, type: "EntryNormal", data }),
+    );
     return this.#raft.step(createMessage("MsgProp", NONE, { from: this.#raft.id, entries }));
   }
 
   proposeConfChange(change: ConfChange): StepOutcome {
     const { type, data } = encodeConfChange(change);
-    return this.#raft.step(createMessage("MsgProp", NONE, { entries: [{ term: 0, index: 0, type, data }] }));
+    return this.#raft.step(
+      createMessage("MsgProp", NONE, { entries: [{ term: 0, index: 0, type, data }] }),
+    );
   }
 
   /**
-   * Activates a committed conf change. Must be called when its entry is applied, before the entry is reported as applied. Store the result with the
-   * applied state. Throws ConfChangeError and changes nothing if the change does not fit.
+   * Activates a committed conf change. Must be called when its entry is applied, before the entry
+   * is reported as applied. Store the result with the applied state. Throws ConfChangeError and
+   * changes nothing if the change does not fit.
    */
   applyConfChange(change: ConfChange): ConfState {
     return this.#raft.applyConfChange(asConfChangeV2(change));
   }
 
-  /** Requests a read index. The answer is a ReadState with the same context. If the leadership changes, there may be no answer. */
+  /**
+   * Requests a read index. The answer is a ReadState with the same context. If the leadership
+   * changes, there may be no answer.
+   */
   readIndex(requestContext: Uint8Array): StepOutcome {
     return this.#raft.step(readIndexRequest(requestContext));
   }
@@ -130,7 +168,10 @@ export class RawNode {
     return this.#raft.step(createMessage("MsgTransferLeader", NONE, { from: to }));
   }
 
-  /** Tells the node that the application knows the leader is gone. It is then ready to vote for another one immediately. */
+  /**
+   * Tells the node that the application knows the leader is gone. It is then ready to vote for
+   * another one immediately.
+   */
   forgetLeader(): StepOutcome {
     return this.#raft.step(createMessage("MsgForgetLeader", NONE, {}));
   }
@@ -140,9 +181,14 @@ export class RawNode {
     this.#raft.step(createMessage("MsgUnreachable", NONE, { from: id }));
   }
 
-  /** Reports whether the snapshot for `id` was delivered. Must be called, because replication to `id` is paused until then. */
+  /**
+   * Reports whether the snapshot for `id` was delivered. Must be called, because replication to
+   * `id` is paused until then.
+   */
   reportSnapshot(id: number, status: "finished" | "failed"): void {
-    this.#raft.step(createMessage("MsgSnapStatus", NONE, { from: id, reject: status === "failed" }));
+    this.#raft.step(
+      createMessage("MsgSnapStatus", NONE, { from: id, reject: status === "failed" }),
+    );
   }
 
   hasReady(): boolean {
@@ -169,7 +215,10 @@ export class RawNode {
     const snapshot = raft.log.unstable.nextSnapshot;
     const softState = this.#softStateChanged() ? this.#softState() : undefined;
     const hardState = this.#hardStateChanged() ? this.#hardState() : undefined;
-    const mustSync = entries.length > 0 || raft.vote !== this.#previousHardState.vote || raft.term !== this.#previousHardState.term;
+    const mustSync =
+      entries.length > 0 ||
+      raft.vote !== this.#previousHardState.vote ||
+      raft.term !== this.#previousHardState.term;
     const { messages, readStates } = raft;
     if (this.#asyncStorageWrites) {
       const append = storageAppendMessage(raft, entries, hardState, snapshot);
@@ -179,7 +228,8 @@ export class RawNode {
       this.#splitMessagesAfterAppend(messages);
       const response = storageAppendResponse(raft, snapshot);
       if (response !== undefined) this.#stepsOnAdvance.push(response);
-      if (committedEntries.length > 0) this.#stepsOnAdvance.push(storageApplyResponse(raft, committedEntries));
+      if (committedEntries.length > 0)
+        this.#stepsOnAdvance.push(storageApplyResponse(raft, committedEntries));
       this.#awaitsAdvance = true;
     }
     this.#accept(softState, hardState, committedEntries, allowUnstable);
@@ -195,9 +245,14 @@ export class RawNode {
     };
   }
 
-  /** Call this when the last Ready was written, sent and applied. Only without async storage writes. */
+  /**
+   * Call this when the last Ready was written, sent and applied. Only without async storage writes.
+   */
   advance(): void {
-    invariant(!this.#asyncStorageWrites, () => "Advance must not be called when using AsyncStorageWrites");
+    invariant(
+      !this.#asyncStorageWrites,
+      () => "Advance must not be called when using AsyncStorageWrites",
+    );
     const steps = this.#stepsOnAdvance;
     this.#stepsOnAdvance = [];
     this.#awaitsAdvance = false;
@@ -208,12 +263,18 @@ export class RawNode {
     return raftStatus(this.#raft);
   }
 
-  /** Fixes the election timeout until the next change of role or term. For tests that need exact ticks. */
+  /**
+   * Fixes the election timeout until the next change of role or term. For tests that need exact
+   * ticks.
+   */
   setRandomizedElectionTimeout(ticks: number): void {
     this.#raft.randomizedElectionTimeout = ticks;
   }
 
-  /** Responses to other nodes are part of this Ready, because the caller writes before it sends. The response to this node is stepped on advance(). */
+  /**
+   * Responses to other nodes are part of this Ready, because the caller writes before it sends. The
+   * response to this node is stepped on advance().
+   */
   #splitMessagesAfterAppend(messages: Message[]): void {
     for (const message of this.#raft.messagesAfterAppend) {
       if (message.to === this.#raft.id) this.#stepsOnAdvance.push(message);
@@ -235,7 +296,8 @@ export class RawNode {
     raft.messagesAfterAppend = [];
     raft.log.unstable.acceptInProgress();
     const last = committedEntries.at(-1);
-    if (last !== undefined) raft.log.acceptApplying(last.index, encodedBytes(committedEntries), allowUnstable);
+    if (last !== undefined)
+      raft.log.acceptApplying(last.index, encodedBytes(committedEntries), allowUnstable);
   }
 
   #softState(): SoftState {
@@ -243,7 +305,10 @@ export class RawNode {
   }
 
   #softStateChanged(): boolean {
-    return this.#raft.lead !== this.#previousSoftState.lead || this.#raft.role !== this.#previousSoftState.role;
+    return (
+      this.#raft.lead !== this.#previousSoftState.lead ||
+      this.#raft.role !== this.#previousSoftState.role
+    );
   }
 
   #hardState(): HardState {
@@ -252,6 +317,10 @@ export class RawNode {
 
   #hardStateChanged(): boolean {
     const previous = this.#previousHardState;
-    return this.#raft.term !== previous.term || this.#raft.vote !== previous.vote || this.#raft.log.committed !== previous.commit;
+    return (
+      this.#raft.term !== previous.term ||
+      this.#raft.vote !== previous.vote ||
+      this.#raft.log.committed !== previous.commit
+    );
   }
 }

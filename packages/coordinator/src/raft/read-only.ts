@@ -1,8 +1,9 @@
 /**
  * Tracks linearizable reads that wait for a proof of leadership (ReadIndex, thesis 6.4).
  *
- * Each request gets the next position in order of arrival. A heartbeat carries the latest position, and its response acknowledges every request up to
- * it. Unlike the clients' contexts, positions are never repeated within a term, so a late response can't confirm a later read (etcd#20418).
+ * Each request gets the next position in order of arrival. A heartbeat carries the latest position,
+ * and its response acknowledges every request up to it. Unlike the clients' contexts, positions are
+ * never repeated within a term, so a late response can't confirm a later read (etcd#20418).
  */
 import type { Membership } from "./membership.ts";
 import { jointCommittedIndex } from "./quorum.ts";
@@ -10,7 +11,9 @@ import type { Message } from "./types.ts";
 
 export interface PendingRead {
   readonly request: Message;
-  /** The commit index when the request arrived. The read may be served once this index is applied. */
+  /**
+   * The commit index when the request arrived. The read may be served once this index is applied.
+   */
   readonly index: number;
 }
 
@@ -38,14 +41,19 @@ export class ReadOnly {
 
   /** Removes and returns the reads that a quorum has confirmed, in order of arrival. */
   takeConfirmed(membership: Membership): readonly PendingRead[] {
-    const position = jointCommittedIndex(membership.incoming, membership.outgoing, (id) => this.#acknowledged.get(id));
+    const position = jointCommittedIndex(membership.incoming, membership.outgoing, (id) =>
+      this.#acknowledged.get(id),
+    );
     const count = Math.min(position - this.#confirmedCount, this.#unconfirmed.length);
     if (count <= 0) return [];
     this.#confirmedCount += count;
     return this.#unconfirmed.splice(0, count);
   }
 
-  /** The context that heartbeats must carry to confirm all waiting reads. Undefined if there are none. */
+  /**
+   * The context that heartbeats must carry to confirm all waiting reads. Undefined if there are
+   * none.
+   */
   heartbeatContext(): Uint8Array | undefined {
     if (this.#unconfirmed.length === 0) return undefined;
     return encodePosition(this.#confirmedCount + this.#unconfirmed.length);

@@ -1,8 +1,9 @@
 /**
  * Linearizable reads at the leader (ReadIndex and lease, thesis 6.4).
  *
- * Invariants: the leader returns no read index before it has committed an entry of its own term, because its commit index may be behind what earlier
- * leaders committed. In `safe` mode it returns one only after a quorum has answered a later heartbeat.
+ * Invariants: the leader returns no read index before it has committed an entry of its own term,
+ * because its commit index may be behind what earlier leaders committed. In `safe` mode it returns
+ * one only after a quorum has answered a later heartbeat.
  */
 import { createMessage } from "./message.ts";
 import type { RaftState } from "./raft-state.ts";
@@ -12,19 +13,26 @@ import { ACCEPTED, dropped } from "./step-outcome.ts";
 import type { Message } from "./types.ts";
 import { NONE } from "./types.ts";
 
-/** Most reads that wait for a quorum or for the first commit. A client without an answer asks again. */
+/**
+ * Most reads that wait for a quorum or for the first commit. A client without an answer asks again.
+ */
 export const PENDING_READS_MAX = 16_384;
 
 /** Handles MsgReadIndex at the leader. */
 export function handleReadIndex(raft: RaftState, message: Message): StepOutcome {
-  if (raft.readsBeforeFirstCommit.length + raft.readOnly.unconfirmedCount >= PENDING_READS_MAX) return dropped("pendingReadsLimit");
-  // Also needed in a cluster of one. Its commit index is not flushed separately, so after a restart it may be behind what was acknowledged.
+  if (raft.readsBeforeFirstCommit.length + raft.readOnly.unconfirmedCount >= PENDING_READS_MAX)
+    return dropped("pendingReadsLimit");
+  // Also needed in a cluster of one. Its commit index is not flushed separately, so after a restart
+  // it may be behind what was acknowledged.
   if (raft.committedInCurrentTerm()) serveRead(raft, message);
   else raft.readsBeforeFirstCommit.push(message);
   return ACCEPTED;
 }
 
-/** Call this when the commit index advances. The first commit of the term releases the reads that waited for it. */
+/**
+ * Call this when the commit index advances. The first commit of the term releases the reads that
+ * waited for it.
+ */
 export function releaseReads(raft: RaftState): void {
   if (raft.readsBeforeFirstCommit.length === 0 || !raft.committedInCurrentTerm()) return;
   const waiting = raft.readsBeforeFirstCommit;
@@ -47,12 +55,14 @@ function serveRead(raft: RaftState, message: Message): void {
   raft.readOnly.add(raft.log.committed, message);
   raft.readOnly.acknowledge(raft.id, raft.readOnly.heartbeatContext());
   broadcastHeartbeat(raft);
-  // A joint configuration with the same single voter on both sides needs no other response, and gets none.
+  // A joint configuration with the same single voter on both sides needs no other response, and
+  // gets none.
   answerConfirmed(raft);
 }
 
 function answerConfirmed(raft: RaftState): void {
-  for (const { request, index } of raft.readOnly.takeConfirmed(raft.tracker.membership)) answerRead(raft, request, index);
+  for (const { request, index } of raft.readOnly.takeConfirmed(raft.tracker.membership))
+    answerRead(raft, request, index);
 }
 
 function answerRead(raft: RaftState, request: Message, index: number): void {
@@ -65,5 +75,7 @@ function answerRead(raft: RaftState, request: Message, index: number): void {
 
 /** Creates the read request of this node's own client. */
 export function readIndexRequest(context: Uint8Array): Message {
-  return createMessage("MsgReadIndex", NONE, { entries: [{ term: 0, index: 0, type: "EntryNormal", data: context }] });
+  return createMessage("MsgReadIndex", NONE, {
+    entries: [{ term: 0, index: 0, type: "EntryNormal", data: context }],
+  });
 }

@@ -1,7 +1,9 @@
 /**
- * Sends entries, snapshots and heartbeats from the leader (§5.3). The responses are handled in step-leader.ts.
+ * Sends entries, snapshots and heartbeats from the leader (§5.3). The responses are handled in
+ * step-leader.ts.
  *
- * Invariants: a heartbeat never contains a commit index beyond what its receiver is known to have. Messages go out in ascending id order.
+ * Invariants: a heartbeat never contains a commit index beyond what its receiver is known to have.
+ * Messages go out in ascending id order.
  */
 import { payloadBytes } from "./entry-size.ts";
 import type { Progress } from "./progress.ts";
@@ -24,13 +26,21 @@ export function maybeSendAppend(raft: RaftState, to: number, sendIfEmpty: boolea
   const previousIndex = progress.next - 1;
   const previousTerm = log.term(previousIndex);
   if (previousTerm === undefined) return maybeSendSnapshot(raft, to, progress);
-  // If the window is full, sending is paused already, except for an empty append after a rejected or lost one.
+  // If the window is full, sending is paused already, except for an empty append after a rejected
+  // or lost one.
   const canSendEntries = progress.state !== "StateReplicate" || !progress.inflights.full;
-  const result = canSendEntries ? log.entriesFrom(progress.next, raft.config.maxSizePerMessageBytes) : undefined;
+  const result = canSendEntries
+    ? log.entriesFrom(progress.next, raft.config.maxSizePerMessageBytes)
+    : undefined;
   const entries = result?.kind === "entries" ? result.entries : [];
   if (entries.length === 0 && !sendIfEmpty) return false;
   if (result?.kind === "compacted") return maybeSendSnapshot(raft, to, progress);
-  raft.send("MsgApp", to, { index: previousIndex, logTerm: previousTerm, entries, commit: log.committed });
+  raft.send("MsgApp", to, {
+    index: previousIndex,
+    logTerm: previousTerm,
+    entries,
+    commit: log.committed,
+  });
   progress.sentEntries(entries.length, payloadBytes(entries));
   progress.sentCommitIndex(log.committed);
   return true;
@@ -56,7 +66,8 @@ export function broadcastHeartbeat(raft: RaftState): void {
   for (const id of raft.tracker.ids) {
     if (id === raft.id) continue;
     const progress = raft.tracker.get(id)!;
-    // The receiver may lack entries up to our commit index. It would then treat a wrong log as committed.
+    // The receiver may lack entries up to our commit index. It would then treat a wrong log as
+    // committed.
     const commit = Math.min(progress.match, raft.log.committed);
     raft.send("MsgHeartbeat", id, { commit, context });
     progress.sentCommitIndex(commit);
@@ -70,7 +81,9 @@ function maybeSendSnapshot(raft: RaftState, to: number, progress: Progress): boo
   }
   const snapshot = availableSnapshot(raft);
   if (snapshot === undefined) {
-    raft.logger?.debug(`${hex(raft.id)} failed to send snapshot to ${hex(to)} because snapshot is temporarily unavailable`);
+    raft.logger?.debug(
+      `${hex(raft.id)} failed to send snapshot to ${hex(to)} because snapshot is temporarily unavailable`,
+    );
     return false;
   }
   invariant(snapshot.index !== 0, () => "need non-empty snapshot");
@@ -79,7 +92,9 @@ function maybeSendSnapshot(raft: RaftState, to: number, progress: Progress): boo
       `snapshot[index: ${snapshot.index}, term: ${snapshot.term}] to ${hex(to)} [${progress}]`,
   );
   progress.becomeSnapshot(snapshot.index);
-  raft.logger?.debug(`${hex(raft.id)} paused sending replication messages to ${hex(to)} [${progress}]`);
+  raft.logger?.debug(
+    `${hex(raft.id)} paused sending replication messages to ${hex(to)} [${progress}]`,
+  );
   raft.send("MsgSnap", to, { snapshot });
   return true;
 }
@@ -89,7 +104,8 @@ function availableSnapshot(raft: RaftState): Snapshot | undefined {
   try {
     return raft.log.snapshot();
   } catch (error) {
-    if (error instanceof RaftStorageError && error.reason === "snapshotTemporarilyUnavailable") return undefined;
+    if (error instanceof RaftStorageError && error.reason === "snapshotTemporarilyUnavailable")
+      return undefined;
     throw error;
   }
 }

@@ -1,4 +1,7 @@
-/** Handles a follower's messages of the current term: follow the leader, forward requests to it, and start an election when told to. */
+/**
+ * Handles a follower's messages of the current term: follow the leader, forward requests to it, and
+ * start an election when told to.
+ */
 import { startElection } from "./elections.ts";
 import { handleAppendEntries, handleHeartbeat, handleSnapshot } from "./follower-log.ts";
 import { hex } from "./raft-logger.ts";
@@ -56,7 +59,9 @@ function forwardProposal(raft: RaftState, message: Message): StepOutcome {
     return dropped("noLeader");
   }
   if (raft.config.disableProposalForwarding) {
-    raft.logger?.info(`${hex(raft.id)} not forwarding to leader ${hex(raft.lead)} at term ${raft.term}; dropping proposal`);
+    raft.logger?.info(
+      `${hex(raft.id)} not forwarding to leader ${hex(raft.lead)} at term ${raft.term}; dropping proposal`,
+    );
     return dropped("forwardingDisabled");
   }
   raft.forwardToLeader(message);
@@ -83,7 +88,10 @@ function receiveReadIndex(raft: RaftState, message: Message): void {
   raft.readStates.push({ index: message.index, requestContext: request.data });
 }
 
-/** The application knows that the leader is gone, so this node should be ready to vote before the election timeout. */
+/**
+ * The application knows that the leader is gone, so this node should be ready to vote before the
+ * election timeout.
+ */
 function forgetLeader(raft: RaftState): StepOutcome {
   if (raft.config.readOnly === "leaseBased") {
     raft.logger?.error("ignoring MsgForgetLeader due to ReadOnlyLeaseBased");

@@ -1,4 +1,6 @@
-/** Handles a leader's messages of the current term: requests of clients, and responses of members. */
+/**
+ * Handles a leader's messages of the current term: requests of clients, and responses of members.
+ */
 import { advanceCommit } from "./commit.ts";
 import type { Progress } from "./progress.ts";
 import { handleProposal } from "./proposals.ts";
@@ -31,7 +33,10 @@ export function stepLeader(raft: RaftState, message: Message): StepOutcome {
   }
 }
 
-/** Called once per election timeout. The leader steps down if no quorum has responded since the last call (thesis 6.2). */
+/**
+ * Called once per election timeout. The leader steps down if no quorum has responded since the last
+ * call (thesis 6.2).
+ */
 export function checkQuorum(raft: RaftState): void {
   if (!raft.tracker.quorumActive()) {
     raft.logger?.warning(`${hex(raft.id)} stepped down to follower since quorum is not active`);
@@ -63,7 +68,9 @@ function stepFromMember(raft: RaftState, message: Message): void {
     case "MsgUnreachable":
       // Messages sent optimistically are probably lost. Probe to find out.
       if (progress.state === "StateReplicate") progress.becomeProbe();
-      raft.logger?.debug(`${hex(raft.id)} failed to send message to ${hex(message.from)} because it is unreachable [${progress}]`);
+      raft.logger?.debug(
+        `${hex(raft.id)} failed to send message to ${hex(message.from)} because it is unreachable [${progress}]`,
+      );
       return;
     case "MsgTransferLeader":
       transferLeader(raft, message.from, progress);
@@ -78,8 +85,10 @@ function appendRejected(raft: RaftState, message: Message, progress: Progress): 
   raft.logger?.debug(
     `${hex(raft.id)} received MsgAppResp(rejected, hint: (index ${rejectHint}, term ${logTerm})) from ${hex(from)} for index ${index}`,
   );
-  // The hint's term lets the leader skip its own entries of higher terms, just as the follower skipped its own.
-  const nextProbe = logTerm > 0 ? raft.log.findConflictByTerm(rejectHint, logTerm).index : rejectHint;
+  // The hint's term lets the leader skip its own entries of higher terms, just as the follower
+  // skipped its own.
+  const nextProbe =
+    logTerm > 0 ? raft.log.findConflictByTerm(rejectHint, logTerm).index : rejectHint;
   if (!progress.maybeDecrementTo(index, nextProbe)) return;
   raft.logger?.debug(`${hex(raft.id)} decreased progress of ${hex(from)} to [${progress}]`);
   if (progress.state === "StateReplicate") progress.becomeProbe();
@@ -89,12 +98,14 @@ function appendRejected(raft: RaftState, message: Message, progress: Progress): 
 function appendAcknowledged(raft: RaftState, message: Message, progress: Progress): void {
   const { from, index } = message;
   // The response to a probe may contain no higher match, but still shows where the logs match.
-  const news = progress.maybeUpdate(index) || (progress.match === index && progress.state === "StateProbe");
+  const news =
+    progress.maybeUpdate(index) || (progress.match === index && progress.state === "StateProbe");
   if (!news) return;
   if (progress.state === "StateProbe") {
     progress.becomeReplicate();
   } else if (progress.state === "StateSnapshot") {
-    // Any acknowledgement that reaches the leader's log is enough, even if it does not come from the snapshot sent.
+    // Any acknowledgement that reaches the leader's log is enough, even if it does not come from
+    // the snapshot sent.
     if (progress.match + 1 >= raft.log.firstIndex()) {
       raft.logger?.debug(
         `${hex(raft.id)} recovered from needing snapshot, resumed sending replication messages to ${hex(from)} [${progress}]`,
@@ -106,7 +117,8 @@ function appendAcknowledged(raft: RaftState, message: Message, progress: Progres
     progress.inflights.freeUpTo(index);
   }
   if (!advanceCommit(raft) && from !== raft.id && progress.canBumpCommit(raft.log.committed)) {
-    // The member may have missed the commit index, because sending was paused or a message was lost.
+    // The member may have missed the commit index, because sending was paused or a message was
+    // lost.
     sendAppend(raft, from);
   }
   if (from !== raft.id) {
@@ -114,7 +126,9 @@ function appendAcknowledged(raft: RaftState, message: Message, progress: Progres
     while (maybeSendAppend(raft, from, false));
   }
   if (from === raft.leadTransferee && progress.match === raft.log.lastIndex()) {
-    raft.logger?.info(`${hex(raft.id)} sent MsgTimeoutNow to ${hex(from)} after received MsgAppResp`);
+    raft.logger?.info(
+      `${hex(raft.id)} sent MsgTimeoutNow to ${hex(from)} after received MsgAppResp`,
+    );
     raft.send("MsgTimeoutNow", from, {});
   }
 }
@@ -122,8 +136,10 @@ function appendAcknowledged(raft: RaftState, message: Message, progress: Progres
 function heartbeatAnswered(raft: RaftState, message: Message, progress: Progress): void {
   progress.recentActive = true;
   progress.appendFlowPaused = false;
-  // Entries or their acknowledgement may have been lost. Any append, even an empty one, causes a response that corrects the state.
-  if (progress.match < raft.log.lastIndex() || progress.state === "StateProbe") sendAppend(raft, message.from);
+  // Entries or their acknowledgement may have been lost. Any append, even an empty one, causes a
+  // response that corrects the state.
+  if (progress.match < raft.log.lastIndex() || progress.state === "StateProbe")
+    sendAppend(raft, message.from);
   confirmReads(raft, message.from, message.context);
 }
 
@@ -136,7 +152,8 @@ function snapshotReported(raft: RaftState, message: Message, progress: Progress)
     `${hex(raft.id)} snapshot ${message.reject ? "failed" : "succeeded"}, resumed sending replication messages to ` +
       `${hex(message.from)} [${progress}]`,
   );
-  // After a success, the member will soon acknowledge the snapshot itself. After a failure, it needs a pause. Wait in both cases.
+  // After a success, the member will soon acknowledge the snapshot itself. After a failure, it
+  // needs a pause. Wait in both cases.
   progress.appendFlowPaused = true;
 }
 
@@ -155,7 +172,9 @@ function transferLeader(raft: RaftState, to: number, progress: Progress): void {
       return;
     }
     raft.abortLeaderTransfer();
-    logger?.info(`${hex(raft.id)} [term ${term}] abort previous transferring leadership to ${hex(previous)}`);
+    logger?.info(
+      `${hex(raft.id)} [term ${term}] abort previous transferring leadership to ${hex(previous)}`,
+    );
   }
   if (to === raft.id) {
     logger?.debug(`${hex(raft.id)} is already leader. Ignored transferring leadership to self`);
@@ -167,7 +186,9 @@ function transferLeader(raft: RaftState, to: number, progress: Progress): void {
   raft.leadTransferee = to;
   if (progress.match === raft.log.lastIndex()) {
     raft.send("MsgTimeoutNow", to, {});
-    logger?.info(`${hex(raft.id)} sends MsgTimeoutNow to ${hex(to)} immediately as ${hex(to)} already has up-to-date log`);
+    logger?.info(
+      `${hex(raft.id)} sends MsgTimeoutNow to ${hex(to)} immediately as ${hex(to)} already has up-to-date log`,
+    );
   } else {
     sendAppend(raft, to);
   }

@@ -1,6 +1,6 @@
 /**
- * The result of a message or proposal. Expected outcomes are values, so that a caller learns of a dropped proposal. Exceptions are only for
- * violated invariants.
+ * The result of a message or proposal. Expected outcomes are values, so that a caller learns of a
+ * dropped proposal. Exceptions are only for violated invariants.
  */
 
 export type DropReason =
@@ -16,7 +16,10 @@ export type DropReason =
   | "uncommittedBytesLimit"
   /** Too many reads wait for confirmation. Slow down. */
   | "pendingReadsLimit"
-  /** With lease-based reads, a follower must not forget its leader, because that would break the lease. */
+  /**
+   * With lease-based reads, a follower must not forget its leader, because that would break the
+   * lease.
+   */
   | "leaseBasedReads";
 
 export type ConfChangeRefusal = "pendingConfChange" | "mustLeaveJointFirst" | "notJoint";
@@ -25,7 +28,10 @@ export type RefuseReason = "localMessage" | "unknownPeer" | "malformed";
 
 export type StepOutcome =
   | { readonly kind: "accepted" }
-  /** The leader appended the proposal. It is committed if the entry committed at this index has this term. */
+  /**
+   * The leader appended the proposal. It is committed if the entry committed at this index has this
+   * term.
+   */
   | {
       readonly kind: "appended";
       readonly firstIndex: number;

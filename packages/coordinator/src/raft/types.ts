@@ -1,13 +1,17 @@
 /**
- * The types of the Raft core: etcd's messages and states as plain data. Storage, driver, transport and simulator use them without importing the state
- * machine.
+ * The types of the Raft core: etcd's messages and states as plain data. Storage, driver, transport
+ * and simulator use them without importing the state machine.
  *
- * Ids, terms and indexes are integers in [0, 2^53 − 1]; 0 means "none". An array that was handed over is never changed afterwards by either side.
+ * Ids, terms and indexes are integers in [0, 2^53 − 1]; 0 means "none". An array that was handed
+ * over is never changed afterwards by either side.
  */
 
 /** No node: no vote, or no known leader. */
 export const NONE = 0;
-/** Pseudo ids of the local storage threads. The driver delivers these messages reliably and in order, never over the network. */
+/**
+ * Pseudo ids of the local storage threads. The driver delivers these messages reliably and in
+ * order, never over the network.
+ */
 export const LOCAL_APPEND_THREAD: number = Number.MAX_SAFE_INTEGER;
 export const LOCAL_APPLY_THREAD: number = Number.MAX_SAFE_INTEGER - 1;
 
@@ -47,7 +51,10 @@ export interface Entry {
   readonly data: Uint8Array;
 }
 
-/** Must be on disk before any message that depends on it is sent (Raft paper, figure 2, "persistent state"). */
+/**
+ * Must be on disk before any message that depends on it is sent (Raft paper, figure 2, "persistent
+ * state").
+ */
 export interface HardState {
   readonly term: number;
   readonly vote: number;
@@ -82,7 +89,10 @@ export interface Message {
   readonly to: number;
   readonly from: number;
   readonly term: number;
-  /** MsgApp: term of the entry before `entries`; votes: term of the candidate's last entry; rejections: term at `rejectHint`. */
+  /**
+   * MsgApp: term of the entry before `entries`; votes: term of the candidate's last entry;
+   * rejections: term at `rejectHint`.
+   */
   readonly logTerm: number;
   readonly index: number;
   readonly entries: readonly Entry[];
@@ -102,8 +112,9 @@ export interface ReadState {
 }
 
 /**
- * How the core reads stable storage, synchronously. Entries not yet passed to storage are in the core's unstable log. `term` and `entries` throw
- * {@link RaftStorageError} `compacted` below `firstIndex() − 1`, and `unavailable` above `lastIndex()`.
+ * How the core reads stable storage, synchronously. Entries not yet passed to storage are in the
+ * core's unstable log. `term` and `entries` throw {@link RaftStorageError} `compacted` below
+ * `firstIndex() − 1`, and `unavailable` above `lastIndex()`.
  */
 export interface RaftStorage {
   initialState(): { readonly hardState: HardState; readonly confState: ConfState };
@@ -125,8 +136,9 @@ export class RaftStorageError extends Error {
 }
 
 /**
- * The outputs of one iteration of the core. Without async storage writes, the caller must in this order: write `hardState`, `entries` and `snapshot`
- * durably; send `messages` (a leader may send its MsgApp while it writes, thesis 10.2.1); apply `committedEntries`; call advance(). With async
+ * The outputs of one iteration of the core. Without async storage writes, the caller must in this
+ * order: write `hardState`, `entries` and `snapshot` durably; send `messages` (a leader may send
+ * its MsgApp while it writes, thesis 10.2.1); apply `committedEntries`; call advance(). With async
  * storage writes, `messages` contains everything, including messages to the local threads.
  */
 export interface Ready {

@@ -1,9 +1,12 @@
 /**
- * The part of the log that may not be in stable storage yet: a received snapshot and the entries after it.
+ * The part of the log that may not be in stable storage yet: a received snapshot and the entries
+ * after it.
  *
- * Invariants: entries[i] has index offset + i. Entries below `offsetInProgress` were passed to storage and wait for its response. Until then they
- * stay here, and may differ from what storage has at the same index (the newest write wins). A write counts as acknowledged only if the entry at its
- * index still has the same term. Otherwise the entry was overwritten meanwhile, and the acknowledgement refers to an old log.
+ * Invariants: entries[i] has index offset + i. Entries below `offsetInProgress` were passed to
+ * storage and wait for its response. Until then they stay here, and may differ from what storage
+ * has at the same index (the newest write wins). A write counts as acknowledged only if the entry
+ * at its index still has the same term. Otherwise the entry was overwritten meanwhile, and the
+ * acknowledgement refers to an old log.
  */
 import { sliceWithinBytes } from "./entry-size.ts";
 import { invariant } from "./raft-invariant-error.ts";
@@ -62,14 +65,18 @@ export class UnstableLog {
   }
 
   term(index: number): number | undefined {
-    if (index < this.#offset) return this.#snapshot?.index === index ? this.#snapshot.term : undefined;
+    if (index < this.#offset)
+      return this.#snapshot?.index === index ? this.#snapshot.term : undefined;
     return this.#entries[index - this.#offset]?.term;
   }
 
   /** The entries in [low, high) within `maxBytes`, but at least one. */
   slice(low: number, high: number, maxBytes: number): readonly Entry[] {
     const end = this.#offset + this.#entries.length;
-    invariant(low >= this.#offset && high <= end, () => `unstable.slice[${low},${high}) out of bound [${this.#offset},${end}]`);
+    invariant(
+      low >= this.#offset && high <= end,
+      () => `unstable.slice[${low},${high}) out of bound [${this.#offset},${end}]`,
+    );
     return sliceWithinBytes(this.#entries, low - this.#offset, high - this.#offset, maxBytes);
   }
 

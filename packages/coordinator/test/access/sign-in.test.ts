@@ -1,4 +1,7 @@
-/** People sign in with tokens of a provider that this test plays: it changes its keys, is down for a while, and signs what it should not. */
+/**
+ * People sign in with tokens of a provider that this test plays: it changes its keys, is down for a
+ * while, and signs what it should not.
+ */
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type CryptoKey, exportJWK, generateKeyPair, type JWK, SignJWT } from "jose";
@@ -16,7 +19,11 @@ interface Key {
 
 async function makeKey(id: string): Promise<Key> {
   const { privateKey, publicKey } = await generateKeyPair("ES256");
-  return { id, secret: privateKey, open: { ...(await exportJWK(publicKey)), kid: id, alg: "ES256" } };
+  return {
+    id,
+    secret: privateKey,
+    open: { ...(await exportJWK(publicKey)), kid: id, alg: "ES256" },
+  };
 }
 
 let server: Server;
@@ -36,7 +43,9 @@ beforeAll(async () => {
       token_endpoint: `${issuer}/token`,
       jwks_uri: `${issuer}/keys`,
     };
-    response.end(JSON.stringify(url === "/keys" ? { keys: provider.keys.map(({ open }) => open) } : found));
+    response.end(
+      JSON.stringify(url === "/keys" ? { keys: provider.keys.map(({ open }) => open) } : found),
+    );
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -54,7 +63,14 @@ function signIn(more: Partial<SignInOptions> = {}) {
 }
 
 function token(claims: Readonly<Record<string, unknown>> = {}, key = first): Promise<string> {
-  const all = { iss: issuer, aud: "triad", sub: "7", exp: NOW / 1000 + HOUR, roles: ["read"], ...claims };
+  const all = {
+    iss: issuer,
+    aud: "triad",
+    sub: "7",
+    exp: NOW / 1000 + HOUR,
+    roles: ["read"],
+    ...claims,
+  };
   return new SignJWT(all).setProtectedHeader({ alg: "ES256", kid: key.id }).sign(key.secret);
 }
 
@@ -70,7 +86,9 @@ describe("a token for the MCP server", () => {
     ["triad", { mcpUrl }, [local], false],
   ])("that another client got for %s, with %j, at %j: %s", async (aud, options, at, isValid) => {
     const caller = signIn(options).people.callerOf(await token({ aud, azp: "connector" }), at);
-    expect(await caller.catch(({ code }) => ({ code }))).toMatchObject(isValid ? { who: "sub:7" } : { code: "TRIAD_UNAUTHORIZED" });
+    expect(await caller.catch(({ code }) => ({ code }))).toMatchObject(
+      isValid ? { who: "sub:7" } : { code: "TRIAD_UNAUTHORIZED" },
+    );
   });
 
   it.each([
@@ -78,19 +96,36 @@ describe("a token for the MCP server", () => {
     ["triad", true, [local], false],
     ["triad", true, undefined, true],
     [local, true, [local], true],
-  ])("that the dashboard got for %s, if strict is %s, at %j: %s", async (aud, mcpStrict, at, isValid) => {
-    const caller = signIn({ mcpStrict }).people.callerOf(await token({ aud, azp: "triad" }), at);
-    expect(await caller.catch(({ code }) => ({ code }))).toMatchObject(isValid ? { who: "sub:7" } : { code: "TRIAD_UNAUTHORIZED" });
-  });
+  ])(
+    "that the dashboard got for %s, if strict is %s, at %j: %s",
+    async (aud, mcpStrict, at, isValid) => {
+      const caller = signIn({ mcpStrict }).people.callerOf(await token({ aud, azp: "triad" }), at);
+      expect(await caller.catch(({ code }) => ({ code }))).toMatchObject(
+        isValid ? { who: "sub:7" } : { code: "TRIAD_UNAUTHORIZED" },
+      );
+    },
+  );
 });
 
 describe("a person's token", () => {
   it.each([
     ["an e-mail address", { email: "anna@example.com", email_verified: true }, "anna@example.com"],
     ["an address of which nothing is said", { email: "anna@example.com" }, "sub:7"],
-    ["an address that is unchecked by a text", { email: "anna@example.com", email_verified: "false" }, "sub:7"],
-    ["further audiences, but issued to this client", { aud: ["triad", "account"], azp: "triad" }, "sub:7"],
-    ["an address that nobody checked", { email: "anna@example.com", email_verified: false }, "sub:7"],
+    [
+      "an address that is unchecked by a text",
+      { email: "anna@example.com", email_verified: "false" },
+      "sub:7",
+    ],
+    [
+      "further audiences, but issued to this client",
+      { aud: ["triad", "account"], azp: "triad" },
+      "sub:7",
+    ],
+    [
+      "an address that nobody checked",
+      { email: "anna@example.com", email_verified: false },
+      "sub:7",
+    ],
     ["the name of a key as its address", { email: "web@acme", email_verified: true }, "sub:7"],
     ["the owner's name as its subject", { sub: "owner\u001b[2J" }, "sub:owner?[2J"],
   ])("with %s names them", async (_what, claims, who) => {
@@ -105,7 +140,12 @@ describe("a person's token", () => {
   });
 
   it.each([
-    ["a list with words of other programs", { roles: ["admin", "answer", "triad-submit"] }, {}, { can: ["submit", "answer"] }],
+    [
+      "a list with words of other programs",
+      { roles: ["admin", "answer", "triad-submit"] },
+      {},
+      { can: ["submit", "answer"] },
+    ],
     ["a text", { rights: "read operate" }, { rightsClaim: "rights" }, { can: ["read", "operate"] }],
     [
       "a claim inside others",
@@ -119,7 +159,12 @@ describe("a person's token", () => {
       { rightsClaim: "https://example.com/can" },
       { can: ["read"] },
     ],
-    ["the role that the operator has named", { roles: ["customer"] }, { chatRole: "customer" }, { can: [], mayChat: true }],
+    [
+      "the role that the operator has named",
+      { roles: ["customer"] },
+      { chatRole: "customer" },
+      { can: [], mayChat: true },
+    ],
     ["a space", { org: "acme" }, { spaceClaim: "org" }, { space: "acme" }],
     ["all spaces", { org: "*" }, { spaceClaim: "org" }, { space: "" }],
   ])("may name rights and a space by %s", async (_what, claims, options, expected) => {
@@ -137,12 +182,32 @@ describe("a person's token", () => {
   });
 
   it.each([
-    ["no rights", { roles: ["admin"] }, {}, /claim "roles" .* none of the rights read, submit, answer, operate/],
-    ["a role that is only called chat", { roles: ["chat", "triad-chat"] }, {}, /no role of TRIAD_OIDC_CHAT_ROLE/],
+    [
+      "no rights",
+      { roles: ["admin"] },
+      {},
+      /claim "roles" .* none of the rights read, submit, answer, operate/,
+    ],
+    [
+      "a role that is only called chat",
+      { roles: ["chat", "triad-chat"] },
+      {},
+      /no role of TRIAD_OIDC_CHAT_ROLE/,
+    ],
     ["no claim at all", { roles: undefined }, {}, /claim "roles"/],
-    ["no space although spaces are set", {}, { spaceClaim: "org" }, /claim "org" .* must name one space/],
+    [
+      "no space although spaces are set",
+      {},
+      { spaceClaim: "org" },
+      /claim "org" .* must name one space/,
+    ],
     ["two spaces", { org: ["acme", "beta"] }, { spaceClaim: "org" }, /must name one space/],
-    ["an inherited property as its claim", {}, { rightsClaim: "constructor.name" }, /none of the rights/],
+    [
+      "an inherited property as its claim",
+      {},
+      { rightsClaim: "constructor.name" },
+      /none of the rights/,
+    ],
   ])("with %s allows nothing", async (_what, claims, options, message) => {
     await expect(signIn(options).people.callerOf(await token(claims))).rejects.toMatchObject({
       code: "TRIAD_FORBIDDEN",
@@ -153,7 +218,11 @@ describe("a person's token", () => {
   it.each([
     ["of another issuer", { iss: "https://example.com" }, /"iss"/],
     ["for another client", { aud: "shop" }, /"aud"/],
-    ["that another client got", { aud: ["triad", "account"], azp: "wiki" }, /not issued to the client "triad"/],
+    [
+      "that another client got",
+      { aud: ["triad", "account"], azp: "wiki" },
+      /not issued to the client "triad"/,
+    ],
     ["that another client got for this one alone", { client_id: "wiki" }, /not issued/],
     ["for several clients", { aud: ["triad", "wiki"] }, /not issued/],
     ["without an end", { exp: undefined }, /"exp"/],
@@ -192,7 +261,9 @@ describe("a provider", () => {
     await people.callerOf(old);
     clock.now += 600_001;
     await people.callerOf(old);
-    await expect.poll(() => people.callerOf(old).catch(({ code }) => code)).toBe("TRIAD_UNAUTHORIZED");
+    await expect
+      .poll(() => people.callerOf(old).catch(({ code }) => code))
+      .toBe("TRIAD_UNAUTHORIZED");
     await people.callerOf(await token({}, second));
   });
 
@@ -216,9 +287,14 @@ describe("a provider", () => {
       message: expect.stringContaining("answered 503"),
     });
     Object.assign(provider, { isDown: false, name: "https://example.com" });
-    await expect(people.provider()).rejects.toMatchObject({ message: expect.stringContaining("it calls itself https://example.com") });
+    await expect(people.provider()).rejects.toMatchObject({
+      message: expect.stringContaining("it calls itself https://example.com"),
+    });
     provider.name = issuer;
-    expect(await people.provider()).toMatchObject({ clientId: "triad", tokenUrl: `${issuer}/token` });
+    expect(await people.provider()).toMatchObject({
+      clientId: "triad",
+      tokenUrl: `${issuer}/token`,
+    });
     await people.callerOf(await token());
   });
 });
@@ -231,8 +307,12 @@ it.each([
   [{ "*": {} }, undefined],
   [["/*"], undefined],
 ])("the claim %j names the space %s", async (organization, space) => {
-  const caller = signIn({ spaceClaim: "organization" }).people.callerOf(await token({ organization }));
-  expect(await caller.catch(({ code }) => ({ code }))).toMatchObject(space === undefined ? { code: "TRIAD_FORBIDDEN" } : { space });
+  const caller = signIn({ spaceClaim: "organization" }).people.callerOf(
+    await token({ organization }),
+  );
+  expect(await caller.catch(({ code }) => ({ code }))).toMatchObject(
+    space === undefined ? { code: "TRIAD_FORBIDDEN" } : { space },
+  );
 });
 
 it("a coordinator that has seen no token yet accepts one while the provider is down", async () => {

@@ -1,4 +1,7 @@
-/** The store of large outputs on one coordinator, with files and other coordinators in memory and a clock that the test moves. */
+/**
+ * The store of large outputs on one coordinator, with files and other coordinators in memory and a
+ * clock that the test moves.
+ */
 import { createHash } from "node:crypto";
 import { limits, type StoredBody, splitBody, TriadError } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
@@ -70,14 +73,19 @@ function bench() {
     warn: (message) => void warnings.push(message),
     onFatal: (error) => void fatal.push(error),
   });
-  const put = (bytes: Uint8Array, hash = sha256(bytes)) => store.answer({ kind: "chunkPut", hash, bytes });
+  const put = (bytes: Uint8Array, hash = sha256(bytes)) =>
+    store.answer({ kind: "chunkPut", hash, bytes });
   const refer = (hash: string): void => void state.records.set(keys.chunk(hash), { uses: 1 });
   return { store, files, clock, state, others, votes, asked, fatal, warnings, peers, put, refer };
 }
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-function large(): { readonly text: string; readonly body: StoredBody; readonly chunks: ReadonlyMap<string, Uint8Array> } {
+function large(): {
+  readonly text: string;
+  readonly body: StoredBody;
+  readonly chunks: ReadonlyMap<string, Uint8Array>;
+} {
   const text = Array.from({ length: 60_000 }, (_, i) => `${i} grün`).join("\n");
   return { text, ...splitBody(text, bytesOf(text), sha256) };
 }
@@ -94,18 +102,29 @@ describe("storing a chunk", () => {
   it("is acknowledged with the number of voters and the grace period", async () => {
     const { put, files } = bench();
     const bytes = bytesOf("a chunk");
-    expect(await put(bytes)).toEqual({ kind: "chunkStored", hash: sha256(bytes), voters: 3, graceMs: GRACE_MS });
+    expect(await put(bytes)).toEqual({
+      kind: "chunkStored",
+      hash: sha256(bytes),
+      voters: 3,
+      graceMs: GRACE_MS,
+    });
     expect(files.read(sha256(bytes)).kind).toBe("whole");
   });
 
   it("is refused for a wrong hash, a full disk, or too many unreferenced chunks", async () => {
     const { put, files, refer, fatal } = bench();
-    expect(await put(bytesOf("a"), sha256(bytesOf("b")))).toMatchObject({ kind: "refused", code: "TRIAD_FRAME_INVALID" });
+    expect(await put(bytesOf("a"), sha256(bytesOf("b")))).toMatchObject({
+      kind: "refused",
+      code: "TRIAD_FRAME_INVALID",
+    });
     files.refusal = new NoRoomError(undefined);
     expect(await put(bytesOf("a"))).toMatchObject({ kind: "refused", code: "TRIAD_OVERLOADED" });
     files.refusal = undefined;
     for (let i = 0; i < limits.CHUNKS_UNREFERRED_MAX; i++) await put(bytesOf(`chunk ${i}`));
-    expect(await put(bytesOf("one more"))).toMatchObject({ kind: "refused", code: "TRIAD_OVERLOADED" });
+    expect(await put(bytesOf("one more"))).toMatchObject({
+      kind: "refused",
+      code: "TRIAD_OVERLOADED",
+    });
     refer(sha256(bytesOf("chunk 7")));
     expect(await put(bytesOf("one more"))).toMatchObject({ kind: "chunkStored" });
     expect(fatal).toEqual([]);
@@ -130,9 +149,17 @@ describe("reading a chunk or a stored text", () => {
       code: "TRIAD_BODY_UNAVAILABLE",
     });
     expect(asked).toEqual([]);
-    expect(await store.answer({ kind: "chunkGet", hash, scope: "anywhere" })).toEqual({ kind: "chunk", hash, bytes });
+    expect(await store.answer({ kind: "chunkGet", hash, scope: "anywhere" })).toEqual({
+      kind: "chunk",
+      hash,
+      bytes,
+    });
     expect(files.read(hash).kind).toBe("whole");
-    expect(await store.answer({ kind: "chunkGet", hash, scope: "here" })).toEqual({ kind: "chunk", hash, bytes });
+    expect(await store.answer({ kind: "chunkGet", hash, scope: "here" })).toEqual({
+      kind: "chunk",
+      hash,
+      bytes,
+    });
   });
 
   it("K2: fetches missing and damaged chunks from other coordinators, and ignores wrong ones", async () => {
@@ -143,11 +170,14 @@ describe("reading a chunk or a stored text", () => {
     for (const hash of rest) files.chunks.set(hash, chunks.get(hash) ?? new Uint8Array(0));
     files.chunks.set(first, bytesOf("damaged"));
     others.get("c2")?.set(first, bytesOf("a lie")).set(second, bytesOf("another"));
-    for (const hash of [first, second]) others.get("c3")?.set(hash, chunks.get(hash) ?? new Uint8Array(0));
+    for (const hash of [first, second])
+      others.get("c3")?.set(hash, chunks.get(hash) ?? new Uint8Array(0));
     expect((await store.text(body)) === text).toBe(true);
     // The coordinator that answered last is asked first from then on.
     expect(asked).toEqual(["c2", "c3", "c3"]);
-    expect(warnings).toEqual(["a chunk on this disk is damaged; it is fetched from another coordinator"]);
+    expect(warnings).toEqual([
+      "a chunk on this disk is damaged; it is fetched from another coordinator",
+    ]);
     for (const hash of chunks.keys()) expect(files.read(hash).kind).toBe("whole");
   });
 
@@ -155,8 +185,14 @@ describe("reading a chunk or a stored text", () => {
     const { store, files } = bench();
     const { body, chunks } = large();
     for (const [hash, bytes] of chunks) files.chunks.set(hash, bytes);
-    for (const wrong of [{ ref: sha256(bytesOf("other")) }, { bytes: body.bytes - 1 }, { chunks: body.chunks.toReversed() }]) {
-      await expect(store.text({ ...body, ...wrong })).rejects.toMatchObject({ code: "TRIAD_BODY_UNAVAILABLE" });
+    for (const wrong of [
+      { ref: sha256(bytesOf("other")) },
+      { bytes: body.bytes - 1 },
+      { chunks: body.chunks.toReversed() },
+    ]) {
+      await expect(store.text({ ...body, ...wrong })).rejects.toMatchObject({
+        code: "TRIAD_BODY_UNAVAILABLE",
+      });
     }
   });
 
@@ -173,8 +209,12 @@ describe("reading a chunk or a stored text", () => {
     const texts = await Promise.all([store.text(body), store.text(body), store.text(body)]);
     expect(texts.every((each) => each === text)).toBe(true);
     expect(reads).toBe(body.chunks.length);
-    const many = await Promise.allSettled(Array.from({ length: 100 }, (_, i) => store.text({ ...body, ref: sha256(bytesOf(`${i}`)) })));
-    const codes = many.map((each) => (each.status === "rejected" ? (each.reason as TriadError).code : "given"));
+    const many = await Promise.allSettled(
+      Array.from({ length: 100 }, (_, i) => store.text({ ...body, ref: sha256(bytesOf(`${i}`)) })),
+    );
+    const codes = many.map((each) =>
+      each.status === "rejected" ? (each.reason as TriadError).code : "given",
+    );
     expect(codes.filter((code) => code === "TRIAD_OVERLOADED").length).toBe(36);
   });
 
@@ -213,7 +253,8 @@ describe("the store of large outputs", () => {
     expect(files.chunks.size).toBe(2);
     await clock.advance(GRACE_MS);
     expect([...files.chunks.keys()]).toEqual([sha256(kept)]);
-    // Retention has removed the record that referred to the chunk. The chunk is removed one grace period after that was noticed.
+    // Retention has removed the record that referred to the chunk. The chunk is removed one grace
+    // period after that was noticed.
     state.records.delete(keys.chunk(sha256(kept)));
     await clock.advance(GRACE_MS / 2);
     expect(files.chunks.size).toBe(1);

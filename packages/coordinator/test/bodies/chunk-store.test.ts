@@ -7,7 +7,8 @@ import { sha256 } from "../state/memory-state.ts";
 
 const FOLDER = "/node/chunks";
 
-const chunkOf = (n: number): Uint8Array => Uint8Array.from({ length: 700 + n * 211 }, (_, i) => (i * 31 + n * 17) & 0xff);
+const chunkOf = (n: number): Uint8Array =>
+  Uint8Array.from({ length: 700 + n * 211 }, (_, i) => (i * 31 + n * 17) & 0xff);
 const pathOf = (hash: string): string => `${FOLDER}/${hash.slice(0, 2)}/${hash}`;
 
 function bench(seed: number) {
@@ -40,7 +41,10 @@ describe("the chunk store", () => {
     await fc.assert(
       fc.asyncProperty(
         fc.integer({ min: 0, max: 1e9 }),
-        fc.array(fc.record({ chunk: fc.nat(5), steps: fc.nat(3) }), { minLength: 1, maxLength: 12 }),
+        fc.array(fc.record({ chunk: fc.nat(5), steps: fc.nat(3) }), {
+          minLength: 1,
+          maxLength: 12,
+        }),
         fc.array(fc.nat(11), { maxLength: 3 }),
         async (seed, writes, crashes) => {
           const { queue, disk, open, crash } = bench(seed);
@@ -55,7 +59,8 @@ describe("the chunk store", () => {
             crash();
             store = open();
             for (const known of acknowledged) expect(store.read(known).kind).toBe("whole");
-            for (let n = 0; n <= 5; n++) expect(store.read(sha256(chunkOf(n))).kind).not.toBe("damaged");
+            for (let n = 0; n <= 5; n++)
+              expect(store.read(sha256(chunkOf(n))).kind).not.toBe("damaged");
           }
           await settle(queue);
           for (let n = 0; n <= 5; n++) store.list(sha256(chunkOf(n)).slice(0, 2));

@@ -33,6 +33,10 @@ describe("an unreferenced chunk", () => {
     const chunks = new Unreferred(720_000);
     chunks.stored("a", 0);
     for (let nowMs = 0; nowMs <= 720_000; nowMs += 100_000) chunks.startAnew(nowMs);
-    expect([chunks.isDue("a", 719_999), chunks.isDue("a", 759_999), chunks.isDue("a", 760_000)]).toEqual([false, false, true]);
+    expect([
+      chunks.isDue("a", 719_999),
+      chunks.isDue("a", 759_999),
+      chunks.isDue("a", 760_000),
+    ]).toEqual([false, false, true]);
   });
 });

@@ -1,7 +1,13 @@
 import { crc32 } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { clusterHash, decodeFrame, encodeFrame, FRAME_HEADER_BYTES, type FrameRejection } from "../../src/log/driver/frame.ts";
+import {
+  clusterHash,
+  decodeFrame,
+  encodeFrame,
+  FRAME_HEADER_BYTES,
+  type FrameRejection,
+} from "../../src/log/driver/frame.ts";
 import type { Entry, Message } from "../../src/raft/types.ts";
 
 const header = { cluster: clusterHash("c"), from: 2, to: 1, bootEpoch: 7 };
@@ -18,8 +24,23 @@ const appendMessage: fc.Arbitrary<Message> = fc
     commit: position,
   })
   .map(({ term, previousIndex, data, commit }) => {
-    const entries = data.map((bytes, at): Entry => ({ term, index: previousIndex + 1 + at, type: "EntryNormal", data: bytes }));
-    const fields = { logTerm: 1, index: previousIndex, entries, commit, vote: 0, reject: false, rejectHint: 0 };
+    const entries = data.map(
+      (bytes, at): Entry => ({
+        term,
+        index: previousIndex + 1 + at,
+        type: "EntryNormal",
+        data: bytes,
+      }),
+    );
+    const fields = {
+      logTerm: 1,
+      index: previousIndex,
+      entries,
+      commit,
+      vote: 0,
+      reject: false,
+      rejectHint: 0,
+    };
     return { type: "MsgApp", from: 2, to: 1, term, ...fields };
   });
 const answer: fc.Arbitrary<Message> = fc
@@ -37,7 +58,10 @@ const answer: fc.Arbitrary<Message> = fc
   });
 const messages = fc.array(fc.oneof(appendMessage, answer), { maxLength: 5 });
 
-function refusal(frame: Uint8Array, where: typeof expected = expected): FrameRejection | "accepted" {
+function refusal(
+  frame: Uint8Array,
+  where: typeof expected = expected,
+): FrameRejection | "accepted" {
   const decoded = decodeFrame(frame, where);
   return decoded.ok ? "accepted" : decoded.reason;
 }
@@ -46,7 +70,11 @@ describe("a frame", () => {
   it("is decoded to the messages that were encoded", () => {
     fc.assert(
       fc.property(messages, (sent) => {
-        expect(decodeFrame(encodeFrame(header, sent), expected)).toEqual({ ok: true, bootEpoch: 7, messages: sent });
+        expect(decodeFrame(encodeFrame(header, sent), expected)).toEqual({
+          ok: true,
+          bootEpoch: 7,
+          messages: sent,
+        });
       }),
     );
   });
@@ -65,11 +93,16 @@ describe("a frame", () => {
 
   it("is rejected if it is cut short anywhere, or has extra bytes at its end", () => {
     fc.assert(
-      fc.property(messages, fc.nat(), fc.uint8Array({ minLength: 1, maxLength: 9 }), (sent, cut, behind) => {
-        const frame = encodeFrame(header, sent);
-        expect(refusal(frame.subarray(0, cut % frame.length))).not.toBe("accepted");
-        expect(refusal(Buffer.concat([frame, behind]))).not.toBe("accepted");
-      }),
+      fc.property(
+        messages,
+        fc.nat(),
+        fc.uint8Array({ minLength: 1, maxLength: 9 }),
+        (sent, cut, behind) => {
+          const frame = encodeFrame(header, sent);
+          expect(refusal(frame.subarray(0, cut % frame.length))).not.toBe("accepted");
+          expect(refusal(Buffer.concat([frame, behind]))).not.toBe("accepted");
+        },
+      ),
     );
   });
 
@@ -84,13 +117,18 @@ describe("a frame", () => {
 
   it("with altered content and a valid checksum causes no exception", () => {
     fc.assert(
-      fc.property(fc.array(answer, { minLength: 1, maxLength: 3 }), fc.nat(), fc.integer({ min: 0, max: 255 }), (sent, at, value) => {
-        const frame = encodeFrame(header, sent);
-        const place = FRAME_HEADER_BYTES + (at % (frame.length - FRAME_HEADER_BYTES));
-        frame[place] = value;
-        resealed(frame);
-        expect(["accepted", "malformed"]).toContain(refusal(frame));
-      }),
+      fc.property(
+        fc.array(answer, { minLength: 1, maxLength: 3 }),
+        fc.nat(),
+        fc.integer({ min: 0, max: 255 }),
+        (sent, at, value) => {
+          const frame = encodeFrame(header, sent);
+          const place = FRAME_HEADER_BYTES + (at % (frame.length - FRAME_HEADER_BYTES));
+          frame[place] = value;
+          resealed(frame);
+          expect(["accepted", "malformed"]).toContain(refusal(frame));
+        },
+      ),
       { numRuns: 2000 },
     );
   });
@@ -105,15 +143,30 @@ describe("a frame", () => {
   });
 
   it("is malformed if it has an impossible length or term, or entries out of sequence", () => {
-    const entry = (index: number, term: number): Entry => ({ index, term, type: "EntryNormal", data: new Uint8Array(3) });
+    const entry = (index: number, term: number): Entry => ({
+      index,
+      term,
+      type: "EntryNormal",
+      data: new Uint8Array(3),
+    });
     const append = (fields: Partial<Message>): Message => {
-      const base = { logTerm: 1, index: 4, entries: [entry(5, 2)], commit: 0, vote: 0, reject: false, rejectHint: 0 };
+      const base = {
+        logTerm: 1,
+        index: 4,
+        entries: [entry(5, 2)],
+        commit: 0,
+        vote: 0,
+        reject: false,
+        rejectHint: 0,
+      };
       return { type: "MsgApp", from: 2, to: 1, term: 2, ...base, ...fields };
     };
     expect(refusal(encodeFrame(header, [append({})]))).toBe("accepted");
     expect(refusal(encodeFrame(header, [append({ term: 1191202101440508 })]))).toBe("malformed");
     expect(refusal(encodeFrame(header, [append({ entries: [entry(6, 2)] })]))).toBe("malformed");
-    expect(refusal(encodeFrame(header, [append({ entries: [entry(5, 2), entry(6, 1)] })]))).toBe("malformed");
+    expect(refusal(encodeFrame(header, [append({ entries: [entry(5, 2), entry(6, 1)] })]))).toBe(
+      "malformed",
+    );
     expect(refusal(encodeFrame(header, [append({ entries: [entry(5, 3)] })]))).toBe("malformed");
     const frame = encodeFrame(header, [append({})]);
     new DataView(frame.buffer).setUint32(FRAME_HEADER_BYTES + 4, 0xffff_ffff, true);

@@ -8,7 +8,8 @@ describe("the clock of a process", () => {
     onTestFinished(() => void vi.useRealTimers());
     const clock = new NodeClock();
     const ran: string[] = [];
-    const pass = (name: string, periodMs: number): ReturnType<typeof schedulePass> => schedulePass(clock, periodMs, () => ran.push(name));
+    const pass = (name: string, periodMs: number): ReturnType<typeof schedulePass> =>
+      schedulePass(clock, periodMs, () => ran.push(name));
     const slow = pass("slow", 250);
     vi.advanceTimersByTime(210);
     const [fast, cancelled] = [pass("fast", 50), pass("cancelled", 50)];

@@ -1,4 +1,11 @@
-import { EventQueue, SeededRandom, VirtualClock, VirtualDisk, VirtualNetwork, VirtualProcess } from "@triad/testkit";
+import {
+  EventQueue,
+  SeededRandom,
+  VirtualClock,
+  VirtualDisk,
+  VirtualNetwork,
+  VirtualProcess,
+} from "@triad/testkit";
 import { describe, expect, it, vi } from "vitest";
 import { WriteAheadLog } from "../../src/log/disk/wal.ts";
 import { COMMIT_NEWS_MS } from "../../src/log/driver/commit-news.ts";
@@ -25,7 +32,11 @@ interface Cluster {
   leader(): Member;
 }
 
-function cluster(size: number = 3, limits: { uncommittedBytesMax?: number } = {}, followersMayWait = false): Cluster {
+function cluster(
+  size: number = 3,
+  limits: { uncommittedBytesMax?: number } = {},
+  followersMayWait = false,
+): Cluster {
   const queue = new EventQueue();
   const random = new SeededRandom(42);
   const network = new VirtualNetwork(queue, random.fork());
@@ -39,7 +50,13 @@ function cluster(size: number = 3, limits: { uncommittedBytesMax?: number } = {}
     const log = WriteAheadLog.open({
       disk,
       folder: "/log",
-      confState: { voters: ids, learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false },
+      confState: {
+        voters: ids,
+        learners: [],
+        votersOutgoing: [],
+        learnersNext: [],
+        autoLeave: false,
+      },
       bootstrap: true,
       segmentBytes: 16_384,
       onFatal: () => undefined,
@@ -61,7 +78,12 @@ function cluster(size: number = 3, limits: { uncommittedBytesMax?: number } = {}
       applied: 0,
       limits,
       callbacks: {
-        onCommitted: (entries) => committed.push(...entries.map(({ data }) => Buffer.from(data).toString()).filter((text) => text !== "")),
+        onCommitted: (entries) =>
+          committed.push(
+            ...entries
+              .map(({ data }) => Buffer.from(data).toString())
+              .filter((text) => text !== ""),
+          ),
         followersMayWait: () => followersMayWait,
         onSoftState: (state) => states.push(state),
         onFatal: (error) => fatal.push(error),
@@ -146,7 +168,11 @@ describe("the Raft driver", () => {
     const target = cluster();
     target.run(1000);
     const follower = followersOf(target)[0]!;
-    expect(follower.driver.propose(bytes("a"))).toEqual({ ok: false, reason: "notLeader", leader: target.leader().id });
+    expect(follower.driver.propose(bytes("a"))).toEqual({
+      ok: false,
+      reason: "notLeader",
+      leader: target.leader().id,
+    });
   });
 
   it("refuses proposals while too many bytes are uncommitted, and accepts them again afterwards", () => {
@@ -166,7 +192,9 @@ describe("the Raft driver", () => {
     target.run(100);
     const { commitIndex } = target.leader().driver.status();
     const before = target.network.sent;
-    const reads = target.members.flatMap(({ driver }) => Array.from({ length: 100 }, () => driver.readIndex()));
+    const reads = target.members.flatMap(({ driver }) =>
+      Array.from({ length: 100 }, () => driver.readIndex()),
+    );
     target.run(40);
     expect(await Promise.all(reads)).toEqual(Array.from({ length: 300 }, () => commitIndex));
     expect(target.network.sent - before).toBeLessThan(20);
@@ -178,7 +206,11 @@ describe("the Raft driver", () => {
     const leader = target.leader();
     const reasons: string[] = [];
     const read = (member: Member): void => {
-      member.driver.readIndex().catch((error: ReadIndexError) => reasons.push(`${member === leader ? "leader" : "other"} ${error.reason}`));
+      member.driver
+        .readIndex()
+        .catch((error: ReadIndexError) =>
+          reasons.push(`${member === leader ? "leader" : "other"} ${error.reason}`),
+        );
     };
     for (const other of followersOf(target)) {
       target.network.cut(leader.id, other.id);
@@ -256,19 +288,22 @@ describe("the Raft driver", () => {
     expect(target.network.sent - before).toBe(80);
   });
 
-  it.each([0, 20, 40])("begins an election after the timeout if an idle leader stops %d ms after a beat", (offsetMs) => {
-    const target = cluster();
-    target.run(8000 + offsetMs);
-    const followers = followersOf(target);
-    const { term } = target.leader().driver.status();
-    const roles = (): readonly string[] => followers.map(({ driver }) => driver.status().role);
-    target.leader().process.pauseUntil(Number.MAX_SAFE_INTEGER);
-    // The last heartbeat is up to 50 ms old, and the timeout is 6 to 11 ticks.
-    target.run(200);
-    expect(roles()).toEqual(["StateFollower", "StateFollower"]);
-    target.run(370);
-    expect(Math.max(...followers.map(({ driver }) => driver.status().term))).toBe(term + 1);
-  });
+  it.each([0, 20, 40])(
+    "begins an election after the timeout if an idle leader stops %d ms after a beat",
+    (offsetMs) => {
+      const target = cluster();
+      target.run(8000 + offsetMs);
+      const followers = followersOf(target);
+      const { term } = target.leader().driver.status();
+      const roles = (): readonly string[] => followers.map(({ driver }) => driver.status().role);
+      target.leader().process.pauseUntil(Number.MAX_SAFE_INTEGER);
+      // The last heartbeat is up to 50 ms old, and the timeout is 6 to 11 ticks.
+      target.run(200);
+      expect(roles()).toEqual(["StateFollower", "StateFollower"]);
+      target.run(370);
+      expect(Math.max(...followers.map(({ driver }) => driver.status().term))).toBe(term + 1);
+    },
+  );
 
   it("counts and drops damaged frames and frames from unknown senders", () => {
     const target = cluster();
@@ -321,7 +356,8 @@ describe("the Raft driver", () => {
 });
 
 describe("the commit index", () => {
-  const committedBy = (target: Cluster): number[] => followersOf(target).map(({ committed }) => committed.length);
+  const committedBy = (target: Cluster): number[] =>
+    followersOf(target).map(({ committed }) => committed.length);
 
   /** Proposes, and runs until the leader has committed it. */
   function commit(target: Cluster, text: string): void {
@@ -351,8 +387,8 @@ describe("the commit index", () => {
       expect(committedBy(target)).toEqual([11, 11]);
       return own;
     });
-    // Each commit takes two appends and two acknowledgements, plus a heartbeat now and then. Separate messages for the commit index would add four
-    // more.
+    // Each commit takes two appends and two acknowledgements, plus a heartbeat now and then.
+    // Separate messages for the commit index would add four more.
     const [alone = 0, together = 0] = frames;
     expect(together).toBeLessThan(50);
     expect(alone).toBeGreaterThan(1.4 * together);

@@ -20,7 +20,12 @@ let files: FileKeeper;
 
 function restart(): void {
   const store = bucketStore("s3://files/triad", env);
-  files = new FileKeeper({ self: "c1", state, store: () => store, write: async (command) => state.one(command, 2_000) });
+  files = new FileKeeper({
+    self: "c1",
+    state,
+    store: () => store,
+    write: async (command) => state.one(command, 2_000),
+  });
 }
 
 beforeEach(async () => {
@@ -31,14 +36,22 @@ beforeEach(async () => {
 });
 afterEach(() => bucket.stop());
 
-const add = async (bytes: Upload["bytes"]): Promise<string> => (await files.add({ space: "", name: "file", bytes })).id;
+const add = async (bytes: Upload["bytes"]): Promise<string> =>
+  (await files.add({ space: "", name: "file", bytes })).id;
 const record = (id: string): FileRecord => fileOf(state, id) as FileRecord;
 const read = async (id: string): Promise<Buffer> => buffer(await files.read(record(id)));
 
 /** Opens a conversation of this name, with a file that has the name as its text. */
 async function send(name: string): Promise<string> {
   const id = await add([Buffer.from(name)]);
-  state.one(openTask(name, { conversation: name, files: [{ id, name }], assign: [pick(state, name, 1, "alice", "w1")] }), 2_000);
+  state.one(
+    openTask(name, {
+      conversation: name,
+      files: [{ id, name }],
+      assign: [pick(state, name, 1, "alice", "w1")],
+    }),
+    2_000,
+  );
   state.one(finished(state, name), 2_000);
   return id;
 }
@@ -79,7 +92,8 @@ describe("an upload", () => {
 
   it("fails if the bucket keeps reporting an error inside a 200, and an earlier copy stays", async () => {
     const id = await add([LARGE]);
-    bucket.fault = (action) => (action === "CompleteMultipartUpload" ? failure(200, "InternalError") : undefined);
+    bucket.fault = (action) =>
+      action === "CompleteMultipartUpload" ? failure(200, "InternalError") : undefined;
     await expect(add([LARGE])).rejects.toMatchObject({ code: "TRIAD_FILE_UNAVAILABLE" });
     expect((await read(id)).equals(LARGE)).toBe(true);
   });
@@ -92,13 +106,16 @@ describe("an upload", () => {
     expect([record(id).object, bucket.contents]).toEqual([object, ["ada"]]);
   });
 
-  it.each([undefined, "eva"])("of known bytes replaces an object that has become %s", async (text) => {
-    const id = await send("ada");
-    bucket.add(`triad/${record(id).object}`, text === undefined ? undefined : Buffer.from(text));
-    await add([Buffer.from("ada")]);
-    await files.garbage.sweep(0);
-    expect([String(await read(id)), bucket.contents]).toEqual(["ada", ["ada"]]);
-  });
+  it.each([undefined, "eva"])(
+    "of known bytes replaces an object that has become %s",
+    async (text) => {
+      const id = await send("ada");
+      bucket.add(`triad/${record(id).object}`, text === undefined ? undefined : Buffer.from(text));
+      await add([Buffer.from("ada")]);
+      await files.garbage.sweep(0);
+      expect([String(await read(id)), bucket.contents]).toEqual(["ada", ["ada"]]);
+    },
+  );
 });
 
 describe("a deletion", () => {
@@ -116,7 +133,12 @@ describe("a deletion", () => {
   });
 
   it("needs no more than the rights to get, put and delete", async () => {
-    for (const action of ["ListBucket", "ListBucketMultipartUploads", "AbortMultipartUpload", "DeleteObjectVersion"])
+    for (const action of [
+      "ListBucket",
+      "ListBucketMultipartUploads",
+      "AbortMultipartUpload",
+      "DeleteObjectVersion",
+    ])
       bucket.denied.add(action);
     await send("ada");
     const lost = await send("bob");
@@ -160,10 +182,13 @@ describe("a sweep", () => {
   });
 
   it("goes on beside an object whose removal hangs", async () => {
-    const ids = await Promise.all(Array.from({ length: 40 }, (_, n) => add([Buffer.from(`file ${n}`)])));
+    const ids = await Promise.all(
+      Array.from({ length: 40 }, (_, n) => add([Buffer.from(`file ${n}`)])),
+    );
     const first = ids.map((id) => record(id).object).sort()[0];
     const answer = Promise.withResolvers<void>();
-    bucket.fault = (_action, key, perform) => (key === `triad/${first}` ? answer.promise.then(perform) : undefined);
+    bucket.fault = (_action, key, perform) =>
+      key === `triad/${first}` ? answer.promise.then(perform) : undefined;
     state.one({ type: "Tick" }, 2_000 + limits.UNUSED_FILE_MS);
     const sweep = files.garbage.sweep(0);
     await eventually("the others are gone", () => bucket.contents.length === 1);
@@ -177,7 +202,8 @@ it("keeps files while a backup has paused retention, unless somebody deletes the
   const ids = [await send("ada"), await add([Buffer.from("unused")]), await send("bob")];
   const due = 2_000 + limits.RETENTION_MS_DEFAULT;
   state.one({ type: "PauseRetention" }, 2_000);
-  for (let at = 2_000; at < due; at += limits.RETENTION_PAUSE_MS - 1) state.one({ type: "PauseRetention" }, at);
+  for (let at = 2_000; at < due; at += limits.RETENTION_PAUSE_MS - 1)
+    state.one({ type: "PauseRetention" }, at);
   state.one({ type: "Tick" }, due);
   await remove("bob");
   expect(ids.map((id) => fileOf(state, id) !== undefined)).toEqual([true, true, false]);

@@ -1,4 +1,7 @@
-/** GET /v1/backup: the bytes of the archive. However the request ends, the copy of the state is released. */
+/**
+ * GET /v1/backup: the bytes of the archive. However the request ends, the copy of the state is
+ * released.
+ */
 import { setTimeout as pause } from "node:timers/promises";
 import { TriadError } from "@triad/protocol";
 import { expect, test, vi } from "vitest";
@@ -20,7 +23,8 @@ class FakeBackup {
     let given = 0;
     const bytes = new ReadableStream<Uint8Array>({
       pull: async (controller) => {
-        if (given++ < this.#pieces || this.#then === "goes on") controller.enqueue(new Uint8Array(65_536));
+        if (given++ < this.#pieces || this.#then === "goes on")
+          controller.enqueue(new Uint8Array(65_536));
         else if (this.#then === "ends") controller.close();
         else controller.error(new Error("the disk is gone"));
         await pause(0);
@@ -77,14 +81,19 @@ test("GET /v1/backup requires the token, and answers with an ordinary error if n
   await using h = harness({ backup: { open }, token: "secret" });
   expectError(await h.server.inject("/v1/backup"), "TRIAD_UNAUTHORIZED");
   const headers = { authorization: "Bearer secret" };
-  expect(expectError(await h.server.inject({ url: "/v1/backup", headers }), "TRIAD_BACKUP_FAILED").message).toBe("no room");
+  expect(
+    expectError(await h.server.inject({ url: "/v1/backup", headers }), "TRIAD_BACKUP_FAILED")
+      .message,
+  ).toBe("no room");
 });
 
 test("nothing is sent if the download can't be written into the audit log", async () => {
   const backup = new FakeBackup(1, "ends");
   await using h = harness({ backup });
   vi.spyOn(h.api, "noteBackup").mockRejectedValue(new TriadError("TRIAD_NO_LEADER"));
-  expect((await h.server.inject("/v1/backup")).json()).toMatchObject({ error: { code: "TRIAD_NO_LEADER" } });
+  expect((await h.server.inject("/v1/backup")).json()).toMatchObject({
+    error: { code: "TRIAD_NO_LEADER" },
+  });
   await closed(backup);
 });
 

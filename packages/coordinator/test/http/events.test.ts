@@ -1,4 +1,7 @@
-/** Event streams and held requests over real sockets: resuming, aborting, a slow reader, a failing source, and a server that closes. */
+/**
+ * Event streams and held requests over real sockets: resuming, aborting, a slow reader, a failing
+ * source, and a server that closes.
+ */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { expect, test } from "vitest";
@@ -25,7 +28,9 @@ class RawReader {
       this.text += chunk;
       for (const listener of this.#listeners.splice(0)) listener();
     });
-    const lines = Object.entries({ host: "localhost", ...headers }).map(([name, value]) => `${name}: ${value}\r\n`);
+    const lines = Object.entries({ host: "localhost", ...headers }).map(
+      ([name, value]) => `${name}: ${value}\r\n`,
+    );
     this.socket.write(`GET ${path} HTTP/1.1\r\n${lines.join("")}\r\n`);
   }
 
@@ -50,17 +55,27 @@ class RawReader {
   }
 }
 
-async function streaming(options: Parameters<typeof harness>[0], headers: Readonly<Record<string, string>> = {}) {
+async function streaming(
+  options: Parameters<typeof harness>[0],
+  headers: Readonly<Record<string, string>> = {},
+) {
   const h = harness(options);
   h.api.addTask("t-1");
   const url = await h.open();
   const feeding = h.api.nextFeed();
   const reader = new RawReader(url, "/v1/tasks/t-1/events", headers);
   const feed = await feeding;
-  return { h, url, reader, feed, [Symbol.asyncDispose]: () => (h as Harness)[Symbol.asyncDispose]() };
+  return {
+    h,
+    url,
+    reader,
+    feed,
+    [Symbol.asyncDispose]: () => (h as Harness)[Symbol.asyncDispose](),
+  };
 }
 
-const aborted = (signal: AbortSignal) => (signal.aborted ? Promise.resolve() : once(signal, "abort"));
+const aborted = (signal: AbortSignal) =>
+  signal.aborted ? Promise.resolve() : once(signal, "abort");
 
 test("an event is written as id, event name and one line of data, and a live event has no id", () => {
   expect(formatEvent(accepted)).toBe('id: 1\nevent: accepted\ndata: {"task":"t-1"}\n\n');
@@ -92,7 +107,10 @@ test("fetch can read an event stream, and Last-Event-ID sets where it begins", a
     ["7", 7],
   ] as const) {
     const feeding = h.api.nextFeed();
-    const response = fetch(`${url}/v1/tasks/t-1/events`, header === undefined ? {} : { headers: { "last-event-id": header } });
+    const response = fetch(
+      `${url}/v1/tasks/t-1/events`,
+      header === undefined ? {} : { headers: { "last-event-id": header } },
+    );
     const feed = await feeding;
     expect(feed.afterId).toBe(afterId);
     feed.push(completed);
@@ -139,7 +157,8 @@ test("a slow reader gets all events, and the server does not read far ahead of i
   await s.reader.until("\r\n\r\n");
   s.reader.socket.pause();
   s.feed.push(...Array.from({ length: EVENTS }, () => big), completed);
-  // 64 MB are available. The kernel's two buffers take a few of them, and then the server stops reading from the feed.
+  // 64 MB are available. The kernel's two buffers take a few of them, and then the server stops
+  // reading from the feed.
   let pulled = -1;
   while (pulled !== s.feed.pulled) {
     pulled = s.feed.pulled;
@@ -181,7 +200,11 @@ test("closing the server ends event streams cleanly, and answers held requests w
   await waiting;
   const closing = h[Symbol.asyncDispose]();
   const answer = await held;
-  expect([answer.status, answer.headers.get("connection"), (await answer.json()).status]).toEqual([200, "close", "running"]);
+  expect([answer.status, answer.headers.get("connection"), (await answer.json()).status]).toEqual([
+    200,
+    "close",
+    "running",
+  ]);
   await reader.closed();
   expect(reader.endedCleanly).toBe(true);
   await closing;
@@ -228,9 +251,16 @@ test("a client that disconnects from a held request frees its place", async () =
 test("a stream ends soon after its key was revoked, and others go on", async () => {
   await using h = harness({ token: "the-owners", timing: { recheckMs: 20 } });
   const headers = { authorization: "Bearer the-owners" };
-  const made = await h.server.inject({ method: "POST", url: "/v1/keys", headers, payload: { name: "web", can: ["read"] } });
+  const made = await h.server.inject({
+    method: "POST",
+    url: "/v1/keys",
+    headers,
+    payload: { name: "web", can: ["read"] },
+  });
   const url = await h.open();
-  const revoked = new RawReader(url, "/v1/events", { authorization: `Bearer ${made.json().secret}` });
+  const revoked = new RawReader(url, "/v1/events", {
+    authorization: `Bearer ${made.json().secret}`,
+  });
   const owners = new RawReader(url, "/v1/events", headers);
   await Promise.all([revoked.until("event: hello"), owners.until("event: hello")]);
   await h.server.inject({ method: "DELETE", url: "/v1/keys/web", headers });
@@ -244,9 +274,17 @@ test("one space can't take all waiting requests, and one whose key is revoked do
   const headers = { authorization: "Bearer the-owners" };
   const url = await h.open();
   const waiterOf = async (space: string): Promise<() => Promise<Response>> => {
-    const made = await h.server.inject({ method: "POST", url: "/v1/keys", headers, payload: { name: "web", space, can: ["read"] } });
+    const made = await h.server.inject({
+      method: "POST",
+      url: "/v1/keys",
+      headers,
+      payload: { name: "web", space, can: ["read"] },
+    });
     h.api.addTask(`t@${space}`);
-    return () => fetch(`${url}/v1/tasks/t?wait=60s`, { headers: { authorization: `Bearer ${made.json().secret}` } });
+    return () =>
+      fetch(`${url}/v1/tasks/t?wait=60s`, {
+        headers: { authorization: `Bearer ${made.json().secret}` },
+      });
   };
   const [acme, globex] = [await waiterOf("acme"), await waiterOf("globex")];
   const first = acme();

@@ -1,6 +1,6 @@
 /**
- * The reads and commands of a coordinator in memory. Tests see what HTTP asks of it, and control its answers: when tasks end, which events a stream contains, and which
- * methods fail.
+ * The reads and commands of a coordinator in memory. Tests see what HTTP asks of it, and control
+ * its answers: when tasks end, which events a stream contains, and which methods fail.
  */
 
 import {
@@ -24,10 +24,20 @@ import {
   type UsageReport,
   type VersionView,
 } from "@triad/protocol";
-import type { AgentQuery, ExplainRequest, QuestionQuery, TaskListQuery } from "../../src/api/reads/api.ts";
+import type {
+  AgentQuery,
+  ExplainRequest,
+  QuestionQuery,
+  TaskListQuery,
+} from "../../src/api/reads/api.ts";
 import type { PaperMeasures } from "../../src/api/reads/paper-measures.ts";
 import type { ReadApi } from "../../src/api/reads/reads.ts";
-import type { AskedEffect, PersonAnswer, ScheduleRequest, SubmitRequest } from "../../src/api/requests/api.ts";
+import type {
+  AskedEffect,
+  PersonAnswer,
+  ScheduleRequest,
+  SubmitRequest,
+} from "../../src/api/requests/api.ts";
 import type { CommandApi } from "../../src/api/requests/commands.ts";
 import type { TaskStreamEvent } from "../../src/api/views/task-event-view.ts";
 import { NO_SUMS } from "../../src/rules/state/accounts/usage-sums.ts";
@@ -95,7 +105,12 @@ export class FakeCoordinator implements ReadApi, CommandApi {
   readonly known = new Map<string, TaskView>();
   readonly keys = new Map<string, { readonly body: string; readonly accepted: AcceptedTask }>();
   readonly feeds: EventFeed[] = [];
-  readonly waiters: { readonly id: string; readonly waitMs: number; readonly signal: AbortSignal; readonly end: () => void }[] = [];
+  readonly waiters: {
+    readonly id: string;
+    readonly waitMs: number;
+    readonly signal: AbortSignal;
+    readonly end: () => void;
+  }[] = [];
   isReady = true;
   level = 0;
   /** The error that the next call of a method throws. */
@@ -147,10 +162,26 @@ export class FakeCoordinator implements ReadApi, CommandApi {
       candidates: [{ agent: "hotels", score: 0.9, parts: PARTS }],
       reason: "best" as const,
     };
-    const step = { n: 1, agent: "hotels", worker: "w1", attempt: 1, outcome: "finish", output: "done", facts: {}, agreement: 1 };
+    const step = {
+      n: 1,
+      agent: "hotels",
+      worker: "w1",
+      attempt: 1,
+      outcome: "finish",
+      output: "done",
+      facts: {},
+      agreement: 1,
+    };
     const usage = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
     const steps = [{ ...step, routing, usage, startedAt: AT, finishedAt: AT }];
-    const task: TaskView = { task: id, conversation: `c-${id}`, status, facts: { area: "north" }, steps, openedAt: AT };
+    const task: TaskView = {
+      task: id,
+      conversation: `c-${id}`,
+      status,
+      facts: { area: "north" },
+      steps,
+      openedAt: AT,
+    };
     this.known.set(id, task);
     return task;
   }
@@ -175,12 +206,19 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     this.#called("submit", request);
     const { idempotencyKey, ...body } = request;
     const known = idempotencyKey === undefined ? undefined : this.keys.get(idempotencyKey);
-    if (known && known.body !== JSON.stringify(body)) throw new TriadError("TRIAD_IDEMPOTENCY_CONFLICT");
+    if (known && known.body !== JSON.stringify(body))
+      throw new TriadError("TRIAD_IDEMPOTENCY_CONFLICT");
     if (known) return known.accepted;
     const task = `t-${++this.#seq}`;
     this.addTask(task);
-    const accepted: AcceptedTask = { task, conversation: request.conversation ?? `c-${task}`, status: "accepted", commitIndex: this.#seq };
-    if (idempotencyKey !== undefined) this.keys.set(idempotencyKey, { body: JSON.stringify(body), accepted });
+    const accepted: AcceptedTask = {
+      task,
+      conversation: request.conversation ?? `c-${task}`,
+      status: "accepted",
+      commitIndex: this.#seq,
+    };
+    if (idempotencyKey !== undefined)
+      this.keys.set(idempotencyKey, { body: JSON.stringify(body), accepted });
     return accepted;
   }
 
@@ -267,7 +305,10 @@ export class FakeCoordinator implements ReadApi, CommandApi {
   async cancel(id: string): Promise<TaskView> {
     this.#called("cancel", id);
     const task = this.#find(id);
-    const after: TaskView = task.status === "running" || task.status === "waiting" ? { ...task, status: "cancelled", endedAt: AT } : task;
+    const after: TaskView =
+      task.status === "running" || task.status === "waiting"
+        ? { ...task, status: "cancelled", endedAt: AT }
+        : task;
     this.known.set(id, after);
     return after;
   }
@@ -277,14 +318,23 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     return this.#find(id);
   }
 
-  async resolveEffect(id: string, effect: AskedEffect, word: PersonAnswer, request: string): Promise<TaskView> {
+  async resolveEffect(
+    id: string,
+    effect: AskedEffect,
+    word: PersonAnswer,
+    request: string,
+  ): Promise<TaskView> {
     this.#called("resolveEffect", id, effect, word, request);
     const task = this.#find(id);
     if (effect.n === 9) throw new TriadError("TRIAD_EFFECT_NOT_WAITING");
     return task;
   }
 
-  async feedback(id: string, feedback: { readonly quality?: number; readonly step?: number }, request: string): Promise<boolean> {
+  async feedback(
+    id: string,
+    feedback: { readonly quality?: number; readonly step?: number },
+    request: string,
+  ): Promise<boolean> {
     this.#called("feedback", id, feedback, request);
     this.#find(id);
     const isNew = !this.#feedback.has(request);
@@ -331,16 +381,30 @@ export class FakeCoordinator implements ReadApi, CommandApi {
   async agent(id: string): Promise<AgentView> {
     this.#called("agent", id);
     if (id !== "hotels") throw new TriadError("TRIAD_AGENT_UNKNOWN");
-    const capabilities = { hotels: { quality: 0.9, done: 1, samples: 3, latencyMs: 12.5, costUsd: 0 } };
-    const triple = { prompt: { template: "You book hotels.", version: 1 }, context: { dim: 256, norm: 0.5, steps: 4 }, capabilities };
+    const capabilities = {
+      hotels: { quality: 0.9, done: 1, samples: 3, latencyMs: 12.5, costUsd: 0 },
+    };
+    const triple = {
+      prompt: { template: "You book hotels.", version: 1 },
+      context: { dim: 256, norm: 0.5, steps: 4 },
+      capabilities,
+    };
     return { id, workers: ["w1", "w2"], actors: 1, status: "up", triple };
   }
 
   explain(request: ExplainRequest): ExplainView {
     this.#called("explain", request);
-    if (request.requires && !Object.hasOwn(request.requires, "hotels")) throw new TriadError("TRIAD_SKILL_UNKNOWN");
+    if (request.requires && !Object.hasOwn(request.requires, "hotels"))
+      throw new TriadError("TRIAD_SKILL_UNKNOWN");
     const candidates = [{ agent: "hotels", score: 0.9, parts: PARTS }];
-    return { agent: "hotels", score: 0.9, runnerUp: null, reason: "only", requires: request.requires ?? null, candidates };
+    return {
+      agent: "hotels",
+      score: 0.9,
+      runnerUp: null,
+      reason: "only",
+      requires: request.requires ?? null,
+      candidates,
+    };
   }
 
   cluster(): ClusterView {
@@ -350,13 +414,20 @@ export class FakeCoordinator implements ReadApi, CommandApi {
       cluster: "triad-a",
       leader: "k1",
       term: 2,
-      coordinators: [{ id: "k1", pid: 11, role: "leader", http: "http://127.0.0.1:7070", ...place }],
+      coordinators: [
+        { id: "k1", pid: 11, role: "leader", http: "http://127.0.0.1:7070", ...place },
+      ],
       workers: [{ id: "w1", pid: 12, state: "up", threads: 2, agents: 3, inFlight: 0, http: "" }],
       tasks: { running: 1, completed: 2, failed: 0 },
     };
   }
 
-  async addSchedule({ cron, zone = "UTC", id = "s-1", task }: ScheduleRequest): Promise<ScheduleView> {
+  async addSchedule({
+    cron,
+    zone = "UTC",
+    id = "s-1",
+    task,
+  }: ScheduleRequest): Promise<ScheduleView> {
     this.#called("addSchedule", { cron, zone, id, task });
     return { id, cron, zone, input: task.input, addedAt: AT, nextAt: AT, missed: 0 };
   }
@@ -378,7 +449,17 @@ export class FakeCoordinator implements ReadApi, CommandApi {
   async versions(): Promise<readonly VersionView[]> {
     this.#called("versions");
     const figures = { steps: 3, failures: 1, quality: null, latencyMs: 20, costUsd: 0 };
-    return [{ version: "v1", share: 1, current: true, workers: ["w1"], running: 0, ...figures, since: AT }];
+    return [
+      {
+        version: "v1",
+        share: 1,
+        current: true,
+        workers: ["w1"],
+        running: 0,
+        ...figures,
+        since: AT,
+      },
+    ];
   }
 
   async shareVersion(version: string, share: number): Promise<readonly VersionView[]> {
@@ -389,7 +470,16 @@ export class FakeCoordinator implements ReadApi, CommandApi {
 
   async variants(agent?: string): Promise<AgentVariantsView[]> {
     this.#called("variants", agent);
-    const variant = { name: "as-written", about: "", shared: false, share: 1, conversations: 0, scored: 0, costUsd: null, latencyMs: null };
+    const variant = {
+      name: "as-written",
+      about: "",
+      shared: false,
+      share: 1,
+      conversations: 0,
+      scored: 0,
+      costUsd: null,
+      latencyMs: null,
+    };
     return [{ agent: "alice", learnsFrom: "quality", variants: [variant] }];
   }
 

@@ -3,8 +3,13 @@ import type { AgentHistoryView, LiveEventView, LogView } from "@triad/protocol";
 import type { ObserverApi } from "../../src/api/reads/observer.ts";
 
 export class FakeObserver implements ObserverApi {
-  /** The first events for every viewer. The stream then stays open, and contains the events passed to `tell`. */
-  events: LiveEventView[] = [{ event: "hello", data: { coordinator: "c1", http: [], samples: [] } }];
+  /**
+   * The first events for every viewer. The stream then stays open, and contains the events passed
+   * to `tell`.
+   */
+  events: LiveEventView[] = [
+    { event: "hello", data: { coordinator: "c1", http: [], samples: [] } },
+  ];
   readonly #viewers = new Set<{ readonly told: LiveEventView[]; wake: () => void }>();
 
   /** Sends an event to all current viewers. */

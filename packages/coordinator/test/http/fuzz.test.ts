@@ -1,6 +1,7 @@
 /**
- * Random requests, some close to the schema and some far from it. Each gets a success or a 4xx with an error code, never a 500, and only valid
- * requests reach the API. fast-check prints the seed of a failure.
+ * Random requests, some close to the schema and some far from it. Each gets a success or a 4xx with
+ * an error code, never a 500, and only valid requests reach the API. fast-check prints the seed of
+ * a failure.
  */
 import { isFactName, isId, isJson, limits } from "@triad/protocol";
 import fc from "fast-check";
@@ -18,9 +19,17 @@ afterAll(() => h[Symbol.asyncDispose]());
 
 const RUNS = 600;
 const text = fc.string({ unit: anyCharacter, maxLength: 24 });
-const name = fc.oneof(text, fc.constantFrom("hotels", "__proto__", "constructor", "toString", "", "a.b", "x".repeat(200)));
+const name = fc.oneof(
+  text,
+  fc.constantFrom("hotels", "__proto__", "constructor", "toString", "", "a.b", "x".repeat(200)),
+);
 const anything = fc.anything({ withNullPrototype: false, maxDepth: 4 });
-const numberish = fc.oneof(fc.double(), fc.integer(), fc.constantFrom(-0, 1e308, Number.MAX_SAFE_INTEGER, 0.5), anything);
+const numberish = fc.oneof(
+  fc.double(),
+  fc.integer(),
+  fc.constantFrom(-0, 1e308, Number.MAX_SAFE_INTEGER, 0.5),
+  anything,
+);
 
 /** About half of the fields have a value of the right type. */
 const fields = {
@@ -47,7 +56,13 @@ const fields = {
 };
 const body = fc.oneof(
   { weight: 4, arbitrary: fc.record(fields, { requiredKeys: ["input"] }) },
-  { weight: 1, arbitrary: fc.record({ input: fc.constant("x"), quality: numberish, step: numberish }, { requiredKeys: [] }) },
+  {
+    weight: 1,
+    arbitrary: fc.record(
+      { input: fc.constant("x"), quality: numberish, step: numberish },
+      { requiredKeys: [] },
+    ),
+  },
   { weight: 1, arbitrary: anything },
 );
 
@@ -56,24 +71,35 @@ const payload = fc
   .tuple(body, fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 3 }), fc.boolean())
   .map(([value, changes, mutate]) => {
     const bytes = Buffer.from(stringify(value));
-    if (mutate && bytes.length > 0) for (const [at, byte] of changes) bytes[at % bytes.length] = byte;
+    if (mutate && bytes.length > 0)
+      for (const [at, byte] of changes) bytes[at % bytes.length] = byte;
     return bytes;
   });
 
-/** JSON.stringify refuses big integers and returns undefined for some values, so neither can be sent. */
+/**
+ * JSON.stringify refuses big integers and returns undefined for some values, so neither can be
+ * sent.
+ */
 function stringify(value: unknown): string {
-  return JSON.stringify(value, (_key, item: unknown) => (typeof item === "bigint" ? String(item) : item)) ?? "";
+  return (
+    JSON.stringify(value, (_key, item: unknown) =>
+      typeof item === "bigint" ? String(item) : item,
+    ) ?? ""
+  );
 }
 
 function fitsThePort(request: SubmitRequest): void {
   expect(request.input.length > 0 && request.input.isWellFormed()).toBe(true);
   if (request.conversation !== undefined) expect(isId(request.conversation)).toBe(true);
   for (const [skill, weight] of Object.entries(request.requires ?? {})) {
-    expect(isFactName(skill, limits.NAME_LENGTH_MAX) && Number.isFinite(weight) && weight >= 0).toBe(true);
+    expect(
+      isFactName(skill, limits.NAME_LENGTH_MAX) && Number.isFinite(weight) && weight >= 0,
+    ).toBe(true);
   }
   expect(isJson(request.facts ?? {}, 33)).toBe(true);
   expect(Object.keys(request.facts ?? {}).every((fact) => isFactName(fact))).toBe(true);
-  for (const whole of [request.deadlineMs ?? 1, request.maxTransitions ?? 0]) expect(Number.isSafeInteger(whole) && whole >= 0).toBe(true);
+  for (const whole of [request.deadlineMs ?? 1, request.maxTransitions ?? 0])
+    expect(Number.isSafeInteger(whole) && whole >= 0).toBe(true);
 }
 
 test("random bodies never cause a 500", async () => {
@@ -88,9 +114,15 @@ test("random bodies never cause a 500", async () => {
   await fc.assert(
     fc.asyncProperty(url, payload, async (to, bytes) => {
       h.api.calls.length = 0;
-      const answer = await h.server.inject({ method: "POST", url: to, headers: { "content-type": "application/json" }, payload: bytes });
+      const answer = await h.server.inject({
+        method: "POST",
+        url: to,
+        headers: { "content-type": "application/json" },
+        payload: bytes,
+      });
       if (answer.statusCode < 300) {
-        for (const call of h.api.calls) if (call.method === "submit") fitsThePort(call.arguments[0] as SubmitRequest);
+        for (const call of h.api.calls)
+          if (call.method === "submit") fitsThePort(call.arguments[0] as SubmitRequest);
         return;
       }
       const { code } = expectError(answer);
@@ -102,17 +134,38 @@ test("random bodies never cause a 500", async () => {
 
 test("random paths, queries, headers and methods never cause a 500", async () => {
   const part = fc.oneof(
-    fc.constantFrom("v1", "tasks", "t-known", "conversations", "agents", "cluster", "%00", "%ff", "..", "%2e", ""),
+    fc.constantFrom(
+      "v1",
+      "tasks",
+      "t-known",
+      "conversations",
+      "agents",
+      "cluster",
+      "%00",
+      "%ff",
+      "..",
+      "%2e",
+      "",
+    ),
     text,
   );
   const path = fc
     .array(part, { maxLength: 5 })
-    .map((parts) => `/${parts.map((p) => (p.startsWith("%") ? p : encodeURI(p.toWellFormed()))).join("/")}`);
+    .map(
+      (parts) =>
+        `/${parts.map((p) => (p.startsWith("%") ? p : encodeURI(p.toWellFormed()))).join("/")}`,
+    );
   const query = fc.oneof(
     fc.constantFrom("", "?wait=0s", "?wait=", "?verify=true", "?%=%"),
     text.map((q) => `?${encodeURI(q.toWellFormed())}`),
   );
-  const method = fc.constantFrom("GET" as const, "DELETE" as const, "PUT" as const, "PATCH" as const, "OPTIONS" as const);
+  const method = fc.constantFrom(
+    "GET" as const,
+    "DELETE" as const,
+    "PUT" as const,
+    "PATCH" as const,
+    "OPTIONS" as const,
+  );
   const header = fc.constantFrom(
     {},
     { "last-event-id": "x" },
@@ -122,7 +175,11 @@ test("random paths, queries, headers and methods never cause a 500", async () =>
   );
   await fc.assert(
     fc.asyncProperty(method, path, query, header, async (verb, to, q, headers) => {
-      const answer = await h.server.inject({ method: verb, url: `http://localhost${to}${q}`, headers });
+      const answer = await h.server.inject({
+        method: verb,
+        url: `http://localhost${to}${q}`,
+        headers,
+      });
       if (answer.statusCode < 300) return;
       const { code } = expectError(answer);
       expect(code === "TRIAD_NOT_AVAILABLE" || answer.statusCode < 500).toBe(true);

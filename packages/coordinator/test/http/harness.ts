@@ -1,4 +1,7 @@
-/** A server with the fake coordinator, its log in memory, and the check that every error answer must pass. */
+/**
+ * A server with the fake coordinator, its log in memory, and the check that every error answer must
+ * pass.
+ */
 import { randomBytes } from "node:crypto";
 import { ERRORS, errorFromBody, FEATURE_LEVEL, isErrorCode } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
@@ -54,7 +57,12 @@ function accessInMemory(token: string | undefined): Pick<HttpServerOptions, "acc
       reads,
       commands: { write },
     }),
-    guard: new Guard({ ...(token === undefined ? {} : { token }), state, clock, hasLeader: () => true }),
+    guard: new Guard({
+      ...(token === undefined ? {} : { token }),
+      state,
+      clock,
+      hasLeader: () => true,
+    }),
   };
 }
 
@@ -65,7 +73,15 @@ export function harness(options: HarnessOptions = {}): Harness {
   const metrics = createMetrics();
   const logged: Harness["logged"] = [];
   const log = pino({ level }, { write: (line: string) => void logged.push(JSON.parse(line)) });
-  const server = createHttpServer({ ...accessInMemory(token), commands: api, reads: api, observer, metrics, log, ...rest });
+  const server = createHttpServer({
+    ...accessInMemory(token),
+    commands: api,
+    reads: api,
+    observer,
+    metrics,
+    log,
+    ...rest,
+  });
   return {
     server,
     api,
@@ -86,18 +102,24 @@ interface Answer {
   readonly body: string;
 }
 
-/** Checks that the answer has the API's error format with the table's status and `retryable`. Returns its code, message and details. */
+/**
+ * Checks that the answer has the API's error format with the table's status and `retryable`.
+ * Returns its code, message and details.
+ */
 export function expectError(
   answer: Answer,
   code?: string,
 ): { readonly code: string; readonly message: string; readonly details?: unknown } {
   const { error, ...others } = JSON.parse(answer.body);
   expect(others).toEqual({});
-  if (code !== undefined) expect(`${error.code}: ${error.message}`).toMatch(new RegExp(`^${code}: `));
+  if (code !== undefined)
+    expect(`${error.code}: ${error.message}`).toMatch(new RegExp(`^${code}: `));
   if (!isErrorCode(error.code)) throw new Error(`not a code of the table: ${error.code}`);
   const entry = ERRORS[error.code as keyof typeof ERRORS];
   expect([answer.statusCode, error.retryable]).toEqual([entry.status, entry.retryable]);
-  expect(Object.keys(error).filter((key) => !["code", "message", "retryable", "details"].includes(key))).toEqual([]);
+  expect(
+    Object.keys(error).filter((key) => !["code", "message", "retryable", "details"].includes(key)),
+  ).toEqual([]);
   expect(error.message).toMatch(/^[^\n]+$/);
   expect(answer.body).not.toMatch(/\bat .+:\d+:\d+|\.ts:\d+|node_modules/);
   expect(String(answer.headers["content-type"])).toMatch(/^application\/json/);

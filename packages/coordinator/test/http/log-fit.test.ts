@@ -1,4 +1,7 @@
-/** Whatever HTTP accepts must be readable in the log. An unreadable entry would stop every coordinator, again at each start. */
+/**
+ * Whatever HTTP accepts must be readable in the log. An unreadable entry would stop every
+ * coordinator, again at each start.
+ */
 import { canonicalFacts, checkCommand, type Json, limits } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -12,7 +15,10 @@ function nested(levels: number): Json {
 }
 
 const text = fc.string({ unit: "grapheme", minLength: 1, maxLength: 66 });
-const value = fc.oneof(fc.jsonValue() as fc.Arbitrary<Json>, fc.integer({ min: 25, max: 40 }).map(nested));
+const value = fc.oneof(
+  fc.jsonValue() as fc.Arbitrary<Json>,
+  fc.integer({ min: 25, max: 40 }).map(nested),
+);
 const body = fc.record(
   {
     input: text,
@@ -41,13 +47,17 @@ describe("a submitted task", () => {
   });
 
   it("is refused if a fact is named __proto__", () => {
-    expect(submitRefusal({ input: "x", facts: JSON.parse('{"__proto__": 1}') })?.code).toBe("TRIAD_BAD_REQUEST");
+    expect(submitRefusal({ input: "x", facts: JSON.parse('{"__proto__": 1}') })?.code).toBe(
+      "TRIAD_BAD_REQUEST",
+    );
   });
 
   it("may have facts nested as deeply as the log allows, and no deeper", () => {
     const deepest = { input: "x", facts: { deep: nested(limits.FACT_DEPTH_MAX) } };
     expect(submitRefusal(deepest)).toBeUndefined();
     checkCommand(openTask("t", deepest));
-    expect(submitRefusal({ input: "x", facts: { deep: nested(limits.FACT_DEPTH_MAX + 1) } })?.code).toBe("TRIAD_BAD_REQUEST");
+    expect(
+      submitRefusal({ input: "x", facts: { deep: nested(limits.FACT_DEPTH_MAX + 1) } })?.code,
+    ).toBe("TRIAD_BAD_REQUEST");
   });
 });

@@ -1,4 +1,7 @@
-/** Every documented metric of a coordinator exists from the first scrape on, and its labels stay bounded. */
+/**
+ * Every documented metric of a coordinator exists from the first scrape on, and its labels stay
+ * bounded.
+ */
 import { limits } from "@triad/protocol";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createMetrics, type Metrics } from "../../src/api/metrics/metrics.ts";
@@ -41,18 +44,32 @@ test("every metric has a TYPE line before its first value", async () => {
     "step_rejected",
     "frames_dropped",
   ];
-  const histograms = ["commit_seconds", "fsync_seconds", "route_seconds", "step_seconds", "slot_recall"];
-  for (const name of [...gauges, ...more]) expect(text).toMatch(new RegExp(`^# TYPE triad_${name} gauge$`, "m"));
-  for (const name of counters) expect(text).toMatch(new RegExp(`^# TYPE triad_${name}_total counter$`, "m"));
-  for (const name of histograms) expect(text).toMatch(new RegExp(`^# TYPE triad_${name} histogram$`, "m"));
-  for (const name of ["process_cpu_seconds_total", "process_resident_memory_bytes", "nodejs_heap_size_used_bytes"]) {
+  const histograms = [
+    "commit_seconds",
+    "fsync_seconds",
+    "route_seconds",
+    "step_seconds",
+    "slot_recall",
+  ];
+  for (const name of [...gauges, ...more])
+    expect(text).toMatch(new RegExp(`^# TYPE triad_${name} gauge$`, "m"));
+  for (const name of counters)
+    expect(text).toMatch(new RegExp(`^# TYPE triad_${name}_total counter$`, "m"));
+  for (const name of histograms)
+    expect(text).toMatch(new RegExp(`^# TYPE triad_${name} histogram$`, "m"));
+  for (const name of [
+    "process_cpu_seconds_total",
+    "process_resident_memory_bytes",
+    "nodejs_heap_size_used_bytes",
+  ]) {
     expect(text).toMatch(new RegExp(`^# TYPE ${name} `, "m"));
   }
 });
 
 test("anonymous memory is a part of the resident memory, and has a value only on Linux", async () => {
   const text = await scrape();
-  const read = (name: string): number => Number(new RegExp(`^${name} (\\S+)$`, "m").exec(text)?.[1]);
+  const read = (name: string): number =>
+    Number(new RegExp(`^${name} (\\S+)$`, "m").exec(text)?.[1]);
   const share = read("triad_anonymous_memory_bytes") / read("process_resident_memory_bytes");
   expect(share > 0.1 && share < 1).toBe(process.platform === "linux");
 });
@@ -62,14 +79,19 @@ test("in a large team, the agents above the label limit share one series", async
   const names = Array.from({ length: 5_000 }, (_, n) => `a${n}`);
   services.team(names, 0.2, 2.2);
   for (const name of names) services.routed(name, "best");
-  const series = (await scrape()).split("\n").filter((line) => line.startsWith("triad_route_decisions_total{"));
+  const series = (await scrape())
+    .split("\n")
+    .filter((line) => line.startsWith("triad_route_decisions_total{"));
   expect(series).toHaveLength(limits.AGENT_LABELS_MAX + 1);
-  expect(series.find((line) => line.includes('agent="other"'))).toMatch(new RegExp(` ${names.length - limits.AGENT_LABELS_MAX}$`));
+  expect(series.find((line) => line.includes('agent="other"'))).toMatch(
+    new RegExp(` ${names.length - limits.AGENT_LABELS_MAX}$`),
+  );
 });
 
 test("the largest secant rises with the team's moves, and starts from 0 for a new team", async () => {
   const services = serviceMetrics(metrics);
-  const shown = async (): Promise<string> => (await scrape()).match(/^triad_negotiation_lipschitz_secant_max (.*)$/m)?.[1] ?? "";
+  const shown = async (): Promise<string> =>
+    (await scrape()).match(/^triad_negotiation_lipschitz_secant_max (.*)$/m)?.[1] ?? "";
   services.team(["a"], 0.2, 2.2);
   services.negotiated(1, null, 4);
   services.negotiated(1, null, 2.25);
@@ -141,15 +163,18 @@ test("a blocked event loop is reported as lag at every scrape", async () => {
   const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
   const lag = async () => Number(/^triad_event_loop_lag_seconds (\S+)$/m.exec(await scrape())?.[1]);
   await lag();
-  // The first measurement comes one period after a scrape, and the block must lie between two measurements.
+  // The first measurement comes one period after a scrape, and the block must lie between two
+  // measurements.
   await pause(30);
   const until = performance.now() + 200;
   while (performance.now() < until) Math.sqrt(until);
   await pause(30);
   const text = await scrape();
-  const delay = (kind: string): number => Number(new RegExp(`^nodejs_eventloop_lag_${kind}_seconds (\\S+)$`, "m").exec(text)?.[1]);
+  const delay = (kind: string): number =>
+    Number(new RegExp(`^nodejs_eventloop_lag_${kind}_seconds (\\S+)$`, "m").exec(text)?.[1]);
   expect(delay("max")).toBeGreaterThan(0.15);
-  for (const kind of ["min", "mean", "p50", "p90", "p99"]) expect(delay(kind), kind).toBeGreaterThan(0.009);
+  for (const kind of ["min", "mean", "p50", "p90", "p99"])
+    expect(delay(kind), kind).toBeGreaterThan(0.009);
   expect(await lag()).toBeGreaterThan(0.15);
   expect(await lag()).toBeGreaterThan(0.15);
 });

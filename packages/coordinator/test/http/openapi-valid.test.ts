@@ -1,6 +1,7 @@
 /**
- * /openapi.json is valid according to an independent validator of OpenAPI 3.1 (the official JSON Schema, by @seriousme/openapi-schema-validator).
- * openapi.test.ts compares the document with the server.
+ * /openapi.json is valid according to an independent validator of OpenAPI 3.1 (the official JSON
+ * Schema, by @seriousme/openapi-schema-validator). openapi.test.ts compares the document with the
+ * server.
  */
 import { Validator } from "@seriousme/openapi-schema-validator";
 import { expect, test } from "vitest";
@@ -39,6 +40,7 @@ test("the validator rejects an invalid document", async () => {
   expect(await problems(answerless)).toContain("responses");
 
   const misplaced = await published();
-  for (const parameter of misplaced.paths["/v1/tasks/{id}"]?.["get"]?.parameters ?? []) parameter.in = "body";
+  for (const parameter of misplaced.paths["/v1/tasks/{id}"]?.["get"]?.parameters ?? [])
+    parameter.in = "body";
   expect(await problems(misplaced)).toContain("/parameters/0");
 });

@@ -6,17 +6,35 @@ import { harness } from "./harness.ts";
 interface Operation {
   readonly operationId: string;
   readonly responses: Readonly<
-    Record<string, { readonly description: string; readonly content?: Readonly<Record<string, { schema: object }>> }>
+    Record<
+      string,
+      {
+        readonly description: string;
+        readonly content?: Readonly<Record<string, { schema: object }>>;
+      }
+    >
   >;
-  readonly parameters?: readonly { readonly name: string; readonly in: string; readonly required?: boolean; readonly schema: object }[];
-  readonly requestBody?: { readonly content: Readonly<Record<string, { readonly schema: Readonly<Record<string, unknown>> }>> };
+  readonly parameters?: readonly {
+    readonly name: string;
+    readonly in: string;
+    readonly required?: boolean;
+    readonly schema: object;
+  }[];
+  readonly requestBody?: {
+    readonly content: Readonly<
+      Record<string, { readonly schema: Readonly<Record<string, unknown>> }>
+    >;
+  };
   readonly security?: readonly object[];
 }
 interface OpenApi {
   readonly openapi: string;
   readonly info: { readonly title: string; readonly version: string };
   readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>;
-  readonly components: { readonly schemas: Readonly<Record<string, unknown>>; readonly securitySchemes: object };
+  readonly components: {
+    readonly schemas: Readonly<Record<string, unknown>>;
+    readonly securitySchemes: object;
+  };
   readonly security: readonly object[];
 }
 
@@ -26,7 +44,8 @@ beforeAll(async () => {
   await using h = harness();
   const routes = new Set<string>();
   h.server.addHook("onRoute", ({ method, url }) => {
-    for (const verb of [method].flat()) if (verb !== "HEAD") routes.add(`${verb.toLowerCase()} ${url.replaceAll(/:(\w+)/g, "{$1}")}`);
+    for (const verb of [method].flat())
+      if (verb !== "HEAD") routes.add(`${verb.toLowerCase()} ${url.replaceAll(/:(\w+)/g, "{$1}")}`);
   });
   const answer = await h.server.inject("/openapi.json");
   expect(answer.statusCode).toBe(200);
@@ -56,11 +75,16 @@ test("every reference in /openapi.json resolves, and every schema is used", () =
     return value;
   });
   expect(references.length).toBeGreaterThan(20);
-  const unused = Object.keys(document.components.schemas).filter((name) => !references.includes(`#/components/schemas/${name}`));
+  const unused = Object.keys(document.components.schemas).filter(
+    (name) => !references.includes(`#/components/schemas/${name}`),
+  );
   expect(unused).toEqual([]);
   for (const reference of references) {
     expect(reference).toMatch(/^#\/components\/schemas\/\w+$/);
-    expect(document.components.schemas[reference.slice("#/components/schemas/".length)], reference).toBeTypeOf("object");
+    expect(
+      document.components.schemas[reference.slice("#/components/schemas/".length)],
+      reference,
+    ).toBeTypeOf("object");
   }
 });
 
@@ -75,15 +99,23 @@ test("every operation has a unique id, its path parameters, described responses 
     for (const [status, answer] of Object.entries(operation.responses)) {
       expect(answer.description.length, `${path} ${status}`).toBeGreaterThan(0);
       if (Number(status) < 400) continue;
-      expect(answer.content?.["application/json"]?.schema).toEqual({ $ref: "#/components/schemas/Error" });
-      for (const code of answer.description.split(" · ")) expect(ERRORS[code as keyof typeof ERRORS]?.status).toBe(Number(status));
+      expect(answer.content?.["application/json"]?.schema).toEqual({
+        $ref: "#/components/schemas/Error",
+      });
+      for (const code of answer.description.split(" · "))
+        expect(ERRORS[code as keyof typeof ERRORS]?.status).toBe(Number(status));
     }
   }
 });
 
 test("/openapi.json lists every field of a submitted task, and allows no others", () => {
-  const schema = document.paths["/v1/tasks"]?.post?.requestBody?.content["application/json"]?.schema ?? {};
-  expect([schema.type, schema.required, schema.additionalProperties]).toEqual(["object", ["input"], false]);
+  const schema =
+    document.paths["/v1/tasks"]?.post?.requestBody?.content["application/json"]?.schema ?? {};
+  expect([schema.type, schema.required, schema.additionalProperties]).toEqual([
+    "object",
+    ["input"],
+    false,
+  ]);
   const fields = [
     "input",
     "conversation",
@@ -106,7 +138,9 @@ test("/openapi.json lists every field of a submitted task, and allows no others"
 });
 
 test("/openapi.json includes descriptions, and lets responses gain fields", () => {
-  expect((document.components.schemas.Step as { properties: { attempt: object } }).properties.attempt).toMatchObject({
+  expect(
+    (document.components.schemas.Step as { properties: { attempt: object } }).properties.attempt,
+  ).toMatchObject({
     description: "From 1. A step that lost its worker starts again in the same attempt.",
   });
   expect(JSON.stringify(document.components.schemas)).not.toContain('"additionalProperties":false');

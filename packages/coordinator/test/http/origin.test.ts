@@ -1,6 +1,6 @@
 /**
- * Web pages from elsewhere can't control a cluster on the same machine. The coordinator's own pages, other programs, and origins that the operator
- * names can.
+ * Web pages from elsewhere can't control a cluster on the same machine. The coordinator's own
+ * pages, other programs, and origins that the operator names can.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { expectError, type Harness, harness } from "./harness.ts";
@@ -18,9 +18,17 @@ afterAll(async () => {
 });
 
 const drain = (h: Harness, headers: Record<string, string>) =>
-  h.server.inject({ method: "POST", url: "/v1/workers/w1/drain", headers: { authorization: "Bearer secret", ...headers } });
+  h.server.inject({
+    method: "POST",
+    url: "/v1/workers/w1/drain",
+    headers: { authorization: "Bearer secret", ...headers },
+  });
 const read = (h: Harness, headers: Record<string, string>) =>
-  h.server.inject({ method: "GET", url: "/v1/cluster", headers: { authorization: "Bearer secret", ...headers } });
+  h.server.inject({
+    method: "GET",
+    url: "/v1/cluster",
+    headers: { authorization: "Bearer secret", ...headers },
+  });
 
 describe("a request that changes something", () => {
   test.each([
@@ -60,12 +68,21 @@ describe("a request that changes something", () => {
       authorization: "Bearer secret",
       "content-type": "application/json",
     };
-    const { paths } = (await open.server.inject({ method: "GET", url: "/openapi.json" })).json() as { paths: Record<string, object> };
+    const { paths } = (
+      await open.server.inject({ method: "GET", url: "/openapi.json" })
+    ).json() as { paths: Record<string, object> };
     const changing = Object.entries(paths).flatMap(([path, methods]) =>
-      Object.keys(methods).map((method) => [method.toUpperCase(), path.replaceAll(/\{\w+\}/g, "x")] as const),
+      Object.keys(methods).map(
+        (method) => [method.toUpperCase(), path.replaceAll(/\{\w+\}/g, "x")] as const,
+      ),
     );
     for (const [method, url] of changing.filter(([method]) => method !== "GET")) {
-      const answer = await open.server.inject({ method: method as "POST", url, headers, payload: "{}" });
+      const answer = await open.server.inject({
+        method: method as "POST",
+        url,
+        headers,
+        payload: "{}",
+      });
       expectError(answer, "TRIAD_ORIGIN_REFUSED");
     }
     expect(changing.filter(([method]) => method !== "GET").length).toBeGreaterThan(5);
@@ -78,14 +95,31 @@ describe("a request with a foreign host name (DNS rebinding)", () => {
   test("is refused if the server has no token", async () => {
     expectError(await drain(open, rebound), "TRIAD_ORIGIN_REFUSED");
     expectError(await read(open, { host: rebound.host }), "TRIAD_ORIGIN_REFUSED");
-    for (const host of ["127.0.0.1.evil.example", "localhost.evil.example", "evil.example", "10.0.0.1:7070", "1270.0.0.1", "[::2]", "a b"])
+    for (const host of [
+      "127.0.0.1.evil.example",
+      "localhost.evil.example",
+      "evil.example",
+      "10.0.0.1:7070",
+      "1270.0.0.1",
+      "[::2]",
+      "a b",
+    ])
       expectError(await read(open, { host }), "TRIAD_ORIGIN_REFUSED");
-    for (const host of ["127.0.0.1", "127.1.2.3:7072", "localhost:7070", "[::1]:7070", "triad.example.com"])
+    for (const host of [
+      "127.0.0.1",
+      "127.1.2.3:7072",
+      "localhost:7070",
+      "[::1]:7070",
+      "triad.example.com",
+    ])
       expect((await read(open, { host })).statusCode).toBe(200);
   });
 
   test("is accepted if the server has a token and the request includes it", async () => {
     expect((await read(secured, { host: "triad.internal:7070" })).statusCode).toBe(200);
-    expectError(await read(secured, { host: "triad.internal:7070", authorization: "" }), "TRIAD_UNAUTHORIZED");
+    expectError(
+      await read(secured, { host: "triad.internal:7070", authorization: "" }),
+      "TRIAD_UNAUTHORIZED",
+    );
   });
 });

@@ -1,6 +1,6 @@
 /**
- * The files at `/`, and which pages may read answers: file names, security policies, encodings, ETags, tokens, and pages of the cluster's other
- * coordinators.
+ * The files at `/`, and which pages may read answers: file names, security policies, encodings,
+ * ETags, tokens, and pages of the cluster's other coordinators.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -31,34 +31,56 @@ describe("the page", () => {
   it("has a policy that forbids loading from elsewhere, and an ETag", async () => {
     await using h = harness({ page });
     const answer = await h.server.inject("/");
-    expect([answer.statusCode, answer.headers["content-type"], answer.headers["cache-control"]]).toEqual([
-      200,
-      "text/html; charset=utf-8",
-      "no-cache",
-    ]);
+    expect([
+      answer.statusCode,
+      answer.headers["content-type"],
+      answer.headers["cache-control"],
+    ]).toEqual([200, "text/html; charset=utf-8", "no-cache"]);
     const policy = String(answer.headers["content-security-policy"]);
     expect(policy).toContain("default-src 'none'");
     expect(policy).toContain("script-src 'self'");
     expect(policy).not.toMatch(/unsafe|\*/);
     expect(policy).toContain(`connect-src 'self' ${OTHER}`);
-    const again = await h.server.inject({ url: "/", headers: { "if-none-match": String(answer.headers["etag"]) } });
+    const again = await h.server.inject({
+      url: "/",
+      headers: { "if-none-match": String(answer.headers["etag"]) },
+    });
     expect([again.statusCode, again.body]).toEqual([304, ""]);
   });
 
   it("has files that are cached forever, and compressed if the client accepts that", async () => {
     await using h = harness({ page });
     const plain = await h.server.inject("/assets/app-1.js");
-    expect([plain.statusCode, plain.body, plain.headers["content-encoding"]]).toEqual([200, "export {};", undefined]);
+    expect([plain.statusCode, plain.body, plain.headers["content-encoding"]]).toEqual([
+      200,
+      "export {};",
+      undefined,
+    ]);
     expect(plain.headers["cache-control"]).toContain("immutable");
-    const zipped = await h.server.inject({ url: "/assets/app-1.js", headers: { "accept-encoding": "gzip, br;q=0" } });
-    expect([zipped.headers["content-encoding"], zipped.rawPayload]).toEqual(["gzip", gzipSync("export {};")]);
-    const refused = await h.server.inject({ url: "/assets/app-1.js", headers: { "accept-encoding": "gzip;q=0" } });
+    const zipped = await h.server.inject({
+      url: "/assets/app-1.js",
+      headers: { "accept-encoding": "gzip, br;q=0" },
+    });
+    expect([zipped.headers["content-encoding"], zipped.rawPayload]).toEqual([
+      "gzip",
+      gzipSync("export {};"),
+    ]);
+    const refused = await h.server.inject({
+      url: "/assets/app-1.js",
+      headers: { "accept-encoding": "gzip;q=0" },
+    });
     expect(refused.headers["content-encoding"]).toBeUndefined();
   });
 
   it("serves no files except its own", async () => {
     await using h = harness({ page });
-    for (const name of ["secret.txt", "app-2.js", "..%2findex.html", "%2e%2e%2f%2e%2e%2fetc%2fpasswd", "experiments"]) {
+    for (const name of [
+      "secret.txt",
+      "app-2.js",
+      "..%2findex.html",
+      "%2e%2e%2f%2e%2e%2fetc%2fpasswd",
+      "experiments",
+    ]) {
       expectError(await h.server.inject(`/assets/${name}`), "TRIAD_ROUTE_NOT_FOUND");
     }
     expect((await h.server.inject("/experiments/index.json")).body).toBe("[]");
@@ -80,26 +102,58 @@ describe("the page", () => {
 
   it("explains how to build it if it is not built", async () => {
     await using h = harness({ page: { ...page, folder: join(folder, "nowhere") } });
-    expect(expectError(await h.server.inject("/"), "TRIAD_NOT_AVAILABLE").message).toContain("scripts/bootstrap");
+    expect(expectError(await h.server.inject("/"), "TRIAD_NOT_AVAILABLE").message).toContain(
+      "scripts/bootstrap",
+    );
   });
 });
 
 describe("pages of the cluster's other coordinators", () => {
   it("may read answers, unlike pages of other origins", async () => {
     await using h = harness({ page, token: "secret" });
-    const preflight = { origin: OTHER, "access-control-request-method": "GET", "access-control-request-headers": "authorization" };
-    const asked = await h.server.inject({ method: "OPTIONS", url: "/v1/cluster", headers: preflight });
+    const preflight = {
+      origin: OTHER,
+      "access-control-request-method": "GET",
+      "access-control-request-headers": "authorization",
+    };
+    const asked = await h.server.inject({
+      method: "OPTIONS",
+      url: "/v1/cluster",
+      headers: preflight,
+    });
     expect([asked.statusCode, asked.headers["access-control-allow-origin"]]).toEqual([204, OTHER]);
     expect(asked.headers["access-control-allow-headers"]).toContain("authorization");
-    const read = await h.server.inject({ url: "/v1/cluster", headers: { origin: OTHER, authorization: "Bearer secret" } });
-    expect([read.statusCode, read.headers["access-control-allow-origin"], read.headers["vary"]]).toEqual([200, OTHER, "Origin"]);
+    const read = await h.server.inject({
+      url: "/v1/cluster",
+      headers: { origin: OTHER, authorization: "Bearer secret" },
+    });
+    expect([
+      read.statusCode,
+      read.headers["access-control-allow-origin"],
+      read.headers["vary"],
+    ]).toEqual([200, OTHER, "Origin"]);
     // The page must be able to read a refusal too, because it then asks for the token.
     const refused = await h.server.inject({ url: "/v1/cluster", headers: { origin: OTHER } });
-    expect([refused.statusCode, refused.headers["access-control-allow-origin"]]).toEqual([401, OTHER]);
-    for (const origin of ["http://127.0.0.1:7073", "https://127.0.0.1:7072", "http://evil.example", "null"]) {
-      const stranger = await h.server.inject({ url: "/v1/cluster", headers: { origin, authorization: "Bearer secret" } });
+    expect([refused.statusCode, refused.headers["access-control-allow-origin"]]).toEqual([
+      401,
+      OTHER,
+    ]);
+    for (const origin of [
+      "http://127.0.0.1:7073",
+      "https://127.0.0.1:7072",
+      "http://evil.example",
+      "null",
+    ]) {
+      const stranger = await h.server.inject({
+        url: "/v1/cluster",
+        headers: { origin, authorization: "Bearer secret" },
+      });
       expect(stranger.headers["access-control-allow-origin"]).toBeUndefined();
-      const before = await h.server.inject({ method: "OPTIONS", url: "/v1/cluster", headers: { ...preflight, origin } });
+      const before = await h.server.inject({
+        method: "OPTIONS",
+        url: "/v1/cluster",
+        headers: { ...preflight, origin },
+      });
       expect(before.headers["access-control-allow-origin"]).toBeUndefined();
     }
   });
@@ -117,11 +171,14 @@ describe("pages of the cluster's other coordinators", () => {
     await using h = harness({ page });
     const url = await h.open();
     const controller = new AbortController();
-    const answer = await fetch(`${url}/v1/events`, { headers: { origin: OTHER }, signal: controller.signal });
-    expect([answer.headers.get("access-control-allow-origin"), answer.headers.get("content-type")]).toEqual([
-      OTHER,
-      "text/event-stream; charset=utf-8",
-    ]);
+    const answer = await fetch(`${url}/v1/events`, {
+      headers: { origin: OTHER },
+      signal: controller.signal,
+    });
+    expect([
+      answer.headers.get("access-control-allow-origin"),
+      answer.headers.get("content-type"),
+    ]).toEqual([OTHER, "text/event-stream; charset=utf-8"]);
     const first = await answer.body?.getReader().read();
     expect(new TextDecoder().decode(first?.value)).toContain("event: hello");
     controller.abort();
@@ -131,15 +188,32 @@ describe("pages of the cluster's other coordinators", () => {
 describe("the queries of the page", () => {
   it("are checked, and refused if they are invalid", async () => {
     await using h = harness();
-    await h.server.inject("/v1/tasks?status=running,failed&agent=hotels&q=x&limit=7&after=open.1.t-1");
-    expect(h.api.queries).toEqual([{ status: ["running", "failed"], agent: "hotels", q: "x", limit: 7, after: "open.1.t-1" }]);
-    for (const query of ["status=done", "limit=0", "limit=201", "limit=x", "agent=a.b", "else=1", `q=${"x".repeat(201)}`]) {
+    await h.server.inject(
+      "/v1/tasks?status=running,failed&agent=hotels&q=x&limit=7&after=open.1.t-1",
+    );
+    expect(h.api.queries).toEqual([
+      { status: ["running", "failed"], agent: "hotels", q: "x", limit: 7, after: "open.1.t-1" },
+    ]);
+    for (const query of [
+      "status=done",
+      "limit=0",
+      "limit=201",
+      "limit=x",
+      "agent=a.b",
+      "else=1",
+      `q=${"x".repeat(201)}`,
+    ]) {
       expectError(await h.server.inject(`/v1/tasks?${query}`), "TRIAD_BAD_REQUEST");
     }
     for (const url of ["/v1/tasks/t-1/steps/0", "/v1/tasks/t-1/steps/x", "/v1/tasks/%20/steps/1"]) {
       expectError(await h.server.inject(url), "TRIAD_TASK_NOT_FOUND");
     }
-    expectError(await h.server.inject("/v1/conversations/c-2/timeline"), "TRIAD_CONVERSATION_NOT_FOUND");
-    expect((await h.server.inject("/v1/conversations/c-1/timeline")).json()).toMatchObject({ conversation: "c-1" });
+    expectError(
+      await h.server.inject("/v1/conversations/c-2/timeline"),
+      "TRIAD_CONVERSATION_NOT_FOUND",
+    );
+    expect((await h.server.inject("/v1/conversations/c-1/timeline")).json()).toMatchObject({
+      conversation: "c-1",
+    });
   });
 });

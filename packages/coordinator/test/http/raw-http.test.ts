@@ -23,7 +23,10 @@ function parse(text: string): RawAnswer {
   const [head = "", body = ""] = text.split("\r\n\r\n", 2);
   const [statusLine = "", ...lines] = head.split("\r\n");
   const headers = Object.fromEntries(
-    lines.map((line) => [line.split(":", 1)[0]?.toLowerCase() ?? "", line.slice(line.indexOf(":") + 1).trim()]),
+    lines.map((line) => [
+      line.split(":", 1)[0]?.toLowerCase() ?? "",
+      line.slice(line.indexOf(":") + 1).trim(),
+    ]),
   );
   return { statusCode: Number(statusLine.split(" ")[1]), headers, body };
 }
@@ -45,14 +48,23 @@ async function exchange(bytes: string): Promise<RawAnswer> {
 test.each([
   ["text that is not HTTP", "hello\r\n\r\n"],
   ["a method that does not exist", "FROB /v1/tasks HTTP/1.1\r\nhost: localhost\r\n\r\n"],
-  ["a request with two lengths", "POST /v1/tasks HTTP/1.1\r\nhost: localhost\r\ncontent-length: 3\r\ncontent-length: 4\r\n\r\nabc"],
+  [
+    "a request with two lengths",
+    "POST /v1/tasks HTTP/1.1\r\nhost: localhost\r\ncontent-length: 3\r\ncontent-length: 4\r\n\r\nabc",
+  ],
   [
     "a request with a length and chunks",
     "POST /v1/tasks HTTP/1.1\r\nhost: localhost\r\ncontent-length: 3\r\ntransfer-encoding: chunked\r\n\r\nabc",
   ],
   ["a header without a name", "GET /v1/cluster HTTP/1.1\r\n: x\r\n\r\n"],
-  ["a path that is too long", `GET /v1/tasks/${"a".repeat(20_000)} HTTP/1.1\r\nhost: localhost\r\n\r\n`],
-  ["a header that is too long", `GET /v1/cluster HTTP/1.1\r\nhost: localhost\r\nx: ${"a".repeat(20_000)}\r\n\r\n`],
+  [
+    "a path that is too long",
+    `GET /v1/tasks/${"a".repeat(20_000)} HTTP/1.1\r\nhost: localhost\r\n\r\n`,
+  ],
+  [
+    "a header that is too long",
+    `GET /v1/cluster HTTP/1.1\r\nhost: localhost\r\nx: ${"a".repeat(20_000)}\r\n\r\n`,
+  ],
   ["a request without Host", "GET /v1/cluster HTTP/1.1\r\nconnection: close\r\n\r\n"],
 ])("%s gets a 400 with an error code", async (_, bytes) => {
   expectError(await exchange(bytes), "TRIAD_BAD_REQUEST");
@@ -60,16 +72,23 @@ test.each([
 
 test("methods that only Node knows get a 405, or a 404 on an unknown path", async () => {
   for (const method of ["PROPFIND", "TRACE", "M-SEARCH", "QUERY"]) {
-    const known = await exchange(`${method} /v1/cluster HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n`);
+    const known = await exchange(
+      `${method} /v1/cluster HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n`,
+    );
     expectError(known, "TRIAD_METHOD_NOT_ALLOWED");
     expect(known.headers.allow).toBe("GET, HEAD");
-    expectError(await exchange(`${method} /x HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n`), "TRIAD_ROUTE_NOT_FOUND");
+    expectError(
+      await exchange(`${method} /x HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n`),
+      "TRIAD_ROUTE_NOT_FOUND",
+    );
   }
 });
 
 test("paths that only resemble a route get a 404", async () => {
   for (const path of ["//v1/cluster", "/v1//cluster", "/v1/cluster/..", "/v1/cluster;x=1"]) {
-    const answer = await exchange(`GET ${path} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n`);
+    const answer = await exchange(
+      `GET ${path} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n`,
+    );
     expect([path, answer.statusCode]).toEqual([path, 404]);
     expectError(answer, "TRIAD_ROUTE_NOT_FOUND");
   }
@@ -78,8 +97,14 @@ test("paths that only resemble a route get a 404", async () => {
 const UPLOAD_BYTES = 64 << 20;
 const CHUNK = Buffer.alloc(64 * 1024, "z");
 
-/** Sends until everything is sent or the server closes the connection. Resolves with the answer and the peak memory use. */
-async function upload(head: string, frame: (chunk: Buffer) => Buffer): Promise<{ answer: RawAnswer; grownBytes: number }> {
+/**
+ * Sends until everything is sent or the server closes the connection. Resolves with the answer and
+ * the peak memory use.
+ */
+async function upload(
+  head: string,
+  frame: (chunk: Buffer) => Buffer,
+): Promise<{ answer: RawAnswer; grownBytes: number }> {
   const socket = connect(port, "127.0.0.1");
   let text = "";
   let sent = 0;
@@ -100,7 +125,8 @@ async function upload(head: string, frame: (chunk: Buffer) => Buffer): Promise<{
   socket.on("drain", send);
   socket.write(head);
   send();
-  await new Promise((resolve) => socket.once("close", resolve)); // once() would reject on the EPIPE of a refused upload
+  // once() would reject on the EPIPE of a refused upload.
+  await new Promise((resolve) => socket.once("close", resolve));
   return { answer: parse(text), grownBytes: peak - before };
 }
 
@@ -109,22 +135,28 @@ test.each([
   [
     "in chunks",
     "transfer-encoding: chunked",
-    (chunk: Buffer) => Buffer.concat([Buffer.from(`${chunk.length.toString(16)}\r\n`), chunk, Buffer.from("\r\n")]),
+    (chunk: Buffer) =>
+      Buffer.concat([Buffer.from(`${chunk.length.toString(16)}\r\n`), chunk, Buffer.from("\r\n")]),
   ],
-])("an upload of 64 MiB %s gets a 413 and a closed connection, and is not held in memory", async (_, header, frame) => {
-  const head = `POST /v1/tasks HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\n${header}\r\n\r\n`;
-  const { answer, grownBytes } = await upload(head, frame);
-  expectError(answer, "TRIAD_BODY_TOO_LARGE");
-  expect(answer.headers.connection).toBe("close");
-  expect(grownBytes).toBeLessThan(UPLOAD_BYTES / 2);
-  expect((await fetch(`http://127.0.0.1:${port}/healthz`)).status).toBe(200);
-});
+])(
+  "an upload of 64 MiB %s gets a 413 and a closed connection, and is not held in memory",
+  async (_, header, frame) => {
+    const head = `POST /v1/tasks HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\n${header}\r\n\r\n`;
+    const { answer, grownBytes } = await upload(head, frame);
+    expectError(answer, "TRIAD_BODY_TOO_LARGE");
+    expect(answer.headers.connection).toBe("close");
+    expect(grownBytes).toBeLessThan(UPLOAD_BYTES / 2);
+    expect((await fetch(`http://127.0.0.1:${port}/healthz`)).status).toBe(200);
+  },
+);
 
 test("an upload that never ends gets a 413, and its connection is closed after a while", async () => {
   const socket = connect(port, "127.0.0.1");
   socket.on("error", () => undefined);
   const closed = once(socket, "close");
-  socket.write(`POST /v1/tasks HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: ${UPLOAD_BYTES}\r\n\r\nz`);
+  socket.write(
+    `POST /v1/tasks HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: ${UPLOAD_BYTES}\r\n\r\nz`,
+  );
   const [answer] = await once(socket, "data");
   expectError(parse(String(answer)), "TRIAD_BODY_TOO_LARGE");
   await closed;
@@ -132,7 +164,12 @@ test("an upload that never ends gets a 413, and its connection is closed after a
 
 test("a port in use and an address of another machine are reported with error codes", async () => {
   await using other = harness();
-  await expect(listen(other.server, "127.0.0.1", port)).rejects.toMatchObject({ code: "TRIAD_PORT_TAKEN", details: { port } });
+  await expect(listen(other.server, "127.0.0.1", port)).rejects.toMatchObject({
+    code: "TRIAD_PORT_TAKEN",
+    details: { port },
+  });
   await using foreign = harness();
-  await expect(listen(foreign.server, "192.0.2.1", 0)).rejects.toMatchObject({ code: "TRIAD_CONFIG_INVALID" });
+  await expect(listen(foreign.server, "192.0.2.1", 0)).rejects.toMatchObject({
+    code: "TRIAD_CONFIG_INVALID",
+  });
 });

@@ -1,4 +1,7 @@
-/** The server accepts what /openapi.json allows, and vice versa, as far as JSON Schema can express it. */
+/**
+ * The server accepts what /openapi.json allows, and vice versa, as far as JSON Schema can express
+ * it.
+ */
 import { Ajv2020 } from "ajv/dist/2020.js";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -18,20 +21,39 @@ beforeAll(async () => {
 afterAll(() => h[Symbol.asyncDispose]());
 
 const permits = ({ method, path }: Pick<Operation, "method" | "path">, body: unknown): boolean => {
-  const place = ["paths", path, method.toLowerCase(), "requestBody", "content", "application/json", "schema"];
-  const pointer = place.map((word) => encodeURIComponent(word.replaceAll("~", "~0").replaceAll("/", "~1"))).join("/");
+  const place = [
+    "paths",
+    path,
+    method.toLowerCase(),
+    "requestBody",
+    "content",
+    "application/json",
+    "schema",
+  ];
+  const pointer = place
+    .map((word) => encodeURIComponent(word.replaceAll("~", "~0").replaceAll("/", "~1")))
+    .join("/");
   return ajv.validate({ $ref: `document#/${pointer}` }, body);
 };
 
 async function takes(method: string, path: string, body: unknown): Promise<boolean> {
   const url = path.replace("{id}", "t-known").replace("{n}", "1");
   const headers = { "content-type": "application/json" };
-  const answer = await h.server.inject({ method: method as "POST", url, headers, payload: JSON.stringify(body) });
+  const answer = await h.server.inject({
+    method: method as "POST",
+    url,
+    headers,
+    payload: JSON.stringify(body),
+  });
   return answer.statusCode < 400 || expectError(answer).code !== "TRIAD_BAD_REQUEST";
 }
 
-const ensemble = (more: object): object => ({ input: "x", strategy: { kind: "ensemble", ...more } });
-const wide = (count: number, value: unknown): object => Object.fromEntries(Array.from({ length: count }, (_, i) => [`n${i}`, value]));
+const ensemble = (more: object): object => ({
+  input: "x",
+  strategy: { kind: "ensemble", ...more },
+});
+const wide = (count: number, value: unknown): object =>
+  Object.fromEntries(Array.from({ length: count }, (_, i) => [`n${i}`, value]));
 
 test.each<readonly [string, object, boolean]>([
   ["/v1/tasks", { input: "x", conversation: "order-17" }, true],
@@ -69,26 +91,34 @@ test.each<readonly [string, object, boolean]>([
   ["/v1/tasks/{id}/effects/{n}", { answer: "yes", repeat: true }, false],
   ["/v1/routing/explain", { input: "x", conversation: "a/b" }, false],
 ])("the server and /openapi.json agree about %s %j: %s", async (path, body, isTaken) => {
-  expect([permits({ method: "POST", path }, body), await takes("POST", path, body)]).toEqual([isTaken, isTaken]);
+  expect([permits({ method: "POST", path }, body), await takes("POST", path, body)]).toEqual([
+    isTaken,
+    isTaken,
+  ]);
 });
 
 test("/openapi.json allows every body that the server accepts", async () => {
   // The service would check a schedule's pattern, but there is none in this test.
-  const withBody = operationsOf(document).filter(({ path, body }) => body !== undefined && path !== "/v1/schedules");
+  const withBody = operationsOf(document).filter(
+    ({ path, body }) => body !== undefined && path !== "/v1/schedules",
+  );
   let taken = 0;
   for (const operation of withBody) {
-    const runs = fc.asyncProperty(hostileRequest(operation, document, "t-known"), async ({ method, url, headers, body }) => {
-      const answer = await h.server.inject({
-        method: method as "POST",
-        url: `http://localhost${url}`,
-        headers,
-        ...(body === undefined ? {} : { payload: body }),
-      });
-      if (answer.statusCode >= 400 || body === undefined || body.length === 0) return;
-      const sent = JSON.parse(new TextDecoder().decode(body)) as unknown;
-      taken++;
-      expect([sent, permits(operation, sent)]).toEqual([sent, true]);
-    });
+    const runs = fc.asyncProperty(
+      hostileRequest(operation, document, "t-known"),
+      async ({ method, url, headers, body }) => {
+        const answer = await h.server.inject({
+          method: method as "POST",
+          url: `http://localhost${url}`,
+          headers,
+          ...(body === undefined ? {} : { payload: body }),
+        });
+        if (answer.statusCode >= 400 || body === undefined || body.length === 0) return;
+        const sent = JSON.parse(new TextDecoder().decode(body)) as unknown;
+        taken++;
+        expect([sent, permits(operation, sent)]).toEqual([sent, true]);
+      },
+    );
     await fc.assert(runs, { numRuns: 100 });
   }
   expect(taken).toBeGreaterThan(10);

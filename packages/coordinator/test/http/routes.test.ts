@@ -1,8 +1,17 @@
-/** Every implemented route: what it asks of the API, and whether its answer fits its documented schema. */
+/**
+ * Every implemented route: what it asks of the API, and whether its answer fits its documented
+ * schema.
+ */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { acceptedTask, taskView } from "../../src/api/http/shapes/tasks.ts";
-import { agentList, agentView, clusterView, conversationView, explainView } from "../../src/api/http/shapes/team.ts";
+import {
+  agentList,
+  agentView,
+  clusterView,
+  conversationView,
+  explainView,
+} from "../../src/api/http/shapes/team.ts";
 import { type Harness, harness } from "./harness.ts";
 
 let h: Harness;
@@ -37,7 +46,9 @@ test("POST /v1/tasks passes on every field, and answers 202 with the accepted ta
 
 test("a submitted task gets the documented defaults, and empty requirements are left out", async () => {
   await post("/v1/tasks", { input: "x", requires: {}, strategy: { kind: "ensemble" } });
-  expect(lastCall()?.arguments).toEqual([{ input: "x", strategy: { kind: "ensemble", agents: 3, aggregate: "weighted" } }]);
+  expect(lastCall()?.arguments).toEqual([
+    { input: "x", strategy: { kind: "ensemble", agents: 3, aggregate: "weighted" } },
+  ]);
 });
 
 test("a task can be read, waited for and cancelled", async () => {
@@ -57,23 +68,45 @@ test("a task can be read, waited for and cancelled", async () => {
   }
   await get("/v1/tasks/t-read?wait=0s");
   expect(lastCall()).toEqual({ method: "task", arguments: ["t-read"] });
-  const cancel = () => h.server.inject({ method: "DELETE", url: "/v1/tasks/t-read", headers: { "content-type": "application/json" } });
+  const cancel = () =>
+    h.server.inject({
+      method: "DELETE",
+      url: "/v1/tasks/t-read",
+      headers: { "content-type": "application/json" },
+    });
   expect((await cancel()).json().status).toBe("cancelled");
   expect([(await cancel()).statusCode, (await cancel()).json().status]).toEqual([200, "cancelled"]);
 });
 
 test("POST effects passes on a result, an answer or a repetition, and refuses invalid requests", async () => {
   h.api.addTask("t-waits");
-  const answer = await post("/v1/tasks/t-waits/effects/3", { done: { ok: [1] }, member: 1, idempotencyKey: "once" });
+  const answer = await post("/v1/tasks/t-waits/effects/3", {
+    done: { ok: [1] },
+    member: 1,
+    idempotencyKey: "once",
+  });
   expect(answer.statusCode).toBe(200);
   taskView.parse(answer.json());
-  expect(lastCall()?.arguments).toEqual(["t-waits", { n: 3, member: 1 }, { kind: "done", value: '{"ok":[1]}' }, "once"]);
+  expect(lastCall()?.arguments).toEqual([
+    "t-waits",
+    { n: 3, member: 1 },
+    { kind: "done", value: '{"ok":[1]}' },
+    "once",
+  ]);
   await post("/v1/tasks/t-waits/effects/256", { repeat: true });
   expect(lastCall()?.arguments.slice(0, 3)).toEqual(["t-waits", { n: 256 }, { kind: "repeat" }]);
   await post("/v1/tasks/t-waits/effects/2", { answer: "yes", by: "ann", step: 4 });
-  expect(lastCall()?.arguments.slice(0, 3)).toEqual(["t-waits", { n: 2, by: "ann", step: 4 }, { kind: "said", text: "yes" }]);
+  expect(lastCall()?.arguments.slice(0, 3)).toEqual([
+    "t-waits",
+    { n: 2, by: "ann", step: 4 },
+    { kind: "said", text: "yes" },
+  ]);
   await post("/v1/tasks/t-waits/effects/1", { done: null });
-  expect(lastCall()?.arguments.slice(0, 3)).toEqual(["t-waits", { n: 1 }, { kind: "done", value: "null" }]);
+  expect(lastCall()?.arguments.slice(0, 3)).toEqual([
+    "t-waits",
+    { n: 1 },
+    { kind: "done", value: "null" },
+  ]);
   for (const [n, body, status, code] of [
     ["1", {}, 400, "TRIAD_BAD_REQUEST"],
     ["1", { done: 1, repeat: true }, 400, "TRIAD_BAD_REQUEST"],
@@ -86,13 +119,20 @@ test("POST effects passes on a result, an answer or a repetition, and refuses in
     ["1", { done: "y".repeat(131_072) }, 413, "TRIAD_BODY_TOO_LARGE"],
   ] as const) {
     const refused = await post(`/v1/tasks/t-waits/effects/${n}`, body);
-    expect([refused.statusCode, refused.json().error.code], `${n} ${JSON.stringify(body).slice(0, 40)}`).toEqual([status, code]);
+    expect(
+      [refused.statusCode, refused.json().error.code],
+      `${n} ${JSON.stringify(body).slice(0, 40)}`,
+    ).toEqual([status, code]);
   }
 });
 
 test("feedback has the client's idempotency key as its request id, or a new id each time", async () => {
   h.api.addTask("t-good");
-  const answer = await post("/v1/tasks/t-good/feedback", { quality: 0, step: 2, idempotencyKey: "once" });
+  const answer = await post("/v1/tasks/t-good/feedback", {
+    quality: 0,
+    step: 2,
+    idempotencyKey: "once",
+  });
   expect([answer.statusCode, answer.json()]).toEqual([200, { ok: true }]);
   expect(lastCall()?.arguments).toEqual(["t-good", { quality: 0, step: 2 }, "once"]);
   await post("/v1/tasks/t-good/feedback", { quality: 1 });
@@ -106,16 +146,30 @@ test("a slot recall is counted once, and not passed on to the coordinator", asyn
   h.api.addTask("t-scored");
   const seen = async (): Promise<string | undefined> =>
     /^triad_slot_recall_(?:sum|count) .*/m.exec(await h.metrics.registry.metrics())?.[0];
-  await post("/v1/tasks/t-scored/feedback", { quality: 0.5, slotRecall: 0.75, idempotencyKey: "both" });
+  await post("/v1/tasks/t-scored/feedback", {
+    quality: 0.5,
+    slotRecall: 0.75,
+    idempotencyKey: "both",
+  });
   expect(lastCall()?.arguments).toEqual(["t-scored", { quality: 0.5 }, "both"]);
   expect(await seen()).toBe("triad_slot_recall_sum 0.75");
   const alone = await post("/v1/tasks/t-scored/feedback", { slotRecall: 1 });
-  expect([alone.statusCode, lastCall()?.method, lastCall()?.arguments[1]]).toEqual([200, "feedback", {}]);
+  expect([alone.statusCode, lastCall()?.method, lastCall()?.arguments[1]]).toEqual([
+    200,
+    "feedback",
+    {},
+  ]);
   expect(await seen()).toBe("triad_slot_recall_sum 1.75");
   // A repeated request does not count again.
-  await post("/v1/tasks/t-scored/feedback", { quality: 0.5, slotRecall: 0.75, idempotencyKey: "both" });
+  await post("/v1/tasks/t-scored/feedback", {
+    quality: 0.5,
+    slotRecall: 0.75,
+    idempotencyKey: "both",
+  });
   expect(await seen()).toBe("triad_slot_recall_sum 1.75");
-  expect((await post("/v1/tasks/none/feedback", { slotRecall: 1 })).json().error.code).toBe("TRIAD_TASK_NOT_FOUND");
+  expect((await post("/v1/tasks/none/feedback", { slotRecall: 1 })).json().error.code).toBe(
+    "TRIAD_TASK_NOT_FOUND",
+  );
   for (const body of [{}, { step: 1 }, { slotRecall: 1.1 }, { slotRecall: "1" }])
     expect((await post("/v1/tasks/t-scored/feedback", body)).statusCode).toBe(400);
   expect(await seen()).toBe("triad_slot_recall_sum 1.75");
@@ -131,12 +185,23 @@ test("a conversation is verified only if the request asks for it", async () => {
 test("the routes for agents, routing, the cluster and drains answer as documented", async () => {
   agentList.parse((await get("/v1/agents")).json());
   agentView.parse((await get("/v1/agents/hotels")).json());
-  const explained = await post("/v1/routing/explain", { input: "{}", requires: { hotels: 1 }, conversation: "c-1" });
+  const explained = await post("/v1/routing/explain", {
+    input: "{}",
+    requires: { hotels: 1 },
+    conversation: "c-1",
+  });
   explainView.parse(explained.json());
-  expect([explained.statusCode, lastCall()?.arguments]).toEqual([200, [{ input: "{}", requires: { hotels: 1 }, conversation: "c-1" }]]);
+  expect([explained.statusCode, lastCall()?.arguments]).toEqual([
+    200,
+    [{ input: "{}", requires: { hotels: 1 }, conversation: "c-1" }],
+  ]);
   clusterView.parse((await get("/v1/cluster")).json());
   for (const payload of [undefined, {}]) {
-    const answer = await h.server.inject({ method: "POST", url: "/v1/workers/w1/drain", ...(payload && { payload }) });
+    const answer = await h.server.inject({
+      method: "POST",
+      url: "/v1/workers/w1/drain",
+      ...(payload && { payload }),
+    });
     expect([answer.statusCode, answer.json()]).toEqual([202, { id: "w1", state: "draining" }]);
   }
 });

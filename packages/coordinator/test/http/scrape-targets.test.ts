@@ -15,7 +15,11 @@ it("lists the workers that should answer: not those that have left, were lost lo
     { id: "silent", state: "up", http: "" },
     { id: "anywhere", state: "up", http: "http://0.0.0.0:7170" },
   ].map((worker) => ({ http: "http://127.0.0.1:1", ...worker }));
-  const listed = scrapeTargets({ cluster: "one", workers } as unknown as ClusterView, "workers", NOW);
+  const listed = scrapeTargets(
+    { cluster: "one", workers } as unknown as ClusterView,
+    "workers",
+    NOW,
+  );
   expect(listed.map(({ targets, labels }) => `${labels["__meta_triad_id"]} ${targets}`)).toEqual([
     "up 127.0.0.1:1",
     "draining [::1]:2",

@@ -1,4 +1,7 @@
-/** Common behaviour of HTTP clients, proxies and browsers: compressed bodies, charsets, idempotency keys in a header, preflight requests. */
+/**
+ * Common behaviour of HTTP clients, proxies and browsers: compressed bodies, charsets, idempotency
+ * keys in a header, preflight requests.
+ */
 import { brotliCompressSync, deflateSync, gzipSync } from "node:zlib";
 import { limits } from "@triad/protocol";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -13,9 +16,19 @@ beforeAll(() => {
 });
 afterAll(() => h[Symbol.asyncDispose]());
 
-const post = (url: string, payload: string | Buffer, headers: Record<string, string | string[]> = {}) =>
-  h.server.inject({ method: "POST", url, payload, headers: { "content-type": "application/json", ...headers } as Record<string, string> });
-const submit = (payload: string | Buffer, headers: Record<string, string>) => post("/v1/tasks", payload, headers);
+const post = (
+  url: string,
+  payload: string | Buffer,
+  headers: Record<string, string | string[]> = {},
+) =>
+  h.server.inject({
+    method: "POST",
+    url,
+    payload,
+    headers: { "content-type": "application/json", ...headers } as Record<string, string>,
+  });
+const submit = (payload: string | Buffer, headers: Record<string, string>) =>
+  post("/v1/tasks", payload, headers);
 const lastCall = (): string => JSON.stringify(h.api.calls.at(-1));
 
 describe("a compressed body", () => {
@@ -52,8 +65,14 @@ describe("a compressed body", () => {
 
 describe("the charset of a body", () => {
   test("may have any name if the bytes are UTF-8, also with a byte-order mark", async () => {
-    for (const type of ["application/json; charset=UTF-8", 'application/json;charset="utf8"', "application/json; charset=ISO-8859-1"]) {
-      expect((await submit('\ufeff{"input":"grüßen"}', { "content-type": type })).statusCode).toBe(202);
+    for (const type of [
+      "application/json; charset=UTF-8",
+      'application/json;charset="utf8"',
+      "application/json; charset=ISO-8859-1",
+    ]) {
+      expect((await submit('\ufeff{"input":"grüßen"}', { "content-type": type })).statusCode).toBe(
+        202,
+      );
       expect(lastCall()).toContain('"input":"grüßen"');
     }
   });
@@ -63,7 +82,9 @@ describe("the charset of a body", () => {
     ["utf-16le", Buffer.from('{"input":"x"}', "utf16le")],
   ])("is named in the refusal if the bytes are %s", async (charset, bytes) => {
     const answer = await submit(bytes, { "content-type": `application/json; charset=${charset}` });
-    expect(expectError(answer, "TRIAD_UNSUPPORTED_MEDIA_TYPE").message).toContain(`charset "${charset}"`);
+    expect(expectError(answer, "TRIAD_UNSUPPORTED_MEDIA_TYPE").message).toContain(
+      `charset "${charset}"`,
+    );
   });
 });
 
@@ -82,7 +103,9 @@ describe("the Idempotency-Key header", () => {
   test("is refused if it is empty, too long, sent twice, or not the key in the body", async () => {
     const keys = ["", "k".repeat(limits.KEY_LENGTH_MAX + 1), "k-2", ["k-1", "k-1"]];
     for (const key of keys) {
-      const answer = await post("/v1/tasks", '{"input":"x","idempotencyKey":"k-1"}', { "idempotency-key": key });
+      const answer = await post("/v1/tasks", '{"input":"x","idempotencyKey":"k-1"}', {
+        "idempotency-key": key,
+      });
       expect(expectError(answer, "TRIAD_BAD_REQUEST").message).toContain("Idempotency-Key");
     }
   });
@@ -91,17 +114,32 @@ describe("the Idempotency-Key header", () => {
     const body = { cron: "0 8 * * *", task: { input: "x" } };
     const answer = await post("/v1/schedules", JSON.stringify(body), { "idempotency-key": "k-1" });
     expect(expectError(answer, "TRIAD_BAD_REQUEST").message).toContain("`id`");
-    expect((await post("/v1/schedules", JSON.stringify({ ...body, id: "s" }), { "idempotency-key": "k-1" })).statusCode).toBe(201);
+    expect(
+      (
+        await post("/v1/schedules", JSON.stringify({ ...body, id: "s" }), {
+          "idempotency-key": "k-1",
+        })
+      ).statusCode,
+    ).toBe(201);
   });
 
   test("is documented in /openapi.json for every body that has a key", async () => {
-    const { paths } = (await h.server.inject("/openapi.json")).json() as { paths: Record<string, Record<string, object>> };
-    const posts = Object.entries(paths).filter(([, { post: operation }]) => JSON.stringify(operation ?? {}).includes("idempotencyKey"));
+    const { paths } = (await h.server.inject("/openapi.json")).json() as {
+      paths: Record<string, Record<string, object>>;
+    };
+    const posts = Object.entries(paths).filter(([, { post: operation }]) =>
+      JSON.stringify(operation ?? {}).includes("idempotencyKey"),
+    );
     expect(posts.length).toBe(5);
     for (const [path, { post: operation }] of posts)
-      expect([path, (operation as { parameters: { name: string; in: string }[] }).parameters]).toEqual([
+      expect([
         path,
-        expect.arrayContaining([expect.objectContaining({ name: "idempotency-key", in: "header", required: false })]),
+        (operation as { parameters: { name: string; in: string }[] }).parameters,
+      ]).toEqual([
+        path,
+        expect.arrayContaining([
+          expect.objectContaining({ name: "idempotency-key", in: "header", required: false }),
+        ]),
       ]);
   });
 });
@@ -112,7 +150,9 @@ test("a query parameter that is given twice is refused by name", async () => {
     ["/v1/tasks?limit=1&limit=2", "limit"],
   ]) {
     const answer = await h.server.inject(url ?? "");
-    expect(expectError(answer, "TRIAD_BAD_REQUEST").message).toBe(`${name}: is given more than once`);
+    expect(expectError(answer, "TRIAD_BAD_REQUEST").message).toBe(
+      `${name}: is given more than once`,
+    );
   }
 });
 
@@ -125,16 +165,31 @@ test("a path with a slash at its end works like the path without it", async () =
 
 test("HEAD answers with the status and content type of GET, without the body", async () => {
   for (const url of ["/v1/cluster", "/v1/tasks/t-known", "/healthz", "/metrics", "/openapi.json"]) {
-    const [head, get] = [await h.server.inject({ method: "HEAD", url }), await h.server.inject(url)];
-    expect([url, head.statusCode, head.body, head.headers["content-type"]]).toEqual([url, get.statusCode, "", get.headers["content-type"]]);
+    const [head, get] = [
+      await h.server.inject({ method: "HEAD", url }),
+      await h.server.inject(url),
+    ];
+    expect([url, head.statusCode, head.body, head.headers["content-type"]]).toEqual([
+      url,
+      get.statusCode,
+      "",
+      get.headers["content-type"],
+    ]);
   }
   expect((await h.server.inject({ method: "HEAD", url: "/v1/tasks/none" })).statusCode).toBe(404);
 });
 
 describe("a page of another site", () => {
-  const question = { "access-control-request-method": "POST", "access-control-request-headers": "content-type,idempotency-key" };
+  const question = {
+    "access-control-request-method": "POST",
+    "access-control-request-headers": "content-type,idempotency-key",
+  };
   test("may send requests and read the answers if its origin is trusted", async () => {
-    const before = await h.server.inject({ method: "OPTIONS", url: "/v1/tasks", headers: { origin: APP, ...question } });
+    const before = await h.server.inject({
+      method: "OPTIONS",
+      url: "/v1/tasks",
+      headers: { origin: APP, ...question },
+    });
     expect([before.statusCode, before.headers["access-control-allow-origin"]]).toEqual([204, APP]);
     expect(before.headers["access-control-allow-methods"]).toContain("POST");
     for (const name of question["access-control-request-headers"].split(","))
@@ -145,7 +200,11 @@ describe("a page of another site", () => {
 
   test("is refused with the name of the setting if its origin is not trusted", async () => {
     const stranger = { origin: "https://app.example.com:8443", ...question };
-    const answer = await h.server.inject({ method: "OPTIONS", url: "/v1/tasks", headers: stranger });
+    const answer = await h.server.inject({
+      method: "OPTIONS",
+      url: "/v1/tasks",
+      headers: stranger,
+    });
     expect(expectError(answer, "TRIAD_ORIGIN_REFUSED").message).toContain("TRIAD_HTTP_ORIGINS");
     expect(answer.headers["access-control-allow-origin"]).toBeUndefined();
   });

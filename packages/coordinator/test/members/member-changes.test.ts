@@ -1,4 +1,7 @@
-/** How a leader handles requests about the members: which changes it makes, in which order, and which it refuses. */
+/**
+ * How a leader handles requests about the members: which changes it makes, in which order, and
+ * which it refuses.
+ */
 import { FEATURE_LEVEL } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { MemberChanges, type MemberChangesPorts } from "../../src/leader/members/member-changes.ts";
@@ -11,7 +14,11 @@ const LAST = 10_000;
 /** A leader c1 in a cluster of this size. Its proposals are applied immediately. */
 function leader(count: number) {
   const ids = Array.from({ length: count }, (_, i) => i + 1);
-  const directory = { applied: firstMembers(ids.map((n) => ({ id: `c${n}`, raftId: n, node: `n${n}`, http: `http://c${n}` }))) };
+  const directory = {
+    applied: firstMembers(
+      ids.map((n) => ({ id: `c${n}`, raftId: n, node: `n${n}`, http: `http://c${n}` })),
+    ),
+  };
   const now = {
     leads: true,
     level: FEATURE_LEVEL,
@@ -45,7 +52,11 @@ function leader(count: number) {
     peers: () =>
       directory.applied.members
         .filter(({ raftId }) => raftId !== 1)
-        .map(({ raftId: id }) => ({ id, match: now.match.get(id) ?? LAST, silentMs: now.silent.has(id) ? 60_000 : 10 })),
+        .map(({ raftId: id }) => ({
+          id,
+          match: now.match.get(id) ?? LAST,
+          silentMs: now.silent.has(id) ? 60_000 : 10,
+        })),
     proposeChange: (change: Parameters<typeof encodeConfChange>[0]) => {
       const { type, data } = encodeConfChange(change);
       directory.applied = memberWrites({ index: 1, term: 3, type, data }).get(keys.members)!;
@@ -59,13 +70,29 @@ function leader(count: number) {
     },
   };
   const changes = new MemberChanges({
-    ...{ cluster: "c", raftId: 1, firstVoters: ids, directory, replica, driver, clock, transfer: () => undefined, log: () => undefined },
+    cluster: "c",
+    raftId: 1,
+    firstVoters: ids,
+    directory,
+    replica,
+    driver,
+    clock,
+    transfer: () => undefined,
+    log: () => undefined,
   } as unknown as MemberChangesPorts);
-  const roles = (): readonly string[] => directory.applied.members.map(({ id, role }) => (role === "voter" ? id : `${id}?`));
+  const roles = (): readonly string[] =>
+    directory.applied.members.map(({ id, role }) => (role === "voter" ? id : `${id}?`));
   const join = (n: number, replaces?: string) =>
-    changes.answer({ ask: "join", id: `c${n}`, node: `n${n}`, http: "http://new", ...(replaces === undefined ? {} : { replaces }) });
+    changes.answer({
+      ask: "join",
+      id: `c${n}`,
+      node: `n${n}`,
+      http: "http://new",
+      ...(replaces === undefined ? {} : { replaces }),
+    });
   const remove = (id: string, force = false) => changes.answer({ ask: "remove", id, force });
-  const vote = (n: number, outputsLeft = 0) => changes.answer({ ask: "vote", node: `n${n}`, outputsLeft });
+  const vote = (n: number, outputsLeft = 0) =>
+    changes.answer({ ask: "vote", node: `n${n}`, outputsLeft });
   /** Runs one turn of the leader's own work. */
   const turn = async (): Promise<void> => {
     changes.start();
@@ -80,12 +107,20 @@ const refusal = (code: string) => expect.objectContaining({ kind: "refused", cod
 describe("a new coordinator", () => {
   it("votes only after it has nearly the whole log and every large output", async () => {
     const { now, roles, join, vote } = leader(3);
-    expect(await join(4)).toMatchObject({ kind: "membersAre", nextRaftId: 5, firstVoters: [1, 2, 3] });
+    expect(await join(4)).toMatchObject({
+      kind: "membersAre",
+      nextRaftId: 5,
+      firstVoters: [1, 2, 3],
+    });
     expect(roles()).toEqual(["c1", "c2", "c3", "c4?"]);
     now.match.set(4, 100);
     const early = await vote(4);
     expect(early).toMatchObject({
-      view: { coordinators: { 3: { role: "learner", catchUp: { entriesLeft: LAST - 100, outputsLeft: 0 } } } },
+      view: {
+        coordinators: {
+          3: { role: "learner", catchUp: { entriesLeft: LAST - 100, outputsLeft: 0 } },
+        },
+      },
     });
     now.match.set(4, LAST);
     await vote(4, 7);
@@ -99,8 +134,12 @@ describe("a new coordinator", () => {
     await join(4);
     await join(4);
     expect(roles()).toHaveLength(4);
-    expect(await changes.answer({ ask: "join", id: "c4", node: "other", http: "http://new" })).toEqual(refusal("TRIAD_COORDINATOR_EXISTS"));
-    expect(await changes.answer({ ask: "join", id: "c2", node: "other", http: "http://new" })).toEqual(refusal("TRIAD_COORDINATOR_EXISTS"));
+    expect(
+      await changes.answer({ ask: "join", id: "c4", node: "other", http: "http://new" }),
+    ).toEqual(refusal("TRIAD_COORDINATOR_EXISTS"));
+    expect(
+      await changes.answer({ ask: "join", id: "c2", node: "other", http: "http://new" }),
+    ).toEqual(refusal("TRIAD_COORDINATOR_EXISTS"));
   });
 
   it("can't join until the previous one votes or is removed", async () => {

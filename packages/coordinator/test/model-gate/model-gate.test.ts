@@ -1,4 +1,7 @@
-/** Limits of a model over a whole cluster, with workers that ask and an endpoint that refuses. The test controls the time. */
+/**
+ * Limits of a model over a whole cluster, with workers that ask and an endpoint that refuses. The
+ * test controls the time.
+ */
 import type { GateRequest, ModelLimits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { ModelGate } from "../../src/leader/model-gate.ts";
@@ -31,8 +34,18 @@ class Worker {
 
   async ask(more: Partial<GateRequest> = {}, term = 1): Promise<void> {
     const { calls, waiting, limits } = this;
-    const request = { kind: "gate", worker: this.name, model: "m", limits, calls: [...calls], waiting: [...waiting] } as const;
-    const { begin } = await this.gate.ask({ ...request, tokens: 0, lately: { calls: 0, tokens: 0 }, pauseMs: 0, ...more }, term);
+    const request = {
+      kind: "gate",
+      worker: this.name,
+      model: "m",
+      limits,
+      calls: [...calls],
+      waiting: [...waiting],
+    } as const;
+    const { begin } = await this.gate.ask(
+      { ...request, tokens: 0, lately: { calls: 0, tokens: 0 }, pauseMs: 0, ...more },
+      term,
+    );
     for (const call of begin) {
       if (!this.waiting.delete(call)) continue;
       this.calls.add(call);
@@ -58,7 +71,11 @@ class Worker {
 const of = (limits: ModelLimits) => {
   const clock = new MovedClock();
   const gate = new ModelGate(clock);
-  return { clock, gate, workers: ["w1", "w2"].map((name) => new Worker(name, gate, limits)) as [Worker, Worker] };
+  return {
+    clock,
+    gate,
+    workers: ["w1", "w2"].map((name) => new Worker(name, gate, limits)) as [Worker, Worker],
+  };
 };
 
 describe("the concurrency limit of a model", () => {
@@ -92,7 +109,14 @@ describe("the concurrency limit of a model", () => {
 
   it("lets a call begin even if the first answer was lost", async () => {
     const { gate, workers } = of({ concurrency: 1 });
-    const lost = { kind: "gate", worker: "w1", model: "m", limits: { concurrency: 1 }, calls: [], waiting: [7] } as const;
+    const lost = {
+      kind: "gate",
+      worker: "w1",
+      model: "m",
+      limits: { concurrency: 1 },
+      calls: [],
+      waiting: [7],
+    } as const;
     await gate.ask({ ...lost, tokens: 0, lately: { calls: 0, tokens: 0 }, pauseMs: 0 }, 1);
     await workers[0].want(7);
     expect([...workers[0].calls]).toEqual([7]);
@@ -155,10 +179,26 @@ describe("an endpoint that refuses calls", () => {
 
 it("spaces take turns at a model, and so do the users of a space", () => {
   const places = new ModelPlaces(0);
-  const request = { kind: "gate", model: "m", calls: [], tokens: 0, lately: { calls: 0, tokens: 0 }, pauseMs: 0 } as const;
+  const request = {
+    kind: "gate",
+    model: "m",
+    calls: [],
+    tokens: 0,
+    lately: { calls: 0, tokens: 0 },
+    pauseMs: 0,
+  } as const;
   const batch = Array.from({ length: 100 }, (_, i) => i + 1);
   const limits = { concurrency: 5 };
-  places.hear({ ...request, limits, worker: "w1", waiting: [...batch, 101], users: [...batch.map(() => 0), 7] }, 0);
+  places.hear(
+    {
+      ...request,
+      limits,
+      worker: "w1",
+      waiting: [...batch, 101],
+      users: [...batch.map(() => 0), 7],
+    },
+    0,
+  );
   places.hear({ ...request, limits, worker: "w2", waiting: [1, 2, 3], spaces: [9, 9, 9] }, 0);
   expect([places.begin("w1", 0), places.begin("w2", 0)]).toEqual([
     [1, 101, 2],

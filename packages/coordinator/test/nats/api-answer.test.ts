@@ -24,7 +24,9 @@ describe("an answer over NATS", () => {
     answer.took(1, 0);
     await waiting;
     expect(hasRoom).toBe(true);
-    expect(sent.map(({ n }) => n)).toEqual(Array.from({ length: limits.API_PIECES_MAX }, (_, i) => i + 1));
+    expect(sent.map(({ n }) => n)).toEqual(
+      Array.from({ length: limits.API_PIECES_MAX }, (_, i) => i + 1),
+    );
   });
 
   it("sends one keep-alive until it is acknowledged, and measures how long the reader is silent", () => {

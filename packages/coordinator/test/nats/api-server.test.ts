@@ -1,6 +1,17 @@
-/** The API over NATS, with a real HTTP server and a coordinator in memory. NATS itself is replaced by two functions. */
+/**
+ * The API over NATS, with a real HTTP server and a coordinator in memory. NATS itself is replaced
+ * by two functions.
+ */
 import type { Msg } from "@nats-io/transport-node";
-import { type ApiAnswer, type ApiRequest, decodeMessage, encodeMessage, limits, type Message, subjectsOf } from "@triad/protocol";
+import {
+  type ApiAnswer,
+  type ApiRequest,
+  decodeMessage,
+  encodeMessage,
+  limits,
+  type Message,
+  subjectsOf,
+} from "@triad/protocol";
 import { afterEach, describe, expect, it } from "vitest";
 import { NatsApiServer } from "../../src/nats/api-server.ts";
 import type { NatsLink } from "../../src/nats/nats-link.ts";
@@ -18,7 +29,10 @@ class Bus {
     connected: true,
     close: () => Promise.resolve(),
     connection: {
-      subscribe: (_subject: string, { callback }: { callback: (error: Error | null, message: Msg) => void }) => {
+      subscribe: (
+        _subject: string,
+        { callback }: { callback: (error: Error | null, message: Msg) => void },
+      ) => {
         this.#deliver = callback;
         return {
           unsubscribe: () => {
@@ -48,7 +62,11 @@ class Bus {
     }
   }
 
-  async answer(): Promise<{ readonly status: number | undefined; readonly contentType: string | undefined; readonly text: string }> {
+  async answer(): Promise<{
+    readonly status: number | undefined;
+    readonly contentType: string | undefined;
+    readonly text: string;
+  }> {
     await this.until(() => this.sent.at(-1)?.piece.last === true);
     const head = this.sent.find(({ piece }) => piece.head !== undefined)?.piece.head;
     const text = Buffer.concat(this.sent.map(({ piece }) => piece.bytes)).toString();
@@ -134,9 +152,14 @@ describe("the API over NATS", () => {
     expect(feed.afterId).toBe(3);
     feed.push({ id: 4, event: "step", data: { n: 1 } });
     await bus.until(() => bus.sent.some(({ piece }) => Buffer.from(piece.bytes).includes("id: 4")));
-    expect(bus.sent[0]?.piece.head).toMatchObject({ status: 200, contentType: expect.stringContaining("text/event-stream") });
+    expect(bus.sent[0]?.piece.head).toMatchObject({
+      status: 200,
+      contentType: expect.stringContaining("text/event-stream"),
+    });
     expect(bus.sent.every(({ piece }) => !piece.last)).toBe(true);
-    const ended = new Promise<void>((resolve) => feed.signal.addEventListener("abort", () => resolve()));
+    const ended = new Promise<void>((resolve) =>
+      feed.signal.addEventListener("abort", () => resolve()),
+    );
     bus.deliver({ kind: "apiFlow", stream: "request-1", taken: 0, stop: true });
     await ended;
     await new Promise((resolve) => setImmediate(resolve));
@@ -148,10 +171,22 @@ describe("the API over NATS", () => {
     const { bus, http, dropped } = apiOf();
     await http.server.ready();
     http.api.addTask(TASK);
-    const wrong = [{ path: "/v1/tasks/a b" }, { path: "/v1/\n" }, { path: "/v1/tasks/\u00e9" }, { path: "healthz" }, { path: "" }];
-    const headers = [{ accept: "a\nb: c" }, { accept: "\u0431" }, { lastEventId: "\r\n" }, { lastEventId: "\u0000" }];
+    const wrong = [
+      { path: "/v1/tasks/a b" },
+      { path: "/v1/\n" },
+      { path: "/v1/tasks/\u00e9" },
+      { path: "healthz" },
+      { path: "" },
+    ];
+    const headers = [
+      { accept: "a\nb: c" },
+      { accept: "\u0431" },
+      { lastEventId: "\r\n" },
+      { lastEventId: "\u0000" },
+    ];
     // Like messages of a client in another language, which skip our encoder's checks.
-    for (const more of [...wrong, ...headers]) bus.deliver(encodeMessage(ask(`/v1/tasks/${TASK}`, { stream: "wrong", ...more })));
+    for (const more of [...wrong, ...headers])
+      bus.deliver(encodeMessage(ask(`/v1/tasks/${TASK}`, { stream: "wrong", ...more })));
     expect(dropped).toEqual(Array.from({ length: 9 }, () => "invalid"));
     bus.deliver(ask(`/v1/tasks/${TASK}`));
     expect((await bus.answer()).status).toBe(200);
@@ -170,11 +205,26 @@ describe("the API over NATS", () => {
     const late = bus.sent.find(({ subject }) => subject === "late")?.piece;
     expect([late?.head?.status, late?.last]).toEqual([503, true]);
     expect(Buffer.from(late?.bytes ?? "").toString()).toContain("TRIAD_NOT_READY");
-    // More pieces than may be in flight. The answer can only end because the reader keeps acknowledging them.
-    for (let id = 1; id <= 3 * limits.API_PIECES_MAX; id++) feed.push({ id, event: "step", data: { n: id } });
-    const taking = setInterval(() => bus.deliver({ kind: "apiFlow", stream: "request-1", taken: bus.sent.length - 1, stop: false }), 5);
+    // More pieces than may be in flight. The answer can only end because the reader keeps
+    // acknowledging them.
+    for (let id = 1; id <= 3 * limits.API_PIECES_MAX; id++)
+      feed.push({ id, event: "step", data: { n: id } });
+    const taking = setInterval(
+      () =>
+        bus.deliver({
+          kind: "apiFlow",
+          stream: "request-1",
+          taken: bus.sent.length - 1,
+          stop: false,
+        }),
+      5,
+    );
     try {
-      await bus.until(() => bus.sent.some(({ piece }) => Buffer.from(piece.bytes).includes(`id: ${3 * limits.API_PIECES_MAX}\n`)));
+      await bus.until(() =>
+        bus.sent.some(({ piece }) =>
+          Buffer.from(piece.bytes).includes(`id: ${3 * limits.API_PIECES_MAX}\n`),
+        ),
+      );
       await http.server.close();
       await natsApi.stop();
     } finally {

@@ -1,7 +1,15 @@
-/** The live feed uses bounded memory for a slow viewer, sends the newest events, and collects nothing without viewers. The test controls the clock. */
+/**
+ * The live feed uses bounded memory for a slow viewer, sends the newest events, and collects
+ * nothing without viewers. The test controls the clock.
+ */
 import type { OverviewView, Sample, TaskRow } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { CHANGED_MAX, type LiveEvent, LiveFeed, VIEWERS_MAX } from "../../src/api/reads/live-feed.ts";
+import {
+  CHANGED_MAX,
+  type LiveEvent,
+  LiveFeed,
+  VIEWERS_MAX,
+} from "../../src/api/reads/live-feed.ts";
 import type { StateEvent } from "../../src/rules/state/store/application.ts";
 
 const row = (task: string): TaskRow => ({
@@ -19,7 +27,18 @@ const row = (task: string): TaskRow => ({
 const changed = (task: string): StateEvent => ({
   kind: "taskEvent",
   task,
-  record: { n: 1, event: "accepted", at: 0, step: 0, member: 0, agent: "", worker: "", attempt: 0, fence: 0, text: "" },
+  record: {
+    n: 1,
+    event: "accepted",
+    at: 0,
+    step: 0,
+    member: 0,
+    agent: "",
+    worker: "",
+    attempt: 0,
+    fence: 0,
+    text: "",
+  },
 });
 const sampleAt = (at: number) => ({ at }) as Sample;
 
@@ -55,7 +74,10 @@ describe("the live feed", () => {
     expect((await next(events)).event).toBe("hello");
     feed.applied([changed("t1"), changed("t2"), changed("t1")]);
     flush();
-    expect(await next(events)).toEqual({ event: "tasks", data: { tasks: [row("t1"), row("t2")], more: false } });
+    expect(await next(events)).toEqual({
+      event: "tasks",
+      data: { tasks: [row("t1"), row("t2")], more: false },
+    });
   });
 
   it("keeps only the newest overview and a limited number of rows for a slow viewer", async () => {
@@ -68,7 +90,10 @@ describe("the live feed", () => {
     feed.applied([changed("later")]);
     flush();
     const tasks = await next(events);
-    expect(tasks.event === "tasks" && [tasks.data.tasks.length, tasks.data.more]).toEqual([CHANGED_MAX, true]);
+    expect(tasks.event === "tasks" && [tasks.data.tasks.length, tasks.data.more]).toEqual([
+      CHANGED_MAX,
+      true,
+    ]);
     const overview = await next(events);
     expect(overview).toEqual({ event: "overview", data: { sample: sampleAt(5) } });
   });
@@ -92,14 +117,24 @@ describe("the live feed", () => {
   it("tells a page of a space only what is in the space, not even that something else happens", async () => {
     const { feed, flush } = feedOf();
     const events = feed.look(new AbortController().signal, "acme")[Symbol.asyncIterator]();
-    expect(await next(events)).toEqual({ event: "hello", data: { coordinator: "c1", http: [], samples: [] } });
-    for (let i = 0; i < CHANGED_MAX + 50; i++) feed.applied([changed(`t${i}@beta`), changed(`t${i}`)]);
+    expect(await next(events)).toEqual({
+      event: "hello",
+      data: { coordinator: "c1", http: [], samples: [] },
+    });
+    for (let i = 0; i < CHANGED_MAX + 50; i++)
+      feed.applied([changed(`t${i}@beta`), changed(`t${i}`)]);
     flush();
     feed.applied([changed("t1@acme"), changed("t2@beta")]);
     flush();
-    expect(await next(events)).toEqual({ event: "tasks", data: { tasks: [row("t1@acme")], more: false } });
+    expect(await next(events)).toEqual({
+      event: "tasks",
+      data: { tasks: [row("t1@acme")], more: false },
+    });
     feed.sampled(sampleAt(5));
-    expect(await next(events)).toEqual({ event: "space", data: { at: 5, space: "acme", open: 1, waiting: 0, parked: [] } });
+    expect(await next(events)).toEqual({
+      event: "space",
+      data: { at: 5, space: "acme", open: 1, waiting: 0, parked: [] },
+    });
   });
 
   it("accepts a limited number of viewers, so that those of a space keep nobody else out", () => {

@@ -4,7 +4,14 @@ import { describe, expect, it } from "vitest";
 import { Observer } from "../../src/api/reads/observer.ts";
 import { LiveIndex } from "../../src/leader/live/live-index.ts";
 import type { AppliedNotice } from "../../src/leader/replica.ts";
-import { fenceOf, finished, openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
+import {
+  fenceOf,
+  finished,
+  openTask,
+  pick,
+  registerTeam,
+  registerWorker,
+} from "../state/memory-state.ts";
 import { ObservedState } from "./observed-state.ts";
 
 const unasked = (): never => {
@@ -29,7 +36,10 @@ function observed({ startedAt = 0, state = new ObservedState() } = {}) {
   };
   let tell: (notice: AppliedNotice) => void = unasked;
   const observer = new Observer({
-    ...{ self: "c1", history: state, index: LiveIndex.of(state), health: () => ({ checks: {}, lagMs: {} }) },
+    self: "c1",
+    history: state,
+    index: LiveIndex.of(state),
+    health: () => ({ checks: {}, lagMs: {} }),
     cluster: () => ({
       cluster: "one",
       leader: null,
@@ -38,7 +48,7 @@ function observed({ startedAt = 0, state = new ObservedState() } = {}) {
       workers: [],
       tasks: { running: 0, completed: 0, failed: 0 },
     }),
-    ...{ waiting: () => undefined },
+    waiting: () => undefined,
     clock: { monotonicMs: () => 0, wallMs: () => nowMs, schedule, soon: unasked },
     onApplied: (listener) => {
       tell = listener;
@@ -82,7 +92,10 @@ describe("an observer", () => {
     commitOne(one, "live");
     one.tick();
     expect(await endsOf(one)).toEqual([99_000, 101_000]);
-    expect(one.observer.agentHistory("alice").steps.map(({ task }) => task)).toEqual(["live", "replayed"]);
+    expect(one.observer.agentHistory("alice").steps.map(({ task }) => task)).toEqual([
+      "live",
+      "replayed",
+    ]);
   });
 
   it("counts late entries at their log time, and ignores those of more than ten minutes ago", async () => {
@@ -105,14 +118,27 @@ describe("an observer", () => {
     state.apply([registerWorker("w1", "b1")], 1);
     const fail = (task: string, at: number): void => {
       state.apply([openTask(task, { assign: [pick(state, task, 1, "alice", "w1")] })], at);
-      state.apply([{ type: "EndTask", task, status: "expired", error: { code: "TRIAD_DEADLINE", message: "" }, assign: [] }], at);
+      state.apply(
+        [
+          {
+            type: "EndTask",
+            task,
+            status: "expired",
+            error: { code: "TRIAD_DEADLINE", message: "" },
+            assign: [],
+          },
+        ],
+        at,
+      );
     };
     fail("long ago", 100_000);
     for (let n = 0; n < 250; n++) fail(`lately ${n}`, 900_500);
     const one = observed({ startedAt: 1_000_000, state });
     one.tick();
     const samples = await samplesOf(one);
-    expect(samples.filter(({ expired = 0 }) => expired > 0)).toMatchObject([{ at: 901_000, expired: 250, restored: true }]);
+    expect(samples.filter(({ expired = 0 }) => expired > 0)).toMatchObject([
+      { at: 901_000, expired: 250, restored: true },
+    ]);
     expect(samples).toHaveLength(101);
     one.log.at = 1_000_400;
     commitOne(one, "seen");
@@ -130,23 +156,39 @@ describe("an observer", () => {
       const task = `t-${n}`;
       state.apply([openTask(task, { assign: [pick(state, task, 1, "alice", "w1")] })], n * 1_000);
       const place = { task, step: 1, member: 0, fence: fenceOf(state, task), n: 1 };
-      state.apply([{ type: "EffectIntended", ...place, name: "ask", inputDigest: "", onDoubt: "ask", question: "Refund?" }], n * 1_000);
+      state.apply(
+        [
+          {
+            type: "EffectIntended",
+            ...place,
+            name: "ask",
+            inputDigest: "",
+            onDoubt: "ask",
+            question: "Refund?",
+          },
+        ],
+        n * 1_000,
+      );
     }
     const one = observed({ startedAt: 1_000_000, state });
     const events = one.observer.live(new AbortController().signal)[Symbol.asyncIterator]();
     await events.next();
     one.tick();
     const { value } = await events.next();
-    expect(value?.event === "overview" && value.data.parked.map(({ task }: TaskRow) => task)).toEqual(
-      Array.from({ length: 10 }, (_, i) => `t-${i + 1}`),
-    );
+    expect(
+      value?.event === "overview" && value.data.parked.map(({ task }: TaskRow) => task),
+    ).toEqual(Array.from({ length: 10 }, (_, i) => `t-${i + 1}`));
   });
 
   it("returns the history of every agent in the team, even without steps, and of no other", () => {
     const one = observed();
-    expect(() => one.observer.agentHistory("alice")).toThrow(expect.objectContaining({ code: "TRIAD_AGENT_UNKNOWN" }));
+    expect(() => one.observer.agentHistory("alice")).toThrow(
+      expect.objectContaining({ code: "TRIAD_AGENT_UNKNOWN" }),
+    );
     one.apply(registerTeam());
     expect(one.observer.agentHistory("bob")).toEqual({ agent: "bob", points: [], steps: [] });
-    expect(() => one.observer.agentHistory("nobody")).toThrow(expect.objectContaining({ code: "TRIAD_AGENT_UNKNOWN" }));
+    expect(() => one.observer.agentHistory("nobody")).toThrow(
+      expect.objectContaining({ code: "TRIAD_AGENT_UNKNOWN" }),
+    );
   });
 });

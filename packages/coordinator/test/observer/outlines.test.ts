@@ -3,7 +3,11 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { type Outline, Outlines, type Room, wholeRoom } from "../../src/api/views/outlines.ts";
 import { Pace } from "../../src/api/views/pace.ts";
-import type { StepRecord, TaskEventRecord, TaskRecord } from "../../src/rules/state/records/records.ts";
+import type {
+  StepRecord,
+  TaskEventRecord,
+  TaskRecord,
+} from "../../src/rules/state/records/records.ts";
 import type { StateReader } from "../../src/rules/state/store/state-reader.ts";
 
 class Loop {
@@ -29,10 +33,22 @@ class Loop {
 
   work(count: number, start = 1): void {
     for (let i = 0; i < count; i++) {
-      const round = { n: this.steps.length + 1, fences: [++this.fence], agent: "coder", outcome: "continue", output: "", facts: {} };
+      const round = {
+        n: this.steps.length + 1,
+        fences: [++this.fence],
+        agent: "coder",
+        outcome: "continue",
+        output: "",
+        facts: {},
+      };
       this.note("routed");
       this.note("step");
-      this.steps.push({ ...round, start, attempt: 1, usage: { tokensIn: this.fence, tokensOut: 0, costUsd: 0 } } as unknown as StepRecord);
+      this.steps.push({
+        ...round,
+        start,
+        attempt: 1,
+        usage: { tokensIn: this.fence, tokensOut: 0, costUsd: 0 },
+      } as unknown as StepRecord);
     }
   }
 
@@ -48,7 +64,11 @@ class Loop {
   }
 
   outline(room: Room = wholeRoom(), outlines = this.outlines): Promise<Outline> {
-    return outlines.read({ id: "t", steps: this.steps.length, events: this.events.length } as TaskRecord, room, new Pace());
+    return outlines.read(
+      { id: "t", steps: this.steps.length, events: this.events.length } as TaskRecord,
+      room,
+      new Pace(),
+    );
   }
 
   fromScratch(room: Room = wholeRoom()): Promise<Outline> {
@@ -94,7 +114,9 @@ it("is the same as one from scratch after any rounds, questions and undos, also 
         const paused = isDuringRead ? loop.outline() : undefined;
         loop[kind](count);
         await paused;
-        expect(await loop.outline({ ...wholeRoom(), shown })).toEqual(await loop.fromScratch({ ...wholeRoom(), shown }));
+        expect(await loop.outline({ ...wholeRoom(), shown })).toEqual(
+          await loop.fromScratch({ ...wholeRoom(), shown }),
+        );
       }
     }),
     { seed: 43, numRuns: 200 },

@@ -1,5 +1,11 @@
 /** The inbox, the sums of costs and errors, and the history, on a state in memory. */
-import { type Command, type CoordinatorView, type EffectIntended, limits, type OpenTask } from "@triad/protocol";
+import {
+  type Command,
+  type CoordinatorView,
+  type EffectIntended,
+  limits,
+  type OpenTask,
+} from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { Inbox } from "../../src/api/reads/inbox.ts";
 import { usageReport } from "../../src/api/views/usage-report.ts";
@@ -9,7 +15,14 @@ import { checkAnswer } from "../../src/leader/questions/answer-check.ts";
 import { DAY_MS } from "../../src/rules/state/accounts/usage-sums.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import type { HistoryEntryRecord } from "../../src/rules/state/records/report-records.ts";
-import { fenceOf, finished, openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
+import {
+  fenceOf,
+  finished,
+  openTask,
+  pick,
+  registerTeam,
+  registerWorker,
+} from "../state/memory-state.ts";
 import { ObservedState } from "./observed-state.ts";
 
 class Team extends ObservedState {
@@ -25,13 +38,19 @@ class Team extends ObservedState {
   }
 
   /** Returns the place of its first step. */
-  open(task: string, agent: string, more: Partial<OpenTask> = {}): Pick<EffectIntended, "task" | "step" | "member" | "fence"> {
+  open(
+    task: string,
+    agent: string,
+    more: Partial<OpenTask> = {},
+  ): Pick<EffectIntended, "task" | "step" | "member" | "fence"> {
     this.do(openTask(task, { assign: [pick(this, task, 1, agent, "w1")], ...more }));
     return { task, step: 1, member: 0, fence: fenceOf(this, task) };
   }
 
   happened(): readonly string[] {
-    return ([...this.list(keys.historyEntries).values()] as HistoryEntryRecord[]).map(({ kind, of }) => `${kind} ${of}`);
+    return ([...this.list(keys.historyEntries).values()] as HistoryEntryRecord[]).map(
+      ({ kind, of }) => `${kind} ${of}`,
+    );
   }
 }
 
@@ -44,7 +63,12 @@ describe("the inbox", () => {
     team.do({ ...ask, ...team.open("old", "alice") });
     team.do({ ...ask, ...team.open("new@acme", "bob") });
     team.do({ ...ask, ...team.open("late", "alice"), answer: { withinMs: 90_000 } });
-    team.do({ ...ask, ...team.open("sleeper", "alice"), name: limits.SLEEP, answer: { withinMs: 5_000 } });
+    team.do({
+      ...ask,
+      ...team.open("sleeper", "alice"),
+      name: limits.SLEEP,
+      answer: { withinMs: 5_000 },
+    });
     const twice = team.open("soon", "bob", { deadlineAt: 9_000 });
     team.do({ ...ask, ...twice, more: true });
     team.do({ ...ask, ...twice, n: 2, asks: [1, 2] });
@@ -56,19 +80,41 @@ describe("the inbox", () => {
     const tasksOf = async (filter: object): Promise<string[]> =>
       (await inbox.page({ limit: 9, ...filter })).questions.map(({ task }) => task);
     expect(await tasksOf({})).toEqual(["soon", "soon", "late", "old", "new@acme"]);
-    expect(await tasksOf({ after: (await inbox.page({ limit: 1 })).next, limit: 2 })).toEqual(["soon", "late"]);
+    expect(await tasksOf({ after: (await inbox.page({ limit: 1 })).next, limit: 2 })).toEqual([
+      "soon",
+      "late",
+    ]);
     expect(await tasksOf({ agent: "alice" })).toEqual(["late", "old"]);
     expect(await tasksOf({ task: "old" })).toEqual(["old"]);
-    expect(await inbox.page({ limit: 9, space: "acme" })).toMatchObject({ total: 1, agents: [{ agent: "bob", questions: 1 }] });
-    team.do({ type: "EffectResolved", task: "soon", n: 1, verdict: { kind: "done", value: "1" }, request: "r", assign: [] });
-    expect(await inbox.page({ limit: 1 })).toMatchObject({ total: 4, questions: [{ task: "soon", waiting: { n: 2 } }] });
+    expect(await inbox.page({ limit: 9, space: "acme" })).toMatchObject({
+      total: 1,
+      agents: [{ agent: "bob", questions: 1 }],
+    });
+    team.do({
+      type: "EffectResolved",
+      task: "soon",
+      n: 1,
+      verdict: { kind: "done", value: "1" },
+      request: "r",
+      assign: [],
+    });
+    expect(await inbox.page({ limit: 1 })).toMatchObject({
+      total: 4,
+      questions: [{ task: "soon", waiting: { n: 2 } }],
+    });
   });
 
   it("takes other arguments only for an approval that offers it, and only if they fit the tool", () => {
     const choices = ["yes", "no"];
-    const tool = { name: "pay", arguments: "{}", schema: '{"properties":{"amount":{"maximum":100}}}' };
+    const tool = {
+      name: "pay",
+      arguments: "{}",
+      schema: '{"properties":{"amount":{"maximum":100}}}',
+    };
     expect(() => checkAnswer({ choices, tool }, '{"arguments":{"amount":99}}')).not.toThrow();
-    expect(() => checkAnswer({ choices, tool }, '{"arguments":{"amount":101}}')).toThrow("amount must be <= 100");
+    expect(() => checkAnswer({ choices, tool }, '{"arguments":{"amount":101}}')).toThrow(
+      "amount must be <= 100",
+    );
     expect(() => checkAnswer({ choices }, '{"arguments":{"amount":99}}')).toThrow("must be one of");
   });
 });
@@ -76,29 +122,60 @@ describe("the inbox", () => {
 describe("the sums of costs and errors", () => {
   const usage = { tokensIn: 10, tokensOut: 2, costUsd: 0.5 };
   const error = { code: "TRIAD_MODEL_FAILED", message: "no" };
-  const call = { ...INTENT, name: "generate", input: '{"model":"openai-compatible:http://inner/v1#org/small"}' };
+  const call = {
+    ...INTENT,
+    name: "generate",
+    input: '{"model":"openai-compatible:http://inner/v1#org/small"}',
+  };
 
   it("count each call once, also of failed tasks, and outlive the tasks", async () => {
     const team = new Team();
     const [good, bad] = [team.open("good@acme", "alice"), team.open("bad", "bob")];
     for (const place of [good, bad]) {
-      const done = { type: "EffectDone", ...place, n: 1, outcome: { kind: "returned", value: "1" }, usage } as const;
+      const done = {
+        type: "EffectDone",
+        ...place,
+        n: 1,
+        outcome: { kind: "returned", value: "1" },
+        usage,
+      } as const;
       team.apply([{ ...call, ...place }, done, done], team.at);
     }
     team.do(finished(team, good.task, { usage }));
     team.do({ ...call, ...bad, n: 2 });
     team.do({ type: "EffectDone", ...bad, n: 2, outcome: { kind: "threw", error } });
-    team.do({ type: "StepFailed", ...bad, cause: "invalid", terminal: true, error, retryAt: 0, assign: [] });
+    team.do({
+      type: "StepFailed",
+      ...bad,
+      cause: "invalid",
+      terminal: true,
+      error,
+      retryAt: 0,
+      assign: [],
+    });
     team.at += 9 * DAY_MS;
     team.do(finished(team, team.open("own", "bob").task, { usage }));
     expect(team.task("bad")).toBeUndefined();
     expect(await usageReport(team, { days: 10 }, team.at)).toMatchObject({
-      total: { steps: 2, failedAttempts: 1, calls: 3, failedCalls: 1, tokensIn: 30, tokensOut: 6, costUsd: 1.5 },
+      total: {
+        steps: 2,
+        failedAttempts: 1,
+        calls: 3,
+        failedCalls: 1,
+        tokensIn: 30,
+        tokensOut: 6,
+        costUsd: 1.5,
+      },
       days: [{ name: "1970-01-10", costUsd: 0.5 }, { name: "1970-01-01" }],
       agents: [{ name: "bob", failedAttempts: 1 }, { name: "alice" }],
       models: [{ name: "org/small", calls: 3, costUsd: 1 }, { name: "" }],
     });
-    for (const filter of [{ days: 9 }, { space: "acme" }, { agent: "alice" }, { agent: "bob", model: "org/small" }])
+    for (const filter of [
+      { days: 9 },
+      { space: "acme" },
+      { agent: "alice" },
+      { agent: "bob", model: "org/small" },
+    ])
       expect((await usageReport(team, { days: 10, ...filter }, team.at)).total.costUsd).toBe(0.5);
   });
 
@@ -109,7 +186,10 @@ describe("the sums of costs and errors", () => {
       team.at += DAY_MS;
       team.do(finished(team, team.open(task, "alice").task));
     }
-    expect(await usageReport(team, { days: 3 }, team.at)).toMatchObject({ total: { steps: 2 }, incompleteUntil: "1970-01-02" });
+    expect(await usageReport(team, { days: 3 }, team.at)).toMatchObject({
+      total: { steps: 2 },
+      incompleteUntil: "1970-01-02",
+    });
     expect(await usageReport(team, { days: 2 }, team.at)).not.toHaveProperty("incompleteUntil");
   });
 });
@@ -118,17 +198,44 @@ describe("the history", () => {
   it("has deployments and workers, and stays within its limit", () => {
     const team = new Team();
     team.do(registerWorker("w1", "b2"));
-    expect(team.happened()).toEqual([expect.stringMatching(/^deployed /), "workerUp w1", "workerLost w1", "workerUp w1"]);
+    expect(team.happened()).toEqual([
+      expect.stringMatching(/^deployed /),
+      "workerUp w1",
+      "workerLost w1",
+      "workerUp w1",
+    ]);
     team.records.set(keys.history, { last: limits.HISTORY_KEPT });
-    team.do({ type: "WorkerLost", worker: "w1", token: team.worker("w1")?.token ?? 0, reason: "left" });
-    expect(team.happened()).toEqual(["workerUp w1", "workerLost w1", "workerUp w1", "workerLeft w1"]);
+    team.do({
+      type: "WorkerLost",
+      worker: "w1",
+      token: team.worker("w1")?.token ?? 0,
+      reason: "left",
+    });
+    expect(team.happened()).toEqual([
+      "workerUp w1",
+      "workerLost w1",
+      "workerUp w1",
+      "workerLeft w1",
+    ]);
   });
 
   it("gets each change of the coordinators once, whoever leads, and no short silence", async () => {
     const team = new Team();
     const time = (ms: number): string => new Date(ms).toISOString();
-    const plain = { pid: 1, role: "follower", term: 1, commitIndex: 0, appliedIndex: 0, http: "", stateHash: "" } as const;
-    const newsOf = async (term: number, other: Partial<CoordinatorView>, passes = 20): Promise<readonly string[]> => {
+    const plain = {
+      pid: 1,
+      role: "follower",
+      term: 1,
+      commitIndex: 0,
+      appliedIndex: 0,
+      http: "",
+      stateHash: "",
+    } as const;
+    const newsOf = async (
+      term: number,
+      other: Partial<CoordinatorView>,
+      passes = 20,
+    ): Promise<readonly string[]> => {
       const coordinators = [
         { ...plain, id: "c1", startedAt: time(1) },
         { ...plain, id: "c2", ...other },

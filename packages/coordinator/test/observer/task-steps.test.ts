@@ -19,14 +19,28 @@ class Loop {
 
   work(count: number, tokensIn: number): void {
     for (let i = 0; i < count; i++) {
-      const round = { n: this.rounds.length + 1, fences: [++this.fence], agent: "coder", outcome: "continue", output: "", facts: {} };
-      this.rounds.push({ ...round, attempt: 1, agreement: 1, usage: { tokensIn, tokensOut: 0, costUsd: 0 } } as unknown as StepRecord);
+      const round = {
+        n: this.rounds.length + 1,
+        fences: [++this.fence],
+        agent: "coder",
+        outcome: "continue",
+        output: "",
+        facts: {},
+      };
+      this.rounds.push({
+        ...round,
+        attempt: 1,
+        agreement: 1,
+        usage: { tokensIn, tokensOut: 0, costUsd: 0 },
+      } as unknown as StepRecord);
     }
   }
 
   /** The last step and the tokens of each entry. */
   async view(): Promise<readonly (readonly number[])[]> {
-    const { steps } = await this.steps.read(() => ({ id: "t", steps: this.rounds.length }) as TaskRecord);
+    const { steps } = await this.steps.read(
+      () => ({ id: "t", steps: this.rounds.length }) as TaskRecord,
+    );
     return steps.map(({ n, usage }) => [n, usage.tokensIn]);
   }
 }

@@ -9,17 +9,40 @@ import { ObservedState, turnsOf } from "./observed-state.ts";
 const STEPS = 250;
 const readBody = (): Promise<string> => Promise.reject(new Error("nothing is stored apart"));
 
-const detailOf = (state: ObservedState, id: string, n: number, read: typeof readBody, lookedAtMax?: number) =>
-  stepDetailView(state, new Negotiations(state), id, n, read, lookedAtMax === undefined ? {} : { lookedAtMax });
+const detailOf = (
+  state: ObservedState,
+  id: string,
+  n: number,
+  read: typeof readBody,
+  lookedAtMax?: number,
+) =>
+  stepDetailView(
+    state,
+    new Negotiations(state),
+    id,
+    n,
+    read,
+    lookedAtMax === undefined ? {} : { lookedAtMax },
+  );
 
 function longTask(output: string): ObservedState {
   const state = new ObservedState();
   state.apply([registerTeam(), registerWorker("w1", "b1")], 1);
-  state.one(openTask("t", { maxTransitions: 2 * STEPS, assign: [pick(state, "t", 1, "alice", "w1")] }), 2);
+  state.one(
+    openTask("t", { maxTransitions: 2 * STEPS, assign: [pick(state, "t", 1, "alice", "w1")] }),
+    2,
+  );
   for (let n = 1; n <= STEPS; n++) {
-    const next = n === STEPS ? ({ kind: "finish" } as const) : ({ kind: "handoff", to: n % 2 === 1 ? "bob" : "alice" } as const);
-    const assign = n === STEPS ? [] : [pick(state, "t", n + 1, n % 2 === 1 ? "bob" : "alice", "w1")];
-    state.one(finished(state, "t", { output, facts: { [`fact-${n % 3}`]: n }, next, assign }), 2 + n);
+    const next =
+      n === STEPS
+        ? ({ kind: "finish" } as const)
+        : ({ kind: "handoff", to: n % 2 === 1 ? "bob" : "alice" } as const);
+    const assign =
+      n === STEPS ? [] : [pick(state, "t", n + 1, n % 2 === 1 ? "bob" : "alice", "w1")];
+    state.one(
+      finished(state, "t", { output, facts: { [`fact-${n % 3}`]: n }, next, assign }),
+      2 + n,
+    );
   }
   return state;
 }
@@ -28,7 +51,9 @@ describe("a conversation of many steps", () => {
   it("is shown whole, and reading it yields to the event loop", async () => {
     const { value, turns } = await turnsOf(timelineView(longTask("short"), "conversation-of-t"));
     expect(value?.tasks[0]).toMatchObject({ task: "t", status: "completed", stepsLeftOut: 0 });
-    expect(value?.tasks[0]?.steps.map(({ n }) => n)).toEqual(Array.from({ length: STEPS }, (_, i) => i + 1));
+    expect(value?.tasks[0]?.steps.map(({ n }) => n)).toEqual(
+      Array.from({ length: STEPS }, (_, i) => i + 1),
+    );
     expect(turns).toBeGreaterThanOrEqual(3);
   });
 
@@ -43,18 +68,27 @@ describe("a conversation of many steps", () => {
   });
 
   it("yields more often if its outputs are long", async () => {
-    const { turns } = await turnsOf(timelineView(longTask("x".repeat(64 * 1024)), "conversation-of-t"));
+    const { turns } = await turnsOf(
+      timelineView(longTask("x".repeat(64 * 1024)), "conversation-of-t"),
+    );
     expect(turns).toBeGreaterThanOrEqual(STEPS / 8 - 1);
   });
 
   it("shows a step with the previous values of its facts, or says that they are unknown", async () => {
     const { value, turns } = await turnsOf(detailOf(longTask("short"), "t", 5, readBody));
-    expect(value).toMatchObject({ n: 5, facts: { "fact-2": 5 }, before: { "fact-2": 2 }, seq: 6, output: "short" });
+    expect(value).toMatchObject({
+      n: 5,
+      facts: { "fact-2": 5 },
+      before: { "fact-2": 2 },
+      seq: 6,
+      output: "short",
+    });
     expect(turns).toBeGreaterThanOrEqual(2);
     // The fact is set for the first time, so it is known that it had no value before.
     const first = await detailOf(longTask("short"), "t", 1, readBody);
     expect([first?.before, first?.beforeUnknown]).toEqual([{}, undefined]);
-    // If the step itself or the previous value is beyond the search limit, the answer says that it is unknown.
+    // If the step itself or the previous value is beyond the search limit, the answer says that it
+    // is unknown.
     const far = await detailOf(longTask("short"), "t", 5, readBody, 100);
     expect([far?.seq, far?.before, far?.beforeUnknown]).toEqual([null, {}, ["fact-2"]]);
     const last = await detailOf(longTask("short"), "t", STEPS, readBody, 3);

@@ -1,4 +1,7 @@
-/** Many users have a chat with the same id. Each finds their own tasks, also across the rise of the feature level. */
+/**
+ * Many users have a chat with the same id. Each finds their own tasks, also across the rise of the
+ * feature level.
+ */
 import { encodeCanonical, limits } from "@triad/protocol";
 import { beforeEach, expect, it } from "vitest";
 import type { Caller } from "../../src/api/access/guard.ts";
@@ -26,7 +29,8 @@ function write(task: string, user: string | undefined, digests = chat.digestsFor
 }
 
 function crowd(): void {
-  for (let n = 0; n <= limits.REQUESTS_KEPT; n++) write(`crowd-${n}`, n % 2 === 0 ? undefined : `user-${n}`);
+  for (let n = 0; n <= limits.REQUESTS_KEPT; n++)
+    write(`crowd-${n}`, n % 2 === 0 ? undefined : `user-${n}`);
 }
 
 const found = (user?: string): readonly string[] => chat.tasks(user).map(({ id }) => id);
@@ -34,7 +38,11 @@ const found = (user?: string): readonly string[] => chat.tasks(user).map(({ id }
 it("finds a user's task, whatever others send", () => {
   write("asked", "ada");
   crowd();
-  expect([found("ada"), found("user-1"), found().at(-1)]).toEqual([["asked"], ["crowd-1"], `crowd-${limits.REQUESTS_KEPT}`]);
+  expect([found("ada"), found("user-1"), found().at(-1)]).toEqual([
+    ["asked"],
+    ["crowd-1"],
+    `crowd-${limits.REQUESTS_KEPT}`,
+  ]);
 });
 
 it("keeps a chat of the previous release, whatever others send afterwards", () => {
@@ -45,7 +53,11 @@ it("keeps a chat of the previous release, whatever others send afterwards", () =
 });
 
 it("lets nobody follow the task of another user, or of another person who has signed in", async () => {
-  const ports = { state, sha256, commands: { write: async (command: never) => state.one(command, at) } } as unknown as AdapterPorts;
+  const ports = {
+    state,
+    sha256,
+    commands: { write: async (command: never) => state.one(command, at) },
+  } as unknown as AdapterPorts;
   const [ada, bob] = [
     { ...KEY, subject: "ada" },
     { ...KEY, subject: "bob" },
@@ -53,7 +65,12 @@ it("lets nobody follow the task of another user, or of another person who has si
   write("named", "ada");
   write("signed", undefined);
   for (const caller of [ada, bob]) await noteOpener(ports, caller, "signed");
-  const reaches = (task: string, caller: Caller, user?: string): boolean => isOwnTask(ports, caller, user, state.task(task) as TaskRecord);
-  expect([reaches("named", KEY, "ada"), reaches("named", KEY), reaches("named", KEY, "bob")]).toEqual([true, true, false]);
+  const reaches = (task: string, caller: Caller, user?: string): boolean =>
+    isOwnTask(ports, caller, user, state.task(task) as TaskRecord);
+  expect([
+    reaches("named", KEY, "ada"),
+    reaches("named", KEY),
+    reaches("named", KEY, "bob"),
+  ]).toEqual([true, true, false]);
   expect([ada, KEY, bob].map((caller) => reaches("signed", caller))).toEqual([true, true, false]);
 });

@@ -9,8 +9,20 @@ const TOOL_SEQ = 7;
 
 function done(n: number, kind: "tool" | "data", value: object, seq: number): EffectRecord {
   return {
-    ...{ n, name: "render", kind, inputDigest: "", onDoubt: "sameKey", question: null, round: 0, fence: 1, attempt: 1, state: "done" },
-    ...{ outcome: { kind: "returned", value: JSON.stringify(value) }, startedAt: 1_000, endedAt: 1_000, seq },
+    n,
+    name: "render",
+    kind,
+    inputDigest: "",
+    onDoubt: "sameKey",
+    question: null,
+    round: 0,
+    fence: 1,
+    attempt: 1,
+    state: "done",
+    outcome: { kind: "returned", value: JSON.stringify(value) },
+    startedAt: 1_000,
+    endedAt: 1_000,
+    seq,
   };
 }
 
@@ -22,9 +34,26 @@ it("puts a tool's result after the data that it has shown and before later data,
     done(4, "data", { name: "status", data: "afterwards", after: TOOL_SEQ }, TOOL_SEQ + 2),
   ];
   const state = { effects: () => effects } as unknown as HistoryReader;
-  const task = { id: "t", steps: 1, phase: "ended", strategy: { kind: "single" } } as unknown as TaskRecord;
-  const reading = { state, textOf: async () => "", called: new CalledQuestions(state), work: new Map(), concerned: new Set<string>() };
+  const task = {
+    id: "t",
+    steps: 1,
+    phase: "ended",
+    strategy: { kind: "single" },
+  } as unknown as TaskRecord;
+  const reading = {
+    state,
+    textOf: async () => "",
+    called: new CalledQuestions(state),
+    work: new Map(),
+    concerned: new Set<string>(),
+  };
   const { scene } = await RecordedStep.read(reading, task, 1);
-  expect(scene).toMatchObject([{ type: "call" }, { data: "begun" }, { data: "ended" }, { type: "result" }, { data: "afterwards" }]);
+  expect(scene).toMatchObject([
+    { type: "call" },
+    { data: "begun" },
+    { data: "ended" },
+    { type: "result" },
+    { data: "afterwards" },
+  ]);
   expect(scene[1]).not.toHaveProperty("after");
 });

@@ -1,4 +1,7 @@
-/** The parts of webhooks: which messages the log keeps, in which order an address gets them, and how they are signed. */
+/**
+ * The parts of webhooks: which messages the log keeps, in which order an address gets them, and how
+ * they are signed.
+ */
 import { limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { AddressQueue } from "../../src/protocols/webhooks/address-queue.ts";
@@ -18,12 +21,20 @@ describe("the outbox", () => {
     run("t2");
     run("t3");
     expect(state.tx.outbox()).toEqual({ first: 1, next: 3, addresses: { a: 1, b: 1 } });
-    expect([1, 2].map((n) => state.tx.outboxMessage(n))).toMatchObject([{ task: "t2" }, { task: "t3" }]);
+    expect([1, 2].map((n) => state.tx.outboxMessage(n))).toMatchObject([
+      { task: "t2" },
+      { task: "t3" },
+    ]);
     state.one({ type: "NoticesSent", address: "a", next: 3 }, 4_000);
     expect(state.tx.outboxMessage(1)).toMatchObject({ task: "t2" });
-    expect(state.one({ type: "NoticesSent", address: "a", next: 2 }, 4_000).outcome).toBe("duplicate");
+    expect(state.one({ type: "NoticesSent", address: "a", next: 2 }, 4_000).outcome).toBe(
+      "duplicate",
+    );
     state.one({ type: "NoticesSent", address: "b", next: 2 }, 4_000);
-    expect([state.tx.outboxMessage(1), state.tx.outboxMessage(2)]).toMatchObject([undefined, { task: "t3" }]);
+    expect([state.tx.outboxMessage(1), state.tx.outboxMessage(2)]).toMatchObject([
+      undefined,
+      { task: "t3" },
+    ]);
     // A new address begins now, and the one that is gone needs nothing any more.
     state.one({ type: "SetNoticeAddresses", addresses: ["a", "c"] }, 5_000);
     expect(state.tx.outbox()).toEqual({ first: 3, next: 3, addresses: { a: 3, c: 3 } });
@@ -36,8 +47,20 @@ describe("the outbox", () => {
 describe("the outbox of a space", () => {
   const webhook = { url: "http://acme.example/", secret: "one" };
   const failed = (state: MemoryState, task: string): unknown => {
-    state.one(openTask(task, { conversation: `c-${task}`, assign: [pick(state, task, 1, "alice", "w1")] }), 2_000);
-    return state.one({ type: "EndTask", task, status: "failed", error: { code: "TRIAD_STEP_FAILED", message: "no" }, assign: [] }, 2_000);
+    state.one(
+      openTask(task, { conversation: `c-${task}`, assign: [pick(state, task, 1, "alice", "w1")] }),
+      2_000,
+    );
+    return state.one(
+      {
+        type: "EndTask",
+        task,
+        status: "failed",
+        error: { code: "TRIAD_STEP_FAILED", message: "no" },
+        assign: [],
+      },
+      2_000,
+    );
   };
 
   it("has only its own messages, for the cluster's addresses and its own", () => {
@@ -53,14 +76,19 @@ describe("the outbox of a space", () => {
     state.one({ type: "NoticesSent", space: "globex", address: "all", next: 2 }, 3_000);
     state.one({ type: "SetSpaceWebhook", space: "acme" }, 3_000);
     expect([...state.list("notice/").values()]).toMatchObject([{ task: "t2@acme" }]);
-    expect([...state.list("told/").values()]).toMatchObject([{ task: { id: "t2@acme", status: "failed" } }]);
+    expect([...state.list("told/").values()]).toMatchObject([
+      { task: { id: "t2@acme", status: "failed" } },
+    ]);
   });
 
   it("keeps no copy of a task that was deleted", () => {
     const state = ready();
     state.one({ type: "SetSpaceWebhook", space: "acme", webhook }, 1_000);
     failed(state, "t@acme");
-    state.apply([{ type: "ForgetConversation", conversation: "c-t@acme" }, { type: "Tick" }], limits.RETENTION_MS_DEFAULT);
+    state.apply(
+      [{ type: "ForgetConversation", conversation: "c-t@acme" }, { type: "Tick" }],
+      limits.RETENTION_MS_DEFAULT,
+    );
     expect([state.task("t@acme"), state.list("told/").size]).toEqual([undefined, 0]);
   });
 });
@@ -69,8 +97,14 @@ describe("an address", () => {
   function address(end: number, answer: (n: number, tries: readonly number[]) => true | number) {
     const tries: number[] = [];
     const clock = { nowMs: 0, monotonicMs: () => clock.nowMs };
-    const deliver = async (n: number): Promise<true | number> => (tries.push(n) > 0 ? answer(n, tries) : 0);
-    const queue = new AddressQueue(1, { clock, deliver, take: () => () => undefined, random: () => 0 });
+    const deliver = async (n: number): Promise<true | number> =>
+      tries.push(n) > 0 ? answer(n, tries) : 0;
+    const queue = new AddressQueue(1, {
+      clock,
+      deliver,
+      take: () => () => undefined,
+      random: () => 0,
+    });
     const pass = async (nowMs: number, first = 1, last = end): Promise<void> => {
       clock.nowMs = nowMs;
       queue.pass(first, last);
@@ -80,7 +114,10 @@ describe("an address", () => {
   }
 
   it("gets later messages although one is refused, and that one again after a pause", async () => {
-    const { tries, queue, pass } = address(5, (n, all) => n !== 2 || all.filter((one) => one === 2).length === 3 || 0);
+    const { tries, queue, pass } = address(
+      5,
+      (n, all) => n !== 2 || all.filter((one) => one === 2).length === 3 || 0,
+    );
     await pass(0);
     expect([tries, queue.position]).toEqual([[1, 2, 3, 4], 2]);
     for (const nowMs of [0, 2_000, 5_999]) await pass(nowMs);
@@ -115,11 +152,19 @@ describe("a signature", () => {
     const key = keyOf("whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3");
     if (key === undefined) throw new Error("not a key");
     // Signed with the package `standardwebhooks` 1.4.2.
-    expect(signedHeaders([key], "t-1@acme.3", 1_614_265_330_000, '{"type":"task.completed","text":"für Ada"}')).toEqual({
+    expect(
+      signedHeaders(
+        [key],
+        "t-1@acme.3",
+        1_614_265_330_000,
+        '{"type":"task.completed","text":"für Ada"}',
+      ),
+    ).toEqual({
       "webhook-id": "t-1@acme.3",
       "webhook-timestamp": "1614265330",
       "webhook-signature": "v1,ZpW1SDThCMQTNogycyRvDm5NTb4Nx6UanfEmWAfZsZs=",
     });
-    for (const bad of ["", "whsec_", "whsec_c2hvcnQ=", "MfKQ9r8GKYqTwjUPD8ILPZIo2LaLaSw"]) expect(keyOf(bad), bad).toBeUndefined();
+    for (const bad of ["", "whsec_", "whsec_c2hvcnQ=", "MfKQ9r8GKYqTwjUPD8ILPZIo2LaLaSw"])
+      expect(keyOf(bad), bad).toBeUndefined();
   });
 });

@@ -1,6 +1,7 @@
 /**
- * Finds etcd's scenario files: next to the project (`../shared/conformance/etcd-raft`), or in the folder named by TRIAD_ETCD_TESTDATA, with the same
- * subfolders. They are other people's work and not part of this repository.
+ * Finds etcd's scenario files: next to the project (`../shared/conformance/etcd-raft`), or in the
+ * folder named by TRIAD_ETCD_TESTDATA, with the same subfolders. They are other people's work and
+ * not part of this repository.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";

@@ -1,6 +1,7 @@
 /**
- * Parses datadriven scenario files: `command arg key=value key=(a,b)`, optional input lines, `----`, then the expected output up to a blank line. If
- * the output contains blank lines, it is enclosed in `----\n----` lines. Lines starting with # outside of outputs are comments.
+ * Parses datadriven scenario files: `command arg key=value key=(a,b)`, optional input lines,
+ * `----`, then the expected output up to a blank line. If the output contains blank lines, it is
+ * enclosed in `----\n----` lines. Lines starting with # outside of outputs are comments.
  */
 
 export interface Argument {
@@ -28,10 +29,12 @@ export function parseDirectives(text: string): Directive[] {
     const first = lines[at++]!.trim();
     if (first === "" || first.startsWith("#")) continue;
     let commandLine = first;
-    while (commandLine.endsWith("\\") && at < lines.length) commandLine = `${commandLine.slice(0, -1).trim()} ${lines[at++]!.trim()}`;
+    while (commandLine.endsWith("\\") && at < lines.length)
+      commandLine = `${commandLine.slice(0, -1).trim()} ${lines[at++]!.trim()}`;
     const input: string[] = [];
     while (at < lines.length && lines[at] !== SEPARATOR) input.push(lines[at++]!);
-    if (at >= lines.length) throw new Error(`line ${start + 1}: no ${SEPARATOR} after ${commandLine}`);
+    if (at >= lines.length)
+      throw new Error(`line ${start + 1}: no ${SEPARATOR} after ${commandLine}`);
     at++;
     const expected: string[] = [];
     if (lines[at] === SEPARATOR) {
@@ -45,7 +48,13 @@ export function parseDirectives(text: string): Directive[] {
       while (at < lines.length && lines[at] !== "") expected.push(lines[at++]!);
     }
     const { command, args } = parseCommand(commandLine);
-    directives.push({ line: start + 1, command, arguments: args, input: input.join("\n"), expected: expected.join("\n") });
+    directives.push({
+      line: start + 1,
+      command,
+      arguments: args,
+      input: input.join("\n"),
+      expected: expected.join("\n"),
+    });
   }
   return directives;
 }
@@ -57,7 +66,10 @@ function parseCommand(line: string): { command: string; args: Argument[] } {
     if (equals < 0) return { key: word, values: [] };
     const value = word.slice(equals + 1);
     const values = value.startsWith("(") ? value.slice(1, -1).split(",") : [value];
-    return { key: word.slice(0, equals), values: values.map((one) => one.trim()).filter((one) => one !== "") };
+    return {
+      key: word.slice(0, equals),
+      values: values.map((one) => one.trim()).filter((one) => one !== ""),
+    };
   });
   return { command: command ?? "", args };
 }

@@ -15,15 +15,18 @@ import {
 
 export function describeReady(ready: Ready): string {
   let text = "";
-  if (ready.softState !== undefined) text += `Lead:${ready.softState.lead} State:${ready.softState.role}\n`;
+  if (ready.softState !== undefined)
+    text += `Lead:${ready.softState.lead} State:${ready.softState.role}\n`;
   if (ready.hardState !== undefined) text += `HardState ${describeHardState(ready.hardState)}\n`;
   if (ready.readStates.length > 0) {
     text += `ReadStates [${ready.readStates.map((state) => `{${state.index} [${state.requestContext.join(" ")}]}`).join(" ")}]\n`;
   }
   if (ready.entries.length > 0) text += `Entries:\n${describeEntries(ready.entries)}`;
   if (ready.snapshot !== undefined) text += `Snapshot ${describeSnapshot(ready.snapshot)}\n`;
-  if (ready.committedEntries.length > 0) text += `CommittedEntries:\n${describeEntries(ready.committedEntries)}`;
-  if (ready.messages.length > 0) text += `Messages:\n${ready.messages.map((message) => `${describeMessage(message)}\n`).join("")}`;
+  if (ready.committedEntries.length > 0)
+    text += `CommittedEntries:\n${describeEntries(ready.committedEntries)}`;
+  if (ready.messages.length > 0)
+    text += `Messages:\n${ready.messages.map((message) => `${describeMessage(message)}\n`).join("")}`;
   return text === "" ? "<empty Ready>" : `Ready MustSync=${ready.mustSync}:\n${text}`;
 }
 
@@ -53,17 +56,28 @@ export function describeEntries(entries: readonly Entry[]): string {
 }
 
 export function describeConfChanges(changes: readonly ConfChangeSingle[]): string {
-  const letters = { ConfChangeAddNode: "v", ConfChangeAddLearnerNode: "l", ConfChangeRemoveNode: "r", ConfChangeUpdateNode: "u" };
+  const letters = {
+    ConfChangeAddNode: "v",
+    ConfChangeAddLearnerNode: "l",
+    ConfChangeRemoveNode: "r",
+    ConfChangeUpdateNode: "u",
+  };
   return changes.map((change) => `${letters[change.type]}${change.nodeId}`).join(" ");
 }
 
 /** Parses changes such as `v1 l2 r3 u4`. */
 export function parseConfChanges(text: string): ConfChangeSingle[] {
-  const types = { v: "ConfChangeAddNode", l: "ConfChangeAddLearnerNode", r: "ConfChangeRemoveNode", u: "ConfChangeUpdateNode" } as const;
+  const types = {
+    v: "ConfChangeAddNode",
+    l: "ConfChangeAddLearnerNode",
+    r: "ConfChangeRemoveNode",
+    u: "ConfChangeUpdateNode",
+  } as const;
   const words = text.trim().split(/\s+/).filter(Boolean);
   return words.map((word) => {
     const letter = word[0];
-    if (letter !== "v" && letter !== "l" && letter !== "r" && letter !== "u") throw new Error(`unknown input: ${word}`);
+    if (letter !== "v" && letter !== "l" && letter !== "r" && letter !== "u")
+      throw new Error(`unknown input: ${word}`);
     return { type: types[letter], nodeId: Number(word.slice(1)) };
   });
 }

@@ -1,7 +1,14 @@
-/** Runs etcd's membership scenarios on our membership changer, and compares the configuration and every member's progress after each change. */
+/**
+ * Runs etcd's membership scenarios on our membership changer, and compares the configuration and
+ * every member's progress after each change.
+ */
 import { describe, expect, it } from "vitest";
 import { describeMembership, EMPTY_MEMBERSHIP } from "../../src/raft/membership.ts";
-import { type ChangedMembership, ConfChangeError, MembershipChanger } from "../../src/raft/membership-changer.ts";
+import {
+  type ChangedMembership,
+  ConfChangeError,
+  MembershipChanger,
+} from "../../src/raft/membership-changer.ts";
 import { ProgressTracker } from "../../src/raft/progress-tracker.ts";
 import { scenarioFiles, scenarioFolder } from "./conformance-files.ts";
 import { type Directive, parseDirectives } from "./datadriven.ts";
@@ -23,7 +30,10 @@ describe.skipIf(files.length === 0)(`etcd membership scenarios in ${folder}`, ()
       try {
         current = change(new MembershipChanger(tracker, current, lastIndex), directive);
         const ids = [...current.progress.keys()].sort((a, b) => a - b);
-        actual = [describeMembership(current.membership), ...ids.map((id) => `${id}: ${current.progress.get(id)}`)].join("\n");
+        actual = [
+          describeMembership(current.membership),
+          ...ids.map((id) => `${id}: ${current.progress.get(id)}`),
+        ].join("\n");
       } catch (error) {
         if (!(error instanceof ConfChangeError)) throw error;
         actual = error.message;
@@ -40,7 +50,10 @@ function change(changer: MembershipChanger, directive: Directive): ChangedMember
     case "simple":
       return changer.simple(changes);
     case "enter-joint":
-      return changer.enterJoint(directive.arguments.find((one) => one.key === "autoleave")?.values[0] === "true", changes);
+      return changer.enterJoint(
+        directive.arguments.find((one) => one.key === "autoleave")?.values[0] === "true",
+        changes,
+      );
     case "leave-joint":
       return changer.leaveJoint();
     default:

@@ -1,6 +1,7 @@
 /**
- * Runs etcd's interaction scenarios on our core and compares the output byte for byte, including log lines (level 3 of the conformance verdicts). A
- * failure tells whether only log lines differ (level 2 still holds) or also messages and states.
+ * Runs etcd's interaction scenarios on our core and compares the output byte for byte, including
+ * log lines (level 3 of the conformance verdicts). A failure tells whether only log lines differ
+ * (level 2 still holds) or also messages and states.
  */
 import { describe, expect, it } from "vitest";
 import { scenarioFiles, scenarioFolder } from "./conformance-files.ts";
@@ -19,7 +20,9 @@ describe.skipIf(files.length === 0)(`etcd interaction scenarios in ${folder}`, (
       const actual = environment.run(directive).trimEnd();
       const sameWithoutLogs = withoutLogLines(actual) === withoutLogLines(directive.expected);
       const level = sameWithoutLogs ? "only log lines differ" : "messages or states differ";
-      expect(actual, `${name}:${directive.line} ${directive.command}: ${level}`).toBe(directive.expected.trimEnd());
+      expect(actual, `${name}:${directive.line} ${directive.command}: ${level}`).toBe(
+        directive.expected.trimEnd(),
+      );
     }
   });
 });

@@ -1,4 +1,7 @@
-/** How a leader controls replication: windows, probing, lost messages, unreachable members, failed snapshots, and leadership transfer. */
+/**
+ * How a leader controls replication: windows, probing, lost messages, unreachable members, failed
+ * snapshots, and leadership transfer.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Inflights } from "../../src/raft/inflights.ts";
@@ -16,7 +19,11 @@ function progressOf(network: RaftNetwork, leader: number, id: number) {
 describe("the inflight window", () => {
   it("is limited by messages and by bytes", () => {
     const step = fc.oneof(
-      fc.record({ kind: fc.constant("add" as const), gap: fc.integer({ min: 1, max: 3 }), size: fc.nat(9) }),
+      fc.record({
+        kind: fc.constant("add" as const),
+        gap: fc.integer({ min: 1, max: 3 }),
+        size: fc.nat(9),
+      }),
       fc.record({ kind: fc.constant("free" as const), to: fc.nat(60) }),
       fc.record({ kind: fc.constant("reset" as const) }),
     );
@@ -30,7 +37,8 @@ describe("the inflight window", () => {
           let model: { index: number; size: number }[] = [];
           let last = 0;
           for (const one of steps) {
-            const full = model.length === max || model.reduce((sum, { size }) => sum + size, 0) >= maxBytes;
+            const full =
+              model.length === max || model.reduce((sum, { size }) => sum + size, 0) >= maxBytes;
             expect(window.full).toBe(full);
             if (one.kind === "add" && !full) {
               last += one.gap;
@@ -61,7 +69,9 @@ describe("replication", () => {
     network.lose = (message) => message.type === "MsgAppResp" && message.from === 3;
     network.sent.length = 0;
     for (let at = 0; at < 5; at++) network.propose(1, `${at}`);
-    expect(network.sentOf("MsgApp").filter((message) => message.to === 3 && message.entries.length > 0)).toHaveLength(2);
+    expect(
+      network.sentOf("MsgApp").filter((message) => message.to === 3 && message.entries.length > 0),
+    ).toHaveLength(2);
     expect(progressOf(network, 1, 3)).toMatchObject({ paused: true });
     network.heal();
     network.tick(1);
@@ -78,8 +88,12 @@ describe("replication", () => {
     network.raw(1).propose(new Uint8Array(500));
     network.raw(1).propose(new Uint8Array(10));
     network.settle();
-    const sizes = network.sentOf("MsgApp").filter((message) => message.to === 3 && message.entries.length > 0);
-    expect(sizes.map((message) => message.entries.map((entry) => entry.data.length))).toEqual([[500]]);
+    const sizes = network
+      .sentOf("MsgApp")
+      .filter((message) => message.to === 3 && message.entries.length > 0);
+    expect(sizes.map((message) => message.entries.map((entry) => entry.data.length))).toEqual([
+      [500],
+    ]);
   });
 
   it("splits messages at the size limit", () => {
@@ -126,7 +140,11 @@ describe("replication", () => {
     network.heal();
     network.lose = (message) => message.type === "MsgSnap";
     network.tick(1);
-    expect(progressOf(network, 1, 3)).toMatchObject({ state: "StateSnapshot", paused: true, pendingSnapshot: commit });
+    expect(progressOf(network, 1, 3)).toMatchObject({
+      state: "StateSnapshot",
+      paused: true,
+      pendingSnapshot: commit,
+    });
     network.heal();
     network.raw(1).reportSnapshot(3, "failed");
     expect(progressOf(network, 1, 3)).toMatchObject({ state: "StateProbe", paused: true });

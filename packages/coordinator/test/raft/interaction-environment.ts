@@ -1,6 +1,7 @@
 /**
- * Runs etcd's interaction scenarios on our core: several nodes with storage in memory, the messages in flight, and one output text per directive in
- * etcd's format. Commands and outputs follow etcd's rafttest package.
+ * Runs etcd's interaction scenarios on our core: several nodes with storage in memory, the messages
+ * in flight, and one output text per directive in etcd's format. Commands and outputs follow etcd's
+ * rafttest package.
  */
 import type { ConfChange, ConfChangeTransition } from "../../src/raft/conf-change.ts";
 import { decodeConfChange } from "../../src/raft/conf-change-codec.ts";
@@ -8,7 +9,15 @@ import { hasVoter } from "../../src/raft/membership.ts";
 import { isLocalTarget } from "../../src/raft/message.ts";
 import { type RaftConfig, RawNode } from "../../src/raft/raw-node.ts";
 import type { StepOutcome } from "../../src/raft/step-outcome.ts";
-import { type ConfState, type Entry, type HardState, type Message, NONE, RaftStorageError, type Snapshot } from "../../src/raft/types.ts";
+import {
+  type ConfState,
+  type Entry,
+  type HardState,
+  type Message,
+  NONE,
+  RaftStorageError,
+  type Snapshot,
+} from "../../src/raft/types.ts";
 import type { Directive } from "./datadriven.ts";
 import { describeEntries, describeMessage, describeReady, parseConfChanges } from "./describe.ts";
 import { MemoryStorage } from "./memory-storage.ts";
@@ -16,7 +25,13 @@ import { ScenarioOutput } from "./scenario-output.ts";
 
 const ELECTION_TICK = 3;
 const HEARTBEAT_TICK = 1;
-const EMPTY_CONF_STATE: ConfState = { voters: [], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
+const EMPTY_CONF_STATE: ConfState = {
+  voters: [],
+  learners: [],
+  votersOutgoing: [],
+  learnersNext: [],
+  autoLeave: false,
+};
 
 /** Returns the snapshot of the last applied entry, even if the log was compacted further. */
 class ScenarioStorage extends MemoryStorage {
@@ -121,7 +136,9 @@ export class InteractionEnvironment {
         this.#tick(this.#node(first), HEARTBEAT_TICK);
         return;
       case "transfer-leadership":
-        this.#node(Number(value(directive, "from"))).raw.transferLeader(Number(value(directive, "to")));
+        this.#node(Number(value(directive, "from"))).raw.transferLeader(
+          Number(value(directive, "to")),
+        );
         return;
       case "forget-leader":
         this.#node(first).raw.forgetLeader();
@@ -130,7 +147,9 @@ export class InteractionEnvironment {
         this.#sendSnapshot(this.#node(first), second);
         return;
       case "propose":
-        failIfDropped(this.#node(first).raw.propose(new TextEncoder().encode(directive.arguments[1]!.key)));
+        failIfDropped(
+          this.#node(first).raw.propose(new TextEncoder().encode(directive.arguments[1]!.key)),
+        );
         return;
       case "propose-conf-change":
         failIfDropped(this.#node(first).raw.proposeConfChange(parseProposedChange(directive)));
@@ -145,13 +164,19 @@ export class InteractionEnvironment {
 
   #addNodes(directive: Directive): void {
     const count = Number(directive.arguments[0]!.key);
-    const all = (key: string): readonly string[] => directive.arguments.find((one) => one.key === key)?.values ?? [];
+    const all = (key: string): readonly string[] =>
+      directive.arguments.find((one) => one.key === key)?.values ?? [];
     const one = (key: string): string | undefined => all(key)[0];
     const flag = (key: string): boolean => one(key) === "true";
     const index = Number(one("index") ?? 0);
-    const confState: ConfState = { ...EMPTY_CONF_STATE, voters: all("voters").map(Number), learners: all("learners").map(Number) };
+    const confState: ConfState = {
+      ...EMPTY_CONF_STATE,
+      voters: all("voters").map(Number),
+      learners: all("learners").map(Number),
+    };
     const bootstrap = index !== 0 || confState.voters.length > 0 || confState.learners.length > 0;
-    if (bootstrap && index <= 1) throw new ScenarioError("index must be specified as > 1 due to bootstrap");
+    if (bootstrap && index <= 1)
+      throw new ScenarioError("index must be specified as > 1 due to bootstrap");
     const content = new TextEncoder().encode(one("content") ?? "");
     const snapshot: Snapshot = { index, term: bootstrap ? 1 : 0, confState, data: content };
     const committedBytes = one("max-committed-size-per-ready");
@@ -165,7 +190,8 @@ export class InteractionEnvironment {
         storage,
         applied: index,
         maxSizePerMessageBytes: Number.POSITIVE_INFINITY,
-        maxCommittedSizePerReadyBytes: committedBytes === undefined ? Number.POSITIVE_INFINITY : Number(committedBytes),
+        maxCommittedSizePerReadyBytes:
+          committedBytes === undefined ? Number.POSITIVE_INFINITY : Number(committedBytes),
         maxInflightMessages: Number(one("inflight") ?? Number.MAX_SAFE_INTEGER),
         asyncStorageWrites: flag("async-storage-writes"),
         preVote: flag("prevote"),
@@ -178,7 +204,14 @@ export class InteractionEnvironment {
         logger: this.#output,
       };
       const { id, asyncStorageWrites = false } = config;
-      this.#nodes.push({ id, raw: new RawNode(config), storage, asyncStorageWrites, appendWork: [], applyWork: [] });
+      this.#nodes.push({
+        id,
+        raw: new RawNode(config),
+        storage,
+        asyncStorageWrites,
+        appendWork: [],
+        applyWork: [],
+      });
     }
   }
 
@@ -226,7 +259,8 @@ export class InteractionEnvironment {
       return;
     }
     const { term, vote, commit, snapshot } = message;
-    const hardState = term === 0 && vote === NONE && commit === 0 ? undefined : { term, vote, commit };
+    const hardState =
+      term === 0 && vote === NONE && commit === 0 ? undefined : { term, vote, commit };
     this.#processThread(message, () => this.#write(node, hardState, message.entries, snapshot));
   }
 
@@ -243,18 +277,27 @@ export class InteractionEnvironment {
     const { responses = [], ...bare } = message;
     this.#output.write(`Processing:\n${describeMessage(bare)}\n`);
     work();
-    this.#output.write(`Responses:\n${responses.map((response) => `${describeMessage(response)}\n`).join("")}`);
+    this.#output.write(
+      `Responses:\n${responses.map((response) => `${describeMessage(response)}\n`).join("")}`,
+    );
     this.#messages.push(...responses);
   }
 
-  #write(node: ScenarioNode, hardState: HardState | undefined, entries: readonly Entry[], snapshot: Snapshot | undefined): void {
+  #write(
+    node: ScenarioNode,
+    hardState: HardState | undefined,
+    entries: readonly Entry[],
+    snapshot: Snapshot | undefined,
+  ): void {
     if (hardState !== undefined) node.storage.setHardState(hardState);
     if (snapshot === undefined) {
       node.storage.append(entries);
       return;
     }
-    if (entries.length > 0) throw new ScenarioError("can't apply snapshot and entries at the same time");
-    if (!node.storage.applySnapshot(snapshot)) throw new ScenarioError("requested index is older than the existing snapshot");
+    if (entries.length > 0)
+      throw new ScenarioError("can't apply snapshot and entries at the same time");
+    if (!node.storage.applySnapshot(snapshot))
+      throw new ScenarioError("requested index is older than the existing snapshot");
   }
 
   /** The state machine appends all applied data to its state. */
@@ -277,10 +320,13 @@ export class InteractionEnvironment {
     const recipients: Recipient[] = [];
     for (const { key, values } of directive.arguments) {
       if (values.length === 0) recipients.push({ id: Number(key), drop: false });
-      else if (key === "drop") recipients.push(...values.map((id) => ({ id: Number(id), drop: true })));
+      else if (key === "drop")
+        recipients.push(...values.map((id) => ({ id: Number(id), drop: true })));
     }
     const [type] = directive.arguments.find((one) => one.key === "type")?.values ?? [];
-    const delivered = recipients.map((recipient) => this.#deliverMessages(recipient, type)).reduce((sum, count) => sum + count, 0);
+    const delivered = recipients
+      .map((recipient) => this.#deliverMessages(recipient, type))
+      .reduce((sum, count) => sum + count, 0);
     if (delivered === 0) this.#output.write("no messages\n");
   }
 
@@ -291,7 +337,8 @@ export class InteractionEnvironment {
       this.#output.write(`${recipient.drop ? "dropped: " : ""}${describeMessage(message)}\n`);
       if (recipient.drop) continue;
       const failure = failureOf(this.#node(message.to).raw.step(message));
-      if (failure !== undefined && (failure !== PROPOSAL_DROPPED || message.type === "MsgProp")) this.#output.write(`${failure}\n`);
+      if (failure !== undefined && (failure !== PROPOSAL_DROPPED || message.type === "MsgProp"))
+        this.#output.write(`${failure}\n`);
     }
     return chosen.length;
   }
@@ -324,7 +371,8 @@ export class InteractionEnvironment {
     for (const node of nodes) {
       if (node.appendWork.length === 0) continue;
       this.#output.write(`> ${node.id} processing append thread\n`);
-      while (node.appendWork.length > 0) this.#output.indented(() => this.#processAppendThread(node));
+      while (node.appendWork.length > 0)
+        this.#output.indented(() => this.#processAppendThread(node));
       progressed = true;
     }
     for (const node of nodes) {
@@ -349,20 +397,40 @@ export class InteractionEnvironment {
     const first = node.storage.firstIndex();
     const last = node.storage.lastIndex();
     if (last < first) this.#output.write(`log is empty: first index=${first}, last index=${last}`);
-    else this.#output.write(describeEntries(node.storage.entries(first, last + 1, Number.POSITIVE_INFINITY)));
+    else
+      this.#output.write(
+        describeEntries(node.storage.entries(first, last + 1, Number.POSITIVE_INFINITY)),
+      );
   }
 
   #raftState(): void {
     for (const { raw } of this.#nodes) {
       const { id, role, term, lead, membership } = raw.status();
-      this.#output.write(`${id}: ${role} ${hasVoter(membership, id) ? "(Voter)" : "(Non-Voter)"} Term:${term} Lead:${lead}\n`);
+      this.#output.write(
+        `${id}: ${role} ${hasVoter(membership, id) ? "(Voter)" : "(Non-Voter)"} Term:${term} Lead:${lead}\n`,
+      );
     }
   }
 
   #sendSnapshot(node: ScenarioNode, to: number): void {
-    const blank = { logTerm: 0, index: 0, entries: [], commit: 0, vote: NONE, reject: false, rejectHint: 0 };
+    const blank = {
+      logTerm: 0,
+      index: 0,
+      entries: [],
+      commit: 0,
+      vote: NONE,
+      reject: false,
+      rejectHint: 0,
+    };
     const snapshot = node.storage.snapshot();
-    const message: Message = { ...blank, type: "MsgSnap", term: node.raw.status().term, from: node.id, to, snapshot };
+    const message: Message = {
+      ...blank,
+      type: "MsgSnap",
+      term: node.raw.status().term,
+      from: node.id,
+      to,
+      snapshot,
+    };
     this.#messages.push(message);
     this.#output.write(describeMessage(message));
   }
@@ -373,7 +441,9 @@ const PROPOSAL_DROPPED = "raft proposal dropped";
 function failureOf(outcome: StepOutcome): string | undefined {
   if (outcome.kind === "dropped") return PROPOSAL_DROPPED;
   if (outcome.kind !== "refused") return undefined;
-  return outcome.reason === "localMessage" ? "raft: cannot step raft local message" : "raft: cannot step as peer not found";
+  return outcome.reason === "localMessage"
+    ? "raft: cannot step raft local message"
+    : "raft: cannot step as peer not found";
 }
 
 function failIfDropped(outcome: StepOutcome): void {
@@ -383,8 +453,13 @@ function failIfDropped(outcome: StepOutcome): void {
 
 /** Messages to and from local threads, and from a node to itself, are never lost. */
 function isFor(message: Message, recipient: Recipient, type?: string): boolean {
-  const local = message.from === message.to || isLocalTarget(message.from) || isLocalTarget(message.to);
-  return message.to === recipient.id && !(recipient.drop && local) && (type === undefined || message.type === type);
+  const local =
+    message.from === message.to || isLocalTarget(message.from) || isLocalTarget(message.to);
+  return (
+    message.to === recipient.id &&
+    !(recipient.drop && local) &&
+    (type === undefined || message.type === type)
+  );
 }
 
 function parseProposedChange(directive: Directive): ConfChange {

@@ -1,23 +1,51 @@
-/** Membership changes from end to end: learners, joint consensus, removing the leader, refused changes, and restarts in between. */
+/**
+ * Membership changes from end to end: learners, joint consensus, removing the leader, refused
+ * changes, and restarts in between.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { ConfChange, ConfChangeSingle, ConfChangeType } from "../../src/raft/conf-change.ts";
 import { LEAVE_JOINT } from "../../src/raft/conf-change.ts";
-import { decodeConfChange, encodeConfChange, MalformedConfChangeError } from "../../src/raft/conf-change-codec.ts";
-import { confStateOf, confStatesEquivalent, EMPTY_MEMBERSHIP, isJoint, voterIds } from "../../src/raft/membership.ts";
+import {
+  decodeConfChange,
+  encodeConfChange,
+  MalformedConfChangeError,
+} from "../../src/raft/conf-change-codec.ts";
+import {
+  confStateOf,
+  confStatesEquivalent,
+  EMPTY_MEMBERSHIP,
+  isJoint,
+  voterIds,
+} from "../../src/raft/membership.ts";
 import type { ChangedMembership } from "../../src/raft/membership-changer.ts";
-import { ConfChangeError, MembershipChanger, restoreMembership } from "../../src/raft/membership-changer.ts";
+import {
+  ConfChangeError,
+  MembershipChanger,
+  restoreMembership,
+} from "../../src/raft/membership-changer.ts";
 import { ProgressTracker } from "../../src/raft/progress-tracker.ts";
 import { bytes, ELECTION_TICK, RaftNetwork } from "./raft-network.ts";
 
 const VOTERS = [1, 2, 3];
-const TYPES: readonly ConfChangeType[] = ["ConfChangeAddNode", "ConfChangeRemoveNode", "ConfChangeUpdateNode", "ConfChangeAddLearnerNode"];
+const TYPES: readonly ConfChangeType[] = [
+  "ConfChangeAddNode",
+  "ConfChangeRemoveNode",
+  "ConfChangeUpdateNode",
+  "ConfChangeAddLearnerNode",
+];
 
 const add = (nodeId: number): ConfChangeSingle => ({ type: "ConfChangeAddNode", nodeId });
 const remove = (nodeId: number): ConfChangeSingle => ({ type: "ConfChangeRemoveNode", nodeId });
 const learn = (nodeId: number): ConfChangeSingle => ({ type: "ConfChangeAddLearnerNode", nodeId });
-const joint = (...changes: ConfChangeSingle[]): ConfChange => ({ transition: "ConfChangeTransitionAuto", changes });
-const explicit = (...changes: ConfChangeSingle[]): ConfChange => ({ transition: "ConfChangeTransitionJointExplicit", changes });
+const joint = (...changes: ConfChangeSingle[]): ConfChange => ({
+  transition: "ConfChangeTransitionAuto",
+  changes,
+});
+const explicit = (...changes: ConfChangeSingle[]): ConfChange => ({
+  transition: "ConfChangeTransitionJointExplicit",
+  changes,
+});
 
 /** Adds an empty node to the network and sends it a snapshot of the leader's state. */
 function join(network: RaftNetwork, leader: number, id: number): void {
@@ -30,7 +58,11 @@ function join(network: RaftNetwork, leader: number, id: number): void {
   network.tick(leader);
 }
 
-function change(network: RaftNetwork, leader: number, what: ConfChange): ReturnType<RaftNetwork["propose"]> {
+function change(
+  network: RaftNetwork,
+  leader: number,
+  what: ConfChange,
+): ReturnType<RaftNetwork["propose"]> {
   const outcome = network.raw(leader).proposeConfChange(what);
   network.settle();
   return outcome;
@@ -83,7 +115,9 @@ describe("membership", () => {
     network.isolate(3, 4, 5);
     const before = network.raw(1).status().commit;
     network.propose(1, "x");
-    expect(network.raw(1).status().commit, "1 and 2 are a majority of the new set only").toBe(before);
+    expect(network.raw(1).status().commit, "1 and 2 are a majority of the new set only").toBe(
+      before,
+    );
     network.heal();
     network.tick(1);
     expect(network.raw(1).status().commit).toBeGreaterThan(before);
@@ -96,7 +130,10 @@ describe("membership", () => {
     network.elect(1);
     network.isolate(2, 3);
     network.raw(1).proposeConfChange(learn(4));
-    expect(network.raw(1).proposeConfChange(learn(5))).toMatchObject({ kind: "appended", confChangeRefused: "pendingConfChange" });
+    expect(network.raw(1).proposeConfChange(learn(5))).toMatchObject({
+      kind: "appended",
+      confChangeRefused: "pendingConfChange",
+    });
     network.heal();
     network.tick(1);
     expect(members(network, 1)).toBe("1,2,3&&4");
@@ -105,12 +142,15 @@ describe("membership", () => {
   it("a new leader refuses changes until it has applied its log", () => {
     const network = new RaftNetwork(VOTERS);
     network.elect(1);
-    // The followers get an entry but do not learn that it is committed. The next leader can't tell it from a conf change.
+    // The followers get an entry but do not learn that it is committed. The next leader can't tell
+    // it from a conf change.
     network.lose = (message) => message.type === "MsgApp" && message.entries.length === 0;
     network.propose(1, "x");
     network.lose = (message) => message.type === "MsgApp";
     network.elect(2);
-    expect(network.raw(2).proposeConfChange(learn(4))).toMatchObject({ confChangeRefused: "pendingConfChange" });
+    expect(network.raw(2).proposeConfChange(learn(4))).toMatchObject({
+      confChangeRefused: "pendingConfChange",
+    });
   });
 
   it("a joint configuration refuses other changes, and a simple one can't be left", () => {
@@ -118,7 +158,9 @@ describe("membership", () => {
     network.elect(1);
     expect(change(network, 1, LEAVE_JOINT)).toMatchObject({ confChangeRefused: "notJoint" });
     change(network, 1, explicit(remove(3)));
-    expect(change(network, 1, learn(9))).toMatchObject({ confChangeRefused: "mustLeaveJointFirst" });
+    expect(change(network, 1, learn(9))).toMatchObject({
+      confChangeRefused: "mustLeaveJointFirst",
+    });
   });
 
   it("a node does not campaign while a committed change is not applied", () => {
@@ -130,7 +172,9 @@ describe("membership", () => {
     // Node 2 learns of the entry and its commit at the same time, but gets no time to apply it.
     const entry = { term, index: commit + 1, type, data };
     const blank = { logTerm: term, commit: commit + 1, vote: 0, reject: false, rejectHint: 0 };
-    network.raw(2).step({ ...blank, type: "MsgApp", from: 1, to: 2, term, index: commit, entries: [entry] });
+    network
+      .raw(2)
+      .step({ ...blank, type: "MsgApp", from: 1, to: 2, term, index: commit, entries: [entry] });
     network.raw(2).campaign();
     expect(network.raw(2).status()).toMatchObject({ role: "StateFollower", term });
     network.settle();
@@ -180,13 +224,18 @@ describe("membership", () => {
     const network = new RaftNetwork([1]);
     network.elect(1);
     expect(() => network.raw(1).applyConfChange(remove(1))).toThrow(ConfChangeError);
-    expect(() => network.raw(1).applyConfChange(LEAVE_JOINT)).toThrow("can't leave a non-joint config");
+    expect(() => network.raw(1).applyConfChange(LEAVE_JOINT)).toThrow(
+      "can't leave a non-joint config",
+    );
     expect(members(network, 1)).toBe("1&&");
   });
 });
 
 describe("the encoding of membership changes", () => {
-  const single = fc.record({ type: fc.constantFrom(...TYPES), nodeId: fc.nat(Number.MAX_SAFE_INTEGER) });
+  const single = fc.record({
+    type: fc.constantFrom(...TYPES),
+    nodeId: fc.nat(Number.MAX_SAFE_INTEGER),
+  });
   const context = fc.option(fc.uint8Array({ maxLength: 200 }), { nil: undefined });
   const withContext = <T extends object>(change: T, bytesOrNot: Uint8Array | undefined) =>
     bytesOrNot === undefined ? change : { ...change, context: bytesOrNot };
@@ -194,11 +243,17 @@ describe("the encoding of membership changes", () => {
     fc.tuple(single, context).map(([one, extra]) => withContext(one, extra)),
     fc
       .tuple(
-        fc.constantFrom("ConfChangeTransitionAuto", "ConfChangeTransitionJointImplicit", "ConfChangeTransitionJointExplicit" as const),
+        fc.constantFrom(
+          "ConfChangeTransitionAuto",
+          "ConfChangeTransitionJointImplicit",
+          "ConfChangeTransitionJointExplicit" as const,
+        ),
         fc.array(single, { maxLength: 5 }),
         context,
       )
-      .map(([transition, changes, extra]) => withContext({ transition, changes } as ConfChange, extra)),
+      .map(([transition, changes, extra]) =>
+        withContext({ transition, changes } as ConfChange, extra),
+      ),
   );
 
   it("decodes every change to what was encoded", () => {
@@ -221,18 +276,24 @@ describe("the encoding of membership changes", () => {
         }
       }),
     );
-    expect(() => decodeConfChange("EntryNormal", new Uint8Array(0))).toThrow(MalformedConfChangeError);
+    expect(() => decodeConfChange("EntryNormal", new Uint8Array(0))).toThrow(
+      MalformedConfChangeError,
+    );
   });
 
   it("matches protobuf, and has no bytes for the leave-joint change", () => {
     expect(encodeConfChange(LEAVE_JOINT).data).toEqual(new Uint8Array(0));
     expect([...encodeConfChange(add(300)).data]).toEqual([0x10, 0, 0x18, 0xac, 0x02]);
-    expect([...encodeConfChange(explicit(learn(1))).data]).toEqual([0x08, 2, 0x12, 4, 0x08, 3, 0x10, 1]);
+    expect([...encodeConfChange(explicit(learn(1))).data]).toEqual([
+      0x08, 2, 0x12, 4, 0x08, 3, 0x10, 1,
+    ]);
   });
 });
 
 describe("the membership changer", () => {
-  const changes = fc.array(fc.record({ type: fc.constantFrom(...TYPES), nodeId: fc.nat(5) }), { maxLength: 4 });
+  const changes = fc.array(fc.record({ type: fc.constantFrom(...TYPES), nodeId: fc.nat(5) }), {
+    maxLength: 4,
+  });
   const operation = fc.oneof(
     fc.record({ kind: fc.constant("simple" as const), changes }),
     fc.record({ kind: fc.constant("enterJoint" as const), changes, autoLeave: fc.boolean() }),
@@ -249,7 +310,8 @@ describe("the membership changer", () => {
           const changer = new MembershipChanger(tracker, before, 10);
           try {
             if (step.kind === "simple") current = changer.simple(step.changes);
-            else if (step.kind === "enterJoint") current = changer.enterJoint(step.autoLeave, step.changes);
+            else if (step.kind === "enterJoint")
+              current = changer.enterJoint(step.autoLeave, step.changes);
             else current = changer.leaveJoint();
           } catch (error) {
             expect(error).toBeInstanceOf(ConfChangeError);

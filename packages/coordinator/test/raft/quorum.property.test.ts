@@ -1,4 +1,6 @@
-/** Compares the fast quorum arithmetic with simple brute-force versions, on random configurations. */
+/**
+ * Compares the fast quorum arithmetic with simple brute-force versions, on random configurations.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
@@ -9,8 +11,13 @@ import {
   type VoteResult,
 } from "../../src/raft/quorum.ts";
 
-const ids = fc.uniqueArray(fc.integer({ min: 1, max: 12 }), { maxLength: 9 }).map((list) => list.sort((a, b) => a - b));
-const acknowledgements = fc.dictionary(fc.integer({ min: 1, max: 12 }).map(String), fc.integer({ min: 0, max: 9 }));
+const ids = fc
+  .uniqueArray(fc.integer({ min: 1, max: 12 }), { maxLength: 9 })
+  .map((list) => list.sort((a, b) => a - b));
+const acknowledgements = fc.dictionary(
+  fc.integer({ min: 1, max: 12 }).map(String),
+  fc.integer({ min: 0, max: 9 }),
+);
 const votes = fc.dictionary(fc.integer({ min: 1, max: 12 }).map(String), fc.boolean());
 
 /** All subsets with more than half of the voters. */
@@ -27,10 +34,15 @@ function bruteCommitted(voters: readonly number[], acknowledged: (id: number) =>
 }
 
 /** Won if some majority has granted its votes, lost if none still can. */
-function bruteVote(voters: readonly number[], cast: (id: number) => boolean | undefined): VoteResult {
+function bruteVote(
+  voters: readonly number[],
+  cast: (id: number) => boolean | undefined,
+): VoteResult {
   if (voters.length === 0) return "VoteWon";
   if (majorities(voters).some((set) => set.every((id) => cast(id) === true))) return "VoteWon";
-  return majorities(voters).some((set) => set.every((id) => cast(id) !== false)) ? "VotePending" : "VoteLost";
+  return majorities(voters).some((set) => set.every((id) => cast(id) !== false))
+    ? "VotePending"
+    : "VoteLost";
 }
 
 describe("quorum arithmetic", () => {
@@ -49,7 +61,9 @@ describe("quorum arithmetic", () => {
       fc.property(ids, ids, acknowledgements, (incoming, outgoing, table) => {
         const acknowledged = (id: number) => table[id];
         const fast = jointCommittedIndex(incoming, outgoing, acknowledged);
-        const brute = Math.min(...[incoming, outgoing].map((voters) => bruteCommitted(voters, (id) => table[id] ?? 0)));
+        const brute = Math.min(
+          ...[incoming, outgoing].map((voters) => bruteCommitted(voters, (id) => table[id] ?? 0)),
+        );
         expect(fast).toBe(brute);
         expect(jointCommittedIndex(outgoing, incoming, acknowledged)).toBe(fast);
       }),
@@ -60,7 +74,9 @@ describe("quorum arithmetic", () => {
   it("decides a vote as soon as its result is certain, and not earlier", () => {
     fc.assert(
       fc.property(ids, votes, (voters, table) => {
-        expect(majorityVoteResult(voters, (id) => table[id])).toBe(bruteVote(voters, (id) => table[id]));
+        expect(majorityVoteResult(voters, (id) => table[id])).toBe(
+          bruteVote(voters, (id) => table[id]),
+        );
       }),
       { numRuns: 2_000 },
     );
@@ -70,7 +86,11 @@ describe("quorum arithmetic", () => {
     fc.assert(
       fc.property(ids, ids, votes, (incoming, outgoing, table) => {
         const halves = [incoming, outgoing].map((voters) => bruteVote(voters, (id) => table[id]));
-        const expected = halves.includes("VoteLost") ? "VoteLost" : halves.includes("VotePending") ? "VotePending" : "VoteWon";
+        const expected = halves.includes("VoteLost")
+          ? "VoteLost"
+          : halves.includes("VotePending")
+            ? "VotePending"
+            : "VoteWon";
         expect(jointVoteResult(incoming, outgoing, (id) => table[id])).toBe(expected);
       }),
       { numRuns: 1_000 },

@@ -66,7 +66,8 @@ class ModelRun {
         this.stable(step.which);
         return;
       case "compact": {
-        // Only applied entries are compacted, and only stored entries are applied. An entry replaced by a later leader is neither.
+        // Only applied entries are compacted, and only stored entries are applied. An entry
+        // replaced by a later leader is neither.
         const index = Math.floor((Math.min(this.committed, this.storedOfLog()) * step.share) / 10);
         if (index >= this.storage.firstIndex()) this.storage.compact(index);
         return;
@@ -74,10 +75,16 @@ class ModelRun {
     }
   }
 
-  /** The last index up to which storage has the current log, and no entries that were replaced since. */
+  /**
+   * The last index up to which storage has the current log, and no entries that were replaced
+   * since.
+   */
   storedOfLog(): number {
     let index = this.storage.firstIndex() - 1;
-    while (index < Math.min(this.storage.lastIndex(), this.terms.length - 1) && this.storage.term(index + 1) === this.terms[index + 1])
+    while (
+      index < Math.min(this.storage.lastIndex(), this.terms.length - 1) &&
+      this.storage.term(index + 1) === this.terms[index + 1]
+    )
       index++;
     return index;
   }
@@ -85,10 +92,13 @@ class ModelRun {
   append(step: AppendCommand): void {
     if (step.higherTerm) this.term++;
     const previous = Math.max(this.committed, this.terms.length - 1 - step.back);
-    // A leader never changes its own entries within a term, so different entries need a higher term.
+    // A leader never changes its own entries within a term, so different entries need a higher
+    // term.
     const conflicts = previous < this.terms.length - 1 && !step.higherTerm;
     if (conflicts) return;
-    const entries = Array.from({ length: step.count }, (_, at) => entry(previous + 1 + at, this.term));
+    const entries = Array.from({ length: step.count }, (_, at) =>
+      entry(previous + 1 + at, this.term),
+    );
     const logTerm = this.terms[previous]! + (step.wrongPrevious ? 1_000 : 0);
     const lastNew = previous + step.count;
     const commit = Math.max(0, lastNew + 2 - step.commitBack);
@@ -99,7 +109,8 @@ class ModelRun {
     }
     expect(result).toBe(lastNew);
     // An append without entries removes nothing.
-    if (entries.length > 0) this.terms = [...this.terms.slice(0, previous + 1), ...entries.map((one) => one.term)];
+    if (entries.length > 0)
+      this.terms = [...this.terms.slice(0, previous + 1), ...entries.map((one) => one.term)];
     this.committed = Math.max(this.committed, Math.min(commit, lastNew));
   }
 
@@ -107,7 +118,11 @@ class ModelRun {
     const previous = Math.min(this.terms.length - 1, Math.max(this.storage.firstIndex() - 1, from));
     const known = this.terms.slice(previous + 1, previous + 1 + count);
     const entries = known.map((term, at) => entry(previous + 1 + at, term));
-    const result = this.log.maybeAppend({ index: previous, term: this.terms[previous]! }, entries, 0);
+    const result = this.log.maybeAppend(
+      { index: previous, term: this.terms[previous]! },
+      entries,
+      0,
+    );
     expect(result).toBe(previous + entries.length);
   }
 
@@ -144,7 +159,10 @@ function entry(index: number, term: number): Entry {
   return { index, term, type: "EntryNormal", data: bytes(`${term}/${index}`) };
 }
 
-/** A stored entry is replaced, and the new one is committed before it is stored; then the log is compacted. Found by a random run. */
+/**
+ * A stored entry is replaced, and the new one is committed before it is stored; then the log is
+ * compacted. Found by a random run.
+ */
 const REPLACED_THEN_CUT: [Command[]] = [
   [
     { kind: "append", back: 0, count: 1, higherTerm: false, wrongPrevious: false, commitBack: 3 },

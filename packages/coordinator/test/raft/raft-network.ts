@@ -1,16 +1,27 @@
 /**
- * A few Raft nodes with storage in memory, and a network that tests can cut. All messages are delivered in order until none is left, so a test
- * controls what happens and never waits. Nodes use async storage writes like the driver's, but the threads finish immediately.
+ * A few Raft nodes with storage in memory, and a network that tests can cut. All messages are
+ * delivered in order until none is left, so a test controls what happens and never waits. Nodes use
+ * async storage writes like the driver's, but the threads finish immediately.
  */
 import { decodeConfChange } from "../../src/raft/conf-change-codec.ts";
 import { isLocalTarget } from "../../src/raft/message.ts";
 import { type RaftConfig, RawNode } from "../../src/raft/raw-node.ts";
-import type { ConfState, Entry, Message, MessageType, ReadState, Snapshot } from "../../src/raft/types.ts";
+import type {
+  ConfState,
+  Entry,
+  Message,
+  MessageType,
+  ReadState,
+  Snapshot,
+} from "../../src/raft/types.ts";
 import { MemoryStorage } from "./memory-storage.ts";
 
 export const ELECTION_TICK = 10;
 
-export function confStateOfVoters(voters: readonly number[], learners: readonly number[] = []): ConfState {
+export function confStateOfVoters(
+  voters: readonly number[],
+  learners: readonly number[] = [],
+): ConfState {
   return { voters, learners, votersOutgoing: [], learnersNext: [], autoLeave: false };
 }
 
@@ -48,7 +59,12 @@ export class RaftNetwork {
   constructor(ids: readonly number[], options: NetworkOptions = {}) {
     this.#options = options;
     // As after a bootstrap, all nodes start from one snapshot that contains the members.
-    const bootstrap: Snapshot = { index: 1, term: 1, confState: confStateOfVoters(ids), data: new Uint8Array(0) };
+    const bootstrap: Snapshot = {
+      index: 1,
+      term: 1,
+      confState: confStateOfVoters(ids),
+      data: new Uint8Array(0),
+    };
     for (const id of ids) this.addNode(id, bootstrap);
   }
 
@@ -60,7 +76,14 @@ export class RaftNetwork {
       storage.setHardState({ term: bootstrap.term, vote: 0, commit: bootstrap.index });
     }
     const confState = bootstrap?.confState ?? confStateOfVoters([]);
-    this.nodes.set(id, { id, storage, raw: this.#start(id, storage, bootstrap?.index ?? 0), applied: [], readStates: [], confState });
+    this.nodes.set(id, {
+      id,
+      storage,
+      raw: this.#start(id, storage, bootstrap?.index ?? 0),
+      applied: [],
+      readStates: [],
+      confState,
+    });
   }
 
   node(id: number): NetworkNode {
@@ -77,7 +100,11 @@ export class RaftNetwork {
   restart(id: number): void {
     const node = this.node(id);
     this.#removeFromQueue((message) => message.to === id);
-    node.raw = this.#start(id, node.storage, node.applied.at(-1)?.index ?? node.storage.firstIndex() - 1);
+    node.raw = this.#start(
+      id,
+      node.storage,
+      node.applied.at(-1)?.index ?? node.storage.firstIndex() - 1,
+    );
   }
 
   isolate(...ids: readonly number[]): void {
@@ -140,11 +167,18 @@ export class RaftNetwork {
   }
 
   leaders(): number[] {
-    return [...this.nodes.values()].filter((node) => node.raw.status().role === "StateLeader").map((node) => node.id);
+    return [...this.nodes.values()]
+      .filter((node) => node.raw.status().role === "StateLeader")
+      .map((node) => node.id);
   }
 
   #start(id: number, storage: MemoryStorage, applied: number): RawNode {
-    const defaults = { electionTick: ELECTION_TICK, heartbeatTick: 1, rng: () => 0, asyncStorageWrites: true };
+    const defaults = {
+      electionTick: ELECTION_TICK,
+      heartbeatTick: 1,
+      rng: () => 0,
+      asyncStorageWrites: true,
+    };
     return new RawNode({ ...defaults, ...this.#options, id, storage, applied });
   }
 
@@ -159,7 +193,8 @@ export class RaftNetwork {
   }
 
   #write(node: NetworkNode, message: Message): void {
-    if (message.term !== 0) node.storage.setHardState({ term: message.term, vote: message.vote, commit: message.commit });
+    if (message.term !== 0)
+      node.storage.setHardState({ term: message.term, vote: message.vote, commit: message.commit });
     if (message.snapshot !== undefined) {
       node.storage.applySnapshot(message.snapshot);
       node.confState = message.snapshot.confState;
@@ -170,7 +205,8 @@ export class RaftNetwork {
 
   #apply(node: NetworkNode, message: Message): void {
     for (const entry of message.entries) {
-      if (entry.type !== "EntryNormal") node.confState = node.raw.applyConfChange(decodeConfChange(entry.type, entry.data));
+      if (entry.type !== "EntryNormal")
+        node.confState = node.raw.applyConfChange(decodeConfChange(entry.type, entry.data));
       node.applied.push(entry);
     }
     for (const response of message.responses ?? []) this.#send(response);
@@ -182,7 +218,8 @@ export class RaftNetwork {
       return;
     }
     this.sent.push(message);
-    if (this.#isolated.has(message.from) || this.#isolated.has(message.to) || this.lose(message)) return;
+    if (this.#isolated.has(message.from) || this.#isolated.has(message.to) || this.lose(message))
+      return;
     this.#queue.push(message);
   }
 

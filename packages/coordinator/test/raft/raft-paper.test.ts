@@ -1,4 +1,7 @@
-/** One test for each key sentence of the Raft paper (Ongaro and Ousterhout, extended version). The sentence is the test's name. */
+/**
+ * One test for each key sentence of the Raft paper (Ongaro and Ousterhout, extended version). The
+ * sentence is the test's name.
+ */
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../src/raft/message.ts";
 import { RawNode } from "../../src/raft/raw-node.ts";
@@ -8,16 +11,33 @@ import { bytes, confStateOfVoters, ELECTION_TICK, RaftNetwork } from "./raft-net
 
 const VOTERS = [1, 2, 3];
 
-/** A single node of a cluster of three, with a given log and hard state. The test plays the other two. */
-function lone(options: { terms?: readonly number[]; hardState?: HardState; rng?: () => number } = {}): {
+/**
+ * A single node of a cluster of three, with a given log and hard state. The test plays the other
+ * two.
+ */
+function lone(
+  options: { terms?: readonly number[]; hardState?: HardState; rng?: () => number } = {},
+): {
   raw: RawNode;
   storage: MemoryStorage;
 } {
   const storage = new MemoryStorage();
-  storage.applySnapshot({ index: 1, term: 1, confState: confStateOfVoters(VOTERS), data: new Uint8Array(0) });
+  storage.applySnapshot({
+    index: 1,
+    term: 1,
+    confState: confStateOfVoters(VOTERS),
+    data: new Uint8Array(0),
+  });
   storage.append((options.terms ?? []).map((term, at) => entry(at + 2, term)));
   storage.setHardState(options.hardState ?? { term: 1, vote: 0, commit: 1 });
-  const raw = new RawNode({ id: 1, electionTick: ELECTION_TICK, heartbeatTick: 1, storage, applied: 1, rng: options.rng ?? (() => 0) });
+  const raw = new RawNode({
+    id: 1,
+    electionTick: ELECTION_TICK,
+    heartbeatTick: 1,
+    storage,
+    applied: 1,
+    rng: options.rng ?? (() => 0),
+  });
   return { raw, storage };
 }
 
@@ -72,7 +92,13 @@ describe("§5.1 Raft basics", () => {
 
   it("if a server receives a request with a stale term number, it rejects the request", () => {
     const { raw, storage } = lone({ hardState: { term: 5, vote: 0, commit: 1 } });
-    const stale = createMessage("MsgApp", 1, { from: 2, term: 4, index: 1, logTerm: 1, entries: [entry(2, 4)] });
+    const stale = createMessage("MsgApp", 1, {
+      from: 2,
+      term: 4,
+      index: 1,
+      logTerm: 1,
+      entries: [entry(2, 4)],
+    });
     expect(answersOf(raw, storage, stale)).toEqual([]);
     expect(storage.lastIndex()).toBe(1);
     expect(raw.status().lead).toBe(0);
@@ -124,10 +150,16 @@ describe("§5.2 Leader election", () => {
 
   it("each server will vote for at most one candidate in a given term, on a first-come-first-served basis", () => {
     const { raw, storage } = lone();
-    expect(answersOf(raw, storage, voteRequest(2, 2, 1, 1))).toMatchObject([{ type: "MsgVoteResp", to: 2, reject: false }]);
-    expect(answersOf(raw, storage, voteRequest(3, 2, 9, 9))).toMatchObject([{ type: "MsgVoteResp", to: 3, reject: true }]);
+    expect(answersOf(raw, storage, voteRequest(2, 2, 1, 1))).toMatchObject([
+      { type: "MsgVoteResp", to: 2, reject: false },
+    ]);
+    expect(answersOf(raw, storage, voteRequest(3, 2, 9, 9))).toMatchObject([
+      { type: "MsgVoteResp", to: 3, reject: true },
+    ]);
     // The same candidate asks again, because the response was lost.
-    expect(answersOf(raw, storage, voteRequest(2, 2, 1, 1))).toMatchObject([{ type: "MsgVoteResp", to: 2, reject: false }]);
+    expect(answersOf(raw, storage, voteRequest(2, 2, 1, 1))).toMatchObject([
+      { type: "MsgVoteResp", to: 2, reject: false },
+    ]);
   });
 
   it("a vote is on stable storage before it is answered, and survives a restart", () => {
@@ -138,8 +170,16 @@ describe("§5.2 Leader election", () => {
     expect(ready.hardState).toEqual({ term: 2, vote: 2, commit: 1 });
     expect(ready.messages.map((message) => message.type)).toEqual(["MsgVoteResp"]);
     storage.setHardState(ready.hardState!);
-    const restarted = new RawNode({ id: 1, electionTick: ELECTION_TICK, heartbeatTick: 1, storage, rng: () => 0 });
-    expect(answersOf(restarted, storage, voteRequest(3, 2, 9, 9))).toMatchObject([{ reject: true }]);
+    const restarted = new RawNode({
+      id: 1,
+      electionTick: ELECTION_TICK,
+      heartbeatTick: 1,
+      storage,
+      rng: () => 0,
+    });
+    expect(answersOf(restarted, storage, voteRequest(3, 2, 9, 9))).toMatchObject([
+      { reject: true },
+    ]);
   });
 
   it("only the first answer of a voter counts", () => {
@@ -156,7 +196,10 @@ describe("§5.2 Leader election", () => {
   it("a vote in a term that was already known must be synced too", () => {
     const { raw } = lone({ hardState: { term: 2, vote: 0, commit: 1 } });
     raw.step(voteRequest(2, 2, 1, 1));
-    expect(raw.ready()).toMatchObject({ mustSync: true, hardState: { term: 2, vote: 2, commit: 1 } });
+    expect(raw.ready()).toMatchObject({
+      mustSync: true,
+      hardState: { term: 2, vote: 2, commit: 1 },
+    });
   });
 
   it("a vote is kept when the node falls back to follower within the term", () => {
@@ -207,7 +250,10 @@ describe("§5.3 Log replication", () => {
     const ready = network.raw(1).ready();
     const appends = ready.messages.filter((message) => message.type === "MsgApp");
     expect(appends.map((message) => message.to)).toEqual([2, 3]);
-    expect(appends.map((message) => message.entries.map((one) => [one.term, one.index]))).toEqual([[[2, 3]], [[2, 3]]]);
+    expect(appends.map((message) => message.entries.map((one) => [one.term, one.index]))).toEqual([
+      [[2, 3]],
+      [[2, 3]],
+    ]);
     expect(ready.entries).toEqual(appends[0]!.entries);
   });
 
@@ -225,11 +271,25 @@ describe("§5.3 Log replication", () => {
 
   it("the leader counts its own copy of an entry only after it is durable", () => {
     const storage = new MemoryStorage();
-    storage.applySnapshot({ index: 1, term: 1, confState: confStateOfVoters([1]), data: new Uint8Array(0) });
-    const config = { id: 1, electionTick: ELECTION_TICK, heartbeatTick: 1, storage, applied: 1, asyncStorageWrites: true, rng: () => 0 };
+    storage.applySnapshot({
+      index: 1,
+      term: 1,
+      confState: confStateOfVoters([1]),
+      data: new Uint8Array(0),
+    });
+    const config = {
+      id: 1,
+      electionTick: ELECTION_TICK,
+      heartbeatTick: 1,
+      storage,
+      applied: 1,
+      asyncStorageWrites: true,
+      rng: () => 0,
+    };
     const raw = new RawNode(config);
     const finishWrite = (message: Message) => {
-      if (message.term !== 0) storage.setHardState({ term: message.term, vote: message.vote, commit: message.commit });
+      if (message.term !== 0)
+        storage.setHardState({ term: message.term, vote: message.vote, commit: message.commit });
       storage.append(message.entries);
       for (const response of message.responses ?? []) raw.step(response);
     };
@@ -240,7 +300,10 @@ describe("§5.3 Log replication", () => {
     expect(raw.status().role).toBe("StateLeader");
     raw.propose(bytes("x"));
     const [append] = raw.ready().messages;
-    expect(append).toMatchObject({ type: "MsgStorageAppend", entries: [{ index: 2 }, { index: 3 }] });
+    expect(append).toMatchObject({
+      type: "MsgStorageAppend",
+      entries: [{ index: 2 }, { index: 3 }],
+    });
     expect(raw.status().commit).toBe(1);
     finishWrite(append!);
     expect(raw.status().commit).toBe(3);
@@ -259,22 +322,45 @@ describe("§5.3 Log replication", () => {
       [3, 1],
       [4, 3],
     ] as const) {
-      const append = createMessage("MsgApp", 1, { from: 2, term: 3, index, logTerm, entries: [entry(index + 1, 3)] });
-      expect(answersOf(raw, storage, append)).toMatchObject([{ type: "MsgAppResp", reject: true, index }]);
+      const append = createMessage("MsgApp", 1, {
+        from: 2,
+        term: 3,
+        index,
+        logTerm,
+        entries: [entry(index + 1, 3)],
+      });
+      expect(answersOf(raw, storage, append)).toMatchObject([
+        { type: "MsgAppResp", reject: true, index },
+      ]);
       expect(storage.lastIndex()).toBe(3);
     }
   });
 
   it("conflicting entries in follower logs are overwritten with entries from the leader's log", () => {
     const { raw, storage } = lone({ terms: [1, 1, 1], hardState: { term: 1, vote: 0, commit: 1 } });
-    const append = createMessage("MsgApp", 1, { from: 2, term: 3, index: 2, logTerm: 1, entries: [entry(3, 3)] });
+    const append = createMessage("MsgApp", 1, {
+      from: 2,
+      term: 3,
+      index: 2,
+      logTerm: 1,
+      entries: [entry(3, 3)],
+    });
     expect(answersOf(raw, storage, append)).toMatchObject([{ reject: false, index: 3 }]);
-    expect(storage.entries(2, storage.lastIndex() + 1, Number.POSITIVE_INFINITY).map((one) => one.term)).toEqual([1, 3]);
+    expect(
+      storage.entries(2, storage.lastIndex() + 1, Number.POSITIVE_INFINITY).map((one) => one.term),
+    ).toEqual([1, 3]);
   });
 
   it("a late append deletes no entries, because only conflicting entries are removed", () => {
     const { raw, storage } = lone({ terms: [2, 2, 2], hardState: { term: 2, vote: 0, commit: 1 } });
-    const late = createMessage("MsgApp", 1, { from: 2, term: 2, index: 1, logTerm: 1, entries: [entry(2, 2)], commit: 1 });
+    const late = createMessage("MsgApp", 1, {
+      from: 2,
+      term: 2,
+      index: 1,
+      logTerm: 1,
+      entries: [entry(2, 2)],
+      commit: 1,
+    });
     expect(answersOf(raw, storage, late)).toMatchObject([{ reject: false, index: 2 }]);
     expect(storage.lastIndex()).toBe(4);
     const empty = createMessage("MsgApp", 1, { from: 2, term: 2, index: 1, logTerm: 1 });
@@ -284,7 +370,18 @@ describe("§5.3 Log replication", () => {
 
   it("a follower commits up to the leader's commit index, but no further than the last entry this append brought", () => {
     const { raw, storage } = lone({ terms: [1, 1], hardState: { term: 1, vote: 0, commit: 1 } });
-    answersOf(raw, storage, createMessage("MsgApp", 1, { from: 2, term: 2, index: 1, logTerm: 1, entries: [entry(2, 1)], commit: 3 }));
+    answersOf(
+      raw,
+      storage,
+      createMessage("MsgApp", 1, {
+        from: 2,
+        term: 2,
+        index: 1,
+        logTerm: 1,
+        entries: [entry(2, 1)],
+        commit: 3,
+      }),
+    );
     expect(raw.status().commit).toBe(2);
   });
 
@@ -328,7 +425,9 @@ describe("§5.3 Log replication", () => {
     const before = network.raw(1).status().progress[1]!;
     const { term } = network.raw(1);
     network.sent.length = 0;
-    network.inject(createMessage("MsgAppResp", 1, { from: 2, term, index: 1, reject: true, rejectHint: 0 }));
+    network.inject(
+      createMessage("MsgAppResp", 1, { from: 2, term, index: 1, reject: true, rejectHint: 0 }),
+    );
     const after = network.raw(1).status().progress[1]!;
     expect(after.match).toBe(before.match);
     expect(after.next).toBe(before.next);
@@ -347,7 +446,10 @@ describe("§5.4 Safety", () => {
       { last: [9, 1], grants: false, why: "longer, earlier term" },
     ] as const;
     for (const { last, grants, why } of cases) {
-      const { raw, storage } = lone({ terms: [1, 1, 2], hardState: { term: 2, vote: 0, commit: 1 } });
+      const { raw, storage } = lone({
+        terms: [1, 1, 2],
+        hardState: { term: 2, vote: 0, commit: 1 },
+      });
       const [answer] = answersOf(raw, storage, voteRequest(2, 3, last[0], last[1]));
       expect(answer!.reject, why).toBe(!grants);
     }
@@ -367,18 +469,24 @@ describe("§5.4 Safety", () => {
     network.lose = (message) => message.type === "MsgApp";
     network.elect(5);
     expect(network.leaders()).toEqual([1, 5]);
-    // (c) 1 leads again and replicates its old entry to 3, which makes a majority. The entry of its new term is lost on the way.
+    // (c) 1 leads again and replicates its old entry to 3, which makes a majority. The entry of its
+    // new term is lost on the way.
     network.heal();
     network.isolate(4, 5);
     network.restart(1);
     const lacksOld = (id: number) => network.node(id).storage.lastIndex() < oldIndex;
-    network.lose = (message) => message.type === "MsgApp" && message.index === oldIndex && !lacksOld(message.to);
+    network.lose = (message) =>
+      message.type === "MsgApp" && message.index === oldIndex && !lacksOld(message.to);
     // The first election fails, because 3 has already voted for 5 in that term.
     network.elect(1);
     network.elect(1);
     expect(network.leaders()).toEqual([1, 5]);
     for (let round = 0; round < 3; round++) network.tick(1);
-    expect([1, 2, 3].map(lacksOld), "the old entry is on a majority").toEqual([false, false, false]);
+    expect([1, 2, 3].map(lacksOld), "the old entry is on a majority").toEqual([
+      false,
+      false,
+      false,
+    ]);
     const { term } = network.raw(1).status();
     // Node 2 confirms it too. Everything sent to it so far contained the new entry and was lost.
     network.inject(createMessage("MsgAppResp", 1, { from: 2, term, index: oldIndex }));
@@ -448,9 +556,12 @@ describe("§6 and thesis 9.6: disruptive servers", () => {
   it("with pre-vote, a node in a higher term can rejoin the cluster", () => {
     const network = new RaftNetwork(VOTERS, { preVote: true, checkQuorum: true });
     network.elect(1);
-    // Node 3 has been in a later term, so it ignores the leader. The leader must learn of that term.
+    // Node 3 has been in a later term, so it ignores the leader. The leader must learn of that
+    // term.
     network.isolate(3);
-    network.node(3).storage.setHardState({ term: 8, vote: 0, commit: network.raw(3).status().commit });
+    network
+      .node(3)
+      .storage.setHardState({ term: 8, vote: 0, commit: network.raw(3).status().commit });
     network.restart(3);
     network.heal();
     network.tick(1);
@@ -482,8 +593,17 @@ describe("§7 Log compaction", () => {
 
   it("if the snapshot describes a prefix of the follower's log, the entries following it are retained", () => {
     const { raw, storage } = lone({ terms: [1, 1, 1], hardState: { term: 1, vote: 0, commit: 1 } });
-    const snapshot = { index: 3, term: 1, confState: confStateOfVoters(VOTERS), data: new Uint8Array(0) };
-    const answers = answersOf(raw, storage, createMessage("MsgSnap", 1, { from: 2, term: 1, snapshot }));
+    const snapshot = {
+      index: 3,
+      term: 1,
+      confState: confStateOfVoters(VOTERS),
+      data: new Uint8Array(0),
+    };
+    const answers = answersOf(
+      raw,
+      storage,
+      createMessage("MsgSnap", 1, { from: 2, term: 1, snapshot }),
+    );
     expect(answers).toMatchObject([{ type: "MsgAppResp", index: 3 }]);
     expect(storage.lastIndex()).toBe(4);
     expect(raw.status().commit).toBe(3);
@@ -491,14 +611,23 @@ describe("§7 Log compaction", () => {
 
   it("a snapshot older than the commit index changes nothing", () => {
     const { raw, storage } = lone({ terms: [1, 1, 1], hardState: { term: 1, vote: 0, commit: 4 } });
-    const snapshot = { index: 3, term: 1, confState: confStateOfVoters(VOTERS), data: new Uint8Array(0) };
-    expect(answersOf(raw, storage, createMessage("MsgSnap", 1, { from: 2, term: 1, snapshot }))).toMatchObject([{ index: 4 }]);
+    const snapshot = {
+      index: 3,
+      term: 1,
+      confState: confStateOfVoters(VOTERS),
+      data: new Uint8Array(0),
+    };
+    expect(
+      answersOf(raw, storage, createMessage("MsgSnap", 1, { from: 2, term: 1, snapshot })),
+    ).toMatchObject([{ index: 4 }]);
     expect(storage.lastIndex()).toBe(4);
     // Also if the log no longer contains that entry, so that it can't be compared.
     storage.createSnapshot(4, confStateOfVoters(VOTERS), new Uint8Array(0));
     storage.compact(4);
     const older = { ...snapshot, index: 2 };
-    expect(answersOf(raw, storage, createMessage("MsgSnap", 1, { from: 2, term: 1, snapshot: older }))).toMatchObject([{ index: 4 }]);
+    expect(
+      answersOf(raw, storage, createMessage("MsgSnap", 1, { from: 2, term: 1, snapshot: older })),
+    ).toMatchObject([{ index: 4 }]);
     expect(raw.committedIndex).toBe(4);
   });
 });

@@ -1,4 +1,7 @@
-/** Linearizable reads: what must hold before a read index is returned (thesis 6.4, and bugs in other implementations). */
+/**
+ * Linearizable reads: what must hold before a read index is returned (thesis 6.4, and bugs in other
+ * implementations).
+ */
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../src/raft/message.ts";
 import { ReadOnly } from "../../src/raft/read-only.ts";
@@ -113,9 +116,15 @@ describe("ReadIndex", () => {
     const network = new RaftNetwork(VOTERS);
     network.elect(1);
     network.isolate(1);
-    const outcomes = Array.from({ length: PENDING_READS_MAX }, () => network.raw(1).readIndex(bytes("r")).kind);
+    const outcomes = Array.from(
+      { length: PENDING_READS_MAX },
+      () => network.raw(1).readIndex(bytes("r")).kind,
+    );
     expect(new Set(outcomes)).toEqual(new Set(["accepted"]));
-    expect(network.raw(1).readIndex(bytes("r"))).toEqual({ kind: "dropped", reason: "pendingReadsLimit" });
+    expect(network.raw(1).readIndex(bytes("r"))).toEqual({
+      kind: "dropped",
+      reason: "pendingReadsLimit",
+    });
   });
 
   it("counts a late heartbeat response only for reads from before that heartbeat", () => {
@@ -126,7 +135,8 @@ describe("ReadIndex", () => {
     network.raw(1).readIndex(bytes("same context"));
     network.settle();
     const late = network.sentOf("MsgHeartbeatResp").at(-1)!;
-    // Meanwhile 1 is cut off, another leader commits, and 1 gets a read with the same context again.
+    // Meanwhile 1 is cut off, another leader commits, and 1 gets a read with the same context
+    // again.
     network.isolate(1);
     network.raw(1).readIndex(bytes("same context"));
     network.settle();
@@ -150,7 +160,9 @@ describe("lease-based reads", () => {
   });
 
   it("require the quorum check, and forbid followers to forget the leader", () => {
-    expect(() => new RaftNetwork(VOTERS, { readOnly: "leaseBased" })).toThrow("check quorum must be on");
+    expect(() => new RaftNetwork(VOTERS, { readOnly: "leaseBased" })).toThrow(
+      "check quorum must be on",
+    );
     const network = new RaftNetwork(VOTERS, { readOnly: "leaseBased", checkQuorum: true });
     network.elect(1);
     expect(network.raw(2).forgetLeader()).toEqual({ kind: "dropped", reason: "leaseBasedReads" });
@@ -161,9 +173,17 @@ describe("lease-based reads", () => {
 describe("ReadOnly", () => {
   it("confirms reads in the order in which they arrived", () => {
     const reads = new ReadOnly();
-    const membership = { incoming: VOTERS, outgoing: [], learners: [], learnersNext: [], autoLeave: false };
+    const membership = {
+      incoming: VOTERS,
+      outgoing: [],
+      learners: [],
+      learnersNext: [],
+      autoLeave: false,
+    };
     const request = (name: string) =>
-      createMessage("MsgReadIndex", 0, { entries: [{ term: 0, index: 0, type: "EntryNormal", data: bytes(name) }] });
+      createMessage("MsgReadIndex", 0, {
+        entries: [{ term: 0, index: 0, type: "EntryNormal", data: bytes(name) }],
+      });
     reads.add(5, request("a"));
     const first = reads.heartbeatContext();
     reads.add(6, request("b"));

@@ -1,6 +1,7 @@
 /**
- * Random schedules of a small cluster: messages are lost, repeated and reordered, nodes crash during writes, leadership is transferred, members
- * change. After every step, the properties of the Raft paper (figure 3) must hold. A failure prints the seed that reproduces it.
+ * Random schedules of a small cluster: messages are lost, repeated and reordered, nodes crash
+ * during writes, leadership is transferred, members change. After every step, the properties of the
+ * Raft paper (figure 3) must hold. A failure prints the seed that reproduces it.
  */
 import { describe, expect, it } from "vitest";
 import type { ConfChange } from "../../src/raft/conf-change.ts";
@@ -60,7 +61,16 @@ class Simulation {
       const storage = new MemoryStorage();
       storage.applySnapshot({ index: 1, term: 1, confState, data: new Uint8Array(0) });
       storage.setHardState({ term: 1, vote: 0, commit: 1 });
-      return { id, storage, raw: this.start(id, storage, 1), appendWork: [], applyWork: [], local: [], applied: [], confState };
+      return {
+        id,
+        storage,
+        raw: this.start(id, storage, 1),
+        appendWork: [],
+        applyWork: [],
+        local: [],
+        applied: [],
+        confState,
+      };
     });
   }
 
@@ -120,7 +130,8 @@ class Simulation {
   }
 
   write(node: SimulatedNode, message: Message): void {
-    if (message.term !== 0) node.storage.setHardState({ term: message.term, vote: message.vote, commit: message.commit });
+    if (message.term !== 0)
+      node.storage.setHardState({ term: message.term, vote: message.vote, commit: message.commit });
     node.storage.append(message.entries);
   }
 
@@ -135,7 +146,8 @@ class Simulation {
       this.history.set(entry.index, described);
       expect(entry.index, "applied in order, once").toBe((node.applied.at(-1)?.index ?? 1) + 1);
       node.applied.push(entry);
-      if (entry.type !== "EntryNormal") this.applyChange(node, decodeConfChange(entry.type, entry.data));
+      if (entry.type !== "EntryNormal")
+        this.applyChange(node, decodeConfChange(entry.type, entry.data));
     }
     this.respond(node, message);
   }
@@ -174,26 +186,43 @@ class Simulation {
 
   /** Loses pending writes, except for a random part of them. */
   crash(node: SimulatedNode): void {
-    while (node.appendWork.length > 0 && this.random() < 0.5) this.write(node, node.appendWork.shift()!);
+    while (node.appendWork.length > 0 && this.random() < 0.5)
+      this.write(node, node.appendWork.shift()!);
     node.appendWork = [];
     node.applyWork = [];
     node.local = [];
     const applied = node.applied.at(-1)?.index ?? 1;
     const { hardState } = node.storage.initialState();
-    // The commit index is not flushed separately. The applied state proves that at least this much was committed.
+    // The commit index is not flushed separately. The applied state proves that at least this much
+    // was committed.
     const storage = new MemoryStorage();
-    storage.applySnapshot({ index: 1, term: 1, confState: node.confState, data: new Uint8Array(0) });
+    storage.applySnapshot({
+      index: 1,
+      term: 1,
+      confState: node.confState,
+      data: new Uint8Array(0),
+    });
     const last = node.storage.lastIndex();
     storage.append(last < 2 ? [] : node.storage.entries(2, last + 1, Number.POSITIVE_INFINITY));
-    storage.setHardState({ ...hardState, commit: Math.max(applied, Math.min(hardState.commit, last)) });
+    storage.setHardState({
+      ...hardState,
+      commit: Math.max(applied, Math.min(hardState.commit, last)),
+    });
     node.storage = storage;
     node.raw = this.start(node.id, storage, applied);
   }
 
   proposeChange(node: SimulatedNode): void {
     if (!this.withMembership) return;
-    const types = ["ConfChangeAddNode", "ConfChangeRemoveNode", "ConfChangeAddLearnerNode"] as const;
-    const changes = Array.from({ length: 1 + Math.floor(this.random() * 3) }, () => ({ type: this.pick(types), nodeId: this.pick(IDS) }));
+    const types = [
+      "ConfChangeAddNode",
+      "ConfChangeRemoveNode",
+      "ConfChangeAddLearnerNode",
+    ] as const;
+    const changes = Array.from({ length: 1 + Math.floor(this.random() * 3) }, () => ({
+      type: this.pick(types),
+      nodeId: this.pick(IDS),
+    }));
     node.raw.proposeConfChange({ transition: "ConfChangeTransitionAuto", changes });
   }
 
@@ -249,7 +278,9 @@ function run(seed: number, withMembership: boolean): Simulation {
     simulation.checkLogs();
     return simulation;
   } catch (error) {
-    throw new Error(`seed ${seed}, membership changes ${withMembership ? "on" : "off"}`, { cause: error });
+    throw new Error(`seed ${seed}, membership changes ${withMembership ? "on" : "off"}`, {
+      cause: error,
+    });
   }
 }
 
@@ -264,7 +295,9 @@ describe("random schedules", () => {
       leader!.raw.propose(bytes("last"));
       simulation.heal();
       for (const [at, node] of simulation.nodes.entries()) {
-        expect(node.applied.length, `seed ${seed}: node ${node.id} applies again`).toBeGreaterThan(before[at]!);
+        expect(node.applied.length, `seed ${seed}: node ${node.id} applies again`).toBeGreaterThan(
+          before[at]!,
+        );
         expect(text(node.applied.at(-1)!.data)).toBe("last");
       }
       applied += simulation.history.size;
@@ -276,7 +309,9 @@ describe("random schedules", () => {
     let changes = 0;
     for (let seed = 1001; seed <= 1000 + SEEDS; seed++) {
       const simulation = run(seed, true);
-      changes += [...simulation.history.values()].filter((entry) => entry.includes("ConfChange")).length;
+      changes += [...simulation.history.values()].filter((entry) =>
+        entry.includes("ConfChange"),
+      ).length;
     }
     expect(changes, "members did change").toBeGreaterThan(SEEDS);
   });

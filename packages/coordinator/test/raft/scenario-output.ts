@@ -1,4 +1,7 @@
-/** Collects the output of scenario directives: text and log lines in one stream, with log levels and indented sections. */
+/**
+ * Collects the output of scenario directives: text and log lines in one stream, with log levels and
+ * indented sections.
+ */
 import type { RaftLogger } from "../../src/raft/raft-logger.ts";
 
 const LEVELS = ["DEBUG", "INFO", "WARN", "ERROR", "FATAL", "NONE"];

@@ -1,4 +1,7 @@
-/** The expected time and cost of a step with few measurements, estimated from the agent's other skills and from other agents. */
+/**
+ * The expected time and cost of a step with few measurements, estimated from the agent's other
+ * skills and from other agents.
+ */
 import type { SkillStatistics } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -8,12 +11,25 @@ import { ROUTER_DEFAULTS, route } from "../../src/rules/routing/router.ts";
 import { initialStatistics } from "../../src/rules/routing/statistics.ts";
 
 const { poolWeight } = ROUTER_DEFAULTS;
-const row = (samples: number, latencyMs: number): SkillStatistics => ({ ...initialStatistics(0.9), samples, latencyMs });
-const agent = (name: string, skills: RoutingCandidate["skills"]): RoutingCandidate => ({
-  ...{ agent: name, skills, inFlight: 0, capacity: 4 },
-  ...{ affinity: 0, lastTurnAffinity: 0, hasExamples: false },
+const row = (samples: number, latencyMs: number): SkillStatistics => ({
+  ...initialStatistics(0.9),
+  samples,
+  latencyMs,
 });
-const timeOf = (candidate: RoutingCandidate, all: readonly RoutingCandidate[], skill = "write"): number =>
+const agent = (name: string, skills: RoutingCandidate["skills"]): RoutingCandidate => ({
+  agent: name,
+  skills,
+  inFlight: 0,
+  capacity: 4,
+  affinity: 0,
+  lastTurnAffinity: 0,
+  hasExamples: false,
+});
+const timeOf = (
+  candidate: RoutingCandidate,
+  all: readonly RoutingCandidate[],
+  skill = "write",
+): number =>
   expectationOf(candidate, [{ skill, share: 1 }], poolOf(all, poolWeight)!, poolWeight).serviceMs;
 
 describe("the expected time of a step", () => {
@@ -24,8 +40,12 @@ describe("the expected time of a step", () => {
     });
     fc.assert(
       fc.property(fc.array(rows, { minLength: 1, maxLength: 6 }), (agents) => {
-        const all = agents.map(({ write, check }, i) => agent(`a${i}`, { write: row(...write), check: row(...check) }));
-        const measured = agents.flatMap(({ write, check }) => [write, check]).flatMap(([steps, ms]) => (steps > 0 ? [ms] : []));
+        const all = agents.map(({ write, check }, i) =>
+          agent(`a${i}`, { write: row(...write), check: row(...check) }),
+        );
+        const measured = agents
+          .flatMap(({ write, check }) => [write, check])
+          .flatMap(([steps, ms]) => (steps > 0 ? [ms] : []));
         fc.pre(measured.length > 0);
         for (const one of all) {
           expect(timeOf(one, all)).toBeGreaterThanOrEqual(Math.min(...measured) - 1e-6);
@@ -43,7 +63,11 @@ describe("the expected time of a step", () => {
   });
 
   test("is the mean over agents, not over steps, if the agent is new", () => {
-    const all = [agent("quick", { write: row(200, 500) }), agent("slow", { write: row(20, 4_000) }), agent("new", { write: row(0, 0) })];
+    const all = [
+      agent("quick", { write: row(200, 500) }),
+      agent("slow", { write: row(20, 4_000) }),
+      agent("new", { write: row(0, 0) }),
+    ];
     // Weighted by steps, it would be 818 ms.
     expect(timeOf(all[2]!, all)).toBeGreaterThan(1_500);
   });
@@ -53,7 +77,10 @@ test("an agent that is new to a skill is tried, unless it is much slower at its 
   const veteran = agent("veteran", { write: row(200, 500) });
   const chosen = (otherMs: number, steps = 200): string => {
     const fresh = agent("fresh", { write: row(0, 0), check: row(steps, otherMs) });
-    const outcome = route({ requires: { write: 1 }, hasText: false, incumbent: undefined, explore: 0 }, [veteran, fresh]);
+    const outcome = route(
+      { requires: { write: 1 }, hasText: false, incumbent: undefined, explore: 0 },
+      [veteran, fresh],
+    );
     return "refused" in outcome ? outcome.refused : outcome.agent;
   };
   expect([chosen(600), chosen(4_000), chosen(4_000, 2)]).toEqual(["fresh", "veteran", "fresh"]);

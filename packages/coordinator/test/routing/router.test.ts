@@ -1,4 +1,7 @@
-/** Routing decisions: invariants over random pools, the negative control, and a scenario for every rule and every reason. */
+/**
+ * Routing decisions: invariants over random pools, the negative control, and a scenario for every
+ * rule and every reason.
+ */
 import type { RouteReason, SkillStatistics } from "@triad/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -42,7 +45,10 @@ function decided(result: ReturnType<typeof route>): RoutedAgent {
   if ("refused" in result) throw new Error(`refused: ${result.refused}`);
   return result;
 }
-const chosen = (request: RoutingRequest, candidates: readonly RoutingCandidate[]): [string, RouteReason] => {
+const chosen = (
+  request: RoutingRequest,
+  candidates: readonly RoutingCandidate[],
+): [string, RouteReason] => {
   const { agent: name, decision } = decided(route(request, candidates));
   return [name, decision.reason];
 };
@@ -70,7 +76,12 @@ const pool = fc
   .map((list) => list.map((part, i): RoutingCandidate => ({ agent: `agent-${i}`, ...part })));
 const anyRequest = fc.record(
   {
-    requires: fc.option(fc.dictionary(fc.constantFrom("write", "check", "book"), fc.nat(3), { noNullPrototype: true }), { nil: undefined }),
+    requires: fc.option(
+      fc.dictionary(fc.constantFrom("write", "check", "book"), fc.nat(3), {
+        noNullPrototype: true,
+      }),
+      { nil: undefined },
+    ),
     hasText: fc.boolean(),
     incumbent: fc.option(fc.constantFrom("agent-0", "agent-3"), { nil: undefined }),
     incumbentBonus: unit,
@@ -89,7 +100,9 @@ test("for any pool and request, the decision is valid, adds up and is repeatable
       expect(route(request, candidates)).toEqual(result);
       const required = Object.entries(request.requires ?? {}).filter(([, weight]) => weight > 0);
       const able = candidates.filter(
-        (c) => !(request.exclude ?? []).includes(c.agent) && required.every(([skill]) => c.skills[skill] !== undefined),
+        (c) =>
+          !(request.exclude ?? []).includes(c.agent) &&
+          required.every(([skill]) => c.skills[skill] !== undefined),
       );
       if ("refused" in result) {
         expect(able).toEqual([]);
@@ -99,7 +112,9 @@ test("for any pool and request, the decision is valid, adds up and is repeatable
       expect(able.map((c) => c.agent)).toContain(result.agent);
       for (const { score, parts } of decision.candidates) {
         expect(Number.isFinite(score)).toBe(true);
-        expect(parts.time + parts.cost + parts.affinity + parts.quality + parts.incumbent).toBeCloseTo(score, 9);
+        expect(
+          parts.time + parts.cost + parts.affinity + parts.quality + parts.incumbent,
+        ).toBeCloseTo(score, 9);
       }
       expect(decision.candidates.length).toBeLessThanOrEqual(8);
       expect(decision.candidates.find((c) => c.agent === result.agent)?.score).toBe(decision.score);
@@ -117,29 +132,58 @@ test("for any pool and request, the decision is valid, adds up and is repeatable
 test("among identical agents, the least loaded one is chosen (negative control)", () => {
   const loads = fc.array(fc.nat(60), { minLength: 2, maxLength: 10 });
   fc.assert(
-    fc.property(loads, row, fc.integer({ min: 1, max: 20 }), fc.boolean(), (inFlight, statistics, capacity, byText) => {
-      const candidates = inFlight.map((load, i) =>
-        agent(`agent-${i}`, { skills: { write: statistics }, inFlight: load, capacity, affinity: 0.4, hasExamples: true }),
-      );
-      const { agent: name } = decided(route(byText ? TEXT : REQUEST, candidates));
-      expect(candidates.find((c) => c.agent === name)!.inFlight).toBe(Math.min(...inFlight));
-    }),
+    fc.property(
+      loads,
+      row,
+      fc.integer({ min: 1, max: 20 }),
+      fc.boolean(),
+      (inFlight, statistics, capacity, byText) => {
+        const candidates = inFlight.map((load, i) =>
+          agent(`agent-${i}`, {
+            skills: { write: statistics },
+            inFlight: load,
+            capacity,
+            affinity: 0.4,
+            hasExamples: true,
+          }),
+        );
+        const { agent: name } = decided(route(byText ? TEXT : REQUEST, candidates));
+        expect(candidates.find((c) => c.agent === name)!.inFlight).toBe(Math.min(...inFlight));
+      },
+    ),
   );
 });
 
 test("an agent without a required skill is not a candidate, and a weight of 0 requires nothing", () => {
   const writer = agent("writer", { skills: { write: known({ quality: 0.99 }) } });
-  const both = agent("both", { skills: { write: known({ quality: 0.3 }), check: known({ quality: 0.3 }) } });
-  expect(chosen({ ...REQUEST, requires: { write: 1, check: 0.1 } }, [writer, both])).toEqual(["both", "only"]);
-  expect(chosen({ ...REQUEST, requires: { write: 1, check: 0 } }, [writer, both])).toEqual(["writer", "best"]);
-  expect(route({ ...REQUEST, requires: { sing: 1 } }, [writer, both])).toEqual({ refused: "noCandidate" });
+  const both = agent("both", {
+    skills: { write: known({ quality: 0.3 }), check: known({ quality: 0.3 }) },
+  });
+  expect(chosen({ ...REQUEST, requires: { write: 1, check: 0.1 } }, [writer, both])).toEqual([
+    "both",
+    "only",
+  ]);
+  expect(chosen({ ...REQUEST, requires: { write: 1, check: 0 } }, [writer, both])).toEqual([
+    "writer",
+    "best",
+  ]);
+  expect(route({ ...REQUEST, requires: { sing: 1 } }, [writer, both])).toEqual({
+    refused: "noCandidate",
+  });
   expect(route(REQUEST, [])).toEqual({ refused: "noCandidate" });
 });
 
 test("an agent that always fails at one required skill loses, however good its other skills are", () => {
-  const uneven = agent("uneven", { skills: { write: known({ quality: 1 }), check: known({ done: 0.001 }) } });
-  const even = agent("even", { skills: { write: known({ quality: 0.6 }), check: known({ quality: 0.6 }) } });
-  expect(chosen({ ...REQUEST, requires: { write: 3, check: 1 } }, [uneven, even])).toEqual(["even", "best"]);
+  const uneven = agent("uneven", {
+    skills: { write: known({ quality: 1 }), check: known({ done: 0.001 }) },
+  });
+  const even = agent("even", {
+    skills: { write: known({ quality: 0.6 }), check: known({ quality: 0.6 }) },
+  });
+  expect(chosen({ ...REQUEST, requires: { write: 3, check: 1 } }, [uneven, even])).toEqual([
+    "even",
+    "best",
+  ]);
 });
 
 test("quality, reliability, speed and price each decide if everything else is equal", () => {
@@ -150,7 +194,10 @@ test("quality, reliability, speed and price each decide if everything else is eq
     [{ costUsd: 0.0001 }, { costUsd: 0.02 }],
   ];
   for (const [better, worse] of pairs) {
-    const candidates = [agent("worse", { skills: { write: known(worse) } }), agent("better", { skills: { write: known(better) } })];
+    const candidates = [
+      agent("worse", { skills: { write: known(worse) } }),
+      agent("better", { skills: { write: known(better) } }),
+    ];
     expect(chosen(REQUEST, candidates)).toEqual(["better", "best"]);
   }
 });
@@ -161,7 +208,10 @@ test("a long queue outweighs better quality, and an agent without free workers i
   expect(chosen(REQUEST, [good, fair])).toEqual(["fair", "best"]);
   expect(chosen(REQUEST, [{ ...good, inFlight: 3 }, fair])).toEqual(["good", "best"]);
   expect(chosen(REQUEST, [{ ...good, capacity: 0 }])).toEqual(["good", "only"]);
-  expect(chosen(REQUEST, [agent("down", { capacity: 0 }), agent("up", { inFlight: 15 })])).toEqual(["up", "best"]);
+  expect(chosen(REQUEST, [agent("down", { capacity: 0 }), agent("up", { inFlight: 15 })])).toEqual([
+    "up",
+    "best",
+  ]);
 });
 
 test("the least loaded agent within ten percent of the best score is chosen", () => {
@@ -175,21 +225,35 @@ test("the least loaded agent within ten percent of the best score is chosen", ()
 test("the incumbent stays until another agent leads by the hysteresis and a standard error", () => {
   const incumbent = agent("incumbent", { skills: { write: known({ quality: 0.8 }) } });
   const request = { ...REQUEST, incumbent: "incumbent" };
-  const rival = (quality: number): RoutingCandidate => agent("rival", { skills: { write: known({ quality }) } });
+  const rival = (quality: number): RoutingCandidate =>
+    agent("rival", { skills: { write: known({ quality }) } });
   expect(chosen(request, [rival(0.83), incumbent])).toEqual(["incumbent", "incumbent"]);
   expect(chosen(request, [rival(0.7), incumbent])).toEqual(["incumbent", "best"]);
   expect(chosen(request, [rival(0.99), incumbent])).toEqual(["rival", "best"]);
   // The less is known about the incumbent, the larger its standard error and the longer it stays.
-  const unknown = agent("incumbent", { skills: { write: known({ quality: 0.8, qualityWeight: 8 }) } });
+  const unknown = agent("incumbent", {
+    skills: { write: known({ quality: 0.8, qualityWeight: 8 }) },
+  });
   expect(chosen(request, [rival(0.95), unknown])).toEqual(["incumbent", "incumbent"]);
   expect(chosen(request, [rival(0.95), incumbent])).toEqual(["rival", "best"]);
   // An agent without the required skill is not a candidate, even as the incumbent.
-  expect(chosen(request, [rival(0.3), agent("incumbent", { skills: {} })])).toEqual(["rival", "only"]);
+  expect(chosen(request, [rival(0.3), agent("incumbent", { skills: {} })])).toEqual([
+    "rival",
+    "only",
+  ]);
 });
 
 test("routing by text considers only agents with examples, and ignores speed and price", () => {
-  const hotel = agent("hotel", { hasExamples: true, affinity: 0.5, skills: { rooms: known({ latencyMs: 9_000, costUsd: 0.5 }) } });
-  const train = agent("train", { hasExamples: true, affinity: 0.3, skills: { trains: known({ latencyMs: 1, costUsd: 0 }) } });
+  const hotel = agent("hotel", {
+    hasExamples: true,
+    affinity: 0.5,
+    skills: { rooms: known({ latencyMs: 9_000, costUsd: 0.5 }) },
+  });
+  const train = agent("train", {
+    hasExamples: true,
+    affinity: 0.3,
+    skills: { trains: known({ latencyMs: 1, costUsd: 0 }) },
+  });
   const silent = agent("silent", { affinity: 0 });
   const { agent: name, decision, requires } = decided(route(TEXT, [silent, train, hotel]));
   expect(name).toBe("hotel");
@@ -199,25 +263,37 @@ test("routing by text considers only agents with examples, and ignores speed and
   // If nobody has examples, everyone can take it.
   expect(decided(route(TEXT, [silent, agent("other")])).decision.candidates).toHaveLength(2);
   // Without a text, examples do not matter.
-  expect(decided(route({ ...TEXT, hasText: false }, [silent, hotel])).decision.candidates).toHaveLength(2);
+  expect(
+    decided(route({ ...TEXT, hasText: false }, [silent, hotel])).decision.candidates,
+  ).toHaveLength(2);
 });
 
 test("routing by text keeps the incumbent if a turn is unclear, and also counts the previous turn", () => {
   const hotel = (affinity: number, lastTurnAffinity = 0): RoutingCandidate =>
     agent("hotel", { hasExamples: true, affinity, lastTurnAffinity });
-  const train = (affinity: number): RoutingCandidate => agent("train", { hasExamples: true, affinity });
+  const train = (affinity: number): RoutingCandidate =>
+    agent("train", { hasExamples: true, affinity });
   const request = { ...TEXT, incumbent: "hotel" };
   expect(chosen(request, [hotel(0.2), train(0.25)])).toEqual(["hotel", "incumbent"]);
   expect(chosen(request, [hotel(0.2), train(0.5)])).toEqual(["train", "best"]);
-  expect(chosen({ ...request, incumbentBonus: 0 }, [hotel(0.2), train(0.25)])).toEqual(["train", "best"]);
-  expect(chosen({ ...request, incumbentBonus: 0 }, [hotel(0.2, 0.7), train(0.25)])).toEqual(["hotel", "best"]);
+  expect(chosen({ ...request, incumbentBonus: 0 }, [hotel(0.2), train(0.25)])).toEqual([
+    "train",
+    "best",
+  ]);
+  expect(chosen({ ...request, incumbentBonus: 0 }, [hotel(0.2, 0.7), train(0.25)])).toEqual([
+    "hotel",
+    "best",
+  ]);
 });
 
 test("routing by text lets a queue decide only between agents that fit about equally, however long it is", () => {
   const busy = agent("busy", { hasExamples: true, affinity: 0.405, inFlight: 160 });
   const idle = agent("idle", { hasExamples: true, affinity: 0.4 });
   expect(chosen(TEXT, [busy, idle])).toEqual(["idle", "best"]);
-  expect(chosen(TEXT, [{ ...busy, affinity: 0.425, inFlight: 60_000 }, idle])).toEqual(["busy", "best"]);
+  expect(chosen(TEXT, [{ ...busy, affinity: 0.425, inFlight: 60_000 }, idle])).toEqual([
+    "busy",
+    "best",
+  ]);
 });
 
 test("a new agent is tried in one of twenty decisions, but never instead of an incumbent", () => {
@@ -234,13 +310,22 @@ test("a new agent is tried in one of twenty decisions, but never instead of an i
   const grown = { ...young, skills: { write: { ...initialStatistics(0.5), samples: 5 } } };
   expect(chosen({ ...REQUEST, explore: 0 }, [veteran, grown])).toEqual(["veteran", "best"]);
   // If the text decides, exploring would give a wrong answer.
-  const [a, b] = [veteran, newest].map((c, i) => ({ ...c, hasExamples: true, affinity: i === 0 ? 0.5 : 0.1 }));
+  const [a, b] = [veteran, newest].map((c, i) => ({
+    ...c,
+    hasExamples: true,
+    affinity: i === 0 ? 0.5 : 0.1,
+  }));
   expect(chosen({ ...TEXT, explore: 0 }, [a!, b!])).toEqual(["veteran", "best"]);
 });
 
 test("an agent that is tried is listed among the candidates, even if eight others are better", () => {
   const veterans = Array.from({ length: 12 }, (_, i) => agent(`veteran-${i}`));
-  const result = decided(route({ ...REQUEST, explore: 0 }, [...veterans, agent("newest", { skills: { write: initialStatistics(0.1) } })]));
+  const result = decided(
+    route({ ...REQUEST, explore: 0 }, [
+      ...veterans,
+      agent("newest", { skills: { write: initialStatistics(0.1) } }),
+    ]),
+  );
   expect(result.agent).toBe("newest");
   expect(result.decision.candidates).toHaveLength(8);
   expect(result.decision.candidates.at(-1)!.agent).toBe("newest");
@@ -258,7 +343,11 @@ test("if agents are equal in everything, the first one is chosen", () => {
 test("a hand-off by name goes to that agent, even if it is excluded or lacks a skill", () => {
   const candidates = [agent("a"), agent("b", { skills: { check: known() } })];
   const named = routeNamed("b", { ...REQUEST, exclude: ["b"] }, candidates);
-  expect(named).toMatchObject({ agent: "b", decision: { reason: "named", runnerUp: null }, requires: { check: 1 } });
+  expect(named).toMatchObject({
+    agent: "b",
+    decision: { reason: "named", runnerUp: null },
+    requires: { check: 1 },
+  });
   expect(routeNamed("c", REQUEST, candidates)).toEqual({ refused: "noCandidate" });
 });
 
@@ -281,9 +370,16 @@ test("an ensemble takes the best agents, weights their votes by quality, and is 
 });
 
 test("small differences in measured time do not outweigh the load", () => {
-  // Thirty measured steps that differ by 8 % say little. Without the pool's weight, the faster agent would win by noise.
-  const slow = agent("slow", { skills: { write: known({ latencyMs: 540, samples: 30 }) }, inFlight: 1 });
-  const quick = agent("quick", { skills: { write: known({ latencyMs: 460, samples: 30 }) }, inFlight: 9 });
+  // Thirty measured steps that differ by 8 % say little. Without the pool's weight, the faster
+  // agent would win by noise.
+  const slow = agent("slow", {
+    skills: { write: known({ latencyMs: 540, samples: 30 }) },
+    inFlight: 1,
+  });
+  const quick = agent("quick", {
+    skills: { write: known({ latencyMs: 460, samples: 30 }) },
+    inFlight: 9,
+  });
   expect(chosen(REQUEST, [quick, slow])).toEqual(["slow", "nearTie"]);
   const unshrunk = route(REQUEST, [quick, slow], { ...ROUTER_DEFAULTS, poolWeight: 0 });
   expect(decided(unshrunk).agent).toBe("quick");

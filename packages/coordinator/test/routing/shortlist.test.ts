@@ -1,9 +1,13 @@
-/** Which of many agents a decision examines: the same number for any team size, and nobody is left out forever. */
+/**
+ * Which of many agents a decision examines: the same number for any team size, and nobody is left
+ * out forever.
+ */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { LOOKED_AT_MAX, Shortlist } from "../../src/leader/router/shortlist.ts";
 
-const named = (count: number): readonly string[] => Array.from({ length: count }, (_, n) => `a${n}`);
+const named = (count: number): readonly string[] =>
+  Array.from({ length: count }, (_, n) => `a${n}`);
 const room = (): boolean => true;
 
 test("a small team is examined completely and in order", () => {

@@ -1,4 +1,6 @@
-/** Rows of M: which event changes which statistic and by how much, and that no input can break them. */
+/**
+ * Rows of M: which event changes which statistic and by how much, and that no input can break them.
+ */
 import type { SkillStatistics } from "@triad/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -13,7 +15,11 @@ import {
 } from "../../src/rules/routing/statistics.ts";
 
 const STEP = { serviceMs: 40, costUsd: 0.002 };
-const repeat = (stats: SkillStatistics, times: number, observe: (s: SkillStatistics) => SkillStatistics): SkillStatistics => {
+const repeat = (
+  stats: SkillStatistics,
+  times: number,
+  observe: (s: SkillStatistics) => SkillStatistics,
+): SkillStatistics => {
   let result = stats;
   for (let i = 0; i < times; i++) result = observe(result);
   return result;
@@ -37,24 +43,41 @@ test("statistics start at the declared quality, with the weight of eight judged 
 test("a committed step changes reliability, time and price, a failure only reliability, and a judgement only quality", () => {
   const before = { ...initialStatistics(0.6), done: 0.5 };
   const committed = observeCommitted(before, 1, STEP);
-  expect(committed).toMatchObject({ quality: 0.6, qualityWeight: 8, latencyMs: 40, costUsd: 0.002, samples: 1 });
+  expect(committed).toMatchObject({
+    quality: 0.6,
+    qualityWeight: 8,
+    latencyMs: 40,
+    costUsd: 0.002,
+    samples: 1,
+  });
   expect(committed.done).toBeCloseTo(0.5 + 0.5 / (8 * 0.995 + 1), 12);
   const failed = observeFailed(before, 1);
   expect(failed).toEqual({ ...before, done: failed.done, doneWeight: failed.doneWeight });
   expect(failed.done).toBeCloseTo(0.5 - 0.5 / (8 * 0.995 + 1), 12);
   const judged = observeQuality(before, 1, 1);
-  expect(judged).toEqual({ ...before, quality: judged.quality, qualityWeight: judged.qualityWeight });
+  expect(judged).toEqual({
+    ...before,
+    quality: judged.quality,
+    qualityWeight: judged.qualityWeight,
+  });
   expect(judged.quality).toBeCloseTo(0.6 + 0.4 / (8 * 0.995 + 1), 12);
 });
 
 test("a share is rounded up to sixteenths, and discounts and counts in proportion", () => {
   for (let sixteenths = 1; sixteenths <= 16; sixteenths++) {
     const after = observeFailed(initialStatistics(1), sixteenths / 16);
-    expect(after.doneWeight).toBeCloseTo(PRIOR_WEIGHT * 0.995 ** (sixteenths / 16) + sixteenths / 16, 12);
+    expect(after.doneWeight).toBeCloseTo(
+      PRIOR_WEIGHT * 0.995 ** (sixteenths / 16) + sixteenths / 16,
+      12,
+    );
   }
   // A share smaller than a sixteenth counts as one.
-  expect(observeFailed(initialStatistics(1), 1e-9)).toEqual(observeFailed(initialStatistics(1), 1 / 16));
-  expect(observeFailed(initialStatistics(1), 0.1)).toEqual(observeFailed(initialStatistics(1), 2 / 16));
+  expect(observeFailed(initialStatistics(1), 1e-9)).toEqual(
+    observeFailed(initialStatistics(1), 1 / 16),
+  );
+  expect(observeFailed(initialStatistics(1), 0.1)).toEqual(
+    observeFailed(initialStatistics(1), 2 / 16),
+  );
 });
 
 test("means follow new outcomes, and remember about two hundred", () => {
@@ -69,7 +92,8 @@ test("means follow new outcomes, and remember about two hundred", () => {
 
 test("time and price are plain means at first, and later follow a change", () => {
   let stats = initialStatistics(1);
-  for (const serviceMs of [10, 20, 60]) stats = observeCommitted(stats, 1 / 16, { serviceMs, costUsd: serviceMs / 1_000 });
+  for (const serviceMs of [10, 20, 60])
+    stats = observeCommitted(stats, 1 / 16, { serviceMs, costUsd: serviceMs / 1_000 });
   expect(stats.latencyMs).toBeCloseTo(30, 9);
   expect(stats.costUsd).toBeCloseTo(0.03, 12);
   const slower = repeat(
@@ -84,7 +108,12 @@ test("time and price are plain means at first, and later follow a change", () =>
 test("no observation makes the statistics invalid or changes the previous row", () => {
   const wild = fc.oneof(fc.double(), fc.double({ min: 0, max: 1, noNaN: true }));
   const observation = fc.oneof(
-    fc.record({ kind: fc.constant("committed" as const), share: wild, serviceMs: wild, costUsd: wild }),
+    fc.record({
+      kind: fc.constant("committed" as const),
+      share: wild,
+      serviceMs: wild,
+      costUsd: wild,
+    }),
     fc.record({ kind: fc.constant("failed" as const), share: wild }),
     fc.record({ kind: fc.constant("quality" as const), share: wild, quality: wild }),
   );

@@ -1,6 +1,6 @@
 /**
- * The log alone decides when a checkpoint is taken. Coordinators that restarted at different times have theirs at the same entries, with the same
- * hash.
+ * The log alone decides when a checkpoint is taken. Coordinators that restarted at different times
+ * have theirs at the same entries, with the same hash.
  */
 import { type Command, encodeCommands, limits } from "@triad/protocol";
 import fc from "fast-check";
@@ -8,23 +8,33 @@ import { describe, expect, it } from "vitest";
 import type { Entry } from "../../src/raft/types.ts";
 import { RELEASED } from "../../src/rules/released/rules.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
-import { Checkpoints, isCheckpointDue, stateHashAt } from "../../src/rules/state/store/checkpoint.ts";
+import {
+  Checkpoints,
+  isCheckpointDue,
+  stateHashAt,
+} from "../../src/rules/state/store/checkpoint.ts";
 import { finished, openTask, registerTeam, registerWorker, sha256 } from "../state/memory-state.ts";
 import { move, play } from "../state/random-history.ts";
 import { SingleCoordinator, TestState } from "./single-coordinator.ts";
 
 /** A log of a random history, with several commands per entry and varying time in between. */
 const log = fc
-  .tuple(fc.array(move, { minLength: 5, maxLength: 60 }), fc.infiniteStream(fc.tuple(fc.integer({ min: 0, max: 5 }), fc.nat(700))))
+  .tuple(
+    fc.array(move, { minLength: 5, maxLength: 60 }),
+    fc.infiniteStream(fc.tuple(fc.integer({ min: 0, max: 5 }), fc.nat(700))),
+  )
   .map(([moves, cuts]): readonly Entry[] => {
     // The log would not accept this history's references to stored outputs.
-    const commands = play(moves).log.map((each) => (each.type === "StepFinished" ? { ...each, output: "done" } : each));
+    const commands = play(moves).log.map((each) =>
+      each.type === "StepFinished" ? { ...each, output: "done" } : each,
+    );
     const entries: Entry[] = [];
     let at = 1_000;
     for (let start = 0; start < commands.length; ) {
       const [size, ms] = cuts.next().value as [number, number];
       at += ms;
-      const data = size === 0 ? new Uint8Array(0) : encodeCommands(at, commands.slice(start, start + size));
+      const data =
+        size === 0 ? new Uint8Array(0) : encodeCommands(at, commands.slice(start, start + size));
       entries.push({ index: entries.length + 1, term: 1, type: "EntryNormal", data });
       start += size;
     }
@@ -32,7 +42,10 @@ const log = fc
   });
 
 /** The checkpoints by entry, and the state hash that the coordinator reports after each entry. */
-function follow(entries: readonly Entry[], restartsAt: ReadonlySet<number>): { readonly checkpoints: object; readonly said: object } {
+function follow(
+  entries: readonly Entry[],
+  restartsAt: ReadonlySet<number>,
+): { readonly checkpoints: object; readonly said: object } {
   let one = new SingleCoordinator();
   const checkpoints = new Map<number, string>();
   const said = new Map<number, string>();
@@ -70,37 +83,61 @@ describe("a checkpoint", () => {
       leader.release();
       await done;
     };
-    for (const command of [registerTeam(), registerWorker("w1", "b1"), registerWorker("w2", "b2")]) await propose(command);
+    for (const command of [registerTeam(), registerWorker("w1", "b1"), registerWorker("w2", "b2")])
+      await propose(command);
     for (let n = 0; n < 40; n++) {
       const task = `t${n}`;
       await propose(
-        openTask(task, { observations: [], facts: { n, deep: { list: [n, -0, 0.1, null] } }, embedding: new Uint8Array(1024).fill(n) }),
+        openTask(task, {
+          observations: [],
+          facts: { n, deep: { list: [n, -0, 0.1, null] } },
+          embedding: new Uint8Array(1024).fill(n),
+        }),
       );
       leader.clock.advance(40);
       if (leader.state.tx.task(task)?.step?.members[0]?.state !== "assigned") continue;
-      const next = n % 3 === 0 ? { kind: "finish" as const } : { kind: "handoff" as const, requires: { [n % 2 === 0 ? "a" : "b"]: 1 } };
+      const next =
+        n % 3 === 0
+          ? { kind: "finish" as const }
+          : { kind: "handoff" as const, requires: { [n % 2 === 0 ? "a" : "b"]: 1 } };
       const evidence = { vector: new Uint8Array(256).fill(n), scale: 0.3 };
-      await propose(finished(leader.state, task, { next, evidence, facts: { [`f${n % 7}`]: n % 5 === 0 ? null : n } }));
+      await propose(
+        finished(leader.state, task, {
+          next,
+          evidence,
+          facts: { [`f${n % 7}`]: n % 5 === 0 ? null : n },
+        }),
+      );
     }
     const follower = new SingleCoordinator();
-    follower.replica.onCommitted(leader.log.map((entry) => ({ ...entry, data: entry.data.slice() })));
+    follower.replica.onCommitted(
+      leader.log.map((entry) => ({ ...entry, data: entry.data.slice() })),
+    );
     expect(leader.state.tx.meta().seq).toBeGreaterThan(40);
     expect(leader.state.checkpoint.index).toBeGreaterThan(10);
     expect([...follower.replica.checkpoints]).toEqual([...leader.replica.checkpoints]);
-    expect(new Map([...follower.state.records].sort())).toEqual(new Map([...leader.state.records].sort()));
+    expect(new Map([...follower.state.records].sort())).toEqual(
+      new Map([...leader.state.records].sort()),
+    );
   });
 
   it("is due after a number of commands or records, or an amount of log time, but never without commands", () => {
-    const almost = { commands: limits.CHECKPOINT_COMMANDS - 1, ms: limits.CHECKPOINT_MS - 1, records: limits.CHECKPOINT_RECORDS - 1 };
+    const almost = {
+      commands: limits.CHECKPOINT_COMMANDS - 1,
+      ms: limits.CHECKPOINT_MS - 1,
+      records: limits.CHECKPOINT_RECORDS - 1,
+    };
     expect(isCheckpointDue({ commands: 0, ms: 10 * limits.CHECKPOINT_MS, records: 0 })).toBe(false);
     expect(isCheckpointDue(almost)).toBe(false);
-    for (const [name, value] of Object.entries(almost)) expect(isCheckpointDue({ ...almost, [name]: value + 1 }), name).toBe(true);
+    for (const [name, value] of Object.entries(almost))
+      expect(isCheckpointDue({ ...almost, [name]: value + 1 }), name).toBe(true);
   });
 
   it("is due after fewer records while a long task is removed", () => {
     const state = new TestState();
     const checkpoints = new Checkpoints(state, sha256);
-    for (let n = 0; n < limits.CHECKPOINT_RECORDS_REMOVING; n++) state.changed.set(keys.task(`t-${n}`), undefined);
+    for (let n = 0; n < limits.CHECKPOINT_RECORDS_REMOVING; n++)
+      state.changed.set(keys.task(`t-${n}`), undefined);
     expect(checkpoints.applied(1)).toBeUndefined();
     state.records.set(keys.meta, { ...state.meta(), isRemoving: true });
     expect(checkpoints.applied(1)).toBeDefined();

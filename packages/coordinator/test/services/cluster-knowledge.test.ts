@@ -1,4 +1,7 @@
-/** What a coordinator concludes from the others' statuses: whose state differs, and whether its own is in the minority. */
+/**
+ * What a coordinator concludes from the others' statuses: whose state differs, and whether its own
+ * is in the minority.
+ */
 import type { CoordinatorStatus } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { ClusterKnowledge } from "../../src/leader/cluster-status/cluster-knowledge.ts";
@@ -6,15 +9,35 @@ import { LiveIndex } from "../../src/leader/live/live-index.ts";
 import { MemoryState } from "../state/memory-state.ts";
 
 const status = (id: string, checkIndex: number, checkHash: string): CoordinatorStatus => ({
-  ...{ kind: "status", id, node: id, bootId: "b", pid: 1, http: "", term: 1, role: "follower", leader: "c1" },
-  ...{ commitIndex: checkIndex, appliedIndex: checkIndex, stateHash: "", checkIndex, checkHash },
+  kind: "status",
+  id,
+  node: id,
+  bootId: "b",
+  pid: 1,
+  http: "",
+  term: 1,
+  role: "follower",
+  leader: "c1",
+  commitIndex: checkIndex,
+  appliedIndex: checkIndex,
+  stateHash: "",
+  checkIndex,
+  checkHash,
 });
 
 function knowledge(clock = { now: 0 }): ClusterKnowledge {
   const state = new MemoryState();
   return new ClusterKnowledge({
-    ...{ cluster: "one", peers: ["c1", "c2", "c3"].map((id) => ({ id, http: "" })), state, index: LiveIndex.of(state) },
-    clock: { monotonicMs: () => clock.now, wallMs: () => clock.now + 1_000, schedule: () => () => undefined, soon: () => undefined },
+    cluster: "one",
+    peers: ["c1", "c2", "c3"].map((id) => ({ id, http: "" })),
+    state,
+    index: LiveIndex.of(state),
+    clock: {
+      monotonicMs: () => clock.now,
+      wallMs: () => clock.now + 1_000,
+      schedule: () => () => undefined,
+      soon: () => undefined,
+    },
     time: { hear: () => undefined },
     own: () => status("c1", 100, "mine"),
     level: () => 0,
@@ -57,7 +80,10 @@ describe("the statuses of the other coordinators", () => {
     const clock = { now: 0 };
     const known = knowledge(clock);
     clock.now = 5_000;
-    known.hear({ ...status("c2", 100, "mine"), run: { startedAt: 2_000, crashed: true, log: "/logs/c2.log" } });
+    known.hear({
+      ...status("c2", 100, "mine"),
+      run: { startedAt: 2_000, crashed: true, log: "/logs/c2.log" },
+    });
     expect(known.view().coordinators[1]?.downSince).toBeUndefined();
     clock.now = 60_000;
     const about = { startedAt: "1970-01-01T00:00:02.000Z", crashed: true, log: "/logs/c2.log" };

@@ -54,7 +54,8 @@ describe("the clock", () => {
 
   it("of a coordinator that stood still is not reported, although it reads old statuses first", () => {
     const { clock, time, changes } = coordinator();
-    for (let ageMs = 10_000; ageMs >= 0; ageMs -= 250) for (const id of ["c2", "c3"]) time.hear(id, clock.now - ageMs);
+    for (let ageMs = 10_000; ageMs >= 0; ageMs -= 250)
+      for (const id of ["c2", "c3"]) time.hear(id, clock.now - ageMs);
     expect([time.wallMs(), changes]).toEqual([clock.now, []]);
   });
 
@@ -71,7 +72,8 @@ describe("the clock", () => {
   it("is not reported if it moves on between two readings", () => {
     const { clock, time, changes } = coordinator();
     clock.wallMs = () => ++clock.now;
-    for (const end = clock.now + 5_000; clock.now < end; clock.now += 250) for (const id of ["c2", "c3"]) time.hear(id, clock.now);
+    for (const end = clock.now + 5_000; clock.now < end; clock.now += 250)
+      for (const id of ["c2", "c3"]) time.hear(id, clock.now);
     expect(changes).toEqual([]);
   });
 

@@ -3,7 +3,8 @@ import { expect, it } from "vitest";
 import { checkIds } from "../../src/api/requests/command-ids.ts";
 import { openTask } from "../state/memory-state.ts";
 
-const open = (conversation: string) => (): void => checkIds(openTask("t@acme", { conversation, key: "a@b@c" }));
+const open = (conversation: string) => (): void =>
+  checkIds(openTask("t@acme", { conversation, key: "a@b@c" }));
 
 it("a name may have an @, and an idempotency key any number of them", () => {
   expect(open("1001@north@acme")).not.toThrow();

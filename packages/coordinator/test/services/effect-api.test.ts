@@ -1,4 +1,7 @@
-/** An answer counts only for the question that the person read, even if the step now asks another one at the same place. */
+/**
+ * An answer counts only for the question that the person read, even if the step now asks another
+ * one at the same place.
+ */
 import { describe, expect, it } from "vitest";
 import { EffectApi } from "../../src/api/requests/effect-api.ts";
 import { taskView } from "../../src/api/views/task-view.ts";
@@ -22,7 +25,16 @@ function asking() {
   state.apply([openTask("t", { assign: [pick(state, "t", 1, "alice", "w1")] })], 1_000);
   const ask = (question: string, at: number): string => {
     const fence = found("t").step?.members[0]?.fence ?? 0;
-    const effect = { type: "EffectIntended", task: "t", step: 1, member: 0, fence, n: 1, name: "ask", inputDigest: "" } as const;
+    const effect = {
+      type: "EffectIntended",
+      task: "t",
+      step: 1,
+      member: 0,
+      fence,
+      n: 1,
+      name: "ask",
+      inputDigest: "",
+    } as const;
     state.apply([{ ...effect, onDoubt: "ask", question }], at);
     return taskView(state, found("t"), [], () => "").waitingFor?.[0]?.questionId ?? "";
   };
@@ -50,10 +62,18 @@ describe("an answer", () => {
     const second = ask("Refund 650?", 4_000);
     expect(second).not.toBe(first);
     const yes = { kind: "said", text: "yes" } as const;
-    await expect(api.resolve("t", { n: 1, step: 1, questionId: first }, yes, { request: "late", who: "owner" })).rejects.toMatchObject({
+    await expect(
+      api.resolve("t", { n: 1, step: 1, questionId: first }, yes, {
+        request: "late",
+        who: "owner",
+      }),
+    ).rejects.toMatchObject({
       code: "TRIAD_EFFECT_NOT_WAITING",
     });
-    await api.resolve("t", { n: 1, step: 1, questionId: second }, yes, { request: "right", who: "owner" });
+    await api.resolve("t", { n: 1, step: 1, questionId: second }, yes, {
+      request: "right",
+      who: "owner",
+    });
     expect(state.tx.effect("t", 1, 0, 1)?.outcome).toEqual({ kind: "returned", value: '"yes"' });
   });
 });

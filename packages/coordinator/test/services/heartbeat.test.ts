@@ -7,7 +7,11 @@ import { runHeartbeat } from "../../src/node/heartbeat.ts";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-function beating(differences: readonly number[], divergesAt: number, commitIndexAt = (beat: number): number => beat) {
+function beating(
+  differences: readonly number[],
+  divergesAt: number,
+  commitIndexAt = (beat: number): number => beat,
+) {
   const done: string[] = [];
   let looks = 0;
   const stop = runHeartbeat({
@@ -15,13 +19,22 @@ function beating(differences: readonly number[], divergesAt: number, commitIndex
       const timer = setTimeout(beat, limits.HEARTBEAT_MS);
       return () => clearTimeout(timer);
     },
-    status: () => ({ kind: "status", id: "c1", clockMs: Date.now(), commitIndex: commitIndexAt(looks) }) as CoordinatorStatus,
+    status: () =>
+      ({
+        kind: "status",
+        id: "c1",
+        clockMs: Date.now(),
+        commitIndex: commitIndexAt(looks),
+      }) as CoordinatorStatus,
     publish: () => done.push("status"),
     note: () => undefined,
     levels: { pass: () => undefined },
     seek: () => undefined,
     checkpoints: () => new Map(),
-    knowledge: { newDifferences: () => differences[looks] ?? 0, divergesFromMajority: () => ++looks === divergesAt },
+    knowledge: {
+      newDifferences: () => differences[looks] ?? 0,
+      divergesFromMajority: () => ++looks === divergesAt,
+    },
     differed: (count) => count > 0 && done.push(`differed ${count}`),
     markDiverged: () => {
       done.push("folder marked");

@@ -11,7 +11,8 @@ import { openTask } from "../state/memory-state.ts";
 const APPLIED: CommandResult = { outcome: "ok" };
 const RESULTS: ForwardOutcome = { kind: "results", results: [APPLIED] };
 const never = <T>(): Promise<T> => new Promise(() => undefined);
-const after = <T>(ms: number, value: T): Promise<T> => new Promise((resolve) => setTimeout(resolve, ms, value));
+const after = <T>(ms: number, value: T): Promise<T> =>
+  new Promise((resolve) => setTimeout(resolve, ms, value));
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -25,7 +26,12 @@ interface Scene {
   readonly leaderAt?: (ms: number) => string;
 }
 
-async function proposeIn({ forward = never, propose, growsUntilMs = Number.POSITIVE_INFINITY, leaderAt = () => "c1" }: Scene) {
+async function proposeIn({
+  forward = never,
+  propose,
+  growsUntilMs = Number.POSITIVE_INFINITY,
+  leaderAt = () => "c1",
+}: Scene) {
   const startMs = performance.now();
   const ms = (): number => performance.now() - startMs;
   let tries = 0;
@@ -35,7 +41,9 @@ async function proposeIn({ forward = never, propose, growsUntilMs = Number.POSIT
     clock: new NodeClock(),
     messenger: { connected: true, forward: (leader) => forward(++tries, leader) },
     replica: {
-      ...{ leads: propose !== undefined, level: FEATURE_LEVEL, propose: propose ?? never },
+      leads: propose !== undefined,
+      level: FEATURE_LEVEL,
+      propose: propose ?? never,
       get leader() {
         return leaderAt(ms());
       },
@@ -53,83 +61,148 @@ async function proposeIn({ forward = never, propose, growsUntilMs = Number.POSIT
 }
 
 it("a command that the leader can't read is refused at once as a bad request", async () => {
-  const forward = async (): Promise<ForwardOutcome> => ({ kind: "refused", code: "TRIAD_FRAME_INVALID", message: "frame refused" });
-  expect(await proposeIn({ forward })).toMatchObject({ result: { outcome: "refused", code: "TRIAD_BAD_REQUEST" }, ms: 0 });
+  const forward = async (): Promise<ForwardOutcome> => ({
+    kind: "refused",
+    code: "TRIAD_FRAME_INVALID",
+    message: "frame refused",
+  });
+  expect(await proposeIn({ forward })).toMatchObject({
+    result: { outcome: "refused", code: "TRIAD_BAD_REQUEST" },
+    ms: 0,
+  });
 });
 
 it("the answer of a busy leader is awaited, here and at another coordinator", async () => {
-  expect(await proposeIn({ propose: () => after(6_000, APPLIED) })).toEqual({ result: APPLIED, ms: 6_000, tries: 0 });
-  expect(await proposeIn({ forward: () => after(6_000, RESULTS) })).toEqual({ result: APPLIED, ms: 6_000, tries: 4 });
+  expect(await proposeIn({ propose: () => after(6_000, APPLIED) })).toEqual({
+    result: APPLIED,
+    ms: 6_000,
+    tries: 0,
+  });
+  expect(await proposeIn({ forward: () => after(6_000, RESULTS) })).toEqual({
+    result: APPLIED,
+    ms: 6_000,
+    tries: 4,
+  });
 });
 
 it("a command that the bus has lost is sent again", async () => {
-  expect(await proposeIn({ forward: (n) => (n === 1 ? never() : after(0, RESULTS)) })).toMatchObject({ result: APPLIED, tries: 2 });
+  expect(
+    await proposeIn({ forward: (n) => (n === 1 ? never() : after(0, RESULTS)) }),
+  ).toMatchObject({ result: APPLIED, tries: 2 });
 });
 
 it("only the first try can be refused as too many, because the leader may have taken that", async () => {
-  const overloaded: ForwardOutcome = { kind: "refused", code: "TRIAD_OVERLOADED", message: "too many" };
-  expect((await proposeIn({ forward: async () => overloaded })).result).toMatchObject({ code: "TRIAD_OVERLOADED" });
-  expect((await proposeIn({ forward: (n) => (n === 1 ? after(3_000, RESULTS) : after(0, overloaded)) })).result).toEqual(APPLIED);
+  const overloaded: ForwardOutcome = {
+    kind: "refused",
+    code: "TRIAD_OVERLOADED",
+    message: "too many",
+  };
+  expect((await proposeIn({ forward: async () => overloaded })).result).toMatchObject({
+    code: "TRIAD_OVERLOADED",
+  });
+  expect(
+    (await proposeIn({ forward: (n) => (n === 1 ? after(3_000, RESULTS) : after(0, overloaded)) }))
+      .result,
+  ).toEqual(APPLIED);
 });
 
 it("a refusal that arrives after a repetition is not passed on, because the leader may have taken that", async () => {
-  const overloaded: ForwardOutcome = { kind: "refused", code: "TRIAD_OVERLOADED", message: "too many" };
-  const { result } = await proposeIn({ forward: (n) => (n === 2 ? never() : after(n === 1 ? 800 : 0, overloaded)) });
+  const overloaded: ForwardOutcome = {
+    kind: "refused",
+    code: "TRIAD_OVERLOADED",
+    message: "too many",
+  };
+  const { result } = await proposeIn({
+    forward: (n) => (n === 2 ? never() : after(n === 1 ? 800 : 0, overloaded)),
+  });
   expect(result).toMatchObject({ code: "TRIAD_UNKNOWN_OUTCOME" });
 });
 
-it.each([400, 750, 1_450])("a leader that takes over after %i ms is asked without waiting for the old one", async (fromMs) => {
-  const forward: Scene["forward"] = (_, leader) => (leader === "c3" ? after(0, RESULTS) : never());
-  const { result, ms } = await proposeIn({ forward, growsUntilMs: 0, leaderAt: (atMs) => (atMs < fromMs ? "c1" : "c3") });
-  expect(result).toEqual(APPLIED);
-  expect(ms).toBeLessThan(fromMs + 500);
-});
+it.each([400, 750, 1_450])(
+  "a leader that takes over after %i ms is asked without waiting for the old one",
+  async (fromMs) => {
+    const forward: Scene["forward"] = (_, leader) =>
+      leader === "c3" ? after(0, RESULTS) : never();
+    const { result, ms } = await proposeIn({
+      forward,
+      growsUntilMs: 0,
+      leaderAt: (atMs) => (atMs < fromMs ? "c1" : "c3"),
+    });
+    expect(result).toEqual(APPLIED);
+    expect(ms).toBeLessThan(fromMs + 500);
+  },
+);
 
 it("a busy leader that hands over late is followed, and otherwise the outcome is unknown", async () => {
   const handingTo =
     (next: string): NonNullable<Scene["forward"]> =>
     (n, leader) =>
-      leader === "c3" ? after(0, RESULTS) : after(n === 1 ? 2_500 : 0, { kind: "notLeader", leader: next });
+      leader === "c3"
+        ? after(0, RESULTS)
+        : after(n === 1 ? 2_500 : 0, { kind: "notLeader", leader: next });
   expect((await proposeIn({ forward: handingTo("c3") })).result).toEqual(APPLIED);
-  expect((await proposeIn({ forward: handingTo("") })).result).toMatchObject({ code: "TRIAD_UNKNOWN_OUTCOME" });
+  expect((await proposeIn({ forward: handingTo("") })).result).toMatchObject({
+    code: "TRIAD_UNKNOWN_OUTCOME",
+  });
 });
 
 it("a leader that is lost or stops after it has appended a command does not say that nothing has happened", async () => {
   for (const reason of ["lost", "stopped"] as const) {
     const queue = new ProposalQueue({
-      ...{
-        clock: new NodeClock(),
-        load: { add: () => undefined, clear: () => undefined },
-        leads: () => true,
-        heldLogTime: () => undefined,
-      },
+      clock: new NodeClock(),
+      load: { add: () => undefined, clear: () => undefined },
+      leads: () => true,
+      heldLogTime: () => undefined,
       plan: (command: Command) => ({ kind: "append", command, picks: [] }),
       append: () => ({ ok: true, index: 1, term: 1 }),
     } as never);
-    const replica = { leads: true, leader: "", outdated: { refusal: () => undefined }, propose: queue.propose.bind(queue) };
+    const replica = {
+      leads: true,
+      leader: "",
+      outdated: { refusal: () => undefined },
+      propose: queue.propose.bind(queue),
+    };
     const { propose } = messageHandlers({ replica, members: () => [{ id: "c2" }] } as never);
-    const replies = [propose("c2", [openTask("t")]), propose("w1", [{ type: "DrainWorker", worker: "w1" }])];
+    const replies = [
+      propose("c2", [openTask("t")]),
+      propose("w1", [{ type: "DrainWorker", worker: "w1" }]),
+    ];
     await vi.runAllTimersAsync();
     queue.abandon(reason);
     // A worker asks again until it has an answer, so it only needs to know whom.
-    expect(await Promise.all(replies)).toMatchObject([{ kind: "refused", code: "TRIAD_UNKNOWN_OUTCOME" }, { kind: "notLeader" }]);
+    expect(await Promise.all(replies)).toMatchObject([
+      { kind: "refused", code: "TRIAD_UNKNOWN_OUTCOME" },
+      { kind: "notLeader" },
+    ]);
   }
   const lost: ForwardOutcome = { kind: "refused", code: "TRIAD_UNKNOWN_OUTCOME", message: "lost" };
-  const forward: Scene["forward"] = async (n) => (n === 1 ? lost : { kind: "notLeader", leader: "" });
-  expect((await proposeIn({ forward, growsUntilMs: 0 })).result).toMatchObject({ code: "TRIAD_UNKNOWN_OUTCOME" });
+  const forward: Scene["forward"] = async (n) =>
+    n === 1 ? lost : { kind: "notLeader", leader: "" };
+  expect((await proposeIn({ forward, growsUntilMs: 0 })).result).toMatchObject({
+    code: "TRIAD_UNKNOWN_OUTCOME",
+  });
 });
 
 it("the outcome is unknown after 2 s if the log stands still, and after 8 s if it grows", async () => {
   const code = "TRIAD_UNKNOWN_OUTCOME";
-  expect(await proposeIn({ growsUntilMs: 0 })).toMatchObject({ result: { code, message: expect.stringContaining("lost") }, ms: 2_000 });
-  expect(await proposeIn({})).toMatchObject({ result: { code, message: expect.stringContaining("at work") }, ms: 8_000 });
+  expect(await proposeIn({ growsUntilMs: 0 })).toMatchObject({
+    result: { code, message: expect.stringContaining("lost") },
+    ms: 2_000,
+  });
+  expect(await proposeIn({})).toMatchObject({
+    result: { code, message: expect.stringContaining("at work") },
+    ms: 8_000,
+  });
 });
 
 it("a leader that is 5 s behind refuses new tasks, and takes other commands", async () => {
   const clock = Object.assign(new NodeClock(), { soon: () => undefined });
   const queue = new ProposalQueue({ clock, leads: () => true } as never);
   const outcomeOf = (command: Parameters<typeof queue.propose>[0]): Promise<unknown> =>
-    Promise.race([queue.propose(command).catch(({ reason }) => reason), Promise.resolve().then(() => "waits")]);
+    Promise.race([
+      queue.propose(command).catch(({ reason }) => reason),
+      Promise.resolve().then(() => "waits"),
+    ]);
   expect(await outcomeOf(openTask("t1"))).toBe("waits");
   vi.advanceTimersByTime(5_000);
   expect(await outcomeOf(openTask("t2"))).toBe("waits");

@@ -1,4 +1,7 @@
-/** The leader writes its settings to the state with one entry. Settings that it was not given stay as they are. */
+/**
+ * The leader writes its settings to the state with one entry. Settings that it was not given stay
+ * as they are.
+ */
 import { limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { finished, openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
@@ -26,11 +29,17 @@ describe("the settings of a new leader", () => {
 
   it("change only what is given", () => {
     const first = led(undefined, { keyTtlMs: 60_000 });
-    expect(first.state.tx.config()).toEqual({ retentionMs: limits.RETENTION_MS_DEFAULT, keyTtlMs: 60_000 });
+    expect(first.state.tx.config()).toEqual({
+      retentionMs: limits.RETENTION_MS_DEFAULT,
+      keyTtlMs: 60_000,
+    });
     const second = led(first.state);
     expect(second.state.tx.config().keyTtlMs).toBe(60_000);
     expect(second.inFlight).toBe(0);
-    expect(led(first.state, { retentionMs: DAY_MS }).state.tx.config()).toEqual({ retentionMs: DAY_MS, keyTtlMs: 60_000 });
+    expect(led(first.state, { retentionMs: DAY_MS }).state.tx.config()).toEqual({
+      retentionMs: DAY_MS,
+      keyTtlMs: 60_000,
+    });
   });
 
   it("are proposed again if the log refused them", async () => {
@@ -48,7 +57,10 @@ describe("the settings of a new leader", () => {
   it("keep old keys and tasks if a longer retention is set after a long stop", async () => {
     const asked = (task: string) => openTask(task, { key: "order 7", requestDigest: "the same" });
     const before = led();
-    const done = async (one: SingleCoordinator, ...commands: Parameters<SingleCoordinator["replica"]["propose"]>[0][]) => {
+    const done = async (
+      one: SingleCoordinator,
+      ...commands: Parameters<SingleCoordinator["replica"]["propose"]>[0][]
+    ) => {
       const results = Promise.all(commands.map((command) => one.replica.propose(command)));
       one.release();
       return results;
@@ -58,10 +70,14 @@ describe("the settings of a new leader", () => {
     await done(before, asked("t1"));
     await done(before, finished(before.state, "t1"));
 
-    const after = new SingleCoordinator(before.state, { retentionMs: 60 * DAY_MS, keyTtlMs: 60 * DAY_MS });
+    const after = new SingleCoordinator(before.state, {
+      retentionMs: 60 * DAY_MS,
+      keyTtlMs: 60 * DAY_MS,
+    });
     after.clock.advance(20 * DAY_MS);
     after.lead();
-    after.refuseNext = true; // At first the log has no room for the settings, and accepts the request before them.
+    // At first the log has no room for the settings, and accepts the request before them.
+    after.refuseNext = true;
     after.releaseOne();
     expect(after.state.tx.config().keyTtlMs).toBe(limits.KEY_TTL_MS_DEFAULT);
     expect(await done(after, asked("t2"))).toMatchObject([{ outcome: "duplicate", task: "t1" }]);
@@ -71,7 +87,8 @@ describe("the settings of a new leader", () => {
     expect(await done(after, asked("t3"))).toMatchObject([{ outcome: "duplicate", task: "t1" }]);
     expect(after.state.tx.task("t1")?.status).toBe("completed");
 
-    // Log time continues, so a task opened now has the current time and not that of twenty days ago.
+    // Log time continues, so a task opened now has the current time and not that of twenty days
+    // ago.
     await done(after, openTask("t4"));
     expect(after.state.tx.task("t4")?.openedAt).toBe(after.clock.now);
   });

@@ -1,5 +1,10 @@
 /** When a level may rise, when it is settled, and what a cluster below the served levels does. */
-import { FEATURE_LEVEL, type LevelStatus, SERVED_LEVEL_MIN, type TriadError } from "@triad/protocol";
+import {
+  FEATURE_LEVEL,
+  type LevelStatus,
+  SERVED_LEVEL_MIN,
+  type TriadError,
+} from "@triad/protocol";
 import { expect, test } from "vitest";
 import { LevelKeeper } from "../../src/leader/cluster-status/level-keeper.ts";
 
@@ -10,7 +15,12 @@ function keeper(others: readonly (Partial<LevelStatus> | undefined)[]) {
     queueMicrotask(run);
     return () => undefined;
   };
-  const clock = { monotonicMs: () => now.ms, wallMs: () => now.ms, schedule, soon: () => undefined };
+  const clock = {
+    monotonicMs: () => now.ms,
+    wallMs: () => now.ms,
+    schedule,
+    soon: () => undefined,
+  };
   const all = [{}, ...others].map((levels, i) => ({
     id: `c${i + 1}`,
     levels: levels && { supports: FEATURE_LEVEL, holds: false, asks: false, ...levels },
@@ -33,7 +43,10 @@ function keeper(others: readonly (Partial<LevelStatus> | undefined)[]) {
   return { levels, now, all, raised, stopped, warned };
 }
 
-function passed(others: Parameters<typeof keeper>[0], state: Partial<ReturnType<typeof keeper>["now"]>): ReturnType<typeof keeper> {
+function passed(
+  others: Parameters<typeof keeper>[0],
+  state: Partial<ReturnType<typeof keeper>["now"]>,
+): ReturnType<typeof keeper> {
   const one = keeper(others);
   Object.assign(one.now, state);
   one.levels.pass();
@@ -59,7 +72,8 @@ test("raising the level waits a few seconds for a restarted coordinator before i
   const { levels, now, all } = keeper([{ supports: FEATURE_LEVEL - 1 }]);
   const raised = levels.raiseAll();
   const restarted = all[1];
-  if (restarted !== undefined) restarted.levels = { supports: FEATURE_LEVEL, holds: false, asks: false };
+  if (restarted !== undefined)
+    restarted.levels = { supports: FEATURE_LEVEL, holds: false, asks: false };
   now.level = FEATURE_LEVEL;
   expect(await raised).toBe(FEATURE_LEVEL);
   const old = keeper([{ supports: FEATURE_LEVEL - 1 }]);
@@ -81,7 +95,8 @@ test("the level rises in one step to the highest one that all coordinators suppo
 });
 
 test("a new cluster needs only a majority to start at the newest level, or at the previous one if that is held", () => {
-  const raised = (...others: Parameters<typeof keeper>[0]): readonly number[] => passed(others, { level: 0, isEmpty: true }).raised;
+  const raised = (...others: Parameters<typeof keeper>[0]): readonly number[] =>
+    passed(others, { level: 0, isEmpty: true }).raised;
   expect(raised({}, undefined)).toEqual([FEATURE_LEVEL]);
   expect(raised({ holds: true }, undefined)).toEqual([SERVED_LEVEL_MIN]);
   expect(raised(undefined, undefined)).toEqual([]);
@@ -100,12 +115,15 @@ test("old data waits for every coordinator and says so, and a request takes it t
 test.each([
   [{ supports: SERVED_LEVEL_MIN - 1 }, "Stop all coordinators once"],
   [{ supports: SERVED_LEVEL_MIN, holds: true }, "Start without --hold-level"],
-])("below the served levels, a coordinator that meets one with %j stops and raises nothing", (other, way) => {
-  expect(passed([other, {}], { level: 1 })).toMatchObject({
-    raised: [],
-    stopped: [{ code: "TRIAD_LEVEL_TOO_LOW", message: expect.stringContaining(way) }],
-  });
-  // Its own level may only lag behind the cluster's.
-  expect(passed([other, {}], { level: 1, isCaughtUp: false }).stopped).toEqual([]);
-  expect(passed([other, {}], { level: SERVED_LEVEL_MIN }).stopped).toEqual([]);
-});
+])(
+  "below the served levels, a coordinator that meets one with %j stops and raises nothing",
+  (other, way) => {
+    expect(passed([other, {}], { level: 1 })).toMatchObject({
+      raised: [],
+      stopped: [{ code: "TRIAD_LEVEL_TOO_LOW", message: expect.stringContaining(way) }],
+    });
+    // Its own level may only lag behind the cluster's.
+    expect(passed([other, {}], { level: 1, isCaughtUp: false }).stopped).toEqual([]);
+    expect(passed([other, {}], { level: SERVED_LEVEL_MIN }).stopped).toEqual([]);
+  },
+);

@@ -6,7 +6,10 @@ import { needsLevel } from "../../src/rules/released/older-levels.ts";
 it("a feature is refused below its level, and says when it can be used", () => {
   const use = (level: number) => (): void => needsLevel(FEATURE_LEVEL, level, "`x` can be used");
   expect(use(FEATURE_LEVEL - 1)).toThrow(
-    expect.objectContaining({ code: "TRIAD_NOT_AVAILABLE", message: expect.stringMatching(/^`x` can be used once/) }),
+    expect.objectContaining({
+      code: "TRIAD_NOT_AVAILABLE",
+      message: expect.stringMatching(/^`x` can be used once/),
+    }),
   );
   expect(use(FEATURE_LEVEL)).not.toThrow();
 });

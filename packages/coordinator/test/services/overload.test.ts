@@ -1,4 +1,7 @@
-/** An overloaded leader: running tasks go first, new ones wait, and a limit for waiting refuses further ones. */
+/**
+ * An overloaded leader: running tasks go first, new ones wait, and a limit for waiting refuses
+ * further ones.
+ */
 import type { Command, CommandResult } from "@triad/protocol";
 import { expect, it, vi } from "vitest";
 import { messageHandlers } from "../../src/api/requests/message-handlers.ts";
@@ -19,7 +22,8 @@ async function leader(queueWaitMs?: number) {
   await send(registerWorker("w1", "b1"));
   await send(openTask("old"));
   const stateOf = (task: string) => one.state.task(task)?.step?.members[0]?.state;
-  const handsOn = (): Command => finished(one.state, "old", { next: { kind: "handoff", to: "alice" } });
+  const handsOn = (): Command =>
+    finished(one.state, "old", { next: { kind: "handoff", to: "alice" } });
   return { one, send, stateOf, handsOn };
 }
 
@@ -29,7 +33,11 @@ it("begins no task while commands of running ones wait, and begins it afterwards
   one.clock.now += 300;
   expect((await send(openTask("new")))[0]?.outcome).toBe("ok");
   await late;
-  expect([stateOf("old"), stateOf("new"), one.replica.queueMs]).toEqual(["assigned", "waiting", 300]);
+  expect([stateOf("old"), stateOf("new"), one.replica.queueMs]).toEqual([
+    "assigned",
+    "waiting",
+    300,
+  ]);
   for (let pass = 0; pass < 30; pass++) {
     one.clock.advance(50);
     await send();
@@ -44,7 +52,10 @@ it("plans a command of a running task before a burst of new tasks, but leaves th
   expect(rest.at(-1)?.index).toBe(first?.index);
   const ticks = Array.from({ length: 300 }, (): Command => ({ type: "Tick" }));
   const results = await send(...ticks, openTask("one-more"));
-  expect([results.at(-1)?.index, one.state.task("one-more")?.phase]).toEqual([results[0]?.index, "open"]);
+  expect([results.at(-1)?.index, one.state.task("one-more")?.phase]).toEqual([
+    results[0]?.index,
+    "open",
+  ]);
 });
 
 it("makes smaller entries on a slow processor, and leaves new tasks their share of them", async () => {
@@ -60,18 +71,26 @@ it("makes smaller entries on a slow processor, and leaves new tasks their share 
 it.each([
   [1_000, "TRIAD_OVERLOADED"],
   [undefined, undefined],
-])("with a limit of %s ms for waiting, answers %s to the space whose tasks have waited longer", async (limit, code) => {
-  const { one, send } = await leader(limit);
-  const inSpace = (name: string) => openTask(`${name}@busy`, { conversation: `${name}@busy` });
-  await send({ type: "LimitSpace", space: "busy", limits: { steps: 1 } });
-  await send(inSpace("runs"));
-  await send(inSpace("waits"));
-  one.clock.now += 1_001;
-  const results = await send(inSpace("third"), inSpace("waits"), { ...inSpace("later"), startInMs: 60_000 }, openTask("other"));
-  expect(results.map((result) => result.code)).toEqual([code, undefined, undefined, undefined]);
-  await send({ type: "EndTask", task: "waits@busy", status: "cancelled", assign: [] });
-  expect((await send(inSpace("fourth")))[0]?.outcome).toBe("ok");
-});
+])(
+  "with a limit of %s ms for waiting, answers %s to the space whose tasks have waited longer",
+  async (limit, code) => {
+    const { one, send } = await leader(limit);
+    const inSpace = (name: string) => openTask(`${name}@busy`, { conversation: `${name}@busy` });
+    await send({ type: "LimitSpace", space: "busy", limits: { steps: 1 } });
+    await send(inSpace("runs"));
+    await send(inSpace("waits"));
+    one.clock.now += 1_001;
+    const results = await send(
+      inSpace("third"),
+      inSpace("waits"),
+      { ...inSpace("later"), startInMs: 60_000 },
+      openTask("other"),
+    );
+    expect(results.map((result) => result.code)).toEqual([code, undefined, undefined, undefined]);
+    await send({ type: "EndTask", task: "waits@busy", status: "cancelled", assign: [] });
+    expect((await send(inSpace("fourth")))[0]?.outcome).toBe("ok");
+  },
+);
 
 it("gives a repeated batch of a worker the answer to the one that it still holds", async () => {
   const { one, handsOn } = await leader();
@@ -79,5 +98,7 @@ it("gives a repeated batch of a worker the answer to the one that it still holds
   const commands = [handsOn()];
   const replies = Promise.all([7, 7, 8].map((batch) => handlers.propose("w1", commands, batch)));
   one.release();
-  expect((await replies).map((reply) => reply.kind === "proposed" && reply.results[0]?.outcome)).toEqual(["ok", "ok", "duplicate"]);
+  expect(
+    (await replies).map((reply) => reply.kind === "proposed" && reply.results[0]?.outcome),
+  ).toEqual(["ok", "ok", "duplicate"]);
 });

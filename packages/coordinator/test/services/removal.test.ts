@@ -1,7 +1,15 @@
 import { setImmediate } from "node:timers/promises";
 import { limits } from "@triad/protocol";
 import { expect, it } from "vitest";
-import { fenceOf, finished, manifest, openTask, pick, registerTeam, registerWorker } from "../state/memory-state.ts";
+import {
+  fenceOf,
+  finished,
+  manifest,
+  openTask,
+  pick,
+  registerTeam,
+  registerWorker,
+} from "../state/memory-state.ts";
 import { SingleCoordinator, TestState } from "./single-coordinator.ts";
 
 const RETENTION_MS = 10_000;
@@ -11,7 +19,9 @@ async function withEnded(count: number, where: { readonly conversation?: string 
   const one = new SingleCoordinator(undefined, { retentionMs: RETENTION_MS, keyTtlMs: 1_000 });
   one.lead();
   one.release();
-  const done = async (...commands: Parameters<SingleCoordinator["replica"]["propose"]>[0][]): Promise<void> => {
+  const done = async (
+    ...commands: Parameters<SingleCoordinator["replica"]["propose"]>[0][]
+  ): Promise<void> => {
     const results = Promise.all(commands.map((command) => one.replica.propose(command)));
     one.release();
     await results;
@@ -64,10 +74,26 @@ it("a new leader goes on at once with the waiting tasks of an agent that has lef
     const task = `t${n}`;
     state.one(openTask(task, { assign: [pick(state, task, 1, "alice", "w1")] }), 0);
     const place = { task, step: 1, member: 0, fence: fenceOf(state, task), n: 1 };
-    state.one({ type: "EffectIntended", ...place, name: "ask", inputDigest: "x", onDoubt: "sameKey", question: "Really?" }, 0);
+    state.one(
+      {
+        type: "EffectIntended",
+        ...place,
+        name: "ask",
+        inputDigest: "x",
+        onDoubt: "sameKey",
+        question: "Really?",
+      },
+      0,
+    );
   }
-  state.one({ type: "WorkerLost", worker: "w1", token: state.worker("w1")?.token ?? 0, reason: "left" }, 0);
-  state.one(registerTeam(manifest({ agents: manifest().agents.filter(({ name }) => name !== "alice") })), 0);
+  state.one(
+    { type: "WorkerLost", worker: "w1", token: state.worker("w1")?.token ?? 0, reason: "left" },
+    0,
+  );
+  state.one(
+    registerTeam(manifest({ agents: manifest().agents.filter(({ name }) => name !== "alice") })),
+    0,
+  );
   state.one({ type: "Tick" }, 2 * limits.VERSION_EMPTY_MS);
   expect([state.agent("alice"), state.meta().ended.failed < 200]).toEqual([undefined, true]);
   const one = new SingleCoordinator(state);

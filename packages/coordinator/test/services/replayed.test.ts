@@ -1,4 +1,7 @@
-/** Entries that are applied again after a restart are not counted again, because to Prometheus a counter that restarts at 500 has grown by 500. */
+/**
+ * Entries that are applied again after a restart are not counted again, because to Prometheus a
+ * counter that restarts at 500 has grown by 500.
+ */
 import { expect, it } from "vitest";
 import { finished, openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
 import { SingleCoordinator, TestState } from "./single-coordinator.ts";
@@ -12,7 +15,8 @@ it("a restarted coordinator does not count replayed entries, but knows the open 
     before.release();
     await done;
   };
-  for (const command of [registerTeam(), registerWorker("w1", "b1"), openTask("t1")]) await propose(command);
+  for (const command of [registerTeam(), registerWorker("w1", "b1"), openTask("t1")])
+    await propose(command);
   await propose(finished(before.state, "t1"));
   const logged = before.log.length;
   await propose(openTask("t2"));

@@ -1,9 +1,22 @@
 /** The propose path and the leader's duties, step by step. */
-import { type DispatchItem, decodeDispatchBody, FEATURE_LEVEL, type Heartbeat, type Json, limits } from "@triad/protocol";
+import {
+  type DispatchItem,
+  decodeDispatchBody,
+  FEATURE_LEVEL,
+  type Heartbeat,
+  type Json,
+  limits,
+} from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { ProposalError } from "../../src/leader/proposal-queue.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
-import { finished, manifest, openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
+import {
+  finished,
+  manifest,
+  openTask,
+  registerTeam,
+  registerWorker,
+} from "../state/memory-state.ts";
 import { equalRequestsMakeOneTask } from "./one-task.ts";
 import { SingleCoordinator } from "./single-coordinator.ts";
 
@@ -11,18 +24,27 @@ async function led(): Promise<SingleCoordinator> {
   const one = new SingleCoordinator();
   one.lead();
   one.release();
-  // One by one, because each command is planned on the applied state, and a worker can only register after its team.
-  for (const command of [registerTeam(), registerWorker("w1", "b1"), registerWorker("w2", "b2")]) await propose(one, command);
+  // One by one, because each command is planned on the applied state, and a worker can only
+  // register after its team.
+  for (const command of [registerTeam(), registerWorker("w1", "b1"), registerWorker("w2", "b2")])
+    await propose(one, command);
   return one;
 }
 
-async function propose(one: SingleCoordinator, ...commands: Parameters<SingleCoordinator["replica"]["propose"]>[0][]) {
+async function propose(
+  one: SingleCoordinator,
+  ...commands: Parameters<SingleCoordinator["replica"]["propose"]>[0][]
+) {
   const done = Promise.all(commands.map((command) => one.replica.propose(command)));
   one.release();
   return done;
 }
 
-function heartbeat(one: SingleCoordinator, worker: string, more: Partial<Heartbeat> = {}): Heartbeat {
+function heartbeat(
+  one: SingleCoordinator,
+  worker: string,
+  more: Partial<Heartbeat> = {},
+): Heartbeat {
   const record = one.state.tx.worker(worker);
   return {
     kind: "heartbeat",
@@ -42,14 +64,20 @@ function heartbeat(one: SingleCoordinator, worker: string, more: Partial<Heartbe
 
 const whole = ({ body, ...head }: DispatchItem) => ({ ...head, ...decodeDispatchBody(body) });
 const dispatches = (one: SingleCoordinator, worker: string) =>
-  one.sent.flatMap(({ worker: to, message }) => (to === worker && message.kind === "dispatch" ? message.items.map(whole) : []));
+  one.sent.flatMap(({ worker: to, message }) =>
+    to === worker && message.kind === "dispatch" ? message.items.map(whole) : [],
+  );
 
 describe("the leader", () => {
   it("refuses commands before it has applied an entry of its term, and rejects them if it is deposed", async () => {
     const one = new SingleCoordinator();
-    await expect(one.replica.propose(registerTeam())).rejects.toMatchObject({ reason: "notLeader" });
+    await expect(one.replica.propose(registerTeam())).rejects.toMatchObject({
+      reason: "notLeader",
+    });
     one.lead();
-    await expect(one.replica.propose(registerTeam())).rejects.toMatchObject({ reason: "notLeader" });
+    await expect(one.replica.propose(registerTeam())).rejects.toMatchObject({
+      reason: "notLeader",
+    });
     one.release();
     const lost = one.replica.propose(registerTeam());
     one.clock.turn();
@@ -61,7 +89,8 @@ describe("the leader", () => {
     expect(one.state.tx.team()).toBeUndefined();
   });
 
-  it("makes one task of twelve equal requests, and names it in every reply", () => equalRequestsMakeOneTask());
+  it("makes one task of twelve equal requests, and names it in every reply", () =>
+    equalRequestsMakeOneTask());
 
   it("answers a repeated result without another log entry", async () => {
     const one = await led();
@@ -69,7 +98,10 @@ describe("the leader", () => {
     const result = finished(one.state, "t", { output: "once" });
     const index = one.state.applied.index;
     expect((await propose(one, result))[0]?.outcome).toBe("ok");
-    expect((await propose(one, result, result)).map((r) => r.outcome)).toEqual(["duplicate", "duplicate"]);
+    expect((await propose(one, result, result)).map((r) => r.outcome)).toEqual([
+      "duplicate",
+      "duplicate",
+    ]);
     expect(one.state.applied.index).toBe(index + 1);
   });
 
@@ -79,7 +111,15 @@ describe("the leader", () => {
     const index = one.state.applied.index;
     const { task, step, member, fence } = finished(one.state, "t");
     const outcome = { kind: "returned", value: "1" } as const;
-    const [result] = await propose(one, { type: "EffectDone", task, step, member, fence, n: 1, outcome });
+    const [result] = await propose(one, {
+      type: "EffectDone",
+      task,
+      step,
+      member,
+      fence,
+      n: 1,
+      outcome,
+    });
     expect([result?.code, one.state.applied.index]).toEqual(["TRIAD_EFFECT_MISMATCH", index + 1]);
   });
 
@@ -88,7 +128,9 @@ describe("the leader", () => {
     const before = one.state.applied.index;
     await propose(one, ...Array.from({ length: 8 }, (_, i) => openTask(`t${i}`)));
     expect(one.state.applied.index).toBe(before + 1);
-    expect([one.replica.index.heldBy("w1").size, one.replica.index.heldBy("w2").size]).toEqual([4, 4]);
+    expect([one.replica.index.heldBy("w1").size, one.replica.index.heldBy("w2").size]).toEqual([
+      4, 4,
+    ]);
   });
 
   it("keeps tasks waiting while all workers are full, and assigns them when places become free", async () => {
@@ -102,7 +144,10 @@ describe("the leader", () => {
   it("counts uncommitted assignments as load", async () => {
     const one = await led();
     await propose(one, ...Array.from({ length: 10 }, (_, i) => openTask(`t${i}`)));
-    const freed = Promise.all([one.replica.propose(finished(one.state, "t0")), one.replica.propose(finished(one.state, "t1"))]);
+    const freed = Promise.all([
+      one.replica.propose(finished(one.state, "t0")),
+      one.replica.propose(finished(one.state, "t1")),
+    ]);
     one.clock.turn();
     one.releaseOne();
     // The two waiting tasks are in an Assign that is not committed yet.
@@ -111,7 +156,9 @@ describe("the leader", () => {
     one.release();
     await Promise.all([freed, late]);
     expect([...one.replica.index.waiting()]).toEqual(["late"]);
-    expect([one.replica.index.heldBy("w1").size, one.replica.index.heldBy("w2").size]).toEqual([4, 4]);
+    expect([one.replica.index.heldBy("w1").size, one.replica.index.heldBy("w2").size]).toEqual([
+      4, 4,
+    ]);
   });
 
   it("repeats an assignment that was not committed, even if nothing else happens", async () => {
@@ -137,15 +184,23 @@ describe("the leader", () => {
     const one = new SingleCoordinator();
     one.lead();
     one.release();
-    for (const command of [registerTeam(team), registerWorker("w1", "b1", team)]) await propose(one, command);
+    for (const command of [registerTeam(team), registerWorker("w1", "b1", team)])
+      await propose(one, command);
     for (let i = 0; i < 20; i++) {
       await propose(one, openTask(`first${i}`, { conversation: `c${i}` }));
       const by = one.state.tx.task(`first${i}`)?.step?.members[0]?.agent;
-      await propose(one, finished(one.state, `first${i}`, { serviceMs: by === "slow" ? 3_000 : 1_000 }));
+      await propose(
+        one,
+        finished(one.state, `first${i}`, { serviceMs: by === "slow" ? 3_000 : 1_000 }),
+      );
     }
     for (let i = 0; i < 8; i++) await propose(one, openTask(`t${i}`));
-    const holders = Array.from({ length: 8 }, (_, i) => one.state.tx.task(`t${i}`)?.step?.members[0]?.agent ?? null);
-    // Each agent runs one step, although the fast agent with three queued tasks would still be the better choice if the queue did not count.
+    const holders = Array.from(
+      { length: 8 },
+      (_, i) => one.state.tx.task(`t${i}`)?.step?.members[0]?.agent ?? null,
+    );
+    // Each agent runs one step, although the fast agent with three queued tasks would still be the
+    // better choice if the queue did not count.
     expect(holders.filter((agent) => agent !== null).toSorted()).toEqual(["alice", "slow"]);
     expect(one.replica.index.waiting().size).toBe(6);
   });
@@ -156,20 +211,39 @@ describe("the leader", () => {
     const by = (): string => one.state.tx.task("t")?.step?.members[0]?.agent ?? "";
     const seen = [by()];
     for (let step = 0; step < 6; step++) {
-      await propose(one, finished(one.state, "t", { next: { kind: "handoff", requires: { vote: 1 } } }));
+      await propose(
+        one,
+        finished(one.state, "t", { next: { kind: "handoff", requires: { vote: 1 } } }),
+      );
       expect(by()).not.toBe(seen.at(-1));
       seen.push(by());
     }
     await propose(one, openTask("alone"));
-    await propose(one, finished(one.state, "alone", { next: { kind: "handoff", requires: { a: 1 } } }));
-    expect(one.state.tx.task("alone")?.step).toMatchObject({ n: 2, members: [{ agent: "alice", state: "assigned" }] });
+    await propose(
+      one,
+      finished(one.state, "alone", { next: { kind: "handoff", requires: { a: 1 } } }),
+    );
+    expect(one.state.tx.task("alone")?.step).toMatchObject({
+      n: 2,
+      members: [{ agent: "alice", state: "assigned" }],
+    });
   });
 
   it("refuses a command that is too large for the log, and continues", async () => {
     const one = await led();
-    const agents = Array.from({ length: 52 }, (_, i) => ({ ...manifest().agents[0]!, name: `a${i}` }));
-    const prototypes = Object.fromEntries(agents.map(({ name }) => [name, Array.from({ length: 16 }, () => new Uint8Array(1024))]));
-    const w1 = { type: "WorkerLost", worker: "w1", token: one.state.tx.worker("w1")?.token ?? 0, reason: "left" } as const;
+    const agents = Array.from({ length: 52 }, (_, i) => ({
+      ...manifest().agents[0]!,
+      name: `a${i}`,
+    }));
+    const prototypes = Object.fromEntries(
+      agents.map(({ name }) => [name, Array.from({ length: 16 }, () => new Uint8Array(1024))]),
+    );
+    const w1 = {
+      type: "WorkerLost",
+      worker: "w1",
+      token: one.state.tx.worker("w1")?.token ?? 0,
+      reason: "left",
+    } as const;
     await propose(one, w1, { ...w1, worker: "w2", token: one.state.tx.worker("w2")?.token ?? 0 });
     const [large] = await propose(one, registerTeam(manifest({ agents, prototypes })));
     expect(large).toMatchObject({ outcome: "refused", code: "TRIAD_FRAME_TOO_LARGE" });
@@ -178,17 +252,35 @@ describe("the leader", () => {
 
   it("writes assignments to a separate entry if they would make the command too large", async () => {
     const one = await led();
-    const skills = Array.from({ length: limits.SKILLS_MAX }, (_, i) => `skill-${i}`.padEnd(limits.NAME_LENGTH_MAX, "x"));
+    const skills = Array.from({ length: limits.SKILLS_MAX }, (_, i) =>
+      `skill-${i}`.padEnd(limits.NAME_LENGTH_MAX, "x"),
+    );
     const all = Object.fromEntries(skills.map((skill) => [skill, 0.5]));
-    const agents = Array.from({ length: limits.ENSEMBLE_MAX }, (_, i) => ({ ...manifest().agents[0]!, name: `a${i}`, capabilities: all }));
+    const agents = Array.from({ length: limits.ENSEMBLE_MAX }, (_, i) => ({
+      ...manifest().agents[0]!,
+      name: `a${i}`,
+      capabilities: all,
+    }));
     const able = manifest({ name: "able", skills, agents });
     const tokenOf = (worker: string) => one.state.tx.worker(worker)?.token ?? 0;
-    const gone = ["w1", "w2"].map((worker) => ({ type: "WorkerLost", worker, token: tokenOf(worker), reason: "left" }) as const);
-    for (const command of [...gone, registerTeam(able), registerWorker("w1", "b3", able)]) await propose(one, command);
-    const strategy = { kind: "ensemble", agents: limits.ENSEMBLE_MAX, aggregate: "majority" } as const;
-    const [taken] = await propose(one, openTask("t", { strategy, requires: all, input: "x".repeat(limits.INLINE_BODY_BYTES_MAX) }));
+    const gone = ["w1", "w2"].map(
+      (worker) => ({ type: "WorkerLost", worker, token: tokenOf(worker), reason: "left" }) as const,
+    );
+    for (const command of [...gone, registerTeam(able), registerWorker("w1", "b3", able)])
+      await propose(one, command);
+    const strategy = {
+      kind: "ensemble",
+      agents: limits.ENSEMBLE_MAX,
+      aggregate: "majority",
+    } as const;
+    const [taken] = await propose(
+      one,
+      openTask("t", { strategy, requires: all, input: "x".repeat(limits.INLINE_BODY_BYTES_MAX) }),
+    );
     expect(taken).toMatchObject({ outcome: "ok" });
-    expect(one.state.tx.task("t")?.step?.members.every(({ state }) => state === "assigned")).toBe(true);
+    expect(one.state.tx.task("t")?.step?.members.every(({ state }) => state === "assigned")).toBe(
+      true,
+    );
   });
 
   it("ends a task whose step is too large for a message", async () => {
@@ -197,10 +289,14 @@ describe("the leader", () => {
     const input = one.state.tx.input("t");
     if (input === undefined) throw new Error("the task has no input");
     one.state.records.set(keys.input("t"), { ...input, input: "x".repeat(limits.FRAME_BYTES_MAX) });
-    // The dispatch arrived, but the worker does not have the step any more. So it must be sent again.
+    // The dispatch arrived, but the worker does not have the step any more. So it must be sent
+    // again.
     for (const worker of ["w1", "w2"]) one.replica.heartbeat(heartbeat(one, worker, { echoNo: 1 }));
     one.release();
-    expect(one.state.tx.task("t")).toMatchObject({ status: "failed", error: { code: "TRIAD_BODY_TOO_LARGE" } });
+    expect(one.state.tx.task("t")).toMatchObject({
+      status: "failed",
+      error: { code: "TRIAD_BODY_TOO_LARGE" },
+    });
   });
 
   it("refuses a command that could not be read back from the log", async () => {
@@ -213,7 +309,11 @@ describe("the leader", () => {
       openTask("t", { facts: { deep } }),
       openTask("u", { facts: { deep: (deep as Json[])[0]! } }),
     );
-    expect(refused).toMatchObject({ outcome: "refused", code: "TRIAD_BAD_REQUEST", details: [expect.stringContaining("facts")] });
+    expect(refused).toMatchObject({
+      outcome: "refused",
+      code: "TRIAD_BAD_REQUEST",
+      details: [expect.stringContaining("facts")],
+    });
     expect([taken?.outcome, one.state.applied.index]).toEqual(["ok", index + 1]);
   });
 
@@ -236,10 +336,14 @@ describe("waiting for a log index", () => {
     const seen = one.replica.whenApplied(next);
     await propose(one, openTask("t"));
     await seen;
-    const cutOff = expect(one.replica.whenApplied(next + 100)).rejects.toMatchObject({ code: "TRIAD_NO_LEADER" });
+    const cutOff = expect(one.replica.whenApplied(next + 100)).rejects.toMatchObject({
+      code: "TRIAD_NO_LEADER",
+    });
     one.clock.advance(11_000);
     await cutOff;
-    const stopped = expect(one.replica.whenApplied(next + 100)).rejects.toMatchObject({ code: "TRIAD_NO_LEADER" });
+    const stopped = expect(one.replica.whenApplied(next + 100)).rejects.toMatchObject({
+      code: "TRIAD_NO_LEADER",
+    });
     one.replica.stop();
     await stopped;
   });
@@ -271,7 +375,10 @@ describe("the leader's messages to workers", () => {
     const one = await led();
     await propose(one, openTask("t"));
     const [first] = dispatches(one, "w1");
-    expect([first?.context.length, first?.terms]).toEqual([0, [one.state.team()?.alpha, 1, 0.2, null]]);
+    expect([first?.context.length, first?.terms]).toEqual([
+      0,
+      [one.state.team()?.alpha, 1, 0.2, null],
+    ]);
   });
 
   it("leave in slices if building them takes long", async () => {
@@ -288,7 +395,9 @@ describe("the leader's messages to workers", () => {
     one.clock.turn();
     expect(before.length).toBeGreaterThan(1);
     expect(one.sent.length - messages).toBe(before.length);
-    expect(dispatches(one, "w1").map(({ fence }) => fence)).toEqual([...before, ...before].map(({ fence }) => fence));
+    expect(dispatches(one, "w1").map(({ fence }) => fence)).toEqual(
+      [...before, ...before].map(({ fence }) => fence),
+    );
   });
 
   it("contain only new events for an agent that had a step, and all events if repeated or from a new leader", async () => {
@@ -297,13 +406,29 @@ describe("the leader's messages to workers", () => {
     const [first] = dispatches(one, "w1");
     expect(first).toMatchObject({ since: 0, eventsTotal: 1, events: [{ seq: 1 }] });
     const handOn = (n: number) =>
-      propose(one, finished(one.state, "t", { facts: { [`f${n}`]: n }, next: { kind: "handoff", to: first?.agent ?? "" } }));
+      propose(
+        one,
+        finished(one.state, "t", {
+          facts: { [`f${n}`]: n },
+          next: { kind: "handoff", to: first?.agent ?? "" },
+        }),
+      );
     await handOn(1);
     const second = dispatches(one, "w1")[1];
-    expect(second).toMatchObject({ since: 1, facts: {}, eventsTotal: 2, events: [{ seq: 2, prev: first?.root, facts: { f1: 1 } }] });
+    expect(second).toMatchObject({
+      since: 1,
+      facts: {},
+      eventsTotal: 2,
+      events: [{ seq: 2, prev: first?.root, facts: { f1: 1 } }],
+    });
     one.replica.heartbeat(heartbeat(one, "w1", { echoNo: 2 }));
     one.clock.turn();
-    expect(dispatches(one, "w1")[2]).toMatchObject({ fence: second?.fence, since: 0, facts: { f1: 1 }, events: [{ seq: 1 }, { seq: 2 }] });
+    expect(dispatches(one, "w1")[2]).toMatchObject({
+      fence: second?.fence,
+      since: 0,
+      facts: { f1: 1 },
+      events: [{ seq: 1 }, { seq: 2 }],
+    });
     await handOn(2);
     expect(dispatches(one, "w1")[3]).toMatchObject({ since: 2, facts: {}, events: [{ seq: 3 }] });
     one.lead();
@@ -317,7 +442,14 @@ describe("the leader's messages to workers", () => {
     await propose(one, openTask("t"));
     const fence = dispatches(one, "w1")[0]?.fence ?? 0;
     const place = { task: "t", step: 1, member: 0, fence };
-    await propose(one, { type: "EffectIntended", ...place, n: 1, name: "pay", inputDigest: "x", onDoubt: "sameKey" });
+    await propose(one, {
+      type: "EffectIntended",
+      ...place,
+      n: 1,
+      name: "pay",
+      inputDigest: "x",
+      onDoubt: "sameKey",
+    });
     const outcome = { kind: "returned", value: "7" } as const;
     await propose(
       one,
@@ -325,8 +457,12 @@ describe("the leader's messages to workers", () => {
       { type: "EffectIntended", ...place, n: 2, name: "tell", inputDigest: "y", onDoubt: "repeat" },
     );
     await propose(one, { type: "StepLost", ...place, alone: false, assign: [] });
-    const again = [...dispatches(one, "w1"), ...dispatches(one, "w2")].find(({ start }) => start === 2);
-    expect(again?.effects).toMatchObject([{ n: 1, name: "pay", inputDigest: "x", attempt: 1, outcome }]);
+    const again = [...dispatches(one, "w1"), ...dispatches(one, "w2")].find(
+      ({ start }) => start === 2,
+    );
+    expect(again?.effects).toMatchObject([
+      { n: 1, name: "pay", inputDigest: "x", attempt: 1, outcome },
+    ]);
     expect(dispatches(one, "w1")[0]?.effects).toBeUndefined();
   });
 
@@ -334,15 +470,39 @@ describe("the leader's messages to workers", () => {
     const one = await led();
     await propose(one, openTask("t"));
     const fence = dispatches(one, "w1")[0]?.fence ?? 0;
-    const ask = { type: "EffectIntended", task: "t", step: 1, member: 0, fence, n: 1, name: "ask", inputDigest: "" } as const;
+    const ask = {
+      type: "EffectIntended",
+      task: "t",
+      step: 1,
+      member: 0,
+      fence,
+      n: 1,
+      name: "ask",
+      inputDigest: "",
+    } as const;
     await propose(one, { ...ask, onDoubt: "ask", question: "which?" });
-    expect(one.sent.at(-1)).toMatchObject({ worker: "w1", message: { kind: "abort", fences: [fence] } });
+    expect(one.sent.at(-1)).toMatchObject({
+      worker: "w1",
+      message: { kind: "abort", fences: [fence] },
+    });
     expect([one.replica.index.heldBy("w1").size, one.replica.index.waiting().size]).toEqual([0, 0]);
     const verdict = { kind: "done", value: '"this one"' } as const;
-    const [result] = await propose(one, { type: "EffectResolved", task: "t", n: 1, verdict, request: "r", assign: [] });
+    const [result] = await propose(one, {
+      type: "EffectResolved",
+      task: "t",
+      n: 1,
+      verdict,
+      request: "r",
+      assign: [],
+    });
     expect(result).toMatchObject({ outcome: "ok", status: "running" });
-    const again = [...dispatches(one, "w1"), ...dispatches(one, "w2")].find(({ start }) => start === 2);
-    expect(again).toMatchObject({ attempt: 1, effects: [{ n: 1, outcome: { value: '"this one"' } }] });
+    const again = [...dispatches(one, "w1"), ...dispatches(one, "w2")].find(
+      ({ start }) => start === 2,
+    );
+    expect(again).toMatchObject({
+      attempt: 1,
+      effects: [{ n: 1, outcome: { value: '"this one"' } }],
+    });
   });
 
   it("send only missing steps and abort only void ones after a change of leader", async () => {
@@ -356,10 +516,15 @@ describe("the leader's messages to workers", () => {
     expect(one.sent).toEqual([]);
     const worker = running?.worker ?? "";
     const other = worker === "w1" ? "w2" : "w1";
-    one.replica.heartbeat(heartbeat(one, worker, { echoTerm: 1, echoNo: 1, fences: [running?.fence ?? 0, 7] }));
+    one.replica.heartbeat(
+      heartbeat(one, worker, { echoTerm: 1, echoNo: 1, fences: [running?.fence ?? 0, 7] }),
+    );
     one.replica.heartbeat(heartbeat(one, other, { echoTerm: 1, echoNo: 1 }));
     one.clock.turn();
-    expect(one.sent).toContainEqual({ worker, message: expect.objectContaining({ kind: "abort", fences: [7] }) });
+    expect(one.sent).toContainEqual({
+      worker,
+      message: expect.objectContaining({ kind: "abort", fences: [7] }),
+    });
     expect(dispatches(one, worker)).toEqual([]);
     expect(dispatches(one, other)).toHaveLength(1);
   });
@@ -404,8 +569,16 @@ describe("timeouts", () => {
     pass(3 * limits.WORKER_LOST_MS - 250);
     expect(one.state.tx.worker(holder)?.state).toBe("up");
     pass(1_000);
-    expect([one.state.tx.worker(holder)?.state, one.state.tx.worker(other)?.state]).toEqual(["down", "up"]);
-    expect(one.state.tx.task("t")?.step?.members[0]).toMatchObject({ state: "assigned", worker: other, attempt: 1, start: 2 });
+    expect([one.state.tx.worker(holder)?.state, one.state.tx.worker(other)?.state]).toEqual([
+      "down",
+      "up",
+    ]);
+    expect(one.state.tx.task("t")?.step?.members[0]).toMatchObject({
+      state: "assigned",
+      worker: other,
+      attempt: 1,
+      start: 2,
+    });
   });
 
   it("count from the registration of a worker that came back, not from its last heartbeat", async () => {
@@ -448,11 +621,16 @@ describe("timeouts", () => {
     const beat = (): void => {
       one.clock.advance(200);
       for (const worker of ["w1", "w2"])
-        one.replica.heartbeat(heartbeat(one, worker, { fences: [...one.replica.index.heldBy(worker).keys()] }));
+        one.replica.heartbeat(
+          heartbeat(one, worker, { fences: [...one.replica.index.heldBy(worker).keys()] }),
+        );
       one.release();
     };
     beat();
-    expect(one.state.tx.task("t2")?.step?.members[0]).toMatchObject({ state: "assigned", attempt: 2 });
+    expect(one.state.tx.task("t2")?.step?.members[0]).toMatchObject({
+      state: "assigned",
+      attempt: 2,
+    });
     for (let i = 0; i < 6; i++) beat();
     expect(one.state.tx.task("t1")).toMatchObject({ status: "expired" });
   });
@@ -466,7 +644,9 @@ describe("a clock that was set back", () => {
     const beat = (ms: number): void => {
       one.clock.advance(ms);
       for (const worker of ["w1", "w2"])
-        one.replica.heartbeat(heartbeat(one, worker, { fences: [...one.replica.index.heldBy(worker).keys()] }));
+        one.replica.heartbeat(
+          heartbeat(one, worker, { fences: [...one.replica.index.heldBy(worker).keys()] }),
+        );
       one.release();
     };
     await propose(one, openTask("before"));
@@ -492,7 +672,9 @@ describe("followers", () => {
       allowed.push(one.replica.followersMayWait);
     };
     await noting(openTask("t"));
-    const other = one.state.tx.team()?.agents.find((agent) => agent !== one.state.tx.task("t")?.step?.members[0]?.agent);
+    const other = one.state.tx
+      .team()
+      ?.agents.find((agent) => agent !== one.state.tx.task("t")?.step?.members[0]?.agent);
     await noting(finished(one.state, "t", { next: { kind: "handoff", to: other ?? "" } }));
     await noting(finished(one.state, "t"));
     expect(allowed).toEqual([false, true, false]);
@@ -508,14 +690,19 @@ it("a worker that is more than one release older loses its steps and can't regis
   one.replica.heartbeat(heartbeat(one, "w1", { level: 1 }));
   one.release();
   expect(one.state.worker("w1")?.state).toBe("down");
-  expect(one.replica.outdated.refusal("w1", again)).toMatchObject({ outcome: "refused", code: "TRIAD_LEVEL_TOO_LOW" });
+  expect(one.replica.outdated.refusal("w1", again)).toMatchObject({
+    outcome: "refused",
+    code: "TRIAD_LEVEL_TOO_LOW",
+  });
   one.replica.heartbeat(heartbeat(one, "w1", { level: FEATURE_LEVEL - 1, token: 0 }));
   expect(one.replica.outdated.refusal("w1", again)).toBeUndefined();
 });
 
 it("a burst of commands is planned in parts, and all are answered in their order", async () => {
   const one = await led();
-  const done = Promise.all(Array.from({ length: 1_000 }, (_, n) => one.replica.propose(openTask(`t-${n}`))));
+  const done = Promise.all(
+    Array.from({ length: 1_000 }, (_, n) => one.replica.propose(openTask(`t-${n}`))),
+  );
   one.clock.turn();
   // Four entries of 128 commands are in flight. The others wait until these are applied.
   expect(one.inFlight).toBe(4);

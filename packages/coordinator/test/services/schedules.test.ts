@@ -1,4 +1,7 @@
-/** Schedules at the leader, with a clock that the test moves: each slot starts once or is counted as missed, whoever leads. */
+/**
+ * Schedules at the leader, with a clock that the test moves: each slot starts once or is counted as
+ * missed, whoever leads.
+ */
 import type { AddSchedule } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { dueSlots, nextSlot, slotProblem } from "../../src/leader/slots.ts";
@@ -12,10 +15,21 @@ const time = (text: string): number => Date.parse(text);
 const daily = (more: Partial<AddSchedule> = {}): AddSchedule => {
   const { input, observations, strategy, facts, maxTransitions } = openTask("any");
   const order = { input, observations, strategy, facts, maxTransitions, requires: { a: 1 } };
-  return { type: "AddSchedule", schedule: "report", requestDigest: "x", cron: "0 8 * * *", zone: BERLIN, order, ...more };
+  return {
+    type: "AddSchedule",
+    schedule: "report",
+    requestDigest: "x",
+    cron: "0 8 * * *",
+    zone: BERLIN,
+    order,
+    ...more,
+  };
 };
 
-async function propose(one: SingleCoordinator, command: Parameters<SingleCoordinator["replica"]["propose"]>[0]): Promise<string> {
+async function propose(
+  one: SingleCoordinator,
+  command: Parameters<SingleCoordinator["replica"]["propose"]>[0],
+): Promise<string> {
   const result = one.replica.propose(command);
   one.release();
   return (await result).outcome;
@@ -55,11 +69,20 @@ const schedule = ({ state }: SingleCoordinator) => state.tx.schedule("report");
 describe("a schedule", () => {
   it("opens a task at each slot, and adding it again changes nothing", async () => {
     const one = await scheduled("2030-03-01T00:00:00Z");
-    expect([await propose(one, daily()), await propose(one, daily({ requestDigest: "y" }))]).toEqual(["duplicate", "conflict"]);
+    expect([
+      await propose(one, daily()),
+      await propose(one, daily({ requestDigest: "y" })),
+    ]).toEqual(["duplicate", "conflict"]);
     pass(one, 48 * HOUR_MS);
     expect(tasks(one)).toEqual(["20300301T0700Z", "20300302T0700Z"]);
-    expect(one.state.tx.task("report-20300301T0700Z")?.conversation).toBe("c-report-20300301T0700Z");
-    expect(schedule(one)).toMatchObject({ missed: 0, nextAt: time("2030-03-03T07:00Z"), last: { task: "report-20300302T0700Z" } });
+    expect(one.state.tx.task("report-20300301T0700Z")?.conversation).toBe(
+      "c-report-20300301T0700Z",
+    );
+    expect(schedule(one)).toMatchObject({
+      missed: 0,
+      nextAt: time("2030-03-03T07:00Z"),
+      last: { task: "report-20300302T0700Z" },
+    });
     expect(await propose(one, { type: "RemoveSchedule", schedule: "report" })).toBe("ok");
     pass(one, 48 * HOUR_MS);
     expect(tasks(one)).toHaveLength(2);
@@ -81,7 +104,14 @@ describe("a schedule", () => {
     const next = lead("2030-03-01T07:00:03Z", old.state);
     next.clock.advance(3_000);
     next.release();
-    const late = { type: "StartSlot", schedule: "report", from, slot: from, task: "report-late", assign: [] } as const;
+    const late = {
+      type: "StartSlot",
+      schedule: "report",
+      from,
+      slot: from,
+      task: "report-late",
+      assign: [],
+    } as const;
     expect(await propose(next, late)).toBe("duplicate");
     expect(tasks(next)).toHaveLength(1);
   });
@@ -111,20 +141,33 @@ describe("a schedule", () => {
   });
 
   it("records why a slot opened no task, and goes on", async () => {
-    const one = await scheduled("2030-03-01T06:59:00Z", { conversation: "chat", order: { ...daily().order, whenBusy: "reject" } });
+    const one = await scheduled("2030-03-01T06:59:00Z", {
+      conversation: "chat",
+      order: { ...daily().order, whenBusy: "reject" },
+    });
     await propose(one, openTask("busy", { conversation: "chat" }));
     pass(one, HOUR_MS);
-    expect(schedule(one)).toMatchObject({ missed: 1, last: null, lastMissed: { error: { code: "TRIAD_CONVERSATION_BUSY" } } });
+    expect(schedule(one)).toMatchObject({
+      missed: 1,
+      last: null,
+      lastMissed: { error: { code: "TRIAD_CONVERSATION_BUSY" } },
+    });
     expect(schedule(one)?.nextAt).toBe(time("2030-03-02T07:00Z"));
   });
 
   it("can be replaced at any moment, and no time is lost or opens two tasks", async () => {
-    const replaced = { requestDigest: "y", replace: true, cron: "0 8,9 * * *", order: { ...daily().order, input: "new" } } as const;
+    const replaced = {
+      requestDigest: "y",
+      replace: true,
+      cron: "0 8,9 * * *",
+      order: { ...daily().order, input: "new" },
+    } as const;
     for (let moment = -3; moment <= 3; moment++) {
       const one = await scheduled("2030-03-01T06:59:00Z");
       one.clock.now = time("2030-03-01T07:00Z") + moment - 100;
       one.clock.advance(100);
-      // At some moments, the leader proposes the slot of the old schedule before the new one, or before it is committed.
+      // At some moments, the leader proposes the slot of the old schedule before the new one, or
+      // before it is committed.
       const result = one.replica.propose(daily(replaced));
       one.clock.advance(moment + 3);
       one.release();
@@ -132,13 +175,18 @@ describe("a schedule", () => {
       expect(await propose(one, daily(replaced))).toBe("duplicate");
       pass(one, 12 * HOUR_MS);
       expect([moment, tasks(one)]).toEqual([moment, ["20300301T0700Z", "20300301T0800Z"]]);
-      expect(schedule(one)).toMatchObject({ missed: 0, order: { input: "new" }, nextAt: time("2030-03-02T07:00Z") });
+      expect(schedule(one)).toMatchObject({
+        missed: 0,
+        order: { input: "new" },
+        nextAt: time("2030-03-02T07:00Z"),
+      });
     }
   });
 
   it("is refused for an impossible time, an unknown agent or an unknown skill", async () => {
     const one = await scheduled("2030-03-01T00:00:00Z");
-    const other = (more: Partial<AddSchedule>) => propose(one, daily({ schedule: "other", ...more }));
+    const other = (more: Partial<AddSchedule>) =>
+      propose(one, daily({ schedule: "other", ...more }));
     expect(await other({ cron: "0 0 31 2 *" })).toBe("refused");
     expect(await other({ cron: "never" })).toBe("refused");
     expect(await other({ order: { ...daily().order, to: "nobody" } })).toBe("refused");
@@ -147,7 +195,8 @@ describe("a schedule", () => {
 });
 
 describe("the slots of a schedule", () => {
-  const next = (cron: string, after: string): string => new Date(nextSlot(cron, BERLIN, time(after)) ?? 0).toISOString().slice(0, 16);
+  const next = (cron: string, after: string): string =>
+    new Date(nextSlot(cron, BERLIN, time(after)) ?? 0).toISOString().slice(0, 16);
 
   it("come at the end of an hour that the clock skips, and once in an hour that it repeats", () => {
     expect(next("30 2 * * *", "2030-03-30T12:00Z")).toBe("2030-03-31T01:00");
@@ -156,15 +205,48 @@ describe("the slots of a schedule", () => {
     expect(next("30 2 * * *", "2030-10-27T00:30Z")).toBe("2030-10-28T01:30");
   });
 
-  /** The tasks of a day, by Berlin's clocks: 2:00 is skipped on 31 March 2030, and 2:00 to 3:00 is repeated on 27 October. */
+  /**
+   * The tasks of a day, by Berlin's clocks: 2:00 is skipped on 31 March 2030, and 2:00 to 3:00 is
+   * repeated on 27 October.
+   */
   it.each([
-    ["a list of hours, when an hour is skipped", "0 2,14 * * *", "2030-03-30T23:00Z", ["01:00", "12:00"]],
-    ["a list of hours, when an hour is repeated", "0 2,14 * * *", "2030-10-26T22:00Z", ["00:00", "13:00"]],
-    ["a range of hours, when an hour is skipped", "30 1-3 * * *", "2030-03-30T23:00Z", ["00:30", "01:00", "01:30"]],
-    ["a range of hours, when an hour is repeated", "30 1-3 * * *", "2030-10-26T22:00Z", ["23:30", "00:30", "02:30"]],
+    [
+      "a list of hours, when an hour is skipped",
+      "0 2,14 * * *",
+      "2030-03-30T23:00Z",
+      ["01:00", "12:00"],
+    ],
+    [
+      "a list of hours, when an hour is repeated",
+      "0 2,14 * * *",
+      "2030-10-26T22:00Z",
+      ["00:00", "13:00"],
+    ],
+    [
+      "a range of hours, when an hour is skipped",
+      "30 1-3 * * *",
+      "2030-03-30T23:00Z",
+      ["00:30", "01:00", "01:30"],
+    ],
+    [
+      "a range of hours, when an hour is repeated",
+      "30 1-3 * * *",
+      "2030-10-26T22:00Z",
+      ["23:30", "00:30", "02:30"],
+    ],
     ["steps of minutes in an hour that is skipped", "*/20 2 * * *", "2030-03-30T23:00Z", ["01:00"]],
-    ["steps of minutes in an hour that is repeated", "*/20 2 * * *", "2030-10-26T22:00Z", ["00:00", "00:20", "00:40"]],
-    ["every second hour, when an hour is repeated", "0 */8 * * *", "2030-10-26T21:59Z", ["22:00", "07:00", "15:00"]],
+    [
+      "steps of minutes in an hour that is repeated",
+      "*/20 2 * * *",
+      "2030-10-26T22:00Z",
+      ["00:00", "00:20", "00:40"],
+    ],
+    [
+      "every second hour, when an hour is repeated",
+      "0 */8 * * *",
+      "2030-10-26T21:59Z",
+      ["22:00", "07:00", "15:00"],
+    ],
   ])("are once each of %s", (_what, cron, midnight, expected) => {
     const found: string[] = [];
     for (
@@ -183,9 +265,14 @@ describe("the slots of a schedule", () => {
   });
 
   it("in a zone that changes its clocks by half an hour, and in one that skips a whole day, are found too", () => {
-    const at = (cron: string, zone: string, after: string): string => new Date(nextSlot(cron, zone, time(after)) ?? 0).toISOString();
-    expect(at("15 2 * * *", "Australia/Lord_Howe", "2030-10-05T12:00Z")).toBe("2030-10-05T15:30:00.000Z");
-    expect(at("0 12 30 12 *", "Pacific/Apia", "2011-12-29T12:00Z")).toBe("2011-12-30T10:00:00.000Z");
+    const at = (cron: string, zone: string, after: string): string =>
+      new Date(nextSlot(cron, zone, time(after)) ?? 0).toISOString();
+    expect(at("15 2 * * *", "Australia/Lord_Howe", "2030-10-05T12:00Z")).toBe(
+      "2030-10-05T15:30:00.000Z",
+    );
+    expect(at("0 12 30 12 *", "Pacific/Apia", "2011-12-29T12:00Z")).toBe(
+      "2011-12-30T10:00:00.000Z",
+    );
   });
 
   it("are counted up to a limit, and the latest one is still found", () => {
@@ -193,7 +280,11 @@ describe("the slots of a schedule", () => {
     const now = time("2031-01-01T00:00:30Z");
     const latest = time("2031-01-01T00:00Z");
     const passed = { count: 100, last: latest - 60_000 };
-    expect(dueSlots("* * * * *", "UTC", first, now)).toEqual({ slot: latest, passed, nextAt: latest + 60_000 });
+    expect(dueSlots("* * * * *", "UTC", first, now)).toEqual({
+      slot: latest,
+      passed,
+      nextAt: latest + 60_000,
+    });
   });
 
   it.each([
@@ -205,5 +296,7 @@ describe("the slots of a schedule", () => {
     ["61 8 * * *", "UTC", "cron"],
     ["2030-01-01T00:00:00", "UTC", "cron"],
     ["", "UTC", "cron"],
-  ])("are checked: the invalid field of %j in %s is %s", (cron, zone, field) => expect(slotProblem(cron, zone)?.field).toBe(field));
+  ])("are checked: the invalid field of %j in %s is %s", (cron, zone, field) =>
+    expect(slotProblem(cron, zone)?.field).toBe(field),
+  );
 });

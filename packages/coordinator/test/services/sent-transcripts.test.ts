@@ -1,4 +1,7 @@
-/** What the leader assumes a worker has: bounded, valid for one registration, and forgotten oldest first. */
+/**
+ * What the leader assumes a worker has: bounded, valid for one registration, and forgotten oldest
+ * first.
+ */
 import { expect, it } from "vitest";
 import { SentTranscripts } from "../../src/leader/sent-transcripts.ts";
 
@@ -7,7 +10,11 @@ it("the leader remembers which events a worker has, until the worker registers a
   expect(sent.since("w1", 7, "a\nc")).toBe(0);
   sent.note("w1", 7, "a\nc", 3, 100);
   sent.note("w1", 7, "a\nc", 5, 100);
-  expect([sent.since("w1", 7, "a\nc"), sent.since("w1", 7, "b\nc"), sent.since("w2", 7, "a\nc")]).toEqual([5, 0, 0]);
+  expect([
+    sent.since("w1", 7, "a\nc"),
+    sent.since("w1", 7, "b\nc"),
+    sent.since("w2", 7, "a\nc"),
+  ]).toEqual([5, 0, 0]);
   expect(sent.since("w1", 8, "a\nc")).toBe(0);
   sent.note("w1", 8, "b\nc", 2, 100);
   expect([sent.since("w1", 8, "a\nc"), sent.since("w1", 8, "b\nc")]).toEqual([0, 2]);

@@ -1,7 +1,13 @@
 /** Spaces and users take turns at an agent, and the limits of a space hold its steps back. */
 import type { Command, OpenTask } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { finished, manifest, openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
+import {
+  finished,
+  manifest,
+  openTask,
+  registerTeam,
+  registerWorker,
+} from "../state/memory-state.ts";
 import { SingleCoordinator } from "./single-coordinator.ts";
 
 const DAY_MS = 86_400_000;
@@ -39,7 +45,9 @@ class Shop {
   }
 
   finish(task: string, costUsd = 0): Promise<void> {
-    return this.send(finished(this.one.state, task, { usage: { tokensIn: 0, tokensOut: 0, costUsd } }));
+    return this.send(
+      finished(this.one.state, task, { usage: { tokensIn: 0, tokensOut: 0, costUsd } }),
+    );
   }
 
   get running(): readonly string[] {
@@ -58,13 +66,17 @@ class Shop {
   }
 }
 
-const order = (id: string, more: Partial<OpenTask> = {}): OpenTask => openTask(id, { conversation: `c-${id}`, to: "alice", ...more });
+const order = (id: string, more: Partial<OpenTask> = {}): OpenTask =>
+  openTask(id, { conversation: `c-${id}`, to: "alice", ...more });
 
 describe("an agent's next free place", () => {
   it("goes to another space during a batch, also if that names no agent", async () => {
     const shop = await Shop.open();
     await shop.batch(300, (i) => `row${i}@acme`);
-    await shop.send(order("chat@globex"), openTask("skill@initech", { conversation: "c", requires: { a: 1 } }));
+    await shop.send(
+      order("chat@globex"),
+      openTask("skill@initech", { conversation: "c", requires: { a: 1 } }),
+    );
     const begun = await shop.drain(3);
     expect(begun.slice(0, 2).toSorted()).toEqual(["chat@globex", "skill@initech"]);
     expect(begun[2]).toBe("row4@acme");
@@ -75,7 +87,9 @@ describe("an agent's next free place", () => {
     await shop.batch(50, (i) => `row${i}@acme`);
     await shop.send(order("chat@acme", { user: "ada" }));
     expect(await shop.drain(1)).toEqual(["chat@acme"]);
-    await shop.send(...Array.from({ length: 30 }, (_, i) => order(`user${i}@acme`, { user: `user${i}` })));
+    await shop.send(
+      ...Array.from({ length: 30 }, (_, i) => order(`user${i}@acme`, { user: `user${i}` })),
+    );
     await shop.batch(30, (i) => `row${i}@globex`);
     await shop.drain(12);
     expect(shop.running.filter((task) => task.endsWith("@globex"))).toHaveLength(2);
@@ -99,7 +113,13 @@ describe("an agent's next free place", () => {
   it("is given up between two rounds, but only by whoever has more", async () => {
     const shop = await Shop.open();
     const round = (task: string): Promise<void> =>
-      shop.send(finished(shop.one.state, task, { round: "[]", goesOn: "round", next: { kind: "handoff", to: "alice" } }));
+      shop.send(
+        finished(shop.one.state, task, {
+          round: "[]",
+          goesOn: "round",
+          next: { kind: "handoff", to: "alice" },
+        }),
+      );
     await shop.batch(20, (i) => `row${i}@acme`);
     await round("row0@acme");
     expect(shop.running).toContain("row0@acme");
@@ -123,7 +143,10 @@ it("a new leader ends the waits of resting tasks, and those of one space don't m
   one.clock.skewMs = 1_000;
   one.clock.advance(50);
   await shop.settle();
-  expect([one.replica.index.workingTasks().has("chat@globex"), one.state.meta().resting]).toEqual([true, 600 - 256]);
+  expect([one.replica.index.workingTasks().has("chat@globex"), one.state.meta().resting]).toEqual([
+    true,
+    600 - 256,
+  ]);
 });
 
 describe("a space", () => {

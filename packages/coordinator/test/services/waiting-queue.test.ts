@@ -1,4 +1,7 @@
-/** The order in which waiting tasks are tried: no task is forgotten, and a free place does not require trying all of them. */
+/**
+ * The order in which waiting tasks are tried: no task is forgotten, and a free place does not
+ * require trying all of them.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { WaitingQueue } from "../../src/leader/live/waiting-queue.ts";
@@ -6,7 +9,10 @@ import { WaitingQueue } from "../../src/leader/live/waiting-queue.ts";
 const never = (): boolean => false;
 
 /** Tries tasks until none is untried. Returns the placed ones in order. */
-function settle(queue: WaitingQueue, tryOne: Parameters<WaitingQueue["tryTasks"]>[0]): readonly string[] {
+function settle(
+  queue: WaitingQueue,
+  tryOne: Parameters<WaitingQueue["tryTasks"]>[0],
+): readonly string[] {
   const placed: string[] = [];
   for (let visits = 0; queue.hasUntried; visits++) {
     if (visits > 10_000) throw new Error("a visit is worth while for ever");
@@ -22,7 +28,9 @@ describe("the queue of waiting tasks", () => {
     let tries = 0;
     const tryOne = () => {
       tries++;
-      return places-- > 0 ? ({ kind: "placed" } as const) : ({ kind: "full", agent: "alice", wants: "" } as const);
+      return places-- > 0
+        ? ({ kind: "placed" } as const)
+        : ({ kind: "full", agent: "alice", wants: "" } as const);
     };
     for (let i = 0; i < 20_000; i++) queue.add(`t${i}`);
     settle(queue, tryOne);
@@ -85,7 +93,8 @@ describe("the queue of waiting tasks", () => {
           }
           for (const placed of settle(queue, tryOne)) wants.delete(placed);
           // No task may wait for an agent that has a free place.
-          for (const [name, agent] of wants) if ((places.get(agent) ?? 0) > 0) throw new Error(`${name} was overlooked`);
+          for (const [name, agent] of wants)
+            if ((places.get(agent) ?? 0) > 0) throw new Error(`${name} was overlooked`);
         }
       }),
       { numRuns: 200 },
@@ -94,10 +103,12 @@ describe("the queue of waiting tasks", () => {
 
   it("counts the tasks that wait for an agent ahead of another task", () => {
     const queue = new WaitingQueue();
-    const tryOne = (task: string) => ({ kind: "full", agent: task.startsWith("a") ? "alice" : "bob", wants: "" }) as const;
+    const tryOne = (task: string) =>
+      ({ kind: "full", agent: task.startsWith("a") ? "alice" : "bob", wants: "" }) as const;
     for (const task of ["a1", "a2", "a3", "b1"]) queue.add(task);
     settle(queue, tryOne);
-    const ahead = (task: string, placeFree: boolean) => ["alice", "bob"].map((agent) => queue.aheadOf(task, agent, placeFree));
+    const ahead = (task: string, placeFree: boolean) =>
+      ["alice", "bob"].map((agent) => queue.aheadOf(task, agent, placeFree));
     expect([ahead("new", false), ahead("new", true)]).toEqual([
       [3, 1],
       [3, 1],

@@ -1,6 +1,6 @@
 /**
- * Deliberate bugs in the core, the driver and the log, most of them real bugs of other implementations. The simulation must detect each one within
- * its number of schedules.
+ * Deliberate bugs in the core, the driver and the log, most of them real bugs of other
+ * implementations. The simulation must detect each one within its number of schedules.
  */
 import type { Mutant } from "@triad/testkit";
 

@@ -1,6 +1,6 @@
 /**
- * Checks what must always hold in a simulated cluster, from outside and without trusting the tested code. A violation is recorded and ends the run
- * after the current step.
+ * Checks what must always hold in a simulated cluster, from outside and without trusting the tested
+ * code. A violation is recorded and ends the run after the current step.
  */
 import type { Entry } from "../../src/raft/types.ts";
 
@@ -45,8 +45,14 @@ export interface JudgedLog {
 
 export class Invariants {
   readonly #leaderOfTerm = new Map<number, number>();
-  /** For every entry that was ever in a log: its content, and the term before it. These must be equal for equal (index, term). */
-  readonly #entries = new Map<string, { readonly content: string; readonly previousTerm: number }>();
+  /**
+   * For every entry that was ever in a log: its content, and the term before it. These must be
+   * equal for equal (index, term).
+   */
+  readonly #entries = new Map<
+    string,
+    { readonly content: string; readonly previousTerm: number }
+  >();
   readonly #committed: Known[] = [];
   #violation: Violation | undefined;
   elections = 0;
@@ -68,11 +74,15 @@ export class Invariants {
   leaderElected(node: number, term: number): void {
     const other = this.#leaderOfTerm.get(term);
     if (other === undefined) this.elections++;
-    else if (other !== node) this.breach("electionSafety", `nodes ${other} and ${node} both lead in term ${term}`);
+    else if (other !== node)
+      this.breach("electionSafety", `nodes ${other} and ${node} both lead in term ${term}`);
     this.#leaderOfTerm.set(term, node);
   }
 
-  /** Leader completeness (§5.4): a new leader has every entry committed so far. An entry of an older term can't be committed later. */
+  /**
+   * Leader completeness (§5.4): a new leader has every entry committed so far. An entry of an older
+   * term can't be committed later.
+   */
   leaderHolds(node: number, term: number, log: JudgedLog): void {
     for (const [at, { term: committedTerm }] of this.#committed.entries()) {
       const index = at + 1;
@@ -95,7 +105,10 @@ export class Invariants {
     const known = this.#entries.get(key);
     if (known === undefined) this.#entries.set(key, { content, previousTerm });
     else if (known.content !== content || known.previousTerm !== previousTerm) {
-      this.breach("logMatching", `node ${node} has another entry ${key} than some node had, or another before it`);
+      this.breach(
+        "logMatching",
+        `node ${node} has another entry ${key} than some node had, or another before it`,
+      );
     }
   }
 
@@ -105,7 +118,10 @@ export class Invariants {
     const content = contentOf(entry);
     if (known === undefined) {
       if (entry.index !== this.#committed.length + 1)
-        this.breach("appliedOnceInOrder", `node ${node} applies ${entry.index} before anyone had ${entry.index - 1}`);
+        this.breach(
+          "appliedOnceInOrder",
+          `node ${node} applies ${entry.index} before anyone had ${entry.index - 1}`,
+        );
       this.#committed.push({ term: entry.term, content });
     } else if (known.term !== entry.term || known.content !== content) {
       this.breach(
@@ -118,6 +134,9 @@ export class Invariants {
   /** An entry reported to a client as committed must be the committed one. */
   acknowledged(index: number, content: string): void {
     if (this.#committed[index - 1]?.content !== content)
-      this.breach("durability", `a proposal was acknowledged at ${index}, where another is committed`);
+      this.breach(
+        "durability",
+        `a proposal was acknowledged at ${index}, where another is committed`,
+      );
   }
 }

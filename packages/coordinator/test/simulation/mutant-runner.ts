@@ -1,6 +1,7 @@
 /**
- * Runs the directed scenarios and then schedules on the loaded code until one shows a violation. Exits with EXIT_KILLED in that case, otherwise with
- * EXIT_SURVIVED. Each round runs one random history of the log alone, and one schedule of a whole cluster.
+ * Runs the directed scenarios and then schedules on the loaded code until one shows a violation.
+ * Exits with EXIT_KILLED in that case, otherwise with EXIT_SURVIVED. Each round runs one random
+ * history of the log alone, and one schedule of a whole cluster.
  */
 import { EXIT_KILLED, EXIT_SURVIVED } from "@triad/testkit";
 import { runWalSchedule } from "../wal/wal-schedule.ts";
@@ -21,6 +22,8 @@ try {
   process.stdout.write(`no violation in ${rounds} rounds\n`);
   process.exitCode = EXIT_SURVIVED;
 } catch (error) {
-  process.stdout.write(`${error instanceof Error ? `${error.name}: ${error.message}` : String(error)}\n`);
+  process.stdout.write(
+    `${error instanceof Error ? `${error.name}: ${error.message}` : String(error)}\n`,
+  );
   process.exitCode = EXIT_KILLED;
 }

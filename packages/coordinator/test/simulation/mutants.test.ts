@@ -1,4 +1,7 @@
-/** Tests the simulator itself: it must detect every mutant of consensus-mutants.ts, and find nothing in unchanged code. */
+/**
+ * Tests the simulator itself: it must detect every mutant of consensus-mutants.ts, and find nothing
+ * in unchanged code.
+ */
 import { fileURLToPath } from "node:url";
 import { type Mutant, REPOSITORY_ROOT, runMutant } from "@triad/testkit";
 import { describe, expect, it } from "vitest";
@@ -8,8 +11,17 @@ const RUNNER = fileURLToPath(new URL("./mutant-runner.ts", import.meta.url));
 const ROUNDS = 60;
 const TIMEOUT_MS = 180_000;
 
-function verdictOn(mutant: Mutant, rounds: number = ROUNDS): Promise<{ verdict: string; output: string }> {
-  return runMutant({ mutant, root: REPOSITORY_ROOT, runner: RUNNER, args: [`${rounds}`], timeoutMs: TIMEOUT_MS });
+function verdictOn(
+  mutant: Mutant,
+  rounds: number = ROUNDS,
+): Promise<{ verdict: string; output: string }> {
+  return runMutant({
+    mutant,
+    root: REPOSITORY_ROOT,
+    runner: RUNNER,
+    args: [`${rounds}`],
+    timeoutMs: TIMEOUT_MS,
+  });
 }
 
 describe.concurrent("the simulation detects the mutant", () => {
@@ -58,7 +70,12 @@ describe("the mutation runner", () => {
       runner: fileURLToPath(new URL("./invariants.ts", import.meta.url)),
       timeoutMs: TIMEOUT_MS,
     });
-    expect(elsewhere).toMatchObject({ verdict: "broken", output: expect.stringContaining("never loaded") });
-    expect(await verdictOn({ ...harmless, replace: "return ((" }, 1)).toMatchObject({ verdict: "broken" });
+    expect(elsewhere).toMatchObject({
+      verdict: "broken",
+      output: expect.stringContaining("never loaded"),
+    });
+    expect(await verdictOn({ ...harmless, replace: "return ((" }, 1)).toMatchObject({
+      verdict: "broken",
+    });
   });
 });

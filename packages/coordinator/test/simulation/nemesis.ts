@@ -1,4 +1,7 @@
-/** Generates the faults of a schedule from its seed: crashes, power failures, pauses, partitions, lost connections, slow and failing disks. */
+/**
+ * Generates the faults of a schedule from its seed: crashes, power failures, pauses, partitions,
+ * lost connections, slow and failing disks.
+ */
 import type { EventQueue, NetworkFaults, SeededRandom, VirtualNetwork } from "@triad/testkit";
 import type { SimNode } from "./sim-node.ts";
 
@@ -16,7 +19,10 @@ export interface NemesisOptions {
 export class Nemesis {
   readonly #options: NemesisOptions;
   #active = true;
-  /** Mean time between two faults. Some schedules are calm enough for long logs, others never let an election finish. */
+  /**
+   * Mean time between two faults. Some schedules are calm enough for long logs, others never let an
+   * election finish.
+   */
   readonly #meanMs: number;
   /** Whether new leaders may fail right after their election. */
   readonly #ambushes: boolean;
@@ -30,25 +36,36 @@ export class Nemesis {
   }
 
   /**
-   * Call this when a node has become leader, before it has sent anything. Its first entry may then be durable only on itself, or reach one other
-   * node, before the leader is lost. Figure 8 of the paper needs such leaders.
+   * Call this when a node has become leader, before it has sent anything. Its first entry may then
+   * be durable only on itself, or reach one other node, before the leader is lost. Figure 8 of the
+   * paper needs such leaders.
    */
   elected(leader: SimNode): void {
     const { network, nodes, random } = this.#options;
     if (!this.#active || !this.#ambushes || random.chance(0.4)) return;
-    for (const other of nodes) if (other !== leader && random.chance(0.7)) network.cut(leader.id, other.id);
+    for (const other of nodes)
+      if (other !== leader && random.chance(0.7)) network.cut(leader.id, other.id);
     this.#later(random.between(1, 150), () => {
       this.#lose(leader, random.chance(0.5) ? "powerOff" : "kill");
       network.heal();
     });
   }
 
-  /** Ends all faults. Every node is running, connected and fast again once the last pause is over. */
+  /**
+   * Ends all faults. Every node is running, connected and fast again once the last pause is over.
+   */
   end(): void {
     this.#active = false;
     const { network, nodes } = this.#options;
     network.heal();
-    network.faults = { loss: 0, duplication: 0, spike: 0, spikeMs: 0, damage: 0, delayMs: [0.1, 0.5] };
+    network.faults = {
+      loss: 0,
+      duplication: 0,
+      spike: 0,
+      spikeMs: 0,
+      damage: 0,
+      delayMs: [0.1, 0.5],
+    };
     for (const node of nodes) {
       node.disk.flushFailure = 0;
       node.disk.flushMs = [0.1, 0.5];
@@ -100,7 +117,11 @@ export class Nemesis {
     ["power cut at the leader", (node) => this.#lose(this.#leader() ?? node, "powerOff")],
     ["pause", (node) => node.pause(this.#options.random.pick([30, 300, PAUSE_MS_MAX]))],
     ["partition", () => this.#partition()],
-    ["one-way cut", (node) => this.#options.network.cut(node.id, this.#options.random.pick(this.#options.nodes).id)],
+    [
+      "one-way cut",
+      (node) =>
+        this.#options.network.cut(node.id, this.#options.random.pick(this.#options.nodes).id),
+    ],
     ["disconnect", (node) => this.#options.network.disconnect(node.id)],
     ["heal", () => this.#options.network.heal()],
     ["heal", () => this.#options.network.heal()],
@@ -121,7 +142,10 @@ export class Nemesis {
     for (const node of this.#options.nodes) this.#lose(node, "powerOff");
   }
 
-  /** A restarted process reads what the previous one wrote but never flushed; then the power fails too. */
+  /**
+   * A restarted process reads what the previous one wrote but never flushed; then the power fails
+   * too.
+   */
   #loseTwice(node: SimNode): void {
     node.kill();
     node.start();
@@ -155,8 +179,8 @@ export class Nemesis {
   }
 
   /**
-   * The leader is left with a minority, so that its entries can't be committed, and the others elect another one. All are reconnected at the moment
-   * when the new leader is lost.
+   * The leader is left with a minority, so that its entries can't be committed, and the others
+   * elect another one. All are reconnected at the moment when the new leader is lost.
    */
   #strandLeader(): void {
     const { network, nodes, random } = this.#options;
@@ -171,12 +195,17 @@ export class Nemesis {
     this.#later(random.between(200, 1500), () => {
       network.heal();
       if (random.chance(0.3)) return;
-      const successor = nodes.find((each) => each !== leader && each.driver?.status().role === "StateLeader");
+      const successor = nodes.find(
+        (each) => each !== leader && each.driver?.status().role === "StateLeader",
+      );
       if (successor !== undefined) this.#lose(successor, "powerOff");
     });
   }
 
-  /** Several leaders in a row are lost right after their election, some before anyone else has their entries (figure 8). */
+  /**
+   * Several leaders in a row are lost right after their election, some before anyone else has their
+   * entries (figure 8).
+   */
   #succession(): void {
     const { random } = this.#options;
     let rounds = random.integer(2, 5);

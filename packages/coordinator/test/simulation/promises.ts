@@ -1,6 +1,7 @@
 /**
- * Records what a node has promised to others, from the messages on the network: acknowledged log positions, votes, and entries handed to its state
- * machine as durable. After a crash, its disk must contain all of this. This checks "persist before send" from outside.
+ * Records what a node has promised to others, from the messages on the network: acknowledged log
+ * positions, votes, and entries handed to its state machine as durable. After a crash, its disk
+ * must contain all of this. This checks "persist before send" from outside.
  */
 
 import type { LogBatch } from "../../src/log/driver/ports.ts";
@@ -33,7 +34,8 @@ export class Promises {
       case "MsgVote":
       case "MsgApp":
       case "MsgHeartbeat":
-        // A node that requests votes or leads in a term has voted for itself, and must not vote for another one after a crash.
+        // A node that requests votes or leads in a term has voted for itself, and must not vote for
+        // another one after a crash.
         this.#inTerm(message.term, this.#node);
         return;
       default:
@@ -47,7 +49,10 @@ export class Promises {
     this.#indexTerm = log.term(index);
   }
 
-  /** A conflicting append cancels the promises for the entries that it replaces. The new leader has not relied on them. */
+  /**
+   * A conflicting append cancels the promises for the entries that it replaces. The new leader has
+   * not relied on them.
+   */
   appending(batch: LogBatch, log: JudgedLog): void {
     const first = batch.entries[0];
     if (first === undefined || first.index > this.#index) return;
@@ -56,12 +61,14 @@ export class Promises {
   }
 
   assertKept(hardState: HardState, log: JudgedLog): void {
-    const found = this.#index === 0 ? 0 : this.#index <= log.lastIndex() ? log.term(this.#index) : undefined;
+    const found =
+      this.#index === 0 ? 0 : this.#index <= log.lastIndex() ? log.term(this.#index) : undefined;
     if (found !== this.#indexTerm) {
       const detail = `had acknowledged its log up to ${this.#index} (term ${this.#indexTerm}), but came back with ${found ?? "less"}`;
       this.#invariants.breach("persistBeforeSend", `node ${this.#node} ${detail}`);
     }
-    const voteLost = hardState.term === this.#term && this.#vote !== 0 && hardState.vote !== this.#vote;
+    const voteLost =
+      hardState.term === this.#term && this.#vote !== 0 && hardState.vote !== this.#vote;
     if (hardState.term < this.#term || voteLost) {
       const detail = `had spoken in term ${this.#term} with a vote for ${this.#vote}, but came back in term ${hardState.term} with ${hardState.vote}`;
       this.#invariants.breach("persistBeforeSend", `node ${this.#node} ${detail}`);
@@ -75,7 +82,10 @@ export class Promises {
       this.#vote = vote;
     } else if (vote !== 0) {
       if (this.#vote !== 0 && this.#vote !== vote) {
-        this.#invariants.breach("electionSafety", `node ${this.#node} gave its vote in term ${term} to ${this.#vote} and to ${vote}`);
+        this.#invariants.breach(
+          "electionSafety",
+          `node ${this.#node} gave its vote in term ${term} to ${this.#vote} and to ${vote}`,
+        );
       }
       this.#vote = vote;
     }

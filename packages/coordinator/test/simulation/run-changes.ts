@@ -1,6 +1,8 @@
 /**
- * Runs one schedule of a cluster whose members change while faults occur. New coordinators join as learners and vote once they have caught up; others
- * leave, sometimes the leader. Everything that holds for fixed members must hold here too. In the end, the remaining members must agree and serve.
+ * Runs one schedule of a cluster whose members change while faults occur. New coordinators join as
+ * learners and vote once they have caught up; others leave, sometimes the leader. Everything that
+ * holds for fixed members must hold here too. In the end, the remaining members must agree and
+ * serve.
  */
 import { EventQueue, SeededRandom, TraceHash, VirtualNetwork } from "@triad/testkit";
 import { changeOf, type MemberMove } from "../../src/rules/state/records/members.ts";
@@ -39,7 +41,11 @@ class Changes {
     this.#network = new VirtualNetwork(this.#queue, this.#random.fork());
     const ids = [1, 2, 3];
     this.#world = {
-      ...{ queue: this.#queue, network: this.#network, invariants: this.#invariants, trace: this.#trace, nodes: ids },
+      queue: this.#queue,
+      network: this.#network,
+      invariants: this.#invariants,
+      trace: this.#trace,
+      nodes: ids,
       limits: {},
       elected: () => undefined,
     };
@@ -49,12 +55,17 @@ class Changes {
   async run(): Promise<ChangesReport> {
     for (const node of this.#nodes) node.start();
     const nemesis = new Nemesis({
-      ...{ queue: this.#queue, network: this.#network, nodes: this.#nodes, random: this.#random.fork() },
+      queue: this.#queue,
+      network: this.#network,
+      nodes: this.#nodes,
+      random: this.#random.fork(),
       note: (line) => this.#trace.add(`${this.#queue.nowMs} ${line}`),
     });
     this.#repeat(this.#random.fork(), 60, (random) => this.#change(random));
     this.#repeat(this.#random.fork(), 60, () => this.#retire());
-    this.#repeat(this.#random.fork(), 20, () => this.#leader()?.propose(`proposal ${this.#queue.nowMs}`));
+    this.#repeat(this.#random.fork(), 20, () =>
+      this.#leader()?.propose(`proposal ${this.#queue.nowMs}`),
+    );
     await this.#until(TROUBLE_MS, () => false);
     nemesis.end();
     this.#busy = false;
@@ -87,11 +98,14 @@ class Changes {
   }
 
   #change(random: SeededRandom): void {
-    const leader = random.chance(0.9) ? this.#leader() : this.#nodes.find((node) => node.isReadyLeader);
+    const leader = random.chance(0.9)
+      ? this.#leader()
+      : this.#nodes.find((node) => node.isReadyLeader);
     const move = leader === undefined ? undefined : this.#draw(leader, random);
     if (leader === undefined || move === undefined) return;
     if (move.kind === "leave" && move.raftId === leader.id) {
-      // Like the product: a leader that is to leave transfers its leadership first, and the next one removes it.
+      // Like the product: a leader that is to leave transfers its leadership first, and the next
+      // one removes it.
       void leader.driver?.transferLeadership(1_000);
       return;
     }
@@ -105,13 +119,17 @@ class Changes {
     node.start();
   }
 
-  /** Switches off the machines of removed members as early as the product allows: when a later entry is committed too. */
+  /**
+   * Switches off the machines of removed members as early as the product allows: when a later entry
+   * is committed too.
+   */
   #retire(): void {
     const leader = this.#leader();
     if (leader === undefined) return;
     const { term } = leader.driver!.status();
     const left = this.#nodes.filter(
-      ({ id }) => id < leader.members.nextRaftId && !this.#members(leader).some((member) => member.id === id),
+      ({ id }) =>
+        id < leader.members.nextRaftId && !this.#members(leader).some((member) => member.id === id),
     );
     const marker = left.some(({ isUp }) => isUp) ? leader.propose("settled") : undefined;
     if (marker === undefined) return;
@@ -132,7 +150,8 @@ class Changes {
     const learner = members.find(({ role }) => role === "learner");
     if (learner !== undefined) {
       const match = leader.driver?.peers().find(({ id }) => id === learner.raftId)?.match ?? 0;
-      if (leader.driver!.status().lastIndex - match <= CLOSE_ENTRIES) return { kind: "vote", raftId: learner.raftId };
+      if (leader.driver!.status().lastIndex - match <= CLOSE_ENTRIES)
+        return { kind: "vote", raftId: learner.raftId };
       return random.chance(0.1) ? { kind: "leave", raftId: learner.raftId } : undefined;
     }
     if (members.length < MEMBERS_MAX && random.chance(0.5))
@@ -160,21 +179,27 @@ class Changes {
       const leader = this.#leader();
       if (leader === undefined) return false;
       marker ??= leader.propose("the last one");
-      return marker !== undefined && this.#members(leader).every((node) => node.applied >= (marker ?? 0));
+      return (
+        marker !== undefined && this.#members(leader).every((node) => node.applied >= (marker ?? 0))
+      );
     });
     if (!served) this.#invariants.breach("liveness", this.#describe());
     this.#invariants.assertNone();
   }
 
   #members(leader: SimNode): readonly SimNode[] {
-    return this.#nodes.filter(({ id }) => leader.members.members.some(({ raftId }) => raftId === id));
+    return this.#nodes.filter(({ id }) =>
+      leader.members.members.some(({ raftId }) => raftId === id),
+    );
   }
 
   #describe(): string {
     return this.#nodes
       .map((node) => {
         const status = node.driver?.status();
-        const members = node.members.members.map(({ raftId, role }) => `${raftId}${role === "voter" ? "" : "?"}`).join("");
+        const members = node.members.members
+          .map(({ raftId, role }) => `${raftId}${role === "voter" ? "" : "?"}`)
+          .join("");
         return `${node.id} ${status?.role ?? "down"} term ${status?.term} applied ${node.applied} last ${status?.lastIndex} members ${members}`;
       })
       .join("; ");

@@ -1,6 +1,7 @@
 /**
- * Runs one schedule: a cluster of three or five nodes with faults for some seconds of virtual time (safety), then without faults (liveness). It must
- * elect a leader, serve, agree, and leave nothing running when stopped. The seed determines everything.
+ * Runs one schedule: a cluster of three or five nodes with faults for some seconds of virtual time
+ * (safety), then without faults (liveness). It must elect a leader, serve, agree, and leave nothing
+ * running when stopped. The seed determines everything.
  */
 import { EventQueue, SeededRandom, TraceHash, VirtualNetwork } from "@triad/testkit";
 import type { RaftDriverLimits } from "../../src/log/driver/raft-driver.ts";
@@ -94,7 +95,10 @@ class Schedule {
     };
   }
 
-  /** Runs for some time or until `reached`, and checks the properties after every step. Returns false if it was not reached. */
+  /**
+   * Runs for some time or until `reached`, and checks the properties after every step. Returns
+   * false if it was not reached.
+   */
   async #until(forMs: number, reached: () => boolean): Promise<boolean> {
     const endMs = this.#queue.nowMs + forMs;
     while (!reached()) {
@@ -102,7 +106,8 @@ class Schedule {
         this.#queue.runUntil(endMs);
         return reached();
       }
-      // Code that awaits a read continues before the next event, as between two turns of a real event loop.
+      // Code that awaits a read continues before the next event, as between two turns of a real
+      // event loop.
       if (this.#nodes.some((node) => node.openReads > 0)) await Promise.resolve();
       for (const node of this.#nodes) node.afterStep();
       this.#invariants.assertNone();
@@ -116,9 +121,14 @@ class Schedule {
       this.#queue.schedule(random.between(0, everyMs * 2), () => {
         if (!this.#clientsRun) return;
         const leaders = this.#nodes.filter((each) => each.driver?.status().role === "StateLeader");
-        const node = leaders.length > 0 && random.chance(0.8) ? random.pick(leaders) : random.pick(this.#nodes);
+        const node =
+          leaders.length > 0 && random.chance(0.8)
+            ? random.pick(leaders)
+            : random.pick(this.#nodes);
         if (random.chance(0.2)) node.read();
-        else for (let count = random.integer(1, 3); count > 0; count--) this.#propose(node, random.integer(0, 900));
+        else
+          for (let count = random.integer(1, 3); count > 0; count--)
+            this.#propose(node, random.integer(0, 900));
         next();
       });
     };
@@ -134,10 +144,17 @@ class Schedule {
     return this.#nodes.find((node) => node.driver?.status().role === "StateLeader");
   }
 
-  /** Liveness: there is a leader, a new proposal and everything committed before are applied everywhere, and every node can read. */
+  /**
+   * Liveness: there is a leader, a new proposal and everything committed before are applied
+   * everywhere, and every node can read.
+   */
   async #serve(): Promise<void> {
     const served = await this.#until(LIVENESS_MS, () => this.#allApplied());
-    if (!served) this.#invariants.breach("liveness", `after ${LIVENESS_MS} ms without faults: ${this.#describe()}`);
+    if (!served)
+      this.#invariants.breach(
+        "liveness",
+        `after ${LIVENESS_MS} ms without faults: ${this.#describe()}`,
+      );
     this.#invariants.assertNone();
     let marker: number | undefined;
     await this.#until(LIVENESS_MS, () => {
@@ -147,7 +164,10 @@ class Schedule {
     });
     for (const node of this.#nodes) {
       if (marker === undefined || node.applied < marker)
-        this.#invariants.breach("liveness", `node ${node.id} did not apply a proposal: ${this.#describe()}`);
+        this.#invariants.breach(
+          "liveness",
+          `node ${node.id} did not apply a proposal: ${this.#describe()}`,
+        );
     }
     this.#invariants.assertNone();
     for (const node of this.#nodes) node.read();
@@ -163,7 +183,9 @@ class Schedule {
   }
 
   async #settleReads(complaint: string): Promise<void> {
-    const settled = await this.#until(READS_SETTLE_MS, () => this.#nodes.every((node) => node.openReads === 0));
+    const settled = await this.#until(READS_SETTLE_MS, () =>
+      this.#nodes.every((node) => node.openReads === 0),
+    );
     if (!settled) this.#invariants.breach("liveness", `${complaint}: ${this.#describe()}`);
     this.#invariants.assertNone();
   }
@@ -172,7 +194,12 @@ class Schedule {
     const leader = this.#leader();
     if (leader === undefined) return false;
     const agreed = this.#nodes.every((node) => node.driver?.status().leader === leader.id);
-    return agreed && this.#nodes.every((node) => node.applied === this.#invariants.committedIndex && node.applied > 0);
+    return (
+      agreed &&
+      this.#nodes.every(
+        (node) => node.applied === this.#invariants.committedIndex && node.applied > 0,
+      )
+    );
   }
 
   /** Stops the drivers, some of them with reads in progress. No timer and no promise may remain. */

@@ -1,6 +1,7 @@
 /**
- * One coordinator of a simulated cluster: the real driver and the real write-ahead log, on a virtual clock, disk and network, with a state machine
- * that only records entries. The disk, the promises and the flushed state survive its processes.
+ * One coordinator of a simulated cluster: the real driver and the real write-ahead log, on a
+ * virtual clock, disk and network, with a state machine that only records entries. The disk, the
+ * promises and the flushed state survive its processes.
  */
 import {
   type EventQueue,
@@ -17,7 +18,12 @@ import type { DurableLog, LogBatch, RaftBus } from "../../src/log/driver/ports.t
 import { RaftDriver, type RaftDriverLimits } from "../../src/log/driver/raft-driver.ts";
 import type { Entry, Snapshot } from "../../src/raft/types.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
-import { confStateIn, firstMembers, type MembersRecord, memberWrites } from "../../src/rules/state/records/members.ts";
+import {
+  confStateIn,
+  firstMembers,
+  type MembersRecord,
+  memberWrites,
+} from "../../src/rules/state/records/members.ts";
 import type { Invariants } from "./invariants.ts";
 import { Promises } from "./promises.ts";
 
@@ -76,7 +82,9 @@ export class SimNode {
     this.#random = random;
     this.disk = new VirtualDisk({ queue: world.queue, random: random.fork() });
     this.#promises = new Promises(id, world.invariants);
-    this.#members = firstMembers(world.nodes.map((raftId) => ({ id: `c${raftId}`, raftId, node: `n${raftId}`, http: "" })));
+    this.#members = firstMembers(
+      world.nodes.map((raftId) => ({ id: `c${raftId}`, raftId, node: `n${raftId}`, http: "" })),
+    );
     this.#flushedMembers = this.#members;
   }
 
@@ -112,7 +120,12 @@ export class SimNode {
     if (this.#retired) return;
     const { queue, invariants, trace } = this.#world;
     const process = new VirtualProcess();
-    const clock = new VirtualClock(queue, process, this.#random.between(0.95, 1.05), this.#random.between(-1e6, 1e6));
+    const clock = new VirtualClock(
+      queue,
+      process,
+      this.#random.between(0.95, 1.05),
+      this.#random.between(-1e6, 1e6),
+    );
     this.disk.owner = process;
     try {
       const log = this.#openLog(clock);
@@ -128,7 +141,10 @@ export class SimNode {
       this.#life = { process, clock, log, driver, proposed: new Map() };
       driver.start();
     } catch (error) {
-      invariants.breach("recovery", `node ${this.id} refuses its own folder after a crash: ${String(error)}`);
+      invariants.breach(
+        "recovery",
+        `node ${this.id} refuses its own folder after a crash: ${String(error)}`,
+      );
     }
   }
 
@@ -170,7 +186,13 @@ export class SimNode {
     return WriteAheadLog.open({
       disk: this.disk,
       folder: FOLDER,
-      confState: { voters: this.#world.nodes, learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false },
+      confState: {
+        voters: this.#world.nodes,
+        learners: [],
+        votersOutgoing: [],
+        learnersNext: [],
+        autoLeave: false,
+      },
       bootstrap: !this.#bootstrapped,
       segmentBytes: 8192,
       windowBytes: this.#random.pick([0, 2000, 1_000_000]),
@@ -221,7 +243,10 @@ export class SimNode {
         if (this.#life === life) this.openReads--;
         trace.add(`${queue.nowMs} read ${this.id} ${index}`);
         if (index < atLeast)
-          invariants.breach("linearizableReads", `a read at node ${this.id} got index ${index}, though ${atLeast} was committed before`);
+          invariants.breach(
+            "linearizableReads",
+            `a read at node ${this.id} got index ${index}, though ${atLeast} was committed before`,
+          );
       },
       (error: unknown) => {
         if (this.#life === life) this.openReads--;
@@ -246,14 +271,25 @@ export class SimNode {
     const life = this.#life;
     if (life === undefined) return;
     if (life.clock.pendingTimers !== 0)
-      this.#world.invariants.breach("nothingLeftBehind", `node ${this.id} left ${life.clock.pendingTimers} timers`);
-    if (this.openReads !== 0) this.#world.invariants.breach("nothingLeftBehind", `node ${this.id} left ${this.openReads} reads unsettled`);
+      this.#world.invariants.breach(
+        "nothingLeftBehind",
+        `node ${this.id} left ${life.clock.pendingTimers} timers`,
+      );
+    if (this.openReads !== 0)
+      this.#world.invariants.breach(
+        "nothingLeftBehind",
+        `node ${this.id} left ${this.openReads} reads unsettled`,
+      );
   }
 
   #fatal(error: Error): void {
     this.#world.trace.add(`${this.#world.queue.nowMs} fatal ${this.id}`);
     const isDisk = "code" in error && error.code === "TRIAD_STORE_FAILED";
-    if (!isDisk) this.#world.invariants.breach("noInternalFailure", `node ${this.id}: ${error.stack ?? error.message}`);
+    if (!isDisk)
+      this.#world.invariants.breach(
+        "noInternalFailure",
+        `node ${this.id}: ${error.stack ?? error.message}`,
+      );
     // The process ends itself. The machine keeps running, and so does its kernel memory.
     this.kill();
     this.#world.queue.schedule(RESPAWN_MS, () => {
@@ -266,7 +302,10 @@ export class SimNode {
     const life = this.#life;
     for (const entry of entries) {
       if (entry.index !== this.#applied + 1) {
-        invariants.breach("appliedOnceInOrder", `node ${this.id} was handed ${entry.index} after ${this.#applied}`);
+        invariants.breach(
+          "appliedOnceInOrder",
+          `node ${this.id} was handed ${entry.index} after ${this.#applied}`,
+        );
       }
       this.#applied = entry.index;
       this.#appliedTerm = entry.term;
@@ -302,7 +341,8 @@ export class SimNode {
         this.#promises.appending(batch, log);
         log.append(batch, done);
         for (const entry of batch.entries) {
-          if (entry.index <= log.lastIndex()) invariants.appended(this.id, entry, log.term(entry.index - 1));
+          if (entry.index <= log.lastIndex())
+            invariants.appended(this.id, entry, log.term(entry.index - 1));
         }
       },
     };
@@ -318,7 +358,10 @@ export class SimNode {
       send: (to, frame) => {
         const decoded = decodeFrame(frame, { cluster, from: this.id, to });
         if (!decoded.ok)
-          this.#world.invariants.breach("noInternalFailure", `node ${this.id} sent a frame that is refused: ${decoded.reason}`);
+          this.#world.invariants.breach(
+            "noInternalFailure",
+            `node ${this.id} sent a frame that is refused: ${decoded.reason}`,
+          );
         else for (const message of decoded.messages) this.#promises.sent(message, log);
         this.#world.trace.add(`${this.#world.queue.nowMs} ${this.id}>${to} ${frame.length}`);
         bus.send(to, frame);

@@ -1,6 +1,7 @@
 /**
- * The properties of Raft over seeded schedules of real drivers and real logs. A failing seed is printed; `TRIAD_SIM_SEED=<seed>` runs it alone.
- * `TRIAD_SIM_SCHEDULES` sets the number of schedules, `TRIAD_SIM_FIRST_SEED` the first one.
+ * The properties of Raft over seeded schedules of real drivers and real logs. A failing seed is
+ * printed; `TRIAD_SIM_SEED=<seed>` runs it alone. `TRIAD_SIM_SCHEDULES` sets the number of
+ * schedules, `TRIAD_SIM_FIRST_SEED` the first one.
  */
 import { describe, expect, it } from "vitest";
 import { DIRECTED_SCENARIOS } from "./directed-scenarios.ts";
@@ -13,11 +14,13 @@ function numberFrom(variable: string, otherwise: number): number {
   const text = process.env[variable];
   if (text === undefined) return otherwise;
   const value = Number(text);
-  if (!Number.isSafeInteger(value) || value < 1) throw new RangeError(`${variable} must be a positive integer`);
+  if (!Number.isSafeInteger(value) || value < 1)
+    throw new RangeError(`${variable} must be a positive integer`);
   return value;
 }
 
-const singleSeed = process.env.TRIAD_SIM_SEED === undefined ? undefined : numberFrom("TRIAD_SIM_SEED", 1);
+const singleSeed =
+  process.env.TRIAD_SIM_SEED === undefined ? undefined : numberFrom("TRIAD_SIM_SEED", 1);
 const schedules = singleSeed === undefined ? numberFrom("TRIAD_SIM_SCHEDULES", BLOCK) : 1;
 const firstSeed = singleSeed ?? numberFrom("TRIAD_SIM_FIRST_SEED", 1);
 
@@ -39,7 +42,8 @@ describe("safety and liveness hold in every schedule", () => {
       async () => {
         const reports: ScheduleReport[] = [];
         for (let seed = first; seed < first + count; seed++) reports.push(await run(seed));
-        const sum = (pick: (report: ScheduleReport) => number): number => reports.reduce((total, report) => total + pick(report), 0);
+        const sum = (pick: (report: ScheduleReport) => number): number =>
+          reports.reduce((total, report) => total + pick(report), 0);
         if (count < BLOCK) return;
         // Without any events, every property would hold trivially.
         expect(sum(({ elections }) => elections)).toBeGreaterThan(2 * count);
@@ -51,7 +55,8 @@ describe("safety and liveness hold in every schedule", () => {
   }
 
   it("every seed runs the same way twice", async () => {
-    for (let seed = firstSeed; seed < firstSeed + 10; seed++) expect(await run(seed)).toEqual(await run(seed));
+    for (let seed = firstSeed; seed < firstSeed + 10; seed++)
+      expect(await run(seed)).toEqual(await run(seed));
   });
 });
 

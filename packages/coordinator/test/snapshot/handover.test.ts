@@ -1,4 +1,7 @@
-/** A leader that stops, with and without a transfer of its leadership, and one whose disk fails: what clients of the followers notice. */
+/**
+ * A leader that stops, with and without a transfer of its leadership, and one whose disk fails:
+ * what clients of the followers notice.
+ */
 import { describe, expect, it } from "vitest";
 import { type Member, VirtualCluster } from "./virtual-cluster.ts";
 
@@ -34,7 +37,9 @@ describe("a leadership transfer", () => {
     for (const seed of [1, 2, 3, 4, 5]) {
       const [without, withHandover] = [await endLeader(seed, false), await endLeader(seed, true)];
       expect(without).toBeGreaterThan(ELECTION_MS);
-      expect(withHandover, `seed ${seed}: ${withHandover} ms against ${without} ms`).toBeLessThan(30);
+      expect(withHandover, `seed ${seed}: ${withHandover} ms against ${without} ms`).toBeLessThan(
+        30,
+      );
     }
   });
 
@@ -44,7 +49,10 @@ describe("a leadership transfer", () => {
     const leader = cluster.leader();
     const handedOver = leader.driver.transferLeadership(1_000);
     // "busy" would reach a client as 429, although the followers are fine.
-    expect(leader.driver.propose(Buffer.from("meanwhile"))).toMatchObject({ ok: false, reason: "notLeader" });
+    expect(leader.driver.propose(Buffer.from("meanwhile"))).toMatchObject({
+      ok: false,
+      reason: "notLeader",
+    });
     await cluster.run(500);
     expect(await handedOver).toBe(true);
     expect(cluster.leader().driver.propose(Buffer.from("again")).ok).toBe(true);

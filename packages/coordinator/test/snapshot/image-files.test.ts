@@ -1,4 +1,7 @@
-/** Images of a real state as files: created from one store, received in pieces in another folder, checked, and staged. */
+/**
+ * Images of a real state as files: created from one store, received in pieces in another folder,
+ * checked, and staged.
+ */
 import { existsSync, mkdtempSync, readdirSync, rmSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,7 +17,13 @@ import type { StateRecord } from "../../src/rules/state/records/records.ts";
 import { takeCheckpoint } from "../../src/rules/state/store/checkpoint.ts";
 import { sha256 } from "../state/memory-state.ts";
 
-const CONF_STATE = { voters: [1, 2, 3], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
+const CONF_STATE = {
+  voters: [1, 2, 3],
+  learners: [],
+  votersOutgoing: [],
+  learnersNext: [],
+  autoLeave: false,
+};
 const PIECE = 10_000;
 let [sender, receiver] = ["", ""];
 let store: StateStore;
@@ -29,7 +38,10 @@ const fail = (error: Error): never => {
 };
 
 beforeEach(async () => {
-  [sender, receiver] = [mkdtempSync(join(tmpdir(), "triad out ")), mkdtempSync(join(tmpdir(), "triad in "))];
+  [sender, receiver] = [
+    mkdtempSync(join(tmpdir(), "triad out ")),
+    mkdtempSync(join(tmpdir(), "triad in ")),
+  ];
   store = StateStore.open(stateFolder(sender), fail);
   write(1, 400);
   await store.flush();
@@ -37,9 +49,14 @@ beforeEach(async () => {
   membersIndex = 0;
   diskProblem = undefined;
   images = new StateImages({
-    ...{ dataDir: sender, clock: new NodeClock(), membership: () => CONF_STATE, firstIndex: () => firstIndex },
-    ...{ membersIndex: () => membersIndex, durableIndex: () => store.durableIndex },
-    copyState: (folder) => (diskProblem === undefined ? store.copyTo(folder) : Promise.reject(diskProblem)),
+    dataDir: sender,
+    clock: new NodeClock(),
+    membership: () => CONF_STATE,
+    firstIndex: () => firstIndex,
+    membersIndex: () => membersIndex,
+    durableIndex: () => store.durableIndex,
+    copyState: (folder) =>
+      diskProblem === undefined ? store.copyTo(folder) : Promise.reject(diskProblem),
     failed: (error) => failures.push(error),
   });
 });
@@ -81,7 +98,9 @@ describe("an image of the state", () => {
     const incoming = inbox.open(image.digest, image.snapshot);
     expect(incoming.offset).toBe(5 * PIECE);
     while (incoming.offset < image.bytes)
-      incoming.append(await image.read(incoming.offset, Math.min(PIECE, image.bytes - incoming.offset)));
+      incoming.append(
+        await image.read(incoming.offset, Math.min(PIECE, image.bytes - incoming.offset)),
+      );
     expect(await incoming.complete()).toBe(true);
     inbox.stage(image.snapshot);
     expect(readCheckpoint(nextStateFolder(receiver))).toEqual(store.checkpoint);

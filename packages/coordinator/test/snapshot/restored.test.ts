@@ -1,11 +1,17 @@
-/** A snapshot replaces a replica's state: everything derived from the old state is rebuilt, and waiting requests are told. */
+/**
+ * A snapshot replaces a replica's state: everything derived from the old state is rebuilt, and
+ * waiting requests are told.
+ */
 import { encodeCommands } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import { TaskWaiters } from "../../src/api/streams/task-waiters.ts";
 import { SingleCoordinator } from "../services/single-coordinator.ts";
 import { openTask, registerTeam, registerWorker } from "../state/memory-state.ts";
 
-async function propose(one: SingleCoordinator, ...commands: Parameters<SingleCoordinator["replica"]["propose"]>[0][]): Promise<void> {
+async function propose(
+  one: SingleCoordinator,
+  ...commands: Parameters<SingleCoordinator["replica"]["propose"]>[0][]
+): Promise<void> {
   const done = Promise.all(commands.map((command) => one.replica.propose(command)));
   one.release();
   await done;
@@ -16,7 +22,8 @@ async function ahead(): Promise<SingleCoordinator> {
   const one = new SingleCoordinator();
   one.lead();
   one.release();
-  for (const command of [registerTeam(), registerWorker("w1", "b1"), openTask("t1")]) await propose(one, command);
+  for (const command of [registerTeam(), registerWorker("w1", "b1"), openTask("t1")])
+    await propose(one, command);
   return one;
 }
 
@@ -33,7 +40,9 @@ describe("a coordinator whose state is replaced by a snapshot", () => {
     const [from, behind] = [await ahead(), new SingleCoordinator()];
     expect(behind.replica.index.workingTasks().size).toBe(0);
     restore(behind, from);
-    expect([...behind.replica.index.workingTasks()]).toEqual([...from.replica.index.workingTasks()]);
+    expect([...behind.replica.index.workingTasks()]).toEqual([
+      ...from.replica.index.workingTasks(),
+    ]);
     expect([...behind.replica.index.heldBy("w1")]).toEqual([...from.replica.index.heldBy("w1")]);
     // Again, with a state that has no open tasks.
     restore(behind, new SingleCoordinator());
@@ -44,13 +53,18 @@ describe("a coordinator whose state is replaced by a snapshot", () => {
   it("wakes the requests that wait for an index or a task, and tells its listeners", async () => {
     const [from, behind] = [await ahead(), new SingleCoordinator()];
     const waited = behind.replica.whenApplied(from.state.applied.index);
-    const waiters = new TaskWaiters(behind.clock, (listener) => void behind.replica.onApplied(listener));
+    const waiters = new TaskWaiters(
+      behind.clock,
+      (listener) => void behind.replica.onApplied(listener),
+    );
     const ended = waiters.ended("t0", 60_000, new AbortController().signal);
     const notices: unknown[] = [];
     behind.replica.onApplied((notice) => notices.push(notice));
     restore(behind, from);
     await Promise.all([waited, ended]);
-    expect(notices).toEqual([{ index: from.state.applied.index, events: [], at: 0, restored: true }]);
+    expect(notices).toEqual([
+      { index: from.state.applied.index, events: [], at: 0, restored: true },
+    ]);
   });
 
   it("forgets the checkpoints of its old state", async () => {

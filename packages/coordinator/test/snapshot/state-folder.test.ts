@@ -1,9 +1,27 @@
-/** One state replaces another. Whenever a crash happens, the next start finds either the old or the new one, complete. */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+/**
+ * One state replaces another. Whenever a crash happens, the next start finds either the old or the
+ * new one, complete.
+ */
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { nextStateFolder, promoteState, settleState, stageState, stateFolder } from "../../src/log/disk/state-folder.ts";
+import {
+  nextStateFolder,
+  promoteState,
+  settleState,
+  stageState,
+  stateFolder,
+} from "../../src/log/disk/state-folder.ts";
 import { readCheckpoint, StateStore } from "../../src/log/disk/state-store.ts";
 import type { StateRecord } from "../../src/rules/state/records/records.ts";
 import { takeCheckpoint } from "../../src/rules/state/store/checkpoint.ts";
@@ -35,7 +53,8 @@ async function make(folder: string, index: number): Promise<void> {
   await store.close();
 }
 
-const remains = (): readonly string[] => readdirSync(dir).filter((name) => name.startsWith("state"));
+const remains = (): readonly string[] =>
+  readdirSync(dir).filter((name) => name.startsWith("state"));
 
 describe("replacing the state", () => {
   it.each([
@@ -68,19 +87,28 @@ describe("replacing the state", () => {
 
   it("is refused if the state ends before the log begins", async () => {
     expect(() => settleState(dir, 50)).toThrow(
-      expect.objectContaining({ code: "TRIAD_STORE_CORRUPT", message: expect.stringContaining("the others go on") }),
+      expect.objectContaining({
+        code: "TRIAD_STORE_CORRUPT",
+        message: expect.stringContaining("the others go on"),
+      }),
     );
     await make(stateFolder(dir), 49);
-    expect(() => settleState(dir, 50)).toThrow(expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }));
+    expect(() => settleState(dir, 50)).toThrow(
+      expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }),
+    );
     await make(nextStateFolder(dir), 40);
-    expect(() => settleState(dir, 50)).toThrow(expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }));
+    expect(() => settleState(dir, 50)).toThrow(
+      expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }),
+    );
     settleState(dir, 49);
   });
 
   it("is refused if the file of the state is damaged", async () => {
     await make(stateFolder(dir), 10);
     writeFileSync(join(stateFolder(dir), "data.mdb"), Buffer.alloc(64 * 1024, 0x5a));
-    expect(() => settleState(dir, 0)).toThrow(expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }));
+    expect(() => settleState(dir, 0)).toThrow(
+      expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }),
+    );
   });
 
   it("takes effect at once in an open store, and lasts after the files are moved", async () => {
@@ -124,7 +152,8 @@ describe("a copy of the state", () => {
       const mark = await store.copyTo(folder);
       expect(mark.index).toBeGreaterThan(0);
       const copy = StateStore.open(folder, fail);
-      // Each of the fifty facts must be the last one written at or before the copy's index. Otherwise the copy mixes two states.
+      // Each of the fifty facts must be the last one written at or before the copy's index.
+      // Otherwise the copy mixes two states.
       for (const [key, record] of copy.list("fact/c/")) {
         const slot = Number(key.split("/").at(-1));
         const last = mark.index - ((((mark.index - slot) % 50) + 50) % 50);

@@ -1,4 +1,7 @@
-/** A follower that was away gets a snapshot: under load, with lost messages, and with restarts on either side. */
+/**
+ * A follower that was away gets a snapshot: under load, with lost messages, and with restarts on
+ * either side.
+ */
 import { describe, expect, it } from "vitest";
 import { CONF_STATE, digestOf, VirtualCluster } from "./virtual-cluster.ts";
 
@@ -10,7 +13,8 @@ async function awayForLong(cluster: VirtualCluster) {
   away.kill();
   await cluster.load(1_500);
   const lacks = away.state.index + 1;
-  for (const member of cluster.members) if (member !== away) expect(member.log.firstIndex()).toBeGreaterThan(lacks);
+  for (const member of cluster.members)
+    if (member !== away) expect(member.log.firstIndex()).toBeGreaterThan(lacks);
   return away;
 }
 
@@ -34,13 +38,20 @@ describe("a follower that needs a snapshot", () => {
     await expectAgreement(cluster);
   });
 
-  it.each([21, 22, 23, 24])("catches up although messages are lost, repeated and damaged (seed %i)", async (seed) => {
-    const cluster = new VirtualCluster(seed, 2_000_000, { loss: 0.15, duplication: 0.05, damage: 0.05 });
-    const away = await awayForLong(cluster);
-    away.start();
-    await cluster.run(60_000, () => away.state.index === cluster.leader().state.index);
-    await expectAgreement(cluster);
-  });
+  it.each([21, 22, 23, 24])(
+    "catches up although messages are lost, repeated and damaged (seed %i)",
+    async (seed) => {
+      const cluster = new VirtualCluster(seed, 2_000_000, {
+        loss: 0.15,
+        duplication: 0.05,
+        damage: 0.05,
+      });
+      const away = await awayForLong(cluster);
+      away.start();
+      await cluster.run(60_000, () => away.state.index === cluster.leader().state.index);
+      await expectAgreement(cluster);
+    },
+  );
 
   it("continues a partial transfer after its own restart", async () => {
     const cluster = new VirtualCluster(31, 8_000_000);
@@ -67,7 +78,9 @@ describe("a follower that needs a snapshot", () => {
     await cluster.run(20_000, () => (cluster.partial.get(away.id)?.length ?? 0) > 4_000_000);
     const first = cluster.leader();
     first.kill();
-    await cluster.run(60_000, () => cluster.members.some((member) => member.leads && away.state.index === member.state.index));
+    await cluster.run(60_000, () =>
+      cluster.members.some((member) => member.leads && away.state.index === member.state.index),
+    );
     first.start();
     await expectAgreement(cluster);
   });
@@ -103,7 +116,8 @@ describe("a follower that has a whole image, but did not install it because its 
         bytes: data.length,
         confState: CONF_STATE,
       });
-    const send = (): void => away.hear(id, { kind: "chunk", digest: digestOf(image), offset: 0, data: image });
+    const send = (): void =>
+      away.hear(id, { kind: "chunk", digest: digestOf(image), offset: 0, data: image });
     // An offer of a state that it has already tells it of term 20.
     offer(20, image, 1);
     await cluster.run(10);

@@ -1,9 +1,18 @@
 /**
- * Three coordinators with their consensus parts (driver, write-ahead log, log keeper, snapshot transfer) on a virtual clock, disk and network. The
- * state machine is a list of texts. lmdb on real disks is tested separately; here, whole transfers take no real time.
+ * Three coordinators with their consensus parts (driver, write-ahead log, log keeper, snapshot
+ * transfer) on a virtual clock, disk and network. The state machine is a list of texts. lmdb on
+ * real disks is tested separately; here, whole transfers take no real time.
  */
 import { createHash } from "node:crypto";
-import { EventQueue, type NetworkFaults, SeededRandom, VirtualClock, VirtualDisk, VirtualNetwork, VirtualProcess } from "@triad/testkit";
+import {
+  EventQueue,
+  type NetworkFaults,
+  SeededRandom,
+  VirtualClock,
+  VirtualDisk,
+  VirtualNetwork,
+  VirtualProcess,
+} from "@triad/testkit";
 import { parseConfState } from "../../src/log/disk/identity.ts";
 import { WriteAheadLog } from "../../src/log/disk/wal.ts";
 import { clusterHash } from "../../src/log/driver/frame.ts";
@@ -15,9 +24,16 @@ import { SnapshotService } from "../../src/log/snapshot/snapshot-service.ts";
 import type { ConfState, Snapshot } from "../../src/raft/types.ts";
 
 export const IDS: readonly number[] = [1, 2, 3];
-export const CONF_STATE: ConfState = { voters: IDS, learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
+export const CONF_STATE: ConfState = {
+  voters: IDS,
+  learners: [],
+  votersOutgoing: [],
+  learnersNext: [],
+  autoLeave: false,
+};
 const RETENTION: LogRetention = { tailEntries: 10, tailBytes: 8_192, logBytesMax: 200_000 };
-export const digestOf = (bytes: Uint8Array): Uint8Array => createHash("sha256").update(bytes).digest();
+export const digestOf = (bytes: Uint8Array): Uint8Array =>
+  createHash("sha256").update(bytes).digest();
 
 /** The applied texts, and the position of the last entry. */
 interface State {
@@ -64,21 +80,24 @@ export class Member {
       this.kill();
     };
     this.log = WriteAheadLog.open({
-      ...{ disk: this.disk, folder: "/log", confState: CONF_STATE, bootstrap: !this.#bootstrapped, segmentBytes: 4_096, windowBytes: 0 },
+      disk: this.disk,
+      folder: "/log",
+      confState: CONF_STATE,
+      bootstrap: !this.#bootstrapped,
+      segmentBytes: 4_096,
+      windowBytes: 0,
       onFatal,
     });
     this.#bootstrapped = true;
     this.log.useSnapshots(() => this.#latest());
     const bus = snapshotNetwork.join(this.id, process);
     const snapshots = new SnapshotService({
-      ...{
-        self: this.id,
-        cluster: clusterHash("c"),
-        isPeer: (id: number) => IDS.includes(id),
-        clock,
-        parseMembership: parseConfState,
-        onFatal,
-      },
+      self: this.id,
+      cluster: clusterHash("c"),
+      isPeer: (id: number) => IDS.includes(id),
+      clock,
+      parseMembership: parseConfState,
+      onFatal,
       bus: {
         get connected() {
           return bus.connected;
@@ -101,16 +120,28 @@ export class Member {
     });
     const own = this.#cluster.random.fork();
     this.driver = new RaftDriver({
-      ...{ id: this.id, peers: IDS, cluster: "c", log: this.log, clock, electionTicks: 6, heartbeatTicks: 1, snapshots },
+      id: this.id,
+      peers: IDS,
+      cluster: "c",
+      log: this.log,
+      clock,
+      electionTicks: 6,
+      heartbeatTicks: 1,
+      snapshots,
       bus: network.join(this.id, process),
       rng: () => own.unit(),
       applied: this.state.index,
       callbacks: {
         onCommitted: (entries) => {
           for (const { index, term, data } of entries) {
-            if (index !== this.state.index + 1) throw new Error(`entry ${index} after ${this.state.index}`);
+            if (index !== this.state.index + 1)
+              throw new Error(`entry ${index} after ${this.state.index}`);
             const text = Buffer.from(data).toString();
-            this.state = { index, term, texts: text === "" ? this.state.texts : [...this.state.texts, text] };
+            this.state = {
+              index,
+              term,
+              texts: text === "" ? this.state.texts : [...this.state.texts, text],
+            };
             if (text !== "") this.appliedAtMs.push(queue.nowMs);
           }
           this.#durable = this.state;
@@ -120,7 +151,10 @@ export class Member {
       },
     });
     const keeper = new LogKeeper({
-      ...{ log: this.log, clock, retention: RETENTION, onCut: () => undefined },
+      log: this.log,
+      clock,
+      retention: RETENTION,
+      onCut: () => undefined,
       durableIndex: () => this.#durable.index,
       peers: () => this.driver.peers(),
       heldIndex: () => snapshots.heldIndex,
@@ -145,12 +179,18 @@ export class Member {
   }
 
   #latest(): Snapshot | undefined {
-    if (this.#image !== undefined && this.#image.snapshot.index >= this.log.firstIndex() - 1) return this.#image.snapshot;
+    if (this.#image !== undefined && this.#image.snapshot.index >= this.log.firstIndex() - 1)
+      return this.#image.snapshot;
     const { index, term } = this.state;
     if (index === 0) return undefined;
     // Padded, so that it needs many chunks.
-    const bytes = Buffer.from(JSON.stringify({ ...this.state, padding: "x".repeat(this.#cluster.paddingBytes) }));
-    this.#image = { snapshot: { index, term, confState: CONF_STATE, data: new Uint8Array(0) }, bytes };
+    const bytes = Buffer.from(
+      JSON.stringify({ ...this.state, padding: "x".repeat(this.#cluster.paddingBytes) }),
+    );
+    this.#image = {
+      snapshot: { index, term, confState: CONF_STATE, data: new Uint8Array(0) },
+      bytes,
+    };
     return undefined;
   }
 
@@ -159,7 +199,9 @@ export class Member {
     if (image?.snapshot.index !== snapshot.index) return undefined;
     const { bytes } = image;
     return {
-      ...{ snapshot: image.snapshot, bytes: bytes.length, digest: digestOf(bytes) },
+      snapshot: image.snapshot,
+      bytes: bytes.length,
+      digest: digestOf(bytes),
       read: (offset, length) => Promise.resolve(bytes.subarray(offset, offset + length)),
     };
   }
@@ -188,7 +230,9 @@ export class Member {
   }
 
   #install(): Promise<void> {
-    const { index, term, texts } = JSON.parse(Buffer.from(this.#received!.bytes).toString()) as State;
+    const { index, term, texts } = JSON.parse(
+      Buffer.from(this.#received!.bytes).toString(),
+    ) as State;
     this.state = { index, term, texts };
     this.#durable = this.state;
     this.events.push("received");
@@ -210,7 +254,8 @@ export class VirtualCluster {
     this.random = new SeededRandom(seed);
     this.network = new VirtualNetwork(this.queue, this.random.fork());
     this.snapshotNetwork = new VirtualNetwork(this.queue, this.random.fork());
-    if (faults !== undefined) this.snapshotNetwork.faults = { ...this.snapshotNetwork.faults, ...faults };
+    if (faults !== undefined)
+      this.snapshotNetwork.faults = { ...this.snapshotNetwork.faults, ...faults };
     this.paddingBytes = paddingBytes;
     this.members = IDS.map((id) => new Member(id, this));
     for (const member of this.members) member.start();
@@ -245,7 +290,9 @@ export class VirtualCluster {
   /** Makes a proposal every few milliseconds at the current leader. */
   async load(count: number, everyMs = 5): Promise<void> {
     for (let n = 0; n < count; n++) {
-      this.members.find((member) => member.leads)?.driver.propose(Buffer.from(`${n}`.padStart(200, ".")));
+      this.members
+        .find((member) => member.leads)
+        ?.driver.propose(Buffer.from(`${n}`.padStart(200, ".")));
       await this.run(everyMs);
     }
   }

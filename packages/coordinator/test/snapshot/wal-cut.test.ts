@@ -1,24 +1,48 @@
-/** Cutting the start of the log, and restarting it after a snapshot, with power failures at every moment. */
+/**
+ * Cutting the start of the log, and restarting it after a snapshot, with power failures at every
+ * moment.
+ */
 import { describe, expect, it } from "vitest";
 import { readLog } from "../../src/log/disk/wal-reader.ts";
 import type { Snapshot } from "../../src/raft/types.ts";
-import { append, bench, CONF_STATE, entry, everything, FOLDER, settle } from "../wal/wal-fixture.ts";
+import {
+  append,
+  bench,
+  CONF_STATE,
+  entry,
+  everything,
+  FOLDER,
+  settle,
+} from "../wal/wal-fixture.ts";
 
 const SEGMENT_BYTES = 4096;
 const SMALL = { segmentBytes: SEGMENT_BYTES, windowBytes: 0 };
 const all = (upTo: number) => ({ upTo, tailEntries: 0, tailBytes: 0 });
-const at = (index: number, term: number): Snapshot => ({ index, term, confState: CONF_STATE, data: new Uint8Array(0) });
+const at = (index: number, term: number): Snapshot => ({
+  index,
+  term,
+  confState: CONF_STATE,
+  data: new Uint8Array(0),
+});
 
 type Bench = ReturnType<typeof bench>;
-const files = ({ disk }: Bench): number => disk.paths().filter((path) => path.endsWith(".log")).length;
-const range = (from: number, to: number, term = 1) => Array.from({ length: to - from + 1 }, (_, i) => entry(from + i, term, 500));
+const files = ({ disk }: Bench): number =>
+  disk.paths().filter((path) => path.endsWith(".log")).length;
+const range = (from: number, to: number, term = 1) =>
+  Array.from({ length: to - from + 1 }, (_, i) => entry(from + i, term, 500));
 
 function reopened(target: Bench): ReturnType<Bench["open"]> {
   target.crash();
   return target.open(SMALL);
 }
 
-function fill(target: Bench, log: ReturnType<Bench["open"]>, from: number, to: number, term = 1): void {
+function fill(
+  target: Bench,
+  log: ReturnType<Bench["open"]>,
+  from: number,
+  to: number,
+  term = 1,
+): void {
   for (const one of range(from, to, term)) {
     append(log, [one], { term, vote: 1, commit: one.index - 1 });
     settle(target.queue);
@@ -67,7 +91,8 @@ describe("a log that is cut", () => {
     for (let index = 1; index <= 3_000; index++) {
       append(log, [entry(index, 1, 500)], { term: 1, vote: 1, commit: index - 1 });
       settle(target.queue);
-      if (index % 20 === 0) log.cut({ upTo: index - 5, tailEntries: 30, tailBytes: 2 * SEGMENT_BYTES });
+      if (index % 20 === 0)
+        log.cut({ upTo: index - 5, tailEntries: 30, tailBytes: 2 * SEGMENT_BYTES });
       most = Math.max(most, files(target));
     }
     settle(target.queue);
@@ -122,7 +147,9 @@ describe("a log that is cut", () => {
     target.crash();
     const first = target.disk.paths().find((path) => path.endsWith(".log"))!;
     target.disk.lose(first);
-    expect(() => target.open(SMALL)).toThrow(expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }));
+    expect(() => target.open(SMALL)).toThrow(
+      expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }),
+    );
   });
 
   it("refuses an applied state that ends before the log begins, and says what to do", () => {
@@ -131,7 +158,10 @@ describe("a log that is cut", () => {
     fill(target, log, 1, 60);
     const base = log.cut(all(30))!;
     expect(() => log.noteApplied(base - 1)).toThrow(
-      expect.objectContaining({ code: "TRIAD_STORE_CORRUPT", message: expect.stringContaining("replace this coordinator") }),
+      expect.objectContaining({
+        code: "TRIAD_STORE_CORRUPT",
+        message: expect.stringContaining("replace this coordinator"),
+      }),
     );
     log.noteApplied(base);
   });
@@ -143,14 +173,20 @@ describe("a log that restarts after a snapshot", () => {
     const log = target.open({ bootstrap: true, ...SMALL });
     fill(target, log, 1, 40);
     append(log, [entry(41, 1, 500)]);
-    log.append({ entries: [], snapshot: at(500, 3), hardState: { term: 4, vote: 0, commit: 500 } }, () => undefined);
+    log.append(
+      { entries: [], snapshot: at(500, 3), hardState: { term: 4, vote: 0, commit: 500 } },
+      () => undefined,
+    );
     append(log, range(501, 520, 4));
     settle(target.queue);
     for (const open of [() => log, () => reopened(target)]) {
       const found = open();
       expect([found.firstIndex(), found.lastIndex(), found.term(500)]).toEqual([501, 520, 3]);
       expect(everything(found)).toEqual(range(501, 520, 4));
-      expect(found.initialState()).toEqual({ hardState: { term: 4, vote: 0, commit: 500 }, confState: CONF_STATE });
+      expect(found.initialState()).toEqual({
+        hardState: { term: 4, vote: 0, commit: 500 },
+        confState: CONF_STATE,
+      });
     }
     expect(files(target)).toBeLessThan(6);
   });
@@ -161,9 +197,16 @@ describe("a log that restarts after a snapshot", () => {
       const log = target.open({ bootstrap: true, ...SMALL });
       fill(target, log, 1, 40);
       let told = false;
-      log.append({ entries: range(501, 503, 4), snapshot: at(500, 3), hardState: { term: 4, vote: 2, commit: 500 } }, () => {
-        told = true;
-      });
+      log.append(
+        {
+          entries: range(501, 503, 4),
+          snapshot: at(500, 3),
+          hardState: { term: 4, vote: 2, commit: 500 },
+        },
+        () => {
+          told = true;
+        },
+      );
       for (let step = 0; step < seed % 4; step++) target.queue.step();
       const wasTold = told;
       target.crash();
@@ -179,7 +222,14 @@ describe("a log that restarts after a snapshot", () => {
     const target = bench();
     const log = target.open({ bootstrap: true, ...SMALL });
     const confState = { ...CONF_STATE, voters: [1, 2, 4] };
-    log.append({ entries: [], snapshot: { ...at(500, 3), confState }, hardState: { term: 4, vote: 0, commit: 500 } }, () => undefined);
+    log.append(
+      {
+        entries: [],
+        snapshot: { ...at(500, 3), confState },
+        hardState: { term: 4, vote: 0, commit: 500 },
+      },
+      () => undefined,
+    );
     settle(target.queue);
     fill(target, log, 501, 560, 4);
     expect(log.cut(all(540))).toBeGreaterThan(501);
@@ -192,6 +242,8 @@ describe("a log that restarts after a snapshot", () => {
     const target = bench();
     const log = target.open({ bootstrap: true, ...SMALL });
     fill(target, log, 1, 10);
-    expect(() => log.append({ entries: [], snapshot: at(5, 1) }, () => undefined)).toThrow(/not newer/);
+    expect(() => log.append({ entries: [], snapshot: at(5, 1) }, () => undefined)).toThrow(
+      /not newer/,
+    );
   });
 });

@@ -12,26 +12,48 @@ const AT = Date.UTC(2026, 11, 31, 23, 58);
 
 function inSpace(state: MemoryState, name: string, more: Partial<OpenTask> = {}): OpenTask {
   const task = `${name}@acme`;
-  return openTask(task, { conversation: `c-${name}@acme`, assign: [pick(state, task, 1, "alice", "w1")], ...more });
+  return openTask(task, {
+    conversation: `c-${name}@acme`,
+    assign: [pick(state, task, 1, "alice", "w1")],
+    ...more,
+  });
 }
 
 const auditLog = (state: MemoryState, space = ""): readonly AuditRecord[] =>
   [...state.list(keys.auditLog(space)).values()] as AuditRecord[];
 
 describe("keys", () => {
-  const web = { type: "AddKey", key: "web@acme", digest: "d1", can: ["read"], lifetimeMs: 1_000, who: "owner" } as const;
+  const web = {
+    type: "AddKey",
+    key: "web@acme",
+    digest: "d1",
+    can: ["read"],
+    lifetimeMs: 1_000,
+    who: "owner",
+  } as const;
 
   it("are found by the digest of their secret, and are gone once removed", () => {
     const state = ready();
     expect(state.one(web, 5_000).outcome).toBe("ok");
-    expect(state.get(keys.accessKey("d1"))).toMatchObject({ id: "web@acme", can: ["read"], expiresAt: 6_000 });
+    expect(state.get(keys.accessKey("d1"))).toMatchObject({
+      id: "web@acme",
+      can: ["read"],
+      expiresAt: 6_000,
+    });
     expect(state.one(web, 5_100).outcome).toBe("duplicate");
-    expect(state.one({ ...web, digest: "d2" }, 5_200)).toMatchObject({ outcome: "conflict", code: "TRIAD_KEY_EXISTS" });
+    expect(state.one({ ...web, digest: "d2" }, 5_200)).toMatchObject({
+      outcome: "conflict",
+      code: "TRIAD_KEY_EXISTS",
+    });
     // The same name in another space is another key.
     expect(state.one({ ...web, key: "web@beta", digest: "d2" }, 5_300).outcome).toBe("ok");
-    expect(state.one({ type: "RemoveKey", key: "web@acme", who: "owner" }, 5_400).outcome).toBe("ok");
+    expect(state.one({ type: "RemoveKey", key: "web@acme", who: "owner" }, 5_400).outcome).toBe(
+      "ok",
+    );
     expect(state.tx.accessKeys().map(({ id }) => id)).toEqual(["web@beta"]);
-    expect(state.one({ type: "RemoveKey", key: "web@acme" }, 5_500)).toMatchObject({ code: "TRIAD_KEY_NOT_FOUND" });
+    expect(state.one({ type: "RemoveKey", key: "web@acme" }, 5_500)).toMatchObject({
+      code: "TRIAD_KEY_NOT_FOUND",
+    });
   });
 
   it("expire with their maker at the latest, and are revoked with it", () => {
@@ -40,15 +62,31 @@ describe("keys", () => {
     // A key may have the owner's name. The owner's keys are still not its own.
     state.one({ ...made, key: "owner", digest: "d1" }, 5_000);
     state.one({ ...made, key: "other", digest: "d2" }, 5_000);
-    state.one({ ...made, key: "child", digest: "d3", maker: "d1", lifetimeMs: 9_000, until: 7_000 }, 5_000);
-    state.one({ ...made, key: "grandchild", digest: "d4", maker: "d3", who: "child", lifetimeMs: 1_000, until: 7_000 }, 5_000);
+    state.one(
+      { ...made, key: "child", digest: "d3", maker: "d1", lifetimeMs: 9_000, until: 7_000 },
+      5_000,
+    );
+    state.one(
+      {
+        ...made,
+        key: "grandchild",
+        digest: "d4",
+        maker: "d3",
+        who: "child",
+        lifetimeMs: 1_000,
+        until: 7_000,
+      },
+      5_000,
+    );
     expect(["d3", "d4"].map((digest) => state.tx.accessKey(digest))).toMatchObject([
       { expiresAt: 7_000 },
       { expiresAt: 6_000, madeBy: "child" },
     ]);
     state.one({ type: "RemoveKey", key: "owner" }, 5_100);
     expect(state.tx.accessKeys().map(({ id }) => id)).toEqual(["other"]);
-    expect(state.one({ ...made, key: "late", digest: "d5", maker: "d1" }, 5_200)).toMatchObject({ code: "TRIAD_UNAUTHORIZED" });
+    expect(state.one({ ...made, key: "late", digest: "d5", maker: "d1" }, 5_200)).toMatchObject({
+      code: "TRIAD_UNAUTHORIZED",
+    });
   });
 });
 
@@ -57,7 +95,10 @@ describe("a space's limits", () => {
     const state = ready();
     state.one({ type: "LimitSpace", space: "acme", limits: { tasks: 1 } }, AT);
     expect(state.one(inSpace(state, "t1"), AT).outcome).toBe("ok");
-    expect(state.one(inSpace(state, "t2"), AT)).toMatchObject({ outcome: "refused", code: "TRIAD_SPACE_LIMIT" });
+    expect(state.one(inSpace(state, "t2"), AT)).toMatchObject({
+      outcome: "refused",
+      code: "TRIAD_SPACE_LIMIT",
+    });
     expect(state.one(inSpace(state, "t1"), AT).outcome).toBe("duplicate");
     expect(state.one(openTask("t3"), AT).outcome).toBe("ok");
     state.one(finished(state, "t1@acme"), AT + 1);
@@ -67,7 +108,9 @@ describe("a space's limits", () => {
   it("bound its new tasks a minute", () => {
     const state = ready();
     state.one({ type: "LimitSpace", space: "acme", limits: { tasksPerMinute: 2 } }, AT);
-    const outcomes = [AT, AT + 1, AT + 2, AT + MINUTE].map((at, n) => state.one(inSpace(state, `t${n}`), at).outcome);
+    const outcomes = [AT, AT + 1, AT + 2, AT + MINUTE].map(
+      (at, n) => state.one(inSpace(state, `t${n}`), at).outcome,
+    );
     expect(outcomes).toEqual(["ok", "ok", "refused", "ok"]);
   });
 
@@ -78,17 +121,42 @@ describe("a space's limits", () => {
       expect(state.one(inSpace(state, name), AT).outcome).toBe("ok");
       const { fence = 0 } = state.tx.task(`${name}@acme`)?.step?.members[0] ?? {};
       const place = { task: `${name}@acme`, step: 1, member: 0, fence, n: 1 };
-      state.one({ type: "EffectIntended", ...place, name: "generate", inputDigest: "x", onDoubt: "sameKey" }, AT);
+      state.one(
+        {
+          type: "EffectIntended",
+          ...place,
+          name: "generate",
+          inputDigest: "x",
+          onDoubt: "sameKey",
+        },
+        AT,
+      );
       const usage = { tokensIn: 1, tokensOut: 1, costUsd };
-      state.one({ type: "EffectDone", ...place, outcome: { kind: "returned", value: "{}" }, usage }, AT);
+      state.one(
+        { type: "EffectDone", ...place, outcome: { kind: "returned", value: "{}" }, usage },
+        AT,
+      );
     };
     spend("t1", 0.75);
     const error = { code: "TRIAD_STEP_FAILED", message: "no" };
     const { fence = 0 } = state.tx.task("t1@acme")?.step?.members[0] ?? {};
-    const failed = { type: "StepFailed", task: "t1@acme", step: 1, member: 0, fence, cause: "threw", terminal: true } as const;
+    const failed = {
+      type: "StepFailed",
+      task: "t1@acme",
+      step: 1,
+      member: 0,
+      fence,
+      cause: "threw",
+      terminal: true,
+    } as const;
     state.one({ ...failed, error, retryAt: 0, assign: [] }, AT);
     expect(spaceAt(state.tx, "acme", AT).month.usd).toBe(0.75);
-    const retry = { type: "RetryTask", task: "t1@acme", request: "r", assign: [pick(state, "t1@acme", 1, "alice", "w1")] } as const;
+    const retry = {
+      type: "RetryTask",
+      task: "t1@acme",
+      request: "r",
+      assign: [pick(state, "t1@acme", 1, "alice", "w1")],
+    } as const;
     state.one({ type: "LimitSpace", space: "acme", limits: { usdPerMonth: 0.5 } }, AT);
     expect(state.one(retry, AT)).toMatchObject({ code: "TRIAD_SPACE_LIMIT" });
     state.one({ type: "LimitSpace", space: "acme", limits: { usdPerMonth: 1 } }, AT);
@@ -116,16 +184,29 @@ it.for([
   { task: "t@acme", lessons: 0 },
 ])("a rating of the task $task teaches the router $lessons texts", ({ task, lessons }) => {
   const state = ready();
-  state.one(openTask(task, { conversation: `c-${task}`, assign: [pick(state, task, 1, "alice", "w1")] }), AT);
+  state.one(
+    openTask(task, { conversation: `c-${task}`, assign: [pick(state, task, 1, "alice", "w1")] }),
+    AT,
+  );
   state.one(finished(state, task), AT);
-  state.one({ type: "Feedback", task, quality: 1, request: "r", embedding: new Uint8Array(MEANING_DIM).fill(1) }, AT);
+  state.one(
+    {
+      type: "Feedback",
+      task,
+      quality: 1,
+      request: "r",
+      embedding: new Uint8Array(MEANING_DIM).fill(1),
+    },
+    AT,
+  );
   expect(lessonsOf(state, "alice").fits).toHaveLength(lessons);
 });
 
 describe("the audit log", () => {
   it("are removed by their age alone, also from the list of their space", () => {
     const state = ready();
-    const add = (key: string, at: number): unknown => state.one({ type: "AddKey", key, digest: key, can: ["read"], who: "owner" }, at);
+    const add = (key: string, at: number): unknown =>
+      state.one({ type: "AddKey", key, digest: key, can: ["read"], who: "owner" }, at);
     add("first@acme", AT);
     add("second@beta", AT + limits.DEEDS_KEPT_MS - 1);
     expect(auditLog(state, "acme").map(({ on }) => on)).toEqual(["first@acme"]);
@@ -138,7 +219,13 @@ describe("the audit log", () => {
     const state = ready();
     const { at } = state.meta();
     state.one(openTask("t1"), at);
-    const cancel = { type: "EndTask", task: "t1", status: "cancelled", who: "anna@acme", assign: [] } as const;
+    const cancel = {
+      type: "EndTask",
+      task: "t1",
+      status: "cancelled",
+      who: "anna@acme",
+      assign: [],
+    } as const;
     state.one(cancel, at + 1);
     state.one(cancel, at + 2);
     const all = auditLog(state).map(({ who, did, on }) => [who, did, on]);
@@ -151,7 +238,8 @@ describe("the audit log", () => {
 
 it("a space counts only its own audit records, and they are removed with those of the cluster", () => {
   const state = ready();
-  const add = (key: string, at: number): unknown => state.one({ type: "AddKey", key, digest: key, can: ["read"], who: "owner" }, at);
+  const add = (key: string, at: number): unknown =>
+    state.one({ type: "AddKey", key, digest: key, can: ["read"], who: "owner" }, at);
   for (const key of ["a@acme", "a@beta", "b@beta", "b@acme"]) add(key, AT);
   expect(auditLog(state, "acme").map(({ n, on }) => [n, on])).toEqual([
     [1, "a@acme"],

@@ -1,5 +1,15 @@
-/** Stored chats in the state: their branches, how long they stay, and how many records their pages read. */
-import { type Command, limits, type OpenTask, SCORING_AGENT, type StepFinished, type TeamManifest } from "@triad/protocol";
+/**
+ * Stored chats in the state: their branches, how long they stay, and how many records their pages
+ * read.
+ */
+import {
+  type Command,
+  limits,
+  type OpenTask,
+  SCORING_AGENT,
+  type StepFinished,
+  type TeamManifest,
+} from "@triad/protocol";
 import { describe, expect, it } from "vitest";
 import type { Caller } from "../../src/api/access/guard.ts";
 import type { AdapterCall } from "../../src/api/http/routes/protocol-routes.ts";
@@ -12,7 +22,17 @@ import { factsOf } from "../../src/rules/state/conversations/facts.ts";
 import { fileFor } from "../../src/rules/state/conversations/files.ts";
 import type { StateRecord, TaskRecord } from "../../src/rules/state/records/records.ts";
 import { anythingDue } from "../../src/rules/state/retention/retention.ts";
-import { fenceOf, finished, MemoryState, manifest, openTask, pick, registerTeam, registerWorker, sha256 } from "./memory-state.ts";
+import {
+  fenceOf,
+  finished,
+  MemoryState,
+  manifest,
+  openTask,
+  pick,
+  registerTeam,
+  registerWorker,
+  sha256,
+} from "./memory-state.ts";
 
 const DAY_MS = 24 * 3_600_000;
 const KEY: Caller = { who: "web", space: "", can: ["submit", "read"] };
@@ -54,11 +74,28 @@ class Chats extends MemoryState {
   }
 
   /** Opens a task after the head. */
-  begin(task: string, id = "c", more: Partial<OpenTask> = {}, place: object = {}): string | undefined {
+  begin(
+    task: string,
+    id = "c",
+    more: Partial<OpenTask> = {},
+    place: object = {},
+  ): string | undefined {
     const head = this.chat(id).head();
-    const own = { ...this.chat(id).names("hello"), message: `m-${task}`, form: '{"parts":[]}', ...(head && { head: head.id }), ...place };
-    const order = { user: "ada", conversation: head?.conversation ?? `of-${task}`, assign: [pick(this, task, 1, "alice", "w1")] };
-    return this.run(openTask(task, { ...order, sender: { digest: task, chat: task, place: own }, ...more }));
+    const own = {
+      ...this.chat(id).names("hello"),
+      message: `m-${task}`,
+      form: '{"parts":[]}',
+      ...(head && { head: head.id }),
+      ...place,
+    };
+    const order = {
+      user: "ada",
+      conversation: head?.conversation ?? `of-${task}`,
+      assign: [pick(this, task, 1, "alice", "w1")],
+    };
+    return this.run(
+      openTask(task, { ...order, sender: { digest: task, chat: task, place: own }, ...more }),
+    );
   }
 
   say(task: string, id = "c", facts: StepFinished["facts"] = {}): void {
@@ -81,7 +118,15 @@ class Chats extends MemoryState {
     const step = { task, step: 1, member: 0, fence: fenceOf(this, task), n: 1 };
     const call = { task: "called", conversation: "of-called", input: "x", to: "alice", facts: {} };
     const assign = [pick(this, "called", 1, "alice", "w1")];
-    this.run({ type: "EffectIntended", ...step, name: "call", inputDigest: "x", onDoubt: "sameKey", call, assign });
+    this.run({
+      type: "EffectIntended",
+      ...step,
+      name: "call",
+      inputDigest: "x",
+      onDoubt: "sameKey",
+      call,
+      assign,
+    });
     for (const one of ["called", task]) this.run(finished(this, one));
   }
 
@@ -92,12 +137,16 @@ class Chats extends MemoryState {
   }
 
   left(): readonly string[] {
-    return [...this.records.keys()].filter((key) => /^(?:chat|chats|chatmsg|task|conv|event|fact|was|due|request|held|forget)\//.test(key));
+    return [...this.records.keys()].filter((key) =>
+      /^(?:chat|chats|chatmsg|task|conv|event|fact|was|due|request|held|forget)\//.test(key),
+    );
   }
 }
 
 const valuesOf = (state: Chats, conversation: string): object =>
-  Object.fromEntries(Object.entries(factsOf(state, conversation)).map(([name, { value }]) => [name, value]));
+  Object.fromEntries(
+    Object.entries(factsOf(state, conversation)).map(([name, { value }]) => [name, value]),
+  );
 
 describe("a branch", () => {
   it("has the facts, the events and the files of its time, also as a branch of a branch", async () => {
@@ -116,9 +165,13 @@ describe("a branch", () => {
       { a: 1, b: 1, d: 3 },
       { a: 1, b: 1 },
     ]);
-    const events = Array.from({ length: state.conversation("of-v3")?.events ?? 0 }, (_, n) => state.event("of-v3", n + 1));
+    const events = Array.from({ length: state.conversation("of-v3")?.events ?? 0 }, (_, n) =>
+      state.event("of-v3", n + 1),
+    );
     expect([...new Set(events.map((event) => event?.task))]).toEqual(["t1", "u2", "v3"]);
-    expect(events.slice(1).map((event) => event?.prev)).toEqual(events.slice(0, -1).map((event) => event?.id));
+    expect(events.slice(1).map((event) => event?.prev)).toEqual(
+      events.slice(0, -1).map((event) => event?.id),
+    );
     expect(fileFor(state, state.task("v3") as TaskRecord, file.id)).toBeDefined();
   });
 
@@ -127,7 +180,8 @@ describe("a branch", () => {
     state.say("t1");
     state.say("t2");
     expect(state.begin("late", "c", {}, { head: "t1" })).toBe("TRIAD_TASK_CONFLICT");
-    for (let n = 1; n < limits.CHAT_BRANCHES_MAX; n++) expect(await state.branch(`u${n}`, "t1")).toBeUndefined();
+    for (let n = 1; n < limits.CHAT_BRANCHES_MAX; n++)
+      expect(await state.branch(`u${n}`, "t1")).toBeUndefined();
     expect(await state.branch("more", "t1")).toBe("TRIAD_CHAT_LIMIT");
   });
 
@@ -136,7 +190,9 @@ describe("a branch", () => {
     state.say("t1");
     state.begin("t2");
     await state.branch("u2", "t1");
-    expect(state.run({ type: "ForgetConversation", conversation: "of-u2" })).toBe("TRIAD_CONVERSATION_BUSY");
+    expect(state.run({ type: "ForgetConversation", conversation: "of-u2" })).toBe(
+      "TRIAD_CONVERSATION_BUSY",
+    );
     state.call("t2");
     state.run({ type: "ForgetConversation", conversation: "of-u2" });
     state.pass(0);
@@ -149,20 +205,25 @@ describe("retention", () => {
     [undefined, 7],
     [30, 30],
     [2, 2],
-  ])("of %s days keeps a chat whole for %i days after its last answer, and then leaves nothing", async (own, days) => {
-    const state = new Chats(own === undefined ? undefined : { retentionMs: own * DAY_MS });
-    state.begin("t1");
-    state.call("t1");
-    state.say("t2", "c", { a: 1 });
-    for (const task of ["u2", "v2", "w2"]) {
-      state.pass((days - 1) * DAY_MS);
-      expect(await state.branch(task, "t1")).toBeUndefined();
-    }
-    state.pass(days * DAY_MS - 1_000);
-    expect(["t1", "called", "t2", "u2"].filter((task) => state.task(task) === undefined)).toEqual([]);
-    state.pass(2_000);
-    expect(state.left()).toEqual([]);
-  });
+  ])(
+    "of %s days keeps a chat whole for %i days after its last answer, and then leaves nothing",
+    async (own, days) => {
+      const state = new Chats(own === undefined ? undefined : { retentionMs: own * DAY_MS });
+      state.begin("t1");
+      state.call("t1");
+      state.say("t2", "c", { a: 1 });
+      for (const task of ["u2", "v2", "w2"]) {
+        state.pass((days - 1) * DAY_MS);
+        expect(await state.branch(task, "t1")).toBeUndefined();
+      }
+      state.pass(days * DAY_MS - 1_000);
+      expect(["t1", "called", "t2", "u2"].filter((task) => state.task(task) === undefined)).toEqual(
+        [],
+      );
+      state.pass(2_000);
+      expect(state.left()).toEqual([]);
+    },
+  );
 
   it("keeps a chat whose task has not ended", () => {
     const state = new Chats({ retentionMs: DAY_MS });
@@ -193,41 +254,64 @@ describe("retention", () => {
 it.each([
   [undefined, "Of the model"],
   ["Mine", "Mine"],
-])("a chat that its user names %s while a model writes the title is called %s", (title, expected) => {
-  const state = new Chats();
-  const { agents } = manifest();
-  const scorer = { ...agents[0]!, name: SCORING_AGENT, capabilities: {}, scores: [] };
-  const team = manifest({ chats: { title: true }, agents: [...agents, scorer] });
-  state.apply([registerTeam(team), registerWorker("w1", "b2", team)], state.at);
-  state.say("t1");
-  const { key } = state.chat();
-  const titling = chatMessageOf(state.tx, "t1").titling ?? "";
-  if (title !== undefined) state.run({ type: "ChangeChat", chat: key, title });
-  state.run({ type: "Assign", assign: [pick(state, titling, 1, SCORING_AGENT, "w1")] });
-  state.run(finished(state, titling, { output: "Of the model" }));
-  expect([state.task(titling)?.status, chatOfTask(state.tx, state.task("t1"))?.title]).toEqual(["completed", expected]);
-});
+])(
+  "a chat that its user names %s while a model writes the title is called %s",
+  (title, expected) => {
+    const state = new Chats();
+    const { agents } = manifest();
+    const scorer = { ...agents[0]!, name: SCORING_AGENT, capabilities: {}, scores: [] };
+    const team = manifest({ chats: { title: true }, agents: [...agents, scorer] });
+    state.apply([registerTeam(team), registerWorker("w1", "b2", team)], state.at);
+    state.say("t1");
+    const { key } = state.chat();
+    const titling = chatMessageOf(state.tx, "t1").titling ?? "";
+    if (title !== undefined) state.run({ type: "ChangeChat", chat: key, title });
+    state.run({ type: "Assign", assign: [pick(state, titling, 1, SCORING_AGENT, "w1")] });
+    state.run(finished(state, titling, { output: "Of the model" }));
+    expect([state.task(titling)?.status, chatOfTask(state.tx, state.task("t1"))?.title]).toEqual([
+      "completed",
+      expected,
+    ]);
+  },
+);
 
 it("a page of the list and an opened chat read as many records with 10,000 chats as with 100", async () => {
   const state = new Chats();
   const nothing = (): (() => void) => () => undefined;
-  const ports = { state, sha256, reads: { current: async () => undefined }, onApplied: nothing, messenger: { onLiveEvents: nothing } };
+  const ports = {
+    state,
+    sha256,
+    reads: { current: async () => undefined },
+    onApplied: nothing,
+    messenger: { onLiveEvents: nothing },
+  };
   const { operations } = chatsAdapter(ports as unknown as AdapterPorts);
   const readBy = async (operation: string): Promise<readonly [object, number]> => {
-    const request = { caller: KEY, headers: { "triad-user": "ada" }, query: {}, params: { chat: "c7" } };
+    const request = {
+      caller: KEY,
+      headers: { "triad-user": "ada" },
+      query: {},
+      params: { chat: "c7" },
+    };
     state.reads = 0;
-    const answer = await operations[operation]?.({ request, reply: { header: nothing } } as unknown as AdapterCall);
+    const answer = await operations[operation]?.({
+      request,
+      reply: { header: nothing },
+    } as unknown as AdapterCall);
     return [answer as object, state.reads];
   };
-  for (let chat = 0; chat < 100; chat++) for (let n = 0; n < 10; n++) state.say(`t${chat}-${n}`, `c${chat}`);
+  for (let chat = 0; chat < 100; chat++)
+    for (let n = 0; n < 10; n++) state.say(`t${chat}-${n}`, `c${chat}`);
   const [[list, listed], [chat, opened]] = [await readBy("listChats"), await readBy("getChat")];
   expect([list, chat]).toMatchObject([{ chats: { length: 50 } }, { messages: { length: 20 } }]);
-  // The other chats are copies under other keys. Any search through a kind of record would read them.
+  // The other chats are copies under other keys. Any search through a kind of record would read
+  // them.
   const first = state.chat("c0").key;
   const own = [...state.records].filter(([key]) => key.includes("t0-") || key.includes(first));
   for (let copy = 100; copy < 10_000; copy++) {
     const key = sha256(Buffer.from(String(copy)));
-    for (const [name, record] of own) state.records.set(name.replace("t0-", `t${copy}-`).replace(first, key), record);
+    for (const [name, record] of own)
+      state.records.set(name.replace("t0-", `t${copy}-`).replace(first, key), record);
   }
   expect(await readBy("listChats")).toEqual([list, listed]);
   expect(await readBy("getChat")).toEqual([chat, opened]);

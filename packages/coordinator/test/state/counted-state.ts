@@ -1,8 +1,23 @@
 /** A state that counts the records of each command, and long tasks in it. */
-import { type Command, type CommandResult, type EffectIntended, limits, type StepFinished } from "@triad/protocol";
+import {
+  type Command,
+  type CommandResult,
+  type EffectIntended,
+  limits,
+  type StepFinished,
+} from "@triad/protocol";
 import { entriesAfter } from "../../src/rules/state/records/keys.ts";
 import type { StateRecord } from "../../src/rules/state/records/records.ts";
-import { fenceOf, finished, MemoryState, manifest, openTask, pick, registerTeam, registerWorker } from "./memory-state.ts";
+import {
+  fenceOf,
+  finished,
+  MemoryState,
+  manifest,
+  openTask,
+  pick,
+  registerTeam,
+  registerWorker,
+} from "./memory-state.ts";
 
 export const ROUNDS = 10_000;
 /** The task has over 40,000. */
@@ -19,7 +34,10 @@ const TEAM = manifest({
   })),
 });
 
-/** Fails at the first command that touches too many records. It finds the effects of a step without a search, so that it holds many rounds. */
+/**
+ * Fails at the first command that touches too many records. It finds the effects of a step without
+ * a search, so that it holds many rounds.
+ */
 export class Counted extends MemoryState {
   private reads = 0;
 
@@ -43,7 +61,8 @@ export class Counted extends MemoryState {
   override one(command: Command, at: number = AT): CommandResult {
     this.reads = 0;
     const { results, writes } = this.apply([command], at);
-    if (this.reads + writes.size > RECORDS_MAX) throw new Error(`${command.type} read ${this.reads} records and wrote ${writes.size}`);
+    if (this.reads + writes.size > RECORDS_MAX)
+      throw new Error(`${command.type} read ${this.reads} records and wrote ${writes.size}`);
     return results[0] as CommandResult;
   }
 
@@ -56,12 +75,19 @@ export class Counted extends MemoryState {
   private find(prefix: string): ReadonlyMap<string, StateRecord> {
     if (!/^effect\/[^/]+\/\d+\/\d+\/$/.test(prefix)) return super.list(prefix);
     const own = [1, 2].map((n) => `${prefix}${String(n).padStart(16, "0")}`);
-    return new Map(own.flatMap((key) => (this.records.has(key) ? [[key, this.records.get(key) as StateRecord]] : [])));
+    return new Map(
+      own.flatMap((key) =>
+        this.records.has(key) ? [[key, this.records.get(key) as StateRecord]] : [],
+      ),
+    );
   }
 }
 
 export const stepOf = (state: Counted, task: string): number => state.task(task)?.step?.n ?? 0;
-export const placeOf = (state: Counted, task: string): Pick<EffectIntended, "task" | "step" | "member" | "fence"> => ({
+export const placeOf = (
+  state: Counted,
+  task: string,
+): Pick<EffectIntended, "task" | "step" | "member" | "fence"> => ({
   task,
   step: stepOf(state, task),
   member: 0,
@@ -90,7 +116,12 @@ export function rounds(
 ): void {
   for (let n = 0; n < count; n++) {
     intend(state, task, call);
-    state.one({ type: "EffectDone", ...placeOf(state, task), n: 1, outcome: { kind: "returned", value: "1" } });
+    state.one({
+      type: "EffectDone",
+      ...placeOf(state, task),
+      n: 1,
+      outcome: { kind: "returned", value: "1" },
+    });
     const assign = [pick(state, task, stepOf(state, task) + 1, "alice", "w1")];
     state.one(
       finished(state, task, {
@@ -107,7 +138,9 @@ export function rounds(
 export function begun(level?: number): Counted {
   const state = new Counted(level);
   state.apply([registerTeam(TEAM), registerWorker("w1", "b1", TEAM)], AT);
-  state.one(openTask("t", { conversation: "c", user: "ada", assign: [pick(state, "t", 1, "alice", "w1")] }));
+  state.one(
+    openTask("t", { conversation: "c", user: "ada", assign: [pick(state, "t", 1, "alice", "w1")] }),
+  );
   return state;
 }
 
@@ -118,9 +151,17 @@ export function withCall(level?: number): Counted {
   return state;
 }
 
-export const cancel = (task: string): Command => ({ type: "EndTask", task, status: "cancelled", assign: [] });
+export const cancel = (task: string): Command => ({
+  type: "EndTask",
+  task,
+  status: "cancelled",
+  assign: [],
+});
 
-/** Ticks until nothing is left to remove. Returns the kinds of records that remain, apart from those of the cluster. */
+/**
+ * Ticks until nothing is left to remove. Returns the kinds of records that remain, apart from those
+ * of the cluster.
+ */
 export function remains(state: Counted, at: number): readonly string[] {
   do state.one({ type: "Tick" }, at);
   while (
@@ -129,6 +170,7 @@ export function remains(state: Counted, at: number): readonly string[] {
     state.meta().oldestTask === 0
   );
   const kinds = new Set([...state.records.keys()].map((key) => key.split("/")[0] ?? ""));
-  const ofCluster = /^(meta|level|team|agent|rollout|version|worker|history|happened|tally|tallies|vscores|deed|deeds)$/;
+  const ofCluster =
+    /^(meta|level|team|agent|rollout|version|worker|history|happened|tally|tallies|vscores|deed|deeds)$/;
   return [...kinds].filter((kind) => !ofCluster.test(kind)).sort();
 }

@@ -22,7 +22,8 @@ describe("applying commands", () => {
         (moves, cuts) => {
           const { log, state } = play(moves);
           const again = new MemoryState();
-          for (const [i, command] of log.entries()) again.apply([command], i < 3 ? 1_000 : 1_000 + i - 3);
+          for (const [i, command] of log.entries())
+            again.apply([command], i < 3 ? 1_000 : 1_000 + i - 3);
           expect(again.stateHash).toBe(state.stateHash);
           // All have the same log time, so only the split into entries differs.
           const single = new MemoryState();

@@ -1,6 +1,6 @@
 /**
- * Random histories of one step's effects, and what must hold after every command. Uses node:assert, so that both vitest and the mutant runner can run
- * them.
+ * Random histories of one step's effects, and what must hold after every command. Uses node:assert,
+ * so that both vitest and the mutant runner can run them.
  */
 import assert from "node:assert/strict";
 import {
@@ -48,8 +48,14 @@ const effectMove: fc.Arbitrary<EffectMove> = fc.record({
   c: fc.nat(99),
 });
 
-/** Long histories, because an outcome, the loss of its start and the next intent at the same place must come together. */
-export const effectMoves: fc.Arbitrary<EffectMove[]> = fc.array(effectMove, { maxLength: 50, size: "max" });
+/**
+ * Long histories, because an outcome, the loss of its start and the next intent at the same place
+ * must come together.
+ */
+export const effectMoves: fc.Arbitrary<EffectMove[]> = fc.array(effectMove, {
+  maxLength: 50,
+  size: "max",
+});
 
 const POLICIES = ["sameKey", "repeat", "ask"] as const;
 const TASK = "t";
@@ -65,14 +71,20 @@ interface Now {
 function now(state: MemoryState): Now {
   const task = state.tx.task(TASK);
   const effects = task?.step == null ? new Map() : state.list(keys.effects(TASK, task.step.n, 0));
-  return { task, member: task?.step?.members[0], effects: effects as ReadonlyMap<string, EffectRecord> };
+  return {
+    task,
+    member: task?.step?.members[0],
+    effects: effects as ReadonlyMap<string, EffectRecord>,
+  };
 }
 
 /** A command that a real cluster might log in this state, valid or not. */
 function commandOf(state: MemoryState, { kind, a, b, c }: EffectMove): Command {
   const { task, member } = now(state);
   const step = task?.step?.n ?? 1;
-  const picks = ["w1", "w2"].map((worker) => pick(state, TASK, step, member?.agent ?? "alice", at([worker, "w1", "w2"], a)));
+  const picks = ["w1", "w2"].map((worker) =>
+    pick(state, TASK, step, member?.agent ?? "alice", at([worker, "w1", "w2"], a)),
+  );
   const later = pick(state, TASK, step + 1, "bob", "w1");
   const fence = kind === "stale" ? c : (member?.fence ?? 0);
   const place = { task: TASK, step, member: 0, fence, n: (a % 3) + 1 };
@@ -82,12 +94,17 @@ function commandOf(state: MemoryState, { kind, a, b, c }: EffectMove): Command {
     name: c % 9 === 0 ? "other" : "pay",
     inputDigest: c % 11 === 0 ? "y" : "x",
     onDoubt: at(POLICIES, place.n),
-    ...(place.n === 3 && b % 2 === 0 ? { onDoubt: "ask", question: "Is it fine?", more: b % 4 === 0 } : {}),
+    ...(place.n === 3 && b % 2 === 0
+      ? { onDoubt: "ask", question: "Is it fine?", more: b % 4 === 0 }
+      : {}),
   };
   const done: EffectDone = {
     type: "EffectDone",
     ...place,
-    outcome: b % 3 === 0 ? { kind: "threw", error: { code: "TRIAD_STEP_FAILED", message: "no" } } : { kind: "returned", value: `${b}` },
+    outcome:
+      b % 3 === 0
+        ? { kind: "threw", error: { code: "TRIAD_STEP_FAILED", message: "no" } }
+        : { kind: "returned", value: `${b}` },
   };
   const end = { task: TASK, step, member: 0, fence };
   switch (kind) {
@@ -115,17 +132,30 @@ function commandOf(state: MemoryState, { kind, a, b, c }: EffectMove): Command {
       };
     }
     case "resolve": {
-      const verdict = b % 2 === 0 ? ({ kind: "repeat" } as const) : ({ kind: "done", value: `"said ${b}"` } as const);
-      return { type: "EffectResolved", task: TASK, n: place.n, verdict, request: `r${c % 5}`, assign: picks };
+      const verdict =
+        b % 2 === 0
+          ? ({ kind: "repeat" } as const)
+          : ({ kind: "done", value: `"said ${b}"` } as const);
+      return {
+        type: "EffectResolved",
+        task: TASK,
+        n: place.n,
+        verdict,
+        request: `r${c % 5}`,
+        assign: picks,
+      };
     }
     case "finish": {
       // Rarely, because this test is about open steps.
       if (c % 5 !== 0) return { type: "Tick" };
-      const next = c % 2 === 0 ? ({ kind: "handoff", to: "bob" } as const) : ({ kind: "finish" } as const);
+      const next =
+        c % 2 === 0 ? ({ kind: "handoff", to: "bob" } as const) : ({ kind: "finish" } as const);
       return finished(state, TASK, { step, fence, next, assign: [later] });
     }
     case "end":
-      return c % 4 === 0 ? { type: "EndTask", task: TASK, status: "cancelled", assign: [] } : { type: "Tick" };
+      return c % 4 === 0
+        ? { type: "EndTask", task: TASK, status: "cancelled", assign: [] }
+        : { type: "Tick" };
     default:
       return { type: "Assign", assign: picks };
   }
@@ -147,7 +177,10 @@ function checkCommand(before: Now, command: Command, result: CommandResult, afte
     else assert.ok(later !== undefined, said);
   }
   if (isEffect(command)) {
-    const owns = before.member?.state === "assigned" && before.member.fence === command.fence && before.task?.step?.n === command.step;
+    const owns =
+      before.member?.state === "assigned" &&
+      before.member.fence === command.fence &&
+      before.task?.step?.n === command.step;
     // J2: only the fence that holds the step may call or write.
     if (!owns) {
       assert.notEqual(result.outcome, "ok", said);
@@ -157,13 +190,21 @@ function checkCommand(before: Now, command: Command, result: CommandResult, afte
   }
   if (command.type === "EffectDone" && result.outcome === "ok") {
     const begun = [...before.effects.values()].find((record) => record.n === command.n);
-    assert.deepEqual([begun?.state, begun?.fence], ["intended", command.fence], `an outcome of what was not begun: ${said}`);
+    assert.deepEqual(
+      [begun?.state, begun?.fence],
+      ["intended", command.fence],
+      `an outcome of what was not begun: ${said}`,
+    );
   }
   if (command.type === "EffectIntended" && result.outcome === "ok") {
     const known = [...before.effects.values()].find((record) => record.n === command.n);
     // An answer that came since this start began is told by the next one.
-    const isUnheard = known !== undefined && before.member !== undefined && isNews(known, before.member);
-    assert.ok(known?.state !== "done" || known.again === true || isUnheard, `called again: ${said}`);
+    const isUnheard =
+      known !== undefined && before.member !== undefined && isNews(known, before.member);
+    assert.ok(
+      known?.state !== "done" || known.again === true || isUnheard,
+      `called again: ${said}`,
+    );
     if (known !== undefined && known.state !== "failed" && known.state !== "done") {
       assert.deepEqual([known.name, known.inputDigest], [command.name, command.inputDigest], said);
     }
@@ -179,18 +220,30 @@ function checkCommand(before: Now, command: Command, result: CommandResult, afte
 /** Checks what must always hold in the state. */
 function checkState({ task, member, effects }: Now, state: MemoryState): void {
   const journal = task?.step == null ? undefined : state.tx.journal(TASK, task.step.n, 0);
-  const outcomes = [...effects.values()].flatMap(({ outcome }) => (outcome === null ? [] : [outcome]));
-  const bytes = outcomes.map((o) => (o.kind === "returned" ? utf8Length(o.value) : encodeCanonical(o.error as never).length));
-  assert.deepEqual([journal?.count ?? 0, journal?.bytes ?? 0], [effects.size, bytes.reduce((sum, size) => sum + size, 0)]);
-  for (const { state: is, outcome } of effects.values()) assert.equal(outcome !== null, is === "done" || is === "failed");
+  const outcomes = [...effects.values()].flatMap(({ outcome }) =>
+    outcome === null ? [] : [outcome],
+  );
+  const bytes = outcomes.map((o) =>
+    o.kind === "returned" ? utf8Length(o.value) : encodeCanonical(o.error as never).length,
+  );
+  assert.deepEqual(
+    [journal?.count ?? 0, journal?.bytes ?? 0],
+    [effects.size, bytes.reduce((sum, size) => sum + size, 0)],
+  );
+  for (const { state: is, outcome } of effects.values())
+    assert.equal(outcome !== null, is === "done" || is === "failed");
   // A parked member waits only for questions of its latest start.
   const asked = [...effects.values()].filter((record) => record.state === "asked");
   if (member?.state === "parked") assert.equal(new Set(asked.map(({ fence }) => fence)).size, 1);
   const isWaiting = member?.state === "parked" || asked.length > 0;
-  if (task !== undefined && task.phase !== "ended") assert.equal(task.status, isWaiting ? "waiting" : "running");
+  if (task !== undefined && task.phase !== "ended")
+    assert.equal(task.status, isWaiting ? "waiting" : "running");
 }
 
-export function playEffects(moves: readonly EffectMove[]): { readonly stateHash: string; readonly log: readonly Command[] } {
+export function playEffects(moves: readonly EffectMove[]): {
+  readonly stateHash: string;
+  readonly log: readonly Command[];
+} {
   const state = ready();
   const open = openTask(TASK, { assign: [pick(state, TASK, 1, "alice", "w1")] });
   state.one(open, 1_000);
@@ -208,7 +261,9 @@ export function playEffects(moves: readonly EffectMove[]): { readonly stateHash:
   // Removing a task removes everything that its steps did.
   state.one({ type: "EndTask", task: TASK, status: "cancelled", assign: [] }, 2_000);
   state.one({ type: "Tick" }, 2_000 + limits.RETENTION_MS_DEFAULT);
-  const left = ["effect/", "journal/", "failure/"].flatMap((prefix) => [...state.list(prefix).keys()]);
+  const left = ["effect/", "journal/", "failure/"].flatMap((prefix) => [
+    ...state.list(prefix).keys(),
+  ]);
   assert.deepEqual(left, [], "a journal outlives its task");
   return { stateHash, log };
 }

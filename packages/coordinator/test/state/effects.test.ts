@@ -1,4 +1,7 @@
-/** The journal of a step's effects: what is never called again, what is called again and under which key, and when a person is asked. */
+/**
+ * The journal of a step's effects: what is never called again, what is called again and under which
+ * key, and when a person is asked.
+ */
 import { type EffectIntended, limits, type OnDoubt, seqOfOwn } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -34,7 +37,11 @@ function begun(): MemoryState {
   return state;
 }
 
-const intended = (state: MemoryState, n = 1, more: Partial<EffectIntended> = {}): EffectIntended => ({
+const intended = (
+  state: MemoryState,
+  n = 1,
+  more: Partial<EffectIntended> = {},
+): EffectIntended => ({
   type: "EffectIntended",
   task: "t",
   step: 1,
@@ -48,7 +55,15 @@ const intended = (state: MemoryState, n = 1, more: Partial<EffectIntended> = {})
 });
 
 const returned = (state: MemoryState, n: number, value: string, fence = fenceOf(state, "t")) =>
-  ({ type: "EffectDone", task: "t", step: 1, member: 0, fence, n, outcome: { kind: "returned", value } }) as const;
+  ({
+    type: "EffectDone",
+    task: "t",
+    step: 1,
+    member: 0,
+    fence,
+    n,
+    outcome: { kind: "returned", value },
+  }) as const;
 
 const threw = (state: MemoryState, n: number) =>
   ({
@@ -65,14 +80,30 @@ const threw = (state: MemoryState, n: number) =>
 function restart(state: MemoryState, member = 0): void {
   const agent = state.tx.task("t")?.step?.members[member]?.agent ?? "";
   const place = { task: "t", step: 1, member, fence: fenceOf(state, "t", member) };
-  state.one({ type: "StepLost", ...place, alone: false, assign: [pick(state, "t", 1, agent, "w2", { member })] }, 2_000);
+  state.one(
+    {
+      type: "StepLost",
+      ...place,
+      alone: false,
+      assign: [pick(state, "t", 1, agent, "w2", { member })],
+    },
+    2_000,
+  );
 }
 
 function nextAttempt(state: MemoryState): void {
   const error = { code: "TRIAD_STEP_FAILED", message: "x" };
   const place = { task: "t", step: 1, member: 0, fence: fenceOf(state, "t") };
   state.one(
-    { type: "StepFailed", ...place, cause: "threw", terminal: false, error, retryAt: 0, assign: [pick(state, "t", 1, "alice", "w1")] },
+    {
+      type: "StepFailed",
+      ...place,
+      cause: "threw",
+      terminal: false,
+      error,
+      retryAt: 0,
+      assign: [pick(state, "t", 1, "alice", "w1")],
+    },
     2_000,
   );
 }
@@ -86,15 +117,30 @@ const member = (state: MemoryState, n = 0) => {
 describe("a finished effect", () => {
   it("is passed to the next start and the next attempt, and is never called again", () => {
     const state = begun();
-    expect(state.one(intended(state), 1_001)).toMatchObject({ outcome: "ok", effect: { round: 0, parked: false } });
+    expect(state.one(intended(state), 1_001)).toMatchObject({
+      outcome: "ok",
+      effect: { round: 0, parked: false },
+    });
     expect(state.one(returned(state, 1, "7"), 1_002).outcome).toBe("ok");
     expect(journalFor(state.tx, "t", 1, member(state)).effects).toEqual([]);
     restart(state);
-    const told = [{ n: 1, name: "pay", inputDigest: "x", attempt: 1, outcome: { kind: "returned", value: "7" }, seq: seqOfOwn(1) + 1 }];
+    const told = [
+      {
+        n: 1,
+        name: "pay",
+        inputDigest: "x",
+        attempt: 1,
+        outcome: { kind: "returned", value: "7" },
+        seq: seqOfOwn(1) + 1,
+      },
+    ];
     expect(journalFor(state.tx, "t", 1, member(state)).effects).toEqual(told);
     nextAttempt(state);
     expect(journalFor(state.tx, "t", 1, member(state)).effects).toEqual(told);
-    expect(state.one(intended(state), 1_003)).toMatchObject({ outcome: "refused", code: "TRIAD_EFFECT_MISMATCH" });
+    expect(state.one(intended(state), 1_003)).toMatchObject({
+      outcome: "refused",
+      code: "TRIAD_EFFECT_MISMATCH",
+    });
     expect(state.one(returned(state, 1, "8"), 1_004).outcome).toBe("refused");
     expect(state.tx.effect("t", 1, 0, 1)?.outcome).toEqual({ kind: "returned", value: "7" });
   });
@@ -105,7 +151,9 @@ describe("a finished effect", () => {
     state.one(threw(state, 1), 1_002);
     expect(state.tx.journal("t", 1, 0)?.bytes).toBeGreaterThan(0);
     nextAttempt(state);
-    expect(state.one(intended(state, 1, { name: "other" }), 1_003)).toMatchObject({ outcome: "ok" });
+    expect(state.one(intended(state, 1, { name: "other" }), 1_003)).toMatchObject({
+      outcome: "ok",
+    });
     expect(state.tx.journal("t", 1, 0)).toEqual({ count: 1, bytes: 0, failures: 1 });
   });
 
@@ -115,7 +163,10 @@ describe("a finished effect", () => {
     const both = [returned(state, 1, "1"), intended(state, 2)];
     expect(state.apply(both, 1_002).results.map((result) => result.outcome)).toEqual(["ok", "ok"]);
     const records = new Map(state.list("effect/"));
-    expect(state.apply(both, 1_003).results.map((result) => result.outcome)).toEqual(["duplicate", "duplicate"]);
+    expect(state.apply(both, 1_003).results.map((result) => result.outcome)).toEqual([
+      "duplicate",
+      "duplicate",
+    ]);
     expect(state.list("effect/")).toEqual(records);
   });
 });
@@ -128,9 +179,14 @@ describe("an effect in doubt", () => {
     const state = begun();
     state.one(intended(state, 1, { onDoubt }), 1_001);
     restart(state);
-    expect(state.one(intended(state, 1, { onDoubt }), 1_002)).toMatchObject({ outcome: "ok", effect: { round, parked: false } });
+    expect(state.one(intended(state, 1, { onDoubt }), 1_002)).toMatchObject({
+      outcome: "ok",
+      effect: { round, parked: false },
+    });
     restart(state);
-    expect(state.one(intended(state, 1, { onDoubt }), 1_003)).toMatchObject({ effect: { round: 2 * round } });
+    expect(state.one(intended(state, 1, { onDoubt }), 1_003)).toMatchObject({
+      effect: { round: 2 * round },
+    });
   });
 
   it("follows the rule that it began with, not a later one", () => {
@@ -140,14 +196,20 @@ describe("an effect in doubt", () => {
     expect(state.one(intended(state, 1, { onDoubt: "repeat" }), 1_002).effect?.parked).toBe(true);
   });
 
-  it.each([{ name: "refund" }, { inputDigest: "y" }])("is refused as a mismatch if the call has changed: %j", (more) => {
-    const state = begun();
-    state.one(intended(state), 1_001);
-    restart(state);
-    const before = new Map(state.list("effect/"));
-    expect(state.one(intended(state, 1, more), 1_002)).toMatchObject({ outcome: "refused", code: "TRIAD_EFFECT_MISMATCH" });
-    expect(state.list("effect/")).toEqual(before);
-  });
+  it.each([{ name: "refund" }, { inputDigest: "y" }])(
+    "is refused as a mismatch if the call has changed: %j",
+    (more) => {
+      const state = begun();
+      state.one(intended(state), 1_001);
+      restart(state);
+      const before = new Map(state.list("effect/"));
+      expect(state.one(intended(state, 1, more), 1_002)).toMatchObject({
+        outcome: "refused",
+        code: "TRIAD_EFFECT_MISMATCH",
+      });
+      expect(state.list("effect/")).toEqual(before);
+    },
+  );
 
   it("takes no outcome from an earlier start", () => {
     const state = begun();
@@ -165,12 +227,21 @@ describe("a step that waits for a person", () => {
     state.one(intended(state, 1, { onDoubt: "ask" }), 1_001);
     restart(state);
     const { events } = state.apply([intended(state, 1, { onDoubt: "ask" })], 1_002);
-    expect(events).toContainEqual({ kind: "voided", task: "t", worker: "w2", fence: expect.any(Number) });
+    expect(events).toContainEqual({
+      kind: "voided",
+      task: "t",
+      worker: "w2",
+      fence: expect.any(Number),
+    });
     return state;
   }
-  const resolve = (verdict: { kind: "done"; value: string } | { kind: "repeat" }, request = "r", n = 1) =>
-    ({ type: "EffectResolved", task: "t", n, verdict, request, assign: [] }) as const;
-  const assign = (state: MemoryState) => state.one({ type: "Assign", assign: [pick(state, "t", 1, "alice", "w1")] }, 1_010);
+  const resolve = (
+    verdict: { kind: "done"; value: string } | { kind: "repeat" },
+    request = "r",
+    n = 1,
+  ) => ({ type: "EffectResolved", task: "t", n, verdict, request, assign: [] }) as const;
+  const assign = (state: MemoryState) =>
+    state.one({ type: "Assign", assign: [pick(state, "t", 1, "alice", "w1")] }, 1_010);
 
   it("has no worker, shows `waiting`, and can't be assigned", () => {
     const state = waiting();
@@ -182,11 +253,18 @@ describe("a step that waits for a person", () => {
 
   it("continues with the answer, and takes only one", () => {
     const state = waiting();
-    expect(state.one(resolve({ kind: "done", value: '"paid"' }), 1_003)).toMatchObject({ outcome: "ok", status: "running" });
+    expect(state.one(resolve({ kind: "done", value: '"paid"' }), 1_003)).toMatchObject({
+      outcome: "ok",
+      status: "running",
+    });
     expect(state.one(resolve({ kind: "repeat" }), 1_004).outcome).toBe("duplicate");
-    expect(state.one(resolve({ kind: "repeat" }, "another"), 1_005)).toMatchObject({ code: "TRIAD_EFFECT_NOT_WAITING" });
+    expect(state.one(resolve({ kind: "repeat" }, "another"), 1_005)).toMatchObject({
+      code: "TRIAD_EFFECT_NOT_WAITING",
+    });
     assign(state);
-    expect(journalFor(state.tx, "t", 1, member(state)).effects).toMatchObject([{ n: 1, outcome: { kind: "returned", value: '"paid"' } }]);
+    expect(journalFor(state.tx, "t", 1, member(state)).effects).toMatchObject([
+      { n: 1, outcome: { kind: "returned", value: '"paid"' } },
+    ]);
     expect(member(state)).toMatchObject({ state: "assigned", attempt: 1, start: 3 });
   });
 
@@ -194,16 +272,22 @@ describe("a step that waits for a person", () => {
     const state = waiting();
     state.one(resolve({ kind: "repeat" }), 1_003);
     assign(state);
-    expect(state.one(intended(state, 1, { onDoubt: "ask" }), 1_011)).toMatchObject({ effect: { round: 1, parked: false } });
+    expect(state.one(intended(state, 1, { onDoubt: "ask" }), 1_011)).toMatchObject({
+      effect: { round: 1, parked: false },
+    });
     restart(state);
-    expect(state.one(intended(state, 1, { onDoubt: "ask" }), 1_012)).toMatchObject({ effect: { parked: true } });
+    expect(state.one(intended(state, 1, { onDoubt: "ask" }), 1_012)).toMatchObject({
+      effect: { parked: true },
+    });
   });
 
   it("can repeat only the call that it made", () => {
     const state = waiting();
     state.one(resolve({ kind: "repeat" }), 1_003);
     assign(state);
-    expect(state.one(intended(state, 1, { name: "refund" }), 1_011)).toMatchObject({ code: "TRIAD_EFFECT_MISMATCH" });
+    expect(state.one(intended(state, 1, { name: "refund" }), 1_011)).toMatchObject({
+      code: "TRIAD_EFFECT_MISMATCH",
+    });
   });
 
   it("can be cancelled, and its effects stay until the task is removed", () => {
@@ -211,7 +295,9 @@ describe("a step that waits for a person", () => {
     state.one({ type: "EndTask", task: "t", status: "cancelled", assign: [] }, 1_003);
     expect(state.tx.task("t")?.status).toBe("cancelled");
     expect(state.tx.effects("t", 1, 0)).toMatchObject([{ n: 1, name: "pay", state: "asked" }]);
-    expect(state.one(resolve({ kind: "repeat" }), 1_004)).toMatchObject({ code: "TRIAD_EFFECT_NOT_WAITING" });
+    expect(state.one(resolve({ kind: "repeat" }), 1_004)).toMatchObject({
+      code: "TRIAD_EFFECT_NOT_WAITING",
+    });
     state.one({ type: "Tick" }, 3_000 + limits.RETENTION_MS_DEFAULT);
     expect([...state.list("effect/").keys(), ...state.list("journal/").keys()]).toEqual([]);
   });
@@ -233,20 +319,30 @@ describe("a step that waits for a person", () => {
     expect(state.one(question, 1_001)).toMatchObject({ outcome: "ok", effect: { parked: true } });
     state.one(resolve({ kind: "done", value: '"the blue one"' }), 1_002);
     assign(state);
-    expect(journalFor(state.tx, "t", 1, member(state)).effects).toMatchObject([{ name: "ask", outcome: { value: '"the blue one"' } }]);
+    expect(journalFor(state.tx, "t", 1, member(state)).effects).toMatchObject([
+      { name: "ask", outcome: { value: '"the blue one"' } },
+    ]);
   });
 
   it("is answered separately for each member of an ensemble", () => {
     const state = ready();
-    const picks = ["v1", "v2", "v3"].map((name, i) => pick(state, "t", 1, name, "w1", { member: i, voteWeight: 1_000 }));
+    const picks = ["v1", "v2", "v3"].map((name, i) =>
+      pick(state, "t", 1, name, "w1", { member: i, voteWeight: 1_000 }),
+    );
     const strategy = { kind: "ensemble", agents: 3, aggregate: "majority" } as const;
     state.one(openTask("t", { requires: { vote: 1 }, strategy, assign: picks }), 1_000);
-    for (const m of [0, 1]) state.one(intended(state, 1, { member: m, name: "ask", onDoubt: "ask", question: `${m}?` }), 1_001);
+    for (const m of [0, 1])
+      state.one(
+        intended(state, 1, { member: m, name: "ask", onDoubt: "ask", question: `${m}?` }),
+        1_001,
+      );
     expect(state.one(resolve({ kind: "done", value: "1" }), 1_002)).toMatchObject({
       code: "TRIAD_BAD_REQUEST",
       details: { members: [0, 1] },
     });
-    expect(state.one({ ...resolve({ kind: "done", value: "1" }), member: 1 }, 1_003).status).toBe("waiting");
+    expect(state.one({ ...resolve({ kind: "done", value: "1" }), member: 1 }, 1_003).status).toBe(
+      "waiting",
+    );
     expect(state.one(resolve({ kind: "done", value: "1" }, "r2"), 1_004).status).toBe("running");
   });
 });
@@ -256,17 +352,23 @@ describe("the limits of effects", () => {
     const state = begun();
     state.one(intended(state), 1_001);
     const large = "y".repeat(limits.INLINE_BODY_BYTES_MAX);
-    expect(state.one(returned(state, 1, `${large}y`), 1_002)).toMatchObject({ code: "TRIAD_BODY_TOO_LARGE" });
+    expect(state.one(returned(state, 1, `${large}y`), 1_002)).toMatchObject({
+      code: "TRIAD_BODY_TOO_LARGE",
+    });
     expect(state.one(returned(state, 1, large), 1_003).outcome).toBe("ok");
     const rest = "y".repeat(limits.EFFECTS_BYTES_MAX - limits.INLINE_BODY_BYTES_MAX);
     state.apply([intended(state, 2), returned(state, 2, rest), intended(state, 3)], 1_004);
-    expect(state.one(returned(state, 3, "1"), 1_005)).toMatchObject({ code: "TRIAD_EFFECTS_TOO_LARGE" });
+    expect(state.one(returned(state, 3, "1"), 1_005)).toMatchObject({
+      code: "TRIAD_EFFECTS_TOO_LARGE",
+    });
   });
 
   it("apply to the number of effects", () => {
     const state = begun();
     expect(state.one(intended(state, limits.EFFECTS_MAX), 1_001).outcome).toBe("ok");
-    expect(state.one(intended(state, limits.EFFECTS_MAX + 1), 1_002)).toMatchObject({ code: "TRIAD_EFFECTS_TOO_MANY" });
+    expect(state.one(intended(state, limits.EFFECTS_MAX + 1), 1_002)).toMatchObject({
+      code: "TRIAD_EFFECTS_TOO_MANY",
+    });
   });
 
   it("allow no effect after the end of the step", () => {
@@ -282,20 +384,46 @@ describe("a question whether a call was made", () => {
     const state = begun();
     state.one(intended(state, 1, { onDoubt: "ask", question: "Has it been made?" }), 1_001);
     state.one(
-      { type: "EffectResolved", task: "t", n: 1, verdict: { kind: "repeat" }, request: "r", assign: [pick(state, "t", 1, "alice", "w1")] },
+      {
+        type: "EffectResolved",
+        task: "t",
+        n: 1,
+        verdict: { kind: "repeat" },
+        request: "r",
+        assign: [pick(state, "t", 1, "alice", "w1")],
+      },
       1_002,
     );
-    expect(state.one(intended(state, 1, { like: "p" }), 1_003)).toMatchObject({ outcome: "ok", effect: { round: 1, parked: false } });
-    expect(state.tx.effect("t", 1, 0, 1)).toMatchObject({ state: "intended", question: null, onDoubt: "sameKey", like: "p" });
+    expect(state.one(intended(state, 1, { like: "p" }), 1_003)).toMatchObject({
+      outcome: "ok",
+      effect: { round: 1, parked: false },
+    });
+    expect(state.tx.effect("t", 1, 0, 1)).toMatchObject({
+      state: "intended",
+      question: null,
+      onDoubt: "sameKey",
+      like: "p",
+    });
   });
 });
 
 describe("a question with choices and a time limit", () => {
   const question = (state: MemoryState, otherwise?: string) => {
-    const answer = { choices: ["yes", "no"], withinMs: 60_000, ...(otherwise === undefined ? {} : { otherwise }) };
+    const answer = {
+      choices: ["yes", "no"],
+      withinMs: 60_000,
+      ...(otherwise === undefined ? {} : { otherwise }),
+    };
     return intended(state, 1, { name: "ask", onDoubt: "ask", question: "Refund?", answer });
   };
-  const late = { type: "EffectResolved", task: "t", n: 1, verdict: { kind: "late" }, request: "late", assign: [] } as const;
+  const late = {
+    type: "EffectResolved",
+    task: "t",
+    n: 1,
+    verdict: { kind: "late" },
+    request: "late",
+    assign: [],
+  } as const;
 
   it("ends with its default answer when the time is over, and not before", () => {
     const state = begun();
@@ -310,35 +438,80 @@ describe("a question with choices and a time limit", () => {
     state.one(question(state), 2_000);
     const answer = { ...late, verdict: { kind: "done", value: '"no"' }, by: "Ada" } as const;
     state.one({ ...answer, request: "first" }, 2_001);
-    expect(state.one({ ...answer, request: "second" }, 2_002).message).toBe("the question of effect 1 has been answered by Ada");
+    expect(state.one({ ...answer, request: "second" }, 2_002).message).toBe(
+      "the question of effect 1 has been answered by Ada",
+    );
     const other = begun();
     other.one(question(other), 2_000);
     other.one(late, 62_000);
-    expect(other.one({ ...answer, request: "after" }, 62_001).message).toBe("nobody answered the question of effect 1 in time");
-    other.one({ type: "EndTask", task: "t", status: "expired", error: { code: "TRIAD_DEADLINE", message: "" }, assign: [] }, 62_002);
-    expect(other.one({ ...answer, request: "last" }, 62_003).message).toBe("task t has ended: expired");
+    expect(other.one({ ...answer, request: "after" }, 62_001).message).toBe(
+      "nobody answered the question of effect 1 in time",
+    );
+    other.one(
+      {
+        type: "EndTask",
+        task: "t",
+        status: "expired",
+        error: { code: "TRIAD_DEADLINE", message: "" },
+        assign: [],
+      },
+      62_002,
+    );
+    expect(other.one({ ...answer, request: "last" }, 62_003).message).toBe(
+      "task t has ended: expired",
+    );
   });
 
   it("causes an error in the step if it has no default answer, and records who answered", () => {
     const state = begun();
     state.one(question(state), 2_000);
     state.one(late, 62_000);
-    expect(state.tx.effect("t", 1, 0, 1)?.outcome).toMatchObject({ kind: "threw", error: { code: "TRIAD_ANSWER_LATE" } });
+    expect(state.tx.effect("t", 1, 0, 1)?.outcome).toMatchObject({
+      kind: "threw",
+      error: { code: "TRIAD_ANSWER_LATE" },
+    });
     const other = begun();
     other.one(question(other), 2_000);
     other.one({ ...late, verdict: { kind: "done", value: '"yes"' }, by: "ann" }, 2_001);
-    expect(other.tx.effect("t", 1, 0, 1)).toMatchObject({ by: "ann", state: "done", startedAt: 2_000, endedAt: 2_001 });
+    expect(other.tx.effect("t", 1, 0, 1)).toMatchObject({
+      by: "ann",
+      state: "done",
+      startedAt: 2_000,
+      endedAt: 2_001,
+    });
   });
 });
 
 describe("a conversation with a task that waits for a person", () => {
   const ask = (state: MemoryState, task: string) =>
-    state.one({ ...intended(state, 1, { fence: fenceOf(state, task), name: "ask", onDoubt: "ask", question: "?" }), task }, 1_100);
+    state.one(
+      {
+        ...intended(state, 1, {
+          fence: fenceOf(state, task),
+          name: "ask",
+          onDoubt: "ask",
+          question: "?",
+        }),
+        task,
+      },
+      1_100,
+    );
   const answer = (task: string) =>
-    ({ type: "EffectResolved", task, n: 1, verdict: { kind: "done", value: "1" }, request: task, assign: [] }) as const;
+    ({
+      type: "EffectResolved",
+      task,
+      n: 1,
+      verdict: { kind: "done", value: "1" },
+      request: task,
+      assign: [],
+    }) as const;
   const open = (state: MemoryState, task: string) =>
-    state.one(openTask(task, { conversation: "c", assign: [pick(state, task, 1, "alice", "w1")] }), 1_200);
-  const status = (state: MemoryState) => ["a", "b", "c"].map((id) => state.tx.task(id)?.status ?? "none");
+    state.one(
+      openTask(task, { conversation: "c", assign: [pick(state, task, 1, "alice", "w1")] }),
+      1_200,
+    );
+  const status = (state: MemoryState) =>
+    ["a", "b", "c"].map((id) => state.tx.task(id)?.status ?? "none");
 
   it("runs the next task, and continues the waiting one before those in the queue", () => {
     const state = ready();
@@ -366,7 +539,9 @@ describe("a conversation with a task that waits for a person", () => {
     open(state, "b");
     state.one({ type: "EndTask", task: "a", status: "cancelled", assign: [] }, 1_300);
     expect(status(state)).toEqual(["cancelled", "running", "none"]);
-    expect([...state.list("event/c/").values()].map((event) => (event as { type: string }).type)).toEqual(["opened", "opened", "ended"]);
+    expect(
+      [...state.list("event/c/").values()].map((event) => (event as { type: string }).type),
+    ).toEqual(["opened", "opened", "ended"]);
   });
 });
 
@@ -376,17 +551,35 @@ describe("a task that failed in a step", () => {
     state.apply([intended(state), returned(state, 1, "7")], 1_001);
     const error = { code: "TRIAD_STEP_FAILED", message: "a mistake" };
     const place = { task: "t", step: 1, member: 0, fence: fenceOf(state, "t") };
-    state.one({ type: "StepFailed", ...place, cause: "threw", terminal: true, error, retryAt: 0, stack: "at pay", assign: [] }, 1_002);
+    state.one(
+      {
+        type: "StepFailed",
+        ...place,
+        cause: "threw",
+        terminal: true,
+        error,
+        retryAt: 0,
+        stack: "at pay",
+        assign: [],
+      },
+      1_002,
+    );
     expect(state.tx.task("t")).toMatchObject({ status: "failed", error });
-    expect([...state.list(keys.failures("t", 1, 0)).values()]).toMatchObject([{ attempt: 1, agent: "alice", error, stack: "at pay" }]);
+    expect([...state.list(keys.failures("t", 1, 0)).values()]).toMatchObject([
+      { attempt: 1, agent: "alice", error, stack: "at pay" },
+    ]);
     const retry = { type: "RetryTask", task: "t", request: "again", assign: [] } as const;
     expect(state.one(retry, 1_003)).toMatchObject({ outcome: "ok", status: "running" });
     expect(state.one(retry, 1_004).outcome).toBe("duplicate");
     state.one({ type: "Assign", assign: [pick(state, "t", 1, "alice", "w1")] }, 1_005);
-    expect(journalFor(state.tx, "t", 1, member(state)).effects).toMatchObject([{ n: 1, outcome: { value: "7" } }]);
+    expect(journalFor(state.tx, "t", 1, member(state)).effects).toMatchObject([
+      { n: 1, outcome: { value: "7" } },
+    ]);
     expect(member(state)).toMatchObject({ attempt: 2, forgiven: 1 });
     state.one(finished(state, "t"), 1_006);
     expect(state.tx.meta()).toMatchObject({ running: 0, ended: { completed: 1, failed: 0 } });
-    expect(state.one({ ...retry, request: "more" }, 1_007)).toMatchObject({ code: "TRIAD_TASK_NOT_RETRYABLE" });
+    expect(state.one({ ...retry, request: "more" }, 1_007)).toMatchObject({
+      code: "TRIAD_TASK_NOT_RETRYABLE",
+    });
   });
 });

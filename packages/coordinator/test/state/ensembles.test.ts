@@ -1,4 +1,7 @@
-/** How several answers become one: votes, the facts of members that agree, and the step of a judge or writer that joins them. */
+/**
+ * How several answers become one: votes, the facts of members that agree, and the step of a judge
+ * or writer that joins them.
+ */
 import type { FactsDelta, Strategy } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -9,16 +12,28 @@ const NAMES = ["v1", "v2", "v3"];
 
 function open(more: Ensemble = {}, weights: readonly number[] = [1024, 1024, 1024]): MemoryState {
   const state = ready();
-  const assign = NAMES.map((name, member) => pick(state, "t", 1, name, "w1", { member, voteWeight: weights[member] ?? 0 }));
+  const assign = NAMES.map((name, member) =>
+    pick(state, "t", 1, name, "w1", { member, voteWeight: weights[member] ?? 0 }),
+  );
   const strategy: Strategy = { kind: "ensemble", agents: 3, aggregate: "majority", ...more };
-  expect(state.one(openTask("t", { requires: { vote: 1 }, strategy, assign }), 2_000).outcome).toBe("ok");
+  expect(state.one(openTask("t", { requires: { vote: 1 }, strategy, assign }), 2_000).outcome).toBe(
+    "ok",
+  );
   return state;
 }
 
-const answer = (state: MemoryState, member: number, output: string, facts: FactsDelta = {}): void => {
-  expect(state.one(finished(state, "t", { member, output, facts }), 2_100 + member).outcome).toBe("ok");
+const answer = (
+  state: MemoryState,
+  member: number,
+  output: string,
+  facts: FactsDelta = {},
+): void => {
+  expect(state.one(finished(state, "t", { member, output, facts }), 2_100 + member).outcome).toBe(
+    "ok",
+  );
 };
-const outcomes = (state: MemoryState): unknown => state.tx.step("t", 1)?.members?.map((member) => member.outcome);
+const outcomes = (state: MemoryState): unknown =>
+  state.tx.step("t", 1)?.members?.map((member) => member.outcome);
 
 describe("a vote", () => {
   it("ends with the answer that decides it, and aborts the other members", () => {
@@ -35,18 +50,44 @@ describe("a vote", () => {
   it("by `best` takes the answer and the facts of the member that rated itself highest", () => {
     const state = open({ aggregate: "best" });
     for (const [member, quality] of [0.5, 0.9, 0.7].entries())
-      state.one(finished(state, "t", { member, output: ` ${member}`, facts: { from: member }, quality }), 2_100 + member);
+      state.one(
+        finished(state, "t", { member, output: ` ${member}`, facts: { from: member }, quality }),
+        2_100 + member,
+      );
     expect(state.tx.task("t")).toMatchObject({ status: "completed", output: " 1" });
-    expect(state.tx.step("t", 1)).toMatchObject({ facts: { from: 1 }, verdict: { aggregate: "best" } });
+    expect(state.tx.step("t", 1)).toMatchObject({
+      facts: { from: 1 },
+      verdict: { aggregate: "best" },
+    });
     expect(outcomes(state)).toEqual(["differed", "won", "differed"]);
   });
 
   it("assigns only a lost member again", () => {
     const state = open();
-    state.one({ type: "StepLost", task: "t", step: 1, member: 1, fence: fenceOf(state, "t", 1), alone: true, assign: [] }, 2_100);
-    expect(state.tx.task("t")?.step?.members.map((member) => member.state)).toEqual(["assigned", "waiting", "assigned"]);
+    state.one(
+      {
+        type: "StepLost",
+        task: "t",
+        step: 1,
+        member: 1,
+        fence: fenceOf(state, "t", 1),
+        alone: true,
+        assign: [],
+      },
+      2_100,
+    );
+    expect(state.tx.task("t")?.step?.members.map((member) => member.state)).toEqual([
+      "assigned",
+      "waiting",
+      "assigned",
+    ]);
     state.one({ type: "Assign", assign: [pick(state, "t", 1, "v2", "w2", { member: 1 })] }, 2_200);
-    expect(state.tx.task("t")?.step?.members[1]).toMatchObject({ state: "assigned", alone: true, start: 2, attempt: 1 });
+    expect(state.tx.task("t")?.step?.members[1]).toMatchObject({
+      state: "assigned",
+      alone: true,
+      start: 2,
+      attempt: 1,
+    });
   });
 
   it("without two equal answers has no majority, and fails if one is required", () => {
@@ -54,10 +95,20 @@ describe("a vote", () => {
       const state = open(moreThan === undefined ? {} : { moreThan });
       for (const [member, name] of NAMES.entries()) answer(state, member, name);
       const task = state.tx.task("t");
-      expect(state.tx.step("t", 1)?.verdict).toEqual({ aggregate: "majority", votes: 1, of: 3, majority: false });
+      expect(state.tx.step("t", 1)?.verdict).toEqual({
+        aggregate: "majority",
+        votes: 1,
+        of: 3,
+        majority: false,
+      });
       expect([task?.agreement, state.tx.step("t", 1)?.agreement]).toEqual([1 / 3, 1 / 3]);
       if (moreThan === undefined) expect(task).toMatchObject({ status: "completed", output: "v1" });
-      else expect([task?.status, task?.error?.code, outcomes(state)]).toEqual(["failed", "TRIAD_NO_MAJORITY", Array(3).fill("differed")]);
+      else
+        expect([task?.status, task?.error?.code, outcomes(state)]).toEqual([
+          "failed",
+          "TRIAD_NO_MAJORITY",
+          Array(3).fill("differed"),
+        ]);
     }
   });
 });
@@ -79,7 +130,8 @@ function inEveryOrder(
 ): unknown[] {
   return ORDERS.map((order) => {
     const state = open(more, weights);
-    for (const member of order) if (state.tx.task("t")?.phase === "open") answer(state, member, ...answers[member]!);
+    for (const member of order)
+      if (state.tx.task("t")?.phase === "open") answer(state, member, ...answers[member]!);
     const step = state.tx.step("t", 1);
     const { majority, contradictions } = step?.verdict ?? {};
     return { output: state.tx.task("t")?.output, facts: step?.facts, majority, contradictions };
@@ -88,14 +140,47 @@ function inEveryOrder(
 
 describe("the facts of members that agree", () => {
   it.each([
-    ["all members agree", ["yes", { side: 1, a: 1 }], ["yes", { side: 2, b: 2 }], ["yes", { side: 2 }], { a: 1, b: 2, side: 2 }, ["side"]],
-    ["one member differs", ["yes", { a: 1 }], ["no", { b: 2 }], ["yes ", { c: 3 }], { a: 1, c: 3 }, undefined],
-    ["members without facts can decide", ["yes", {}], ["yes", { b: 2 }], ["yes", {}], {}, undefined],
-    ["the member with facts is needed to decide", ["yes", {}], ["yes", { b: 2 }], ["no", {}], { b: 2 }, undefined],
-  ] as const)("are the same for every order of the answers: %s", (_name, first, second, third, facts, contradictions) => {
-    const results = inEveryOrder([first, second, third]);
-    expect(results).toEqual(Array(ORDERS.length).fill({ output: "yes", facts, majority: true, contradictions }));
-  });
+    [
+      "all members agree",
+      ["yes", { side: 1, a: 1 }],
+      ["yes", { side: 2, b: 2 }],
+      ["yes", { side: 2 }],
+      { a: 1, b: 2, side: 2 },
+      ["side"],
+    ],
+    [
+      "one member differs",
+      ["yes", { a: 1 }],
+      ["no", { b: 2 }],
+      ["yes ", { c: 3 }],
+      { a: 1, c: 3 },
+      undefined,
+    ],
+    [
+      "members without facts can decide",
+      ["yes", {}],
+      ["yes", { b: 2 }],
+      ["yes", {}],
+      {},
+      undefined,
+    ],
+    [
+      "the member with facts is needed to decide",
+      ["yes", {}],
+      ["yes", { b: 2 }],
+      ["no", {}],
+      { b: 2 },
+      undefined,
+    ],
+  ] as const)(
+    "are the same for every order of the answers: %s",
+    (_name, first, second, third, facts, contradictions) => {
+      const results = inEveryOrder([first, second, third]);
+      expect(results).toEqual(
+        Array(ORDERS.length).fill({ output: "yes", facts, majority: true, contradictions }),
+      );
+    },
+  );
 });
 
 it("the result of a vote does not depend on the order of the answers", () => {
@@ -103,13 +188,21 @@ it("the result of a vote does not depend on the order of the answers", () => {
     fc.constantFrom("a", "b", " a\n"),
     fc.dictionary(fc.constantFrom("x", "y"), fc.integer({ min: 0, max: 1 }), { maxKeys: 2 }),
   );
-  const how = fc.record({ aggregate: fc.constantFrom("majority", "weighted"), moreThan: fc.constantFrom(0, 0.5, 0.7) });
+  const how = fc.record({
+    aggregate: fc.constantFrom("majority", "weighted"),
+    moreThan: fc.constantFrom(0, 0.5, 0.7),
+  });
   const weights = fc.array(fc.constantFrom(0, 400, 1024, 3000), { minLength: 3, maxLength: 3 });
   fc.assert(
-    fc.property(fc.array(said, { minLength: 3, maxLength: 3 }), how, weights, (answers, more, weighed) => {
-      const [first, ...others] = inEveryOrder(answers, more, weighed);
-      for (const other of others) expect(other).toEqual(first);
-    }),
+    fc.property(
+      fc.array(said, { minLength: 3, maxLength: 3 }),
+      how,
+      weights,
+      (answers, more, weighed) => {
+        const [first, ...others] = inEveryOrder(answers, more, weighed);
+        for (const other of others) expect(other).toEqual(first);
+      },
+    ),
     { numRuns: 100 },
   );
 });
@@ -123,7 +216,14 @@ it("a vote with awaitAll waits for every member, and keeps the facts of all that
     ],
     { awaitAll: true },
   );
-  expect(results).toEqual(Array(ORDERS.length).fill({ output: "yes", facts: { b: 2 }, majority: true, contradictions: undefined }));
+  expect(results).toEqual(
+    Array(ORDERS.length).fill({
+      output: "yes",
+      facts: { b: 2 },
+      majority: true,
+      contradictions: undefined,
+    }),
+  );
 });
 
 describe("a step that joins the answers", () => {
@@ -131,7 +231,12 @@ describe("a step that joins the answers", () => {
     const state = open({ aggregate: "judge", by: { to: "alice" } });
     answer(state, 2, "three", { by: 3 });
     answer(state, 0, "one", { by: 1 });
-    const last = finished(state, "t", { member: 1, output: " two\n", facts: { by: 2 }, assign: [pick(state, "t", 2, "alice", "w1")] });
+    const last = finished(state, "t", {
+      member: 1,
+      output: " two\n",
+      facts: { by: 2 },
+      assign: [pick(state, "t", 2, "alice", "w1")],
+    });
     state.one(last, 2_200);
     return state;
   };
@@ -139,8 +244,16 @@ describe("a step that joins the answers", () => {
 
   it("starts with the last answer, and the choice of a judge becomes the output with its facts", () => {
     const state = judged();
-    expect(state.tx.task("t")).toMatchObject({ phase: "open", steps: 1, handoffs: 0, step: { n: 2, joins: true } });
-    expect([outcomes(state), state.tx.step("t", 1)?.facts]).toEqual([Array(3).fill("answered"), {}]);
+    expect(state.tx.task("t")).toMatchObject({
+      phase: "open",
+      steps: 1,
+      handoffs: 0,
+      step: { n: 2, joins: true },
+    });
+    expect([outcomes(state), state.tx.step("t", 1)?.facts]).toEqual([
+      Array(3).fill("answered"),
+      {},
+    ]);
     state.one(finished(state, "t", choice({ answer: "v2", why: "it is shorter" })), 2_300);
     expect(state.tx.task("t")).toMatchObject({ status: "completed", output: " two\n" });
     const step = state.tx.step("t", 2);
@@ -153,9 +266,21 @@ describe("a step that joins the answers", () => {
     (said) => {
       const state = judged();
       state.one(finished(state, "t", choice(said)), 2_300);
-      expect(state.tx.task("t")).toMatchObject({ status: "failed", error: { code: "TRIAD_CHOICE_INVALID" }, failedStep: { n: 2 } });
+      expect(state.tx.task("t")).toMatchObject({
+        status: "failed",
+        error: { code: "TRIAD_CHOICE_INVALID" },
+        failedStep: { n: 2 },
+      });
       // A person may have the answers judged again, because they are stored.
-      state.one({ type: "RetryTask", task: "t", request: "r", assign: [pick(state, "t", 2, "alice", "w1")] }, 2_400);
+      state.one(
+        {
+          type: "RetryTask",
+          task: "t",
+          request: "r",
+          assign: [pick(state, "t", 2, "alice", "w1")],
+        },
+        2_400,
+      );
       state.one(finished(state, "t", choice({ answer: "v3", why: "x" })), 2_500);
       expect(state.tx.task("t")).toMatchObject({ status: "completed", output: "three" });
     },
@@ -181,7 +306,10 @@ describe("a step that joins the answers", () => {
     state.one({ type: "Assign", assign: [pick(state, "t", 2, "alice", "w1")] }, 2_200);
     state.one(finished(state, "t", { output: "both", facts: { own: 2 } }), 2_300);
     expect(state.tx.task("t")).toMatchObject({ status: "completed", output: "both" });
-    expect(state.tx.step("t", 1)).toMatchObject({ facts: { by: 1, own: 1 }, verdict: { aggregate: "merge", contradictions: ["by"] } });
+    expect(state.tx.step("t", 1)).toMatchObject({
+      facts: { by: 1, own: 1 },
+      verdict: { aggregate: "merge", contradictions: ["by"] },
+    });
   });
 
   it.each([

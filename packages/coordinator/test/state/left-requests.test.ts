@@ -17,6 +17,15 @@ it.each([
   state.one({ type: "NoteRequest", digest: sender.digest, task: "t1", isLeft: true }, AT);
   if (status === "completed") state.one(finished(state, "t1"), AT);
   if (status === "cancelled")
-    state.one({ type: "EndTask", task: "t1", status, error: { code: "TRIAD_CANCELLED", message: "" }, assign: [] }, AT);
+    state.one(
+      {
+        type: "EndTask",
+        task: "t1",
+        status,
+        error: { code: "TRIAD_CANCELLED", message: "" },
+        assign: [],
+      },
+      AT,
+    );
   expect(state.one(openTask("t2", { sender }), AT + minutes * MINUTE)).toMatchObject({ task });
 });

@@ -13,7 +13,12 @@ import {
   memberWrites,
 } from "../../src/rules/state/records/members.ts";
 
-const member = (n: number) => ({ id: `c${n}`, raftId: n, node: `n${n}`, http: `http://127.0.0.1:${7070 + n}` });
+const member = (n: number) => ({
+  id: `c${n}`,
+  raftId: n,
+  node: `n${n}`,
+  http: `http://127.0.0.1:${7070 + n}`,
+});
 const FIRST = firstMembers([member(2), member(1), member(3)]);
 const newcomer = (n: number, replaces?: string) => ({
   id: `c${n}`,
@@ -28,7 +33,10 @@ function applied(before: MembersRecord, move: MemberMove): MembersRecord {
   const { type, data } = encodeConfChange(change);
   const written = memberWrites({ index: 9, term: 2, type, data }).get(keys.members);
   expect(written).toEqual(record);
-  expect(decodeConfChange(type, data)).toMatchObject({ transition: "ConfChangeTransitionAuto", changes: [{}] });
+  expect(decodeConfChange(type, data)).toMatchObject({
+    transition: "ConfChangeTransitionAuto",
+    changes: [{}],
+  });
   return written!;
 }
 
@@ -45,7 +53,10 @@ describe("a change of the members", () => {
       ["c4", undefined],
     ]);
     const without = applied(settled, { kind: "leave", raftId: 4 });
-    expect(applied(without, { kind: "join", member: newcomer(4) }).members.at(-1)).toMatchObject({ id: "c4", raftId: 5 });
+    expect(applied(without, { kind: "join", member: newcomer(4) }).members.at(-1)).toMatchObject({
+      id: "c4",
+      raftId: 5,
+    });
   });
 
   it("can set a new address without a change of Raft's configuration", () => {
@@ -55,17 +66,34 @@ describe("a change of the members", () => {
   });
 
   it("is not written by any other entry", () => {
-    expect(memberWrites({ index: 1, term: 1, type: "EntryNormal", data: new Uint8Array([1, 2]) }).size).toBe(0);
+    expect(
+      memberWrites({ index: 1, term: 1, type: "EntryNormal", data: new Uint8Array([1, 2]) }).size,
+    ).toBe(0);
   });
 
   it.each([
     ["no content", null],
     ["no members", { change: 1, nextRaftId: 4, members: [] }],
     ["no voter", { change: 1, nextRaftId: 4, members: [{ ...member(1), role: "learner" }] }],
-    ["a raft id that is not assigned yet", { change: 1, nextRaftId: 4, members: [{ ...member(4), role: "voter" }] }],
-    ["the same node twice", { change: 1, nextRaftId: 4, members: [1, 2].map((n) => ({ ...member(n), node: "n", role: "voter" })) }],
-    ["an invalid name", { change: 1, nextRaftId: 4, members: [{ ...member(1), id: "a b", role: "voter" }] }],
+    [
+      "a raft id that is not assigned yet",
+      { change: 1, nextRaftId: 4, members: [{ ...member(4), role: "voter" }] },
+    ],
+    [
+      "the same node twice",
+      {
+        change: 1,
+        nextRaftId: 4,
+        members: [1, 2].map((n) => ({ ...member(n), node: "n", role: "voter" })),
+      },
+    ],
+    [
+      "an invalid name",
+      { change: 1, nextRaftId: 4, members: [{ ...member(1), id: "a b", role: "voter" }] },
+    ],
   ])("is refused if the record has %s", (_what, value) => {
-    expect(() => decodeMembers(encodeCanonical(value as never))).toThrow(expect.objectContaining({ code: "TRIAD_FRAME_INVALID" }));
+    expect(() => decodeMembers(encodeCanonical(value as never))).toThrow(
+      expect.objectContaining({ code: "TRIAD_FRAME_INVALID" }),
+    );
   });
 });

@@ -1,12 +1,26 @@
-/** The check of a message in a cluster with workers of two releases, and what it leaves in the state. */
+/**
+ * The check of a message in a cluster with workers of two releases, and what it leaves in the
+ * state.
+ */
 import { type Command, FEATURE_LEVEL, type RegisterWorker, roundText } from "@triad/protocol";
 import { expect, it } from "vitest";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import type { TaskRecord } from "../../src/rules/state/records/records.ts";
 import { sidesFor } from "../../src/rules/state/store/version-choice.ts";
-import { fenceOf, finished, MemoryState, openTask, pick, registerTeam, registerWorker } from "./memory-state.ts";
+import {
+  fenceOf,
+  finished,
+  MemoryState,
+  openTask,
+  pick,
+  registerTeam,
+  registerWorker,
+} from "./memory-state.ts";
 
-const checking: Command = { ...(registerWorker("new", "b1") as RegisterWorker), checksMessages: true };
+const checking: Command = {
+  ...(registerWorker("new", "b1") as RegisterWorker),
+  checksMessages: true,
+};
 const released = registerWorker("old", "b2");
 const lost = (state: MemoryState): Command => ({
   type: "WorkerLost",
@@ -30,25 +44,37 @@ it("gives a check only to a worker that knows checks", () => {
 
 it("gives a conversation whose rounds are messages only to a worker that can read them", () => {
   const state = withWorkers([{ ...checking, checksMessages: false } as Command, released]);
-  const able = (): readonly string[] => sidesFor(state, "alice", state.task("t") as TaskRecord, undefined).own.map(({ id }) => id);
+  const able = (): readonly string[] =>
+    sidesFor(state, "alice", state.task("t") as TaskRecord, undefined).own.map(({ id }) => id);
   state.one(openTask("t", { assign: [pick(state, "t", 1, "alice", "new")] }), 2_000);
   expect(able()).toEqual(["new", "old"]);
-  const round = roundText([{ role: "assistant", by: "alice", parts: [{ type: "text", text: "Hm." }] }]);
-  state.one(finished(state, "t", { next: { kind: "handoff", to: "alice" }, round, goesOn: "round" }), 2_100);
+  const round = roundText([
+    { role: "assistant", by: "alice", parts: [{ type: "text", text: "Hm." }] },
+  ]);
+  state.one(
+    finished(state, "t", { next: { kind: "handoff", to: "alice" }, round, goesOn: "round" }),
+    2_100,
+  );
   expect(able()).toEqual(["new"]);
 });
 
-it.each(["before", "after"])("leaves the guardrails to the first step if an older worker comes %s the last newer one goes", (when) => {
-  const state = withWorkers([checking]);
-  state.one(openTask("t", { conversation: "c", assign: [pick(state, "t", 0, "alice", "new")] }), 2_000);
-  state.one(openTask("u", { conversation: "c" }), 2_000);
-  state.apply(when === "before" ? [released, lost(state)] : [lost(state), released], 2_100);
-  for (const id of ["t", "u"]) {
-    expect([state.task(id)?.step?.n, state.task(id)?.check]).toEqual([1, undefined]);
-    state.one({ type: "Assign", assign: [pick(state, id, 1, "alice", "old")] }, 2_200);
-    state.one(finished(state, id), 2_300);
-  }
-});
+it.each(["before", "after"])(
+  "leaves the guardrails to the first step if an older worker comes %s the last newer one goes",
+  (when) => {
+    const state = withWorkers([checking]);
+    state.one(
+      openTask("t", { conversation: "c", assign: [pick(state, "t", 0, "alice", "new")] }),
+      2_000,
+    );
+    state.one(openTask("u", { conversation: "c" }), 2_000);
+    state.apply(when === "before" ? [released, lost(state)] : [lost(state), released], 2_100);
+    for (const id of ["t", "u"]) {
+      expect([state.task(id)?.step?.n, state.task(id)?.check]).toEqual([1, undefined]);
+      state.one({ type: "Assign", assign: [pick(state, id, 1, "alice", "old")] }, 2_200);
+      state.one(finished(state, id), 2_300);
+    }
+  },
+);
 
 it("keeps a message out of the conversation while no worker is up", () => {
   const state = withWorkers([checking]);
@@ -64,16 +90,28 @@ it("checks messages once a worker has said at level 4 that it can, and lets earl
   expect([state.task("t")?.status, state.task("u")?.step?.n]).toEqual(["completed", 0]);
 });
 
-it.each([{}, { refusal: "input" } as const])("charges a check once, and removes its records with the task (%j)", (verdict) => {
-  const state = withWorkers([checking]);
-  state.one(openTask("checked", { assign: [pick(state, "checked", 0, "alice", "new")] }), 2_000);
-  const place = { task: "checked", step: 0, member: 0, fence: fenceOf(state, "checked"), n: 1 };
-  const usage = { tokensIn: 10, tokensOut: 1, costUsd: 0.5 };
-  const end = finished(state, "checked", { usage, ...verdict });
-  state.one({ type: "EffectIntended", ...place, name: "generate", inputDigest: "x", onDoubt: "sameKey" }, 2_100);
-  state.one({ type: "EffectDone", ...place, outcome: { kind: "returned", value: "{}" }, usage }, 2_100);
-  state.apply([end, end, { type: "EndTask", task: "checked", status: "cancelled", assign: [] }], 2_200);
-  expect(state.task("checked")?.usage).toEqual(usage);
-  for (const _ of [1, 2, 3]) state.one({ type: "Tick" }, 3_000 + state.config().retentionMs);
-  expect([...state.records.keys()].filter((key) => key.includes("checked"))).toEqual([]);
-});
+it.each([{}, { refusal: "input" } as const])(
+  "charges a check once, and removes its records with the task (%j)",
+  (verdict) => {
+    const state = withWorkers([checking]);
+    state.one(openTask("checked", { assign: [pick(state, "checked", 0, "alice", "new")] }), 2_000);
+    const place = { task: "checked", step: 0, member: 0, fence: fenceOf(state, "checked"), n: 1 };
+    const usage = { tokensIn: 10, tokensOut: 1, costUsd: 0.5 };
+    const end = finished(state, "checked", { usage, ...verdict });
+    state.one(
+      { type: "EffectIntended", ...place, name: "generate", inputDigest: "x", onDoubt: "sameKey" },
+      2_100,
+    );
+    state.one(
+      { type: "EffectDone", ...place, outcome: { kind: "returned", value: "{}" }, usage },
+      2_100,
+    );
+    state.apply(
+      [end, end, { type: "EndTask", task: "checked", status: "cancelled", assign: [] }],
+      2_200,
+    );
+    expect(state.task("checked")?.usage).toEqual(usage);
+    for (const _ of [1, 2, 3]) state.one({ type: "Tick" }, 3_000 + state.config().retentionMs);
+    expect([...state.records.keys()].filter((key) => key.includes("checked"))).toEqual([]);
+  },
+);

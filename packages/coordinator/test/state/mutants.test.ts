@@ -1,4 +1,7 @@
-/** Deliberate bugs in apply and in the propose path. The random histories and the idempotency scenario must detect each one in the real code. */
+/**
+ * Deliberate bugs in apply and in the propose path. The random histories and the idempotency
+ * scenario must detect each one in the real code.
+ */
 import { join } from "node:path";
 import { type Mutant, REPOSITORY_ROOT, runMutant } from "@triad/testkit";
 import { describe, expect, it } from "vitest";
@@ -102,7 +105,8 @@ const MUTANTS: readonly Mutant[] = [
     name: "alpha of an unsafe team limited",
     file: "packages/protocol/src/negotiation/team-weights.ts",
     find: '(alpha <= alphaMax || stepPolicy === "unsafe")) return { ok: true, alpha };',
-    replace: '(alpha <= alphaMax || stepPolicy === "unsafe")) return { ok: true, alpha: alpha <= alphaMax ? alpha : alphaMax };',
+    replace:
+      '(alpha <= alphaMax || stepPolicy === "unsafe")) return { ok: true, alpha: alpha <= alphaMax ? alpha : alphaMax };',
   },
   {
     name: "transcript event without the hash of the previous one",
@@ -116,14 +120,35 @@ const runner = join(import.meta.dirname, "state-mutant-runner.ts");
 
 describe("mutants of apply and of the propose path", () => {
   it("are not reported for unchanged code", async () => {
-    const nothing: Mutant = { name: "none", file: `${STATE}/apply.ts`, find: 'case "Tick":', replace: 'case "Tick": ' };
-    expect(await runMutant({ mutant: nothing, root: REPOSITORY_ROOT, runner, args: ["60"], timeoutMs: 60_000 })).toMatchObject({
+    const nothing: Mutant = {
+      name: "none",
+      file: `${STATE}/apply.ts`,
+      find: 'case "Tick":',
+      replace: 'case "Tick": ',
+    };
+    expect(
+      await runMutant({
+        mutant: nothing,
+        root: REPOSITORY_ROOT,
+        runner,
+        args: ["60"],
+        timeoutMs: 60_000,
+      }),
+    ).toMatchObject({
       verdict: "survived",
     });
   });
 
-  it.each(MUTANTS.map((mutant) => [mutant.name, mutant] as const))("are detected: %s", async (_, mutant) => {
-    const { verdict, output } = await runMutant({ mutant, root: REPOSITORY_ROOT, runner, timeoutMs: 60_000 });
-    expect(verdict, output).toBe("killed");
-  });
+  it.each(MUTANTS.map((mutant) => [mutant.name, mutant] as const))(
+    "are detected: %s",
+    async (_, mutant) => {
+      const { verdict, output } = await runMutant({
+        mutant,
+        root: REPOSITORY_ROOT,
+        runner,
+        timeoutMs: 60_000,
+      });
+      expect(verdict, output).toBe("killed");
+    },
+  );
 });

@@ -5,7 +5,14 @@ import { conversationsOf } from "../../src/api/views/user-view.ts";
 import { ownsFile } from "../../src/rules/state/accounts/owners.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import { ObservedState } from "../observer/observed-state.ts";
-import { finished, manifest, openTask, pick, registerTeam, registerWorker } from "./memory-state.ts";
+import {
+  finished,
+  manifest,
+  openTask,
+  pick,
+  registerTeam,
+  registerWorker,
+} from "./memory-state.ts";
 
 const AT = 2_000;
 const WEEK = limits.RETENTION_MS_DEFAULT;
@@ -19,8 +26,16 @@ function ready(hasMemory = false): ObservedState {
   return state;
 }
 
-function run(state: ObservedState, task: string, more: Partial<OpenTask>, at = AT): string | undefined {
-  const { code } = state.one(openTask(task, { ...more, assign: [pick(state, task, 1, "alice", "w1")] }), at);
+function run(
+  state: ObservedState,
+  task: string,
+  more: Partial<OpenTask>,
+  at = AT,
+): string | undefined {
+  const { code } = state.one(
+    openTask(task, { ...more, assign: [pick(state, task, 1, "alice", "w1")] }),
+    at,
+  );
   if (code === undefined) state.one(finished(state, task), at);
   return code;
 }
@@ -33,24 +48,28 @@ function upload(state: ObservedState, user: string): void {
   state.apply(commands, AT);
 }
 
-const listed = async (state: ObservedState, user: string, space?: string) => (await conversationsOf(state, user, space)).conversations;
+const listed = async (state: ObservedState, user: string, space?: string) =>
+  (await conversationsOf(state, user, space)).conversations;
 const left = (state: ObservedState): readonly string[] =>
   [...state.records.keys()].filter((key) => /^(wrote|owns|listed|minute|due\/own)\//.test(key));
 
 it("each person has a minute of their own, in which a repeated request does not count", () => {
   const state = ready();
   const ada = { user: "ada", byUser };
-  expect([run(state, "a", ada), state.one(openTask("a", ada), AT).outcome, run(state, "b", ada)]).toEqual([
-    undefined,
-    "duplicate",
-    undefined,
-  ]);
-  expect(state.one(openTask("c", ada), AT + 59_999)).toMatchObject({ code: "TRIAD_USER_LIMIT", details: { retryAt: AT + 60_000 } });
-  expect([run(state, "d", { user: "bob", byUser }), run(state, "e", { user: "ada" }), run(state, "c", ada, AT + 60_000)]).toEqual([
-    undefined,
-    undefined,
-    undefined,
-  ]);
+  expect([
+    run(state, "a", ada),
+    state.one(openTask("a", ada), AT).outcome,
+    run(state, "b", ada),
+  ]).toEqual([undefined, "duplicate", undefined]);
+  expect(state.one(openTask("c", ada), AT + 59_999)).toMatchObject({
+    code: "TRIAD_USER_LIMIT",
+    details: { retryAt: AT + 60_000 },
+  });
+  expect([
+    run(state, "d", { user: "bob", byUser }),
+    run(state, "e", { user: "ada" }),
+    run(state, "c", ada, AT + 60_000),
+  ]).toEqual([undefined, undefined, undefined]);
   state.one({ type: "Tick" }, AT + 2 * WEEK);
   expect(left(state)).toEqual([]);
 });
@@ -60,11 +79,12 @@ it("a file is a person's after their upload, and then as long as the conversatio
   upload(state, "ada");
   upload(state, "carol");
   const files = [{ id: FILE.id, name: FILE.name }];
-  expect([run(state, "b", { user: "bob", byUser, files }), run(state, "a", { user: "ada", byUser, files })]).toEqual([
-    "TRIAD_FILE_NOT_FOUND",
-    undefined,
-  ]);
-  const owners = (): readonly string[] => ["ada", "bob", "carol"].filter((user) => ownsFile(state, user, FILE.id));
+  expect([
+    run(state, "b", { user: "bob", byUser, files }),
+    run(state, "a", { user: "ada", byUser, files }),
+  ]).toEqual(["TRIAD_FILE_NOT_FOUND", undefined]);
+  const owners = (): readonly string[] =>
+    ["ada", "bob", "carol"].filter((user) => ownsFile(state, user, FILE.id));
   expect(owners()).toEqual(["ada", "carol"]);
   state.one({ type: "Tick" }, AT + limits.UNUSED_FILE_MS);
   expect(owners()).toEqual(["ada"]);
@@ -72,22 +92,25 @@ it("a file is a person's after their upload, and then as long as the conversatio
   expect(left(state)).toEqual([]);
 });
 
-it.each([4, 3])("a conversation stays listed after the task of feature level %i has expired", async (level) => {
-  const state = ready();
-  run(state, "a", { user: "ada", conversation: "ticket" });
-  if (level === 3) for (const key of left(state)) state.records.delete(key);
-  run(state, "b", { user: "staff", conversation: "ticket" }, AT + WEEK - 1);
-  state.one({ type: "Tick" }, AT + WEEK);
-  expect([state.task("a"), await listed(state, "ada"), await listed(state, "ada", "acme"), await listed(state, "ad")]).toEqual([
-    undefined,
-    ["ticket"],
-    [],
-    [],
-  ]);
-  state.one({ type: "ForgetConversation", conversation: "ticket" }, AT + WEEK);
-  state.one({ type: "Tick" }, AT + WEEK);
-  expect(left(state)).toEqual([]);
-});
+it.each([4, 3])(
+  "a conversation stays listed after the task of feature level %i has expired",
+  async (level) => {
+    const state = ready();
+    run(state, "a", { user: "ada", conversation: "ticket" });
+    if (level === 3) for (const key of left(state)) state.records.delete(key);
+    run(state, "b", { user: "staff", conversation: "ticket" }, AT + WEEK - 1);
+    state.one({ type: "Tick" }, AT + WEEK);
+    expect([
+      state.task("a"),
+      await listed(state, "ada"),
+      await listed(state, "ada", "acme"),
+      await listed(state, "ad"),
+    ]).toEqual([undefined, ["ticket"], [], []]);
+    state.one({ type: "ForgetConversation", conversation: "ticket" }, AT + WEEK);
+    state.one({ type: "Tick" }, AT + WEEK);
+    expect(left(state)).toEqual([]);
+  },
+);
 
 it("the memory finds a conversation that no list has, but not a later one with the same id", async () => {
   const state = ready(true);
@@ -101,7 +124,8 @@ it("the memory finds a conversation that no list has, but not a later one with t
 
 it("a long list comes in pages", async () => {
   const state = ready();
-  for (let n = 0; n < 1_001; n++) state.records.set(`${keys.written("ada", "acme")}c${n}@acme`, { until: null });
+  for (let n = 0; n < 1_001; n++)
+    state.records.set(`${keys.written("ada", "acme")}c${n}@acme`, { until: null });
   const first = await conversationsOf(state, "ada", undefined);
   const second = await conversationsOf(state, "ada", undefined, first.next);
   expect([new Set([...first.conversations, ...second.conversations]).size, second]).toEqual([

@@ -1,6 +1,7 @@
 /**
- * Replaying the end of a log written by a released version gives the same state as it did there. In a stored cluster, one coordinator's state is
- * behind another's. The test applies the other's log to it, and then both must be equal to the last byte.
+ * Replaying the end of a log written by a released version gives the same state as it did there. In
+ * a stored cluster, one coordinator's state is behind another's. The test applies the other's log
+ * to it, and then both must be equal to the last byte.
  */
 import { hash } from "node:crypto";
 import { globSync, mkdtempSync, rmSync } from "node:fs";
@@ -25,10 +26,14 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Applies a log to a state up to an entry, with the same checkpoints as the log's own coordinator. */
+/**
+ * Applies a log to a state up to an entry, with the same checkpoints as the log's own coordinator.
+ */
 async function bringTo(last: number, state: StateStore, log: string): Promise<void> {
   const machine = new StateMachine(state, sha256);
-  const checkpoints = new Checkpoints(state, sha256, (since) => machine.rules.isCheckpointDue(since));
+  const checkpoints = new Checkpoints(state, sha256, (since) =>
+    machine.rules.isCheckpointDue(since),
+  );
   for (const { index, term, type, data } of readLog(log).entries()) {
     if (index <= state.applied.index || index > last) continue;
     expect(index).toBe(state.applied.index + 1);
@@ -42,33 +47,49 @@ async function bringTo(last: number, state: StateStore, log: string): Promise<vo
 
 /** All records in their stored form. */
 async function recordsOf(state: string): Promise<ReadonlyMap<string, string>> {
-  const db = open<Uint8Array, string>({ path: state, encoding: "binary", keyEncoder: STATE_KEYS, noSubdir: false, readOnly: true });
+  const db = open<Uint8Array, string>({
+    path: state,
+    encoding: "binary",
+    keyEncoder: STATE_KEYS,
+    noSubdir: false,
+    readOnly: true,
+  });
   try {
-    return new Map([...db.getRange({})].map(({ key, value }) => [key, Buffer.from(value).toString("latin1")]));
+    return new Map(
+      [...db.getRange({})].map(({ key, value }) => [key, Buffer.from(value).toString("latin1")]),
+    );
   } finally {
     await db.close();
   }
 }
 
-it("there are stored clusters of released versions", () => expect(archives.length).toBeGreaterThan(0));
+it("there are stored clusters of released versions", () =>
+  expect(archives.length).toBeGreaterThan(0));
 
-it.each(archives)("applying the log of a released version gives the same state as that version: %s", async (archive) => {
-  const opened = mkdtempSync(join(folder, "opened-"));
-  unpack(join(store, archive), opened);
-  const coordinators = ["c1", "c2", "c3"]
-    .map((id) => join(opened, "data", id))
-    .map((own) => ({ log: join(own, "log"), state: join(own, "state"), checkpoint: readCheckpoint(join(own, "state")) }))
-    .toSorted((a, b) => (a.checkpoint?.index ?? 0) - (b.checkpoint?.index ?? 0));
-  const [behind, , ahead] = coordinators;
-  const stored = ahead!.checkpoint!;
-  expect(stored.index).toBeGreaterThan(behind!.checkpoint!.index);
+it.each(archives)(
+  "applying the log of a released version gives the same state as that version: %s",
+  async (archive) => {
+    const opened = mkdtempSync(join(folder, "opened-"));
+    unpack(join(store, archive), opened);
+    const coordinators = ["c1", "c2", "c3"]
+      .map((id) => join(opened, "data", id))
+      .map((own) => ({
+        log: join(own, "log"),
+        state: join(own, "state"),
+        checkpoint: readCheckpoint(join(own, "state")),
+      }))
+      .toSorted((a, b) => (a.checkpoint?.index ?? 0) - (b.checkpoint?.index ?? 0));
+    const [behind, , ahead] = coordinators;
+    const stored = ahead!.checkpoint!;
+    expect(stored.index).toBeGreaterThan(behind!.checkpoint!.index);
 
-  const state = StateStore.open(behind!.state, (error) => {
-    throw error;
-  });
-  await bringTo(stored.index, state, ahead!.log);
-  expect(state.checkpoint).toEqual(stored);
-  await state.close();
-  const [was, is] = [await recordsOf(ahead!.state), await recordsOf(behind!.state)];
-  expect([...was.keys(), ...is.keys()].filter((key) => was.get(key) !== is.get(key))).toEqual([]);
-});
+    const state = StateStore.open(behind!.state, (error) => {
+      throw error;
+    });
+    await bringTo(stored.index, state, ahead!.log);
+    expect(state.checkpoint).toEqual(stored);
+    await state.close();
+    const [was, is] = [await recordsOf(ahead!.state), await recordsOf(behind!.state)];
+    expect([...was.keys(), ...is.keys()].filter((key) => was.get(key) !== is.get(key))).toEqual([]);
+  },
+);

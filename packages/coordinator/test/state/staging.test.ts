@@ -1,6 +1,6 @@
 /**
- * Teams that arrive in parts: the result equals a team in one command, is installed completely or not at all, and nothing remains of an incomplete
- * one.
+ * Teams that arrive in parts: the result equals a team in one command, is installed completely or
+ * not at all, and nothing remains of an incomplete one.
  */
 import { limits, type TeamManifest } from "@triad/protocol";
 import fc from "fast-check";
@@ -9,27 +9,48 @@ import { partsOf } from "../../../agent-worker/src/authoring/manifest-parts.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import { anythingDue } from "../../src/rules/state/retention/retention.ts";
 import { digestOf } from "../../src/rules/state/team/registry.ts";
-import { MemoryState, manifest, openTask, registerTeam, registerWorker, sha256 } from "./memory-state.ts";
+import {
+  MemoryState,
+  manifest,
+  openTask,
+  registerTeam,
+  registerWorker,
+  sha256,
+} from "./memory-state.ts";
 
 const [some] = manifest().agents;
 const teamOf = (agents: number, template = "x"): TeamManifest => {
   const names = Array.from({ length: agents }, (_, n) => `a${n}`);
-  const prototypes = Object.fromEntries(names.filter((_, n) => n % 3 === 0).map((name, n) => [name, [new Uint8Array(1024).fill(n + 1)]]));
-  return manifest({ agents: names.map((name) => ({ ...some!, name, prompt: { template, version: 1 } })), prototypes });
+  const prototypes = Object.fromEntries(
+    names
+      .filter((_, n) => n % 3 === 0)
+      .map((name, n) => [name, [new Uint8Array(1024).fill(n + 1)]]),
+  );
+  return manifest({
+    agents: names.map((name) => ({ ...some!, name, prompt: { template, version: 1 } })),
+    prototypes,
+  });
 };
 
 const stagingOf = (team: TeamManifest, bytesMax = 4_000) => {
   const digest = digestOf(team, sha256);
   const parts = partsOf(team, bytesMax);
-  return parts.map((part, n) => ({ type: "StageTeam", digest, part: n, parts: parts.length, manifest: part }) as const);
+  return parts.map(
+    (part, n) =>
+      ({ type: "StageTeam", digest, part: n, parts: parts.length, manifest: part }) as const,
+  );
 };
-const joined = (team: TeamManifest) => ({ type: "RegisterTeam", digest: digestOf(team, sha256) }) as const;
+const joined = (team: TeamManifest) =>
+  ({ type: "RegisterTeam", digest: digestOf(team, sha256) }) as const;
 const stagedIn = (state: MemoryState): number => state.list("staged/").size;
 const recordsOf = (state: MemoryState) => [...state.list("")].filter(([key]) => key !== keys.meta);
 
 describe("a team in parts", () => {
   it("equals the team from a single command, whatever the order and repetition of its parts", () => {
-    const order = fc.tuple(fc.integer({ min: 1, max: 40 }), fc.array(fc.nat(1_000), { minLength: 1, maxLength: 60 }));
+    const order = fc.tuple(
+      fc.integer({ min: 1, max: 40 }),
+      fc.array(fc.nat(1_000), { minLength: 1, maxLength: 60 }),
+    );
     fc.assert(
       fc.property(order, ([agents, drawn]) => {
         const team = teamOf(agents);
@@ -66,7 +87,11 @@ describe("a team in parts", () => {
     state.one({ type: "Tick" }, late - 1);
     expect(stagedIn(state)).toBe(parts.length - 1);
     state.one({ type: "Tick" }, late);
-    expect([stagedIn(state), state.tx.meta().staged, anythingDue(state, late)]).toEqual([0, undefined, false]);
+    expect([stagedIn(state), state.tx.meta().staged, anythingDue(state, late)]).toEqual([
+      0,
+      undefined,
+      false,
+    ]);
     expect(state.one(joined(team), late).code).toBe("TRIAD_TEAM_INCOMPLETE");
     expect(state.one(stagingOf(other)[0]!, late).outcome).toBe("ok");
   });
@@ -74,7 +99,9 @@ describe("a team in parts", () => {
   it("is refused if it does not match its digest, and can replace another team", () => {
     const [team, other] = [teamOf(20), teamOf(20, "y")];
     const state = new MemoryState();
-    const mixed = stagingOf(team).map((part, n) => (n === 0 ? { ...part, manifest: stagingOf(other)[0]!.manifest } : part));
+    const mixed = stagingOf(team).map((part, n) =>
+      n === 0 ? { ...part, manifest: stagingOf(other)[0]!.manifest } : part,
+    );
     state.apply(mixed, 1_000);
     expect(state.one(joined(team), 1_000).code).toBe("TRIAD_TEAM_INVALID");
     expect(state.one({ ...stagingOf(team)[0]!, part: 99 }, 1_000).code).toBe("TRIAD_TEAM_INVALID");

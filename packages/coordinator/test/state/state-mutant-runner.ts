@@ -1,4 +1,7 @@
-/** Runs random histories and the ownership scenarios on the loaded code. Exits with EXIT_KILLED at the first violated property. */
+/**
+ * Runs random histories and the ownership scenarios on the loaded code. Exits with EXIT_KILLED at
+ * the first violated property.
+ */
 import { EXIT_KILLED, EXIT_SURVIVED } from "@triad/testkit";
 import fc from "fast-check";
 import { equalRequestsMakeOneTask } from "../services/one-task.ts";

@@ -1,6 +1,6 @@
 /**
- * apply is total: every command that the codec accepts has a result, and the state after it has a canonical form. Otherwise every coordinator would
- * stop at that entry for good.
+ * apply is total: every command that the codec accepts has a result, and the state after it has a
+ * canonical form. Otherwise every coordinator would stop at that entry for good.
  */
 import { type Command, checkCommand, decodeMessage, encodeMessage } from "@triad/protocol";
 import fc from "fast-check";
@@ -31,13 +31,23 @@ describe("random commands that the codec accepts", () => {
         if (command === undefined) continue;
         const result = state.one(command, 1_000 + n);
         const { outcome } = result;
-        expect(() => decodeMessage(encodeMessage({ kind: "proposed", results: [result] })), result.message).not.toThrow();
+        expect(
+          () => decodeMessage(encodeMessage({ kind: "proposed", results: [result] })),
+          result.message,
+        ).not.toThrow();
         const key = `${command.type} ${outcome}`;
         outcomes.set(key, (outcomes.get(key) ?? 0) + 1);
       }
     }
     // The histories must reach committed steps, and not fail at their first check.
-    for (const key of ["OpenTask ok", "StepFinished ok", "StepFailed ok", "EffectIntended ok", "RegisterTeam ok", "StartSlot ok"])
+    for (const key of [
+      "OpenTask ok",
+      "StepFinished ok",
+      "StepFailed ok",
+      "EffectIntended ok",
+      "RegisterTeam ok",
+      "StartSlot ok",
+    ])
       expect(outcomes.get(key) ?? 0, key).toBeGreaterThan(5);
   });
 });

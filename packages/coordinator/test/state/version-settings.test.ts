@@ -21,22 +21,48 @@ let tasks: number;
 function deploy(version: string, team: TeamManifest, share = 1): CommandResult {
   const digest = digestOf(team, sha256);
   const result = state.one({ type: "RegisterTeam", manifest: team, digest, version, share }, at);
-  state.one({ type: "RegisterWorker", worker: version, bootId: "b", digest, pid: 1, threads: 1, http: "", version }, at);
+  state.one(
+    {
+      type: "RegisterWorker",
+      worker: version,
+      bootId: "b",
+      digest,
+      pid: 1,
+      threads: 1,
+      http: "",
+      version,
+    },
+    at,
+  );
   return result;
 }
 
 const stop = (worker: string): unknown =>
-  state.one({ type: "WorkerLost", worker, token: state.worker(worker)?.token ?? 0, reason: "left" }, at);
+  state.one(
+    { type: "WorkerLost", worker, token: state.worker(worker)?.token ?? 0, reason: "left" },
+    at,
+  );
 
 function pass(ms: number): void {
   at += ms;
   state.one({ type: "Tick" }, at);
 }
 
-/** Ada writes in the conversation that has the version's name. Returns the facts of hers that the step has seen. */
+/**
+ * Ada writes in the conversation that has the version's name. Returns the facts of hers that the
+ * step has seen.
+ */
 function say(version: string, more: Partial<OpenTask> = {}, facts = {}): unknown {
   const id = `t${++tasks}`;
-  state.one(openTask(id, { conversation: version, user: "ada", assign: [pick(state, id, 1, "alice", version)], ...more }), at);
+  state.one(
+    openTask(id, {
+      conversation: version,
+      user: "ada",
+      assign: [pick(state, id, 1, "alice", version)],
+      ...more,
+    }),
+    at,
+  );
   const seen = userFactsAt(state, state.task(id) as TaskRecord, 1);
   state.one(finished(state, id, { facts }), at);
   return seen;
@@ -56,12 +82,14 @@ beforeEach(() => {
 describe("a canary", () => {
   it("without memory leaves it to the conversations of the other version", () => {
     deploy("new", manifest(), 0.5);
-    expect([say("old", { facts: { "user:seat": "4" } }, { "user:meal": "fish" }), say("new")]).toEqual([
-      { ...DOOR, "user:seat": "4" },
-      undefined,
-    ]);
+    expect([
+      say("old", { facts: { "user:seat": "4" } }, { "user:meal": "fish" }),
+      say("new"),
+    ]).toEqual([{ ...DOOR, "user:seat": "4" }, undefined]);
     expect(remembered()).toEqual({ facts: ["user:door", "user:seat", "user:meal"], messages: 2 });
-    expect(state.one({ type: "SetUserFacts", space: "", user: "bob", facts: DOOR }, at).outcome).toBe("ok");
+    expect(
+      state.one({ type: "SetUserFacts", space: "", user: "bob", facts: DOOR }, at).outcome,
+    ).toBe("ok");
   });
 
   it("with memory remembers nothing of the conversations of a version without it", () => {
@@ -69,8 +97,13 @@ describe("a canary", () => {
     deploy("old", manifest());
     say("old");
     deploy("new", LONG, 0.5);
-    expect([say("old", { facts: DOOR }), remembered()]).toEqual([undefined, { facts: [], messages: 0 }]);
-    expect(state.one(openTask("nobody", { conversation: "old", facts: DOOR }), at).outcome).toBe("ok");
+    expect([say("old", { facts: DOOR }), remembered()]).toEqual([
+      undefined,
+      { facts: [], messages: 0 },
+    ]);
+    expect(state.one(openTask("nobody", { conversation: "old", facts: DOOR }), at).outcome).toBe(
+      "ok",
+    );
     expect(state.task("nobody")?.status).toBe("running");
   });
 
@@ -94,17 +127,28 @@ describe("a canary", () => {
 
   it("does not send the other version's messages to its own entry", () => {
     const withEntry = (entry: string): TeamManifest =>
-      manifest({ agents: manifest().agents.map((agent) => (agent.name === entry ? { ...agent, isEntry: true } : agent)) });
+      manifest({
+        agents: manifest().agents.map((agent) =>
+          agent.name === entry ? { ...agent, isEntry: true } : agent,
+        ),
+      });
     deploy("first", withEntry("alice"));
     say("first");
     deploy("second", withEntry("bob"), 0.999_999);
-    for (const conversation of ["first", "fresh"]) state.one(openTask(conversation, { conversation, requires: {} }), at);
+    for (const conversation of ["first", "fresh"])
+      state.one(openTask(conversation, { conversation, requires: {} }), at);
     expect(["first", "fresh"].map((id) => state.task(id)?.step?.named)).toEqual(["alice", "bob"]);
   });
 
   it("does not erase what was learned about a skill that it lacks", () => {
     const learned = state.agent("alice")?.skills;
-    deploy("new", manifest({ agents: manifest().agents.map((agent) => ({ ...agent, capabilities: { b: 0.5 } })) }), 0.01);
+    deploy(
+      "new",
+      manifest({
+        agents: manifest().agents.map((agent) => ({ ...agent, capabilities: { b: 0.5 } })),
+      }),
+      0.01,
+    );
     state.one({ type: "ShareVersion", version: "old", share: 1 }, at);
     expect([learned?.["a"]?.samples, state.agent("alice")?.skills]).toEqual([1, learned]);
   });

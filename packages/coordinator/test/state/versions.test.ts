@@ -1,4 +1,7 @@
-/** Several versions of a team at the same time: which one gets a task, and what happens to a version that has no workers or fails. */
+/**
+ * Several versions of a team at the same time: which one gets a task, and what happens to a version
+ * that has no workers or fails.
+ */
 
 import { limits, type TeamManifest } from "@triad/protocol";
 import { beforeEach, describe, expect, it } from "vitest";
@@ -6,7 +9,15 @@ import { versionScoreViews } from "../../src/api/views/score-view.ts";
 import type { Member, TaskRecord } from "../../src/rules/state/records/records.ts";
 import { sidesFor } from "../../src/rules/state/store/version-choice.ts";
 import { digestOf } from "../../src/rules/state/team/registry.ts";
-import { fenceOf, finished, MemoryState, manifest, openTask, pick, sha256 } from "./memory-state.ts";
+import {
+  fenceOf,
+  finished,
+  MemoryState,
+  manifest,
+  openTask,
+  pick,
+  sha256,
+} from "./memory-state.ts";
 
 let state: MemoryState;
 let at: number;
@@ -14,21 +25,47 @@ let at: number;
 const member = {} as Member;
 
 /** A worker starts with this version: it registers the team, then itself. */
-function join(worker: string, version: string, team: TeamManifest = manifest(), more: { share?: number; bootId?: string } = {}): void {
+function join(
+  worker: string,
+  version: string,
+  team: TeamManifest = manifest(),
+  more: { share?: number; bootId?: string } = {},
+): void {
   const { share, bootId = `${worker}-${version}` } = more;
   const digest = digestOf(team, sha256);
-  const registered = state.one({ type: "RegisterTeam", manifest: team, digest, version, ...(share === undefined ? {} : { share }) }, at);
+  const registered = state.one(
+    {
+      type: "RegisterTeam",
+      manifest: team,
+      digest,
+      version,
+      ...(share === undefined ? {} : { share }),
+    },
+    at,
+  );
   expect(["ok", "duplicate"]).toContain(registered.outcome);
-  const joined = state.one({ type: "RegisterWorker", worker, bootId, digest, pid: 1, threads: 2, http: "", version }, at);
+  const joined = state.one(
+    { type: "RegisterWorker", worker, bootId, digest, pid: 1, threads: 2, http: "", version },
+    at,
+  );
   expect(joined.outcome).toBe("ok");
 }
 
 const leave = (worker: string): void => {
-  state.one({ type: "WorkerLost", worker, token: state.tx.worker(worker)?.token ?? 0, reason: "left" }, at);
+  state.one(
+    { type: "WorkerLost", worker, token: state.tx.worker(worker)?.token ?? 0, reason: "left" },
+    at,
+  );
 };
 
 const takes = (task: string, agent = "alice"): readonly string[] => {
-  const unborn = { id: task, conversation: `conversation-of-${task}`, place: 1, step: null, steps: 0 } as TaskRecord;
+  const unborn = {
+    id: task,
+    conversation: `conversation-of-${task}`,
+    place: 1,
+    step: null,
+    steps: 0,
+  } as TaskRecord;
   const { own, others } = sidesFor(state.tx, agent, state.tx.task(task) ?? unborn, member);
   return [...own.map(({ id }) => id), ...others.map(({ id }) => `(${id})`)];
 };
@@ -36,10 +73,22 @@ const takes = (task: string, agent = "alice"): readonly string[] => {
 const fails = (task: string, terminal = false): void => {
   const step = { task, step: 1, member: 0, fence: fenceOf(state, task) };
   const error = { code: "TRIAD_STEP_FAILED", message: "x is not a function" };
-  state.one({ type: "StepFailed", ...step, cause: "threw", terminal, error, retryAt: at + 1_000, assign: [] }, at);
+  state.one(
+    {
+      type: "StepFailed",
+      ...step,
+      cause: "threw",
+      terminal,
+      error,
+      retryAt: at + 1_000,
+      assign: [],
+    },
+    at,
+  );
 };
 
-const withAgents = (...names: string[]): TeamManifest => manifest({ agents: manifest().agents.filter(({ name }) => names.includes(name)) });
+const withAgents = (...names: string[]): TeamManifest =>
+  manifest({ agents: manifest().agents.filter(({ name }) => names.includes(name)) });
 
 beforeEach(() => {
   state = new MemoryState();
@@ -68,17 +117,34 @@ describe("a new version", () => {
     const handoff = { next: { kind: "handoff", to: "alice" } } as const;
     state.one(openTask("open", { assign: [pick(state, "open", 1, "alice", "w1")] }), at);
     state.one(finished(state, "open", handoff), at);
-    state.one(openTask("first", { conversation: "c", assign: [pick(state, "first", 1, "alice", "w1")] }), at);
+    state.one(
+      openTask("first", { conversation: "c", assign: [pick(state, "first", 1, "alice", "w1")] }),
+      at,
+    );
     state.one(finished(state, "first"), at);
     join("w2", "two", manifest(), { share: 0.999_999 });
     state.one(openTask("second", { conversation: "c" }), at);
-    expect([takes("open"), takes("second"), takes("new")]).toEqual([["w1"], ["w1"], ["w2", "(w1)"]]);
+    expect([takes("open"), takes("second"), takes("new")]).toEqual([
+      ["w1"],
+      ["w1"],
+      ["w2", "(w1)"],
+    ]);
     state.one(openTask("new", { assign: [pick(state, "new", 1, "alice", "w2")] }), at);
     const call = { task: "called", conversation: "of-called", input: "x", to: "alice", facts: {} };
     const place = { task: "new", step: 1, member: 0, fence: fenceOf(state, "new"), n: 1 };
-    expect(state.one({ type: "EffectIntended", ...place, name: "call", inputDigest: "d", onDoubt: "sameKey", call }, at).outcome).toBe(
-      "ok",
-    );
+    expect(
+      state.one(
+        {
+          type: "EffectIntended",
+          ...place,
+          name: "call",
+          inputDigest: "d",
+          onDoubt: "sameKey",
+          call,
+        },
+        at,
+      ).outcome,
+    ).toBe("ok");
     state.one({ type: "ShareVersion", version: "two", share: 0.000_001 }, at);
     expect([takes("new"), takes("called"), takes("newer")]).toEqual([["w2"], ["w2"], ["w1"]]);
     state.one({ type: "ShareVersion", version: "two", share: 1 }, at);
@@ -89,12 +155,23 @@ describe("a new version", () => {
     join("w2", "two", manifest(), { share: 0.5 });
     for (let i = 0; i < 120; i++) {
       const [task, isNew] = [`t${i}`, i % 2 === 0];
-      state.one(openTask(task, { conversation: `c${i % 60}`, assign: [pick(state, task, 1, "alice", isNew ? "w2" : "w1")] }), at);
+      state.one(
+        openTask(task, {
+          conversation: `c${i % 60}`,
+          assign: [pick(state, task, 1, "alice", isNew ? "w2" : "w1")],
+        }),
+        at,
+      );
       state.one(finished(state, task), at);
       state.one({ type: "Feedback", task, quality: isNew ? 0.3 : 0.9, request: "r" }, at);
     }
     const [view] = versionScoreViews(state, "two", "one");
-    expect(view).toMatchObject({ name: "quality", conversations: 30, comparedWith: "one", comparison: "worse" });
+    expect(view).toMatchObject({
+      name: "quality",
+      conversations: 30,
+      comparedWith: "one",
+      comparison: "worse",
+    });
     expect(view?.difference?.mean).toBeCloseTo(-0.6);
   });
 
@@ -115,16 +192,25 @@ describe("a new version", () => {
 
   it("may change a prompt without a new number, and gets a warning", () => {
     const edited = manifest({
-      agents: manifest().agents.map((one) => ({ ...one, prompt: { version: 1, template: "New. {{input:text}}" } })),
+      agents: manifest().agents.map((one) => ({
+        ...one,
+        prompt: { version: 1, template: "New. {{input:text}}" },
+      })),
     });
-    const result = state.one({ type: "RegisterTeam", manifest: edited, digest: digestOf(edited, sha256), version: "two" }, at);
+    const result = state.one(
+      { type: "RegisterTeam", manifest: edited, digest: digestOf(edited, sha256), version: "two" },
+      at,
+    );
     expect(result).toMatchObject({ outcome: "ok", message: expect.stringContaining("alice") });
     expect(state.tx.version("two")?.warning).toContain("alice");
   });
 
   it("is dropped if its worker never registers", () => {
     const edited = withAgents("alice");
-    state.one({ type: "RegisterTeam", manifest: edited, digest: digestOf(edited, sha256), version: "two" }, at);
+    state.one(
+      { type: "RegisterTeam", manifest: edited, digest: digestOf(edited, sha256), version: "two" },
+      at,
+    );
     expect(takes("t")).toEqual(["w1"]);
     state.one({ type: "Tick" }, at + limits.VERSION_EMPTY_MS);
     expect(state.tx.rollout()).toMatchObject({ current: "one", share: 1 });
@@ -135,7 +221,10 @@ describe("a new version", () => {
 describe("agents that only one version has", () => {
   it("stay while it has workers, and are removed some time later with their waiting tasks", () => {
     join("w2", "two", withAgents("alice"));
-    expect(state.tx.team()).toMatchObject({ agents: ["alice", "bob", "v1", "v2", "v3"], extras: ["bob", "v1", "v2", "v3"] });
+    expect(state.tx.team()).toMatchObject({
+      agents: ["alice", "bob", "v1", "v2", "v3"],
+      extras: ["bob", "v1", "v2", "v3"],
+    });
     expect(takes("t", "bob")).toEqual(["w1"]);
     state.one(openTask("t", { requires: { b: 1 } }), at);
     leave("w1");
@@ -186,7 +275,9 @@ describe("a version that comes back", () => {
     join("w2", "two");
     expect(state.one({ type: "ShareVersion", version: "one", share: 1 }, at).outcome).toBe("ok");
     expect(takes("t")).toEqual(["w1"]);
-    expect(state.one({ type: "ShareVersion", version: "none", share: 1 }, at).code).toBe("TRIAD_VERSION_NOT_FOUND");
+    expect(state.one({ type: "ShareVersion", version: "none", share: 1 }, at).code).toBe(
+      "TRIAD_VERSION_NOT_FOUND",
+    );
   });
 });
 
@@ -199,7 +290,11 @@ describe("a version whose steps fail at once", () => {
       const waiting = state.tx.task(task)?.step?.members[0];
       expect(waiting).toMatchObject({ state: "waiting", retryAt: 0, forgiven: 1 });
       if (waiting !== undefined)
-        expect(sidesFor(state.tx, "alice", state.tx.task(task) as TaskRecord, waiting).own.map(({ id }) => id)).toEqual(["w1"]);
+        expect(
+          sidesFor(state.tx, "alice", state.tx.task(task) as TaskRecord, waiting).own.map(
+            ({ id }) => id,
+          ),
+        ).toEqual(["w1"]);
     }
     expect(state.tx.rollout()).toMatchObject({
       current: "one",
@@ -227,11 +322,22 @@ describe("a version whose steps fail at once", () => {
 it("a worker that registered without a version can add it later, and keeps its token", () => {
   const team = manifest();
   const digest = digestOf(team, sha256);
-  const worker = { type: "RegisterWorker", worker: "old", bootId: "b", digest, pid: 1, threads: 2, http: "" } as const;
+  const worker = {
+    type: "RegisterWorker",
+    worker: "old",
+    bootId: "b",
+    digest,
+    pid: 1,
+    threads: 2,
+    http: "",
+  } as const;
   state.one(worker, at);
   expect(takes("t")).toEqual(["old", "w1"]);
   const { token } = state.tx.worker("old") ?? {};
-  expect(state.one({ ...worker, version: "other-code" }, at)).toMatchObject({ outcome: "ok", token });
+  expect(state.one({ ...worker, version: "other-code" }, at)).toMatchObject({
+    outcome: "ok",
+    token,
+  });
   expect(takes("t")).toEqual(["w1"]);
   expect(state.one({ ...worker, version: "other-code" }, at).outcome).toBe("duplicate");
 });

@@ -1,4 +1,7 @@
-/** State files as the first release wrote them, and how a power failure or another machine changes them. */
+/**
+ * State files as the first release wrote them, and how a power failure or another machine changes
+ * them.
+ */
 import { readFileSync, writeFileSync } from "node:fs";
 import { encodeCanonical } from "@triad/protocol";
 import { open } from "lmdb";
@@ -21,7 +24,12 @@ export class FirstReleaseState {
 
   constructor(folder: string) {
     this.db = open<Uint8Array, string>({
-      ...{ path: folder, encoding: "binary", keyEncoder: STATE_KEYS, mapSize: 64 * 1024 ** 3, noSubdir: false, overlappingSync: true },
+      path: folder,
+      encoding: "binary",
+      keyEncoder: STATE_KEYS,
+      mapSize: 64 * 1024 ** 3,
+      noSubdir: false,
+      overlappingSync: true,
     });
   }
 
@@ -49,7 +57,8 @@ export class FirstReleaseState {
 /** The file as it looks to another machine, or to this one after a reboot. */
 export function onAnotherBoot(file: Buffer): Buffer {
   const moved = Buffer.from(file);
-  for (const at of HEADS) moved.writeBigUInt64LE(moved.readBigUInt64LE(at + BOOT_ID) ^ 0xffn, at + BOOT_ID);
+  for (const at of HEADS)
+    moved.writeBigUInt64LE(moved.readBigUInt64LE(at + BOOT_ID) ^ 0xffn, at + BOOT_ID);
   return moved;
 }
 
@@ -57,7 +66,10 @@ export function moveToAnotherBoot(folder: string): void {
   writeFileSync(fileOf(folder), onAnotherBoot(readFileSync(fileOf(folder))));
 }
 
-/** The power failed during a sync: both meta pages reached the disk, but the other pages and the sync mark did not. */
+/**
+ * The power failed during a sync: both meta pages reached the disk, but the other pages and the
+ * sync mark did not.
+ */
 export function cutDuringSync(before: Buffer, after: Buffer): Buffer {
   const cut = Buffer.from(before);
   after.copy(cut, 0, 0, PAGE_BYTES / 2);
@@ -68,6 +80,12 @@ export function cutDuringSync(before: Buffer, after: Buffer): Buffer {
 /** Whether lmdb may have committed unsynced pages, and the transaction of the sync mark. */
 export function syncMarks(folder: string): { readonly unsynced: boolean; readonly mark: bigint } {
   const file = readFileSync(fileOf(folder));
-  const newest = file.readBigUInt64LE(TRANSACTION) > file.readBigUInt64LE(PAGE_BYTES + TRANSACTION) ? 0 : PAGE_BYTES;
-  return { unsynced: (file.readUInt16LE(newest + FLAGS) & UNSYNCED) !== 0, mark: file.readBigUInt64LE(PAGE_BYTES / 2 + TRANSACTION) };
+  const newest =
+    file.readBigUInt64LE(TRANSACTION) > file.readBigUInt64LE(PAGE_BYTES + TRANSACTION)
+      ? 0
+      : PAGE_BYTES;
+  return {
+    unsynced: (file.readUInt16LE(newest + FLAGS) & UNSYNCED) !== 0,
+    mark: file.readBigUInt64LE(PAGE_BYTES / 2 + TRANSACTION),
+  };
 }

@@ -8,9 +8,12 @@ const keyOf = (n: number): string => `due/${String(n).padStart(4, "0")}`;
 
 function listOf(length: number) {
   const heads = new ListHeads();
-  const all = new Map<string, StateRecord>(Array.from({ length }, (_, n) => [keyOf(2 * n), { openedAt: n }]));
+  const all = new Map<string, StateRecord>(
+    Array.from({ length }, (_, n) => [keyOf(2 * n), { openedAt: n }]),
+  );
   const counted = { reads: 0 };
-  const read = (limit: number): Map<string, StateRecord> => new Map([...all].sort(([a], [b]) => (a < b ? -1 : 1)).slice(0, limit));
+  const read = (limit: number): Map<string, StateRecord> =>
+    new Map([...all].sort(([a], [b]) => (a < b ? -1 : 1)).slice(0, limit));
   const write = (key: string, record: StateRecord | undefined): void => {
     if (record === undefined) all.delete(key);
     else all.set(key, record);
@@ -25,7 +28,11 @@ function listOf(length: number) {
 }
 
 it("gives the first records of the list after any writes", () => {
-  const change = fc.tuple(fc.oneof(fc.nat(8), fc.nat(400)), fc.option(fc.nat(), { nil: undefined }), fc.nat(140));
+  const change = fc.tuple(
+    fc.oneof(fc.nat(8), fc.nat(400)),
+    fc.option(fc.nat(), { nil: undefined }),
+    fc.nat(140),
+  );
   fc.assert(
     fc.property(fc.nat(150), fc.array(change, { maxLength: 20 }), (length, changes) => {
       const { read, write, first } = listOf(length);

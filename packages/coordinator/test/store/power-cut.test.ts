@@ -1,9 +1,18 @@
 /**
- * What is on disk after a power failure, and what another machine sees in a copy. Reading a page that never reached the disk crashes the process in
- * native code, and this test file then has no result at all.
+ * What is on disk after a power failure, and what another machine sees in a copy. Reading a page
+ * that never reached the disk crashes the process in native code, and this test file then has no
+ * result at all.
  */
 import { createHash } from "node:crypto";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { open } from "lmdb";
@@ -11,7 +20,13 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { StateInbox } from "../../src/log/disk/image-inbox.ts";
 import { settleSyncs } from "../../src/log/disk/lmdb-sync-marks.ts";
 import { checkState } from "../../src/log/disk/state-check.ts";
-import { assertAnnounced, nextStateFolder, recoverStates, settleState, stateFolder } from "../../src/log/disk/state-folder.ts";
+import {
+  assertAnnounced,
+  nextStateFolder,
+  recoverStates,
+  settleState,
+  stateFolder,
+} from "../../src/log/disk/state-folder.ts";
 import { readCheckpoint, StateStore } from "../../src/log/disk/state-store.ts";
 import type { StateRecord } from "../../src/rules/state/records/records.ts";
 import { takeCheckpoint } from "../../src/rules/state/store/checkpoint.ts";
@@ -40,7 +55,10 @@ const fail = (error: Error): never => {
 /** Applies and saves a checkpoint. Unless awaited, it is still being written. */
 function save(store: StateStore, index: number): void {
   const records = Array.from({ length: 100 }, (_, n): [string, StateRecord] => {
-    return [`event/d/${index % 3}-${n}`, { text: "x".repeat(300), index } as unknown as StateRecord];
+    return [
+      `event/d/${index % 3}-${n}`,
+      { text: "x".repeat(300), index } as unknown as StateRecord,
+    ];
   });
   store.commit(new Map(records), { index, term: 1 });
   takeCheckpoint(store, sha256);
@@ -53,7 +71,8 @@ async function start(work: (store: StateStore) => void = () => undefined): Promi
   const store = StateStore.open(stateFolder(dir), fail);
   const { index } = store.applied;
   // The last checkpoint of the first release must be complete.
-  if (index > 0 && index < 1_000) for (let n = 0; n < RECORDS; n++) expect(store.get(keyOf(index, n))).toMatchObject({ index });
+  if (index > 0 && index < 1_000)
+    for (let n = 0; n < RECORDS; n++) expect(store.get(keyOf(index, n))).toMatchObject({ index });
   work(store);
   await store.close();
   return index;
@@ -61,7 +80,12 @@ async function start(work: (store: StateStore) => void = () => undefined): Promi
 
 /** Opens the folder like the first release, and returns the index of its state. */
 async function openAsFirstRelease(folder: string): Promise<number | undefined> {
-  const db = open<Uint8Array, string>({ path: folder, encoding: "binary", noSubdir: false, overlappingSync: true });
+  const db = open<Uint8Array, string>({
+    path: folder,
+    encoding: "binary",
+    noSubdir: false,
+    overlappingSync: true,
+  });
   await db.close();
   return readCheckpoint(folder)?.index;
 }
@@ -90,7 +114,9 @@ describe("a copy that is made while a checkpoint is on its way to disk", () => {
       { index: 7, term: 2 },
       { index: 8, term: 1 },
     ])
-      expect(() => assertAnnounced("state.next", opened, announced)).toThrow(expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }));
+      expect(() => assertAnnounced("state.next", opened, announced)).toThrow(
+        expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }),
+      );
   });
 });
 
@@ -105,21 +131,24 @@ describe("a power cut during a checkpoint", () => {
     await store.close();
   });
 
-  it.each([0, 1, 2, 3, 4])("leaves a state of the first release at its last synced checkpoint, %i saved before", async (saved) => {
-    const old = new FirstReleaseState(stateFolder(dir));
-    for (let index = 1; index <= saved; index++) await old.save(index);
-    const before = readFileSync(fileOf(stateFolder(dir)));
-    await old.save(saved + 1);
-    const after = readFileSync(fileOf(stateFolder(dir)));
-    await old.close();
-    writeFileSync(fileOf(stateFolder(dir)), cutDuringSync(before, after));
-    expect(await start()).toBe(saved);
-    moveToAnotherBoot(stateFolder(dir));
-    expect(await start((store) => save(store, 1_000))).toBe(saved);
-    moveToAnotherBoot(stateFolder(dir));
-    expect(await start((store) => save(store, 2_000))).toBe(1_000);
-    expect(await start()).toBe(2_000);
-  });
+  it.each([0, 1, 2, 3, 4])(
+    "leaves a state of the first release at its last synced checkpoint, %i saved before",
+    async (saved) => {
+      const old = new FirstReleaseState(stateFolder(dir));
+      for (let index = 1; index <= saved; index++) await old.save(index);
+      const before = readFileSync(fileOf(stateFolder(dir)));
+      await old.save(saved + 1);
+      const after = readFileSync(fileOf(stateFolder(dir)));
+      await old.close();
+      writeFileSync(fileOf(stateFolder(dir)), cutDuringSync(before, after));
+      expect(await start()).toBe(saved);
+      moveToAnotherBoot(stateFolder(dir));
+      expect(await start((store) => save(store, 1_000))).toBe(saved);
+      moveToAnotherBoot(stateFolder(dir));
+      expect(await start((store) => save(store, 2_000))).toBe(1_000);
+      expect(await start()).toBe(2_000);
+    },
+  );
 
   it("does not make a state of the first release count as damaged", async () => {
     const old = new FirstReleaseState(stateFolder(dir));
@@ -197,16 +226,25 @@ describe("a state of the first release", () => {
     const image = onAnotherBoot(readFileSync(fileOf(join(dir, "out"))));
     onAnotherBoot(before).copy(image, 2_048, 2_048, 4_096);
     const inbox = new StateInbox(dir);
-    const confState = { voters: [1], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
+    const confState = {
+      voters: [1],
+      learners: [],
+      votersOutgoing: [],
+      learnersNext: [],
+      autoLeave: false,
+    };
     const snapshot = { index: 4, term: 1, confState, data: new Uint8Array(0) };
     const incoming = inbox.open(createHash("sha256").update(image).digest(), snapshot);
     incoming.append(image);
     expect(await incoming.complete()).toBe(true);
     inbox.stage(snapshot);
     const store = StateStore.open(join(dir, "before"), fail);
-    await store.replaceBy(nextStateFolder(dir), () => assertAnnounced(nextStateFolder(dir), store.applied, snapshot));
+    await store.replaceBy(nextStateFolder(dir), () =>
+      assertAnnounced(nextStateFolder(dir), store.applied, snapshot),
+    );
     await store.close();
-    // The process ended before the state was replaced. Then it restarts several times, each after a reboot.
+    // The process ended before the state was replaced. Then it restarts several times, each after a
+    // reboot.
     recoverStates(dir);
     settleState(dir, 4);
     expect(existsSync(nextStateFolder(dir))).toBe(false);

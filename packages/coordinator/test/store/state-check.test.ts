@@ -1,6 +1,6 @@
 /**
- * A separate process finds a state that can't be read, and may crash while doing so. After a start that ended without a message, the next one runs
- * this check.
+ * A separate process finds a state that can't be read, and may crash while doing so. After a start
+ * that ended without a message, the next one runs this check.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -55,7 +55,8 @@ describe("the check of a state", () => {
       // Damages a page in the middle of lmdb's walk.
       for (let page = 2 * PAGE_BYTES; page < bytes.length; page += PAGE_BYTES) {
         const one = bytes.subarray(page, page + PAGE_BYTES);
-        if (one.includes("needle") && one.includes(`step/00${RECORDS / 2}`)) for (let at = 8; at < 40; at++) one[at]! ^= 0x5a;
+        if (one.includes("needle") && one.includes(`step/00${RECORDS / 2}`))
+          for (let at = 8; at < 40; at++) one[at]! ^= 0x5a;
       }
     });
     expect(() => checkState(folder)).toThrow(
@@ -73,23 +74,33 @@ describe("the check of a state", () => {
       ["/bin/false", /exited with code 1/],
     ] as const) {
       expect(() => checkState(folder, node)).toThrow(
-        expect.objectContaining({ code: "TRIAD_STORE_UNREAD", message: expect.stringMatching(how) }),
+        expect.objectContaining({
+          code: "TRIAD_STORE_UNREAD",
+          message: expect.stringMatching(how),
+        }),
       );
     }
     const killed = join(folder, "killed.sh");
     writeFileSync(killed, "#!/bin/sh\nkill -KILL $$\n", { mode: 0o755 });
     expect(() => checkState(folder, killed)).toThrow(
-      expect.objectContaining({ code: "TRIAD_STORE_UNREAD", message: expect.stringMatching(/ended by SIGKILL/) }),
+      expect.objectContaining({
+        code: "TRIAD_STORE_UNREAD",
+        message: expect.stringMatching(/ended by SIGKILL/),
+      }),
     );
   });
 
   it("reports an invalid record", () => {
     damaged((bytes) => {
       // Freed pages still contain the old data, so damage the record's map header in every page.
-      for (let at = bytes.indexOf("needle"); at >= 0; at = bytes.indexOf("needle", at + 1)) bytes.fill(0xc1, at - 8, at);
+      for (let at = bytes.indexOf("needle"); at >= 0; at = bytes.indexOf("needle", at + 1))
+        bytes.fill(0xc1, at - 8, at);
     });
     expect(() => checkState(folder)).toThrow(
-      expect.objectContaining({ code: "TRIAD_STORE_CORRUPT", details: { folder, why: expect.any(String) } }),
+      expect.objectContaining({
+        code: "TRIAD_STORE_CORRUPT",
+        details: { folder, why: expect.any(String) },
+      }),
     );
   });
 });

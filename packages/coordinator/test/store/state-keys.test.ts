@@ -1,6 +1,6 @@
 /**
- * Keys with any characters that users put into names, in a real lmdb file: each is found again unchanged, in the state's order, and only under its own
- * prefix.
+ * Keys with any characters that users put into names, in a real lmdb file: each is found again
+ * unchanged, in the state's order, and only under its own prefix.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,12 +17,25 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const openStore = (options: object = { keyEncoder: STATE_KEYS }): RootDatabase<Uint8Array, string> =>
-  open({ path: folder, encoding: "binary", ...options });
+const openStore = (
+  options: object = { keyEncoder: STATE_KEYS },
+): RootDatabase<Uint8Array, string> => open({ path: folder, encoding: "binary", ...options });
 const keysOf = (db: RootDatabase<Uint8Array, string>, prefix: string): readonly string[] =>
   [...db.getRange({ start: prefix, end: endOfPrefix(prefix) })].map(({ key }) => key);
 
-const odd = fc.constantFrom("\0", "\u0001", "\u0004", "\u001b", "/", "0", "a", "ä", "\uffff", "😀", "\u{10ffff}");
+const odd = fc.constantFrom(
+  "\0",
+  "\u0001",
+  "\u0004",
+  "\u001b",
+  "/",
+  "0",
+  "a",
+  "ä",
+  "\uffff",
+  "😀",
+  "\u{10ffff}",
+);
 const name = fc.array(odd, { minLength: 1, maxLength: 100 }).map((parts) => parts.join(""));
 
 describe("keys of the applied state", () => {
@@ -36,7 +49,11 @@ describe("keys of the applied state", () => {
           await db.clearAsync();
           const prefix = `fact/${owner}/`;
           const keys = names.map((each) => `${prefix}${each}`);
-          await Promise.all([...keys, `fact/${owner}.`, `fact/${owner}0`].map((key) => db.put(key, new TextEncoder().encode(key))));
+          await Promise.all(
+            [...keys, `fact/${owner}.`, `fact/${owner}0`].map((key) =>
+              db.put(key, new TextEncoder().encode(key)),
+            ),
+          );
           expect(keysOf(db, prefix)).toEqual(keys.toSorted(compareKeys));
           for (const key of keys) expect(new TextDecoder().decode(db.get(key))).toBe(key);
         },
@@ -52,7 +69,9 @@ describe("keys of the applied state", () => {
     await Promise.all(names.map((each) => before.put(`fact/c/${each}`, new Uint8Array(1))));
     await before.close();
     const db = openStore();
-    expect(keysOf(db, "fact/c/")).toEqual(names.map((each) => `fact/c/${each}`).toSorted(compareKeys));
+    expect(keysOf(db, "fact/c/")).toEqual(
+      names.map((each) => `fact/c/${each}`).toSorted(compareKeys),
+    );
     for (const each of names) expect(db.get(`fact/c/${each}`)).toHaveLength(1);
     await db.close();
   });

@@ -19,7 +19,8 @@ it("unflushed writes return the last value, after any number of checkpoints", ()
     fc.property(fc.array(move), (moves) => {
       const writes = new UnflushedWrites();
       let parts: Map<string, number | null>[] = [new Map()];
-      const openedAtOf = (record: unknown): unknown => (record as { readonly openedAt: number } | null | undefined)?.openedAt ?? record;
+      const openedAtOf = (record: unknown): unknown =>
+        (record as { readonly openedAt: number } | null | undefined)?.openedAt ?? record;
       for (const each of moves) {
         if (each.kind === "set") {
           writes.set(each.key, each.value === null ? null : { openedAt: each.value });
@@ -38,7 +39,8 @@ it("unflushed writes return the last value, after any number of checkpoints", ()
         expect([...writes.changed.keys()]).toEqual([...parts.at(-1)!.keys()]);
         expect(writes.oldest === undefined).toBe(parts.length === 1);
         const all = new Map(parts.flatMap((part) => [...part]));
-        for (const name of ["conv/a", "fact/a/x", "worker/w1"]) expect(openedAtOf(writes.get(name))).toBe(all.get(name));
+        for (const name of ["conv/a", "fact/a/x", "worker/w1"])
+          expect(openedAtOf(writes.get(name))).toBe(all.get(name));
         for (const prefix of ["fact/a/", "worker/"]) {
           const found = writes.under(prefix).map(([name, record]) => [name, openedAtOf(record)]);
           expect(found.sort()).toEqual([...all].filter(([name]) => name.startsWith(prefix)).sort());

@@ -1,11 +1,20 @@
-/** The hash chain: golden files created by a second implementation of the canonical bytes, and every way to tamper with a chain. */
+/**
+ * The hash chain: golden files created by a second implementation of the canonical bytes, and every
+ * way to tamper with a chain.
+ */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { FactsDelta, TranscriptEvent } from "@triad/protocol";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { anyCharacter } from "../../../protocol/test/any-character.ts";
-import { appendEvent, type ChainEnd, eventId, type Sha256, verifyChain } from "../../src/rules/transcript/transcript.ts";
+import {
+  appendEvent,
+  type ChainEnd,
+  eventId,
+  type Sha256,
+  verifyChain,
+} from "../../src/rules/transcript/transcript.ts";
 
 const sha256: Sha256 = (bytes) => createHash("sha256").update(bytes).digest("hex");
 
@@ -15,7 +24,8 @@ interface Golden {
   readonly events: readonly TranscriptEvent[];
 }
 
-const golden = (name: string): Golden => JSON.parse(readFileSync(new URL(`golden/${name}.json`, import.meta.url), "utf8")) as Golden;
+const golden = (name: string): Golden =>
+  JSON.parse(readFileSync(new URL(`golden/${name}.json`, import.meta.url), "utf8")) as Golden;
 
 const EMPTY_CHAIN: ChainEnd = { root: "", seq: 0 };
 
@@ -74,7 +84,18 @@ test("an empty chain has the empty root, and an empty part ends where it begins"
 });
 
 test("a change of any field is found at its event", () => {
-  const field = fc.constantFrom("at", "task", "step", "by", "text", "facts", "type", "id", "prev", "seq");
+  const field = fc.constantFrom(
+    "at",
+    "task",
+    "step",
+    "by",
+    "text",
+    "facts",
+    "type",
+    "id",
+    "prev",
+    "seq",
+  );
   fc.assert(
     fc.property(chain, fc.nat(), field, (events, at, name) => {
       const index = at % events.length;
@@ -90,7 +111,11 @@ test("a change of any field is found at its event", () => {
               : `${value}x`;
       const forged = events.with(index, { ...event, [name]: tampered } as TranscriptEvent);
       const reason = name === "seq" ? "sequence" : name === "prev" ? "link" : "identity";
-      expect(verifyChain(forged, events.at(-1)!.id, sha256)).toEqual({ verified: false, seq: index + 1, reason });
+      expect(verifyChain(forged, events.at(-1)!.id, sha256)).toEqual({
+        verified: false,
+        seq: index + 1,
+        reason,
+      });
     }),
   );
 });
@@ -125,7 +150,13 @@ test("an event without a canonical form fails the verification without an except
 
 test("the id of an event does not depend on the order of fields, or on unknown fields", () => {
   const event = golden("booking").events[2]!;
-  const backwards = Object.fromEntries(Object.entries(event).reverse()) as unknown as TranscriptEvent;
-  const reordered = { ...backwards, facts: Object.fromEntries(Object.entries(event.facts).reverse()), cached: 1 };
+  const backwards = Object.fromEntries(
+    Object.entries(event).reverse(),
+  ) as unknown as TranscriptEvent;
+  const reordered = {
+    ...backwards,
+    facts: Object.fromEntries(Object.entries(event.facts).reverse()),
+    cached: 1,
+  };
   expect(eventId(reordered, sha256)).toBe(event.id);
 });

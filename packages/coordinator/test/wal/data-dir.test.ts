@@ -42,7 +42,10 @@ function appendAll(dir: DataDir, count: number, bytes: number): Promise<void> {
         if (error !== null) reject(error);
         else if (index === count) resolve();
       };
-      dir.log.append({ entries: [entry(index, 1, bytes)], hardState: { term: 1, vote: 2, commit: index - 1 } }, done);
+      dir.log.append(
+        { entries: [entry(index, 1, bytes)], hardState: { term: 1, vote: 2, commit: index - 1 } },
+        done,
+      );
     }
   });
 }
@@ -55,18 +58,30 @@ describe("a data folder", () => {
     const again = open();
     expect(again.identity).toEqual(identity);
     expect(again.log.lastIndex()).toBe(300);
-    expect(again.log.initialState()).toEqual({ hardState: { term: 1, vote: 2, commit: 299 }, confState: CONF_STATE });
+    expect(again.log.initialState()).toEqual({
+      hardState: { term: 1, vote: 2, commit: 299 },
+      confState: CONF_STATE,
+    });
     await again.close();
-    expect([...readLog(join(folder, "log")).entries()]).toEqual(Array.from({ length: 300 }, (_, at) => entry(at + 1, 1, 1000)));
-    expect(readdirSync(join(folder, "log")).filter((name) => name.endsWith(".log")).length).toBeGreaterThan(1);
+    expect([...readLog(join(folder, "log")).entries()]).toEqual(
+      Array.from({ length: 300 }, (_, at) => entry(at + 1, 1, 1000)),
+    );
+    expect(
+      readdirSync(join(folder, "log")).filter((name) => name.endsWith(".log")).length,
+    ).toBeGreaterThan(1);
   });
 
   it("can't be opened by another cluster or another node", async () => {
     await open({ bootstrap: identity }).close();
     expect(() => open({ cluster: "green" })).toThrow(
-      expect.objectContaining({ code: "TRIAD_DATA_DIR_FOREIGN", message: expect.stringContaining("blue") }),
+      expect.objectContaining({
+        code: "TRIAD_DATA_DIR_FOREIGN",
+        message: expect.stringContaining("blue"),
+      }),
     );
-    expect(() => open({ node: "another" })).toThrow(expect.objectContaining({ code: "TRIAD_DATA_DIR_FOREIGN" }));
+    expect(() => open({ node: "another" })).toThrow(
+      expect.objectContaining({ code: "TRIAD_DATA_DIR_FOREIGN" }),
+    );
     await open({ node: identity.node }).close();
   });
 
@@ -77,13 +92,17 @@ describe("a data folder", () => {
     await dir.close();
     unlinkSync(join(folder, "identity.json"));
     expect(() => open()).toThrow(expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }));
-    expect(() => open({ bootstrap: identity })).toThrow(expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }));
+    expect(() => open({ bootstrap: identity })).toThrow(
+      expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }),
+    );
   });
 
   it("is refused if its log is lost, also with --bootstrap", async () => {
     await open({ bootstrap: identity }).close();
     rmSync(join(folder, "log"), { recursive: true });
-    expect(() => open({ bootstrap: identity })).toThrow(expect.objectContaining({ code: "TRIAD_STORE_EMPTY" }));
+    expect(() => open({ bootstrap: identity })).toThrow(
+      expect.objectContaining({ code: "TRIAD_STORE_EMPTY" }),
+    );
   });
 
   it("completes a bootstrap that was interrupted between log and identity", async () => {
@@ -106,7 +125,10 @@ describe("a data folder", () => {
     const file = join(folder, "identity.json");
     writeFileSync(file, readFileSync(file, "utf8").replace(/"format": \d+/, '"format": 1'));
     expect(() => open()).toThrow(
-      expect.objectContaining({ code: "TRIAD_DATA_DIR_FOREIGN", message: expect.stringContaining("format 1") as string }),
+      expect.objectContaining({
+        code: "TRIAD_DATA_DIR_FOREIGN",
+        message: expect.stringContaining("format 1") as string,
+      }),
     );
   });
 });
@@ -122,9 +144,13 @@ describe("the lock of a data folder", () => {
   });
 
   async function hold(): Promise<ChildProcess> {
-    const holder = spawn(process.execPath, [join(import.meta.dirname, "fixtures", "lock-holder.ts"), folder], {
-      stdio: ["pipe", "pipe", "inherit"],
-    });
+    const holder = spawn(
+      process.execPath,
+      [join(import.meta.dirname, "fixtures", "lock-holder.ts"), folder],
+      {
+        stdio: ["pipe", "pipe", "inherit"],
+      },
+    );
     holders.push(holder);
     await once(holder.stdout!, "data");
     return holder;
@@ -133,7 +159,10 @@ describe("the lock of a data folder", () => {
   it("keeps a second process out, and names the first", async () => {
     const holder = await hold();
     expect(() => open({ bootstrap: identity })).toThrow(
-      expect.objectContaining({ code: "TRIAD_DATA_DIR_LOCKED", message: expect.stringContaining(`pid ${holder.pid}`) }),
+      expect.objectContaining({
+        code: "TRIAD_DATA_DIR_LOCKED",
+        message: expect.stringContaining(`pid ${holder.pid}`),
+      }),
     );
   });
 
@@ -153,13 +182,18 @@ describe("the lock of a data folder", () => {
 
   it("is ignored if its process id now belongs to another process", () => {
     lockDataDir(folder).release();
-    writeFileSync(join(folder, "lock-1-1.json"), JSON.stringify({ pid: 1, startTime: "not when pid 1 began", boot: "" }));
+    writeFileSync(
+      join(folder, "lock-1-1.json"),
+      JSON.stringify({ pid: 1, startTime: "not when pid 1 began", boot: "" }),
+    );
     lockDataDir(folder).release();
   });
 
   it("can be taken once in a process, and again after its release", () => {
     const lock = lockDataDir(folder);
-    expect(() => lockDataDir(folder)).toThrow(expect.objectContaining({ code: "TRIAD_DATA_DIR_LOCKED" }));
+    expect(() => lockDataDir(folder)).toThrow(
+      expect.objectContaining({ code: "TRIAD_DATA_DIR_LOCKED" }),
+    );
     lock.release();
     lockDataDir(folder).release();
   });
@@ -167,11 +201,18 @@ describe("the lock of a data folder", () => {
   it("is held by at most one of several processes that ask at the same time", async () => {
     const outcomes = await Promise.all(
       Array.from({ length: 4 }, async () => {
-        const child = spawn(process.execPath, [join(import.meta.dirname, "fixtures", "lock-holder.ts"), folder], {
-          stdio: ["pipe", "pipe", "ignore"],
-        });
+        const child = spawn(
+          process.execPath,
+          [join(import.meta.dirname, "fixtures", "lock-holder.ts"), folder],
+          {
+            stdio: ["pipe", "pipe", "ignore"],
+          },
+        );
         holders.push(child);
-        return Promise.race([once(child.stdout!, "data").then(() => "held"), once(child, "exit").then(() => "refused")]);
+        return Promise.race([
+          once(child.stdout!, "data").then(() => "held"),
+          once(child, "exit").then(() => "refused"),
+        ]);
       }),
     );
     expect(outcomes.filter((outcome) => outcome === "held").length).toBeLessThanOrEqual(1);

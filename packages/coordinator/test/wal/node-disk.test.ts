@@ -11,8 +11,14 @@ afterEach(() => {
   syncBuiltinESMExports();
 });
 
-/** Flushes once for each time, or fails with an error. Returns who flushed, and the error's message if there was one. */
-async function flushes(mayBlock: boolean, times: readonly (number | Error)[]): Promise<readonly string[]> {
+/**
+ * Flushes once for each time, or fails with an error. Returns who flushed, and the error's message
+ * if there was one.
+ */
+async function flushes(
+  mayBlock: boolean,
+  times: readonly (number | Error)[],
+): Promise<readonly string[]> {
   const folder = mkdtempSync(join(tmpdir(), "triad-disk-"));
   const seen: string[] = [];
   let nowMs = 0;
@@ -42,7 +48,14 @@ async function flushes(mayBlock: boolean, times: readonly (number | Error)[]): P
 }
 
 it("a thread that may block flushes itself, but only while the disk is quick", async () => {
-  expect(await flushes(true, [1, 1, 50, 50, 1, 1])).toEqual(["pool", "main", "main", "pool", "pool", "main"]);
+  expect(await flushes(true, [1, 1, 50, 50, 1, 1])).toEqual([
+    "pool",
+    "main",
+    "main",
+    "pool",
+    "pool",
+    "main",
+  ]);
   expect(await flushes(false, [1, 1, 1])).toEqual(["pool", "pool", "pool"]);
 });
 

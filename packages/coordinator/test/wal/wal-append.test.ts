@@ -8,7 +8,9 @@ describe("the write-ahead log", () => {
     const log = target.open({ bootstrap: true });
     const order: number[] = [];
     for (const index of [1, 2, 3])
-      log.append({ entries: [entry(index, 1)], hardState: { term: 1, vote: 1, commit: 0 } }, () => order.push(index));
+      log.append({ entries: [entry(index, 1)], hardState: { term: 1, vote: 1, commit: 0 } }, () =>
+        order.push(index),
+      );
     expect(order).toEqual([]);
     settle(target.queue);
     expect(order).toEqual([1, 2, 3]);
@@ -18,7 +20,8 @@ describe("the write-ahead log", () => {
     const target = bench();
     const log = target.open({ bootstrap: true });
     const before = target.disk.flushes;
-    for (let index = 1; index <= 50; index++) append(log, [entry(index, 1)], { term: 1, vote: 1, commit: 0 });
+    for (let index = 1; index <= 50; index++)
+      append(log, [entry(index, 1)], { term: 1, vote: 1, commit: 0 });
     settle(target.queue);
     expect(target.disk.flushes - before).toBe(2);
   });
@@ -76,7 +79,11 @@ describe("the write-ahead log", () => {
     append(log, [entry(3, 1, 9)]);
     settle(target.queue);
     target.crash();
-    expect(everything(target.open())).toEqual([entry(1, 1, 20_000), entry(2, 1, 30_000), entry(3, 1, 9)]);
+    expect(everything(target.open())).toEqual([
+      entry(1, 1, 20_000),
+      entry(2, 1, 30_000),
+      entry(3, 1, 9),
+    ]);
   });
 
   it("replaces conflicting entries, in memory and on disk", () => {
@@ -94,7 +101,14 @@ describe("the write-ahead log", () => {
     settle(target.queue);
     append(log, [entry(5, 3, 900), entry(6, 3, 900)], { term: 3, vote: 0, commit: 2 });
     settle(target.queue);
-    const expected = [entry(1, 1, 900), entry(2, 1, 900), entry(3, 1, 900), entry(4, 2, 900), entry(5, 3, 900), entry(6, 3, 900)];
+    const expected = [
+      entry(1, 1, 900),
+      entry(2, 1, 900),
+      entry(3, 1, 900),
+      entry(4, 2, 900),
+      entry(5, 3, 900),
+      entry(6, 3, 900),
+    ];
     expect(everything(log)).toEqual(expected);
     target.crash();
     const again = target.open({ windowBytes: 0 });
@@ -119,7 +133,9 @@ describe("the write-ahead log", () => {
     const first = append(log, [entry(1, 1)], { term: 1, vote: 1, commit: 0 });
     const second = append(log, [entry(2, 1)]);
     const seen: string[] = [];
-    log.append({ entries: [entry(3, 1)] }, (error) => seen.push(`${target.fatal.length} fatal, ${error === null ? "told" : "failed"}`));
+    log.append({ entries: [entry(3, 1)] }, (error) =>
+      seen.push(`${target.fatal.length} fatal, ${error === null ? "told" : "failed"}`),
+    );
     settle(target.queue);
     target.disk.flushFailure = 0;
     expect(target.fatal).toHaveLength(1);
@@ -127,7 +143,8 @@ describe("the write-ahead log", () => {
     expect(seen).toEqual(["1 fatal, failed"]);
     const third = append(log, [entry(4, 1)]);
     settle(target.queue);
-    for (const outcome of [first, second, third]) expect(outcome.error).toMatchObject({ code: "TRIAD_STORE_FAILED" });
+    for (const outcome of [first, second, third])
+      expect(outcome.error).toMatchObject({ code: "TRIAD_STORE_FAILED" });
   });
 
   it("fails all appends after a failed write, such as on a full disk", () => {
@@ -140,7 +157,9 @@ describe("the write-ahead log", () => {
     target.disk.writeError = undefined;
     const third = append(log, [entry(3, 1)]);
     settle(target.queue);
-    expect([first.error, second.error, third.error].map((error) => error?.message.includes("ENOSPC"))).toEqual([undefined, true, true]);
+    expect(
+      [first.error, second.error, third.error].map((error) => error?.message.includes("ENOSPC")),
+    ).toEqual([undefined, true, true]);
     expect(target.fatal).toHaveLength(1);
     target.crash();
     expect(target.open().lastIndex()).toBe(1);

@@ -1,12 +1,24 @@
 /** A log on a virtual disk, with short helpers for tests. */
-import { EventQueue, SeededRandom, VirtualClock, VirtualDisk, VirtualProcess } from "@triad/testkit";
+import {
+  EventQueue,
+  SeededRandom,
+  VirtualClock,
+  VirtualDisk,
+  VirtualProcess,
+} from "@triad/testkit";
 import { WriteAheadLog } from "../../src/log/disk/wal.ts";
 import type { ConfState, Entry, HardState } from "../../src/raft/types.ts";
 
 export const FOLDER = "/node/log";
 export const FIRST_SEGMENT: string = `${FOLDER}/wal-000000000001.log`;
 export const SECOND_SEGMENT: string = `${FOLDER}/wal-000000000002.log`;
-export const CONF_STATE: ConfState = { voters: [1, 2, 3], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
+export const CONF_STATE: ConfState = {
+  voters: [1, 2, 3],
+  learners: [],
+  votersOutgoing: [],
+  learnersNext: [],
+  autoLeave: false,
+};
 
 export function entry(index: number, term: number, bytes: number = 8): Entry {
   const data = new Uint8Array(bytes);
@@ -18,7 +30,10 @@ interface OpenOptions {
   readonly bootstrap?: boolean;
   readonly segmentBytes?: number;
   readonly windowBytes?: number;
-  /** Gives the log a clock, so that it writes seals. Without one, the disk contains only what the test appended. */
+  /**
+   * Gives the log a clock, so that it writes seals. Without one, the disk contains only what the
+   * test appended.
+   */
   readonly seals?: boolean;
 }
 
@@ -64,7 +79,11 @@ export function bench(seed: number = 1): Bench {
   };
 }
 
-export function append(log: WriteAheadLog, entries: readonly Entry[], hardState?: HardState): { done: boolean; error: Error | null } {
+export function append(
+  log: WriteAheadLog,
+  entries: readonly Entry[],
+  hardState?: HardState,
+): { done: boolean; error: Error | null } {
   const outcome = { done: false, error: null as Error | null };
   log.append(hardState === undefined ? { entries } : { entries, hardState }, (error) => {
     outcome.done = true;
@@ -88,16 +107,30 @@ export function everything(log: WriteAheadLog): Entry[] {
   return result;
 }
 
-function scheduleOf(queue: EventQueue, process: VirtualProcess): (afterMs: number, run: () => void) => () => void {
+function scheduleOf(
+  queue: EventQueue,
+  process: VirtualProcess,
+): (afterMs: number, run: () => void) => () => void {
   const clock = new VirtualClock(queue, process);
   return (afterMs, run) => clock.schedule(afterMs, run);
 }
 
-/** Creates a log with one durable batch per entry. If the log has a clock, a seal follows the last one. */
-export function filled(target: Bench, count: number, options: Omit<OpenOptions, "bootstrap"> & { readonly bytes?: number } = {}): void {
+/**
+ * Creates a log with one durable batch per entry. If the log has a clock, a seal follows the last
+ * one.
+ */
+export function filled(
+  target: Bench,
+  count: number,
+  options: Omit<OpenOptions, "bootstrap"> & { readonly bytes?: number } = {},
+): void {
   const log = target.open({ bootstrap: true, ...options });
   for (let index = 1; index <= count; index++) {
-    const outcome = append(log, [entry(index, 1, options.bytes)], { term: 1, vote: 1, commit: index - 1 });
+    const outcome = append(log, [entry(index, 1, options.bytes)], {
+      term: 1,
+      vote: 1,
+      commit: index - 1,
+    });
     // Not until the queue is empty, because that would include the seal.
     while (!outcome.done && target.queue.step());
   }

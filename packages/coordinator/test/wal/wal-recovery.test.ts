@@ -1,10 +1,20 @@
 import { describe, expect, it } from "vitest";
 import { recordBytes } from "../../src/log/disk/wal-record.ts";
-import { append, bench, entry, everything, FIRST_SEGMENT, FOLDER, filled, SECOND_SEGMENT, settle } from "./wal-fixture.ts";
+import {
+  append,
+  bench,
+  entry,
+  everything,
+  FIRST_SEGMENT,
+  FOLDER,
+  filled,
+  SECOND_SEGMENT,
+  settle,
+} from "./wal-fixture.ts";
 
 /**
- * The first batch has a header record, a hard state and a `batch` record. Each one written by `filled` has an entry, a hard state and a `batch`
- * record.
+ * The first batch has a header record, a hard state and a `batch` record. Each one written by
+ * `filled` has an entry, a hard state and a `batch` record.
  */
 const FIRST_BATCH_BYTES = recordBytes(16) + recordBytes(8) + recordBytes(0);
 const BATCH_BYTES = recordBytes(8) + recordBytes(8) + recordBytes(0);
@@ -43,7 +53,8 @@ describe("recovery after an incomplete write", () => {
       bytes.fill(0, cut);
       target.disk.put(FIRST_SEGMENT, bytes);
       const last = target.open().lastIndex();
-      // The last bytes of the `batch` record are the high bytes of small numbers, so they are zero anyway, and a cut among them changes nothing.
+      // The last bytes of the `batch` record are the high bytes of small numbers, so they are zero
+      // anyway, and a cut among them changes nothing.
       expect(last, `cut at ${cut}`).toBeGreaterThanOrEqual(2);
       if (cut < batchOffset(4) - recordBytes(0)) expect(last, `cut at ${cut}`).toBe(2);
     }
@@ -67,7 +78,10 @@ describe("recovery after an incomplete write", () => {
 });
 
 describe("recovery of a damaged log", () => {
-  const refusal = (damage: (target: ReturnType<typeof bench>) => void, options: { count?: number; bytes?: number } = {}): unknown => {
+  const refusal = (
+    damage: (target: ReturnType<typeof bench>) => void,
+    options: { count?: number; bytes?: number } = {},
+  ): unknown => {
     const target = bench();
     filled(target, options.count ?? 6, options.bytes === undefined ? {} : { bytes: options.bytes });
     damage(target);
@@ -88,7 +102,9 @@ describe("recovery of a damaged log", () => {
           code: "TRIAD_STORE_CORRUPT",
           details: { file: FIRST_SEGMENT, offset },
         });
-        expect(error).toMatchObject({ message: expect.stringContaining(`damaged at byte ${offset}`) });
+        expect(error).toMatchObject({
+          message: expect.stringContaining(`damaged at byte ${offset}`),
+        });
       }
     }
   });
@@ -99,7 +115,9 @@ describe("recovery of a damaged log", () => {
     const end = batchOffset(4);
     for (let offset = 0; offset < end; offset++) {
       target.disk.flipByte(FIRST_SEGMENT, offset, 0x01);
-      expect(() => target.open(), `byte ${offset}`).toThrow(expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }));
+      expect(() => target.open(), `byte ${offset}`).toThrow(
+        expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }),
+      );
       target.disk.flipByte(FIRST_SEGMENT, offset, 0x01);
     }
     expect(target.open().lastIndex()).toBe(4);
@@ -120,7 +138,10 @@ describe("recovery of a damaged log", () => {
       bytes.copyWithin(batchOffset(3), batchOffset(2), batchOffset(3));
       disk.put(FIRST_SEGMENT, bytes);
     });
-    expect(error).toMatchObject({ code: "TRIAD_STORE_CORRUPT", message: expect.stringContaining("does not continue the log") });
+    expect(error).toMatchObject({
+      code: "TRIAD_STORE_CORRUPT",
+      message: expect.stringContaining("does not continue the log"),
+    });
   });
 
   it("refuses an old block of another log with the same indexes", () => {
@@ -141,9 +162,16 @@ describe("recovery of a damaged log", () => {
 
   it("refuses a missing or exchanged segment", () => {
     const options = { count: 80, bytes: 600 };
-    expect(refusal(({ disk }) => disk.lose(FIRST_SEGMENT), options)).toMatchObject({ code: "TRIAD_STORE_CORRUPT" });
-    expect(refusal(({ disk }) => disk.lose(SECOND_SEGMENT), options)).toMatchObject({ code: "TRIAD_STORE_CORRUPT" });
-    const exchanged = refusal(({ disk }) => disk.put(SECOND_SEGMENT, disk.contentOf(FIRST_SEGMENT)), options);
+    expect(refusal(({ disk }) => disk.lose(FIRST_SEGMENT), options)).toMatchObject({
+      code: "TRIAD_STORE_CORRUPT",
+    });
+    expect(refusal(({ disk }) => disk.lose(SECOND_SEGMENT), options)).toMatchObject({
+      code: "TRIAD_STORE_CORRUPT",
+    });
+    const exchanged = refusal(
+      ({ disk }) => disk.put(SECOND_SEGMENT, disk.contentOf(FIRST_SEGMENT)),
+      options,
+    );
     expect(exchanged).toMatchObject({ code: "TRIAD_STORE_CORRUPT" });
   });
 
@@ -151,19 +179,29 @@ describe("recovery of a damaged log", () => {
     const target = bench();
     filled(target, 3);
     const log = target.open();
-    expect(() => log.noteApplied(4)).toThrow(expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }));
+    expect(() => log.noteApplied(4)).toThrow(
+      expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }),
+    );
     log.noteApplied(3);
     expect(log.initialState().hardState.commit).toBe(3);
   });
 
   it("refuses an empty folder without a bootstrap", () => {
-    expect(() => bench().open()).toThrow(expect.objectContaining({ code: "TRIAD_STORE_EMPTY", message: expect.stringContaining(FOLDER) }));
+    expect(() => bench().open()).toThrow(
+      expect.objectContaining({
+        code: "TRIAD_STORE_EMPTY",
+        message: expect.stringContaining(FOLDER),
+      }),
+    );
     expect(bench().open({ bootstrap: true }).pristine).toBe(true);
   });
 });
 
 describe("the seal after the last batch", () => {
-  /** A log with one durable batch per entry and a seal if the clock has reached it. Then the power fails. */
+  /**
+   * A log with one durable batch per entry and a seal if the clock has reached it. Then the power
+   * fails.
+   */
   const sealed = (count: number): ReturnType<typeof bench> => {
     const target = bench();
     filled(target, count, { seals: true });
@@ -185,7 +223,9 @@ describe("the seal after the last batch", () => {
     const target = sealed(4);
     for (let offset = batchOffset(4); offset < batchOffset(5); offset++) {
       target.disk.flipByte(FIRST_SEGMENT, offset, 0x04);
-      expect(() => target.open(), `byte ${offset}`).toThrow(expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }));
+      expect(() => target.open(), `byte ${offset}`).toThrow(
+        expect.objectContaining({ code: "TRIAD_STORE_CORRUPT" }),
+      );
       target.disk.flipByte(FIRST_SEGMENT, offset, 0x04);
     }
     const zeros = target.disk.contentOf(FIRST_SEGMENT);

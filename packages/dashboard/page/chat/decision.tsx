@@ -15,13 +15,20 @@ export interface DecisionProps {
 }
 
 export function Decision({ input, conversation, requires }: DecisionProps) {
-  const [{ decision, error }, setState] = useState<{ readonly decision?: ExplainView; readonly error?: unknown }>({});
+  const [{ decision, error }, setState] = useState<{
+    readonly decision?: ExplainView;
+    readonly error?: unknown;
+  }>({});
   const body = { input, conversation, requires };
   useEffect(() => {
     if (input.trim() === "") return setState({});
     const controller = new AbortController();
     const timer = setTimeout(() => {
-      ask<ExplainView>("/v1/routing/explain", { method: "POST", body, signal: controller.signal }).then(
+      ask<ExplainView>("/v1/routing/explain", {
+        method: "POST",
+        body,
+        signal: controller.signal,
+      }).then(
         (found) => setState({ decision: found }),
         (reason: unknown) => {
           if (!controller.signal.aborted) setState({ error: reason });
@@ -39,7 +46,11 @@ export function Decision({ input, conversation, requires }: DecisionProps) {
       {error !== undefined ? (
         <Failed error={error} />
       ) : decision !== undefined ? (
-        <Scores chosen={decision.agent} reason={decision.rule ?? decision.reason} candidates={decision.candidates} />
+        <Scores
+          chosen={decision.agent}
+          reason={decision.rule ?? decision.reason}
+          candidates={decision.candidates}
+        />
       ) : (
         <p class="quiet">Type something to see which agent would get it.</p>
       )}

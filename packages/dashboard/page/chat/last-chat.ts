@@ -1,4 +1,7 @@
-/** The conversation that this tab has tried last. So the chat is still there after a look at another view. */
+/**
+ * The conversation that this tab has tried last. So the chat is still there after a look at another
+ * view.
+ */
 import { Store } from "../store.ts";
 
 const KEY = "triad-try";

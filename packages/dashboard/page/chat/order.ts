@@ -1,4 +1,6 @@
-/** What the reader chooses for a message besides its text, as it is typed and as it is sent. Pure. */
+/**
+ * What the reader chooses for a message besides its text, as it is typed and as it is sent. Pure.
+ */
 import {
   type FactsDelta,
   type Json,
@@ -22,7 +24,14 @@ export interface Order {
   readonly observations: readonly Observation[];
 }
 
-export const NO_ORDER: Order = { to: "", user: "", files: [], skills: "", facts: "", observations: [] };
+export const NO_ORDER: Order = {
+  to: "",
+  user: "",
+  files: [],
+  skills: "",
+  facts: "",
+  observations: [],
+};
 /** All earlier messages together must fit one request. */
 const OBSERVATION_LENGTH = 2_000;
 
@@ -34,7 +43,10 @@ interface OrderFields {
   readonly observations?: readonly Observation[];
 }
 
-function pairsOf(text: string, separator: string): readonly (readonly [name: string, value: string | undefined])[] {
+function pairsOf(
+  text: string,
+  separator: string,
+): readonly (readonly [name: string, value: string | undefined])[] {
   const items = text.split(separator).filter((item) => item.trim() !== "");
   return items.map((item) => {
     const [name = "", ...value] = item.split("=");
@@ -42,35 +54,64 @@ function pairsOf(text: string, separator: string): readonly (readonly [name: str
   });
 }
 
-export function readOrder({ to, user, skills, facts, observations }: Order): { readonly fields: OrderFields; readonly problem?: string } {
-  const weights = pairsOf(skills, ",").map(([name, weight = "1"]) => [name, Number(weight)] as const);
+export function readOrder({ to, user, skills, facts, observations }: Order): {
+  readonly fields: OrderFields;
+  readonly problem?: string;
+} {
+  const weights = pairsOf(skills, ",").map(
+    ([name, weight = "1"]) => [name, Number(weight)] as const,
+  );
   const values = pairsOf(facts, "\n");
   const [skill] = weights.find(([, weight]) => !Number.isFinite(weight)) ?? [];
-  if (skill !== undefined) return { fields: {}, problem: `The weight of the skill “${skill}” must be a number.` };
+  if (skill !== undefined)
+    return { fields: {}, problem: `The weight of the skill “${skill}” must be a number.` };
   const [fact] = values.find(([, value]) => value === undefined) ?? [];
-  if (fact !== undefined) return { fields: {}, problem: `The fact “${fact}” has no value. Write: name = value` };
+  if (fact !== undefined)
+    return { fields: {}, problem: `The fact “${fact}” has no value. Write: name = value` };
   const fields = {
     ...(to.trim() === "" ? {} : { to: to.trim() }),
     ...(user.trim() === "" ? {} : { user: user.trim() }),
     ...(weights.length === 0 ? {} : { requires: Object.fromEntries(weights) }),
-    ...(values.length === 0 ? {} : { facts: Object.fromEntries(values.map(([name, value = ""]) => [name, typedValue(value)])) }),
+    ...(values.length === 0
+      ? {}
+      : {
+          facts: Object.fromEntries(values.map(([name, value = ""]) => [name, typedValue(value)])),
+        }),
     ...(observations.length === 0 ? {} : { observations }),
   };
   return { fields };
 }
 
-/** The facts and the last messages that a step found, so that a new conversation can begin with them. */
-export function orderBefore(events: readonly TranscriptEvent[], task: string, step: number, agent: string): Order {
-  const last = events.findLastIndex((one) => one.task === task && one.type !== "ended" && one.step < step);
+/**
+ * The facts and the last messages that a step found, so that a new conversation can begin with
+ * them.
+ */
+export function orderBefore(
+  events: readonly TranscriptEvent[],
+  task: string,
+  step: number,
+  agent: string,
+): Order {
+  const last = events.findLastIndex(
+    (one) => one.task === task && one.type !== "ended" && one.step < step,
+  );
   const before = events.slice(0, last < 0 ? undefined : last + 1);
   const facts = new Map<string, Json>(before.flatMap((one) => Object.entries(one.facts)));
-  const said = before.filter((one) => one.text !== "" && one.type !== "ended" && !(one.task === task && one.type === "opened"));
+  const said = before.filter(
+    (one) =>
+      one.text !== "" && one.type !== "ended" && !(one.task === task && one.type === "opened"),
+  );
   return {
-    ...{ ...NO_ORDER, to: agent },
-    facts: [...facts].flatMap(([name, value]) => (value === null ? [] : [`${name} = ${JSON.stringify(value)}`])).join("\n"),
+    ...NO_ORDER,
+    to: agent,
+    facts: [...facts]
+      .flatMap(([name, value]) => (value === null ? [] : [`${name} = ${JSON.stringify(value)}`]))
+      .join("\n"),
     observations: said.slice(-limits.OBSERVATIONS_MAX).map(({ type, by, text }) => ({
       by,
-      text: (type === "round" ? roundLine(roundWords(text)) : text).slice(0, OBSERVATION_LENGTH).replace(/[\uD800-\uDBFF]$/, ""),
+      text: (type === "round" ? roundLine(roundWords(text)) : text)
+        .slice(0, OBSERVATION_LENGTH)
+        .replace(/[\uD800-\uDBFF]$/, ""),
     })),
   };
 }

@@ -1,4 +1,6 @@
-/** One task as a turn of a chat: what was asked, what each agent said, and the questions in between. */
+/**
+ * One task as a turn of a chat: what was asked, what each agent said, and the questions in between.
+ */
 import {
   type QuestionList,
   roundWords,
@@ -33,11 +35,18 @@ const READ_EVERY_MS = 500;
 /** The view of the conversation has the earlier steps. */
 const STEPS_SHOWN = 12;
 
-function Said({ step: { n, agent, output, facts, outcome }, view }: { readonly step: StepView; readonly view: TaskView }) {
+function Said({
+  step: { n, agent, output, facts, outcome },
+  view,
+}: {
+  readonly step: StepView;
+  readonly view: TaskView;
+}) {
   return (
     <div class="said">
       <p class="quiet">
-        <strong>{agent}</strong> · <a href={hrefs.conversation(view.conversation, view.task, n)}>step {n}</a>
+        <strong>{agent}</strong> ·{" "}
+        <a href={hrefs.conversation(view.conversation, view.task, n)}>step {n}</a>
         {outcome === "handoff" ? " · handed off" : ""}
       </p>
       {output === "" ? null : <Markdown text={output} label="Answer" />}
@@ -46,27 +55,41 @@ function Said({ step: { n, agent, output, facts, outcome }, view }: { readonly s
   );
 }
 
-/** What a model thought, said and called in one round. The text of a round without calls is the answer, which follows. */
+/**
+ * What a model thought, said and called in one round. The text of a round without calls is the
+ * answer, which follows.
+ */
 function Called({ event: { by, text, seq } }: { readonly event: TranscriptEvent }) {
   const round = useMemo(() => roundWords(text), [text]);
-  if (round.calls.length === 0 && (round.thoughts ?? round.sources ?? round.remarks) === undefined) return null;
+  if (round.calls.length === 0 && (round.thoughts ?? round.sources ?? round.remarks) === undefined)
+    return null;
   return (
     <div class="said is-round">
       <p class="quiet">
         <strong>{by}</strong>
       </p>
-      <Round round={round.calls.length === 0 ? { ...round, text: "" } : round} label={`Event ${seq}`} />
+      <Round
+        round={round.calls.length === 0 ? { ...round, text: "" } : round}
+        label={`Event ${seq}`}
+      />
     </div>
   );
 }
 
 /** The questions of the task, and of the tasks that it called. */
 function OpenQuestions({ task, version }: { readonly task: string; readonly version: string }) {
-  const { value, error } = useAnswer<QuestionList>(withQuery("/v1/questions", { task }), `${version} ${useStore(questionNews)}`);
+  const { value, error } = useAnswer<QuestionList>(
+    withQuery("/v1/questions", { task }),
+    `${version} ${useStore(questionNews)}`,
+  );
   return (
     <>
-      <Questions of={(value?.questions ?? []).map((one) => (one.task === task ? one : askedOf(one)))} />
-      {error === undefined ? null : <Failed error={error} note="Its questions can't be read now." />}
+      <Questions
+        of={(value?.questions ?? []).map((one) => (one.task === task ? one : askedOf(one)))}
+      />
+      {error === undefined ? null : (
+        <Failed error={error} note="Its questions can't be read now." />
+      )}
     </>
   );
 }
@@ -75,7 +98,11 @@ function Rating({ path }: { readonly path: string }) {
   const { sent, send } = useSending();
   const isRated = sent.state === "sending" || sent.state === "stored";
   const rate = (name: string, quality: number): void => {
-    if (!isRated) send(name, `${path}/feedback`, { method: "POST", body: { quality, idempotencyKey: idempotencyKey() } });
+    if (!isRated)
+      send(name, `${path}/feedback`, {
+        method: "POST",
+        body: { quality, idempotencyKey: idempotencyKey() },
+      });
   };
   return (
     <>
@@ -93,7 +120,18 @@ function Rating({ path }: { readonly path: string }) {
 
 /** How the task stands or has ended, and what can be done about it. */
 function Standing({ view, path }: { readonly view: TaskView; readonly path: string }) {
-  const { task, conversation, status, error, usage, openedAt, endedAt, queuedBehind, awaits = [], steps } = view;
+  const {
+    task,
+    conversation,
+    status,
+    error,
+    usage,
+    openedAt,
+    endedAt,
+    queuedBehind,
+    awaits = [],
+    steps,
+  } = view;
   return (
     <>
       {error === undefined || view.steeredBy !== undefined ? null : (
@@ -101,17 +139,30 @@ function Standing({ view, path }: { readonly view: TaskView; readonly path: stri
           <code>{error.code}</code> <bdi>{error.message}</bdi>
         </p>
       )}
-      {queuedBehind === undefined ? null : <p>It waits for an earlier task of this conversation.</p>}
+      {queuedBehind === undefined ? null : (
+        <p>It waits for an earlier task of this conversation.</p>
+      )}
       {awaits.map((call) => (
         <p key={call.task}>
           It waits for {call.agent ?? "an agent"}, whose task is {call.status}:{" "}
-          <Id id={call.task} what="task id" href={hrefs.conversation(call.conversation, call.task)} />
+          <Id
+            id={call.task}
+            what="task id"
+            href={hrefs.conversation(call.conversation, call.task)}
+          />
         </p>
       ))}
       <div class="field-line turn-end">
-        <TaskStatus status={status} refusal={view.refusal} steeredBy={view.steeredBy} sleeps={view.sleepsUntil !== undefined} />
+        <TaskStatus
+          status={status}
+          refusal={view.refusal}
+          steeredBy={view.steeredBy}
+          sleeps={view.sleepsUntil !== undefined}
+        />
         <GoesOn of={view} />
-        {endedAt === undefined ? null : <span>{duration(Date.parse(endedAt) - Date.parse(openedAt))}</span>}
+        {endedAt === undefined ? null : (
+          <span>{duration(Date.parse(endedAt) - Date.parse(openedAt))}</span>
+        )}
         {usage === undefined || usage.tokensIn + usage.tokensOut === 0 ? null : (
           <span>
             {whole(usage.tokensIn + usage.tokensOut)} tokens, {costWords(usage)}
@@ -120,7 +171,9 @@ function Standing({ view, path }: { readonly view: TaskView; readonly path: stri
         {status === "completed" ? (
           <Rating path={path} />
         ) : (
-          <a href={hrefs.conversation(conversation, task, (steps.at(-1)?.n ?? 0) + 1)}>See what it did</a>
+          <a href={hrefs.conversation(conversation, task, (steps.at(-1)?.n ?? 0) + 1)}>
+            See what it did
+          </a>
         )}
         {status === "failed" ? <Change name="Retry" method="POST" path={`${path}/retry`} /> : null}
         {isEnd(status) ? null : <Change name="Cancel" method="DELETE" path={path} />}
@@ -129,7 +182,8 @@ function Standing({ view, path }: { readonly view: TaskView; readonly path: stri
   );
 }
 
-export interface TurnProps extends Pick<TaskTimelineView, "task" | "input" | "status" | "asked" | "endedAt"> {
+export interface TurnProps
+  extends Pick<TaskTimelineView, "task" | "input" | "status" | "asked" | "endedAt"> {
   readonly conversation: string;
   /** Its latest events of the type `round`. */
   readonly rounds: readonly TranscriptEvent[];
@@ -137,10 +191,23 @@ export interface TurnProps extends Pick<TaskTimelineView, "task" | "input" | "st
   readonly isFollowed: boolean;
 }
 
-export function Turn({ task, conversation, input, status, endedAt, asked = [], rounds, isFollowed }: TurnProps) {
+export function Turn({
+  task,
+  conversation,
+  input,
+  status,
+  endedAt,
+  asked = [],
+  rounds,
+  isFollowed,
+}: TurnProps) {
   const path = `/v1/tasks/${encodeURIComponent(task)}`;
   const live = useLiveText(task, isFollowed);
-  const changes = useChanges((row) => row.task === task || row.calledBy?.task === task, READ_EVERY_MS, task);
+  const changes = useChanges(
+    (row) => row.task === task || row.calledBy?.task === task,
+    READ_EVERY_MS,
+    task,
+  );
   const version = endedAt ?? `${live.version} ${changes}`;
   const { value: view, error = live.error } = useAnswer<TaskView>(path, version);
   const steps = view?.steps ?? [];
@@ -150,27 +217,39 @@ export function Turn({ task, conversation, input, status, endedAt, asked = [], r
   // Questions and buttons go when the task ends. Whoever has used one keeps their place.
   const hadFocus = item.current?.contains(document.activeElement);
   useLayoutEffect(() => {
-    if (hadFocus === true && document.activeElement === document.body) item.current?.focus({ preventScroll: true });
+    if (hadFocus === true && document.activeElement === document.body)
+      item.current?.focus({ preventScroll: true });
   });
   const answersIn = (n: number, from = n) => {
-    const answers = asked.filter((one) => one.step >= from && one.step <= n && one.endedAt !== undefined);
+    const answers = asked.filter(
+      (one) => one.step >= from && one.step <= n && one.endedAt !== undefined,
+    );
     return answers.length === 0 ? null : (
       <ul key={`asked ${n}`} class="asked" aria-label="Questions to people">
         {answers.map((one) => (
-          <Asked key={`${one.step}/${one.member}/${one.n}`} conversation={conversation} task={task} asked={one} />
+          <Asked
+            key={`${one.step}/${one.member}/${one.n}`}
+            conversation={conversation}
+            task={task}
+            asked={one}
+          />
         ))}
       </ul>
     );
   };
   const callsIn = (n: number, from = n) =>
-    rounds.filter(({ step }) => step >= from && step <= n).map((event) => <Called key={`round ${event.seq}`} event={event} />);
+    rounds
+      .filter(({ step }) => step >= from && step <= n)
+      .map((event) => <Called key={`round ${event.seq}`} event={event} />);
   return (
     <li ref={item} class="turn" tabIndex={-1}>
       <div class="said is-own">
         <LongText text={view?.input ?? input} label="Asked" />
         <Files of={view?.files} />
       </div>
-      {steps.length > STEPS_SHOWN ? <a href={hrefs.conversation(conversation, task)}>Earlier steps</a> : null}
+      {steps.length > STEPS_SHOWN ? (
+        <a href={hrefs.conversation(conversation, task)}>Earlier steps</a>
+      ) : null}
       <div class="turn" aria-live="polite">
         {view &&
           steps

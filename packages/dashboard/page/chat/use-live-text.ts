@@ -1,4 +1,7 @@
-/** Follows a task's events, for the words of its open step as they are written. If a coordinator fails, another one continues the stream. */
+/**
+ * Follows a task's events, for the words of its open step as they are written. If a coordinator
+ * fails, another one continues the stream.
+ */
 import { END_STATUSES } from "@triad/protocol/words";
 import { useEffect, useState } from "preact/hooks";
 import { RequestError } from "../cluster.ts";
@@ -7,10 +10,13 @@ import { eventsOf, type StreamEvent } from "../event-source.ts";
 /** A broken stream is resumed this many times before the page shows an error. */
 const RESUMES_MAX = 10;
 const RESUME_MS = 500;
-/** A coordinator sends something every 15 seconds, so a stream that is silent for this long is dead. */
+/**
+ * A coordinator sends something every 15 seconds, so a stream that is silent for this long is dead.
+ */
 const SILENCE_MS = 35_000;
 
-export const isEnd = (status: string): boolean => (END_STATUSES as readonly string[]).includes(status);
+export const isEnd = (status: string): boolean =>
+  (END_STATUSES as readonly string[]).includes(status);
 
 export interface LiveText {
   readonly step: number;
@@ -23,23 +29,39 @@ export interface LiveText {
 
 const NOTHING: LiveText = { step: 0, agent: "", text: "", version: "" };
 
-function withEvent(live: LiveText, { event, id: version = live.version, data }: StreamEvent): LiveText {
+function withEvent(
+  live: LiveText,
+  { event, id: version = live.version, data }: StreamEvent,
+): LiveText {
   const { step = 0, agent = "", text = "" } = data as Partial<LiveText>;
   if (event === "routed") return { step, agent, text: "", version };
   if (event !== "delta") return { ...live, version };
   return { step, agent, text: step === live.step ? live.text + text : text, version };
 }
 
-async function follow(task: string, signal: AbortSignal, take: (event: StreamEvent) => void): Promise<void> {
+async function follow(
+  task: string,
+  signal: AbortSignal,
+  take: (event: StreamEvent) => void,
+): Promise<void> {
   let last: string | undefined;
   let resumes = 0;
   for (;;) {
-    let why: unknown = new RequestError(0, "TRIAD_CLUSTER_UNREACHABLE", "The stream ended before the task did.");
+    let why: unknown = new RequestError(
+      0,
+      "TRIAD_CLUSTER_UNREACHABLE",
+      "The stream ended before the task did.",
+    );
     try {
       const headers = last === undefined ? {} : { "last-event-id": last };
       let isOver = false;
-      for await (const event of eventsOf(`/v1/tasks/${encodeURIComponent(task)}/events`, { signal, headers, silenceMs: SILENCE_MS })) {
-        // Only an event with a new id counts as progress. A stream that always breaks at the same place would repeat events without an id forever.
+      for await (const event of eventsOf(`/v1/tasks/${encodeURIComponent(task)}/events`, {
+        signal,
+        headers,
+        silenceMs: SILENCE_MS,
+      })) {
+        // Only an event with a new id counts as progress. A stream that always breaks at the same
+        // place would repeat events without an id forever.
         if (event.id !== undefined && event.id !== last) resumes = 0;
         last = event.id ?? last;
         take(event);
@@ -51,7 +73,8 @@ async function follow(task: string, signal: AbortSignal, take: (event: StreamEve
       why = error;
     }
     if (signal.aborted) return;
-    const isFinal = why instanceof RequestError && why.status >= 400 && why.status < 500 && why.status !== 429;
+    const isFinal =
+      why instanceof RequestError && why.status >= 400 && why.status < 500 && why.status !== 429;
     if (isFinal || ++resumes > RESUMES_MAX) throw why;
     await new Promise((resolve) => setTimeout(resolve, RESUME_MS));
   }
@@ -62,8 +85,8 @@ export function useLiveText(task: string, isFollowed: boolean): LiveText {
   useEffect(() => {
     if (!isFollowed) return undefined;
     const controller = new AbortController();
-    follow(task, controller.signal, (event) => setLive((before) => withEvent(before, event))).catch((error: unknown) =>
-      setLive((before) => ({ ...before, error })),
+    follow(task, controller.signal, (event) => setLive((before) => withEvent(before, event))).catch(
+      (error: unknown) => setLive((before) => ({ ...before, error })),
     );
     return () => controller.abort();
   }, [task, isFollowed]);

@@ -1,22 +1,34 @@
-/** What the team's file says about an agent: its model, its instructions, its tools, and the agents that it may reach. */
+/**
+ * What the team's file says about an agent: its model, its instructions, its tools, and the agents
+ * that it may reach.
+ */
 import type { AgentView } from "@triad/protocol/words";
 import { AgentLink } from "./agent-link.tsx";
 import { Columns } from "./columns.tsx";
 import { LongText } from "./long-text.tsx";
 import { ScrollBox } from "./scroll-box.tsx";
 
-function Others({ label, names }: { readonly label: string; readonly names: readonly string[] | undefined }) {
+function Others({
+  label,
+  names,
+}: {
+  readonly label: string;
+  readonly names: readonly string[] | undefined;
+}) {
   if (names === undefined) return null;
   return (
     <div>
       <dt>{label}</dt>
-      <dd>{names.flatMap((name, i) => [i === 0 ? "" : ", ", <AgentLink key={name} name={name} />])}</dd>
+      <dd>
+        {names.flatMap((name, i) => [i === 0 ? "" : ", ", <AgentLink key={name} name={name} />])}
+      </dd>
     </div>
   );
 }
 
 function Tools({ tools = [] }: Pick<AgentView, "tools">) {
-  if (tools.length === 0) return <p class="quiet">It lists none. Its code may still choose some when it runs.</p>;
+  if (tools.length === 0)
+    return <p class="quiet">It lists none. Its code may still choose some when it runs.</p>;
   return (
     <ScrollBox label="List of tools">
       <table>
@@ -25,7 +37,8 @@ function Tools({ tools = [] }: Pick<AgentView, "tools">) {
           {tools.map(({ name, description, needsApproval }) => (
             <tr key={name}>
               <th scope="row">
-                {name} {needsApproval === true ? <small class="tone-warn">asks for approval</small> : null}
+                {name}{" "}
+                {needsApproval === true ? <small class="tone-warn">asks for approval</small> : null}
               </th>
               <td dir="auto">{description}</td>
             </tr>
@@ -51,11 +64,16 @@ export function AgentDefinition({ agent }: { readonly agent: AgentView }) {
         <Others label="Calls" names={calls} />
       </dl>
       <section aria-labelledby="prompt">
-        <h2 id="prompt">{instructed === undefined ? `Prompt, version ${version}` : "Instructions"}</h2>
+        <h2 id="prompt">
+          {instructed === undefined ? `Prompt, version ${version}` : "Instructions"}
+        </h2>
         {instructed !== undefined && template === "" ? (
           <p class="quiet">A function writes them anew for each call of the model.</p>
         ) : (
-          <LongText text={template} label={instructed === undefined ? "Prompt template" : "Instructions"} />
+          <LongText
+            text={template}
+            label={instructed === undefined ? "Prompt template" : "Instructions"}
+          />
         )}
       </section>
       <section aria-labelledby="tools">

@@ -19,5 +19,9 @@ const SOON_MS = 3_600_000;
 /** The time left until a deadline. */
 export function Due({ at }: { readonly at: string | undefined }) {
   const moment = useStore(now);
-  return <span class={Date.parse(at ?? "") - moment < SOON_MS ? "due tone-warn" : "due quiet"}>{dueWords(at, moment)}</span>;
+  return (
+    <span class={Date.parse(at ?? "") - moment < SOON_MS ? "due tone-warn" : "due quiet"}>
+      {dueWords(at, moment)}
+    </span>
+  );
 }

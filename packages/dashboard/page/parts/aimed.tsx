@@ -1,4 +1,7 @@
-/** Groups buttons that change something in the cluster. A click counts only if it meant them (aim.ts). They keep the focus while they are off. */
+/**
+ * Groups buttons that change something in the cluster. A click counts only if it meant them
+ * (aim.ts). They keep the focus while they are off.
+ */
 import type { ComponentChildren } from "preact";
 import { useRef } from "preact/hooks";
 import { useAim } from "../aim.ts";

@@ -7,7 +7,10 @@ import { Aimed } from "./aimed.tsx";
 import { useDraft } from "./use-draft.ts";
 import { ValueForm } from "./value-form.tsx";
 
-export type Word = { readonly answer: string } | { readonly done: unknown } | { readonly repeat: true };
+export type Word =
+  | { readonly answer: string }
+  | { readonly done: unknown }
+  | { readonly repeat: true };
 
 export interface AnswerControlsProps {
   /** Names the question in this page. */
@@ -27,9 +30,16 @@ export function AnswerControls(props: AnswerControlsProps) {
       {kind.kind === "buttons" ? (
         <Choices {...props} choices={kind.choices} />
       ) : fields.length > 0 ? (
-        <ValueForm {...{ name, fields, isOpen }} send={(done) => send({ done }, JSON.stringify(done))}>
+        <ValueForm
+          {...{ name, fields, isOpen }}
+          send={(done) => send({ done }, JSON.stringify(done))}
+        >
           {(isChanged) => (
-            <button type="submit" class="choice" disabled={!isChanged && fields.some(({ isRequired }) => isRequired)}>
+            <button
+              type="submit"
+              class="choice"
+              disabled={!isChanged && fields.some(({ isRequired }) => isRequired)}
+            >
               Answer
             </button>
           )}
@@ -41,7 +51,10 @@ export function AnswerControls(props: AnswerControlsProps) {
   );
 }
 
-/** While arguments are being changed, the unchanged ones can't be approved, not even by an Enter too many. */
+/**
+ * While arguments are being changed, the unchanged ones can't be approved, not even by an Enter too
+ * many.
+ */
 function Choices({
   name,
   waiting: { tool, approval },
@@ -52,14 +65,18 @@ function Choices({
   const [isChanging, setIsChanging] = useState<boolean>();
   const place = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
-    if (isChanging !== undefined) place.current?.querySelector<HTMLElement>("input, select, textarea, [data-change]")?.focus();
+    if (isChanging !== undefined)
+      place.current?.querySelector<HTMLElement>("input, select, textarea, [data-change]")?.focus();
   }, [isChanging]);
   const fields = formFields(tool?.schema, tool?.arguments);
   const [draft, type] = useDraft(`${name} reason`);
   const reason = draft.get("reason")?.trim() ?? "";
   const choose = ({ name, value }: (typeof choices)[number]): void =>
-    value === "no" && reason !== "" ? send({ done: { no: reason } }, `no: ${reason}`) : send({ done: value }, name);
-  const approve = (changed: Json): void => send({ done: { arguments: changed } }, `yes, with ${JSON.stringify(changed)}`);
+    value === "no" && reason !== ""
+      ? send({ done: { no: reason } }, `no: ${reason}`)
+      : send({ done: value }, name);
+  const approve = (changed: Json): void =>
+    send({ done: { arguments: changed } }, `yes, with ${JSON.stringify(changed)}`);
   return (
     <div ref={place} class="choices">
       {isChanging === true ? (
@@ -78,7 +95,13 @@ function Choices({
       ) : (
         <>
           {choices.map((choice) => (
-            <button key={choice.name} type="button" class="choice" dir="auto" onClick={() => choose(choice)}>
+            <button
+              key={choice.name}
+              type="button"
+              class="choice"
+              dir="auto"
+              onClick={() => choose(choice)}
+            >
               {choice.name}
             </button>
           ))}

@@ -1,4 +1,7 @@
-/** Shows an answer, or that it is loading or has failed. If a newer request failed, the old answer stays with a note. */
+/**
+ * Shows an answer, or that it is loading or has failed. If a newer request failed, the old answer
+ * stays with a note.
+ */
 import type { ComponentChildren } from "preact";
 import { Failed, Loading } from "./states.tsx";
 import type { Answer } from "./use-answer.ts";
@@ -11,10 +14,13 @@ export interface AnsweredProps<T> {
 }
 
 export function Answered<T>({ answer: { value, error, again }, what, children }: AnsweredProps<T>) {
-  if (value === undefined) return error === undefined ? <Loading what={what} /> : <Failed error={error} onRetry={again} />;
+  if (value === undefined)
+    return error === undefined ? <Loading what={what} /> : <Failed error={error} onRetry={again} />;
   return (
     <>
-      {error === undefined ? null : <Failed error={error} note="The data shown here is older." onRetry={again} />}
+      {error === undefined ? null : (
+        <Failed error={error} note="The data shown here is older." onRetry={again} />
+      )}
       {children(value)}
     </>
   );

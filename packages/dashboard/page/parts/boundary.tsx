@@ -1,5 +1,6 @@
 /**
- * Shows an error in place of a view that can't be rendered, because of a bug or of an answer from another version. Without it, the whole page would go blank.
+ * Shows an error in place of a view that can't be rendered, because of a bug or of an answer from
+ * another version. Without it, the whole page would go blank.
  */
 import { Component, type ComponentChildren } from "preact";
 import { Failed } from "./states.tsx";
@@ -19,6 +20,12 @@ export class Boundary extends Component<{ readonly children: ComponentChildren }
   override render(): ComponentChildren {
     const { error } = this.state;
     if (error === undefined) return this.props.children;
-    return <Failed error={error} note="This view can't be shown." onRetry={() => this.setState({ error: undefined })} />;
+    return (
+      <Failed
+        error={error}
+        note="This view can't be shown."
+        onRetry={() => this.setState({ error: undefined })}
+      />
+    );
   }
 }

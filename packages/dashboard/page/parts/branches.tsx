@@ -38,8 +38,16 @@ export function BranchShape({ branch, zoom, laneY }: BranchProps) {
     >
       <title>{wordsOf(branch)}</title>
       <path d={`M${x} ${from}C${x} ${y} ${x} ${y} ${x + bend} ${y}`} />
-      {branch.tookMs === undefined ? null : <path d={`M${end - bend} ${y}C${end} ${y} ${end} ${y} ${end} ${from}`} />}
-      <rect x={x + bend} y={y - HEIGHT / 2} width={Math.max(3, width - 2 * bend)} height={HEIGHT} rx={3} />
+      {branch.tookMs === undefined ? null : (
+        <path d={`M${end - bend} ${y}C${end} ${y} ${end} ${y} ${end} ${from}`} />
+      )}
+      <rect
+        x={x + bend}
+        y={y - HEIGHT / 2}
+        width={Math.max(3, width - 2 * bend)}
+        height={HEIGHT}
+        rx={3}
+      />
     </a>
   );
 }

@@ -5,7 +5,13 @@ interface Column {
 }
 
 /** Renders a table's head. A class follows the name after a bar: `Took|num`. */
-export function Columns({ of, rowIndex }: { readonly of: readonly string[]; readonly rowIndex?: number }) {
+export function Columns({
+  of,
+  rowIndex,
+}: {
+  readonly of: readonly string[];
+  readonly rowIndex?: number;
+}) {
   return (
     <thead>
       <tr aria-rowindex={rowIndex}>

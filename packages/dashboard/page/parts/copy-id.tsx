@@ -13,7 +13,8 @@ export function CopyButton({ text, what }: { readonly text: string; readonly wha
     return () => clearTimeout(timer);
   }, [state]);
   const copy = (): void => {
-    // There is no clipboard without a secure context. The full id is in the title, from which it can be read.
+    // There is no clipboard without a secure context. The full id is in the title, from which it
+    // can be read.
     const done = navigator.clipboard?.writeText(text) ?? Promise.reject(new Error("no clipboard"));
     done.then(
       () => setState("copied"),
@@ -21,7 +22,13 @@ export function CopyButton({ text, what }: { readonly text: string; readonly wha
     );
   };
   return (
-    <button type="button" class="copy" onClick={copy} aria-label={`Copy ${what} ${text}`} title={text}>
+    <button
+      type="button"
+      class="copy"
+      onClick={copy}
+      aria-label={`Copy ${what} ${text}`}
+      title={text}
+    >
       {state === "copied" ? "copied" : state === "refused" ? "not allowed" : <CopyIcon />}
     </button>
   );
@@ -40,7 +47,15 @@ function CopyIcon() {
   );
 }
 
-export function Id({ id, what, href }: { readonly id: string; readonly what: string; readonly href?: string }) {
+export function Id({
+  id,
+  what,
+  href,
+}: {
+  readonly id: string;
+  readonly what: string;
+  readonly href?: string;
+}) {
   const text = <code title={id}>{shortId(id)}</code>;
   return (
     <span class="id">

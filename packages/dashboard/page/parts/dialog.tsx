@@ -1,4 +1,7 @@
-/** A modal dialog. The browser keeps the focus in it, closes it at Escape, and then gives the focus back. */
+/**
+ * A modal dialog. The browser keeps the focus in it, closes it at Escape, and then gives the focus
+ * back.
+ */
 import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
 

@@ -2,7 +2,13 @@
 import type { FactsDelta } from "@triad/protocol/words";
 import { JsonValue } from "./json-value.tsx";
 
-export function FactChips({ of: facts, label }: { readonly of: FactsDelta; readonly label: string }) {
+export function FactChips({
+  of: facts,
+  label,
+}: {
+  readonly of: FactsDelta;
+  readonly label: string;
+}) {
   if (Object.keys(facts).length === 0) return null;
   return (
     <ul class="fact-chips" aria-label={label}>

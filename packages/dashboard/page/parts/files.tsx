@@ -1,6 +1,6 @@
 /**
- * The files of a message or of an answer. A user made them, so none may run here: a picture is only shown in an `img`, and every other file is saved
- * as plain bytes.
+ * The files of a message or of an answer. A user made them, so none may run here: a picture is only
+ * shown in an `img`, and every other file is saved as plain bytes.
  */
 import { type FileView, PICTURE_TYPES } from "@triad/protocol/words";
 import { useEffect, useState } from "preact/hooks";
@@ -14,7 +14,10 @@ const SAVED_MS = 60_000;
 
 /** The page's token is no cookie, so a plain link to the file would be refused. */
 async function addressOf({ id }: FileView, type: string, signal?: AbortSignal): Promise<string> {
-  const answer = await request(`/v1/files/${encodeURIComponent(id)}`, signal === undefined ? {} : { signal });
+  const answer = await request(
+    `/v1/files/${encodeURIComponent(id)}`,
+    signal === undefined ? {} : { signal },
+  );
   return URL.createObjectURL(new Blob([await answer.blob()], { type }));
 }
 
@@ -36,13 +39,20 @@ function OneFile({ file }: { readonly file: FileView }) {
       else left.signal.addEventListener("abort", () => URL.revokeObjectURL(address));
       setPicture(address);
     };
-    addressOf(file, type, left.signal).then(shown, (reason: unknown) => left.signal.aborted || setError(reason));
+    addressOf(file, type, left.signal).then(
+      shown,
+      (reason: unknown) => left.signal.aborted || setError(reason),
+    );
     return () => left.abort();
   }, [id]);
   return (
     <li>
       {picture === undefined ? null : <img src={picture} alt={name} />}
-      <button type="button" title="Save this file" onClick={() => save(file).then(() => setError(undefined), setError)}>
+      <button
+        type="button"
+        title="Save this file"
+        onClick={() => save(file).then(() => setError(undefined), setError)}
+      >
         <bdi>{name}</bdi>
       </button>
       <small class="quiet">

@@ -7,7 +7,8 @@ export function GoesOn({ of: { startAt, sleepsUntil } }: { readonly of: GoesOnVi
   if (at === undefined) return null;
   return (
     <span class="quiet goes-on">
-      {sleepsUntil === undefined ? "begins at" : "sleeps until"} <time dateTime={at}>{dateTime(at)}</time>
+      {sleepsUntil === undefined ? "begins at" : "sleeps until"}{" "}
+      <time dateTime={at}>{dateTime(at)}</time>
     </span>
   );
 }

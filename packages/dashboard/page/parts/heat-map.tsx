@@ -1,4 +1,7 @@
-/** A table of agents and skills. The depth of the colour shows the quality, grey shows uncertainty, and the number stands beside it. */
+/**
+ * A table of agents and skills. The depth of the colour shows the quality, grey shows uncertainty,
+ * and the number stands beside it.
+ */
 import type { AgentView } from "@triad/protocol/words";
 import { number, percent, plural } from "../format.ts";
 import { qualityInWords, uncertainty } from "../quality-words.ts";
@@ -45,7 +48,10 @@ export function HeatMap({ agents }: { readonly agents: readonly AgentView[] }) {
                     key={skill}
                     class="heat-cell"
                     title={title}
-                    style={{ "--depth": `${Math.round(quality * 100)}%`, "--sure": `${Math.round(25 + 75 * sure)}%` }}
+                    style={{
+                      "--depth": `${Math.round(quality * 100)}%`,
+                      "--sure": `${Math.round(25 + 75 * sure)}%`,
+                    }}
                   >
                     <span>{number(quality)}</span>
                     <span class="only-read">, {plural(samples, "sample")}</span>

@@ -3,7 +3,9 @@ import type { Json } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
 import { whole } from "../format.ts";
 
-/** A fact may have up to 128 KiB. Longer values are cut here until the reader asks for all of it. */
+/**
+ * A fact may have up to 128 KiB. Longer values are cut here until the reader asks for all of it.
+ */
 const SHOWN_LENGTH = 400;
 
 const textOf = (value: Json): string => (typeof value === "string" ? value : JSON.stringify(value));

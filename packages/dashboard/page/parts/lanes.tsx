@@ -1,13 +1,21 @@
 /**
- * Draws a conversation: a lane per agent, time to the right, steps as bars, and hand-offs as arrows with their facts. The picture is one tab stop, and the
- * arrow keys move between steps. The view also shows the steps as a table.
+ * Draws a conversation: a lane per agent, time to the right, steps as bars, and hand-offs as arrows
+ * with their facts. The picture is one tab stop, and the arrow keys move between steps. The view
+ * also shows the steps as a table.
  */
 
 import type { TimelineView } from "@triad/protocol/words";
 import { stepNumbers } from "@triad/protocol/words";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { clockTime, duration, plural } from "../format.ts";
-import { type Arrow, type Bar, type Layout, layOut, type Mark, spacedTicks } from "../lanes-layout.ts";
+import {
+  type Arrow,
+  type Bar,
+  type Layout,
+  layOut,
+  type Mark,
+  spacedTicks,
+} from "../lanes-layout.ts";
 import { hrefs } from "../route.ts";
 import { AgentLink } from "./agent-link.tsx";
 import { BranchShape } from "./branches.tsx";
@@ -30,26 +38,44 @@ const laneY = (lane: number): number => TOP + lane * LANE + LANE / 2;
 
 /** Time from the first start to the commit; undefined if the step is not committed. */
 function tookMs({ starts, committed }: Bar): number | undefined {
-  return committed === undefined ? undefined : Date.parse(committed.finishedAt) - Date.parse(starts[0]?.at ?? committed.startedAt);
+  return committed === undefined
+    ? undefined
+    : Date.parse(committed.finishedAt) - Date.parse(starts[0]?.at ?? committed.startedAt);
 }
 
-const STATES = { running: "running", waiting: "waits for a person", sleeping: "sleeps", failed: "failed", other: "not chosen" } as const;
+const STATES = {
+  running: "running",
+  waiting: "waits for a person",
+  sleeping: "sleeps",
+  failed: "failed",
+  other: "not chosen",
+} as const;
 
 function stepWords(bar: Bar): string {
   const attempts = bar.starts.length > 1 ? `, ${plural(bar.starts.length, "start")}` : "";
   const ms = tookMs(bar);
   const took = ms === undefined ? "" : `, took ${duration(ms)}`;
   const state = bar.state === "committed" ? (bar.committed?.outcome ?? "") : STATES[bar.state];
-  const steps = bar.committed?.joined === undefined ? `Step ${bar.step}` : `Steps ${stepNumbers(bar.committed)}`;
+  const steps =
+    bar.committed?.joined === undefined
+      ? `Step ${bar.step}`
+      : `Steps ${stepNumbers(bar.committed)}`;
   return `${steps}, ${bar.agent}, ${state}${took}${attempts}`;
 }
 
-/** The duration below a bar. It is outside the link, because the link's label already includes it. */
+/**
+ * The duration below a bar. It is outside the link, because the link's label already includes it.
+ */
 function Took({ bar, zoom }: { readonly bar: Bar; readonly zoom: number }) {
   const ms = tookMs(bar);
   if (ms === undefined || bar.width * zoom < TIMED_WIDTH) return null;
   return (
-    <text class="bar-took" x={(bar.x + bar.width / 2) * zoom} y={laneY(bar.lane) + BAR / 2 + 12} text-anchor="middle">
+    <text
+      class="bar-took"
+      x={(bar.x + bar.width / 2) * zoom}
+      y={laneY(bar.lane) + BAR / 2 + 12}
+      text-anchor="middle"
+    >
       {duration(ms)}
     </text>
   );
@@ -95,7 +121,15 @@ function BarShape({ bar, zoom, href, isChosen, isStop, onMove }: BarProps) {
       {bar.starts.map((start, i) => (
         <rect
           key={start.fence}
-          class={i === last ? "bar-body" : start.hasAsked ? "bar-asked" : start.wasAway ? "bar-away" : "bar-lost"}
+          class={
+            i === last
+              ? "bar-body"
+              : start.hasAsked
+                ? "bar-asked"
+                : start.wasAway
+                  ? "bar-away"
+                  : "bar-lost"
+          }
           x={start.x * zoom}
           y={y}
           width={Math.max(3, start.width * zoom - (i === last ? 0 : 2))}
@@ -108,7 +142,9 @@ function BarShape({ bar, zoom, href, isChosen, isStop, onMove }: BarProps) {
           {body > numbers.length * DIGIT_WIDTH ? numbers : bar.step}
         </text>
       ) : null}
-      {isChosen ? <rect class="bar-ring" x={x - 3} y={y - 3} width={width + 6} height={BAR + 6} rx={7} /> : null}
+      {isChosen ? (
+        <rect class="bar-ring" x={x - 3} y={y - 3} width={width + 6} height={BAR + 6} rx={7} />
+      ) : null}
     </a>
   );
 }
@@ -125,7 +161,10 @@ function ArrowShape({ arrow, zoom }: { readonly arrow: Arrow; readonly zoom: num
   const y1 = laneY(arrow.fromLane);
   const y2 = laneY(arrow.toLane);
   const bend = Math.max(10, (x2 - x1) / 2);
-  const path = y1 === y2 ? `M${x1} ${y1}H${x2 - 5}` : `M${x1} ${y1}C${x1 + bend} ${y1} ${x2 - bend} ${y2} ${x2 - 5} ${y2}`;
+  const path =
+    y1 === y2
+      ? `M${x1} ${y1}H${x2 - 5}`
+      : `M${x1} ${y1}C${x1 + bend} ${y1} ${x2 - bend} ${y2} ${x2 - 5} ${y2}`;
   const label = arrow.kind === "handoff" && arrow.facts.length > 0 ? `+${arrow.facts.length}` : "";
   return (
     <g class={`arrow is-${arrow.kind}`}>
@@ -140,7 +179,14 @@ function ArrowShape({ arrow, zoom }: { readonly arrow: Arrow; readonly zoom: num
       <path d={`M${x2 - 6} ${y2 - 4}L${x2} ${y2}L${x2 - 6} ${y2 + 4}Z`} class="arrow-head" />
       {label === "" || zoom < 0.75 ? null : (
         <g>
-          <rect class="arrow-label-back" x={(x1 + x2) / 2 - 11} y={(y1 + y2) / 2 - 8} width={22} height={16} rx={8} />
+          <rect
+            class="arrow-label-back"
+            x={(x1 + x2) / 2 - 11}
+            y={(y1 + y2) / 2 - 8}
+            width={22}
+            height={16}
+            rx={8}
+          />
           <text class="arrow-label" x={(x1 + x2) / 2} y={(y1 + y2) / 2 + 4} text-anchor="middle">
             {label}
           </text>
@@ -166,8 +212,15 @@ function MarkShape({ mark, zoom }: { readonly mark: Mark; readonly zoom: number 
   return (
     <g class={`mark tone-${tone}`}>
       <title>{`Ended: ${status}`}</title>
-      {tone === "ok" ? <circle cx={x} cy={y} r={8} /> : <rect x={x - 7} y={y - 7} width={14} height={14} />}
-      <path d={tone === "ok" ? `M${x - 3.5} ${y}l2.5 3 4.5-5.5` : `M${x - 3.5} ${y - 3.5}l7 7m0-7l-7 7`} class="mark-sign" />
+      {tone === "ok" ? (
+        <circle cx={x} cy={y} r={8} />
+      ) : (
+        <rect x={x - 7} y={y - 7} width={14} height={14} />
+      )}
+      <path
+        d={tone === "ok" ? `M${x - 3.5} ${y}l2.5 3 4.5-5.5` : `M${x - 3.5} ${y - 3.5}l7 7m0-7l-7 7`}
+        class="mark-sign"
+      />
     </g>
   );
 }
@@ -187,7 +240,9 @@ function Picture({ layout, zoom, conversation, chosenKey }: PictureProps) {
     const next = layout.bars[layout.bars.indexOf(from) + by];
     if (next === undefined) return;
     setStop(next.key);
-    const shape = picture.current?.querySelector<SVGAElement>(`[data-key="${CSS.escape(next.key)}"]`);
+    const shape = picture.current?.querySelector<SVGAElement>(
+      `[data-key="${CSS.escape(next.key)}"]`,
+    );
     shape?.focus();
     shape?.scrollIntoView({ block: "nearest", inline: "center" });
   };
@@ -197,13 +252,30 @@ function Picture({ layout, zoom, conversation, chosenKey }: PictureProps) {
     <svg ref={picture} class="lanes-picture" width={width} height={height}>
       <title>Steps in time</title>
       {[undefined, ...layout.agents].map((agent, lane) => (
-        <line key={agent ?? ""} class="lane-line" x1={0} x2={width} y1={laneY(lane)} y2={laneY(lane)} />
+        <line
+          key={agent ?? ""}
+          class="lane-line"
+          x1={0}
+          x2={width}
+          y1={laneY(lane)}
+          y2={laneY(lane)}
+        />
       ))}
       {layout.pauses.map((pause) => (
         <g key={pause.key} class="pause">
           <title>{`A pause of ${duration(pause.ms)}`}</title>
-          <rect x={pause.x * zoom} y={TOP} width={pause.width * zoom} height={height - AXIS - TOP * 2} rx={4} />
-          <text x={(pause.x + pause.width / 2) * zoom} y={height - AXIS - TOP - 6} text-anchor="middle">
+          <rect
+            x={pause.x * zoom}
+            y={TOP}
+            width={pause.width * zoom}
+            height={height - AXIS - TOP * 2}
+            rx={4}
+          />
+          <text
+            x={(pause.x + pause.width / 2) * zoom}
+            y={height - AXIS - TOP - 6}
+            text-anchor="middle"
+          >
             {duration(pause.ms)}
           </text>
         </g>
@@ -250,9 +322,11 @@ function Picture({ layout, zoom, conversation, chosenKey }: PictureProps) {
 function Legend({ steps }: { readonly steps: number }) {
   return (
     <p class="quiet legend">
-      {plural(steps, "step")}: <span class="key is-committed" /> done <span class="key is-lost" /> attempt that failed or was lost{" "}
-      <span class="key is-waiting" /> a person was asked <span class="key is-failed" /> failed. An arrow is a hand-off, with the number of
-      changed facts. A thin branch is a task that the step called; it ends when the answer arrives. Long pauses are shortened.
+      {plural(steps, "step")}: <span class="key is-committed" /> done <span class="key is-lost" />{" "}
+      attempt that failed or was lost <span class="key is-waiting" /> a person was asked{" "}
+      <span class="key is-failed" /> failed. An arrow is a hand-off, with the number of changed
+      facts. A thin branch is a task that the step called; it ends when the answer arrives. Long
+      pauses are shortened.
     </p>
   );
 }
@@ -268,7 +342,11 @@ export function Lanes({ timeline, task, step }: LanesProps) {
   const box = useRef<HTMLDivElement>(null);
   const [zoom, setZoom] = useState<number>(1);
   const chosen = layout.bars.find(
-    (bar) => bar.task === task && bar.step >= step && (bar.committed?.joined?.from ?? bar.step) <= step && bar.state !== "other",
+    (bar) =>
+      bar.task === task &&
+      bar.step >= step &&
+      (bar.committed?.joined?.from ?? bar.step) <= step &&
+      bar.state !== "other",
   );
   const scrolledTo = useRef("");
   useEffect(() => {
@@ -277,15 +355,24 @@ export function Lanes({ timeline, task, step }: LanesProps) {
     if (element === null || scrolledTo.current === key) return;
     scrolledTo.current = key;
     // Scrolls to the step in the address, or else to the newest one.
-    element.scrollLeft = chosen === undefined ? element.scrollWidth : chosen.x * zoom - element.clientWidth / 2;
+    element.scrollLeft =
+      chosen === undefined ? element.scrollWidth : chosen.x * zoom - element.clientWidth / 2;
   }, [chosen?.key, layout]);
-  const fit = (): void => setZoom(Math.max(0.005, Math.min(2, ((box.current?.clientWidth ?? layout.width) - 4) / layout.width)));
+  const fit = (): void =>
+    setZoom(
+      Math.max(0.005, Math.min(2, ((box.current?.clientWidth ?? layout.width) - 4) / layout.width)),
+    );
   const nearer = ZOOMS.find((one) => one > zoom + 0.01);
   const further = ZOOMS.findLast((one) => one < zoom - 0.01);
   return (
     <figure class="lanes card">
       <div class="lanes-tools">
-        <Legend steps={layout.bars.reduce((sum, { step, committed }) => sum + step - (committed?.joined?.from ?? step) + 1, 0)} />
+        <Legend
+          steps={layout.bars.reduce(
+            (sum, { step, committed }) => sum + step - (committed?.joined?.from ?? step) + 1,
+            0,
+          )}
+        />
         <fieldset class="zoom" aria-label="Size of the picture">
           <button
             type="button"
@@ -298,7 +385,12 @@ export function Lanes({ timeline, task, step }: LanesProps) {
           <button type="button" onClick={fit}>
             Fit
           </button>
-          <button type="button" onClick={() => nearer !== undefined && setZoom(nearer)} disabled={nearer === undefined} aria-label="Larger">
+          <button
+            type="button"
+            onClick={() => nearer !== undefined && setZoom(nearer)}
+            disabled={nearer === undefined}
+            aria-label="Larger"
+          >
             +
           </button>
         </fieldset>
@@ -312,8 +404,18 @@ export function Lanes({ timeline, task, step }: LanesProps) {
             </li>
           ))}
         </ul>
-        <section class="lanes-scroll" ref={box} tabIndex={0} aria-label="Steps in time, scrolls sideways; arrow keys go from step to step">
-          <Picture layout={layout} zoom={zoom} conversation={timeline.conversation} chosenKey={chosen?.key} />
+        <section
+          class="lanes-scroll"
+          ref={box}
+          tabIndex={0}
+          aria-label="Steps in time, scrolls sideways; arrow keys go from step to step"
+        >
+          <Picture
+            layout={layout}
+            zoom={zoom}
+            conversation={timeline.conversation}
+            chosenKey={chosen?.key}
+          />
         </section>
       </div>
     </figure>

@@ -1,4 +1,7 @@
-/** Shows a text by agents or people, never as markup. A long text is cut until the reader asks for all of it, and a high one scrolls in its own box. */
+/**
+ * Shows a text by agents or people, never as markup. A long text is cut until the reader asks for
+ * all of it, and a high one scrolls in its own box.
+ */
 import { useState } from "preact/hooks";
 import { whole } from "../format.ts";
 import { ScrollBox } from "./scroll-box.tsx";
@@ -11,7 +14,10 @@ const LOW_LINES = 12;
 /** A small box has a third of the room. */
 function isLow(text: string, isSmall: boolean): boolean {
   const lines = isSmall ? LOW_LINES / 3 : LOW_LINES;
-  return text.length <= (isSmall ? LOW_LENGTH / 3 : LOW_LENGTH) && text.split("\n", lines + 1).length <= lines;
+  return (
+    text.length <= (isSmall ? LOW_LENGTH / 3 : LOW_LENGTH) &&
+    text.split("\n", lines + 1).length <= lines
+  );
 }
 
 interface LongTextProps {

@@ -1,6 +1,7 @@
 /**
- * Shows an agent's answer as Markdown. The page makes the elements itself from the parser's tokens. So HTML stays text, a picture is only a link, and a link
- * leads only to a web page or a mail address.
+ * Shows an agent's answer as Markdown. The page makes the elements itself from the parser's tokens.
+ * So HTML stays text, a picture is only a link, and a link leads only to a web page or a mail
+ * address.
  */
 import { Lexer, type MarkedToken, type Token, type Tokens } from "marked";
 import type { ComponentChildren } from "preact";
@@ -10,9 +11,16 @@ import { LongText } from "./long-text.tsx";
 /** A longer text is shown as it is, because some texts take the parser long. */
 const LENGTH_MAX = 20_000;
 
-const all = (tokens: readonly Token[] = []): ComponentChildren => tokens.map((token) => nodeOf(token as MarkedToken));
+const all = (tokens: readonly Token[] = []): ComponentChildren =>
+  tokens.map((token) => nodeOf(token as MarkedToken));
 
-export function Link({ href, children }: { readonly href: string; readonly children: ComponentChildren }) {
+export function Link({
+  href,
+  children,
+}: {
+  readonly href: string;
+  readonly children: ComponentChildren;
+}) {
   if (!/^(?:https?:\/\/|mailto:)/i.test(href)) return <>{children}</>;
   return (
     <a href={href} title={href} target="_blank" rel="noopener noreferrer">
@@ -54,7 +62,11 @@ function nodeOf(token: MarkedToken): ComponentChildren {
     case "blockquote":
       return <blockquote>{all(token.tokens)}</blockquote>;
     case "list":
-      return token.ordered ? <ol start={token.start || 1}>{all(token.items)}</ol> : <ul>{all(token.items)}</ul>;
+      return token.ordered ? (
+        <ol start={token.start || 1}>{all(token.items)}</ol>
+      ) : (
+        <ul>{all(token.items)}</ul>
+      );
     case "list_item":
       return <li>{all(token.tokens)}</li>;
     case "table":

@@ -1,5 +1,14 @@
-/** A call of a model as messages. What an earlier call of the step has shown, and long instructions, are folded. */
-import { type Json, type ModelCallWords, type ModelMessage, messageText, parsedJson } from "@triad/protocol/words";
+/**
+ * A call of a model as messages. What an earlier call of the step has shown, and long instructions,
+ * are folded.
+ */
+import {
+  type Json,
+  type ModelCallWords,
+  type ModelMessage,
+  messageText,
+  parsedJson,
+} from "@triad/protocol/words";
 import { plural } from "../format.ts";
 import { LongText } from "./long-text.tsx";
 import { NamedValues } from "./named-values.tsx";
@@ -7,11 +16,28 @@ import { NamedValues } from "./named-values.tsx";
 const FOLDED_LENGTH = 240;
 /** Of a long conversation, only the last messages are shown at first. */
 const MESSAGES_SHOWN = 6;
-const PART_WORDS = { text: "", thought: "thinks", call: "calls", result: "result of", file: "file" } as const;
+const PART_WORDS = {
+  text: "",
+  thought: "thinks",
+  call: "calls",
+  result: "result of",
+  file: "file",
+} as const;
 
-function Part({ role, part: { kind, text, tool } }: { readonly role: string; readonly part: ModelMessage["parts"][number] }) {
+function Part({
+  role,
+  part: { kind, text, tool },
+}: {
+  readonly role: string;
+  readonly part: ModelMessage["parts"][number];
+}) {
   const value = kind === "call" ? parsedJson(text) : undefined;
-  const body = value === undefined ? <LongText text={text} label={`Message: ${role}`} /> : <NamedValues of={value} />;
+  const body =
+    value === undefined ? (
+      <LongText text={text} label={`Message: ${role}`} />
+    ) : (
+      <NamedValues of={value} />
+    );
   const isFolded = (role === "system" || kind === "thought") && text.length > FOLDED_LENGTH;
   return (
     <>
@@ -34,7 +60,13 @@ function Part({ role, part: { kind, text, tool } }: { readonly role: string; rea
   );
 }
 
-function Messages({ of: messages, label }: { readonly of: readonly ModelMessage[]; readonly label: string }) {
+function Messages({
+  of: messages,
+  label,
+}: {
+  readonly of: readonly ModelMessage[];
+  readonly label: string;
+}) {
   return (
     <ol class="messages" aria-label={label}>
       {messages.map(({ role, parts }, i) => (
@@ -52,11 +84,21 @@ function Messages({ of: messages, label }: { readonly of: readonly ModelMessage[
 }
 
 /** @param before the step's previous call */
-export function ModelCall({ call, before }: { readonly call: ModelCallWords; readonly before: ModelCallWords | undefined }) {
+export function ModelCall({
+  call,
+  before,
+}: {
+  readonly call: ModelCallWords;
+  readonly before: ModelCallWords | undefined;
+}) {
   const { sent, answer, settings, cutShort } = call;
   const known = [before?.sent ?? [], before?.answer ?? []].flat().map(messageText);
   const firstNew = sent.findIndex((one, i) => messageText(one) !== known[i]);
-  const folded = Math.max(0, firstNew < 0 ? sent.length - 1 : firstNew, sent.length - MESSAGES_SHOWN);
+  const folded = Math.max(
+    0,
+    firstNew < 0 ? sent.length - 1 : firstNew,
+    sent.length - MESSAGES_SHOWN,
+  );
   return (
     <div class="model-call">
       {folded === 0 ? null : (

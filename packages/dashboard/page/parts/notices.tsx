@@ -1,4 +1,7 @@
-/** Tells a reader who works in another window that more questions are open. A notice has no text of a question, because locked screens show it too. */
+/**
+ * Tells a reader who works in another window that more questions are open. A notice has no text of
+ * a question, because locked screens show it too.
+ */
 import { useState } from "preact/hooks";
 import { plural } from "../format.ts";
 import { urgent } from "../open-questions.ts";
@@ -7,7 +10,8 @@ import { hrefs } from "../route.ts";
 import { useStore } from "../store.ts";
 
 /** Phones show notices only for installed applications. */
-const isOffered = "Notification" in window && isSecureContext && !/Android|iPhone|iPad/.test(navigator.userAgent);
+const isOffered =
+  "Notification" in window && isSecureContext && !/Android|iPhone|iPad/.test(navigator.userAgent);
 const isAllowed = (): boolean => isOffered && Notification.permission === "granted";
 
 export function sendNotices(): void {
@@ -16,7 +20,10 @@ export function sendNotices(): void {
     const isMore = urgent.value.total > known;
     known = urgent.value.total;
     if (!isMore || !wantsNotices.value || !isAllowed() || document.hasFocus()) return;
-    new Notification("Triad", { body: plural(known, "open question"), tag: "triad-questions" }).addEventListener("click", () => {
+    new Notification("Triad", {
+      body: plural(known, "open question"),
+      tag: "triad-questions",
+    }).addEventListener("click", () => {
       focus();
       location.hash = hrefs.inbox();
     });

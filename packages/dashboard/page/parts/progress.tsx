@@ -1,4 +1,7 @@
-/** Says what became of a person's decision. The element is always there, because a screen reader announces only changes of one that it knows. */
+/**
+ * Says what became of a person's decision. The element is always there, because a screen reader
+ * announces only changes of one that it knows.
+ */
 import { textOf } from "@triad/protocol/words";
 import type { ComponentChildren } from "preact";
 import { freshness, overview } from "../live.ts";
@@ -10,7 +13,11 @@ import type { Sent } from "./use-sending.ts";
 function useHindrance(): string {
   const isCurrent = useStore(freshness, (fresh) => fresh === "current");
   const hasLeader = useStore(overview, (view) => view?.cluster.leader !== null);
-  return !isCurrent ? "no coordinator answers" : hasLeader ? "the cluster has not confirmed it" : "the cluster has no leader";
+  return !isCurrent
+    ? "no coordinator answers"
+    : hasLeader
+      ? "the cluster has not confirmed it"
+      : "the cluster has no leader";
 }
 
 export interface ProgressProps {
@@ -32,7 +39,8 @@ function wordsOf({ sent, done, end }: ProgressProps, hindrance: string): Compone
     case "missed":
       return (
         <>
-          <Shape tone="warn" /> The page has just moved, so this click did not count. Click again if you mean it.
+          <Shape tone="warn" /> The page has just moved, so this click did not count. Click again if
+          you mean it.
         </>
       );
     case "sending":

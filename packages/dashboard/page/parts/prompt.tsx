@@ -1,4 +1,7 @@
-/** What a committed step's prompt contained, as its worker counted it. The call of a model shows what was sent to it. */
+/**
+ * What a committed step's prompt contained, as its worker counted it. The call of a model shows
+ * what was sent to it.
+ */
 import type { StepDetailView } from "@triad/protocol/words";
 import { plural, whole } from "../format.ts";
 
@@ -13,7 +16,8 @@ export function Prompt({ view }: Pick<StepDetailView, "view">) {
           : `; ${whole(view.factsLeftOut)} left out, because there was no room for more facts or the template shows none.`}
       </li>
       <li>
-        Earlier messages: {plural(view.eventsShown, "event")} shown in {plural(view.textTokens, "token")}
+        Earlier messages: {plural(view.eventsShown, "event")} shown in{" "}
+        {plural(view.textTokens, "token")}
         {view.eventsLeftOut === 0
           ? ", none left out."
           : `; ${whole(view.eventsLeftOut)} left out, because there was no room for more text or the template shows none. Facts are not affected.`}

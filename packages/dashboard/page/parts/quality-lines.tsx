@@ -1,4 +1,7 @@
-/** Draws an agent's qualities over the outcomes that this coordinator has seen: one labelled line per skill, and the same data as a table. */
+/**
+ * Draws an agent's qualities over the outcomes that this coordinator has seen: one labelled line
+ * per skill, and the same data as a table.
+ */
 import type { AgentHistoryView } from "@triad/protocol/words";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { clockTime, number } from "../format.ts";
@@ -14,7 +17,9 @@ const BOTTOM = 22;
 const LABEL_APART = 14;
 
 /** Places the labels at the lines' ends so that none overlap. */
-function labelPlaces(ends: readonly { readonly skill: string; readonly y: number }[]): ReadonlyMap<string, number> {
+function labelPlaces(
+  ends: readonly { readonly skill: string; readonly y: number }[],
+): ReadonlyMap<string, number> {
   const places = new Map<string, number>();
   let free = TOP;
   for (const { skill, y } of ends.toSorted((a, b) => a.y - b.y)) {
@@ -25,13 +30,18 @@ function labelPlaces(ends: readonly { readonly skill: string; readonly y: number
   return places;
 }
 
-/** The available width. The picture is drawn for it, because scaled-down letters would be unreadable on a phone. */
+/**
+ * The available width. The picture is drawn for it, because scaled-down letters would be unreadable
+ * on a phone.
+ */
 function useWidth() {
   const place = useRef<HTMLElement>(null);
   const [width, setWidth] = useState(WIDTH_MAX);
   useEffect(() => {
     if (place.current === null) return undefined;
-    const resized = new ResizeObserver(([entry]) => setWidth(Math.min(WIDTH_MAX, Math.max(WIDTH_MIN, entry?.contentRect.width ?? 0))));
+    const resized = new ResizeObserver(([entry]) =>
+      setWidth(Math.min(WIDTH_MAX, Math.max(WIDTH_MIN, entry?.contentRect.width ?? 0))),
+    );
     resized.observe(place.current);
     return () => resized.disconnect();
   }, []);
@@ -41,11 +51,14 @@ function useWidth() {
 export function QualityLines({ points }: { readonly points: AgentHistoryView["points"] }) {
   const { place, width } = useWidth();
   const skills = [...new Set(points.flatMap((point) => Object.keys(point.skills)))];
-  const x = (i: number): number => LEFT + (points.length < 2 ? 0 : (i / (points.length - 1)) * (width - LEFT - RIGHT));
+  const x = (i: number): number =>
+    LEFT + (points.length < 2 ? 0 : (i / (points.length - 1)) * (width - LEFT - RIGHT));
   const y = (quality: number): number => TOP + (1 - quality) * (HEIGHT - TOP - BOTTOM);
   const ends = skills.map((skill) => ({
     skill,
-    y: y(points.findLast((point) => point.skills[skill] !== undefined)?.skills[skill]?.quality ?? 0),
+    y: y(
+      points.findLast((point) => point.skills[skill] !== undefined)?.skills[skill]?.quality ?? 0,
+    ),
   }));
   const labels = labelPlaces(ends);
   return (

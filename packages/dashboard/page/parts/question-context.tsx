@@ -1,4 +1,7 @@
-/** What somebody must know to answer a question: the facts of its conversation, and what was said last. */
+/**
+ * What somebody must know to answer a question: the facts of its conversation, and what was said
+ * last.
+ */
 import type { ConversationView } from "@triad/protocol/words";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { plural } from "../format.ts";
@@ -12,16 +15,35 @@ import { useChanges } from "./use-changes.ts";
 const EVENTS_SHOWN = 20;
 const READ_EVERY_MS = 1_000;
 
-function Said({ view: { conversation, facts, events, eventsLeftOut = 0, root } }: { readonly view: ConversationView }) {
+function Said({
+  view: { conversation, facts, events, eventsLeftOut = 0, root },
+}: {
+  readonly view: ConversationView;
+}) {
   const box = useRef<HTMLElement>(null);
   useLayoutEffect(() => box.current?.scrollTo(0, box.current.scrollHeight), [root]);
   return (
     <>
-      {Object.keys(facts).length === 0 ? <p class="quiet">The conversation has no facts.</p> : <NamedValues of={facts} />}
-      <section ref={box} class="context-events" tabIndex={0} aria-label={`The latest events of ${conversation}`}>
-        {eventsLeftOut === 0 ? null : <a href={hrefs.conversation(conversation)}>{plural(eventsLeftOut, "earlier event")}</a>}
+      {Object.keys(facts).length === 0 ? (
+        <p class="quiet">The conversation has no facts.</p>
+      ) : (
+        <NamedValues of={facts} />
+      )}
+      <section
+        ref={box}
+        class="context-events"
+        tabIndex={0}
+        aria-label={`The latest events of ${conversation}`}
+      >
+        {eventsLeftOut === 0 ? null : (
+          <a href={hrefs.conversation(conversation)}>{plural(eventsLeftOut, "earlier event")}</a>
+        )}
         <ol class="transcript">
-          {events.map((event) => event.type !== "ended" && event.text !== "" && <Event key={event.seq} event={event} id={conversation} />)}
+          {events.map(
+            (event) =>
+              event.type !== "ended" &&
+              event.text !== "" && <Event key={event.seq} event={event} id={conversation} />,
+          )}
         </ol>
       </section>
     </>
@@ -29,8 +51,14 @@ function Said({ view: { conversation, facts, events, eventsLeftOut = 0, root } }
 }
 
 export function QuestionContext({ conversation }: { readonly conversation: string }) {
-  const version = useChanges((row) => row.conversation === conversation, READ_EVERY_MS, conversation);
-  const path = withQuery(`/v1/conversations/${encodeURIComponent(conversation)}`, { last: EVENTS_SHOWN });
+  const version = useChanges(
+    (row) => row.conversation === conversation,
+    READ_EVERY_MS,
+    conversation,
+  );
+  const path = withQuery(`/v1/conversations/${encodeURIComponent(conversation)}`, {
+    last: EVENTS_SHOWN,
+  });
   return (
     <Answered answer={useAnswer<ConversationView>(path, version)} what="the conversation">
       {(view) => <Said view={view} />}

@@ -28,7 +28,9 @@ export interface Asked {
   readonly task: string;
   readonly waiting: WaitingView;
   /** The task's input and address, where the view does not show the task itself. */
-  readonly about?: { readonly text: string; readonly href: string } & Partial<Pick<OpenQuestion, "conversation" | "askedAt">> & {
+  readonly about?: { readonly text: string; readonly href: string } & Partial<
+    Pick<OpenQuestion, "conversation" | "askedAt">
+  > & {
       readonly user?: string | undefined;
     };
   /** If the task's own deadline counts too. */
@@ -45,8 +47,14 @@ export interface QuestionProps extends Asked {
   readonly children?: ComponentChildren;
 }
 
-/** How the question ended without this reader. Reads the step only if the view's data no longer has the question. */
-function useEnd({ task, waiting, isListed }: QuestionProps, isAnswered: boolean): string | undefined {
+/**
+ * How the question ended without this reader. Reads the step only if the view's data no longer has
+ * the question.
+ */
+function useEnd(
+  { task, waiting, isListed }: QuestionProps,
+  isAnswered: boolean,
+): string | undefined {
   const version = useChanges((row) => row.task === task, READ_EVERY_MS, task);
   const path = `/v1/tasks/${encodeURIComponent(task)}/steps/${waiting.step}?request=false`;
   const { value } = useAnswer<ShownStep>(isListed || isAnswered ? undefined : path, version);
@@ -55,7 +63,8 @@ function useEnd({ task, waiting, isListed }: QuestionProps, isAnswered: boolean)
 
 /** The question is over, and no further answer can change that. */
 const isFinal = (error: unknown): boolean =>
-  error instanceof RequestError && (error.code === "TRIAD_EFFECT_NOT_WAITING" || error.code === "TRIAD_TASK_NOT_FOUND");
+  error instanceof RequestError &&
+  (error.code === "TRIAD_EFFECT_NOT_WAITING" || error.code === "TRIAD_TASK_NOT_FOUND");
 
 /** If the cluster did not refuse the answer, only its confirmation may be missing. */
 export function refusalOf(said: string, error: unknown): string {
@@ -70,8 +79,17 @@ function useAnswering({ task, waiting: { n, step, member, questionId }, onSent }
   const answer = (word: Word, said: string): void => {
     const by = personName.value.trim();
     const question = { step, member, ...(questionId === undefined ? {} : { questionId }) };
-    const body = { ...word, ...question, idempotencyKey: idempotencyKey(), ...(by === "" ? {} : { by }) };
-    send(by === "" ? said : `${said}, by ${by}`, `/v1/tasks/${encodeURIComponent(task)}/effects/${n}`, { method: "POST", body });
+    const body = {
+      ...word,
+      ...question,
+      idempotencyKey: idempotencyKey(),
+      ...(by === "" ? {} : { by }),
+    };
+    send(
+      by === "" ? said : `${said}, by ${by}`,
+      `/v1/tasks/${encodeURIComponent(task)}/effects/${n}`,
+      { method: "POST", body },
+    );
   };
   return { sent, answer, miss };
 }
@@ -83,12 +101,17 @@ export function Question(props: QuestionProps) {
   const end = useEnd(props, sent.state === "sending" || sent.state === "stored");
   const label = useId();
   const mayAnswer = useMay("answer");
-  const isAnswered = sent.state === "sending" || sent.state === "stored" || (sent.state === "refused" && isFinal(sent.error));
+  const isAnswered =
+    sent.state === "sending" ||
+    sent.state === "stored" ||
+    (sent.state === "refused" && isFinal(sent.error));
   const isOpen = end === undefined && !isAnswered;
   const { agent, input, question, tool } = waiting;
   // The first line of an approval has the arguments as JSON. They are shown one by one instead.
   const text =
-    tool === undefined ? questionWords(waiting) : questionWords(waiting).replace(/^[^\n]*/, () => `May the tool “${tool.name}” be called?`);
+    tool === undefined
+      ? questionWords(waiting)
+      : questionWords(waiting).replace(/^[^\n]*/, () => `May the tool “${tool.name}” be called?`);
   const isLong = text.length > LINE_LENGTH;
   return (
     <fieldset
@@ -125,7 +148,9 @@ export function Question(props: QuestionProps) {
         <strong>{agent} asks:</strong> <bdi>{isLong ? "" : text}</bdi>
       </p>
       {isLong ? <LongText text={text} label="Question" /> : null}
-      {question !== undefined || input === undefined ? null : <LongText text={input} label="Input of the call" />}
+      {question !== undefined || input === undefined ? null : (
+        <LongText text={input} label="Input of the call" />
+      )}
       {tool === undefined ? null : <NamedValues of={tool.arguments} />}
       {until === undefined ? null : (
         <p class="quiet">
@@ -134,10 +159,14 @@ export function Question(props: QuestionProps) {
         </p>
       )}
       <div class="decision">
-        {mayAnswer ? <AnswerControls {...{ name, waiting, isOpen }} send={answer} onMissed={miss} /> : null}
+        {mayAnswer ? (
+          <AnswerControls {...{ name, waiting, isOpen }} send={answer} onMissed={miss} />
+        ) : null}
         <Progress sent={sent} done="Answered" end={end} />
       </div>
-      {sent.state === "refused" ? <Failed error={sent.error} note={refusalOf(sent.said, sent.error)} /> : null}
+      {sent.state === "refused" ? (
+        <Failed error={sent.error} note={refusalOf(sent.said, sent.error)} />
+      ) : null}
       {props.children}
     </fieldset>
   );

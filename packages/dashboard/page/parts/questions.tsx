@@ -1,6 +1,7 @@
 /**
- * Lists open questions to people. A question keeps its place when it is over, until the reader leaves the view or removes it: otherwise the next one would come
- * to stand where somebody is about to click.
+ * Lists open questions to people. A question keeps its place when it is over, until the reader
+ * leaves the view or removes it: otherwise the next one would come to stand where somebody is about
+ * to click.
  */
 import { type OpenQuestion, plural } from "@triad/protocol/words";
 import { useRef, useState } from "preact/hooks";
@@ -13,7 +14,10 @@ import { type Asked, Question } from "./question.tsx";
 import { FoldedContext } from "./question-context.tsx";
 import { Failed } from "./states.tsx";
 
-/** With so many questions in the list, further ones wait until the reader removes those that are over. */
+/**
+ * With so many questions in the list, further ones wait until the reader removes those that are
+ * over.
+ */
 const SHOWN_MAX = 50;
 
 export function Name() {
@@ -33,12 +37,26 @@ export function Name() {
   );
 }
 
-export function askedOf({ task, conversation, input, user, askedAt, dueAt, waiting }: OpenQuestion): Asked {
+export function askedOf({
+  task,
+  conversation,
+  input,
+  user,
+  askedAt,
+  dueAt,
+  waiting,
+}: OpenQuestion): Asked {
   return {
     task,
     waiting,
     dueAt,
-    about: { text: input || task, href: hrefs.conversation(conversation, task), conversation, askedAt, user },
+    about: {
+      text: input || task,
+      href: hrefs.conversation(conversation, task),
+      conversation,
+      askedAt,
+      user,
+    },
   };
 }
 
@@ -47,7 +65,9 @@ export const nameOf = ({ task, waiting: { step, member, n, questionId = "" } }: 
 
 interface QuestionsProps {
   readonly of: readonly Asked[];
-  /** These are only the most urgent questions. One that is no longer among them may still be open. */
+  /**
+   * These are only the most urgent questions. One that is no longer among them may still be open.
+   */
   readonly isPart?: boolean;
 }
 
@@ -57,7 +77,8 @@ export function Questions({ of: open, isPart = false }: QuestionsProps) {
   const [, setRemovals] = useState(0);
   const list = useRef<HTMLUListElement>(null);
   const listed = new Map(open.map((asked) => [nameOf(asked), asked]));
-  for (const [name, asked] of listed) if (kept.current.has(name) || kept.current.size < SHOWN_MAX) kept.current.set(name, asked);
+  for (const [name, asked] of listed)
+    if (kept.current.has(name) || kept.current.size < SHOWN_MAX) kept.current.set(name, asked);
   if (kept.current.size === 0) return null;
   const gone = [...kept.current.keys()].filter((name) => !listed.has(name));
   const remove = (): void => {
@@ -72,7 +93,9 @@ export function Questions({ of: open, isPart = false }: QuestionsProps) {
         {[...kept.current].map(([name, asked]) => (
           <li key={name}>
             <Question {...asked} name={name} isListed={listed.has(name)}>
-              {asked.about?.conversation === undefined ? null : <FoldedContext conversation={asked.about.conversation} />}
+              {asked.about?.conversation === undefined ? null : (
+                <FoldedContext conversation={asked.about.conversation} />
+              )}
             </Question>
           </li>
         ))}
@@ -80,7 +103,8 @@ export function Questions({ of: open, isPart = false }: QuestionsProps) {
       {gone.length === 0 ? null : (
         <p>
           <button type="button" onClick={remove}>
-            Remove {plural(gone.length, isPart ? "answered or less urgent question" : "answered question")}
+            Remove{" "}
+            {plural(gone.length, isPart ? "answered or less urgent question" : "answered question")}
           </button>
         </p>
       )}
@@ -100,7 +124,9 @@ export function UrgentQuestions() {
           <a href={hrefs.inbox()}>{plural(more, "more question")} in the inbox</a>
         </p>
       ) : null}
-      {error === undefined ? null : <Failed error={error} note="The open questions can't be read now." />}
+      {error === undefined ? null : (
+        <Failed error={error} note="The open questions can't be read now." />
+      )}
     </>
   );
 }

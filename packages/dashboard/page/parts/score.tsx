@@ -1,4 +1,7 @@
-/** Shows the candidates of a routing decision. Each score is a bar of its parts: positive ones to the right, negative ones to the left. */
+/**
+ * Shows the candidates of a routing decision. Each score is a bar of its parts: positive ones to
+ * the right, negative ones to the left.
+ */
 import { type CandidateScore, reasonInWords } from "@triad/protocol/words";
 import { number } from "../format.ts";
 import { PARTS } from "../quality-words.ts";
@@ -8,7 +11,10 @@ import { ScrollBox } from "./scroll-box.tsx";
 const WIDTH = 320;
 const HEIGHT = 16;
 
-function extents(candidates: readonly CandidateScore[]): { readonly least: number; readonly most: number } {
+function extents(candidates: readonly CandidateScore[]): {
+  readonly least: number;
+  readonly most: number;
+} {
   let least = 0;
   let most = 0;
   for (const { parts } of candidates) {
@@ -24,13 +30,26 @@ function extents(candidates: readonly CandidateScore[]): { readonly least: numbe
   return most - least > 0 ? { least, most } : { least: 0, most: 1 };
 }
 
-function Parts({ candidate, least, most }: { readonly candidate: CandidateScore; readonly least: number; readonly most: number }) {
+function Parts({
+  candidate,
+  least,
+  most,
+}: {
+  readonly candidate: CandidateScore;
+  readonly least: number;
+  readonly most: number;
+}) {
   const scale = WIDTH / (most - least);
   const zero = -least * scale;
   let left = zero;
   let right = zero;
   return (
-    <svg class="parts" viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none" aria-hidden="true">
+    <svg
+      class="parts"
+      viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
+      preserveAspectRatio="none"
+      aria-hidden="true"
+    >
       {PARTS.map(({ key, name }) => {
         const value = candidate.parts[key];
         const width = Math.abs(value) * scale;
@@ -64,7 +83,9 @@ export function Scores({ chosen, reason, candidates }: ScoresProps) {
       </p>
       <ScrollBox label="Candidates">
         <table>
-          <caption class="only-read">Candidates with their scores, and the parts that add up to each score</caption>
+          <caption class="only-read">
+            Candidates with their scores, and the parts that add up to each score
+          </caption>
           <thead>
             <tr>
               <th scope="col">Candidate</th>

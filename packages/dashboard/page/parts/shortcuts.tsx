@@ -26,7 +26,11 @@ function search(): void {
 export function Shortcuts({
   places,
 }: {
-  readonly places: readonly { readonly name: string; readonly href: string; readonly key: string }[];
+  readonly places: readonly {
+    readonly name: string;
+    readonly href: string;
+    readonly key: string;
+  }[];
 }) {
   const [isShown, setIsShown] = useState(false);
   const isOn = useStore(usesKeys);
@@ -39,23 +43,31 @@ export function Shortcuts({
   });
   return (
     <>
-      <button type="button" class="only-wide keys-button" aria-label="Keyboard shortcuts" onClick={() => setIsShown(true)}>
+      <button
+        type="button"
+        class="only-wide keys-button"
+        aria-label="Keyboard shortcuts"
+        onClick={() => setIsShown(true)}
+      >
         ?
       </button>
       {isShown ? (
         <Dialog title="Keyboard shortcuts" onClose={() => setIsShown(false)}>
           <dl class="facts">
-            {[...places.map(({ key, name }) => [`g ${key}`, `Go to ${name}`]), ...KEYS].map(([keys, what]) => (
-              <div key={keys}>
-                <dt>{what}</dt>
-                <dd>
-                  <kbd>{keys}</kbd>
-                </dd>
-              </div>
-            ))}
+            {[...places.map(({ key, name }) => [`g ${key}`, `Go to ${name}`]), ...KEYS].map(
+              ([keys, what]) => (
+                <div key={keys}>
+                  <dt>{what}</dt>
+                  <dd>
+                    <kbd>{keys}</kbd>
+                  </dd>
+                </div>
+              ),
+            )}
           </dl>
           <label class="switch">
-            <input type="checkbox" checked={isOn} onChange={() => usesKeys.set(!isOn)} /> Use these keys
+            <input type="checkbox" checked={isOn} onChange={() => usesKeys.set(!isOn)} /> Use these
+            keys
           </label>
         </Dialog>
       ) : null}

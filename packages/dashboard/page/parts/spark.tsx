@@ -1,4 +1,7 @@
-/** Draws one or two series over up to ten minutes. Screen readers get the same data as a table with one row per minute. */
+/**
+ * Draws one or two series over up to ten minutes. Screen readers get the same data as a table with
+ * one row per minute.
+ */
 import type { Sample } from "@triad/protocol/words";
 import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
@@ -30,7 +33,12 @@ function optionsOf(
     height: HEIGHT,
     padding: [4, 0, 2, 0],
     legend: { show: false },
-    cursor: { x: true, y: false, points: { size: 5 }, drag: { x: false, y: false, setScale: false } },
+    cursor: {
+      x: true,
+      y: false,
+      points: { size: 5 },
+      drag: { x: false, y: false, setScale: false },
+    },
     axes: [{ show: false }, { show: false }],
     scales: {
       x: { time: true, range: (_plot, _min, max) => [max - minutes() * 60, max] },
@@ -60,17 +68,25 @@ export interface SparkProps {
 }
 
 /** The mean of each minute's values. */
-function byMinute(samples: readonly Sample[], of: Series["of"]): readonly { readonly at: number; readonly mean: number | null }[] {
+function byMinute(
+  samples: readonly Sample[],
+  of: Series["of"],
+): readonly { readonly at: number; readonly mean: number | null }[] {
   const groups = Map.groupBy(samples, ({ at }) => Math.floor(at / 60_000));
   return [...groups].map(([minute, inIt]) => {
     const values = inIt.flatMap((sample) => of(sample) ?? []);
-    return { at: minute * 60_000, mean: values.length === 0 ? null : values.reduce((sum, value) => sum + value, 0) / values.length };
+    return {
+      at: minute * 60_000,
+      mean:
+        values.length === 0 ? null : values.reduce((sum, value) => sum + value, 0) / values.length,
+    };
   });
 }
 
 function peakOf(samples: readonly Sample[], series: readonly Series[]): number | null {
   let peak: number | null = null;
-  for (const sample of samples) for (const { of } of series) peak = Math.max(peak ?? 0, of(sample) ?? 0);
+  for (const sample of samples)
+    for (const { of } of series) peak = Math.max(peak ?? 0, of(sample) ?? 0);
   return peak === null || peak === 0 ? null : peak;
 }
 
@@ -85,9 +101,13 @@ export function Spark({ label, samples, series, unit }: SparkProps) {
     if (element === null) return undefined;
     const tell = (index: number | null): void => {
       const sample = index === null ? undefined : shown.current[index];
-      const values = sample === undefined ? [] : series.map(({ name, of }) => [name, of(sample)] as const);
-      const text = values.map(([name, value]) => `${name} ${value === null ? "–" : unit(value)}`).join(" · ");
-      if (told.current !== null) told.current.textContent = sample === undefined ? "" : `${clockTime(sample.at)} · ${text}`;
+      const values =
+        sample === undefined ? [] : series.map(({ name, of }) => [name, of(sample)] as const);
+      const text = values
+        .map(([name, value]) => `${name} ${value === null ? "–" : unit(value)}`)
+        .join(" · ");
+      if (told.current !== null)
+        told.current.textContent = sample === undefined ? "" : `${clockTime(sample.at)} · ${text}`;
     };
     const build = (): void => {
       plot.current?.destroy();
@@ -98,7 +118,9 @@ export function Spark({ label, samples, series, unit }: SparkProps) {
       );
     };
     build();
-    const resized = new ResizeObserver(() => plot.current?.setSize({ width: element.clientWidth, height: HEIGHT }));
+    const resized = new ResizeObserver(() =>
+      plot.current?.setSize({ width: element.clientWidth, height: HEIGHT }),
+    );
     resized.observe(element);
     const scheme = matchMedia("(prefers-color-scheme: dark)");
     scheme.addEventListener("change", build);
@@ -150,5 +172,8 @@ export function Spark({ label, samples, series, unit }: SparkProps) {
 }
 
 function dataOf(samples: readonly Sample[], series: readonly Series[]): uPlot.AlignedData {
-  return [samples.map(({ at }) => at / 1000), ...series.map(({ of }) => samples.map(of))] as uPlot.AlignedData;
+  return [
+    samples.map(({ at }) => at / 1000),
+    ...series.map(({ of }) => samples.map(of)),
+  ] as uPlot.AlignedData;
 }

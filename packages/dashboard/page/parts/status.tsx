@@ -13,7 +13,13 @@ const SHAPES: Readonly<Record<Tone, string>> = {
 
 export function Shape({ tone, size = 14 }: { readonly tone: Tone; readonly size?: number }) {
   return (
-    <svg class={`shape tone-${tone}`} viewBox="0 0 16 16" width={size} height={size} aria-hidden="true">
+    <svg
+      class={`shape tone-${tone}`}
+      viewBox="0 0 16 16"
+      width={size}
+      height={size}
+      aria-hidden="true"
+    >
       <path d={SHAPES[tone]} fill="currentColor" fill-rule="evenodd" />
     </svg>
   );
@@ -52,7 +58,13 @@ interface TaskStatusProps {
   readonly sleeps?: boolean;
 }
 
-export function TaskStatus({ status, refusal, steeredBy, queued = false, sleeps = false }: TaskStatusProps) {
+export function TaskStatus({
+  status,
+  refusal,
+  steeredBy,
+  queued = false,
+  sleeps = false,
+}: TaskStatusProps) {
   if (refusal !== undefined) return <Badge tone="warn">refused</Badge>;
   if (steeredBy !== undefined) return <Badge tone="off">taken over</Badge>;
   if (sleeps) return <Badge tone="off">sleeps</Badge>;

@@ -1,5 +1,12 @@
 /** Lists what a step did on a time line: model calls, tools, questions and failed attempts. */
-import { type AttemptView, type CalledView, type EffectView, effectKind, effectWords, modelCallWords } from "@triad/protocol/words";
+import {
+  type AttemptView,
+  type CalledView,
+  type EffectView,
+  effectKind,
+  effectWords,
+  modelCallWords,
+} from "@triad/protocol/words";
 import { answererWords } from "../answerer.ts";
 import { bytes, costWords, duration, shortId, usd, whole } from "../format.ts";
 import { hrefs } from "../route.ts";
@@ -17,7 +24,9 @@ const STATES = {
   again: ["warn", "will be called again"],
 } as const;
 
-function stateOf(action: StepAction): (typeof STATES)[keyof typeof STATES] | readonly ["off", "sleeps"] {
+function stateOf(
+  action: StepAction,
+): (typeof STATES)[keyof typeof STATES] | readonly ["off", "sleeps"] {
   if (!("effect" in action)) return STATES.failed;
   return action.effect.state === "waiting" && effectKind(action.effect).endedBy === "time"
     ? ["off", "sleeps"]
@@ -29,7 +38,10 @@ function Place({ action, times }: { readonly action: StepAction; readonly times:
   const end = times.to ?? Math.max(...times.actions.map(({ from, to = from }) => to));
   const span = Math.max(1, end - times.from);
   const left = Math.min(99, (100 * (action.from - times.from)) / span);
-  const width = Math.max(1, Math.min(100 - left, (100 * ((action.to ?? end) - action.from)) / span));
+  const width = Math.max(
+    1,
+    Math.min(100 - left, (100 * ((action.to ?? end) - action.from)) / span),
+  );
   return (
     <div class="action-time" aria-hidden="true">
       <span style={{ left: `${left}%`, width: `${width}%` }} />
@@ -51,8 +63,11 @@ const isChat = (effect: EffectView): boolean => effectKind(effect).operation ===
 
 function EffectText({ effect, times }: { readonly effect: EffectView; readonly times: StepTimes }) {
   const chat = isChat(effect) ? modelCallWords(effect) : undefined;
-  const effects = chat === undefined ? [] : times.actions.flatMap((one) => ("effect" in one ? [one.effect] : []));
-  const before = effects.findLast((one) => one.member === effect.member && one.n < effect.n && isChat(one));
+  const effects =
+    chat === undefined ? [] : times.actions.flatMap((one) => ("effect" in one ? [one.effect] : []));
+  const before = effects.findLast(
+    (one) => one.member === effect.member && one.n < effect.n && isChat(one),
+  );
   const { input, output } = chat === undefined ? effectWords(effect) : { input: "", output: "" };
   const { error, outputBytes, call } = effect;
   const { labels } = effectKind(effect);
@@ -60,7 +75,9 @@ function EffectText({ effect, times }: { readonly effect: EffectView; readonly t
   return (
     <>
       {call === undefined ? null : <Called call={call} />}
-      {chat === undefined ? null : <ModelCall call={chat} before={before && modelCallWords(before)} />}
+      {chat === undefined ? null : (
+        <ModelCall call={chat} before={before && modelCallWords(before)} />
+      )}
       {input === "" ? null : <LongText text={input} label={labels.input} isSmall />}
       {output === "" ? null : (
         <>
@@ -72,7 +89,9 @@ function EffectText({ effect, times }: { readonly effect: EffectView; readonly t
           <LongText text={output} label={labels.output} isSmall />
         </>
       )}
-      {effect.facts === undefined ? null : <FactChips of={effect.facts} label="Facts changed by this call" />}
+      {effect.facts === undefined ? null : (
+        <FactChips of={effect.facts} label="Facts changed by this call" />
+      )}
       {error === undefined ? null : (
         <p class="tone-bad" dir="auto">
           <code>{error.code}</code> {error.message}
@@ -95,7 +114,8 @@ function AttemptText({ attempt: { error, stack } }: { readonly attempt: AttemptV
 
 /** The member's number in an ensemble, whose members work in parallel. */
 function memberOf(action: StepAction, { actions }: StepTimes): string {
-  const number = (one: StepAction): number => ("effect" in one ? one.effect.member : one.attempt.member);
+  const number = (one: StepAction): number =>
+    "effect" in one ? one.effect.member : one.attempt.member;
   return actions.some((one) => number(one) > 0) ? `member ${number(action) + 1}: ` : "";
 }
 
@@ -113,13 +133,16 @@ function Figures({ action }: { readonly action: StepAction }) {
   const usage = "effect" in action ? action.effect.usage : undefined;
   const figures = [
     ...(Number.isNaN(took) ? [] : [duration(took)]),
-    ...(usage === undefined ? [] : [`${whole(usage.tokensIn)} + ${whole(usage.tokensOut)} tokens`, costWords(usage)]),
+    ...(usage === undefined
+      ? []
+      : [`${whole(usage.tokensIn)} + ${whole(usage.tokensOut)} tokens`, costWords(usage)]),
   ];
   return <span class="quiet">{figures.join(" · ")}</span>;
 }
 
 export function StepActions({ times }: { readonly times: StepTimes }) {
-  if (times.actions.length === 0) return <p class="quiet">It made no calls to models, tools or other services.</p>;
+  if (times.actions.length === 0)
+    return <p class="quiet">It made no calls to models, tools or other services.</p>;
   return (
     <ol class="step-actions">
       {times.actions.map((action) => {
@@ -132,10 +155,15 @@ export function StepActions({ times }: { readonly times: StepTimes }) {
                 {memberOf(action, times)}
                 {titleOf(action)}
               </strong>{" "}
-              {word === "done" ? null : <Badge tone={tone}>{word}</Badge>} <Figures action={action} />
+              {word === "done" ? null : <Badge tone={tone}>{word}</Badge>}{" "}
+              <Figures action={action} />
             </p>
             <Place action={action} times={times} />
-            {"effect" in action ? <EffectText effect={action.effect} times={times} /> : <AttemptText attempt={action.attempt} />}
+            {"effect" in action ? (
+              <EffectText effect={action.effect} times={times} />
+            ) : (
+              <AttemptText attempt={action.attempt} />
+            )}
           </li>
         );
       })}

@@ -1,4 +1,7 @@
-/** The details of a step, also of a running or failed one: what it waits for, its actions, results and changed facts, why this agent got it, and its prompt. */
+/**
+ * The details of a step, also of a running or failed one: what it waits for, its actions, results
+ * and changed facts, why this agent got it, and its prompt.
+ */
 import { type StepDetailView, verdictWords } from "@triad/protocol/words";
 import { useEffect, useRef } from "preact/hooks";
 import { bytes, costWords, duration, number, percent, plural, whole } from "../format.ts";
@@ -36,11 +39,20 @@ function FigureList({ of: figures }: { readonly of: readonly Figure[] }) {
 }
 
 /** The tokens and cost of a step. For an open or failed step, the sum of its model calls so far. */
-function usedBy(step: ShownStep): { readonly tokensIn: number; readonly tokensOut: number; readonly costUsd: number } {
+function usedBy(step: ShownStep): {
+  readonly tokensIn: number;
+  readonly tokensOut: number;
+  readonly costUsd: number;
+} {
   if (isCommitted(step)) return step.usage;
   const calls = step.effects.flatMap(({ usage }) => usage ?? []);
-  const sum = (of: (call: (typeof calls)[number]) => number): number => calls.reduce((total, call) => total + of(call), 0);
-  return { tokensIn: sum((call) => call.tokensIn), tokensOut: sum((call) => call.tokensOut), costUsd: sum((call) => call.costUsd) };
+  const sum = (of: (call: (typeof calls)[number]) => number): number =>
+    calls.reduce((total, call) => total + of(call), 0);
+  return {
+    tokensIn: sum((call) => call.tokensIn),
+    tokensOut: sum((call) => call.tokensOut),
+    costUsd: sum((call) => call.costUsd),
+  };
 }
 
 function Figures({ step, times }: { readonly step: ShownStep; readonly times: StepTimes }) {
@@ -53,13 +65,20 @@ function Figures({ step, times }: { readonly step: ShownStep; readonly times: St
     ["attempt", String(step.attempt ?? 1)],
     ["took", to === undefined ? "not finished" : `${duration(to - from)}${waited}`],
     ["began", Number.isNaN(from) ? "not yet" : <Ago at={new Date(from).toISOString()} />],
-    ["tokens", tokensIn + tokensOut === 0 ? "none" : `${whole(tokensIn)} in, ${whole(tokensOut)} out`],
+    [
+      "tokens",
+      tokensIn + tokensOut === 0 ? "none" : `${whole(tokensIn)} in, ${whole(tokensOut)} out`,
+    ],
     ["cost", costWords({ tokensIn, tokensOut, costUsd })],
   ];
   return <FigureList of={figures} />;
 }
 
-function Changes({ step: { facts, before, beforeUnknown = [] } }: { readonly step: StepDetailView }) {
+function Changes({
+  step: { facts, before, beforeUnknown = [] },
+}: {
+  readonly step: StepDetailView;
+}) {
   const names = Object.keys(facts);
   if (names.length === 0) return <p class="quiet">It changed no facts.</p>;
   return (
@@ -72,7 +91,11 @@ function Changes({ step: { facts, before, beforeUnknown = [] } }: { readonly ste
             <tr key={name}>
               <th scope="row">{name}</th>
               <td>
-                {beforeUnknown.includes(name) ? <span class="quiet">unknown, too far back</span> : <JsonValue value={before[name]} />}
+                {beforeUnknown.includes(name) ? (
+                  <span class="quiet">unknown, too far back</span>
+                ) : (
+                  <JsonValue value={before[name]} />
+                )}
               </td>
               <td>
                 <JsonValue value={facts[name]} />
@@ -105,12 +128,22 @@ function Members({ step }: { readonly step: StepDetailView }) {
           <li key={`${member.agent} ${member.worker}`}>
             <p>
               <strong>{member.agent}</strong>{" "}
-              <Badge tone={member.outcome === "won" || member.outcome === "agreed" ? "ok" : member.outcome === "failed" ? "bad" : "off"}>
+              <Badge
+                tone={
+                  member.outcome === "won" || member.outcome === "agreed"
+                    ? "ok"
+                    : member.outcome === "failed"
+                      ? "bad"
+                      : "off"
+                }
+              >
                 {member.outcome}
               </Badge>{" "}
               <span class="quiet">weight {number(member.weight)}</span>
             </p>
-            {member.output === null ? null : <LongText text={member.output} label={`Answer of ${member.agent}`} />}
+            {member.output === null ? null : (
+              <LongText text={member.output} label={`Answer of ${member.agent}`} />
+            )}
             {member.facts === undefined ? null : <JsonValue value={member.facts} />}
           </li>
         ))}
@@ -142,11 +175,15 @@ function Committed({ step }: { readonly step: StepDetailView }) {
       <section hidden={step.outcome === "continue"}>
         <h3>Output</h3>
         {step.output === "" ? (
-          <p class="quiet">{step.members === undefined ? "No output." : "The answers of the ensemble are below."}</p>
+          <p class="quiet">
+            {step.members === undefined ? "No output." : "The answers of the ensemble are below."}
+          </p>
         ) : (
           <LongText text={step.output} label="Output" />
         )}
-        {isCut ? <p class="quiet">Only the first part of {bytes(step.body?.bytes ?? 0)} is shown.</p> : null}
+        {isCut ? (
+          <p class="quiet">Only the first part of {bytes(step.body?.bytes ?? 0)} is shown.</p>
+        ) : null}
         <VerdictOf step={step} />
       </section>
       <section>
@@ -156,7 +193,11 @@ function Committed({ step }: { readonly step: StepDetailView }) {
       <Members step={step} />
       <section>
         <h3>Why this agent</h3>
-        <Scores chosen={step.agent} reason={step.routing.rule ?? step.routing.reason} candidates={step.routing.candidates} />
+        <Scores
+          chosen={step.agent}
+          reason={step.routing.rule ?? step.routing.reason}
+          candidates={step.routing.candidates}
+        />
         {Object.keys(step.requires).length === 0 ? null : (
           <p class="quiet">
             Required:{" "}
@@ -181,17 +222,24 @@ function StateBadge({ step }: { readonly step: ShownStep }) {
   if (step.outcome === "failed") return <Badge tone="bad">failed</Badge>;
   if (step.outcome !== "open") return <Badge tone="run">handed off</Badge>;
   if (isWaiting(step)) return <Badge tone="warn">waits for a person</Badge>;
-  return isCommitted(step) || step.sleepsUntil === undefined ? <Badge tone="run">running</Badge> : <Badge tone="off">sleeps</Badge>;
+  return isCommitted(step) || step.sleepsUntil === undefined ? (
+    <Badge tone="run">running</Badge>
+  ) : (
+    <Badge tone="off">sleeps</Badge>
+  );
 }
 
-const isWaiting = (step: ShownStep): boolean => !isCommitted(step) && (step.waitingFor ?? []).length > 0;
+const isWaiting = (step: ShownStep): boolean =>
+  !isCommitted(step) && (step.waitingFor ?? []).length > 0;
 
 /** Rounds share a bar in the lanes, so their panel leads from one to the next. */
 function Neighbours({ step: { conversation, task, n, outcome } }: { readonly step: ShownStep }) {
   return (
     <span>
       {n > 1 ? <a href={hrefs.conversation(conversation, task, n - 1)}>Previous</a> : null}{" "}
-      {outcome === "continue" || outcome === "handoff" ? <a href={hrefs.conversation(conversation, task, n + 1)}>Next</a> : null}
+      {outcome === "continue" || outcome === "handoff" ? (
+        <a href={hrefs.conversation(conversation, task, n + 1)}>Next</a>
+      ) : null}
     </span>
   );
 }
@@ -206,10 +254,14 @@ export interface StepPanelProps {
 }
 
 export function StepPanel({ task, step, version, onClose, hasRounds = false }: StepPanelProps) {
-  const detail = useAnswer<ShownStep>(`/v1/tasks/${encodeURIComponent(task)}/steps/${step}`, version);
+  const detail = useAnswer<ShownStep>(
+    `/v1/tasks/${encodeURIComponent(task)}/steps/${step}`,
+    version,
+  );
   useEffect(() => {
     const close = (event: KeyboardEvent): void => {
-      if (event.key === "Escape" && document.querySelector("dialog[open]") === null) location.hash = onClose;
+      if (event.key === "Escape" && document.querySelector("dialog[open]") === null)
+        location.hash = onClose;
     };
     addEventListener("keydown", close);
     return () => removeEventListener("keydown", close);

@@ -1,4 +1,7 @@
-/** Sets the title and the icon of the browser's tab. They show trouble and the number of open questions, also when the reader looks at another tab. */
+/**
+ * Sets the title and the icon of the browser's tab. They show trouble and the number of open
+ * questions, also when the reader looks at another tab.
+ */
 import { useEffect } from "preact/hooks";
 import { urgent } from "../open-questions.ts";
 import { useStore } from "../store.ts";

@@ -1,6 +1,16 @@
-/** Lists the tasks of a conversation with their state, cost and questions, and with buttons to change them. */
+/**
+ * Lists the tasks of a conversation with their state, cost and questions, and with buttons to
+ * change them.
+ */
 
-import { type AskedView, answerWords, END_STATUSES, questionWords, refusalWords, type TaskTimelineView } from "@triad/protocol/words";
+import {
+  type AskedView,
+  answerWords,
+  END_STATUSES,
+  questionWords,
+  refusalWords,
+  type TaskTimelineView,
+} from "@triad/protocol/words";
 import { answererWords } from "../answerer.ts";
 import { costWords, duration, plural, shortId, whole } from "../format.ts";
 import { useMay } from "../reader.ts";
@@ -19,10 +29,23 @@ import { idempotencyKey, useSending } from "./use-sending.ts";
 const ENDED: ReadonlySet<string> = new Set(END_STATUSES);
 
 /** A button that changes a task with one request. */
-export function Change({ name, method, path }: { readonly name: string; readonly method: "POST" | "DELETE"; readonly path: string }) {
+export function Change({
+  name,
+  method,
+  path,
+}: {
+  readonly name: string;
+  readonly method: "POST" | "DELETE";
+  readonly path: string;
+}) {
   const { sent, send, miss } = useSending();
   const may = useMay("submit");
-  const change = (): void => send(name, path, method === "POST" ? { method, body: { idempotencyKey: idempotencyKey() } } : { method });
+  const change = (): void =>
+    send(
+      name,
+      path,
+      method === "POST" ? { method, body: { idempotencyKey: idempotencyKey() } } : { method },
+    );
   if (!may) return null;
   return (
     <div class="decision">
@@ -37,18 +60,29 @@ export function Change({ name, method, path }: { readonly name: string; readonly
   );
 }
 
-export function Asked({ conversation, task, asked }: { readonly conversation: string; readonly task: string; readonly asked: AskedView }) {
+export function Asked({
+  conversation,
+  task,
+  asked,
+}: {
+  readonly conversation: string;
+  readonly task: string;
+  readonly asked: AskedView;
+}) {
   const { agent, step, answer, endedAt } = asked;
   const answerer = answererWords(asked);
   const by = answerer === undefined ? "" : ` by ${answerer}`;
   return (
     <li>
-      <a href={hrefs.conversation(conversation, task, step)}>{agent}</a> asked: <span dir="auto">{questionWords(asked)}</span>{" "}
+      <a href={hrefs.conversation(conversation, task, step)}>{agent}</a> asked:{" "}
+      <span dir="auto">{questionWords(asked)}</span>{" "}
       {endedAt === undefined ? (
         <span class="quiet">not answered</span>
       ) : (
         <>
-          <strong dir="auto">{answer === undefined ? "no answer in time" : answerWords(answer)}</strong>{" "}
+          <strong dir="auto">
+            {answer === undefined ? "no answer in time" : answerWords(answer)}
+          </strong>{" "}
           <span class="quiet">
             {answer === undefined ? "" : `answered${by} `}
             <Ago at={endedAt} />
@@ -60,28 +94,46 @@ export function Asked({ conversation, task, asked }: { readonly conversation: st
 }
 
 /** A bar may stand for several steps, so the last one's number tells. */
-export const stepCount = ({ steps, stepsLeftOut }: TaskTimelineView): number => steps.at(-1)?.n ?? stepsLeftOut;
+export const stepCount = ({ steps, stepsLeftOut }: TaskTimelineView): number =>
+  steps.at(-1)?.n ?? stepsLeftOut;
 
 function figuresOf(task: TaskTimelineView): string {
   const { openedAt, endedAt, usage } = task;
   return [
-    ...(endedAt === undefined ? [] : [`took ${duration(Date.parse(endedAt) - Date.parse(openedAt))}`]),
+    ...(endedAt === undefined
+      ? []
+      : [`took ${duration(Date.parse(endedAt) - Date.parse(openedAt))}`]),
     plural(stepCount(task), "step"),
-    ...(usage === undefined ? [] : [`${whole(usage.tokensIn + usage.tokensOut)} tokens`, costWords(usage)]),
+    ...(usage === undefined
+      ? []
+      : [`${whole(usage.tokensIn + usage.tokensOut)} tokens`, costWords(usage)]),
   ].join(" · ");
 }
 
-function TaskLine({ conversation, task }: { readonly conversation: string; readonly task: TaskTimelineView }) {
+function TaskLine({
+  conversation,
+  task,
+}: {
+  readonly conversation: string;
+  readonly task: TaskTimelineView;
+}) {
   const { asked = [], status, error, calledBy, refusal, steeredBy } = task;
   const path = `/v1/tasks/${encodeURIComponent(task.task)}`;
   const failedStep = stepCount(task) + 1;
   return (
     <li class="task-line">
-      <TaskStatus status={status} refusal={refusal} steeredBy={steeredBy} queued={task.queued} sleeps={task.sleepsUntil !== undefined} />
+      <TaskStatus
+        status={status}
+        refusal={refusal}
+        steeredBy={steeredBy}
+        queued={task.queued}
+        sleeps={task.sleepsUntil !== undefined}
+      />
       <div class="task-line-text">
         <p dir="auto">{task.input === "" ? "(empty)" : task.input}</p>
         <p class="quiet">
-          <Id id={task.task} what="task id" /> · asked <Ago at={task.openedAt} /> · {figuresOf(task)}
+          <Id id={task.task} what="task id" /> · asked <Ago at={task.openedAt} /> ·{" "}
+          {figuresOf(task)}
           {task.user === undefined ? null : (
             <>
               {" · for "}
@@ -95,20 +147,30 @@ function TaskLine({ conversation, task }: { readonly conversation: string; reado
         <GoesOn of={task} />
         {calledBy === undefined ? null : (
           <p class="quiet">
-            called by <a href={hrefs.conversation(calledBy.conversation, calledBy.task, calledBy.step)}>step {calledBy.step}</a> of{" "}
-            {shortId(calledBy.task)}
+            called by{" "}
+            <a href={hrefs.conversation(calledBy.conversation, calledBy.task, calledBy.step)}>
+              step {calledBy.step}
+            </a>{" "}
+            of {shortId(calledBy.task)}
           </p>
         )}
         {asked.length === 0 ? null : (
           <ul class="asked" aria-label="Questions to people">
             {asked.map((one) => (
-              <Asked key={`${one.step}/${one.member}/${one.n}`} conversation={conversation} task={task.task} asked={one} />
+              <Asked
+                key={`${one.step}/${one.member}/${one.n}`}
+                conversation={conversation}
+                task={task.task}
+                asked={one}
+              />
             ))}
           </ul>
         )}
         <TaskScores task={task} />
         {refusal === undefined ? null : <p class="tone-warn">{refusalWords(refusal)}</p>}
-        {steeredBy === undefined ? null : <p class="quiet">A newer message took over. Nothing was undone.</p>}
+        {steeredBy === undefined ? null : (
+          <p class="quiet">A newer message took over. Nothing was undone.</p>
+        )}
         {error === undefined || steeredBy !== undefined ? null : (
           <p class="tone-bad" dir="auto">
             <code>{error.code}</code> {error.message}
@@ -128,7 +190,13 @@ function TaskLine({ conversation, task }: { readonly conversation: string; reado
 }
 
 /** Newest first. */
-export function TaskLines({ conversation, tasks }: { readonly conversation: string; readonly tasks: readonly TaskTimelineView[] }) {
+export function TaskLines({
+  conversation,
+  tasks,
+}: {
+  readonly conversation: string;
+  readonly tasks: readonly TaskTimelineView[];
+}) {
   return (
     <ul class="task-lines">
       {tasks.toReversed().map((task) => (

@@ -1,7 +1,11 @@
 /** Shows a task's rating and scores with their reasons, and the variants that it ran with. */
 import { RATING_SCORE, scoreWords, type TaskRow } from "@triad/protocol/words";
 
-export function TaskScores({ task: { scores = {}, variants = {} } }: { readonly task: Pick<TaskRow, "scores" | "variants"> }) {
+export function TaskScores({
+  task: { scores = {}, variants = {} },
+}: {
+  readonly task: Pick<TaskRow, "scores" | "variants">;
+}) {
   const drawn = Object.entries(variants).map(([agent, variant]) => `${variant} for ${agent}`);
   return (
     <>

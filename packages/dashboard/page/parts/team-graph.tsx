@@ -12,10 +12,16 @@ const ROWS_MAX = 200;
 
 function Node({ node: { name, isEntry, x, y } }: { readonly node: TeamNode }) {
   return (
-    <a href={hrefs.agent(name)} class={`team-node ${isEntry ? "is-entry" : ""}`} aria-label={`${name} in the graph`}>
+    <a
+      href={hrefs.agent(name)}
+      class={`team-node ${isEntry ? "is-entry" : ""}`}
+      aria-label={`${name} in the graph`}
+    >
       <title>{isEntry ? `${name} gets the first message` : name}</title>
       <rect x={x - NODE.width / 2} y={y - NODE.height / 2} {...NODE} rx={8} />
-      <text {...{ x, y }}>{name.length > NAME_LENGTH_MAX ? `${name.slice(0, NAME_LENGTH_MAX - 1)}…` : name}</text>
+      <text {...{ x, y }}>
+        {name.length > NAME_LENGTH_MAX ? `${name.slice(0, NAME_LENGTH_MAX - 1)}…` : name}
+      </text>
     </a>
   );
 }
@@ -55,8 +61,11 @@ export function TeamGraph({ agents }: { readonly agents: readonly AgentView[] })
     <section aria-labelledby="team">
       <h2 id="team">Hand-offs</h2>
       <p class="quiet lead">
-        A number counts the hand-offs so far. A dashed arrow is allowed, but not used yet. A dotted one is a call of another agent.
-        {nodes.length < agents.length ? ` The picture has ${nodes.length} of ${whole(agents.length)} agents.` : ""}
+        A number counts the hand-offs so far. A dashed arrow is allowed, but not used yet. A dotted
+        one is a call of another agent.
+        {nodes.length < agents.length
+          ? ` The picture has ${nodes.length} of ${whole(agents.length)} agents.`
+          : ""}
       </p>
       <div class="card team-graph">
         <svg viewBox={`0 0 ${width} ${height}`} width={width}>
@@ -75,7 +84,11 @@ export function TeamGraph({ agents }: { readonly agents: readonly AgentView[] })
           </marker>
           {arrows.map(({ from, to, kind, count, path, middle }) => (
             <g key={`${from} ${to} ${kind}`} class={`team-edge is-${count > 0 ? "used" : kind}`}>
-              <path d={path} stroke-width={1.2 + (2 * count) / most} marker-end="url(#team-arrow)" />
+              <path
+                d={path}
+                stroke-width={1.2 + (2 * count) / most}
+                marker-end="url(#team-arrow)"
+              />
               {count === 0 ? null : <text {...middle}>{whole(count)}</text>}
             </g>
           ))}

@@ -4,8 +4,17 @@ import { useRef, useState } from "preact/hooks";
 import { enter, signIn } from "../session.ts";
 import { useAnswer } from "./use-answer.ts";
 
-function Provider({ provider, onFailed }: { readonly provider: SignInProvider; readonly onFailed: (why: string) => void }) {
-  const go = (): void => void signIn(provider).catch((error: unknown) => onFailed(error instanceof Error ? error.message : String(error)));
+function Provider({
+  provider,
+  onFailed,
+}: {
+  readonly provider: SignInProvider;
+  readonly onFailed: (why: string) => void;
+}) {
+  const go = (): void =>
+    void signIn(provider).catch((error: unknown) =>
+      onFailed(error instanceof Error ? error.message : String(error)),
+    );
   return (
     <p>
       <button type="button" class="primary" onClick={go}>
@@ -20,7 +29,9 @@ function Provider({ provider, onFailed }: { readonly provider: SignInProvider; r
 export function TokenForm({ why }: { readonly why: string }) {
   const input = useRef<HTMLInputElement>(null);
   const [failure, setFailure] = useState("");
-  const { value, error } = useAnswer<{ readonly providers: readonly SignInProvider[] }>("/v1/sign-in");
+  const { value, error } = useAnswer<{ readonly providers: readonly SignInProvider[] }>(
+    "/v1/sign-in",
+  );
   const providers = value?.providers ?? [];
   const wrong = failure || why;
   const submit = (event: Event): void => {
@@ -41,8 +52,9 @@ export function TokenForm({ why }: { readonly why: string }) {
       ))}
       {error instanceof Error ? <p class="quiet">{error.message}</p> : null}
       <p>
-        {providers.length > 0 ? "Or enter" : "Enter"} a key, or the value that <code>TRIAD_API_TOKEN</code> had when the cluster was
-        started. It is kept in this tab until you close it, and is sent to the cluster's coordinators only.
+        {providers.length > 0 ? "Or enter" : "Enter"} a key, or the value that{" "}
+        <code>TRIAD_API_TOKEN</code> had when the cluster was started. It is kept in this tab until
+        you close it, and is sent to the cluster's coordinators only.
       </p>
       <label for="token">Token</label>
       <div class="field-line">

@@ -1,5 +1,11 @@
 /** The events of a conversation. A round is shown as what its model said and called. */
-import { CLUSTER_VOICE, type ConversationView, type RoundWords, roundWords, type TranscriptEvent } from "@triad/protocol/words";
+import {
+  CLUSTER_VOICE,
+  type ConversationView,
+  type RoundWords,
+  roundWords,
+  type TranscriptEvent,
+} from "@triad/protocol/words";
 import { useMemo, useState } from "preact/hooks";
 import { plural } from "../format.ts";
 import { hrefs } from "../route.ts";
@@ -45,7 +51,10 @@ export function Round({ round, label }: { readonly round: RoundWords; readonly l
           <NamedValues of={input} />
           {result === "" ? null : (
             <p>
-              <span class={hasFailed ? "tone-bad" : "quiet"}>{hasFailed ? "failed" : "returned"}</span> <JsonValue value={result} />
+              <span class={hasFailed ? "tone-bad" : "quiet"}>
+                {hasFailed ? "failed" : "returned"}
+              </span>{" "}
+              <JsonValue value={result} />
             </p>
           )}
         </div>
@@ -60,7 +69,15 @@ export function Round({ round, label }: { readonly round: RoundWords; readonly l
   );
 }
 
-function Kind({ event, round, href }: { readonly event: TranscriptEvent; readonly round: RoundWords | undefined; readonly href: string }) {
+function Kind({
+  event,
+  round,
+  href,
+}: {
+  readonly event: TranscriptEvent;
+  readonly round: RoundWords | undefined;
+  readonly href: string;
+}) {
   const { type, step, by } = event;
   if (type === "observed") return by === CLUSTER_VOICE ? "note of Triad" : "earlier message";
   if (type === "opened" || type === "ended") return type === "opened" ? "message" : type;
@@ -80,11 +97,19 @@ export function Event({ event, id, isChosen, next }: EventProps) {
   const round = useMemo(() => (type === "round" ? roundWords(text) : undefined), [text]);
   const label = `Event ${seq}`;
   return (
-    <li id={isChosen === undefined ? undefined : `event-${seq}`} class={`event is-${type} ${isChosen === true ? "is-chosen" : ""}`}>
+    <li
+      id={isChosen === undefined ? undefined : `event-${seq}`}
+      class={`event is-${type} ${isChosen === true ? "is-chosen" : ""}`}
+    >
       <p class="event-head">
-        {type === "ended" ? <TaskStatus status={text.split(":", 1)[0] ?? ""} /> : <strong>{(type === "opened" && user) || by}</strong>}
+        {type === "ended" ? (
+          <TaskStatus status={text.split(":", 1)[0] ?? ""} />
+        ) : (
+          <strong>{(type === "opened" && user) || by}</strong>
+        )}
         <span class="quiet">
-          {seq} · <Kind event={event} round={round} href={hrefs.conversation(id, task, step)} /> · <Ago at={at} />
+          {seq} · <Kind event={event} round={round} href={hrefs.conversation(id, task, step)} /> ·{" "}
+          <Ago at={at} />
         </span>
       </p>
       {round !== undefined ? (
@@ -108,11 +133,16 @@ export interface TranscriptProps {
   readonly turn: ((before: number | undefined) => void) | undefined;
 }
 
-function Pages({ conversation: { events, eventsLeftOut = 0, eventsTotal = 0 }, turn }: TranscriptProps) {
+function Pages({
+  conversation: { events, eventsLeftOut = 0, eventsTotal = 0 },
+  turn,
+}: TranscriptProps) {
   const isLatest = eventsLeftOut + events.length >= eventsTotal;
   if (turn === undefined)
     return eventsLeftOut === 0 ? null : (
-      <p class="quiet">{plural(eventsLeftOut, "earlier event")} not shown: the transcript is too long for a page.</p>
+      <p class="quiet">
+        {plural(eventsLeftOut, "earlier event")} not shown: the transcript is too long for a page.
+      </p>
     );
   if (eventsLeftOut === 0 && isLatest) return null;
   const go = (name: string, before: number | undefined) => (
@@ -151,7 +181,13 @@ export function Transcript(props: TranscriptProps) {
       )}
       <ol class="transcript">
         {events.slice(first).map((event, i) => (
-          <Event key={event.seq} next={events[first + i + 1]} event={event} id={conversation.conversation} isChosen={isChosen(event)} />
+          <Event
+            key={event.seq}
+            next={events[first + i + 1]}
+            event={event}
+            id={conversation.conversation}
+            isChosen={isChosen(event)}
+          />
         ))}
       </ol>
     </section>

@@ -1,4 +1,7 @@
-/** Requests an answer for a view. It is requested again when the path or `version` changes, and the old answer stays visible meanwhile. */
+/**
+ * Requests an answer for a view. It is requested again when the path or `version` changes, and the
+ * old answer stays visible meanwhile.
+ */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { ask } from "../cluster.ts";
 import { Reread } from "../reread.ts";
@@ -12,7 +15,11 @@ export interface Answer<T> {
 
 /** Without a path, nothing is requested. */
 export function useAnswer<T>(path: string | undefined, version: unknown = 0): Answer<T> {
-  const [state, setState] = useState<{ readonly path: string | undefined; readonly value: T | undefined; readonly error: unknown }>();
+  const [state, setState] = useState<{
+    readonly path: string | undefined;
+    readonly value: T | undefined;
+    readonly error: unknown;
+  }>();
   const reread = useRef<Reread | undefined>(undefined);
   // A new path cancels the running request. A new `version` waits for it to end (R1).
   useEffect(() => {
@@ -25,7 +32,12 @@ export function useAnswer<T>(path: string | undefined, version: unknown = 0): An
           if (!signal.aborted) setState({ path, value, error: undefined });
         },
         (error: unknown) => {
-          if (!signal.aborted) setState((before) => ({ path, value: before?.path === path ? before.value : undefined, error }));
+          if (!signal.aborted)
+            setState((before) => ({
+              path,
+              value: before?.path === path ? before.value : undefined,
+              error,
+            }));
         },
       ),
     );

@@ -1,4 +1,7 @@
-/** Single keys as shortcuts. They do nothing while the reader types or a dialog is open, and none of them changes anything in the cluster. */
+/**
+ * Single keys as shortcuts. They do nothing while the reader types or a dialog is open, and none of
+ * them changes anything in the cluster.
+ */
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { usesKeys } from "../preferences.ts";
 
@@ -14,7 +17,8 @@ export function useKeys(actionOf: (key: string) => (() => void) | undefined): vo
   useLayoutEffect(() => {
     const press = (event: KeyboardEvent): void => {
       const isTyping =
-        event.target instanceof Element && event.target.closest("input:not([type=checkbox]), textarea, select, dialog") !== null;
+        event.target instanceof Element &&
+        event.target.closest("input:not([type=checkbox]), textarea, select, dialog") !== null;
       if (isTyping || !usesKeys.value || event.ctrlKey || event.metaKey || event.altKey) return;
       const action = latest.current(keyOf(event));
       if (action === undefined) return;

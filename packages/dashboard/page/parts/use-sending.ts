@@ -1,4 +1,7 @@
-/** Sends a person's decision, and says what becomes of it: at once, and again if the cluster is slow. */
+/**
+ * Sends a person's decision, and says what becomes of it: at once, and again if the cluster is
+ * slow.
+ */
 import { mintId, type TaskView } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
 import { type Ask, ask } from "../cluster.ts";
@@ -22,7 +25,8 @@ export interface Sending {
 }
 
 /** A request with this key counts once, even if it is sent again after a broken connection. */
-export const idempotencyKey = (): string => mintId("request", (count) => crypto.getRandomValues(new Uint8Array(count)));
+export const idempotencyKey = (): string =>
+  mintId("request", (count) => crypto.getRandomValues(new Uint8Array(count)));
 
 export function useSending(onSent?: (sent: Sent) => void): Sending {
   const [sent, setSent] = useState<Sent>({ state: "not" });

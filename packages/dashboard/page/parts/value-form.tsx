@@ -24,7 +24,8 @@ function Field({ field, text, isOpen, type }: FieldProps) {
     "aria-describedby": `${id}-about`,
     onInput: (event: Event) => type((event.currentTarget as HTMLInputElement).value),
   };
-  const was = given === undefined || text === field.text ? "" : isLong ? "changed" : `was ${field.text}`;
+  const was =
+    given === undefined || text === field.text ? "" : isLong ? "changed" : `was ${field.text}`;
   return (
     <div class="form-field">
       <label for={id} dir="auto">
@@ -41,10 +42,17 @@ function Field({ field, text, isOpen, type }: FieldProps) {
       ) : isLong ? (
         <textarea {...shared} dir="auto" rows={5} readOnly={!isOpen} />
       ) : (
-        <input {...shared} dir="auto" inputMode={kind === "number" ? "decimal" : "text"} readOnly={!isOpen} />
+        <input
+          {...shared}
+          dir="auto"
+          inputMode={kind === "number" ? "decimal" : "text"}
+          readOnly={!isOpen}
+        />
       )}
       <small id={`${id}-about`} class="quiet">
-        {[was, isRequired ? "" : "optional", kind === "json" ? "JSON" : "", about].filter(Boolean).join(" · ")}
+        {[was, isRequired ? "" : "optional", kind === "json" ? "JSON" : "", about]
+          .filter(Boolean)
+          .join(" · ")}
       </small>
     </div>
   );
@@ -77,7 +85,9 @@ export function ValueForm({ name, fields, isOpen, send, children }: ValueFormPro
           type={(text) => type(field.name, text)}
         />
       ))}
-      <div class="field-line">{children(fields.some((field) => (typed.get(field.name) ?? field.text) !== field.text))}</div>
+      <div class="field-line">
+        {children(fields.some((field) => (typed.get(field.name) ?? field.text) !== field.text))}
+      </div>
     </form>
   );
 }

@@ -1,5 +1,10 @@
 /** Shows what an agent has learned about its variants: a table, and their shares over time. */
-import { type AgentVariantsView, AS_WRITTEN, RATING_SCORE, type VariantView } from "@triad/protocol/words";
+import {
+  type AgentVariantsView,
+  AS_WRITTEN,
+  RATING_SCORE,
+  type VariantView,
+} from "@triad/protocol/words";
 import { useEffect } from "preact/hooks";
 import { duration, percent, usd, whole } from "../format.ts";
 import { Ago } from "./ago.tsx";
@@ -12,13 +17,25 @@ import { useAnswer } from "./use-answer.ts";
 /** A person's stop changes no task, so the view is also read again by the clock. */
 const EVERY_MS = 3_000;
 const COLOURS = 6;
-const COLUMNS = ["Variant", "State", "Share|num", "Scored|num", "Score|num", "Difference|num", "Cost|num", "Took|num", "Change"];
+const COLUMNS = [
+  "Variant",
+  "State",
+  "Share|num",
+  "Scored|num",
+  "Score|num",
+  "Difference|num",
+  "Cost|num",
+  "Took|num",
+  "Change",
+];
 
 const colourOf = (k: number): string => `variant-${k === 0 ? 0 : 1 + ((k - 1) % (COLOURS - 1))}`;
 
 /** Nothing if the agent has no variants. */
 export function Variants({ agent }: { readonly agent: string }) {
-  const { value, again } = useAnswer<{ readonly agents: readonly AgentVariantsView[] }>(`/v1/variants?agent=${encodeURIComponent(agent)}`);
+  const { value, again } = useAnswer<{ readonly agents: readonly AgentVariantsView[] }>(
+    `/v1/variants?agent=${encodeURIComponent(agent)}`,
+  );
   const [view] = value?.agents ?? [];
   const hasVariants = view !== undefined;
   useEffect(() => {
@@ -30,7 +47,9 @@ export function Variants({ agent }: { readonly agent: string }) {
     <section aria-labelledby="variants">
       <h2 id="variants">Variants</h2>
       <p class="lead">
-        They learn from {view.learnsFrom === RATING_SCORE ? "people's ratings" : `the score ${view.learnsFrom}`}. {INTERVALS}
+        They learn from{" "}
+        {view.learnsFrom === RATING_SCORE ? "people's ratings" : `the score ${view.learnsFrom}`}.{" "}
+        {INTERVALS}
       </p>
       <ScrollBox label="Variants">
         <table>
@@ -54,7 +73,15 @@ export function Variants({ agent }: { readonly agent: string }) {
   );
 }
 
-function Row({ agent, one, k }: { readonly agent: string; readonly one: VariantView; readonly k: number }) {
+function Row({
+  agent,
+  one,
+  k,
+}: {
+  readonly agent: string;
+  readonly one: VariantView;
+  readonly k: number;
+}) {
   const isStopped = one.stopped !== undefined;
   const change = (runs: boolean, name: string, means: string) => (
     <Operation
@@ -84,20 +111,32 @@ function Row({ agent, one, k }: { readonly agent: string; readonly one: VariantV
       <td class="num">{one.costUsd === null ? "–" : usd(one.costUsd)}</td>
       <td class="num">{one.latencyMs === null ? "–" : duration(one.latencyMs)}</td>
       <td>
-        {change(false, "Stop", "It gets no more conversations. Those that have it draw again at their next step.")}
+        {change(
+          false,
+          "Stop",
+          "It gets no more conversations. Those that have it draw again at their next step.",
+        )}
         {change(true, "Start", "It begins anew, without its earlier scores.")}
       </td>
     </tr>
   );
 }
 
-/** The shares lie on top of each other. What stays empty belonged to variants that the agent no longer has. */
+/**
+ * The shares lie on top of each other. What stays empty belonged to variants that the agent no
+ * longer has.
+ */
 function Shares({ view: { history = [], variants } }: { readonly view: AgentVariantsView }) {
   const [first, last] = [history[0], history.at(-1)];
   if (first === undefined || last === undefined || first === last) return null;
   const edge = (count: number): readonly string[] =>
     history.map(({ conversations, shares }) => {
-      const below = variants.slice(0, count).reduce((sum, { name }) => sum + (Object.hasOwn(shares, name) ? (shares[name] ?? 0) : 0), 0);
+      const below = variants
+        .slice(0, count)
+        .reduce(
+          (sum, { name }) => sum + (Object.hasOwn(shares, name) ? (shares[name] ?? 0) : 0),
+          0,
+        );
       return `${(100 * conversations) / last.conversations},${100 - 100 * below}`;
     });
   return (
@@ -105,7 +144,11 @@ function Shares({ view: { history = [], variants } }: { readonly view: AgentVari
       <figcaption>Shares of new conversations, from 0 to 100 %</figcaption>
       <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
         {variants.map(({ name }, k) => (
-          <polygon key={name} class={colourOf(k)} points={[...edge(k + 1), ...edge(k).toReversed()].join(" ")}>
+          <polygon
+            key={name}
+            class={colourOf(k)}
+            points={[...edge(k + 1), ...edge(k).toReversed()].join(" ")}
+          >
             <title>{name}</title>
           </polygon>
         ))}

@@ -7,7 +7,9 @@ import { Compared, INTERVALS, IntervalCell } from "./comparison.tsx";
 import { ScrollBox } from "./scroll-box.tsx";
 
 export function VersionScores({ versions }: { readonly versions: readonly VersionView[] }) {
-  const rows = versions.flatMap(({ version, scores = [] }) => scores.map((score) => ({ version, ...score })));
+  const rows = versions.flatMap(({ version, scores = [] }) =>
+    scores.map((score) => ({ version, ...score })),
+  );
   if (rows.length === 0) return null;
   return (
     <section aria-labelledby="scores">
@@ -15,7 +17,17 @@ export function VersionScores({ versions }: { readonly versions: readonly Versio
       <p class="lead">{INTERVALS}</p>
       <ScrollBox label="Scores">
         <table>
-          <Columns of={["Score", "Version", "Conversations|num", "Mean|num", "Against the version before|num", "State", "Tasks"]} />
+          <Columns
+            of={[
+              "Score",
+              "Version",
+              "Conversations|num",
+              "Mean|num",
+              "Against the version before|num",
+              "State",
+              "Tasks",
+            ]}
+          />
           <tbody>
             {rows
               .toSorted((a, b) => a.name.localeCompare(b.name))

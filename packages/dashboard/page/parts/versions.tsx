@@ -1,4 +1,7 @@
-/** Compares the versions of the team if there are several: their share of the tasks and their results. */
+/**
+ * Compares the versions of the team if there are several: their share of the tasks and their
+ * results.
+ */
 
 import type { VersionView } from "@triad/protocol/words";
 import { duration, number, usd, whole } from "../format.ts";
@@ -13,7 +16,10 @@ const EVERY_MS = 5_000;
 const NOTHING = "–";
 
 export function Versions() {
-  const { value } = useAnswer<{ readonly versions: readonly VersionView[] }>("/v1/versions", Math.floor(Date.now() / EVERY_MS));
+  const { value } = useAnswer<{ readonly versions: readonly VersionView[] }>(
+    "/v1/versions",
+    Math.floor(Date.now() / EVERY_MS),
+  );
   const versions = value?.versions ?? [];
   return (
     <>
@@ -30,7 +36,17 @@ function VersionTable({ versions }: { readonly versions: readonly VersionView[] 
       <ScrollBox label="Versions of the team">
         <table>
           <Columns
-            of={["Version", "Tasks|num", "Workers", "Running|num", "Steps|num", "Failed|num", "Quality|num", "Took|num", "Cost|num"]}
+            of={[
+              "Version",
+              "Tasks|num",
+              "Workers",
+              "Running|num",
+              "Steps|num",
+              "Failed|num",
+              "Quality|num",
+              "Took|num",
+              "Cost|num",
+            ]}
           />
           <tbody>
             {versions.map((one) => (

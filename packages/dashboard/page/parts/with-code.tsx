@@ -1,4 +1,6 @@
-/** A text whose parts in backticks are commands or files. They are shown as code, and can be copied. */
+/**
+ * A text whose parts in backticks are commands or files. They are shown as code, and can be copied.
+ */
 import { CopyButton } from "./copy-id.tsx";
 
 export function WithCode({ text }: { readonly text: string }) {

@@ -1,4 +1,7 @@
-/** Retries, cancels or exports all tasks that match the filter. They are found and counted first. Only those are changed, and none that come later. */
+/**
+ * Retries, cancels or exports all tasks that match the filter. They are found and counted first.
+ * Only those are changed, and none that come later.
+ */
 import {
   batchesOf,
   type ChangedTask,
@@ -24,13 +27,21 @@ type Action = TaskChange | "export";
 const PAGE = 200;
 const EXAMPLES = 5;
 const WORDS = {
-  retry: { verb: "Retry", title: "Retry failed tasks", means: "Each goes on from the step that failed. Recorded calls are not repeated." },
+  retry: {
+    verb: "Retry",
+    title: "Retry failed tasks",
+    means: "Each goes on from the step that failed. Recorded calls are not repeated.",
+  },
   cancel: {
     verb: "Cancel",
     title: "Cancel open tasks",
     means: "Tasks that they called end with them. A cancelled task can't be continued.",
   },
-  export: { verb: "Export", title: "Export tasks", means: "The file has a line of JSON for each row of the list." },
+  export: {
+    verb: "Export",
+    title: "Export tasks",
+    means: "The file has a line of JSON for each row of the list.",
+  },
 } as const;
 
 /** Fires when the dialog is closed. */
@@ -62,7 +73,13 @@ function useFound(filter: Filter): Found {
   return found;
 }
 
-function Changing({ change, rows }: { readonly change: TaskChange; readonly rows: readonly TaskRow[] }) {
+function Changing({
+  change,
+  rows,
+}: {
+  readonly change: TaskChange;
+  readonly rows: readonly TaskRow[];
+}) {
   const signal = useClosed();
   const [{ ids, key }] = useState(() => ({ ids: withoutCalled(rows), key: idempotencyKey() }));
   const [changed, setChanged] = useState<readonly ChangedTask[]>();
@@ -73,7 +90,10 @@ function Changing({ change, rows }: { readonly change: TaskChange; readonly rows
     setError(undefined);
     for (const tasks of batchesOf(ids.slice(done.length))) {
       const body = { change, tasks, idempotencyKey: key };
-      done = done.concat((await ask<{ tasks: ChangedTask[] }>("/v1/task-changes", { method: "POST", body, signal })).tasks);
+      done = done.concat(
+        (await ask<{ tasks: ChangedTask[] }>("/v1/task-changes", { method: "POST", body, signal }))
+          .tasks,
+      );
       setChanged(done);
     }
   };
@@ -83,20 +103,31 @@ function Changing({ change, rows }: { readonly change: TaskChange; readonly rows
   return (
     <>
       {ids.length < rows.length ? (
-        <p class="quiet">{plural(rows.length - ids.length, "task")} of them will follow the task that called them.</p>
+        <p class="quiet">
+          {plural(rows.length - ids.length, "task")} of them will follow the task that called them.
+        </p>
       ) : null}
-      <button type="button" class="primary" aria-disabled={changed !== undefined} onClick={changed === undefined ? start : undefined}>
+      <button
+        type="button"
+        class="primary"
+        aria-disabled={changed !== undefined}
+        onClick={changed === undefined ? start : undefined}
+      >
         {WORDS[change].verb} {plural(ids.length, "task")}
       </button>
       <p role="status">
-        {changed === undefined ? "" : `${changeWords(change, changed)}.${left === 0 ? "" : ` ${whole(left)} to go. Close this to stop.`}`}
+        {changed === undefined
+          ? ""
+          : `${changeWords(change, changed)}.${left === 0 ? "" : ` ${whole(left)} to go. Close this to stop.`}`}
       </p>
       {refused.slice(0, EXAMPLES).map((one) => (
         <p key={one.task} class="tone-bad">
           {one.error?.message}
         </p>
       ))}
-      {error === undefined ? null : <Failed error={error} note="Asking again changes no task twice." onRetry={start} />}
+      {error === undefined ? null : (
+        <Failed error={error} note="Asking again changes no task twice." onRetry={start} />
+      )}
     </>
   );
 }
@@ -149,12 +180,22 @@ function Matching({ action, filter }: { readonly action: Action; readonly filter
         ))}
       </ul>
       {error === undefined ? null : <Failed error={error} note="Nothing was changed." />}
-      {!isWhole || rows.length === 0 ? null : action === "export" ? <Download rows={rows} /> : <Changing change={action} rows={rows} />}
+      {!isWhole || rows.length === 0 ? null : action === "export" ? (
+        <Download rows={rows} />
+      ) : (
+        <Changing change={action} rows={rows} />
+      )}
     </>
   );
 }
 
-export function AllMatching({ filter, onChanged }: { readonly filter: Filter; readonly onChanged: () => void }) {
+export function AllMatching({
+  filter,
+  onChanged,
+}: {
+  readonly filter: Filter;
+  readonly onChanged: () => void;
+}) {
   const [action, setAction] = useState<Action>();
   const changes = useMay("submit") ? (["retry", "cancel"] as const) : [];
   const close = (): void => {
@@ -164,7 +205,12 @@ export function AllMatching({ filter, onChanged }: { readonly filter: Filter; re
   return (
     <>
       {changes.map((change) => (
-        <button key={change} type="button" disabled={changeableAmong(change, filter.status).length === 0} onClick={() => setAction(change)}>
+        <button
+          key={change}
+          type="button"
+          disabled={changeableAmong(change, filter.status).length === 0}
+          onClick={() => setAction(change)}
+        >
           {WORDS[change].verb} all …
         </button>
       ))}

@@ -9,7 +9,11 @@ export const SPANS: Readonly<Record<string, { readonly ms: number; readonly name
   "7d": { ms: 168 * HOUR, name: "last 7 days" },
 };
 
-export function pathOf({ status, agent, q, since = "", refused, low }: Filter, after: string | undefined, limit: number): string {
+export function pathOf(
+  { status, agent, q, since = "", refused, low }: Filter,
+  after: string | undefined,
+  limit: number,
+): string {
   const query = new URLSearchParams({ limit: String(limit) });
   if (status.length > 0) query.set("status", status.join(","));
   if (agent !== "") query.set("agent", agent);

@@ -1,4 +1,7 @@
-/** Reads the rows of the task list page by page, and updates them by news. A reader who opens a task and comes back finds the list as it was. */
+/**
+ * Reads the rows of the task list page by page, and updates them by news. A reader who opens a task
+ * and comes back finds the list as it was.
+ */
 import type { TaskListView, TaskRow } from "@triad/protocol/words";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { ask } from "../cluster.ts";
@@ -19,7 +22,9 @@ interface Paging {
   readonly examined: number;
 }
 
-/** A page that is being read, and the news that arrived meanwhile, which may be newer than the page. */
+/**
+ * A page that is being read, and the news that arrived meanwhile, which may be newer than the page.
+ */
 interface Reading {
   readonly controller: AbortController;
   heard: ReadonlyMap<string, TaskRow>;
@@ -48,15 +53,24 @@ onTasks((news, more) => {
 });
 
 function useList(filter: Filter) {
-  const [kept] = useState(() => (left !== undefined && hrefs.tasks(left.filter) === hrefs.tasks(filter) ? left : undefined));
+  const [kept] = useState(() =>
+    left !== undefined && hrefs.tasks(left.filter) === hrefs.tasks(filter) ? left : undefined,
+  );
   const [rows, setRows] = useState(kept?.rows ?? NO_ROWS);
-  const [paging, setPaging] = useState<Paging>(kept?.paging ?? { state: "loading", next: undefined, examined: 0 });
+  const [paging, setPaging] = useState<Paging>(
+    kept?.paging ?? { state: "loading", next: undefined, examined: 0 },
+  );
   const [position] = useState<Position>(kept?.position ?? { scrolled: 0, task: "" });
   const latest = useRef<List | undefined>(undefined);
   const isFirst = paging.state === "loading" && paging.next === undefined;
   latest.current = isFirst
     ? undefined
-    : { filter, rows, position, paging: paging.state === "loading" ? { ...paging, state: "more" } : paging };
+    : {
+        filter,
+        rows,
+        position,
+        paging: paging.state === "loading" ? { ...paging, state: "more" } : paging,
+      };
   useLayoutEffect(() => {
     left = undefined;
     return () => {

@@ -21,7 +21,17 @@ function Capabilities({ agent }: { readonly agent: Agent }) {
     <ScrollBox label="Capabilities">
       <table>
         <caption class="only-read">Skills of {agent.id}</caption>
-        <Columns of={["Skill", "In words", "Quality|num", "Attempts done|num", "Samples|num", "Takes|num", "Costs|num"]} />
+        <Columns
+          of={[
+            "Skill",
+            "In words",
+            "Quality|num",
+            "Attempts done|num",
+            "Samples|num",
+            "Takes|num",
+            "Costs|num",
+          ]}
+        />
         <tbody>
           {Object.entries(agent.triple.capabilities).map(([skill, known]) => (
             <tr key={skill}>
@@ -69,12 +79,20 @@ function Recent({ history }: { readonly history: AgentHistoryView }) {
   );
 }
 
-function History({ history, hasSkills }: { readonly history: AgentHistoryView; readonly hasSkills: boolean }) {
+function History({
+  history,
+  hasSkills,
+}: {
+  readonly history: AgentHistoryView;
+  readonly hasSkills: boolean;
+}) {
   return (
     <>
       <section aria-labelledby="quality" hidden={!hasSkills}>
         <h2 id="quality">Quality over time</h2>
-        <p class="quiet">As recorded by this coordinator since it started, with at most one point per second.</p>
+        <p class="quiet">
+          As recorded by this coordinator since it started, with at most one point per second.
+        </p>
         {history.points.length === 0 ? (
           <Empty title="No data yet" />
         ) : (
@@ -103,7 +121,13 @@ export function AgentView({ name }: { readonly name: string }) {
   );
 }
 
-function AgentSheet({ agent, history }: { readonly agent: Agent; readonly history: Answer<AgentHistoryView> }) {
+function AgentSheet({
+  agent,
+  history,
+}: {
+  readonly agent: Agent;
+  readonly history: Answer<AgentHistoryView>;
+}) {
   const { context } = agent.triple;
   const skills = Object.keys(agent.triple.capabilities);
   return (
@@ -113,7 +137,8 @@ function AgentSheet({ agent, history }: { readonly agent: Agent; readonly histor
         <p class="badges">
           <AgentState agent={agent} />
           <span class="quiet">
-            {attemptsInWords(agent)}; on {agent.workers.length === 0 ? "no worker" : agent.workers.join(", ")};{" "}
+            {attemptsInWords(agent)}; on{" "}
+            {agent.workers.length === 0 ? "no worker" : agent.workers.join(", ")};{" "}
             {plural(agent.actors, "conversation")} under way
           </span>
           <a href={hrefs.tasks({ agent: agent.id })}>Its tasks</a>
@@ -125,8 +150,8 @@ function AgentSheet({ agent, history }: { readonly agent: Agent; readonly histor
         <section aria-labelledby="capabilities">
           <h2 id="capabilities">Skills</h2>
           <p class="lead">
-            It declares {plural(skills.length, "skill")}; the figures start with its author's estimates and are corrected by results and
-            ratings.
+            It declares {plural(skills.length, "skill")}; the figures start with its author's
+            estimates and are corrected by results and ratings.
           </p>
           <Capabilities agent={agent} />
         </section>
@@ -135,12 +160,17 @@ function AgentSheet({ agent, history }: { readonly agent: Agent; readonly histor
         <h2 id="context">How much its results vary</h2>
         {context.steps === 0 || context.dim === 0 ? (
           <p class="quiet">
-            {context.steps === 0 ? "Not known yet: this agent has not finished a step." : "Not known: no step of this agent is kept."}
+            {context.steps === 0
+              ? "Not known yet: this agent has not finished a step."
+              : "Not known: no step of this agent is kept."}
           </p>
         ) : (
           <p>
-            {context.norm > 0.5 ? "Its latest results are similar" : "Its latest results are varied"}: their similarity is{" "}
-            {number(context.norm)} of at most 1, after {plural(context.steps, "step")}.
+            {context.norm > 0.5
+              ? "Its latest results are similar"
+              : "Its latest results are varied"}
+            : their similarity is {number(context.norm)} of at most 1, after{" "}
+            {plural(context.steps, "step")}.
           </p>
         )}
       </section>

@@ -20,7 +20,15 @@ interface Listed {
 /** Agents shown at once. In a larger team, the reader searches by name. */
 const LISTED_MAX = 100;
 
-function Search({ listed, like, find }: { readonly listed: Listed; readonly like: string; readonly find: (like: string) => void }) {
+function Search({
+  listed,
+  like,
+  find,
+}: {
+  readonly listed: Listed;
+  readonly like: string;
+  readonly find: (like: string) => void;
+}) {
   // The typed text is kept here, because the list is rendered again whenever an agent has worked.
   const [text, type] = useState(like);
   return (
@@ -45,11 +53,21 @@ function Search({ listed, like, find }: { readonly listed: Listed; readonly like
   );
 }
 
-function Agents({ listed, like, find }: { readonly listed: Listed; readonly like: string; readonly find: (like: string) => void }) {
+function Agents({
+  listed,
+  like,
+  find,
+}: {
+  readonly listed: Listed;
+  readonly like: string;
+  readonly find: (like: string) => void;
+}) {
   const { agents, total } = listed;
   return (
     <>
-      {like !== "" || total > agents.length ? <Search listed={listed} like={like} find={find} /> : null}
+      {like !== "" || total > agents.length ? (
+        <Search listed={listed} like={like} find={find} />
+      ) : null}
       {agents.length === 0 && like !== "" ? (
         <Empty title={`No agent has “${like}” in its name`} />
       ) : agents.length === 0 ? (
@@ -61,9 +79,14 @@ function Agents({ listed, like, find }: { readonly listed: Listed; readonly like
       ) : (
         <>
           <TeamGraph agents={agents} />
-          <section aria-labelledby="heat" hidden={agents.every(({ triple }) => Object.keys(triple.capabilities).length === 0)}>
+          <section
+            aria-labelledby="heat"
+            hidden={agents.every(({ triple }) => Object.keys(triple.capabilities).length === 0)}
+          >
             <h2 id="heat">Quality at each skill</h2>
-            <p class="quiet lead">From 0 to 1. A stronger colour is better, a greyer one is less certain.</p>
+            <p class="quiet lead">
+              From 0 to 1. A stronger colour is better, a greyer one is less certain.
+            </p>
             <HeatMap agents={agents} />
           </section>
           <ul class="cards">
@@ -77,7 +100,8 @@ function Agents({ listed, like, find }: { readonly listed: Listed; readonly like
                 </header>
                 {agent.description === undefined ? null : <p dir="auto">{agent.description}</p>}
                 <p class="quiet">
-                  {attemptsInWords(agent)}, {plural(agent.actors, "conversation")} under way, on {plural(agent.workers.length, "worker")}
+                  {attemptsInWords(agent)}, {plural(agent.actors, "conversation")} under way, on{" "}
+                  {plural(agent.workers.length, "worker")}
                 </p>
               </li>
             ))}
@@ -91,7 +115,10 @@ function Agents({ listed, like, find }: { readonly listed: Listed; readonly like
 export function AgentsView() {
   const version = useAgentChanges();
   const [like, find] = useState("");
-  const query = new URLSearchParams({ limit: String(LISTED_MAX), ...(like === "" ? {} : { like }) });
+  const query = new URLSearchParams({
+    limit: String(LISTED_MAX),
+    ...(like === "" ? {} : { like }),
+  });
   const answer = useAnswer<Listed>(`/v1/agents?${query}`, version);
   return (
     <div class="stack">

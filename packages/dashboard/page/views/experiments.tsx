@@ -16,10 +16,19 @@ interface Experiment {
 export function experimentsIn(value: unknown): readonly Experiment[] {
   if (!Array.isArray(value)) return [];
   return value.flatMap((entry: unknown): Experiment[] => {
-    const { name, title, sentence, svg } = (entry ?? {}) as Partial<Record<keyof Experiment, unknown>>;
+    const { name, title, sentence, svg } = (entry ?? {}) as Partial<
+      Record<keyof Experiment, unknown>
+    >;
     if (typeof name !== "string" || typeof sentence !== "string") return [];
     const isPicture = typeof svg === "string" && /^[\w.-]+\.svg$/.test(svg);
-    return [{ name, sentence, ...(typeof title === "string" ? { title } : {}), ...(isPicture ? { svg } : {}) }];
+    return [
+      {
+        name,
+        sentence,
+        ...(typeof title === "string" ? { title } : {}),
+        ...(isPicture ? { svg } : {}),
+      },
+    ];
   });
 }
 
@@ -29,7 +38,10 @@ export function ExperimentsView() {
   return (
     <div class="stack">
       <h1>Experiments</h1>
-      <Answered answer={isNone ? { ...answer, value: [], error: undefined } : answer} what="experiments">
+      <Answered
+        answer={isNone ? { ...answer, value: [], error: undefined } : answer}
+        what="experiments"
+      >
         {(index) => <Results found={experimentsIn(index)} />}
       </Answered>
     </div>
@@ -42,8 +54,8 @@ function Results({ found }: { readonly found: readonly Experiment[] }) {
       {found.length === 0 ? (
         <Empty title="No results yet">
           <p>
-            Run one with <code>triad experiment NAME</code>; <code>triad experiment --help</code> lists them. Results in{" "}
-            <code>research/results</code> are shown here.
+            Run one with <code>triad experiment NAME</code>; <code>triad experiment --help</code>{" "}
+            lists them. Results in <code>research/results</code> are shown here.
           </p>
         </Empty>
       ) : (
@@ -56,7 +68,11 @@ function Results({ found }: { readonly found: readonly Experiment[] }) {
             <p>{sentence}</p>
             {svg === undefined ? null : (
               <a href={`${coordinators.current}/experiments/${svg}`}>
-                <img src={`${coordinators.current}/experiments/${svg}`} alt={`${title}: ${sentence}`} loading="lazy" />
+                <img
+                  src={`${coordinators.current}/experiments/${svg}`}
+                  alt={`${title}: ${sentence}`}
+                  loading="lazy"
+                />
               </a>
             )}
           </article>

@@ -17,11 +17,21 @@ import { useStore } from "../store.ts";
 const READ_EVERY_MS = 5_000;
 const SHOWN = 25;
 
-const ON_TASKS: Readonly<Record<string, string>> = { EndTask: "cancelled", RetryTask: "retried", EffectResolved: "answered a question of" };
+const ON_TASKS: Readonly<Record<string, string>> = {
+  EndTask: "cancelled",
+  RetryTask: "retried",
+  EffectResolved: "answered a question of",
+};
 const ON_OTHERS: Readonly<Record<string, string>> = {
-  ...{ RegisterTeam: "registered version", ShareVersion: "changed the share of version", DrainWorker: "drained worker" },
-  ...{ AddSchedule: "added the schedule", RemoveSchedule: "removed the schedule", ForgetConversation: "deleted conversation" },
-  ...{ AddKey: "made the key", RemoveKey: "revoked the key", LimitSpace: "set the limits of the space" },
+  RegisterTeam: "registered version",
+  ShareVersion: "changed the share of version",
+  DrainWorker: "drained worker",
+  AddSchedule: "added the schedule",
+  RemoveSchedule: "removed the schedule",
+  ForgetConversation: "deleted conversation",
+  AddKey: "made the key",
+  RemoveKey: "revoked the key",
+  LimitSpace: "set the limits of the space",
   NoteBackup: "downloaded a backup",
   SetVariant: "stopped or started a variant of",
 };
@@ -40,7 +50,8 @@ function Happening(entry: HistoryEntry) {
   const { state, text } = historyWords(entry);
   return (
     <>
-      <Shape tone={state} /> {text} {state === "bad" && entry.kind !== "rolledBack" ? <LogLinks of={[entry.of]} /> : null}
+      <Shape tone={state} /> {text}{" "}
+      {state === "bad" && entry.kind !== "rolledBack" ? <LogLinks of={[entry.of]} /> : null}
     </>
   );
 }
@@ -56,17 +67,28 @@ function Entries<T extends DeedView | HistoryEntry>({ name, title, children }: E
   const [pages, setPages] = useState<readonly number[]>([]);
   const before = pages.at(-1) ?? 0;
   const version = useStore(now, (at) => Math.floor(at / READ_EVERY_MS));
-  const answer = useAnswer<Record<typeof name, readonly T[]>>(withQuery(`/v1/${name}`, { before }), before || version);
+  const answer = useAnswer<Record<typeof name, readonly T[]>>(
+    withQuery(`/v1/${name}`, { before }),
+    before || version,
+  );
   const entries = answer.value?.[name] ?? [];
   const next = entries.length > SHOWN ? entries[SHOWN - 1]?.n : undefined;
   return (
     <section aria-label={title}>
       <div class="filters lead">
         <h2>{title}</h2>
-        <button type="button" aria-disabled={before === 0} onClick={() => setPages(pages.slice(0, -1))}>
+        <button
+          type="button"
+          aria-disabled={before === 0}
+          onClick={() => setPages(pages.slice(0, -1))}
+        >
           Newer
         </button>
-        <button type="button" aria-disabled={next === undefined} onClick={() => setPages(next === undefined ? pages : [...pages, next])}>
+        <button
+          type="button"
+          aria-disabled={next === undefined}
+          onClick={() => setPages(next === undefined ? pages : [...pages, next])}
+        >
           Older
         </button>
       </div>

@@ -1,8 +1,10 @@
 /**
  * All open questions by their deadlines, to be answered one after the other.
  *
- * I1: Only the reader changes which question is shown: by choosing another one, or by answering. News change only the list beside it.
- * I2: A new question gets the focus itself, never one of its answers. So a key that is pressed twice answers only once.
+ * I1: Only the reader changes which question is shown: by choosing another one, or by answering.
+ * News change only the list beside it.
+ * I2: A new question gets the focus itself, never one of its answers. So a key that is pressed
+ * twice answers only once.
  */
 import { limits, type OpenQuestion, type QuestionList, questionWords } from "@triad/protocol/words";
 import type { RefObject } from "preact";
@@ -38,21 +40,23 @@ interface Receipt {
 function Receipts({ of: receipts }: { readonly of: readonly Receipt[] }) {
   return (
     <div role="log" aria-label="Your last answers" class="receipts">
-      {receipts.slice(0, RECEIPTS_SHOWN).map(({ asked: { task, conversation, input }, sent }, i) => (
-        <p key={receipts.length - i}>
-          <Shape tone={sent.state === "stored" ? "ok" : "bad"} />{" "}
-          {sent.state === "stored" ? (
-            <>
-              Answered: <bdi>{sent.said}</bdi>
-            </>
-          ) : sent.state === "refused" ? (
-            refusalOf(sent.said, sent.error)
-          ) : null}
-          <a class="one-line" href={hrefs.conversation(conversation, task)}>
-            <bdi>{input || task}</bdi>
-          </a>
-        </p>
-      ))}
+      {receipts
+        .slice(0, RECEIPTS_SHOWN)
+        .map(({ asked: { task, conversation, input }, sent }, i) => (
+          <p key={receipts.length - i}>
+            <Shape tone={sent.state === "stored" ? "ok" : "bad"} />{" "}
+            {sent.state === "stored" ? (
+              <>
+                Answered: <bdi>{sent.said}</bdi>
+              </>
+            ) : sent.state === "refused" ? (
+              refusalOf(sent.said, sent.error)
+            ) : null}
+            <a class="one-line" href={hrefs.conversation(conversation, task)}>
+              <bdi>{input || task}</bdi>
+            </a>
+          </p>
+        ))}
     </div>
   );
 }
@@ -68,9 +72,15 @@ function List({ open, at, choose }: ListProps) {
   const chosen = open[at];
   // Only the list scrolls. On a phone it lies below the question, which must stay in sight.
   useEffect(() => {
-    const [list, row] = [box.current, box.current?.querySelector<HTMLElement>("[aria-current=true]")];
+    const [list, row] = [
+      box.current,
+      box.current?.querySelector<HTMLElement>("[aria-current=true]"),
+    ];
     if (list && row)
-      list.scrollTop = Math.min(row.offsetTop, Math.max(list.scrollTop, row.offsetTop + row.offsetHeight - list.clientHeight));
+      list.scrollTop = Math.min(
+        row.offsetTop,
+        Math.max(list.scrollTop, row.offsetTop + row.offsetHeight - list.clientHeight),
+      );
   }, [chosen && nameOf(chosen)]);
   return (
     <ol ref={box} class="inbox-list" aria-label="Open questions">
@@ -95,7 +105,9 @@ function List({ open, at, choose }: ListProps) {
 function useChoice(questions: readonly OpenQuestion[]) {
   const [chosen, choose] = useState<OpenQuestion>();
   const [receipts, setReceipts] = useState<readonly Receipt[]>([]);
-  const answered = new Set(receipts.flatMap(({ asked, sent }) => (sent.state === "stored" ? [nameOf(asked)] : [])));
+  const answered = new Set(
+    receipts.flatMap(({ asked, sent }) => (sent.state === "stored" ? [nameOf(asked)] : [])),
+  );
   const open = questions.filter((one) => !answered.has(nameOf(one)));
   /** Where the chosen question was last. Its successor stands there once it is gone. */
   const place = useRef(0);
@@ -105,32 +117,60 @@ function useChoice(questions: readonly OpenQuestion[]) {
   const at = shown === undefined ? -1 : open.findIndex((one) => nameOf(one) === nameOf(shown));
   if (at >= 0) place.current = at;
   const note = (receipt: Receipt): void => setReceipts((before) => [receipt, ...before]);
-  return { open, shown, at, choose, receipts, note, previous: open[place.current - 1], next: at < 0 ? successor : open[at + 1] };
+  return {
+    open,
+    shown,
+    at,
+    choose,
+    receipts,
+    note,
+    previous: open[place.current - 1],
+    next: at < 0 ? successor : open[at + 1],
+  };
 }
 
 /** Follows I2. A reader who types elsewhere or chooses a filter keeps the focus. */
-function useFocus(card: RefObject<HTMLElement | null>, name: string | undefined): (event: KeyboardEvent) => void {
+function useFocus(
+  card: RefObject<HTMLElement | null>,
+  name: string | undefined,
+): (event: KeyboardEvent) => void {
   const focus = (): void => card.current?.querySelector<HTMLElement>(".question")?.focus();
   useLayoutEffect(() => {
     if (!document.activeElement?.matches("input:not([type=checkbox]), select")) focus();
   }, [name]);
   useKeys((key) => {
-    if (key === "e") return () => card.current?.querySelector<HTMLElement>("[data-change]")?.click();
+    if (key === "e")
+      return () => card.current?.querySelector<HTMLElement>("[data-change]")?.click();
     if (!/^[1-9]$/.test(key)) return undefined;
-    return () => card.current?.querySelectorAll<HTMLElement>(".aimed :is(button, input, select, textarea)")[Number(key) - 1]?.focus();
+    return () =>
+      card.current
+        ?.querySelectorAll<HTMLElement>(".aimed :is(button, input, select, textarea)")
+        [Number(key) - 1]?.focus();
   });
   return ({ key }) => {
     if (key === "Escape") focus();
   };
 }
 
-function Desk({ list, readMore }: { readonly list: QuestionList; readonly readMore: (() => void) | undefined }) {
+function Desk({
+  list,
+  readMore,
+}: {
+  readonly list: QuestionList;
+  readonly readMore: (() => void) | undefined;
+}) {
   const { open, shown, at, choose, receipts, note, previous, next } = useChoice(list.questions);
   const card = useRef<HTMLElement>(null);
   const leaveAnswer = useFocus(card, shown && nameOf(shown));
   const mayAnswer = useMay("answer");
   const later = list.total - list.questions.length;
-  useKeys((key) => (key === "j" ? () => choose(next ?? shown) : key === "k" ? () => choose(previous ?? shown) : undefined));
+  useKeys((key) =>
+    key === "j"
+      ? () => choose(next ?? shown)
+      : key === "k"
+        ? () => choose(previous ?? shown)
+        : undefined,
+  );
   useEffect(() => {
     if (later > 0 && at >= open.length - AHEAD) readMore?.();
   }, [at]);
@@ -142,14 +182,20 @@ function Desk({ list, readMore }: { readonly list: QuestionList; readonly readMo
         ) : (
           <>
             <p class="field-line">
-              <button type="button" disabled={previous === undefined} onClick={() => choose(previous)}>
+              <button
+                type="button"
+                disabled={previous === undefined}
+                onClick={() => choose(previous)}
+              >
                 Previous
               </button>
               <button type="button" disabled={next === undefined} onClick={() => choose(next)}>
                 Next
               </button>
               <span class="quiet">
-                {at < 0 ? plural(open.length + later, "open question") : `${whole(at + 1)} of ${whole(open.length + later)}`}
+                {at < 0
+                  ? plural(open.length + later, "open question")
+                  : `${whole(at + 1)} of ${whole(open.length + later)}`}
               </span>
             </p>
             <Question
@@ -161,8 +207,8 @@ function Desk({ list, readMore }: { readonly list: QuestionList; readonly readMo
             />
             {mayAnswer ? (
               <p class="quiet only-wide keys-line">
-                <kbd>j</kbd> <kbd>k</kbd> next, previous · <kbd>1</kbd> … <kbd>9</kbd> go to an answer · <kbd>Enter</kbd> send it ·{" "}
-                <kbd>e</kbd> change arguments
+                <kbd>j</kbd> <kbd>k</kbd> next, previous · <kbd>1</kbd> … <kbd>9</kbd> go to an
+                answer · <kbd>Enter</kbd> send it · <kbd>e</kbd> change arguments
               </p>
             ) : null}
           </>
@@ -198,12 +244,16 @@ function Desk({ list, readMore }: { readonly list: QuestionList; readonly readMo
 
 function QuestionsOf({ agent }: { readonly agent: string }) {
   const [limit, setLimit] = useState(PAGE);
-  const answer = useAnswer<QuestionList>(withQuery("/v1/questions", { agent, limit }), useStore(questionNews));
+  const answer = useAnswer<QuestionList>(
+    withQuery("/v1/questions", { agent, limit }),
+    useStore(questionNews),
+  );
   // The shorter list stays while the longer one is read.
   const known = useRef<QuestionList | undefined>(undefined);
   known.current = answer.value ?? known.current;
   const most = limits.QUESTIONS_LISTED_MAX;
-  const readMore = (): void => setLimit(Math.max(limit, Math.min(most, 2 * (known.current?.questions.length ?? 0))));
+  const readMore = (): void =>
+    setLimit(Math.max(limit, Math.min(most, 2 * (known.current?.questions.length ?? 0))));
   return (
     <Answered answer={{ ...answer, value: known.current }} what="questions">
       {(list) => <Desk list={list} readMore={limit < most ? readMore : undefined} />}
@@ -218,7 +268,11 @@ export function InboxView({ agent }: { readonly agent: string }) {
     <div class="stack is-tight">
       <div class="filters">
         <h1>Inbox</h1>
-        <select aria-label="Agent" value={agent} onChange={(event) => location.replace(hrefs.inbox(event.currentTarget.value))}>
+        <select
+          aria-label="Agent"
+          value={agent}
+          onChange={(event) => location.replace(hrefs.inbox(event.currentTarget.value))}
+        >
           <option value="">every agent ({whole(total)})</option>
           {[...agents, ...(isMissing ? [{ agent, questions: 0 }] : [])].map((one) => (
             <option key={one.agent} value={one.agent}>

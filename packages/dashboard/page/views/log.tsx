@@ -14,11 +14,25 @@ interface Line {
   readonly fields: string;
 }
 
-const TONES: Readonly<Record<string, Line["tone"]>> = { 40: "warn", warn: "warn", 50: "bad", error: "bad", 60: "bad", fatal: "bad" };
+const TONES: Readonly<Record<string, Line["tone"]>> = {
+  40: "warn",
+  warn: "warn",
+  50: "bad",
+  error: "bad",
+  60: "bad",
+  fatal: "bad",
+};
 
 /** A line that the logger did not write is mostly the last word of a process. */
 function lineOf(text: string): Line {
-  const { msg, time, level, pid: _pid, hostname: _host, ...rest } = (parsedJson(text) ?? {}) as Readonly<Record<string, Json>>;
+  const {
+    msg,
+    time,
+    level,
+    pid: _pid,
+    hostname: _host,
+    ...rest
+  } = (parsedJson(text) ?? {}) as Readonly<Record<string, Json>>;
   if (msg === undefined) return { at: "", tone: "warn", text, fields: "" };
   const at = typeof time === "string" || typeof time === "number" ? exactTime(time) : "";
   const fields = Object.entries(rest)
@@ -30,13 +44,16 @@ function lineOf(text: string): Line {
 export function LogView({ id }: { readonly id: string }) {
   const answer = useAnswer<Log>(`/v1/logs/${encodeURIComponent(id)}`);
   const [isNarrowed, narrow] = useState(false);
-  const lines = (answer.value?.lines ?? []).map(lineOf).filter(({ tone }) => !isNarrowed || tone !== "off");
+  const lines = (answer.value?.lines ?? [])
+    .map(lineOf)
+    .filter(({ tone }) => !isNarrowed || tone !== "off");
   return (
     <div class="stack is-tight">
       <div class="filters">
         <h1>Log of {id}</h1>
         <label class="switch">
-          <input type="checkbox" checked={isNarrowed} onChange={() => narrow(!isNarrowed)} /> Only warnings and errors
+          <input type="checkbox" checked={isNarrowed} onChange={() => narrow(!isNarrowed)} /> Only
+          warnings and errors
         </label>
         <button type="button" onClick={answer.again}>
           Read again

@@ -1,4 +1,7 @@
-/** Shows whether the cluster is healthy: a summary, what needs a person, figures with their last ten minutes, coordinators and workers. */
+/**
+ * Shows whether the cluster is healthy: a summary, what needs a person, figures with their last ten
+ * minutes, coordinators and workers.
+ */
 import type { ClusterView, OverviewView as Overview, Sample } from "@triad/protocol/words";
 import { duration, number, plural, whole } from "../format.ts";
 import { differing, faultsOf, type Health, isCompared, type Need, tasksInNeed } from "../health.ts";
@@ -69,8 +72,17 @@ function Needs({ of: needs }: { readonly of: readonly Need[] }) {
   );
 }
 
-/** The questions come after faults of the cluster, which are rare, and before what changes often: nothing should move them. */
-function Attention({ view, known }: { readonly view: Overview; readonly known: readonly Sample[] }) {
+/**
+ * The questions come after faults of the cluster, which are rare, and before what changes often:
+ * nothing should move them.
+ */
+function Attention({
+  view,
+  known,
+}: {
+  readonly view: Overview;
+  readonly known: readonly Sample[];
+}) {
   return (
     <section class="needs" aria-labelledby="needs">
       <h2 id="needs">Needs attention</h2>
@@ -139,7 +151,10 @@ function Figures({ view, known }: { readonly view: Overview; readonly known: rea
   const { sample, cluster } = view;
   const forModels = (cluster.models ?? []).reduce((sum, { waiting }) => sum + waiting, 0);
   const overSeconds = `mean of ${RATE_SECONDS} s`;
-  const pairs = { steps: perSecond(mean(recent, ({ steps }) => steps)), handoffs: perSecond(mean(recent, ({ handoffs }) => handoffs)) };
+  const pairs = {
+    steps: perSecond(mean(recent, ({ steps }) => steps)),
+    handoffs: perSecond(mean(recent, ({ handoffs }) => handoffs)),
+  };
   return (
     <section aria-labelledby="figures">
       <h2 id="figures">Activity</h2>
@@ -201,7 +216,13 @@ function Figures({ view, known }: { readonly view: Overview; readonly known: rea
   );
 }
 
-function Fact({ name, children }: { readonly name: string; readonly children: preact.ComponentChildren }) {
+function Fact({
+  name,
+  children,
+}: {
+  readonly name: string;
+  readonly children: preact.ComponentChildren;
+}) {
   return (
     <div>
       <dt>{name}</dt>
@@ -210,7 +231,13 @@ function Fact({ name, children }: { readonly name: string; readonly children: pr
   );
 }
 
-function CoordinatorCard({ view, one }: { readonly view: Overview; readonly one: ClusterView["coordinators"][number] }) {
+function CoordinatorCard({
+  view,
+  one,
+}: {
+  readonly view: Overview;
+  readonly one: ClusterView["coordinators"][number];
+}) {
   const newest = Math.max(...view.cluster.coordinators.map(({ commitIndex }) => commitIndex));
   const isDown = one.role === "down";
   const behind = Math.max(0, newest - one.appliedIndex);
@@ -219,7 +246,17 @@ function CoordinatorCard({ view, one }: { readonly view: Overview; readonly one:
     <article class={`card node ${isDown ? "is-down" : ""}`}>
       <header>
         <h3>{one.id}</h3>
-        <Badge tone={isDown ? "bad" : one.role === "leader" ? "ok" : one.role === "candidate" ? "warn" : "run"}>
+        <Badge
+          tone={
+            isDown
+              ? "bad"
+              : one.role === "leader"
+                ? "ok"
+                : one.role === "candidate"
+                  ? "warn"
+                  : "run"
+          }
+        >
           {one.learner === true && !isDown ? "learner" : one.role}
         </Badge>
       </header>
@@ -265,7 +302,13 @@ function CoordinatorCard({ view, one }: { readonly view: Overview; readonly one:
   );
 }
 
-function WorkerCard({ one, lagMs }: { readonly one: ClusterView["workers"][number]; readonly lagMs: number | undefined }) {
+function WorkerCard({
+  one,
+  lagMs,
+}: {
+  readonly one: ClusterView["workers"][number];
+  readonly lagMs: number | undefined;
+}) {
   const tone = one.state === "up" ? "ok" : one.state === "draining" ? "warn" : "bad";
   return (
     <article class={`card node ${one.state === "down" ? "is-down" : ""}`}>

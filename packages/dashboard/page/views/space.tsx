@@ -11,7 +11,13 @@ export function SpaceSheet({ view: { space, open, waiting } }: { readonly view: 
       <header class="view-head">
         <h1>{space}</h1>
         <p class="quiet">
-          {open === 0 ? "No open tasks" : <a href={hrefs.tasks({ status: ["running", "waiting"] })}>{plural(open, "open task")}</a>}
+          {open === 0 ? (
+            "No open tasks"
+          ) : (
+            <a href={hrefs.tasks({ status: ["running", "waiting"] })}>
+              {plural(open, "open task")}
+            </a>
+          )}
           {waiting === 0 ? "" : `, ${waiting} waiting for a person`}
         </p>
       </header>

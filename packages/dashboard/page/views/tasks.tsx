@@ -1,4 +1,7 @@
-/** The task list. It handles thousands of tasks: it draws only visible rows, reads page by page, and updates without moving rows under the mouse. */
+/**
+ * The task list. It handles thousands of tasks: it draws only visible rows, reads page by page, and
+ * updates without moving rows under the mouse.
+ */
 import type { AgentView, TaskRow, TaskView } from "@triad/protocol/words";
 import { questionWords, RATING_SCORE, TASK_STATUSES } from "@triad/protocol/words";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
@@ -28,15 +31,20 @@ const NARROW = "(max-width: 720px)";
 const NOTE_LENGTH = 200;
 const ROW_HEIGHT = { wide: 45, narrow: 82 } as const;
 
-/** The filter's text while it is typed. The address is updated when typing pauses, and other changes of the address are taken over. */
+/**
+ * The filter's text while it is typed. The address is updated when typing pauses, and other changes
+ * of the address are taken over.
+ */
 function useTyped(filter: Filter, go: (change: Partial<Filter>) => void) {
   const [text, setText] = useState(filter.q);
   const typing = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
   const latest = useRef(go);
   latest.current = go;
   useEffect(() => {
-    // Does not replace the text while someone types, or only because the address drops a trailing space.
-    if (typing.current === undefined) setText((before) => (before.trim() === filter.q ? before : filter.q));
+    // Does not replace the text while someone types, or only because the address drops a trailing
+    // space.
+    if (typing.current === undefined)
+      setText((before) => (before.trim() === filter.q ? before : filter.q));
   }, [filter.q]);
   useEffect(() => () => clearTimeout(typing.current), []);
   const type = (event: Event): void => {
@@ -45,7 +53,8 @@ function useTyped(filter: Filter, go: (change: Partial<Filter>) => void) {
     clearTimeout(typing.current);
     typing.current = setTimeout(() => {
       typing.current = undefined;
-      // The reader may have left the list meanwhile and must not be brought back. The address already shows that.
+      // The reader may have left the list meanwhile and must not be brought back. The address
+      // already shows that.
       if (parseRoute(location.hash).view === "tasks") latest.current({ q: value.trim() });
     }, TYPING_MS);
   };
@@ -56,11 +65,21 @@ function useTyped(filter: Filter, go: (change: Partial<Filter>) => void) {
 const AGENTS_MAX = 200;
 
 /** Links from the table of scores name other scores than the rating. */
-function LowChip({ low, choose }: { readonly low: string | undefined; readonly choose: (low: string | undefined) => void }) {
+function LowChip({
+  low,
+  choose,
+}: {
+  readonly low: string | undefined;
+  readonly choose: (low: string | undefined) => void;
+}) {
   const isOn = low !== undefined;
   return (
     <label class={`chip ${isOn ? "is-on" : ""}`}>
-      <input type="checkbox" checked={isOn} onChange={() => choose(isOn ? undefined : RATING_SCORE)} />
+      <input
+        type="checkbox"
+        checked={isOn}
+        onChange={() => choose(isOn ? undefined : RATING_SCORE)}
+      />
       <Shape tone="bad" /> {isOn && low !== RATING_SCORE ? low : "rated"} below {LOW_SCORE}
     </label>
   );
@@ -68,19 +87,23 @@ function LowChip({ low, choose }: { readonly low: string | undefined; readonly c
 
 function Filters({ filter }: { readonly filter: Filter }) {
   const seesAll = useSeesAll();
-  const { value, error } = useAnswer<{ readonly agents: readonly AgentView[]; readonly total: number }>(
-    seesAll ? `/v1/agents?limit=${AGENTS_MAX}` : undefined,
-  );
+  const { value, error } = useAnswer<{
+    readonly agents: readonly AgentView[];
+    readonly total: number;
+  }>(seesAll ? `/v1/agents?limit=${AGENTS_MAX}` : undefined);
   const go = (change: Partial<Filter>): void => {
     location.replace(hrefs.tasks({ ...filter, ...change }));
   };
   const toggle = (status: string): void => {
     const has = filter.status.includes(status);
-    go({ status: has ? filter.status.filter((one) => one !== status) : [...filter.status, status] });
+    go({
+      status: has ? filter.status.filter((one) => one !== status) : [...filter.status, status],
+    });
   };
   const { text, type } = useTyped(filter, go);
   const names = (value?.agents ?? []).map(({ id }) => id);
-  const known = filter.agent === "" || names.includes(filter.agent) ? names : [...names, filter.agent];
+  const known =
+    filter.agent === "" || names.includes(filter.agent) ? names : [...names, filter.agent];
   return (
     <search>
       <form class="filters" aria-label="Tasks" onSubmit={(event) => event.preventDefault()}>
@@ -88,34 +111,52 @@ function Filters({ filter }: { readonly filter: Filter }) {
           <legend class="only-read">Status</legend>
           {TASK_STATUSES.map((status) => (
             <label key={status} class={`chip ${filter.status.includes(status) ? "is-on" : ""}`}>
-              <input type="checkbox" checked={filter.status.includes(status)} onChange={() => toggle(status)} />
+              <input
+                type="checkbox"
+                checked={filter.status.includes(status)}
+                onChange={() => toggle(status)}
+              />
               <Shape tone={toneOf(status)} /> {status}
             </label>
           ))}
         </fieldset>
         <label class={`chip ${filter.refused === true ? "is-on" : ""}`}>
-          <input type="checkbox" checked={filter.refused === true} onChange={() => go({ refused: filter.refused !== true })} />
+          <input
+            type="checkbox"
+            checked={filter.refused === true}
+            onChange={() => go({ refused: filter.refused !== true })}
+          />
           <Shape tone={toneOf("refused")} /> only refused
         </label>
         <LowChip low={filter.low} choose={(low) => go({ low })} />
         {seesAll ? (
           <label class="field">
             <span class="only-read">Agent</span>
-            <select value={filter.agent} onChange={(event) => go({ agent: event.currentTarget.value })}>
+            <select
+              value={filter.agent}
+              onChange={(event) => go({ agent: event.currentTarget.value })}
+            >
               <option value="">every agent</option>
               {known.map((name) => (
                 <option key={name} value={name}>
                   {name}
                 </option>
               ))}
-              {error === undefined ? null : <option disabled>the other agents can't be read</option>}
-              {value === undefined || value.total <= AGENTS_MAX ? null : <option disabled>{whole(value.total - AGENTS_MAX)} more</option>}
+              {error === undefined ? null : (
+                <option disabled>the other agents can't be read</option>
+              )}
+              {value === undefined || value.total <= AGENTS_MAX ? null : (
+                <option disabled>{whole(value.total - AGENTS_MAX)} more</option>
+              )}
             </select>
           </label>
         ) : null}
         <label class="field">
           <span class="only-read">Time</span>
-          <select value={filter.since ?? ""} onChange={(event) => go({ since: event.currentTarget.value })}>
+          <select
+            value={filter.since ?? ""}
+            onChange={(event) => go({ since: event.currentTarget.value })}
+          >
             <option value="">any time</option>
             {Object.entries(SPANS).map(([word, { name }]) => (
               <option key={word} value={word}>
@@ -126,23 +167,36 @@ function Filters({ filter }: { readonly filter: Filter }) {
         </label>
         <label class="field grows">
           <span class="only-read">Text</span>
-          <input type="search" placeholder="Text, answer, fact, id or error" value={text} onInput={type} maxLength={200} />
+          <input
+            type="search"
+            placeholder="Text, answer, fact, id or error"
+            value={text}
+            onInput={type}
+            maxLength={200}
+          />
         </label>
       </form>
     </search>
   );
 }
 
-/** A click anywhere in the row opens the task, except on its links and buttons or while text is selected. */
+/**
+ * A click anywhere in the row opens the task, except on its links and buttons or while text is
+ * selected.
+ */
 function openRow(event: MouseEvent, href: string): void {
   const isOwn = (event.target as Element).closest("a, button") !== null;
   if (!isOwn && getSelection()?.isCollapsed !== false) location.hash = href;
 }
 
 function Row({ row, index }: { readonly row: TaskRow; readonly index: number }) {
-  const via = row.firstAgent === row.lastAgent || row.firstAgent === null ? row.lastAgent : `${row.firstAgent} → ${row.lastAgent}`;
+  const via =
+    row.firstAgent === row.lastAgent || row.firstAgent === null
+      ? row.lastAgent
+      : `${row.firstAgent} → ${row.lastAgent}`;
   const href = hrefs.conversation(row.conversation, row.task);
-  const took = row.endedAt === undefined ? undefined : Date.parse(row.endedAt) - Date.parse(row.openedAt);
+  const took =
+    row.endedAt === undefined ? undefined : Date.parse(row.endedAt) - Date.parse(row.openedAt);
   return (
     <tr aria-rowindex={index + 2} data-task={row.task} onClick={(event) => openRow(event, href)}>
       <td class="col-status">
@@ -159,7 +213,11 @@ function Row({ row, index }: { readonly row: TaskRow; readonly index: number }) 
           {row.input === "" ? "(empty)" : row.input}
         </a>
         {row.error === undefined ? null : (
-          <span class="tone-bad row-note" title={`${row.error.code}: ${row.error.message}`} dir="auto">
+          <span
+            class="tone-bad row-note"
+            title={`${row.error.code}: ${row.error.message}`}
+            dir="auto"
+          >
             {row.error.message || row.error.code}
           </span>
         )}
@@ -204,7 +262,8 @@ interface TableProps {
   readonly onNearEnd: () => void;
 }
 
-const taskOf = (element: Element | null): string | undefined => element?.closest("tr")?.dataset["task"];
+const taskOf = (element: Element | null): string | undefined =>
+  element?.closest("tr")?.dataset["task"];
 
 function Table({ rows, isWhole, position, onNearEnd }: TableProps) {
   const box = useRef<HTMLDivElement>(null);
@@ -216,7 +275,9 @@ function Table({ rows, isWhole, position, onNearEnd }: TableProps) {
     position.scrolled = element.scrollTop;
     setSight({ scrolled: element.scrollTop, height: element.clientHeight });
   };
-  const links = (): HTMLElement[] => [...(box.current?.querySelectorAll<HTMLElement>(".col-input a") ?? [])];
+  const links = (): HTMLElement[] => [
+    ...(box.current?.querySelectorAll<HTMLElement>(".col-input a") ?? []),
+  ];
   useLayoutEffect(() => {
     box.current?.scrollTo(0, position.scrolled);
     links()
@@ -234,7 +295,12 @@ function Table({ rows, isWhole, position, onNearEnd }: TableProps) {
     addEventListener("resize", look);
     return () => removeEventListener("resize", look);
   }, []);
-  const { first, end, roomAbove, roomBelow } = windowOf(rows.length, rowHeight, sight.scrolled, sight.height);
+  const { first, end, roomAbove, roomBelow } = windowOf(
+    rows.length,
+    rowHeight,
+    sight.scrolled,
+    sight.height,
+  );
   useEffect(() => {
     if (end >= rows.length - ROWS_AHEAD) onNearEnd();
   });
@@ -243,7 +309,9 @@ function Table({ rows, isWhole, position, onNearEnd }: TableProps) {
       class="table-box"
       ref={box}
       onScroll={look}
-      onClickCapture={({ target }) => Object.assign(position, { task: taskOf(target as Element) ?? "" })}
+      onClickCapture={({ target }) =>
+        Object.assign(position, { task: taskOf(target as Element) ?? "" })
+      }
       tabIndex={0}
       aria-label="List of tasks, scrolls"
     >
@@ -273,9 +341,14 @@ function Table({ rows, isWhole, position, onNearEnd }: TableProps) {
   );
 }
 
-/** Whoever has the id of an old task does not wait for the search through all newer ones. If there is no such task, the search says so. */
+/**
+ * Whoever has the id of an old task does not wait for the search through all newer ones. If there
+ * is no such task, the search says so.
+ */
 function NamedTask({ id }: { readonly id: string }) {
-  const { value } = useAnswer<TaskView>(/^t-\S{12,}$/.test(id) ? `/v1/tasks/${encodeURIComponent(id)}` : undefined);
+  const { value } = useAnswer<TaskView>(
+    /^t-\S{12,}$/.test(id) ? `/v1/tasks/${encodeURIComponent(id)}` : undefined,
+  );
   return value === undefined ? null : (
     <p>
       <a href={hrefs.conversation(value.conversation, value.task)}>Open task {value.task}</a>{" "}
@@ -319,15 +392,26 @@ export function TasksView(filter: Filter) {
           </button>
         ) : null}
       </div>
-      {paging.state === "failed" && shown.length === 0 ? <Failed error={paging.error} onRetry={readAnew} /> : null}
+      {paging.state === "failed" && shown.length === 0 ? (
+        <Failed error={paging.error} onRetry={readAnew} />
+      ) : null}
       {isFirst ? <Loading what={paging.examined === 0 ? "tasks" : `tasks, ${searched}`} /> : null}
       {shown.length === 0 && paging.state === "end" ? (
         <Empty title={isFiltered ? "No tasks found" : "No tasks yet"}>
-          {isFiltered ? <a href={hrefs.tasks()}>Show all tasks</a> : maySubmit ? <a href={hrefs.try()}>Try one</a> : null}
+          {isFiltered ? (
+            <a href={hrefs.tasks()}>Show all tasks</a>
+          ) : maySubmit ? (
+            <a href={hrefs.try()}>Try one</a>
+          ) : null}
         </Empty>
       ) : null}
       {shown.length > 0 ? (
-        <Table rows={shown} isWhole={paging.state === "end"} position={position} onNearEnd={() => paging.state === "more" && readOn()} />
+        <Table
+          rows={shown}
+          isWhole={paging.state === "end"}
+          position={position}
+          onNearEnd={() => paging.state === "more" && readOn()}
+        />
       ) : null}
       {shown.length > 0 ? (
         <p class="quiet" role="status">

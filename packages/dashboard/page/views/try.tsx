@@ -1,4 +1,7 @@
-/** A chat to try agents. Its conversation is in the address and its turns are in the cluster, so it can be reloaded and passed on. */
+/**
+ * A chat to try agents. Its conversation is in the address and its turns are in the cluster, so it
+ * can be reloaded and passed on.
+ */
 import {
   type AcceptedTask,
   type ConversationView,
@@ -47,7 +50,8 @@ function useEnd(messages: number) {
     if (element === null) return undefined;
     let height = 0;
     const observer = new ResizeObserver(() => {
-      if (element.scrollTop + element.clientHeight >= height - NEAR_PIXELS) element.scrollTop = element.scrollHeight;
+      if (element.scrollTop + element.clientHeight >= height - NEAR_PIXELS)
+        element.scrollTop = element.scrollHeight;
       height = element.scrollHeight;
     });
     for (const child of element.children) observer.observe(child);
@@ -56,12 +60,28 @@ function useEnd(messages: number) {
   return box;
 }
 
-function Turns({ conversation, accepted }: { readonly conversation: string; readonly accepted: readonly Accepted[] }) {
+function Turns({
+  conversation,
+  accepted,
+}: {
+  readonly conversation: string;
+  readonly accepted: readonly Accepted[];
+}) {
   const [count, setCount] = useState(TURNS_SHOWN);
-  const version = useChanges((row) => row.conversation === conversation, READ_EVERY_MS, conversation);
-  const { value, error, again } = useAnswer<TimelineView>(`/v1/conversations/${encodeURIComponent(conversation)}/timeline`, version);
+  const version = useChanges(
+    (row) => row.conversation === conversation,
+    READ_EVERY_MS,
+    conversation,
+  );
+  const { value, error, again } = useAnswer<TimelineView>(
+    `/v1/conversations/${encodeURIComponent(conversation)}/timeline`,
+    version,
+  );
   const last = Math.min(EVENTS_MAX, EVENTS_OF_TURN * (count + accepted.length));
-  const said = useAnswer<ConversationView>(`/v1/conversations/${encodeURIComponent(conversation)}?last=${last}`, version);
+  const said = useAnswer<ConversationView>(
+    `/v1/conversations/${encodeURIComponent(conversation)}?last=${last}`,
+    version,
+  );
   // The earlier page stays while a longer one is read.
   const events = useRef<readonly TranscriptEvent[]>([]);
   events.current = said.value?.events ?? events.current;
@@ -71,8 +91,15 @@ function Turns({ conversation, accepted }: { readonly conversation: string; read
   );
   const known = value?.tasks ?? [];
   // The timeline has only the last tasks, so only messages after those can be new.
-  const turns = [...known, ...accepted.slice(accepted.findLastIndex(({ task }) => known.some((one) => one.task === task)) + 1)];
-  const followed = turns.find(({ status }) => status === "running") ?? turns.findLast(({ status }) => status === "waiting");
+  const turns = [
+    ...known,
+    ...accepted.slice(
+      accepted.findLastIndex(({ task }) => known.some((one) => one.task === task)) + 1,
+    ),
+  ];
+  const followed =
+    turns.find(({ status }) => status === "running") ??
+    turns.findLast(({ status }) => status === "waiting");
   const hidden = turns.length - count - accepted.length;
   return (
     <section ref={useEnd(accepted.length)} class="turns" tabIndex={0} aria-label="Chat">
@@ -95,7 +122,11 @@ function Turns({ conversation, accepted }: { readonly conversation: string; read
             />
           ))}
         </ol>
-        {turns.length > 0 ? null : error === undefined ? <Loading what="the conversation" /> : <Failed error={error} onRetry={again} />}
+        {turns.length > 0 ? null : error === undefined ? (
+          <Loading what="the conversation" />
+        ) : (
+          <Failed error={error} onRetry={again} />
+        )}
       </div>
     </section>
   );
@@ -109,13 +140,21 @@ export interface TryProps {
 }
 
 /** Gives `take` the step's beginning, unless the new conversation has begun already. */
-function useOriginal({ conversation, task, step }: TryProps, take: (input: string, order: Order) => void) {
-  const { value: shown, error } = useAnswer<ShownStep>(task === "" ? undefined : `/v1/tasks/${encodeURIComponent(task)}/steps/${step}`);
+function useOriginal(
+  { conversation, task, step }: TryProps,
+  take: (input: string, order: Order) => void,
+) {
+  const { value: shown, error } = useAnswer<ShownStep>(
+    task === "" ? undefined : `/v1/tasks/${encodeURIComponent(task)}/steps/${step}`,
+  );
   const whole = useAnswer<ConversationView>(
-    shown === undefined || conversation !== "" ? undefined : `/v1/conversations/${encodeURIComponent(shown.conversation)}`,
+    shown === undefined || conversation !== ""
+      ? undefined
+      : `/v1/conversations/${encodeURIComponent(shown.conversation)}`,
   );
   useEffect(() => {
-    if (shown !== undefined && whole.value !== undefined) take(shown.input, orderBefore(whole.value.events, task, step, shown.agent ?? ""));
+    if (shown !== undefined && whole.value !== undefined)
+      take(shown.input, orderBefore(whole.value.events, task, step, shown.agent ?? ""));
   }, [whole.value]);
   return { original: shown, unread: error ?? whole.error };
 }
@@ -126,9 +165,13 @@ function Original({ step }: { readonly step: ShownStep }) {
     <section class="said" aria-labelledby="original">
       <h2 id="original">The original</h2>
       <p class="quiet">
-        <strong>{step.agent}</strong> · <a href={hrefs.conversation(step.conversation, step.task, step.n)}>step {step.n}</a>
+        <strong>{step.agent}</strong> ·{" "}
+        <a href={hrefs.conversation(step.conversation, step.task, step.n)}>step {step.n}</a>
       </p>
-      <LongText text={(isCommitted(step) ? step.output : step.error?.message) || "No answer."} label="Original answer" />
+      <LongText
+        text={(isCommitted(step) ? step.output : step.error?.message) || "No answer."}
+        label="Original answer"
+      />
     </section>
   );
 }
@@ -137,7 +180,10 @@ function useMessage({ conversation, task, step }: TryProps) {
   const [input, setInput] = useState("");
   const [order, setOrder] = useState(NO_ORDER);
   const [accepted, setAccepted] = useState<readonly Accepted[]>([]);
-  const [{ isSending = false, error }, setState] = useState<{ readonly isSending?: boolean; readonly error?: unknown }>({});
+  const [{ isSending = false, error }, setState] = useState<{
+    readonly isSending?: boolean;
+    readonly error?: unknown;
+  }>({});
   const { fields, problem } = readOrder(order);
   const request = { input, ...fields, ...(conversation === "" ? {} : { conversation }) };
   /** A message that is sent again after an error keeps its key, because the cluster may have it. */
@@ -146,11 +192,21 @@ function useMessage({ conversation, task, step }: TryProps) {
     if (problem !== undefined) throw new Error(problem);
     const { hash } = location;
     const space = spaceOf(conversation);
-    const upload = (file: File) => ask<FileView>(withQuery("/v1/files", { name: file.name, space }), { method: "POST", body: file });
-    const whole = order.files.length === 0 ? request : { ...request, files: await Promise.all(order.files.map(upload)) };
+    const upload = (file: File) =>
+      ask<FileView>(withQuery("/v1/files", { name: file.name, space }), {
+        method: "POST",
+        body: file,
+      });
+    const whole =
+      order.files.length === 0
+        ? request
+        : { ...request, files: await Promise.all(order.files.map(upload)) };
     const key = keys.current.get(JSON.stringify(whole)) ?? idempotencyKey();
     keys.current.set(JSON.stringify(whole), key);
-    const made = await ask<AcceptedTask>("/v1/tasks?follow=true", { method: "POST", body: { ...whole, idempotencyKey: key } });
+    const made = await ask<AcceptedTask>("/v1/tasks?follow=true", {
+      method: "POST",
+      body: { ...whole, idempotencyKey: key },
+    });
     keys.current.clear();
     setAccepted((before) => [...before, { ...made, input, status: "running" }]);
     setInput((typed) => (typed.startsWith(input) ? typed.slice(input.length) : typed));
@@ -172,7 +228,8 @@ function useMessage({ conversation, task, step }: TryProps) {
 
 export function TryView(props: TryProps) {
   const { conversation, task } = props;
-  const { request, setInput, order, setOrder, accepted, isSending, error, submit } = useMessage(props);
+  const { request, setInput, order, setOrder, accepted, isSending, error, submit } =
+    useMessage(props);
   const { original, unread } = useOriginal(props, (input, before) => {
     setInput(input);
     setOrder(before);
@@ -183,7 +240,13 @@ export function TryView(props: TryProps) {
   const hasKeys = !matchMedia("(pointer: coarse)").matches;
   useLayoutEffect(() => (hasKeys ? field.current?.focus() : undefined), [conversation]);
   const keys = (event: KeyboardEvent): void => {
-    if (event.key === "Enter" && (hasKeys || event.ctrlKey) && !event.shiftKey && !event.isComposing) submit(event);
+    if (
+      event.key === "Enter" &&
+      (hasKeys || event.ctrlKey) &&
+      !event.shiftKey &&
+      !event.isComposing
+    )
+      submit(event);
     if (event.key === "Escape" && !event.isComposing) field.current?.blur();
   };
   return (
@@ -201,13 +264,25 @@ export function TryView(props: TryProps) {
           )}
         </div>
         {conversation === "" ? (
-          <Empty title={task === "" ? "Talk to your team" : "This begins a new conversation. The original stays as it is"}>
+          <Empty
+            title={
+              task === ""
+                ? "Talk to your team"
+                : "This begins a new conversation. The original stays as it is"
+            }
+          >
             <p>Each message is a real task: models are paid, and tools are called.</p>
           </Empty>
         ) : (
-          <Turns key={conversation} conversation={conversation} accepted={accepted.filter((one) => one.conversation === conversation)} />
+          <Turns
+            key={conversation}
+            conversation={conversation}
+            accepted={accepted.filter((one) => one.conversation === conversation)}
+          />
         )}
-        {unread === undefined ? null : <Failed error={unread} note="The original step can't be read." />}
+        {unread === undefined ? null : (
+          <Failed error={unread} note="The original step can't be read." />
+        )}
         {error === undefined ? null : <Failed error={error} note="The message was not accepted." />}
         <form class="composer" onSubmit={submit}>
           <textarea

@@ -1,4 +1,7 @@
-/** Costs and errors by agent, model and day. A click on an agent or a model narrows all tables to it. */
+/**
+ * Costs and errors by agent, model and day. A click on an agent or a model narrows all tables to
+ * it.
+ */
 import type { UsageReport, UsageRow, UsageSums } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
 import { costWords, percent, plural, whole } from "../format.ts";
@@ -11,12 +14,23 @@ import { hrefs, type UsageChoice, withQuery } from "../route.ts";
 
 const READ_EVERY_MS = 10_000;
 const ROWS_SHOWN = 15;
-const SPANS = { 1: "today", 7: "last 7 days", 30: "last 30 days", 90: "last 90 days", 365: "last 365 days" };
+const SPANS = {
+  1: "today",
+  7: "last 7 days",
+  30: "last 30 days",
+  90: "last 90 days",
+  365: "last 365 days",
+};
 
 type Sum = keyof UsageSums;
 const TITLES: Readonly<Record<Sum, string>> = {
-  ...{ costUsd: "Cost", failedAttempts: "Failed attempts", steps: "Steps", failedCalls: "Failed calls", calls: "Model calls" },
-  ...{ tokensIn: "Tokens in", tokensOut: "Tokens out" },
+  costUsd: "Cost",
+  failedAttempts: "Failed attempts",
+  steps: "Steps",
+  failedCalls: "Failed calls",
+  calls: "Model calls",
+  tokensIn: "Tokens in",
+  tokensOut: "Tokens out",
 };
 const ALL_SUMS = Object.keys(TITLES) as readonly Sum[];
 const MODEL_SUMS = ALL_SUMS.filter((sum) => sum !== "steps" && sum !== "failedAttempts");
@@ -48,7 +62,11 @@ function Sums({ of, rows, sums, hrefOf }: SumsProps) {
     if (row[sum] === 0 || !sum.startsWith("failed")) return whole(row[sum]);
     if (of !== "Agent") return <span class="tone-bad">{whole(row[sum])}</span>;
     return (
-      <a class="tone-bad" href={hrefs.tasks({ status: ["failed"], agent: row.name })} title="Its failed tasks">
+      <a
+        class="tone-bad"
+        href={hrefs.tasks({ status: ["failed"], agent: row.name })}
+        title="Its failed tasks"
+      >
         {whole(row[sum])}
       </a>
     );
@@ -62,7 +80,12 @@ function Sums({ of, rows, sums, hrefOf }: SumsProps) {
             <tr>
               <th scope="col">{of}</th>
               {sums.map((sum) => (
-                <th key={sum} scope="col" class="num" aria-sort={sum === sortedBy ? "descending" : undefined}>
+                <th
+                  key={sum}
+                  scope="col"
+                  class="num"
+                  aria-sort={sum === sortedBy ? "descending" : undefined}
+                >
                   <button type="button" onClick={() => sort(sum === sortedBy ? undefined : sum)}>
                     {TITLES[sum]}
                     {sum === sortedBy ? " ↓" : ""}
@@ -116,15 +139,26 @@ function Report({
 }) {
   if (days.length === 0) return <Empty title="No agent has worked in this time" />;
   const sums = choice.model === "" ? ALL_SUMS : MODEL_SUMS;
-  const shareOf = (part: number, all: number, what: string): string => `${percent(part / Math.max(1, all))} of ${plural(all, what)}`;
+  const shareOf = (part: number, all: number, what: string): string =>
+    `${percent(part / Math.max(1, all))} of ${plural(all, what)}`;
   const figures: readonly (readonly [Sum, string, string])[] = [
     ["costUsd", costWords(total), plural(total.tokensIn + total.tokensOut, "token")],
-    ["failedAttempts", whole(total.failedAttempts), shareOf(total.failedAttempts, total.steps + total.failedAttempts, "attempt")],
-    ["failedCalls", whole(total.failedCalls), shareOf(total.failedCalls, total.calls, "model call")],
+    [
+      "failedAttempts",
+      whole(total.failedAttempts),
+      shareOf(total.failedAttempts, total.steps + total.failedAttempts, "attempt"),
+    ],
+    [
+      "failedCalls",
+      whole(total.failedCalls),
+      shareOf(total.failedCalls, total.calls, "model call"),
+    ],
   ];
   return (
     <>
-      {incompleteUntil === undefined ? null : <p class="tone-warn">Sums up to {incompleteUntil} were removed to make room.</p>}
+      {incompleteUntil === undefined ? null : (
+        <p class="tone-warn">Sums up to {incompleteUntil} were removed to make room.</p>
+      )}
       <div class="figures">
         {figures
           .filter(([sum]) => sums.includes(sum))
@@ -136,8 +170,18 @@ function Report({
             </div>
           ))}
       </div>
-      <Sums of="Agent" rows={agents} sums={sums} hrefOf={(agent) => hrefs.usage({ ...choice, agent })} />
-      <Sums of="Model" rows={models} sums={MODEL_SUMS} hrefOf={(model) => hrefs.usage({ ...choice, model })} />
+      <Sums
+        of="Agent"
+        rows={agents}
+        sums={sums}
+        hrefOf={(agent) => hrefs.usage({ ...choice, agent })}
+      />
+      <Sums
+        of="Model"
+        rows={models}
+        sums={MODEL_SUMS}
+        hrefOf={(model) => hrefs.usage({ ...choice, model })}
+      />
       <Sums of="Day" rows={days} sums={sums} />
       <p class="quiet">Costs follow the prices that agents declare. Days are in UTC.</p>
     </>
@@ -156,14 +200,21 @@ export function UsageView(choice: UsageChoice) {
         {(["agent", "model"] as const)
           .filter((name) => choice[name] !== "")
           .map((name) => (
-            <a key={name} class="chip is-on" href={hrefs.usage({ ...choice, [name]: "" })} title={`Show every ${name}`}>
+            <a
+              key={name}
+              class="chip is-on"
+              href={hrefs.usage({ ...choice, [name]: "" })}
+              title={`Show every ${name}`}
+            >
               {name} {choice[name]} ×
             </a>
           ))}
         <select
           aria-label="Time"
           value={choice.days || "30"}
-          onChange={(event) => location.replace(hrefs.usage({ ...choice, days: event.currentTarget.value }))}
+          onChange={(event) =>
+            location.replace(hrefs.usage({ ...choice, days: event.currentTarget.value }))
+          }
         >
           {Object.entries(SPANS).map(([days, name]) => (
             <option key={days} value={days}>

@@ -20,27 +20,45 @@ const PREFIX = limits.USER_FACT_PREFIX;
 function Origin({ fact: { by, at, conversation } }: { readonly fact: UserFactView }) {
   return (
     <span class="quiet">
-      {conversation === undefined ? <bdi>{by}</bdi> : <a href={hrefs.conversation(conversation)}>{by}</a>}, <Ago at={at} />
+      {conversation === undefined ? (
+        <bdi>{by}</bdi>
+      ) : (
+        <a href={hrefs.conversation(conversation)}>{by}</a>
+      )}
+      , <Ago at={at} />
     </span>
   );
 }
 
 /** A text that would be read as another kind of value gets quotes. */
-const typed = (value: Json): string => (typeof value === "string" && typedValue(value) === value ? value : JSON.stringify(value));
+const typed = (value: Json): string =>
+  typeof value === "string" && typedValue(value) === value ? value : JSON.stringify(value);
 
-function Facts({ facts, path, onChanged }: { readonly facts: User["facts"]; readonly path: string; readonly onChanged: () => void }) {
+function Facts({
+  facts,
+  path,
+  onChanged,
+}: {
+  readonly facts: User["facts"];
+  readonly path: string;
+  readonly onChanged: () => void;
+}) {
   const [draft, setDraft] = useState({ name: "", value: "" });
   const { sent, send } = useSending(onChanged);
   const mayCorrect = useMay("answer");
-  const set = (name: string, value: Json): void => send(name, path, { method: "POST", body: { facts: { [name]: value } } });
+  const set = (name: string, value: Json): void =>
+    send(name, path, { method: "POST", body: { facts: { [name]: value } } });
   const submit = (event: Event): void => {
     event.preventDefault();
     const name = draft.name.trim();
     set(name.startsWith(PREFIX) ? name : `${PREFIX}${name}`, typedValue(draft.value));
   };
   const field = (key: "name" | "value") => ({
-    ...{ value: draft[key], required: true, autocapitalize: "off" as const },
-    onInput: (event: Event) => setDraft({ ...draft, [key]: (event.currentTarget as HTMLInputElement).value }),
+    value: draft[key],
+    required: true,
+    autocapitalize: "off" as const,
+    onInput: (event: Event) =>
+      setDraft({ ...draft, [key]: (event.currentTarget as HTMLInputElement).value }),
   });
   return (
     <section aria-labelledby="facts" class="stack">
@@ -64,7 +82,10 @@ function Facts({ facts, path, onChanged }: { readonly facts: User["facts"]; read
                   </td>
                   {mayCorrect ? (
                     <td>
-                      <button type="button" onClick={() => setDraft({ name, value: typed(fact.value) })}>
+                      <button
+                        type="button"
+                        onClick={() => setDraft({ name, value: typed(fact.value) })}
+                      >
                         Change
                       </button>{" "}
                       <button type="button" onClick={() => set(name, null)}>
@@ -91,7 +112,13 @@ function Facts({ facts, path, onChanged }: { readonly facts: User["facts"]; read
   );
 }
 
-function Exchanges({ exchanges, turn }: { readonly exchanges: User["exchanges"]; readonly turn: (before: number) => void }) {
+function Exchanges({
+  exchanges,
+  turn,
+}: {
+  readonly exchanges: User["exchanges"];
+  readonly turn: (before: number) => void;
+}) {
   const oldest = exchanges.at(-1)?.n ?? 0;
   return (
     <section aria-labelledby="remembered">
@@ -130,14 +157,18 @@ export function UserView({ user, space }: { readonly user: string; readonly spac
           User <bdi>{user}</bdi>
         </h1>
         <p class="quiet">
-          {space === "" ? "" : `In the space ${space}. `}Agents know this in all conversations of this person, if the team has{" "}
-          <code>memory</code>.
+          {space === "" ? "" : `In the space ${space}. `}Agents know this in all conversations of
+          this person, if the team has <code>memory</code>.
         </p>
       </header>
       <Answered answer={answer} what="the user">
         {({ facts, exchanges }) => (
           <>
-            <Facts facts={facts} path={withQuery("/v1/users/memory", { user, space })} onChanged={answer.again} />
+            <Facts
+              facts={facts}
+              path={withQuery("/v1/users/memory", { user, space })}
+              onChanged={answer.again}
+            />
             <Exchanges exchanges={exchanges} turn={setBefore} />
             {before === 0 ? null : (
               <p>

@@ -1,6 +1,7 @@
 /**
- * Who may use the API: keys with rights, and spaces that separate customers. Whatever belongs to a space has an id that ends with its name:
- * `t-1@acme` (ids.ts). So no record needs a field for it, and nothing can be in two spaces. From feature level 2.
+ * Who may use the API: keys with rights, and spaces that separate customers. Whatever belongs to a
+ * space has an id that ends with its name: `t-1@acme` (ids.ts). So no record needs a field for it,
+ * and nothing can be in two spaces. From feature level 2.
  */
 import { z } from "zod";
 import { BUDGET_USD_MAX, KEY_LENGTH_MAX, OPEN_TASKS_MAX } from "../limits.ts";
@@ -8,13 +9,34 @@ import { RIGHTS } from "../tasks/enums.ts";
 import { id, list, optional, type Shape, text, token, whole } from "../wire/schema-parts.ts";
 
 export const spaceLimitsSchema = z.strictObject({
-  tasks: optional(z.number().int().min(0).max(OPEN_TASKS_MAX).describe("Unfinished tasks at a time.")),
-  activeTasks: optional(z.number().int().min(0).max(OPEN_TASKS_MAX).describe("The same, without those that wait for a person.")),
+  tasks: optional(
+    z.number().int().min(0).max(OPEN_TASKS_MAX).describe("Unfinished tasks at a time."),
+  ),
+  activeTasks: optional(
+    z
+      .number()
+      .int()
+      .min(0)
+      .max(OPEN_TASKS_MAX)
+      .describe("The same, without those that wait for a person."),
+  ),
   steps: optional(
-    z.number().int().min(0).max(OPEN_TASKS_MAX).describe("Steps that run at a time, also those of called tasks. Further steps wait."),
+    z
+      .number()
+      .int()
+      .min(0)
+      .max(OPEN_TASKS_MAX)
+      .describe("Steps that run at a time, also those of called tasks. Further steps wait."),
   ),
   tasksPerMinute: optional(z.number().int().min(0).max(1e6).describe("New tasks a minute.")),
-  fileMib: optional(z.number().int().min(0).max(1e9).describe("All its files together, in MiB. Default: 10,240. From feature level 3.")),
+  fileMib: optional(
+    z
+      .number()
+      .int()
+      .min(0)
+      .max(1e9)
+      .describe("All its files together, in MiB. Default: 10,240. From feature level 3."),
+  ),
   usdPerMonth: optional(
     z
       .number()
@@ -41,7 +63,10 @@ export const addKey = z.object({
   /** It has the right `chat` too. From feature level 4. */
   chat: optional(z.literal(true)),
   lifetimeMs: optional(whole),
-  /** The digest of the key that makes this one. Revoking that one revokes this one. From feature level 3. */
+  /**
+   * The digest of the key that makes this one. Revoking that one revokes this one. From feature
+   * level 3.
+   */
   maker: optional(text(64)),
   /** When the access of its maker expires, and this key at the latest. From feature level 3. */
   until: optional(whole),
@@ -55,5 +80,10 @@ export interface RemoveKey extends Shape<typeof removeKey> {}
 /** Changes nothing but the audit log: somebody downloads a backup. From feature level 3. */
 export const noteBackup = z.object({ type: z.literal("NoteBackup"), who });
 
-export const limitSpace = z.object({ type: z.literal("LimitSpace"), space: token, limits: spaceLimitsSchema, who });
+export const limitSpace = z.object({
+  type: z.literal("LimitSpace"),
+  space: token,
+  limits: spaceLimitsSchema,
+  who,
+});
 export interface LimitSpace extends Shape<typeof limitSpace> {}

@@ -1,6 +1,6 @@
 /**
- * A task as a list of parts, for protocols that show what agents do. The list only grows. Everybody who reads it gets it from the beginning, at any time and
- * from any coordinator.
+ * A task as a list of parts, for protocols that show what agents do. The list only grows. Everybody
+ * who reads it gets it from the beginning, at any time and from any coordinator.
  */
 
 import type { EndStatus, Refusal } from "../tasks/enums.ts";
@@ -12,7 +12,10 @@ interface InStep {
   readonly step: number;
 }
 
-/** An agent begins a step. `agent` is empty for an ensemble, and may be for a step that was cancelled. */
+/**
+ * An agent begins a step. `agent` is empty for an ensemble, and may be for a step that was
+ * cancelled.
+ */
 export interface StepBegins extends InStep {
   readonly type: "step";
   readonly agent: string;
@@ -23,13 +26,19 @@ export interface TextPart extends InStep {
   readonly text: string;
 }
 
-/** The step's text so far is void, because its attempt failed. Only `kept`, the beginning of that text, still counts. */
+/**
+ * The step's text so far is void, because its attempt failed. Only `kept`, the beginning of that
+ * text, still counts.
+ */
 export interface VoidPart extends InStep {
   readonly type: "void";
   readonly kept: string;
 }
 
-/** What the step's model thinks, if its agent shows that. `text` follows the first `at` characters, and takes the place of any after them. */
+/**
+ * What the step's model thinks, if its agent shows that. `text` follows the first `at` characters,
+ * and takes the place of any after them.
+ */
 export interface ReasoningPart extends InStep {
   readonly type: "reasoning";
   readonly at: number;
@@ -110,7 +119,10 @@ export interface QuestionPart extends InStep {
   readonly schema?: Json;
   /** The tool call that needs this approval. */
   readonly call?: string;
-  /** Set if the page must run this tool. The answer is `{ output }` or `{ error }`. `isOver`: the answer follows, so it must not run again. */
+  /**
+   * Set if the page must run this tool. The answer is `{ output }` or `{ error }`. `isOver`: the
+   * answer follows, so it must not run again.
+   */
   readonly tool?: { readonly name: string; readonly input: Json; readonly isOver?: true };
   /** The task that asks: this one, or one that it has called. */
   readonly task: string;
@@ -156,14 +168,35 @@ export interface TaskEnds {
   readonly usage: Usage;
   /** The last answer of the model reached its limit of tokens. */
   readonly cutShort?: true;
-  /** A guardrail refused the message (`input`) or the answer (`output`). The output is the guardrail's text. */
+  /**
+   * A guardrail refused the message (`input`) or the answer (`output`). The output is the
+   * guardrail's text.
+   */
   readonly refusal?: Refusal;
-  /** With the status `cancelled`: the task of a newer message, which goes on with this one's work. */
+  /**
+   * With the status `cancelled`: the task of a newer message, which goes on with this one's work.
+   */
   readonly steeredBy?: string;
 }
 
-/** What `task.parts()` returns. Programs may handle each of these types in turn, so no type is ever added here. */
-export type Part = StepBegins | TextPart | VoidPart | CallPart | ResultPart | QuestionPart | AnswerPart | StepEnds | WaitsPart | TaskEnds;
+/**
+ * What `task.parts()` returns. Programs may handle each of these types in turn, so no type is ever
+ * added here.
+ */
+export type Part =
+  | StepBegins
+  | TextPart
+  | VoidPart
+  | CallPart
+  | ResultPart
+  | QuestionPart
+  | AnswerPart
+  | StepEnds
+  | WaitsPart
+  | TaskEnds;
 
-/** What `task.allParts()` returns. Later versions may add types, so pass over those that you don't know. */
+/**
+ * What `task.allParts()` returns. Later versions may add types, so pass over those that you don't
+ * know.
+ */
 export type AnyPart = Part | ReasoningPart | SourcePart | DataPart | ProgressPart | CalledPart;

@@ -1,8 +1,16 @@
-/** A task with all that a replay needs: its history, its request, and what each of its calls returned. Projects keep these as files, so the format only grows. */
+/**
+ * A task with all that a replay needs: its history, its request, and what each of its calls
+ * returned. Projects keep these as files, so the format only grows.
+ */
 import { z } from "zod";
 import { earlierMessagesSchema } from "../conversation/message-check.ts";
 import { ALL_EVENT_TYPES, REFUSALS } from "../tasks/enums.ts";
-import { observationSchema, pickSchema, requirementsSchema, taskErrorSchema } from "../tasks/task.ts";
+import {
+  observationSchema,
+  pickSchema,
+  requirementsSchema,
+  taskErrorSchema,
+} from "../tasks/task.ts";
 import { factsDeltaSchema, id, optional, type Shape, whole } from "../wire/schema-parts.ts";
 
 const event = z.object({
@@ -65,7 +73,10 @@ export const recordingSchema = z.object({
     budgetUsd: optional(z.number()),
     hasPage: optional(z.literal(true)),
   }),
-  /** Set if the message was checked before the first step, with this agent's model. The calls of the check have the step 0. */
+  /**
+   * Set if the message was checked before the first step, with this agent's model. The calls of the
+   * check have the step 0.
+   */
   check: optional(z.object({ agent: z.string(), history: earlierMessagesSchema })),
   /** The transcript before the task, and the agent that had the conversation then. */
   history: z.array(event),
@@ -74,7 +85,9 @@ export const recordingSchema = z.object({
   /** By agent. */
   variants: z.record(z.string(), z.string()),
   /** Also those of called tasks. */
-  steps: z.array(pickSchema.pick({ task: true, step: true, agent: true, requires: true, routing: true })),
+  steps: z.array(
+    pickSchema.pick({ task: true, step: true, agent: true, requires: true, routing: true }),
+  ),
   calls: z.array(call),
   /** The deeds of the conversation's nearest tasks, oldest first. */
   earlier: z.array(call),

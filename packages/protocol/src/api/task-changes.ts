@@ -1,4 +1,7 @@
-/** Which tasks of a list are retried or cancelled together. The page, the client and the terminal choose the same ones. */
+/**
+ * Which tasks of a list are retried or cancelled together. The page, the client and the terminal
+ * choose the same ones.
+ */
 
 import { plural, whole } from "../display/figures.ts";
 import { TASKS_CHANGED_MAX } from "../limits.ts";
@@ -7,29 +10,51 @@ import type { ChangedTask, TaskRow } from "./api-types.ts";
 
 export type TaskChange = "retry" | "cancel";
 
-const CHANGEABLE: Readonly<Record<TaskChange, readonly TaskStatus[]>> = { retry: ["failed"], cancel: ["queued", "running", "waiting"] };
+const CHANGEABLE: Readonly<Record<TaskChange, readonly TaskStatus[]>> = {
+  retry: ["failed"],
+  cancel: ["queued", "running", "waiting"],
+};
 
 /** The statuses of a filter that allow the change. A filter without statuses has all. */
-export function changeableAmong(change: TaskChange, wanted: readonly string[] = []): readonly TaskStatus[] {
+export function changeableAmong(
+  change: TaskChange,
+  wanted: readonly string[] = [],
+): readonly TaskStatus[] {
   return CHANGEABLE[change].filter((status) => wanted.length === 0 || wanted.includes(status));
 }
 
-/** The ids of the tasks whose caller is not among them. A called task is retried or cancelled with its caller. */
-export function withoutCalled(rows: readonly Pick<TaskRow, "task" | "calledBy">[]): readonly string[] {
+/**
+ * The ids of the tasks whose caller is not among them. A called task is retried or cancelled with
+ * its caller.
+ */
+export function withoutCalled(
+  rows: readonly Pick<TaskRow, "task" | "calledBy">[],
+): readonly string[] {
   const ids = new Set(rows.map(({ task }) => task));
-  return [...new Set(rows.filter(({ calledBy }) => calledBy === undefined || !ids.has(calledBy.task)).map(({ task }) => task))];
+  return [
+    ...new Set(
+      rows
+        .filter(({ calledBy }) => calledBy === undefined || !ids.has(calledBy.task))
+        .map(({ task }) => task),
+    ),
+  ];
 }
 
 /** As many ids as one request takes. */
 export function* batchesOf(ids: readonly string[]): Generator<readonly string[]> {
-  for (let from = 0; from < ids.length; from += TASKS_CHANGED_MAX) yield ids.slice(from, from + TASKS_CHANGED_MAX);
+  for (let from = 0; from < ids.length; from += TASKS_CHANGED_MAX)
+    yield ids.slice(from, from + TASKS_CHANGED_MAX);
 }
 
 /** "41 tasks retried, 2 refused". */
 export function changeWords(change: TaskChange, tasks: readonly ChangedTask[]): string {
   const refused = tasks.filter(({ error }) => error !== undefined).length;
   const late =
-    change === "retry" ? 0 : tasks.filter(({ status }) => status === "completed" || status === "failed" || status === "expired").length;
+    change === "retry"
+      ? 0
+      : tasks.filter(
+          ({ status }) => status === "completed" || status === "failed" || status === "expired",
+        ).length;
   const done = `${plural(tasks.length - refused - late, "task")} ${change === "retry" ? "retried" : "cancelled"}`;
   return `${done}${late === 0 ? "" : `, ${whole(late)} had ended already`}${refused === 0 ? "" : `, ${whole(refused)} refused`}`;
 }

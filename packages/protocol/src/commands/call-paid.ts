@@ -19,5 +19,8 @@ export const callPaid = z.object({
   /** For an answer that came too late: the effect that should have recorded it. */
   effect: optional(place),
 });
-/** A call of a model has cost something, and no outcome says so. It counts although the step may be over. From feature level 3. */
+/**
+ * A call of a model has cost something, and no outcome says so. It counts although the step may be
+ * over. From feature level 3.
+ */
 export interface CallPaid extends Shape<typeof callPaid> {}

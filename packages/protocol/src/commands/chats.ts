@@ -26,14 +26,22 @@ export const chatPlaceSchema = z.object({
   id: messageId,
   /** For a new chat. */
   title: text(limits.CHAT_TITLE_LENGTH_MAX),
-  /** The chat's head as the sender knew it. Absent if there was no chat. If it has changed, the task is refused with TRIAD_TASK_CONFLICT. */
+  /**
+   * The chat's head as the sender knew it. Absent if there was no chat. If it has changed, the task
+   * is refused with TRIAD_TASK_CONFLICT.
+   */
   head: optional(id),
   message: messageId,
   form,
   /** What the person is told before the answer. */
   notice: optional(text(1_000)),
-  /** The task begins a conversation that goes on after this task of another one, with that one's first `events`, and with its facts of that time. */
-  after: optional(z.object({ task: id, events: whole, lastAgent: optional(text(limits.NAME_LENGTH_MAX)) })),
+  /**
+   * The task begins a conversation that goes on after this task of another one, with that one's
+   * first `events`, and with its facts of that time.
+   */
+  after: optional(
+    z.object({ task: id, events: whole, lastAgent: optional(text(limits.NAME_LENGTH_MAX)) }),
+  ),
 });
 /** Where a new task stands in a stored chat. */
 export interface ChatPlace extends Shape<typeof chatPlaceSchema> {}
@@ -70,5 +78,7 @@ export const adoptChat = z.object({
   ...chatPlaceSchema.pick({ key: true, list: true, id: true, title: true }).shape,
   task: id,
 });
-/** A chat that its page has kept so far becomes a stored one, with the conversation of this task. */
+/**
+ * A chat that its page has kept so far becomes a stored one, with the conversation of this task.
+ */
 export interface AdoptChat extends Shape<typeof adoptChat> {}

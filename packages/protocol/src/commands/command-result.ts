@@ -13,16 +13,23 @@ export const resultSchema = z.object({
   status: optional(text(32)),
   /** For RegisterWorker: the token of this registration. */
   token: optional(whole),
-  /** For EffectIntended. `round`: how many repetitions have given the effect a new key. `parked`: the step waits for a person, and nothing may be called. */
+  /**
+   * For EffectIntended. `round`: how many repetitions have given the effect a new key. `parked`:
+   * the step waits for a person, and nothing may be called.
+   */
   effect: optional(z.object({ round: whole, parked: z.boolean() })),
-  /** For EffectIntended: the task or one of its callers has nothing left of its budget. From feature level 4. */
+  /**
+   * For EffectIntended: the task or one of its callers has nothing left of its budget. From feature
+   * level 4.
+   */
   isBudgetSpent: optional(z.literal(true)),
   /** Index of the log entry on which the result is based. */
   index: optional(whole),
 });
 /**
- * What apply made of a command. Every reply is built from this, never from the proposal. `ok`: it took effect. `duplicate`: it had already taken effect, which
- * counts as success. `conflict`: the key or id belongs to another body. `fenced`: the step belongs to somebody else now. `ended`: the task has ended.
- * `refused`: it is not possible, and `code` says why.
+ * What apply made of a command. Every reply is built from this, never from the proposal. `ok`: it
+ * took effect. `duplicate`: it had already taken effect, which counts as success. `conflict`: the
+ * key or id belongs to another body. `fenced`: the step belongs to somebody else now. `ended`: the
+ * task has ended. `refused`: it is not possible, and `code` says why.
  */
 export interface CommandResult extends Shape<typeof resultSchema> {}

@@ -1,11 +1,15 @@
 /**
- * Commands, the entries of the log. A command says what should become true. Apply decides whether it still fits. The
- * leader fills in `assign`; all other senders leave it empty.
+ * Commands, the entries of the log. A command says what should become true. Apply decides whether
+ * it still fits. The leader fills in `assign`; all other senders leave it empty.
  */
 
 import { z } from "zod";
 import { addKey, limitSpace, noteBackup, removeKey, who } from "../api/access.ts";
-import { droppedSchema, earlierMessagesSchema, rewrittenSchema } from "../conversation/message-check.ts";
+import {
+  droppedSchema,
+  earlierMessagesSchema,
+  rewrittenSchema,
+} from "../conversation/message-check.ts";
 import { sentRequestSchema } from "../conversation/sent-request.ts";
 import { noteShown } from "../conversation/transcript.ts";
 import * as limits from "../limits.ts";
@@ -38,17 +42,41 @@ import {
 import { setVariant } from "../team/scores.ts";
 import { CONTEXT_DIM, MEANING_DIM, ROUTING_DIM } from "../team/triple.ts";
 import { bodyRefSchema } from "../wire/body.ts";
-import { factsDeltaSchema, id, list, optional, type Shape, share, text, vectorOf, whole } from "../wire/schema-parts.ts";
+import {
+  factsDeltaSchema,
+  id,
+  list,
+  optional,
+  type Shape,
+  share,
+  text,
+  vectorOf,
+  whole,
+} from "../wire/schema-parts.ts";
 import { callPaid } from "./call-paid.ts";
 import { adoptChat, changeChat } from "./chats.ts";
 import { correctRouting, feedback } from "./feedback.ts";
-import { addFile, answerFiles, beginUpload, dropObjects, namedFiles, pauseRetention } from "./files.ts";
+import {
+  addFile,
+  answerFiles,
+  beginUpload,
+  dropObjects,
+  namedFiles,
+  pauseRetention,
+} from "./files.ts";
 import { noteCluster } from "./history.ts";
 import { mcpSessionsSchema } from "./mcp-sessions.ts";
 import { noticesSent, setNoticeAddresses, setSpaceWebhook } from "./outbox.ts";
 import { noteRequest, sender } from "./requests.ts";
 import { forgetConversation, setConfig, tick } from "./retention-commands.ts";
-import { drainWorker, registerTeam, registerWorker, shareVersion, stageTeam, workerLost } from "./team-commands.ts";
+import {
+  drainWorker,
+  registerTeam,
+  registerWorker,
+  shareVersion,
+  stageTeam,
+  workerLost,
+} from "./team-commands.ts";
 import { forgetUser, setUserFacts } from "./user-memory.ts";
 
 const inline = text(limits.INLINE_BODY_BYTES_MAX);
@@ -69,12 +97,21 @@ const taskOrder = z.object({
   requires: optional(requirementsSchema),
   strategy: strategySchema,
   facts: factsDeltaSchema,
-  /** As requested. The leader computes `deadlineAt` from it, because the clocks of coordinators differ from log time. */
+  /**
+   * As requested. The leader computes `deadlineAt` from it, because the clocks of coordinators
+   * differ from log time.
+   */
   deadlineMs: optional(whole),
   maxTransitions: whole.max(limits.MAX_TRANSITIONS_MAX),
-  /** Limit for the cost of its committed steps, in US dollars by the prices that agents declare. Unlimited if absent. */
+  /**
+   * Limit for the cost of its committed steps, in US dollars by the prices that agents declare.
+   * Unlimited if absent.
+   */
   budgetUsd: optional(costUsd),
-  /** The agent of the first step. If absent, the router chooses. From feature level 1, like `whenBusy`. */
+  /**
+   * The agent of the first step. If absent, the router chooses. From feature level 1, like
+   * `whenBusy`.
+   */
   to: optional(name),
   /** What to do if the conversation has unfinished tasks. Default: `queue`. */
   whenBusy: optional(z.enum(ALL_WHEN_BUSY)),
@@ -85,7 +122,10 @@ export interface TaskOrder extends Shape<typeof taskOrder> {}
 
 const openTask = z.object({
   type: z.literal("OpenTask"),
-  /** A chat page has sent the message, so agents may call tools that run there. From feature level 4. */
+  /**
+   * A chat page has sent the message, so agents may call tools that run there. From feature
+   * level 4.
+   */
   hasPage: optional(z.literal(true)),
   /** The request's header of W3C Trace Context. From feature level 4. */
   traceparent: optional(text(55)),
@@ -99,11 +139,15 @@ const openTask = z.object({
   embedding: optional(textVector),
   /** Log time, milliseconds since the epoch. */
   deadlineAt: optional(whole),
-  /** Log time at which the task may begin. From feature level 1, like the fields up to `answers`. */
+  /**
+   * Log time at which the task may begin. From feature level 1, like the fields up to `answers`.
+   */
   startAt: optional(whole),
   /** As requested, relative to now. The leader computes `startAt` from it. */
   startInMs: optional(whole),
-  /** The answer to a question in the chat. Then no task is opened. The leader finds the question. */
+  /**
+   * The answer to a question in the chat. Then no task is opened. The leader finds the question.
+   */
   answers: optional(chatAnswer),
   /** From feature level 2. */
   sender: optional(sender),
@@ -111,7 +155,10 @@ const openTask = z.object({
   files: optional(namedFiles),
   /** Guardrails check these too. From feature level 4. */
   history: optional(earlierMessagesSchema),
-  /** Its sender acts for its `user` alone, with the right `chat`. So it may name only that person's files. From feature level 4. */
+  /**
+   * Its sender acts for its `user` alone, with the right `chat`. So it may name only that person's
+   * files. From feature level 4.
+   */
   byUser: optional(z.object({ tasksPerMinute: whole })),
   assign,
 });
@@ -120,19 +167,33 @@ export interface OpenTask extends Shape<typeof openTask> {}
 const stepFinished = z.object({
   type: z.literal("StepFinished"),
   ...step,
-  /** A reference if the output is too large for the log. All its chunks are on disk on a majority before this command is proposed. */
+  /**
+   * A reference if the output is too large for the log. All its chunks are on disk on a majority
+   * before this command is proposed.
+   */
   output: z.union([inline, bodyRefSchema]),
   facts: factsDeltaSchema,
-  /** int8[CONTEXT_DIM] embedding of what the step settled: value × scale / 127. Used until feature level 1. */
-  evidence: optional(z.object({ vector: vectorOf(CONTEXT_DIM), scale: z.number().min(0).max(1e6) })),
+  /**
+   * int8[CONTEXT_DIM] embedding of what the step settled: value × scale / 127. Used until feature
+   * level 1.
+   */
+  evidence: optional(
+    z.object({ vector: vectorOf(CONTEXT_DIM), scale: z.number().min(0).max(1e6) }),
+  ),
   quality: optional(share),
   usage: usageSchema,
   /** Time from the start in the thread to the end. */
   serviceMs: z.number().min(0).max(1e12),
   view: optional(viewReportSchema),
-  /** What a model said and what its tools returned, as JSON. Only workers read it. From feature level 3, like the next two fields. */
+  /**
+   * What a model said and what its tools returned, as JSON. Only workers read it. From feature
+   * level 3, like the next two fields.
+   */
   round: optional(z.union([inline, bodyRefSchema])),
-  /** The same agent goes on, whatever `next` says. `summary`: the step has only summed up the history, so it does not count as a round. */
+  /**
+   * The same agent goes on, whatever `next` says. `summary`: the step has only summed up the
+   * history, so it does not count as a round.
+   */
   goesOn: optional(z.enum(["round", "summary"])),
   /** A guardrail has ended the task. The output says so to the user. */
   refusal: optional(z.enum(REFUSALS)),
@@ -140,7 +201,10 @@ const stepFinished = z.object({
   dropped: optional(droppedSchema),
   /** Of a check: the texts that enter the conversation in place of the user's. */
   rewritten: optional(rewrittenSchema),
-  /** The files for the answer, of the calls whose results this start has got. Absent: those of all its calls. From feature level 4. */
+  /**
+   * The files for the answer, of the calls whose results this start has got. Absent: those of all
+   * its calls. From feature level 4.
+   */
   files: optional(answerFiles),
   next: nextSchema,
   assign,
@@ -155,7 +219,10 @@ const stepFailed = z.object({
   error: taskErrorSchema,
   /** Log time before which the next attempt does not start. Set by the leader. */
   retryAt: whole,
-  /** Numbers of the effects whose failure or answer ended the attempt. The next attempt calls them again. From feature level 1. */
+  /**
+   * Numbers of the effects whose failure or answer ended the attempt. The next attempt calls them
+   * again. From feature level 1.
+   */
   again: optional(list(place, limits.EFFECTS_SENT_MAX)),
   /** Stack of the error. From feature level 1. */
   stack: optional(text(limits.STACK_LENGTH_MAX)),
@@ -163,12 +230,15 @@ const stepFailed = z.object({
 });
 export interface StepFailed extends Shape<typeof stepFailed> {}
 
-/** Numbers of the questions and sleeps that this start asked or found open. Others are withdrawn. From feature level 2. */
+/**
+ * Numbers of the questions and sleeps that this start asked or found open. Others are withdrawn.
+ * From feature level 2.
+ */
 const asks = optional(list(place, limits.EFFECTS_SENT_MAX));
 const stepWaits = z.object({ type: z.literal("StepWaits"), ...step, asks, assign });
 /**
- * A step has nothing to do until others have acted: tasks that it called, people, or a time. It gives its
- * worker back and starts again then. From feature level 1.
+ * A step has nothing to do until others have acted: tasks that it called, people, or a time. It
+ * gives its worker back and starts again then. From feature level 1.
  */
 export interface StepWaits extends Shape<typeof stepWaits> {}
 
@@ -188,7 +258,10 @@ const callOrder = z.object({
   /** No task is opened. The work of this called task is undone. From feature level 2. */
   undoes: optional(id),
 });
-/** A task that a step opens for another agent. Its deadline and budget can't exceed those of the step's own task. */
+/**
+ * A task that a step opens for another agent. Its deadline and budget can't exceed those of the
+ * step's own task.
+ */
 export interface CallOrder extends Shape<typeof callOrder> {}
 
 const effectIntended = z.object({
@@ -205,32 +278,50 @@ const effectIntended = z.object({
   /** A question for a person. Nothing is called, and the step waits for the answer. */
   question: optional(text(limits.QUESTION_LENGTH_MAX)),
   /**
-   * Digest of the input without times, UUIDs and random numbers. It identifies an effect whose prompt holds the current time.
-   * From feature level 1, like the fields up to `more`, `call` and `assign`.
+   * Digest of the input without times, UUIDs and random numbers. It identifies an effect whose
+   * prompt holds the current time. From feature level 1, like the fields up to `more`, `call` and
+   * `assign`.
    */
   like: optional(digest),
   /** The beginning of the input as JSON text, for people. */
   input: optional(text(limits.INPUT_SHOWN_BYTES_MAX)),
   answer: optional(answerRulesSchema),
-  /** With `question`: the step also asks or awaits something else. StepWaits then says when there is nothing else to do. */
+  /**
+   * With `question`: the step also asks or awaits something else. StepWaits then says when there is
+   * nothing else to do.
+   */
   more: optional(z.boolean()),
-  /** `seq` of the last result that the step's code got before it made this call. From feature level 2, like `undo` and `asks`. */
+  /**
+   * `seq` of the last result that the step's code got before it made this call. From feature level
+   * 2, like `undo` and `asks`.
+   */
   after: optional(whole),
   /** The call can be undone. */
   undo: optional(z.literal(true)),
-  /** The worker keeps the step's facts and messages as they were at its first start. Said with the first effect. From feature level 3. */
+  /**
+   * The worker keeps the step's facts and messages as they were at its first start. Said with the
+   * first effect. From feature level 3.
+   */
   pinned: optional(z.literal(true)),
   /** The call changes nothing, says its author. From feature level 3. */
   readOnly: optional(z.literal(true)),
-  /** The model's id for its tool call, if this effect is the tool's run, or asks a person whether it may run. */
+  /**
+   * The model's id for its tool call, if this effect is the tool's run, or asks a person whether it
+   * may run.
+   */
   toolCall: optional(request),
   asks,
-  /** Nothing is called outside. This task is opened for another agent, and the effect ends with it. */
+  /**
+   * Nothing is called outside. This task is opened for another agent, and the effect ends with it.
+   */
   call: optional(callOrder),
   /** With `call`: the assignment of that task. */
   assign: optional(assign),
 });
-/** A step is about to call something outside. Committed before the call, so that no crash can hide that it may have happened. */
+/**
+ * A step is about to call something outside. Committed before the call, so that no crash can hide
+ * that it may have happened.
+ */
 export interface EffectIntended extends Shape<typeof effectIntended> {}
 
 const effectDone = z.object({
@@ -259,7 +350,10 @@ const effectResolved = z.object({
   type: z.literal("EffectResolved"),
   task: id,
   n: place,
-  /** The step that asked. A later step may ask something else under the same number. From feature level 1. */
+  /**
+   * The step that asked. A later step may ask something else under the same number. From feature
+   * level 1.
+   */
   step: optional(whole),
   /** Needed only if several members of an ensemble wait with the same number. */
   member: optional(member),
@@ -276,7 +370,10 @@ const effectResolved = z.object({
 /** A person's answer about an effect for which a step waits. */
 export interface EffectResolved extends Shape<typeof effectResolved> {}
 
-const assignSteps = z.object({ type: z.literal("Assign"), assign: list(pickSchema, limits.ASSIGNMENTS_MAX, 1) });
+const assignSteps = z.object({
+  type: z.literal("Assign"),
+  assign: list(pickSchema, limits.ASSIGNMENTS_MAX, 1),
+});
 export interface Assign extends Shape<typeof assignSteps> {}
 
 const endTask = z.object({
@@ -289,8 +386,18 @@ const endTask = z.object({
 });
 export interface EndTask extends Shape<typeof endTask> {}
 
-const retryTask = z.object({ type: z.literal("RetryTask"), task: id, context: sealedContext, request, who, assign });
-/** Continues a failed task from its last step. Recorded effects of that step are not repeated. From feature level 1. */
+const retryTask = z.object({
+  type: z.literal("RetryTask"),
+  task: id,
+  context: sealedContext,
+  request,
+  who,
+  assign,
+});
+/**
+ * Continues a failed task from its last step. Recorded effects of that step are not repeated. From
+ * feature level 1.
+ */
 export interface RetryTask extends Shape<typeof retryTask> {}
 
 const startTask = z.object({ type: z.literal("StartTask"), task: id, assign });
@@ -329,7 +436,9 @@ const startSlot = z.object({
   from: whole,
   /** The latest slot that has come: `from`, or a later one if there was no leader for a while. */
   slot: whole,
-  /** Earlier slots that have come since `from`: their number and the last one. They open no task. */
+  /**
+   * Earlier slots that have come since `from`: their number and the last one. They open no task.
+   */
   passed: optional(z.object({ count: whole, last: whole })),
   /** The next slot after `slot`. Absent if there is none. */
   nextAt: optional(whole),

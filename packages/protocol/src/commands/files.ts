@@ -1,11 +1,21 @@
 /**
  * Commands and messages about files. From feature level 3.
  *
- * The log has an object's name before the store has any of its bytes, and until the store has none. So no crash leaves an object that nobody knows.
+ * The log has an object's name before the store has any of its bytes, and until the store has none.
+ * So no crash leaves an object that nobody knows.
  */
 import { z } from "zod";
 import * as limits from "../limits.ts";
-import { bytesMax, id, list, optional, type Shape, text, token, whole } from "../wire/schema-parts.ts";
+import {
+  bytesMax,
+  id,
+  list,
+  optional,
+  type Shape,
+  text,
+  token,
+  whole,
+} from "../wire/schema-parts.ts";
 
 const fileName = text(256);
 const fileType = text(128);
@@ -18,15 +28,26 @@ export const answerFiles = list(fileSchema, limits.FILES_MAX);
 export const namedFiles = list(z.object({ id, name: fileName }), limits.FILES_MAX, 1);
 
 /** `by`: the coordinator that writes the object. */
-export const beginUpload = z.object({ type: z.literal("BeginUpload"), object: token, by: token, space: text(limits.SPACE_LENGTH_MAX) });
+export const beginUpload = z.object({
+  type: z.literal("BeginUpload"),
+  object: token,
+  by: token,
+  space: text(limits.SPACE_LENGTH_MAX),
+});
 export interface BeginUpload extends Shape<typeof beginUpload> {}
 
-/** `task` has made the file. With `attach`, the file is for its answer: with `atCommit` if its step commits it, and else at once, as until feature level 3. */
+/**
+ * `task` has made the file. With `attach`, the file is for its answer: with `atCommit` if its step
+ * commits it, and else at once, as until feature level 3.
+ */
 export const addFile = z.object({
   type: z.literal("AddFile"),
   object: token,
   file: fileSchema,
-  /** The object that had these bytes, and that the store has lost. Any other one stays. From feature level 4. */
+  /**
+   * The object that had these bytes, and that the store has lost. Any other one stays. From feature
+   * level 4.
+   */
   replaces: optional(token),
   /** The person who has uploaded it with the right `chat`. From feature level 4. */
   user: optional(text(limits.NAME_LENGTH_MAX)),
@@ -40,10 +61,15 @@ export const dropObjects = z.object({
   objects: list(token, limits.OBJECTS_DROPPED_MAX, 1),
   abandoned: z.boolean(),
 });
-/** With `abandoned`, these uploads have failed, and their objects are garbage. Otherwise the store no longer has this garbage. */
+/**
+ * With `abandoned`, these uploads have failed, and their objects are garbage. Otherwise the store
+ * no longer has this garbage.
+ */
 export interface DropObjects extends Shape<typeof dropObjects> {}
 
-/** A backup copies files, so retention removes none for RETENTION_PAUSE_MS. From feature level 4. */
+/**
+ * A backup copies files, so retention removes none for RETENTION_PAUSE_MS. From feature level 4.
+ */
 export const pauseRetention = z.object({ type: z.literal("PauseRetention") });
 
 const part = bytesMax(limits.FILE_PART_BYTES);
@@ -53,7 +79,12 @@ export const readFile = z.object({ kind: z.literal("readFile"), task: id, file: 
 export interface ReadFile extends Shape<typeof readFile> {}
 
 /** `total` is the size of the whole file. */
-export const filePart = z.object({ kind: z.literal("filePart"), bytes: part, type: fileType, total: whole });
+export const filePart = z.object({
+  kind: z.literal("filePart"),
+  bytes: part,
+  type: fileType,
+  total: whole,
+});
 
 /** A step stores a file in parts, all at one coordinator. `at` names it from the second part on. */
 export const writeFile = z.object({
@@ -71,4 +102,8 @@ export const writeFile = z.object({
 });
 export interface WriteFile extends Shape<typeof writeFile> {}
 
-export const fileWritten = z.object({ kind: z.literal("fileWritten"), at: token, file: optional(fileSchema) });
+export const fileWritten = z.object({
+  kind: z.literal("fileWritten"),
+  at: token,
+  file: optional(fileSchema),
+});

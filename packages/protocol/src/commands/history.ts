@@ -3,8 +3,16 @@ import { z } from "zod";
 import { COORDINATORS_MAX } from "../limits.ts";
 import { list, optional, type Shape, token, whole } from "../wire/schema-parts.ts";
 
-/** Times are in milliseconds since the epoch. A coordinator with neither time has not been heard from yet. */
-const seenCoordinator = z.object({ id: token, startedAt: optional(whole), crashed: optional(z.literal(true)), downSince: optional(whole) });
+/**
+ * Times are in milliseconds since the epoch. A coordinator with neither time has not been heard
+ * from yet.
+ */
+const seenCoordinator = z.object({
+  id: token,
+  startedAt: optional(whole),
+  crashed: optional(z.literal(true)),
+  downSince: optional(whole),
+});
 
 /** Coordinators that replace others are members beside them for a while. */
 export const noteCluster = z.object({
@@ -13,5 +21,8 @@ export const noteCluster = z.object({
   term: whole,
   coordinators: list(seenCoordinator, 2 * COORDINATORS_MAX),
 });
-/** The coordinators as the leader sees them. What differs from the last such command enters the history. From feature level 2. */
+/**
+ * The coordinators as the leader sees them. What differs from the last such command enters the
+ * history. From feature level 2.
+ */
 export interface NoteCluster extends Shape<typeof noteCluster> {}

@@ -11,7 +11,10 @@ const session = z.object({
   server: text(32),
   /** Digest of these and the credentials. */
   key: text(32),
-  /** What the worker needs to recognise the session, or to go on with it. Empty: the session is lost, and the model has been told. */
+  /**
+   * What the worker needs to recognise the session, or to go on with it. Empty: the session is
+   * lost, and the model has been told.
+   */
   id: text(MCP_SESSION_LENGTH_MAX),
 });
 /** A session in which the conversation has called a tool. */

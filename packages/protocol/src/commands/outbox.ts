@@ -7,15 +7,31 @@ import { list, optional, type Shape, text, token, whole } from "../wire/schema-p
 /** SHA-256 in hex. */
 const digest = text(64);
 
-export const setNoticeAddresses = z.object({ type: z.literal("SetNoticeAddresses"), addresses: list(digest, WEBHOOKS_MAX) });
+export const setNoticeAddresses = z.object({
+  type: z.literal("SetNoticeAddresses"),
+  addresses: list(digest, WEBHOOKS_MAX),
+});
 /** Where other systems are notified of tasks: digests of the addresses. From feature level 2. */
 export interface SetNoticeAddresses extends Shape<typeof setNoticeAddresses> {}
 
-export const noticesSent = z.object({ type: z.literal("NoticesSent"), address: digest, next: whole, space: optional(token) });
-/** An address has accepted all messages before `next`. From feature level 3, each space has its own messages. */
+export const noticesSent = z.object({
+  type: z.literal("NoticesSent"),
+  address: digest,
+  next: whole,
+  space: optional(token),
+});
+/**
+ * An address has accepted all messages before `next`. From feature level 3, each space has its own
+ * messages.
+ */
 export interface NoticesSent extends Shape<typeof noticesSent> {}
 
 const webhook = z.object({ url: text(WEBHOOK_URL_LENGTH_MAX), secret: text(128) });
-export const setSpaceWebhook = z.object({ type: z.literal("SetSpaceWebhook"), space: token, webhook: optional(webhook), who });
+export const setSpaceWebhook = z.object({
+  type: z.literal("SetSpaceWebhook"),
+  space: token,
+  webhook: optional(webhook),
+  who,
+});
 /** Sets the space's own address, or removes it. From feature level 3. */
 export interface SetSpaceWebhook extends Shape<typeof setSpaceWebhook> {}

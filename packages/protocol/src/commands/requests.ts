@@ -10,16 +10,27 @@ const digest = text(64);
 export const sender = z.object({
   /** Digest of the whole request and its sender. */
   digest,
-  /** Digest of the sender and what was said so far. The next message of the chat finds this task by it. */
+  /**
+   * Digest of the sender and what was said so far. The next message of the chat finds this task by
+   * it.
+   */
   chat: digest,
-  /** The sender says that it repeats an earlier request. It gets the latest task of that request. */
+  /**
+   * The sender says that it repeats an earlier request. It gets the latest task of that request.
+   */
   repeats: optional(z.literal(true)),
-  /** The task must come right after this one in its conversation. Otherwise it is refused with TRIAD_TASK_CONFLICT. */
+  /**
+   * The task must come right after this one in its conversation. Otherwise it is refused with
+   * TRIAD_TASK_CONFLICT.
+   */
   follows: optional(id),
   /** The task is a message of a stored chat. From feature level 4. */
   place: optional(chatPlaceSchema),
 });
-/** A request without an idempotency key. If an equal one lost its connection before the answer was complete, this one gets its task. */
+/**
+ * A request without an idempotency key. If an equal one lost its connection before the answer was
+ * complete, this one gets its task.
+ */
 export interface RequestSender extends Shape<typeof sender> {}
 
 export const noteRequest = z.object({

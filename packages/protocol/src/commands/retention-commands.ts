@@ -12,8 +12,15 @@ export const setConfig = z.object({
 });
 export interface SetConfig extends Shape<typeof setConfig> {}
 
-export const forgetConversation = z.object({ type: z.literal("ForgetConversation"), conversation: id, who });
-/** Removes a conversation with its tasks and those that they called. All of them must have ended. From feature level 2. */
+export const forgetConversation = z.object({
+  type: z.literal("ForgetConversation"),
+  conversation: id,
+  who,
+});
+/**
+ * Removes a conversation with its tasks and those that they called. All of them must have ended.
+ * From feature level 2.
+ */
 export interface ForgetConversation extends Shape<typeof forgetConversation> {}
 
 export const tick = z.object({ type: z.literal("Tick") });

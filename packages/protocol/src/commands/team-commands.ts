@@ -16,15 +16,26 @@ export const registerTeam = z.object({
   manifest: optional(manifestSchema),
   /** Digest of the canonical manifest. */
   digest,
-  /** Version of manifest and code. From feature level 1, like `share`. If absent, the digest is used. */
+  /**
+   * Version of manifest and code. From feature level 1, like `share`. If absent, the digest is
+   * used.
+   */
   version: optional(token),
   /** Share of the tasks for a new version. If absent: all. */
   share: optional(shareOfTasks),
 });
 export interface RegisterTeam extends Shape<typeof registerTeam> {}
 
-export const shareVersion = z.object({ type: z.literal("ShareVersion"), version: token, share: shareOfTasks, who });
-/** Splits the tasks between two versions of the team: this one gets `share`, and the one that had them before gets the rest. */
+export const shareVersion = z.object({
+  type: z.literal("ShareVersion"),
+  version: token,
+  share: shareOfTasks,
+  who,
+});
+/**
+ * Splits the tasks between two versions of the team: this one gets `share`, and the one that had
+ * them before gets the rest.
+ */
 export interface ShareVersion extends Shape<typeof shareVersion> {}
 
 export const stageTeam = z.object({
@@ -37,7 +48,10 @@ export const stageTeam = z.object({
   /** The manifest with some of its agents and their prototypes, in order. */
   manifest: manifestSchema,
 });
-/** Part of a manifest that is too large for one command. RegisterTeam then turns the parts into the team. */
+/**
+ * Part of a manifest that is too large for one command. RegisterTeam then turns the parts into the
+ * team.
+ */
 export interface StageTeam extends Shape<typeof stageTeam> {}
 
 export const registerWorker = z.object({
@@ -48,9 +62,15 @@ export const registerWorker = z.object({
   pid: whole,
   threads: whole.max(4096),
   http: text(512),
-  /** Version of the team that it runs. From feature level 1. A running process may report it later, when the level is raised. */
+  /**
+   * Version of the team that it runs. From feature level 1. A running process may report it later,
+   * when the level is raised.
+   */
   version: optional(token),
-  /** Whether its team has guardrails for messages. Absent if it knows no checks. From feature level 4, so it may be reported later too. */
+  /**
+   * Whether its team has guardrails for messages. Absent if it knows no checks. From feature level
+   * 4, so it may be reported later too.
+   */
   checksMessages: optional(z.boolean()),
 });
 export interface RegisterWorker extends Shape<typeof registerWorker> {}
@@ -58,5 +78,10 @@ export interface RegisterWorker extends Shape<typeof registerWorker> {}
 export const drainWorker = z.object({ type: z.literal("DrainWorker"), worker: token, who });
 export interface DrainWorker extends Shape<typeof drainWorker> {}
 
-export const workerLost = z.object({ type: z.literal("WorkerLost"), worker: token, token: whole, reason: z.enum(["silent", "left"]) });
+export const workerLost = z.object({
+  type: z.literal("WorkerLost"),
+  worker: token,
+  token: whole,
+  reason: z.enum(["silent", "left"]),
+});
 export interface WorkerLost extends Shape<typeof workerLost> {}

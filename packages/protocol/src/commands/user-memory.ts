@@ -2,12 +2,24 @@
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
-import { factsDeltaSchema, id, list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
+import {
+  factsDeltaSchema,
+  id,
+  list,
+  optional,
+  type Shape,
+  text,
+  whole,
+} from "../wire/schema-parts.ts";
 
 const name = text(limits.NAME_LENGTH_MAX);
 const person = { space: text(limits.SPACE_LENGTH_MAX), user: name.min(1), who };
 
-export const setUserFacts = z.object({ type: z.literal("SetUserFacts"), ...person, facts: factsDeltaSchema });
+export const setUserFacts = z.object({
+  type: z.literal("SetUserFacts"),
+  ...person,
+  facts: factsDeltaSchema,
+});
 /** A person corrects what is known about a user. */
 export interface SetUserFacts extends Shape<typeof setUserFacts> {}
 
@@ -17,18 +29,34 @@ export interface ForgetUser extends Shape<typeof forgetUser> {}
 
 const said = text(limits.REMEMBERED_LENGTH_MAX);
 /** `n` counts from 1 for each user. */
-const exchange = z.object({ n: whole, conversation: id, task: id, at: whole, input: said, agent: name, output: said });
+const exchange = z.object({
+  n: whole,
+  conversation: id,
+  task: id,
+  at: whole,
+  input: said,
+  agent: name,
+  output: said,
+});
 /** A user's message and the answer to it. */
 export interface Exchange extends Shape<typeof exchange> {}
 
 /** A step reads the exchanges of its task's user, newest first, below the number `before`. */
-export const readMemory = z.object({ kind: z.literal("readMemory"), task: id, before: whole, most: whole });
+export const readMemory = z.object({
+  kind: z.literal("readMemory"),
+  task: id,
+  before: whole,
+  most: whole,
+});
 export interface ReadMemory extends Shape<typeof readMemory> {}
 
 /** Empty if there are no more. */
 export const memoryPage = z.object({
   kind: z.literal("memory"),
   exchanges: list(exchange, limits.EXCHANGES_MAX),
-  /** When the task's conversation began. An older exchange with its id is from an earlier conversation, which retention has removed. */
+  /**
+   * When the task's conversation began. An older exchange with its id is from an earlier
+   * conversation, which retention has removed.
+   */
   begunAt: optional(whole),
 });

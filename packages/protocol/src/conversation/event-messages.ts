@@ -1,13 +1,16 @@
 /**
- * The messages of an event. This is the one function that knows all stored forms, also those of earlier releases. The events themselves never change, because
- * they are a hash chain.
+ * The messages of an event. This is the one function that knows all stored forms, also those of
+ * earlier releases. The events themselves never change, because they are a hash chain.
  */
 import type { FileView } from "../api/api-types.ts";
 import { jsonBeginning, parsedJson } from "../text/json-beginning.ts";
 import { type ConversationMessage, type MessagePart, partsIn, type TriadPart } from "./message.ts";
 import { messagesOfRound, type ReleasedText, releasedRound } from "./released-round.ts";
 
-/** The author of what the cluster itself tells a conversation, in an `observed` event with a step. No agent can have this name. */
+/**
+ * The author of what the cluster itself tells a conversation, in an `observed` event with a step.
+ * No agent can have this name.
+ */
 export const CLUSTER_VOICE = "[triad]";
 /** The text of the `ended` event of a task whose message a guardrail has refused. */
 export const REFUSED = "refused";
@@ -49,8 +52,12 @@ export const holdsMessages = (text: string): boolean => text.startsWith('{"messa
 export function messagesOf(event: SaidEvent): readonly ConversationMessage[] {
   const { type, by, text, files = [], user } = event;
   if (type === "round") return storedMessages(by, text);
-  const stored = event.messages === undefined ? undefined : (JSON.parse(event.messages) as readonly ConversationMessage[]);
-  if (type === "ended") return [...(stored ?? []), { role: "triad", by, parts: [{ type, how: howOf(text), text }] }];
+  const stored =
+    event.messages === undefined
+      ? undefined
+      : (JSON.parse(event.messages) as readonly ConversationMessage[]);
+  if (type === "ended")
+    return [...(stored ?? []), { role: "triad", by, parts: [{ type, how: howOf(text), text }] }];
   if (stored !== undefined) return stored;
   if (by === CLUSTER_VOICE) return [{ role: "triad", by, parts: [{ type: "note", text }] }];
   const parts: MessagePart[] = [
@@ -58,7 +65,16 @@ export function messagesOf(event: SaidEvent): readonly ConversationMessage[] {
     ...files.map((file) => ({ type: "file", mediaType: file.type, file }) as const),
   ];
   const isOfUser = by === "user" && type !== "step";
-  return parts.length === 0 ? [] : [{ role: isOfUser ? "user" : "assistant", by, ...(user === undefined ? {} : { user }), parts }];
+  return parts.length === 0
+    ? []
+    : [
+        {
+          role: isOfUser ? "user" : "assistant",
+          by,
+          ...(user === undefined ? {} : { user }),
+          parts,
+        },
+      ];
 }
 
 function howOf(status: string): Extract<TriadPart, { type: "ended" }>["how"] {
@@ -70,13 +86,27 @@ function storedMessages(by: string, text: string): readonly ConversationMessage[
   const stored = (parsedJson(text) ?? jsonBeginning(text) ?? {}) as unknown as
     | ReleasedText
     | { readonly messages: Partial<ConversationMessage>[] };
-  if ("messages" in stored) return stored.messages.filter((message): message is ConversationMessage => message.parts !== undefined);
-  if ("summary" in stored) return [{ role: "triad", by, parts: [{ type: "summary", text: stored.summary, from: stored.from }] }];
+  if ("messages" in stored)
+    return stored.messages.filter(
+      (message): message is ConversationMessage => message.parts !== undefined,
+    );
+  if ("summary" in stored)
+    return [
+      { role: "triad", by, parts: [{ type: "summary", text: stored.summary, from: stored.from }] },
+    ];
   const messages = messagesOfRound(by, stored);
   // Level 3 does not store a hand-off. Its tool's result names the agent.
   const transfer = partsIn(messages, "tool-result").find(
-    ({ toolName, output }) => toolName === TRANSFER + (output.value as { readonly assistant?: string } | null)?.assistant,
+    ({ toolName, output }) =>
+      toolName === TRANSFER + (output.value as { readonly assistant?: string } | null)?.assistant,
   );
   if (transfer === undefined) return messages;
-  return [...messages, { role: "triad", by, parts: [{ type: "handoff", to: transfer.toolName.slice(TRANSFER.length) }] }];
+  return [
+    ...messages,
+    {
+      role: "triad",
+      by,
+      parts: [{ type: "handoff", to: transfer.toolName.slice(TRANSFER.length) }],
+    },
+  ];
 }

@@ -1,4 +1,7 @@
-/** A file in a prompt is a line that names it. Its bytes are added only when a model is called, so prompts, their digests and the log stay small. */
+/**
+ * A file in a prompt is a line that names it. Its bytes are added only when a model is called, so
+ * prompts, their digests and the log stay small.
+ */
 import type { FileView } from "../api/api-types.ts";
 import { isFile } from "../tasks/file.ts";
 import { parsedJson } from "../text/json-beginning.ts";
@@ -18,7 +21,8 @@ export function withFileLines(text: string, files: readonly FileView[] = []): st
 export function splitAtFiles(text: string): readonly (string | FileView)[] {
   if (!text.includes(TAG)) return [text];
   return text.split(LINE).flatMap((piece, i): (string | FileView)[] => {
-    const file = i % 2 === 0 ? undefined : parsedJson(piece.slice(TAG.length, piece.lastIndexOf("<")));
+    const file =
+      i % 2 === 0 ? undefined : parsedJson(piece.slice(TAG.length, piece.lastIndexOf("<")));
     return isFile(file) ? [piece, file] : [piece];
   });
 }
@@ -28,5 +32,7 @@ const DEPTH_MAX = 4;
 /** The files in a tool's result. */
 export function filesIn(value: unknown, depth = 0): readonly FileView[] {
   if (typeof value !== "object" || value === null || depth > DEPTH_MAX) return [];
-  return isFile(value) ? [value] : Object.values(value).flatMap((inner) => filesIn(inner, depth + 1));
+  return isFile(value)
+    ? [value]
+    : Object.values(value).flatMap((inner) => filesIn(inner, depth + 1));
 }

@@ -1,12 +1,21 @@
 /**
- * Applies what a conversation has learned from refused requests: which events a model does not get, or gets only in part.
+ * Applies what a conversation has learned from refused requests: which events a model does not get,
+ * or gets only in part.
  *
- * - L1: The message of the running task always stays, and so do its calls. So a model pays nothing twice.
- * - L2: That also holds later for the task that made the mark, because its request was accepted with them.
+ * - L1: The message of the running task always stays, and so do its calls. So a model pays nothing
+ *   twice.
+ * - L2: That also holds later for the task that made the mark, because its request was accepted
+ *   with them.
  */
 import { CLUSTER_VOICE, type SaidEntry } from "./event-messages.ts";
 import { filesIn } from "./file-lines.ts";
-import { type ConversationMessage, type LeftOut, type MessagePart, partsIn, type ToolOutput } from "./message.ts";
+import {
+  type ConversationMessage,
+  type LeftOut,
+  type MessagePart,
+  partsIn,
+  type ToolOutput,
+} from "./message.ts";
 
 export interface LeftOutReader {
   readonly model: string | undefined;
@@ -23,38 +32,57 @@ interface Mark extends LeftOut {
 }
 
 /** These parts stand first in their round. */
-export function* leftOutParts(
-  entries: readonly SaidEntry[],
-): Generator<{ readonly entry: SaidEntry; readonly model: string | undefined; readonly part: Extract<MessagePart, { type: "left-out" }> }> {
+export function* leftOutParts(entries: readonly SaidEntry[]): Generator<{
+  readonly entry: SaidEntry;
+  readonly model: string | undefined;
+  readonly part: Extract<MessagePart, { type: "left-out" }>;
+}> {
   for (const entry of entries) {
     if (entry.type !== "round" || entry.messages[0]?.role !== "triad") continue;
-    for (const message of entry.messages) for (const part of partsIn([message], "left-out")) yield { entry, model: message.model, part };
+    for (const message of entry.messages)
+      for (const part of partsIn([message], "left-out"))
+        yield { entry, model: message.model, part };
   }
 }
 
-export function marksOf(entries: readonly SaidEntry[], { model, task, leftOut = [] }: LeftOutReader): readonly Mark[] {
+export function marksOf(
+  entries: readonly SaidEntry[],
+  { model, task, leftOut = [] }: LeftOutReader,
+): readonly Mark[] {
   const stored = [...leftOutParts(entries)].filter((one) => one.model === model);
   return [
-    ...stored.flatMap(({ entry, part }) => part.events.map((events) => ({ ...events, seq: entry.seq, task: entry.task }))),
+    ...stored.flatMap(({ entry, part }) =>
+      part.events.map((events) => ({ ...events, seq: entry.seq, task: entry.task })),
+    ),
     ...leftOut.map((events) => ({ ...events, seq: Number.POSITIVE_INFINITY, task })),
   ];
 }
 
 const LEVELS = [undefined, "files", "contents", "all"] as const;
 const NO_RESULT = "[This call was made, so don't repeat it. Its result could not be sent to you.]";
-const NO_FILE = "[A picture or file could not be sent to you. Say so if the user needs its content.]";
+const NO_FILE =
+  "[A picture or file could not be sent to you. Say so if the user needs its content.]";
 const NO_MESSAGES: readonly ConversationMessage[] = [
   {
     role: "triad",
     by: CLUSTER_VOICE,
-    parts: [{ type: "note", text: "Some messages are not shown here, because they could not be sent to you." }],
+    parts: [
+      {
+        type: "note",
+        text: "Some messages are not shown here, because they could not be sent to you.",
+      },
+    ],
   },
 ];
 
 /** Each entry stays the same object as long as the same is left out of it. */
 const lessened = new WeakMap<SaidEntry, { readonly level: number; readonly entry: SaidEntry }>();
 
-export function withoutLeftOut(entries: readonly SaidEntry[], marks: readonly Mark[], task: string | undefined): readonly SaidEntry[] {
+export function withoutLeftOut(
+  entries: readonly SaidEntry[],
+  marks: readonly Mark[],
+  task: string | undefined,
+): readonly SaidEntry[] {
   if (marks.length === 0) return entries;
   let isHiding = false;
   return entries.flatMap((entry) => {
@@ -78,16 +106,30 @@ function levelOf({ seq, type, task }: SaidEntry, mark: Mark, running: string | u
   return type === "opened" ? 0 : Math.min(level, LEVELS.indexOf("contents"));
 }
 
-/** A changed message has no `model`. So it is sent like that of another model, without thoughts that were signed for the whole one. */
+/**
+ * A changed message has no `model`. So it is sent like that of another model, without thoughts that
+ * were signed for the whole one.
+ */
 function less(entry: SaidEntry, what: LeftOut["what"] | undefined): SaidEntry {
-  const isHidden = what === "all" || (what === "contents" && partsIn(entry.messages, "tool-call").length === 0);
+  const isHidden =
+    what === "all" || (what === "contents" && partsIn(entry.messages, "tool-call").length === 0);
   if (isHidden) return { ...entry, type: "observed", by: CLUSTER_VOICE, messages: NO_MESSAGES };
   const change = what === "files" ? withoutFile : withoutContent;
-  if (entry.messages.every(({ parts }) => parts.every((part) => change(part)[0] === part))) return entry;
-  return { ...entry, messages: entry.messages.map(({ model: _, parts, ...message }) => ({ ...message, parts: parts.flatMap(change) })) };
+  if (entry.messages.every(({ parts }) => parts.every((part) => change(part)[0] === part)))
+    return entry;
+  return {
+    ...entry,
+    messages: entry.messages.map(({ model: _, parts, ...message }) => ({
+      ...message,
+      parts: parts.flatMap(change),
+    })),
+  };
 }
 
-const inWords = ({ type }: ToolOutput, value: string): ToolOutput => ({ type: type.startsWith("error") ? "error-text" : "text", value });
+const inWords = ({ type }: ToolOutput, value: string): ToolOutput => ({
+  type: type.startsWith("error") ? "error-text" : "text",
+  value,
+});
 
 function withoutContent(part: MessagePart): readonly MessagePart[] {
   if (part.type === "tool-result") return [{ ...part, output: inWords(part.output, NO_RESULT) }];
@@ -99,8 +141,12 @@ function withoutFile(part: MessagePart): readonly MessagePart[] {
   if (part.type !== "tool-result") return [part];
   const { type, value } = part.output;
   if (type !== "content" || !Array.isArray(value))
-    return filesIn(value).length === 0 ? [part] : [{ ...part, output: inWords(part.output, `${JSON.stringify(value)}\n${NO_FILE}`) }];
+    return filesIn(value).length === 0
+      ? [part]
+      : [{ ...part, output: inWords(part.output, `${JSON.stringify(value)}\n${NO_FILE}`) }];
   const pieces = value as readonly { readonly type: string; readonly text?: string }[];
   if (pieces.every((piece) => piece.type === "text")) return [part];
-  return [{ ...part, output: inWords(part.output, pieces.map(({ text = NO_FILE }) => text).join("\n")) }];
+  return [
+    { ...part, output: inWords(part.output, pieces.map(({ text = NO_FILE }) => text).join("\n")) },
+  ];
 }

@@ -1,14 +1,25 @@
-/** The check of a user's message by the team's guardrails. It runs before the message enters its conversation. From feature level 4. */
+/**
+ * The check of a user's message by the team's guardrails. It runs before the message enters its
+ * conversation. From feature level 4.
+ */
 import { z } from "zod";
 import { FILES_MAX, INLINE_BODY_BYTES_MAX, OBSERVATIONS_MAX } from "../limits.ts";
 import { observationSchema } from "../tasks/task.ts";
 import { factsDeltaSchema, list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
 
-/** The check has attempts and effects like a step, under this number. It is never committed as one. */
+/**
+ * The check has attempts and effects like a step, under this number. It is never committed as one.
+ */
 export const CHECK_STEP = 0;
 
-const earlierMessage = z.object({ observation: whole.max(OBSERVATIONS_MAX), files: list(whole.max(FILES_MAX), FILES_MAX) });
-/** A message of the user in the history that a chat client has sent. The numbers are places in the request's `observations` and `files`. */
+const earlierMessage = z.object({
+  observation: whole.max(OBSERVATIONS_MAX),
+  files: list(whole.max(FILES_MAX), FILES_MAX),
+});
+/**
+ * A message of the user in the history that a chat client has sent. The numbers are places in the
+ * request's `observations` and `files`.
+ */
 export interface EarlierMessage extends Shape<typeof earlierMessage> {}
 
 export const earlierMessagesSchema = list(earlierMessage, OBSERVATIONS_MAX);
@@ -18,7 +29,10 @@ export const droppedSchema = list(whole.max(OBSERVATIONS_MAX), OBSERVATIONS_MAX)
 
 /** Without `observation`, it is the task's own message. */
 export const rewrittenSchema = list(
-  z.object({ observation: optional(whole.max(OBSERVATIONS_MAX)), text: text(INLINE_BODY_BYTES_MAX) }),
+  z.object({
+    observation: optional(whole.max(OBSERVATIONS_MAX)),
+    text: text(INLINE_BODY_BYTES_MAX),
+  }),
   OBSERVATIONS_MAX + 1,
 );
 export type Rewritten = readonly { readonly observation?: number; readonly text: string }[];

@@ -1,6 +1,8 @@
 /**
- * A conversation is a list of messages, and a message is a list of parts. This is a stored format, so it only grows. The parts of a model have the field names of
- * the AI SDK 7, but they don't follow later versions of it. A reader keeps the parts whose type it does not know, and passes over them.
+ * A conversation is a list of messages, and a message is a list of parts. This is a stored format,
+ * so it only grows. The parts of a model have the field names of the AI SDK 7, but they don't
+ * follow later versions of it. A reader keeps the parts whose type it does not know, and passes
+ * over them.
  */
 import type { FileView } from "../api/api-types.ts";
 import type { Json } from "../text/json.ts";
@@ -41,7 +43,10 @@ export interface CallPart extends FromProvider {
   readonly providerExecuted?: boolean;
 }
 
-/** The type is `text`, `json`, `error-text`, `error-json`, or `content` for a list of texts and files. */
+/**
+ * The type is `text`, `json`, `error-text`, `error-json`, or `content` for a list of texts and
+ * files.
+ */
 export type ToolOutput = { readonly type: string; readonly value?: Json };
 
 export interface ResultPart extends FromProvider {
@@ -53,7 +58,10 @@ export interface ResultPart extends FromProvider {
   readonly isConverted?: true;
   /** The call has used the memory that `memoryOf` names. */
   readonly isPrivate?: true;
-  /** The pictures that a provider's tool has made. The output has these references where it had their bytes. */
+  /**
+   * The pictures that a provider's tool has made. The output has these references where it had
+   * their bytes.
+   */
   readonly files?: readonly FileView[];
 }
 
@@ -63,7 +71,10 @@ interface CustomPart extends FromProvider {
   readonly kind: string;
 }
 
-/** The events with these numbers. 0 stands for the summary and for what is remembered about the user. */
+/**
+ * The events with these numbers. 0 stands for the summary and for what is remembered about the
+ * user.
+ */
 export interface LeftOut {
   readonly from: number;
   readonly to: number;
@@ -78,7 +89,10 @@ export interface SummaryPart {
   readonly from: number;
   /** The messages that it covers had several users. */
   readonly isShared?: true;
-  /** The message of its task, and that message's files. The model gets them whole, also if the summary covers them. */
+  /**
+   * The message of its task, and that message's files. The model gets them whole, also if the
+   * summary covers them.
+   */
   readonly request?: string;
   readonly files?: readonly FileView[];
   /** How many of the agent's rounds in that task it covers. */
@@ -88,21 +102,50 @@ export interface SummaryPart {
 /** What Triad itself says. */
 export type TriadPart =
   | SummaryPart
-  /** The model of this message has refused a request, for the reason `why`. It takes one without these events, and of at most so many tokens. */
-  | { readonly type: "left-out"; readonly events: readonly LeftOut[]; readonly tokens?: number; readonly why?: string }
-  /** So many rounds in a row have made no progress. `text` is what the model is told, if anything. */
-  | { readonly type: "repeated"; readonly count: number; readonly isCut?: true; readonly text?: string }
-  /** The agent's guardrails have read the task's message after a hand-off. With `text`, the agent gets that in its place. */
+  /**
+   * The model of this message has refused a request, for the reason `why`. It takes one without
+   * these events, and of at most so many tokens.
+   */
+  | {
+      readonly type: "left-out";
+      readonly events: readonly LeftOut[];
+      readonly tokens?: number;
+      readonly why?: string;
+    }
+  /**
+   * So many rounds in a row have made no progress. `text` is what the model is told, if anything.
+   */
+  | {
+      readonly type: "repeated";
+      readonly count: number;
+      readonly isCut?: true;
+      readonly text?: string;
+    }
+  /**
+   * The agent's guardrails have read the task's message after a hand-off. With `text`, the agent
+   * gets that in its place.
+   */
   | { readonly type: "checked"; readonly text?: string }
   /** The answer before it could not be used, and the model was told this. */
   | { readonly type: "again"; readonly text: string }
   | { readonly type: "handoff"; readonly to: string }
   /** A task has ended. `text` is its status, with the code of its error. */
-  | { readonly type: "ended"; readonly how: "completed" | "refused" | "interrupted" | "early"; readonly text: string }
+  | {
+      readonly type: "ended";
+      readonly how: "completed" | "refused" | "interrupted" | "early";
+      readonly text: string;
+    }
   /** For example, what was undone. */
   | { readonly type: "note"; readonly text: string };
 
-export type MessagePart = TextPart | SourcePart | FilePart | CallPart | ResultPart | CustomPart | TriadPart;
+export type MessagePart =
+  | TextPart
+  | SourcePart
+  | FilePart
+  | CallPart
+  | ResultPart
+  | CustomPart
+  | TriadPart;
 
 export interface ConversationMessage {
   readonly role: "user" | "assistant" | "tool" | "triad";
@@ -110,9 +153,14 @@ export interface ConversationMessage {
   readonly by: string;
   /** The person who wrote it, if the request has named one. */
   readonly user?: string;
-  /** Its task had the memory of this user. The tasks of others get less of it (private-parts.ts). */
+  /**
+   * Its task had the memory of this user. The tasks of others get less of it (private-parts.ts).
+   */
   readonly memoryOf?: string;
-  /** The model that wrote it, or that it replies to. Absent if that makes no difference, as for a plain answer. */
+  /**
+   * The model that wrote it, or that it replies to. Absent if that makes no difference, as for a
+   * plain answer.
+   */
   readonly model?: string;
   /** The answer was stopped, and this is what its reader had seen. */
   readonly isStopped?: true;
@@ -132,7 +180,9 @@ export function partsIn<Type extends MessagePart["type"]>(
   messages: readonly Pick<ConversationMessage, "parts">[],
   type: Type,
 ): readonly PartOf<Type>[] {
-  return messages.flatMap(({ parts }) => parts.filter((part) => part.type === type)) as PartOf<Type>[];
+  return messages.flatMap(({ parts }) =>
+    parts.filter((part) => part.type === type),
+  ) as PartOf<Type>[];
 }
 
 export const textIn = (messages: readonly Pick<ConversationMessage, "parts">[]): string =>
@@ -140,7 +190,9 @@ export const textIn = (messages: readonly Pick<ConversationMessage, "parts">[]):
     .map(({ text }) => text)
     .join("");
 
-/** A text stays a text: as JSON, its quotes and line breaks would be escaped, which costs tokens. */
+/**
+ * A text stays a text: as JSON, its quotes and line breaks would be escaped, which costs tokens.
+ */
 export function outputOf(value: Json, hasFailed: boolean): ToolOutput {
   const type = typeof value === "string" && value !== "" ? "text" : "json";
   return { type: hasFailed ? `error-${type}` : type, value };

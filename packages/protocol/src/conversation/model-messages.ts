@@ -1,17 +1,24 @@
-/** Reads a recorded call of a model as messages, whether `turn.generate` made it, or the AI SDK and the frameworks that build on it. */
+/**
+ * Reads a recorded call of a model as messages, whether `turn.generate` made it, or the AI SDK and
+ * the frameworks that build on it.
+ */
 import type { EffectView } from "../api/api-types.ts";
 import type { Json } from "../text/json.ts";
 import { jsonBeginning, parsedJson } from "../text/json-beginning.ts";
 
 interface MessagePart {
-  /** `call`: a tool's arguments. `result`: what it returned. `file`: its type, without the content. */
+  /**
+   * `call`: a tool's arguments. `result`: what it returned. `file`: its type, without the content.
+   */
   readonly kind: "text" | "thought" | "call" | "result" | "file";
   readonly text: string;
   readonly tool?: string;
 }
 
 export interface ModelMessage {
-  /** system, user, assistant or tool. Empty for a note about messages that the log does not have. */
+  /**
+   * system, user, assistant or tool. Empty for a note about messages that the log does not have.
+   */
   readonly role: string;
   readonly parts: readonly MessagePart[];
 }
@@ -28,16 +35,20 @@ export interface ModelCallWords {
 type Value = Json | undefined;
 type Fields = Readonly<Record<string, Value>>;
 
-const fieldsOf = (value: Value): Fields => (typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Fields) : {});
+const fieldsOf = (value: Value): Fields =>
+  typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Fields) : {};
 const listOf = (value: Value): readonly Json[] => (Array.isArray(value) ? value : []);
-const shown = (value: Value): string => (typeof value === "string" ? value : (JSON.stringify(value) ?? ""));
+const shown = (value: Value): string =>
+  typeof value === "string" ? value : (JSON.stringify(value) ?? "");
 
 function partOf(part: Json): MessagePart {
   const { type, text, toolName, input, output, result, mediaType, filename } = fieldsOf(part);
   const tool = shown(toolName);
   if (type === "tool-call") return { kind: "call", tool, text: shown(input) };
-  if (type === "tool-result") return { kind: "result", tool, text: resultText(output) ?? shown(result) };
-  if (type === "image" || mediaType !== undefined) return { kind: "file", text: `${shown(filename)} ${shown(mediaType ?? type)}`.trim() };
+  if (type === "tool-result")
+    return { kind: "result", tool, text: resultText(output) ?? shown(result) };
+  if (type === "image" || mediaType !== undefined)
+    return { kind: "file", text: `${shown(filename)} ${shown(mediaType ?? type)}`.trim() };
   return { kind: type === "reasoning" ? "thought" : "text", text: shown(text ?? part) };
 }
 
@@ -83,10 +94,15 @@ function givenMessage(given: Json): ModelMessage {
 function cutShortOf({ cutShort, finishReason }: Fields): string | undefined {
   const reason = cutShort ?? fieldsOf(finishReason)["unified"];
   if (reason === "length") return "The answer reached its limit of tokens.";
-  return reason === "filter" || reason === "content-filter" ? "The provider withheld the rest of the answer." : undefined;
+  return reason === "filter" || reason === "content-filter"
+    ? "The provider withheld the rest of the answer."
+    : undefined;
 }
 
-/** Undefined if the record has no prompt, as when an agent's own call of an earlier release has the name of a model call. */
+/**
+ * Undefined if the record has no prompt, as when an agent's own call of an earlier release has the
+ * name of a model call.
+ */
 export function modelCallWords({
   input = "",
   output,
@@ -94,8 +110,18 @@ export function modelCallWords({
 }: Pick<EffectView, "input" | "output" | "request">): ModelCallWords | undefined {
   const tools = request === undefined || request.tools.length === 0 ? {} : { tools: request.tools };
   const whole =
-    request === undefined ? parsedJson(input) : { system: request.instructions, messages: request.messages, ...request.settings, ...tools };
-  const { model: _model, key: _key, system, prompt, messages = prompt, rounds, ...settings } = fieldsOf(whole ?? jsonBeginning(input));
+    request === undefined
+      ? parsedJson(input)
+      : { system: request.instructions, messages: request.messages, ...request.settings, ...tools };
+  const {
+    model: _model,
+    key: _key,
+    system,
+    prompt,
+    messages = prompt,
+    rounds,
+    ...settings
+  } = fieldsOf(whole ?? jsonBeginning(input));
   if (messages === undefined) return undefined;
   const sent = [
     message("system", system),
@@ -103,15 +129,24 @@ export function modelCallWords({
     ...listOf(rounds).flatMap(roundOf),
     message("", whole === undefined ? "[… the rest was not recorded …]" : ""),
   ];
-  const said = typeof output === "string" ? { text: output, ...fieldsOf(jsonBeginning(output)) } : fieldsOf(output);
+  const said =
+    typeof output === "string"
+      ? { text: output, ...fieldsOf(jsonBeginning(output)) }
+      : fieldsOf(output);
   const answer = output === undefined ? undefined : answerOf(said);
-  return { sent: sent.filter(({ parts }) => parts.length > 0), answer, settings, cutShort: cutShortOf(said) };
+  return {
+    sent: sent.filter(({ parts }) => parts.length > 0),
+    answer,
+    settings,
+    cutShort: cutShortOf(said),
+  };
 }
 
 /** A message as plain text. */
 export function messageText({ parts }: ModelMessage): string {
   const lines = parts.map(({ kind, text, tool }) => {
-    if (tool !== undefined) return kind === "call" ? `calls tool ${tool} with ${text}` : `${tool} returned ${text}`;
+    if (tool !== undefined)
+      return kind === "call" ? `calls tool ${tool} with ${text}` : `${tool} returned ${text}`;
     return kind === "text" ? text : `[${kind}: ${text}]`;
   });
   return lines.join("\n");

@@ -4,7 +4,11 @@ import type { Json } from "../text/json.ts";
 /** A message for a model, in the AI SDK's format. */
 export type PromptMessage =
   | { readonly role: "user"; readonly content: string }
-  | { readonly role: "assistant" | "tool"; readonly content: string | readonly PromptPart[]; readonly providerOptions?: Json };
+  | {
+      readonly role: "assistant" | "tool";
+      readonly content: string | readonly PromptPart[];
+      readonly providerOptions?: Json;
+    };
 
 export interface PromptPart {
   readonly type: string;
@@ -22,8 +26,12 @@ export function escapedJson<T>(value: T): T {
   if (typeof value !== "object" || value === null) return value;
   const before = Object.entries(value);
   const after = before.map(([name, field]) => [escaped(name), escapedJson(field)] as const);
-  if (after.every(([name, field], i) => name === before[i]?.[0] && field === before[i]?.[1])) return value;
+  if (after.every(([name, field], i) => name === before[i]?.[0] && field === before[i]?.[1]))
+    return value;
   return (Array.isArray(value) ? after.map(([, item]) => item) : Object.fromEntries(after)) as T;
 }
 
-export const note = (text: string): PromptMessage => ({ role: "user", content: `<triad>${escaped(text)}</triad>` });
+export const note = (text: string): PromptMessage => ({
+  role: "user",
+  content: `<triad>${escaped(text)}</triad>`,
+});

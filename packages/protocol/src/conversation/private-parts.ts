@@ -1,5 +1,6 @@
 /**
- * Keeps the memory of one user from the tasks of the others in a conversation. Those get what was said, and the calls of ordinary tools. They don't get:
+ * Keeps the memory of one user from the tasks of the others in a conversation. Those get what was
+ * said, and the calls of ordinary tools. They don't get:
  *
  * - the input and the result of a call that has used the memory,
  * - the thoughts of a model that had it,
@@ -11,7 +12,10 @@ import { type ConversationMessage, type MessagePart, partsIn } from "./message.t
 const PRIVATE_RESULT = "[This call was made for another user, and is private.]";
 const NO_SUMMARY = "Earlier messages are not shown.";
 
-/** Marks the messages that have something to keep from others. @param calls the ids of the private calls */
+/**
+ * Marks the messages that have something to keep from others.
+ * @param calls the ids of the private calls
+ */
 export function withMemoryOf(
   user: string,
   messages: readonly ConversationMessage[],
@@ -19,36 +23,52 @@ export function withMemoryOf(
 ): readonly ConversationMessage[] {
   return messages.map((message) => {
     const parts = message.parts.map((part) =>
-      part.type === "tool-result" && calls.has(part.toolCallId) ? { ...part, isPrivate: true as const } : part,
+      part.type === "tool-result" && calls.has(part.toolCallId)
+        ? { ...part, isPrivate: true as const }
+        : part,
     );
-    return parts.some((part) => isThought(part) || "isPrivate" in part) ? { ...message, memoryOf: user, parts } : message;
+    return parts.some((part) => isThought(part) || "isPrivate" in part)
+      ? { ...message, memoryOf: user, parts }
+      : message;
   });
 }
 
-const isThought = ({ type }: MessagePart): boolean => type === "reasoning" || type === "reasoning-file";
+const isThought = ({ type }: MessagePart): boolean =>
+  type === "reasoning" || type === "reasoning-file";
 
 /** Whether a summary of these events could have something of a user's memory. */
 export const hasPrivateCalls = (entries: readonly SaidEntry[]): boolean =>
-  entries.some(({ messages }) => messages.some(({ memoryOf, role }) => memoryOf !== undefined && role !== "assistant"));
+  entries.some(({ messages }) =>
+    messages.some(({ memoryOf, role }) => memoryOf !== undefined && role !== "assistant"),
+  );
 
 /** An entry is the same object for all other users, so that its forms stay cached. */
 const forOthers = new WeakMap<SaidEntry, SaidEntry>();
 
 /** The events as a task of this user gets them. */
-export function entriesFor<E extends SaidEntry>(entries: readonly E[], user: string | undefined): readonly E[] {
+export function entriesFor<E extends SaidEntry>(
+  entries: readonly E[],
+  user: string | undefined,
+): readonly E[] {
   return entries.map((entry) => {
     if (entry.messages.every(({ memoryOf = user }) => memoryOf === user)) return entry;
-    if (!forOthers.has(entry)) forOthers.set(entry, { ...entry, messages: withoutPrivate(entry.messages) });
+    if (!forOthers.has(entry))
+      forOthers.set(entry, { ...entry, messages: withoutPrivate(entry.messages) });
     return forOthers.get(entry) as E;
   });
 }
 
 /** A changed answer has no `model`, so it is sent like that of another model. */
 function withoutPrivate(messages: readonly ConversationMessage[]): readonly ConversationMessage[] {
-  const calls = new Set(partsIn(messages, "tool-result").flatMap(({ toolCallId, isPrivate }) => (isPrivate === true ? [toolCallId] : [])));
+  const calls = new Set(
+    partsIn(messages, "tool-result").flatMap(({ toolCallId, isPrivate }) =>
+      isPrivate === true ? [toolCallId] : [],
+    ),
+  );
   const shown = (part: MessagePart): readonly MessagePart[] => {
     if (part.type === "summary") return [{ ...part, text: NO_SUMMARY }];
-    if ((part.type !== "tool-call" && part.type !== "tool-result") || !calls.has(part.toolCallId)) return isThought(part) ? [] : [part];
+    if ((part.type !== "tool-call" && part.type !== "tool-result") || !calls.has(part.toolCallId))
+      return isThought(part) ? [] : [part];
     const call = { toolCallId: part.toolCallId, toolName: part.toolName };
     return [
       part.type === "tool-call"

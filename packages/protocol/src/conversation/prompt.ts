@@ -1,14 +1,23 @@
 /**
- * Decides what a model gets of a conversation. Pure: a worker calls it for a request, and a coordinator to show that request later.
+ * Decides what a model gets of a conversation. Pure: a worker calls it for a request, and a
+ * coordinator to show that request later.
  *
- * - M1: An event always gives one reader the same messages. So the prompt only grows between two summaries, and the provider's cache serves it.
- * - M2: The agent and the model that made a round get it back unchanged. All others get it without what only that provider can read.
+ * - M1: An event always gives one reader the same messages. So the prompt only grows between two
+ *   summaries, and the provider's cache serves it.
+ * - M2: The agent and the model that made a round get it back unchanged. All others get it without
+ *   what only that provider can read.
  * - M3: Nobody but Triad can write the tag of a note.
  */
 import { CLUSTER_VOICE, type SaidEntry } from "./event-messages.ts";
 import { withFileLines } from "./file-lines.ts";
 import { type LeftOutReader, marksOf, withoutLeftOut } from "./left-out.ts";
-import { type ConversationMessage, partsIn, type SummaryPart, type TriadPart, textIn } from "./message.ts";
+import {
+  type ConversationMessage,
+  partsIn,
+  type SummaryPart,
+  type TriadPart,
+  textIn,
+} from "./message.ts";
 import { escaped, note, type PromptMessage } from "./notes.ts";
 import { foreignForm, ownForm } from "./round-forms.ts";
 
@@ -34,18 +43,25 @@ const GOES_ON = note("The work on an earlier message goes on.");
 export function piecesOf(all: readonly SaidEntry[], reader: Reader): readonly Piece[] {
   const refused = new Set(all.flatMap((entry) => (endOf(entry) === "refused" ? [entry.task] : [])));
   // Tools may have run before an agent's own guardrails refused the message.
-  const heard = all.filter((entry) => (!refused.has(entry.task) || entry.type === "round") && summaryOf(entry) === undefined);
+  const heard = all.filter(
+    (entry) =>
+      (!refused.has(entry.task) || entry.type === "round") && summaryOf(entry) === undefined,
+  );
   const entries = withoutLeftOut(asChecked(heard, reader), marksOf(all, reader), reader.task);
   const stored = entries === heard ? undefined : new Set(heard);
   const whole = {
     isShared: isShared(all),
-    reasons: /deepseek/i.test(reader.model ?? "") || entries.some((entry) => reasonsInText(entry, reader)),
+    reasons:
+      /deepseek/i.test(reader.model ?? "") || entries.some((entry) => reasonsInText(entry, reader)),
   };
   const pieces = entries.flatMap((entry, i) => {
     const messages = shownOf(entry, entries[i - 1], entries[i + 1], reader, whole);
-    return messages.length === 0 ? [] : [{ seq: entry.seq, messages, isChanged: stored?.has(entry) === false }];
+    return messages.length === 0
+      ? []
+      : [{ seq: entry.seq, messages, isChanged: stored?.has(entry) === false }];
   });
-  // A retried task comes after the answer to a later message. Providers refuse a history that ends with an answer, or continue it.
+  // A retried task comes after the answer to a later message. Providers refuse a history that ends
+  // with an answer, or continue it.
   const last = entries.at(-1);
   return last?.type === "ended" ? [...pieces, { seq: last.seq + 1, messages: [GOES_ON] }] : pieces;
 }
@@ -55,20 +71,27 @@ function asChecked(entries: readonly SaidEntry[], { agent }: Reader): readonly S
   const texts = new Map<string, string>();
   for (const entry of entries) {
     const part = lastPart(entry);
-    if (part?.type === "checked" && part.text !== undefined && entry.by === agent) texts.set(entry.task, part.text);
+    if (part?.type === "checked" && part.text !== undefined && entry.by === agent)
+      texts.set(entry.task, part.text);
   }
   if (texts.size === 0) return entries;
   return entries.map((entry) => {
     const text = entry.type === "opened" ? texts.get(entry.task) : undefined;
     if (text === undefined) return entry;
-    const messages = entry.messages.map((one) => ({ ...one, parts: [{ type: "text", text } as const, ...partsIn([one], "file")] }));
+    const messages = entry.messages.map((one) => ({
+      ...one,
+      parts: [{ type: "text", text } as const, ...partsIn([one], "file")],
+    }));
     return { ...entry, messages };
   });
 }
 
-const lastPart = ({ messages }: SaidEntry): ConversationMessage["parts"][number] | undefined => messages.at(-1)?.parts.at(-1);
+const lastPart = ({ messages }: SaidEntry): ConversationMessage["parts"][number] | undefined =>
+  messages.at(-1)?.parts.at(-1);
 
-function endOf(entry: SaidEntry | undefined): Extract<TriadPart, { type: "ended" }>["how"] | undefined {
+function endOf(
+  entry: SaidEntry | undefined,
+): Extract<TriadPart, { type: "ended" }>["how"] | undefined {
   const part = entry && lastPart(entry);
   return part?.type === "ended" ? part.how : undefined;
 }
@@ -83,12 +106,16 @@ export function isShared(entries: readonly SaidEntry[]): boolean {
   const users = new Set<string>();
   for (const entry of entries) {
     const user = entry.messages[0]?.user;
-    if (summaryOf(entry)?.isShared === true || (user !== undefined && users.add(user).size > 1)) return true;
+    if (summaryOf(entry)?.isShared === true || (user !== undefined && users.add(user).size > 1))
+      return true;
   }
   return false;
 }
 
-/** DeepSeek and others send their reasoning as a plain text, and then want that field in every earlier answer. */
+/**
+ * DeepSeek and others send their reasoning as a plain text, and then want that field in every
+ * earlier answer.
+ */
 function reasonsInText({ messages }: SaidEntry, { model }: Reader): boolean {
   const said = messages.find(({ role }) => role === "assistant");
   return (
@@ -102,10 +129,16 @@ const isOwn = ({ type, by, messages }: SaidEntry, { agent, model }: Reader): boo
   type === "round" && by === agent && model !== undefined && messages[0]?.model === model;
 
 const isSameStep = (round: SaidEntry | undefined, output: SaidEntry | undefined): boolean =>
-  round?.type === "round" && output?.type === "step" && round.task === output.task && round.step === output.step;
+  round?.type === "round" &&
+  output?.type === "step" &&
+  round.task === output.task &&
+  round.step === output.step;
 
 /** M1: each form of an event is made once. So its digest and its size can be cached too. */
-const forms = new WeakMap<SaidEntry, { readonly key: string; readonly messages: readonly PromptMessage[] }>();
+const forms = new WeakMap<
+  SaidEntry,
+  { readonly key: string; readonly messages: readonly PromptMessage[] }
+>();
 
 function shownOf(
   entry: SaidEntry,
@@ -120,13 +153,32 @@ function shownOf(
   if (known?.key === key) return known.messages;
   const cut = (text: string): string => within(text, lengthMax);
   let messages =
-    entry.type === "round" ? ofRound(entry, before, next, reader, cut) : ofOthers(entry, before, next, reader, whole.isShared, cut);
+    entry.type === "round"
+      ? ofRound(entry, before, next, reader, cut)
+      : ofOthers(entry, before, next, reader, whole.isShared, cut);
   // An answer without a round is a plain text of its agent's only model.
-  const isPlain = entry.type === "step" && entry.by === reader.agent && before !== undefined && !isSameStep(before, entry);
-  if (whole.reasons && !isOwn(entry, reader) && !isPlain) messages = messages.map(withEmptyReasoning);
-  const notes = [...partsIn(entry.messages, "repeated"), ...(entry.type === "round" ? partsIn(entry.messages, "note") : [])];
-  messages = [...messages, ...notes.flatMap(({ text }) => (text === undefined ? [] : [note(text)]))];
-  if (messages.length > 0 && before?.type === "ended" && entry.step > 0 && entry.by !== CLUSTER_VOICE) messages = [GOES_ON, ...messages];
+  const isPlain =
+    entry.type === "step" &&
+    entry.by === reader.agent &&
+    before !== undefined &&
+    !isSameStep(before, entry);
+  if (whole.reasons && !isOwn(entry, reader) && !isPlain)
+    messages = messages.map(withEmptyReasoning);
+  const notes = [
+    ...partsIn(entry.messages, "repeated"),
+    ...(entry.type === "round" ? partsIn(entry.messages, "note") : []),
+  ];
+  messages = [
+    ...messages,
+    ...notes.flatMap(({ text }) => (text === undefined ? [] : [note(text)])),
+  ];
+  if (
+    messages.length > 0 &&
+    before?.type === "ended" &&
+    entry.step > 0 &&
+    entry.by !== CLUSTER_VOICE
+  )
+    messages = [GOES_ON, ...messages];
   forms.set(entry, { key, messages });
   return messages;
 }
@@ -138,7 +190,9 @@ export function within(text: string, lengthMax: number = Number.POSITIVE_INFINIT
 }
 
 const withEmptyReasoning = (message: PromptMessage): PromptMessage =>
-  message.role === "assistant" ? { ...message, providerOptions: { openaiCompatible: { reasoning_content: "" } } } : message;
+  message.role === "assistant"
+    ? { ...message, providerOptions: { openaiCompatible: { reasoning_content: "" } } }
+    : message;
 
 type Cut = (text: string) => string;
 
@@ -154,8 +208,15 @@ function ofRound(
   if (isOwn(entry, reader)) return ownForm(messages);
   const last = lastPart(entry);
   const isAnswer = isSameStep(entry, next) && last?.type !== "handoff";
-  const open = partsIn(before?.messages ?? [], "tool-call").filter(({ providerExecuted }) => providerExecuted === true);
-  const shown = foreignForm(messages, { seq, hasWords: last?.type !== "again" && !isAnswer, open, cut });
+  const open = partsIn(before?.messages ?? [], "tool-call").filter(
+    ({ providerExecuted }) => providerExecuted === true,
+  );
+  const shown = foreignForm(messages, {
+    seq,
+    hasWords: last?.type !== "again" && !isAnswer,
+    open,
+    cut,
+  });
   // A model does not know its agent's name.
   if (last?.type === "handoff" && last.to === reader.agent)
     return [...shown, note(`You are ${reader.agent}. Go on with the user's message above.`)];
@@ -175,9 +236,16 @@ function ofOthers(
   if (type === "ended" || by === CLUSTER_VOICE) {
     const notes = messages
       .flatMap(({ parts }) => parts)
-      .flatMap((part) => (part.type === "note" ? [cut(part.text)] : part.type === "ended" ? endNote(part) : []));
-    const stopped = messages.some(({ isStopped }) => isStopped) ? ["The answer above was stopped at this point."] : [];
-    return [...foreignForm(messages, { seq, hasWords: true, open: [], cut }), ...[...stopped, ...notes].map(note)];
+      .flatMap((part) =>
+        part.type === "note" ? [cut(part.text)] : part.type === "ended" ? endNote(part) : [],
+      );
+    const stopped = messages.some(({ isStopped }) => isStopped)
+      ? ["The answer above was stopped at this point."]
+      : [];
+    return [
+      ...foreignForm(messages, { seq, hasWords: true, open: [], cut }),
+      ...[...stopped, ...notes].map(note),
+    ];
   }
   const [message] = messages;
   if (message === undefined) return [];
@@ -185,15 +253,23 @@ function ofOthers(
   if (message.role === "user") {
     const files = partsIn(messages, "file").flatMap(({ file }) => file ?? []);
     const said: PromptMessage = { role: "user", content: withFileLines(escaped(text), files) };
-    if (type === "opened" && task === reader.called) return [note("Another agent gives you the next message, and gets your answer."), said];
-    const speaker = message.user === undefined ? "a user without a name" : JSON.stringify(message.user);
+    if (type === "opened" && task === reader.called)
+      return [note("Another agent gives you the next message, and gets your answer."), said];
+    const speaker =
+      message.user === undefined ? "a user without a name" : JSON.stringify(message.user);
     return hasSpeakers ? [note(`The next message is from ${speaker}.`), said] : [said];
   }
   const isAnswer = type === "step" && endOf(next) === "completed";
-  const isInRound = before !== undefined && isSameStep(before, entry) && isOwn(before, reader) && before.messages.at(-1)?.role !== "tool";
+  const isInRound =
+    before !== undefined &&
+    isSameStep(before, entry) &&
+    isOwn(before, reader) &&
+    before.messages.at(-1)?.role !== "tool";
   if (isAnswer && isInRound) return [];
-  // An answer to the user, a question in the chat, or an answer in the history that a chat client has sent.
-  if (isAnswer || (type === "observed" && (step > 0 || by === "assistant"))) return [{ role: "assistant", content: escaped(text) }];
+  // An answer to the user, a question in the chat, or an answer in the history that a chat client
+  // has sent.
+  if (isAnswer || (type === "observed" && (step > 0 || by === "assistant")))
+    return [{ role: "assistant", content: escaped(text) }];
   return [note(`${by} said: ${JSON.stringify(text)}`)];
 }
 

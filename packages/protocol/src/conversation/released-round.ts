@@ -1,6 +1,6 @@
 /**
- * The form in which feature level 3 stores a round, and its conversion from and to messages. A model's recorded answer and the rounds of `turn.generate` have the
- * same lists.
+ * The form in which feature level 3 stores a round, and its conversion from and to messages. A
+ * model's recorded answer and the rounds of `turn.generate` have the same lists.
  */
 import type { Json } from "../text/json.ts";
 import {
@@ -31,7 +31,9 @@ export interface ReleasedRound {
   readonly results: readonly Json[];
   /** Indexes of the results that are errors. */
   readonly failed?: readonly number[];
-  /** The results as their tools want the model to see them. Null: the model gets the result itself. */
+  /**
+   * The results as their tools want the model to see them. Null: the model gets the result itself.
+   */
   readonly outputs?: readonly Json[];
   /** Set if the answer had more than text and calls. */
   readonly parts?: Json;
@@ -42,30 +44,53 @@ export interface ReleasedRound {
 export type ReleasedText = ReleasedRound | { readonly from: number; readonly summary: string };
 
 /** @param round an event's text may be only the beginning, so any field may be missing */
-export function messagesOfRound(by: string, round: Partial<ReleasedRound>): readonly ConversationMessage[] {
+export function messagesOfRound(
+  by: string,
+  round: Partial<ReleasedRound>,
+): readonly ConversationMessage[] {
   const { model = "", calls = [], results = [], failed = [], outputs = [], reply } = round;
-  const told = calls.slice(0, Math.max(results.length, outputs.length)).map(({ id, name }, i): ResultPart => {
-    const own = outputs[i] as ToolOutput | null | undefined;
-    const output = own == null ? { output: outputOf(results[i] ?? null, failed.includes(i)) } : { output: own, isConverted: true as const };
-    return { type: "tool-result", toolCallId: id, toolName: name, ...output };
-  });
+  const told = calls
+    .slice(0, Math.max(results.length, outputs.length))
+    .map(({ id, name }, i): ResultPart => {
+      const own = outputs[i] as ToolOutput | null | undefined;
+      const output =
+        own == null
+          ? { output: outputOf(results[i] ?? null, failed.includes(i)) }
+          : { output: own, isConverted: true as const };
+      return { type: "tool-result", toolCallId: id, toolName: name, ...output };
+    });
   const messages: ConversationMessage[] = [
     { role: "assistant", by, model, parts: partsSaid(round) },
     { role: "tool", by, parts: told },
-    { role: "triad", by, model, parts: reply === undefined ? [] : [{ type: "again", text: reply }] },
+    {
+      role: "triad",
+      by,
+      model,
+      parts: reply === undefined ? [] : [{ type: "again", text: reply }],
+    },
   ];
   return messages.filter(({ parts }) => parts.length > 0);
 }
 
-function partsSaid({ text = "", calls = [], parts }: Partial<ReleasedRound>): readonly MessagePart[] {
+function partsSaid({
+  text = "",
+  calls = [],
+  parts,
+}: Partial<ReleasedRound>): readonly MessagePart[] {
   const plain = (): readonly MessagePart[] => [
     ...(text === "" ? [] : [{ type: "text", text } as const]),
     ...calls.map(
-      ({ id, name, input = {}, sent = input }): CallPart => ({ type: "tool-call", toolCallId: id, toolName: name, input: sent }),
+      ({ id, name, input = {}, sent = input }): CallPart => ({
+        type: "tool-call",
+        toolCallId: id,
+        toolName: name,
+        input: sent,
+      }),
     ),
   ];
   return ((parts as readonly MessagePart[] | undefined) ?? plain()).map((part) => {
-    const call = part.type === "tool-call" ? calls.find(({ id }) => id === part.toolCallId) : undefined;
+    const call =
+      part.type === "tool-call" ? calls.find(({ id }) => id === part.toolCallId) : undefined;
     const isSame =
       call === undefined ||
       call.input === (part as CallPart).input ||
@@ -86,7 +111,10 @@ export function releasedSummary({ text, request }: SummaryPart): string {
   return `${text}\n\nWhen it was written, the work was on this message: ${JSON.stringify(request.slice(0, QUOTED_LENGTH_MAX).toWellFormed())}`;
 }
 
-/** For a cluster at level 3, and for requests that must stay as they were. Sources have no place in it. */
+/**
+ * For a cluster at level 3, and for requests that must stay as they were. Sources have no place in
+ * it.
+ */
 export function releasedRound(messages: readonly ConversationMessage[]): ReleasedText {
   const [summary] = partsIn(messages, "summary");
   if (summary !== undefined) return { from: summary.from, summary: releasedSummary(summary) };
@@ -95,9 +123,13 @@ export function releasedRound(messages: readonly ConversationMessage[]): Release
     messages.filter(({ role }) => role === "tool"),
     "tool-result",
   );
-  const calls = partsIn(said, "tool-call").filter(({ toolCallId }) => told.some((result) => result.toolCallId === toolCallId));
+  const calls = partsIn(said, "tool-call").filter(({ toolCallId }) =>
+    told.some((result) => result.toolCallId === toolCallId),
+  );
   const parts = said.flatMap((message) => message.parts).filter(({ type }) => type !== "source");
-  const failed = told.flatMap(({ output, isConverted }, i) => (isConverted !== true && output.type.startsWith("error") ? [i] : []));
+  const failed = told.flatMap(({ output, isConverted }, i) =>
+    isConverted !== true && output.type.startsWith("error") ? [i] : [],
+  );
   const [again] = partsIn(messages, "again");
   return {
     model: messages[0]?.model ?? "",
@@ -107,12 +139,16 @@ export function releasedRound(messages: readonly ConversationMessage[]): Release
       name,
       ...(used === undefined ? { input } : { input: used, sent: input }),
     })),
-    results: told.map(({ output, isConverted }) => (isConverted === true ? null : (output.value ?? null))),
+    results: told.map(({ output, isConverted }) =>
+      isConverted === true ? null : (output.value ?? null),
+    ),
     ...(failed.length === 0 ? {} : { failed }),
     ...(told.some(({ isConverted }) => isConverted)
       ? { outputs: told.map(({ output, isConverted }) => (isConverted === true ? output : null)) }
       : {}),
-    ...(parts.every(isPlain) ? {} : { parts: parts.map((part) => ({ ...part, used: undefined })) as unknown as Json }),
+    ...(parts.every(isPlain)
+      ? {}
+      : { parts: parts.map((part) => ({ ...part, used: undefined })) as unknown as Json }),
     ...(again === undefined ? {} : { reply: again.text }),
   };
 }

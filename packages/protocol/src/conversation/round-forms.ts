@@ -1,18 +1,42 @@
-/** The two forms in which a model gets the messages of a round: as its own, or as those of somebody else. A call is a call in both, because models imitate what they see. */
+/**
+ * The two forms in which a model gets the messages of a round: as its own, or as those of somebody
+ * else. A call is a call in both, because models imitate what they see.
+ */
 import type { Json } from "../text/json.ts";
 import { withFileLines } from "./file-lines.ts";
-import { type CallPart, type ConversationMessage, type MessagePart, partsIn, type ResultPart, type ToolOutput } from "./message.ts";
+import {
+  type CallPart,
+  type ConversationMessage,
+  type MessagePart,
+  partsIn,
+  type ResultPart,
+  type ToolOutput,
+} from "./message.ts";
 import { escaped, escapedJson, note, type PromptMessage, type PromptPart } from "./notes.ts";
 
 /** Sources are for people, and a part of a later version may mean anything. */
-const SENT: ReadonlySet<string> = new Set(["text", "reasoning", "file", "reasoning-file", "custom", "tool-call", "tool-result"]);
+const SENT: ReadonlySet<string> = new Set([
+  "text",
+  "reasoning",
+  "file",
+  "reasoning-file",
+  "custom",
+  "tool-call",
+  "tool-result",
+]);
 
 /** All parts, with their provider data. Only the tag of a note is escaped. */
 export function ownForm(messages: readonly ConversationMessage[]): readonly PromptMessage[] {
   const calls = partsIn(messages, "tool-call");
   return messages.flatMap(({ role, parts }): readonly PromptMessage[] => {
-    if (role === "triad") return partsIn([{ parts }], "again").map(({ text }) => ({ role: "user", content: escaped(text) }));
-    const content = parts.filter(({ type }) => SENT.has(type)).map((part) => ownPart(part, role === "tool" ? calls : []));
+    if (role === "triad")
+      return partsIn([{ parts }], "again").map(({ text }) => ({
+        role: "user",
+        content: escaped(text),
+      }));
+    const content = parts
+      .filter(({ type }) => SENT.has(type))
+      .map((part) => ownPart(part, role === "tool" ? calls : []));
     return content.length === 0 ? [] : [{ role: role === "tool" ? role : "assistant", content }];
   });
 }
@@ -27,7 +51,11 @@ function ownPart(part: MessagePart, calls: readonly CallPart[]): PromptPart {
   const { isConverted: _, isPrivate: _private, ...result } = part;
   // A provider may need to know who made the call.
   const { providerOptions } = calls.find(({ toolCallId }) => toolCallId === part.toolCallId) ?? {};
-  return { ...result, output: escapedJson(part.output), ...(providerOptions && { providerOptions }) } as PromptPart;
+  return {
+    ...result,
+    output: escapedJson(part.output),
+    ...(providerOptions && { providerOptions }),
+  } as PromptPart;
 }
 
 export interface Foreign {
@@ -40,8 +68,13 @@ export interface Foreign {
   cut(text: string): string;
 }
 
-/** Texts, files, and calls with their results. A tool that a provider ran becomes an ordinary one. */
-export function foreignForm(messages: readonly ConversationMessage[], { seq, hasWords, open, cut }: Foreign): readonly PromptMessage[] {
+/**
+ * Texts, files, and calls with their results. A tool that a provider ran becomes an ordinary one.
+ */
+export function foreignForm(
+  messages: readonly ConversationMessage[],
+  { seq, hasWords, open, cut }: Foreign,
+): readonly PromptMessage[] {
   const calls = [...partsIn(messages, "tool-call"), ...open];
   const shown: PromptMessage[] = [];
   let said: PromptPart[] = [];
@@ -50,9 +83,22 @@ export function foreignForm(messages: readonly ConversationMessage[], { seq, has
     const told = results.flatMap(({ toolCallId: id, output }) => {
       const call = calls.find(({ toolCallId }) => toolCallId === id);
       if (call === undefined) return [];
-      const about = { toolCallId: portableId(seq, count++), toolName: call.toolName.replace(/[^\w.-]/g, "_").slice(0, 64) || "tool" };
-      said.push({ type: "tool-call", ...about, input: inputWithin(escapedJson(call.input), cut) } as PromptPart);
-      return [{ type: "tool-result", ...about, output: outputWithin(escapedJson(isOfProvider ? readable(output) : output), cut) }];
+      const about = {
+        toolCallId: portableId(seq, count++),
+        toolName: call.toolName.replace(/[^\w.-]/g, "_").slice(0, 64) || "tool",
+      };
+      said.push({
+        type: "tool-call",
+        ...about,
+        input: inputWithin(escapedJson(call.input), cut),
+      } as PromptPart);
+      return [
+        {
+          type: "tool-result",
+          ...about,
+          output: outputWithin(escapedJson(isOfProvider ? readable(output) : output), cut),
+        },
+      ];
     });
     if (said.length > 0) shown.push({ role: "assistant", content: said });
     if (told.length > 0) shown.push({ role: "tool", content: told });
@@ -62,7 +108,12 @@ export function foreignForm(messages: readonly ConversationMessage[], { seq, has
     if (role === "tool") answered(partsIn([{ parts }], "tool-result"), false);
     for (const part of role === "assistant" ? parts : []) {
       if (part.type === "tool-result") answered([part], true);
-      else if (part.type === "text" && hasWords && part.text.trim() !== "" && !isCompaction(part.providerOptions))
+      else if (
+        part.type === "text" &&
+        hasWords &&
+        part.text.trim() !== "" &&
+        !isCompaction(part.providerOptions)
+      )
         said.push({ type: "text", text: escaped(cut(part.text)) } as PromptPart);
     }
   }
@@ -70,16 +121,23 @@ export function foreignForm(messages: readonly ConversationMessage[], { seq, has
   // Most providers take files only from a user.
   const files = partsIn(messages, "file").flatMap(({ file }) => file ?? []);
   if (files.length > 0)
-    shown.push({ role: "user", content: withFileLines(note("The assistant has made these files.").content as string, files) });
+    shown.push({
+      role: "user",
+      content: withFileLines(note("The assistant has made these files.").content as string, files),
+    });
   return shown;
 }
 
 /** Claude's own summary of a history is a text, but no part of its answer. */
-export const isCompaction = (data: Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined): boolean =>
-  data?.["anthropic"]?.["type"] === "compaction";
+export const isCompaction = (
+  data: Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined,
+): boolean => data?.["anthropic"]?.["type"] === "compaction";
 
-/** Nine letters and digits, and unique in the conversation. No other form is taken by all providers. */
-const portableId = (seq: number, n: number): string => `c${seq.toString(36).padStart(5, "0")}${n.toString(36).padStart(3, "0")}`;
+/**
+ * Nine letters and digits, and unique in the conversation. No other form is taken by all providers.
+ */
+const portableId = (seq: number, n: number): string =>
+  `c${seq.toString(36).padStart(5, "0")}${n.toString(36).padStart(3, "0")}`;
 
 /** Arguments must be an object. */
 function inputWithin(input: Json, cut: Foreign["cut"]): Json {
@@ -91,7 +149,9 @@ function inputWithin(input: Json, cut: Foreign["cut"]): Json {
 
 function outputWithin({ type, value = null }: ToolOutput, cut: Foreign["cut"]): ToolOutput {
   if (type === "content" && Array.isArray(value)) {
-    const parts = (value as readonly Readonly<Record<string, Json>>[]).filter((part) => part["type"] !== "custom");
+    const parts = (value as readonly Readonly<Record<string, Json>>[]).filter(
+      (part) => part["type"] !== "custom",
+    );
     return {
       type,
       value: parts.map(({ providerOptions: _, ...part }) =>
@@ -109,6 +169,8 @@ function outputWithin({ type, value = null }: ToolOutput, cut: Foreign["cut"]): 
 /** Without the fields that only the provider can read. */
 function readable(output: ToolOutput): ToolOutput {
   return JSON.parse(
-    JSON.stringify(output, (name, field: unknown) => (/^encrypted|signature$/i.test(name) ? undefined : field)),
+    JSON.stringify(output, (name, field: unknown) =>
+      /^encrypted|signature$/i.test(name) ? undefined : field,
+    ),
   ) as ToolOutput;
 }

@@ -1,4 +1,7 @@
-/** Joins the pieces of a history to the messages of one request. A worker selects what fits, and records that selection. So the request can be shown later. */
+/**
+ * Joins the pieces of a history to the messages of one request. A worker selects what fits, and
+ * records that selection. So the request can be shown later.
+ */
 import type { SaidEntry } from "./event-messages.ts";
 import { withFileLines } from "./file-lines.ts";
 import { marksOf } from "./left-out.ts";
@@ -29,22 +32,39 @@ export const SUM_UP: string =
 const SHORTER = " Use at most 200 words, and call no tool.";
 
 /** The newest summary, with its event. */
-export function newestSummary(entries: readonly SaidEntry[]): (SummaryPart & Pick<SaidEntry, "seq" | "task">) | undefined {
+export function newestSummary(
+  entries: readonly SaidEntry[],
+): (SummaryPart & Pick<SaidEntry, "seq" | "task">) | undefined {
   const entry = entries.findLast((one) => summaryOf(one) !== undefined);
   const part = entry && summaryOf(entry);
   return part && { ...part, seq: entry.seq, task: entry.task };
 }
 
 /** What stands before the events. @param known what is remembered about the user, in words */
-export function openingOf(known: string | undefined, entries: readonly SaidEntry[], selection: Selection): readonly PromptMessage[] {
+export function openingOf(
+  known: string | undefined,
+  entries: readonly SaidEntry[],
+  selection: Selection,
+): readonly PromptMessage[] {
   const summary = newestSummary(entries);
-  const isLeftOut = marksOf(entries, selection).some(({ from, seq }) => from === 0 && seq > (summary?.seq ?? 0));
+  const isLeftOut = marksOf(entries, selection).some(
+    ({ from, seq }) => from === 0 && seq > (summary?.seq ?? 0),
+  );
   const lengthMax = summary && selection.cuts?.[summary.seq];
-  const notes = isLeftOut ? [] : [known, summary && within(summary.text, lengthMax), selection.isCut && NOT_SHOWN];
+  const notes = isLeftOut
+    ? []
+    : [known, summary && within(summary.text, lengthMax), selection.isCut && NOT_SHOWN];
   const opening = notes.filter((text) => text !== undefined).map(note);
-  if (summary?.request === undefined || entries.some(({ type, task }) => type === "opened" && task === summary.task)) return opening;
+  if (
+    summary?.request === undefined ||
+    entries.some(({ type, task }) => type === "opened" && task === summary.task)
+  )
+    return opening;
   if (summary.task !== selection.task && (isLeftOut || lengthMax !== undefined)) return opening;
-  return [...opening, { role: "user", content: withFileLines(escaped(summary.request), summary.files) }];
+  return [
+    ...opening,
+    { role: "user", content: withFileLines(escaped(summary.request), summary.files) },
+  ];
 }
 
 /** A summary's request is the beginning of the last one, so the provider has cached it. */
@@ -54,7 +74,8 @@ export function promptOf(
   { summaryUpTo, isShort }: Pick<Selection, "summaryUpTo" | "isShort">,
 ): PromptMessage[] {
   const order = { messages: [note(isShort === true ? SUM_UP + SHORTER : SUM_UP)] };
-  const shown = summaryUpTo === undefined ? pieces : [...pieces.filter(({ seq }) => seq < summaryUpTo), order];
+  const shown =
+    summaryUpTo === undefined ? pieces : [...pieces.filter(({ seq }) => seq < summaryUpTo), order];
   return joined(withWholeCalls([...opening, ...shown.flatMap(({ messages }) => messages)]));
 }
 
@@ -72,8 +93,8 @@ function joined(messages: readonly PromptMessage[]): PromptMessage[] {
 }
 
 /**
- * A call of a provider's tool may lack its result only while its turn goes on, and a result needs its call. Steering, a cancellation or a summary may come between
- * the two.
+ * A call of a provider's tool may lack its result only while its turn goes on, and a result needs
+ * its call. Steering, a cancellation or a summary may come between the two.
  */
 function withWholeCalls(messages: readonly PromptMessage[]): readonly PromptMessage[] {
   const open = new Map<string | undefined, object>();
@@ -87,17 +108,22 @@ function withWholeCalls(messages: readonly PromptMessage[]): readonly PromptMess
       open.clear();
     }
     for (const part of parts) {
-      if (part.type === "tool-call" && part.providerExecuted === true) open.set(part.toolCallId, part);
-      else if (part.type === "tool-result" && open.delete(part.toolCallId)) answered.add(part.toolCallId);
+      if (part.type === "tool-call" && part.providerExecuted === true)
+        open.set(part.toolCallId, part);
+      else if (part.type === "tool-result" && open.delete(part.toolCallId))
+        answered.add(part.toolCallId);
       // A call may have several results, such as a partial picture and the whole one.
       else if (part.type === "tool-result" && !answered.has(part.toolCallId)) unmatched.add(part);
     }
   }
   if (unmatched.size === 0) return messages;
   return messages.flatMap((message) => {
-    if (typeof message.content === "string" || !message.content.some((part) => unmatched.has(part))) return [message];
+    if (typeof message.content === "string" || !message.content.some((part) => unmatched.has(part)))
+      return [message];
     // Reasoning may be bound to the parts beside it.
-    const content = message.content.filter((part) => !unmatched.has(part) && !(part.type === "reasoning" && "providerOptions" in part));
+    const content = message.content.filter(
+      (part) => !unmatched.has(part) && !(part.type === "reasoning" && "providerOptions" in part),
+    );
     return content.length === 0 ? [] : [{ ...message, content } as PromptMessage];
   });
 }

@@ -1,4 +1,7 @@
-/** What is recorded about the request of a round, so that it can be shown. Its messages follow from the transcript. From feature level 4. */
+/**
+ * What is recorded about the request of a round, so that it can be shown. Its messages follow from
+ * the transcript. From feature level 4.
+ */
 import { z } from "zod";
 import { list, type Shape, text } from "../wire/schema-parts.ts";
 
@@ -11,13 +14,22 @@ export const SENT_DIGEST_LENGTH = 32;
 export interface SentRequest {
   /** A `Selection` as JSON. */
   readonly selection: string;
-  /** The instructions, the settings and the tools as JSON, and what is remembered about the user, if anything. */
+  /**
+   * The instructions, the settings and the tools as JSON, and what is remembered about the user, if
+   * anything.
+   */
   readonly texts: readonly string[];
 }
 
 /** A text that the task has recorded before is named by its digest. */
 export const sentRequestSchema = z.object({
   selection: text(SELECTION_LENGTH_MAX),
-  texts: list(z.union([z.strictObject({ text: text(SENT_TEXT_LENGTH_MAX) }), z.strictObject({ digest: text(SENT_DIGEST_LENGTH) })]), 4),
+  texts: list(
+    z.union([
+      z.strictObject({ text: text(SENT_TEXT_LENGTH_MAX) }),
+      z.strictObject({ digest: text(SENT_DIGEST_LENGTH) }),
+    ]),
+    4,
+  ),
 });
 export interface RecordedRequest extends Shape<typeof sentRequestSchema> {}

@@ -13,7 +13,10 @@ export interface Show {
 
 export type ShownData = Pick<DataPart, "name" | "data" | "key">;
 
-/** The result of an effect of the kind `data`. `after` is the `seq` of the last result that the code had got then. */
+/**
+ * The result of an effect of the kind `data`. `after` is the `seq` of the last result that the code
+ * had got then.
+ */
 export type RecordedData = ShownData & { readonly after: number };
 
 /** One line of the `parts` of live events. */
@@ -26,9 +29,15 @@ export const THOUGHT_GAP = "\n\n";
 
 /** The thoughts in the parts of a model's answer: those before its text, and all of them. */
 export function thoughtsIn(given: unknown): { readonly first: string; readonly all: string } {
-  const parts = (Array.isArray(given) ? given : []) as readonly { readonly type: string; readonly text?: string }[];
-  const said = parts.filter(({ type, text = "" }) => (type === "reasoning" || type === "text") && text !== "");
-  const joined = (some: typeof said): string => some.flatMap(({ type, text }) => (type === "reasoning" ? text : [])).join(THOUGHT_GAP);
+  const parts = (Array.isArray(given) ? given : []) as readonly {
+    readonly type: string;
+    readonly text?: string;
+  }[];
+  const said = parts.filter(
+    ({ type, text = "" }) => (type === "reasoning" || type === "text") && text !== "",
+  );
+  const joined = (some: typeof said): string =>
+    some.flatMap(({ type, text }) => (type === "reasoning" ? text : [])).join(THOUGHT_GAP);
   const textAt = said.findIndex(({ type }) => type === "text");
   return { first: joined(textAt === -1 ? said : said.slice(0, textAt)), all: joined(said) };
 }

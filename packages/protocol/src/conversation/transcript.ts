@@ -1,13 +1,27 @@
 /**
- * Events of a conversation's transcript, which is a hash chain. An event's id is the SHA-256 of its canonical bytes, which include the id of the event before
- * it. So the last id (the root) fixes the whole history.
+ * Events of a conversation's transcript, which is a hash chain. An event's id is the SHA-256 of its
+ * canonical bytes, which include the id of the event before it. So the last id (the root) fixes the
+ * whole history.
  */
 import { z } from "zod";
 import { fileSchema } from "../commands/files.ts";
-import { FILES_MAX, FULL_ID_LENGTH_MAX, INLINE_BODY_BYTES_MAX, NAME_LENGTH_MAX } from "../limits.ts";
+import {
+  FILES_MAX,
+  FULL_ID_LENGTH_MAX,
+  INLINE_BODY_BYTES_MAX,
+  NAME_LENGTH_MAX,
+} from "../limits.ts";
 import { ALL_EVENT_TYPES } from "../tasks/enums.ts";
 import { storedBodySchema } from "../wire/body.ts";
-import { factsDeltaSchema, id, list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
+import {
+  factsDeltaSchema,
+  id,
+  list,
+  optional,
+  type Shape,
+  text,
+  whole,
+} from "../wire/schema-parts.ts";
 import { REFUSED } from "./index.ts";
 
 export const eventSchema = z.object({
@@ -24,36 +38,66 @@ export const eventSchema = z.object({
   step: whole,
   /** `step`, `round`: the agent. `observed`: who said it. `opened`: "user". `ended`: "". */
   by: text(NAME_LENGTH_MAX),
-  /** `opened`: the input. `step`: the output. `observed`: the text. `ended`: the status. `round`: what a model said and what its tools returned, as JSON. */
+  /**
+   * `opened`: the input. `step`: the output. `observed`: the text. `ended`: the status. `round`:
+   * what a model said and what its tools returned, as JSON.
+   */
   text: text(INLINE_BODY_BYTES_MAX),
-  /** Set if the output is too large for the log. `text` is then its beginning, and this identifies the full text. The event's id covers it too. */
+  /**
+   * Set if the output is too large for the log. `text` is then its beginning, and this identifies
+   * the full text. The event's id covers it too.
+   */
   body: optional(storedBodySchema),
   /** Facts that the event set or removed. */
   facts: factsDeltaSchema,
-  /** The files that came with a user's message. The event's id covers them too. From feature level 3. */
+  /**
+   * The files that came with a user's message. The event's id covers them too. From feature
+   * level 3.
+   */
   files: optional(list(fileSchema, FILES_MAX, 1)),
   /**
-   * The person who wrote a user's message. From feature level 4, like `messages`. The event's id covers neither, because workers of level 3 drop both before they
-   * verify it.
+   * The person who wrote a user's message. From feature level 4, like `messages`. The event's id
+   * covers neither, because workers of level 3 drop both before they verify it.
    */
   user: optional(text(NAME_LENGTH_MAX)),
-  /** What the cluster tells models in place of `text`, as JSON: calls that no round has, and an answer that was stopped. Read it with `messagesOf`. */
+  /**
+   * What the cluster tells models in place of `text`, as JSON: calls that no round has, and an
+   * answer that was stopped. Read it with `messagesOf`.
+   */
   messages: optional(text(INLINE_BODY_BYTES_MAX)),
 });
 export interface TranscriptEvent extends Shape<typeof eventSchema> {}
 
-/** A message that a task brings along. One from the conversation of its caller keeps its author, its files and its calls. */
+/**
+ * A message that a task brings along. One from the conversation of its caller keeps its author, its
+ * files and its calls.
+ */
 export type Heard = Pick<TranscriptEvent, "by" | "text" | "user" | "files" | "messages">;
 
 /** Of a stopped answer. As JSON, it fits an event in any script. */
 export const SHOWN_LENGTH_MAX = 20_000;
 
-export const noteShown = z.object({ type: z.literal("NoteShown"), task: id, step: whole, text: text(SHOWN_LENGTH_MAX) });
-/** What a running step has streamed. If its task ends before the step, the conversation keeps this text. From feature level 4. */
+export const noteShown = z.object({
+  type: z.literal("NoteShown"),
+  task: id,
+  step: whole,
+  text: text(SHOWN_LENGTH_MAX),
+});
+/**
+ * What a running step has streamed. If its task ends before the step, the conversation keeps this
+ * text. From feature level 4.
+ */
 export interface NoteShown extends Shape<typeof noteShown> {}
 
-/** The events that are part of the talk: no rounds of models, and nothing of a task whose message a guardrail has refused. */
-export function spoken<E extends Pick<TranscriptEvent, "type" | "task" | "text">>(events: readonly E[]): readonly E[] {
-  const refused = new Set(events.flatMap(({ type, task, text }) => (type === "ended" && text === REFUSED ? [task] : [])));
+/**
+ * The events that are part of the talk: no rounds of models, and nothing of a task whose message a
+ * guardrail has refused.
+ */
+export function spoken<E extends Pick<TranscriptEvent, "type" | "task" | "text">>(
+  events: readonly E[],
+): readonly E[] {
+  const refused = new Set(
+    events.flatMap(({ type, task, text }) => (type === "ended" && text === REFUSED ? [task] : [])),
+  );
   return events.filter(({ type, task }) => type !== "round" && !refused.has(task));
 }

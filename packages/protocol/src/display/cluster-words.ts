@@ -1,6 +1,7 @@
 /**
- * Judges a cluster by one coordinator's view of it. Says for each fault what is wrong, since when, and what to do next. The dashboard and `triad status` show
- * the same words. Pure: `now` is the time of the view, in milliseconds since the epoch.
+ * Judges a cluster by one coordinator's view of it. Says for each fault what is wrong, since when,
+ * and what to do next. The dashboard and `triad status` show the same words. Pure: `now` is the
+ * time of the view, in milliseconds since the epoch.
  */
 import type { ClusterView, CoordinatorView } from "../api/api-types.ts";
 import { plural } from "./figures.ts";
@@ -29,26 +30,37 @@ export const votersOf = ({ coordinators }: ClusterView): readonly CoordinatorVie
   coordinators.filter(({ learner }) => learner !== true);
 
 const isDown = ({ role }: CoordinatorView): boolean => role === "down";
-const idsOf = (processes: readonly { readonly id: string }[]): readonly string[] => processes.map(({ id }) => id);
-const names = (processes: readonly { readonly id: string }[]): string => idsOf(processes).join(", ");
+const idsOf = (processes: readonly { readonly id: string }[]): readonly string[] =>
+  processes.map(({ id }) => id);
+const names = (processes: readonly { readonly id: string }[]): string =>
+  idsOf(processes).join(", ");
 
 /** The time of day in the reader's time zone, with the date if it is another day. */
 function moment(at: number, now: number): string {
   const time = new Date(at).toLocaleTimeString("en-GB");
-  return now - at < DAY_MS ? time : `${new Date(at).toLocaleDateString("en-GB", { dateStyle: "medium" })}, ${time}`;
+  return now - at < DAY_MS
+    ? time
+    : `${new Date(at).toLocaleDateString("en-GB", { dateStyle: "medium" })}, ${time}`;
 }
 
 function since(down: readonly { readonly downSince?: string | undefined }[], now: number): string {
-  const times = down.flatMap(({ downSince }) => (downSince === undefined ? [] : [Date.parse(downSince)]));
+  const times = down.flatMap(({ downSince }) =>
+    downSince === undefined ? [] : [Date.parse(downSince)],
+  );
   return times.length === 0 ? "" : ` since ${moment(Math.min(...times), now)}`;
 }
 
 function logsOf(coordinators: readonly CoordinatorView[]): string {
   const logs = coordinators.flatMap(({ log }) => (log === undefined ? [] : [`\`${log}\``]));
-  return logs.length === 0 ? "`triad doctor` names its log. Look there for the reason." : `Look for the reason in ${logs.join(" and ")}.`;
+  return logs.length === 0
+    ? "`triad doctor` names its log. Look there for the reason."
+    : `Look for the reason in ${logs.join(" and ")}.`;
 }
 
-/** A command that works in any folder. `triad up` keeps the logs in the data directory, so their paths name it. */
+/**
+ * A command that works in any folder. `triad up` keeps the logs in the data directory, so their
+ * paths name it.
+ */
 function command({ coordinators }: ClusterView, words: string): string {
   const [dataDir] = coordinators.flatMap(({ id, log = "" }) =>
     log.endsWith(`/logs/${id}.log`) ? [log.slice(0, log.lastIndexOf("/logs/"))] : [],
@@ -65,41 +77,67 @@ function downFault(view: ClusterView, now: number): ClusterFault | undefined {
   const when = `Not heard from${since(down, now)}.`;
   if (spare < 0) {
     return {
-      ...{ key: "majority", state: "bad", title, logs: idsOf(down) },
+      key: "majority",
+      state: "bad",
+      title,
+      logs: idsOf(down),
       what: `${when} Without a majority, nothing is committed. Accepted tasks are kept.`,
       next: `${logsOf(down)} ${command(view, "up")} starts them again. If their data is lost, save what is left with \`triad backup FILE --from DIR\`.`,
     };
   }
   const left = spare === 0 ? "no further loss" : `the loss of ${spare} more`;
   return {
-    ...{ key: "down", state: "warn", title, logs: idsOf(down) },
+    key: "down",
+    state: "warn",
+    title,
+    logs: idsOf(down),
     what: `${when} The cluster works, and tolerates ${left}.`,
     next: `${logsOf(down)} If it does not start again, replace it: ${command(view, `coordinators replace ${down[0]?.id}`)}.`,
   };
 }
 
 function crashFault({ coordinators }: ClusterView, now: number): ClusterFault | undefined {
-  const back = coordinators.filter((one) => !isDown(one) && one.crashed === true && now - Date.parse(one.startedAt ?? "") < CRASH_SHOWN_MS);
+  const back = coordinators.filter(
+    (one) =>
+      !isDown(one) &&
+      one.crashed === true &&
+      now - Date.parse(one.startedAt ?? "") < CRASH_SHOWN_MS,
+  );
   if (back.length === 0) return undefined;
-  const times = back.map(({ id, startedAt = "" }) => `${id} is up again since ${moment(Date.parse(startedAt), now)}`);
+  const times = back.map(
+    ({ id, startedAt = "" }) => `${id} is up again since ${moment(Date.parse(startedAt), now)}`,
+  );
   return {
-    ...{ key: "crashed", state: "warn", title: `${plural(back.length, "coordinator")} crashed: ${names(back)}` },
-    ...{ what: `${times.join(", ")}.`, next: logsOf(back), logs: idsOf(back) },
+    key: "crashed",
+    state: "warn",
+    title: `${plural(back.length, "coordinator")} crashed: ${names(back)}`,
+    what: `${times.join(", ")}.`,
+    next: logsOf(back),
+    logs: idsOf(back),
   };
 }
 
-/** A coordinator that was away for longer than the leader's log reaches back needs a copy of the state. */
+/**
+ * A coordinator that was away for longer than the leader's log reaches back needs a copy of the
+ * state.
+ */
 function copyFault({ coordinators }: ClusterView): ClusterFault | undefined {
   const one = coordinators.find(({ copyProblem }) => copyProblem !== undefined);
   if (one === undefined) return undefined;
   return {
-    ...{ key: "copy", state: "warn", title: `${one.id} can't copy its state for another coordinator`, logs: [one.id] },
+    key: "copy",
+    state: "warn",
+    title: `${one.id} can't copy its state for another coordinator`,
+    logs: [one.id],
     what: `${one.copyProblem}. The other one was away, and stays behind until it gets a copy.`,
     next: `Free space on the disk of ${one.id}, as much as its data folder uses. The next try is within a minute.`,
   };
 }
 
-/** New work is refused when the cluster could not go on without the coordinators whose disks are full. */
+/**
+ * New work is refused when the cluster could not go on without the coordinators whose disks are
+ * full.
+ */
 export function isDiskFull(view: ClusterView): boolean {
   const voters = votersOf(view);
   const withRoom = voters.filter((one) => !isDown(one) && one.diskFull !== true);
@@ -111,28 +149,45 @@ function diskFault(view: ClusterView): ClusterFault | undefined {
   if (full.length === 0) return undefined;
   const state = isDiskFull(view) ? "bad" : "warn";
   return {
-    ...{ key: "copy", state, title: `The disk is nearly full: ${names(full)}` },
-    what: state === "bad" ? "New tasks and uploads are refused. Running tasks and deletions go on." : "The other coordinators have room.",
+    key: "copy",
+    state,
+    title: `The disk is nearly full: ${names(full)}`,
+    what:
+      state === "bad"
+        ? "New tasks and uploads are refused. Running tasks and deletions go on."
+        : "The other coordinators have room.",
     next: "Enlarge the disk, delete conversations, or shorten the retention.",
   };
 }
 
 function noWorkerFault(view: ClusterView, now: number): ClusterFault | undefined {
   if (view.workers.some(({ state }) => state === "up")) return undefined;
-  const last = view.workers.toSorted((a, b) => (a.downSince ?? "").localeCompare(b.downSince ?? "")).slice(-1);
+  const last = view.workers
+    .toSorted((a, b) => (a.downSince ?? "").localeCompare(b.downSince ?? ""))
+    .slice(-1);
   return {
-    ...{ key: "workers", state: "bad", title: "No worker is up", logs: idsOf(last) },
+    key: "workers",
+    state: "bad",
+    title: "No worker is up",
+    logs: idsOf(last),
     what: `Tasks are accepted, but wait for a worker${since(last, now)}.`,
     next: `Start workers with ${command(view, "scale workers 2")}, or on another machine with \`triad worker\`.`,
   };
 }
 
-/** Another worker may have taken its place under another name, so it is reported only for a while. */
+/**
+ * Another worker may have taken its place under another name, so it is reported only for a while.
+ */
 function lostWorkerFault(view: ClusterView, now: number): ClusterFault | undefined {
-  const lost = view.workers.filter((one) => one.lost === true && now - Date.parse(one.downSince ?? "") < CRASH_SHOWN_MS);
+  const lost = view.workers.filter(
+    (one) => one.lost === true && now - Date.parse(one.downSince ?? "") < CRASH_SHOWN_MS,
+  );
   if (lost.length === 0) return undefined;
   return {
-    ...{ key: "lost", state: "warn", title: `${plural(lost.length, "worker")} lost: ${names(lost)}`, logs: idsOf(lost) },
+    key: "lost",
+    state: "warn",
+    title: `${plural(lost.length, "worker")} lost: ${names(lost)}`,
+    logs: idsOf(lost),
     what: `Not heard from${since(lost, now)}. Other workers have taken over the steps.`,
     next: `Look for the reason in its log. If it does not start again by itself, run ${command(view, `restart ${idsOf(lost).join(" ")}`)}.`,
   };
@@ -149,12 +204,10 @@ export function clusterFaults(view: ClusterView, now: number): readonly ClusterF
     view.leader !== null || !hasMajority
       ? undefined
       : {
-          ...{
-            key: "leader",
-            state: "bad",
-            title: `No leader${since([{ downSince: view.noLeaderSince }], now)}`,
-            logs: idsOf(view.coordinators),
-          },
+          key: "leader",
+          state: "bad",
+          title: `No leader${since([{ downSince: view.noLeaderSince }], now)}`,
+          logs: idsOf(view.coordinators),
           what: "Nothing is committed until the coordinators have elected one. That takes less than a second.",
           next: `If it takes longer, they can't reach each other over NATS: run ${command(view, "doctor")}.`,
         },
@@ -169,9 +222,14 @@ export function clusterFaults(view: ClusterView, now: number): readonly ClusterF
 }
 
 /** The state of the cluster in a word. */
-export function clusterHealth(view: ClusterView): { readonly state: HealthState; readonly word: string } {
+export function clusterHealth(view: ClusterView): {
+  readonly state: HealthState;
+  readonly word: string;
+} {
   const keys = new Set(clusterFaults(view, 0).map(({ key }) => key));
   if (keys.has("majority") || keys.has("leader")) return { state: "bad", word: "Stopped" };
   if (keys.has("workers")) return { state: "bad", word: "Not healthy" };
-  return keys.has("down") || keys.has("copy") ? { state: "warn", word: "Degraded" } : { state: "ok", word: "Healthy" };
+  return keys.has("down") || keys.has("copy")
+    ? { state: "warn", word: "Degraded" }
+    : { state: "ok", word: "Healthy" };
 }

@@ -22,7 +22,10 @@ export function effectWords(effect: EffectView): EffectWords {
 }
 
 /** Who answered a question: the name that came with the answer, and the checked sender. */
-export function answererOf({ answeredBy, sentBy }: Pick<EffectView, "answeredBy" | "sentBy">): string | undefined {
+export function answererOf({
+  answeredBy,
+  sentBy,
+}: Pick<EffectView, "answeredBy" | "sentBy">): string | undefined {
   if (answeredBy === undefined) return sentBy === "unchecked" ? undefined : sentBy;
   return sentBy === undefined || sentBy === answeredBy ? answeredBy : `${answeredBy} (${sentBy})`;
 }
@@ -39,7 +42,10 @@ interface BegunStep {
   readonly failedAttempts?: readonly AttemptView[];
 }
 
-/** When the step first began, over all its starts, in milliseconds since the epoch. NaN if it has not begun. */
+/**
+ * When the step first began, over all its starts, in milliseconds since the epoch. NaN if it has
+ * not begun.
+ */
 export function begunAt({ startedAt, effects = [], failedAttempts = [] }: BegunStep): number {
   const moments = [startedAt, ...[...effects, ...failedAttempts].map((one) => one.startedAt)];
   const first = Math.min(...moments.flatMap((at) => (at === undefined ? [] : [Date.parse(at)])));

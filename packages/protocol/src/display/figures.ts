@@ -12,7 +12,9 @@ export function number(value: number): string {
   const size = Math.abs(value);
   const decimals = size === 0 || size >= 100 ? 0 : size >= 10 ? 1 : size >= 1 ? 2 : 3;
   // A real minus sign, because a hyphen is hard to see in a column of numbers.
-  return Number(value.toFixed(decimals)).toLocaleString("en-GB", { maximumFractionDigits: 3 }).replace("-", "−");
+  return Number(value.toFixed(decimals))
+    .toLocaleString("en-GB", { maximumFractionDigits: 3 })
+    .replace("-", "−");
 }
 
 export const whole = (value: number): string => Math.round(value).toLocaleString("en-GB");
@@ -37,13 +39,21 @@ export function duration(ms: number): string {
   return `${Math.floor(ms / DAY)} d ${Math.floor((ms % DAY) / HOUR)} h`;
 }
 
-export const plural = (count: number, one: string, many = `${one}s`): string => `${whole(count)} ${count === 1 ? one : many}`;
+export const plural = (count: number, one: string, many = `${one}s`): string =>
+  `${whole(count)} ${count === 1 ? one : many}`;
 
 /** The time left until a deadline, rounded down: "in 19 min". */
 export function dueWords(dueAt: string | undefined, now: number): string {
   if (dueAt === undefined) return "no deadline";
   const ms = Date.parse(dueAt) - now;
   if (ms < SECOND) return "now";
-  const [size, unit] = ms < MINUTE ? [SECOND, "s"] : ms < 2 * HOUR ? [MINUTE, "min"] : ms < 2 * DAY ? [HOUR, "h"] : [DAY, "d"];
+  const [size, unit] =
+    ms < MINUTE
+      ? [SECOND, "s"]
+      : ms < 2 * HOUR
+        ? [MINUTE, "min"]
+        : ms < 2 * DAY
+          ? [HOUR, "h"]
+          : [DAY, "d"];
   return `in ${Math.floor(ms / size)} ${unit}`;
 }

@@ -1,4 +1,7 @@
-/** The kinds of entries in a cluster's history, each with its words. The page and the terminal show the same ones. */
+/**
+ * The kinds of entries in a cluster's history, each with its words. The page and the terminal show
+ * the same ones.
+ */
 import type { HistoryEntry } from "../api/api-types.ts";
 import type { HealthState } from "./cluster-words.ts";
 
@@ -16,7 +19,11 @@ const KINDS = {
   workerUp: ["ok", (of) => `Worker ${of} registered.`],
   workerLeft: ["ok", (of) => `Worker ${of} stopped in an orderly way.`],
   workerLost: ["bad", (of) => `Worker ${of} crashed or stopped answering.`],
-  deployed: ["ok", (of, percent) => `${version(of)} got ${percent === "100" ? "all" : `${percent} % of the`} tasks.`],
+  deployed: [
+    "ok",
+    (of, percent) =>
+      `${version(of)} got ${percent === "100" ? "all" : `${percent} % of the`} tasks.`,
+  ],
   rolledBack: ["bad", (of) => `${version(of)} was rolled back, because its first steps failed.`],
   set: ["ok", (of, value) => `The setting ${of} changed to ${value}.`],
 } as const satisfies Record<string, readonly [HealthState, Words]>;
@@ -34,7 +41,10 @@ export type HistoryKind = keyof typeof KINDS;
 export const HISTORY_KINDS = Object.keys(KINDS) as readonly HistoryKind[];
 
 /** A newer cluster may have kinds that this version does not know. */
-export function historyWords({ kind, of, detail = "" }: HistoryEntry): { readonly state: HealthState; readonly text: string } {
+export function historyWords({ kind, of, detail = "" }: HistoryEntry): {
+  readonly state: HealthState;
+  readonly text: string;
+} {
   if (!Object.hasOwn(ALL_KINDS, kind)) return { state: "ok", text: `${kind} ${of} ${detail}` };
   const [state, words]: readonly [HealthState, Words] = ALL_KINDS[kind as AnyHistoryKind];
   return { state, text: words(of, detail) };

@@ -1,6 +1,13 @@
 /** Describes the rounds of a model for people. The page and the terminal use the same words. */
 import type { StepView } from "../api/api-types.ts";
-import { holdsMessages, type MessagePart, messagesOf, partsIn, releasedRound, textIn } from "../conversation/index.ts";
+import {
+  holdsMessages,
+  type MessagePart,
+  messagesOf,
+  partsIn,
+  releasedRound,
+  textIn,
+} from "../conversation/index.ts";
 import { thoughtsIn } from "../conversation/shown.ts";
 import { textOf } from "../tasks/effect-kinds.ts";
 import type { Json } from "../text/json.ts";
@@ -21,7 +28,10 @@ export interface RoundWords {
   readonly calls: readonly CallWords[];
   /** Why the model had to answer again. */
   readonly reply: string | undefined;
-  /** What Triad did about a refused request, about rounds that repeat, and about a message that a guardrail has rewritten. */
+  /**
+   * What Triad did about a refused request, about rounds that repeat, and about a message that a
+   * guardrail has rewritten.
+   */
   readonly remarks?: readonly string[];
   readonly thoughts?: string;
   readonly sources?: readonly { readonly url?: string; readonly title?: string }[];
@@ -30,7 +40,10 @@ export interface RoundWords {
 /** The released form of a round has no place for these parts. */
 const BESIDE: readonly string[] = ["source", "left-out", "checked", "repeated", "note"];
 
-/** The text of a `round` event in the API: its released form, with the parts that this lacks in `beside`. */
+/**
+ * The text of a `round` event in the API: its released form, with the parts that this lacks in
+ * `beside`.
+ */
 export function shownRoundText(text: string): string {
   if (!holdsMessages(text)) return text;
   const messages = messagesOf({ type: "round", by: "", text });
@@ -42,44 +55,84 @@ export function shownRoundText(text: string): string {
 export function roundWords(json: string): RoundWords {
   const messages = messagesOf({ type: "round", by: "", text: json });
   const results = partsIn(messages, "tool-result");
-  const calls = partsIn(messages, "tool-call").map(({ toolCallId, toolName = "", input = {}, used = input }): CallWords => {
-    const { type = "", value } = results.find((result) => result.toolCallId === toolCallId)?.output ?? {};
-    const hasFailed = type.startsWith("error");
-    const result = hasFailed ? ((value as { readonly error?: Json } | null | undefined)?.error ?? value) : value;
-    return { tool: toolName, input: used, result: result === undefined ? "" : textOf(result), hasFailed };
-  });
+  const calls = partsIn(messages, "tool-call").map(
+    ({ toolCallId, toolName = "", input = {}, used = input }): CallWords => {
+      const { type = "", value } =
+        results.find((result) => result.toolCallId === toolCallId)?.output ?? {};
+      const hasFailed = type.startsWith("error");
+      const result = hasFailed
+        ? ((value as { readonly error?: Json } | null | undefined)?.error ?? value)
+        : value;
+      return {
+        tool: toolName,
+        input: used,
+        result: result === undefined ? "" : textOf(result),
+        hasFailed,
+      };
+    },
+  );
   const [summary] = partsIn(messages, "summary");
   const { beside = [] } = (parsedJson(json) ?? {}) as { readonly beside?: readonly MessagePart[] };
   const parts = [...messages.flatMap((message) => message.parts), ...beside];
   const remarks = parts.flatMap(remarkOn);
   const { all: thoughts } = thoughtsIn(parts);
-  const sources = parts.filter(({ type }) => type === "source") as NonNullable<RoundWords["sources"]>;
-  const more = { ...(thoughts === "" ? {} : { thoughts }), ...(sources.length === 0 ? {} : { sources }) };
-  const said = { isSummary: summary !== undefined, text: summary?.text ?? textIn(messages), calls, ...more };
-  return { ...said, reply: partsIn(messages, "again")[0]?.text, ...(remarks.length === 0 ? {} : { remarks }) };
+  const sources = parts.filter(({ type }) => type === "source") as NonNullable<
+    RoundWords["sources"]
+  >;
+  const more = {
+    ...(thoughts === "" ? {} : { thoughts }),
+    ...(sources.length === 0 ? {} : { sources }),
+  };
+  const said = {
+    isSummary: summary !== undefined,
+    text: summary?.text ?? textIn(messages),
+    calls,
+    ...more,
+  };
+  return {
+    ...said,
+    reply: partsIn(messages, "again")[0]?.text,
+    ...(remarks.length === 0 ? {} : { remarks }),
+  };
 }
 
 const LEFT_OUT = { files: "the files of ", contents: "all but the calls of ", all: "" };
 
 /** Such as "Left out: the files of event 4. The reason: …". */
-export function leftOutWords({ events = [], tokens, why = "" }: Partial<Extract<MessagePart, { type: "left-out" }>>): string {
-  const lists = events.map(({ from, to, what }) => LEFT_OUT[what] + (from === to ? `event ${to}` : `events ${from} to ${to}`));
+export function leftOutWords({
+  events = [],
+  tokens,
+  why = "",
+}: Partial<Extract<MessagePart, { type: "left-out" }>>): string {
+  const lists = events.map(
+    ({ from, to, what }) =>
+      LEFT_OUT[what] + (from === to ? `event ${to}` : `events ${from} to ${to}`),
+  );
   const limit = tokens === undefined ? "" : `Requests now have at most ${tokens} tokens. `;
   return `${lists.length === 0 ? "" : `Left out: ${lists.join("; ")}. `}${limit}The reason: ${why}`;
 }
 
 function remarkOn(part: MessagePart): readonly string[] {
   if (part.type === "left-out") return part.why === undefined ? [] : [leftOutWords(part)];
-  if (part.type === "checked") return part.text === undefined ? [] : [`A guardrail rewrote the message: ${part.text}`];
-  return (part.type === "repeated" || part.type === "note") && part.text !== undefined ? [`The model was told: ${part.text}`] : [];
+  if (part.type === "checked")
+    return part.text === undefined ? [] : [`A guardrail rewrote the message: ${part.text}`];
+  return (part.type === "repeated" || part.type === "note") && part.text !== undefined
+    ? [`The model was told: ${part.text}`]
+    : [];
 }
 
 /** Such as `One moment. find({"id":7}) → LH 400`. */
 export function roundLine({ text, calls, reply, remarks = [] }: RoundWords): string {
   const called = calls.map(
-    ({ tool, input, result, hasFailed }) => `${tool}(${JSON.stringify(input)}) ${hasFailed ? "failed:" : "→"} ${result}`,
+    ({ tool, input, result, hasFailed }) =>
+      `${tool}(${JSON.stringify(input)}) ${hasFailed ? "failed:" : "→"} ${result}`,
   );
-  return [text, called.join("; "), reply === undefined ? "" : `(was told: ${reply})`, ...remarks.map((one) => `(${one})`)]
+  return [
+    text,
+    called.join("; "),
+    reply === undefined ? "" : `(was told: ${reply})`,
+    ...remarks.map((one) => `(${one})`),
+  ]
     .filter((one) => one !== "")
     .join(" ");
 }

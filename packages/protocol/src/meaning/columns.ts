@@ -1,4 +1,7 @@
-/** Thousands of vectors, stored by dimension. A rough search reads only the dimensions in which a text is strongest. */
+/**
+ * Thousands of vectors, stored by dimension. A rough search reads only the dimensions in which a
+ * text is strongest.
+ */
 
 const DIMENSIONS_READ = 64;
 
@@ -24,7 +27,8 @@ export class Columns {
     for (let i = 0; i < text.length; i++) {
       const weight = Math.round(1_024 * text[i]!);
       if (weight === 0 || Math.abs(text[i]!) < weakest) continue;
-      for (let row = 0, at = i * rows; row < rows; row++, at++) sums[row]! += Math.imul(weight, values[at]!);
+      for (let row = 0, at = i * rows; row < rows; row++, at++)
+        sums[row]! += Math.imul(weight, values[at]!);
     }
     return sums;
   }

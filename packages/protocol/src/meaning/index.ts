@@ -1,6 +1,16 @@
-/** Compares texts by their meaning. Pure. Coordinators route with it, and workers search conversations. */
+/**
+ * Compares texts by their meaning. Pure. Coordinators route with it, and workers search
+ * conversations.
+ */
 export { CONFIDENCE_OF_CHANCE, confidenceOf } from "./confidence.ts";
 export { type Lessons, Matcher } from "./matcher.ts";
-export { type Described, descriptionOf, type Purposes, purposesOf, takersOf, withoutTexts } from "./purposes.ts";
+export {
+  type Described,
+  descriptionOf,
+  type Purposes,
+  purposesOf,
+  takersOf,
+  withoutTexts,
+} from "./purposes.ts";
 export { gistOf, TextVectors } from "./text-vectors.ts";
 export { cosine, fromStored, lengthOf, resize } from "./vectors.ts";

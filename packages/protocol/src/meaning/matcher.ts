@@ -1,24 +1,34 @@
 /**
- * Compares a text with the agents of a team, by vectors of any kind. Each agent has one summary vector, which finds the nearest agents. Only these are
- * compared text by text. What all texts of the team have in common is taken away first, because it tells no agent from another.
+ * Compares a text with the agents of a team, by vectors of any kind. Each agent has one summary
+ * vector, which finds the nearest agents. Only these are compared text by text. What all texts of
+ * the team have in common is taken away first, because it tells no agent from another.
  */
 import { affinityOf, type Known } from "./affinity.ts";
 import { Columns } from "./columns.ts";
 import type { Purposes } from "./purposes.ts";
 import { addTo, dot, fromStored, lengthOf, resize } from "./vectors.ts";
 
-/** Vectors of texts that were right for an agent, and of texts that were wrong for it: int8, oldest first. */
+/**
+ * Vectors of texts that were right for an agent, and of texts that were wrong for it: int8, oldest
+ * first.
+ */
 export interface Lessons {
   readonly fits: readonly Uint8Array[];
   readonly misfits: readonly Uint8Array[];
 }
 
-/** The summaries of a team are made from this many vectors and characters, so that a large team does not hold up the process. */
+/**
+ * The summaries of a team are made from this many vectors and characters, so that a large team does
+ * not hold up the process.
+ */
 const SUMMED_MAX = 4_096;
 const SUMMED_LENGTH_MAX = 1_000_000;
 /** The vectors of declared texts that stay in memory. */
 const KEPT_MAX = 16_384;
-/** Agents that tie with the last of the nearest are copies of it, and share its work. This many are returned at most. */
+/**
+ * Agents that tie with the last of the nearest are copies of it, and share its work. This many are
+ * returned at most.
+ */
 const TIED_MAX = 128;
 
 interface Profile {
@@ -40,14 +50,18 @@ export class Matcher {
   private readonly kept = new Map<string, Known>();
   private readonly lessons = new WeakMap<Uint8Array, Known>();
 
-  /** @param vectorOf returns `dim` values for each of `textsFor(purposes)`. A vector that is shorter than 1 counts less. */
+  /**
+   * @param vectorOf returns `dim` values for each of `textsFor(purposes)`. A vector that is shorter
+   *   than 1 counts less.
+   */
   constructor(purposes: Purposes, dim: number, vectorOf: (text: string) => Float32Array) {
     this.vectorOf = vectorOf;
     this.common = new Float32Array(dim);
     const means = [...purposes].map(([agent, texts]) => {
       const summed = summedOf(texts, purposes.size);
       const mean = new Float32Array(dim);
-      for (const vector of summed.map((text) => vectorOf(text))) addTo(mean, vector, 1 / summed.length / (lengthOf(vector) || 1));
+      for (const vector of summed.map((text) => vectorOf(text)))
+        addTo(mean, vector, 1 / summed.length / (lengthOf(vector) || 1));
       addTo(this.common, mean, texts.length);
       this.counts.declared += texts.length;
       return { agent, texts, mean };
@@ -62,7 +76,11 @@ export class Matcher {
 
   /** All texts whose vectors a matcher may need. */
   static textsFor(purposes: Purposes): readonly string[] {
-    return [...new Set([...purposes.values()].flatMap((texts) => [...texts, ...summedOf(texts, purposes.size)]))];
+    return [
+      ...new Set(
+        [...purposes.values()].flatMap((texts) => [...texts, ...summedOf(texts, purposes.size)]),
+      ),
+    ];
   }
 
   /** Replaces an agent's lessons. */
@@ -70,22 +88,32 @@ export class Matcher {
     const profile = this.profiles.get(agent);
     if (profile === undefined) return;
     const read = (stored: Uint8Array): Known => {
-      if (!this.lessons.has(stored)) this.lessons.set(stored, { vector: this.own(fromStored(stored)), weight: 1 });
+      if (!this.lessons.has(stored))
+        this.lessons.set(stored, { vector: this.own(fromStored(stored)), weight: 1 });
       return this.lessons.get(stored)!;
     };
     this.counts.taught += fits.length - profile.fits.length;
     profile.fits = fits.map(read);
     profile.misfits = misfits.map(read);
     const declared = resize(profile.declared.slice(), Math.sqrt(profile.texts.length));
-    profile.summary = resize(profile.fits.reduce((sum, { vector }) => addTo(sum, vector, 1), declared));
-    for (const [agents, columns] of this.columns) if (agents.includes(agent)) columns.set(agents.indexOf(agent), profile.summary);
+    profile.summary = resize(
+      profile.fits.reduce((sum, { vector }) => addTo(sum, vector, 1), declared),
+    );
+    for (const [agents, columns] of this.columns)
+      if (agents.includes(agent)) columns.set(agents.indexOf(agent), profile.summary);
   }
 
-  /** The `most` agents whose summaries are nearest to the text, in the given order. @param agents the same array each time, if there are many */
+  /**
+   * The `most` agents whose summaries are nearest to the text, in the given order.
+   * @param agents the same array each time, if there are many
+   */
   nearest(text: Float32Array, agents: readonly string[], most: number): readonly string[] {
     if (agents.length <= most) return agents;
     const own = this.own(text);
-    const few = agents.length <= 2 * TIED_MAX ? agents : highest(agents, this.columnsOf(agents).roughCosines(own), TIED_MAX);
+    const few =
+      agents.length <= 2 * TIED_MAX
+        ? agents
+        : highest(agents, this.columnsOf(agents).roughCosines(own), TIED_MAX);
     return highest(
       few,
       few.map((agent) => dot(own, this.profiles.get(agent)!.summary)),
@@ -97,7 +125,8 @@ export class Matcher {
     let columns = this.columns.get(agents);
     if (columns === undefined) {
       columns = new Columns(agents.length, this.common.length);
-      for (const [row, agent] of agents.entries()) columns.set(row, this.profiles.get(agent)!.summary);
+      for (const [row, agent] of agents.entries())
+        columns.set(row, this.profiles.get(agent)!.summary);
       this.columns.set(agents, columns);
     }
     return columns;
@@ -129,7 +158,11 @@ export class Matcher {
   }
 }
 
-function highest(agents: readonly string[], values: ArrayLike<number>, most: number): readonly string[] {
+function highest(
+  agents: readonly string[],
+  values: ArrayLike<number>,
+  most: number,
+): readonly string[] {
   const last = new Float64Array(values).sort().at(-most) ?? Number.NEGATIVE_INFINITY;
   let tied = most - 1;
   return agents.filter((_, i) => values[i]! > last || (values[i] === last && tied++ < TIED_MAX));
@@ -139,5 +172,7 @@ function highest(agents: readonly string[], values: ArrayLike<number>, most: num
 function summedOf(texts: readonly string[], agents: number): readonly string[] {
   const count = Math.min(texts.length, Math.ceil(SUMMED_MAX / agents));
   const joined = Map.groupBy(texts, (_, i) => i % count);
-  return [...joined.values()].map((some) => some.join("\n").slice(0, Math.ceil(SUMMED_LENGTH_MAX / agents / count)));
+  return [...joined.values()].map((some) =>
+    some.join("\n").slice(0, Math.ceil(SUMMED_LENGTH_MAX / agents / count)),
+  );
 }

@@ -1,6 +1,7 @@
 /**
- * The built-in vector of a text. Its first values come from the word table and stand for the meaning. The others are hashed letters, which tell names
- * and numbers apart, and which decide in languages that the table lacks. A change here makes all stored lessons useless.
+ * The built-in vector of a text. Its first values come from the word table and stand for the
+ * meaning. The others are hashed letters, which tell names and numbers apart, and which decide in
+ * languages that the table lacks. A change here makes all stored lessons useless.
  */
 
 import { MEANING_DIM } from "../team/triple.ts";
@@ -12,19 +13,28 @@ import { WordTable } from "./word-table.ts";
 const TABLE_SHARE = 0.8;
 /** The table gets its whole share if it knows this share of the letters. */
 const KNOWN_ENOUGH = 0.7;
-/** It keeps this part of its share in any case, because pieces of unknown words mean something too. */
+/**
+ * It keeps this part of its share in any case, because pieces of unknown words mean something too.
+ */
 const PIECES_SHARE = 0.3;
 /** The length of the sum of about two words that name a subject. */
 const FULL_LENGTH = 3_000;
 const SYLLABIC = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}]/u;
 const READ_LENGTH_MAX = 2_048;
 
-/** The part of a text that is compared. People say what they want before or after what they paste. */
+/**
+ * The part of a text that is compared. People say what they want before or after what they paste.
+ */
 export function gistOf(text: string): string {
-  return text.length <= READ_LENGTH_MAX ? text : `${text.slice(0, READ_LENGTH_MAX / 2)}\n${text.slice(-READ_LENGTH_MAX / 2)}`;
+  return text.length <= READ_LENGTH_MAX
+    ? text
+    : `${text.slice(0, READ_LENGTH_MAX / 2)}\n${text.slice(-READ_LENGTH_MAX / 2)}`;
 }
 
-/** Signed hashing of each word's runs of three to five letters. Long words have more of them, and tend to say more. */
+/**
+ * Signed hashing of each word's runs of three to five letters. Long words have more of them, and
+ * tend to say more.
+ */
 function addLetters(text: string, sum: Float32Array): Float32Array {
   for (const word of new Set(normaliseText(text).split(" "))) {
     const padded = ` ${word} `;

@@ -15,7 +15,10 @@ const WORDS = /(\p{Script=Han}+)|(?:(?!\p{Script=Han})[\p{L}\p{N}])+/gu;
 export interface WordSum {
   /** The sum of the words' rows. A word that says little has a short row. */
   readonly sum: Float32Array;
-  /** The share of the letters that belong to words with a row of their own. It is low in a language that the table lacks. */
+  /**
+   * The share of the letters that belong to words with a row of their own. It is low in a language
+   * that the table lacks.
+   */
   readonly known: number;
 }
 
@@ -26,7 +29,8 @@ export class WordTable {
   private readonly values: Uint8Array;
 
   constructor(file: Uint8Array) {
-    const text = (from: number, to: number): string => new TextDecoder().decode(file.subarray(from, to));
+    const text = (from: number, to: number): string =>
+      new TextDecoder().decode(file.subarray(from, to));
     const damaged = "the table of word vectors (words.bin) is damaged; install Triad again";
     if (file.length < HEAD_BYTES || text(0, MAGIC.length) !== MAGIC) throw new Error(damaged);
     const head = new DataView(file.buffer, file.byteOffset, HEAD_BYTES);
@@ -36,7 +40,8 @@ export class WordTable {
     this.scales = file.subarray(wordsEnd, wordsEnd + count);
     this.values = file.subarray(wordsEnd + count);
     if (2 * this.values.length !== count * this.dim) throw new Error(damaged);
-    for (const [row, word] of text(HEAD_BYTES, wordsEnd).split("\n").entries()) this.rows.set(word, row);
+    for (const [row, word] of text(HEAD_BYTES, wordsEnd).split("\n").entries())
+      this.rows.set(word, row);
   }
 
   sumOf(text: string): WordSum {
@@ -46,7 +51,8 @@ export class WordTable {
     for (const [word, han] of text.toLowerCase().matchAll(WORDS)) {
       letters += word.length;
       if (han !== undefined || this.rows.has(word)) known += word.length;
-      for (const row of han === undefined ? this.rowsOfWord(word) : this.rowsOfHan(han)) this.add(row, sum);
+      for (const row of han === undefined ? this.rowsOfWord(word) : this.rowsOfHan(han))
+        this.add(row, sum);
     }
     return { sum, known: letters === 0 ? 0 : known / letters };
   }
@@ -81,14 +87,18 @@ export class WordTable {
   }
 
   private innerRow(piece: string): number | undefined {
-    return this.rows.get(`##${piece}`) ?? (piece.length >= COMPOUND_LENGTH_MIN ? this.rows.get(piece) : undefined);
+    return (
+      this.rows.get(`##${piece}`) ??
+      (piece.length >= COMPOUND_LENGTH_MIN ? this.rows.get(piece) : undefined)
+    );
   }
 
   /** The longest known words from the left. Unknown characters are skipped. */
   private rowsOfHan(run: string): readonly number[] {
     const found: number[] = [];
     for (let from = 0, length = 1; from < run.length; from += length) {
-      for (length = HAN_LENGTH_MAX; length > 1 && !this.rows.has(run.slice(from, from + length)); ) length--;
+      for (length = HAN_LENGTH_MAX; length > 1 && !this.rows.has(run.slice(from, from + length)); )
+        length--;
       const row = this.rows.get(run.slice(from, from + length));
       if (row !== undefined) found.push(row);
     }

@@ -1,6 +1,7 @@
 /**
- * Parses the addresses of nats-servers: one or several, separated by commas, with credentials in the URL (`nats://user:password@host:port`). All processes use
- * this parser, which also keeps secrets out of messages. It does not use URL, because some runtimes of this package lack it.
+ * Parses the addresses of nats-servers: one or several, separated by commas, with credentials in
+ * the URL (`nats://user:password@host:port`). All processes use this parser, which also keeps
+ * secrets out of messages. It does not use URL, because some runtimes of this package lack it.
  */
 import { TriadError } from "../errors.ts";
 import { FRAME_BYTES_MAX } from "../limits.ts";
@@ -11,17 +12,21 @@ export interface NatsAddress {
   readonly user?: string;
   readonly pass?: string;
   readonly token?: string;
-  /** Present if TLS is requested, in the form that NATS clients expect. They then refuse a server without TLS before they send credentials. */
+  /**
+   * Present if TLS is requested, in the form that NATS clients expect. They then refuse a server
+   * without TLS before they send credentials.
+   */
   readonly tls?: Readonly<Record<string, never>>;
 }
 
 const SERVERS_MAX = 32;
 const PORT_DEFAULT = 4222;
-const ADDRESS = /^(?:(nats|tls):\/\/)?(?:([^@/\s]*)@)?(\[[0-9a-fA-F:]+\]|[^:/@\s]+)(?::(\d{1,5}))?\/?$/;
+const ADDRESS =
+  /^(?:(nats|tls):\/\/)?(?:([^@/\s]*)@)?(\[[0-9a-fA-F:]+\]|[^:/@\s]+)(?::(\d{1,5}))?\/?$/;
 
 /**
- * Throws TRIAD_NATS_UNREACHABLE for an invalid address. The first credentials found are used for all
- * servers. So a single `tls://` requires TLS for all of them.
+ * Throws TRIAD_NATS_UNREACHABLE for an invalid address. The first credentials found are used for
+ * all servers. So a single `tls://` requires TLS for all of them.
  */
 export function parseNatsAddress(text: string): NatsAddress {
   const parts = text
@@ -38,14 +43,22 @@ export function parseNatsAddress(text: string): NatsAddress {
     if (host === undefined || number < 1 || number > 65_535) throw notAnAddress();
     servers.push(`${host}:${number}`);
     isTls ||= scheme === "tls";
-    if (secret !== undefined && secret !== "" && credentials.user === undefined && credentials.token === undefined) {
+    if (
+      secret !== undefined &&
+      secret !== "" &&
+      credentials.user === undefined &&
+      credentials.token === undefined
+    ) {
       credentials = credentialsOf(secret);
     }
   }
   return { servers, ...credentials, ...(isTls ? { tls: {} } : {}) };
 }
 
-/** Explains a failed connection if TLS is the reason. Otherwise undefined. `shown` is the address without secrets. */
+/**
+ * Explains a failed connection if TLS is the reason. Otherwise undefined. `shown` is the address
+ * without secrets.
+ */
 export function tlsProblem(shown: string, cause: unknown): string | undefined {
   if (!(cause instanceof Error)) return undefined;
   if (cause.message.includes("does not support 'tls'")) return withoutTls(shown);
@@ -59,7 +72,10 @@ export function withoutTls(shown: string): string {
   return `${shown} does not support TLS, which tls:// requires; no credentials were sent`;
 }
 
-/** Whether the server accepts messages of the maximum size. The NATS client throws when a larger one is published. */
+/**
+ * Whether the server accepts messages of the maximum size. The NATS client throws when a larger one
+ * is published.
+ */
 export function takesFrames(info: { readonly max_payload?: number } | undefined): boolean {
   return (info?.max_payload ?? FRAME_BYTES_MAX) >= FRAME_BYTES_MAX;
 }
@@ -72,7 +88,10 @@ export function maxPayloadError(shown: string, bytesMax: number | undefined): Tr
 
 /** The message leaves out the address, because it may contain a password. */
 function notAnAddress(): TriadError {
-  return new TriadError("TRIAD_NATS_UNREACHABLE", "not the address of a nats-server (nats://HOST:PORT, several separated by commas)");
+  return new TriadError(
+    "TRIAD_NATS_UNREACHABLE",
+    "not the address of a nats-server (nats://HOST:PORT, several separated by commas)",
+  );
 }
 
 function credentialsOf(secret: string): Omit<NatsAddress, "servers"> {

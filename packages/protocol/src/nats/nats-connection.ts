@@ -1,6 +1,8 @@
 /**
- * Connects a process to NATS. It reconnects for ever, every 100 ms with jitter. Pings detect a silent server within four seconds. Only the first connection can
- * fail, with an error that says why. This is a separate export, `@triad/protocol/nats`, so that other code does not load the NATS client.
+ * Connects a process to NATS. It reconnects for ever, every 100 ms with jitter. Pings detect a
+ * silent server within four seconds. Only the first connection can fail, with an error that says
+ * why. This is a separate export, `@triad/protocol/nats`, so that other code does not load the NATS
+ * client.
  */
 import {
   AuthorizationError,
@@ -24,7 +26,11 @@ export interface NatsConnectOptions {
   /** For the first connection. */
   readonly timeoutMs: number;
   /** They override those of the address. */
-  readonly credentials?: { readonly user?: string; readonly pass?: string; readonly token?: string };
+  readonly credentials?: {
+    readonly user?: string;
+    readonly pass?: string;
+    readonly token?: string;
+  };
   /** Content of a .creds file. */
   readonly creds?: Uint8Array;
   /** Do not deliver this connection's own messages to it. */
@@ -41,15 +47,26 @@ const PINGS_UNANSWERED_MAX = 3;
 const prefixes = new WeakMap<NatsConnection, string>();
 
 /** A new subject for replies, which other users of the server can't read. */
-export const newInbox = (connection: NatsConnection): string => createInbox(prefixes.get(connection));
+export const newInbox = (connection: NatsConnection): string =>
+  createInbox(prefixes.get(connection));
 
 /**
  * @param address one or several servers, as users write them
  * @throws TriadError TRIAD_NATS_UNREACHABLE, TRIAD_NATS_UNAUTHORIZED, TRIAD_NATS_MAX_PAYLOAD
  */
-export async function connectNats(address: string, options: NatsConnectOptions): Promise<NatsConnection> {
+export async function connectNats(
+  address: string,
+  options: NatsConnectOptions,
+): Promise<NatsConnection> {
   const { servers, ...fromAddress } = parseNatsAddress(address);
-  const { name, timeoutMs, credentials, creds, noEcho = false, search = new ServerSearch() } = options;
+  const {
+    name,
+    timeoutMs,
+    credentials,
+    creds,
+    noEcho = false,
+    search = new ServerSearch(),
+  } = options;
   const shown = servers.join(", ");
   const prefix = inboxPrefix(credentials?.user ?? fromAddress.user);
   const connection = await connectOnce(shown, {
@@ -83,7 +100,12 @@ async function connectOnce(shown: string, options: ConnectionOptions): Promise<N
     return await connect(options);
   } catch (cause) {
     if (cause instanceof AuthorizationError || cause instanceof UserAuthenticationExpiredError)
-      throw new TriadError("TRIAD_NATS_UNAUTHORIZED", `the nats-server at ${shown} refused the credentials`, undefined, { cause });
+      throw new TriadError(
+        "TRIAD_NATS_UNAUTHORIZED",
+        `the nats-server at ${shown} refused the credentials`,
+        undefined,
+        { cause },
+      );
     const why = tlsProblem(shown, cause) ?? `no nats-server answers at ${shown}`;
     throw new TriadError("TRIAD_NATS_UNREACHABLE", why, undefined, { cause });
   }

@@ -1,6 +1,7 @@
 /**
- * Permissions on a cluster's nats-server. There is a role for coordinators, for workers and for clients of the API, each with only the subjects that it needs.
- * An `owner` started the cluster: its programs are clients and may start workers.
+ * Permissions on a cluster's nats-server. There is a role for coordinators, for workers and for
+ * clients of the API, each with only the subjects that it needs. An `owner` started the cluster:
+ * its programs are clients and may start workers.
  */
 import { DISCOVER_SUBJECT, subjectsOf } from "./subjects.ts";
 
@@ -25,22 +26,46 @@ export const inboxPrefix = (user: string | undefined): string =>
 
 /** Replies to others. A worker runs the agents' code, which must not read what clients ask. */
 const repliesToOthers = (own: NatsRole): readonly string[] =>
-  [...NATS_ROLES, CONTAINER_USER].filter((user) => user !== own).map((user) => `${inboxPrefix(user)}.>`);
+  [...NATS_ROLES, CONTAINER_USER]
+    .filter((user) => user !== own)
+    .map((user) => `${inboxPrefix(user)}.>`);
 /** Placeholder for any name, because the functions that build subjects refuse wildcards. */
 const ANY = "ANY";
 
-/** Coordinators may use all subjects of their cluster. Without `cluster`, the permissions cover every cluster on the server. */
+/**
+ * Coordinators may use all subjects of their cluster. Without `cluster`, the permissions cover
+ * every cluster on the server.
+ */
 export function natsPermissions(cluster?: string): Readonly<Record<NatsRole, NatsPermissions>> {
   const subjects = subjectsOf(cluster ?? ANY);
-  const all = (...names: readonly string[]): readonly string[] => names.map((name) => name.replaceAll(ANY, "*"));
+  const all = (...names: readonly string[]): readonly string[] =>
+    names.map((name) => name.replaceAll(ANY, "*"));
   const everything = [DISCOVER_SUBJECT, `triad.${cluster ?? "*"}.>`, INBOXES];
-  const asWorker = all(subjects.propose(ANY), subjects.read(ANY), subjects.chunk(ANY), subjects.heartbeat(ANY), subjects.taskEvents(ANY));
+  const asWorker = all(
+    subjects.propose(ANY),
+    subjects.read(ANY),
+    subjects.chunk(ANY),
+    subjects.heartbeat(ANY),
+    subjects.taskEvents(ANY),
+  );
   const asClient = all(subjects.api(ANY));
   const toWorkers = [INBOXES, ...all(subjects.inbox(ANY))];
   return {
     coordinator: { publish: everything, subscribe: everything },
-    worker: { publish: [DISCOVER_SUBJECT, ...asWorker], subscribe: toWorkers, denied: repliesToOthers("worker") },
-    client: { publish: [DISCOVER_SUBJECT, ...asClient], subscribe: [INBOXES], denied: repliesToOthers("client") },
-    owner: { publish: [DISCOVER_SUBJECT, ...asWorker, ...asClient], subscribe: toWorkers, denied: repliesToOthers("owner") },
+    worker: {
+      publish: [DISCOVER_SUBJECT, ...asWorker],
+      subscribe: toWorkers,
+      denied: repliesToOthers("worker"),
+    },
+    client: {
+      publish: [DISCOVER_SUBJECT, ...asClient],
+      subscribe: [INBOXES],
+      denied: repliesToOthers("client"),
+    },
+    owner: {
+      publish: [DISCOVER_SUBJECT, ...asWorker, ...asClient],
+      subscribe: toWorkers,
+      denied: repliesToOthers("owner"),
+    },
   };
 }

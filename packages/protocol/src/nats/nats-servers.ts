@@ -1,11 +1,14 @@
 /**
  * Chooses among the nats-servers of one NATS cluster.
  *
- * - S1: A process prefers the server on its own machine, if there is one. So the loss of another machine disturbs nobody else. It returns there when the
- *   other servers say that its own one is back.
- * - S2: A server may answer, and yet lead to nobody, because the routes between the servers are cut. A process that misses its cluster for PATIENCE_MS then
- *   visits the servers one after another, in an order that is the same for all. It stays at the first one for more than half of the time. So at
- *   some moment more than half of the processes are there together, whenever each of them began, and a majority of the coordinators elects a leader.
+ * - S1: A process prefers the server on its own machine, if there is one. So the loss of another
+ *   machine disturbs nobody else. It returns there when the other servers say that its own one is
+ *   back.
+ * - S2: A server may answer, and yet lead to nobody, because the routes between the servers are
+ *   cut. A process that misses its cluster for PATIENCE_MS then visits the servers one after
+ *   another, in an order that is the same for all. It stays at the first one for more than half of
+ *   the time. So at some moment more than half of the processes are there together, whenever each
+ *   of them began, and a majority of the coordinators elects a leader.
  */
 import type { ConnectionOptions, NatsConnection } from "@nats-io/transport-node";
 
@@ -25,25 +28,35 @@ export class ServerSearch {
   /** Whether the server on this machine is in the NATS cluster, according to the connected one. */
   #ownIsThere = false;
 
-  /** For the options of one connection. Null leaves the choice to the NATS client, which takes one server after another. */
+  /**
+   * For the options of one connection. Null leaves the choice to the NATS client, which takes one
+   * server after another.
+   */
   picker(): PickServer {
     let tried = "";
     return (servers, info) => {
-      const own = servers.find(({ listen, hostname, reconnects }) => hostname === info?.client_ip && reconnects === 0 && listen !== tried);
+      const own = servers.find(
+        ({ listen, hostname, reconnects }) =>
+          hostname === info?.client_ip && reconnects === 0 && listen !== tried,
+      );
       const picked = this.#visit === undefined ? own : visited(servers, this.#visit);
       tried = (picked ?? servers[0])?.listen ?? "";
       return picked ?? null;
     };
   }
 
-  /** Takes care of a new connection. Resolves when it has moved to the server on this machine, if there is one (S1). */
+  /**
+   * Takes care of a new connection. Resolves when it has moved to the server on this machine, if
+   * there is one (S1).
+   */
   async add(connection: NatsConnection): Promise<void> {
     this.#connections.push(connection);
     const isOwn = ownServers(connection);
     this.#ownIsThere = connection.getServers().some(({ listen }) => isOwn(listen));
     if (!this.#ownIsThere || isOwn(connection.getServer())) return;
     const moved = (async () => {
-      for await (const { type } of connection.status()) if (type === "reconnect" || type === "close") return;
+      for await (const { type } of connection.status())
+        if (type === "reconnect" || type === "close") return;
     })();
     await connection.reconnect();
     await moved;
@@ -66,7 +79,8 @@ export class ServerSearch {
     const servers = connection.getServers();
     const { length } = meetingOrder(servers);
     const isAtFirst = this.#visit !== undefined && this.#visit % length === 0;
-    if (length < 2 || nowMs - this.#missedMs < PATIENCE_MS * (isAtFirst ? length : 1)) return undefined;
+    if (length < 2 || nowMs - this.#missedMs < PATIENCE_MS * (isAtFirst ? length : 1))
+      return undefined;
     this.#missedMs = nowMs;
     const begins = this.#visit === undefined;
     this.#visit = this.#visit === undefined ? 0 : this.#visit + 1;
@@ -93,7 +107,10 @@ function visited(servers: readonly Server[], visit: number): Server | undefined 
   return order[visit % order.length];
 }
 
-/** The servers that people gave, which all processes share; or all that are known, if they gave only one. */
+/**
+ * The servers that people gave, which all processes share; or all that are known, if they gave only
+ * one.
+ */
 function meetingOrder(servers: readonly Server[]): readonly Server[] {
   const given = servers.filter(({ gossiped }) => !gossiped);
   return (given.length > 1 ? given : servers).toSorted((a, b) => (a.listen < b.listen ? -1 : 1));

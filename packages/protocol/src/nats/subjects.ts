@@ -1,4 +1,7 @@
-/** Builds and parses all NATS subjects. Names are checked, so that none can add a level or a wildcard. */
+/**
+ * Builds and parses all NATS subjects. Names are checked, so that none can add a level or a
+ * wildcard.
+ */
 import { TriadError } from "../errors.ts";
 import { isId, isToken, nameIn } from "../tasks/ids.ts";
 
@@ -6,7 +9,11 @@ import { isId, isToken, nameIn } from "../tasks/ids.ts";
 export const DISCOVER_SUBJECT = "triad.discover";
 
 function token(text: string): string {
-  if (!isToken(text)) throw new TriadError("TRIAD_BAD_REQUEST", `"${text.slice(0, 80)}" cannot be part of a NATS subject`);
+  if (!isToken(text))
+    throw new TriadError(
+      "TRIAD_BAD_REQUEST",
+      `"${text.slice(0, 80)}" cannot be part of a NATS subject`,
+    );
   return text;
 }
 
@@ -14,7 +21,11 @@ function token(text: string): string {
 const isTaskPart = (text: string): boolean => isId(text) && isToken(nameIn(text));
 
 function taskPart(text: string): string {
-  if (!isTaskPart(text)) throw new TriadError("TRIAD_BAD_REQUEST", `"${text.slice(0, 80)}" cannot be part of a NATS subject`);
+  if (!isTaskPart(text))
+    throw new TriadError(
+      "TRIAD_BAD_REQUEST",
+      `"${text.slice(0, 80)}" cannot be part of a NATS subject`,
+    );
   return text;
 }
 
@@ -26,7 +37,9 @@ export interface Subjects {
   raftAll(node: string): string;
   propose(node: string): string;
   read(node: string): string;
-  /** Requests of other coordinators for tasks. Only the third release uses it, like `checkpoint`. */
+  /**
+   * Requests of other coordinators for tasks. Only the third release uses it, like `checkpoint`.
+   */
   task(node: string): string;
   chunk(node: string): string;
   /** Requests of the client API, and how much of their answers has been read. */
@@ -66,8 +79,17 @@ export function subjectsOf(cluster: string): Subjects {
 }
 
 export type ParsedSubject =
-  | { readonly kind: "raft"; readonly cluster: string; readonly node: string; readonly lane: RaftLane }
-  | { readonly kind: "propose" | "read" | "task" | "chunk" | "api" | "status"; readonly cluster: string; readonly node: string }
+  | {
+      readonly kind: "raft";
+      readonly cluster: string;
+      readonly node: string;
+      readonly lane: RaftLane;
+    }
+  | {
+      readonly kind: "propose" | "read" | "task" | "chunk" | "api" | "status";
+      readonly cluster: string;
+      readonly node: string;
+    }
   | { readonly kind: "inbox" | "heartbeat"; readonly cluster: string; readonly worker: string }
   | { readonly kind: "taskEvents"; readonly cluster: string; readonly task: string }
   | { readonly kind: "commit" | "checkpoint"; readonly cluster: string; readonly group: number }
@@ -78,11 +100,18 @@ export type ParsedSubject =
 export function parseSubject(subject: string): ParsedSubject | undefined {
   if (subject === DISCOVER_SUBJECT) return { kind: "discover" };
   const [root, cluster, area, name, leaf, ...rest] = subject.split(".");
-  if (root !== "triad" || !cluster || !isToken(cluster) || !area || !name || rest.length > 0) return undefined;
-  if (area === "route") return name === "decision" && leaf === undefined ? { kind: "decision", cluster } : undefined;
+  if (root !== "triad" || !cluster || !isToken(cluster) || !area || !name || rest.length > 0)
+    return undefined;
+  if (area === "route")
+    return name === "decision" && leaf === undefined ? { kind: "decision", cluster } : undefined;
   if (area === "commit" || area === "checkpoint")
-    return leaf === undefined && /^(?:0|[1-9]\d{0,8})$/.test(name) ? { kind: area, cluster, group: Number(name) } : undefined;
-  if (area === "task") return leaf === "events" && isTaskPart(name) ? { kind: "taskEvents", cluster, task: name } : undefined;
+    return leaf === undefined && /^(?:0|[1-9]\d{0,8})$/.test(name)
+      ? { kind: area, cluster, group: Number(name) }
+      : undefined;
+  if (area === "task")
+    return leaf === "events" && isTaskPart(name)
+      ? { kind: "taskEvents", cluster, task: name }
+      : undefined;
   if (!isToken(name)) return undefined;
   if (area === "raft") {
     return leaf === "control" || leaf === "replicate" || leaf === "snapshot"
@@ -90,9 +119,18 @@ export function parseSubject(subject: string): ParsedSubject | undefined {
       : undefined;
   }
   if (area === "coordinator") {
-    const known = leaf === "propose" || leaf === "read" || leaf === "task" || leaf === "chunk" || leaf === "api" || leaf === "status";
+    const known =
+      leaf === "propose" ||
+      leaf === "read" ||
+      leaf === "task" ||
+      leaf === "chunk" ||
+      leaf === "api" ||
+      leaf === "status";
     return known ? { kind: leaf, cluster, node: name } : undefined;
   }
-  if (area === "worker") return leaf === "inbox" || leaf === "heartbeat" ? { kind: leaf, cluster, worker: name } : undefined;
+  if (area === "worker")
+    return leaf === "inbox" || leaf === "heartbeat"
+      ? { kind: leaf, cluster, worker: name }
+      : undefined;
   return undefined;
 }

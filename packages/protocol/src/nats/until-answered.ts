@@ -1,16 +1,20 @@
 /**
- * Repeats a request until a coordinator answers it. Everything that needs the leader asks in this way: requests of clients, reads, changes of members,
- * and whatever workers send.
+ * Repeats a request until a coordinator answers it. Everything that needs the leader asks in this
+ * way: requests of clients, reads, changes of members, and whatever workers send.
  *
- * - A1: First, the coordinator that `whom` returns is asked. If it names another one as the leader, that one is asked at once. In all other cases, `whom`
- *   chooses again after a pause.
- * - A2: A pause takes a fifth of the time spent so far, but at least 50 ms and at most a second. So little time is lost after a short election, and a
- *   long failure causes little load. The jitter keeps workers from all asking at once when a cluster comes back.
- * - A3: A request without an answer may have taken effect. It is repeated unchanged, with the same ids, so that it acts only once. If no answer comes
- *   in time, the error says that the outcome is unknown.
- * - A4: An answer is final, and so is every error that `ask` throws. Whatever may still succeed is `again`.
- * - A5: To ask again is one thing, and to stop listening another. With `silence`, a try stays open when the next one begins, and the first answer to any of them
- *   counts. Otherwise a slow coordinator would never be heard, and would get the same work again and again.
+ * - A1: First, the coordinator that `whom` returns is asked. If it names another one as the leader,
+ *   that one is asked at once. In all other cases, `whom` chooses again after a pause.
+ * - A2: A pause takes a fifth of the time spent so far, but at least 50 ms and at most a second. So
+ *   little time is lost after a short election, and a long failure causes little load. The jitter
+ *   keeps workers from all asking at once when a cluster comes back.
+ * - A3: A request without an answer may have taken effect. It is repeated unchanged, with the same
+ *   ids, so that it acts only once. If no answer comes in time, the error says that the outcome is
+ *   unknown.
+ * - A4: An answer is final, and so is every error that `ask` throws. Whatever may still succeed is
+ *   `again`.
+ * - A5: To ask again is one thing, and to stop listening another. With `silence`, a try stays open
+ *   when the next one begins, and the first answer to any of them counts. Otherwise a slow
+ *   coordinator would never be heard, and would get the same work again and again.
  */
 import { TriadError } from "../errors.ts";
 
@@ -35,7 +39,10 @@ export interface RepeatedRequest<T> {
   /** The coordinator to ask, or "" if none is known now. Omitted if `ask` needs none. */
   readonly whom?: (pauses: number) => string | Promise<string>;
   readonly ask: (coordinator: string, leftMs: number) => Promise<Attempt<T>>;
-  /** A5. Calls `over` when the try has been silent for too long, with the new leader if one is known. The returned function cancels that. */
+  /**
+   * A5. Calls `over` when the try has been silent for too long, with the new leader if one is
+   * known. The returned function cancels that.
+   */
   readonly silence?: (coordinator: string, over: (leader?: string) => void) => () => void;
   /** For all tries together. Without it, they go on. A function is asked again after each try. */
   readonly withinMs?: number | (() => number);
@@ -55,7 +62,8 @@ export async function untilAnswered<T>(request: RepeatedRequest<T>): Promise<T> 
   for (let pauses = 0; ; ) {
     signal?.throwIfAborted();
     const coordinator = named === "" ? await whom?.(pauses) : named;
-    const askNow = (): Promise<Attempt<T>> => ask(coordinator ?? "", startMs + withinMs() - clock.monotonicMs());
+    const askNow = (): Promise<Attempt<T>> =>
+      ask(coordinator ?? "", startMs + withinMs() - clock.monotonicMs());
     const attempt: Attempt<T> = await (tries?.first ??
       (coordinator === "" ? AGAIN : (tries?.add(coordinator ?? "", askNow()) ?? askNow())));
     if (attempt.kind === "answer") return attempt.value;
@@ -64,7 +72,11 @@ export async function untilAnswered<T>(request: RepeatedRequest<T>): Promise<T> 
     if (spentMs + PAUSE_MS_MIN > withinMs()) throw late?.() ?? noAnswer(mayHaveActed);
     named = named === "" && attempt.leader !== coordinator ? (attempt.leader ?? "") : "";
     if (named !== "") continue;
-    const mostMs = Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, spentMs / 5), (withinMs() - spentMs) / 2);
+    const mostMs = Math.min(
+      PAUSE_MS_MAX,
+      Math.max(PAUSE_MS_MIN, spentMs / 5),
+      (withinMs() - spentMs) / 2,
+    );
     const paused = pause(clock, mostMs * (0.5 + Math.random() / 2));
     await (tries === undefined ? paused : Promise.race([paused, tries.answered]));
     if (tries?.first !== undefined) return tries.first.then(({ value }) => value);
@@ -89,13 +101,17 @@ class OpenTries<T> {
 
   /** Resolves when `first` is set. */
   get answered(): Promise<void> {
-    return this.first === undefined ? new Promise((resolve) => (this.wake = resolve)) : Promise.resolve();
+    return this.first === undefined
+      ? new Promise((resolve) => (this.wake = resolve))
+      : Promise.resolve();
   }
 
   /** Resolves with `first`, with what came of this try, or with `again` after its silence. */
   add(coordinator: string, asked: Promise<Attempt<T>>): Promise<Attempt<T>> {
     const { promise, resolve } = Promise.withResolvers<Attempt<T>>();
-    const cancel = this.silence(coordinator, (leader = "") => resolve({ kind: "again", leader, mayHaveActed: true }));
+    const cancel = this.silence(coordinator, (leader = "") =>
+      resolve({ kind: "again", leader, mayHaveActed: true }),
+    );
     const ended = (): void => {
       this.first ??= asked as Promise<Answer<T>>;
       this.wake?.();

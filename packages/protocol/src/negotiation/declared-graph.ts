@@ -1,6 +1,7 @@
 /**
- * The graph that an experiment declares instead of a team's own weights. Its edges may also be directed or signed, to show cases that the theory does
- * not cover. Apply calls this, so it uses only + − × ÷ and comparisons.
+ * The graph that an experiment declares instead of a team's own weights. Its edges may also be
+ * directed or signed, to show cases that the theory does not cover. Apply calls this, so it uses
+ * only + − × ÷ and comparisons.
  */
 import type { NegotiationExperiment } from "../team/triple.ts";
 
@@ -13,8 +14,9 @@ interface Sums {
 }
 
 /**
- * An upper bound for the Lipschitz constant L of the field on such a graph: the largest absolute row or column sum of its matrix, which is at least
- * √(‖M‖₁ ‖M‖∞) ≥ ‖M‖₂. If edges are signed or directed, a step below 1 / (2L) may still not converge.
+ * An upper bound for the Lipschitz constant L of the field on such a graph: the largest absolute
+ * row or column sum of its matrix, which is at least √(‖M‖₁ ‖M‖∞) ≥ ‖M‖₂. If edges are signed or
+ * directed, a step below 1 / (2L) may still not converge.
  */
 export function declaredBound(edges: Edges, lambda: number, beta: number): number {
   const sums = new Map<string, Sums>();

@@ -1,5 +1,6 @@
 /**
- * The evidence E of an agent: a vector that summarises what its steps settled, as a moving average. ‖E‖ ≤ 1, up to float32 rounding.
+ * The evidence E of an agent: a vector that summarises what its steps settled, as a moving average.
+ * ‖E‖ ≤ 1, up to float32 rounding.
  */
 
 import { CONTEXT_DIM } from "../team/triple.ts";
@@ -8,12 +9,17 @@ import type { FactsDelta } from "../text/json.ts";
 import { canonicalFacts } from "../wire/canonical-facts.ts";
 import { newVector } from "./new-vector.ts";
 
-/** The weight of a new step in the average. An agent's evidence covers about its last four steps. */
+/**
+ * The weight of a new step in the average. An agent's evidence covers about its last four steps.
+ */
 export const EVIDENCE_SHARE = 0.25;
 /** Enough to tell topics apart. The cost of embedding grows with the text. */
 const EVIDENCE_LENGTH_MAX = 2048;
 
-/** Embeds what a step settled: the text of its facts if it set any, else its output. The order of the facts does not matter. */
+/**
+ * Embeds what a step settled: the text of its facts if it set any, else its output. The order of
+ * the facts does not matter.
+ */
 export function evidenceOf(output: string, facts: FactsDelta): Float32Array {
   let text = "";
   for (const [name, value] of Object.entries(canonicalFacts(facts))) {
@@ -28,6 +34,7 @@ export function evidenceOf(output: string, facts: FactsDelta): Float32Array {
 /** E ← E + η (e − E). */
 export function foldEvidence(current: Float32Array, evidence: Float32Array): Float32Array {
   const result = newVector(CONTEXT_DIM);
-  for (let k = 0; k < CONTEXT_DIM; k++) result[k] = current[k]! + EVIDENCE_SHARE * (evidence[k]! - current[k]!);
+  for (let k = 0; k < CONTEXT_DIM; k++)
+    result[k] = current[k]! + EVIDENCE_SHARE * (evidence[k]! - current[k]!);
   return result;
 }

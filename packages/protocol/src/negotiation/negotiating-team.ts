@@ -1,6 +1,7 @@
 /**
- * What the negotiation makes of a list of steps, from feature level 2 on. Nothing of it is stored: whoever reads a context or an agreement replays the steps
- * here. docs/internals/theory.md has the definition.
+ * What the negotiation makes of a list of steps, from feature level 2 on. Nothing of it is stored:
+ * whoever reads a context or an agreement replays the steps here. docs/internals/theory.md has the
+ * definition.
  */
 
 import type { TranscriptEvent } from "../conversation/transcript.ts";
@@ -31,7 +32,10 @@ export class NegotiatingTeam {
     return agreementOf(this.members.map(({ context }) => context));
   }
 
-  /** The agent gets a step. If another agent had the step before, it takes its rounds. A newcomer starts with zeros. */
+  /**
+   * The agent gets a step. If another agent had the step before, it takes its rounds. A newcomer
+   * starts with zeros.
+   */
   receive(agent: string, terms: NegotiationTerms): void {
     const last = this.members.at(-1);
     if (last === undefined || last.agent === agent) return;
@@ -39,21 +43,40 @@ export class NegotiatingTeam {
     this.move(agent, known?.context ?? ZEROS, known?.evidence ?? ZEROS, terms);
   }
 
-  /** A whole step: the agent receives it, adds what it settled to its evidence, and takes its rounds. The very first agent starts at its evidence. */
+  /**
+   * A whole step: the agent receives it, adds what it settled to its evidence, and takes its
+   * rounds. The very first agent starts at its evidence.
+   */
   step(agent: string, output: string, facts: FactsDelta, terms: NegotiationTerms): Move {
     this.receive(agent, terms);
     const known = this.memberOf(agent);
     const settled = evidenceOf(output, facts);
-    return this.move(agent, known?.context ?? settled, known === undefined ? settled : foldEvidence(known.evidence, settled), terms);
+    return this.move(
+      agent,
+      known?.context ?? settled,
+      known === undefined ? settled : foldEvidence(known.evidence, settled),
+      terms,
+    );
   }
 
   private memberOf(agent: string): TeamMember | undefined {
     return this.members.find((member) => member.agent === agent);
   }
 
-  private move(agent: string, context: Float32Array, evidence: Float32Array, terms: NegotiationTerms): Move {
-    const others = this.members.filter((member) => member.agent !== agent).slice(1 - TEAM_MEMBERS_MAX);
-    const move = negotiate([...others, { agent, context, evidence, quality: terms[3] ?? 1 }], others.length, terms);
+  private move(
+    agent: string,
+    context: Float32Array,
+    evidence: Float32Array,
+    terms: NegotiationTerms,
+  ): Move {
+    const others = this.members
+      .filter((member) => member.agent !== agent)
+      .slice(1 - TEAM_MEMBERS_MAX);
+    const move = negotiate(
+      [...others, { agent, context, evidence, quality: terms[3] ?? 1 }],
+      others.length,
+      terms,
+    );
     this.members = move.members;
     return move;
   }
@@ -71,9 +94,15 @@ export function contextAfter(
 ): Float32Array {
   const [alpha, lambda, beta] = terms;
   const qualities = new Map(trust);
-  const termsOf = (name: string): NegotiationTerms => [alpha, lambda, beta, qualities.get(name) ?? terms[3]];
+  const termsOf = (name: string): NegotiationTerms => [
+    alpha,
+    lambda,
+    beta,
+    qualities.get(name) ?? terms[3],
+  ];
   const team = new NegotiatingTeam();
-  for (const { type, by, text, facts } of events) if (type === "step") team.step(by, text, facts, termsOf(by));
+  for (const { type, by, text, facts } of events)
+    if (type === "step") team.step(by, text, facts, termsOf(by));
   team.receive(agent, terms);
   return team.contextOf(agent).slice();
 }

@@ -1,8 +1,10 @@
 /**
- * One move of the negotiation: a member takes R rounds of the consensus iteration, while the others stand still. It never changes its input.
+ * One move of the negotiation: a member takes R rounds of the consensus iteration, while the others
+ * stand still. It never changes its input.
  *
- * N1: At α ≤ 1 / (2 L̄) a round is a convex average of contexts and evidence, so ‖C‖ ≤ 1 is preserved. A result that exceeds CONTEXT_NORM_SQUARE_MAX
- * or is not finite is refused, because a cosine would hide the divergence.
+ * N1: At α ≤ 1 / (2 L̄) a round is a convex average of contexts and evidence, so ‖C‖ ≤ 1 is
+ * preserved. A result that exceeds CONTEXT_NORM_SQUARE_MAX or is not finite is refused, because a
+ * cosine would hide the divergence.
  * N2: The order of members does not matter, except for the rounding of sums.
  */
 import type { NegotiationTerms } from "../team/triple.ts";
@@ -29,14 +31,24 @@ export interface Move {
   /** The team after the move. Unchanged if it was refused. */
   readonly members: readonly TeamMember[];
   readonly rejected: null | "nonFinite" | "normTooLarge";
-  /** ‖F(y) − F(x)‖² / ‖y − x‖², or 0 if nothing moved. It never exceeds L², so a value above L̄² proves the bound wrong. */
+  /**
+   * ‖F(y) − F(x)‖² / ‖y − x‖², or 0 if nothing moved. It never exceeds L², so a value above L̄²
+   * proves the bound wrong.
+   */
   readonly secantSquare: number;
 }
 
 /** @param mover its index in `members` */
-export function negotiate(members: readonly TeamMember[], mover: number, terms: NegotiationTerms): Move {
+export function negotiate(
+  members: readonly TeamMember[],
+  mover: number,
+  terms: NegotiationTerms,
+): Move {
   const [alpha, lambda, beta, trust] = terms;
-  const weights = trust === null ? uniformWeights(members.length) : trustWeights(members.map(({ quality }) => quality));
+  const weights =
+    trust === null
+      ? uniformWeights(members.length)
+      : trustWeights(members.map(({ quality }) => quality));
   const field = { weights, evidence: members.map(({ evidence }) => evidence), lambda, beta };
   const contexts = members.map(({ context }) => context);
   const { agent, evidence, quality } = members[mover]!;
@@ -44,12 +56,17 @@ export function negotiate(members: readonly TeamMember[], mover: number, terms: 
   const rejected = faultOf(context);
   if (rejected !== null) return { members, rejected, secantSquare: 0 };
   const secantSquare = alpha > 0 ? soloSecantSquare(mover, weights, lambda, beta) : 0;
-  return { members: members.with(mover, { agent, context, evidence, quality }), rejected, secantSquare };
+  return {
+    members: members.with(mover, { agent, context, evidence, quality }),
+    rejected,
+    secantSquare,
+  };
 }
 
 /**
- * How much a team's contexts point in one direction: 1 − Σ‖C_i − C̄‖² / Σ‖C_i‖², in [0, 1]. Computed as n ‖C̄‖² / Σ‖C_i‖², which is equal and loses
- * no digits. 1 if there is only one context or nothing to compare.
+ * How much a team's contexts point in one direction: 1 − Σ‖C_i − C̄‖² / Σ‖C_i‖², in [0, 1].
+ * Computed as n ‖C̄‖² / Σ‖C_i‖², which is equal and loses no digits. 1 if there is only one context
+ * or nothing to compare.
  */
 export function agreementOf(contexts: readonly Vector[]): number {
   const n = contexts.length;

@@ -1,4 +1,7 @@
-/** Makes vectors. Allocating one takes longer than all arithmetic on it, so those of about one step share a buffer. More would keep each other in memory. */
+/**
+ * Makes vectors. Allocating one takes longer than all arithmetic on it, so those of about one step
+ * share a buffer. More would keep each other in memory.
+ */
 const VECTORS_A_BUFFER = 4;
 
 let buffer = new ArrayBuffer(0);

@@ -1,8 +1,19 @@
-/** Computes ‖F(y) − F(x)‖² / ‖y − x‖² for a move. It never exceeds L², so a value above L̄² shows that the bound was wrong. */
+/**
+ * Computes ‖F(y) − F(x)‖² / ‖y − x‖² for a move. It never exceeds L², so a value above L̄² shows
+ * that the bound was wrong.
+ */
 import type { TeamWeights } from "./team-weights.ts";
 
-/** If one member moves alone, this is the squared norm of one column of the field's matrix: (λ d_i + β)² + λ² Σ_j w_ji², whatever its direction. */
-export function soloSecantSquare(member: number, weights: TeamWeights, lambda: number, beta: number): number {
+/**
+ * If one member moves alone, this is the squared norm of one column of the field's matrix: (λ d_i +
+ * β)² + λ² Σ_j w_ji², whatever its direction.
+ */
+export function soloSecantSquare(
+  member: number,
+  weights: TeamWeights,
+  lambda: number,
+  beta: number,
+): number {
   let degree = 0;
   for (const weight of weights[member] ?? []) degree += weight;
   const stiffness = lambda * degree + beta;

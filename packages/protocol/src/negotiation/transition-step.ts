@@ -1,7 +1,9 @@
 /**
- * The paper's state transition for a team: the field F, and the step C ← C − α F(C) for the members that move.
- *   F_i(C) = λ Σ_j w_ij (C_i − C_j) + β (C_i − E_i) = (λ d_i + β) C_i − (λ Σ_j w_ij C_j + β E_i)
- * It uses only + − × ÷, in a fixed order and in double precision, so every process computes the same.
+ * The paper's state transition for a team: the field F, and the step C ← C − α F(C) for the members
+ * that move.
+ *   F_i(C) = λ Σ_j w_ij (C_i − C_j) + β (C_i − E_i) = (λ d_i + β) C_i − (λ Σ_j w_ij C_j + β E_i) It
+ *   uses only + − × ÷, in a fixed order and in double precision, so every process computes the
+ *   same.
  */
 import type { TeamWeights } from "./team-weights.ts";
 
@@ -16,7 +18,11 @@ export interface TransitionField {
 }
 
 /** F_i for one member in a given state. */
-export function fieldOf(member: number, contexts: readonly Vector[], field: TransitionField): Float64Array {
+export function fieldOf(
+  member: number,
+  contexts: readonly Vector[],
+  field: TransitionField,
+): Float64Array {
   const stiffness = stiffnessOf(member, field);
   const pull = pullOf(member, contexts, field);
   const own = contexts[member]!;
@@ -25,7 +31,10 @@ export function fieldOf(member: number, contexts: readonly Vector[], field: Tran
   return result;
 }
 
-/** The state after one round in which all `movers` step at once. The other vectors are shared with the input. */
+/**
+ * The state after one round in which all `movers` step at once. The other vectors are shared with
+ * the input.
+ */
 export function transitionStep(
   contexts: readonly Vector[],
   movers: readonly number[],
@@ -38,8 +47,9 @@ export function transitionStep(
 }
 
 /**
- * A member's position after several rounds in which it moves alone. Its pull p stays constant, so R rounds of x ← x − α (s x − p) can be computed at
- * once: x ← a^R x + α (1 + a + … + a^(R−1)) p with a = 1 − α s. The result is rounded once, to the precision of `into`.
+ * A member's position after several rounds in which it moves alone. Its pull p stays constant, so R
+ * rounds of x ← x − α (s x − p) can be computed at once: x ← a^R x + α (1 + a + … + a^(R−1)) p with
+ * a = 1 − α s. The result is rounded once, to the precision of `into`.
  */
 export function soloRounds<V extends Vector = Float64Array<ArrayBuffer>>(
   contexts: readonly Vector[],
@@ -54,7 +64,8 @@ export function soloRounds<V extends Vector = Float64Array<ArrayBuffer>>(
   const own = contexts[member]!;
   const kept = 1 - alpha * stiffness;
   let [keeps, takes] = [1, 0];
-  for (let round = 0; round < rounds; round++) [keeps, takes] = [keeps * kept, takes * kept + alpha];
+  for (let round = 0; round < rounds; round++)
+    [keeps, takes] = [keeps * kept, takes * kept + alpha];
   const { length } = into;
   for (let k = 0; k < length; k++) into[k] = keeps * own[k]! + takes * pull[k]!;
   return into;
@@ -71,8 +82,8 @@ function stiffnessOf(member: number, field: TransitionField): number {
 let lastPull = new Float64Array(0);
 
 /**
- * λ Σ_j w_ij C_j + β E_i: the weighted sum of the positions that pull the member. It has no weight for itself. The result is only valid until the
- * next call.
+ * λ Σ_j w_ij C_j + β E_i: the weighted sum of the positions that pull the member. It has no weight
+ * for itself. The result is only valid until the next call.
  */
 function pullOf(member: number, contexts: readonly Vector[], field: TransitionField): Float64Array {
   const evidence = field.evidence[member]!;
@@ -84,7 +95,8 @@ function pullOf(member: number, contexts: readonly Vector[], field: TransitionFi
   const row = field.weights[member] ?? [];
   for (let j = 0; j < contexts.length; j++) {
     const strength = field.lambda * (row[j] ?? 0);
-    // This also protects a member from a non-finite neighbour that it does not listen to: 0 × ∞ is NaN.
+    // This also protects a member from a non-finite neighbour that it does not listen to: 0 × ∞ is
+    // NaN.
     if (strength === 0) continue;
     const other = contexts[j]!;
     for (let k = 0; k < length; k++) pull[k]! += strength * other[k]!;

@@ -1,6 +1,11 @@
-/** A cache whose values have a size. Above its limit, it drops the values that were set longest ago. */
+/**
+ * A cache whose values have a size. Above its limit, it drops the values that were set longest ago.
+ */
 
-/** V8 finds the oldest key of a map only by passing over all deleted ones. So several values are dropped at once: this share of them. */
+/**
+ * V8 finds the oldest key of a map only by passing over all deleted ones. So several values are
+ * dropped at once: this share of them.
+ */
 const DROPPED_SHARE = 1 / 64;
 
 export class BoundedMap<V> {

@@ -1,6 +1,7 @@
 /**
- * Removes duplicate keys from a JSON log line. The logger writes its fixed fields (`worker`, `task`, …), then those of the message, without comparing them.
- * Some log stores refuse a line with a key that occurs twice.
+ * Removes duplicate keys from a JSON log line. The logger writes its fixed fields (`worker`,
+ * `task`, …), then those of the message, without comparing them. Some log stores refuse a line with
+ * a key that occurs twice.
  */
 
 /** Returns the line with each key once. The last value wins, as in most JSON parsers. */

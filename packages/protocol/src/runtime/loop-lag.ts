@@ -1,9 +1,10 @@
 /**
- * Measures how late a thread's event loop runs, with one timer. It does not use the histogram of perf_hooks: resetting that forgets the last tick, and with
- * it a block that is just ending.
+ * Measures how late a thread's event loop runs, with one timer. It does not use the histogram of
+ * perf_hooks: resetting that forgets the last tick, and with it a block that is just ending.
  *
- * Every tick wakes the process, so an idle loop gets few. A block could hide between two of these. So all the time in which the loop worked since the
- * last tick counts as one block. The lag is then never lower than with the short period, and at most the difference of the periods higher.
+ * Every tick wakes the process, so an idle loop gets few. A block could hide between two of these.
+ * So all the time in which the loop worked since the last tick counts as one block. The lag is then
+ * never lower than with the short period, and at most the difference of the periods higher.
  */
 import { RecentPeak } from "./recent-peak.ts";
 
@@ -16,7 +17,10 @@ export interface LoopPorts {
   /** The time in which the loop has not waited, since it started. */
   activeMs(): number;
   /** The timer may be set for a somewhat different time, which is `dueMs`. */
-  schedule(delayMs: number, run: () => void): { readonly dueMs: number; readonly cancel: () => void };
+  schedule(
+    delayMs: number,
+    run: () => void,
+  ): { readonly dueMs: number; readonly cancel: () => void };
   /** Gets the lag of each tick. */
   onTick?(lagMs: number): void;
 }
@@ -43,7 +47,10 @@ export class LoopLag {
     return longestMs;
   }
 
-  /** The longest lag of the last minute. Metrics are read so rarely that they would miss most blocks otherwise. */
+  /**
+   * The longest lag of the last minute. Metrics are read so rarely that they would miss most blocks
+   * otherwise.
+   */
   recentMs(): number {
     const nowMs = this.#ports.nowMs();
     this.#note(nowMs, this.#ports.activeMs());

@@ -1,4 +1,7 @@
-/** The highest value of the last minute. Reading does not reset it, so any number of readers see every peak if each reads once a minute. */
+/**
+ * The highest value of the last minute. Reading does not reset it, so any number of readers see
+ * every peak if each reads once a minute.
+ */
 const KEPT_MS = 60_000;
 
 export class RecentPeak {

@@ -2,10 +2,14 @@
 const ECHO_MS = 1_000;
 
 /**
- * Wraps a handler of signals, so that one request to stop counts once. systemd sends SIGTERM to every process of a unit, and a launcher passes it on to the
- * process that it started. So that process hears it twice, and would take the second one for "at once". Ctrl-C counts each time.
+ * Wraps a handler of signals, so that one request to stop counts once. systemd sends SIGTERM to
+ * every process of a unit, and a launcher passes it on to the process that it started. So that
+ * process hears it twice, and would take the second one for "at once". Ctrl-C counts each time.
  */
-export function withoutEchoes(handle: (signal: string) => void, nowMs: () => number = Date.now): (signal: string) => void {
+export function withoutEchoes(
+  handle: (signal: string) => void,
+  nowMs: () => number = Date.now,
+): (signal: string) => void {
   let heardMs = Number.NEGATIVE_INFINITY;
   return (signal) => {
     const isEcho = signal === "SIGTERM" && nowMs() - heardMs < ECHO_MS;
@@ -24,8 +28,14 @@ interface SignalledProcess {
   kill(pid: number, signal: string): unknown;
 }
 
-/** Resolves with the first of these signals. A second request ends the process at once, as if nobody listened. */
-export function untilStopped(process: SignalledProcess, signals: readonly Signal[]): Promise<string> {
+/**
+ * Resolves with the first of these signals. A second request ends the process at once, as if nobody
+ * listened.
+ */
+export function untilStopped(
+  process: SignalledProcess,
+  signals: readonly Signal[],
+): Promise<string> {
   return new Promise((resolve) => {
     let isStopping = false;
     const hear = withoutEchoes((signal) => {
@@ -42,5 +52,8 @@ export function untilStopped(process: SignalledProcess, signals: readonly Signal
 
 /** By default, the running steps of a worker that is stopped get this time to end. */
 export const DRAIN_MS = 10_000;
-/** Ends a worker's drain now. Unlike a second SIGTERM, it lets the worker tell the cluster what it has cut. */
+/**
+ * Ends a worker's drain now. Unlike a second SIGTERM, it lets the worker tell the cluster what it
+ * has cut.
+ */
 export const CUT_SIGNAL = "SIGUSR2";

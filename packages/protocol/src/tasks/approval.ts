@@ -1,13 +1,18 @@
 /**
- * A person approves a tool call with "yes", or with `{ arguments }` if the tool must get other arguments than the model chose. A person refuses it with "no",
- * or with `{ no: reason }` if the model must know why.
+ * A person approves a tool call with "yes", or with `{ arguments }` if the tool must get other
+ * arguments than the model chose. A person refuses it with "no", or with `{ no: reason }` if the
+ * model must know why.
  */
 
 import type { Json } from "../text/json.ts";
 import { textOf } from "./effect-kinds.ts";
 
 function onlyField(answer: unknown, name: string): unknown {
-  const isOnly = typeof answer === "object" && answer !== null && name in answer && Object.keys(answer).length === 1;
+  const isOnly =
+    typeof answer === "object" &&
+    answer !== null &&
+    name in answer &&
+    Object.keys(answer).length === 1;
   return isOnly ? (answer as Readonly<Record<string, unknown>>)[name] : undefined;
 }
 

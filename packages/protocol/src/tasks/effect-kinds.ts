@@ -1,6 +1,7 @@
 /**
- * The kinds of effects, each declared once. The rules, the views, the traces, the page, the terminal and the worker look here for what differs between them. A
- * record stores its kind. Only `kindOf` guesses it, for the records of earlier releases.
+ * The kinds of effects, each declared once. The rules, the views, the traces, the page, the
+ * terminal and the worker look here for what differs between them. A record stores its kind. Only
+ * `kindOf` guesses it, for the records of earlier releases.
  */
 import type { EffectView } from "../api/api-types.ts";
 import { answerText, messageText, modelCallWords } from "../conversation/model-messages.ts";
@@ -8,8 +9,19 @@ import { SLEEP } from "../limits.ts";
 import type { Json } from "../text/json.ts";
 
 export const EFFECT_KINDS = [
-  ...(["model", "embedding", "comparison", "tool", "effect", "question", "approval", "sleep", "agent"] as const),
-  // A message to an agent elsewhere, the wait for its task, the list of an MCP server's tools, and a value that the step itself made.
+  ...([
+    "model",
+    "embedding",
+    "comparison",
+    "tool",
+    "effect",
+    "question",
+    "approval",
+    "sleep",
+    "agent",
+  ] as const),
+  // A message to an agent elsewhere, the wait for its task, the list of an MCP server's tools, and
+  // a value that the step itself made.
   ...(["message", "poll", "listing", "note"] as const),
   // The call of a tool that a chat page runs, and what `turn.show` has sent to it.
   ...(["browser", "data"] as const),
@@ -30,14 +42,21 @@ export interface EffectKind {
   readonly fits: (effect: KnownEffect) => boolean;
   /** Who ends it. The step's worker is needed only for what it ends itself. */
   readonly endedBy: "worker" | "person" | "time" | "task";
-  /** `deed`: it may change something outside. `model`: it has a model's cost, and is called again if its result ended the attempt. `note`: it calls nothing. */
+  /**
+   * `deed`: it may change something outside. `model`: it has a model's cost, and is called again if
+   * its result ended the attempt. `note`: it calls nothing.
+   */
   readonly work?: "deed" | "model" | "note";
   /** Triad makes this deed for itself. Nobody counts it among the calls of an agent. */
   readonly isOwn?: true;
   /** OpenTelemetry's name for it, if it has one. */
   readonly operation?: "chat" | "embeddings" | "execute_tool";
   /** What the page calls its input and its result. */
-  readonly labels: { readonly input: string; readonly output: string; readonly ended: "answered" | "returned" };
+  readonly labels: {
+    readonly input: string;
+    readonly output: string;
+    readonly ended: "answered" | "returned";
+  };
   readonly title: (effect: EffectView) => string;
   /** Its input and its result for people. Default: as they are. */
   readonly input?: (input: string) => string;
@@ -52,9 +71,18 @@ const ANSWER = { input: "Question", output: "Answer", ended: "answered" } as con
 /** A call that the agent's own code makes. */
 type Declared = Omit<EffectKind, "fits">;
 
-const DEED: Declared = { endedBy: "worker", work: "deed", labels: RESULT, title: ({ name }) => name };
+const DEED: Declared = {
+  endedBy: "worker",
+  work: "deed",
+  labels: RESULT,
+  title: ({ name }) => name,
+};
 
-const QUESTION: Declared = { endedBy: "person", labels: ANSWER, title: ({ name }) => (name === "ask" ? "question" : name) };
+const QUESTION: Declared = {
+  endedBy: "person",
+  labels: ANSWER,
+  title: ({ name }) => (name === "ask" ? "question" : name),
+};
 
 const DECLARED: Readonly<Record<KindName, Declared>> = {
   sleep: {
@@ -69,7 +97,12 @@ const DECLARED: Readonly<Record<KindName, Declared>> = {
     labels: RESULT,
     title: ({ call }) => `call of ${call?.agent ?? "another agent"}`,
     input: (input) => fieldOf(input, "input") || input,
-    output: (output) => textOf(typeof output === "object" && output !== null && "output" in output ? (output["output"] as Json) : output),
+    output: (output) =>
+      textOf(
+        typeof output === "object" && output !== null && "output" in output
+          ? (output["output"] as Json)
+          : output,
+      ),
   },
   question: QUESTION,
   approval: QUESTION,
@@ -120,12 +153,19 @@ const DECLARED: Readonly<Record<KindName, Declared>> = {
   poll: { ...DEED, isOwn: true },
   listing: { ...DEED, isOwn: true },
   note: { ...DEED, work: "note" },
-  browser: { endedBy: "person", labels: RESULT, title: ({ name }) => `tool ${name.slice(TOOL_PREFIX.length)}, in the browser` },
+  browser: {
+    endedBy: "person",
+    labels: RESULT,
+    title: ({ name }) => `tool ${name.slice(TOOL_PREFIX.length)}, in the browser`,
+  },
   data: { ...DEED, work: "note" },
 };
 
 const KINDS = Object.fromEntries(
-  EFFECT_KINDS.map((name) => [name, { ...DECLARED[name], fits: (effect: KnownEffect) => kindOf(effect) === name }]),
+  EFFECT_KINDS.map((name) => [
+    name,
+    { ...DECLARED[name], fits: (effect: KnownEffect) => kindOf(effect) === name },
+  ]),
 ) as Readonly<Record<KindName, EffectKind>>;
 
 /** A call that the agent's own code makes. */
@@ -151,8 +191,13 @@ const RELEASED_NAMES: ReadonlyMap<string, KindName> = new Map([
   ] as const),
 ]);
 
-/** The call that these words of Triad ask about. An agent elsewhere may have asked them. Its arguments may be cut off. */
-export function approvalIn(question: string): { readonly name: string; readonly arguments: string } | undefined {
+/**
+ * The call that these words of Triad ask about. An agent elsewhere may have asked them. Its
+ * arguments may be cut off.
+ */
+export function approvalIn(
+  question: string,
+): { readonly name: string; readonly arguments: string } | undefined {
   const [, name, rest = ""] = /May the tool "([^\n]+?)" be called with (.*)/s.exec(question) ?? [];
   return name === undefined ? undefined : { name, arguments: rest.replace(/\?$/, "") };
 }
@@ -162,8 +207,12 @@ export function kindOf({ kind, name, question, call }: KnownEffect): KindName {
   if (kind !== undefined) return kind;
   if (call !== undefined) return "agent";
   if (typeof question === "string" && name === SLEEP) return "sleep";
-  if (typeof question === "string" && name === "ask") return approvalIn(question) === undefined ? "question" : "approval";
-  return RELEASED_NAMES.get(name) ?? (name.startsWith(TOOL_PREFIX) ? "tool" : name.startsWith("turn.") ? "note" : "effect");
+  if (typeof question === "string" && name === "ask")
+    return approvalIn(question) === undefined ? "question" : "approval";
+  return (
+    RELEASED_NAMES.get(name) ??
+    (name.startsWith(TOOL_PREFIX) ? "tool" : name.startsWith("turn.") ? "note" : "effect")
+  );
 }
 
 /** How it is treated now: a call is a question while a person is asked about it. */
@@ -178,9 +227,15 @@ export function isAgentsDeed(effect: KnownEffect): boolean {
   return work === "deed" && isOwn !== true;
 }
 
-/** The call that an approval is for. Undefined for any other effect, and for an approval that an agent elsewhere asks for. */
+/**
+ * The call that an approval is for. Undefined for any other effect, and for an approval that an
+ * agent elsewhere asks for.
+ */
 export function approvedCall(
-  effect: KnownEffect & { readonly toolCall?: string; readonly approves?: ReturnType<typeof approvalIn> },
+  effect: KnownEffect & {
+    readonly toolCall?: string;
+    readonly approves?: ReturnType<typeof approvalIn>;
+  },
 ): ReturnType<typeof approvalIn> {
   return effect.kind !== undefined || effect.toolCall === undefined || kindOf(effect) !== "approval"
     ? effect.approves
@@ -189,7 +244,9 @@ export function approvedCall(
 
 /** The name of the tool, or that of any other effect. */
 export const calledName = (effect: KnownEffect): string =>
-  kindOf(effect) === "tool" || kindOf(effect) === "browser" ? effect.name.slice(TOOL_PREFIX.length) : effect.name;
+  kindOf(effect) === "tool" || kindOf(effect) === "browser"
+    ? effect.name.slice(TOOL_PREFIX.length)
+    : effect.name;
 
 /** Whether it ends when its time is up, and nobody is asked. */
 export function isSleep(effect: KnownEffect): boolean {
@@ -234,8 +291,12 @@ function promptOf(input: string): string {
   return modelCallWords({ input })?.sent.map(messageText).join("\n\n") ?? input;
 }
 
-/** The field of a tool's result that holds the question with which it has stopped. The call goes on in a later effect. */
+/**
+ * The field of a tool's result that holds the question with which it has stopped. The call goes on
+ * in a later effect.
+ */
 export const ASKED = "triad:asked";
 
 /** @param value the recorded result of a tool */
-export const hasOnlyAsked = (value: string): boolean => value.startsWith(`{"${ASKED}":`) || value.startsWith(`devalue [{"${ASKED}":`);
+export const hasOnlyAsked = (value: string): boolean =>
+  value.startsWith(`{"${ASKED}":`) || value.startsWith(`devalue [{"${ASKED}":`);

@@ -3,7 +3,15 @@ import { z } from "zod";
 import { answerFiles } from "../commands/files.ts";
 import * as limits from "../limits.ts";
 import { bodyRefSchema } from "../wire/body.ts";
-import { factsDeltaSchema, id, list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
+import {
+  factsDeltaSchema,
+  id,
+  list,
+  optional,
+  type Shape,
+  text,
+  whole,
+} from "../wire/schema-parts.ts";
 import { EFFECT_KINDS } from "./effect-kinds.ts";
 import { taskErrorSchema } from "./task.ts";
 
@@ -14,7 +22,10 @@ const inline = text(limits.INLINE_BODY_BYTES_MAX);
 
 export const effectKindSchema = z.enum(EFFECT_KINDS);
 /** The call that an approval is for. Its arguments are the beginning of a JSON text. */
-export const approvesSchema = z.object({ name: effectName, arguments: text(limits.INPUT_SHOWN_BYTES_MAX) });
+export const approvesSchema = z.object({
+  name: effectName,
+  arguments: text(limits.INPUT_SHOWN_BYTES_MAX),
+});
 
 export const onDoubtSchema = z.enum([
   /** Call again with the same key, so that the receiver can recognize the repetition. */
@@ -24,21 +35,35 @@ export const onDoubtSchema = z.enum([
   /** Wait until a person says what happened. */
   "ask",
 ]);
-/** What to do with an effect whose intent was recorded but whose outcome was not. Nobody knows whether it happened. */
+/**
+ * What to do with an effect whose intent was recorded but whose outcome was not. Nobody knows
+ * whether it happened.
+ */
 export type OnDoubt = Shape<typeof onDoubtSchema>;
 
 export const outcomeSchema = z.discriminatedUnion("kind", [
   z.object({
     kind: z.literal("returned"),
-    /** JSON text. Values that JSON can't represent are written by devalue, after the prefix `devalue `. Empty for undefined. */
+    /**
+     * JSON text. Values that JSON can't represent are written by devalue, after the prefix
+     * `devalue `. Empty for undefined.
+     */
     value: inline,
-    /** Set if the full value is stored in chunks. `value` is then its beginning. From feature level 1. */
+    /**
+     * Set if the full value is stored in chunks. `value` is then its beginning. From feature
+     * level 1.
+     */
     body: optional(bodyRefSchema),
     /** The facts that a tool has changed. From feature level 3. */
     facts: optional(factsDeltaSchema),
-    /** The files that the call has made for the answer. They count if its step commits them. From feature level 4, like `isPrivate`. */
+    /**
+     * The files that the call has made for the answer. They count if its step commits them. From
+     * feature level 4, like `isPrivate`.
+     */
     files: optional(answerFiles),
-    /** The call has used the memory of the task's user. So the tasks of other users don't get it. */
+    /**
+     * The call has used the memory of the task's user. So the tasks of other users don't get it.
+     */
     isPrivate: optional(z.literal(true)),
   }),
   z.object({ kind: z.literal("threw"), error: taskErrorSchema }),
@@ -73,11 +98,17 @@ const found = {
 export const journalEntrySchema = z.object({
   ...found,
   outcome: outcomeSchema,
-  /** Whether the effect ended its attempt and is to be called again. Failures after which the step went on are not. From feature level 1. */
+  /**
+   * Whether the effect ended its attempt and is to be called again. Failures after which the step
+   * went on are not. From feature level 1.
+   */
   again: optional(z.boolean()),
   /** See result-order.ts. From feature level 2. */
   seq: optional(whole),
-  /** The time of the result as the step's code knows it. Absent if the code got the result before the log had a time for it. */
+  /**
+   * The time of the result as the step's code knows it. Absent if the code got the result before
+   * the log had a time for it.
+   */
   at: optional(whole),
 });
 /** An effect with a known outcome. Replays of the step get it, so that they do not call again. */
@@ -85,12 +116,18 @@ export interface JournalEntry extends Shape<typeof journalEntrySchema> {}
 
 export const openEffectSchema = z.object({
   ...found,
-  /** Others are at it: a person, a timer or a called task. The step only has to wait. From feature level 2. */
+  /**
+   * Others are at it: a person, a timer or a called task. The step only has to wait. From feature
+   * level 2.
+   */
   isOpen: optional(z.boolean()),
   /** The end of an open sleep. */
   until: optional(whole),
 });
-/** An effect of an earlier start with an unknown outcome: it may have happened. From feature level 1. */
+/**
+ * An effect of an earlier start with an unknown outcome: it may have happened. From feature
+ * level 1.
+ */
 export interface OpenEffect extends Shape<typeof openEffectSchema> {}
 
 export const answerRulesSchema = z.object({
@@ -104,11 +141,21 @@ export const answerRulesSchema = z.object({
   onlyUser: optional(z.literal(true)),
   /** How long the question waits. */
   withinMs: optional(whole.min(1)),
-  /** What the step gets if nobody answers in time, in the format of an outcome's value. If absent, it gets an error. */
+  /**
+   * What the step gets if nobody answers in time, in the format of an outcome's value. If absent,
+   * it gets an error.
+   */
   otherwise: optional(inline),
-  /** The call that needs this approval, if the person may change its arguments. They and their schema are JSON texts. From feature level 2. */
+  /**
+   * The call that needs this approval, if the person may change its arguments. They and their
+   * schema are JSON texts. From feature level 2.
+   */
   tool: optional(
-    z.object({ name: effectName, arguments: text(limits.ARGUMENTS_LENGTH_MAX), schema: text(limits.ANSWER_SCHEMA_BYTES_MAX) }),
+    z.object({
+      name: effectName,
+      arguments: text(limits.ARGUMENTS_LENGTH_MAX),
+      schema: text(limits.ANSWER_SCHEMA_BYTES_MAX),
+    }),
   ),
 });
 /** Rules for the answer to a question. From feature level 1. */
@@ -125,6 +172,12 @@ export const verdictSchema = z.discriminatedUnion("kind", [
 /** A person's answer about an effect in doubt. */
 export type EffectVerdict = Shape<typeof verdictSchema>;
 
-export const chatAnswer = z.object({ task: id, step: whole, member: whole.max(limits.ENSEMBLE_MAX), n: place, value: inline });
+export const chatAnswer = z.object({
+  task: id,
+  step: whole,
+  member: whole.max(limits.ENSEMBLE_MAX),
+  n: place,
+  value: inline,
+});
 /** The question, and the answer as JSON text. */
 export interface ChatAnswer extends Shape<typeof chatAnswer> {}

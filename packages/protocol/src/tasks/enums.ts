@@ -1,17 +1,43 @@
-/** Enumerations. Types, checks, command-line options and the API's description are derived from these lists. */
+/**
+ * Enumerations. Types, checks, command-line options and the API's description are derived from
+ * these lists.
+ */
 
 export const END_STATUSES = ["completed", "failed", "cancelled", "expired"] as const;
 export type EndStatus = (typeof END_STATUSES)[number];
 
-/** `queued`: waits for an earlier task of its conversation. From feature level 1. In the first release, such a task was `running`. */
-export const TASK_STATUSES = ["queued", "running", "waiting", "completed", "failed", "cancelled", "expired"] as const;
+/**
+ * `queued`: waits for an earlier task of its conversation. From feature level 1. In the first
+ * release, such a task was `running`.
+ */
+export const TASK_STATUSES = [
+  "queued",
+  "running",
+  "waiting",
+  "completed",
+  "failed",
+  "cancelled",
+  "expired",
+] as const;
 export type TaskStatus = (typeof TASK_STATUSES)[number];
 
-/** The aggregations of the first release, for programs that use this list. aggregations.ts has all. */
+/**
+ * The aggregations of the first release, for programs that use this list. aggregations.ts has all.
+ */
 export const AGGREGATES = ["first", "majority", "weighted", "merge", "judge"] as const;
 
 /** Why the router chose an agent. */
-export const ROUTE_REASONS = ["best", "nearTie", "incumbent", "only", "named", "explore", "ensemble", "retry", "lost"] as const;
+export const ROUTE_REASONS = [
+  "best",
+  "nearTie",
+  "incumbent",
+  "only",
+  "named",
+  "explore",
+  "ensemble",
+  "retry",
+  "lost",
+] as const;
 /** With those of teams that have `routing`. The list above is released, and so is its length. */
 export const ALL_ROUTE_REASONS = [...ROUTE_REASONS, "deferred", "fallback"] as const;
 export type RouteReason = (typeof ALL_ROUTE_REASONS)[number];
@@ -19,8 +45,9 @@ export type RouteReason = (typeof ALL_ROUTE_REASONS)[number];
 /** The released list, with its length. */
 export const WHEN_BUSY = ["queue", "interrupt", "reject"] as const;
 /**
- * What to do with unfinished tasks of a conversation when a new one is submitted. `queue`: wait for them. `interrupt`: cancel them. `reject`: refuse the
- * new one. `steer`: take over after the model's current round, from feature level 3.
+ * What to do with unfinished tasks of a conversation when a new one is submitted. `queue`: wait for
+ * them. `interrupt`: cancel them. `reject`: refuse the new one. `steer`: take over after the
+ * model's current round, from feature level 3.
  */
 export const ALL_WHEN_BUSY = [...WHEN_BUSY, "steer"] as const;
 export type WhenBusy = (typeof ALL_WHEN_BUSY)[number];
@@ -37,11 +64,20 @@ export type Refusal = (typeof REFUSALS)[number];
 /** How agents are weighted in the negotiation of a team. */
 export const NEGOTIATION_WEIGHTS = ["uniform", "trust"] as const;
 
-/** What to do with a step size above the proven bound. `unsafe` uses it as it is. This is for experiments, and other clusters refuse it. */
+/**
+ * What to do with a step size above the proven bound. `unsafe` uses it as it is. This is for
+ * experiments, and other clusters refuse it.
+ */
 export const STEP_POLICIES = ["reject", "clamp", "unsafe"] as const;
 
-/** What a key of the API allows. `operate` includes all others, so that nobody can lock an operator out. */
+/**
+ * What a key of the API allows. `operate` includes all others, so that nobody can lock an operator
+ * out.
+ */
 export const RIGHTS = ["read", "submit", "answer", "operate"] as const;
 export type Right = (typeof RIGHTS)[number];
-/** With `chat`, whose holder acts for one person. From feature level 4. Released programs expect only the rights above in `can`, so records and answers have a field `chat`. */
+/**
+ * With `chat`, whose holder acts for one person. From feature level 4. Released programs expect
+ * only the rights above in `can`, so records and answers have a field `chat`.
+ */
 export const ALL_RIGHTS = ["chat", ...RIGHTS] as const;

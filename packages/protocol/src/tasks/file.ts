@@ -1,4 +1,7 @@
-/** A file as tasks, tools and transcripts know it: a reference. Its bytes lie in the cluster's store. */
+/**
+ * A file as tasks, tools and transcripts know it: a reference. Its bytes lie in the cluster's
+ * store.
+ */
 import type { FileView } from "../api/api-types.ts";
 import { nameIn } from "./ids.ts";
 
@@ -10,15 +13,29 @@ export const isFileId = (id: string): boolean => SHA_256.test(nameIn(id));
 export function isFile(value: unknown): value is FileView {
   if (typeof value !== "object" || value === null) return false;
   const { id, name, type, bytes } = value as Partial<Record<keyof FileView, unknown>>;
-  return typeof id === "string" && typeof name === "string" && typeof type === "string" && typeof bytes === "number" && isFileId(id);
+  return (
+    typeof id === "string" &&
+    typeof name === "string" &&
+    typeof type === "string" &&
+    typeof bytes === "number" &&
+    isFileId(id)
+  );
 }
 
 /** Types that browsers and models show, and that can't hold a program. */
-export const PICTURE_TYPES: readonly string[] = ["image/png", "image/jpeg", "image/gif", "image/webp"];
+export const PICTURE_TYPES: readonly string[] = [
+  "image/png",
+  "image/jpeg",
+  "image/gif",
+  "image/webp",
+];
 
 const NAME_LENGTH_MAX = 200;
 
-/** The name without a folder, and without characters that could hide a part of it. A longer one keeps its end, which has the extension. */
+/**
+ * The name without a folder, and without characters that could hide a part of it. A longer one
+ * keeps its end, which has the extension.
+ */
 export function fileNameOf(given: string): string {
   const name = (given.split(/[/\\]/).at(-1) ?? "").replace(/[\p{Cc}\p{Bidi_Control}]/gu, "").trim();
   return name.slice(-NAME_LENGTH_MAX).toWellFormed() || "file";

@@ -1,6 +1,7 @@
 /**
- * Ids of tasks, conversations and messages. They are made from random bytes, opaque to users, and safe in NATS subjects, URL paths and log lines. The random
- * source is passed in, so that ids can be reproduced.
+ * Ids of tasks, conversations and messages. They are made from random bytes, opaque to users, and
+ * safe in NATS subjects, URL paths and log lines. The random source is passed in, so that ids can
+ * be reproduced.
  */
 import { ID_LENGTH_MAX, NAME_LENGTH_MAX, SPACE_LENGTH_MAX } from "../limits.ts";
 
@@ -8,7 +9,15 @@ const ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz";
 /** 5 bits per character, 130 bits in total. */
 const ID_CHARACTERS = 26;
 
-export type IdKind = "task" | "conversation" | "request" | "boot" | "node" | "cluster" | "schedule" | "secret";
+export type IdKind =
+  | "task"
+  | "conversation"
+  | "request"
+  | "boot"
+  | "node"
+  | "cluster"
+  | "schedule"
+  | "secret";
 
 const PREFIX: Record<IdKind, string> = {
   task: "t",
@@ -21,7 +30,9 @@ const PREFIX: Record<IdKind, string> = {
   secret: "key",
 };
 
-/** Creates an id of the form `t-…`. `randomBytes` must return at least `count` unpredictable bytes. */
+/**
+ * Creates an id of the form `t-…`. `randomBytes` must return at least `count` unpredictable bytes.
+ */
 export function mintId(kind: IdKind, randomBytes: (count: number) => Uint8Array): string {
   const bytes = randomBytes(ID_CHARACTERS);
   let id = `${PREFIX[kind]}-`;
@@ -35,8 +46,9 @@ const TOKEN = /^[A-Za-z0-9][A-Za-z0-9_-]*$/;
 const ADDRESS = /^[A-Za-z0-9][A-Za-z0-9._:~+-]*(?:@[A-Za-z0-9][A-Za-z0-9._:~-]*)+$/;
 
 /**
- * Valid as an id of a task or a conversation: printable, without separators of paths or subjects. Clients may choose the ids of conversations. An id in a
- * space ends with `@` and the name of the space. The name before it may have `@` too: `ada@example.com@acme`.
+ * Valid as an id of a task or a conversation: printable, without separators of paths or subjects.
+ * Clients may choose the ids of conversations. An id in a space ends with `@` and the name of the
+ * space. The name before it may have `@` too: `ada@example.com@acme`.
  */
 export function isId(text: string): boolean {
   const name = nameIn(text);
@@ -47,7 +59,10 @@ export function isSpace(text: string): boolean {
   return text.length <= SPACE_LENGTH_MAX && isToken(text);
 }
 
-/** The space in which something with this id is, or an empty text. The name of a space has no dot, so `ada@example.com` is in none. */
+/**
+ * The space in which something with this id is, or an empty text. The name of a space has no dot,
+ * so `ada@example.com` is in none.
+ */
 export function spaceOf(id: string): string {
   if (!id.includes("@")) return "";
   const last = id.slice(id.lastIndexOf("@") + 1);
@@ -60,7 +75,10 @@ export function nameIn(id: string): string {
   return length === 0 ? id : id.slice(0, -length - 1);
 }
 
-/** The id of something that has this name in the space. An empty text stands for what is in no space. */
+/**
+ * The id of something that has this name in the space. An empty text stands for what is in no
+ * space.
+ */
 export function idIn(space: string, name: string): string {
   return space === "" ? name : `${name}@${space}`;
 }
@@ -70,5 +88,7 @@ export function isToken(text: string): boolean {
   return text.length > 0 && text.length <= NAME_LENGTH_MAX && TOKEN.test(text);
 }
 
-/** What the secrets of keys begin with, so that people and scanners of source code recognise them. */
+/**
+ * What the secrets of keys begin with, so that people and scanners of source code recognise them.
+ */
 export const KEY_PREFIX = "triad_";

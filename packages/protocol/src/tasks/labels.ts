@@ -1,7 +1,8 @@
 /**
- * Labels: short texts that a submitter notes on a task. They change nothing about how it runs. A line in the table is all that a new label needs: it is accepted
- * with tasks and schedules, stored, shown in each view of a task, passed on to the tasks that it calls, and lists can be filtered by it. `triad` has a flag for
- * each. From feature level 2.
+ * Labels: short texts that a submitter notes on a task. They change nothing about how it runs. A
+ * line in the table is all that a new label needs: it is accepted with tasks and schedules, stored,
+ * shown in each view of a task, passed on to the tasks that it calls, and lists can be filtered by
+ * it. `triad` has a flag for each. From feature level 2.
  */
 export const LABELS = {
   user: "The person for whom the task is done.",
@@ -12,13 +13,17 @@ export type Labels = { readonly [Name in Label]?: string };
 
 /** The same for each label, such as a field of a schema. */
 export function eachLabel<T>(make: (description: string) => T): { readonly [Name in Label]: T } {
-  return Object.fromEntries(Object.entries<string>(LABELS).map(([name, about]) => [name, make(about)])) as { readonly [Name in Label]: T };
+  return Object.fromEntries(
+    Object.entries<string>(LABELS).map(([name, about]) => [name, make(about)]),
+  ) as { readonly [Name in Label]: T };
 }
 
 /** Only the labels of a task, a request, a filter or the like. */
 export function labelsOf(from: Labels): Labels {
   const given: Readonly<Record<string, string | undefined>> = from;
-  return Object.fromEntries(Object.keys(LABELS).flatMap((name) => (given[name] === undefined ? [] : [[name, given[name]]])));
+  return Object.fromEntries(
+    Object.keys(LABELS).flatMap((name) => (given[name] === undefined ? [] : [[name, given[name]]])),
+  );
 }
 
 /** Whether a task has all these labels. */

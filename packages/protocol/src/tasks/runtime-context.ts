@@ -1,8 +1,10 @@
 /**
- * Secrets that a request gives to the tools of its task, such as a user's token. From feature level 4.
+ * Secrets that a request gives to the tools of its task, such as a user's token. From feature
+ * level 4.
  *
- * A coordinator encrypts them before they enter the log, and only a step's thread decrypts them. The text is base64 of a nonce, the tag and the JSON, by
- * AES-256-GCM. Its key is the SHA-256 of the secret that coordinators and workers share.
+ * A coordinator encrypts them before they enter the log, and only a step's thread decrypts them.
+ * The text is base64 of a nonce, the tag and the JSON, by AES-256-GCM. Its key is the SHA-256 of
+ * the secret that coordinators and workers share.
  */
 import { messageOf, TriadError } from "../errors.ts";
 import type { Json } from "../text/json.ts";
@@ -17,13 +19,21 @@ export const sealedContext = optional(text(2 * RUNTIME_CONTEXT_BYTES_MAX));
 const SECRET_LENGTH_MIN = 32;
 
 /** @throws TriadError TRIAD_CONTEXT_KEY */
-export function contextSecret(env: Readonly<Record<string, string | undefined>>, read: (file: string) => string): string {
+export function contextSecret(
+  env: Readonly<Record<string, string | undefined>>,
+  read: (file: string) => string,
+): string {
   const { TRIAD_CONTEXT_KEY: given, TRIAD_CONTEXT_KEY_FILE: file } = env;
   let secret: string;
   try {
     secret = (given || (file ? read(file) : "")).trim();
   } catch (cause) {
-    throw new TriadError("TRIAD_CONTEXT_KEY", `TRIAD_CONTEXT_KEY_FILE can't be read: ${messageOf(cause)}`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_CONTEXT_KEY",
+      `TRIAD_CONTEXT_KEY_FILE can't be read: ${messageOf(cause)}`,
+      undefined,
+      { cause },
+    );
   }
   if (secret.length >= SECRET_LENGTH_MIN) return secret;
   const advice = `give all coordinators and workers the same ${SECRET_LENGTH_MIN} or more random characters in TRIAD_CONTEXT_KEY or TRIAD_CONTEXT_KEY_FILE`;

@@ -3,18 +3,38 @@ import { z } from "zod";
 import * as limits from "../limits.ts";
 import { aggregateNames } from "../team/aggregations.ts";
 import { isFactName, type Json } from "../text/json.ts";
-import { finite, id, json, list, optional, type Shape, table, text, token, whole } from "../wire/schema-parts.ts";
+import {
+  finite,
+  id,
+  json,
+  list,
+  optional,
+  type Shape,
+  table,
+  text,
+  token,
+  whole,
+} from "../wire/schema-parts.ts";
 import { ALL_ROUTE_REASONS } from "./enums.ts";
 
 /** A skill's or agent's name as a key. Names that could pollute a prototype are refused. */
-export const nameKey = z.string().refine((name) => isFactName(name, limits.NAME_LENGTH_MAX), "not a name");
+export const nameKey = z
+  .string()
+  .refine((name) => isFactName(name, limits.NAME_LENGTH_MAX), "not a name");
 /** Skill → weight ≥ 0. The router normalizes the weights. */
 export type Requirements = Readonly<Record<string, number>>;
-export const requirementsSchema: z.ZodType<Requirements> = table(nameKey, z.number().min(0).max(1e6), limits.SKILLS_MAX);
+export const requirementsSchema: z.ZodType<Requirements> = table(
+  nameKey,
+  z.number().min(0).max(1e6),
+  limits.SKILLS_MAX,
+);
 
 const name = text(limits.NAME_LENGTH_MAX);
 /** An agent's name, or the skills by which the router chooses one. */
-const joiner = z.union([z.strictObject({ to: name }), z.strictObject({ requires: requirementsSchema })]);
+const joiner = z.union([
+  z.strictObject({ to: name }),
+  z.strictObject({ requires: requirementsSchema }),
+]);
 
 export const aggregateSchema = z.enum(aggregateNames());
 const memberCount = z.number().int().min(1).max(limits.ENSEMBLE_MAX);
@@ -25,17 +45,28 @@ export const strategySchema = z.discriminatedUnion("kind", [
     agents: memberCount,
     aggregate: aggregateSchema,
     quorum: optional(memberCount),
-    /** For `judge` and `merge`: who chooses one of the answers, or writes one from all. From feature level 1, like `moreThan`. */
+    /**
+     * For `judge` and `merge`: who chooses one of the answers, or writes one from all. From feature
+     * level 1, like `moreThan`.
+     */
     by: optional(joiner),
-    /** For `majority` and `weighted`: the share of the votes that an answer must exceed, in [0, 1). Without it, the most votes are enough. */
+    /**
+     * For `majority` and `weighted`: the share of the votes that an answer must exceed, in [0, 1).
+     * Without it, the most votes are enough.
+     */
     moreThan: optional(z.number().min(0).lt(1)),
-    /** For `majority` and `weighted`: wait for all members, even if the vote is already decided, and keep the facts of all that agree. */
+    /**
+     * For `majority` and `weighted`: wait for all members, even if the vote is already decided, and
+     * keep the facts of all that agree.
+     */
     awaitAll: optional(z.literal(true)),
   }),
 ]);
 export type Strategy = Shape<typeof strategySchema>;
 
-/** A fact with its origin. `version` counts the values that this name has had in the conversation. */
+/**
+ * A fact with its origin. `version` counts the values that this name has had in the conversation.
+ */
 export interface Fact {
   readonly value: Json;
   readonly version: number;
@@ -48,11 +79,19 @@ export interface Fact {
 export type Facts = Readonly<Record<string, Fact>>;
 
 const inline = text(limits.INLINE_BODY_BYTES_MAX);
-/** A message from outside Triad (by a person or another system) since the conversation's last task. */
+/**
+ * A message from outside Triad (by a person or another system) since the conversation's last task.
+ */
 export const observationSchema = z.object({ by: name, text: inline });
 
 /** In natural-log units. They add up to the score. */
-const scoreParts = z.object({ time: finite, cost: finite, affinity: finite, quality: finite, incumbent: finite });
+const scoreParts = z.object({
+  time: finite,
+  cost: finite,
+  affinity: finite,
+  quality: finite,
+  incumbent: finite,
+});
 
 const candidate = z.object({ agent: token, score: finite, parts: scoreParts });
 
@@ -62,12 +101,21 @@ const routing = z.object({
   /** Best first. */
   candidates: list(candidate, 8),
   reason: z.enum(ALL_ROUTE_REASONS),
-  /** If a text decided: how sure that was (meaning/confidence.ts), and how many texts the team had learned. From feature level 2. */
+  /**
+   * If a text decided: how sure that was (meaning/confidence.ts), and how many texts the team had
+   * learned. From feature level 2.
+   */
   confidence: optional(finite),
   lessons: optional(whole),
-  /** If the reason is `named`, but no request named the agent: it is the team's entry, or it keeps the conversation. From feature level 3. */
+  /**
+   * If the reason is `named`, but no request named the agent: it is the team's entry, or it keeps
+   * the conversation. From feature level 3.
+   */
   rule: optional(z.enum(["entry", "keeps"])),
-  /** The agents that have failed for good before this one got the step. Only apply sets it. From feature level 3. */
+  /**
+   * The agents that have failed for good before this one got the step. Only apply sets it. From
+   * feature level 3.
+   */
   replaces: optional(list(token, 8)),
 });
 export interface RoutingDecision extends Shape<typeof routing> {}
@@ -87,7 +135,10 @@ export const pickSchema = z.object({
   /** Run the step on a thread of its own, because its last thread died with several steps. */
   alone: optional(z.boolean()),
 });
-/** The leader's choice of agent and worker for a step. It is part of the log entry, so that apply needs no load figures. */
+/**
+ * The leader's choice of agent and worker for a step. It is part of the log entry, so that apply
+ * needs no load figures.
+ */
 export interface Assignment extends Shape<typeof pickSchema> {}
 /** @deprecated The first name of `Assignment`. It hides TypeScript's own `Pick`. */
 export interface Pick extends Assignment {}
@@ -95,7 +146,11 @@ export interface Pick extends Assignment {}
 export const FAILURE_CAUSES = ["threw", "timeout", "invalid", "killed"] as const;
 export type FailureCause = (typeof FAILURE_CAUSES)[number];
 
-export const taskErrorSchema = z.object({ code: text(64), message: text(8192), details: optional(json) });
+export const taskErrorSchema = z.object({
+  code: text(64),
+  message: text(8192),
+  details: optional(json),
+});
 /** The error of a task, in the log and in answers. */
 export interface TaskError extends Shape<typeof taskErrorSchema> {}
 
@@ -114,6 +169,10 @@ export const viewReportSchema = z.object({
 
 export const nextSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("finish") }),
-  z.object({ kind: z.literal("handoff"), to: optional(name), requires: optional(requirementsSchema) }),
+  z.object({
+    kind: z.literal("handoff"),
+    to: optional(name),
+    requires: optional(requirementsSchema),
+  }),
 ]);
 export type NextMove = Shape<typeof nextSchema>;

@@ -1,7 +1,8 @@
 /** Names of agents, for the compiler and for editors. */
 
 /**
- * The names of your agents. Declare them once, and the compiler checks every place that names an agent:
+ * The names of your agents. Declare them once, and the compiler checks every place that names an
+ * agent:
  *
  * ```ts
  * declare module "triad" {
@@ -16,4 +17,6 @@
 export interface AgentNames {}
 
 /** Any text, unless the program has declared {@link AgentNames}. */
-export type AgentName = [keyof AgentNames] extends [never] ? string : Extract<keyof AgentNames, string>;
+export type AgentName = [keyof AgentNames] extends [never]
+  ? string
+  : Extract<keyof AgentNames, string>;

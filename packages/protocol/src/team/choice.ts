@@ -1,4 +1,7 @@
-/** The answer of an ensemble's judge. The worker checks it so that an invalid one is asked for again, and apply checks it once more. */
+/**
+ * The answer of an ensemble's judge. The worker checks it so that an invalid one is asked for
+ * again, and apply checks it once more.
+ */
 
 export interface Choice {
   /** Name of the agent whose answer is chosen. */
@@ -6,15 +9,21 @@ export interface Choice {
   readonly why: string;
 }
 
-/** Reads a judge's choice among the answers of these agents. Returns a text that explains the problem if it is invalid. */
+/**
+ * Reads a judge's choice among the answers of these agents. Returns a text that explains the
+ * problem if it is invalid.
+ */
 export function choiceOf(output: string, agents: readonly string[]): Choice | string {
   const said = parsed(output);
   const isObject = typeof said === "object" && said !== null;
   const answer = isObject && "answer" in said ? said.answer : undefined;
   const why = isObject && "why" in said ? said.why : undefined;
-  const wanted = "a judge finishes with { answer, why }: the agent whose answer it chooses, and the reason";
-  if (typeof answer !== "string" || typeof why !== "string" || why.trim() === "") return `${wanted}; it said ${shown(output)}`;
-  if (!agents.includes(answer)) return `${wanted}; it chose ${shown(answer)}, and the answers are of ${agents.join(", ")}`;
+  const wanted =
+    "a judge finishes with { answer, why }: the agent whose answer it chooses, and the reason";
+  if (typeof answer !== "string" || typeof why !== "string" || why.trim() === "")
+    return `${wanted}; it said ${shown(output)}`;
+  if (!agents.includes(answer))
+    return `${wanted}; it chose ${shown(answer)}, and the answers are of ${agents.join(", ")}`;
   return { answer, why };
 }
 
@@ -28,4 +37,5 @@ function parsed(text: string): unknown {
 
 const SHOWN_MAX = 200;
 
-const shown = (text: string): string => JSON.stringify(text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}…` : text);
+const shown = (text: string): string =>
+  JSON.stringify(text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}…` : text);

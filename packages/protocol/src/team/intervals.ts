@@ -1,6 +1,7 @@
 /**
- * Intervals for mean scores and their differences. They hold however often somebody looks, because each is a confidence sequence: a normal mixture
- * (Robbins 1970) with an estimated variance. Variants and versions are compared by them. Everything is a pure function of sums.
+ * Intervals for mean scores and their differences. They hold however often somebody looks, because
+ * each is a confidence sequence: a normal mixture (Robbins 1970) with an estimated variance.
+ * Variants and versions are compared by them. Everything is a pure function of sums.
  */
 
 /** Of independent values, such as one for each conversation. */
@@ -23,7 +24,10 @@ export type Comparison = (typeof COMPARISONS)[number];
 const MISS = 0.05;
 /** The square of the difference for which the intervals are tuned. */
 const MIXTURE = 0.04;
-/** A few equal scores don't show that all are equal. So the spread starts with that of one 0 and one 1. */
+/**
+ * A few equal scores don't show that all are equal. So the spread starts with that of one 0 and
+ * one 1.
+ */
 const SPREAD_AT_FIRST = 0.5;
 /** A difference below this counts as none. */
 const SMALL = 0.05;
@@ -39,14 +43,18 @@ export function sumsOf(values: readonly number[]): ScoreSums {
   return { count: values.length, sum, squares };
 }
 
-const spreadOf = ({ count, sum, squares }: ScoreSums): number => Math.max(0, squares - (sum * sum) / count) + SPREAD_AT_FIRST;
+const spreadOf = ({ count, sum, squares }: ScoreSums): number =>
+  Math.max(0, squares - (sum * sum) / count) + SPREAD_AT_FIRST;
 
 /** This and the next function use only + − × ÷, so that apply may call them. */
 export function varianceOfMean(sums: ScoreSums): number {
   return spreadOf(sums) / sums.count / sums.count;
 }
 
-/** A small sample may lack the rare values that the other one has. So the pooled variance counts if it is larger. */
+/**
+ * A small sample may lack the rare values that the other one has. So the pooled variance counts if
+ * it is larger.
+ */
 export function varianceOfDifference(a: ScoreSums, b: ScoreSums): number {
   const pooled = ((spreadOf(a) + spreadOf(b)) / (a.count + b.count)) * (1 / a.count + 1 / b.count);
   return Math.max(pooled, varianceOfMean(a) + varianceOfMean(b));
@@ -54,7 +62,10 @@ export function varianceOfDifference(a: ScoreSums, b: ScoreSums): number {
 
 function around(mean: number, variance: number, together: number, lowest: number): Interval {
   const ratio = (variance + MIXTURE) / variance;
-  const half = Math.sqrt(((variance * (variance + MIXTURE)) / MIXTURE) * (2 * Math.log(together / MISS) + Math.log(ratio)));
+  const half = Math.sqrt(
+    ((variance * (variance + MIXTURE)) / MIXTURE) *
+      (2 * Math.log(together / MISS) + Math.log(ratio)),
+  );
   return { mean, low: Math.max(lowest, mean - half), high: Math.min(1, mean + half) };
 }
 
@@ -63,17 +74,31 @@ function around(mean: number, variance: number, together: number, lowest: number
  * @param together how many intervals are read together. All of them hold at once
  * @param lowest −1 for values that are differences of paired scores
  */
-export function meanInterval(sums: ScoreSums, together = 1, lowest: 0 | -1 = 0): Interval | undefined {
+export function meanInterval(
+  sums: ScoreSums,
+  together = 1,
+  lowest: 0 | -1 = 0,
+): Interval | undefined {
   if (sums.count === 0) return undefined;
   const mean = Math.min(1, Math.max(lowest, sums.sum / sums.count));
-  return around(mean, varianceOfMean(sums), sums.count < COUNT_MIN ? Number.POSITIVE_INFINITY : together, lowest);
+  return around(
+    mean,
+    varianceOfMean(sums),
+    sums.count < COUNT_MIN ? Number.POSITIVE_INFINITY : together,
+    lowest,
+  );
 }
 
 /** The mean of `a` minus that of `b`. Undefined if one has no values. */
 export function differenceInterval(a: ScoreSums, b: ScoreSums, together = 1): Interval | undefined {
   if (a.count === 0 || b.count === 0) return undefined;
   const isFew = Math.min(a.count, b.count) < COUNT_MIN;
-  return around(a.sum / a.count - b.sum / b.count, varianceOfDifference(a, b), isFew ? Number.POSITIVE_INFINITY : together, -1);
+  return around(
+    a.sum / a.count - b.sum / b.count,
+    varianceOfDifference(a, b),
+    isFew ? Number.POSITIVE_INFINITY : together,
+    -1,
+  );
 }
 
 /** What the interval of a difference shows. */
@@ -86,6 +111,7 @@ export function comparisonOf(difference: Interval | undefined): Comparison {
 
 /** Such as `0.81 (0.74 to 0.88)`, or with signs `+0.12 (+0.03 to +0.21)`. */
 export function intervalWords({ mean, low, high }: Interval, hasSigns = false): string {
-  const shown = (value: number): string => `${hasSigns && value >= 0 ? "+" : ""}${value.toFixed(2)}`;
+  const shown = (value: number): string =>
+    `${hasSigns && value >= 0 ? "+" : ""}${value.toFixed(2)}`;
   return `${shown(mean)} (${shown(low)} to ${shown(high)})`;
 }

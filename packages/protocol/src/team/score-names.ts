@@ -1,7 +1,10 @@
 /** Names, limits and words of scores and variants. */
 import type { ScoreView } from "../api/api-types.ts";
 
-/** The agent that `defineTeam` adds to a team with scores. Each of its tasks computes one score of one ended task. */
+/**
+ * The agent that `defineTeam` adds to a team with scores. Each of its tasks computes one score of
+ * one ended task.
+ */
 export const SCORING_AGENT = "triad-scorer";
 /** The score that people's ratings make. */
 export const RATING_SCORE = "quality";
@@ -13,7 +16,10 @@ export const SCORES_MAX = 16;
 export const VARIANTS_MAX = 16;
 /** Longer reasons and errors of a score are cut. */
 export const REASON_LENGTH_MAX = 2_000;
-/** Scores that wait for a worker. Further ones are skipped, so that a judge that is down can't fill the memory. */
+/**
+ * Scores that wait for a worker. Further ones are skipped, so that a judge that is down can't fill
+ * the memory.
+ */
 export const SCORINGS_OPEN_MAX = 10_000;
 /** The latest calls of a task that its scores see. */
 export const SCORED_CALLS_MAX = 256;
@@ -22,5 +28,8 @@ export const SCORED_CALLS_MAX = 256;
 export function scoreWords({ score, reason, error, pending }: ScoreView): string {
   if (pending === true) return "being computed";
   if (error !== undefined) return `failed: ${error}`;
-  return (score === null ? "does not apply" : String(Number(score.toFixed(3)))) + (reason === undefined ? "" : ` (${reason})`);
+  return (
+    (score === null ? "does not apply" : String(Number(score.toFixed(3)))) +
+    (reason === undefined ? "" : ` (${reason})`)
+  );
 }

@@ -1,4 +1,7 @@
-/** Scores and variants, as manifests, commands and dispatches hold them. All of it is from feature level 3. */
+/**
+ * Scores and variants, as manifests, commands and dispatches hold them. All of it is from feature
+ * level 3.
+ */
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
@@ -13,9 +16,14 @@ export const scoresSchema = list(z.object({ name: token, share }), SCORES_MAX);
 
 const variant = z.object({
   name: token,
-  /** Digest of the prompt and the model that the agent has with it, and of the name of the score. What was learned belongs to this. */
+  /**
+   * Digest of the prompt and the model that the agent has with it, and of the name of the score.
+   * What was learned belongs to this.
+   */
   id: token,
-  /** Digest of the team's declaration, if it is the team's. Agents with the same one are neighbours. */
+  /**
+   * Digest of the team's declaration, if it is the team's. Agents with the same one are neighbours.
+   */
   shared: optional(token),
   /** What it changes, for people. */
   about: text(512),
@@ -33,13 +41,25 @@ export const variantsSchema = z.object({
 });
 export interface VariantsManifest extends Shape<typeof variantsSchema> {}
 
-export const setVariant = z.object({ type: z.literal("SetVariant"), agent: token, variant: token, runs: z.boolean(), who });
+export const setVariant = z.object({
+  type: z.literal("SetVariant"),
+  agent: token,
+  variant: token,
+  runs: z.boolean(),
+  who,
+});
 /** A person stops a variant, or starts a stopped one anew. */
 export interface SetVariant extends Shape<typeof setVariant> {}
 
 const inline = text(limits.INLINE_BODY_BYTES_MAX);
 /** `input` and `result` are JSON, which may be cut. */
-const call = z.object({ agent: token, name: inline, input: inline, result: optional(inline), error: optional(inline) });
+const call = z.object({
+  agent: token,
+  name: inline,
+  input: inline,
+  result: optional(inline),
+  error: optional(inline),
+});
 
 export const scoredSchema = z.object({
   task: id,

@@ -1,6 +1,6 @@
 /**
- * The agent triple (P, C, M) of arXiv 2510.00326 as types, and the manifest with which a team declares it. P: prompt
- * template. C: reasoning context vector. M: capability matrix.
+ * The agent triple (P, C, M) of arXiv 2510.00326 as types, and the manifest with which a team
+ * declares it. P: prompt template. C: reasoning context vector. M: capability matrix.
  */
 
 import { z } from "zod";
@@ -8,12 +8,26 @@ import { chatSettingsSchema } from "../commands/chats.ts";
 import * as limits from "../limits.ts";
 import { NEGOTIATION_WEIGHTS, STEP_POLICIES } from "../tasks/enums.ts";
 import { nameKey } from "../tasks/task.ts";
-import { bytesMax, list, optional, type Shape, share, table, text, token, vectorOf, whole } from "../wire/schema-parts.ts";
+import {
+  bytesMax,
+  list,
+  optional,
+  type Shape,
+  share,
+  table,
+  text,
+  token,
+  vectorOf,
+  whole,
+} from "../wire/schema-parts.ts";
 import { scoresSchema, variantsSchema } from "./scores.ts";
 
 /** Dimension of C and of the evidence that moves it. No unit, ‖E‖ ≤ 1. */
 export const CONTEXT_DIM = 256;
-/** Dimension of the built-in vector of a text (meaning/text-vectors.ts), by which it is routed from feature level 2 on. */
+/**
+ * Dimension of the built-in vector of a text (meaning/text-vectors.ts), by which it is routed from
+ * feature level 2 on.
+ */
 export const MEANING_DIM = 512;
 /** Dimension of routing embeddings below that level: hashed n-grams with the team's idf. */
 export const ROUTING_DIM = 1024;
@@ -37,18 +51,29 @@ const agent = z.object({
   capabilities: table(nameKey, share, limits.SKILLS_MAX),
   /** Sentences that the agent should answer. */
   examples: list(text(limits.EXAMPLE_LENGTH_MAX), limits.EXAMPLES_MAX),
-  /** What it is for, in place of its prompt. From feature level 2, like `toolTexts` and `routing`. */
+  /**
+   * What it is for, in place of its prompt. From feature level 2, like `toolTexts` and `routing`.
+   */
   description: optional(text(limits.DESCRIPTION_LENGTH_MAX)),
   /** The name and the description of each of its tools. */
   toolTexts: optional(list(text(limits.EXAMPLE_LENGTH_MAX), limits.EXAMPLES_MAX)),
-  /** Only the routing agent has this. It gets the texts with a confidence below `modelBelow`. Below `minConfidence`, no agent fits. */
-  routing: optional(z.object({ minConfidence: share, modelBelow: share, fallback: optional(token) })),
   /**
-   * Set if it has `instructions`, which are then its prompt's template (empty for a function). `rounds`: each round of its model is a step. `step`: it has
-   * its own code. From feature level 3, like the fields up to `toolNames`.
+   * Only the routing agent has this. It gets the texts with a confidence below `modelBelow`. Below
+   * `minConfidence`, no agent fits.
+   */
+  routing: optional(
+    z.object({ minConfidence: share, modelBelow: share, fallback: optional(token) }),
+  ),
+  /**
+   * Set if it has `instructions`, which are then its prompt's template (empty for a function).
+   * `rounds`: each round of its model is a step. `step`: it has its own code. From feature level 3,
+   * like the fields up to `toolNames`.
    */
   instructed: optional(z.enum(["rounds", "step"])),
-  /** The agents that it may hand off to. If there are some, it also gets the conversation's next message. */
+  /**
+   * The agents that it may hand off to. If there are some, it also gets the conversation's next
+   * message.
+   */
   handoffs: optional(list(token, limits.AGENTS_MAX, 1)),
   /** The agents that its model may call. */
   calls: optional(list(token, limits.AGENTS_MAX, 1)),
@@ -63,16 +88,26 @@ const agent = z.object({
   scores: optional(scoresSchema),
   /** If it fails for good, another agent may take its step. */
   failover: optional(z.literal(true)),
-  /** Of an agent with instructions: the name of each tool in `toolTexts`, and whether it may ask for approval. */
-  toolNames: optional(list(z.object({ name: text(limits.NAME_LENGTH_MAX), asks: z.boolean() }), limits.EXAMPLES_MAX)),
+  /**
+   * Of an agent with instructions: the name of each tool in `toolTexts`, and whether it may ask for
+   * approval.
+   */
+  toolNames: optional(
+    list(z.object({ name: text(limits.NAME_LENGTH_MAX), asks: z.boolean() }), limits.EXAMPLES_MAX),
+  ),
   model: optional(text(512)),
   timeoutMs: z.number().int().min(1).max(limits.TIMEOUT_MS_MAX),
   retry,
   /** Maximum number of conversations that one worker serves at the same time with this agent. */
   concurrency: z.number().int().min(1).max(limits.CONCURRENCY_MAX),
-  /** Token budgets for text and facts in the agent's prompt. Only workers use this and `price`, but they must agree. Absent in older manifests. */
+  /**
+   * Token budgets for text and facts in the agent's prompt. Only workers use this and `price`, but
+   * they must agree. Absent in older manifests.
+   */
   view: optional(z.object({ textTokens: whole, factTokens: whole })),
-  price: optional(z.object({ inputUsdPerMillion: z.number().min(0), outputUsdPerMillion: z.number().min(0) })),
+  price: optional(
+    z.object({ inputUsdPerMillion: z.number().min(0), outputUsdPerMillion: z.number().min(0) }),
+  ),
 });
 export interface AgentManifest extends Shape<typeof agent> {}
 
@@ -90,14 +125,19 @@ export const AGENT_FIELDS_OF_LEVEL_3 = [
 ] as const;
 
 const experiment = z.object({
-  /** `pair`: the finisher, then the receiver, as usual. `team`: all members at once in each round. */
+  /**
+   * `pair`: the finisher, then the receiver, as usual. `team`: all members at once in each round.
+   */
   movers: z.enum(["pair", "team"]),
   rounds: z.number().int().min(1).max(limits.EXPERIMENT_ROUNDS_MAX),
   /**
-   * Who listens to whom, and how strongly, instead of `weights`. Any graph is allowed, including directed and
-   * signed ones. Members without an edge are not connected.
+   * Who listens to whom, and how strongly, instead of `weights`. Any graph is allowed, including
+   * directed and signed ones. Members without an edge are not connected.
    */
-  edges: list(z.object({ listener: token, speaker: token, weight: z.number().min(-1e6).max(1e6) }), limits.EXPERIMENT_EDGES_MAX),
+  edges: list(
+    z.object({ listener: token, speaker: token, weight: z.number().min(-1e6).max(1e6) }),
+    limits.EXPERIMENT_EDGES_MAX,
+  ),
 });
 /** Changes that an experiment makes to the negotiated transition. */
 export interface NegotiationExperiment extends Shape<typeof experiment> {}
@@ -115,9 +155,22 @@ const negotiation = z.object({
 export interface NegotiationManifest extends Shape<typeof negotiation> {}
 
 const term = z.number().min(0).max(Number.MAX_VALUE);
-export const termsSchema: z.ZodType<NegotiationTerms> = z.tuple([term, term, term, share.nullable()]);
-/** The settings by which an agent negotiates in one step. `trust` is its mean quality, or null if all members have the same weight. */
-export type NegotiationTerms = readonly [alpha: number, lambda: number, beta: number, trust: number | null];
+export const termsSchema: z.ZodType<NegotiationTerms> = z.tuple([
+  term,
+  term,
+  term,
+  share.nullable(),
+]);
+/**
+ * The settings by which an agent negotiates in one step. `trust` is its mean quality, or null if
+ * all members have the same weight.
+ */
+export type NegotiationTerms = readonly [
+  alpha: number,
+  lambda: number,
+  beta: number,
+  trust: number | null,
+];
 
 export const trustSchema: z.ZodType<AgentTrust> = z.tuple([token, share]);
 export type AgentTrust = readonly [agent: string, quality: number];
@@ -139,15 +192,26 @@ export const manifestSchema = z.object({
   skills: list(token, limits.SKILLS_MAX),
   negotiation,
   agents: list(agent, limits.AGENTS_MAX, 1),
-  /** Inverse document frequencies of the hashed features over all examples: float32[ROUTING_DIM], little-endian. Empty without examples. */
-  idf: bytesMax(ROUTING_DIM * 4).refine((value) => value.length === 0 || value.length === ROUTING_DIM * 4, "not an idf table"),
+  /**
+   * Inverse document frequencies of the hashed features over all examples: float32[ROUTING_DIM],
+   * little-endian. Empty without examples.
+   */
+  idf: bytesMax(ROUTING_DIM * 4).refine(
+    (value) => value.length === 0 || value.length === ROUTING_DIM * 4,
+    "not an idf table",
+  ),
   /** Agent → its prototypes, each int8[ROUTING_DIM]. */
   prototypes: table(nameKey, list(vectorOf(ROUTING_DIM), limits.PROTOTYPES_MAX), limits.AGENTS_MAX),
 });
-/** Everything that `defineTeam` declares, and two derived values by which clusters below feature level 2 route: idf and prototypes. */
+/**
+ * Everything that `defineTeam` declares, and two derived values by which clusters below feature
+ * level 2 route: idf and prototypes.
+ */
 export interface TeamManifest extends Shape<typeof manifestSchema> {}
 
-/** A row of M: statistics of an agent for a skill. All values are plain means with their weights. */
+/**
+ * A row of M: statistics of an agent for a skill. All values are plain means with their weights.
+ */
 export interface SkillStatistics {
   /** Mean judged quality in [0, 1], and its weight, which includes the prior's weight of 8. */
   readonly quality: number;

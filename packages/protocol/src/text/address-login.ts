@@ -1,16 +1,25 @@
-/** Keeps the user and the password of an address, `https://user:password@host`, out of requests and out of messages. */
+/**
+ * Keeps the user and the password of an address, `https://user:password@host`, out of requests and
+ * out of messages.
+ */
 
 declare function btoa(bytes: string): string;
 
 /** The second form is a password with an unescaped /, ? or #. A port is none. */
 const LOGIN = /:\/\/(?:[^\s/?#]*|[^\s/?#:@[]*:(?!\d*(?:[/?#]|[^\w@]*(?:\s|$)))\S*)@/g;
 
-/** A text, such as the message of an error, with each address in it left without its user and password. */
+/**
+ * A text, such as the message of an error, with each address in it left without its user and
+ * password.
+ */
 export function withoutLogins(text: string): string {
   return text.replace(LOGIN, "://");
 }
 
-/** For an error about something that should be an address. It may have any form, so all before its last @ is left out. */
+/**
+ * For an error about something that should be an address. It may have any form, so all before its
+ * last @ is left out.
+ */
 export function shownAddress(given: string): string {
   return given.replace(/^([\w:+.-]*:\/\/)?.*@/s, "$1…@");
 }
@@ -23,8 +32,17 @@ export interface Login {
 }
 
 /** @param address a URL object */
-export function loginOf({ href, username, password }: Readonly<Record<"href" | "username" | "password", string>>): Login {
+export function loginOf({
+  href,
+  username,
+  password,
+}: Readonly<Record<"href" | "username" | "password", string>>): Login {
   if (username === "" && password === "") return { url: href, headers: {} };
-  const bytes = `${username}:${password}`.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
-  return { url: href.replace(/\/\/[^/]*@/, "//"), headers: { authorization: `Basic ${btoa(bytes)}` } };
+  const bytes = `${username}:${password}`.replace(/%([\da-f]{2})/gi, (_, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  );
+  return {
+    url: href.replace(/\/\/[^/]*@/, "//"),
+    headers: { authorization: `Basic ${btoa(bytes)}` },
+  };
 }

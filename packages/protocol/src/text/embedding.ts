@@ -1,6 +1,8 @@
 /**
- * Vectors of letters, for the evidence of steps and for routing below feature level 2: signed hashing of word 1–2-grams and character 3–5-grams, scaled to unit length. It needs no model and gives the same vector on every
- * machine. Not for use in apply, because it needs a square root and a logarithm. Apply gets the int8 form.
+ * Vectors of letters, for the evidence of steps and for routing below feature level 2: signed
+ * hashing of word 1–2-grams and character 3–5-grams, scaled to unit length. It needs no model and
+ * gives the same vector on every machine. Not for use in apply, because it needs a square root and
+ * a logarithm. Apply gets the int8 form.
  */
 
 /** 32-bit FNV-1a over UTF-16 code units. A change here would invalidate all stored prototypes. */
@@ -43,7 +45,8 @@ function eachFeature(text: string, add: (hash: number, weight: number) => void):
   }
   const padded = ` ${clean} `;
   for (let size = 3; size <= 5; size++) {
-    for (let i = 0; i + size <= padded.length; i++) add(hash(padded, i, i + size, 3), CHARACTER_GRAM_WEIGHT);
+    for (let i = 0; i + size <= padded.length; i++)
+      add(hash(padded, i, i + size, 3), CHARACTER_GRAM_WEIGHT);
   }
 }
 
@@ -66,7 +69,10 @@ export function embedText(text: string, dim: number, idf?: Float32Array): Float3
   return vector;
 }
 
-/** Smoothed inverse document frequency of each bucket over a set of texts: ln((n + 1) / (df + 1)) + 1, float32[dim]. */
+/**
+ * Smoothed inverse document frequency of each bucket over a set of texts: ln((n + 1) / (df + 1)) +
+ * 1, float32[dim].
+ */
 export function inverseDocumentFrequency(texts: readonly string[], dim: number): Float32Array {
   const seen = new Uint32Array(dim);
   for (const text of texts) {
@@ -77,7 +83,10 @@ export function inverseDocumentFrequency(texts: readonly string[], dim: number):
   return Float32Array.from(seen, (df) => Math.log((texts.length + 1) / (df + 1)) + 1);
 }
 
-/** Step size of the int8 form of a unit vector: value × 256, cut at ±127. The scale is fixed, so that two such vectors can be averaged. */
+/**
+ * Step size of the int8 form of a unit vector: value × 256, cut at ±127. The scale is fixed, so
+ * that two such vectors can be averaged.
+ */
 export const ROUTING_QUANTUM: number = 1 / 256;
 
 export function quantiseRouting(vector: Float32Array): Uint8Array {
@@ -90,12 +99,16 @@ export function quantiseRouting(vector: Float32Array): Uint8Array {
 }
 
 /** int8 with its own scale: value = byte × scale / 127. */
-export function quantiseScaled(vector: Float32Array): { readonly vector: Uint8Array; readonly scale: number } {
+export function quantiseScaled(vector: Float32Array): {
+  readonly vector: Uint8Array;
+  readonly scale: number;
+} {
   let scale = 0;
   for (let i = 0; i < vector.length; i++) scale = Math.max(scale, Math.abs(vector[i]!));
   const bytes = new Uint8Array(vector.length);
   if (scale === 0) return { vector: bytes, scale: 0 };
-  for (let i = 0; i < vector.length; i++) bytes[i] = Math.round(((vector[i] ?? 0) / scale) * 127) & 255;
+  for (let i = 0; i < vector.length; i++)
+    bytes[i] = Math.round(((vector[i] ?? 0) / scale) * 127) & 255;
   return { vector: bytes, scale };
 }
 
@@ -131,8 +144,8 @@ function swapWords(words: Uint32Array): void {
 }
 
 /**
- * The form in which vectors are stored and sent: float32, little-endian. On most machines the bytes and the
- * vector share memory, so neither may be changed afterwards.
+ * The form in which vectors are stored and sent: float32, little-endian. On most machines the bytes
+ * and the vector share memory, so neither may be changed afterwards.
  */
 export function floatsToBytes(vector: Float32Array): Uint8Array {
   if (LITTLE_ENDIAN) return new Uint8Array(vector.buffer, vector.byteOffset, vector.byteLength);
@@ -144,7 +157,8 @@ export function floatsToBytes(vector: Float32Array): Uint8Array {
 /** Reads a vector from bytes. Up to three extra bytes at the end are ignored. */
 export function floatsFromBytes(bytes: Uint8Array): Float32Array {
   const length = Math.floor(bytes.byteLength / 4);
-  if (LITTLE_ENDIAN && bytes.byteOffset % 4 === 0) return new Float32Array(bytes.buffer, bytes.byteOffset, length);
+  if (LITTLE_ENDIAN && bytes.byteOffset % 4 === 0)
+    return new Float32Array(bytes.buffer, bytes.byteOffset, length);
   const copy = bytes.slice(0, 4 * length);
   if (!LITTLE_ENDIAN) swapWords(new Uint32Array(copy.buffer));
   return new Float32Array(copy.buffer);

@@ -12,13 +12,16 @@ export function parsedJson(text: string): Json | undefined {
   }
 }
 
-/** A text that the cut went through ends with "…". Undefined if this is not the beginning of JSON. */
+/**
+ * A text that the cut went through ends with "…". Undefined if this is not the beginning of JSON.
+ */
 export function jsonBeginning(text: string): Json | undefined {
   let closing = "";
   let complete = "";
   for (const { 0: token, 1: quote, index } of text.matchAll(TOKENS)) {
     if (token.startsWith('"')) {
-      if (quote === undefined) return parsedJson(`${text.slice(0, index)}${token}…"${closing}`) ?? parsedJson(complete);
+      if (quote === undefined)
+        return parsedJson(`${text.slice(0, index)}${token}…"${closing}`) ?? parsedJson(complete);
       continue;
     }
     if (token === "{" || token === "[") closing = (token === "{" ? "}" : "]") + closing;

@@ -1,6 +1,7 @@
 /**
- * Finds numbers in JSON text that would change when parsed. Databases may use ids of 19 digits, but a number keeps only 15 to 17. The text must be searched,
- * because the parsed value no longer shows the loss.
+ * Finds numbers in JSON text that would change when parsed. Databases may use ids of 19 digits, but
+ * a number keeps only 15 to 17. The text must be searched, because the parsed value no longer shows
+ * the loss.
  */
 
 /** Most texts do not match this and need no further search. */
@@ -8,7 +9,10 @@ const MAYBE = /[\d.]{16}|\d[eE][+-]?\d{3}/;
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|[{}[\],:]/g;
 /** The maximum argument of `toPrecision`. */
 const PRECISION_MAX = 100;
-/** A number has at most this many digits of its own. Further ones only say how exactly a program has printed it. */
+/**
+ * A number has at most this many digits of its own. Further ones only say how exactly a program has
+ * printed it.
+ */
 const DIGITS_MAX = 17;
 /** From here on, a number can't keep every amount with cents. */
 const CENTS_UNSAFE = 1e13;
@@ -53,10 +57,16 @@ function changes(text: string): boolean {
   return size >= CENTS_UNSAFE || (digits.length <= DIGITS_MAX && !isPrinted(value, digits));
 }
 
-/** Whether a program may print the value with these digits, as C prints 0.1 as 0.10000000000000001. Programs round an exact half either way. */
+/**
+ * Whether a program may print the value with these digits, as C prints 0.1 as 0.10000000000000001.
+ * Programs round an exact half either way.
+ */
 function isPrinted(value: number, digits: string): boolean {
   if (digits.length > PRECISION_MAX) return false;
-  return digitsOf(value.toPrecision(digits.length)) === digits || digitsOf(value.toPrecision(PRECISION_MAX)) === `${digits}5`;
+  return (
+    digitsOf(value.toPrecision(digits.length)) === digits ||
+    digitsOf(value.toPrecision(PRECISION_MAX)) === `${digits}5`
+  );
 }
 
 /** The digits without sign, point, exponent, and leading and trailing zeros. */

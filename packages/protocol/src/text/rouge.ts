@@ -1,4 +1,7 @@
-/** ROUGE-L: the F1 score of the longest common subsequence of two lists of words. It compares wording, not truth. */
+/**
+ * ROUGE-L: the F1 score of the longest common subsequence of two lists of words. It compares
+ * wording, not truth.
+ */
 
 export function rougeL(candidate: readonly string[], reference: readonly string[]): number {
   const common = candidate === reference ? candidate.length : commonLength(candidate, reference);
@@ -9,7 +12,8 @@ function commonLength(a: readonly string[], b: readonly string[]): number {
   let above = new Uint32Array(b.length + 1);
   let row = new Uint32Array(b.length + 1);
   for (const word of a) {
-    for (let j = 0; j < b.length; j++) row[j + 1] = word === b[j] ? above[j]! + 1 : Math.max(above[j + 1]!, row[j]!);
+    for (let j = 0; j < b.length; j++)
+      row[j + 1] = word === b[j] ? above[j]! + 1 : Math.max(above[j + 1]!, row[j]!);
     [above, row] = [row, above];
   }
   return above[b.length]!;

@@ -1,15 +1,30 @@
 /**
- * Finds what a person typed in the texts of a task. Case, accents and the width of letters do not count. The typed text may stand anywhere as it is. Several
- * words may also stand apart and in any order, each at the beginning of a word, unless they are in quotes.
+ * Finds what a person typed in the texts of a task. Case, accents and the width of letters do not
+ * count. The typed text may stand anywhere as it is. Several words may also stand apart and in any
+ * order, each at the beginning of a word, unless they are in quotes.
  */
 
-/** Reads only as many texts as it needs. Ids match only the whole typed text, because their random letters contain many short words. */
+/**
+ * Reads only as many texts as it needs. Ids match only the whole typed text, because their random
+ * letters contain many short words.
+ */
 export type TextSearch = (ids: string, texts: Iterable<string>) => boolean;
 
 const NOT_ASCII = /[\u0080-\uffff]/;
-/** Accents, and the vowel signs that writers of Hebrew and Arabic mostly leave out. In other scripts, a mark makes another letter. */
+/**
+ * Accents, and the vowel signs that writers of Hebrew and Arabic mostly leave out. In other
+ * scripts, a mark makes another letter.
+ */
 const MARKS = /[\u0300-\u036f]|[\u05b0-\u05bc]|[\u064b-\u065f]/g;
-const PLAIN: Readonly<Record<string, string>> = { ß: "ss", ς: "σ", ı: "i", ł: "l", ø: "o", đ: "d", "’": "'" };
+const PLAIN: Readonly<Record<string, string>> = {
+  ß: "ss",
+  ς: "σ",
+  ı: "i",
+  ł: "l",
+  ø: "o",
+  đ: "d",
+  "’": "'",
+};
 const SPECIAL = new RegExp(`[${Object.keys(PLAIN).join("")}]`, "g");
 
 function folded(text: string): string {
@@ -20,7 +35,9 @@ function folded(text: string): string {
 
 /** Only Latin letters and digits continue a word, because many scripts have no spaces. */
 function beginningOf(word: string): RegExp {
-  return new RegExp(`${/^[a-z0-9]/.test(word) ? "(?<![a-z0-9])" : ""}${word.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")}`);
+  return new RegExp(
+    `${/^[a-z0-9]/.test(word) ? "(?<![a-z0-9])" : ""}${word.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")}`,
+  );
 }
 
 export function textSearch(typed: string): TextSearch {

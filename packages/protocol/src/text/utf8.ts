@@ -1,5 +1,10 @@
-/** Texts in UTF-8. The runtime's encoder is declared here, because this package also runs in browsers. */
-declare const TextEncoder: new () => { encodeInto(text: string, into: Uint8Array): { readonly written: number } };
+/**
+ * Texts in UTF-8. The runtime's encoder is declared here, because this package also runs in
+ * browsers.
+ */
+declare const TextEncoder: new () => {
+  encodeInto(text: string, into: Uint8Array): { readonly written: number };
+};
 
 export const utf8: InstanceType<typeof TextEncoder> = new TextEncoder();
 

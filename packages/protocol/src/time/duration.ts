@@ -10,8 +10,13 @@ const UNITS: readonly (readonly [RegExp, number])[] = [
 
 /** Returns milliseconds, or undefined if it is no duration. */
 export function durationMs(duration: number | string): number | undefined {
-  const [, count, unit = ""] = typeof duration === "string" ? (/^\s*(\d+(?:\.\d+)?)\s*([a-z]+)\s*$/i.exec(duration) ?? []) : [];
+  const [, count, unit = ""] =
+    typeof duration === "string"
+      ? (/^\s*(\d+(?:\.\d+)?)\s*([a-z]+)\s*$/i.exec(duration) ?? [])
+      : [];
   const unitMs = UNITS.find(([names]) => names.test(unit.toLowerCase()))?.[1];
   const ms = typeof duration === "number" ? duration : Number(count) * (unitMs ?? Number.NaN);
-  return Number.isFinite(ms) && ms >= 1 && ms <= Number.MAX_SAFE_INTEGER ? Math.round(ms) : undefined;
+  return Number.isFinite(ms) && ms >= 1 && ms <= Number.MAX_SAFE_INTEGER
+    ? Math.round(ms)
+    : undefined;
 }

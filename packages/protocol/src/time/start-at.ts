@@ -1,11 +1,15 @@
-/** Parses the start time of a task as people write it: a date with its time zone, a time from now, or a day, a time and a place. */
+/**
+ * Parses the start time of a task as people write it: a date with its time zone, a time from now,
+ * or a day, a time and a place.
+ */
 import { durationMs } from "./duration.ts";
 import { localOf, momentOf } from "./local-time.ts";
 
 export type Start = { readonly at: number } | { readonly inMs: number };
 
 /** Exact times and durations. Its type is part of the released surface. */
-export const START_EXAMPLES = 'a date with a time zone, such as 2030-12-24T18:00Z, or a time from now, such as "2h" or "3 days"';
+export const START_EXAMPLES =
+  'a date with a time zone, such as 2030-12-24T18:00Z, or a time from now, such as "2h" or "3 days"';
 /** All accepted forms, for error messages. */
 export const START_FORMS: string = `${START_EXAMPLES}, or a day and a time in a city or time zone, such as "tomorrow at 9 in Berlin"`;
 
@@ -13,15 +17,32 @@ const DAY_MS = 86_400_000;
 /** Ten years. A longer time is a mistake in the unit. */
 const IN_MS_MAX = 3_650 * DAY_MS;
 const DATE = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?(?:Z|[+-]\d\d:\d\d)$/i;
-const PLACED = /^\s*(today|tomorrow|\d{4}-\d\d-\d\d)\s+(?:at\s+)?(\d{1,2})(?::([0-5]\d))?\s*(am|pm)?\s+(?:in\s+)?([a-z][\w+/ -]*?)\s*$/i;
-const REGIONS = ["Europe", "America", "Asia", "Africa", "Australia", "Pacific", "Atlantic", "Indian", "Antarctica", "Arctic"];
+const PLACED =
+  /^\s*(today|tomorrow|\d{4}-\d\d-\d\d)\s+(?:at\s+)?(\d{1,2})(?::([0-5]\d))?\s*(am|pm)?\s+(?:in\s+)?([a-z][\w+/ -]*?)\s*$/i;
+const REGIONS = [
+  "Europe",
+  "America",
+  "Asia",
+  "Africa",
+  "Australia",
+  "Pacific",
+  "Atlantic",
+  "Indian",
+  "Antarctica",
+  "Arctic",
+];
 
 /** Undefined if the text is none of these. @param nowMs the time that "tomorrow" counts from */
 export function parseStart(text: string, nowMs: number = Date.now()): Start | undefined {
   const inMs = durationMs(text);
   if (inMs !== undefined) return inMs > IN_MS_MAX ? undefined : { inMs };
   const [, date] = DATE.exec(text) ?? [];
-  const at = date === undefined ? placed(text, nowMs) : dayOf(date) === undefined ? undefined : Date.parse(text);
+  const at =
+    date === undefined
+      ? placed(text, nowMs)
+      : dayOf(date) === undefined
+        ? undefined
+        : Date.parse(text);
   return at !== undefined && at >= 0 ? { at } : undefined;
 }
 
@@ -33,7 +54,9 @@ function placed(text: string, nowMs: number): number | undefined {
   if (zone === undefined || hours === undefined) return undefined;
   const today = Math.floor(localOf(nowMs, zone) / DAY_MS) * DAY_MS;
   const named = { today, tomorrow: today + DAY_MS }[day.toLowerCase()] ?? dayOf(day);
-  return named === undefined ? undefined : momentOf(named + hours * 3_600_000 + Number(minute) * 60_000, zone);
+  return named === undefined
+    ? undefined
+    : momentOf(named + hours * 3_600_000 + Number(minute) * 60_000, zone);
 }
 
 function hoursOf(hour: number, half: string | undefined): number | undefined {
@@ -47,7 +70,10 @@ function dayOf(date: string): number | undefined {
   return !Number.isNaN(at) && new Date(at).toISOString().startsWith(date) ? at : undefined;
 }
 
-/** A time zone by its name or its city. Abbreviations are refused: CST is a time in Chicago, in Shanghai and in Havana. */
+/**
+ * A time zone by its name or its city. Abbreviations are refused: CST is a time in Chicago, in
+ * Shanghai and in Havana.
+ */
 function zoneOf(place: string): string | undefined {
   const name = place.replaceAll(" ", "_");
   if (/^(?:UTC|GMT)$/i.test(name)) return "UTC";

@@ -1,9 +1,11 @@
 /**
- * Texts that are too large for the log. They are cut into chunks, which the coordinators store by their hash. The log holds only a reference. The SHA-256
- * function is passed in, because this package also runs in browsers.
+ * Texts that are too large for the log. They are cut into chunks, which the coordinators store by
+ * their hash. The log holds only a reference. The SHA-256 function is passed in, because this
+ * package also runs in browsers.
  *
  * - A reference enters the log only after a majority has all its chunks on disk.
- * - The same text has the same reference, because chunks have a fixed size and are named by their hashes.
+ * - The same text has the same reference, because chunks have a fixed size and are named by their
+ *   hashes.
  * - B3: Each chunk and the whole text are checked before anyone sees them.
  */
 import { z } from "zod";
@@ -27,15 +29,21 @@ const stored = z.object({
   /** SHA-256 of each chunk, in order. All chunks but the last are CHUNK_BYTES_MAX long. */
   chunks: list(hashSchema, chunkCount(BODY_BYTES_MAX)),
 });
-const hasItsChunks = ({ bytes, chunks }: StoredBody): boolean => chunks.length === chunkCount(bytes);
+const hasItsChunks = ({ bytes, chunks }: StoredBody): boolean =>
+  chunks.length === chunkCount(bytes);
 const WRONG_COUNT = "the number of chunks does not fit the number of bytes";
 
 export const storedBodySchema = stored.refine(hasItsChunks, WRONG_COUNT);
 /** A text that is stored in chunks. */
 export interface StoredBody extends Shape<typeof stored> {}
 
-export const bodyRefSchema = stored.extend({ head: text(BODY_HEAD_LENGTH) }).refine(hasItsChunks, WRONG_COUNT);
-/** A reference with the beginning of the text. Transcripts, views and searches show it without reading a chunk. */
+export const bodyRefSchema = stored
+  .extend({ head: text(BODY_HEAD_LENGTH) })
+  .refine(hasItsChunks, WRONG_COUNT);
+/**
+ * A reference with the beginning of the text. Transcripts, views and searches show it without
+ * reading a chunk.
+ */
 export interface BodyRef extends Shape<typeof bodyRefSchema> {}
 
 /** A text in commands and records: the text itself or a reference. */
@@ -48,7 +56,10 @@ export function bodyHead(text: string): string {
   return text.slice(0, last >= 0xd800 && last < 0xdc00 ? BODY_HEAD_LENGTH - 1 : BODY_HEAD_LENGTH);
 }
 
-/** Returns the reference of a text, and its chunks by hash. A chunk that occurs twice is stored once. `bytes` is the text in UTF-8. */
+/**
+ * Returns the reference of a text, and its chunks by hash. A chunk that occurs twice is stored
+ * once. `bytes` is the text in UTF-8.
+ */
 export function splitBody(
   text: string,
   bytes: Uint8Array,
@@ -62,11 +73,20 @@ export function splitBody(
     hashes.push(hash);
     chunks.set(hash, chunk);
   }
-  return { body: { ref: sha256(bytes), bytes: bytes.length, chunks: hashes, head: bodyHead(text) }, chunks };
+  return {
+    body: { ref: sha256(bytes), bytes: bytes.length, chunks: hashes, head: bodyHead(text) },
+    chunks,
+  };
 }
 
-/** Joins the chunks. Undefined if one is missing or the result does not match the reference (B3). */
-export function joinBody(body: StoredBody, chunks: ReadonlyMap<string, Uint8Array>, sha256: BodyHash): Uint8Array | undefined {
+/**
+ * Joins the chunks. Undefined if one is missing or the result does not match the reference (B3).
+ */
+export function joinBody(
+  body: StoredBody,
+  chunks: ReadonlyMap<string, Uint8Array>,
+  sha256: BodyHash,
+): Uint8Array | undefined {
   const whole = new Uint8Array(body.bytes);
   let offset = 0;
   for (const hash of body.chunks) {

@@ -1,6 +1,7 @@
 /**
- * Puts facts into the order in which they are read from disk. Otherwise their order would change when a coordinator restarts. A prompt made from the same facts
- * would then differ, and recorded effects would not be found.
+ * Puts facts into the order in which they are read from disk. Otherwise their order would change
+ * when a coordinator restarts. A prompt made from the same facts would then differ, and recorded
+ * effects would not be found.
  */
 
 import type { FactsDelta } from "../text/json.ts";

@@ -1,14 +1,23 @@
 /** Reads the canonical encoding (canonical.ts). */
 import { type Canonical, CanonicalError, DEPTH_MAX, TAG } from "./canonical.ts";
 
-/** Declared here because this package uses only the types of the language itself. Every engine has both classes. */
+/**
+ * Declared here because this package uses only the types of the language itself. Every engine has
+ * both classes.
+ */
 declare const TextDecoder: new (
   label: "utf-8",
   options: { readonly fatal: boolean; readonly ignoreBOM: boolean },
 ) => { decode(bytes: Uint8Array): string };
-/** Used for all but short texts. A checkpoint may hold hundreds of megabytes of outputs, and blocks its coordinator meanwhile. */
+/**
+ * Used for all but short texts. A checkpoint may hold hundreds of megabytes of outputs, and blocks
+ * its coordinator meanwhile.
+ */
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-/** Texts up to this length are names and ids, which recur. Making a string and turning it into a field's name takes longer than finding it again. */
+/**
+ * Texts up to this length are names and ids, which recur. Making a string and turning it into a
+ * field's name takes longer than finding it again.
+ */
 const RECURRING_BYTES_MAX = 32;
 const RECURRING_KEPT = 1024;
 /** Recent ASCII texts, by a hash of their bytes. */
@@ -20,7 +29,8 @@ class Reader {
   at = 0;
   readonly bytes: Uint8Array;
   constructor(bytes: Uint8Array) {
-    // Creates a plain Uint8Array. `slice` of a Buffer from a store or a socket would share its memory, and the values that are read here are kept.
+    // Creates a plain Uint8Array. `slice` of a Buffer from a store or a socket would share its
+    // memory, and the values that are read here are kept.
     this.bytes = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
@@ -46,7 +56,10 @@ class Reader {
     throw new CanonicalError("an integer beyond 2^53");
   }
 
-  /** Reads a count. Each counted item takes at least one byte, so the count can't exceed the remaining bytes. */
+  /**
+   * Reads a count. Each counted item takes at least one byte, so the count can't exceed the
+   * remaining bytes.
+   */
   count(): number {
     const value = this.unsigned();
     if (value > this.bytes.length - this.at) throw new CanonicalError("cut off");
@@ -78,7 +91,8 @@ class Reader {
     const place = hash & (RECURRING_KEPT - 1);
     const known = recurring[place]!;
     let same = 0;
-    if (known.length === length) while (same < length && charCodeAt.call(known, same) === bytes[at + same]) same++;
+    if (known.length === length)
+      while (same < length && charCodeAt.call(known, same) === bytes[at + same]) same++;
     if (same === length && known.length === length) {
       this.at = end;
       return known;
@@ -133,7 +147,13 @@ function read(from: Reader, depth: number): Canonical {
         const value = read(from, depth + 1);
         // An assignment to __proto__ would change the prototype.
         if (name !== "__proto__") record[name] = value;
-        else Object.defineProperty(record, name, { value, enumerable: true, writable: true, configurable: true });
+        else
+          Object.defineProperty(record, name, {
+            value,
+            enumerable: true,
+            writable: true,
+            configurable: true,
+          });
       }
       return record;
     }
@@ -142,7 +162,10 @@ function read(from: Reader, depth: number): Canonical {
   }
 }
 
-/** Reads the first `headLength` values and the keys of what `encodeCanonicalPairs` wrote. The values of the pairs are skipped. Throws {@link CanonicalError}. */
+/**
+ * Reads the first `headLength` values and the keys of what `encodeCanonicalPairs` wrote. The values
+ * of the pairs are skipped. Throws {@link CanonicalError}.
+ */
 export function decodeCanonicalKeys(
   { bytes, ends }: { readonly bytes: Uint8Array; readonly ends: readonly number[] },
   headLength: number,
@@ -153,7 +176,8 @@ export function decodeCanonicalKeys(
   for (let i = 0; i < ends.length; i += 2) {
     const key = read(from, 0);
     const end = ends[i + 1] ?? 0;
-    if (typeof key !== "string" || from.at !== ends[i] || !(end > from.at)) throw new CanonicalError("not a key and a value");
+    if (typeof key !== "string" || from.at !== ends[i] || !(end > from.at))
+      throw new CanonicalError("not a key and a value");
     keys.push(key);
     from.at = end;
   }

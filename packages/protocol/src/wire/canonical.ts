@@ -1,13 +1,25 @@
 /**
- * Canonical encoding for everything that is hashed: a value has the same bytes on every machine. State records are stored in this form too.
+ * Canonical encoding for everything that is hashed: a value has the same bytes on every machine.
+ * State records are stored in this form too.
  *
- * Format: each value has a tag. Object fields are in ascending order of their UTF-16 code units. Integers are zigzag LEB128. Other numbers are IEEE 754
- * big-endian, with −0 written as 0. NaN, infinities and undefined are refused.
+ * Format: each value has a tag. Object fields are in ascending order of their UTF-16 code units.
+ * Integers are zigzag LEB128. Other numbers are IEEE 754 big-endian, with −0 written as 0. NaN,
+ * infinities and undefined are refused.
  */
 
 import { utf8 } from "../text/utf8.ts";
 
-export const TAG = { null: 0, false: 1, true: 2, integer: 3, float: 4, text: 5, bytes: 6, list: 7, record: 8 } as const;
+export const TAG = {
+  null: 0,
+  false: 1,
+  true: 2,
+  integer: 3,
+  float: 4,
+  text: 5,
+  bytes: 6,
+  list: 7,
+  record: 8,
+} as const;
 export const DEPTH_MAX = 64;
 
 export type Canonical =
@@ -78,7 +90,8 @@ class Writer {
   /** Writes the length in bytes, then the text in UTF-8, with U+FFFD for lone surrogates. */
   text(value: string): void {
     const { length } = value;
-    // Names and ids are short ASCII texts. They are written in one pass, which stops at the first other character.
+    // Names and ids are short ASCII texts. They are written in one pass, which stops at the first
+    // other character.
     if (length < 128) {
       this.reserve(length + 1);
       const { bytes } = this;
@@ -95,7 +108,8 @@ class Writer {
         return;
       }
     }
-    // The length comes first but is known last. Room is left for the length of an ASCII text. If another text needs more, it is moved.
+    // The length comes first but is known last. Room is left for the length of an ASCII text. If
+    // another text needs more, it is moved.
     this.reserve(3 * length + 8);
     const start = this.length + unsignedLength(length);
     const { written } = utf8.encodeInto(value, this.bytes.subarray(start));
@@ -128,7 +142,8 @@ function write(out: Writer, value: Canonical, depth: number): void {
   else if (typeof value === "string") {
     out.byte(TAG.text);
     out.text(value);
-  } else if (typeof value !== "object") throw new CanonicalError(`a ${typeof value} has no canonical form`);
+  } else if (typeof value !== "object")
+    throw new CanonicalError(`a ${typeof value} has no canonical form`);
   else if (value instanceof Uint8Array) {
     out.byte(TAG.bytes);
     out.unsigned(value.length);
@@ -150,7 +165,10 @@ interface Form {
   encoded: (number[] | undefined)[] | undefined;
 }
 
-/** Recently seen forms, by number of fields. The same few kinds of records are written again and again, and sorting their names would take most of the time. */
+/**
+ * Recently seen forms, by number of fields. The same few kinds of records are written again and
+ * again, and sorting their names would take most of the time.
+ */
 const forms: { next: number; readonly known: Form[] }[] = [];
 /** For each number of fields. Facts can have any names, so their forms push each other out. */
 const FORMS_KEPT = 8;
@@ -215,7 +233,8 @@ function writeField(out: Writer, name: string, value: Canonical | undefined, dep
 
 function writeNumber(out: Writer, value: number): void {
   if (Number.isSafeInteger(value)) {
-    // Zigzag in doubles: 2n for n ≥ 0, −2n − 1 below. The largest safe integers would overflow and are written as floats.
+    // Zigzag in doubles: 2n for n ≥ 0, −2n − 1 below. The largest safe integers would overflow and
+    // are written as floats.
     const zigzag = value >= 0 ? value * 2 : -value * 2 - 1;
     if (zigzag <= Number.MAX_SAFE_INTEGER) {
       out.byte(TAG.integer);
@@ -235,7 +254,10 @@ export function encodeCanonical(value: Canonical): Uint8Array {
   return taken();
 }
 
-/** Hashes a value's canonical form without copying it. `hash` must not keep the bytes, and must not encode. Throws {@link CanonicalError}. */
+/**
+ * Hashes a value's canonical form without copying it. `hash` must not keep the bytes, and must not
+ * encode. Throws {@link CanonicalError}.
+ */
 export function hashCanonical(value: Canonical, hash: (bytes: Uint8Array) => string): string {
   scratch.length = 0;
   write(scratch, value, 0);
@@ -250,8 +272,8 @@ export function canonicalLength(value: Canonical): number {
 }
 
 /**
- * Encodes some values and then the pairs of a map into one buffer. An undefined value becomes null. `ends` holds the end of each
- * key and of each value. Throws {@link CanonicalError}.
+ * Encodes some values and then the pairs of a map into one buffer. An undefined value becomes null.
+ * `ends` holds the end of each key and of each value. Throws {@link CanonicalError}.
  */
 export function encodeCanonicalPairs(
   head: readonly Canonical[],
@@ -269,12 +291,16 @@ export function encodeCanonicalPairs(
   return { bytes: taken(), ends };
 }
 
-/** Returns the written bytes, which nobody else shares: a copy, or the buffer itself if it has grown too large to keep. */
+/**
+ * Returns the written bytes, which nobody else shares: a copy, or the buffer itself if it has grown
+ * too large to keep.
+ */
 function taken(): Uint8Array {
   const { bytes, length } = scratch;
   if (bytes.length <= SCRATCH_BYTES_MAX) return bytes.slice(0, length);
   scratch = new Writer();
-  // A large buffer is often the checkpoint of a busy second. Copying it would block the coordinator for half as long again.
+  // A large buffer is often the checkpoint of a busy second. Copying it would block the coordinator
+  // for half as long again.
   return length > bytes.length / 4 ? bytes.subarray(0, length) : bytes.slice(0, length);
 }
 

@@ -1,12 +1,18 @@
 /**
- * Encodes and decodes messages between processes. Every frame is a msgpack array: [version, id, causation, deadlineAt, message]. An
- * invalid frame throws TRIAD_FRAME_INVALID with the reason. It is counted, logged and dropped, never applied. Frames are scanned
- * before they are decoded, so that a false length costs nothing.
+ * Encodes and decodes messages between processes. Every frame is a msgpack array: [version, id,
+ * causation, deadlineAt, message]. An invalid frame throws TRIAD_FRAME_INVALID with the reason. It
+ * is counted, logged and dropped, never applied. Frames are scanned before they are decoded, so
+ * that a false length costs nothing.
  */
 import { Packr } from "msgpackr";
 import { type Command, commandSchema } from "../commands/commands.ts";
 import { TriadError } from "../errors.ts";
-import { ENTRY_COMMANDS_MAX, FRAME_BYTES_MAX, FRAME_CONTAINERS_MAX, FRAME_DEPTH_MAX } from "../limits.ts";
+import {
+  ENTRY_COMMANDS_MAX,
+  FRAME_BYTES_MAX,
+  FRAME_CONTAINERS_MAX,
+  FRAME_DEPTH_MAX,
+} from "../limits.ts";
 import { isDispatchBody, isHotMessage, isPlainCommand } from "./hot-checks.ts";
 import { type DispatchBody, dispatchBodySchema, type Message, messageSchema } from "./messages.ts";
 import { scanMsgpack } from "./msgpack-scan.ts";
@@ -26,14 +32,25 @@ export interface Envelope extends EnvelopeHeader {
   readonly message: Message;
 }
 
-const packr = new Packr({ useRecords: false, mapsAsObjects: true, variableMapSize: true, int64AsType: "number" });
+const packr = new Packr({
+  useRecords: false,
+  mapsAsObjects: true,
+  variableMapSize: true,
+  int64AsType: "number",
+});
 
 const invalid = (reason: string, details?: unknown): TriadError =>
   new TriadError("TRIAD_FRAME_INVALID", `frame refused: ${reason}`, details);
 
 /** Encodes one frame. Throws TRIAD_FRAME_TOO_LARGE above FRAME_BYTES_MAX. */
 export function encodeMessage(message: Message, header: Partial<EnvelopeHeader> = {}): Uint8Array {
-  const bytes = packr.pack([ENVELOPE_VERSION, header.id ?? "", header.causation ?? null, header.deadlineAt ?? null, message]);
+  const bytes = packr.pack([
+    ENVELOPE_VERSION,
+    header.id ?? "",
+    header.causation ?? null,
+    header.deadlineAt ?? null,
+    message,
+  ]);
   if (bytes.length > FRAME_BYTES_MAX) {
     throw new TriadError(
       "TRIAD_FRAME_TOO_LARGE",
@@ -52,8 +69,9 @@ class Unencoded {
 }
 
 /**
- * Like {@link encodeMessage}, for a certain connection. If that stays within this process, the messages of every step are passed on as they are. Only
- * {@link decodeMessage} can read the result then, and the sender must not change the message any more.
+ * Like {@link encodeMessage}, for a certain connection. If that stays within this process, the
+ * messages of every step are passed on as they are. Only {@link decodeMessage} can read the result
+ * then, and the sender must not change the message any more.
  */
 export function frameFor(connection: object, message: Message): Uint8Array {
   const isPassed = "isInProcess" in connection && (NEWS.has(message.kind) || isHotMessage(message));
@@ -64,24 +82,31 @@ export function frameFor(connection: object, message: Message): Uint8Array {
 const NEWS: ReadonlySet<Message["kind"]> = new Set(["live", "decisions", "commit"]);
 
 function unpackChecked(bytes: Uint8Array, bytesMax: number): unknown {
-  if (bytes.length > bytesMax) throw invalid(`${bytes.length} bytes; at most ${bytesMax} are allowed`);
+  if (bytes.length > bytesMax)
+    throw invalid(`${bytes.length} bytes; at most ${bytesMax} are allowed`);
   const verdict = scanMsgpack(bytes, FRAME_DEPTH_MAX, FRAME_CONTAINERS_MAX);
   if (!verdict.ok) throw invalid(verdict.reason);
   try {
     return packr.unpack(bytes);
   } catch (cause) {
-    throw new TriadError("TRIAD_FRAME_INVALID", "frame refused: not decodable", undefined, { cause });
+    throw new TriadError("TRIAD_FRAME_INVALID", "frame refused: not decodable", undefined, {
+      cause,
+    });
   }
 }
 
 function checkedMessage(body: unknown): Message {
   if (isHotMessage(body)) return body;
   const parsed = messageSchema.safeParse(body);
-  if (!parsed.success) throw invalid("unknown or invalid message", firstIssues(parsed.error.issues));
+  if (!parsed.success)
+    throw invalid("unknown or invalid message", firstIssues(parsed.error.issues));
   return parsed.data;
 }
 
-/** Decodes a frame and checks every field. Throws TRIAD_FRAME_INVALID. Byte fields are views into `bytes`. */
+/**
+ * Decodes a frame and checks every field. Throws TRIAD_FRAME_INVALID. Byte fields are views into
+ * `bytes`.
+ */
 export function decodeMessage(bytes: Uint8Array): Envelope {
   if (bytes instanceof Unencoded) return { id: "", message: bytes.message };
   const parts = unpackChecked(bytes, FRAME_BYTES_MAX);
@@ -89,8 +114,12 @@ export function decodeMessage(bytes: Uint8Array): Envelope {
   const [version, id, causation, deadlineAt, body] = parts as unknown[];
   if (version !== ENVELOPE_VERSION) throw invalid(`envelope version ${String(version)}`);
   if (typeof id !== "string" || id.length > 128) throw invalid("bad id");
-  if (causation !== null && (typeof causation !== "string" || causation.length > 128)) throw invalid("bad causation");
-  if (deadlineAt !== null && !(typeof deadlineAt === "number" && Number.isSafeInteger(deadlineAt) && deadlineAt >= 0)) {
+  if (causation !== null && (typeof causation !== "string" || causation.length > 128))
+    throw invalid("bad causation");
+  if (
+    deadlineAt !== null &&
+    !(typeof deadlineAt === "number" && Number.isSafeInteger(deadlineAt) && deadlineAt >= 0)
+  ) {
     throw invalid("bad deadline");
   }
   const message = checkedMessage(body);
@@ -107,22 +136,33 @@ export function encodeDispatchBody(body: DispatchBody): Uint8Array {
   return packr.pack(body);
 }
 
-/** Decodes that part and checks every field. Throws TRIAD_FRAME_INVALID. Byte fields are views into `bytes`. */
+/**
+ * Decodes that part and checks every field. Throws TRIAD_FRAME_INVALID. Byte fields are views into
+ * `bytes`.
+ */
 export function decodeDispatchBody(bytes: Uint8Array): DispatchBody {
   const value = unpackChecked(bytes, FRAME_BYTES_MAX);
   if (isDispatchBody(value)) return value;
   const parsed = dispatchBodySchema.safeParse(value);
-  if (!parsed.success) throw invalid("not the body of a dispatch", firstIssues(parsed.error.issues));
+  if (!parsed.success)
+    throw invalid("not the body of a dispatch", firstIssues(parsed.error.issues));
   return parsed.data;
 }
 
 /**
- * Encodes a batch of commands as a log entry, with the log time that the leader assigned. Throws for a time that no coordinator could read back.
- * @param isRoutine marks an entry that followers of the third release need not apply at once. Later releases read the mark, and never set it
+ * Encodes a batch of commands as a log entry, with the log time that the leader assigned. Throws
+ * for a time that no coordinator could read back.
+ * @param isRoutine marks an entry that followers of the third release need not apply at once. Later
+ *   releases read the mark, and never set it
  */
-export function encodeCommands(at: number, commands: readonly Command[], isRoutine = false): Uint8Array {
+export function encodeCommands(
+  at: number,
+  commands: readonly Command[],
+  isRoutine = false,
+): Uint8Array {
   if (!isLogTime(at)) throw invalid("bad log time");
-  // A copy, because the log keeps its newest entries. The packer's result is a view of a buffer that also holds all other messages.
+  // A copy, because the log keeps its newest entries. The packer's result is a view of a buffer
+  // that also holds all other messages.
   return new Uint8Array(packr.pack([isRoutine ? ROUTINE : ENVELOPE_VERSION, at, commands]));
 }
 
@@ -132,14 +172,26 @@ const ROUTINE = 2;
 const THREE_ITEMS = 0x93;
 
 /** Reads the mark of {@link encodeCommands} without decoding the entry. */
-export const isRoutineEntry = (bytes: Uint8Array): boolean => bytes[0] === THREE_ITEMS && bytes[1] === ROUTINE;
+export const isRoutineEntry = (bytes: Uint8Array): boolean =>
+  bytes[0] === THREE_ITEMS && bytes[1] === ROUTINE;
 
-const isLogTime = (at: unknown): at is number => typeof at === "number" && Number.isSafeInteger(at) && at >= 0;
+const isLogTime = (at: unknown): at is number =>
+  typeof at === "number" && Number.isSafeInteger(at) && at >= 0;
 
-/** Decodes the batch of a log entry. `bytesMax` is the entry's own limit. Throws TRIAD_FRAME_INVALID. */
-export function decodeCommands(bytes: Uint8Array, bytesMax: number): { readonly at: number; readonly commands: readonly Command[] } {
+/**
+ * Decodes the batch of a log entry. `bytesMax` is the entry's own limit. Throws
+ * TRIAD_FRAME_INVALID.
+ */
+export function decodeCommands(
+  bytes: Uint8Array,
+  bytesMax: number,
+): { readonly at: number; readonly commands: readonly Command[] } {
   const parts = unpackChecked(bytes, bytesMax);
-  if (!Array.isArray(parts) || parts.length !== 3 || (parts[0] !== ENVELOPE_VERSION && parts[0] !== ROUTINE))
+  if (
+    !Array.isArray(parts) ||
+    parts.length !== 3 ||
+    (parts[0] !== ENVELOPE_VERSION && parts[0] !== ROUTINE)
+  )
     throw invalid("not a batch of commands");
   const [, at, list] = parts as unknown[];
   if (!isLogTime(at)) throw invalid("bad log time");
@@ -148,16 +200,20 @@ export function decodeCommands(bytes: Uint8Array, bytesMax: number): { readonly 
 }
 
 /**
- * Checks a command from another process. Throws TRIAD_FRAME_INVALID. Commands are also checked before they enter the log: an unreadable entry
- * would end every coordinator, and again at each start.
+ * Checks a command from another process. Throws TRIAD_FRAME_INVALID. Commands are also checked
+ * before they enter the log: an unreadable entry would end every coordinator, and again at each
+ * start.
  */
 export function checkCommand(value: unknown): Command {
   if (isPlainCommand(value)) return value;
   const parsed = commandSchema.safeParse(value);
-  if (!parsed.success) throw invalid("unknown or invalid command", firstIssues(parsed.error.issues));
+  if (!parsed.success)
+    throw invalid("unknown or invalid command", firstIssues(parsed.error.issues));
   return parsed.data;
 }
 
-function firstIssues(issues: readonly { readonly path: readonly PropertyKey[]; readonly message: string }[]): readonly string[] {
+function firstIssues(
+  issues: readonly { readonly path: readonly PropertyKey[]; readonly message: string }[],
+): readonly string[] {
   return issues.slice(0, 8).map((issue) => `${issue.path.map(String).join(".")}: ${issue.message}`);
 }

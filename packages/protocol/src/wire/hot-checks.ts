@@ -1,10 +1,14 @@
 /**
- * Hand-written checks for the most frequent messages: finished steps, effects, their results, dispatches and their bodies. They take a quarter of
- * the time of the schemas in messages.ts and commands.ts, which zod compiles. A check accepts only one exact form. The codec passes everything else to the
- * schema, which accepts it, strips unknown fields, or reports the problem. So a new field needs no change here, unless it is in most messages.
+ * Hand-written checks for the most frequent messages: finished steps, effects, their results,
+ * dispatches and their bodies. They take a quarter of the time of the schemas in messages.ts and
+ * commands.ts, which zod compiles. A check accepts only one exact form. The codec passes everything
+ * else to the schema, which accepts it, strips unknown fields, or reports the problem. So a new
+ * field needs no change here, unless it is in most messages.
  *
- * - H1: The schema would accept whatever is accepted here, with the same content. hot-checks.test.ts verifies this.
- * - H2: Byte fields are converted to plain Uint8Arrays in place. This is safe because nobody else holds the decoded objects.
+ * - H1: The schema would accept whatever is accepted here, with the same content.
+ *   hot-checks.test.ts verifies this.
+ * - H2: Byte fields are converted to plain Uint8Arrays in place. This is safe because nobody else
+ *   holds the decoded objects.
  */
 import type { CommandResult } from "../commands/command-result.ts";
 import type { Command } from "../commands/commands.ts";
@@ -21,15 +25,23 @@ import { isFactsDelta } from "./schema-parts.ts";
 type Loose = { [name: string]: unknown };
 type Checks = readonly (readonly [string, (field: unknown) => boolean])[];
 
-const isObject = (value: unknown): value is Loose => typeof value === "object" && value !== null && !Array.isArray(value);
-const isText = (value: unknown, max: number): boolean => typeof value === "string" && value.length <= max && value.isWellFormed();
+const isObject = (value: unknown): value is Loose =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+const isText = (value: unknown, max: number): boolean =>
+  typeof value === "string" && value.length <= max && value.isWellFormed();
 const isWhole = (value: unknown, max: number = Number.MAX_SAFE_INTEGER): boolean =>
   Number.isSafeInteger(value) && (value as number) >= 0 && (value as number) <= max;
-const isWithin = (value: unknown, max: number): boolean => typeof value === "number" && value >= 0 && value <= max && !Object.is(value, -0);
+const isWithin = (value: unknown, max: number): boolean =>
+  typeof value === "number" && value >= 0 && value <= max && !Object.is(value, -0);
 const isName = (value: unknown): boolean => typeof value === "string" && isToken(value);
 const isIdentity = (value: unknown): boolean => typeof value === "string" && isId(value);
 const hasSize = (value: Loose, size: number): boolean => Object.keys(value).length === size;
-const isListOf = (value: unknown, max: number, check: (item: unknown) => boolean, min = 0): boolean =>
+const isListOf = (
+  value: unknown,
+  max: number,
+  check: (item: unknown) => boolean,
+  min = 0,
+): boolean =>
   Array.isArray(value) && value.length >= min && value.length <= max && value.every(check);
 
 /** Checks optional fields. Returns how many are present, or −1 if one is invalid. */
@@ -52,7 +64,10 @@ function plain(value: Loose, name: string, fits: (length: number) => boolean): b
   return true;
 }
 
-/** Turns −0 into 0, as encoding does. So the leader can apply a checked step without decoding its entry. */
+/**
+ * Turns −0 into 0, as encoding does. So the leader can apply a checked step without decoding its
+ * entry.
+ */
 function hasNumber(value: Loose, name: string): boolean {
   const field = value[name];
   if (Object.is(field, -0)) value[name] = 0;
@@ -64,21 +79,31 @@ const SCORE_PARTS = ["time", "cost", "affinity", "quality", "incumbent"];
 function isRequirements(value: unknown): boolean {
   if (!isObject(value) || Object.getPrototypeOf(value) !== Object.prototype) return false;
   const names = Object.keys(value);
-  return names.length <= limits.SKILLS_MAX && names.every((name) => isFactName(name, limits.NAME_LENGTH_MAX) && isWithin(value[name], 1e6));
+  return (
+    names.length <= limits.SKILLS_MAX &&
+    names.every((name) => isFactName(name, limits.NAME_LENGTH_MAX) && isWithin(value[name], 1e6))
+  );
 }
 
 const REASONS: ReadonlySet<unknown> = new Set(ROUTE_REASONS);
 const CANDIDATES_MAX = 8;
 
 function isCandidate(value: unknown): boolean {
-  if (!isObject(value) || !hasSize(value, 3) || !isName(value.agent) || !hasNumber(value, "score")) return false;
+  if (!isObject(value) || !hasSize(value, 3) || !isName(value.agent) || !hasNumber(value, "score"))
+    return false;
   const { parts } = value;
   if (!isObject(parts) || !hasSize(parts, 5)) return false;
   return SCORE_PARTS.every((name) => hasNumber(parts, name));
 }
 
 function isRouting(value: unknown): boolean {
-  if (!isObject(value) || !hasSize(value, 4) || !hasNumber(value, "score") || !REASONS.has(value.reason)) return false;
+  if (
+    !isObject(value) ||
+    !hasSize(value, 4) ||
+    !hasNumber(value, "score") ||
+    !REASONS.has(value.reason)
+  )
+    return false;
   if (value.runnerUp !== null && !isText(value.runnerUp, limits.NAME_LENGTH_MAX)) return false;
   return isListOf(value.candidates, CANDIDATES_MAX, isCandidate);
 }
@@ -96,10 +121,16 @@ function isPick(value: unknown): boolean {
   );
 }
 
-const isPlace = (value: Loose): boolean => isIdentity(value.task) && isWhole(value.step) && isWhole(value.member, limits.ENSEMBLE_MAX);
+const isPlace = (value: Loose): boolean =>
+  isIdentity(value.task) && isWhole(value.step) && isWhole(value.member, limits.ENSEMBLE_MAX);
 
 function isEvidence(value: unknown): boolean {
-  return isObject(value) && hasSize(value, 2) && isWithin(value.scale, 1e6) && plain(value, "vector", (length) => length === CONTEXT_DIM);
+  return (
+    isObject(value) &&
+    hasSize(value, 2) &&
+    isWithin(value.scale, 1e6) &&
+    plain(value, "vector", (length) => length === CONTEXT_DIM)
+  );
 }
 
 function isUsage(value: unknown): boolean {
@@ -115,7 +146,9 @@ function isUsage(value: unknown): boolean {
 function isView(value: unknown): boolean {
   if (!isObject(value) || !hasSize(value, 6)) return false;
   const { factTokens, textTokens, factsShown, factsLeftOut, eventsShown, eventsLeftOut } = value;
-  return [factTokens, textTokens, factsShown, factsLeftOut, eventsShown, eventsLeftOut].every((count) => isWhole(count));
+  return [factTokens, textTokens, factsShown, factsLeftOut, eventsShown, eventsLeftOut].every(
+    (count) => isWhole(count),
+  );
 }
 
 function isNext(value: unknown): boolean {
@@ -156,7 +189,8 @@ function isSmallFinish(value: Loose): boolean {
 }
 
 const isDigest = (value: unknown): boolean => isText(value, 64);
-const isEffectNumber = (value: unknown): boolean => isWhole(value, limits.EFFECT_NUMBER_MAX) && value !== 0;
+const isEffectNumber = (value: unknown): boolean =>
+  isWhole(value, limits.EFFECT_NUMBER_MAX) && value !== 0;
 
 const KINDS: ReadonlySet<unknown> = new Set(EFFECT_KINDS);
 
@@ -188,9 +222,13 @@ function isIntendedCall(value: Loose): boolean {
   );
 }
 
-const isNamedText = (value: unknown): boolean => isObject(value) && hasSize(value, 1) && isText(value.digest, SENT_DIGEST_LENGTH);
+const isNamedText = (value: unknown): boolean =>
+  isObject(value) && hasSize(value, 1) && isText(value.digest, SENT_DIGEST_LENGTH);
 const isKnownRequest = (value: unknown): boolean =>
-  isObject(value) && hasSize(value, 2) && isText(value.selection, SELECTION_LENGTH_MAX) && isListOf(value.texts, 4, isNamedText);
+  isObject(value) &&
+  hasSize(value, 2) &&
+  isText(value.selection, SELECTION_LENGTH_MAX) &&
+  isListOf(value.texts, 4, isNamedText);
 
 const DONE_OPTIONAL: Checks = [
   ["request", isKnownRequest],
@@ -206,22 +244,40 @@ function isReturnedCall(value: Loose): boolean {
   const more = optionals(value, DONE_OPTIONAL);
   const { n, outcome } = value;
   if (more < 0 || !hasSize(value, DONE_FIELDS + more) || !isEffectNumber(n)) return false;
-  return isObject(outcome) && hasSize(outcome, 2) && outcome.kind === "returned" && isInline(outcome.value);
+  return (
+    isObject(outcome) &&
+    hasSize(outcome, 2) &&
+    outcome.kind === "returned" &&
+    isInline(outcome.value)
+  );
 }
 
-/** Whether this is one of the commands that every round of a model needs, in the form that decoding gives. */
+/**
+ * Whether this is one of the commands that every round of a model needs, in the form that decoding
+ * gives.
+ */
 export function isPlainCommand(value: unknown): value is Command {
   if (!isObject(value) || !isPlace(value) || !isWhole(value.fence)) return false;
   if (value.type === "StepFinished") return isSmallFinish(value);
-  return value.type === "EffectIntended" ? isIntendedCall(value) : value.type === "EffectDone" && isReturnedCall(value);
+  return value.type === "EffectIntended"
+    ? isIntendedCall(value)
+    : value.type === "EffectDone" && isReturnedCall(value);
 }
 
-export const isFinishedStep = (value: unknown): value is Command => isPlainCommand(value) && value.type === "StepFinished";
+export const isFinishedStep = (value: unknown): value is Command =>
+  isPlainCommand(value) && value.type === "StepFinished";
 
 const RESULT_OPTIONAL: Checks = [
   ["task", (task) => isText(task, limits.FULL_ID_LENGTH_MAX)],
   ["index", (index) => isWhole(index)],
-  ["effect", (effect) => isObject(effect) && hasSize(effect, 2) && isWhole(effect.round) && typeof effect.parked === "boolean"],
+  [
+    "effect",
+    (effect) =>
+      isObject(effect) &&
+      hasSize(effect, 2) &&
+      isWhole(effect.round) &&
+      typeof effect.parked === "boolean",
+  ],
 ];
 
 /** A result with the outcome `ok` and no further details. */
@@ -251,7 +307,8 @@ const EVENT_TYPES: ReadonlySet<unknown> = new Set(ALL_EVENT_TYPES);
 
 /** An event that holds its full text. */
 function isEvent(value: unknown): boolean {
-  if (!isObject(value) || !hasSize(value, isText(value.user, limits.NAME_LENGTH_MAX) ? 11 : 10)) return false;
+  if (!isObject(value) || !hasSize(value, isText(value.user, limits.NAME_LENGTH_MAX) ? 11 : 10))
+    return false;
   return (
     isWhole(value.seq) &&
     isText(value.prev, 64) &&
@@ -268,7 +325,11 @@ function isEvent(value: unknown): boolean {
 
 /** The terms of a team with uniform weights. */
 function isTerms(value: unknown): boolean {
-  return Array.isArray(value) && value.length === 4 && value.every((term, i) => (i < 3 ? isWithin(term, Number.MAX_VALUE) : term === null));
+  return (
+    Array.isArray(value) &&
+    value.length === 4 &&
+    value.every((term, i) => (i < 3 ? isWithin(term, Number.MAX_VALUE) : term === null))
+  );
 }
 
 const BODY_FIELDS = 9;
@@ -301,7 +362,10 @@ export function isDispatchBody(value: unknown): value is DispatchBody {
   );
 }
 
-/** Whether the message is a proposal of plain commands, an answer in which all succeeded, or a dispatch. */
+/**
+ * Whether the message is a proposal of plain commands, an answer in which all succeeded, or a
+ * dispatch.
+ */
 export function isHotMessage(value: unknown): value is Message {
   if (!isObject(value)) return false;
   switch (value.kind) {
@@ -309,7 +373,9 @@ export function isHotMessage(value: unknown): value is Message {
       return hasSize(value, 2) && isListOf(value.results, limits.ENTRY_COMMANDS_MAX, isPlainResult);
     case "propose":
       if (!hasSize(value, 3) && !(hasSize(value, 4) && isWhole(value.batch))) return false;
-      return isName(value.from) && isListOf(value.commands, limits.ENTRY_COMMANDS_MAX, isPlainCommand, 1);
+      return (
+        isName(value.from) && isListOf(value.commands, limits.ENTRY_COMMANDS_MAX, isPlainCommand, 1)
+      );
     case "dispatch":
       if (!hasSize(value, 4) || !isWhole(value.term) || !isName(value.leader)) return false;
       return isListOf(value.items, limits.ASSIGNMENTS_MAX, isDispatchItem, 1);

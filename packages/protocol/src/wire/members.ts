@@ -1,4 +1,7 @@
-/** The coordinators as members of their cluster, and the messages that change the membership. The decisions themselves are in the log. */
+/**
+ * The coordinators as members of their cluster, and the messages that change the membership. The
+ * decisions themselves are in the log.
+ */
 import { z } from "zod";
 import { COORDINATORS_MAX } from "../limits.ts";
 import { list, optional, type Shape, text, token, whole } from "./schema-parts.ts";
@@ -8,9 +11,13 @@ const count = z.number().int().min(0);
 
 const catchUp = z.object({
   entriesLeft: count.describe("Number of log entries that it lacks."),
-  bytes: count.describe("Bytes of the copy of the state that were sent to it so far. Both are 0 if none is being sent."),
+  bytes: count.describe(
+    "Bytes of the copy of the state that were sent to it so far. Both are 0 if none is being sent.",
+  ),
   bytesTotal: count,
-  outputsLeft: count.nullable().describe("Number of large outputs that it still has to fetch. null until it has reported it."),
+  outputsLeft: count
+    .nullable()
+    .describe("Number of large outputs that it still has to fetch. null until it has reported it."),
 });
 /** How far a learner has caught up, as seen by the leader. */
 export interface CatchUpView extends Shape<typeof catchUp> {}
@@ -21,7 +28,9 @@ const member = z.object({
   node: z.string().describe("UUID of its data folder."),
   http: z.string(),
   role: z.enum(["voter", "learner"]).describe("A learner catches up and does not vote yet."),
-  replaces: optional(z.string().describe("The member that this one replaces. It leaves when this one votes.")),
+  replaces: optional(
+    z.string().describe("The member that this one replaces. It leaves when this one votes."),
+  ),
 });
 /** A coordinator that belongs to the cluster. */
 export interface ClusterMember extends Shape<typeof member> {}
@@ -45,10 +54,16 @@ const address = text(512);
 const question = z.discriminatedUnion("ask", [
   z.object({ ask: z.literal("list") }),
   /**
-   * A new coordinator with an empty data folder (`node`) asks to join. The same node gets the same answer again. If its
-   * address has changed, the new one is used from now on.
+   * A new coordinator with an empty data folder (`node`) asks to join. The same node gets the same
+   * answer again. If its address has changed, the new one is used from now on.
    */
-  z.object({ ask: z.literal("join"), id: token, node: token, http: address, replaces: optional(token) }),
+  z.object({
+    ask: z.literal("join"),
+    id: token,
+    node: token,
+    http: address,
+    replaces: optional(token),
+  }),
   /** A learner has applied everything that it was sent, and lacks `outputsLeft` large outputs. */
   z.object({ ask: z.literal("vote"), node: token, outputsLeft: whole }),
   /** `force`: remove it even if the others have no majority that is up. */
@@ -65,9 +80,15 @@ const MEMBERS_MAX = COORDINATORS_MAX + 1;
 export const membersReplySchema = z.object({
   kind: z.literal("membersAre"),
   view: membersViewSchema.extend({ coordinators: list(memberView, MEMBERS_MAX) }),
-  /** Number for the next new member. A coordinator that has a lower number and is not listed was removed. */
+  /**
+   * Number for the next new member. A coordinator that has a lower number and is not listed was
+   * removed.
+   */
   nextRaftId: whole,
-  /** The voters with which the cluster began. A log that is read from its first entry starts with them. */
+  /**
+   * The voters with which the cluster began. A log that is read from its first entry starts with
+   * them.
+   */
   firstVoters: list(whole, MEMBERS_MAX, 1),
 });
 export interface MembersReply extends Shape<typeof membersReplySchema> {}

@@ -1,12 +1,20 @@
 /**
- * Messages between processes. They may be lost, duplicated or late, and the leader repeats what matters. Anything that
- * must survive a crash is a command instead (commands.ts).
+ * Messages between processes. They may be lost, duplicated or late, and the leader repeats what
+ * matters. Anything that must survive a crash is a command instead (commands.ts).
  */
 
 import { z } from "zod";
 import { resultSchema } from "../commands/command-result.ts";
 import { commandSchema } from "../commands/commands.ts";
-import { filePart, fileSchema, fileWritten, type ReadFile, readFile, type WriteFile, writeFile } from "../commands/files.ts";
+import {
+  filePart,
+  fileSchema,
+  fileWritten,
+  type ReadFile,
+  readFile,
+  type WriteFile,
+  writeFile,
+} from "../commands/files.ts";
 import { mcpSessionsSchema } from "../commands/mcp-sessions.ts";
 import { memoryPage, type ReadMemory, readMemory } from "../commands/user-memory.ts";
 import { checkSchema } from "../conversation/message-check.ts";
@@ -20,7 +28,18 @@ import { CONTEXT_DIM, termsSchema, trustSchema } from "../team/triple.ts";
 import { hashSchema } from "./body.ts";
 import { membersReplySchema, membersRequestSchema } from "./members.ts";
 import { gateReplySchema, gateRequestSchema, modelLineSchema } from "./model-gate.ts";
-import { bytesMax, factsDeltaSchema, finite, id, list, optional, type Shape, text, token, whole } from "./schema-parts.ts";
+import {
+  bytesMax,
+  factsDeltaSchema,
+  finite,
+  id,
+  list,
+  optional,
+  type Shape,
+  text,
+  token,
+  whole,
+} from "./schema-parts.ts";
 
 const inline = text(limits.INLINE_BODY_BYTES_MAX);
 const name = text(limits.NAME_LENGTH_MAX);
@@ -31,15 +50,24 @@ const propose = z.object({
   kind: z.literal("propose"),
   from: token,
   commands: list(commandSchema, limits.ENTRY_COMMANDS_MAX, 1),
-  /** The same in each repetition, so that the leader can join one to the batch that it still holds. Absent in older versions. */
+  /**
+   * The same in each repetition, so that the leader can join one to the batch that it still holds.
+   * Absent in older versions.
+   */
   batch: optional(whole),
 });
 /** A batch of commands for the leader, in order. */
 export interface ProposeRequest extends Shape<typeof propose> {}
 
-const proposed = z.object({ kind: z.literal("proposed"), results: list(resultSchema, limits.ENTRY_COMMANDS_MAX) });
+const proposed = z.object({
+  kind: z.literal("proposed"),
+  results: list(resultSchema, limits.ENTRY_COMMANDS_MAX),
+});
 const notLeader = z.object({ kind: z.literal("notLeader"), leader: name });
-/** One result per command, in the order of the request. `notLeader` names the leader as far as the answering coordinator knows, or "". */
+/**
+ * One result per command, in the order of the request. `notLeader` names the leader as far as the
+ * answering coordinator knows, or "".
+ */
 export type ProposeReply = Shape<typeof proposed> | Shape<typeof notLeader> | Shape<typeof refused>;
 
 const head = z.object({
@@ -51,38 +79,60 @@ const head = z.object({
   conversation: id,
   agent: token,
 });
-/** The part of a dispatch that a worker's main thread reads. `no` counts per term and worker, so that the number echoed in a heartbeat shows what arrived. */
+/**
+ * The part of a dispatch that a worker's main thread reads. `no` counts per term and worker, so
+ * that the number echoed in a heartbeat shows what arrived.
+ */
 export interface DispatchHead extends Shape<typeof head> {}
 
 const item = head.extend({ body: bytesMax(limits.FRAME_BYTES_MAX) });
-/** A step on its way to a worker. `body` is an encoded DispatchBody, which only the thread with the step decodes. */
+/**
+ * A step on its way to a worker. `body` is an encoded DispatchBody, which only the thread with the
+ * step decodes.
+ */
 export interface DispatchItem extends Shape<typeof item> {}
 
 export const dispatchBodySchema = z.object({
   input: inline,
   requires: requirementsSchema,
   /**
-   * 0: `facts` and `events` are complete. Otherwise they continue what this actor received before, up to the event with this number: only newer events are
-   * included, and the facts follow from the previous ones and these events. An actor that lacks the earlier part asks for everything.
+   * 0: `facts` and `events` are complete. Otherwise they continue what this actor received before,
+   * up to the event with this number: only newer events are included, and the facts follow from the
+   * previous ones and these events. An actor that lacks the earlier part asks for everything.
    */
   since: whole,
   /** Values by name, oldest first. Empty if `since` is not 0. */
   facts: factsDeltaSchema,
-  /** The latest events of the transcript, oldest first, limited in number and size. ReadTranscript gets older ones. */
+  /**
+   * The latest events of the transcript, oldest first, limited in number and size. ReadTranscript
+   * gets older ones.
+   */
   events: list(eventSchema, limits.DISPATCH_EVENTS_MAX),
   eventsTotal: whole,
   root: text(64),
-  /** C of the agent in this conversation: float32[CONTEXT_DIM], little-endian. Empty for all zeros, and if there are `terms`. */
+  /**
+   * C of the agent in this conversation: float32[CONTEXT_DIM], little-endian. Empty for all zeros,
+   * and if there are `terms`.
+   */
   context: bytesMax(CONTEXT_DIM * 4),
-  /** With these, the worker computes C from the events if the step reads it, and sends no evidence. From feature level 2. */
+  /**
+   * With these, the worker computes C from the events if the step reads it, and sends no evidence.
+   * From feature level 2.
+   */
   terms: optional(termsSchema),
   /** For trust weights: the mean quality of the agents in the events. */
   trust: optional(list(trustSchema, limits.DISPATCH_EVENTS_MAX)),
   /** The person for whom the task is done. */
   user: optional(name),
-  /** The facts of the task's user, as the step's first start saw them. Absent without a user, or if the team has no memory. From feature level 3, like `files`. */
+  /**
+   * The facts of the task's user, as the step's first start saw them. Absent without a user, or if
+   * the team has no memory. From feature level 3, like `files`.
+   */
   userFacts: optional(factsDeltaSchema),
-  /** Another user has answered a question of the task, so it changes no fact of its user. From feature level 4. */
+  /**
+   * Another user has answered a question of the task, so it changes no fact of its user. From
+   * feature level 4.
+   */
   hasOthersAnswer: optional(z.literal(true)),
   /** The files that came with the input. */
   files: optional(list(fileSchema, limits.FILES_MAX, 1)),
@@ -99,7 +149,10 @@ export const dispatchBodySchema = z.object({
   /** The agent whose own guardrails that check has run. */
   checkedFor: optional(token),
   runtimeContext: sealedContext,
-  /** The agent's variant. For the scoring agent: the name of the score. From feature level 3, like `scored`. */
+  /**
+   * The agent's variant. For the scoring agent: the name of the score. From feature level 3, like
+   * `scored`.
+   */
   variant: optional(token),
   /** The task to score. The input, the user, the facts and the events are those of that task. */
   scored: optional(scoredSchema),
@@ -111,31 +164,63 @@ export const dispatchBodySchema = z.object({
   ensemble: z.boolean(),
   /** Effects of earlier starts with a known outcome. Absent if there are none. */
   effects: optional(list(journalEntrySchema, limits.EFFECTS_SENT_MAX)),
-  /** Effects of earlier starts with an unknown outcome. Absent if there are none. From feature level 1. */
+  /**
+   * Effects of earlier starts with an unknown outcome. Absent if there are none. From feature
+   * level 1.
+   */
   openEffects: optional(list(openEffectSchema, limits.EFFECTS_SENT_MAX)),
-  /** Set if the step has been undone: the number of its last effect, and how many of its effects are undos. From feature level 3. */
+  /**
+   * Set if the step has been undone: the number of its last effect, and how many of its effects are
+   * undos. From feature level 3.
+   */
   undos: optional(z.object({ last: whole, count: whole })),
   /**
-   * From feature level 3, `facts` and `events` are those of the step's first start. This is set if the conversation has gone on since: the number and
-   * the id of its last event, and the step's own questions in the chat with their answers.
+   * From feature level 3, `facts` and `events` are those of the step's first start. This is set if
+   * the conversation has gone on since: the number and the id of its last event, and the step's own
+   * questions in the chat with their answers.
    */
-  newer: optional(z.object({ seq: whole, root: text(64), answered: list(eventSchema, limits.DISPATCH_EVENTS_MAX) })),
-  /** The step began under an earlier release. It gets the newest facts and events, and keeps that release's rules. From feature level 3. */
+  newer: optional(
+    z.object({
+      seq: whole,
+      root: text(64),
+      answered: list(eventSchema, limits.DISPATCH_EVENTS_MAX),
+    }),
+  ),
+  /**
+   * The step began under an earlier release. It gets the newest facts and events, and keeps that
+   * release's rules. From feature level 3.
+   */
   unpinned: optional(z.literal(true)),
   /** The cluster's feature level; absent at level 0. */
   level: optional(whole),
   /** The step starts only to undo what it did. From feature level 2. */
   undoes: optional(z.literal(true)),
-  /** For the routing agent: the router's best candidates, best first. `bonus` is the rest of the score, in units of affinity. From feature level 2. */
+  /**
+   * For the routing agent: the router's best candidates, best first. `bonus` is the rest of the
+   * score, in units of affinity. From feature level 2.
+   */
   choice: optional(
     z.object({
       confidence: z.number(),
       lessons: whole,
-      candidates: list(z.object({ agent: token, affinity: z.number(), bonus: z.number(), isIncumbent: z.boolean() }), 8),
+      candidates: list(
+        z.object({
+          agent: token,
+          affinity: z.number(),
+          bonus: z.number(),
+          isIncumbent: z.boolean(),
+        }),
+        8,
+      ),
     }),
   ),
-  /** Set if this step judges or merges the answers that these agents gave in the step before. From feature level 1. */
-  joins: optional(z.object({ aggregate: aggregateSchema, agents: list(token, limits.ENSEMBLE_MAX) })),
+  /**
+   * Set if this step judges or merges the answers that these agents gave in the step before. From
+   * feature level 1.
+   */
+  joins: optional(
+    z.object({ aggregate: aggregateSchema, agents: list(token, limits.ENSEMBLE_MAX) }),
+  ),
 });
 export interface DispatchBody extends Shape<typeof dispatchBodySchema> {}
 
@@ -144,16 +229,26 @@ export type Dispatch = DispatchHead & Omit<DispatchBody, "since">;
 
 const inbox = { term: whole, leader: token };
 const fences = list(whole, 65_536);
-const dispatch = z.object({ kind: z.literal("dispatch"), ...inbox, items: list(item, limits.ASSIGNMENTS_MAX, 1) });
+const dispatch = z.object({
+  kind: z.literal("dispatch"),
+  ...inbox,
+  items: list(item, limits.ASSIGNMENTS_MAX, 1),
+});
 const abort = z.object({ kind: z.literal("abort"), ...inbox, fences });
 const reregister = z.object({ kind: z.literal("reregister"), ...inbox, token: whole });
 const replaced = z.object({ kind: z.literal("replaced"), ...inbox, bootId: token });
 const drain = z.object({ kind: z.literal("drain"), ...inbox });
-/** Somebody follows a running step from now on, and lacks what its agent has emitted so far. Sent by any coordinator, from feature level 2. */
+/**
+ * Somebody follows a running step from now on, and lacks what its agent has emitted so far. Sent by
+ * any coordinator, from feature level 2.
+ */
 const retell = z.object({
   kind: z.literal("retell"),
   fence: whole,
-  /** From feature level 4: the worker sends the text under this id of a task instead. `n` then counts down to 0. */
+  /**
+   * From feature level 4: the worker sends the text under this id of a task instead. `n` then
+   * counts down to 0.
+   */
   to: optional(id),
 });
 export type InboxMessage =
@@ -205,7 +300,9 @@ const run = z.object({
   crashed: z.boolean(),
   /** The file to which standard output goes, if it is one. */
   log: optional(text(4_096)),
-  /** Why it can't copy its state for a coordinator that was away for long, if it has tried lately. */
+  /**
+   * Why it can't copy its state for a coordinator that was away for long, if it has tried lately.
+   */
   copyProblem: optional(text(1_024)),
 });
 /** What a coordinator knows about its own process. */
@@ -233,7 +330,10 @@ const status = z.object({
   /** Index and state hash of the last checkpoint, for comparison. */
   checkIndex: whole,
   checkHash: text(64),
-  /** Sent only by the third release: this follower stores the leader's checkpoints instead of computing them. */
+  /**
+   * Sent only by the third release: this follower stores the leader's checkpoints instead of
+   * computing them.
+   */
   stores: optional(z.literal(true)),
   /** Absent in the first release, which supports only level 0. */
   levels: optional(levels),
@@ -251,7 +351,14 @@ export interface CoordinatorStatus extends Shape<typeof status> {}
 const discover = z.object({ kind: z.literal("discover") });
 export interface DiscoverRequest extends Shape<typeof discover> {}
 
-const discovered = z.object({ kind: z.literal("discovered"), cluster: token, id: token, leader: name, term: whole, http: text(512) });
+const discovered = z.object({
+  kind: z.literal("discovered"),
+  cluster: token,
+  id: token,
+  leader: name,
+  term: whole,
+  http: text(512),
+});
 export interface DiscoverReply extends Shape<typeof discovered> {}
 
 const readTranscript = z.object({
@@ -269,15 +376,29 @@ export type ReadReply = Shape<typeof transcript> | Shape<typeof refused>;
 
 /** What a step asks any coordinator, on behalf of its task. From feature level 3. */
 export type StepRequest = ReadMemory | ReadFile | WriteFile;
-export type StepReply = Shape<typeof memoryPage> | Shape<typeof filePart> | Shape<typeof fileWritten>;
+export type StepReply =
+  | Shape<typeof memoryPage>
+  | Shape<typeof filePart>
+  | Shape<typeof fileWritten>;
 
-/** With `waitMs`, the leader answers when the task has ended, at the latest after that time. From feature level 2 on. */
+/**
+ * With `waitMs`, the leader answers when the task has ended, at the latest after that time. From
+ * feature level 2 on.
+ */
 const readTask = z.object({ kind: z.literal("readTask"), task: id, waitMs: whole });
-/** A follower of the third release may ask the leader for a task. If no answer comes, as from later releases, it reads its own state. */
+/**
+ * A follower of the third release may ask the leader for a task. If no answer comes, as from later
+ * releases, it reads its own state.
+ */
 export interface ReadTask extends Shape<typeof readTask> {}
 
-/** `view` is the task as JSON. It is absent if the request has waited, and the task has not ended. */
-const taskRead = z.object({ kind: z.literal("task"), view: optional(bytesMax(limits.FRAME_BYTES_MAX)) });
+/**
+ * `view` is the task as JSON. It is absent if the request has waited, and the task has not ended.
+ */
+const taskRead = z.object({
+  kind: z.literal("task"),
+  view: optional(bytesMax(limits.FRAME_BYTES_MAX)),
+});
 export type TaskReply = Shape<typeof taskRead> | Shape<typeof refused>;
 
 /** `hash` is the SHA-256 of the bytes. The receiver checks it. */
@@ -287,16 +408,28 @@ const chunkPut = z.object({ kind: z.literal("chunkPut"), ...chunk });
 export interface ChunkPut extends Shape<typeof chunkPut> {}
 
 /** `anywhere`: if the answering coordinator lacks the chunk, it asks the others. */
-const chunkGet = z.object({ kind: z.literal("chunkGet"), hash: hashSchema, scope: z.enum(["here", "anywhere"]) });
+const chunkGet = z.object({
+  kind: z.literal("chunkGet"),
+  hash: hashSchema,
+  scope: z.enum(["here", "anywhere"]),
+});
 export interface ChunkGet extends Shape<typeof chunkGet> {}
 
-const chunkStored = z.object({ kind: z.literal("chunkStored"), hash: hashSchema, voters: whole, graceMs: whole });
+const chunkStored = z.object({
+  kind: z.literal("chunkStored"),
+  hash: hashSchema,
+  voters: whole,
+  graceMs: whole,
+});
 const chunkFound = z.object({ kind: z.literal("chunk"), ...chunk });
 /**
- * `chunkStored`: this coordinator has the chunk on disk. A majority of the `voters` must confirm that before the log may refer to the
- * chunk. Without a reference, it is kept for `graceMs`.
+ * `chunkStored`: this coordinator has the chunk on disk. A majority of the `voters` must confirm
+ * that before the log may refer to the chunk. Without a reference, it is kept for `graceMs`.
  */
-export type ChunkReply = Shape<typeof chunkStored> | Shape<typeof chunkFound> | Shape<typeof refused>;
+export type ChunkReply =
+  | Shape<typeof chunkStored>
+  | Shape<typeof chunkFound>
+  | Shape<typeof refused>;
 
 const apiRequest = z.object({
   kind: z.literal("apiRequest"),
@@ -310,10 +443,16 @@ const apiRequest = z.object({
   lastEventId: name.regex(/^[\x20-\x7e]*$/),
   /** JSON text, or empty. */
   body: text(limits.FRAME_BYTES_MAX),
-  /** Only if the client has a key: `Bearer …`. Without it, the request is the owner's, because NATS has its own password. */
+  /**
+   * Only if the client has a key: `Bearer …`. Without it, the request is the owner's, because NATS
+   * has its own password.
+   */
   authorization: optional(text(limits.AUTHORIZATION_LENGTH_MAX).regex(/^[\x20-\x7e]*$/)),
 });
-/** A request of the client API: one of the HTTP routes, sent to any coordinator. The answer arrives as ApiAnswers on the reply subject. */
+/**
+ * A request of the client API: one of the HTTP routes, sent to any coordinator. The answer arrives
+ * as ApiAnswers on the reply subject.
+ */
 export interface ApiRequest extends Shape<typeof apiRequest> {}
 
 const apiAnswer = z.object({
@@ -321,15 +460,32 @@ const apiAnswer = z.object({
   /** From 1, without gaps. */
   n: whole,
   /** Sent once, before any bytes. */
-  head: optional(z.object({ status: z.number().int().min(200).max(599), contentType: text(limits.KEY_LENGTH_MAX), retryAfter: name })),
+  head: optional(
+    z.object({
+      status: z.number().int().min(200).max(599),
+      contentType: text(limits.KEY_LENGTH_MAX),
+      retryAfter: name,
+    }),
+  ),
   bytes: bytesMax(limits.API_PIECE_BYTES_MAX),
   last: z.boolean(),
 });
-/** A piece of an answer. An empty piece that is not the last one shows that the coordinator is still there. */
+/**
+ * A piece of an answer. An empty piece that is not the last one shows that the coordinator is still
+ * there.
+ */
 export interface ApiAnswer extends Shape<typeof apiAnswer> {}
 
-const apiFlow = z.object({ kind: z.literal("apiFlow"), stream: token, taken: whole, stop: z.boolean() });
-/** How many pieces of an answer the client has read, so that the coordinator does not send too far ahead. `stop`: the client reads no further. */
+const apiFlow = z.object({
+  kind: z.literal("apiFlow"),
+  stream: token,
+  taken: whole,
+  stop: z.boolean(),
+});
+/**
+ * How many pieces of an answer the client has read, so that the coordinator does not send too far
+ * ahead. `stop`: the client reads no further.
+ */
 export interface ApiFlow extends Shape<typeof apiFlow> {}
 
 const live = z.object({
@@ -342,18 +498,37 @@ const live = z.object({
   agent: token,
   worker: token,
   text: text(limits.DELTA_BYTES_MAX),
-  /** In place of `text`: more of the model's thoughts, or of a text with one LivePart as JSON in each line. From feature level 4. */
-  beside: optional(z.object({ of: z.enum(["thoughts", "parts"]), text: text(limits.DELTA_BYTES_MAX) })),
+  /**
+   * In place of `text`: more of the model's thoughts, or of a text with one LivePart as JSON in
+   * each line. From feature level 4.
+   */
+  beside: optional(
+    z.object({ of: z.enum(["thoughts", "parts"]), text: text(limits.DELTA_BYTES_MAX) }),
+  ),
   /** The latest effect that this start had recorded before. From feature level 2, like `from`. */
   after: optional(whole),
   /** This event repeats all text since the event with this number, for readers who came late. */
   from: optional(whole),
 });
-/** A step has begun, or its agent emitted text. Only sent live. `n` counts from 0 within a start. */
+/**
+ * A step has begun, or its agent emitted text. Only sent live. `n` counts from 0 within a start.
+ */
 export interface LiveEvent extends Shape<typeof live> {}
 
-const decision = z.object({ ...step, agent: token, worker: token, score: finite, runnerUp: name.nullable(), reason: text(32) });
-const decisions = z.object({ kind: z.literal("decisions"), index: whole, term: whole, decisions: list(decision, 65_536) });
+const decision = z.object({
+  ...step,
+  agent: token,
+  worker: token,
+  score: finite,
+  runnerUp: name.nullable(),
+  reason: text(32),
+});
+const decisions = z.object({
+  kind: z.literal("decisions"),
+  index: whole,
+  term: whole,
+  decisions: list(decision, 65_536),
+});
 /** Published after the commit for anyone who listens. */
 export interface DecisionsPublished extends Shape<typeof decisions> {}
 

@@ -1,6 +1,7 @@
 /**
- * Messages by which the leader decides which worker may call a model, so that its limits hold for the whole cluster. None of this is in the log. Each request
- * holds everything that a worker knows about a model, so a lost message or a new leader does no harm.
+ * Messages by which the leader decides which worker may call a model, so that its limits hold for
+ * the whole cluster. None of this is in the log. Each request holds everything that a worker knows
+ * about a model, so a lost message or a new leader does no harm.
  */
 import { z } from "zod";
 import { GATE_CALLS_MAX, NAME_LENGTH_MAX, PAUSE_MS_MAX } from "../limits.ts";
@@ -28,7 +29,10 @@ export const gateRequestSchema = z.object({
   calls,
   /** Calls that wait, in order. */
   waiting: calls,
-  /** A number for the space of each call that waits, and one for its user, so that they can take turns. Absent: 0. */
+  /**
+   * A number for the space of each call that waits, and one for its user, so that they can take
+   * turns. Absent: 0.
+   */
   spaces: optional(calls),
   users: optional(calls),
   /** Tokens of the calls that have ended since the last answered request. */
@@ -38,7 +42,10 @@ export const gateRequestSchema = z.object({
   /** The endpoint has just refused a call and wants no other one for this long. Otherwise 0. */
   pauseMs: whole.max(PAUSE_MS_MAX),
 });
-/** A worker's request about one model. The worker numbers its calls. A refused call gets a new number when it waits again. */
+/**
+ * A worker's request about one model. The worker numbers its calls. A refused call gets a new
+ * number when it waits again.
+ */
 export interface GateRequest extends Shape<typeof gateRequestSchema> {}
 
 export const gateReplySchema = z.object({

@@ -1,6 +1,8 @@
 /**
- * Checks a msgpack frame before it is decoded, without allocating anything. It refuses lengths beyond the end of the frame, extension types, keys that could
- * pollute a prototype, and nesting that is too deep. A decoder would allocate a claimed array of 2^32 before it noticed that the data is missing.
+ * Checks a msgpack frame before it is decoded, without allocating anything. It refuses lengths
+ * beyond the end of the frame, extension types, keys that could pollute a prototype, and nesting
+ * that is too deep. A decoder would allocate a claimed array of 2^32 before it noticed that the
+ * data is missing.
  */
 
 export type ScanVerdict = { readonly ok: true } | { readonly ok: false; readonly reason: string };
@@ -12,7 +14,10 @@ const FORBIDDEN_KEYS = ["__proto__", "constructor", "prototype"];
 /** The kind of value that a tag begins. */
 const KIND = { invalid: 0, scalar: 1, text: 2, bytes: 3, list: 4, map: 5 } as const;
 
-/** For each tag: the kind, and how many bytes after the tag hold the value (for scalars) or the length (for others). Extension types are invalid. */
+/**
+ * For each tag: the kind, and how many bytes after the tag hold the value (for scalars) or the
+ * length (for others). Extension types are invalid.
+ */
 const kinds = new Uint8Array(256);
 const widths = new Uint8Array(256);
 
@@ -36,14 +41,21 @@ row(0xd9, "text", 1, 2, 4);
 row(0xdc, "list", 2, 4);
 row(0xde, "map", 2, 4);
 
-/** For each outer level: how many values are left, counting keys and values of a map. Negative if the level is a map. */
+/**
+ * For each outer level: how many values are left, counting keys and values of a map. Negative if
+ * the level is a map.
+ */
 const outer: number[] = [];
 
 /**
- * Checks that `bytes` is exactly one msgpack value within `depthMax` levels and `containersMax` lists and maps. Every frame
- * passes here, so this is a single pass without allocations.
+ * Checks that `bytes` is exactly one msgpack value within `depthMax` levels and `containersMax`
+ * lists and maps. Every frame passes here, so this is a single pass without allocations.
  */
-export function scanMsgpack(bytes: Uint8Array, depthMax: number, containersMax: number): ScanVerdict {
+export function scanMsgpack(
+  bytes: Uint8Array,
+  depthMax: number,
+  containersMax: number,
+): ScanVerdict {
   const end = bytes.length;
   let [at, depth, containers] = [0, 0, 0];
   /** Values left at the current level. In a map, an even number means that a key comes next. */
@@ -66,7 +78,8 @@ export function scanMsgpack(bytes: Uint8Array, depthMax: number, containersMax: 
       if (isKey) return refuse(KEY_IS_TEXT);
       continue;
     }
-    if (kind === KIND.invalid) return refuse(tag === 0xc1 ? "a byte that msgpack never uses" : "an extension type");
+    if (kind === KIND.invalid)
+      return refuse(tag === 0xc1 ? "a byte that msgpack never uses" : "an extension type");
     let size = tag < 0xa0 ? tag & 15 : tag & 31;
     if (tag >= 0xc0) {
       const width = widths[tag]!;

@@ -1,4 +1,7 @@
-/** What all schemas are made of: texts, numbers, names, bytes, lists and tables, each with its limit, and the type of what a schema accepts. */
+/**
+ * What all schemas are made of: texts, numbers, names, bytes, lists and tables, each with its
+ * limit, and the type of what a schema accepts.
+ */
 import { z } from "zod";
 import { FACT_NAMES_MAX } from "../limits.ts";
 import { isId, isToken } from "../tasks/ids.ts";
@@ -10,8 +13,9 @@ type Deep<T> = [Json] extends [T]
     ? T
     : { readonly [K in keyof T]: Deep<T[K]> };
 /**
- * The values that a schema accepts, read-only at every depth. Use it as `export interface Name extends Shape<typeof schema> {}`: an interface keeps its name in
- * editors and errors.
+ * The values that a schema accepts, read-only at every depth. Use it as
+ * `export interface Name extends Shape<typeof schema> {}`: an interface keeps its name in editors
+ * and errors.
  */
 export type Shape<T extends z.ZodType> = Deep<z.output<T>>;
 
@@ -31,20 +35,31 @@ export const bytesMax = (max: number) => bytes((length) => length <= max, "not b
 export const vectorOf = (dim: number) => bytes((length) => length === dim, "not a vector");
 export const json: z.ZodType<Json> = z.custom<Json>((value) => isJson(value), "not JSON");
 
-// The length is checked before the elements. Otherwise a million bad elements would give a million issues, many times the size of the frame.
+// The length is checked before the elements. Otherwise a million bad elements would give a million
+// issues, many times the size of the frame.
 export const list = <T extends z.ZodType>(item: T, max: number, min = 0) =>
   z
-    .custom<unknown[]>((value) => Array.isArray(value) && value.length >= min && value.length <= max, "not a list of an allowed length")
+    .custom<unknown[]>(
+      (value) => Array.isArray(value) && value.length >= min && value.length <= max,
+      "not a list of an allowed length",
+    )
     .pipe(z.array(item));
 export const table = <T extends z.ZodType>(key: z.ZodType<string, string>, value: T, max: number) =>
   z
     .custom<Record<string, unknown>>(
-      (entries) => typeof entries === "object" && entries !== null && !Array.isArray(entries) && Object.keys(entries).length <= max,
+      (entries) =>
+        typeof entries === "object" &&
+        entries !== null &&
+        !Array.isArray(entries) &&
+        Object.keys(entries).length <= max,
       "not a table of an allowed size",
     )
     .pipe(z.record(key, value));
 
-export const factsDeltaSchema: z.ZodType<FactsDelta> = z.custom<FactsDelta>((value) => isFactsDelta(value), "not facts");
+export const factsDeltaSchema: z.ZodType<FactsDelta> = z.custom<FactsDelta>(
+  (value) => isFactsDelta(value),
+  "not facts",
+);
 
 export function isFactsDelta(value: unknown): value is FactsDelta {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return false;

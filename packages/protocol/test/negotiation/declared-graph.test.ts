@@ -6,8 +6,19 @@ import type { NegotiationExperiment } from "../../src/index.ts";
 import { declaredBound } from "../../src/negotiation/declared-graph.ts";
 import { soloSecantSquare } from "../../src/negotiation/secant.ts";
 import type { TeamWeights } from "../../src/negotiation/team-weights.ts";
-import { fieldOf, type TransitionField, transitionStep, type Vector } from "../../src/negotiation/transition-step.ts";
-import { fieldMatrix, randomState, randomSymmetricWeights, seeded, topEigenpair } from "./oracle.ts";
+import {
+  fieldOf,
+  type TransitionField,
+  transitionStep,
+  type Vector,
+} from "../../src/negotiation/transition-step.ts";
+import {
+  fieldMatrix,
+  randomState,
+  randomSymmetricWeights,
+  seeded,
+  topEigenpair,
+} from "./oracle.ts";
 
 const names = ["a", "b", "c", "d"];
 const edge = fc.record({
@@ -17,8 +28,14 @@ const edge = fc.record({
 });
 const edges = fc.array(edge, { maxLength: 14 });
 
-/** Row i, column j: how strongly i listens to j. Edges to agents outside the team are ignored; repeated edges add up. */
-function declaredWeights(members: readonly string[], edges: NegotiationExperiment["edges"]): TeamWeights {
+/**
+ * Row i, column j: how strongly i listens to j. Edges to agents outside the team are ignored;
+ * repeated edges add up.
+ */
+function declaredWeights(
+  members: readonly string[],
+  edges: NegotiationExperiment["edges"],
+): TeamWeights {
   const places = new Map(members.map((agent, i) => [agent, i]));
   const weights = members.map(() => new Array<number>(members.length).fill(0));
   for (const { listener, speaker, weight } of edges) {
@@ -29,7 +46,11 @@ function declaredWeights(members: readonly string[], edges: NegotiationExperimen
 }
 
 /** For two states of the whole team. 0 if nothing moved. */
-function secantSquare(before: readonly Vector[], after: readonly Vector[], field: TransitionField): number {
+function secantSquare(
+  before: readonly Vector[],
+  after: readonly Vector[],
+  field: TransitionField,
+): number {
   let fieldSquare = 0;
   let moveSquare = 0;
   for (let i = 0; i < before.length; i++) {
@@ -46,23 +67,34 @@ function secantSquare(before: readonly Vector[], after: readonly Vector[], field
 
 test("the declared bound is at least ‖M‖, and no secant is above ‖M‖, for any graph", () => {
   fc.assert(
-    fc.property(edges, fc.double({ min: 0, max: 3, noNaN: true }), fc.double({ min: 0, max: 3, noNaN: true }), (list, lambda, beta) => {
-      const inside = list.filter(({ listener, speaker }) => names.includes(listener) && names.includes(speaker));
-      const weights = declaredWeights(names, inside);
-      const matrix = fieldMatrix(weights, lambda, beta);
-      // ‖M‖² is the largest eigenvalue of Mᵀ M.
-      const product = matrix.map((_, i) => matrix.map((__, j) => matrix.reduce((sum, row) => sum + row[i]! * row[j]!, 0)));
-      const norm = Math.sqrt(Math.max(0, topEigenpair(product).value));
-      const bound = declaredBound(inside, lambda, beta);
-      expect(bound).toBeGreaterThanOrEqual(norm - 1e-9);
-      for (let i = 0; i < names.length; i++) {
-        expect(Math.sqrt(soloSecantSquare(i, weights, lambda, beta))).toBeLessThanOrEqual(norm + 1e-9);
-        expect(soloSecantSquare(i, weights, lambda, beta)).toBeCloseTo(
-          matrix.reduce((sum, row) => sum + row[i]! ** 2, 0),
-          9,
+    fc.property(
+      edges,
+      fc.double({ min: 0, max: 3, noNaN: true }),
+      fc.double({ min: 0, max: 3, noNaN: true }),
+      (list, lambda, beta) => {
+        const inside = list.filter(
+          ({ listener, speaker }) => names.includes(listener) && names.includes(speaker),
         );
-      }
-    }),
+        const weights = declaredWeights(names, inside);
+        const matrix = fieldMatrix(weights, lambda, beta);
+        // ‖M‖² is the largest eigenvalue of Mᵀ M.
+        const product = matrix.map((_, i) =>
+          matrix.map((__, j) => matrix.reduce((sum, row) => sum + row[i]! * row[j]!, 0)),
+        );
+        const norm = Math.sqrt(Math.max(0, topEigenpair(product).value));
+        const bound = declaredBound(inside, lambda, beta);
+        expect(bound).toBeGreaterThanOrEqual(norm - 1e-9);
+        for (let i = 0; i < names.length; i++) {
+          expect(Math.sqrt(soloSecantSquare(i, weights, lambda, beta))).toBeLessThanOrEqual(
+            norm + 1e-9,
+          );
+          expect(soloSecantSquare(i, weights, lambda, beta)).toBeCloseTo(
+            matrix.reduce((sum, row) => sum + row[i]! ** 2, 0),
+            9,
+          );
+        }
+      },
+    ),
   );
 });
 

@@ -1,4 +1,7 @@
-/** The evidence of a step stays inside the unit ball, and is the same in every process. An agent's evidence moves as a convex average. */
+/**
+ * The evidence of a step stays inside the unit ball, and is the same in every process. An agent's
+ * evidence moves as a convex average.
+ */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { CONTEXT_DIM, embedText, type FactsDelta } from "../../src/index.ts";
@@ -6,21 +9,28 @@ import { EVIDENCE_SHARE, evidenceOf, foldEvidence } from "../../src/negotiation/
 import { anyCharacter } from "../any-character.ts";
 import { squaredNorm } from "./oracle.ts";
 
-const facts = fc.dictionary(fc.stringMatching(/^[a-z]{1,8}$/), fc.oneof(fc.string(), fc.integer(), fc.constant(null)), { maxKeys: 3 });
+const facts = fc.dictionary(
+  fc.stringMatching(/^[a-z]{1,8}$/),
+  fc.oneof(fc.string(), fc.integer(), fc.constant(null)),
+  { maxKeys: 3 },
+);
 
 test("evidence stays finite with ‖E‖ ≤ 1, whatever the steps settle, and no input is modified", () => {
   fc.assert(
-    fc.property(fc.array(fc.tuple(fc.string({ unit: anyCharacter }), facts), { minLength: 1, maxLength: 6 }), (steps) => {
-      let evidence: Float32Array = new Float32Array(CONTEXT_DIM);
-      for (const [output, set] of steps) {
-        const before = evidence.slice();
-        const next = foldEvidence(evidence, evidenceOf(output, set));
-        expect(evidence).toEqual(before);
-        expect(next.every(Number.isFinite)).toBe(true);
-        expect(squaredNorm(next)).toBeLessThanOrEqual(1 + 1e-6);
-        evidence = next;
-      }
-    }),
+    fc.property(
+      fc.array(fc.tuple(fc.string({ unit: anyCharacter }), facts), { minLength: 1, maxLength: 6 }),
+      (steps) => {
+        let evidence: Float32Array = new Float32Array(CONTEXT_DIM);
+        for (const [output, set] of steps) {
+          const before = evidence.slice();
+          const next = foldEvidence(evidence, evidenceOf(output, set));
+          expect(evidence).toEqual(before);
+          expect(next.every(Number.isFinite)).toBe(true);
+          expect(squaredNorm(next)).toBeLessThanOrEqual(1 + 1e-6);
+          evidence = next;
+        }
+      },
+    ),
   );
 });
 
@@ -31,7 +41,9 @@ test("a step's evidence is its facts in any order, or else the beginning of its 
   expect(evidenceOf("booked", { price: "cheap" })).toEqual(embedText("price cheap", CONTEXT_DIM));
   expect(evidenceOf("booked", { gone: null })).toEqual(embedText("booked", CONTEXT_DIM));
   const long = "a cheap room ".repeat(200);
-  expect(evidenceOf(`${long} in the centre`, {})).toEqual(embedText(long.slice(0, 2048), CONTEXT_DIM));
+  expect(evidenceOf(`${long} in the centre`, {})).toEqual(
+    embedText(long.slice(0, 2048), CONTEXT_DIM),
+  );
 });
 
 test("later evidence is averaged: E + η (e − E)", () => {

@@ -3,7 +3,13 @@ import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { CONTEXT_DIM, type NegotiationTerms } from "../../src/index.ts";
-import { agreementOf, CONTEXT_NORM_SQUARE_MAX, negotiate, ROUNDS, type TeamMember } from "../../src/negotiation/negotiation.ts";
+import {
+  agreementOf,
+  CONTEXT_NORM_SQUARE_MAX,
+  negotiate,
+  ROUNDS,
+  type TeamMember,
+} from "../../src/negotiation/negotiation.ts";
 import { resolveAlpha } from "../../src/negotiation/team-weights.ts";
 import { ballVector, seeded, squaredDistance, squaredNorm, uniformFixedPoint } from "./oracle.ts";
 
@@ -14,10 +20,15 @@ const termsOf = (alpha = ALPHA, weights: "uniform" | "trust" = "uniform"): Negot
   0.2,
   weights === "trust" ? 1 : null,
 ];
-const agreementIn = (members: readonly TeamMember[]): number => agreementOf(members.map(({ context }) => context));
+const agreementIn = (members: readonly TeamMember[]): number =>
+  agreementOf(members.map(({ context }) => context));
 
 /** The members with these numbers move, one after the other. */
-function moved(members: readonly TeamMember[], movers: readonly number[], terms: NegotiationTerms = termsOf()): readonly TeamMember[] {
+function moved(
+  members: readonly TeamMember[],
+  movers: readonly number[],
+  terms: NegotiationTerms = termsOf(),
+): readonly TeamMember[] {
   return movers.reduce((now, mover) => {
     const move = negotiate(
       now,
@@ -29,7 +40,11 @@ function moved(members: readonly TeamMember[], movers: readonly number[], terms:
   }, members);
 }
 
-function team(random: () => number, n: number, dimension: number = CONTEXT_DIM): readonly TeamMember[] {
+function team(
+  random: () => number,
+  n: number,
+  dimension: number = CONTEXT_DIM,
+): readonly TeamMember[] {
   return Array.from({ length: n }, (_, i) => ({
     agent: `agent-${i}`,
     context: Float32Array.from(ballVector(random, dimension)),
@@ -39,7 +54,12 @@ function team(random: () => number, n: number, dimension: number = CONTEXT_DIM):
 }
 
 /** The same iteration with plain numbers, one coordinate at a time, directly from the formula. */
-function byHand(members: readonly TeamMember[], mover: number, contexts: readonly (readonly number[])[], alpha: number): number[] {
+function byHand(
+  members: readonly TeamMember[],
+  mover: number,
+  contexts: readonly (readonly number[])[],
+  alpha: number,
+): number[] {
   const n = members.length;
   let own = [...contexts[mover]!];
   for (let round = 0; round < ROUNDS; round++) {
@@ -59,7 +79,10 @@ test("a member moves by the formula, the next one sees that move, and nobody els
     const contexts = members.map((member) => [...member.context]);
     const after = moved(members, [1, 0]);
     const first = byHand(members, 1, contexts, ALPHA);
-    for (const [i, wanted] of [byHand(members, 0, contexts.with(1, first), ALPHA), first].entries()) {
+    for (const [i, wanted] of [
+      byHand(members, 0, contexts.with(1, first), ALPHA),
+      first,
+    ].entries()) {
       for (const [k, x] of after[i]!.context.entries()) expect(x).toBeCloseTo(wanted[k]!, 6);
     }
     expect(after.slice(2)).toEqual(members.slice(2));
@@ -84,11 +107,17 @@ test("every resolved step size keeps the contexts inside the unit ball", () => {
       const resolved = resolveAlpha(negotiation);
       if (!resolved.ok) throw new Error("clamp refuses nothing here");
       for (let step = 0; step < 10; step++) {
-        const terms = [resolved.alpha, negotiation.lambda, negotiation.beta, negotiation.weights === "trust" ? 1 : null] as const;
+        const terms = [
+          resolved.alpha,
+          negotiation.lambda,
+          negotiation.beta,
+          negotiation.weights === "trust" ? 1 : null,
+        ] as const;
         members = moved(members, [Math.floor(random() * n), Math.floor(random() * n)], terms);
         expect(agreementIn(members)).toBeGreaterThanOrEqual(0);
         expect(agreementIn(members)).toBeLessThanOrEqual(1);
-        for (const member of members) expect(squaredNorm(member.context)).toBeLessThanOrEqual(CONTEXT_NORM_SQUARE_MAX);
+        for (const member of members)
+          expect(squaredNorm(member.context)).toBeLessThanOrEqual(CONTEXT_NORM_SQUARE_MAX);
       }
     }),
   );
@@ -104,7 +133,9 @@ test("steps of all agents in turn bring the team to the closed-form fixed point"
     0.2,
   );
   for (const [i, member] of members.entries()) {
-    expect(Math.sqrt(squaredDistance(Float64Array.from(member.context), fixed[i]!))).toBeLessThan(1e-5);
+    expect(Math.sqrt(squaredDistance(Float64Array.from(member.context), fixed[i]!))).toBeLessThan(
+      1e-5,
+    );
   }
 });
 
@@ -113,25 +144,44 @@ test("a step to contexts that are too large or infinite is refused", () => {
     ...member,
     context: new Float32Array(8).fill(i % 2 === 0 ? 0.35 : -0.35),
   }));
-  expect(negotiate(members, 0, termsOf(3))).toEqual({ members, rejected: "normTooLarge", secantSquare: 0 });
-  expect(negotiate(members, 0, termsOf(1e200))).toEqual({ members, rejected: "nonFinite", secantSquare: 0 });
-  const poisoned = members.with(2, { ...members[2]!, context: new Float32Array(8).fill(Number.NaN) });
+  expect(negotiate(members, 0, termsOf(3))).toEqual({
+    members,
+    rejected: "normTooLarge",
+    secantSquare: 0,
+  });
+  expect(negotiate(members, 0, termsOf(1e200))).toEqual({
+    members,
+    rejected: "nonFinite",
+    secantSquare: 0,
+  });
+  const poisoned = members.with(2, {
+    ...members[2]!,
+    context: new Float32Array(8).fill(Number.NaN),
+  });
   expect(negotiate(poisoned, 0, termsOf()).rejected).toBe("nonFinite");
   expect(agreementIn(poisoned)).toBe(0);
 });
 
 test("the order of members does not matter", () => {
   fc.assert(
-    fc.property(fc.integer(), fc.integer({ min: 2, max: 8 }), fc.constantFrom("uniform" as const, "trust" as const), (seed, n, weights) => {
-      const random = seeded(seed);
-      const members = team(random, n, 8);
-      const shuffled = members.toSorted(() => random() - 0.5);
-      const [a, b] = [members, shuffled].map((list) => moved(list, [0, 1], termsOf(ALPHA, weights)));
-      expect(agreementIn(a!)).toBeCloseTo(agreementIn(b!), 9);
-      for (const { agent, context } of a!) {
-        for (const [k, x] of b!.find((member) => member.agent === agent)!.context.entries()) expect(x).toBeCloseTo(context[k]!, 6);
-      }
-    }),
+    fc.property(
+      fc.integer(),
+      fc.integer({ min: 2, max: 8 }),
+      fc.constantFrom("uniform" as const, "trust" as const),
+      (seed, n, weights) => {
+        const random = seeded(seed);
+        const members = team(random, n, 8);
+        const shuffled = members.toSorted(() => random() - 0.5);
+        const [a, b] = [members, shuffled].map((list) =>
+          moved(list, [0, 1], termsOf(ALPHA, weights)),
+        );
+        expect(agreementIn(a!)).toBeCloseTo(agreementIn(b!), 9);
+        for (const { agent, context } of a!) {
+          for (const [k, x] of b!.find((member) => member.agent === agent)!.context.entries())
+            expect(x).toBeCloseTo(context[k]!, 6);
+        }
+      },
+    ),
   );
 });
 
@@ -147,8 +197,14 @@ test("agreement is 1 − Σ‖C_i − C̄‖² / Σ‖C_i‖²", () => {
   for (let run = 0; run < 100; run++) {
     const n = 2 + Math.floor(random() * 7);
     const contexts = Array.from({ length: n }, () => Float32Array.from(ballVector(random, 5)));
-    const mean = Array.from({ length: 5 }, (_, k) => contexts.reduce((sum, c) => sum + c[k]!, 0) / n);
-    const spread = contexts.reduce((sum, c) => sum + c.reduce((s, x, k) => s + (x - mean[k]!) ** 2, 0), 0);
+    const mean = Array.from(
+      { length: 5 },
+      (_, k) => contexts.reduce((sum, c) => sum + c[k]!, 0) / n,
+    );
+    const spread = contexts.reduce(
+      (sum, c) => sum + c.reduce((s, x, k) => s + (x - mean[k]!) ** 2, 0),
+      0,
+    );
     const total = contexts.reduce((sum, c) => sum + squaredNorm(c), 0);
     expect(agreementOf(contexts)).toBeCloseTo(1 - spread / total, 9);
   }
@@ -180,5 +236,7 @@ test("negotiated contexts have the same bytes on every machine", () => {
     for (const mover of [3, 7]) digest.update(bigEndian(after[mover]!.context));
   }
   // If this hash changes, stored tasks show other agreements than before.
-  expect(digest.digest("hex")).toBe("7b118f8d6c9131060e41f3116f9e9e553fe61bf8585b950e81dc10a6fa90465c");
+  expect(digest.digest("hex")).toBe(
+    "7b118f8d6c9131060e41f3116f9e9e553fe61bf8585b950e81dc10a6fa90465c",
+  );
 });

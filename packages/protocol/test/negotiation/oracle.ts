@@ -1,6 +1,6 @@
 /**
- * Reference values for the tests of the transition: the energy J, the closed-form fixed point and the largest eigenvalues, each computed in a second
- * way.
+ * Reference values for the tests of the transition: the energy J, the closed-form fixed point and
+ * the largest eigenvalues, each computed in a second way.
  */
 import type { TeamWeights } from "../../src/negotiation/team-weights.ts";
 import type { Vector } from "../../src/negotiation/transition-step.ts";
@@ -43,10 +43,17 @@ export function randomSymmetricWeights(random: () => number, n: number): TeamWei
 }
 
 /** J(C) = (λ/2) Σ_{i<j} w_ij ‖C_i − C_j‖² + (β/2) Σ ‖C_i − E_i‖². */
-export function energy(contexts: State, evidence: State, weights: TeamWeights, lambda: number, beta: number): number {
+export function energy(
+  contexts: State,
+  evidence: State,
+  weights: TeamWeights,
+  lambda: number,
+  beta: number,
+): number {
   let total = 0;
   for (let i = 0; i < contexts.length; i++) {
-    for (let j = 0; j < i; j++) total += (lambda / 2) * weights[i]![j]! * squaredDistance(contexts[i]!, contexts[j]!);
+    for (let j = 0; j < i; j++)
+      total += (lambda / 2) * weights[i]![j]! * squaredDistance(contexts[i]!, contexts[j]!);
     total += (beta / 2) * squaredDistance(contexts[i]!, evidence[i]!);
   }
   return total;
@@ -64,21 +71,35 @@ export function squaredNorm(a: Vector): number {
   return sum;
 }
 
-/** C* of a complete team with equal weights: (λ' mean(E) + β E_i) / (λ' + β), λ' = λ n / (n − 1). */
+/**
+ * C* of a complete team with equal weights: (λ' mean(E) + β E_i) / (λ' + β), λ' = λ n / (n − 1).
+ */
 export function uniformFixedPoint(evidence: State, lambda: number, beta: number): State {
   const n = evidence.length;
   const pull = n > 1 ? (lambda * n) / (n - 1) : 0;
-  const mean = evidence[0]!.map((_, k) => evidence.reduce((sum, vector) => sum + vector[k]!, 0) / n);
+  const mean = evidence[0]!.map(
+    (_, k) => evidence.reduce((sum, vector) => sum + vector[k]!, 0) / n,
+  );
   return evidence.map((own) => own.map((x, k) => (pull * mean[k]! + beta * x) / (pull + beta)));
 }
 
 /** The matrix of the field: λ (D − W) + β I. */
 export function fieldMatrix(weights: TeamWeights, lambda: number, beta: number): number[][] {
-  return weights.map((row, i) => row.map((weight, j) => (i === j ? lambda * row.reduce((a, b) => a + b, 0) + beta : -lambda * weight)));
+  return weights.map((row, i) =>
+    row.map((weight, j) =>
+      i === j ? lambda * row.reduce((a, b) => a + b, 0) + beta : -lambda * weight,
+    ),
+  );
 }
 
-/** The largest eigenvalue of a small symmetric matrix, with its unit eigenvector, by Jacobi rotations. */
-export function topEigenpair(matrix: readonly (readonly number[])[]): { value: number; vector: number[] } {
+/**
+ * The largest eigenvalue of a small symmetric matrix, with its unit eigenvector, by Jacobi
+ * rotations.
+ */
+export function topEigenpair(matrix: readonly (readonly number[])[]): {
+  value: number;
+  vector: number[];
+} {
   const n = matrix.length;
   const a = matrix.map((row) => [...row]);
   const v: number[][] = a.map((_, i) => a.map((__, j) => (i === j ? 1 : 0)));
@@ -88,9 +109,12 @@ export function topEigenpair(matrix: readonly (readonly number[])[]): { value: n
         if (Math.abs(a[p]![q]!) < 1e-15) continue;
         const angle = Math.atan2(2 * a[p]![q]!, a[q]![q]! - a[p]![p]!) / 2;
         const [c, s] = [Math.cos(angle), Math.sin(angle)];
-        for (let k = 0; k < n; k++) [a[k]![p], a[k]![q]] = [c * a[k]![p]! - s * a[k]![q]!, s * a[k]![p]! + c * a[k]![q]!];
-        for (let k = 0; k < n; k++) [a[p]![k], a[q]![k]] = [c * a[p]![k]! - s * a[q]![k]!, s * a[p]![k]! + c * a[q]![k]!];
-        for (let k = 0; k < n; k++) [v[k]![p], v[k]![q]] = [c * v[k]![p]! - s * v[k]![q]!, s * v[k]![p]! + c * v[k]![q]!];
+        for (let k = 0; k < n; k++)
+          [a[k]![p], a[k]![q]] = [c * a[k]![p]! - s * a[k]![q]!, s * a[k]![p]! + c * a[k]![q]!];
+        for (let k = 0; k < n; k++)
+          [a[p]![k], a[q]![k]] = [c * a[p]![k]! - s * a[q]![k]!, s * a[p]![k]! + c * a[q]![k]!];
+        for (let k = 0; k < n; k++)
+          [v[k]![p], v[k]![q]] = [c * v[k]![p]! - s * v[k]![q]!, s * v[k]![p]! + c * v[k]![q]!];
       }
     }
   }
@@ -99,7 +123,10 @@ export function topEigenpair(matrix: readonly (readonly number[])[]): { value: n
   return { value: a[top]![top]!, vector: v.map((row) => row[top]!) };
 }
 
-/** L̄ = λ · max over edges (d_i + d_j) + β. This is at least the Lipschitz constant of the field. Without edges: β. */
+/**
+ * L̄ = λ · max over edges (d_i + d_j) + β. This is at least the Lipschitz constant of the field.
+ * Without edges: β.
+ */
 export function lipschitzBound(weights: TeamWeights, lambda: number, beta: number): number {
   const degree = weights.map((row) => row.reduce((sum, weight) => sum + weight, 0));
   let largest = 0;

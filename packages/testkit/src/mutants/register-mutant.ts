@@ -1,13 +1,16 @@
 /**
- * Preloaded (--import) into a process that runs a suite with a mutant. Changes one file as it is loaded. The process reports an error if the mutant does not
- * fit, or if the suite never loads the file.
+ * Preloaded (--import) into a process that runs a suite with a mutant. Changes one file as it is
+ * loaded. The process reports an error if the mutant does not fit, or if the suite never loads the
+ * file.
  */
 import { readFileSync } from "node:fs";
 import { registerHooks } from "node:module";
 import { pathToFileURL } from "node:url";
 import { EXIT_NOT_APPLIED, type Mutant, mutate } from "./mutant.ts";
 
-/** `{ root, mutant }` as JSON. `root` is the absolute path of the repository, with a trailing "/". */
+/**
+ * `{ root, mutant }` as JSON. `root` is the absolute path of the repository, with a trailing "/".
+ */
 export const MUTANT_VARIABLE = "TRIAD_MUTANT";
 
 function isMutant(value: unknown): value is Mutant {
@@ -18,7 +21,13 @@ function isMutant(value: unknown): value is Mutant {
 
 function install(text: string): void {
   const order: unknown = JSON.parse(text);
-  if (typeof order !== "object" || order === null || !("root" in order) || typeof order.root !== "string") throw new TypeError("no root");
+  if (
+    typeof order !== "object" ||
+    order === null ||
+    !("root" in order) ||
+    typeof order.root !== "string"
+  )
+    throw new TypeError("no root");
   if (!("mutant" in order) || !isMutant(order.mutant)) throw new TypeError("no mutant");
   const { root, mutant } = { root: order.root, mutant: order.mutant };
   const target = pathToFileURL(`${root}${mutant.file}`).href;

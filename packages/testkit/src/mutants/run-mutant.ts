@@ -1,8 +1,9 @@
 /**
  * Runs a suite with a mutant in a child process and returns the verdict.
  *
- * The runner is a script that loads the code and runs its checks. It exits with EXIT_KILLED if a property is broken, and prints which one, or with
- * EXIT_SURVIVED if all hold. Any other end (a crash, a time-out) is `broken` and proves nothing about the suite.
+ * The runner is a script that loads the code and runs its checks. It exits with EXIT_KILLED if a
+ * property is broken, and prints which one, or with EXIT_SURVIVED if all hold. Any other end (a
+ * crash, a time-out) is `broken` and proves nothing about the suite.
  */
 import { spawn } from "node:child_process";
 import { realpathSync } from "node:fs";
@@ -55,10 +56,15 @@ export function runMutant(run: MutantRun): Promise<MutantVerdict> {
     child.on("close", (code) => {
       clearTimeout(timer);
       const end = output.trim();
-      if (timedOut) resolve({ verdict: "broken", output: `no verdict within ${run.timeoutMs} ms\n${end}` });
+      if (timedOut)
+        resolve({ verdict: "broken", output: `no verdict within ${run.timeoutMs} ms\n${end}` });
       else if (code === EXIT_KILLED) resolve({ verdict: "killed", output: end });
       else if (code === EXIT_SURVIVED) resolve({ verdict: "survived", output: end });
-      else resolve({ verdict: "broken", output: code === EXIT_NOT_APPLIED ? end : `exit ${code}\n${end}` });
+      else
+        resolve({
+          verdict: "broken",
+          output: code === EXIT_NOT_APPLIED ? end : `exit ${code}\n${end}`,
+        });
     });
   });
 }
@@ -72,7 +78,8 @@ export async function runMutants(
   const verdicts: MutantVerdict[] = [];
   let next = 0;
   const worker = async (): Promise<void> => {
-    for (let at = next++; at < mutants.length; at = next++) verdicts[at] = await runMutant({ ...run, mutant: mutants[at]! });
+    for (let at = next++; at < mutants.length; at = next++)
+      verdicts[at] = await runMutant({ ...run, mutant: mutants[at]! });
   };
   await Promise.all(Array.from({ length: parallel }, worker));
   return verdicts;

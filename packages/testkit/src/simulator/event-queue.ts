@@ -1,9 +1,13 @@
 /**
- * Virtual time, and the queue of all future events. A simulation runs this queue to its end on one thread. Events at the same time run in the order in which
- * they were scheduled, so the same seed gives the same order.
+ * Virtual time, and the queue of all future events. A simulation runs this queue to its end on one
+ * thread. Events at the same time run in the order in which they were scheduled, so the same seed
+ * gives the same order.
  */
 
-/** A simulated process. Its events do not run while it is paused (SIGSTOP), and never again after it was killed (SIGKILL). */
+/**
+ * A simulated process. Its events do not run while it is paused (SIGSTOP), and never again after it
+ * was killed (SIGKILL).
+ */
 export class VirtualProcess {
   #dead = false;
   #pausedUntilMs = 0;
@@ -53,13 +57,21 @@ export class EventQueue {
 
   /** Number of waiting events, without cancelled ones and those of dead processes. */
   get waiting(): number {
-    return this.#heap.filter((event) => event.run !== undefined && event.process?.dead !== true).length;
+    return this.#heap.filter((event) => event.run !== undefined && event.process?.dead !== true)
+      .length;
   }
 
-  /** Runs `run` after the delay, unless the process dies first. The returned function cancels it. */
+  /**
+   * Runs `run` after the delay, unless the process dies first. The returned function cancels it.
+   */
   schedule(delayMs: number, run: () => void, process?: VirtualProcess): () => void {
     this.#order++;
-    const event: Scheduled = { timeMs: this.#nowMs + Math.max(0, delayMs), order: this.#order, process, run };
+    const event: Scheduled = {
+      timeMs: this.#nowMs + Math.max(0, delayMs),
+      order: this.#order,
+      process,
+      run,
+    };
     this.#push(event);
     return () => {
       event.run = undefined;

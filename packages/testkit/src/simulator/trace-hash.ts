@@ -1,4 +1,7 @@
-/** A running hash of the steps of a simulation. Two runs with the same seed must give the same hash, or the simulation is not deterministic. */
+/**
+ * A running hash of the steps of a simulation. Two runs with the same seed must give the same hash,
+ * or the simulation is not deterministic.
+ */
 import { hash } from "node:crypto";
 
 export class TraceHash {

@@ -1,7 +1,13 @@
-/** The clock of one simulated process. It may run faster or slower than true time, and its wall clock may jump. */
+/**
+ * The clock of one simulated process. It may run faster or slower than true time, and its wall
+ * clock may jump.
+ */
 import type { EventQueue, VirtualProcess } from "./event-queue.ts";
 
-/** Delay of `soon`. Greater than 0, so that everything that arrives at the same moment is there before the function runs. */
+/**
+ * Delay of `soon`. Greater than 0, so that everything that arrives at the same moment is there
+ * before the function runs.
+ */
 const SOON_MS = 0.01;
 
 export class VirtualClock {
@@ -12,7 +18,12 @@ export class VirtualClock {
   /** Timers that have neither fired nor been cancelled. */
   pendingTimers = 0;
 
-  constructor(queue: EventQueue, process: VirtualProcess, rate: number = 1, wallOffsetMs: number = 0) {
+  constructor(
+    queue: EventQueue,
+    process: VirtualProcess,
+    rate: number = 1,
+    wallOffsetMs: number = 0,
+  ) {
     this.#queue = queue;
     this.#process = process;
     this.#rate = rate;

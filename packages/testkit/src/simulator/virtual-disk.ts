@@ -1,9 +1,12 @@
 /**
- * An in-memory disk that loses data like a real one. In a crash, unflushed writes may be lost, kept, or torn at sector boundaries. Files that were created or
- * renamed may revert if their folder was not flushed. Flushes can fail, and bytes can be damaged.
+ * An in-memory disk that loses data like a real one. In a crash, unflushed writes may be lost,
+ * kept, or torn at sector boundaries. Files that were created or renamed may revert if their folder
+ * was not flushed. Flushes can fail, and bytes can be damaged.
  *
- * - Reads always see all writes. Only `crash()` shows the difference between written and durable data.
- * - When a flush ends, the writes before its start are durable. Writes during the flush are not covered.
+ * - Reads always see all writes. Only `crash()` shows the difference between written and durable
+ *   data.
+ * - When a flush ends, the writes before its start are durable. Writes during the flush are not
+ *   covered.
  */
 import type { EventQueue, VirtualProcess } from "./event-queue.ts";
 import type { SeededRandom } from "./seeded-random.ts";
@@ -58,7 +61,11 @@ class Inode {
       for (let at = 0; at < write.bytes.length; ) {
         const untilSector = SECTOR_BYTES - ((write.position + at) % SECTOR_BYTES);
         const end = Math.min(write.bytes.length, at + untilSector);
-        if (random.chance(0.5)) this.durable.apply({ position: write.position + at, bytes: write.bytes.subarray(at, end) });
+        if (random.chance(0.5))
+          this.durable.apply({
+            position: write.position + at,
+            bytes: write.bytes.subarray(at, end),
+          });
         at = end;
       }
     }
@@ -100,7 +107,10 @@ export class VirtualDisk {
   readonly #queue: EventQueue;
   readonly #random: SeededRandom;
   flushMs: readonly [number, number];
-  /** Probability that a flush fails. Afterwards the pages count as clean, as on Linux, so the next flush would succeed. */
+  /**
+   * Probability that a flush fails. Afterwards the pages count as clean, as on Linux, so the next
+   * flush would succeed.
+   */
   flushFailure = 0;
   /** If set, every write throws this error, as with a full or broken disk. */
   writeError: Error | undefined;
@@ -109,7 +119,10 @@ export class VirtualDisk {
   flushes = 0;
   readonly #names = new Map<string, Inode>();
   readonly #durableNames = new Map<string, Inode>();
-  /** Changes of names since the last flush of their folder. The changes of one rename survive together or not at all. */
+  /**
+   * Changes of names since the last flush of their folder. The changes of one rename survive
+   * together or not at all.
+   */
   #nameChanges: { readonly folder: string; readonly changes: readonly NameChange[] }[] = [];
 
   constructor(options: VirtualDiskOptions) {
@@ -128,7 +141,8 @@ export class VirtualDisk {
 
   list(folder: string): string[] {
     const names: string[] = [];
-    for (const path of this.#names.keys()) if (folderOf(path) === folder) names.push(path.slice(folder.length + 1));
+    for (const path of this.#names.keys())
+      if (folderOf(path) === folder) names.push(path.slice(folder.length + 1));
     return names.sort();
   }
 
@@ -157,10 +171,14 @@ export class VirtualDisk {
     });
   }
 
-  /** Simulates a power failure. The unflushed changes of names survive up to a random point, as with a journaling file system. */
+  /**
+   * Simulates a power failure. The unflushed changes of names survive up to a random point, as with
+   * a journaling file system.
+   */
   crash(): void {
     const kept = this.#random.integer(0, this.#nameChanges.length);
-    for (const entry of this.#nameChanges.slice(0, kept)) for (const change of entry.changes) apply(this.#durableNames, change);
+    for (const entry of this.#nameChanges.slice(0, kept))
+      for (const change of entry.changes) apply(this.#durableNames, change);
     this.#nameChanges = [];
     this.#names.clear();
     for (const [path, inode] of this.#durableNames) {
@@ -172,7 +190,8 @@ export class VirtualDisk {
   /** Damages a byte on disk for good. */
   flipByte(path: string, offset: number, mask: number = 0xff): void {
     const inode = this.#inode(path);
-    for (const content of [inode.live, inode.durable]) content.bytes[offset] = (content.bytes[offset] ?? 0) ^ mask;
+    for (const content of [inode.live, inode.durable])
+      content.bytes[offset] = (content.bytes[offset] ?? 0) ^ mask;
   }
 
   /** The current content of the file, as a reader sees it. */
@@ -218,7 +237,11 @@ export class VirtualDisk {
         inode.live.apply(write);
         inode.unflushed.push(write);
       },
-      read: (position, length) => inode.live.bytes.slice(position, Math.max(position, Math.min(position + length, inode.live.size))),
+      read: (position, length) =>
+        inode.live.bytes.slice(
+          position,
+          Math.max(position, Math.min(position + length, inode.live.size)),
+        ),
       size: () => inode.live.size,
       fdatasync: (done) => this.#flush(inode, done),
       fdatasyncSync: () => {

@@ -1,6 +1,7 @@
 /**
- * A network between numbered nodes that can lose, duplicate, delay, reorder and damage frames, and cut connections, all from one seed. A frame goes to the
- * process that has the number when it arrives. So frames outlive their sender and their intended receiver.
+ * A network between numbered nodes that can lose, duplicate, delay, reorder and damage frames, and
+ * cut connections, all from one seed. A frame goes to the process that has the number when it
+ * arrives. So frames outlive their sender and their intended receiver.
  */
 import type { EventQueue, VirtualProcess } from "./event-queue.ts";
 import type { SeededRandom } from "./seeded-random.ts";
@@ -16,7 +17,14 @@ export interface NetworkFaults {
   readonly delayMs: readonly [number, number];
 }
 
-export const NO_NETWORK_FAULTS: NetworkFaults = { loss: 0, duplication: 0, spike: 0, spikeMs: 0, damage: 0, delayMs: [0.1, 0.5] };
+export const NO_NETWORK_FAULTS: NetworkFaults = {
+  loss: 0,
+  duplication: 0,
+  spike: 0,
+  spikeMs: 0,
+  damage: 0,
+  delayMs: [0.1, 0.5],
+};
 
 interface Endpoint {
   readonly process: VirtualProcess;
@@ -90,9 +98,12 @@ export class VirtualNetwork {
         const at = this.#random.integer(0, bytes.length - 1);
         bytes[at] = bytes[at]! ^ this.#random.integer(1, 255);
       }
-      const spike = this.#random.chance(this.faults.spike) ? this.#random.between(0, this.faults.spikeMs) : 0;
-      this.#queue.schedule(this.#random.between(this.faults.delayMs[0], this.faults.delayMs[1]) + spike, () =>
-        this.#deliver(from, to, bytes),
+      const spike = this.#random.chance(this.faults.spike)
+        ? this.#random.between(0, this.faults.spikeMs)
+        : 0;
+      this.#queue.schedule(
+        this.#random.between(this.faults.delayMs[0], this.faults.delayMs[1]) + spike,
+        () => this.#deliver(from, to, bytes),
       );
     }
   }

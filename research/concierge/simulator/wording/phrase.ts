@@ -1,8 +1,10 @@
 /**
- * Creates sentences from patterns: "(a|b)" chooses a or b, either may be empty, and "{name}" is filled in. Also applies a person's writing habits: capital
- * letters, numbers as words, typing errors.
+ * Creates sentences from patterns: "(a|b)" chooses a or b, either may be empty, and "{name}" is
+ * filled in. Also applies a person's writing habits: capital letters, numbers as words, typing
+ * errors.
  *
- * P1: typing errors affect only the pattern's own words, never the filled-in values, because a misspelt name would be another name.
+ * P1: typing errors affect only the pattern's own words, never the filled-in values, because a
+ * misspelt name would be another name.
  */
 import type { Random } from "../random.ts";
 
@@ -30,8 +32,14 @@ export function drawPersona(random: Random): Persona {
   };
 }
 
-/** Expands the pattern from a position up to the ")" of its own level, and returns where that is. */
-function expandFrom(pattern: string, from: number, random: Random): { readonly text: string; readonly end: number } {
+/**
+ * Expands the pattern from a position up to the ")" of its own level, and returns where that is.
+ */
+function expandFrom(
+  pattern: string,
+  from: number,
+  random: Random,
+): { readonly text: string; readonly end: number } {
   const parts: string[] = [];
   let part = "";
   let at = from;
@@ -71,7 +79,12 @@ function slip(text: string, random: Random): string {
 }
 
 /** A sentence from a pattern. */
-export function phrase(random: Random, pattern: string, fill: Readonly<Record<string, string>> = {}, slips = 0): string {
+export function phrase(
+  random: Random,
+  pattern: string,
+  fill: Readonly<Record<string, string>> = {},
+  slips = 0,
+): string {
   const chosen = expandFrom(pattern, 0, random).text;
   const typed = slips > 0 && random.chance(slips) ? slip(chosen, random) : chosen;
   return tidy(typed.replace(/\{(\w+)\}/g, (_, name: string) => fill[name] ?? ""));
@@ -90,28 +103,56 @@ export function tidy(text: string): string {
 /** Capital letters at the start of sentences, or none at all. */
 export function written(text: string, persona: Persona): string {
   if (persona.lowerCase) return text.toLowerCase();
-  return text.replace(/(^|[.?!] )([a-z])/g, (_, before: string, letter: string) => `${before}${letter.toUpperCase()}`);
+  return text.replace(
+    /(^|[.?!] )([a-z])/g,
+    (_, before: string, letter: string) => `${before}${letter.toUpperCase()}`,
+  );
 }
 
 export function titled(name: string): string {
   return name
     .split(" ")
-    .map((word, at) => (at > 0 && /^(?:and|of|the)$/.test(word) ? word : `${(word[0] ?? "").toUpperCase()}${word.slice(1)}`))
+    .map((word, at) =>
+      at > 0 && /^(?:and|of|the)$/.test(word)
+        ? word
+        : `${(word[0] ?? "").toUpperCase()}${word.slice(1)}`,
+    )
     .join(" ");
 }
 
 /** "a, b and c". */
 export function joined(parts: readonly string[]): string {
-  return parts.length < 2 ? (parts[0] ?? "") : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1) ?? ""}`;
+  return parts.length < 2
+    ? (parts[0] ?? "")
+    : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1) ?? ""}`;
 }
 
-const NUMBERS = ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven", "twelve"];
+const NUMBERS = [
+  "no",
+  "one",
+  "two",
+  "three",
+  "four",
+  "five",
+  "six",
+  "seven",
+  "eight",
+  "nine",
+  "ten",
+  "eleven",
+  "twelve",
+];
 
 export function numberIn(value: string, persona: Persona): string {
   return persona.words ? (NUMBERS[Number(value)] ?? value) : value;
 }
 
-const QUARTERS: Readonly<Record<number, string>> = { 0: "{h} o'clock", 15: "quarter past {h}", 30: "half past {h}", 45: "quarter to {n}" };
+const QUARTERS: Readonly<Record<number, string>> = {
+  0: "{h} o'clock",
+  15: "quarter past {h}",
+  30: "half past {h}",
+  45: "quarter to {n}",
+};
 
 /** A time of day as the person writes it. */
 export function clockIn(value: string, persona: Persona, random: Random): string {
@@ -119,7 +160,10 @@ export function clockIn(value: string, persona: Persona, random: Random): string
   const hour = Number(hourText);
   const twelve = hour % 12 === 0 ? 12 : hour % 12;
   if (persona.clock === "24h")
-    return phrase(random, "{h}:{m}|{h}:{m}|{h}.{m}", { h: random.chance(50) ? hourText : String(hour), m: minuteText });
+    return phrase(random, "{h}:{m}|{h}:{m}|{h}.{m}", {
+      h: random.chance(50) ? hourText : String(hour),
+      m: minuteText,
+    });
   if (persona.clock === "12h") {
     const half = hour < 12 ? "am" : "pm";
     return minuteText === "00" ? `${twelve} ${half}` : `${twelve}:${minuteText} ${half}`;

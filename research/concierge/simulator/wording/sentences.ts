@@ -59,13 +59,19 @@ function nounPhrase({ persona, random }: Voice, domain: string, wishes: readonly
     domain === "train" || domain === "taxi"
       ? undefined
       : wishes.find(({ slot, value }) => slot === "type" && TYPE_NOUNS[value] !== undefined);
-  const noun = phrase(random, (type && TYPE_NOUNS[type.value]) ?? NOUNS[domain] ?? domain, {}, persona.slips);
+  const noun = phrase(
+    random,
+    (type && TYPE_NOUNS[type.value]) ?? NOUNS[domain] ?? domain,
+    {},
+    persona.slips,
+  );
   const before: string[] = [];
   const behind: string[] = [];
   for (const wish of wishes) {
     if (wish === type) continue;
     const forms: Forms = formsOf(wish, persona, random);
-    if (forms.before !== undefined && before.length < 2 && random.chance(65)) before.push(forms.before);
+    if (forms.before !== undefined && before.length < 2 && random.chance(65))
+      before.push(forms.before);
     else behind.push(forms.behind);
   }
   return `a ${before.join(" ")} ${noun} ${behind.join(" ")}`;
@@ -83,7 +89,12 @@ const TAXI_OPENINGS =
 function opening(voice: Voice, domain: string, wishes: readonly Wish[]): string {
   const { random, persona } = voice;
   const np = nounPhrase(voice, domain, wishes);
-  return phrase(random, domain === "taxi" ? TAXI_OPENINGS : random.pick(OPENINGS), { np }, persona.slips);
+  return phrase(
+    random,
+    domain === "taxi" ? TAXI_OPENINGS : random.pick(OPENINGS),
+    { np },
+    persona.slips,
+  );
 }
 
 const NEEDS_POLICE =
@@ -94,7 +105,9 @@ const NEEDS_HOSPITAL =
 /** "Please give me its phone number and postcode." */
 function asking(voice: Voice, requests: readonly string[], own: string): string {
   const { random, persona } = voice;
-  const what = joined(requests.map((request) => `${own} ${phrase(random, ASKED[request] ?? request)}`));
+  const what = joined(
+    requests.map((request) => `${own} ${phrase(random, ASKED[request] ?? request)}`),
+  );
   return phrase(
     random,
     "What is {what}?|Can I have {what}?|Could you give me {what}?|Please give me {what}.|I need {what}.|Tell me {what}, please.|Would you know {what}?|I'd like to have {what}.",
@@ -105,7 +118,12 @@ function asking(voice: Voice, requests: readonly string[], own: string): string 
 
 function service(voice: Voice, errand: Errand, requests: readonly string[]): string {
   const department = errand.wishes[0]?.value ?? "";
-  const need = phrase(voice.random, errand.domain === "police" ? NEEDS_POLICE : NEEDS_HOSPITAL, { department }, voice.persona.slips);
+  const need = phrase(
+    voice.random,
+    errand.domain === "police" ? NEEDS_POLICE : NEEDS_HOSPITAL,
+    { department },
+    voice.persona.slips,
+  );
   return requests.length === 0 ? need : `${need} ${asking(voice, requests, "the")}`;
 }
 
@@ -118,7 +136,8 @@ const BOOKINGS: Readonly<Record<string, string>> = {
     "please book it {x}.|book seats {x}.|can I get tickets {x}?|I'll take that one {x}.|book that train {x}.|reserve seats {x}, please.",
 };
 
-const MEANT = "No, I mean the {noun}.|I was talking about the {noun}.|The {noun}, I mean.|It is about the {noun}.";
+const MEANT =
+  "No, I mean the {noun}.|I was talking about the {noun}.|The {noun}, I mean.|It is about the {noun}.";
 
 function meaning({ random }: Voice, domain: string): string {
   return phrase(random, MEANT, { noun: nounOf(domain, random) });
@@ -130,10 +149,20 @@ function booking(voice: Voice, errand: Errand, move: Move): string {
   const x = tell.map((wish) => formsOf(wish, persona, random).behind).join(" ");
   const agreed = move.plainly
     ? meaning(voice, errand.domain)
-    : phrase(random, "Yes,|Great,|Perfect,|Sounds good,|Lovely,|Okay,|That will do,|Fine,|That's the one,|");
-  const book = phrase(random, BOOKINGS[errand.domain] ?? "please book it {x}.", { x }, persona.slips);
+    : phrase(
+        random,
+        "Yes,|Great,|Perfect,|Sounds good,|Lovely,|Okay,|That will do,|Fine,|That's the one,|",
+      );
+  const book = phrase(
+    random,
+    BOOKINGS[errand.domain] ?? "please book it {x}.",
+    { x },
+    persona.slips,
+  );
   const named = requests.filter((request) => request !== "ref" || random.chance(30));
-  return named.length === 0 ? `${agreed} ${book}` : `${agreed} ${book} ${asking(voice, named, "the")}`;
+  return named.length === 0
+    ? `${agreed} ${book}`
+    : `${agreed} ${book} ${asking(voice, named, "the")}`;
 }
 
 const AMENDS =
@@ -151,7 +180,12 @@ function again(voice: Voice, errand: Errand, move: Move): string {
   const noun = nounOf(errand.domain, random);
   const x = move.tell.map((wish) => formsOf(wish, persona, random).behind).join(" ");
   if (move.kind === "amend") return phrase(random, AMENDS, { noun, x }, persona.slips);
-  return phrase(random, ASKS_AGAIN, { noun, ask: lowerFirst(asking(voice, move.requests, "its")) }, persona.slips);
+  return phrase(
+    random,
+    ASKS_AGAIN,
+    { noun, ask: lowerFirst(asking(voice, move.requests, "its")) },
+    persona.slips,
+  );
 }
 
 function answering({ persona, random }: Voice, { tell, free }: Move): string {
@@ -190,17 +224,25 @@ function short({ persona, random }: Voice, move: Move): string {
 const REPEATS =
   "Sorry, let me try again. {again}|Once more: {again}|Perhaps I wasn't clear. {again}|I'll put it differently. {again}|Let me start over. {again}";
 
-/** The sentence of a move. If the user was not understood, the sentence repeats the values in digits. */
+/**
+ * The sentence of a move. If the user was not understood, the sentence repeats the values in
+ * digits.
+ */
 export function sentenceOf({ persona: usual, random }: Voice, errand: Errand, move: Move): string {
   const persona: Persona = move.plainly ? { ...usual, words: false, clock: "24h" } : usual;
   const voice: Voice = { persona, random };
   const { kind, domain } = errand;
   switch (move.kind) {
     case "open":
-      return kind === "service" ? service(voice, errand, move.requests) : opening(voice, domain, move.tell);
+      return kind === "service"
+        ? service(voice, errand, move.requests)
+        : opening(voice, domain, move.tell);
     case "repeat":
       return phrase(random, REPEATS, {
-        again: kind === "service" ? service(voice, errand, errand.requests) : opening(voice, domain, move.tell),
+        again:
+          kind === "service"
+            ? service(voice, errand, errand.requests)
+            : opening(voice, domain, move.tell),
       });
     case "answer":
       return answering(voice, move);

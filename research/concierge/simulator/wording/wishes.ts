@@ -1,6 +1,6 @@
 /**
- * The forms of each wish in a sentence: before a noun, after it, or alone. They must sound like people and must not be chosen to
- * suit the agents' grammar (`nlu/`).
+ * The forms of each wish in a sentence: before a noun, after it, or alone. They must sound like
+ * people and must not be chosen to suit the agents' grammar (`nlu/`).
  */
 import type { Wish } from "../goal.ts";
 import type { Random } from "../random.ts";
@@ -18,17 +18,20 @@ export interface Forms {
 const PRICES: Readonly<Record<string, Forms>> = {
   cheap: {
     before: "cheap|cheap|inexpensive|budget|low-cost|affordable",
-    behind: "that does not cost much|that is easy on the wallet|in the cheap price range|for little money",
+    behind:
+      "that does not cost much|that is easy on the wallet|in the cheap price range|for little money",
     alone: "cheap|nothing dear|something cheap|on the cheap side",
   },
   moderate: {
     before: "moderately priced|moderately priced|mid-range|mid-priced|reasonably priced",
-    behind: "in the moderate price range|in the middle price range|that is neither cheap nor dear|at a moderate price",
+    behind:
+      "in the moderate price range|in the middle price range|that is neither cheap nor dear|at a moderate price",
     alone: "moderate|moderately priced|mid-range|something in the middle",
   },
   expensive: {
     before: "expensive|upmarket|fancy|posh|high-end|really nice and expensive",
-    behind: "in the expensive range|at the expensive end|that is on the expensive side|where money is no object",
+    behind:
+      "in the expensive range|at the expensive end|that is on the expensive side|where money is no object",
     alone: "expensive|an expensive one|as fancy as it gets|upmarket",
   },
 };
@@ -37,7 +40,8 @@ function areaForms(value: string): Forms {
   if (value === "centre")
     return {
       before: "central",
-      behind: "in the centre|in the centre of town|in the city centre|right in the middle of town|downtown",
+      behind:
+        "in the centre|in the centre of town|in the city centre|right in the middle of town|downtown",
       alone: "the centre|the town centre|the middle of town|somewhere central",
     };
   return {
@@ -57,21 +61,40 @@ const TYPES: Readonly<Record<string, Forms>> = {
   },
   museum: { behind: "that is a museum", alone: "a museum|museums|some museum" },
   park: { behind: "that is a park", alone: "a park|parks|a park or garden" },
-  "night club": { behind: "that is a nightclub|where one can dance", alone: "a nightclub|a night club|a club to dance in" },
-  theatre: { behind: "that is a theatre|that puts on plays", alone: "a theatre|a play at a theatre" },
-  "swimming pool": { behind: "with a swimming pool|where we can swim", alone: "a swimming pool|a pool|a pool to swim in" },
+  "night club": {
+    behind: "that is a nightclub|where one can dance",
+    alone: "a nightclub|a night club|a club to dance in",
+  },
+  theatre: {
+    behind: "that is a theatre|that puts on plays",
+    alone: "a theatre|a play at a theatre",
+  },
+  "swimming pool": {
+    behind: "with a swimming pool|where we can swim",
+    alone: "a swimming pool|a pool|a pool to swim in",
+  },
   boat: { behind: "with boats|that goes by boat", alone: "a boat trip|boats|something with boats" },
   architecture: {
     behind: "with fine architecture|known for its architecture",
     alone: "architecture|some fine old architecture|an interesting building",
   },
   college: { behind: "that is a college", alone: "a college|colleges|one of the colleges" },
-  cinema: { behind: "that is a cinema|that shows films", alone: "a cinema|a film at a cinema|the pictures" },
-  concerthall: { behind: "that is a concert hall|with live music", alone: "a concert hall|a concert" },
+  cinema: {
+    behind: "that is a cinema|that shows films",
+    alone: "a cinema|a film at a cinema|the pictures",
+  },
+  concerthall: {
+    behind: "that is a concert hall|with live music",
+    alone: "a concert hall|a concert",
+  },
 };
 
 function partyForms(value: string, persona: Persona): Forms {
-  if (value === "1") return { behind: "for (one person|just me|myself only|me alone)", alone: "only me|just one|one person|just me" };
+  if (value === "1")
+    return {
+      behind: "for (one person|just me|myself only|me alone)",
+      alone: "only me|just one|one person|just me",
+    };
   const n = numberIn(value, persona);
   const pair = value === "2" ? "|for the two of us|for my wife and me|for a friend and myself" : "";
   return {
@@ -91,7 +114,10 @@ function clockForms(slot: string, at: string): Forms {
       behind: `arriving by ${at}|that gets (me|us) there by ${at}|that arrives before ${at}|to be there by ${at}`,
       alone: `arriving before ${at}|arriving by ${at}|there by ${at}|no later than ${at} at the other end`,
     };
-  return { behind: `at ${at}|at ${at}|around ${at}|for ${at}`, alone: `${at}|at ${at}|around ${at}` };
+  return {
+    behind: `at ${at}|at ${at}|around ${at}|for ${at}`,
+    alone: `${at}|at ${at}|around ${at}`,
+  };
 }
 
 const STAY_ENDINGS = "night|nights";
@@ -117,7 +143,10 @@ function plainForms({ slot, value }: Wish, persona: Persona, random: Random): Fo
   if (slot === "stay") {
     const n = numberIn(value, persona);
     const nights = value === "1" ? STAY_ENDINGS.split("|")[0] : STAY_ENDINGS.split("|")[1];
-    return { behind: `for ${n} ${nights}|for ${n} ${nights}|to stay ${n} ${nights}`, alone: `${n} ${nights}|${n}|${n} ${nights} in all` };
+    return {
+      behind: `for ${n} ${nights}|for ${n} ${nights}|to stay ${n} ${nights}`,
+      alone: `${n} ${nights}|${n}|${n} ${nights} in all`,
+    };
   }
   if (slot === "stars") {
     const n = numberIn(value, persona);
@@ -128,7 +157,10 @@ function plainForms({ slot, value }: Wish, persona: Persona, random: Random): Fo
     };
   }
   if (slot === "internet")
-    return { behind: "with wifi|with free wifi|that has internet|where I can get online", alone: "wifi|free wifi|an internet connection" };
+    return {
+      behind: "with wifi|with free wifi|that has internet|where I can get online",
+      alone: "wifi|free wifi|an internet connection",
+    };
   if (slot === "parking")
     return {
       behind: "with parking|with free parking|with a place for our car|where we can park",
@@ -144,8 +176,13 @@ function plainForms({ slot, value }: Wish, persona: Persona, random: Random): Fo
       behind: "to {x}|going to {x}|bound for {x}".replaceAll("{x}", titled(value)),
       alone: "to {x}|{x}|going to {x}".replaceAll("{x}", titled(value)),
     };
-  if (slot === "name") return { behind: `called ${titled(value)}`, alone: `${titled(value)}|the ${titled(value).replace(/^The /, "")}` };
-  if (slot === "department") return { behind: `with a ${value}|for the ${value}`, alone: `the ${value}` };
+  if (slot === "name")
+    return {
+      behind: `called ${titled(value)}`,
+      alone: `${titled(value)}|the ${titled(value).replace(/^The /, "")}`,
+    };
+  if (slot === "department")
+    return { behind: `with a ${value}|for the ${value}`, alone: `the ${value}` };
   return clockForms(slot, clockIn(value, persona, random));
 }
 
@@ -169,24 +206,37 @@ function pointedForms({ slot, like = "hotel", plain = false }: Wish, random: Ran
       return both(
         "for the same (group|party|people|number of people)|for all of us again|for the same number of people as before|for everyone again",
       );
-    return both(`for the same (party|group|number of people) as (for|at) the ${noun}|for as many people as for the ${noun}`);
+    return both(
+      `for the same (party|group|number of people) as (for|at) the ${noun}|for as many people as for the ${noun}`,
+    );
   }
   if (slot === "day") {
     if (bare) return both("on the same day|the same day|on that same day|that day too");
-    return both(`on the same day as the ${noun}|on the day of the ${noun}|the same day as our ${noun}`);
+    return both(
+      `on the same day as the ${noun}|on the day of the ${noun}|the same day as our ${noun}`,
+    );
   }
   if (slot === "area") {
-    if (bare) return both("in the same (area|part of town)|nearby|in that part of town too|in the same neighbourhood");
+    if (bare)
+      return both(
+        "in the same (area|part of town)|nearby|in that part of town too|in the same neighbourhood",
+      );
     return both(
       `near the ${noun}|close to the ${noun}|in the same area as the ${noun}|in the same part of town as the ${noun}|not far from the ${noun}|around the corner from the ${noun}`,
     );
   }
   if (slot === "pricerange") {
-    if (bare) return both("in the same price range|at about the same price|that costs about as much");
+    if (bare)
+      return both("in the same price range|at about the same price|that costs about as much");
     return both(`in the same price range as the ${noun}|that costs about the same as the ${noun}`);
   }
-  if (slot === "departure") return { behind: `from the ${noun}|leaving the ${noun}`, alone: `from the ${noun}|the ${noun}` };
-  if (slot === "destination") return { behind: `to the ${noun}|over to the ${noun}`, alone: `to the ${noun}|the ${noun}` };
+  if (slot === "departure")
+    return {
+      behind: `from the ${noun}|leaving the ${noun}`,
+      alone: `from the ${noun}|the ${noun}`,
+    };
+  if (slot === "destination")
+    return { behind: `to the ${noun}|over to the ${noun}`, alone: `to the ${noun}|the ${noun}` };
   return both(
     "in time for (our|the) (reservation|booking|table)|by the time of (our|the) (reservation|booking)|to be there when our table is booked",
   );
@@ -194,8 +244,11 @@ function pointedForms({ slot, like = "hotel", plain = false }: Wish, random: Ran
 
 /** The three forms of a wish, with random choices already made. */
 export function formsOf(wish: Wish, persona: Persona, random: Random): Forms {
-  const forms = wish.like === undefined ? plainForms(wish, persona, random) : pointedForms(wish, random);
+  const forms =
+    wish.like === undefined ? plainForms(wish, persona, random) : pointedForms(wish, random);
   const behind = phrase(random, forms.behind);
   const alone = phrase(random, forms.alone);
-  return forms.before === undefined ? { behind, alone } : { before: phrase(random, forms.before), behind, alone };
+  return forms.before === undefined
+    ? { behind, alone }
+    : { before: phrase(random, forms.before), behind, alone };
 }

@@ -1,12 +1,26 @@
 /**
- * The data types of a conversation, recorded or simulated. A `Dialogue` carries gold labels; a `PlainDialogue` carries only words.
+ * The data types of a conversation, recorded or simulated. A `Dialogue` carries gold labels; a
+ * `PlainDialogue` carries only words.
  *
- * D1: only `PlainDialogue` may reach a worker under `--nlu rules`. `stripLabels` copies it field by field, so labels that are added to
+ * D1: only `PlainDialogue` may reach a worker under `--nlu rules`. `stripLabels` copies it field by
+ * field, so labels that are added to
  *     `Dialogue` later stay out by default.
  */
 
-/** The domains of the concierge, with one agent each. `general` handles greetings, thanks, and anything that no other agent serves. */
-export const DOMAINS = ["hotel", "restaurant", "attraction", "train", "taxi", "hospital", "police", "general"] as const;
+/**
+ * The domains of the concierge, with one agent each. `general` handles greetings, thanks, and
+ * anything that no other agent serves.
+ */
+export const DOMAINS = [
+  "hotel",
+  "restaurant",
+  "attraction",
+  "train",
+  "taxi",
+  "hospital",
+  "police",
+  "general",
+] as const;
 
 export type Domain = (typeof DOMAINS)[number];
 
@@ -14,7 +28,10 @@ export function isDomain(value: string): value is Domain {
   return (DOMAINS as readonly string[]).includes(value);
 }
 
-/** One gold dialogue act. `slot` uses the names of the belief state ("pricerange", "leaveAt"). The value "?" is a request. */
+/**
+ * One gold dialogue act. `slot` uses the names of the belief state ("pricerange", "leaveAt"). The
+ * value "?" is a request.
+ */
 export interface GoldAct {
   readonly domain: Domain | "booking";
   readonly intent: string;
@@ -31,7 +48,10 @@ export interface GoldTurn {
 
 export interface Turn {
   readonly user: string;
-  /** The answer to the user: the recorded system's or, in a simulation, the team's. Absent if the conversation ends with the user's words. */
+  /**
+   * The answer to the user: the recorded system's or, in a simulation, the team's. Absent if the
+   * conversation ends with the user's words.
+   */
   readonly system?: string;
   readonly gold: GoldTurn;
 }
@@ -55,13 +75,18 @@ export interface PlainDialogue {
 export function stripLabels(dialogue: Dialogue): PlainDialogue {
   return {
     id: dialogue.id,
-    turns: dialogue.turns.map(({ user, system }) => (system === undefined ? { user } : { user, system })),
+    turns: dialogue.turns.map(({ user, system }) =>
+      system === undefined ? { user } : { user, system },
+    ),
   };
 }
 
-/** The domains in a turn's gold user acts, in order of appearance, without `general` and `booking`. */
+/**
+ * The domains in a turn's gold user acts, in order of appearance, without `general` and `booking`.
+ */
 export function goldDomains(turn: Turn): readonly Domain[] {
   const seen = new Set<Domain>();
-  for (const act of turn.gold.userActs) if (act.domain !== "booking" && act.domain !== "general") seen.add(act.domain);
+  for (const act of turn.gold.userActs)
+    if (act.domain !== "booking" && act.domain !== "general") seen.add(act.domain);
   return [...seen];
 }

@@ -53,14 +53,18 @@ export interface Tables {
 }
 
 /** The tables as read from their files, one JSON value each. */
-export type RawTables = Readonly<Record<"hotel" | "restaurant" | "attraction" | "train" | "hospital" | "police" | "taxi", unknown>>;
+export type RawTables = Readonly<
+  Record<"hotel" | "restaurant" | "attraction" | "train" | "hospital" | "police" | "taxi", unknown>
+>;
 
 type Row = Readonly<Record<string, unknown>>;
 
 function rows(value: unknown, table: string): readonly Row[] {
-  if (!Array.isArray(value)) throw new DataFormatError(`table ${table}: a list of rows was expected`);
+  if (!Array.isArray(value))
+    throw new DataFormatError(`table ${table}: a list of rows was expected`);
   return value.map((row: unknown) => {
-    if (typeof row !== "object" || row === null) throw new DataFormatError(`table ${table}: a row is not an object`);
+    if (typeof row !== "object" || row === null)
+      throw new DataFormatError(`table ${table}: a row is not an object`);
     return row as Row;
   });
 }
@@ -78,13 +82,17 @@ function strings(value: unknown, table: string): readonly string[] {
 }
 
 const FIELD_OF_COLUMN: Readonly<Record<string, string>> = { "entrance fee": "fee" };
-const TYPE_NAMES: Readonly<Record<string, string>> = { swimmingpool: "swimming pool", nightclub: "night club" };
+const TYPE_NAMES: Readonly<Record<string, string>> = {
+  swimmingpool: "swimming pool",
+  nightclub: "night club",
+};
 
 function venues(value: unknown, domain: Venue["domain"]): readonly Venue[] {
   return rows(value, domain).map((row) => {
     const fields: Record<string, string> = {};
     for (const [column, entry] of Object.entries(row)) {
-      if (typeof entry === "string" && entry !== "" && entry !== "?") fields[FIELD_OF_COLUMN[column] ?? column] = entry;
+      if (typeof entry === "string" && entry !== "" && entry !== "?")
+        fields[FIELD_OF_COLUMN[column] ?? column] = entry;
     }
     const type = fields["type"];
     if (type !== undefined) fields["type"] = TYPE_NAMES[type] ?? type;
@@ -122,7 +130,8 @@ function routes(table: readonly Train[]): ReadonlyMap<string, readonly Train[]> 
     if (sameRoute) sameRoute.push(train);
     else byRoute.set(key, [train]);
   }
-  for (const sameRoute of byRoute.values()) sameRoute.sort((a, b) => (a.leaveAt < b.leaveAt ? -1 : 1));
+  for (const sameRoute of byRoute.values())
+    sameRoute.sort((a, b) => (a.leaveAt < b.leaveAt ? -1 : 1));
   return byRoute;
 }
 
@@ -154,6 +163,9 @@ export function buildTables(raw: RawTables): Tables {
       phone: field(row, "phone", "police"),
       postcode: field(row, "postcode", "police"),
     })),
-    taxi: { colours: strings(taxi["taxi_colors"], "taxi"), makes: strings(taxi["taxi_types"], "taxi") },
+    taxi: {
+      colours: strings(taxi["taxi_colors"], "taxi"),
+      makes: strings(taxi["taxi_types"], "taxi"),
+    },
   };
 }

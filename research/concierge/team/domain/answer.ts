@@ -1,6 +1,6 @@
 /**
- * What an agent's tools return: the answer to the user and the facts that the tools found. The user's own wishes are separate (`settle.ts`), so that a
- * search can never overwrite them.
+ * What an agent's tools return: the answer to the user and the facts that the tools found. The
+ * user's own wishes are separate (`settle.ts`), so that a search can never overwrite them.
  */
 import type { Tables } from "../data/tables.ts";
 import type { Facts, Frame } from "../nlu/frame.ts";
@@ -20,15 +20,17 @@ export interface Answer {
 
 /** "a, b and c". */
 export function listed(parts: readonly string[]): string {
-  return parts.length < 2 ? (parts[0] ?? "") : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}`;
+  return parts.length < 2
+    ? (parts[0] ?? "")
+    : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}`;
 }
 
 const ALPHABET = "ABCDEFGHJKLMNPQRSTUVWXYZ23456789";
 const REFERENCE_LENGTH = 8;
 
 /**
- * A booking's reference, calculated only from what was booked. If a step runs again after a crash, it gets the same reference. FNV-1a over the inputs: good for
- * identification, not for security.
+ * A booking's reference, calculated only from what was booked. If a step runs again after a crash,
+ * it gets the same reference. FNV-1a over the inputs: good for identification, not for security.
  */
 export function bookingReference(...inputs: readonly string[]): string {
   let hash = 0x811c9dc5;

@@ -1,7 +1,9 @@
 /**
- * One step of a domain's agent as a pure function: it takes words and facts, and returns an answer and the changed facts.
+ * One step of a domain's agent as a pure function: it takes words and facts, and returns an answer
+ * and the changed facts.
  *
- * R1: what another domain settled arrives only through `facts` (the committed conversation). There is no other memory.
+ * R1: what another domain settled arrives only through `facts` (the committed conversation). There
+ * is no other memory.
  * R2: the same input gives the same result, including references and cars, so a step may run again.
  */
 import type { Domain, GoldAct } from "../data/dialogue.ts";
@@ -18,7 +20,9 @@ import { answerVenue } from "./venues.ts";
 
 export interface TurnInput {
   readonly userText: string;
-  /** What the user was told last: the recorded answer, or the agent's own if there is no recording. */
+  /**
+   * What the user was told last: the recorded answer, or the agent's own if there is no recording.
+   */
   readonly lastSystemText?: string | undefined;
   readonly facts: Facts;
   /** The turn's gold acts under `--nlu oracle`. Without them, rules read the words. */
@@ -50,7 +54,9 @@ export function respond(domain: Domain, input: TurnInput, tables: Tables): Respo
   const { userText, lastSystemText, acts } = input;
   const { facts: known, observed } = withObserved(input.facts, lastSystemText, tables);
   const words = { userText, lastSystemText };
-  const frame = acts ? readOracle(domain, words, acts, known, tables) : readRules(domain, words, known, tables);
+  const frame = acts
+    ? readOracle(domain, words, acts, known, tables)
+    : readRules(domain, words, known, tables);
   const settled = settledFacts(frame);
   const answer = TOOLS[domain]({ frame, facts: { ...known, ...settled }, tables }, userText);
   const trail = trailWith(input.facts, domain);

@@ -1,4 +1,7 @@
-/** The taxi agent's tool: books a car once the journey's start, destination and time are known. Pure. */
+/**
+ * The taxi agent's tool: books a car once the journey's start, destination and time are known.
+ * Pure.
+ */
 import { knownFact } from "../nlu/frame.ts";
 import { type Answer, bookingReference, type ToolInput } from "./answer.ts";
 
@@ -15,11 +18,14 @@ function numberFrom(text: string, bound: number): number {
 
 /** The taxi agent's answer to a turn. The same journey always gets the same car. */
 export function answerTaxi({ facts, tables }: ToolInput): Answer {
-  const missing = ["departure", "destination"].filter((slot) => knownFact(facts, `taxi.${slot}`) === undefined);
+  const missing = ["departure", "destination"].filter(
+    (slot) => knownFact(facts, `taxi.${slot}`) === undefined,
+  );
   const leaveAt = knownFact(facts, "taxi.leaveAt");
   const arriveBy = knownFact(facts, "taxi.arriveBy");
   const questions = missing.map((slot) => QUESTIONS[slot] ?? "");
-  if (leaveAt === undefined && arriveBy === undefined) questions.push("At what time would you like to leave, or to be there?");
+  if (leaveAt === undefined && arriveBy === undefined)
+    questions.push("At what time would you like to leave, or to be there?");
   if (questions.length > 0) return { output: questions.join(" "), facts: {} };
   const departure = knownFact(facts, "taxi.departure") ?? "";
   const destination = knownFact(facts, "taxi.destination") ?? "";

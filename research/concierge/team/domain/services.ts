@@ -9,7 +9,10 @@ export function answerHospital({ facts, tables }: ToolInput): Answer {
   const ward = tables.hospital.find((row) => row.department === department) ?? tables.hospital[0];
   if (!ward) return { output: "I know of no hospital here.", facts: {} };
   if (department === undefined)
-    return { output: `The hospital is at ${ward.address}, ${ward.postcode}. Which department do you need?`, facts: {} };
+    return {
+      output: `The hospital is at ${ward.address}, ${ward.postcode}. Which department do you need?`,
+      facts: {},
+    };
   return {
     output: `The ${ward.department} is at ${ward.address}, ${ward.postcode}. Its phone number is ${ward.phone}.`,
     facts: { "hospital.phone": ward.phone },

@@ -1,10 +1,16 @@
-/** Finds out which slots the system's last answer asked for, so that a bare "seven" or "no preference" can be assigned to its slot. Pure. */
+/**
+ * Finds out which slots the system's last answer asked for, so that a bare "seven" or "no
+ * preference" can be assigned to its slot. Pure.
+ */
 import { normaliseText } from "./text.ts";
 
 const ASKS: readonly (readonly [string, RegExp])[] = [
   ["area", /\b(?:area|part of (?:the )?(?:town|city)|side of town|location)\b/],
   ["pricerange", /\bprice ?range|\bbudget\b|\bprice\b/],
-  ["food", /\b(?:type|kind|sort|style)s? of (?:food|cuisine|restaurant)|\bcuisine|\bfood (?:type|preference)|\bfood\b/],
+  [
+    "food",
+    /\b(?:type|kind|sort|style)s? of (?:food|cuisine|restaurant)|\bcuisine|\bfood (?:type|preference)|\bfood\b/,
+  ],
   [
     "day",
     /\b(?:what|which) day|\bday (?:would|will|do|are|of)|\bwhen (?:will|would|do|are) you (?:be )?(?:stay|arriv|like to (?:stay|arrive|check)|check)|\bwhat date|\bdays?\b.*\?/,
@@ -13,8 +19,14 @@ const ASKS: readonly (readonly [string, RegExp])[] = [
     "people",
     /\bhow many (?:people|guests|tickets|seats|persons|passengers|will|in|are|others|travel|riders|would)|\b(?:party size|number of (?:people|guests|tickets|seats)|size of your party|how large)|\bhow many\b(?!.*night)/,
   ],
-  ["stay", /\bhow (?:many (?:nights|days)|long)\b|\bhow many .*(?:nights|days)\b|\b(?:length|duration) of (?:your )?stay/],
-  ["leaveAt", /\b(?:leave|leaving|depart|departing|departure|travel|pick(?:ed)? ?(?:you )?up) ?(?:time)?\b.*\?|\bdeparture time/],
+  [
+    "stay",
+    /\bhow (?:many (?:nights|days)|long)\b|\bhow many .*(?:nights|days)\b|\b(?:length|duration) of (?:your )?stay/,
+  ],
+  [
+    "leaveAt",
+    /\b(?:leave|leaving|depart|departing|departure|travel|pick(?:ed)? ?(?:you )?up) ?(?:time)?\b.*\?|\bdeparture time/,
+  ],
   ["arriveBy", /\b(?:arrive|arrival|arriving|get there|be there)\b/],
   ["time", /\bwhat time|\btime\b.*\?|\bwhen\b/],
   [
@@ -44,7 +56,9 @@ export function askedSlots(text: string | undefined): ReadonlySet<string> {
   for (const sentence of normalised.split(/(?<=[.!?])\s+/)) {
     if (
       !sentence.includes("?") &&
-      !/\b(?:please|need to know|may i have|let me know|tell me|would need|will need|provide)\b/.test(sentence)
+      !/\b(?:please|need to know|may i have|let me know|tell me|would need|will need|provide)\b/.test(
+        sentence,
+      )
     )
       continue;
     for (const [slot, pattern] of ASKS) if (pattern.test(sentence)) asked.add(slot);

@@ -1,9 +1,11 @@
 /**
- * Finds out which domains a user's turn is about, by its words: each domain's nouns and names, words that only one domain uses ("stars", "ticket"),
- * the domain served before, and what was asked. The router chooses an agent by examples; this lets the agent notice that a turn belongs to
+ * Finds out which domains a user's turn is about, by its words: each domain's nouns and names,
+ * words that only one domain uses ("stars", "ticket"), the domain served before, and what was
+ * asked. The router chooses an agent by examples; this lets the agent notice that a turn belongs to
  * another one and hand it off. Pure.
  *
- * N1: a place that only locates something else ("near the hotel", "same day as the train") does not count for its domain.
+ * N1: a place that only locates something else ("near the hotel", "same day as the train") does not
+ * count for its domain.
  */
 import type { Domain } from "../data/dialogue.ts";
 import type { Tables } from "../data/tables.ts";
@@ -36,7 +38,10 @@ const LOCATING: readonly RegExp[] = [
     `\\b(?:near(?:by)?|close(?: by)? to|close by|next to|around|within walking distance (?:of|to|from)|walking distance (?:of|to|from)|vicinity of|area of|not (?:too )?far from|by) ${PLACE}`,
     "g",
   ),
-  new RegExp(`\\b(?:(?:places?|something|one) like|besides|after|before|than|still catch) ${PLACE}`, "g"),
+  new RegExp(
+    `\\b(?:(?:places?|something|one) like|besides|after|before|than|still catch) ${PLACE}`,
+    "g",
+  ),
 ];
 
 interface Cue {
@@ -46,19 +51,29 @@ interface Cue {
 
 const CUES: Readonly<Record<Served, readonly Cue[]>> = {
   hotel: [
-    { pattern: /\b(?:hotels?|guesthouses?|bnbs?|lodgings?|accommodations?|hostels?|motels?|inn)\b/, weight: 3 },
+    {
+      pattern: /\b(?:hotels?|guesthouses?|bnbs?|lodgings?|accommodations?|hostels?|motels?|inn)\b/,
+      weight: 3,
+    },
     {
       pattern:
         /\b(?:(?:place|somewhere|places) (?:for me |for us |in \w+ |that i can |i can |we can )?to (?:stay|sleep|spend)|(?<!have )rooms?|where (?:i|we) (?:can|could) stay|place to rest|stay(?:ing)? (?:at|in|for|overnight)|needing a stay)\b/,
       weight: 2.5,
     },
-    { pattern: /\b(?:\d|zero|one|two|three|four|five) ?stars?\b|\bstar rating\b|\bstars?\b/, weight: 2.5 },
+    {
+      pattern: /\b(?:\d|zero|one|two|three|four|five) ?stars?\b|\bstar rating\b|\bstars?\b/,
+      weight: 2.5,
+    },
     { pattern: /\b(?:nights?\b(?! ?club)|wifi|internet|parking)\b/, weight: 2.2 },
   ],
   restaurant: [
-    { pattern: /\b(?:restaurants?|diners?|eateries|eatery|bistro|gastropub|steakhouse)\b/, weight: 3 },
     {
-      pattern: /\b(?:food|cuisine|eat|eating|dine|dining|dinner|lunch|breakfast|meal|hungry|serv(?:es?|ing)|tables?|grab a bite|bite)\b/,
+      pattern: /\b(?:restaurants?|diners?|eateries|eatery|bistro|gastropub|steakhouse)\b/,
+      weight: 3,
+    },
+    {
+      pattern:
+        /\b(?:food|cuisine|eat|eating|dine|dining|dinner|lunch|breakfast|meal|hungry|serv(?:es?|ing)|tables?|grab a bite|bite)\b/,
       weight: 2.6,
     },
     { pattern: /\b(?:tandoori|noodle|curry|pizza|steak|takeaway)\b/, weight: 1.5 },
@@ -94,17 +109,35 @@ const CUES: Readonly<Record<Served, readonly Cue[]>> = {
     },
   ],
   hospital: [
-    { pattern: /\b(?:hospitals?|addenbrookes?|paediatric|doctor|injur\w*|medical|ambulance|department)\b/, weight: 6 },
+    {
+      pattern:
+        /\b(?:hospitals?|addenbrookes?|paediatric|doctor|injur\w*|medical|ambulance|department)\b/,
+      weight: 6,
+    },
     { pattern: /\b(?:hurt|sick|ill|accident)\b/, weight: 2 },
   ],
-  police: [{ pattern: /\b(?:police|robbed|stolen|robbery|burglar\w*|theft|thief|crime|mugged)\b/, weight: 6 }],
+  police: [
+    {
+      pattern: /\b(?:police|robbed|stolen|robbery|burglar\w*|theft|thief|crime|mugged)\b/,
+      weight: 6,
+    },
+  ],
 };
 
-const SERVED: readonly Served[] = ["hotel", "restaurant", "attraction", "train", "taxi", "hospital", "police"];
+const SERVED: readonly Served[] = [
+  "hotel",
+  "restaurant",
+  "attraction",
+  "train",
+  "taxi",
+  "hospital",
+  "police",
+];
 
 export const THANKS: RegExp =
   /\b(?:thanks?|thank you|bye|goodbye|good bye|cheers|that(?:'s| is|'ll be| will be| was)? (?:all|it|everything)|have a (?:good|great|nice|lovely|wonderful)|all set|all i need\w*|no,? (?:that|i think|i am|i'm) ?(?:'s|is|good|done)|appreciate|take care|nothing else|that will do|great day|great help|i'm good)\b/;
-const GREETING = /^(?:hi|hello|hey|good (?:morning|day|evening|afternoon)|greetings)(?: there)?[ ,.!]*(?:how are you[ ?.]*)?$/;
+const GREETING =
+  /^(?:hi|hello|hey|good (?:morning|day|evening|afternoon)|greetings)(?: there)?[ ,.!]*(?:how are you[ ?.]*)?$/;
 const ASKING =
   /\b(?:need|want|looking|look|find|book|can you|could you|what|which|where|when|how|is there|are there|do you|does|tell|give|also|please|recommend|reserve|get me|provide|i'd like|i would like|leav\w+|arriv\w+)\b/;
 
@@ -112,9 +145,15 @@ const ASKING =
 const INCUMBENT_BONUS = 1.8;
 /** Bonus for the domain served before if the system's last answer was about it too. */
 const AGREEMENT_BONUS = 0.8;
-/** Bonus for the domain of the system's last answer, because the user replies to that even if another domain was served before. */
+/**
+ * Bonus for the domain of the system's last answer, because the user replies to that even if
+ * another domain was served before.
+ */
 const SYSTEM_BONUS = 2;
-/** "I also need …" or a reply to "anything else?" announces a new subject, so the previous one counts less. */
+/**
+ * "I also need …" or a reply to "anything else?" announces a new subject, so the previous one
+ * counts less.
+ */
 const NEW_SUBJECT_FACTOR = 0.5;
 /** A second domain with at least this score counts as asked for too. */
 const SECOND_DOMAIN_MIN = 2.5;
@@ -125,8 +164,12 @@ const ANYTHING_ELSE =
 /** Words for rides and journeys. */
 const JOURNEY =
   /\b(?:from|leav\w*|depart\w*|going|go to|get to|heading|headed|arriv\w*|coming|travel\w*|pick\w*|take (?:me|us)|between|back to|be (?:there|at)|get there|to (?:the |@))/;
-/** A sentence that asks for something: "I also need …". Its words count more than those of a statement. */
-const WISH = /\b(?:looking for (?!one|a ride)|find me|book (?:a|me a) (?:room|table)|recommend|want to (?:eat|stay))\b/;
+/**
+ * A sentence that asks for something: "I also need …". Its words count more than those of a
+ * statement.
+ */
+const WISH =
+  /\b(?:looking for (?!one|a ride)|find me|book (?:a|me a) (?:room|table)|recommend|want to (?:eat|stay))\b/;
 const NEED =
   /\b(?:need|want|looking for|look for|find|book|searching|search|interested in|recommend|like|get|info(?:rmation)? (?:on|about)|help (?:me )?with|about|reserve|any)\b/;
 
@@ -138,22 +181,37 @@ function zeroScores(): Scores {
 
 const PLACES = ["hotel", "restaurant", "attraction"] as const;
 
-function scoreNames(scores: Scores, own: string, mentions: readonly Mention[], ontology: Ontology): void {
+function scoreNames(
+  scores: Scores,
+  own: string,
+  mentions: readonly Mention[],
+  ontology: Ontology,
+): void {
   for (const match of own.matchAll(/@(hotel|restaurant|attraction|station)(\d+)/g)) {
     const mention = mentions[Number(match[2])];
     if (!mention) continue;
     if (mention.kind !== "station") scores[mention.kind] += 3;
     else if (mention.name !== ontology.town) scores.train += 3;
-    else if (/\b(?:from|to) (?:go to )?@station\d+(?: (?:to|from) @station|[^a-z]*$)/.test(own)) scores.train += 0.5;
+    else if (/\b(?:from|to) (?:go to )?@station\d+(?: (?:to|from) @station|[^a-z]*$)/.test(own))
+      scores.train += 0.5;
   }
 }
 
-/** The scores of one sentence. `riding` is set if the turn is about a ride, so that places count as its start and destination. */
-function scoreSentence(ontology: Ontology, sentence: string, mentions: readonly Mention[], riding: boolean): Scores {
+/**
+ * The scores of one sentence. `riding` is set if the turn is about a ride, so that places count as
+ * its start and destination.
+ */
+function scoreSentence(
+  ontology: Ontology,
+  sentence: string,
+  mentions: readonly Mention[],
+  riding: boolean,
+): Scores {
   const scores = zeroScores();
   let own = sentence;
   for (const pattern of LOCATING) own = own.replace(pattern, " ");
-  for (const domain of SERVED) for (const cue of CUES[domain]) if (cue.pattern.test(own)) scores[domain] += cue.weight;
+  for (const domain of SERVED)
+    for (const cue of CUES[domain]) if (cue.pattern.test(own)) scores[domain] += cue.weight;
   if (ontology.foods.some((food) => own.includes(food))) scores.restaurant += 2;
   scoreNames(scores, own, mentions, ontology);
   const place = Math.max(...PLACES.map((domain) => scores[domain]));
@@ -169,17 +227,21 @@ function scoreSentence(ontology: Ontology, sentence: string, mentions: readonly 
 /** The domain of the system's last question, or else of its whole last answer. */
 function systemDomain(reading: Reading): Served | undefined {
   const { masked, mentions } = reading.system;
-  const question = masked.split(/(?<=[.!?])\s+/).findLast((sentence) => sentence.includes("?")) ?? "";
+  const question =
+    masked.split(/(?<=[.!?])\s+/).findLast((sentence) => sentence.includes("?")) ?? "";
   for (const sentence of [question, masked]) {
     const scores = scoreSentence(reading.ontology, sentence, mentions, false);
     let best: Served | undefined;
-    for (const domain of SERVED) if (scores[domain] >= 1.5 && scores[domain] > (best ? scores[best] : 0)) best = domain;
+    for (const domain of SERVED)
+      if (scores[domain] >= 1.5 && scores[domain] > (best ? scores[best] : 0)) best = domain;
     if (best) return best;
   }
   return undefined;
 }
 
-/** Words that a turn of mere thanks never contains: numbers, names, days, or a "yes" to a question. */
+/**
+ * Words that a turn of mere thanks never contains: numbers, names, days, or a "yes" to a question.
+ */
 const CONTENT = /\d|@|\b(?:yes|just|day|one|two|three|four|five|six|seven|eight)\b|day\b/;
 
 /** Whether the turn is only thanks, a greeting or a farewell. */
@@ -193,7 +255,10 @@ export function isGeneral(masked: string): boolean {
   return !ASKING.test(rest.replace(THANKS, " ")) && !CONTENT.test(rest);
 }
 
-/** The sentences of a masked text. "and also" starts a new one, because it usually introduces a second wish. */
+/**
+ * The sentences of a masked text. "and also" starts a new one, because it usually introduces a
+ * second wish.
+ */
 export function sentencesOf(masked: string): readonly string[] {
   return masked
     .split(/(?<=[.!?])\s+|\s+(?=(?:and )?(?:i )?also (?:need|want|look|find|book|would|i)\b)/)
@@ -201,48 +266,83 @@ export function sentencesOf(masked: string): readonly string[] {
 }
 
 /** Whether the turn is about arranging a ride, by its own words or by what was discussed before. */
-function isRiding(reading: Reading, incumbent: Domain | undefined, spoken: Served | undefined): boolean {
+function isRiding(
+  reading: Reading,
+  incumbent: Domain | undefined,
+  spoken: Served | undefined,
+): boolean {
   return (
     CUES.taxi.some(({ pattern }) => pattern.test(reading.masked)) ||
     spoken === "taxi" ||
-    (incumbent === "taxi" && (spoken === undefined || spoken === "train" || JOURNEY.test(reading.system.masked)))
+    (incumbent === "taxi" &&
+      (spoken === undefined || spoken === "train" || JOURNEY.test(reading.system.masked)))
   );
 }
 
-/** The turn's scores without context. The strongest sentence counts, and others that agree add a little. */
+/**
+ * The turn's scores without context. The strongest sentence counts, and others that agree add a
+ * little.
+ */
 function ownScores(reading: Reading, riding: boolean): Scores {
   const total = zeroScores();
   for (const sentence of sentencesOf(reading.masked)) {
     const scores = scoreSentence(reading.ontology, sentence, reading.mentions, riding);
-    for (const domain of SERVED) total[domain] = Math.max(total[domain], scores[domain]) + 0.25 * Math.min(total[domain], scores[domain]);
+    for (const domain of SERVED)
+      total[domain] =
+        Math.max(total[domain], scores[domain]) + 0.25 * Math.min(total[domain], scores[domain]);
   }
   return total;
 }
 
-function withContext(reading: Reading, own: Scores, incumbent: Domain | undefined, spoken: Served | undefined): Scores {
+function withContext(
+  reading: Reading,
+  own: Scores,
+  incumbent: Domain | undefined,
+  spoken: Served | undefined,
+): Scores {
   const total = { ...own };
-  const factor = NEW_SUBJECT.test(reading.masked) || ANYTHING_ELSE.test(reading.system.masked) ? NEW_SUBJECT_FACTOR : 1;
+  const factor =
+    NEW_SUBJECT.test(reading.masked) || ANYTHING_ELSE.test(reading.system.masked)
+      ? NEW_SUBJECT_FACTOR
+      : 1;
   if (spoken) total[spoken] += SYSTEM_BONUS * factor;
-  if (incumbent && incumbent !== "general") total[incumbent] += (spoken === incumbent ? AGREEMENT_BONUS : INCUMBENT_BONUS) * factor;
+  if (incumbent && incumbent !== "general")
+    total[incumbent] += (spoken === incumbent ? AGREEMENT_BONUS : INCUMBENT_BONUS) * factor;
   // A reply to "when" or "from where" outside of a train booking is about a taxi.
   const { asked } = reading;
-  const journeyAsked = asked.has("leaveAt") || asked.has("arriveBy") || asked.has("departure") || asked.has("destination");
-  if (journeyAsked && incumbent !== "train" && spoken !== "train" && spoken === undefined && JOURNEY.test(reading.masked))
+  const journeyAsked =
+    asked.has("leaveAt") ||
+    asked.has("arriveBy") ||
+    asked.has("departure") ||
+    asked.has("destination");
+  if (
+    journeyAsked &&
+    incumbent !== "train" &&
+    spoken !== "train" &&
+    spoken === undefined &&
+    JOURNEY.test(reading.masked)
+  )
     total.taxi += INCUMBENT_BONUS + 0.5;
   return total;
 }
 
-const CONTINUES = /\b(?:book|reserve|reservation|phone|address|postcode|fee|number|reference|free|it|they|their)\b|\d/;
+const CONTINUES =
+  /\b(?:book|reserve|reservation|phone|address|postcode|fee|number|reference|free|it|they|their)\b|\d/;
 
-/** Whether the turn first replies to the previous subject, in a sentence that names no domain, and then moves to another. */
+/**
+ * Whether the turn first replies to the previous subject, in a sentence that names no domain, and
+ * then moves to another.
+ */
 function continuesBefore(reading: Reading): boolean {
   const [first = "", ...rest] = sentencesOf(reading.masked).filter(
-    (sentence) => !/^(?:yes|no|ok|okay|great|thanks?(?: you)?|perfect|alright|sure)[ ,.!]*$/.test(sentence),
+    (sentence) =>
+      !/^(?:yes|no|ok|okay|great|thanks?(?: you)?|perfect|alright|sure)[ ,.!]*$/.test(sentence),
   );
   if (rest.length === 0 || !CONTINUES.test(first)) return false;
   const scores = scoreSentence(reading.ontology, first, reading.mentions, false);
   return (
-    SERVED.every((domain) => scores[domain] < 1) && (/\?/.test(first) || /\b(?:book|reserve|need|get|give|send|tell|for \d)\b/.test(first))
+    SERVED.every((domain) => scores[domain] < 1) &&
+    (/\?/.test(first) || /\b(?:book|reserve|need|get|give|send|tell|for \d)\b/.test(first))
   );
 }
 
@@ -251,32 +351,61 @@ export function domainsOfReading(reading: Reading, incumbent: Domain | undefined
   const spoken = systemDomain(reading);
   const own = ownScores(reading, isRiding(reading, incumbent, spoken));
   const total = withContext(reading, own, incumbent, spoken);
-  const scores = SERVED.map((domain) => ({ domain, score: total[domain] })).sort((a, b) => b.score - a.score);
+  const scores = SERVED.map((domain) => ({ domain, score: total[domain] })).sort(
+    (a, b) => b.score - a.score,
+  );
   const best = scores[0] as DomainScore;
   const strongest = Math.max(...SERVED.map((domain) => own[domain]));
   if (strongest < 1 && isGeneral(reading.masked)) return { domains: ["general"], scores };
   if (best.score <= 0) return { domains: [incumbent ?? "general"], scores };
-  const others = scores.slice(1).filter(({ domain }) => own[domain as Served] >= SECOND_DOMAIN_MIN && own[best.domain as Served] > 0);
+  const others = scores
+    .slice(1)
+    .filter(
+      ({ domain }) => own[domain as Served] >= SECOND_DOMAIN_MIN && own[best.domain as Served] > 0,
+    );
   const domains = [best.domain, ...others.map(({ domain }) => domain)];
   const before = spoken ?? incumbent;
   if (before && !domains.includes(before) && continuesBefore(reading)) domains.push(before);
   return { domains, scores };
 }
 
-/** The domains of a turn, from its words, the domain served before, and the system's last answer. */
-export function domainOfTurn(tables: Tables, userText: string, incumbent?: Domain, lastSystemText?: string): TurnDomains {
+/**
+ * The domains of a turn, from its words, the domain served before, and the system's last answer.
+ */
+export function domainOfTurn(
+  tables: Tables,
+  userText: string,
+  incumbent?: Domain,
+  lastSystemText?: string,
+): TurnDomains {
   return domainsOfReading(readTurn(tables, userText, lastSystemText), incumbent);
 }
 
-/** The part of a masked text that is meant for one domain, if the turn is about several. Otherwise the whole text. */
-export function partFor(reading: Reading, domain: Domain, domains: readonly Domain[], incumbent: Domain | undefined): string {
+/**
+ * The part of a masked text that is meant for one domain, if the turn is about several. Otherwise
+ * the whole text.
+ */
+export function partFor(
+  reading: Reading,
+  domain: Domain,
+  domains: readonly Domain[],
+  incumbent: Domain | undefined,
+): string {
   if (domains.length < 2 || domain === "general") return reading.masked;
-  let current: Domain = incumbent && domains.includes(incumbent) ? incumbent : (domains[0] ?? domain);
+  let current: Domain =
+    incumbent && domains.includes(incumbent) ? incumbent : (domains[0] ?? domain);
   const parts: string[] = [];
   for (const sentence of sentencesOf(reading.masked)) {
-    const scores = scoreSentence(reading.ontology, sentence, reading.mentions, domains.includes("taxi"));
+    const scores = scoreSentence(
+      reading.ontology,
+      sentence,
+      reading.mentions,
+      domains.includes("taxi"),
+    );
     let best: Served | undefined;
-    for (const name of SERVED) if (domains.includes(name) && scores[name] > 1 && scores[name] > (best ? scores[best] : 0)) best = name;
+    for (const name of SERVED)
+      if (domains.includes(name) && scores[name] > 1 && scores[name] > (best ? scores[best] : 0))
+        best = name;
     if (best) current = best;
     if (current === domain) parts.push(sentence);
   }

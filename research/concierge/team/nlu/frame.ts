@@ -1,4 +1,7 @@
-/** What a turn says to one domain. The rules (words only) and the oracle (gold acts) return the same type, so an agent can't tell which one was used. */
+/**
+ * What a turn says to one domain. The rules (words only) and the oracle (gold acts) return the same
+ * type, so an agent can't tell which one was used.
+ */
 import type { Domain } from "../data/dialogue.ts";
 
 /** Facts of the conversation: "hotel.area" → "centre". Other kinds of facts are ignored. */

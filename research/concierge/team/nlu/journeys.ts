@@ -1,6 +1,7 @@
 /**
- * Reads where and when a train or taxi goes. Trains run between stations. A taxi's places may be named ("to the Fez"), described ("from the hotel") or implied
- * ("between the two"); the last two are looked up in the caller's facts. Pure.
+ * Reads where and when a train or taxi goes. Trains run between stations. A taxi's places may be
+ * named ("to the Fez"), described ("from the hotel") or implied ("between the two"); the last two
+ * are looked up in the caller's facts. Pure.
  */
 import type { Facts } from "./frame.ts";
 import { ANY, factText, knownFact } from "./frame.ts";
@@ -29,20 +30,34 @@ function stationName(reading: Reading, mask: string | undefined): string | undef
 }
 
 /** A train's departure and destination. */
-export function trainRoute(reading: Reading, masked: string): { departure?: string; destination?: string } {
+export function trainRoute(
+  reading: Reading,
+  masked: string,
+): { departure?: string; destination?: string } {
   const route: { departure?: string; destination?: string } = {};
   const put = (slot: "departure" | "destination", mask: string | undefined): void => {
     const name = stationName(reading, mask);
-    if (name !== undefined && route[slot] === undefined && name !== route.departure && name !== route.destination) route[slot] = name;
+    if (
+      name !== undefined &&
+      route[slot] === undefined &&
+      name !== route.departure &&
+      name !== route.destination
+    )
+      route[slot] = name;
   };
   const pair =
-    new RegExp(`${STATION}(?: station)? (?:and going |and |going |heading |travell?ing )?to (?:go to )?${STATION}`).exec(masked) ??
-    new RegExp(`between ${STATION} and ${STATION}`).exec(masked);
+    new RegExp(
+      `${STATION}(?: station)? (?:and going |and |going |heading |travell?ing )?to (?:go to )?${STATION}`,
+    ).exec(masked) ?? new RegExp(`between ${STATION} and ${STATION}`).exec(masked);
   put("departure", pair?.[1]);
   put("destination", pair?.[2]);
-  for (const match of masked.matchAll(new RegExp(`\\b${FROM} (?:the )?${STATION}`, "g"))) put("departure", match[1]);
+  for (const match of masked.matchAll(new RegExp(`\\b${FROM} (?:the )?${STATION}`, "g")))
+    put("departure", match[1]);
   for (const match of masked.matchAll(
-    new RegExp(`\\b(?<!(?:leaving|departing|depart|departure|leave|place) )${TO} (?:the )?${STATION}`, "g"),
+    new RegExp(
+      `\\b(?<!(?:leaving|departing|depart|departure|leave|place) )${TO} (?:the )?${STATION}`,
+      "g",
+    ),
   ))
     put("destination", match[1]);
   const bare = [...masked.matchAll(/@station\d+/g)].map((match) => match[0]);
@@ -54,7 +69,8 @@ export function trainRoute(reading: Reading, masked: string): { departure?: stri
   return route;
 }
 
-const LEAVE = /\b(?:leav\w*|depart\w*|after|pick(?:ed)? ?(?:me |us |you )?up|pick ?up|start\w*|get out|set off|from)\b/g;
+const LEAVE =
+  /\b(?:leav\w*|depart\w*|after|pick(?:ed)? ?(?:me |us |you )?up|pick ?up|start\w*|get out|set off|from)\b/g;
 const ARRIVE =
   /\b(?:arriv\w*|get (?:me |us )?(?:there|in|to|here|back)|gets? (?:there|in)|be (?:there|in|at)|reach\w*|there by|make it|in time|no later|before|drop\w*)\b/g;
 
@@ -64,10 +80,21 @@ function lastAt(pattern: RegExp, text: string): number {
   return at;
 }
 
-/** Whether a time is for leaving or arriving: decided by the last verb before it, else by what was asked. */
-export function roleOfTime(masked: string, time: TimeMention, asked: ReadonlySet<string>): "leaveAt" | "arriveBy" {
+/**
+ * Whether a time is for leaving or arriving: decided by the last verb before it, else by what was
+ * asked.
+ */
+export function roleOfTime(
+  masked: string,
+  time: TimeMention,
+  asked: ReadonlySet<string>,
+): "leaveAt" | "arriveBy" {
   const from =
-    Math.max(masked.lastIndexOf(".", time.start - 3), masked.lastIndexOf("?", time.start), masked.lastIndexOf("!", time.start)) + 1;
+    Math.max(
+      masked.lastIndexOf(".", time.start - 3),
+      masked.lastIndexOf("?", time.start),
+      masked.lastIndexOf("!", time.start),
+    ) + 1;
   const before = masked.slice(from, time.start);
   const leave = lastAt(LEAVE, before.replace(/\bfrom (?:@|the|my|our|there|here)/g, ""));
   const arrive = lastAt(ARRIVE, before);
@@ -75,11 +102,15 @@ export function roleOfTime(masked: string, time: TimeMention, asked: ReadonlySet
   if (arrive >= 0) return "arriveBy";
   const behind = masked.slice(time.end, time.end + 40);
   if (/^[^.?!]*\b(?:arriv|get there)/.test(behind)) return "arriveBy";
-  if (asked.has("arriveBy") !== asked.has("leaveAt")) return asked.has("arriveBy") ? "arriveBy" : "leaveAt";
+  if (asked.has("arriveBy") !== asked.has("leaveAt"))
+    return asked.has("arriveBy") ? "arriveBy" : "leaveAt";
   return /\bby (?:about |around )?$/.test(before) ? "arriveBy" : "leaveAt";
 }
 
-export function journeyTimes(reading: Reading, masked: string): { leaveAt?: string; arriveBy?: string } {
+export function journeyTimes(
+  reading: Reading,
+  masked: string,
+): { leaveAt?: string; arriveBy?: string } {
   const times: { leaveAt?: string; arriveBy?: string } = {};
   for (const time of findTimes(masked)) {
     const role = roleOfTime(masked, time, reading.asked);
@@ -89,7 +120,9 @@ export function journeyTimes(reading: Reading, masked: string): { leaveAt?: stri
     for (const slot of ["leaveAt", "arriveBy"] as const) {
       const any = anyFor(
         slot,
-        slot === "leaveAt" ? /\b(?:departure|leave|leaving) ?time|\btime\b/ : /\barriv\w* ?time|\btime\b/,
+        slot === "leaveAt"
+          ? /\b(?:departure|leave|leaving) ?time|\btime\b/
+          : /\barriv\w* ?time|\btime\b/,
         masked,
         reading,
       );
@@ -107,7 +140,11 @@ const PLACE = `((?:@(?:hotel|restaurant|attraction|station)\\d+)|(?:(?:the|my|ou
 
 type Resolved = { readonly name: string; readonly carried: boolean };
 
-function placeNamed(reading: Reading, facts: Facts, phrase: string | undefined): Resolved | undefined {
+function placeNamed(
+  reading: Reading,
+  facts: Facts,
+  phrase: string | undefined,
+): Resolved | undefined {
   if (phrase === undefined) return undefined;
   const mask = /@\w+\d+/.exec(phrase);
   if (mask) {
@@ -125,7 +162,9 @@ function placeNamed(reading: Reading, facts: Facts, phrase: string | undefined):
 /** The places of the conversation, those of the latest served domain first. */
 function placesOfTrip(facts: Facts): readonly string[] {
   const order = [...new Set([...trailOf(facts), "restaurant", "attraction", "hotel"])];
-  return order.filter((domain) => domain !== "taxi" && domain !== "train").flatMap((domain) => placeIn(facts, domain) ?? []);
+  return order
+    .filter((domain) => domain !== "taxi" && domain !== "train")
+    .flatMap((domain) => placeIn(facts, domain) ?? []);
 }
 
 const TAXI_FROM =
@@ -133,7 +172,12 @@ const TAXI_FROM =
 const TAXI_TO =
   "(?:to|arriv(?:e|es|ing) (?:at|to|in)?|back to|into|destination (?:is|will be)|towards?|reach|get (?:me |us )?to|take (?:me|us) to|for|get at|at)";
 
-function firstPlace(reading: Reading, facts: Facts, masked: string, verbs: string): Resolved | undefined {
+function firstPlace(
+  reading: Reading,
+  facts: Facts,
+  masked: string,
+  verbs: string,
+): Resolved | undefined {
   for (const match of masked.matchAll(new RegExp(`\\b${verbs} ${PLACE}`, "g"))) {
     const place = placeNamed(reading, facts, match[1]);
     if (place) return place;
@@ -144,11 +188,20 @@ function firstPlace(reading: Reading, facts: Facts, masked: string, verbs: strin
 const BOOKED_TIME =
   /\b(?:booked|booking|reservation|reserved|dinner|lunch|table|same)(?: \w+)? (?:time|reservation)|\b(?:for|before|by|with|on time for|in time for) (?:the|my|our|that|this) (?:\w+ )?(?:booking|reservation)|\btime (?:that )?(?:my|our|the) (?:\w+ )?(?:booking|reservation)|\bin time\b|\b(?:by|for|before|in time for|time for) (?:the|my|our) (?:\w+ )?(?:booking|reservation|dinner|lunch|meal|table)|\bon time for|\bin time for|\btime (?:of|for) (?:the|my|our) (?:booking|reservation|dinner|lunch)/;
 
-/** A taxi's journey. Named places come first, then described ones. If one end is still missing, it is taken from the conversation. */
+/**
+ * A taxi's journey. Named places come first, then described ones. If one end is still missing, it
+ * is taken from the conversation.
+ */
 export function taxiJourney(reading: Reading, masked: string, facts: Facts): Journey {
   const journey: Journey = { ...journeyTimes(reading, masked), carried: [] };
   const put = (slot: "departure" | "destination", place: Resolved | undefined): void => {
-    if (!place || journey[slot] !== undefined || place.name === journey.departure || place.name === journey.destination) return;
+    if (
+      !place ||
+      journey[slot] !== undefined ||
+      place.name === journey.departure ||
+      place.name === journey.destination
+    )
+      return;
     journey[slot] = place.name;
     if (place.carried) journey.carried.push(slot);
   };
@@ -162,18 +215,29 @@ export function taxiJourney(reading: Reading, masked: string, facts: Facts): Jou
     put("destination", ends[1]);
   }
   bareAnswer(reading, masked, put);
-  if (/^(?:yes|yeah|yep|sure|correct|right|exactly)\b/.test(masked) && journey.departure === undefined && journey.destination === undefined)
+  if (
+    /^(?:yes|yeah|yep|sure|correct|right|exactly)\b/.test(masked) &&
+    journey.departure === undefined &&
+    journey.destination === undefined
+  )
     confirmedEnds(reading, facts, put);
   otherEnd(journey, facts, put);
-  if (journey.arriveBy === undefined && journey.leaveAt === undefined) bookedTime(journey, masked, facts);
+  if (journey.arriveBy === undefined && journey.leaveAt === undefined)
+    bookedTime(journey, masked, facts);
   return journey;
 }
 
-/** Sets the arrival time to that of the booked table, if the user says "by the booked time" or rides to the restaurant without naming a time. */
+/**
+ * Sets the arrival time to that of the booked table, if the user says "by the booked time" or rides
+ * to the restaurant without naming a time.
+ */
 function bookedTime(journey: Journey, masked: string, facts: Facts): void {
   const booked = knownFact(facts, "restaurant.time");
   const timed = factText(facts, "taxi.leaveAt") ?? factText(facts, "taxi.arriveBy");
-  const toTheTable = timed === undefined && journey.destination !== undefined && journey.destination === placeIn(facts, "restaurant");
+  const toTheTable =
+    timed === undefined &&
+    journey.destination !== undefined &&
+    journey.destination === placeIn(facts, "restaurant");
   if (booked === undefined || !(BOOKED_TIME.test(masked) || toTheTable)) return;
   journey.arriveBy = booked;
   journey.carried.push("arriveBy");
@@ -183,7 +247,9 @@ type Put = (slot: "departure" | "destination", place: Resolved | undefined) => v
 
 /** A name without a verb answers the question that was asked. */
 function bareAnswer(reading: Reading, masked: string, put: Put): void {
-  const named = [...masked.matchAll(/@\w+\d+/g)].flatMap((match) => mentionAt(reading, match[0])?.name ?? []);
+  const named = [...masked.matchAll(/@\w+\d+/g)].flatMap(
+    (match) => mentionAt(reading, match[0])?.name ?? [],
+  );
   const [first, second] = named;
   const asksFrom = reading.asked.has("departure");
   const asksTo = reading.asked.has("destination");
@@ -194,20 +260,32 @@ function bareAnswer(reading: Reading, masked: string, put: Put): void {
 
 /** "Yes" to "from the museum to the restaurant?" confirms both places of the question. */
 function confirmedEnds(reading: Reading, facts: Facts, put: Put): void {
-  const question = reading.system.masked.split(/(?<=[.!?])\s+/).findLast((sentence) => sentence.includes("?")) ?? "";
+  const question =
+    reading.system.masked.split(/(?<=[.!?])\s+/).findLast((sentence) => sentence.includes("?")) ??
+    "";
   const asked = { ...reading, mentions: reading.system.mentions };
   put("departure", firstPlace(asked, facts, question, TAXI_FROM));
   put("destination", firstPlace(asked, facts, question, TAXI_TO));
 }
 
 /**
- * Completes a journey with one known end by the other place of the conversation. In "between the two", it is still open which place is the start, so
- * that is left to the next turn.
+ * Completes a journey with one known end by the other place of the conversation. In "between the
+ * two", it is still open which place is the start, so that is left to the next turn.
  */
 function otherEnd(journey: Journey, facts: Facts, put: Put): void {
-  const missing = journey.departure === undefined ? "departure" : journey.destination === undefined ? "destination" : undefined;
+  const missing =
+    journey.departure === undefined
+      ? "departure"
+      : journey.destination === undefined
+        ? "destination"
+        : undefined;
   const known = missing === "departure" ? journey.destination : journey.departure;
-  if (missing === undefined || known === undefined || knownFact(facts, `taxi.${missing}`) !== undefined) return;
+  if (
+    missing === undefined ||
+    known === undefined ||
+    knownFact(facts, `taxi.${missing}`) !== undefined
+  )
+    return;
   const other = placesOfTrip(facts).find((name) => name !== known);
   if (other !== undefined) put(missing, { name: other, carried: true });
 }

@@ -1,9 +1,10 @@
 /**
- * The names in the tables: places, stations, cuisines and departments. Built once per set of tables. The grammar only sees that
- * some name occurs, not which one.
+ * The names in the tables: places, stations, cuisines and departments. Built once per set of
+ * tables. The grammar only sees that some name occurs, not which one.
  *
  * O1: of overlapping names, the longest wins ("city north hotel" is not just "hotel").
- * O2: names are compared word by word, without plural and possessive endings. A long word may contain one typing error.
+ * O2: names are compared word by word, without plural and possessive endings. A long word may
+ * contain one typing error.
  */
 import type { Domain } from "../data/dialogue.ts";
 import type { Tables, Venue } from "../data/tables.ts";
@@ -36,7 +37,10 @@ export interface Ontology {
   readonly foods: readonly string[];
   readonly departments: readonly string[];
   readonly venues: ReadonlyMap<string, Venue>;
-  /** Names by their telling words, joined: the same name may be split differently ("fen ditton", "fenditton"). */
+  /**
+   * Names by their telling words, joined: the same name may be split differently ("fen ditton",
+   * "fenditton").
+   */
   readonly namesByTelling: ReadonlyMap<string, string>;
   readonly aliasesByFirst: ReadonlyMap<string, readonly Alias[]>;
 }
@@ -50,7 +54,9 @@ const GENERIC: ReadonlySet<string> = new Set(
 
 /** Ordinary words that are also names. They count only with a capital letter inside a sentence. */
 const ORDINARY: ReadonlySet<string> = new Set(
-  "place ask junction primavera graffiti galleria golden royal meze anatolia regency saint rice curry".split(" "),
+  "place ask junction primavera graffiti galleria golden royal meze anatolia regency saint rice curry".split(
+    " ",
+  ),
 );
 
 /** Endings that people often leave out. */
@@ -105,7 +111,8 @@ function shorterForms(full: string, town: string): ReadonlySet<string> {
   };
   grow((form) => form.replace(/^the /, ""));
   grow((form) => form.replace(/^restaurant /, ""));
-  for (const end of OMITTED_ENDS) grow((form) => (form.endsWith(` ${end}`) ? form.slice(0, -end.length - 1) : form));
+  for (const end of OMITTED_ENDS)
+    grow((form) => (form.endsWith(` ${end}`) ? form.slice(0, -end.length - 1) : form));
   grow((form) => (form.startsWith(`${town} `) ? form.slice(town.length + 1) : form));
   grow((form) => (form.endsWith(` ${town}`) ? form.slice(0, -town.length - 1) : form));
   grow((form) => form.replace(/^saint /, ""));
@@ -119,25 +126,38 @@ function usable(form: string, full: string): boolean {
   return form.length >= 5 && !ORDINARY.has(form) && !GENERIC.has(form);
 }
 
-function addAlias(index: Map<string, Alias[]>, form: string, kind: MentionKind, name: string, guess = false): void {
+function addAlias(
+  index: Map<string, Alias[]>,
+  form: string,
+  kind: MentionKind,
+  name: string,
+  guess = false,
+): void {
   const stems = wordsOf(form).map((word) => word.stem);
   const first = stems[0];
   if (first === undefined) return;
   const bucket = index.get(first) ?? [];
   index.set(first, bucket);
-  const same = bucket.find((alias) => alias.stems.length === stems.length && alias.stems.every((part, at) => part === stems[at]));
+  const same = bucket.find(
+    (alias) =>
+      alias.stems.length === stems.length && alias.stems.every((part, at) => part === stems[at]),
+  );
   if (!same) bucket.push({ stems, kind, name, guess, ambiguous: false });
   else if (same.name !== name && form !== name) same.ambiguous = true;
 }
 
-/** Names that start alike in several rows of one table belong to a chain. The common start becomes an alias for its branches, marked as ambiguous. */
+/**
+ * Names that start alike in several rows of one table belong to a chain. The common start becomes
+ * an alias for its branches, marked as ambiguous.
+ */
 function addChains(index: Map<string, Alias[]>, venues: readonly Venue[]): void {
   const starts = new Map<string, Venue[]>();
   for (const venue of venues) {
     const words = normaliseText(venue.name).split(" ");
     if (words.length < 3) continue;
     const start = words.slice(0, 2).join(" ");
-    if (!words.slice(0, 2).some((word) => GENERIC.has(word))) starts.set(start, [...(starts.get(start) ?? []), venue]);
+    if (!words.slice(0, 2).some((word) => GENERIC.has(word)))
+      starts.set(start, [...(starts.get(start) ?? []), venue]);
   }
   for (const [start, group] of starts) {
     const [first, second] = group;
@@ -177,7 +197,8 @@ export function buildOntology(tables: Tables): Ontology {
     const telling = tellingWords(full).join("");
     if (!namesByTelling.has(telling)) namesByTelling.set(telling, venue.name);
   }
-  for (const station of tables.stations) addAlias(index, normaliseText(station), "station", station);
+  for (const station of tables.stations)
+    addAlias(index, normaliseText(station), "station", station);
   for (const venue of all) {
     const full = normaliseText(venue.name);
     for (const form of shorterForms(full, tables.town))
@@ -186,14 +207,19 @@ export function buildOntology(tables: Tables): Ontology {
   for (const station of tables.stations) {
     const words = station.split(" ");
     if (words.length > 1) addAlias(index, words.slice(1).join(" "), "station", station);
-    if (words.length > 1 && (words[0] ?? "").length > 5) addAlias(index, words[0] ?? "", "station", station);
+    if (words.length > 1 && (words[0] ?? "").length > 5)
+      addAlias(index, words[0] ?? "", "station", station);
   }
   addChains(index, all);
   addFirstWords(index, all);
   for (const bucket of index.values()) bucket.sort((a, b) => b.stems.length - a.stems.length);
   return {
     town: tables.town,
-    foods: [...new Set(tables.restaurant.map((venue) => venue.fields["food"] ?? "").filter((food) => food !== ""))],
+    foods: [
+      ...new Set(
+        tables.restaurant.map((venue) => venue.fields["food"] ?? "").filter((food) => food !== ""),
+      ),
+    ],
     departments: [...new Set(tables.hospital.map((ward) => ward.department))],
     venues,
     namesByTelling,
@@ -233,7 +259,12 @@ function candidates(ontology: Ontology, wordStem: string): readonly Alias[] {
   if (wordStem.length < 5) return [];
   const near: Alias[] = [];
   for (const [first, aliases] of ontology.aliasesByFirst) {
-    if (first[0] === wordStem[0] && Math.abs(first.length - wordStem.length) <= 1 && nearlyEqual(first, wordStem)) near.push(...aliases);
+    if (
+      first[0] === wordStem[0] &&
+      Math.abs(first.length - wordStem.length) <= 1 &&
+      nearlyEqual(first, wordStem)
+    )
+      near.push(...aliases);
   }
   return near.sort((a, b) => b.stems.length - a.stems.length);
 }
@@ -248,19 +279,39 @@ function capitalised(original: string, words: string): boolean {
   return at > 0 && !/[.?!]\s*$/.test(original.slice(0, at).trimEnd().slice(-1));
 }
 
-/** Finds the names in a normalised text, longest first at each position (O1). `original` shows the capital letters. */
-export function findMentions(ontology: Ontology, normalised: string, original: string): readonly Mention[] {
+/**
+ * Finds the names in a normalised text, longest first at each position (O1). `original` shows the
+ * capital letters.
+ */
+export function findMentions(
+  ontology: Ontology,
+  normalised: string,
+  original: string,
+): readonly Mention[] {
   const words = wordsOf(normalised);
   const mentions: Mention[] = [];
   for (let at = 0; at < words.length; ) {
-    const alias = candidates(ontology, words[at]?.stem ?? "").find((candidate) => fits(candidate, words, at));
+    const alias = candidates(ontology, words[at]?.stem ?? "").find((candidate) =>
+      fits(candidate, words, at),
+    );
     const first = words[at];
     const last = alias ? words[at + alias.stems.length - 1] : undefined;
-    if (!alias || !first || !last || !trusted(alias, normalised.slice(first.start, last.end), original)) {
+    if (
+      !alias ||
+      !first ||
+      !last ||
+      !trusted(alias, normalised.slice(first.start, last.end), original)
+    ) {
       at++;
       continue;
     }
-    mentions.push({ kind: alias.kind, name: alias.name, ambiguous: alias.ambiguous, start: first.start, end: last.end });
+    mentions.push({
+      kind: alias.kind,
+      name: alias.name,
+      ambiguous: alias.ambiguous,
+      start: first.start,
+      end: last.end,
+    });
     at += alias.stems.length;
   }
   return mentions;
@@ -271,7 +322,12 @@ function trusted(alias: Alias, written: string, original: string): boolean {
   const telling = alias.stems.filter((part) => !GENERIC.has(part) && !ORDINARY.has(part));
   const naming = alias.stems.some((part) => !GENERIC.has(part));
   if (alias.guess) return capitalised(original, written);
-  return telling.length > 0 || (naming && alias.stems.length > 1) || alias.stems.length > 2 || capitalised(original, written);
+  return (
+    telling.length > 0 ||
+    (naming && alias.stems.length > 1) ||
+    alias.stems.length > 2 ||
+    capitalised(original, written)
+  );
 }
 
 /** The words of a text that say which place is meant, without those for its kind. */

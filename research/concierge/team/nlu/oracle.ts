@@ -1,6 +1,8 @@
 /**
- * Reads a turn from its gold acts instead of its words. Remaining errors are then the orchestrator's, not the grammar's. Only the current turn's acts are used,
- * never the gold state. Annotators left out many acts, and acts don't contain references ("the same day"), so the words fill those gaps.
+ * Reads a turn from its gold acts instead of its words. Remaining errors are then the
+ * orchestrator's, not the grammar's. Only the current turn's acts are used, never the gold state.
+ * Annotators left out many acts, and acts don't contain references ("the same day"), so the words
+ * fill those gaps.
  */
 import type { Domain, GoldAct } from "../data/dialogue.ts";
 import type { Tables } from "../data/tables.ts";
@@ -9,8 +11,16 @@ import { ontologyOf } from "./ontology.ts";
 import { readRules, type Words } from "./rules.ts";
 import { normaliseValue } from "./values.ts";
 
-/** The frame of a turn from its gold user acts. The words fill the slots that the acts leave open. */
-export function readOracle(domain: Domain, words: Words, acts: readonly GoldAct[], facts: Facts, tables: Tables): Frame {
+/**
+ * The frame of a turn from its gold user acts. The words fill the slots that the acts leave open.
+ */
+export function readOracle(
+  domain: Domain,
+  words: Words,
+  acts: readonly GoldAct[],
+  facts: Facts,
+  tables: Tables,
+): Frame {
   const ontology = ontologyOf(tables);
   const inform: Record<string, string> = {};
   const requests: string[] = [];
@@ -22,11 +32,23 @@ export function readOracle(domain: Domain, words: Words, acts: readonly GoldAct[
   }
   const byWords = readRules(domain, words, facts, tables);
   const carried = byWords.carried.filter((slot) => inform[slot] === undefined);
-  for (const [slot, value] of Object.entries(byWords.inform)) if (inform[slot] === undefined) inform[slot] = value;
-  return { domain, inform, carried, requests, book: byWords.book || requests.includes("ref"), answer: byWords.answer };
+  for (const [slot, value] of Object.entries(byWords.inform))
+    if (inform[slot] === undefined) inform[slot] = value;
+  return {
+    domain,
+    inform,
+    carried,
+    requests,
+    book: byWords.book || requests.includes("ref"),
+    answer: byWords.answer,
+  };
 }
 
 /** The domains in a turn's gold acts; none for a turn of thanks. */
 export function domainsOfActs(acts: readonly GoldAct[]): readonly Domain[] {
-  return [...new Set(acts.flatMap(({ domain }) => (domain === "booking" || domain === "general" ? [] : [domain])))];
+  return [
+    ...new Set(
+      acts.flatMap(({ domain }) => (domain === "booking" || domain === "general" ? [] : [domain])),
+    ),
+  ];
 }

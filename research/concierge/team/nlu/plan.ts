@@ -1,6 +1,7 @@
 /**
- * Decides which agents act in a turn, and in which order. The domain served before comes first, because its part of the turn replies to what was said. Every
- * agent calculates the same plan and hands on to the next one, so no list has to be passed along. Pure.
+ * Decides which agents act in a turn, and in which order. The domain served before comes first,
+ * because its part of the turn replies to what was said. Every agent calculates the same plan and
+ * hands on to the next one, so no list has to be passed along. Pure.
  */
 import type { Domain, GoldAct } from "../data/dialogue.ts";
 import type { Tables } from "../data/tables.ts";
@@ -23,10 +24,15 @@ export function planTurn(input: PlanInput, tables: Tables): readonly Domain[] {
   const byWords = domainOfTurn(tables, input.userText, incumbent, input.lastSystemText).domains;
   const byActs = input.acts ? domainsOfActs(input.acts) : [];
   const domains = byActs.length > 0 ? byActs : byWords;
-  return incumbent && domains.includes(incumbent) ? [incumbent, ...domains.filter((domain) => domain !== incumbent)] : domains;
+  return incumbent && domains.includes(incumbent)
+    ? [incumbent, ...domains.filter((domain) => domain !== incumbent)]
+    : domains;
 }
 
-/** What an agent should do: answer if the turn is also for it, and hand on to the next agent that has not acted. */
+/**
+ * What an agent should do: answer if the turn is also for it, and hand on to the next agent that
+ * has not acted.
+ */
 export interface Decision {
   readonly answer: boolean;
   readonly handTo: Domain | undefined;

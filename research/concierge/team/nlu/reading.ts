@@ -1,6 +1,7 @@
 /**
- * Reads a user's turn once for all grammar rules: the normalised words, the names in them, the text with each name masked ("from @hotel0 to @restaurant1"), and
- * what the system's last answer asked and offered. The rules work on the masked text, so they never depend on a place's name.
+ * Reads a user's turn once for all grammar rules: the normalised words, the names in them, the text
+ * with each name masked ("from @hotel0 to @restaurant1"), and what the system's last answer asked
+ * and offered. The rules work on the masked text, so they never depend on a place's name.
  */
 import type { Tables } from "../data/tables.ts";
 import { askedSlots } from "./asked.ts";
@@ -13,7 +14,11 @@ export interface Reading {
   readonly masked: string;
   readonly mentions: readonly Mention[];
   readonly asked: ReadonlySet<string>;
-  readonly system: { readonly words: string; readonly masked: string; readonly mentions: readonly Mention[] };
+  readonly system: {
+    readonly words: string;
+    readonly masked: string;
+    readonly mentions: readonly Mention[];
+  };
 }
 
 /** Replaces each mention by "@kindN", where N is its index in `mentions`. */

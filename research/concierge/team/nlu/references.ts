@@ -1,6 +1,7 @@
 /**
- * Resolves references to other domains: "the same area as the hotel", "for the same group", "near the museum", "from the hotel to the restaurant". The values
- * come only from the committed facts that the caller passes in. Pure.
+ * Resolves references to other domains: "the same area as the hotel", "for the same group", "near
+ * the museum", "from the hotel to the restaurant". The values come only from the committed facts
+ * that the caller passes in. Pure.
  */
 import type { Domain } from "../data/dialogue.ts";
 import { type Facts, factText, knownFact } from "./frame.ts";
@@ -9,7 +10,8 @@ import { mentionAt, type Reading } from "./reading.ts";
 
 const HOTEL_NOUNS =
   "hotels?|guesthouses?|bnbs?|lodgings?|lodge|accommodations?|inn|place (?:i'm|i am|we're|we are) staying|place to stay|stay|room";
-const RESTAURANT_NOUNS = "restaurants?|diner|dinner|lunch|breakfast|brunch|place to (?:eat|dine)|dining|eatery|table|cafe|food|meal";
+const RESTAURANT_NOUNS =
+  "restaurants?|diner|dinner|lunch|breakfast|brunch|place to (?:eat|dine)|dining|eatery|table|cafe|food|meal";
 const ATTRACTION_NOUNS =
   "attractions?|museums?|colleges?|theatres?|cinemas?|galler(?:y|ies)|church|parks?|clubs?|nightclubs?|pools?|swimmingpools?|boats?|architecture|concerthalls?|entertainment|place to (?:go|visit)|places? of interest|sights?";
 
@@ -29,21 +31,30 @@ export function trailOf(facts: Facts): readonly Domain[] {
   return (factText(facts, "trail") ?? "").split(",").filter((name): name is Domain => name !== "");
 }
 
-/** The place that a domain is about: the last one named or offered there, else the user's choice. */
+/**
+ * The place that a domain is about: the last one named or offered there, else the user's choice.
+ */
 export function placeIn(facts: Facts, domain: string): string | undefined {
   return knownFact(facts, `${domain}.offered`) ?? knownFact(facts, `${domain}.name`);
 }
 
 /** A domain's value for a slot: the user's wish, else the value of the domain's place. */
-export function valueIn(reading: Reading, facts: Facts, domain: string, slot: string): string | undefined {
+export function valueIn(
+  reading: Reading,
+  facts: Facts,
+  domain: string,
+  slot: string,
+): string | undefined {
   const place = placeIn(facts, domain);
-  const ofPlace = place === undefined ? undefined : reading.ontology.venues.get(place)?.fields[slot];
+  const ofPlace =
+    place === undefined ? undefined : reading.ontology.venues.get(place)?.fields[slot];
   return knownFact(facts, `${domain}.${slot}`) ?? ofPlace;
 }
 
 /** The domain that a phrase refers to ("as the hotel", "as my dinner reservation"). */
 function domainNamed(phrase: string): Domain | undefined {
-  for (const [domain, nouns] of Object.entries(NOUNS_OF)) if (new RegExp(`\\b(?:${nouns})\\b`).test(phrase)) return domain as Domain;
+  for (const [domain, nouns] of Object.entries(NOUNS_OF))
+    if (new RegExp(`\\b(?:${nouns})\\b`).test(phrase)) return domain as Domain;
   return undefined;
 }
 
@@ -55,11 +66,22 @@ function mentionIn(reading: Reading, phrase: string): Mention | undefined {
 /** The other domains with a value for the slot, latest served first. */
 function donors(own: Domain, slot: string, reading: Reading, facts: Facts): readonly string[] {
   const order = [...trailOf(facts), ...PLACE_DOMAINS, "train"].filter((domain) => domain !== own);
-  return [...new Set(order)].filter((domain) => valueIn(reading, facts, domain, slot) !== undefined);
+  return [...new Set(order)].filter(
+    (domain) => valueIn(reading, facts, domain, slot) !== undefined,
+  );
 }
 
-/** Resolves a reference for a slot: by the name in the phrase, else by the domain in the phrase, else by the domain served last. */
-function resolve(own: Domain, slot: string, phrase: string, reading: Reading, facts: Facts): string | undefined {
+/**
+ * Resolves a reference for a slot: by the name in the phrase, else by the domain in the phrase,
+ * else by the domain served last.
+ */
+function resolve(
+  own: Domain,
+  slot: string,
+  phrase: string,
+  reading: Reading,
+  facts: Facts,
+): string | undefined {
   const mention = mentionIn(reading, phrase);
   if (mention && mention.kind !== own) {
     const value = reading.ontology.venues.get(mention.name)?.fields[slot];
@@ -70,7 +92,8 @@ function resolve(own: Domain, slot: string, phrase: string, reading: Reading, fa
     const value = valueIn(reading, facts, named, slot);
     if (value !== undefined) return value;
   }
-  // "The same area" without anything to compare with means the area already wished for, if there is one.
+  // "The same area" without anything to compare with means the area already wished for, if there is
+  // one.
   if (knownFact(facts, `${own}.${slot}`) !== undefined) return undefined;
   const first = donors(own, slot, reading, facts)[0];
   return first === undefined ? undefined : valueIn(reading, facts, first, slot);
@@ -85,7 +108,12 @@ function after(text: string, match: RegExpExecArray): string {
 const SAME_AREA =
   /\b(?:same|similar|that) (?:general )?(?:area|part|side|location|vicinity|neighbou?rhood|section|region|place)\b|\b(?:near(?:by)?|close(?: by)?(?: to)?|next to|around|within walking distance|walking distance|in the vicinity|not far from|not too far|by(?= (?:the |my |our )?(?:@(?:hotel|rest|attr)|hotel|guesthouse|restaurant|museum|college)))\b(?: the| my| our| that| to| of| from)*(?=.*(?:@(?:hotel|restaurant|attraction)|\b(?:hotel|guesthouse|restaurant|museum|college|attraction|theatre|cinema|park|club|there|it|place)\b))|\bnear ?by\b|\bin that area\b|\bsame (?:area|location)?(?:,)? (?:and|price|as)[^.]*\barea\b/;
 
-export function areaByReference(own: Domain, reading: Reading, facts: Facts, masked: string): string | undefined {
+export function areaByReference(
+  own: Domain,
+  reading: Reading,
+  facts: Facts,
+  masked: string,
+): string | undefined {
   const match = SAME_AREA.exec(masked);
   return match ? resolve(own, "area", after(masked, match), reading, facts) : undefined;
 }
@@ -93,7 +121,12 @@ export function areaByReference(own: Domain, reading: Reading, facts: Facts, mas
 const SAME_PRICE =
   /\b(?:same|similar) (?:general )?(?:price|cost|budget)|\bsame (?:area|location) and (?:the )?(?:same )?price|\bsame [^.]*\bprice ?range/;
 
-export function priceByReference(own: Domain, reading: Reading, facts: Facts, masked: string): string | undefined {
+export function priceByReference(
+  own: Domain,
+  reading: Reading,
+  facts: Facts,
+  masked: string,
+): string | undefined {
   const match = SAME_PRICE.exec(masked);
   return match ? resolve(own, "pricerange", after(masked, match), reading, facts) : undefined;
 }
@@ -101,7 +134,12 @@ export function priceByReference(own: Domain, reading: Reading, facts: Facts, ma
 const SAME_DAY =
   /\b(?:same|that|very) (?:exact )?(?:days?|date|night|evening|afternoon)\b|\bsame (?:people|group|party|number|amount|time)[^.]*\b(?:day|date)\b|\bday (?:of|as|that) (?:the|my|our|i|we)\b/;
 
-export function dayByReference(own: Domain, reading: Reading, facts: Facts, masked: string): string | undefined {
+export function dayByReference(
+  own: Domain,
+  reading: Reading,
+  facts: Facts,
+  masked: string,
+): string | undefined {
   const match = SAME_DAY.exec(masked);
   return match ? resolve(own, "day", after(masked, match), reading, facts) : undefined;
 }
@@ -109,7 +147,12 @@ export function dayByReference(own: Domain, reading: Reading, facts: Facts, mask
 const SAME_PEOPLE =
   /\bsame (?:exact )?(?:\w+ )?(?:people|persons?|group|party|number|amount|size|guests|family|travell?ers)\b|\b(?:whole|entire|our|my) (?:group|party)\b|\ball of us\b|\bfor (?:all|everyone|us all|us)\b|\bus all\b|\bsame (?:day|date|area|time)[^.]*\b(?:people|group|party)\b|\b(?:everyone|everybody)\b|\bsame as (?:the|my|our)\b/;
 
-export function peopleByReference(own: Domain, reading: Reading, facts: Facts, masked: string): string | undefined {
+export function peopleByReference(
+  own: Domain,
+  reading: Reading,
+  facts: Facts,
+  masked: string,
+): string | undefined {
   const match = SAME_PEOPLE.exec(masked);
   return match ? resolve(own, "people", after(masked, match), reading, facts) : undefined;
 }

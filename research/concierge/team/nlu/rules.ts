@@ -1,6 +1,7 @@
 /**
- * Reads what a turn says to one domain from its words, with the ontology and the grammar. Values from other domains come from the conversation's facts.
- * `oracle.ts` does the same from gold acts. Pure.
+ * Reads what a turn says to one domain from its words, with the ontology and the grammar. Values
+ * from other domains come from the conversation's facts. `oracle.ts` does the same from gold acts.
+ * Pure.
  */
 import type { Domain } from "../data/dialogue.ts";
 import type { Tables } from "../data/tables.ts";
@@ -8,7 +9,13 @@ import { domainsOfReading, partFor } from "./domain-of-turn.ts";
 import { ANY, type Facts, type Frame, knownFact } from "./frame.ts";
 import { journeyTimes, taxiJourney, trainRoute } from "./journeys.ts";
 import { mentionAt, type Reading, readTurn } from "./reading.ts";
-import { areaByReference, dayByReference, peopleByReference, priceByReference, trailOf } from "./references.ts";
+import {
+  areaByReference,
+  dayByReference,
+  peopleByReference,
+  priceByReference,
+  trailOf,
+} from "./references.ts";
 import * as slots from "./slots.ts";
 import { findTimes } from "./times.ts";
 
@@ -21,12 +28,24 @@ const REQUESTS: readonly (readonly [string, RegExp])[] = [
   ["price", /\bprice (?!range)|\bprice[.?!,]|\bprice$|\bcosts?\b|\bhow much\b|\bfare\b/],
   ["duration", /\b(?:travel time|duration|how long|journey time|length of)\b/],
   ["trainID", /\btrain (?:id|number)|\bid\b/],
-  ["leaveAt", /\bdeparture time|\bwhat time (?:does|do|will) .*(?:leave|depart)|\bwhen (?:does|do|will) .*(?:leave|depart)/],
-  ["arriveBy", /\barrival time|\bwhat time (?:does|do|will|would) .*(?:arrive|get)|\bwhen (?:does|do|will) .*(?:arrive|get)/],
+  [
+    "leaveAt",
+    /\bdeparture time|\bwhat time (?:does|do|will) .*(?:leave|depart)|\bwhen (?:does|do|will) .*(?:leave|depart)/,
+  ],
+  [
+    "arriveBy",
+    /\barrival time|\bwhat time (?:does|do|will|would) .*(?:arrive|get)|\bwhen (?:does|do|will) .*(?:arrive|get)/,
+  ],
   ["car", /\bcar\b|\bvehicle/],
   ["type", /\bwhat (?:type|kind)\b|\bwhat is the type/],
-  ["area", /\bwhat (?:area|part)|\bwhich (?:area|part)|\bin what area|\btell me the area|\barea (?:is|are) (?:it|they|that)/],
-  ["pricerange", /\b(?:what|the) (?:is the |is their )?price ?range (?:is|of|\?)|\bwhat price ?range/],
+  [
+    "area",
+    /\bwhat (?:area|part)|\bwhich (?:area|part)|\bin what area|\btell me the area|\barea (?:is|are) (?:it|they|that)/,
+  ],
+  [
+    "pricerange",
+    /\b(?:what|the) (?:is the |is their )?price ?range (?:is|of|\?)|\bwhat price ?range/,
+  ],
   ["food", /\b(?:what|which) (?:type|kind|sort) of (?:food|cuisine)|\bfood type\b/],
   ["stars", /\bstar rating\?|\bhow many stars/],
   ["internet", /\b(?:do|does|is|have|if|whether)\b[^.]*\b(?:wifi|internet)\b/],
@@ -48,7 +67,12 @@ interface Draft {
   readonly carried: string[];
 }
 
-function put(draft: Draft, slot: string, said: string | undefined, referred?: () => string | undefined): void {
+function put(
+  draft: Draft,
+  slot: string,
+  said: string | undefined,
+  referred?: () => string | undefined,
+): void {
   if (said !== undefined && said !== ANY) {
     draft.inform[slot] = said;
     return;
@@ -60,11 +84,17 @@ function put(draft: Draft, slot: string, said: string | undefined, referred?: ()
   } else if (said !== undefined) draft.inform[slot] = said;
 }
 
-/** The name of this domain that the turn is about. Names that only locate something else are skipped. */
+/**
+ * The name of this domain that the turn is about. Names that only locate something else are
+ * skipped.
+ */
 function ownName(reading: Reading, domain: Domain, masked: string): string | undefined {
   let name: string | undefined;
   for (const match of masked.matchAll(
-    new RegExp(`(\\b(?:near|close to|from|than|around|by|like|besides) (?:the )?)?@${domain}\\d+`, "g"),
+    new RegExp(
+      `(\\b(?:near|close to|from|than|around|by|like|besides) (?:the )?)?@${domain}\\d+`,
+      "g",
+    ),
   )) {
     if (match[1] === undefined) name = mentionAt(reading, match[0])?.name ?? name;
   }
@@ -72,9 +102,20 @@ function ownName(reading: Reading, domain: Domain, masked: string): string | und
 }
 
 /** "Yes, book it" accepts the offered place, if only one was offered. */
-function acceptedName(domain: Domain, reading: Reading, facts: Facts, agrees: boolean): string | undefined {
+function acceptedName(
+  domain: Domain,
+  reading: Reading,
+  facts: Facts,
+  agrees: boolean,
+): string | undefined {
   if (!agrees) return undefined;
-  const offered = [...new Set(reading.system.mentions.filter((mention) => mention.kind === domain).map((mention) => mention.name))];
+  const offered = [
+    ...new Set(
+      reading.system.mentions
+        .filter((mention) => mention.kind === domain)
+        .map((mention) => mention.name),
+    ),
+  ];
   if (offered.length === 1) return offered[0];
   return offered.length === 0 ? knownFact(facts, `${domain}.offered`) : undefined;
 }
@@ -84,16 +125,26 @@ const DETAILS: ReadonlySet<string> = new Set(["phone", "address", "postcode", "f
 
 type Reader = (draft: Draft, reading: Reading, masked: string, facts: Facts) => void;
 
-function whenAndWho(draft: Draft, domain: Domain, reading: Reading, masked: string, facts: Facts): void {
+function whenAndWho(
+  draft: Draft,
+  domain: Domain,
+  reading: Reading,
+  masked: string,
+  facts: Facts,
+): void {
   const context = { masked, reading };
   put(draft, "day", slots.dayIn(context), () => dayByReference(domain, reading, facts, masked));
-  put(draft, "people", slots.peopleIn(context), () => peopleByReference(domain, reading, facts, masked));
+  put(draft, "people", slots.peopleIn(context), () =>
+    peopleByReference(domain, reading, facts, masked),
+  );
 }
 
 const readHotel: Reader = (draft, reading, masked, facts) => {
   const context = { masked, reading };
   put(draft, "area", slots.areaIn(context), () => areaByReference("hotel", reading, facts, masked));
-  put(draft, "pricerange", slots.priceIn(context), () => priceByReference("hotel", reading, facts, masked));
+  put(draft, "pricerange", slots.priceIn(context), () =>
+    priceByReference("hotel", reading, facts, masked),
+  );
   put(draft, "stars", slots.starsIn(context));
   put(draft, "type", slots.hotelTypeIn(context));
   put(draft, "internet", slots.facilityIn("internet", context));
@@ -104,8 +155,12 @@ const readHotel: Reader = (draft, reading, masked, facts) => {
 
 const readRestaurant: Reader = (draft, reading, masked, facts) => {
   const context = { masked, reading };
-  put(draft, "area", slots.areaIn(context), () => areaByReference("restaurant", reading, facts, masked));
-  put(draft, "pricerange", slots.priceIn(context), () => priceByReference("restaurant", reading, facts, masked));
+  put(draft, "area", slots.areaIn(context), () =>
+    areaByReference("restaurant", reading, facts, masked),
+  );
+  put(draft, "pricerange", slots.priceIn(context), () =>
+    priceByReference("restaurant", reading, facts, masked),
+  );
   put(draft, "food", slots.foodIn(context));
   put(draft, "time", findTimes(masked).at(-1)?.value);
   whenAndWho(draft, "restaurant", reading, masked, facts);
@@ -113,7 +168,9 @@ const readRestaurant: Reader = (draft, reading, masked, facts) => {
 
 const readAttraction: Reader = (draft, reading, masked, facts) => {
   const context = { masked, reading };
-  put(draft, "area", slots.areaIn(context), () => areaByReference("attraction", reading, facts, masked));
+  put(draft, "area", slots.areaIn(context), () =>
+    areaByReference("attraction", reading, facts, masked),
+  );
   put(draft, "type", slots.attractionTypeIn(context));
 };
 
@@ -150,12 +207,19 @@ export interface Words {
 }
 
 /** Reads what a turn says to `domain`. */
-export function readRules(domain: Domain, { userText, lastSystemText }: Words, facts: Facts, tables: Tables): Frame {
+export function readRules(
+  domain: Domain,
+  { userText, lastSystemText }: Words,
+  facts: Facts,
+  tables: Tables,
+): Frame {
   const reading = readTurn(tables, userText, lastSystemText);
   const incumbent = trailOf(facts)[0];
   const { domains } = domainsOfReading(reading, incumbent);
   // If the words say that the turn belongs to another domain, this agent still reads all of it.
-  const masked = domains.includes(domain) ? partFor(reading, domain, domains, incumbent) : reading.masked;
+  const masked = domains.includes(domain)
+    ? partFor(reading, domain, domains, incumbent)
+    : reading.masked;
   const draft: Draft = { inform: {}, carried: [] };
   READERS[domain](draft, reading, masked, facts);
   const book = BOOK.test(masked) && !NOT_BOOK.test(masked);
@@ -163,7 +227,16 @@ export function readRules(domain: Domain, { userText, lastSystemText }: Words, f
   const requests = REQUESTS.flatMap(([slot, pattern]) => (pattern.test(masked) ? [slot] : []));
   const name =
     ownName(reading, domain, masked) ??
-    acceptedName(domain, reading, facts, book || answer === "yes" || requests.some((slot) => DETAILS.has(slot)));
-  if (name !== undefined && (domain === "hotel" || domain === "restaurant" || domain === "attraction")) draft.inform["name"] = name;
+    acceptedName(
+      domain,
+      reading,
+      facts,
+      book || answer === "yes" || requests.some((slot) => DETAILS.has(slot)),
+    );
+  if (
+    name !== undefined &&
+    (domain === "hotel" || domain === "restaurant" || domain === "attraction")
+  )
+    draft.inform["name"] = name;
   return { domain, inform: draft.inform, carried: draft.carried, requests, book, answer };
 }

@@ -1,6 +1,7 @@
 /**
- * Grammar for the slots that a turn names directly: area, price, stars, day, people, nights and so on. References are in `references.ts`, and trains and taxis
- * in `journeys.ts`. Each rule reads the masked text and returns a value in the labels' form, or nothing. Pure.
+ * Grammar for the slots that a turn names directly: area, price, stars, day, people, nights and so
+ * on. References are in `references.ts`, and trains and taxis in `journeys.ts`. Each rule reads the
+ * masked text and returns a value in the labels' form, or nothing. Pure.
  */
 import { ANY } from "./frame.ts";
 import type { Reading } from "./reading.ts";
@@ -21,9 +22,14 @@ const NOT_AREA = /\b(?:north|south) (?:american|african|indian)\b/g;
 
 export function areaIn({ masked, reading }: SlotContext): string | undefined {
   const text = masked.replace(NOT_AREA, "");
-  const said = new RegExp(`\\b(?:in|on|to|at|near|for|of|the|is|be)? ?(?:the )?\\b${AREA_WORD}\\b(?! (?:station|north|b))`).exec(text);
+  const said = new RegExp(
+    `\\b(?:in|on|to|at|near|for|of|the|is|be)? ?(?:the )?\\b${AREA_WORD}\\b(?! (?:station|north|b))`,
+  ).exec(text);
   if (said && !/\bnot (?:in )?(?:the )?$/.test(text.slice(0, said.index))) return said[1];
-  if (/\b(?:downtown|middle of (?:the )?(?:town|city)|heart of (?:the )?(?:town|city))\b/.test(text)) return "centre";
+  if (
+    /\b(?:downtown|middle of (?:the )?(?:town|city)|heart of (?:the )?(?:town|city))\b/.test(text)
+  )
+    return "centre";
   return anyFor("area", /\b(?:area|part|location|side)\b/, text, reading);
 }
 
@@ -32,7 +38,10 @@ export function priceIn({ masked, reading }: SlotContext): string | undefined {
     .replace(/\b(?:not|n't|isn't) (?:be )?(?:too|very|so|that)? ?(?:expensive|pricey)/g, "")
     .replace(/\b(?:than|same) [a-z ]*(?:price|expensive|cheap)/g, "")
     .replace(/\breasonable time/g, "");
-  return priceRangeOf(text) ?? anyFor("pricerange", /\bprices?\b|\bcost\b|\bbudget\b|\bprice ?range/, text, reading);
+  return (
+    priceRangeOf(text) ??
+    anyFor("pricerange", /\bprices?\b|\bcost\b|\bbudget\b|\bprice ?range/, text, reading)
+  );
 }
 
 export function starsIn({ masked, reading }: SlotContext): string | undefined {
@@ -55,14 +64,17 @@ export function starsIn({ masked, reading }: SlotContext): string | undefined {
 /** A number that is the whole answer. */
 export function bareNumber(masked: string): string | undefined {
   const rest = masked.replace(LITTLE, "");
-  const said = new RegExp(`^(${NUMBER})\\b(?![: ]?\\d)(?! ?(?:star|pound|am|pm|o'clock|min))`).exec(rest);
+  const said = new RegExp(`^(${NUMBER})\\b(?![: ]?\\d)(?! ?(?:star|pound|am|pm|o'clock|min))`).exec(
+    rest,
+  );
   return said?.[1] === undefined ? undefined : numberOf(said[1]);
 }
 
 const PERSON =
   "(?:people|person|persons|peoples|guests?|adults?|ppl|passengers?|travell?ers|diners?|of us|in (?:our|my|the) (?:party|group)|tickets?|seats?|friends|individuals|men|women|total people|occupants)";
 
-const ONE_PERSON = /\bone (?:person|ticket|seat|adult|guest|people)|for (?:just |only )?one(?: please| on| at| starting| for|,| ?\.|$)/;
+const ONE_PERSON =
+  /\bone (?:person|ticket|seat|adult|guest|people)|for (?:just |only )?one(?: please| on| at| starting| for|,| ?\.|$)/;
 
 export function peopleIn({ masked, reading }: SlotContext): string | undefined {
   const more = new RegExp(
@@ -79,8 +91,10 @@ export function peopleIn({ masked, reading }: SlotContext): string | undefined {
       `\\b(?:for|with) (?:the |all |just |only )?(${NUMBER})\\b(?! ?(?:night|day|star|o'clock|am\\b|pm\\b|pound|hour|min|of (?:the|those|these)|more night))(?![:.]?\\d)`,
     ).exec(masked) ??
     new RegExp(`\\bpeople(?: is| are|:|,)? (${NUMBER})\\b`).exec(masked);
-  // "For one" may mean one of the places. It means one person only if a person is mentioned or nothing but a time follows.
-  if (said?.[1] !== undefined && (said[1] !== "one" || ONE_PERSON.test(masked))) return numberOf(said[1]);
+  // "For one" may mean one of the places. It means one person only if a person is mentioned or
+  // nothing but a time follows.
+  if (said?.[1] !== undefined && (said[1] !== "one" || ONE_PERSON.test(masked)))
+    return numberOf(said[1]);
   if (
     /\b(?:just|only) (?:for )?(?:me|myself)\b|\bby myself\b|\balone\b|\bfor myself\b|\bsolo\b|\bjust the one of\b|\bfor me only\b|\bsingle (?:person|ticket)\b|\b(?:a|one) (?:table|seat|ticket) for me\b/.test(
       masked,
@@ -98,8 +112,12 @@ export function peopleIn({ masked, reading }: SlotContext): string | undefined {
 
 export function stayIn({ masked, reading }: SlotContext): string | undefined {
   const said =
-    new RegExp(`\\b(${NUMBER}) (?:\\w+ )?(?:nights?|days?)\\b(?! (?:before|after|later))`).exec(masked) ??
-    new RegExp(`\\b(?:stay|nights?)(?: of| for| is)? (${NUMBER})\\b(?! (?:people|person|guest|of us|adult))`).exec(masked);
+    new RegExp(`\\b(${NUMBER}) (?:\\w+ )?(?:nights?|days?)\\b(?! (?:before|after|later))`).exec(
+      masked,
+    ) ??
+    new RegExp(
+      `\\b(?:stay|nights?)(?: of| for| is)? (${NUMBER})\\b(?! (?:people|person|guest|of us|adult))`,
+    ).exec(masked);
   if (said?.[1] !== undefined) return numberOf(said[1]);
   if (/\b(?:a|single|just the|the) night\b(?! ?club)/.test(masked)) return "1";
   if (/\b(?:for|a) (?:a )?week\b/.test(masked)) return "7";
@@ -110,10 +128,18 @@ export function dayIn({ masked }: SlotContext): string | undefined {
   return dayOf(masked);
 }
 
-const FACILITY: Readonly<Record<"internet" | "parking", RegExp>> = { internet: /\b(?:wifi|internet)\b/, parking: /\bparking\b/ };
+const FACILITY: Readonly<Record<"internet" | "parking", RegExp>> = {
+  internet: /\b(?:wifi|internet)\b/,
+  parking: /\bparking\b/,
+};
 
-/** Whether the user wants a facility. A question whether a place has it is a request, not a wish. */
-export function facilityIn(slot: "internet" | "parking", { masked, reading }: SlotContext): string | undefined {
+/**
+ * Whether the user wants a facility. A question whether a place has it is a request, not a wish.
+ */
+export function facilityIn(
+  slot: "internet" | "parking",
+  { masked, reading }: SlotContext,
+): string | undefined {
   for (const sentence of masked.split(/(?<=[.!?])\s+|\bbut\b|\bas long as\b/)) {
     if (!FACILITY[slot].test(sentence)) continue;
     if (
@@ -122,7 +148,12 @@ export function facilityIn(slot: "internet" | "parking", { masked, reading }: Sl
       )
     )
       return ANY;
-    if (new RegExp(`\\b(?:don't|do not|doesn't|not|no|without|won't)\\b[^,]*${FACILITY[slot].source}`).test(sentence)) return "no";
+    if (
+      new RegExp(
+        `\\b(?:don't|do not|doesn't|not|no|without|won't)\\b[^,]*${FACILITY[slot].source}`,
+      ).test(sentence)
+    )
+      return "no";
     if (
       /^(?:.*\b)?(?:do(?:es)? (?:they|it|that|the|this|either|any of)|is there|whether|if (?:they|it|that|the)|have free)\b.*/.test(
         sentence,
@@ -133,15 +164,26 @@ export function facilityIn(slot: "internet" | "parking", { masked, reading }: Sl
     return "yes";
   }
   if (reading.asked.has(slot)) {
-    if (/^(?:no preference|it doesn't matter|doesn't matter|i don't care|no ,? ?i don't care)/.test(masked)) return ANY;
+    if (
+      /^(?:no preference|it doesn't matter|doesn't matter|i don't care|no ,? ?i don't care)/.test(
+        masked,
+      )
+    )
+      return ANY;
     if (/^(?:yes|yeah|yep|please|that would)\b/.test(masked)) return "yes";
   }
   return undefined;
 }
 
 export function hotelTypeIn({ masked, reading }: SlotContext): string | undefined {
-  const text = masked.replace(/\b(?:not|n't want|no|than|rather than|instead of)(?: a| any)? (?:hotels?|guesthouses?)\b/g, "");
-  if (/\bguesthouses?\b|\bbnbs?\b/.test(text) && !/\b(?:hotels? or (?:a )?guesthouses?|guesthouses? or (?:a )?hotels?)\b/.test(text))
+  const text = masked.replace(
+    /\b(?:not|n't want|no|than|rather than|instead of)(?: a| any)? (?:hotels?|guesthouses?)\b/g,
+    "",
+  );
+  if (
+    /\bguesthouses?\b|\bbnbs?\b/.test(text) &&
+    !/\b(?:hotels? or (?:a )?guesthouses?|guesthouses? or (?:a )?hotels?)\b/.test(text)
+  )
     return "guesthouse";
   if (
     /\b(?:be|is|type of|in|want|prefer|like|need|them|of type|rather have|for) (?:an? |the )?(?:actual |real )?hotels?(?! (?:and|in|or guesthouse))\b/.test(
@@ -153,7 +195,12 @@ export function hotelTypeIn({ masked, reading }: SlotContext): string | undefine
   )
     return "hotel";
   if (reading.asked.has("type") && /\bhotels?\b/.test(text)) return "hotel";
-  return anyFor("type", /\b(?:type|kind) of (?:hotel|lodging|place|accommodation)|\bhotel or guesthouse/, masked, reading);
+  return anyFor(
+    "type",
+    /\b(?:type|kind) of (?:hotel|lodging|place|accommodation)|\bhotel or guesthouse/,
+    masked,
+    reading,
+  );
 }
 
 const ATTRACTION_TYPES: readonly (readonly [string, RegExp])[] = [
@@ -182,7 +229,9 @@ export function attractionTypeIn({ masked, reading }: SlotContext): string | und
   return anyFor("type", /\b(?:type|kind|sort)\b|\battraction type/, masked, reading);
 }
 
-/** Cuisines that people ask for, even if no table has them: a wish still counts if it can't be met. */
+/**
+ * Cuisines that people ask for, even if no table has them: a wish still counts if it can't be met.
+ */
 const SINGLE_CUISINES: ReadonlySet<string> = new Set(
   "afghan african american arabic argentinian asian australasian australian austrian barbeque basque belgian brazilian british cantonese caribbean catalan corsican creole crossover cuban danish english eritrean european french fusion gastropub german greek halal hungarian indian indonesian international irish italian jamaican japanese korean kosher lebanese malaysian mediterranean mexican moroccan muslim panasian persian peruvian polish polynesian portuguese russian scandinavian scottish seafood sichuan singaporean spanish steakhouse swedish swiss thai turkish tuscan ukrainian vegan vegetarian venetian vietnamese welsh".split(
     " ",
@@ -225,16 +274,26 @@ export function foodIn({ masked, reading }: SlotContext): string | undefined {
 const ANYTHING =
   /\b(?:does(?:n't| not) (?:really |necessarily )?matter|don't (?:really )?(?:care|mind)|do not (?:really )?(?:care|mind)|no (?:particular |real |specific )?preference|(?:don't|do not|not) (?:really )?have (?:an?|any) (?:\w+ )?preference|not really|any (?:will|would|is|one|of)|not (?:picky|particular|important|fussy)|don't (?:really )?have (?:a|any) (?:particular |specific |real )?preference|do not have (?:a|any) preference|whatever|whichever|any(?:thing|where)?(?: (?:is|will|would be))? (?:fine|do|works|good|okay|ok)|surprise me|up to you|anywhere|no preferences|anything|open to (?:any|all)|either (?:one|is|would|will)?|flexible|isn't important|n't important|any kind|any type|all)\b/;
 
-/** "Anything will do" for a slot: either the text names the slot, or it answers a question for this slot only. */
-export function anyFor(slot: string, name: RegExp, text: string, reading: Reading): string | undefined {
+/**
+ * "Anything will do" for a slot: either the text names the slot, or it answers a question for this
+ * slot only.
+ */
+export function anyFor(
+  slot: string,
+  name: RegExp,
+  text: string,
+  reading: Reading,
+): string | undefined {
   for (const clause of text.split(/[.!?;,]|\bbut\b/)) {
     if (!name.test(clause)) continue;
     const any = new RegExp(`\\bany (?:\\w+ )?(?:${name.source})`);
     if (ANYTHING.test(clause) || any.test(clause)) return ANY;
   }
   if (!reading.asked.has(slot)) return undefined;
-  const first = text.split(/[.!?]|\bbut\b|\bas long as\b|\band (?:it|i)\b|\bi would\b|\bi'd\b/)[0] ?? "";
-  const named = /\b(?:area|part of town|price|star|food|type|parking|internet|wifi|time|day)\b/.test(first);
+  const first =
+    text.split(/[.!?]|\bbut\b|\bas long as\b|\band (?:it|i)\b|\bi would\b|\bi'd\b/)[0] ?? "";
+  const named =
+    /\b(?:area|part of town|price|star|food|type|parking|internet|wifi|time|day)\b/.test(first);
   return !named && ANYTHING.test(first) ? ANY : undefined;
 }
 
@@ -243,6 +302,9 @@ export function departmentIn({ words, ontology }: Reading): string | undefined {
   for (const department of ontology.departments)
     if (words.includes(department) && department.length > (best?.length ?? 0)) best = department;
   return (
-    best ?? (/\bemergency\b/.test(words) && ontology.departments.includes("emergency department") ? "emergency department" : undefined)
+    best ??
+    (/\bemergency\b/.test(words) && ontology.departments.includes("emergency department")
+      ? "emergency department"
+      : undefined)
   );
 }

@@ -1,6 +1,7 @@
 /**
- * Normalises text: lower case, joined contractions, British spelling, and one spelling each for "guest house", "bed and breakfast" and "wifi". Table names and
- * users' sentences must both go through it, or names would not be found. Pure, linear in the length of the text.
+ * Normalises text: lower case, joined contractions, British spelling, and one spelling each for
+ * "guest house", "bed and breakfast" and "wifi". Table names and users' sentences must both go
+ * through it, or names would not be found. Pure, linear in the length of the text.
  */
 
 /** Longer texts are cut, because a pasted book must not block an agent's thread. */
@@ -39,7 +40,12 @@ const SPELLINGS: readonly string[] =
 /** Corrects one typing error in such a word ("restuarant"). */
 function mendSpelling(word: string): string {
   for (const noun of SPELLINGS)
-    if (noun[0] === word[0] && word !== noun && word !== `${noun}s` && nearlyEqual(noun, word.endsWith("s") ? word.slice(0, -1) : word))
+    if (
+      noun[0] === word[0] &&
+      word !== noun &&
+      word !== `${noun}s` &&
+      nearlyEqual(noun, word.endsWith("s") ? word.slice(0, -1) : word)
+    )
       return noun;
   return word;
 }
@@ -79,8 +85,9 @@ export function numberOf(word: string): string | undefined {
 }
 
 /**
- * Whether two words differ by one typing error: a letter added, lost or changed, or two neighbours swapped. Words under five letters must be equal, because too
- * many real words differ by one letter there.
+ * Whether two words differ by one typing error: a letter added, lost or changed, or two neighbours
+ * swapped. Words under five letters must be equal, because too many real words differ by one letter
+ * there.
  */
 export function nearlyEqual(a: string, b: string): boolean {
   if (a === b) return true;

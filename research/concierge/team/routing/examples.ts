@@ -1,7 +1,8 @@
 /**
- * Typical requests for each agent, in the project's own sentences. The router turns them into vectors, by which it finds the agent for a text. They are
- * short on purpose: "I need a …" would match every wish, "taxi, please" matches only taxis. The most common requests of a domain appear in several sentences,
- * because the score uses several nearest examples. None is from a data set.
+ * Typical requests for each agent, in the project's own sentences. The router turns them into
+ * vectors, by which it finds the agent for a text. They are short on purpose: "I need a …" would
+ * match every wish, "taxi, please" matches only taxis. The most common requests of a domain appear
+ * in several sentences, because the score uses several nearest examples. None is from a data set.
  */
 import type { Domain } from "../data/dialogue.ts";
 

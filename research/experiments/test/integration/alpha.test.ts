@@ -26,9 +26,13 @@ interface Ended {
 }
 
 function alpha(args: readonly string[]): Promise<Ended> {
-  const child = spawn(process.execPath, [join(REPOSITORY_ROOT, "research/experiments/main.ts"), "alpha", ...args, "--out", folder], {
-    cwd: folder,
-  });
+  const child = spawn(
+    process.execPath,
+    [join(REPOSITORY_ROOT, "research/experiments/main.ts"), "alpha", ...args, "--out", folder],
+    {
+      cwd: folder,
+    },
+  );
   running.add(child);
   let [stdout, stderr] = ["", ""];
   child.stdout.setEncoding("utf8").on("data", (text: string) => {
@@ -55,7 +59,8 @@ test("the quick profile passes all checks, and a second run gives the same outpu
   expect(result.summary.sentence).toContain("1/(2L)");
   const rows = readRows(join(folder, result.raw));
   expect(rows).toHaveLength(result.rows);
-  for (const row of rows) expect(row).toMatchObject({ model: "none", where: "core", clock: "virtual" });
+  for (const row of rows)
+    expect(row).toMatchObject({ model: "none", where: "core", clock: "virtual" });
   expect(readFileSync(join(folder, "alpha.svg"), "utf8")).toContain("2/L");
   // All rows exist, so nothing runs again and the output is the same.
   const again = await alpha(["--quick", "--json"]);

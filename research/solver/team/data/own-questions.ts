@@ -1,4 +1,7 @@
-/** The project's own questions, for tests and for runs without recordings: at least two of each kind that a tool can answer. */
+/**
+ * The project's own questions, for tests and for runs without recordings: at least two of each kind
+ * that a tool can answer.
+ */
 import type { Kind } from "../questions/kinds.ts";
 import type { Question } from "../questions/question.ts";
 
@@ -22,22 +25,58 @@ const WRITTEN: readonly Written[] = [
   ["multistep_arithmetic", "(7 - (2 - -3) * (1 + 1)) =", "-3"],
   ["multistep_arithmetic", "((0 * 8 - 0) - (3 - 3)) =", "0"],
   ["multistep_arithmetic", "((9 - 4 - 2) * (-1 * -7)) =", "21"],
-  ["word_sorting", "Sort the following words alphabetically: List: river oven apple", "apple oven river"],
-  ["word_sorting", "Sort the following words alphabetically: List: stone stoneware stony", "stone stoneware stony"],
+  [
+    "word_sorting",
+    "Sort the following words alphabetically: List: river oven apple",
+    "apple oven river",
+  ],
+  [
+    "word_sorting",
+    "Sort the following words alphabetically: List: stone stoneware stony",
+    "stone stoneware stony",
+  ],
   ["word_sorting", "Sort the following words alphabetically: List: zinc quartz", "quartz zinc"],
-  ["word_sorting", "Sort the following words alphabetically: List: lemon lamp limb lark", "lamp lark lemon limb"],
-  ["dyck_languages", "Complete the rest of the sequence, making sure that the parentheses are closed properly. Input: ( [ ] { <", "> } )"],
-  ["dyck_languages", "Complete the rest of the sequence, making sure that the parentheses are closed properly. Input: [ [ ( ) ]", "]"],
+  [
+    "word_sorting",
+    "Sort the following words alphabetically: List: lemon lamp limb lark",
+    "lamp lark lemon limb",
+  ],
+  [
+    "dyck_languages",
+    "Complete the rest of the sequence, making sure that the parentheses are closed properly. Input: ( [ ] { <",
+    "> } )",
+  ],
+  [
+    "dyck_languages",
+    "Complete the rest of the sequence, making sure that the parentheses are closed properly. Input: [ [ ( ) ]",
+    "]",
+  ],
   ["navigate", `${RETURN} Take 3 steps. Turn around. Take 3 steps.${YES_NO}`, "Yes"],
-  ["navigate", `${RETURN} Always face forward. Take 2 steps left. Take 2 steps forward. Take 2 steps right.${YES_NO}`, "No"],
-  ["navigate", `${RETURN} Take 4 steps. Turn left. Take 1 step. Turn right. Take 4 steps.${YES_NO}`, "No"],
+  [
+    "navigate",
+    `${RETURN} Always face forward. Take 2 steps left. Take 2 steps forward. Take 2 steps right.${YES_NO}`,
+    "No",
+  ],
+  [
+    "navigate",
+    `${RETURN} Take 4 steps. Turn left. Take 1 step. Turn right. Take 4 steps.${YES_NO}`,
+    "No",
+  ],
   [
     "navigate",
     `${RETURN} Always face forward. Take 5 steps backward. Take 1 step right. Take 5 steps forward. Take 1 step left.${YES_NO}`,
     "Yes",
   ],
-  ["web_of_lies", "Question: Ivo lies. Mara says Ivo lies. Kim says Mara lies. Does Kim tell the truth?", "No"],
-  ["web_of_lies", "Question: Lou tells the truth. Ned says Lou lies. Oda says Ned lies. Does Oda tell the truth?", "Yes"],
+  [
+    "web_of_lies",
+    "Question: Ivo lies. Mara says Ivo lies. Kim says Mara lies. Does Kim tell the truth?",
+    "No",
+  ],
+  [
+    "web_of_lies",
+    "Question: Lou tells the truth. Ned says Lou lies. Oda says Ned lies. Does Oda tell the truth?",
+    "Yes",
+  ],
   [
     "tracking_shuffled_objects",
     `Alice, Bob, and Claire are on the same team. At the start of the match, they are each assigned to a position: Alice is playing keeper, Bob is playing striker, and Claire is playing left back.\nAs the game progresses, pairs of players occasionally swap positions. First, Claire and Alice trade positions. Then, Claire and Bob trade positions. At the end of the match, Bob is playing${lettered("left back", "keeper", "striker")}`,
@@ -48,10 +87,22 @@ const WRITTEN: readonly Written[] = [
     `Alice, Bob, and Claire are at a fair. At the start, they each have a prize: Alice has a blue kite, Bob has a red kite, and Claire has a tin drum.\nAs the day goes on, they swap. First, Alice and Bob swap prizes. Then, Bob and Claire swap prizes. Finally, Claire and Alice swap prizes. At the end of the day, Alice has the${lettered("blue kite", "red kite", "tin drum")}`,
     "(A)",
   ],
-  ["object_counting", "I have two plums, a violin, a head of cabbage, and three pears. How many fruits do I have?", "5"],
+  [
+    "object_counting",
+    "I have two plums, a violin, a head of cabbage, and three pears. How many fruits do I have?",
+    "5",
+  ],
   ["object_counting", "I have a table, four knives, and an owl. How many objects do I have?", "6"],
-  ["object_counting", "I have a goat, two mice, a flute, and a wolf. How many animals do I have?", "4"],
-  ["object_counting", "I have a harp, two drums, a stalk of celery, and a trumpet. How many musical instruments do I have?", "4"],
+  [
+    "object_counting",
+    "I have a goat, two mice, a flute, and a wolf. How many animals do I have?",
+    "4",
+  ],
+  [
+    "object_counting",
+    "I have a harp, two drums, a stalk of celery, and a trumpet. How many musical instruments do I have?",
+    "4",
+  ],
   [
     "logical_deduction",
     `${ROW} In a race, there were three runners: Ida, Jon, and Kai. Kai finished below Ida. Jon finished above Ida.${lettered("Ida finished first", "Jon finished first", "Kai finished first")}`,
@@ -73,7 +124,11 @@ const WRITTEN: readonly Written[] = [
     "(C)",
   ],
   ["hyperbaton", `${ORDER}${lettered("wooden small old box", "small old wooden box")}`, "(B)"],
-  ["hyperbaton", `${ORDER}${lettered("lovely round green Greek vase", "green lovely Greek round vase")}`, "(A)"],
+  [
+    "hyperbaton",
+    `${ORDER}${lettered("lovely round green Greek vase", "green lovely Greek round vase")}`,
+    "(A)",
+  ],
   [
     "geometric_shapes",
     `This SVG path element <path d="M 0.00,0.00 L 4.00,0.00 L 2.00,3.00 L 0.00,0.00"/> draws a${lettered("circle", "kite", "pentagon", "rectangle", "triangle")}`,

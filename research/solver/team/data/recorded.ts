@@ -1,6 +1,7 @@
 /**
- * Reads recordings: BIG-Bench Hard with the direct and the chain-of-thought answers of code-davinci-002, and GSM8K with the answers of six systems. Each
- * recorded system becomes an agent whose name says that it is replayed.
+ * Reads recordings: BIG-Bench Hard with the direct and the chain-of-thought answers of
+ * code-davinci-002, and GSM8K with the answers of six systems. Each recorded system becomes an
+ * agent whose name says that it is replayed.
  */
 import { UsageError } from "../../../shared/usage-error.ts";
 import { finalNumber } from "../questions/final-number.ts";
@@ -12,7 +13,8 @@ export class DataFormatError extends UsageError {
 }
 
 /** The name of the agent that replays a system: `codex-cot-replayed`. Names can't contain dots. */
-export const replayingAgent = (system: string): string => `${system.replace(/[^A-Za-z0-9_-]/g, "-")}-replayed`;
+export const replayingAgent = (system: string): string =>
+  `${system.replace(/[^A-Za-z0-9_-]/g, "-")}-replayed`;
 
 export const BBH_SYSTEMS: readonly string[] = ["codex-direct", "codex-cot"];
 export const GSM8K_SYSTEMS: readonly string[] = [
@@ -26,7 +28,8 @@ export const GSM8K_SYSTEMS: readonly string[] = [
 
 type Row = Readonly<Record<string, unknown>>;
 
-const isRow = (value: unknown): value is Row => typeof value === "object" && value !== null && !Array.isArray(value);
+const isRow = (value: unknown): value is Row =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
 function textIn(row: Row, field: string): string {
   const value = row[field];
@@ -35,7 +38,11 @@ function textIn(row: Row, field: string): string {
 }
 
 /** What each system said, by system name, from one field of its record. */
-function saidIn(row: Row, systems: string, field: string): readonly (readonly [system: string, said: string])[] {
+function saidIn(
+  row: Row,
+  systems: string,
+  field: string,
+): readonly (readonly [system: string, said: string])[] {
   const records = row[systems];
   if (!isRow(records)) throw new DataFormatError(`"${systems}" is not an object`);
   return Object.entries(records).map(([system, record]) => {
@@ -45,7 +52,11 @@ function saidIn(row: Row, systems: string, field: string): readonly (readonly [s
 }
 
 /** Parses one JSON object per line. Errors name the line's number. */
-function parseLines(text: string, name: string, parse: (row: Row) => Question): readonly Question[] {
+function parseLines(
+  text: string,
+  name: string,
+  parse: (row: Row) => Question,
+): readonly Question[] {
   return text.split("\n").flatMap((line, i): readonly Question[] => {
     if (line.trim() === "") return [];
     try {
@@ -53,15 +64,22 @@ function parseLines(text: string, name: string, parse: (row: Row) => Question): 
       if (!isRow(row)) throw new DataFormatError("not an object");
       return [parse(row)];
     } catch (error) {
-      throw new DataFormatError(`${name}, line ${i + 1}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+      throw new DataFormatError(
+        `${name}, line ${i + 1}: ${error instanceof Error ? error.message : String(error)}`,
+        { cause: error },
+      );
     }
   });
 }
 
 /** Drops empty answers, because they count as none. */
-function answersBy(entries: readonly (readonly [system: string, answer: string | undefined])[]): Readonly<Record<string, string>> {
+function answersBy(
+  entries: readonly (readonly [system: string, answer: string | undefined])[],
+): Readonly<Record<string, string>> {
   return Object.fromEntries(
-    entries.flatMap(([system, answer]) => (answer === undefined || answer.trim() === "" ? [] : [[replayingAgent(system), answer]])),
+    entries.flatMap(([system, answer]) =>
+      answer === undefined || answer.trim() === "" ? [] : [[replayingAgent(system), answer]],
+    ),
   );
 }
 
@@ -84,7 +102,9 @@ export function parseGsm8k(text: string, name: string): readonly Question[] {
       text: textIn(row, "question"),
       kind: "word_problem",
       gold,
-      recorded: answersBy(saidIn(row, "answers", "text").map(([system, said]) => [system, finalNumber(said)])),
+      recorded: answersBy(
+        saidIn(row, "answers", "text").map(([system, said]) => [system, finalNumber(said)]),
+      ),
     };
   });
 }

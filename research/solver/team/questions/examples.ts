@@ -1,4 +1,7 @@
-/** Typical questions of each kind, in the project's own words. The reader assigns a question to the kind with the nearest examples. */
+/**
+ * Typical questions of each kind, in the project's own words. The reader assigns a question to the
+ * kind with the nearest examples.
+ */
 import type { Kind } from "./kinds.ts";
 
 export const KIND_EXAMPLES: Readonly<Record<Kind, readonly string[]>> = {
@@ -45,7 +48,11 @@ export const KIND_EXAMPLES: Readonly<Record<Kind, readonly string[]>> = {
     "Find a movie similar to Alien, The Matrix, Titanic, Gladiator: (A) Jaws (B) Clue",
     "Which movie is similar to Toy Story, Heat, Rocky?",
   ],
-  multistep_arithmetic: ["((3 + -2 * 4) * (7 - 9 - -1)) =", "((-5 * -6 - 2 - 8) + (1 * 0 + 4 * 4)) =", "((8 + 9) - (0 - 3 * -3 + 5)) ="],
+  multistep_arithmetic: [
+    "((3 + -2 * 4) * (7 - 9 - -1)) =",
+    "((-5 * -6 - 2 - 8) + (1 * 0 + 4 * 4)) =",
+    "((8 + 9) - (0 - 3 * -3 + 5)) =",
+  ],
   navigate: [
     "If you follow these instructions, do you return to the starting point? Take 3 steps. Turn left. Take 2 steps. Turn around.",
     "If you follow these instructions, do you return to the starting point? Always face forward. Take 4 steps right. Take 4 steps left. Take 1 step backward.",

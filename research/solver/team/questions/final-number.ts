@@ -1,4 +1,7 @@
-/** Finds the final number of a worked answer: the one after "####" or "A:" if there is such a mark, else the last number. */
+/**
+ * Finds the final number of a worked answer: the one after "####" or "A:" if there is such a mark,
+ * else the last number.
+ */
 
 const NUMBER = String.raw`-?\$?\d[\d,]*(?:\.\d+)?`;
 const MARKED: RegExp = new RegExp(String.raw`(?:####|^A:)\s*(${NUMBER})`, "gm");

@@ -1,5 +1,6 @@
 /**
- * The kinds of questions, which are the team's skills. Variants of a puzzle with three, five or seven objects are one kind, because they need the same skill.
+ * The kinds of questions, which are the team's skills. Variants of a puzzle with three, five or
+ * seven objects are one kind, because they need the same skill.
  */
 export const KINDS = [
   "boolean_expressions",
@@ -32,7 +33,10 @@ export type Kind = (typeof KINDS)[number];
 
 export const isKind = (text: string): text is Kind => (KINDS as readonly string[]).includes(text);
 
-/** The kind of a BIG-Bench Hard task, by its name: `logical_deduction_five_objects`, `multistep_arithmetic_two`. */
+/**
+ * The kind of a BIG-Bench Hard task, by its name: `logical_deduction_five_objects`,
+ * `multistep_arithmetic_two`.
+ */
 export function kindOfTask(task: string): Kind {
   const kind = task.replace(/_(three|five|seven)_objects$/, "").replace(/_two$/, "");
   if (!isKind(kind)) throw new Error(`unknown kind of question "${task}"`);

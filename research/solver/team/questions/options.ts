@@ -6,7 +6,10 @@ export interface Option {
 }
 
 /** Splits a question into its text and its choices. */
-export function splitOptions(text: string): { readonly body: string; readonly options: readonly Option[] } {
+export function splitOptions(text: string): {
+  readonly body: string;
+  readonly options: readonly Option[];
+} {
   const [body = "", list = ""] = text.split(/\n\s*Options:\s*\n/, 2);
   const options = list.split("\n").flatMap((line): readonly Option[] => {
     const lettered = /^\s*(\([A-Z]\))\s*(.*?)\s*$/.exec(line);
@@ -18,7 +21,10 @@ export function splitOptions(text: string): { readonly body: string; readonly op
 }
 
 /** The only choice that fits. Undefined if none or several do, because tools must not guess. */
-export function onlyOption(options: readonly Option[], fits: (text: string) => boolean): string | undefined {
+export function onlyOption(
+  options: readonly Option[],
+  fits: (text: string) => boolean,
+): string | undefined {
   const found = options.filter((option) => fits(option.text));
   return found.length === 1 ? found[0]?.answer : undefined;
 }

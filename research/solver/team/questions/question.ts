@@ -1,4 +1,7 @@
-/** A question in the runner. Agents only get `text`. `gold` is for feedback on the learning half and for the scores. */
+/**
+ * A question in the runner. Agents only get `text`. `gold` is for feedback on the learning half and
+ * for the scores.
+ */
 import type { Kind } from "./kinds.ts";
 
 export interface Question {
@@ -7,7 +10,10 @@ export interface Question {
   /** The kind according to the data set. The team derives the kind from the text instead. */
   readonly kind: Kind;
   readonly gold: string;
-  /** The final answers of recorded systems, by the name of the replaying agent. Systems without an answer are missing. */
+  /**
+   * The final answers of recorded systems, by the name of the replaying agent. Systems without an
+   * answer are missing.
+   */
   readonly recorded: Readonly<Record<string, string>>;
 }
 

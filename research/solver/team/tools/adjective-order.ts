@@ -1,6 +1,7 @@
 /**
- * Chooses the sentence with the usual order of adjectives: opinion, size, age, shape, colour, origin, material, purpose. Unknown words are skipped. If no
- * choice or several fit, there is no answer.
+ * Chooses the sentence with the usual order of adjectives: opinion, size, age, shape, colour,
+ * origin, material, purpose. Unknown words are skipped. If no choice or several fit, there is no
+ * answer.
  */
 import { splitOptions } from "../questions/options.ts";
 
@@ -13,7 +14,9 @@ const RANKS: readonly ReadonlySet<string>[] = [
   words(
     "big small large little tiny huge enormous massive giant gigantic midsize medium medium-size normal-size tall short long wide thin great-big colossal minuscule",
   ),
-  words("old new ancient young brand-new old-fashioned archaic modern antique elderly recent aged vintage contemporary"),
+  words(
+    "old new ancient young brand-new old-fashioned archaic modern antique elderly recent aged vintage contemporary",
+  ),
   words(
     "round square circular rectangular triangular spherical oval flat pyramidal prismlike cubical conical cylindrical pentagonal hexagonal octagonal spiral curved straight",
   ),
@@ -38,7 +41,10 @@ function ranksOf(word: string): readonly number[] {
   return word.endsWith("ing") ? [PURPOSE] : [];
 }
 
-/** Whether the words can have ranks that never decrease. Each word takes the smallest possible rank, which leaves the most room for the next ones. */
+/**
+ * Whether the words can have ranks that never decrease. Each word takes the smallest possible rank,
+ * which leaves the most room for the next ones.
+ */
 function isOrdered(phrase: readonly string[]): boolean {
   let reached = 0;
   for (const word of phrase) {
@@ -52,6 +58,8 @@ function isOrdered(phrase: readonly string[]): boolean {
 
 export function orderedAdjectives(text: string): string | undefined {
   // The last word is the noun.
-  const ordered = splitOptions(text).options.filter((option) => isOrdered(option.text.split(/\s+/).slice(0, -1)));
+  const ordered = splitOptions(text).options.filter((option) =>
+    isOrdered(option.text.split(/\s+/).slice(0, -1)),
+  );
   return ordered.length === 1 ? ordered[0]?.answer : undefined;
 }

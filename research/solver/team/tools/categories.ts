@@ -1,4 +1,7 @@
-/** Common things by category, for questions such as how many fruits there are. Things that are not listed are never guessed. */
+/**
+ * Common things by category, for questions such as how many fruits there are. Things that are not
+ * listed are never guessed.
+ */
 export const CATEGORIES: Readonly<Record<string, ReadonlySet<string>>> = {
   fruit: new Set(
     "apple apricot avocado banana blackberry blackcurrant blueberry cantaloupe cherry clementine coconut cranberry currant date fig gooseberry grape grapefruit guava kiwi lemon lime lychee mandarin mango melon mulberry nectarine orange papaya peach pear persimmon pineapple plum pomegranate quince raspberry strawberry tangerine watermelon".split(
@@ -21,7 +24,9 @@ export const CATEGORIES: Readonly<Record<string, ReadonlySet<string>>> = {
     ),
   ),
   furniture: new Set(
-    "armchair bed bench bookcase bookshelf cabinet chair couch cupboard desk dresser ottoman shelf sofa stool table wardrobe".split(" "),
+    "armchair bed bench bookcase bookshelf cabinet chair couch cupboard desk dresser ottoman shelf sofa stool table wardrobe".split(
+      " ",
+    ),
   ),
   appliance: new Set(
     "blender cooker dishwasher dryer fan fridge heater iron kettle lamp microwave oven refrigerator stove television toaster vacuum".split(
@@ -29,6 +34,8 @@ export const CATEGORIES: Readonly<Record<string, ReadonlySet<string>>> = {
     ),
   ),
   vehicle: new Set(
-    "bicycle bike boat bus car lorry minivan motorbike motorcycle plane scooter sedan ship tractor train tram truck van".split(" "),
+    "bicycle bike boat bus car lorry minivan motorbike motorcycle plane scooter sedan ship tractor train tram truck van".split(
+      " ",
+    ),
   ),
 };

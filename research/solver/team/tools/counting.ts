@@ -4,15 +4,22 @@ import { countOf, listOf, singulars } from "./words.ts";
 
 const EVERYTHING: ReadonlySet<string> = new Set(["object", "thing", "item"]);
 
-/** Whether the noun, or its first or last word, is in the set: "heads of broccoli" is broccoli, "lettuce head" is lettuce. */
+/**
+ * Whether the noun, or its first or last word, is in the set: "heads of broccoli" is broccoli,
+ * "lettuce head" is lettuce.
+ */
 function isAmong(noun: string, things: ReadonlySet<string>): boolean {
   const words = noun.split(" ");
-  return [words.at(-1), words[0]].some((word) => word !== undefined && singulars(word).some((form) => things.has(form)));
+  return [words.at(-1), words[0]].some(
+    (word) => word !== undefined && singulars(word).some((form) => things.has(form)),
+  );
 }
 
 export function countObjects(text: string): string | undefined {
   const asked = /how many ([a-z ]+?) do i have/i.exec(text)?.[1]?.toLowerCase();
-  const lists = [...text.matchAll(/\bI (?:also )?have (?!\?)(.+?)[.?]/g)].map((found) => found[1] ?? "");
+  const lists = [...text.matchAll(/\bI (?:also )?have (?!\?)(.+?)[.?]/g)].map(
+    (found) => found[1] ?? "",
+  );
   const items = lists.flatMap(listOf);
   if (asked === undefined || items.length === 0) return undefined;
   const wanted = singulars(asked);

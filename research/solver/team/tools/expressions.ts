@@ -1,6 +1,7 @@
 /**
- * Evaluates expressions of truth values (not, and, or) and of whole numbers (+ − × ÷). Both use one precedence parser, because they differ only in their atoms
- * and operators. If any token does not fit, there is no answer.
+ * Evaluates expressions of truth values (not, and, or) and of whole numbers (+ − × ÷). Both use one
+ * precedence parser, because they differ only in their atoms and operators. If any token does not
+ * fit, there is no answer.
  */
 
 interface Grammar<T> {
@@ -9,7 +10,9 @@ interface Grammar<T> {
   readonly prefix: Readonly<Record<string, (value: T) => T>>;
   /** Precedence of the prefix operators, on the same scale as the levels below. */
   readonly prefixLevel: number;
-  readonly infix: Readonly<Record<string, { readonly level: number; readonly apply: (left: T, right: T) => T }>>;
+  readonly infix: Readonly<
+    Record<string, { readonly level: number; readonly apply: (left: T, right: T) => T }>
+  >;
 }
 
 const TRUTH: Grammar<boolean> = {
@@ -55,12 +58,18 @@ function evaluate<T>(text: string, grammar: Grammar<T>): T | undefined {
     return tokens[at++] === ")" ? value : undefined;
   }
 
-  /** Parses an operand and all following operators that bind more strongly than `level`, from left to right. */
+  /**
+   * Parses an operand and all following operators that bind more strongly than `level`, from left
+   * to right.
+   */
   function from(level: number): T | undefined {
     let left = operand();
     for (;;) {
       const token = tokens[at];
-      const infix = token !== undefined && Object.hasOwn(grammar.infix, token) ? grammar.infix[token] : undefined;
+      const infix =
+        token !== undefined && Object.hasOwn(grammar.infix, token)
+          ? grammar.infix[token]
+          : undefined;
       if (left === undefined || infix === undefined || infix.level <= level) return left;
       at++;
       const right = from(infix.level);
@@ -83,5 +92,7 @@ export function truthOfExpression(text: string): string | undefined {
 export function valueOfArithmetic(text: string): string | undefined {
   const value = evaluate(text.trim().replace(/=\s*\??$/, ""), NUMBERS);
   // −0 is printed as 0.
-  return value === undefined || !Number.isFinite(value) ? undefined : String(value === 0 ? 0 : value);
+  return value === undefined || !Number.isFinite(value)
+    ? undefined
+    : String(value === 0 ? 0 : value);
 }

@@ -1,4 +1,7 @@
-/** Finds the hours in which somebody was seen nowhere, after they woke up and before the place closed. */
+/**
+ * Finds the hours in which somebody was seen nowhere, after they woke up and before the place
+ * closed.
+ */
 import { type Option, splitOptions } from "../questions/options.ts";
 
 const CLOCK = String.raw`(\d{1,2}(?::\d{2})?\s*[ap]m|noon|midnight)`;
@@ -35,7 +38,8 @@ export function freeTime(text: string): string | undefined {
   });
   const fits = (option: Option): boolean => {
     const span = spanOf(option.text);
-    if (span === undefined || span.from < minutesOf(woke) || span.to > minutesOf(closed)) return false;
+    if (span === undefined || span.from < minutesOf(woke) || span.to > minutesOf(closed))
+      return false;
     return seen.every(({ from, to }) => span.to <= from || span.from >= to);
   };
   const free = options.filter(fits);

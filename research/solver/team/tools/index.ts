@@ -1,4 +1,7 @@
-/** The deterministic tools. Each is one agent and answers one kind of question by the rules of the task, without guessing. */
+/**
+ * The deterministic tools. Each is one agent and answers one kind of question by the rules of the
+ * task, without guessing.
+ */
 import type { Kind } from "../questions/kinds.ts";
 import { orderedAdjectives } from "./adjective-order.ts";
 import { countObjects } from "./counting.ts";

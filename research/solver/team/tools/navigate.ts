@@ -3,7 +3,15 @@ import { onlyOption, splitOptions } from "../questions/options.ts";
 import { countOf } from "./words.ts";
 
 /** Quarter turns to the right between the walker's direction and the step's direction. */
-const DIRECTIONS: Readonly<Record<string, number>> = { forward: 0, forwards: 0, right: 1, backward: 2, backwards: 2, back: 2, left: 3 };
+const DIRECTIONS: Readonly<Record<string, number>> = {
+  forward: 0,
+  forwards: 0,
+  right: 1,
+  backward: 2,
+  backwards: 2,
+  back: 2,
+  left: 3,
+};
 const TURNS: Readonly<Record<string, number>> = { right: 1, around: 2, left: 3 };
 const EAST: readonly number[] = [0, 1, 0, -1];
 const NORTH: readonly number[] = [1, 0, -1, 0];
@@ -16,7 +24,10 @@ export function returnsToStart(text: string): string | undefined {
   let steps = 0;
   for (const sentence of body.split(/[.?!\n]+/)) {
     const said = sentence.trim().toLowerCase();
-    const step = /^(?:then,? |finally,? )?(?:take|walk|go) (\S+) (?:steps?|paces?)(?: (?:to the )?(\w+))?$/.exec(said);
+    const step =
+      /^(?:then,? |finally,? )?(?:take|walk|go) (\S+) (?:steps?|paces?)(?: (?:to the )?(\w+))?$/.exec(
+        said,
+      );
     const turn = /^(?:then,? |finally,? )?turn (?:to the )?(\w+)$/.exec(said);
     if (step !== null) {
       const count = countOf(step[1] ?? "");

@@ -10,7 +10,10 @@ export function sortWords(text: string): string | undefined {
 
 const CLOSERS: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}", "<": ">" };
 
-/** `… Input: [ ( ) {`: returns the missing closing brackets, innermost first. Undefined if the sequence already has an error. */
+/**
+ * `… Input: [ ( ) {`: returns the missing closing brackets, innermost first. Undefined if the
+ * sequence already has an error.
+ */
 export function closeBrackets(text: string): string | undefined {
   const input = /input:\s*(.+)$/is.exec(text)?.[1];
   if (input === undefined) return undefined;

@@ -1,4 +1,7 @@
-/** Names the shape that an SVG path of straight lines and arcs draws, by its corners, sides and angles. */
+/**
+ * Names the shape that an SVG path of straight lines and arcs draws, by its corners, sides and
+ * angles.
+ */
 import { onlyOption, splitOptions } from "../questions/options.ts";
 
 interface Point {
@@ -13,7 +16,13 @@ interface Path {
   readonly arcs: readonly { readonly rx: number; readonly ry: number }[];
 }
 
-const POLYGONS: Readonly<Record<number, string>> = { 3: "triangle", 5: "pentagon", 6: "hexagon", 7: "heptagon", 8: "octagon" };
+const POLYGONS: Readonly<Record<number, string>> = {
+  3: "triangle",
+  5: "pentagon",
+  6: "hexagon",
+  7: "heptagon",
+  8: "octagon",
+};
 /** Relative to the longest side, because coordinates are rounded. */
 const TOLERANCE = 0.02;
 
@@ -40,20 +49,27 @@ function parsePath(data: string): Path | undefined {
 
 const distance = (a: Point, b: Point): number => Math.hypot(a.x - b.x, a.y - b.y);
 
-/** The corners of a closed path. Lifting the pen and putting it down at the same point adds none. */
+/**
+ * The corners of a closed path. Lifting the pen and putting it down at the same point adds none.
+ */
 function cornersOf(points: readonly Point[]): readonly Point[] {
   const walk = points.filter((point, i) => i === 0 || distance(point, points[i - 1] ?? point) > 0);
   const [first, last] = [walk[0], walk.at(-1)];
-  return first !== undefined && last !== undefined && walk.length > 1 && distance(first, last) === 0 ? walk.slice(0, -1) : walk;
+  return first !== undefined && last !== undefined && walk.length > 1 && distance(first, last) === 0
+    ? walk.slice(0, -1)
+    : walk;
 }
 
 function quadrilateral(corners: readonly Point[]): string | undefined {
-  const side = (i: number): number => distance(corners[i % 4] ?? { x: 0, y: 0 }, corners[(i + 1) % 4] ?? { x: 0, y: 0 });
+  const side = (i: number): number =>
+    distance(corners[i % 4] ?? { x: 0, y: 0 }, corners[(i + 1) % 4] ?? { x: 0, y: 0 });
   const [a, b, c, d] = [side(0), side(1), side(2), side(3)];
-  const same = (one: number, other: number): boolean => Math.abs(one - other) <= TOLERANCE * Math.max(a, b, c, d);
+  const same = (one: number, other: number): boolean =>
+    Math.abs(one - other) <= TOLERANCE * Math.max(a, b, c, d);
   const [p, q, r, s] = corners;
   if (p === undefined || q === undefined || r === undefined || s === undefined) return undefined;
-  // Equal opposite sides and equal diagonals make a rectangle. Two pairs of equal neighbouring sides make a kite.
+  // Equal opposite sides and equal diagonals make a rectangle. Two pairs of equal neighbouring
+  // sides make a kite.
   if (same(a, c) && same(b, d) && same(distance(p, r), distance(q, s))) return "rectangle";
   return (same(a, b) && same(c, d)) || (same(b, c) && same(d, a)) ? "kite" : undefined;
 }

@@ -1,4 +1,7 @@
-/** Solves who tells the truth. It starts with the people whose honesty is stated, and follows the claims about each other in both directions. */
+/**
+ * Solves who tells the truth. It starts with the people whose honesty is stated, and follows the
+ * claims about each other in both directions.
+ */
 
 interface Claim {
   readonly by: string;
@@ -22,7 +25,8 @@ export function tellsTheTruth(text: string): string | undefined {
     if (question?.[1] !== undefined) asked = question[1];
     else if (claim?.[1] !== undefined && claim[2] !== undefined && claim[3] !== undefined) {
       claims.push({ by: claim[1], of: claim[2], truthful: isTruthful(claim[3].toLowerCase()) });
-    } else if (fact?.[1] !== undefined && fact[2] !== undefined) known.set(fact[1], isTruthful(fact[2].toLowerCase()));
+    } else if (fact?.[1] !== undefined && fact[2] !== undefined)
+      known.set(fact[1], isTruthful(fact[2].toLowerCase()));
     else return undefined;
   }
   if (asked === undefined) return undefined;

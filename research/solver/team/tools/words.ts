@@ -3,7 +3,8 @@ const NUMBER_WORDS: readonly string[] =
   "zero one two three four five six seven eight nine ten eleven twelve thirteen fourteen fifteen sixteen seventeen eighteen nineteen twenty".split(
     " ",
   );
-const ORDINALS: readonly string[] = "first second third fourth fifth sixth seventh eighth ninth tenth".split(" ");
+const ORDINALS: readonly string[] =
+  "first second third fourth fifth sixth seventh eighth ninth tenth".split(" ");
 
 /** `three`, `3`, `a`; undefined if the word is not a number. */
 export function countOf(word: string): number | undefined {

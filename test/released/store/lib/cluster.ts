@@ -1,4 +1,7 @@
-/** A cluster of any checkout, controlled only through what every release has: `scripts/triad up`, `scale` and `down`, and HTTP. */
+/**
+ * A cluster of any checkout, controlled only through what every release has: `scripts/triad up`,
+ * `scale` and `down`, and HTTP.
+ */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { rmSync } from "node:fs";
 import { createServer } from "node:net";
@@ -40,10 +43,15 @@ const REPEAT_MS = 10_000;
 const LANES = 4;
 const TEST_MARK = "TRIAD_TESTKIT_RUN";
 
-export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+export const pause = (ms: number): Promise<void> =>
+  new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Polls until `look` returns a value. Throws if that takes too long. */
-export async function until<T>(what: string, look: () => Promise<T | undefined | false>, withinMs = 120_000): Promise<T> {
+export async function until<T>(
+  what: string,
+  look: () => Promise<T | undefined | false>,
+  withinMs = 120_000,
+): Promise<T> {
   const end = performance.now() + withinMs;
   for (;;) {
     const value = await look();
@@ -53,8 +61,14 @@ export async function until<T>(what: string, look: () => Promise<T | undefined |
   }
 }
 
-/** Runs `work` for each item, several at a time, and returns the results in order. Faster than one by one, because requests mostly wait. */
-export async function severalAtOnce<T, R>(items: readonly T[], work: (item: T, i: number) => Promise<R>): Promise<readonly R[]> {
+/**
+ * Runs `work` for each item, several at a time, and returns the results in order. Faster than one
+ * by one, because requests mostly wait.
+ */
+export async function severalAtOnce<T, R>(
+  items: readonly T[],
+  work: (item: T, i: number) => Promise<R>,
+): Promise<readonly R[]> {
   const results: R[] = [];
   const left = items.entries();
   const lane = async (): Promise<void> => {
@@ -65,19 +79,31 @@ export async function severalAtOnce<T, R>(items: readonly T[], work: (item: T, i
 }
 
 /** Sends one request, and retries it after a retryable error. */
-export async function ask(url: string, method: string, path: string, body?: unknown): Promise<Answer> {
+export async function ask(
+  url: string,
+  method: string,
+  path: string,
+  body?: unknown,
+): Promise<Answer> {
   const response = await send(url, method, path, body);
   return { status: response.status, json: await response.json() };
 }
 
 /** Like `ask`, for an answer that need not be JSON. */
-export async function send(url: string, method: string, path: string, body?: unknown): Promise<Response> {
+export async function send(
+  url: string,
+  method: string,
+  path: string,
+  body?: unknown,
+): Promise<Response> {
   const end = performance.now() + REPEAT_MS;
   for (;;) {
     const response = await fetch(`${url}${path}`, {
       method,
       signal: AbortSignal.timeout(ANSWER_MS),
-      ...(body === undefined ? {} : { headers: { "content-type": "application/json" }, body: JSON.stringify(body) }),
+      ...(body === undefined
+        ? {}
+        : { headers: { "content-type": "application/json" }, body: JSON.stringify(body) }),
     }).catch((error: Error) => {
       throw new Error(`${method} ${url}${path}: ${error.cause ?? error}`);
     });
@@ -92,7 +118,10 @@ export class Cluster {
   readonly pids: Pids;
   readonly #options: ClusterOptions;
 
-  private constructor(options: ClusterOptions, { http, pids }: { readonly http: readonly string[]; readonly pids: Pids }) {
+  private constructor(
+    options: ClusterOptions,
+    { http, pids }: { readonly http: readonly string[]; readonly pids: Pids },
+  ) {
     this.#options = options;
     this.urls = http;
     this.pids = pids;
@@ -100,8 +129,27 @@ export class Cluster {
 
   static async up(options: ClusterOptions): Promise<Cluster> {
     const { team, workers, http, args = [] } = options;
-    const flags = ["--team", team, "--workers", `${workers}`, "--threads", "1", "--http", `${http}`, "--data-dir", "data"];
-    const said = await triad(options, ["up", "--detach", "--json", "--coordinators", "3", ...flags, ...args]);
+    const flags = [
+      "--team",
+      team,
+      "--workers",
+      `${workers}`,
+      "--threads",
+      "1",
+      "--http",
+      `${http}`,
+      "--data-dir",
+      "data",
+    ];
+    const said = await triad(options, [
+      "up",
+      "--detach",
+      "--json",
+      "--coordinators",
+      "3",
+      ...flags,
+      ...args,
+    ]);
     return new Cluster(options, JSON.parse(said));
   }
 
@@ -147,8 +195,11 @@ export function startTriad(
   { checkout, folder, env = {} }: ClusterOptions,
   args: readonly string[],
 ): ChildProcessByStdio<null, Readable, Readable> {
-  // Removes the caller's own Triad settings, which would affect the test. The test's mark stays, because it identifies the processes.
-  const own = Object.entries(process.env).filter(([name]) => !name.startsWith("TRIAD_") || name === TEST_MARK);
+  // Removes the caller's own Triad settings, which would affect the test. The test's mark stays,
+  // because it identifies the processes.
+  const own = Object.entries(process.env).filter(
+    ([name]) => !name.startsWith("TRIAD_") || name === TEST_MARK,
+  );
   const path = `${process.env["PATH"] ?? ""}:/usr/sbin:/usr/local/bin`;
   return spawn(join(checkout, "scripts", "triad"), args, {
     cwd: folder,
@@ -192,6 +243,8 @@ function isFree(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once("error", () => resolve(false));
-    server.listen({ host: "127.0.0.1", port, exclusive: true }, () => server.close(() => resolve(true)));
+    server.listen({ host: "127.0.0.1", port, exclusive: true }, () =>
+      server.close(() => resolve(true)),
+    );
   });
 }

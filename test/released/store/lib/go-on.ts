@@ -1,4 +1,7 @@
-/** Lets all open work end, always in the same order: first the task past its deadline, then workers, doors and answers of people. */
+/**
+ * Lets all open work end, always in the same order: first the task past its deadline, then workers,
+ * doors and answers of people.
+ */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { doubledTasks, hasBatch, runRest } from "./batch.ts";
@@ -12,10 +15,17 @@ function wordOn({ n, name, agent, member, step }: Any): object {
 }
 
 /** Returns what is wrong with the stored batch, if there is one. */
-export async function goOn(cluster: Cluster, options: ClusterOptions, { doors, overdue, ledger }: Golden): Promise<readonly string[]> {
+export async function goOn(
+  cluster: Cluster,
+  options: ClusterOptions,
+  { doors, overdue, ledger }: Golden,
+): Promise<readonly string[]> {
   const outside = join(options.folder, "outside");
   if (overdue !== undefined) {
-    await until("what has passed its deadline has expired", async () => (await cluster.get(`/v1/tasks/${overdue}`)).status === "expired");
+    await until(
+      "what has passed its deadline has expired",
+      async () => (await cluster.get(`/v1/tasks/${overdue}`)).status === "expired",
+    );
   }
   await cluster.scale(2);
   mkdirSync(join(outside, "doors"), { recursive: true });
@@ -25,7 +35,8 @@ export async function goOn(cluster: Cluster, options: ClusterOptions, { doors, o
     for (const { task, status } of tasks) {
       if (status !== "waiting") continue;
       const { waitingFor = [] } = await cluster.get(`/v1/tasks/${task}`);
-      for (const asked of waitingFor) await cluster.post(`/v1/tasks/${task}/effects/${asked.n}`, wordOn(asked));
+      for (const asked of waitingFor)
+        await cluster.post(`/v1/tasks/${task}/effects/${asked.n}`, wordOn(asked));
     }
     return tasks.length === 0;
   });

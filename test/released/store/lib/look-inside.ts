@@ -1,6 +1,6 @@
 /**
- * Inspects stored data with the code of the release that wrote it, to verify that it contains what it should. Only for `make.ts`, because earlier
- * releases don't have the same files.
+ * Inspects stored data with the code of the release that wrote it, to verify that it contains what
+ * it should. Only for `make.ts`, because earlier releases don't have the same files.
  */
 import { cpSync } from "node:fs";
 import { join } from "node:path";
@@ -21,7 +21,11 @@ export interface Found {
 }
 
 /** How far the log and the state of each coordinator reach. */
-export async function lookInside(checkout: string, data: string, folder: string): Promise<readonly Found[]> {
+export async function lookInside(
+  checkout: string,
+  data: string,
+  folder: string,
+): Promise<readonly Found[]> {
   // Works on a copy, because even reading writes: lmdb keeps a table of its readers.
   cpSync(data, folder, { recursive: true });
   const source = join(checkout, "packages/coordinator/src");
@@ -42,13 +46,14 @@ export async function lookInside(checkout: string, data: string, folder: string)
 }
 
 /**
- * Throws unless the data has all of these: at least two logs that reach further than their states, a log that lacks entries of another coordinator's state, and
- * an ensemble with some answers.
+ * Throws unless the data has all of these: at least two logs that reach further than their states,
+ * a log that lacks entries of another coordinator's state, and an ensemble with some answers.
  */
 export function assertTails(found: readonly Found[]): void {
   const tails = found.filter(({ lastIndex, applied }) => lastIndex > applied).length;
   const behind = Math.min(...found.map(({ lastIndex }) => lastIndex));
   const isBehind = found.some(({ applied }) => applied > behind);
   const isHalfAnswered = found.some(({ partials }) => partials >= PARTIALS);
-  if (tails < 2 || !isBehind || !isHalfAnswered) throw new Error("the logs and states are not what is wanted; make it again");
+  if (tails < 2 || !isBehind || !isHalfAnswered)
+    throw new Error("the logs and states are not what is wanted; make it again");
 }

@@ -11,7 +11,8 @@ import type { Golden } from "./golden.ts";
 export function powerCut({ pids }: Cluster, { coordinators, workers }: Any): void {
   const up = workers.filter(({ state }: Any) => state === "up");
   // The supervisor first, because it would restart the others.
-  for (const pid of [pids.supervisor, pids.nats, ...[...coordinators, ...up].map((one) => one.pid)]) process.kill(pid, "SIGKILL");
+  for (const pid of [pids.supervisor, pids.nats, ...[...coordinators, ...up].map((one) => one.pid)])
+    process.kill(pid, "SIGKILL");
 }
 
 export interface LastMoment {
@@ -24,8 +25,13 @@ export interface LastMoment {
 }
 
 /** What is known about the stored data before it is opened again. */
-export function goldenOf(maker: Maker, { checkout, outside, seed, answers, moving, overdue }: LastMoment): Golden {
-  const release = execFileSync("git", ["-C", checkout, "rev-parse", "--short", "HEAD"], { encoding: "utf8" }).trim();
+export function goldenOf(
+  maker: Maker,
+  { checkout, outside, seed, answers, moving, overdue }: LastMoment,
+): Golden {
+  const release = execFileSync("git", ["-C", checkout, "rev-parse", "--short", "HEAD"], {
+    encoding: "utf8",
+  }).trim();
   // The agent of the last tasks is left out, because nobody read its final values.
   const stored = { ...answers, "/v1/agents": without(answers["/v1/agents"], [BATCH_AGENT]) };
   const { requests, feedback, doors } = maker;

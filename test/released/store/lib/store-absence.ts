@@ -1,6 +1,7 @@
 /**
- * Creates the data of a cluster in which one coordinator was paused while the others' logs were cut, and then got a snapshot under load. Meanwhile `triad run`
- * was killed in the middle of a batch. Finally all processes are killed at once.
+ * Creates the data of a cluster in which one coordinator was paused while the others' logs were
+ * cut, and then got a snapshot under load. Meanwhile `triad run` was killed in the middle of a
+ * batch. Finally all processes are killed at once.
  */
 import { join } from "node:path";
 import { answersOf } from "./answers.ts";
@@ -30,16 +31,29 @@ export async function storeAbsence(options: ClusterOptions, seed: number): Promi
   await runHalf(options, maker.dice, maker.door());
   await underLoad(maker, async () => {
     await until("the others' logs begin after what the one who is away has", async () => {
-      const first = await Promise.all(staying.map(({ http }: Any) => metricOf(http, "triad_log_first_index")));
-      return performance.now() - since > AWAY_MS && first.every((index) => index > away.appliedIndex + 1);
+      const first = await Promise.all(
+        staying.map(({ http }: Any) => metricOf(http, "triad_log_first_index")),
+      );
+      return (
+        performance.now() - since > AWAY_MS && first.every((index) => index > away.appliedIndex + 1)
+      );
     });
     process.kill(away.pid, "SIGCONT");
-    await until("it was brought a snapshot", async () => (await metricOf(away.http, 'triad_snapshots_total{event="installed"}')) > 0);
+    await until(
+      "it was brought a snapshot",
+      async () => (await metricOf(away.http, 'triad_snapshots_total{event="installed"}')) > 0,
+    );
   });
   await pause(CHECKPOINT_MS);
   const answers = await answersOf(cluster.urls[0]!, maker.requests);
   powerCut(cluster, view);
-  return goldenOf(maker, { checkout: options.checkout, outside: join(options.folder, "outside"), seed, answers, moving: [] });
+  return goldenOf(maker, {
+    checkout: options.checkout,
+    outside: join(options.folder, "outside"),
+    seed,
+    answers,
+    moving: [],
+  });
 }
 
 /** Runs short tasks, which are not checked later, for as long as `work` takes. */
@@ -61,7 +75,11 @@ async function underLoad({ cluster, dice }: Maker, work: () => Promise<void>): P
 }
 
 async function metricOf(url: string, name: string): Promise<number> {
-  const text = await (await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(10_000) })).text();
-  const line = text.split("\n").find((one) => one.startsWith(`${name} `) || one.startsWith(`${name}{`));
+  const text = await (
+    await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(10_000) })
+  ).text();
+  const line = text
+    .split("\n")
+    .find((one) => one.startsWith(`${name} `) || one.startsWith(`${name}{`));
   return Number(line?.split(" ").at(-1) ?? 0);
 }

@@ -9,12 +9,18 @@ export function compareCommands(was: Commands, is: Commands): readonly string[] 
 }
 
 function compareCommand(name: string, was: Command, is: Command): readonly string[] {
-  const needed = Object.entries(is.flags).filter(([flag, { mandatory }]) => mandatory && was.flags[flag]?.mandatory !== true);
+  const needed = Object.entries(is.flags).filter(
+    ([flag, { mandatory }]) => mandatory && was.flags[flag]?.mandatory !== true,
+  );
   const problems = [
     ...lost(was.aliases, is.aliases).map((alias) => `the name ${alias} is gone`),
-    ...(was.default === undefined || was.default === is.default ? [] : [`without a subcommand it does not run ${was.default}`]),
+    ...(was.default === undefined || was.default === is.default
+      ? []
+      : [`without a subcommand it does not run ${was.default}`]),
     ...was.arguments.flatMap((one, i) => compareArgument(one, is.arguments[i])),
-    ...is.arguments.slice(was.arguments.length).flatMap((one) => (one.required ? [`it needs <${one.name}>`] : [])),
+    ...is.arguments
+      .slice(was.arguments.length)
+      .flatMap((one) => (one.required ? [`it needs <${one.name}>`] : [])),
     ...compareNamed(was.flags, is.flags, (flag) => `${flag} is gone`, compareFlag),
     ...needed.map(([flag]) => `it needs ${flag}`),
   ];
@@ -35,13 +41,21 @@ function compareFlag(name: string, was: Flag, is: Flag): readonly string[] {
     ...(was.short === undefined || was.short === is.short ? [] : [`${was.short} is gone`]),
     ...(was.value !== "none" && is.value === "none" ? [`${name} takes no value`] : []),
     ...(was.value !== "required" && is.value === "required" ? [`${name} needs a value`] : []),
-    ...(was.value === "none" && is.value === "optional" ? [`${name} takes the next word as its value`] : []),
+    ...(was.value === "none" && is.value === "optional"
+      ? [`${name} takes the next word as its value`]
+      : []),
     ...(was.repeatable && !is.repeatable ? [`${name} can't be repeated`] : []),
     ...compareChoices(name, was.choices, is.choices),
   ];
 }
 
-function compareChoices(name: string, was: readonly string[] | undefined, is: readonly string[] | undefined): readonly string[] {
+function compareChoices(
+  name: string,
+  was: readonly string[] | undefined,
+  is: readonly string[] | undefined,
+): readonly string[] {
   if (is === undefined) return [];
-  return was === undefined ? [`${name} takes only ${is.join(", ")}`] : lost(was, is).map((choice) => `${name} does not take ${choice}`);
+  return was === undefined
+    ? [`${name} takes only ${is.join(", ")}`]
+    : lost(was, is).map((choice) => `${name} does not take ${choice}`);
 }

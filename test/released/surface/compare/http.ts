@@ -12,19 +12,39 @@ export function compareHttp(was: Http, is: Http): readonly string[] {
     was.operations,
     is.operations,
     (name) => `${name}: the route is gone`,
-    (name, one, other) => compareOperation(one, other, schemas).map((problem) => `${name}: ${problem}`),
+    (name, one, other) =>
+      compareOperation(one, other, schemas).map((problem) => `${name}: ${problem}`),
   );
 }
 
-function compareOperation(was: Operation, is: Operation, schemas: Pick<Sides, "was" | "is">): readonly string[] {
+function compareOperation(
+  was: Operation,
+  is: Operation,
+  schemas: Pick<Sides, "was" | "is">,
+): readonly string[] {
   const answered = { ...schemas, whole: "the answer", direction: "answered" } as const;
   const compareParameter = (name: string, one: Parameter, other: Parameter): readonly string[] =>
-    compareSchemas(one.schema, other.schema, { ...schemas, whole: `the parameter ${name}`, direction: "sent" });
-  const needed = Object.entries(is.parameters).filter(([name, { required }]) => required && was.parameters[name]?.required !== true);
+    compareSchemas(one.schema, other.schema, {
+      ...schemas,
+      whole: `the parameter ${name}`,
+      direction: "sent",
+    });
+  const needed = Object.entries(is.parameters).filter(
+    ([name, { required }]) => required && was.parameters[name]?.required !== true,
+  );
   return [
-    ...compareNamed(was.parameters, is.parameters, (name) => `the parameter ${name} is gone`, compareParameter),
+    ...compareNamed(
+      was.parameters,
+      is.parameters,
+      (name) => `the parameter ${name} is gone`,
+      compareParameter,
+    ),
     ...needed.map(([name]) => `the parameter ${name} is required`),
-    ...compareRequests(was.request, is.request, { ...schemas, whole: "the request", direction: "sent" }),
+    ...compareRequests(was.request, is.request, {
+      ...schemas,
+      whole: "the request",
+      direction: "sent",
+    }),
     ...compareNamed(
       was.answers,
       is.answers,
@@ -37,7 +57,11 @@ function compareOperation(was: Operation, is: Operation, schemas: Pick<Sides, "w
   ];
 }
 
-function compareRequests(was: Parameter | undefined, is: Parameter | undefined, sides: Sides): readonly string[] {
+function compareRequests(
+  was: Parameter | undefined,
+  is: Parameter | undefined,
+  sides: Sides,
+): readonly string[] {
   if (was === undefined) return is?.required === true ? ["a body is required"] : [];
   if (is === undefined) return ["it takes no body"];
   const required = is.required && !was.required ? ["a body is required"] : [];

@@ -12,4 +12,5 @@ export function compareNamed<T>(
 }
 
 /** The items that no longer exist. */
-export const lost = <T>(was: readonly T[] = [], is: readonly T[] = []): readonly T[] => was.filter((one) => !is.includes(one));
+export const lost = <T>(was: readonly T[] = [], is: readonly T[] = []): readonly T[] =>
+  was.filter((one) => !is.includes(one));

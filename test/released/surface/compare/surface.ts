@@ -1,4 +1,7 @@
-/** Lists everything that a release offered and a later version does not. Additions are not differences. */
+/**
+ * Lists everything that a release offered and a later version does not. Additions are not
+ * differences.
+ */
 import type { Metric } from "../read/metrics.ts";
 import type { ErrorKind, Surface } from "../read/surface.ts";
 import { compareCommands } from "./commands.ts";
@@ -9,8 +12,18 @@ export function compareSurfaces(was: Surface, is: Surface): readonly string[] {
   return [
     ...compareCommands(was.commands, is.commands),
     ...compareHttp(was.http, is.http),
-    ...compareNamed(was.metrics, is.metrics, (name) => `${name}: the metric is gone`, compareMetric),
-    ...compareNamed(was.errors, is.errors, (code) => `${code}: the error code is gone`, compareError),
+    ...compareNamed(
+      was.metrics,
+      is.metrics,
+      (name) => `${name}: the metric is gone`,
+      compareMetric,
+    ),
+    ...compareNamed(
+      was.errors,
+      is.errors,
+      (code) => `${code}: the error code is gone`,
+      compareError,
+    ),
   ];
 }
 
@@ -23,7 +36,11 @@ function compareMetric(name: string, was: Metric, is: Metric): readonly string[]
 
 function compareError(code: string, was: ErrorKind, is: ErrorKind): readonly string[] {
   return [
-    ...(was.status === is.status ? [] : [`${code}: its status was ${was.status}, and is ${is.status}`]),
-    ...(was.retryable === is.retryable ? [] : [`${code}: it was ${was.retryable ? "" : "not "}retryable`]),
+    ...(was.status === is.status
+      ? []
+      : [`${code}: its status was ${was.status}, and is ${is.status}`]),
+    ...(was.retryable === is.retryable
+      ? []
+      : [`${code}: it was ${was.retryable ? "" : "not "}retryable`]),
   ];
 }

@@ -1,4 +1,7 @@
-/** Reads the command line of a checkout: every command that does something, with its arguments and flags, by its full name. */
+/**
+ * Reads the command line of a checkout: every command that does something, with its arguments and
+ * flags, by its full name.
+ */
 import { type Any, load } from "./load.ts";
 
 export interface Argument {
@@ -49,10 +52,15 @@ function commandsOf(command: Any, before: string): readonly (readonly [string, C
       variadic: one.variadic,
       ...choicesOf(one),
     })),
-    flags: Object.fromEntries(command.options.map((one: Any) => [one.long ?? one.short, flagOf(one)])),
+    flags: Object.fromEntries(
+      command.options.map((one: Any) => [one.long ?? one.short, flagOf(one)]),
+    ),
   };
   const isComing = command.summary().endsWith("(not available yet)");
-  return [...(isComing ? [] : [[words, own] as const]), ...command.commands.flatMap((one: Any) => commandsOf(one, `${words} `))];
+  return [
+    ...(isComing ? [] : [[words, own] as const]),
+    ...command.commands.flatMap((one: Any) => commandsOf(one, `${words} `)),
+  ];
 }
 
 function flagOf(option: Any): Flag {
@@ -65,4 +73,5 @@ function flagOf(option: Any): Flag {
   };
 }
 
-const choicesOf = ({ argChoices }: Any): { readonly choices?: readonly string[] } => (argChoices ? { choices: argChoices } : {});
+const choicesOf = ({ argChoices }: Any): { readonly choices?: readonly string[] } =>
+  argChoices ? { choices: argChoices } : {};

@@ -25,15 +25,26 @@ export interface Http {
   readonly schemas: Readonly<Record<string, Schema>>;
 }
 
-const PROSE: ReadonlySet<string> = new Set(["description", "summary", "title", "examples", "default"]);
+const PROSE: ReadonlySet<string> = new Set([
+  "description",
+  "summary",
+  "title",
+  "examples",
+  "default",
+]);
 const FIRST_ERROR = 400;
 
 export async function readHttp(checkout: string): Promise<Http> {
   const document = await openApiOf(checkout);
   const operations = Object.entries<Any>(document.paths).flatMap(([path, methods]) =>
-    Object.entries<Any>(methods).map(([method, operation]) => [`${method.toUpperCase()} ${path}`, operationOf(operation)] as const),
+    Object.entries<Any>(methods).map(
+      ([method, operation]) => [`${method.toUpperCase()} ${path}`, operationOf(operation)] as const,
+    ),
   );
-  return { operations: Object.fromEntries(operations), schemas: withoutProse(document.components.schemas, true) };
+  return {
+    operations: Object.fromEntries(operations),
+    schemas: withoutProse(document.components.schemas, true),
+  };
 }
 
 async function openApiOf(checkout: string): Promise<Any> {
@@ -60,7 +71,8 @@ async function openApiOf(checkout: string): Promise<Any> {
 
 function silentLog(): Any {
   const log: Any = { level: "silent", child: () => log };
-  for (const level of ["fatal", "error", "warn", "info", "debug", "trace", "silent"]) log[level] = () => undefined;
+  for (const level of ["fatal", "error", "warn", "info", "debug", "trace", "silent"])
+    log[level] = () => undefined;
   return log;
 }
 
@@ -71,22 +83,39 @@ function operationOf({ parameters = [], requestBody, responses }: Any): Operatio
   const body = Object.values<Any>(requestBody?.content ?? {})[0];
   return {
     parameters: Object.fromEntries(
-      parameters.map((one: Any) => [`${one.in} ${one.name}`, { required: one.required === true, schema: withoutProse(one.schema) }]),
+      parameters.map((one: Any) => [
+        `${one.in} ${one.name}`,
+        { required: one.required === true, schema: withoutProse(one.schema) },
+      ]),
     ),
-    ...(body === undefined ? {} : { request: { required: requestBody.required === true, schema: withoutProse(body.schema) } }),
+    ...(body === undefined
+      ? {}
+      : {
+          request: { required: requestBody.required === true, schema: withoutProse(body.schema) },
+        }),
     answers: Object.fromEntries(
       answers.flatMap(([status, { content = { "no body": {} } }]) =>
-        Object.entries<Any>(content).map(([type, { schema = {} }]) => [`${status} ${type}`, withoutProse(schema)]),
+        Object.entries<Any>(content).map(([type, { schema = {} }]) => [
+          `${status} ${type}`,
+          withoutProse(schema),
+        ]),
       ),
     ),
-    errors: errors.flatMap(([status, { description }]) => description.split(" · ").map((code: string) => `${status} ${code}`)),
+    errors: errors.flatMap(([status, { description }]) =>
+      description.split(" · ").map((code: string) => `${status} ${code}`),
+    ),
   };
 }
 
-/** @param areNames whether the keys are names of fields or schemas. Such a name may equal one of the removed keywords */
+/**
+ * @param areNames whether the keys are names of fields or schemas. Such a name may equal one of the
+ *   removed keywords
+ */
 function withoutProse(value: Any, areNames = false): Any {
   if (Array.isArray(value)) return value.map((item) => withoutProse(item));
   if (typeof value !== "object" || value === null) return value;
   const kept = Object.entries(value).filter(([key]) => areNames || !PROSE.has(key));
-  return Object.fromEntries(kept.map(([key, item]) => [key, withoutProse(item, !areNames && key === "properties")]));
+  return Object.fromEntries(
+    kept.map(([key, item]) => [key, withoutProse(item, !areNames && key === "properties")]),
+  );
 }

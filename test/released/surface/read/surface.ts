@@ -18,7 +18,10 @@ export interface Surface {
 
 export async function readSurface(checkout: string): Promise<Surface> {
   const { ERRORS } = await load(checkout, "packages/protocol/src/errors.ts");
-  const errors = Object.entries<ErrorKind>(ERRORS).map(([code, { status, retryable }]) => [code, { status, retryable }]);
+  const errors = Object.entries<ErrorKind>(ERRORS).map(([code, { status, retryable }]) => [
+    code,
+    { status, retryable },
+  ]);
   return {
     commands: await readCommands(checkout),
     http: await readHttp(checkout),

@@ -1,6 +1,7 @@
 /**
- * Combines a release's declarations into one file: the exports of its packages and everything that they depend on. Each file of the release becomes a module,
- * so that both versions can be compared side by side.
+ * Combines a release's declarations into one file: the exports of its packages and everything that
+ * they depend on. Each file of the release becomes a module, so that both versions can be compared
+ * side by side.
  *
  * These changes are made:
  * - Private members are removed, because they make two equal classes incompatible.
@@ -26,14 +27,19 @@ export interface Entry {
 }
 
 interface Manifest {
-  readonly publishConfig: { readonly exports: Readonly<Record<string, { readonly types?: string }>> };
+  readonly publishConfig: {
+    readonly exports: Readonly<Record<string, { readonly types?: string }>>;
+  };
 }
 
 export function entriesOf(checkout: string): readonly Entry[] {
-  const present = PACKAGES.filter((name) => existsSync(join(checkout, "packages", name))); // the first release had no package `triad`
+  // The first release had no package `triad`.
+  const present = PACKAGES.filter((name) => existsSync(join(checkout, "packages", name)));
   return present.flatMap((name) => {
     const folder = join(checkout, "packages", name);
-    const manifest = [folder, checkout].map((at) => join(at, "package.json")).find((file) => existsSync(file)) ?? ""; // that of `triad` is the root's
+    const manifest =
+      [folder, checkout].map((at) => join(at, "package.json")).find((file) => existsSync(file)) ??
+      ""; // that of `triad` is the root's
     const { publishConfig } = JSON.parse(readFileSync(manifest, "utf8")) as Manifest;
     return Object.entries(publishConfig.exports).flatMap(([path, { types }]) => {
       if (types === undefined) return []; // a data file, which has no types
@@ -44,7 +50,10 @@ export function entriesOf(checkout: string): readonly Entry[] {
   });
 }
 
-/** Maps module names to their declarations. The entries come first, under their import names with the prefix. */
+/**
+ * Maps module names to their declarations. The entries come first, under their import names with
+ * the prefix.
+ */
 export function modulesOf(checkout: string, prefix: string): ReadonlyMap<string, string> {
   const entries = entriesOf(checkout);
   const modules = new Map<string, string>();
@@ -57,14 +66,18 @@ export function modulesOf(checkout: string, prefix: string): ReadonlyMap<string,
     const text = plain(readFileSync(file, "utf8")).replaceAll(
       /((?:from|import)\s*\(?\s*)"([^"]+)"/g,
       (whole, before: string, path: string) => {
-        const target = path.startsWith(".") ? besides(file, path) : entries.find((entry) => entry.name === path)?.file;
+        const target = path.startsWith(".")
+          ? besides(file, path)
+          : entries.find((entry) => entry.name === path)?.file;
         return target === undefined ? whole : `${before}"${add(target)}"`;
       },
     );
     modules.set(name, openUnions(text));
     return name;
   };
-  const imported = entries.map(({ name, file }) => [`${prefix}/${name}`, `export * from "${add(file)}";\n`] as const);
+  const imported = entries.map(
+    ({ name, file }) => [`${prefix}/${name}`, `export * from "${add(file)}";\n`] as const,
+  );
   for (const [name, text] of modules) modules.set(name, openParameters(text, modules));
   return new Map([...imported, ...modules]);
 }
@@ -72,19 +85,25 @@ export function modulesOf(checkout: string, prefix: string): ReadonlyMap<string,
 /** Types whose values only Triad creates. */
 const MADE_BY_TRIAD = ["Listener", "LocalNats", "ServerSearch", "StepRun", "Turn"];
 
-/** Replaces parameters by `any` if their values always come from the same version. They need not work with another version. */
+/**
+ * Replaces parameters by `any` if their values always come from the same version. They need not
+ * work with another version.
+ */
 function openParameters(text: string, modules: ReadonlyMap<string, string>): string {
   const classes = [...modules.values()].flatMap((module) =>
     [...module.matchAll(/^(?:export )?(?:abstract )?class (\w+)/gm)].map(([, name]) => name),
   );
   const given = (names: readonly (string | undefined)[], end: string): RegExp =>
     new RegExp(`(\\w\\??: )(?:${names.join("|")})(?=${end})`, "g");
-  return text.replaceAll(given(classes, "[,)]"), "$1any").replaceAll(given(MADE_BY_TRIAD, "[,);]"), "$1any");
+  return text
+    .replaceAll(given(classes, "[,)]"), "$1any")
+    .replaceAll(given(MADE_BY_TRIAD, "[,);]"), "$1any");
 }
 
 function besides(file: string, path: string): string {
   const found = join(dirname(file), path.replace(/\.[jt]s$/, ".d.ts"));
-  if (!existsSync(found)) throw new Error(`${file} imports ${path}, which is not built; run tsc -b`);
+  if (!existsSync(found))
+    throw new Error(`${file} imports ${path}, which is not built; run tsc -b`);
   return found;
 }
 
@@ -105,7 +124,9 @@ function plain(text: string): string {
 function withoutMethods(text: string): string {
   const parts: string[] = [];
   let done = 0;
-  for (const { 0: head, index } of text.matchAll(/^\s+(?:static )?(?:\[[\w.]+\]|(?!constructor\b)[\w$]+)\??(?=[<(])/gm)) {
+  for (const { 0: head, index } of text.matchAll(
+    /^\s+(?:static )?(?:\[[\w.]+\]|(?!constructor\b)[\w$]+)\??(?=[<(])/gm,
+  )) {
     if (index < done) continue; // inside an object type in another method's parameters
     const begin = index + head.length;
     const end = endOfParameters(text, begin);

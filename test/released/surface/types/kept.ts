@@ -1,4 +1,7 @@
-/** Compares the current types with those of a release. If something is missing, the compiler reports the place. */
+/**
+ * Compares the current types with those of a release. If something is missing, the compiler reports
+ * the place.
+ */
 import type { Plain, Unusable } from "./used.ts";
 
 /** For values that users get back: a current value must work wherever the old one did. */
@@ -8,10 +11,15 @@ export type PassedIn<Was extends Is, Is> = Was;
 /** Fails to compile if {@link Lacks} finds something. */
 export type Nothing<Found extends never> = Found;
 
-/** What programs can't do any more with a type, although it is still assignable in its direction. */
+/**
+ * What programs can't do any more with a type, although it is still assignable in its direction.
+ */
 export type Lacks<Was, Is> = Exclude<Lost<Was, Is> | Unusable<Was, Is>, Contradicted>;
 
-/** Here two releases contradict each other, so no type can serve the programs of both. docs/upgrading.md says what to do. */
+/**
+ * Here two releases contradict each other, so no type can serve the programs of both.
+ * docs/upgrading.md says what to do.
+ */
 type Contradicted =
   | `${string}prompt.version may be missing`
   | "ask.() has another last overload"
@@ -21,10 +29,15 @@ type Contradicted =
   | `${"leader" | "term"} may be missing`;
 
 /**
- * The names that a type has lost, at any depth: fields, exports, and parameters by their position. Needed because a type stays assignable
- * if an optional field disappears.
+ * The names that a type has lost, at any depth: fields, exports, and parameters by their position.
+ * Needed because a type stays assignable if an optional field disappears.
  */
-type Lost<Was, Is, Place extends string = "", Depth extends readonly 0[] = []> = Depth["length"] extends 5
+type Lost<
+  Was,
+  Is,
+  Place extends string = "",
+  Depth extends readonly 0[] = [],
+> = Depth["length"] extends 5
   ? never
   : IsAny<Was> extends true
     ? never
@@ -64,8 +77,14 @@ type PartsOf<T> = T extends Plain
             ? { parameters: Parameters } & T
             : T;
 
-/** The overload before the last one, which is the one that `infer` finds alone. `never` if there is none. */
-type Overload<T> = T extends { (...parameters: infer Parameters): infer Result; (...parameters: never): unknown }
+/**
+ * The overload before the last one, which is the one that `infer` finds alone. `never` if there is
+ * none.
+ */
+type Overload<T> = T extends {
+  (...parameters: infer Parameters): infer Result;
+  (...parameters: never): unknown;
+}
   ? unknown extends Result
     ? never
     : { parameters: Parameters; result: Result }

@@ -1,6 +1,8 @@
 /**
- * Unions that a later version may extend, such as error codes. Code that gets such a value must expect new members. So a release's declarations use the current
- * union under its name, and the release's own union under another name. The comparison only checks that each old member still exists.
+ * Unions that a later version may extend, such as error codes. Code that gets such a value must
+ * expect new members. So a release's declarations use the current union under its name, and the
+ * release's own union under another name. The comparison only checks that each old member still
+ * exists.
  */
 const OPEN_UNIONS = [
   "Aggregate",
@@ -24,20 +26,37 @@ const OPEN_UNIONS = [
 /** The package that exports them all. */
 const HOME = "@triad/protocol";
 
-/** Schemas, and the types that are generated from them, spell out the members of these unions. They are known by their first members. */
+/**
+ * Schemas, and the types that are generated from them, spell out the members of these unions. They
+ * are known by their first members.
+ */
 const SPELT_OUT = [
-  ["TranscriptEventType", /(?<=readonly type: )"observed" \| "opened"[^;]*/g, /z\.ZodEnum<\{\s*ended: "ended";\s*observed: [^}]*\}>/g],
-  ["WhenBusy", /(?<=readonly whenBusy\?: )"queue" \| "interrupt"[^;]*/g, /z\.ZodEnum<\{\s*interrupt: "interrupt";\s*queue: [^}]*\}>/g],
+  [
+    "TranscriptEventType",
+    /(?<=readonly type: )"observed" \| "opened"[^;]*/g,
+    /z\.ZodEnum<\{\s*ended: "ended";\s*observed: [^}]*\}>/g,
+  ],
+  [
+    "WhenBusy",
+    /(?<=readonly whenBusy\?: )"queue" \| "interrupt"[^;]*/g,
+    /z\.ZodEnum<\{\s*interrupt: "interrupt";\s*queue: [^}]*\}>/g,
+  ],
 ] as const;
 
 export function openUnions(given: string): string {
   const text = SPELT_OUT.reduce(
     (sofar, [name, type, schema]) =>
-      sofar.replace(type, `import("${HOME}").${name}`).replace(schema, `z.ZodEnum<{ [M in import("${HOME}").${name}]: M }>`),
+      sofar
+        .replace(type, `import("${HOME}").${name}`)
+        .replace(schema, `z.ZodEnum<{ [M in import("${HOME}").${name}]: M }>`),
     given,
   );
-  return text.replaceAll(/^export type (\w+) = ([\s\S]*?);\n(?=[a-z]|$)/gm, (whole, name: string, members: string) =>
-    isOpen(name) ? `export type ${name} = import("${HOME}").${name};\nexport type Released${name} = ${members};\n` : whole,
+  return text.replaceAll(
+    /^export type (\w+) = ([\s\S]*?);\n(?=[a-z]|$)/gm,
+    (whole, name: string, members: string) =>
+      isOpen(name)
+        ? `export type ${name} = import("${HOME}").${name};\nexport type Released${name} = ${members};\n`
+        : whole,
   );
 }
 
@@ -48,7 +67,11 @@ export function unionPairs(
   modules: ReadonlyMap<string, string>,
 ): readonly { readonly name: string; readonly was: string; readonly is: string }[] {
   return OPEN_UNIONS.flatMap((name) => {
-    const module = [...modules].find(([, text]) => text.includes(`export type Released${name} =`))?.[0];
-    return module === undefined ? [] : [{ name, was: `import("${module}").Released${name}`, is: `import("${HOME}").${name}` }];
+    const module = [...modules].find(([, text]) =>
+      text.includes(`export type Released${name} =`),
+    )?.[0];
+    return module === undefined
+      ? []
+      : [{ name, was: `import("${module}").Released${name}`, is: `import("${HOME}").${name}` }];
   });
 }

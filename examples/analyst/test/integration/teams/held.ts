@@ -35,5 +35,7 @@ const model = simulatedModel((files, rounds) => {
 export default defineTeam({
   name: "analysts",
   model,
-  agents: [{ ...analyst, tools: { hold }, workspace: { ...analyst.workspace, skills: "../../../skills" } }],
+  agents: [
+    { ...analyst, tools: { hold }, workspace: { ...analyst.workspace, skills: "../../../skills" } },
+  ],
 });

@@ -7,7 +7,11 @@ const message = z.object({ messageId: z.string().nullish(), parts });
 const task = z.object({
   id: z.string(),
   contextId: z.string().nullish(),
-  status: z.object({ state: z.string(), message: message.nullish(), timestamp: z.string().nullish() }),
+  status: z.object({
+    state: z.string(),
+    message: message.nullish(),
+    timestamp: z.string().nullish(),
+  }),
   artifacts: z.array(z.object({ parts: parts.default([]) })).nullish(),
   history: z.array(z.object({ role: z.string().default(""), parts: parts.default([]) })).nullish(),
 });
@@ -21,17 +25,29 @@ const reply = z.union([
 type Parts = z.output<typeof parts>;
 
 /** Data and files are written as JSON. */
-const textOf = (list: Parts = []): string => list.map((part) => part.text ?? JSON.stringify(part.data ?? part)).join("");
+const textOf = (list: Parts = []): string =>
+  list.map((part) => part.text ?? JSON.stringify(part.data ?? part)).join("");
 
 /** Undefined if it is neither. */
 export function readTask(result: unknown): RemoteTask | undefined {
   const { data } = reply.safeParse(result);
   if (data === undefined) return undefined;
-  if ("parts" in data) return { id: "", context: "", state: "completed", mark: "", text: textOf(data.parts) };
+  if ("parts" in data)
+    return { id: "", context: "", state: "completed", mark: "", text: textOf(data.parts) };
   const { id, contextId, status, artifacts, history } = data;
   const state = status.state.replace("TASK_STATE_", "").toLowerCase().replaceAll("_", "-");
-  const said = (status.message ?? history?.findLast(({ role }) => /agent/i.test(role)))?.parts ?? [];
+  const said =
+    (status.message ?? history?.findLast(({ role }) => /agent/i.test(role)))?.parts ?? [];
   const made = (artifacts ?? []).map((artifact) => textOf(artifact.parts)).join("\n\n");
-  const text = state === "completed" ? made || textOf(said) : said.map((part) => part.text ?? "").join("") || textOf(said);
-  return { id, context: contextId ?? "", state, mark: status.message?.messageId ?? status.timestamp ?? "", text };
+  const text =
+    state === "completed"
+      ? made || textOf(said)
+      : said.map((part) => part.text ?? "").join("") || textOf(said);
+  return {
+    id,
+    context: contextId ?? "",
+    state,
+    mark: status.message?.messageId ?? status.timestamp ?? "",
+    text,
+  };
 }

@@ -1,9 +1,15 @@
-/** Large packages that most teams don't need. Triad does not depend on them, and finds them in the user's project. */
+/**
+ * Large packages that most teams don't need. Triad does not depend on them, and finds them in the
+ * user's project.
+ */
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
-/** With their versions. They are no peers, because npm would then refuse a project that has another version for its own use. */
+/**
+ * With their versions. They are no peers, because npm would then refuse a project that has another
+ * version for its own use.
+ */
 export const OPTIONAL = { sharp: "0.35", "heic-decode": "2", "just-bash": "3" } as const;
 export type OptionalPackage = keyof typeof OPTIONAL;
 
@@ -28,12 +34,23 @@ function isFoundFrom(url: string, name: string): boolean {
 }
 
 export function placesOf(names: readonly OptionalPackage[]): PackagePlaces {
-  const places = [team, pathToFileURL(join(process.cwd(), "package.json")).href, import.meta.url].filter((url) => url !== undefined);
-  return Object.fromEntries(names.map((name) => [name, places.find((url) => isFoundFrom(url, name))]));
+  const places = [
+    team,
+    pathToFileURL(join(process.cwd(), "package.json")).href,
+    import.meta.url,
+  ].filter((url) => url !== undefined);
+  return Object.fromEntries(
+    names.map((name) => [name, places.find((url) => isFoundFrom(url, name))]),
+  );
 }
 
 /** Undefined if all are installed. */
-export function installCommand(names: readonly OptionalPackage[], places: PackagePlaces = placesOf(names)): string | undefined {
+export function installCommand(
+  names: readonly OptionalPackage[],
+  places: PackagePlaces = placesOf(names),
+): string | undefined {
   const missing = names.filter((name) => places[name] === undefined);
-  return missing.length === 0 ? undefined : `npm install ${missing.map((name) => `${name}@${OPTIONAL[name]}`).join(" ")}`;
+  return missing.length === 0
+    ? undefined
+    : `npm install ${missing.map((name) => `${name}@${OPTIONAL[name]}`).join(" ")}`;
 }

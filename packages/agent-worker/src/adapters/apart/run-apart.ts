@@ -1,6 +1,7 @@
 /**
- * Runs a job in a process of its own, with limits of time and memory. A thread would not do: its limits cover neither buffers, nor WebAssembly, nor native code,
- * and it shares the worker's environment. This process gets no environment, and ends with its job.
+ * Runs a job in a process of its own, with limits of time and memory. A thread would not do: its
+ * limits cover neither buffers, nor WebAssembly, nor native code, and it shares the worker's
+ * environment. This process gets no environment, and ends with its job.
  */
 import { fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -33,7 +34,8 @@ export type JobEnd<T> = { readonly result: T } | { readonly stopped: string };
 const STDERR_LENGTH_MAX = 2_000;
 
 /** The file beside a module: TypeScript in a checkout, JavaScript when installed. */
-export const beside = (moduleUrl: string, name: string): URL => new URL(`./${name}${moduleUrl.slice(-3)}`, moduleUrl);
+export const beside = (moduleUrl: string, name: string): URL =>
+  new URL(`./${name}${moduleUrl.slice(-3)}`, moduleUrl);
 
 /** Lets only so many jobs of a thread run at a time. */
 export class JobQueue {
@@ -61,13 +63,18 @@ export class JobQueue {
 
 async function runApart<T>({ main, job, limits, packages, read, signal }: Job): Promise<JobEnd<T>> {
   const child = fork(fileURLToPath(main), {
-    ...{ env: {}, execArgv: [`--max-old-space-size=${limits.memoryMib}`], serialization: "advanced" },
+    env: {},
+    execArgv: [`--max-old-space-size=${limits.memoryMib}`],
+    serialization: "advanced",
     stdio: ["ignore", "ignore", "pipe", "ipc"],
   });
   const { promise, resolve, reject } = Promise.withResolvers<JobEnd<T>>();
   // If the process has ended, its end says why.
   const send = (message: ToJob): void => void child.send(message, () => undefined);
-  const timer = setTimeout(() => resolve({ stopped: `took more than ${limits.timeMs / 1_000} seconds` }), limits.timeMs);
+  const timer = setTimeout(
+    () => resolve({ stopped: `took more than ${limits.timeMs / 1_000} seconds` }),
+    limits.timeMs,
+  );
   const abort = (): void => reject(signal?.reason);
   let stderr = "";
   signal?.addEventListener("abort", abort);
@@ -78,7 +85,9 @@ async function runApart<T>({ main, job, limits, packages, read, signal }: Job): 
   child.on("close", (code, killer) => {
     const isFull = killer === "SIGKILL" || /out of memory/i.test(stderr);
     const cause = /^\w*Error\b.*/m.exec(stderr)?.[0] ?? killer ?? `exit code ${code}`;
-    resolve({ stopped: isFull ? `needed more than ${limits.memoryMib} MiB of memory` : `crashed (${cause})` });
+    resolve({
+      stopped: isFull ? `needed more than ${limits.memoryMib} MiB of memory` : `crashed (${cause})`,
+    });
   });
   child.on("message", (message: FromJob) => {
     if ("result" in message) resolve({ result: message.result as T });

@@ -20,14 +20,20 @@ setInterval(() => {
 }, 20);`;
 
 function watch({ memoryMib, timeMs }: JobLimits): void {
-  const workerData = { bytesMax: memoryMib * 1024 * 1024, untilMs: Date.now() + timeMs + GRACE_MS, parent: process.ppid };
+  const workerData = {
+    bytesMax: memoryMib * 1024 * 1024,
+    untilMs: Date.now() + timeMs + GRACE_MS,
+    parent: process.ppid,
+  };
   new Worker(WATCHDOG, { eval: true, workerData }).unref();
 }
 
 function findAt(packages: PackagePlaces): void {
   registerHooks({
     resolve(specifier, context, next) {
-      const parentURL = Object.hasOwn(packages, specifier) ? packages[specifier as OptionalPackage] : undefined;
+      const parentURL = Object.hasOwn(packages, specifier)
+        ? packages[specifier as OptionalPackage]
+        : undefined;
       return next(specifier, parentURL === undefined ? context : { ...context, parentURL });
     },
   });
@@ -39,7 +45,8 @@ export function serveJob<J>(work: (job: J, ports: JobPorts) => Promise<unknown>)
   if (toParent === undefined) throw new Error("only a worker of Triad starts this program");
   const send = (message: FromJob): void => void toParent(message);
   const waiting: ((bytes: Uint8Array) => void)[] = [];
-  const read = (need: string): Promise<Uint8Array> => new Promise((resolve) => send({ n: waiting.push(resolve) - 1, need }));
+  const read = (need: string): Promise<Uint8Array> =>
+    new Promise((resolve) => send({ n: waiting.push(resolve) - 1, need }));
   process.on("message", (message: ToJob) => {
     if ("bytes" in message) return waiting[message.n]?.(message.bytes);
     const { job, limits, packages } = message;

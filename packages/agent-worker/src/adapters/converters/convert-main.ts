@@ -12,4 +12,8 @@ async function converted({ of, bytes }: Conversion): Promise<Converted> {
   return { kind: "text", text: text.slice(0, textLengthMax), note };
 }
 
-serveJob((job: Conversion) => converted(job).catch((error: unknown): Converted => ({ kind: "none", why: whyUnreadable(error) })));
+serveJob((job: Conversion) =>
+  converted(job).catch(
+    (error: unknown): Converted => ({ kind: "none", why: whyUnreadable(error) }),
+  ),
+);

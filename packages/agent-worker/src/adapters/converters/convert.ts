@@ -6,11 +6,26 @@ import { beside, JobQueue } from "../apart/run-apart.ts";
 const queue = new JobQueue(2);
 
 export async function convert(job: Conversion): Promise<Converted> {
-  const needed = job.of !== "picture" ? [] : isHeic(job.bytes) ? (["sharp", "heic-decode"] as const) : (["sharp"] as const);
+  const needed =
+    job.of !== "picture"
+      ? []
+      : isHeic(job.bytes)
+        ? (["sharp", "heic-decode"] as const)
+        : (["sharp"] as const);
   const packages = placesOf(needed);
   const install = installCommand(needed, packages);
-  if (install !== undefined) return { kind: "none", why: "this server lacks the optional package that converts such pictures", install };
+  if (install !== undefined)
+    return {
+      kind: "none",
+      why: "this server lacks the optional package that converts such pictures",
+      install,
+    };
   const { timeMs, memoryMib } = CONVERSION;
-  const end = await queue.run<Converted>({ main: beside(import.meta.url, "convert-main"), job, limits: { timeMs, memoryMib }, packages });
+  const end = await queue.run<Converted>({
+    main: beside(import.meta.url, "convert-main"),
+    job,
+    limits: { timeMs, memoryMib },
+    packages,
+  });
   return "result" in end ? end.result : { kind: "none", why: `its conversion ${end.stopped}` };
 }

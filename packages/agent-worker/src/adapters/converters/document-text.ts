@@ -19,14 +19,24 @@ async function pagesOf(bytes: Uint8Array): Promise<readonly Section[]> {
 }
 
 /** @throws what {@link whyUnreadable} explains */
-export async function sectionsOf(of: "pdf" | "office", bytes: Uint8Array): Promise<readonly Section[]> {
-  const sections = of === "pdf" ? await pagesOf(bytes) : await (await import("./office.ts")).officeSections(bytes);
+export async function sectionsOf(
+  of: "pdf" | "office",
+  bytes: Uint8Array,
+): Promise<readonly Section[]> {
+  const sections =
+    of === "pdf" ? await pagesOf(bytes) : await (await import("./office.ts")).officeSections(bytes);
   if (sections.every(({ text }) => text.trim() === ""))
     throw new Unreadable("it has no text. It is empty, or has only pictures such as scans");
   return sections;
 }
 
 export const joined = (sections: readonly Section[]): string =>
-  sections.map(({ kind, name, text }) => `${kind === undefined ? "" : `# ${kind} ${name}\n`}${text.trimEnd()}\n`).join("\n");
+  sections
+    .map(
+      ({ kind, name, text }) =>
+        `${kind === undefined ? "" : `# ${kind} ${name}\n`}${text.trimEnd()}\n`,
+    )
+    .join("\n");
 
-export const documentText = async (of: "pdf" | "office", bytes: Uint8Array): Promise<string> => joined(await sectionsOf(of, bytes));
+export const documentText = async (of: "pdf" | "office", bytes: Uint8Array): Promise<string> =>
+  joined(await sectionsOf(of, bytes));

@@ -12,7 +12,8 @@ const PIXELS_MAX = 250e6;
 
 async function encoded(picture: Sharp, isPhoto: boolean): Promise<Picture> {
   const png = isPhoto ? undefined : await picture.clone().png().toBuffer();
-  if (png !== undefined && png.length <= PNG_BYTES_MAX) return { type: "image/png", base64: png.toString("base64") };
+  if (png !== undefined && png.length <= PNG_BYTES_MAX)
+    return { type: "image/png", base64: png.toString("base64") };
   const jpeg = await picture.flatten({ background: "white" }).jpeg({ quality: 80 }).toBuffer();
   return { type: "image/jpeg", base64: jpeg.toString("base64") };
 }
@@ -24,19 +25,30 @@ export async function picturesOf(bytes: Uint8Array): Promise<Converted> {
   const { default: sharp } = await import("sharp");
   if (isHeic(bytes)) {
     const { width, height, data } = await (await import("heic-decode")).default({ buffer: bytes });
-    return { kind: "pictures", pictures: [await encoded(fitted(sharp(data, { raw: { width, height, channels: 4 } })), true)] };
+    return {
+      kind: "pictures",
+      pictures: [await encoded(fitted(sharp(data, { raw: { width, height, channels: 4 } })), true)],
+    };
   }
   // Cameras write files that are a little off, and viewers show them.
-  const page = (n: number): Sharp => sharp(bytes, { page: n, autoOrient: true, failOn: "error", limitInputPixels: false });
+  const page = (n: number): Sharp =>
+    sharp(bytes, { page: n, autoOrient: true, failOn: "error", limitInputPixels: false });
   const { format, pages = 1, autoOrient: size } = await page(0).metadata();
-  if (size.width * size.height > PIXELS_MAX) throw new Unreadable(`it has more than ${PIXELS_MAX / 1e6} million pixels`);
+  if (size.width * size.height > PIXELS_MAX)
+    throw new Unreadable(`it has more than ${PIXELS_MAX / 1e6} million pixels`);
   const isPhoto = format === "jpeg";
   const pictures: Picture[] = [];
   if (format === "tiff" && pages > 1) {
-    for (let n = 0; n < Math.min(pages, picturesMax); n++) pictures.push(await encoded(fitted(page(n)), isPhoto));
-    return { kind: "pictures", pictures, note: `The file has ${pages} pages. These are the first ${pictures.length}.` };
+    for (let n = 0; n < Math.min(pages, picturesMax); n++)
+      pictures.push(await encoded(fitted(page(n)), isPhoto));
+    return {
+      kind: "pictures",
+      pictures,
+      note: `The file has ${pages} pages. These are the first ${pictures.length}.`,
+    };
   }
-  if (size.height <= Math.max(sideMax, size.width * LONG)) return { kind: "pictures", pictures: [await encoded(fitted(page(0)), isPhoto)] };
+  if (size.height <= Math.max(sideMax, size.width * LONG))
+    return { kind: "pictures", pictures: [await encoded(fitted(page(0)), isPhoto)] };
   const { data, info } = await fitted(page(0), sideMax * picturesMax)
     .raw()
     .toBuffer({ resolveWithObject: true });
@@ -50,5 +62,9 @@ export async function picturesOf(bytes: Uint8Array): Promise<Converted> {
     });
     pictures.push(await encoded(piece, isPhoto));
   }
-  return { kind: "pictures", pictures, note: `This long picture is cut into ${pictures.length} pieces, from top to bottom.` };
+  return {
+    kind: "pictures",
+    pictures,
+    note: `This long picture is cut into ${pictures.length} pieces, from top to bottom.`,
+  };
 }

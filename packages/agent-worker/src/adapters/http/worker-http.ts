@@ -11,8 +11,13 @@ export interface WorkerHttpOptions {
   /** 0 chooses a free port. */
   readonly port: number;
   readonly registry: Registry;
-  /** Body of `/healthz` and `/readyz`. `ok` decides the status of the first, `registered` that of the second. */
-  health(): { readonly ok: boolean; readonly registered: boolean } & Readonly<Record<string, unknown>>;
+  /**
+   * Body of `/healthz` and `/readyz`. `ok` decides the status of the first, `registered` that of
+   * the second.
+   */
+  health(): { readonly ok: boolean; readonly registered: boolean } & Readonly<
+    Record<string, unknown>
+  >;
 }
 
 export interface WorkerHttp {
@@ -24,10 +29,15 @@ export interface WorkerHttp {
 export async function serveWorkerHttp(options: WorkerHttpOptions): Promise<WorkerHttp> {
   const server = createServer((request, response) => {
     const path = (request.url ?? "/").split("?")[0];
-    if (request.method !== "GET" && request.method !== "HEAD") return refuse(response, "TRIAD_METHOD_NOT_ALLOWED");
+    if (request.method !== "GET" && request.method !== "HEAD")
+      return refuse(response, "TRIAD_METHOD_NOT_ALLOWED");
     if (path === "/healthz" || path === "/readyz") {
       const health = options.health();
-      return json(response, (path === "/healthz" ? health.ok : health.registered) ? 200 : 503, health);
+      return json(
+        response,
+        (path === "/healthz" ? health.ok : health.registered) ? 200 : 503,
+        health,
+      );
     }
     if (path === "/metrics") return void metrics(options.registry, response);
     refuse(response, "TRIAD_ROUTE_NOT_FOUND");
@@ -38,7 +48,11 @@ export async function serveWorkerHttp(options: WorkerHttpOptions): Promise<Worke
       const message = taken
         ? `port ${options.port} on ${options.host} is in use; choose another one with --http-port`
         : `cannot listen on ${options.host}:${options.port}: ${cause.message}`;
-      reject(new TriadError(taken ? "TRIAD_PORT_TAKEN" : "TRIAD_CONFIG_INVALID", message, undefined, { cause }));
+      reject(
+        new TriadError(taken ? "TRIAD_PORT_TAKEN" : "TRIAD_CONFIG_INVALID", message, undefined, {
+          cause,
+        }),
+      );
     });
     server.listen(options.port, options.host, () => resolve());
   });
@@ -60,7 +74,10 @@ async function metrics(registry: Registry, response: ServerResponse): Promise<vo
   response.writeHead(200, { "content-type": registry.contentType }).end(text);
 }
 
-function refuse(response: ServerResponse, code: "TRIAD_METHOD_NOT_ALLOWED" | "TRIAD_ROUTE_NOT_FOUND"): void {
+function refuse(
+  response: ServerResponse,
+  code: "TRIAD_METHOD_NOT_ALLOWED" | "TRIAD_ROUTE_NOT_FOUND",
+): void {
   const error = new TriadError(code);
   json(response, error.status, { error: error.toBody() });
 }

@@ -1,8 +1,9 @@
 /**
- * The worker's metrics for Prometheus. Labels are agents, outcomes and models, never tasks or conversations.
+ * The worker's metrics for Prometheus. Labels are agents, outcomes and models, never tasks or
+ * conversations.
  *
- * M1: A name that coordinators also use means the same there. Four names of the first release break this rule. Each is
- * still exported, marked as deprecated, next to a new name.
+ * M1: A name that coordinators also use means the same there. Four names of the first release break
+ * this rule. Each is still exported, marked as deprecated, next to a new name.
  */
 import { limits } from "@triad/protocol";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
@@ -22,27 +23,53 @@ export interface Readings {
 
 export class PrometheusMetrics implements WorkerMetrics {
   readonly registry: Registry = new Registry();
-  private readonly steps = this.renamed("triad_worker_steps_total", "triad_steps_total", (name, renamed) =>
-    this.counter(name, `Steps that ended in this worker, by outcome. A step that starts again counts again.${renamed}`, [
-      "agent",
-      "outcome",
-    ]),
+  private readonly steps = this.renamed(
+    "triad_worker_steps_total",
+    "triad_steps_total",
+    (name, renamed) =>
+      this.counter(
+        name,
+        `Steps that ended in this worker, by outcome. A step that starts again counts again.${renamed}`,
+        ["agent", "outcome"],
+      ),
   );
-  private readonly stepSeconds = this.renamed("triad_worker_step_seconds", "triad_step_seconds", (name, renamed) =>
-    this.histogram(name, `Time from a step's start in its thread to its end, whatever the outcome.${renamed}`, STEP_SECONDS, ["agent"]),
+  private readonly stepSeconds = this.renamed(
+    "triad_worker_step_seconds",
+    "triad_step_seconds",
+    (name, renamed) =>
+      this.histogram(
+        name,
+        `Time from a step's start in its thread to its end, whatever the outcome.${renamed}`,
+        STEP_SECONDS,
+        ["agent"],
+      ),
   );
   /** Each step changes these several times, so their gauges are set only for a scrape. */
   private mailed = 0;
   private flying = 0;
-  private readonly fenced = this.renamed("triad_worker_fenced_writes_total", "triad_fenced_writes_total", (name, renamed) =>
-    this.counter(
-      name,
-      `Writes of this worker that did not count: another worker owned the step, or the worker's registration had expired.${renamed}`,
-    ),
+  private readonly fenced = this.renamed(
+    "triad_worker_fenced_writes_total",
+    "triad_fenced_writes_total",
+    (name, renamed) =>
+      this.counter(
+        name,
+        `Writes of this worker that did not count: another worker owned the step, or the worker's registration had expired.${renamed}`,
+      ),
   );
-  private readonly dropped = this.counter("triad_frames_dropped_total", "Invalid messages that were dropped.");
-  private readonly recall = this.histogram("triad_view_recall", "Share of a step's facts that its prompt showed.", SHARES);
-  private readonly modelTokens = this.counter("triad_model_tokens_total", "Tokens read and written by models.", ["model", "direction"]);
+  private readonly dropped = this.counter(
+    "triad_frames_dropped_total",
+    "Invalid messages that were dropped.",
+  );
+  private readonly recall = this.histogram(
+    "triad_view_recall",
+    "Share of a step's facts that its prompt showed.",
+    SHARES,
+  );
+  private readonly modelTokens = this.counter(
+    "triad_model_tokens_total",
+    "Tokens read and written by models.",
+    ["model", "direction"],
+  );
   private readonly modelCost = this.counter(
     "triad_model_cost_usd_total",
     "Cost of model calls in US dollars, by the prices that agents declare.",
@@ -53,17 +80,34 @@ export class PrometheusMetrics implements WorkerMetrics {
     "Requests that a model has answered with a part of the conversation left out, after it had refused the whole one or its summary had failed.",
     ["model"],
   );
-  private readonly modelSeconds = this.histogram("triad_model_seconds", "Duration of a model call.", STEP_SECONDS, ["model", "outcome"]);
+  private readonly modelSeconds = this.histogram(
+    "triad_model_seconds",
+    "Duration of a model call.",
+    STEP_SECONDS,
+    ["model", "outcome"],
+  );
 
   private readonly labels: ReadonlySet<string>;
 
-  /** @param agents in the order of the team. The first ones have their own series, as in the coordinators' metrics. */
+  /**
+   * @param agents in the order of the team. The first ones have their own series, as in the
+   *   coordinators' metrics.
+   */
   constructor(readings: Readings, agents: readonly string[]) {
     this.labels = new Set(agents.slice(0, limits.AGENT_LABELS_MAX));
     const read = (name: string, help: string, value: () => number): void => {
-      const gauge: Gauge = new Gauge({ name, help, registers: [this.registry], collect: () => gauge.set(value()) });
+      const gauge: Gauge = new Gauge({
+        name,
+        help,
+        registers: [this.registry],
+        collect: () => gauge.set(value()),
+      });
     };
-    read("triad_mailbox_depth", "Steps that wait in the mailboxes of this worker's actors.", () => this.mailed);
+    read(
+      "triad_mailbox_depth",
+      "Steps that wait in the mailboxes of this worker's actors.",
+      () => this.mailed,
+    );
     read("triad_worker_in_flight", "Steps that run in this worker.", () => this.flying);
     read("triad_worker_threads", "Threads that run steps.", readings.threads);
     read(
@@ -73,9 +117,17 @@ export class PrometheusMetrics implements WorkerMetrics {
     );
     read("triad_worker_agents", "Agents that this worker hosts.", readings.agents);
     this.renamed("triad_worker_state_bytes", "triad_agent_state_bytes", (name, renamed) =>
-      read(name, `Memory that the threads use for their agents' triples and transcripts.${renamed}`, readings.stateBytes),
+      read(
+        name,
+        `Memory that the threads use for their agents' triples and transcripts.${renamed}`,
+        readings.stateBytes,
+      ),
     );
-    read("triad_event_loop_lag_seconds", "Longest lag of the main thread's event loop in the last minute.", readings.lagSeconds);
+    read(
+      "triad_event_loop_lag_seconds",
+      "Longest lag of the main thread's event loop in the last minute.",
+      readings.lagSeconds,
+    );
   }
 
   stepEnded(name: string, outcome: string, seconds: number): void {
@@ -113,16 +165,31 @@ export class PrometheusMetrics implements WorkerMetrics {
     this.modelSeconds.observe({ model, outcome: call.ok ? "ok" : "failed" }, call.seconds);
   }
 
-  /** M1: creates the metric under its own name and under the deprecated one that coordinators use differently. */
-  private renamed<T>(name: string, before: string, make: (name: string, help: string) => T): readonly [T, T] {
-    return [make(name, ""), make(before, ` Deprecated: use ${name}; coordinators use this name for another metric.`)];
+  /**
+   * M1: creates the metric under its own name and under the deprecated one that coordinators use
+   * differently.
+   */
+  private renamed<T>(
+    name: string,
+    before: string,
+    make: (name: string, help: string) => T,
+  ): readonly [T, T] {
+    return [
+      make(name, ""),
+      make(before, ` Deprecated: use ${name}; coordinators use this name for another metric.`),
+    ];
   }
 
   private counter(name: string, help: string, labelNames: string[] = []): Counter {
     return new Counter({ name, help, labelNames, registers: [this.registry] });
   }
 
-  private histogram(name: string, help: string, buckets: number[], labelNames: string[] = []): Histogram {
+  private histogram(
+    name: string,
+    help: string,
+    buckets: number[],
+    labelNames: string[] = [],
+  ): Histogram {
     return new Histogram({ name, help, buckets, labelNames, registers: [this.registry] });
   }
 }

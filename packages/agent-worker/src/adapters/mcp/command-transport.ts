@@ -1,6 +1,7 @@
 /**
- * Runs an MCP server as a command and exchanges messages with it, one JSON text a line. The server has a process group of its own. When the connection is
- * closed, the whole group ends: also what a wrapper such as `npx` has started, and servers that ignore SIGTERM.
+ * Runs an MCP server as a command and exchanges messages with it, one JSON text a line. The server
+ * has a process group of its own. When the connection is closed, the whole group ends: also what a
+ * wrapper such as `npx` has started, and servers that ignore SIGTERM.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
@@ -44,7 +45,9 @@ export class CommandTransport implements MCPTransport {
 
   start(): Promise<void> {
     const { command, args = [], env, cwd } = this.server;
-    const inherited = INHERITED.flatMap((name) => (process.env[name] === undefined ? [] : [[name, process.env[name]]]));
+    const inherited = INHERITED.flatMap((name) =>
+      process.env[name] === undefined ? [] : [[name, process.env[name]]],
+    );
     const child = spawn(command, args, {
       env: { ...Object.fromEntries(inherited), ...env },
       stdio: ["pipe", "pipe", "inherit"],
@@ -54,7 +57,8 @@ export class CommandTransport implements MCPTransport {
     this.child = child;
     if (this.outlastsStep && child.pid !== undefined) this.watch(child, child.pid);
     child.stdout.setEncoding("utf8").on("data", (text: string) => this.read(text));
-    for (const stream of [child.stdin, child.stdout]) stream.on("error", (error) => this.onerror?.(error));
+    for (const stream of [child.stdin, child.stdout])
+      stream.on("error", (error) => this.onerror?.(error));
     // What the server has started must not outlive it, and would keep its output open.
     child.on("exit", () => this.kill("SIGKILL"));
     child.on("close", () => {
@@ -75,7 +79,8 @@ export class CommandTransport implements MCPTransport {
     const { child } = this;
     if (child?.stdin == null || this.isOver) throw new NotTaken("the server has ended");
     const { stdin } = child;
-    if (!stdin.write(`${JSON.stringify(message)}\n`)) await new Promise((resolve) => stdin.once("drain", resolve).once("close", resolve));
+    if (!stdin.write(`${JSON.stringify(message)}\n`))
+      await new Promise((resolve) => stdin.once("drain", resolve).once("close", resolve));
   }
 
   async close(): Promise<void> {
@@ -86,12 +91,25 @@ export class CommandTransport implements MCPTransport {
     this.grace = setTimeout(() => this.kill("SIGKILL"), GRACE_MS);
   }
 
-  /** A server that outlasts its step must not keep this process alive, and must end with this thread, however that ends. */
+  /**
+   * A server that outlasts its step must not keep this process alive, and must end with this
+   * thread, however that ends.
+   */
   private watch(child: ChildProcess, group: number): void {
-    const watcher = spawn("sh", ["-c", WATCHER, String(group)], { stdio: ["pipe", "ignore", "ignore"], detached: true });
+    const watcher = spawn("sh", ["-c", WATCHER, String(group)], {
+      stdio: ["pipe", "ignore", "ignore"],
+      detached: true,
+    });
     watcher.on("error", (error) => this.onerror?.(error));
     child.on("exit", () => watcher.kill("SIGKILL"));
-    for (const handle of [child, child.stdin as Socket, child.stdout as Socket, watcher, watcher.stdin as Socket]) handle.unref();
+    for (const handle of [
+      child,
+      child.stdin as Socket,
+      child.stdout as Socket,
+      watcher,
+      watcher.stdin as Socket,
+    ])
+      handle.unref();
   }
 
   private kill(signal: NodeJS.Signals): void {

@@ -1,4 +1,7 @@
-/** The connections of one thread that outlast their steps. One ends when it has been idle for too long, or when there are too many. */
+/**
+ * The connections of one thread that outlast their steps. One ends when it has been idle for too
+ * long, or when there are too many.
+ */
 import type { McpConnection } from "./mcp-connection.ts";
 
 /** Idle ones beyond these numbers end, the oldest first. A command may be a whole browser. */
@@ -23,7 +26,9 @@ export class LastingSessions {
   /** The one that was used last comes last. */
   private readonly kept = new Map<string, Kept>();
 
-  /** Tests and replays run several clusters in one thread, whose conversations may have equal ids. */
+  /**
+   * Tests and replays run several clusters in one thread, whose conversations may have equal ids.
+   */
   static of(cluster: object): LastingSessions {
     const found = ofCluster.get(cluster) ?? new LastingSessions();
     ofCluster.set(cluster, found);
@@ -49,7 +54,9 @@ export class LastingSessions {
       one.connection.close().catch(failed);
     };
     one.timer = setTimeout(one.end, idleMs).unref();
-    const idle = [...this.kept.values()].filter(({ kind, users }) => kind === one.kind && users === 0);
+    const idle = [...this.kept.values()].filter(
+      ({ kind, users }) => kind === one.kind && users === 0,
+    );
     for (const oldest of idle.slice(0, -IDLE_MAX[one.kind])) oldest.end?.();
   }
 }

@@ -1,15 +1,24 @@
 /**
- * A connection to an MCP server that mends itself. It is made when it is first needed, and made anew after the server has ended, restarted or forgotten the
- * session.
+ * A connection to an MCP server that mends itself. It is made when it is first needed, and made
+ * anew after the server has ended, restarted or forgotten the session.
  *
- * - M5: A request that the server did not take is made once more over a new connection. The server may be away for a moment meanwhile.
- * - M6: Every other lost answer is an error that tells the step's journal that the call may have happened. Then the tool's `onDoubt` decides.
- * - M7: The id of a session over HTTP has what another worker needs to go on with it. A command's session ends with its process.
+ * - M5: A request that the server did not take is made once more over a new connection. The server
+ *   may be away for a moment meanwhile.
+ * - M6: Every other lost answer is an error that tells the step's journal that the call may have
+ *   happened. Then the tool's `onDoubt` decides.
+ * - M7: The id of a session over HTTP has what another worker needs to go on with it. A command's
+ *   session ends with its process.
  */
 
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
-import { createMCPClient, ElicitationRequestSchema, type MCPClient, type MCPClientConfig, MCPClientError } from "@ai-sdk/mcp";
+import {
+  createMCPClient,
+  ElicitationRequestSchema,
+  type MCPClient,
+  type MCPClientConfig,
+  MCPClientError,
+} from "@ai-sdk/mcp";
 import { loginOf, parsedJson, withoutLogins } from "@triad/protocol";
 import { neverArrived } from "../../effects/uncertain-outcome.ts";
 import { CommandTransport, type ServerCommand } from "./command-transport.ts";
@@ -67,14 +76,18 @@ export class McpConnection {
     if (this.open?.id !== id) this.open = undefined;
   }
 
-  /** @param isKnown the server has worked before, so it is worth waiting for. @throws the server's own errors, and errors by which the journal judges the call */
+  /**
+   * @param isKnown the server has worked before, so it is worth waiting for.
+   * @throws the server's own errors, and errors by which the journal judges the call
+   */
   async request<T>(ask: (session: Session) => Promise<T>, isKnown: boolean): Promise<T> {
     for (let isSecond = false; ; isSecond = true) {
       const open = await this.connected(isKnown);
       try {
         return await ask(await open.session);
       } catch (error) {
-        if (error instanceof NotAsked || isFromServer(error) || this.closing.signal.aborted) throw error;
+        if (error instanceof NotAsked || isFromServer(error) || this.closing.signal.aborted)
+          throw error;
         if (!neverArrived(error)) throw this.problem("the answer was lost", error, "ECONNRESET");
         if (this.open === open) this.open = undefined;
         // A server that was only away may still have the session.
@@ -89,7 +102,9 @@ export class McpConnection {
     this.closing.abort(new Error("the step is over"));
     // What failed to open has been reported by the request that needed it.
     const opened = await Promise.allSettled([...this.all].map(({ session }) => session));
-    await Promise.all(opened.map((one) => (one.status === "fulfilled" ? one.value.client.close() : undefined)));
+    await Promise.all(
+      opened.map((one) => (one.status === "fulfilled" ? one.value.client.close() : undefined)),
+    );
   }
 
   private async connected(isKnown: boolean): Promise<Open> {
@@ -108,7 +123,8 @@ export class McpConnection {
         this.all.delete(open);
         const afterMs = isKnown && neverArrived(error) ? PAUSES_MS[i] : undefined;
         // Nothing was asked yet, whatever has become of the connection.
-        if (afterMs === undefined || signal.aborted) throw this.problem("there is no connection", error, "ECONNREFUSED");
+        if (afterMs === undefined || signal.aborted)
+          throw this.problem("there is no connection", error, "ECONNREFUSED");
         await pause(afterMs, undefined, { signal });
       }
     }
@@ -117,7 +133,10 @@ export class McpConnection {
   private connect(): Open {
     const { server } = this;
     if ("url" in server)
-      return { session: this.overHttp(server, this.wanted === this.lost ? undefined : this.wanted), isOver: () => false };
+      return {
+        session: this.overHttp(server, this.wanted === this.lost ? undefined : this.wanted),
+        isOver: () => false,
+      };
     const transport = new CommandTransport(server, this.outlastsStep);
     let isReady = false;
     const session = this.begin({ transport }, () => randomUUID()).finally(() => {
@@ -129,14 +148,27 @@ export class McpConnection {
   /** Follows M7. @param earlier the id of the session to go on with */
   private async overHttp(server: ServerUrl, earlier?: string): Promise<Session> {
     const { url, headers: login } = loginOf(new URL(server.url));
-    const isNamed = Object.keys(server.headers ?? {}).some((name) => name.toLowerCase() === "authorization");
-    const transport = { type: "http", url, headers: { ...(isNamed ? {} : login), ...server.headers }, fetch: mcpFetch() } as const;
-    const [initialSessionId, protocolVersion = "", hasInstructions] = (parsedJson(earlier ?? "") ?? []) as [string?, string?, boolean?];
+    const isNamed = Object.keys(server.headers ?? {}).some(
+      (name) => name.toLowerCase() === "authorization",
+    );
+    const transport = {
+      type: "http",
+      url,
+      headers: { ...(isNamed ? {} : login), ...server.headers },
+      fetch: mcpFetch(),
+    } as const;
+    const [initialSessionId, protocolVersion = "", hasInstructions] = (parsedJson(earlier ?? "") ??
+      []) as [string?, string?, boolean?];
     if (earlier === undefined || initialSessionId === undefined) {
       let own: string | undefined;
       const idOf = ({ initializeResult, instructions }: MCPClient): string =>
-        own === undefined ? "" : JSON.stringify([own, initializeResult.protocolVersion, instructions !== undefined]);
-      return this.begin({ transport: { ...transport, onSessionIdChange: (id) => (own ??= id) } }, idOf);
+        own === undefined
+          ? ""
+          : JSON.stringify([own, initializeResult.protocolVersion, instructions !== undefined]);
+      return this.begin(
+        { transport: { ...transport, onSessionIdChange: (id) => (own ??= id) } },
+        idOf,
+      );
     }
     // A server gives its instructions only at the beginning of a session.
     const fresh = hasInstructions === true ? (await this.overHttp(server)).client : undefined;
@@ -144,7 +176,10 @@ export class McpConnection {
     const least = { capabilities: { tools: {} }, serverInfo: { name: "", version: "" } };
     const initialInitializeResult = { ...(fresh?.initializeResult ?? least), protocolVersion };
     return this.begin(
-      { transport: { ...transport, initialSessionId, initialProtocolVersion: protocolVersion }, initialInitializeResult },
+      {
+        transport: { ...transport, initialSessionId, initialProtocolVersion: protocolVersion },
+        initialInitializeResult,
+      },
       () => earlier,
     );
   }
@@ -165,7 +200,10 @@ export class McpConnection {
 
   /** Says the innermost reason, which the client's and `fetch`'s own messages leave out. */
   private problem(what: string, error: unknown, code: "ECONNRESET" | "ECONNREFUSED"): Error {
-    return Object.assign(new Error(`MCP server ${this.label}: ${what}: ${withoutLogins(reasonOf(error))}`), { code });
+    return Object.assign(
+      new Error(`MCP server ${this.label}: ${what}: ${withoutLogins(reasonOf(error))}`),
+      { code },
+    );
   }
 }
 

@@ -2,10 +2,13 @@
  * The `fetch` of a connection to an MCP server. It handles what the AI SDK's client does not:
  *
  * - M1: A call may take as long as the step. Otherwise `fetch` gives up after five minutes.
- * - M2: Each request gets an answer. If the stream of events breaks off, it is resumed where the server supports that. Otherwise the client gets an error in
- *   place of the answer. Without it, the client would wait for ever.
- * - M3: A request that the server did not take throws `NotTaken`: its session is over, as after a restart, or the service is away.
- * - M4: Redirects within the same host are followed. The headers may hold a key, which no other host gets.
+ * - M2: Each request gets an answer. If the stream of events breaks off, it is resumed where the
+ *   server supports that. Otherwise the client gets an error in place of the answer. Without it,
+ *   the client would wait for ever.
+ * - M3: A request that the server did not take throws `NotTaken`: its session is over, as after a
+ *   restart, or the service is away.
+ * - M4: Redirects within the same host are followed. The headers may hold a key, which no other
+ *   host gets.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { EventSourceParserStream } from "eventsource-parser/stream";
@@ -33,13 +36,18 @@ export function mcpFetch(): typeof fetch {
   const follow = async (from: URL, init: RequestInit): Promise<Response> => {
     let url = home ?? from;
     for (let i = 0; ; i++) {
-      const response = await withoutTimeouts(() => fetch(url, { ...init, redirect: "manual" }), true);
+      const response = await withoutTimeouts(
+        () => fetch(url, { ...init, redirect: "manual" }),
+        true,
+      );
       const place = response.headers.get("location");
       if (response.status < 300 || response.status >= 400 || place === null) return response;
       const next = new URL(place, url);
       // A server behind a proxy may not know that it is called by https.
-      if (next.hostname === url.hostname && url.protocol === "https:") Object.assign(next, { protocol: "https:", port: url.port });
-      if (next.hostname !== url.hostname || i === REDIRECTS_MAX) throw new Error(`the server has moved to ${next.href}; change its URL`);
+      if (next.hostname === url.hostname && url.protocol === "https:")
+        Object.assign(next, { protocol: "https:", port: url.port });
+      if (next.hostname !== url.hostname || i === REDIRECTS_MAX)
+        throw new Error(`the server has moved to ${next.href}; change its URL`);
       url = next;
       home = next;
     }
@@ -48,14 +56,16 @@ export function mcpFetch(): typeof fetch {
   return async (input, init = {}) => {
     const url = new URL(input instanceof Request ? input.url : input);
     const headers = new Headers(init.headers);
-    if (init.method === "DELETE") return fetch(home ?? url, { ...init, signal: AbortSignal.timeout(FAREWELL_MS) });
+    if (init.method === "DELETE")
+      return fetch(home ?? url, { ...init, signal: AbortSignal.timeout(FAREWELL_MS) });
     const response = await follow(url, init);
     if (init.method !== "POST" || typeof init.body !== "string") return response;
     const { id, method } = JSON.parse(init.body) as Request;
     const problem = await whyNotTaken(response, method, headers.has("mcp-session-id"));
     if (problem !== undefined) throw problem;
     const isStream = response.headers.get("content-type")?.includes("text/event-stream") === true;
-    if (!isStream || response.body === null || id === undefined || method === undefined) return response;
+    if (!isStream || response.body === null || id === undefined || method === undefined)
+      return response;
     const resume = async (lastEvent: string): Promise<Response | undefined> => {
       headers.set("last-event-id", lastEvent);
       headers.set("accept", "text/event-stream");
@@ -64,20 +74,32 @@ export function mcpFetch(): typeof fetch {
       const resumed = await follow(url, { method: "GET", headers, signal });
       return resumed.ok ? resumed : undefined;
     };
-    const events = ReadableStream.from(untilAnswered(response.body, id, resume, init.signal ?? undefined));
-    return new Response(events.pipeThrough(new TextEncoderStream()), { status: response.status, headers: response.headers });
+    const events = ReadableStream.from(
+      untilAnswered(response.body, id, resume, init.signal ?? undefined),
+    );
+    return new Response(events.pipeThrough(new TextEncoderStream()), {
+      status: response.status,
+      headers: response.headers,
+    });
   };
 }
 
 /** M3 */
-async function whyNotTaken(response: Response, method: string | undefined, hasSession: boolean): Promise<NotTaken | undefined> {
+async function whyNotTaken(
+  response: Response,
+  method: string | undefined,
+  hasSession: boolean,
+): Promise<NotTaken | undefined> {
   const { status } = response;
-  // A gateway can't tell whether the server behind it got the request. For anything but a call, that makes no difference.
+  // A gateway can't tell whether the server behind it got the request. For anything but a call,
+  // that makes no difference.
   if (status === 503 || ((status === 502 || status === 504) && method !== "tools/call"))
     return new NotTaken(`the service is away (status ${status})`);
   if (!hasSession || (status !== 404 && status !== 400)) return undefined;
-  // By the specification, a lost session gives 404. Many servers answer 400, which also has other meanings.
-  if (status === 400 && !/session|not initialized/i.test(await response.clone().text())) return undefined;
+  // By the specification, a lost session gives 404. Many servers answer 400, which also has other
+  // meanings.
+  if (status === 400 && !/session|not initialized/i.test(await response.clone().text()))
+    return undefined;
   return new SessionOver(`the session is over (status ${status})`);
 }
 
@@ -96,7 +118,9 @@ async function* untilAnswered(
     try {
       const parser = new EventSourceParserStream({ onRetry: (ms) => (afterMs = ms) });
       // The types of Node's streams and of the decoder differ in their buffers.
-      const texts = (body ?? new Blob([]).stream()).pipeThrough(new TextDecoderStream() as TransformStream<Uint8Array, string>);
+      const texts = (body ?? new Blob([]).stream()).pipeThrough(
+        new TextDecoderStream() as TransformStream<Uint8Array, string>,
+      );
       for await (const event of texts.pipeThrough(parser)) {
         lastEvent = event.id ?? lastEvent;
         failures = 0;

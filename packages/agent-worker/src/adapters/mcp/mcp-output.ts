@@ -25,18 +25,26 @@ export interface Called {
 
 type Part =
   | { readonly type: "text"; readonly text: string }
-  | { readonly type: "file"; readonly mediaType: string; readonly data: { readonly type: "data"; readonly data: string } };
+  | {
+      readonly type: "file";
+      readonly mediaType: string;
+      readonly data: { readonly type: "data"; readonly data: string };
+    };
 
 export function outputOf(called: Called): unknown {
   const { content } = called;
-  if (content === undefined && called.structuredContent === undefined) return { type: "json", value: called };
+  if (content === undefined && called.structuredContent === undefined)
+    return { type: "json", value: called };
   const parts = partsOf(called);
-  return parts.every(({ type }) => type === "text") ? { type: "text", value: joined(parts) } : { type: "content", value: parts };
+  return parts.every(({ type }) => type === "text")
+    ? { type: "text", value: joined(parts) }
+    : { type: "content", value: parts };
 }
 
 export const textOf = (called: Called): string => joined(partsOf(called));
 
-const joined = (parts: readonly Part[]): string => parts.flatMap((part) => (part.type === "text" ? part.text : [])).join("\n");
+const joined = (parts: readonly Part[]): string =>
+  parts.flatMap((part) => (part.type === "text" ? part.text : [])).join("\n");
 
 function partsOf({ content = [], structuredContent: data }: Called): readonly Part[] {
   const parts = content.map(partOf);
@@ -55,13 +63,20 @@ function partOf(part: Content): Part {
     : { type: "file", mediaType, data: { type: "data", data: bytes } };
 }
 
-/** Most servers repeat their data as text. Those made with FastMCP repeat only the value of its single field, a list as one text for each element. */
+/**
+ * Most servers repeat their data as text. Those made with FastMCP repeat only the value of its
+ * single field, a list as one text for each element.
+ */
 function isSaid(data: unknown, parts: readonly Part[]): boolean {
-  const said = parts.flatMap((part) => (part.type === "text" ? [part.text, readJson(part.text)] : []));
+  const said = parts.flatMap((part) =>
+    part.type === "text" ? [part.text, readJson(part.text)] : [],
+  );
   const fields = typeof data === "object" && data !== null ? Object.values(data) : [];
   const forms = [data, ...(fields.length === 1 ? fields : [])];
   const isIn = (value: unknown): boolean => said.some((one) => isDeepStrictEqual(one, value));
-  return forms.some((form) => isIn(form) || (Array.isArray(form) && form.length > 0 && form.every(isIn)));
+  return forms.some(
+    (form) => isIn(form) || (Array.isArray(form) && form.length > 0 && form.every(isIn)),
+  );
 }
 
 function readJson(text: string): unknown {

@@ -1,4 +1,7 @@
-/** Tools of an MCP server, through the AI SDK's client. Connects on the first request: for the list of tools, or for a tool call. */
+/**
+ * Tools of an MCP server, through the AI SDK's client. Connects on the first request: for the list
+ * of tools, or for a tool call.
+ */
 import type { ListToolsResult } from "@ai-sdk/mcp";
 import { shownAddress, TriadError, withoutLogins } from "@triad/protocol";
 import { jsonSchema } from "ai";
@@ -14,7 +17,10 @@ type Definition = ListToolsResult["tools"][number];
 const PAGES_MAX = 100;
 const INSTRUCTIONS_LENGTH_MAX = 16_000;
 const IDLE_MS_MAX = 7 * 24 * 3_600_000;
-/** The field of the first tool's `_meta` that has the ServerNews. So the recorded list is one that the previous release can read. */
+/**
+ * The field of the first tool's `_meta` that has the ServerNews. So the recorded list is one that
+ * the previous release can read.
+ */
 const NEWS = "triad/news";
 const LOST =
   "The session with this tool's server was lost, so the call was not made. A new session has nothing of what it held, such as open pages or a login.";
@@ -31,19 +37,33 @@ interface Link {
 export function mcpLink(given: McpServer, user?: McpUser): McpLink {
   const server = typeof given === "string" ? readServer(given) : given;
   const { scope = "step", idleMs } = server;
-  if (scope !== "step" && scope !== "conversation") throw invalid('`scope` must be "step" or "conversation"');
+  if (scope !== "step" && scope !== "conversation")
+    throw invalid('`scope` must be "step" or "conversation"');
   if (idleMs !== undefined && !(Number.isInteger(idleMs) && idleMs > 0 && idleMs <= IDLE_MS_MAX))
     throw invalid(`\`idleMs\` must be a whole number from 1 to ${IDLE_MS_MAX}`);
   const label = labelOf(server);
-  // The label is recorded and must stay as it is. The arguments of a command may contain an address.
+  // The label is recorded and must stay as it is. The arguments of a command may contain an
+  // address.
   const shown = withoutLogins(label);
-  const lasting = scope === "conversation" && user !== undefined ? new StepSession(server, shown, user) : undefined;
-  const link = { connection: lasting?.connection ?? new McpConnection(server, shown), label: shown, lasting, user };
-  const listed = (definitions: unknown): readonly Definition[] => definitions as readonly Definition[];
+  const lasting =
+    scope === "conversation" && user !== undefined
+      ? new StepSession(server, shown, user)
+      : undefined;
+  const link = {
+    connection: lasting?.connection ?? new McpConnection(server, shown),
+    label: shown,
+    lasting,
+    user,
+  };
+  const listed = (definitions: unknown): readonly Definition[] =>
+    definitions as readonly Definition[];
   return {
     label,
     definitions: () => definitionsOf(link),
-    tools: (definitions) => Object.fromEntries(listed(definitions).map((definition) => [definition.name, toolOf(definition, link)])),
+    tools: (definitions) =>
+      Object.fromEntries(
+        listed(definitions).map((definition) => [definition.name, toolOf(definition, link)]),
+      ),
     news: (definitions) => listed(definitions)[0]?._meta?.[NEWS] ?? {},
     close: async () => (lasting === undefined ? link.connection.close() : lasting.end(idleMs)),
   };
@@ -54,8 +74,12 @@ async function definitionsOf(link: Link): Promise<readonly Definition[]> {
   const { tools, session } = await toolsOf(link);
   const [first, ...others] = tools;
   if (first === undefined) return [];
-  const instructions = session.client.instructions?.trim().slice(0, INSTRUCTIONS_LENGTH_MAX).toWellFormed();
-  const isLost = user?.tellsOfLoss === true && lasting?.takeLoss(lasting.known, session.id) === true;
+  const instructions = session.client.instructions
+    ?.trim()
+    .slice(0, INSTRUCTIONS_LENGTH_MAX)
+    .toWellFormed();
+  const isLost =
+    user?.tellsOfLoss === true && lasting?.takeLoss(lasting.known, session.id) === true;
   const news: ServerNews = { ...(instructions && { instructions }), ...(isLost && { isLost }) };
   // A server can't write this field itself.
   if (Object.keys(news).length === 0 && first._meta?.[NEWS] === undefined) return tools;
@@ -78,17 +102,26 @@ function readServer(text: string): Exclude<McpServer, string> {
   if (/^https?:\/\//.test(text)) return { url: text };
   // Splits like a shell: quotes keep words together.
   const words = text.match(/(?:[^\s"']|"[^"]*"|'[^']*')+/g) ?? [];
-  const [command = "", ...args] = words.map((word) => word.replaceAll(/"([^"]*)"|'([^']*)'/g, "$1$2"));
+  const [command = "", ...args] = words.map((word) =>
+    word.replaceAll(/"([^"]*)"|'([^']*)'/g, "$1$2"),
+  );
   return { command, args };
 }
 
-/** All pages of the list. Some servers name a next page after their last one: an empty one, or the same again. */
-async function toolsOf({ connection, label }: Link): Promise<{ readonly tools: readonly Definition[]; readonly session: Session }> {
+/**
+ * All pages of the list. Some servers name a next page after their last one: an empty one, or the
+ * same again.
+ */
+async function toolsOf({
+  connection,
+  label,
+}: Link): Promise<{ readonly tools: readonly Definition[]; readonly session: Session }> {
   const tools = new Map<string, Definition>();
   let cursor: string | undefined;
   for (let page = 0; page < PAGES_MAX; page++) {
     const params = cursor === undefined ? {} : { params: { cursor } };
-    const list = async (session: Session) => [session, await session.client.listTools(params)] as const;
+    const list = async (session: Session) =>
+      [session, await session.client.listTools(params)] as const;
     const [session, { tools: more, nextCursor }] = await connection.request(list, false);
     const isRepeated = more.length > 0 && more.every(({ name }) => tools.has(name));
     for (const definition of more) tools.set(definition.name, definition);
@@ -96,16 +129,25 @@ async function toolsOf({ connection, label }: Link): Promise<{ readonly tools: r
       return { tools: [...tools.values()], session };
     cursor = nextCursor;
   }
-  throw new TriadError("TRIAD_STEP_INVALID", `turn.mcp: the list of tools of ${label} does not end: it has more than ${PAGES_MAX} pages`);
+  throw new TriadError(
+    "TRIAD_STEP_INVALID",
+    `turn.mcp: the list of tools of ${label} does not end: it has more than ${PAGES_MAX} pages`,
+  );
 }
 
-/** MCP servers take no idempotency key. If the outcome of a call is unknown, it is repeated only if the server declares that to be safe. */
+/**
+ * MCP servers take no idempotency key. If the outcome of a call is unknown, it is repeated only if
+ * the server declares that to be safe.
+ */
 function toolOf(definition: Definition, { connection, lasting, user }: Link): Tool {
   const { name, description = "", inputSchema, annotations } = definition;
   const isHarmless = annotations?.readOnlyHint === true || annotations?.idempotentHint === true;
   return {
     description,
-    inputSchema: jsonSchema({ ...inputSchema, properties: inputSchema.properties ?? {} } as Parameters<typeof jsonSchema>[0]),
+    inputSchema: jsonSchema({
+      ...inputSchema,
+      properties: inputSchema.properties ?? {},
+    } as Parameters<typeof jsonSchema>[0]),
     onDoubt: isHarmless ? "sameKey" : "ask",
     ...(annotations?.readOnlyHint === true ? { readOnly: true } : {}),
     execute: async (input: never, { abortSignal: signal, toolCallId, key }: ToolCallOptions) => {
@@ -116,8 +158,15 @@ function toolOf(definition: Definition, { connection, lasting, user }: Link): To
         lasting?.use(id);
         const tool = client.toolsFromDefinitions({ tools: [definition] })[name];
         return calls.run({
-          ...{ key: `${key} ${toolCallId}`, signal },
-          begin: async (abortSignal) => (await tool?.execute(input, { abortSignal, toolCallId, messages: [], context: {} })) as Called,
+          key: `${key} ${toolCallId}`,
+          signal,
+          begin: async (abortSignal) =>
+            (await tool?.execute(input, {
+              abortSignal,
+              toolCallId,
+              messages: [],
+              context: {},
+            })) as Called,
           ask: async (question) => user?.ask(question) ?? { action: "cancel" },
         });
       }, true);
@@ -128,4 +177,5 @@ function toolOf(definition: Definition, { connection, lasting, user }: Link): To
   };
 }
 
-const invalid = (message: string): TriadError => new TriadError("TRIAD_STEP_INVALID", `turn.mcp: ${message}`);
+const invalid = (message: string): TriadError =>
+  new TriadError("TRIAD_STEP_INVALID", `turn.mcp: ${message}`);

@@ -1,9 +1,13 @@
 /**
- * The calls that run over one connection, with the questions that the server asks during them (elicitation).
+ * The calls that run over one connection, with the questions that the server asks during them
+ * (elicitation).
  *
- * - Q1: A call outlives the start of the step that asks a person. The next start finds it by its key, and goes on with it.
- * - Q2: A question does not say to which call it belongs. So questions are handed out, in order, once there is one for each call that still works.
- * - Q3: If a call fails while its question is open, the server has stopped waiting. The next start calls again, and has the answer at once.
+ * - Q1: A call outlives the start of the step that asks a person. The next start finds it by its
+ *   key, and goes on with it.
+ * - Q2: A question does not say to which call it belongs. So questions are handed out, in order,
+ *   once there is one for each call that still works.
+ * - Q3: If a call fails while its question is open, the server has stopped waiting. The next start
+ *   calls again, and has the answer at once.
  */
 import type { Elicitation, ElicitResult } from "../../ports.ts";
 import type { Called } from "./mcp-output.ts";
@@ -59,7 +63,13 @@ export class RunningCalls {
   }
 
   private begin(key: string | object, { begin }: CallOrder): Call {
-    const call: Call = { controller: new AbortController(), questions: [], answered: 0, end: undefined, changed: () => undefined };
+    const call: Call = {
+      controller: new AbortController(),
+      questions: [],
+      answered: 0,
+      end: undefined,
+      changed: () => undefined,
+    };
     this.calls.set(key, call);
     const ended = (end: () => Called, hasFailed: boolean): void => {
       call.end = end;
@@ -77,19 +87,26 @@ export class RunningCalls {
     return call;
   }
 
-  /** Waits for the call's question at this place, or for its end. Only meanwhile does the end of the step abort the call (Q1). */
+  /**
+   * Waits for the call's question at this place, or for its end. Only meanwhile does the end of the
+   * step abort the call (Q1).
+   */
   private async change(call: Call, at: number, signal: AbortSignal | undefined): Promise<void> {
     const abort = (): void => call.controller.abort(signal?.reason);
     if (signal?.aborted === true) abort();
     signal?.addEventListener("abort", abort);
-    while (call.questions.length <= at && call.end === undefined) await new Promise<void>((resolve) => (call.changed = resolve));
+    while (call.questions.length <= at && call.end === undefined)
+      await new Promise<void>((resolve) => (call.changed = resolve));
     signal?.removeEventListener("abort", abort);
   }
 
   /** Follows Q2. */
   private handOut(): void {
-    const working = [...this.calls.values()].filter((call) => call.end === undefined && !isAsking(call));
-    if (working.length === 0) for (const question of this.unclaimed.splice(0)) question.answer({ action: "cancel" });
+    const working = [...this.calls.values()].filter(
+      (call) => call.end === undefined && !isAsking(call),
+    );
+    if (working.length === 0)
+      for (const question of this.unclaimed.splice(0)) question.answer({ action: "cancel" });
     if (this.unclaimed.length < working.length) return;
     for (const call of working) {
       call.questions.push(...this.unclaimed.splice(0, 1));

@@ -1,6 +1,7 @@
 /**
- * One step's use of a session that belongs to its conversation. The log has the session in which the conversation has called tools. If the connection has
- * another one, that session is lost, and the model must learn of it before it acts.
+ * One step's use of a session that belongs to its conversation. The log has the session in which
+ * the conversation has called tools. If the connection has another one, that session is lost, and
+ * the model must learn of it before it acts.
  */
 import { hash } from "node:crypto";
 import { MCP_SESSION_LENGTH_MAX, type McpSession } from "@triad/protocol";
@@ -11,8 +12,10 @@ import { McpConnection, type ServerUrl } from "./mcp-connection.ts";
 
 const IDLE_MS_DEFAULT = 30 * 60_000;
 
-const digestOf = (value: unknown): string => hash("sha256", JSON.stringify(value), "base64url").slice(0, 32);
-const sorted = (fields: object = {}): unknown => Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1));
+const digestOf = (value: unknown): string =>
+  hash("sha256", JSON.stringify(value), "base64url").slice(0, 32);
+const sorted = (fields: object = {}): unknown =>
+  Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1));
 
 export class StepSession {
   readonly connection: McpConnection;
@@ -25,12 +28,22 @@ export class StepSession {
 
   constructor(server: ServerUrl | ServerCommand, label: string, user: McpUser) {
     const { conversation, user: person = "", sessions = [] } = user.dispatch;
-    const own = "url" in server ? [server.url, sorted(server.headers)] : [server.command, server.args, server.cwd, sorted(server.env)];
-    const names = { server: digestOf([conversation, person, label]), key: digestOf([conversation, own]) };
+    const own =
+      "url" in server
+        ? [server.url, sorted(server.headers)]
+        : [server.command, server.args, server.cwd, sorted(server.env)];
+    const names = {
+      server: digestOf([conversation, person, label]),
+      key: digestOf([conversation, own]),
+    };
     const same = sessions.find(({ key }) => key === names.key);
     this.known = same ?? sessions.find((one) => one.server === names.server);
     const connect = (): McpConnection => new McpConnection(server, label, true);
-    this.lasting = LastingSessions.of(user.cluster).take(names.key, "url" in server ? "url" : "command", connect);
+    this.lasting = LastingSessions.of(user.cluster).take(
+      names.key,
+      "url" in server ? "url" : "command",
+      connect,
+    );
     this.connection = this.lasting.connection;
     if (same !== undefined) this.connection.goOnWith(same.id);
     this.names = names;
@@ -38,7 +51,10 @@ export class StepSession {
     this.label = label;
   }
 
-  /** Whether the session that the model believed in is gone. If so, the log forgets it, because the model is told now. */
+  /**
+   * Whether the session that the model believed in is gone. If so, the log forgets it, because the
+   * model is told now.
+   */
   takeLoss(believed: McpSession | undefined, id: string): boolean {
     if (believed === undefined || believed.id === id) return false;
     if (this.known === believed) {
@@ -50,7 +66,12 @@ export class StepSession {
 
   /** A tool is called in this session. An empty id is that of a server without sessions. */
   use(id: string): void {
-    if (id === "" || id.length > MCP_SESSION_LENGTH_MAX || (this.known?.id === id && this.lasting.noted === id)) return;
+    if (
+      id === "" ||
+      id.length > MCP_SESSION_LENGTH_MAX ||
+      (this.known?.id === id && this.lasting.noted === id)
+    )
+      return;
     this.known = { ...this.names, id };
     this.lasting.noted = id;
     this.user.note(this.known);
@@ -58,7 +79,9 @@ export class StepSession {
 
   end(idleMs: number = IDLE_MS_DEFAULT): void {
     LastingSessions.of(this.user.cluster).giveBack(this.names.key, idleMs, (error) =>
-      this.user.warn(`the connection to the MCP server ${this.label} was not closed cleanly: ${String(error)}`),
+      this.user.warn(
+        `the connection to the MCP server ${this.label} was not closed cleanly: ${String(error)}`,
+      ),
     );
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Repairs answers of servers that follow OpenAI's chat completions API only roughly: an id or a name as a number, a tool's input as an object or missing. The same
- * repairs serve complete answers and the pieces of a stream.
+ * Repairs answers of servers that follow OpenAI's chat completions API only roughly: an id or a
+ * name as a number, a tool's input as an object or missing. The same repairs serve complete answers
+ * and the pieces of a stream.
  */
 
 export interface Fields {
@@ -12,7 +13,8 @@ export function mendAnswer(answer: unknown): void {
   if (!isFields(answer)) return;
   mendScalars(answer);
   // The last piece of a stream may hold only the usage.
-  if (answer["choices"] === null || (answer["choices"] === undefined && isFields(answer["usage"]))) answer["choices"] = [];
+  if (answer["choices"] === null || (answer["choices"] === undefined && isFields(answer["usage"])))
+    answer["choices"] = [];
   for (const usage of fieldsIn([answer["usage"]])) {
     // DeepSeek's name for it.
     const { prompt_cache_hit_tokens: cached } = usage;
@@ -41,7 +43,8 @@ function reasonOf(given: unknown): string | null {
 }
 
 function mendScalars(answer: Fields): void {
-  for (const name of ["id", "model"]) if (answer[name] !== undefined) answer[name] = asText(answer[name]);
+  for (const name of ["id", "model"])
+    if (answer[name] !== undefined) answer[name] = asText(answer[name]);
   if (typeof answer["created"] !== "number") delete answer["created"];
 }
 
@@ -57,6 +60,8 @@ function asText(value: unknown): string | null | undefined {
   return JSON.stringify(value);
 }
 
-export const isFields = (value: unknown): value is Fields => typeof value === "object" && value !== null && !Array.isArray(value);
+export const isFields = (value: unknown): value is Fields =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
-export const fieldsIn = (value: unknown): readonly Fields[] => (Array.isArray(value) ? value.filter(isFields) : []);
+export const fieldsIn = (value: unknown): readonly Fields[] =>
+  Array.isArray(value) ? value.filter(isFields) : [];

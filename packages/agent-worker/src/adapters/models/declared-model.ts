@@ -1,4 +1,7 @@
-/** Parses an agent's `model` and finds out what is missing for it, without loading anything or calling a server. */
+/**
+ * Parses an agent's `model` and finds out what is missing for it, without loading anything or
+ * calling a server.
+ */
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -8,7 +11,10 @@ import { onnxLacks } from "./onnx-model.ts";
 export interface ModelSurroundings {
   /** Relative paths start at the team file. */
   readonly teamUrl: string;
-  /** Keys come only from here, never from a team file: OPENAI_API_KEY and TRIAD_MODEL_API_KEY. TRIAD_MODEL_THREADS is for local models. */
+  /**
+   * Keys come only from here, never from a team file: OPENAI_API_KEY and TRIAD_MODEL_API_KEY.
+   * TRIAD_MODEL_THREADS is for local models.
+   */
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
@@ -16,33 +22,43 @@ export type DeclaredModel =
   | { readonly kind: "replay" | "openai" | "local"; readonly name: string }
   | { readonly kind: "openai-compatible"; readonly url: string; readonly name: string };
 
-export const MODEL_KINDS = "openai:NAME, openai-compatible:http://HOST/v1#NAME, local:FILE.gguf or replay:FILE";
+export const MODEL_KINDS =
+  "openai:NAME, openai-compatible:http://HOST/v1#NAME, local:FILE.gguf or replay:FILE";
 
 /** Undefined if the text does not name a model. */
 export function declaredModel(text: string): DeclaredModel | undefined {
   const colon = text.indexOf(":");
   const kind = text.slice(0, Math.max(0, colon));
   const rest = text.slice(colon + 1);
-  if (kind === "replay" || kind === "openai" || kind === "local") return rest === "" ? undefined : { kind, name: rest };
+  if (kind === "replay" || kind === "openai" || kind === "local")
+    return rest === "" ? undefined : { kind, name: rest };
   if (kind !== "openai-compatible") return undefined;
   const hash = rest.lastIndexOf("#");
   const url = rest.slice(0, Math.max(0, hash));
   const name = rest.slice(hash + 1);
   // Without `http://`, a host and port would parse as a URL with another scheme.
-  return /^https?:\/\//i.test(url) && name !== "" && URL.canParse(url) ? { kind, url, name } : undefined;
+  return /^https?:\/\//i.test(url) && name !== "" && URL.canParse(url)
+    ? { kind, url, name }
+    : undefined;
 }
 
-export const setKey = (variable: string): string => `set ${variable} in the workers' environment (\`triad up\` passes its own on to them)`;
+export const setKey = (variable: string): string =>
+  `set ${variable} in the workers' environment (\`triad up\` passes its own on to them)`;
 
-/** A phrase that follows the model's name in a message. Undefined if nothing seems to be missing. */
+/**
+ * A phrase that follows the model's name in a message. Undefined if nothing seems to be missing.
+ */
 export function modelLacks(text: string, { teamUrl, env }: ModelSurroundings): string | undefined {
   const model = declaredModel(text);
   if (model === undefined) return `is not a model name; use ${MODEL_KINDS}`;
-  if (model.kind === "openai") return env["OPENAI_API_KEY"] ? undefined : `has no key; ${setKey("OPENAI_API_KEY")}`;
+  if (model.kind === "openai")
+    return env["OPENAI_API_KEY"] ? undefined : `has no key; ${setKey("OPENAI_API_KEY")}`;
   if (model.kind !== "local") return undefined;
   const teamFile = fileURLToPath(teamUrl);
   const file = resolve(dirname(teamFile), model.name);
   if (file.endsWith(".onnx")) return onnxLacks(file, teamFile);
   if (!existsSync(file)) return `needs the file ${file}, which does not exist`;
-  return findLlamaPackage(teamFile, file) === undefined ? `needs a package: ${installAdvice(teamFile)}` : undefined;
+  return findLlamaPackage(teamFile, file) === undefined
+    ? `needs a package: ${installAdvice(teamFile)}`
+    : undefined;
 }

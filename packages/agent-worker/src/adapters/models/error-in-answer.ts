@@ -1,4 +1,7 @@
-/** Reads the error objects of endpoints: in a response with status 200, or in the middle of a stream. */
+/**
+ * Reads the error objects of endpoints: in a response with status 200, or in the middle of a
+ * stream.
+ */
 
 export interface Problem {
   readonly message: string;
@@ -16,8 +19,9 @@ const STATUS_OF: readonly (readonly [RegExp, number])[] = [
 ];
 
 /**
- * Limits that end only when somebody pays, raises them, or a month is over. Many providers report them with the status of a rate limit: `insufficient_quota`,
- * `credit_balance_exhausted`, `project_spend_limit_exceeded`, `enforced_spend_limit_reached`, …
+ * Limits that end only when somebody pays, raises them, or a month is over. Many providers report
+ * them with the status of a rate limit: `insufficient_quota`, `credit_balance_exhausted`,
+ * `project_spend_limit_exceeded`, `enforced_spend_limit_reached`, …
  */
 const OUT_OF_MONEY =
   /"(?:code|type|error_code)"\s*:\s*"(?:insufficient_quota|exceeded_current_quota\w*|billing_\w+|credit_\w+|\w*(?:balance|spend_limit|usage_limit)\w*)"/;
@@ -45,7 +49,12 @@ export function problemIn(error: unknown): Problem | undefined {
   };
 }
 
-function statusOf({ code, status, statusCode, type }: Readonly<Record<string, unknown>>): number | undefined {
+function statusOf({
+  code,
+  status,
+  statusCode,
+  type,
+}: Readonly<Record<string, unknown>>): number | undefined {
   const said = [statusCode, code, status, type];
   const number = said.map(Number).find((one) => Number.isInteger(one) && one >= 400 && one < 600);
   if (number !== undefined) return number;
@@ -57,7 +66,9 @@ function wordsOf(error: unknown): string | undefined {
   if (typeof error === "string" && error !== "") return error;
   const { message } = fieldsOf(error);
   if (typeof message === "string" && message !== "") return message;
-  return typeof error === "object" && error !== null ? JSON.stringify(error).slice(0, 500) : undefined;
+  return typeof error === "object" && error !== null
+    ? JSON.stringify(error).slice(0, 500)
+    : undefined;
 }
 
 function parsed(text: string): unknown {
@@ -70,5 +81,7 @@ function parsed(text: string): unknown {
 }
 
 function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Readonly<Record<string, unknown>>) : {};
+  return typeof value === "object" && value !== null && !Array.isArray(value)
+    ? (value as Readonly<Record<string, unknown>>)
+    : {};
 }

@@ -1,5 +1,9 @@
 /** Finds the files that a prompt names, and puts what the model gets of them after their lines. */
-import type { LanguageModelV4FilePart, LanguageModelV4Prompt, LanguageModelV4TextPart } from "@ai-sdk/provider";
+import type {
+  LanguageModelV4FilePart,
+  LanguageModelV4Prompt,
+  LanguageModelV4TextPart,
+} from "@ai-sdk/provider";
 import { type FileView, fileLine, filesIn, splitAtFiles } from "@triad/protocol";
 
 type Message = LanguageModelV4Prompt[number];
@@ -26,7 +30,8 @@ const inResults = new WeakMap<object, readonly FileView[]>();
 function filesOfResults({ role, content }: Message): readonly FileView[] {
   if (role !== "tool") return [];
   return content.flatMap((part) => {
-    const value: unknown = part.type === "tool-result" && part.output.type === "json" ? part.output.value : undefined;
+    const value: unknown =
+      part.type === "tool-result" && part.output.type === "json" ? part.output.value : undefined;
     if (typeof value !== "object" || value === null) return [];
     const files = inResults.get(value) ?? filesIn(value);
     inResults.set(value, files);
@@ -41,10 +46,16 @@ export function placesIn(prompt: LanguageModelV4Prompt): Places {
     const before = places.length;
     const all: readonly Piece[] =
       message.role === "user"
-        ? message.content.flatMap((part): readonly Piece[] => (part.type === "text" ? splitAtFiles(part.text) : [part]))
+        ? message.content.flatMap((part): readonly Piece[] =>
+            part.type === "text" ? splitAtFiles(part.text) : [part],
+          )
         : filesOfResults(message).flatMap((file) => [fileLine(file), file]);
     const own = all.flatMap((one): (Part | Place)[] =>
-      typeof one !== "string" ? ["id" in one ? place(one) : one] : one.trim() === "" ? [] : [textPart(one)],
+      typeof one !== "string"
+        ? ["id" in one ? place(one) : one]
+        : one.trim() === ""
+          ? []
+          : [textPart(one)],
     );
     return places.length === before ? undefined : own;
   });
@@ -52,7 +63,9 @@ export function placesIn(prompt: LanguageModelV4Prompt): Places {
     prompt.flatMap((message, i): Message[] => {
       const content = pieces[i]?.flatMap((one) => ("file" in one ? partsOf(one) : [one]));
       if (content === undefined) return [message];
-      return message.role === "user" ? [{ ...message, content }] : [message, { role: "user", content }];
+      return message.role === "user"
+        ? [{ ...message, content }]
+        : [message, { role: "user", content }];
     });
   return { places, build };
 }

@@ -1,8 +1,12 @@
 /**
- * The chat completions API takes only texts as tool results. So pictures and other files of a result follow in a message of the user. Otherwise the model would
- * get their bytes as text.
+ * The chat completions API takes only texts as tool results. So pictures and other files of a
+ * result follow in a message of the user. Otherwise the model would get their bytes as text.
  */
-import type { LanguageModelV4FilePart, LanguageModelV4Prompt, LanguageModelV4ToolResultPart } from "@ai-sdk/provider";
+import type {
+  LanguageModelV4FilePart,
+  LanguageModelV4Prompt,
+  LanguageModelV4ToolResultPart,
+} from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
 
 type Message = LanguageModelV4Prompt[number];
@@ -15,7 +19,9 @@ export const filesBesideResults: LanguageModelMiddleware = {
 function apart(message: Message): readonly Message[] {
   if (message.role !== "tool") return [message];
   const files: LanguageModelV4FilePart[] = [];
-  const content = message.content.map((part) => (part.type === "tool-result" ? withoutFiles(part, files) : part));
+  const content = message.content.map((part) =>
+    part.type === "tool-result" ? withoutFiles(part, files) : part,
+  );
   if (files.length === 0) return [message];
   const intro = { type: "text", text: "The files of the tool results, in their order:" } as const;
   return [
@@ -25,7 +31,10 @@ function apart(message: Message): readonly Message[] {
 }
 
 /** @param files gets the files of the result */
-function withoutFiles(part: LanguageModelV4ToolResultPart, files: LanguageModelV4FilePart[]): LanguageModelV4ToolResultPart {
+function withoutFiles(
+  part: LanguageModelV4ToolResultPart,
+  files: LanguageModelV4FilePart[],
+): LanguageModelV4ToolResultPart {
   const { output } = part;
   if (output.type !== "content") return part;
   const texts = output.value.map((one) => {
@@ -35,8 +44,12 @@ function withoutFiles(part: LanguageModelV4ToolResultPart, files: LanguageModelV
     files.push(one);
     return `[file ${files.length}: see the next message]`;
   });
-  return { ...part, output: { type: "text", value: texts.filter((text) => text !== "").join("\n") } };
+  return {
+    ...part,
+    output: { type: "text", value: texts.filter((text) => text !== "").join("\n") },
+  };
 }
 
 /** The types that the API knows. */
-const isTaken = (mediaType: string): boolean => /^(image|video|text)(\/|$)|^application\/pdf$|^audio\/(wav|mp3|mpeg)$/.test(mediaType);
+const isTaken = (mediaType: string): boolean =>
+  /^(image|video|text)(\/|$)|^application\/pdf$|^audio\/(wav|mp3|mpeg)$/.test(mediaType);

@@ -1,8 +1,13 @@
 /**
- * Some providers have rules about a history that no request can know beforehand. If a refusal names such a rule, the request is sent once more in a form
- * that keeps it. A thread remembers what a model needs, so the refusal comes only once.
+ * Some providers have rules about a history that no request can know beforehand. If a refusal names
+ * such a rule, the request is sent once more in a form that keeps it. A thread remembers what a
+ * model needs, so the refusal comes only once.
  */
-import { APICallError, type LanguageModelV4CallOptions, type LanguageModelV4Message } from "@ai-sdk/provider";
+import {
+  APICallError,
+  type LanguageModelV4CallOptions,
+  type LanguageModelV4Message,
+} from "@ai-sdk/provider";
 import { BoundedMap } from "@triad/protocol";
 import type { LanguageModelMiddleware } from "ai";
 import { thoughtIn, withoutThinking } from "./signed-thinking.ts";
@@ -20,32 +25,52 @@ interface Remedy {
 }
 
 function eachAnswer(params: Options, change: (said: Said) => Said): Options {
-  const prompt = params.prompt.map((message) => (message.role === "assistant" ? change(message) : message));
-  return prompt.every((message, i) => message === params.prompt[i]) ? params : { ...params, prompt };
+  const prompt = params.prompt.map((message) =>
+    message.role === "assistant" ? change(message) : message,
+  );
+  return prompt.every((message, i) => message === params.prompt[i])
+    ? params
+    : { ...params, prompt };
 }
 
 const hasReasoning = ({ content, providerOptions }: Said): boolean =>
   content.some((part) => part.type === "reasoning" && part.text !== "") ||
   providerOptions?.["openaiCompatible"]?.["reasoning_content"] !== undefined;
 
-const NO_FIELD = /unsupported|not (?:supported|permitted|allowed)|unknown|unrecognized|unexpected|extra/i;
+const NO_FIELD =
+  /unsupported|not (?:supported|permitted|allowed)|unknown|unrecognized|unexpected|extra/i;
 
 const REMEDIES: readonly Remedy[] = [
-  { says: /signature|thinking/i, isOnce: true, mend: (params) => (params.prompt.some(thoughtIn) ? withoutThinking(params) : params) },
+  {
+    says: /signature|thinking/i,
+    isOnce: true,
+    mend: (params) => (params.prompt.some(thoughtIn) ? withoutThinking(params) : params),
+  },
   // Some endpoints send reasoning, but don't take it back.
   {
     says: new RegExp(`^(?=.*reasoning)(?=.*(?:${NO_FIELD.source}))`, "is"),
     mend: (params) =>
       eachAnswer(params, (said) =>
-        hasReasoning(said) ? { role: "assistant", content: said.content.filter(({ type }) => type !== "reasoning") } : said,
+        hasReasoning(said)
+          ? { role: "assistant", content: said.content.filter(({ type }) => type !== "reasoning") }
+          : said,
       ),
   },
-  // DeepSeek wants the field in every answer, also in those of other models and of earlier releases.
+  // DeepSeek wants the field in every answer, also in those of other models and of earlier
+  // releases.
   {
     says: new RegExp(`^(?=.*reasoning_content)(?!.*(?:${NO_FIELD.source}))`, "is"),
     mend: (params) =>
       eachAnswer(params, (said) =>
-        hasReasoning(said) ? said : { ...said, providerOptions: { ...said.providerOptions, openaiCompatible: { reasoning_content: "" } } },
+        hasReasoning(said)
+          ? said
+          : {
+              ...said,
+              providerOptions: {
+                ...said.providerOptions,
+                openaiCompatible: { reasoning_content: "" },
+              },
+            },
       ),
   },
   // Mistral's models take no message of a user right after a tool's result.
@@ -60,21 +85,28 @@ const REMEDIES: readonly Remedy[] = [
       return prompt.length === params.prompt.length ? params : { ...params, prompt };
     },
   },
-  // A history may have calls of tools that only another agent has. A new call of one gets an error as its result.
+  // A history may have calls of tools that only another agent has. A new call of one gets an error
+  // as its result.
   {
     says: /^(?=.*(?:tool|function))(?=.*(?:declar|defin|not found|unknown|not in|no such|must be provided|required|without))/is,
     mend: (params) => {
       const { prompt, tools = [] } = params;
       const called = prompt.flatMap(({ role, content }) =>
-        role === "tool" ? content.flatMap((part) => (part.type === "tool-result" ? [part.toolName] : [])) : [],
+        role === "tool"
+          ? content.flatMap((part) => (part.type === "tool-result" ? [part.toolName] : []))
+          : [],
       );
-      const missing = [...new Set(called)].filter((name) => !tools.some((tool) => tool.name === name));
+      const missing = [...new Set(called)].filter(
+        (name) => !tools.some((tool) => tool.name === name),
+      );
       const about = {
         type: "function",
         description: "Not available to you. Do not call it.",
         inputSchema: { type: "object", properties: {} },
       } as const;
-      return missing.length === 0 ? params : { ...params, tools: [...tools, ...missing.map((name) => ({ ...about, name }))] };
+      return missing.length === 0
+        ? params
+        : { ...params, tools: [...tools, ...missing.map((name) => ({ ...about, name }))] };
     },
   },
 ];
@@ -108,7 +140,10 @@ export function historyRemedies(label: string): LanguageModelMiddleware {
       } catch (error) {
         if (!APICallError.isInstance(error) || !REFUSED.has(error.statusCode)) throw error;
         const refused = sent;
-        const remedy = REMEDIES.find((one) => !used.includes(one) && one.says.test(error.message) && one.mend(refused) !== refused);
+        const remedy = REMEDIES.find(
+          (one) =>
+            !used.includes(one) && one.says.test(error.message) && one.mend(refused) !== refused,
+        );
         if (remedy === undefined) throw error;
         used.push(remedy);
         sent = withoutKey(remedy.mend(refused));

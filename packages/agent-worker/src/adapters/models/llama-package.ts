@@ -1,6 +1,6 @@
 /**
- * Finds the optional package `node-llama-cpp` in the user's project. It runs GGUF files on this machine. It is not a dependency,
- * because it brings native code and most teams never need it.
+ * Finds the optional package `node-llama-cpp` in the user's project. It runs GGUF files on this
+ * machine. It is not a dependency, because it brings native code and most teams never need it.
  */
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
@@ -14,7 +14,12 @@ const MODELS_FOLDER = "models";
 
 /** The part of the package's API that is used here. */
 export interface LlamaPackage {
-  getLlama(options: { gpu: false; build: "never"; logLevel: "error"; progressLogs: false }): Promise<Llama>;
+  getLlama(options: {
+    gpu: false;
+    build: "never";
+    logLevel: "error";
+    progressLogs: false;
+  }): Promise<Llama>;
   readonly LlamaChat: new (options: { contextSequence: LlamaSequence }) => LlamaChat;
 }
 
@@ -23,7 +28,11 @@ export interface Llama {
 }
 
 export interface LlamaModel {
-  createContext(options: { contextSize: { max: number }; sequences: 1; threads: number }): Promise<LlamaContext>;
+  createContext(options: {
+    contextSize: { max: number };
+    sequences: 1;
+    threads: number;
+  }): Promise<LlamaContext>;
   tokenize(text: string): readonly unknown[];
 }
 
@@ -60,7 +69,10 @@ export interface LlamaHistoryCall {
 
 /** `params` is the grammar of the input. Absent if the function takes none. */
 export type LlamaFunctions = Readonly<
-  Record<string, { readonly description: string; readonly params?: Readonly<Record<string, unknown>> }>
+  Record<
+    string,
+    { readonly description: string; readonly params?: Readonly<Record<string, unknown>> }
+  >
 >;
 
 export interface LlamaFunctionCall {
@@ -88,12 +100,17 @@ export interface LlamaChat {
 }
 
 /**
- * Searches from the team file, then the worker's working directory, the model's file, and `models` next to the team file.
+ * Searches from the team file, then the worker's working directory, the model's file, and `models`
+ * next to the team file.
  * @throws TriadError TRIAD_MODEL_NOT_INSTALLED
  */
 export async function loadLlamaPackage(teamFile: string, modelFile: string): Promise<LlamaPackage> {
   const path = findLlamaPackage(teamFile, modelFile);
-  if (path === undefined) throw notInstalled(`a local model needs the optional package ${NAME}, which is not installed`, teamFile);
+  if (path === undefined)
+    throw notInstalled(
+      `a local model needs the optional package ${NAME}, which is not installed`,
+      teamFile,
+    );
   try {
     return (await import(pathToFileURL(path).href)) as LlamaPackage;
   } catch (cause) {
@@ -129,17 +146,25 @@ function resolvedFrom(file: string, name: string): string | undefined {
 }
 
 /**
- * The command that installs the package into its own folder. `--omit=optional` avoids its builds for every graphics card (0.7 GB). In the team's own project,
- * that flag would make npm remove the Node that came with Triad.
+ * The command that installs the package into its own folder. `--omit=optional` avoids its builds
+ * for every graphics card (0.7 GB). In the team's own project, that flag would make npm remove the
+ * Node that came with Triad.
  */
 export function installAdvice(teamFile: string): string {
   const platform =
-    process.platform === "darwin" ? `mac-${process.arch === "arm64" ? "arm64-metal" : process.arch}` : `linux-${process.arch}`;
+    process.platform === "darwin"
+      ? `mac-${process.arch === "arm64" ? "arm64-metal" : process.arch}`
+      : `linux-${process.arch}`;
   const folder = modelsFolder(teamFile);
   return `npm install --prefix "${folder}" ${NAME}@${VERSION} @${NAME}/${platform}@${VERSION} --omit=optional`;
 }
 
 export function notInstalled(problem: string, teamFile: string, cause?: unknown): TriadError {
   const message = `${problem}; ${installAdvice(teamFile)}`;
-  return new TriadError("TRIAD_MODEL_NOT_INSTALLED", message, undefined, cause === undefined ? {} : { cause });
+  return new TriadError(
+    "TRIAD_MODEL_NOT_INSTALLED",
+    message,
+    undefined,
+    cause === undefined ? {} : { cause },
+  );
 }

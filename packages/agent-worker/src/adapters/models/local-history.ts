@@ -19,8 +19,14 @@ interface Part {
   readonly output?: Json;
 }
 
-/** The library expects a last item for the answer: empty, or with what the model has said and called so far. */
-export function historyOf({ system, prompt, messages, rounds = [] }: ModelRequest, functions: LlamaFunctions): readonly LlamaHistoryItem[] {
+/**
+ * The library expects a last item for the answer: empty, or with what the model has said and called
+ * so far.
+ */
+export function historyOf(
+  { system, prompt, messages, rounds = [] }: ModelRequest,
+  functions: LlamaFunctions,
+): readonly LlamaHistoryItem[] {
   const items: LlamaHistoryItem[] = system === undefined ? [] : [{ type: "system", text: system }];
   /** The model's rounds since the last message of anybody else. */
   let open: ToolRound[] = [];
@@ -47,14 +53,19 @@ export function historyOf({ system, prompt, messages, rounds = [] }: ModelReques
   return items;
 }
 
-const partsOf = (message: Message | undefined): readonly Part[] => (typeof message?.content === "object" ? message.content : []);
+const partsOf = (message: Message | undefined): readonly Part[] =>
+  typeof message?.content === "object" ? message.content : [];
 
-const textOf = ({ content }: Message): string => (typeof content === "string" ? content : content.map(({ text = "" }) => text).join(""));
+const textOf = ({ content }: Message): string =>
+  typeof content === "string" ? content : content.map(({ text = "" }) => text).join("");
 
 function roundOf(message: Message, next: Message | undefined): ToolRound {
-  const calls = partsOf(message).flatMap(({ type, toolCallId: id = "", toolName: name = "", input = null }) =>
-    type === "tool-call" ? [{ id, name, input }] : [],
+  const calls = partsOf(message).flatMap(
+    ({ type, toolCallId: id = "", toolName: name = "", input = null }) =>
+      type === "tool-call" ? [{ id, name, input }] : [],
   );
-  const outputs = calls.map(({ id }) => partsOf(next).find(({ toolCallId }) => toolCallId === id)?.output ?? null);
+  const outputs = calls.map(
+    ({ id }) => partsOf(next).find(({ toolCallId }) => toolCallId === id)?.output ?? null,
+  );
   return { text: textOf(message), calls, results: [], outputs };
 }

@@ -1,10 +1,13 @@
 /**
- * Runs a GGUF file on this machine's processor with the user's own `node-llama-cpp` (llama-package.ts). The chat template is the file's own.
+ * Runs a GGUF file on this machine's processor with the user's own `node-llama-cpp`
+ * (llama-package.ts). The chat template is the file's own.
  *
- * - A worker process answers one request at a time, whichever thread asks, because two would share the same
- *   cores. Each thread has its own open file and context.
- * - The same request gives the same answer: the context is cleared between requests, and the seed is fixed.
- * - A prompt that is too long is refused. The library would drop its beginning, and the agent would not know.
+ * - A worker process answers one request at a time, whichever thread asks, because two would share
+ *   the same cores. Each thread has its own open file and context.
+ * - The same request gives the same answer: the context is cleared between requests, and the seed
+ *   is fixed.
+ * - A prompt that is too long is refused. The library would drop its beginning, and the agent would
+ *   not know.
  */
 
 import { existsSync } from "node:fs";
@@ -14,7 +17,14 @@ import { locks } from "node:worker_threads";
 import { messageOf, TriadError } from "@triad/protocol";
 import type { Model, ModelAnswer, ModelRequest } from "../../model.ts";
 import { answeringModel } from "../../models/answering-model.ts";
-import { type Llama, type LlamaChat, type LlamaModel, type LlamaSequence, loadLlamaPackage, notInstalled } from "./llama-package.ts";
+import {
+  type Llama,
+  type LlamaChat,
+  type LlamaModel,
+  type LlamaSequence,
+  loadLlamaPackage,
+  notInstalled,
+} from "./llama-package.ts";
 import { historyOf } from "./local-history.ts";
 import { callsOf, functionsOf } from "./local-tools.ts";
 
@@ -30,7 +40,10 @@ export interface LocalModelOptions {
   /** Path of the GGUF file. */
   readonly file: string;
   readonly teamFile: string;
-  /** Processor threads for one answer. Default: half of the cores, because the cluster runs on this machine too. */
+  /**
+   * Processor threads for one answer. Default: half of the cores, because the cluster runs on this
+   * machine too.
+   */
   readonly threads?: number;
 }
 
@@ -42,8 +55,15 @@ interface Loaded {
 }
 
 /** @throws TriadError TRIAD_MODEL_NOT_INSTALLED, TRIAD_MODEL_FAILED */
-export async function localModel({ file, teamFile, threads = threadsDefault() }: LocalModelOptions): Promise<Model> {
-  if (!existsSync(file)) throw new TriadError("TRIAD_MODEL_NOT_INSTALLED", `the model file ${file} does not exist`, { file });
+export async function localModel({
+  file,
+  teamFile,
+  threads = threadsDefault(),
+}: LocalModelOptions): Promise<Model> {
+  if (!existsSync(file))
+    throw new TriadError("TRIAD_MODEL_NOT_INSTALLED", `the model file ${file} does not exist`, {
+      file,
+    });
   const label = `local:${basename(file, extname(file))}`;
   const loaded = await load(label, file, teamFile, threads);
   return answeringModel(label, ({ request, onText }, signal) =>
@@ -51,24 +71,45 @@ export async function localModel({ file, teamFile, threads = threadsDefault() }:
   );
 }
 
-/** With the library's own default, an answer on busy cores took minutes instead of seconds (ADR 0028). */
+/**
+ * With the library's own default, an answer on busy cores took minutes instead of seconds (ADR
+ * 0028).
+ */
 function threadsDefault(): number {
   return Math.max(1, Math.floor(availableParallelism() / 2));
 }
 
-async function load(label: string, file: string, teamFile: string, threads: number): Promise<Loaded> {
+async function load(
+  label: string,
+  file: string,
+  teamFile: string,
+  threads: number,
+): Promise<Loaded> {
   const { getLlama, LlamaChat } = await loadLlamaPackage(teamFile, file);
   let llama: Llama;
   try {
     llama = await getLlama({ gpu: false, build: "never", logLevel: "error", progressLogs: false });
   } catch (cause) {
-    throw notInstalled(`node-llama-cpp has no build for this machine (${messageOf(cause)})`, teamFile, cause);
+    throw notInstalled(
+      `node-llama-cpp has no build for this machine (${messageOf(cause)})`,
+      teamFile,
+      cause,
+    );
   }
   try {
     const model = await llama.loadModel({ modelPath: file });
-    const context = await model.createContext({ contextSize: { max: CONTEXT_TOKENS_MAX }, sequences: 1, threads });
+    const context = await model.createContext({
+      contextSize: { max: CONTEXT_TOKENS_MAX },
+      sequences: 1,
+      threads,
+    });
     const sequence = context.getSequence();
-    return { model, chat: new LlamaChat({ contextSequence: sequence }), sequence, contextTokens: context.contextSize };
+    return {
+      model,
+      chat: new LlamaChat({ contextSequence: sequence }),
+      sequence,
+      contextTokens: context.contextSize,
+    };
   } catch (cause) {
     throw failed(`${label}: ${file} cannot be loaded: ${messageOf(cause)}`, false, cause);
   }
@@ -86,11 +127,19 @@ async function answer(
   const tools = toolsOver ? [] : (request.tools ?? []);
   const functions = await functionsOf(tools);
   // The template words them in its own way, which is about as long as their JSON.
-  const beside = tools.length === 0 && rounds.length === 0 ? "" : JSON.stringify([functions, rounds]);
+  const beside =
+    tools.length === 0 && rounds.length === 0 ? "" : JSON.stringify([functions, rounds]);
   const said = messages === undefined ? request.prompt : JSON.stringify(messages);
-  const promptTokens = [said, request.system ?? "", beside].reduce((sum, text) => sum + model.tokenize(text).length, 0) + TEMPLATE_TOKENS;
+  const promptTokens =
+    [said, request.system ?? "", beside].reduce(
+      (sum, text) => sum + model.tokenize(text).length,
+      0,
+    ) + TEMPLATE_TOKENS;
   if (promptTokens >= contextTokens) {
-    throw failed(`${label}: a prompt of ${promptTokens} tokens does not fit its context of ${contextTokens}`, false);
+    throw failed(
+      `${label}: a prompt of ${promptTokens} tokens does not fit its context of ${contextTokens}`,
+      false,
+    );
   }
   const before = sequence.tokenMeter.getState();
   try {
@@ -101,7 +150,10 @@ async function answer(
     } = await chat.generateResponse(historyOf(request, functions), {
       temperature: request.temperature ?? 0,
       seed: SEED,
-      maxTokens: Math.min(request.outputTokensMax ?? OUTPUT_TOKENS_DEFAULT, contextTokens - promptTokens),
+      maxTokens: Math.min(
+        request.outputTokensMax ?? OUTPUT_TOKENS_DEFAULT,
+        contextTokens - promptTokens,
+      ),
       signal,
       ...(piece === undefined ? {} : { onTextChunk: piece }),
       ...(tools.length === 0 ? {} : { functions, documentFunctionParams: true }),
@@ -114,7 +166,9 @@ async function answer(
       tokensOut: usedOutputTokens,
       ...(isCut ? { cutShort: "length" as const } : {}),
     };
-    return functionCalls.length === 0 ? answered : { ...answered, calls: await callsOf(functionCalls, tools, rounds) };
+    return functionCalls.length === 0
+      ? answered
+      : { ...answered, calls: await callsOf(functionCalls, tools, rounds) };
   } catch (error) {
     if (signal.aborted) throw signal.reason;
     throw failed(`${label}: ${messageOf(error)}`, true, error);
@@ -124,5 +178,10 @@ async function answer(
 }
 
 function failed(message: string, retryable: boolean, cause?: unknown): TriadError {
-  return new TriadError("TRIAD_MODEL_FAILED", message, { retryable }, cause === undefined ? {} : { cause });
+  return new TriadError(
+    "TRIAD_MODEL_FAILED",
+    message,
+    { retryable },
+    cause === undefined ? {} : { cause },
+  );
 }

@@ -1,10 +1,12 @@
 /**
- * Tool calls for local models. Converts the tools' schemas to the grammar that constrains the model,
- * earlier rounds to its history, and its output to tool calls.
+ * Tool calls for local models. Converts the tools' schemas to the grammar that constrains the
+ * model, earlier rounds to its history, and its output to tool calls.
  *
- * - T1: The grammar may allow more than the schema, because it knows no lengths, patterns or ranges. So each call is also checked by the schema. What does not
- *   fit is reported to the model, as with any other model.
- * - T2: The grammar makes the model write every property. An optional one may be null there, and is then removed from the tool's input.
+ * - T1: The grammar may allow more than the schema, because it knows no lengths, patterns or
+ *   ranges. So each call is also checked by the schema. What does not fit is reported to the model,
+ *   as with any other model.
+ * - T2: The grammar makes the model write every property. An optional one may be null there, and is
+ *   then removed from the tool's input.
  */
 import { type Json, TriadError } from "@triad/protocol";
 import type { ToolCall, ToolRound, ToolSpec } from "../../model.ts";
@@ -39,21 +41,30 @@ export async function functionsOf(tools: readonly ToolSpec[]): Promise<LlamaFunc
     const { name, description } = tool;
     const schema = await jsonSchemaOf(tool);
     const takesNothing = Object.keys(schema.properties ?? {}).length === 0;
-    return [name, { description, ...(takesNothing ? {} : { params: grammarOf(schema, name, 0) }) }] as const;
+    return [
+      name,
+      { description, ...(takesNothing ? {} : { params: grammarOf(schema, name, 0) }) },
+    ] as const;
   });
   return Object.fromEntries(await Promise.all(entries));
 }
 
-const jsonSchemaOf = async (tool: ToolSpec): Promise<JsonSchema> => (await toolSchema(tool).jsonSchema) as JsonSchema;
+const jsonSchemaOf = async (tool: ToolSpec): Promise<JsonSchema> =>
+  (await toolSchema(tool).jsonSchema) as JsonSchema;
 
-function grammarOf(schema: JsonSchema | boolean, tool: string, depth: number): Readonly<Record<string, unknown>> {
+function grammarOf(
+  schema: JsonSchema | boolean,
+  tool: string,
+  depth: number,
+): Readonly<Record<string, unknown>> {
   if (typeof schema === "boolean") return ANYTHING;
   if (schema.$ref !== undefined || schema.allOf !== undefined || depth > DEPTH_MAX) {
     const message = `tool "${tool}": a local model does not support schemas with $ref or allOf, or deeper than ${DEPTH_MAX} levels`;
     throw new TriadError("TRIAD_STEP_INVALID", message);
   }
   const described = schema.description === undefined ? {} : { description: schema.description };
-  const within = (part: JsonSchema | boolean): Readonly<Record<string, unknown>> => grammarOf(part, tool, depth + 1);
+  const within = (part: JsonSchema | boolean): Readonly<Record<string, unknown>> =>
+    grammarOf(part, tool, depth + 1);
   if (schema.const !== undefined) return { const: schema.const, ...described };
   if (schema.enum !== undefined) return { enum: schema.enum, ...described };
   const choices = schema.oneOf ?? schema.anyOf;
@@ -61,11 +72,15 @@ function grammarOf(schema: JsonSchema | boolean, tool: string, depth: number): R
   if (schema.type === "object") {
     const properties = Object.entries(schema.properties ?? {}).map(([name, part]) => {
       const grammar = within(part);
-      return [name, schema.required?.includes(name) ? grammar : { oneOf: [grammar, NULL] }] as const;
+      return [
+        name,
+        schema.required?.includes(name) ? grammar : { oneOf: [grammar, NULL] },
+      ] as const;
     });
     return { type: "object", properties: Object.fromEntries(properties), ...described };
   }
-  if (schema.type === "array") return { type: "array", items: within(schema.items ?? true), ...described };
+  if (schema.type === "array")
+    return { type: "array", items: within(schema.items ?? true), ...described };
   return { ...(schema.type === undefined ? ANYTHING : { type: schema.type }), ...described };
 }
 
@@ -79,7 +94,8 @@ export async function callsOf(
     asked.map(async ({ functionName: name, params }, i): Promise<ToolCall> => {
       const id = `call-${rounds.length + 1}-${i + 1}`;
       const tool = tools.find((one) => one.name === name);
-      if (tool === undefined) return { id, name, input: (params ?? {}) as Json, problem: `there is no tool "${name}"` };
+      if (tool === undefined)
+        return { id, name, input: (params ?? {}) as Json, problem: `there is no tool "${name}"` };
       const input = withoutUnsaid(params ?? {}, await jsonSchemaOf(tool));
       const checked = await toolSchema(tool).validate?.(input);
       if (checked === undefined || checked.success) return { id, name, input: input as Json };
@@ -94,26 +110,45 @@ function withoutUnsaid(value: unknown, schema: JsonSchema | boolean | undefined)
   if (Array.isArray(value)) return value.map((one) => withoutUnsaid(one, schema.items));
   const said = Object.entries(value).filter(([name, part]) => {
     const property = schema.properties?.[name];
-    return part !== null || schema.required?.includes(name) || property === undefined || mayBeNull(property);
+    return (
+      part !== null ||
+      schema.required?.includes(name) ||
+      property === undefined ||
+      mayBeNull(property)
+    );
   });
-  return Object.fromEntries(said.map(([name, part]) => [name, withoutUnsaid(part, schema.properties?.[name])]));
+  return Object.fromEntries(
+    said.map(([name, part]) => [name, withoutUnsaid(part, schema.properties?.[name])]),
+  );
 }
 
 function mayBeNull(schema: JsonSchema | boolean): boolean {
   if (typeof schema === "boolean") return true;
   const types = typeof schema.type === "string" ? [schema.type] : (schema.type ?? []);
   const choices = schema.oneOf ?? schema.anyOf ?? [];
-  return types.includes("null") || schema.const === null || schema.enum?.includes(null) === true || choices.some(mayBeNull);
+  return (
+    types.includes("null") ||
+    schema.const === null ||
+    schema.enum?.includes(null) === true ||
+    choices.some(mayBeNull)
+  );
 }
 
 /** What the model said and called before, as the beginning of the answer that it continues. */
-export function saidBefore(rounds: readonly ToolRound[], functions: LlamaFunctions): readonly (string | LlamaHistoryCall)[] {
+export function saidBefore(
+  rounds: readonly ToolRound[],
+  functions: LlamaFunctions,
+): readonly (string | LlamaHistoryCall)[] {
   return rounds.flatMap(({ text, calls, results, outputs }) => [
     ...(text === "" ? [] : [text]),
     ...calls.map(
       ({ name, input, sent = input }, i): LlamaHistoryCall => ({
-        ...{ type: "functionCall", name, description: functions[name]?.description ?? "", params: sent },
-        ...{ result: readable(outputs?.[i]) ?? results[i] ?? null, startsNewChunk: i === 0 },
+        type: "functionCall",
+        name,
+        description: functions[name]?.description ?? "",
+        params: sent,
+        result: readable(outputs?.[i]) ?? results[i] ?? null,
+        startsNewChunk: i === 0,
       }),
     ),
   ]);
@@ -123,5 +158,7 @@ export function saidBefore(rounds: readonly ToolRound[], functions: LlamaFunctio
 function readable(output: Json | undefined): Json | undefined {
   if (output === undefined || output === null) return undefined;
   const { text, files } = toldOf(output as unknown as Output);
-  return files === 0 ? text : `${text}\n[Pictures or files (${files}), which you can't see]`.trimStart();
+  return files === 0
+    ? text
+    : `${text}\n[Pictures or files (${files}), which you can't see]`.trimStart();
 }

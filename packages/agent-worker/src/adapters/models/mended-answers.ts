@@ -1,12 +1,19 @@
 /**
  * Repairs answers that the AI SDK would misread.
  *
- * - Each tool call gets a unique id within its answer. Some small servers give all calls the same id, and the SDK would confuse them.
+ * - Each tool call gets a unique id within its answer. Some small servers give all calls the same
+ *   id, and the SDK would confuse them.
  * - The input of a tool call is decoded if a server has encoded it twice.
- * - Tool calls that the model makes although they were forbidden are removed. The SDK would discard the whole answer.
+ * - Tool calls that the model makes although they were forbidden are removed. The SDK would discard
+ *   the whole answer.
  * - Reasoning counts as output, also if an endpoint has it only in its total of tokens.
  */
-import type { LanguageModelV4CallOptions, LanguageModelV4Content, LanguageModelV4StreamPart, LanguageModelV4Usage } from "@ai-sdk/provider";
+import type {
+  LanguageModelV4CallOptions,
+  LanguageModelV4Content,
+  LanguageModelV4StreamPart,
+  LanguageModelV4Usage,
+} from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
 import { checkEnd } from "./good-ends.ts";
 
@@ -31,7 +38,9 @@ export const mendedAnswers: LanguageModelMiddleware = {
     return {
       ...answer,
       usage: billed(answer.usage),
-      content: answer.content.filter((part) => isAllowed(part, params)).map((part) => mendedCall(part, ids)),
+      content: answer.content
+        .filter((part) => isAllowed(part, params))
+        .map((part) => mendedCall(part, ids)),
     };
   },
   wrapStream: async ({ doStream, params }) => {
@@ -53,14 +62,21 @@ function billed(usage: LanguageModelV4Usage): LanguageModelV4Usage {
   const { total: input, cacheRead = 0 } = usage.inputTokens;
   // Some gateways leave the cached tokens out of the input.
   const output = input === undefined ? 0 : total - input - (cacheRead > input ? cacheRead : 0);
-  return output > (usage.outputTokens.total ?? 0) ? { ...usage, outputTokens: { ...usage.outputTokens, total: output } } : usage;
+  return output > (usage.outputTokens.total ?? 0)
+    ? { ...usage, outputTokens: { ...usage.outputTokens, total: output } }
+    : usage;
 }
 
-const isAllowed = ({ type }: { readonly type: string }, { toolChoice }: LanguageModelV4CallOptions): boolean =>
-  toolChoice?.type !== "none" || !/^tool-(call|input)/.test(type);
+const isAllowed = (
+  { type }: { readonly type: string },
+  { toolChoice }: LanguageModelV4CallOptions,
+): boolean => toolChoice?.type !== "none" || !/^tool-(call|input)/.test(type);
 
 /** A call that the provider made itself already has its result next to it, with the same id. */
-function mendedCall<T extends LanguageModelV4Content | LanguageModelV4StreamPart>(part: T, ids: Ids): T {
+function mendedCall<T extends LanguageModelV4Content | LanguageModelV4StreamPart>(
+  part: T,
+  ids: Ids,
+): T {
   if (part.type !== "tool-call" || part.providerExecuted === true) return part;
   return { ...part, toolCallId: ids.ofCall(part.toolCallId), input: encodedOnce(part.input) };
 }

@@ -1,6 +1,7 @@
 /**
- * Providers take only letters, digits, `_` and `-` in the name of a tool, and refuse the whole request otherwise. MCP servers also use dots. So such a tool gets
- * another name for the provider, and the model's calls get the tool's own name back.
+ * Providers take only letters, digits, `_` and `-` in the name of a tool, and refuse the whole
+ * request otherwise. MCP servers also use dots. So such a tool gets another name for the provider,
+ * and the model's calls get the tool's own name back.
  */
 import type { LanguageModelV4CallOptions, LanguageModelV4StreamPart } from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
@@ -54,7 +55,9 @@ function renamed(params: LanguageModelV4CallOptions, names: Names): LanguageMode
     tools: tools.map((tool) => ({ ...tool, name: names.get(tool.name) ?? tool.name })),
     ...(toolChoice === undefined ? {} : { toolChoice: withName(toolChoice, names) }),
     prompt: prompt.map((message) =>
-      typeof message.content === "string" ? message : { ...message, content: message.content.map((part) => withName(part, names)) },
+      typeof message.content === "string"
+        ? message
+        : { ...message, content: message.content.map((part) => withName(part, names)) },
     ) as LanguageModelV4CallOptions["prompt"],
   };
 }

@@ -1,6 +1,7 @@
 /**
- * A model with recorded answers from a file of JSON lines: `{"key": …, "text": …, "usage"?: {"tokensIn": …, "tokensOut": …}}`. An unknown key throws
- * TRIAD_REPLAY_MISS. Streaming sends the text word by word.
+ * A model with recorded answers from a file of JSON lines: `{"key": …, "text": …, "usage"?:
+ * {"tokensIn": …, "tokensOut": …}}`. An unknown key throws TRIAD_REPLAY_MISS. Streaming sends the
+ * text word by word.
  */
 import { readFileSync } from "node:fs";
 import { TriadError } from "@triad/protocol";
@@ -21,7 +22,11 @@ export function replayModel(file: URL): Model {
   return answeringModel("replay", async ({ request, released, onText }, signal) => {
     signal.throwIfAborted();
     const answer = answers.get(request.key) ?? answers.get(released?.().key ?? request.key);
-    if (answer === undefined) throw new TriadError("TRIAD_REPLAY_MISS", `no recorded answer for the key "${request.key.slice(0, 128)}"`);
+    if (answer === undefined)
+      throw new TriadError(
+        "TRIAD_REPLAY_MISS",
+        `no recorded answer for the key "${request.key.slice(0, 128)}"`,
+      );
     for (const word of answer.text.match(/\s*\S+\s*$|\s*\S+/g) ?? []) onText?.(word);
     return answer;
   });
@@ -33,7 +38,12 @@ function textIn(file: URL): string {
   try {
     bytes = readFileSync(file);
   } catch (cause) {
-    throw new TriadError("TRIAD_MODEL_UNKNOWN", `the replay file ${file.pathname} cannot be read`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_MODEL_UNKNOWN",
+      `the replay file ${file.pathname} cannot be read`,
+      undefined,
+      { cause },
+    );
   }
   try {
     return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
@@ -55,7 +65,11 @@ function readAnswers(file: URL): ReadonlyMap<string, ModelAnswer> {
         `line ${index + 1} of the replay file ${file.pathname} must be JSON with \`key\` and \`text\``,
       );
     const { key, text: answer, usage } = parsed.data;
-    answers.set(key, { text: answer, tokensIn: usage?.tokensIn ?? 0, tokensOut: usage?.tokensOut ?? 0 });
+    answers.set(key, {
+      text: answer,
+      tokensIn: usage?.tokensIn ?? 0,
+      tokensOut: usage?.tokensOut ?? 0,
+    });
   }
   return answers;
 }

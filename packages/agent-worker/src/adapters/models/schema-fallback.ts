@@ -1,41 +1,68 @@
 /**
- * Sends the schema of a typed answer as `response_format` to an endpoint that may not know this option. Small models write fitting JSON only if their server
- * holds them to the schema.
+ * Sends the schema of a typed answer as `response_format` to an endpoint that may not know this
+ * option. Small models write fitting JSON only if their server holds them to the schema.
  *
- * - S1: If the endpoint refuses the request, it gets the same one without the schema. Its prompt describes the schema.
- * - S2: If that succeeds, the schema was the cause, and this thread sends the endpoint no more schemas. If the endpoint has taken one before, only this
- *   schema was the cause, and nothing is remembered.
- * - S3: While the model may call tools, it gets no schema, because many servers then let it write nothing but the answer. It gets the schema in the last
- *   round, and after an answer in words. Some servers refuse a schema beside tools even then, so S2 counts such requests apart.
+ * - S1: If the endpoint refuses the request, it gets the same one without the schema. Its prompt
+ *   describes the schema.
+ * - S2: If that succeeds, the schema was the cause, and this thread sends the endpoint no more
+ *   schemas. If the endpoint has taken one before, only this schema was the cause, and nothing is
+ *   remembered.
+ * - S3: While the model may call tools, it gets no schema, because many servers then let it write
+ *   nothing but the answer. It gets the schema in the last round, and after an answer in words.
+ *   Some servers refuse a schema beside tools even then, so S2 counts such requests apart.
  */
 import type { LanguageModelV4, LanguageModelV4Prompt } from "@ai-sdk/provider";
 import { TriadError } from "@triad/protocol";
 import { wrapLanguageModel } from "ai";
 import type { CallOptions, ModelRequest } from "../../model.ts";
 
-/** Whether an endpoint takes schemas, by its address, its model, and whether the request declares tools. */
+/**
+ * Whether an endpoint takes schemas, by its address, its model, and whether the request declares
+ * tools.
+ */
 const takesSchemas = new Map<string, boolean>();
 
 const REFUSING: ReadonlySet<unknown> = new Set([400, 422, 501]);
 /** Some servers refuse with another status, or within an answer that has the status 200. */
 const ABOUT_SCHEMA = /response.?format|schema|grammar|structured/i;
 
-/** @param endpoint its address and its model's name @param held the same model as `plain`, but it sends a schema */
-export function withSchemaFallback(endpoint: string, held: LanguageModelV4, plain: LanguageModelV4): LanguageModelV4 {
-  const ask = async <T>(params: CallOptions, send: (model: LanguageModelV4, sent: CallOptions) => PromiseLike<T>): Promise<T> => {
+/**
+ * @param endpoint its address and its model's name
+ * @param held the same model as `plain`, but it sends a schema
+ */
+export function withSchemaFallback(
+  endpoint: string,
+  held: LanguageModelV4,
+  plain: LanguageModelV4,
+): LanguageModelV4 {
+  const ask = async <T>(
+    params: CallOptions,
+    send: (model: LanguageModelV4, sent: CallOptions) => PromiseLike<T>,
+  ): Promise<T> => {
     const { responseFormat, ...inWords } = params;
     const { tools = [], toolChoice, headers, prompt, asked } = params;
-    if (responseFormat?.type !== "json" || responseFormat.schema === undefined) return send(plain, params);
-    // Triad's own requests describe the schema already. For those of `turn.model`, the SDK asks for any JSON object.
+    if (responseFormat?.type !== "json" || responseFormat.schema === undefined)
+      return send(plain, params);
+    // Triad's own requests describe the schema already. For those of `turn.model`, the SDK asks for
+    // any JSON object.
     const isOwn = asked !== undefined;
-    if (tools.length > 0 && toolChoice?.type !== "none" && !(isOwn && hasAnsweredInWords(asked().request)))
+    if (
+      tools.length > 0 &&
+      toolChoice?.type !== "none" &&
+      !(isOwn && hasAnsweredInWords(asked().request))
+    )
       return send(plain, isOwn ? inWords : params);
     const key = headers?.["idempotency-key"];
-    const keyed = key === undefined ? {} : { headers: { ...headers, "idempotency-key": secondKey(key) } };
+    const keyed =
+      key === undefined ? {} : { headers: { ...headers, "idempotency-key": secondKey(key) } };
     return firstTaken(
       `${endpoint} ${tools.length > 0}`,
       () => send(held, params),
-      () => send(plain, { ...(isOwn ? inWords : { ...params, prompt: describing(responseFormat.schema, prompt) }), ...keyed }),
+      () =>
+        send(plain, {
+          ...(isOwn ? inWords : { ...params, prompt: describing(responseFormat.schema, prompt) }),
+          ...keyed,
+        }),
     );
   };
   return wrapLanguageModel({
@@ -67,7 +94,11 @@ function describing(schema: unknown, prompt: LanguageModelV4Prompt): LanguageMod
 const secondKey = (key: string): string => `${key}-2`;
 
 /** Follows S1 and S2. */
-async function firstTaken<T>(kind: string, withSchema: () => PromiseLike<T>, without: () => PromiseLike<T>): Promise<T> {
+async function firstTaken<T>(
+  kind: string,
+  withSchema: () => PromiseLike<T>,
+  without: () => PromiseLike<T>,
+): Promise<T> {
   if (takesSchemas.get(kind) === false) return without();
   try {
     const answer = await withSchema();
@@ -83,8 +114,12 @@ async function firstTaken<T>(kind: string, withSchema: () => PromiseLike<T>, wit
 
 function mayRefuseSchema(error: unknown): boolean {
   if (!(error instanceof TriadError) || error.code !== "TRIAD_MODEL_FAILED") return false;
-  const { status, isPartial, cutShort } = (error.details ?? {}) as Readonly<Record<string, unknown>>;
+  const { status, isPartial, cutShort } = (error.details ?? {}) as Readonly<
+    Record<string, unknown>
+  >;
   if (isPartial === true || cutShort !== undefined) return false;
   // The message begins with the model's name, which may have any of these words.
-  return REFUSING.has(status) || ABOUT_SCHEMA.test(error.message.slice(error.message.indexOf(": ")));
+  return (
+    REFUSING.has(status) || ABOUT_SCHEMA.test(error.message.slice(error.message.indexOf(": ")))
+  );
 }

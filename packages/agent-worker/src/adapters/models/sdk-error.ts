@@ -1,6 +1,6 @@
 /**
- * Converts errors of a model's endpoint to the error that fails the step. It says what to do, whether another
- * attempt may help, and when the endpoint may be asked again.
+ * Converts errors of a model's endpoint to the error that fails the step. It says what to do,
+ * whether another attempt may help, and when the endpoint may be asked again.
  */
 import { limits, TriadError, withoutLogins } from "@triad/protocol";
 import { APICallError, UnsupportedFunctionalityError } from "ai";
@@ -13,7 +13,10 @@ import { errorInAnswer, isOutOfMoney, problemIn } from "./error-in-answer.ts";
 export interface Endpoint {
   readonly label: string;
   readonly apiKey: string | undefined;
-  /** The environment variable with the key. Undefined if the author made the model object, whose key only its provider knows. */
+  /**
+   * The environment variable with the key. Undefined if the author made the model object, whose key
+   * only its provider knows.
+   */
   readonly keyVariable: string | undefined;
 }
 
@@ -23,26 +26,45 @@ const KEY_LENGTH_MIN = 8;
 const CAUSES_MAX = 5;
 
 /**
- * Aborts stay as they are. Everything else becomes TRIAD_MODEL_FAILED. Endpoints often quote the key that they refuse, so it is removed from the message. The
- * SDK's own error, which holds the endpoint's text, is attached only if there is no key.
+ * Aborts stay as they are. Everything else becomes TRIAD_MODEL_FAILED. Endpoints often quote the
+ * key that they refuse, so it is removed from the message. The SDK's own error, which holds the
+ * endpoint's text, is attached only if there is no key.
  * @param isPartial whether a part of the answer has already been passed on
  */
-export function asModelError(endpoint: Endpoint, error: unknown, signal: AbortSignal, isPartial = false): unknown {
+export function asModelError(
+  endpoint: Endpoint,
+  error: unknown,
+  signal: AbortSignal,
+  isPartial = false,
+): unknown {
   if (signal.aborted) return signal.reason;
   if (error instanceof TriadError) return error;
   const { label, apiKey, keyVariable } = endpoint;
   const hasKey = (apiKey !== undefined && apiKey !== "") || keyVariable === undefined;
   const cause = hasKey ? undefined : error;
-  const words = APICallError.isInstance(error) ? wordsOf(error, endpoint) : messageOf(innerError(error));
+  const words = APICallError.isInstance(error)
+    ? wordsOf(error, endpoint)
+    : messageOf(innerError(error));
   const message = `${label}: ${keysOf(endpoint).reduce((text, key) => text.replaceAll(key, "[key]"), withoutLogins(words))}`;
   const partial = isPartial ? { isPartial } : {};
   const isRefusal = error instanceof EndpointRefusal;
   if (!isRefusal && !APICallError.isInstance(error)) {
     const problem = problemIn(sentBy(error));
-    const status = problem?.status === undefined ? (mayHaveHappened(error) ? { status: null } : {}) : { status: problem.status };
+    const status =
+      problem?.status === undefined
+        ? mayHaveHappened(error)
+          ? { status: null }
+          : {}
+        : { status: problem.status };
     // The provider's package has refused the request before it was sent.
-    const unsupported = UnsupportedFunctionalityError.isInstance(error) ? { isUnsupported: true } : {};
-    return modelFailed(message, { ...status, ...unsupported, retryable: problem?.retryable ?? true, ...partial }, cause);
+    const unsupported = UnsupportedFunctionalityError.isInstance(error)
+      ? { isUnsupported: true }
+      : {};
+    return modelFailed(
+      message,
+      { ...status, ...unsupported, retryable: problem?.retryable ?? true, ...partial },
+      cause,
+    );
   }
   const headers = error.responseHeaders ?? {};
   const body = isRefusal ? "" : (error.responseBody ?? "");
@@ -51,10 +73,15 @@ export function asModelError(endpoint: Endpoint, error: unknown, signal: AbortSi
   const isLost = !isRefusal && isGood(error) && mayHaveHappened(error);
   const status = isLost ? null : (error.statusCode ?? null);
   // An answer that began well but broke off may be complete next time.
-  const mayPass = isRefusal ? error.retryable : (error.isRetryable && !isOutOfMoney(body)) || isGood(error);
+  const mayPass = isRefusal
+    ? error.retryable
+    : (error.isRetryable && !isOutOfMoney(body)) || isGood(error);
   const isTooLong = retryAfterMs !== undefined && retryAfterMs > limits.RETRY_AFTER_MS_MAX;
   const retryable = mayPass && !isTooLong && headers["x-should-retry"] !== "false";
-  const more = { ...(retryAfterMs === undefined ? {} : { retryAfterMs }), ...(FILTERED.test(body) ? { cutShort: "filter" as const } : {}) };
+  const more = {
+    ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
+    ...(FILTERED.test(body) ? { cutShort: "filter" as const } : {}),
+  };
   return modelFailed(message, { status, retryable, ...more, ...partial }, cause);
 }
 
@@ -69,7 +96,11 @@ function sentBy(error: unknown): unknown {
 
 /** Some streams have the error in a field of their event. */
 function innerError(event: unknown): unknown {
-  const { message, error, response } = (event ?? {}) as { message?: unknown; error?: unknown; response?: { error?: unknown } };
+  const { message, error, response } = (event ?? {}) as {
+    message?: unknown;
+    error?: unknown;
+    response?: { error?: unknown };
+  };
   return message === undefined ? (response?.error ?? error ?? event) : event;
 }
 
@@ -90,7 +121,10 @@ function wordsOf(error: APICallError, { apiKey, keyVariable }: Endpoint): string
   const { statusCode: status, message } = error;
   if (status === undefined) return message;
   if (isGood(error))
-    return errorInAnswer(error.responseBody ?? "")?.message ?? `the answer broke off or cannot be read: ${deepestOf(error)}`;
+    return (
+      errorInAnswer(error.responseBody ?? "")?.message ??
+      `the answer broke off or cannot be read: ${deepestOf(error)}`
+    );
   const refused = status === 401 || status === 403;
   const advice =
     !refused || keyVariable === undefined
@@ -105,18 +139,27 @@ const isGood = ({ statusCode = 0 }: APICallError): boolean => statusCode >= 200 
 
 function deepestOf(error: Error): string {
   let deepest: unknown = error;
-  for (let i = 0; i < CAUSES_MAX && deepest instanceof Error && deepest.cause instanceof Error; i++) deepest = deepest.cause;
+  for (let i = 0; i < CAUSES_MAX && deepest instanceof Error && deepest.cause instanceof Error; i++)
+    deepest = deepest.cause;
   return messageOf(deepest);
 }
 
 /** Google's APIs name the pause in the error itself. */
 const RETRY_DELAY = /"retryDelay"\s*:\s*"([\d.]+)s"/;
 
-/** Reads `retry-after-ms` (OpenAI), or `Retry-After` in seconds or as a date, or the body. Undefined if none can be read. */
-export function retryAfterOf(headers: Readonly<Record<string, string>>, nowMs: number, body = ""): number | undefined {
+/**
+ * Reads `retry-after-ms` (OpenAI), or `Retry-After` in seconds or as a date, or the body. Undefined
+ * if none can be read.
+ */
+export function retryAfterOf(
+  headers: Readonly<Record<string, string>>,
+  nowMs: number,
+  body = "",
+): number | undefined {
   const exact = headers["retry-after-ms"];
   const said = headers["retry-after"] ?? RETRY_DELAY.exec(body)?.[1];
-  const ms = exact !== undefined ? Number(exact) : said === undefined ? Number.NaN : Number(said) * 1_000;
+  const ms =
+    exact !== undefined ? Number(exact) : said === undefined ? Number.NaN : Number(said) * 1_000;
   const waitMs = Number.isNaN(ms) && said !== undefined ? Date.parse(said) - nowMs : ms;
   return Number.isFinite(waitMs) && waitMs >= 0 ? Math.ceil(waitMs) : undefined;
 }
@@ -126,9 +169,14 @@ const NO_END = /ended without a finish reason/;
 
 /** Errors within a stream may be plain objects. */
 function messageOf(error: unknown): string {
-  const { message } = (typeof error === "object" && error !== null ? error : {}) as { readonly message?: unknown };
-  if (typeof message !== "string") return typeof error === "object" ? JSON.stringify(error) : String(error);
-  return NO_END.test(message) ? "the answer is incomplete: the endpoint ended the stream without a finish reason" : message;
+  const { message } = (typeof error === "object" && error !== null ? error : {}) as {
+    readonly message?: unknown;
+  };
+  if (typeof message !== "string")
+    return typeof error === "object" ? JSON.stringify(error) : String(error);
+  return NO_END.test(message)
+    ? "the answer is incomplete: the endpoint ended the stream without a finish reason"
+    : message;
 }
 
 interface FailureDetails {

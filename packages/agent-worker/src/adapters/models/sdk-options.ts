@@ -30,34 +30,54 @@ export function optionsOf(request: ModelRequest): CallOptions {
     messages: [...(messages as unknown as ModelMessage[]), ...rounds.flatMap(messagesOf)],
     allowSystemInMessages: true,
     ...(request.tools === undefined ? {} : { tools: toolSetOf(request.tools) }),
-    // The tools stay declared, because some providers reject a history with calls of undeclared tools.
+    // The tools stay declared, because some providers reject a history with calls of undeclared
+    // tools.
     ...(toolChoice === undefined ? {} : { toolChoice }),
     ...outputOf(request.schema),
-    ...(request.idempotencyKey === undefined ? {} : { headers: { "idempotency-key": request.idempotencyKey } }),
+    ...(request.idempotencyKey === undefined
+      ? {}
+      : { headers: { "idempotency-key": request.idempotencyKey } }),
     ...(request.system === undefined ? {} : { instructions: request.system }),
     ...(request.temperature === undefined ? {} : { temperature: request.temperature }),
     ...(request.topP === undefined ? {} : { topP: request.topP }),
     ...(request.reasoning === undefined ? {} : { reasoning: request.reasoning }),
-    ...(request.providerOptions === undefined ? {} : { providerOptions: request.providerOptions as Record<string, JSONObject> }),
+    ...(request.providerOptions === undefined
+      ? {}
+      : { providerOptions: request.providerOptions as Record<string, JSONObject> }),
     ...(request.outputTokensMax === undefined ? {} : { maxOutputTokens: request.outputTokensMax }),
   };
 }
 
 /**
- * Names the schema to the provider, but does not let the SDK read the answer: it would refuse what typed-answer.ts can read or ask for again. A schema that can't be
- * expressed is only described in the instructions.
+ * Names the schema to the provider, but does not let the SDK read the answer: it would refuse what
+ * typed-answer.ts can read or ask for again. A schema that can't be expressed is only described in
+ * the instructions.
  */
 function outputOf(schema: unknown): Pick<CallOptions, "output"> {
   const closed = isSchema(schema) ? closedSchema(schema) : undefined;
   if (closed === undefined) return {};
-  return { output: { ...Output.text(), responseFormat: Promise.resolve({ type: "json", schema: inObject(closed) }) } };
+  return {
+    output: {
+      ...Output.text(),
+      responseFormat: Promise.resolve({ type: "json", schema: inObject(closed) }),
+    },
+  };
 }
 
 /** Providers accept only objects. readAnswer takes the answer out again. */
 function inObject({ $defs, definitions, ...schema }: JSONSchema7): JSONSchema7 {
-  const shared = { ...($defs === undefined ? {} : { $defs }), ...(definitions === undefined ? {} : { definitions }) };
+  const shared = {
+    ...($defs === undefined ? {} : { $defs }),
+    ...(definitions === undefined ? {} : { definitions }),
+  };
   if (schema.type === "object") return { ...schema, ...shared };
-  return { type: "object", properties: { [WRAPPER]: schema }, required: [WRAPPER], additionalProperties: false, ...shared };
+  return {
+    type: "object",
+    properties: { [WRAPPER]: schema },
+    required: [WRAPPER],
+    additionalProperties: false,
+    ...shared,
+  };
 }
 
 /** Without `execute`, so that the SDK only reports the calls. The step makes them as effects. */
@@ -66,7 +86,9 @@ function toolSetOf(tools: readonly ToolSpec[]): ToolSet {
     (tool) =>
       [
         tool.name,
-        tool.more?.["type"] === "provider" ? tool.more : { ...tool.more, description: tool.description, inputSchema: toolSchema(tool) },
+        tool.more?.["type"] === "provider"
+          ? tool.more
+          : { ...tool.more, description: tool.description, inputSchema: toolSchema(tool) },
       ] as const,
   );
   return Object.fromEntries(declared) as ToolSet;

@@ -1,30 +1,42 @@
 /**
- * Claude signs its thinking, and refuses it if the instructions, the tools or the messages before it have changed. So each signed thought gets the digest of
- * the request that it answers, and is left out once that digest no longer fits. This finds every change, whatever made it: a summary, a fact in the
- * instructions, a new version, a shortened result, or a file that is no longer shown.
+ * Claude signs its thinking, and refuses it if the instructions, the tools or the messages before
+ * it have changed. So each signed thought gets the digest of the request that it answers, and is
+ * left out once that digest no longer fits. This finds every change, whatever made it: a summary, a
+ * fact in the instructions, a new version, a shortened result, or a file that is no longer shown.
  *
- * - T1: Thoughts may be missing at the beginning of a history, but not between others. So all before an unfit one are left out too.
+ * - T1: Thoughts may be missing at the beginning of a history, but not between others. So all
+ *   before an unfit one are left out too.
  * - T2: A thought that was made without the earlier ones is never sent behind them.
  * - T3: Other reasoning is not bound to its history, and always stays.
  */
 import { createHash, type Hash } from "node:crypto";
-import type { LanguageModelV4CallOptions, LanguageModelV4Message, LanguageModelV4StreamPart } from "@ai-sdk/provider";
+import type {
+  LanguageModelV4CallOptions,
+  LanguageModelV4Message,
+  LanguageModelV4StreamPart,
+} from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
 import { OWN_PROVIDER } from "../../models/answering-model.ts";
 
 type ProviderData = Readonly<Record<string, Readonly<Record<string, unknown>>>> | undefined;
 type Part = Exclude<LanguageModelV4Message["content"], string>[number];
 
-const isSigned = (data: ProviderData): boolean => Object.values(data ?? {}).some((own) => "signature" in own || "redactedData" in own);
-const isThought = (part: Part): boolean => part.type === "reasoning" && isSigned(part.providerOptions);
+const isSigned = (data: ProviderData): boolean =>
+  Object.values(data ?? {}).some((own) => "signature" in own || "redactedData" in own);
+const isThought = (part: Part): boolean =>
+  part.type === "reasoning" && isSigned(part.providerOptions);
 
 export const thoughtIn = ({ role, content }: LanguageModelV4Message): Part | undefined =>
   role === "assistant" ? content.find(isThought) : undefined;
 
 /** Without the signed thoughts of the messages before `end`. */
-export function withoutThinking(params: LanguageModelV4CallOptions, end: number = params.prompt.length): LanguageModelV4CallOptions {
+export function withoutThinking(
+  params: LanguageModelV4CallOptions,
+  end: number = params.prompt.length,
+): LanguageModelV4CallOptions {
   const prompt = params.prompt.flatMap((message, i) => {
-    if (i >= end || message.role !== "assistant" || thoughtIn(message) === undefined) return [message];
+    if (i >= end || message.role !== "assistant" || thoughtIn(message) === undefined)
+      return [message];
     const content = message.content.filter((part) => !isThought(part));
     return content.length === 0 ? [] : [{ ...message, content }];
   });
@@ -46,7 +58,8 @@ function digestOf({ role, content }: LanguageModelV4Message, isKept: boolean): s
   const known = isKept ? digests.get(content) : undefined;
   if (known !== undefined) return known;
   const parts = (content as readonly Part[]).filter((part) => !isThought(part));
-  // The order of fields differs between a message that the SDK has converted and one that it has not.
+  // The order of fields differs between a message that the SDK has converted and one that it has
+  // not.
   const fields = parts.map((part) =>
     Object.entries(part)
       .filter(([name, field]) => field !== undefined && name !== "providerOptions")
@@ -65,13 +78,19 @@ function digestOf({ role, content }: LanguageModelV4Message, isKept: boolean): s
 const prefixOf = (hash: Hash): string => hash.copy().digest("base64url").slice(0, 16);
 
 /** Returns the digest of the whole request, and the first message whose thoughts may stay. */
-function judge(params: LanguageModelV4CallOptions): { readonly prefix: string; readonly first: number } {
+function judge(params: LanguageModelV4CallOptions): {
+  readonly prefix: string;
+  readonly first: number;
+} {
   const { prompt, tools, toolChoice, responseFormat } = params;
   // Without a choice, Anthropic gets no tools.
-  const hash = createHash("sha256").update(textOf([toolChoice?.type === "none" ? [] : tools, responseFormat]));
+  const hash = createHash("sha256").update(
+    textOf([toolChoice?.type === "none" ? [] : tools, responseFormat]),
+  );
   let first = 0;
   for (const [i, message] of prompt.entries()) {
-    // A thought of an earlier release has no digest. If it is refused, history-remedies.ts leaves it out.
+    // A thought of an earlier release has no digest. If it is refused, history-remedies.ts leaves
+    // it out.
     const { prefix, isFirst } = thoughtIn(message)?.providerOptions?.[OWN_PROVIDER] ?? {};
     if (prefix !== undefined && prefix !== prefixOf(hash))
       first = i + 1; // T1
@@ -82,16 +101,26 @@ function judge(params: LanguageModelV4CallOptions): { readonly prefix: string; r
 }
 
 /** Most models sign nothing, and their requests are never hashed. */
-function checked(params: LanguageModelV4CallOptions): { readonly sent: LanguageModelV4CallOptions; stamp<T extends object>(part: T): T } {
+function checked(params: LanguageModelV4CallOptions): {
+  readonly sent: LanguageModelV4CallOptions;
+  stamp<T extends object>(part: T): T;
+} {
   let judged = params.prompt.some(thoughtIn) ? judge(params) : undefined;
-  const sent = judged === undefined || judged.first === 0 ? params : withoutThinking(params, judged.first);
+  const sent =
+    judged === undefined || judged.first === 0 ? params : withoutThinking(params, judged.first);
   return {
     sent,
     stamp(part) {
-      const { type, providerMetadata } = part as { readonly type: string; readonly providerMetadata?: ProviderData };
+      const { type, providerMetadata } = part as {
+        readonly type: string;
+        readonly providerMetadata?: ProviderData;
+      };
       if (!type.startsWith("reasoning") || !isSigned(providerMetadata)) return part;
       judged ??= judge(params);
-      const own = { prefix: judged.prefix, ...(sent.prompt.some(thoughtIn) ? {} : { isFirst: true }) };
+      const own = {
+        prefix: judged.prefix,
+        ...(sent.prompt.some(thoughtIn) ? {} : { isFirst: true }),
+      };
       return { ...part, providerMetadata: { ...providerMetadata, [OWN_PROVIDER]: own } };
     },
   };

@@ -1,5 +1,12 @@
-/** The text of an answer for its reader, from the parts of a stream or of a whole answer. The parts themselves stay as they are. */
-import type { LanguageModelV4Content, LanguageModelV4StreamPart, SharedV4ProviderMetadata } from "@ai-sdk/provider";
+/**
+ * The text of an answer for its reader, from the parts of a stream or of a whole answer. The parts
+ * themselves stay as they are.
+ */
+import type {
+  LanguageModelV4Content,
+  LanguageModelV4StreamPart,
+  SharedV4ProviderMetadata,
+} from "@ai-sdk/provider";
 import { isCompaction } from "@triad/protocol";
 
 /** Claude's summary of a long history, and what OpenAI's models say while they work. */
@@ -9,7 +16,10 @@ const isAside = (data: SharedV4ProviderMetadata | undefined): boolean =>
 export class SpokenText {
   private readonly asides = new Set<string>();
   private last = "";
-  /** A provider has run a tool since the last text. Other texts are parts of one sentence, such as those around a citation. */
+  /**
+   * A provider has run a tool since the last text. Other texts are parts of one sentence, such as
+   * those around a citation.
+   */
   private isApart = false;
 
   /** Returns what this part adds to the text. */

@@ -1,15 +1,45 @@
 /**
- * Whether a JSON Schema fits the strict mode of OpenAI and of endpoints like it. They refuse a request with any other schema, so such a schema is only a hint for
- * them. The rules are those of OpenAI's guide "Structured Outputs": a part of JSON Schema, all fields required, no further ones.
+ * Whether a JSON Schema fits the strict mode of OpenAI and of endpoints like it. They refuse a
+ * request with any other schema, so such a schema is only a hint for them. The rules are those of
+ * OpenAI's guide "Structured Outputs": a part of JSON Schema, all fields required, no further ones.
  */
 import type { JSONSchema7, JSONSchema7Definition } from "@ai-sdk/provider";
 
 const KEYWORDS: ReadonlySet<string> = new Set([
-  ...["$schema", "$defs", "definitions", "$ref", "title", "description", "type", "enum", "const", "anyOf"],
+  ...[
+    "$schema",
+    "$defs",
+    "definitions",
+    "$ref",
+    "title",
+    "description",
+    "type",
+    "enum",
+    "const",
+    "anyOf",
+  ],
   ...["properties", "required", "additionalProperties", "items", "minItems", "maxItems"],
-  ...["pattern", "format", "multipleOf", "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum"],
+  ...[
+    "pattern",
+    "format",
+    "multipleOf",
+    "minimum",
+    "maximum",
+    "exclusiveMinimum",
+    "exclusiveMaximum",
+  ],
 ]);
-const FORMATS: ReadonlySet<string> = new Set(["date-time", "time", "date", "duration", "email", "hostname", "ipv4", "ipv6", "uuid"]);
+const FORMATS: ReadonlySet<string> = new Set([
+  "date-time",
+  "time",
+  "date",
+  "duration",
+  "email",
+  "hostname",
+  "ipv4",
+  "ipv6",
+  "uuid",
+]);
 const DEPTH_MAX = 10;
 
 export function fitsStrictMode(schema: JSONSchema7): boolean {
@@ -18,14 +48,36 @@ export function fitsStrictMode(schema: JSONSchema7): boolean {
 
 function fits(schema: JSONSchema7Definition, depth: number): boolean {
   if (typeof schema === "boolean" || depth > DEPTH_MAX) return false;
-  const { type, format, items, properties = {}, required = [], additionalProperties, anyOf = [], $defs = {}, definitions = {} } = schema;
+  const {
+    type,
+    format,
+    items,
+    properties = {},
+    required = [],
+    additionalProperties,
+    anyOf = [],
+    $defs = {},
+    definitions = {},
+  } = schema;
   if (Object.keys(schema).some((keyword) => !KEYWORDS.has(keyword))) return false;
   if (format !== undefined && !FORMATS.has(format)) return false;
-  if (type === undefined && schema.$ref === undefined && schema.enum === undefined && schema.const === undefined && anyOf.length === 0)
+  if (
+    type === undefined &&
+    schema.$ref === undefined &&
+    schema.enum === undefined &&
+    schema.const === undefined &&
+    anyOf.length === 0
+  )
     return false;
   const isObject = [type].flat().includes("object");
-  if (isObject && (additionalProperties !== false || Object.keys(properties).some((name) => !required.includes(name)))) return false;
-  if (Array.isArray(items) || ([type].flat().includes("array") && items === undefined)) return false;
+  if (
+    isObject &&
+    (additionalProperties !== false ||
+      Object.keys(properties).some((name) => !required.includes(name)))
+  )
+    return false;
+  if (Array.isArray(items) || ([type].flat().includes("array") && items === undefined))
+    return false;
   const deeper = [...Object.values(properties), ...(items === undefined ? [] : [items])];
   const beside = [...anyOf, ...Object.values({ ...definitions, ...$defs })];
   return deeper.every((part) => fits(part, depth + 1)) && beside.every((part) => fits(part, depth));

@@ -25,7 +25,8 @@ export class TeamModels {
       );
     }
     // A step may create a new object for each call, so caching it is useless.
-    if (typeof wanted !== "string" && wanted !== agent.modelObject) return load(wanted, this.surroundings);
+    if (typeof wanted !== "string" && wanted !== agent.modelObject)
+      return load(wanted, this.surroundings);
     const known = this.loaded.get(wanted) ?? load(wanted, this.surroundings);
     this.loaded.set(wanted, known);
     // Not cached if loading failed: by the next step, the problem may be solved.
@@ -34,7 +35,10 @@ export class TeamModels {
   }
 }
 
-async function load(model: AnyModel | AnyEmbeddingModel, surroundings: ModelSurroundings): Promise<Model> {
+async function load(
+  model: AnyModel | AnyEmbeddingModel,
+  surroundings: ModelSurroundings,
+): Promise<Model> {
   if (typeof model === "string") return createModel(model, surroundings);
   return (await import("./ai-sdk-model.ts")).objectModel(labelOf(model), model);
 }

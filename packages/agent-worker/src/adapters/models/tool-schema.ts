@@ -19,7 +19,10 @@ export function toolSchema(tool: ToolSpec): Schema<unknown> {
   return schema;
 }
 
-/** Checks the input, but leaves it as the model sent it. The SDK would put the schema's own values into the history. */
+/**
+ * Checks the input, but leaves it as the model sent it. The SDK would put the schema's own values
+ * into the history.
+ */
 function convert({ name, inputSchema }: ToolSpec): Schema<unknown> {
   const given = schemaOf(inputSchema);
   const schema = asSchema(given as FlexibleSchema<unknown>);
@@ -39,15 +42,25 @@ function convert({ name, inputSchema }: ToolSpec): Schema<unknown> {
   });
 }
 
-/** The SDK's own conversion of zod refuses dates. It still closes the objects of a schema that describes itself. */
+/**
+ * The SDK's own conversion of zod refuses dates. It still closes the objects of a schema that
+ * describes itself.
+ */
 function describedLikeAnswers(schema: ZodType): Schema<unknown> {
   const describe = (): Record<string, unknown> => zodAsJson(schema, "draft-7");
-  return asSchema({ "~standard": { ...schema["~standard"], vendor: "triad", jsonSchema: { input: describe, output: describe } } });
+  return asSchema({
+    "~standard": {
+      ...schema["~standard"],
+      vendor: "triad",
+      jsonSchema: { input: describe, output: describe },
+    },
+  });
 }
 
 /**
- * Providers take only a plain object as the input of a tool, and refuse the whole request if one tool has a union. So a union becomes one object, in which each
- * field has any of its forms. The tool's own schema still checks the input, and the model is told what is wrong.
+ * Providers take only a plain object as the input of a tool, and refuse the whole request if one
+ * tool has a union. So a union becomes one object, in which each field has any of its forms. The
+ * tool's own schema still checks the input, and the model is told what is wrong.
  */
 export function plainObject(schema: JSONSchema7): JSONSchema7 {
   const { anyOf = [], oneOf = [], allOf = [], ...own } = schema;
@@ -79,7 +92,10 @@ function joined(objects: readonly JSONSchema7[]): Record<string, JSONSchema7Defi
   return Object.fromEntries(
     [...forms].map(([name, known]) => {
       const [form, ...others] = known.values();
-      return [name, others.length === 0 && form !== undefined ? form : { anyOf: [...known.values()] }];
+      return [
+        name,
+        others.length === 0 && form !== undefined ? form : { anyOf: [...known.values()] },
+      ];
     }),
   );
 }

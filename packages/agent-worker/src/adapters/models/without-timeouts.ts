@@ -1,9 +1,11 @@
 /**
- * Removes the time limit of `fetch` for calls of models and MCP servers. By default, `fetch` gives up after 300 seconds without a byte, but a model may
- * think longer. The agent's own time limit applies instead.
+ * Removes the time limit of `fetch` for calls of models and MCP servers. By default, `fetch` gives
+ * up after 300 seconds without a byte, but a model may think longer. The agent's own time limit
+ * applies instead.
  *
- * An author's model object calls `fetch` itself, so the first call wraps the dispatcher that `fetch` already has. Its proxy stays, and other requests pass
- * unchanged. This file must not import the package undici: on Node 22, that import replaces the dispatcher.
+ * An author's model object calls `fetch` itself, so the first call wraps the dispatcher that
+ * `fetch` already has. Its proxy stays, and other requests pass unchanged. This file must not
+ * import the package undici: on Node 22, that import replaces the dispatcher.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 
@@ -13,13 +15,19 @@ interface Dispatcher {
   compose?(interceptor: (next: Dispatch) => Dispatch): Dispatcher;
 }
 
-/** Where all copies of undici share their dispatcher. Node 26 reads the first place, and Node 22 the second. */
+/**
+ * Where all copies of undici share their dispatcher. Node 26 reads the first place, and Node 22 the
+ * second.
+ */
 const PLACES = [Symbol.for("undici.globalDispatcher.2"), Symbol.for("undici.globalDispatcher.1")];
 
 const patient = new AsyncLocalStorage<object>();
 const wrapped = new WeakSet<Dispatcher>();
 
-/** @param isAlone each request gets a connection of its own. So a server that has closed an idle connection can't be mistaken for one that was lost in a call */
+/**
+ * @param isAlone each request gets a connection of its own. So a server that has closed an idle
+ *   connection can't be mistaken for one that was lost in a call
+ */
 export function withoutTimeouts<T>(ask: () => Promise<T>, isAlone: boolean = false): Promise<T> {
   // Node makes its dispatcher when a part of `fetch` is first used.
   void Headers;
@@ -33,5 +41,8 @@ export function withoutTimeouts<T>(ask: () => Promise<T>, isAlone: boolean = fal
     wrapped.add(own);
     Reflect.set(globalThis, place, own);
   }
-  return patient.run({ headersTimeout: 0, bodyTimeout: 0, ...(isAlone ? { reset: true } : {}) }, ask);
+  return patient.run(
+    { headersTimeout: 0, bodyTimeout: 0, ...(isAlone ? { reset: true } : {}) },
+    ask,
+  );
 }

@@ -20,6 +20,11 @@ export function readCredentials({ credsFile, ...credentials }: NatsCredentials):
   try {
     return { credentials, creds: readFileSync(credsFile) };
   } catch (cause) {
-    throw new TriadError("TRIAD_NATS_UNAUTHORIZED", `the credentials file ${credsFile} cannot be read`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_NATS_UNAUTHORIZED",
+      `the credentials file ${credsFile} cannot be read`,
+      undefined,
+      { cause },
+    );
   }
 }

@@ -1,9 +1,18 @@
 /**
- * Implements the Bus port over NATS. Incoming frames are validated here. Invalid ones are counted, logged and dropped. While disconnected, nothing is passed to
- * the NATS client, because it would queue old messages and deliver them after the reconnect.
+ * Implements the Bus port over NATS. Incoming frames are validated here. Invalid ones are counted,
+ * logged and dropped. While disconnected, nothing is passed to the NATS client, because it would
+ * queue old messages and deliver them after the reconnect.
  */
 import { errors, type Msg, type NatsConnection } from "@nats-io/transport-node";
-import { decodeMessage, encodeMessage, frameFor, limits, type Message, maxPayloadError, takesFrames } from "@triad/protocol";
+import {
+  decodeMessage,
+  encodeMessage,
+  frameFor,
+  limits,
+  type Message,
+  maxPayloadError,
+  takesFrames,
+} from "@triad/protocol";
 import { newInbox, type ServerSearch } from "@triad/protocol/nats";
 import type { Logger } from "pino";
 import type { Answer, Bus } from "../../ports.ts";
@@ -38,7 +47,8 @@ export class NatsBus implements Bus {
   }
 
   get connected(): boolean {
-    // After a reconnect, the server may have a max_payload that is too small, so that publish would throw. Until that is fixed, it counts as disconnected.
+    // After a reconnect, the server may have a max_payload that is too small, so that publish would
+    // throw. Until that is fixed, it counts as disconnected.
     return this.up && !this.connection.isClosed() && takesFrames(this.connection.info);
   }
 
@@ -49,13 +59,20 @@ export class NatsBus implements Bus {
       this.seek(this.isHeard);
       this.isHeard = true;
     }
-    this.connection.publish(subject, frameFor(this.connection, message), isBeat ? { reply: this.unheardInbox } : {});
+    this.connection.publish(
+      subject,
+      frameFor(this.connection, message),
+      isBeat ? { reply: this.unheardInbox } : {},
+    );
   }
 
   private seek(isReached: boolean): void {
     const left = this.options.search?.turn(isReached, performance.now());
     if (left !== undefined)
-      this.options.log.warn({ server: left }, "no coordinator is reached through this nats-server; trying the others");
+      this.options.log.warn(
+        { server: left },
+        "no coordinator is reached through this nats-server; trying the others",
+      );
   }
 
   async request(subject: string, message: Message, timeoutMs: number): Promise<Answer> {
@@ -67,17 +84,30 @@ export class NatsBus implements Bus {
       // An invalid reply counts as silence: the sender repeats its request.
       return decoded === undefined ? { kind: "silent" } : { kind: "reply", message: decoded };
     } catch (error) {
-      if (error instanceof errors.NoRespondersError || (error instanceof errors.RequestError && error.isNoResponders()))
+      if (
+        error instanceof errors.NoRespondersError ||
+        (error instanceof errors.RequestError && error.isNoResponders())
+      )
         return { kind: "noResponder" };
-      if (error instanceof errors.TimeoutError || error instanceof errors.RequestError) return { kind: "silent" };
-      if (this.connection.isClosed() || error instanceof errors.ClosedConnectionError || error instanceof errors.DrainingConnectionError) {
+      if (error instanceof errors.TimeoutError || error instanceof errors.RequestError)
+        return { kind: "silent" };
+      if (
+        this.connection.isClosed() ||
+        error instanceof errors.ClosedConnectionError ||
+        error instanceof errors.DrainingConnectionError
+      ) {
         return { kind: "disconnected" };
       }
       throw error;
     }
   }
 
-  async gather(subject: string, message: Message, waitMs: number, late: (reply: Message) => void): Promise<readonly Message[]> {
+  async gather(
+    subject: string,
+    message: Message,
+    waitMs: number,
+    late: (reply: Message) => void,
+  ): Promise<readonly Message[]> {
     if (!this.connected) return [];
     const found: Message[] = [];
     let take = (reply: Message): void => void found.push(reply);
@@ -102,7 +132,11 @@ export class NatsBus implements Bus {
   subscribe(subject: string, receive: (message: Message) => void): () => void {
     const subscription = this.connection.subscribe(subject, {
       callback: (error, received) => {
-        if (error) return this.options.log.warn({ subject, error: error.message }, "a NATS subscription failed");
+        if (error)
+          return this.options.log.warn(
+            { subject, error: error.message },
+            "a NATS subscription failed",
+          );
         const decoded = this.decode(received);
         if (decoded !== undefined) receive(decoded);
       },
@@ -120,14 +154,18 @@ export class NatsBus implements Bus {
   }
 
   private decode(received: Msg): Message | undefined {
-    // "No responders" arrives as an empty message with a status. `request` sees it as an error, and `gather` finds nothing.
+    // "No responders" arrives as an empty message with a status. `request` sees it as an error, and
+    // `gather` finds nothing.
     if (received.data.length === 0) return undefined;
     try {
       return decodeMessage(received.data).message;
     } catch (error) {
       this.options.frameDropped();
       this.options.log.warn(
-        { subject: received.subject, error: error instanceof Error ? error.message : String(error) },
+        {
+          subject: received.subject,
+          error: error instanceof Error ? error.message : String(error),
+        },
         "an invalid message was dropped",
       );
       return undefined;
@@ -141,7 +179,9 @@ export class NatsBus implements Bus {
       if (status.type === "disconnect" || status.type === "reconnect")
         this.options.log.warn({ server: status.server }, `NATS: ${status.type}`);
       if (status.type === "reconnect" && !takesFrames(this.connection.info))
-        this.options.log.error(maxPayloadError(status.server, this.connection.info?.max_payload).message);
+        this.options.log.error(
+          maxPayloadError(status.server, this.connection.info?.max_payload).message,
+        );
     }
   }
 }

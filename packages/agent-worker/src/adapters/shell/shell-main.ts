@@ -1,18 +1,28 @@
 /** The program that runs one command. Its files are in memory, and just-bash gets no network. */
 import { hash, randomUUID } from "node:crypto";
 import type { Command, IFileSystem } from "just-bash";
-import { HOME, outputOf, type ShellEnd, type ShellFile, type ShellOrder } from "../../workspace/shell.ts";
+import {
+  HOME,
+  outputOf,
+  type ShellEnd,
+  type ShellFile,
+  type ShellOrder,
+} from "../../workspace/shell.ts";
 import { type JobPorts, serveJob } from "../apart/serve-job.ts";
 import { whyUnreadable } from "../converters/document-text.ts";
 import { toText } from "./to-text.ts";
 
-/** After the command, a file that it has not read gives this and its SHA-256. So it is known without its bytes, wherever it has moved. */
+/**
+ * After the command, a file that it has not read gives this and its SHA-256. So it is known without
+ * its bytes, wherever it has moved.
+ */
 const UNREAD = randomUUID();
 
 const toTextCommand: Command["execute"] = async ([path, name], { fs, cwd }) => {
   const failed = (words: string) => ({ stdout: "", stderr: `to-text: ${words}\n`, exitCode: 1 });
   if (path === undefined || path === "--help") return failed("usage: to-text FILE [SHEET]");
-  if (!(await fs.exists(fs.resolvePath(cwd, path)))) return failed(`${path}: No such file or directory`);
+  if (!(await fs.exists(fs.resolvePath(cwd, path))))
+    return failed(`${path}: No such file or directory`);
   const bytes = await fs.readFileBuffer(fs.resolvePath(cwd, path));
   return toText(bytes, name).then(
     (stdout) => ({ stdout, stderr: "", exitCode: 0 }),
@@ -20,11 +30,18 @@ const toTextCommand: Command["execute"] = async ([path, name], { fs, cwd }) => {
   );
 };
 
-async function filesAfter(fs: IFileSystem, order: ShellOrder): Promise<Pick<ShellEnd, "files" | "contents" | "others">> {
+async function filesAfter(
+  fs: IFileSystem,
+  order: ShellOrder,
+): Promise<Pick<ShellEnd, "files" | "contents" | "others">> {
   const paths = fs.getAllPaths().filter((path) => path.startsWith(`${HOME}/`));
   if (paths.length > order.filesMax) return { files: "too large" };
   const known = new Set(order.files.map(({ sha256 }) => sha256));
-  const [files, others, contents] = [[] as ShellFile[], [] as string[], new Map<string, Uint8Array>()];
+  const [files, others, contents] = [
+    [] as ShellFile[],
+    [] as string[],
+    new Map<string, Uint8Array>(),
+  ];
   for (const whole of paths) {
     const path = whole.slice(HOME.length + 1);
     const { isFile, isDirectory, mode } = await fs.lstat(whole);
@@ -55,7 +72,13 @@ async function run(order: ShellOrder, { read }: JobPorts): Promise<ShellEnd> {
         mode: isExecutable === true ? 0o755 : 0o644,
       });
   }
-  const bash = new Bash({ fs, cwd: HOME, env: { HOME }, python: true, customCommands: [defineCommand("to-text", toTextCommand)] });
+  const bash = new Bash({
+    fs,
+    cwd: HOME,
+    env: { HOME },
+    python: true,
+    customCommands: [defineCommand("to-text", toTextCommand)],
+  });
   const output = await bash.exec(order.command, { rawScript: true });
   isOver = true;
   return { ...outputOf(output), ...(await filesAfter(fs, order)) };

@@ -1,4 +1,7 @@
-/** Runs a command with just-bash, an interpreter of bash with its own tools. Each command has a process of its own, which loads only the files that it reads. */
+/**
+ * Runs a command with just-bash, an interpreter of bash with its own tools. Each command has a
+ * process of its own, which loads only the files that it reads.
+ */
 import { TriadError } from "@triad/protocol";
 import type { Shell, ShellEnd } from "../../workspace/shell.ts";
 import { installCommand, placesOf } from "../apart/optional-packages.ts";
@@ -12,7 +15,20 @@ const queue = new JobQueue(4);
 export const simulatedShell: Shell = async (job, read, signal) => {
   const packages = placesOf(["just-bash"]);
   const install = installCommand(["just-bash"], packages);
-  if (install !== undefined) throw new TriadError("TRIAD_NOT_AVAILABLE", `\`commands: true\` needs an optional package: ${install}`);
-  const end = await queue.run<ShellEnd>({ main: beside(import.meta.url, "shell-main"), job, limits: LIMITS, packages, read, signal });
-  return "result" in end ? end.result : { stdout: "", stderr: `the command ${end.stopped}`, exitCode: STOPPED };
+  if (install !== undefined)
+    throw new TriadError(
+      "TRIAD_NOT_AVAILABLE",
+      `\`commands: true\` needs an optional package: ${install}`,
+    );
+  const end = await queue.run<ShellEnd>({
+    main: beside(import.meta.url, "shell-main"),
+    job,
+    limits: LIMITS,
+    packages,
+    read,
+    signal,
+  });
+  return "result" in end
+    ? end.result
+    : { stdout: "", stderr: `the command ${end.stopped}`, exitCode: STOPPED };
 };

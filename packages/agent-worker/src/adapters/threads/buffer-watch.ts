@@ -1,6 +1,7 @@
 /**
- * Detects threads whose buffers use too much memory. V8's limits cover only its own heap. Memory outside it (Buffer, typed arrays) could grow until the system
- * kills the whole worker, and then the next worker that gets the step.
+ * Detects threads whose buffers use too much memory. V8's limits cover only its own heap. Memory
+ * outside it (Buffer, typed arrays) could grow until the system kills the whole worker, and then
+ * the next worker that gets the step.
  */
 import type { Worker } from "node:worker_threads";
 
@@ -13,7 +14,10 @@ export class BufferWatch {
     this.bytesMax = bytesMax;
   }
 
-  /** Calls `over` with the id of each thread above the limit. While the whole process is below it, only the process is checked. */
+  /**
+   * Calls `over` with the id of each thread above the limit. While the whole process is below it,
+   * only the process is checked.
+   */
   look(threads: readonly Worker[], over: (threadId: number) => void): void {
     if (process.memoryUsage.rss() < this.bytesMax) return;
     for (const thread of threads) {

@@ -1,7 +1,12 @@
-/** The share of time in which the event loops of the step threads have computed. Waiting for a model does not count. */
+/**
+ * The share of time in which the event loops of the step threads have computed. Waiting for a model
+ * does not count.
+ */
 import type { Worker } from "node:worker_threads";
 
-/** Several readers may scrape one worker. A shorter interval between two of them would give noise. */
+/**
+ * Several readers may scrape one worker. A shorter interval between two of them would give noise.
+ */
 const INTERVAL_MS_MIN = 1_000;
 
 type Thread = Pick<Worker, "performance">;
@@ -16,7 +21,8 @@ export class BusyRatio {
     let [active, all] = [0, 0];
     for (const thread of threads) {
       const now = thread.performance.eventLoopUtilization();
-      // A thread's first reading only sets the mark. Loading the team would otherwise look like load, and add more workers.
+      // A thread's first reading only sets the mark. Loading the team would otherwise look like
+      // load, and add more workers.
       const before = this.last.get(thread) ?? now;
       this.last.set(thread, now);
       active += now.active - before.active;

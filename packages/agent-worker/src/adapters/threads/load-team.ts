@@ -1,4 +1,7 @@
-/** Loads a team file. Errors describe the problem in one line. The file is the operator's own code and runs only in step threads. */
+/**
+ * Loads a team file. Errors describe the problem in one line. The file is the operator's own code
+ * and runs only in step threads.
+ */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { TriadError } from "@triad/protocol";
@@ -11,17 +14,27 @@ import { loadProblem } from "./load-problem.ts";
  */
 export async function loadTeam(teamUrl: string, isKept = false): Promise<TeamDefinition> {
   const path = fileURLToPath(teamUrl);
-  if (!isKept && !existsSync(path)) throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file at ${path}`);
+  if (!isKept && !existsSync(path))
+    throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file at ${path}`);
   let module: Record<string, unknown>;
   try {
     module = (await import(teamUrl)) as Record<string, unknown>;
   } catch (cause) {
-    if (isTriadError(cause)) throw new TriadError(cause.code, `${path}: ${cause.message}`, cause.details, { cause });
-    throw new TriadError("TRIAD_TEAM_INVALID", `the team file ${path} cannot be loaded: ${loadProblem(cause)}`, undefined, { cause });
+    if (isTriadError(cause))
+      throw new TriadError(cause.code, `${path}: ${cause.message}`, cause.details, { cause });
+    throw new TriadError(
+      "TRIAD_TEAM_INVALID",
+      `the team file ${path} cannot be loaded: ${loadProblem(cause)}`,
+      undefined,
+      { cause },
+    );
   }
   const team = module["default"] ?? module["team"];
   if (isTeam(team)) return team;
-  throw new TriadError("TRIAD_TEAM_INVALID", `the team file ${path} must \`export default defineTeam({…})\``);
+  throw new TriadError(
+    "TRIAD_TEAM_INVALID",
+    `the team file ${path} must \`export default defineTeam({…})\``,
+  );
 }
 
 /** Checks name and code instead of the class: a team may use its own copy of this package. */

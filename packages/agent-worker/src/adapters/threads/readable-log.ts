@@ -6,7 +6,15 @@ import { visibleText } from "@triad/protocol";
 const FRAME = /^\s*at (?:(.+) \()?(file:\/\/.+?|\/.+?):(\d+):\d+\)?$/;
 
 export function readableLine(line: string, folder: string): string {
-  const { msg = "", agent, stack } = JSON.parse(line) as { readonly msg?: string; readonly agent?: string; readonly stack?: string };
+  const {
+    msg = "",
+    agent,
+    stack,
+  } = JSON.parse(line) as {
+    readonly msg?: string;
+    readonly agent?: string;
+    readonly stack?: string;
+  };
   const place = placeIn(stack, folder);
   return `${visibleText(`${agent ?? "team"}: ${msg}${place === undefined ? "" : `\n  ${place}`}`)}\n`;
 }

@@ -1,6 +1,7 @@
 /**
- * Lets a team file anywhere on disk import `triad` and `@triad/*`. If Node can't resolve them from the team file, they are resolved from here. Hooks apply to
- * one thread, so each thread's entry must import this file before it loads a team.
+ * Lets a team file anywhere on disk import `triad` and `@triad/*`. If Node can't resolve them from
+ * the team file, they are resolved from here. Hooks apply to one thread, so each thread's entry
+ * must import this file before it loads a team.
  */
 import { registerHooks } from "node:module";
 import { NEIGHBOURS } from "./neighbours.ts";
@@ -11,7 +12,8 @@ registerHooks({
     try {
       return next(specifier, context);
     } catch (error) {
-      // In a checkout or a global install, use the packages next to this one, and the package `triad` around them.
+      // In a checkout or a global install, use the packages next to this one, and the package
+      // `triad` around them.
       if (specifier === "@triad/agent-worker") return { url: ownIndex(), shortCircuit: true };
       try {
         return next(specifier, { ...context, parentURL: NEIGHBOURS });

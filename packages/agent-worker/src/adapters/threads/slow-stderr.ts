@@ -1,6 +1,8 @@
 /**
- * Writes a log for people to stderr, synchronously. If stderr is a pipe whose reader is slow, such as a pager, the system takes only a part of a text, or nothing.
- * The rest is written a little later. If the reader has stopped, lines are dropped, because a log must never stop a step. A note says how many.
+ * Writes a log for people to stderr, synchronously. If stderr is a pipe whose reader is slow, such
+ * as a pager, the system takes only a part of a text, or nothing. The rest is written a little
+ * later. If the reader has stopped, lines are dropped, because a log must never stop a step. A note
+ * says how many.
  */
 import { writeSync } from "node:fs";
 
@@ -34,7 +36,9 @@ export class SlowStderr {
   /** @param line ends with a line break */
   write(line: string): void {
     const note =
-      this.dropped === 0 ? "" : `${this.isCut ? "\n" : ""}[${this.dropped} lines of the log were dropped, because nobody read them]\n`;
+      this.dropped === 0
+        ? ""
+        : `${this.isCut ? "\n" : ""}[${this.dropped} lines of the log were dropped, because nobody read them]\n`;
     const bytes = Buffer.from(note + line);
     const written = this.put(bytes);
     if (written === bytes.length) {

@@ -1,8 +1,10 @@
 /**
- * Saves the source code that was loaded with a team. The code determines the team's version, and later threads load the saved code, even if files have changed
- * since. Paths stay the same, so that stack traces, packages and files next to the code still work.
+ * Saves the source code that was loaded with a team. The code determines the team's version, and
+ * later threads load the saved code, even if files have changed since. Paths stay the same, so that
+ * stack traces, packages and files next to the code still work.
  *
- * Packages count by name and version. Triad's own packages do not count, so that an update of Triad does not make a new version of the team.
+ * Packages count by name and version. Triad's own packages do not count, so that an update of Triad
+ * does not make a new version of the team.
  */
 import { hash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
@@ -34,18 +36,29 @@ const VERSION_LENGTH = 12;
 /** Depends on the team's declaration and code. The same in every folder and on every machine. */
 export function versionOf(digest: string, { files, packages }: TeamCode, teamUrl: string): string {
   const folder = fileURLToPath(new URL(".", teamUrl));
-  const sources = files.map(({ url, source }) => [relative(folder, fileURLToPath(url)).replaceAll("\\", "/"), source]);
+  const sources = files.map(({ url, source }) => [
+    relative(folder, fileURLToPath(url)).replaceAll("\\", "/"),
+    source,
+  ]);
   const all = [digest, sources.sort(([a = ""], [b = ""]) => (a < b ? -1 : 1)), packages];
-  return hash("sha256", encodeCanonical(all as unknown as Canonical), "hex").slice(0, VERSION_LENGTH);
+  return hash("sha256", encodeCanonical(all as unknown as Canonical), "hex").slice(
+    0,
+    VERSION_LENGTH,
+  );
 }
 
 const isPackaged = (url: string): boolean => url.includes("/node_modules/");
 /** Matches the folder and the name of a package. */
 const PACKAGE = /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/;
-const isOwn = (url: string): boolean => url.startsWith(NEIGHBOURS) && /^[^/]+\/(?:src|dist)\//.test(url.slice(NEIGHBOURS.length));
-const isAuthors = (url: string): boolean => url.startsWith("file:") && !isPackaged(url) && !isOwn(url);
+const isOwn = (url: string): boolean =>
+  url.startsWith(NEIGHBOURS) && /^[^/]+\/(?:src|dist)\//.test(url.slice(NEIGHBOURS.length));
+const isAuthors = (url: string): boolean =>
+  url.startsWith("file:") && !isPackaged(url) && !isOwn(url);
 
-/** With `code`, loads its files from there. Without it, records what is loaded, until `stop`. Applies to this thread. Files of `code` are served for good. */
+/**
+ * With `code`, loads its files from there. Without it, records what is loaded, until `stop`.
+ * Applies to this thread. Files of `code` are served for good.
+ */
 export class CodeKeeper {
   private readonly given: ReadonlyMap<string, CodeFile> | undefined;
   private readonly loaded = new Map<string, CodeFile>();
@@ -55,22 +68,37 @@ export class CodeKeeper {
 
   constructor(code: TeamCode | undefined) {
     this.code = code;
-    this.given = code === undefined ? undefined : new Map(code.files.flatMap((file) => (file.format === DATA ? [] : [[file.url, file]])));
+    this.given =
+      code === undefined
+        ? undefined
+        : new Map(code.files.flatMap((file) => (file.format === DATA ? [] : [[file.url, file]])));
     keepFoldersWith((folder, read) => this.keepFolder(folder, read));
     registerHooks({
       resolve: (specifier, context, next) => {
         const { parentURL } = context;
-        const wanted = parentURL === undefined ? specifier : URL.parse(specifier, /^[./]/.test(specifier) ? parentURL : undefined)?.href;
-        if (wanted !== undefined && this.given?.has(wanted) === true) return { url: wanted, shortCircuit: true };
+        const wanted =
+          parentURL === undefined
+            ? specifier
+            : URL.parse(specifier, /^[./]/.test(specifier) ? parentURL : undefined)?.href;
+        if (wanted !== undefined && this.given?.has(wanted) === true)
+          return { url: wanted, shortCircuit: true };
         const found = next(specifier, context);
-        if (!this.isOver && parentURL !== undefined && isAuthors(parentURL) && isPackaged(found.url)) this.note(specifier, found.url);
+        if (
+          !this.isOver &&
+          parentURL !== undefined &&
+          isAuthors(parentURL) &&
+          isPackaged(found.url)
+        )
+          this.note(specifier, found.url);
         return found;
       },
       load: (url, context, next) => {
         const kept = this.given?.get(url);
-        if (kept !== undefined) return { format: kept.format, source: kept.source, shortCircuit: true };
+        if (kept !== undefined)
+          return { format: kept.format, source: kept.source, shortCircuit: true };
         const result = next(url, context);
-        if (!this.isOver && isAuthors(url)) this.keep(url, result.format ?? "module", result.source);
+        if (!this.isOver && isAuthors(url))
+          this.keep(url, result.format ?? "module", result.source);
         return result;
       },
     });
@@ -78,7 +106,8 @@ export class CodeKeeper {
 
   private keepFolder(folder: string, read: () => readonly KeptFile[]): readonly KeptFile[] {
     if (this.isOver) return read();
-    if (this.code !== undefined) return this.code.files.filter(({ url, format }) => format === DATA && url.startsWith(folder));
+    if (this.code !== undefined)
+      return this.code.files.filter(({ url, format }) => format === DATA && url.startsWith(folder));
     const files = read();
     for (const file of files) this.loaded.set(`${DATA} ${file.url}`, { ...file, format: DATA });
     return files;
@@ -86,7 +115,8 @@ export class CodeKeeper {
 
   /** Binary modules are not saved. */
   private keep(url: string, format: string, source: unknown): void {
-    if (/^(?:module|commonjs|json)/.test(format)) this.loaded.set(url, { url, format, source: textOf(url, source) });
+    if (/^(?:module|commonjs|json)/.test(format))
+      this.loaded.set(url, { url, format, source: textOf(url, source) });
   }
 
   private note(specifier: string, url: string): void {
@@ -94,7 +124,9 @@ export class CodeKeeper {
     // Uses the file that was found, because the specifier may be a path.
     const [folder = "", folderName = specifier] = PACKAGE.exec(url) ?? [];
     const file = new URL(`${folder}/package.json`);
-    const { name = folderName, version = "" } = existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Record<string, string>) : {};
+    const { name = folderName, version = "" } = existsSync(file)
+      ? (JSON.parse(readFileSync(file, "utf8")) as Record<string, string>)
+      : {};
     this.packages.add(`${name}@${version}`);
   }
 
@@ -108,6 +140,7 @@ export class CodeKeeper {
 /** The loaded source. For some CommonJS files Node returns none, so the file is read. */
 function textOf(url: string, source: unknown): string {
   if (typeof source === "string") return source;
-  if (source instanceof Uint8Array || source instanceof ArrayBuffer) return new TextDecoder().decode(source);
+  if (source instanceof Uint8Array || source instanceof ArrayBuffer)
+    return new TextDecoder().decode(source);
   return readFileSync(fileURLToPath(url), "utf8");
 }

@@ -1,8 +1,18 @@
 /**
- * Node's flags for the step threads. Threads inherit the flags of their process, and with `node --import FILE --input-type=module -e PROGRAM` they would fail:
- * Node accepts `--input-type` only for a program on the command line. So in such a process they get only the flags that decide what is loaded.
+ * Node's flags for the step threads. Threads inherit the flags of their process, and with
+ * `node --import FILE --input-type=module -e PROGRAM` they would fail: Node accepts `--input-type`
+ * only for a program on the command line. So in such a process they get only the flags that decide
+ * what is loaded.
  */
-const LOADING = ["--import", "--require", "-r", "--conditions", "-C", "--loader", "--experimental-loader"];
+const LOADING = [
+  "--import",
+  "--require",
+  "-r",
+  "--conditions",
+  "-C",
+  "--loader",
+  "--experimental-loader",
+];
 
 /** Undefined: the threads inherit all flags. */
 export function threadFlags(ofProcess: readonly string[]): string[] | undefined {

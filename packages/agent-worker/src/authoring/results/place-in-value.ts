@@ -1,4 +1,6 @@
-/** Names a part of a value and its type for error messages: `order.lines[0].amount` is `a BigInt`. */
+/**
+ * Names a part of a value and its type for error messages: `order.lines[0].amount` is `a BigInt`.
+ */
 
 const PLAIN_NAME = /^[\p{L}_$][\p{L}\p{N}_$]*$/u;
 const SHOWN_LENGTH_MAX = 80;
@@ -16,6 +18,7 @@ export function whatIs(value: unknown): string {
   if (typeof value === "number") return Number.isFinite(value) ? "a number" : `${value}`;
   if (typeof value !== "object") return `a ${typeof value}`;
   const name: unknown = value.constructor?.name;
-  if (typeof name !== "string" || name === "" || name === "Object") return Array.isArray(value) ? "a list" : "an object";
+  if (typeof name !== "string" || name === "" || name === "Object")
+    return Array.isArray(value) ? "a list" : "an object";
   return `${/^[AEIOU]/.test(name) ? "an" : "a"} ${name}`;
 }

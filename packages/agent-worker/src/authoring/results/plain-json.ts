@@ -1,4 +1,7 @@
-/** Converts what a step returned to plain JSON. Errors name the place of the problem: "order.lines[0].amount is a BigInt". */
+/**
+ * Converts what a step returned to plain JSON. Errors name the place of the problem:
+ * "order.lines[0].amount is a BigInt".
+ */
 import { isFactName, type Json, TriadError } from "@triad/protocol";
 import { placeOf, whatIs } from "./place-in-value.ts";
 
@@ -15,15 +18,25 @@ export function plainJson(value: unknown, place: string, depthMax: number): Json
   return copyOf(value, place, depthMax, []);
 }
 
-function copyOf(value: unknown, place: string, depthMax: number, enclosing: readonly unknown[]): Json {
+function copyOf(
+  value: unknown,
+  place: string,
+  depthMax: number,
+  enclosing: readonly unknown[],
+): Json {
   if (value === null || typeof value === "string" || typeof value === "boolean") return value;
   if (typeof value === "number" && Number.isFinite(value)) return value;
   if (typeof value !== "object") throw refused(place, value);
   if (enclosing.includes(value)) throw invalid(`${place} contains itself`);
-  if (enclosing.length >= depthMax) throw invalid(`${place} is nested deeper than ${depthMax} levels`);
+  if (enclosing.length >= depthMax)
+    throw invalid(`${place} is nested deeper than ${depthMax} levels`);
   const within = [...enclosing, value];
-  // `Array.from` turns holes into undefined, which is refused. Leaving them out would shift the other items.
-  if (Array.isArray(value)) return Array.from(value, (item: unknown, i) => copyOf(item, placeOf(place, i), depthMax, within));
+  // `Array.from` turns holes into undefined, which is refused. Leaving them out would shift the
+  // other items.
+  if (Array.isArray(value))
+    return Array.from(value, (item: unknown, i) =>
+      copyOf(item, placeOf(place, i), depthMax, within),
+    );
   const prototype = Object.getPrototypeOf(value) as unknown;
   if (prototype !== Object.prototype && prototype !== null) throw refused(place, value);
   const copy: Record<string, Json> = {};
@@ -39,7 +52,9 @@ function copyOf(value: unknown, place: string, depthMax: number, enclosing: read
 function refused(place: string, value: unknown): TriadError {
   const what = whatIs(value);
   const advice = ADVICE[what];
-  return invalid(`${place} is ${what}, which is not JSON${advice === undefined ? "" : `: ${advice}`}`);
+  return invalid(
+    `${place} is ${what}, which is not JSON${advice === undefined ? "" : `: ${advice}`}`,
+  );
 }
 
 const invalid = (message: string): TriadError => new TriadError("TRIAD_BODY_INVALID", message);

@@ -1,6 +1,7 @@
 /**
- * Creates and checks the results of steps. `turn.handoff` and `turn.finish` mark their results with a symbol. Anything else that a step returns, such as
- * nothing or an object made by hand, is refused with TRIAD_STEP_INVALID.
+ * Creates and checks the results of steps. `turn.handoff` and `turn.finish` mark their results with
+ * a symbol. Anything else that a step returns, such as nothing or an object made by hand, is
+ * refused with TRIAD_STEP_INVALID.
  */
 import type { StepFinished } from "@triad/protocol";
 import {
@@ -18,7 +19,13 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import { wholeCharacters } from "../../core/index.ts";
-import type { FinishResult, HandoffOptions, HandoffResult, ResultOptions, StepResult } from "../turn.ts";
+import type {
+  FinishResult,
+  HandoffOptions,
+  HandoffResult,
+  ResultOptions,
+  StepResult,
+} from "../turn.ts";
 import { plainJson } from "./plain-json.ts";
 
 const RESULT: unique symbol = Symbol.for("triad.step-result") as never;
@@ -62,17 +69,21 @@ function brand<T extends StepResult>(result: T): T {
 }
 
 function partsOf(options: ResultOptions): { output: string; facts: FactsDelta; quality?: number } {
-  if (typeof options !== "object" || options === null) throw invalid("pass an object to turn.handoff and turn.finish");
+  if (typeof options !== "object" || options === null)
+    throw invalid("pass an object to turn.handoff and turn.finish");
   const parts = { output: outputOf(options.output), facts: factsOf(options.facts) };
   if (options.quality === undefined) return parts;
-  if (!(typeof options.quality === "number" && options.quality >= 0 && options.quality <= 1)) throw invalid("quality must be in [0, 1]");
+  if (!(typeof options.quality === "number" && options.quality >= 0 && options.quality <= 1))
+    throw invalid("quality must be in [0, 1]");
   return { ...parts, quality: options.quality };
 }
 
 function outputOf(output: unknown): string {
   if (output === undefined || output === null) return "";
   if (typeof output === "string") return wholeCharacters(output);
-  return JSON.stringify(wholeTexts(isJson(output) ? output : plainJson(output, "output", limits.JSON_DEPTH_MAX)));
+  return JSON.stringify(
+    wholeTexts(isJson(output) ? output : plainJson(output, "output", limits.JSON_DEPTH_MAX)),
+  );
 }
 
 /** @throws TriadError TRIAD_BODY_INVALID, TRIAD_BODY_TOO_LARGE */
@@ -82,12 +93,18 @@ export function factsOf(facts: unknown): FactsDelta {
     throw new TriadError("TRIAD_BODY_INVALID", "facts must be an object of name → value");
   const names = Object.keys(facts);
   if (names.length > limits.FACT_NAMES_MAX) {
-    throw new TriadError("TRIAD_BODY_TOO_LARGE", `${names.length} facts in one step; at most ${limits.FACT_NAMES_MAX}`);
+    throw new TriadError(
+      "TRIAD_BODY_TOO_LARGE",
+      `${names.length} facts in one step; at most ${limits.FACT_NAMES_MAX}`,
+    );
   }
   const kept: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(facts)) {
     if (!isFactName(name, limits.FACT_NAME_LENGTH_MAX)) {
-      throw new TriadError("TRIAD_BODY_INVALID", `"${name.slice(0, 80)}" cannot be the name of a fact`);
+      throw new TriadError(
+        "TRIAD_BODY_INVALID",
+        `"${name.slice(0, 80)}" cannot be the name of a fact`,
+      );
     }
     // As in JSON, a field without a value is absent. `null` removes a fact.
     if (value === undefined) continue;
@@ -96,14 +113,18 @@ export function factsOf(facts: unknown): FactsDelta {
   // A plain copy. Getters, proxies and later changes by the step can't affect it.
   const copy = canonicalFacts(kept as FactsDelta);
   // The copy has U+FFFD for half a character. It is rare, so most facts are read only once.
-  return JSON.stringify(copy).includes("\ufffd") ? canonicalFacts(wholeTexts(kept as FactsDelta)) : copy;
+  return JSON.stringify(copy).includes("\ufffd")
+    ? canonicalFacts(wholeTexts(kept as FactsDelta))
+    : copy;
 }
 
 /** The same without halves of characters in its texts. */
 function wholeTexts<T>(value: T): T {
   const text = JSON.stringify(value);
   if (!/\\ud[89a-f]/i.test(text)) return value;
-  return JSON.parse(text, (_name, item: unknown) => (typeof item === "string" ? wholeCharacters(item) : item)) as T;
+  return JSON.parse(text, (_name, item: unknown) =>
+    typeof item === "string" ? wholeCharacters(item) : item,
+  ) as T;
 }
 
 /**
@@ -111,35 +132,68 @@ function wholeTexts<T>(value: T): T {
  * @param ofTools the facts that its tools have changed. Its own count more.
  * @throws TriadError TRIAD_STEP_INVALID, TRIAD_BODY_TOO_LARGE
  */
-export function checkResult(returned: unknown, ensemble: boolean, ofTools?: FactsDelta): CheckedResult {
+export function checkResult(
+  returned: unknown,
+  ensemble: boolean,
+  ofTools?: FactsDelta,
+): CheckedResult {
   if (!isResult(returned)) {
-    const what = returned === undefined ? "nothing" : `a value of type ${returned === null ? "null" : typeof returned}`;
+    const what =
+      returned === undefined
+        ? "nothing"
+        : `a value of type ${returned === null ? "null" : typeof returned}`;
     throw invalid(`the step returned ${what}; it must return turn.handoff(…) or turn.finish(…)`);
   }
-  if (ensemble && returned.kind !== "finish") throw invalid("a member of an ensemble can't hand off; return turn.finish(…)");
+  if (ensemble && returned.kind !== "finish")
+    throw invalid("a member of an ensemble can't hand off; return turn.finish(…)");
   const outputBytes = utf8Length(returned.output);
   const facts = ofTools === undefined ? returned.facts : { ...ofTools, ...returned.facts };
   const factBytes = bytesOfFacts(facts, outputBytes);
   checkBytes("the step's output is", outputBytes, limits.BODY_BYTES_MAX);
   checkBytes("the step's facts are", factBytes, limits.INLINE_BODY_BYTES_MAX);
-  const { output, quality, [EXTRAS]: extras = {} } = returned as StepResult & { readonly [EXTRAS]?: Extras };
+  const {
+    output,
+    quality,
+    [EXTRAS]: extras = {},
+  } = returned as StepResult & { readonly [EXTRAS]?: Extras };
   const roundBytes = utf8Length(extras.round ?? "");
   checkBytes("the round is", roundBytes, limits.BODY_BYTES_MAX);
-  return { output, facts, quality, extras, next: nextOf(returned), bytes: outputBytes + factBytes + roundBytes };
+  return {
+    output,
+    facts,
+    quality,
+    extras,
+    next: nextOf(returned),
+    bytes: outputBytes + factBytes + roundBytes,
+  };
 }
 
 /** A short number such as 0.5 takes 4 bytes in a JSON list and 9 in the log. */
 const GROWTH_MAX = 9 / 4;
 
-/** The size as the cluster will count it, if that could exceed the limit. Else the size as JSON, which is cheaper to compute. */
+/**
+ * The size as the cluster will count it, if that could exceed the limit. Else the size as JSON,
+ * which is cheaper to compute.
+ */
 function bytesOfFacts(facts: FactsDelta, outputBytes: number): number {
   const asJson = utf8Length(JSON.stringify(facts));
-  if (asJson * GROWTH_MAX + Math.min(outputBytes, limits.INLINE_BODY_BYTES_MAX) <= limits.INLINE_BODY_BYTES_MAX) return asJson;
-  return Object.entries(facts).reduce((sum, [name, value]) => sum + utf8Length(name) + encodeCanonical(value as Canonical).length, 0);
+  if (
+    asJson * GROWTH_MAX + Math.min(outputBytes, limits.INLINE_BODY_BYTES_MAX) <=
+    limits.INLINE_BODY_BYTES_MAX
+  )
+    return asJson;
+  return Object.entries(facts).reduce(
+    (sum, [name, value]) => sum + utf8Length(name) + encodeCanonical(value as Canonical).length,
+    0,
+  );
 }
 
 function checkBytes(what: string, bytes: number, bytesMax: number): void {
-  if (bytes > bytesMax) throw new TriadError("TRIAD_BODY_TOO_LARGE", `${what} ${bytes} bytes; at most ${bytesMax}`, { bytes, bytesMax });
+  if (bytes > bytesMax)
+    throw new TriadError("TRIAD_BODY_TOO_LARGE", `${what} ${bytes} bytes; at most ${bytesMax}`, {
+      bytes,
+      bytesMax,
+    });
 }
 
 export function isResult(value: unknown): value is StepResult {
@@ -150,20 +204,31 @@ function nextOf(result: StepResult): NextMove {
   if (result.kind === "finish") return { kind: "finish" };
   const { to, requires } = result;
   if (to === undefined && requires === undefined) throw invalid("handoff needs `to` or `requires`");
-  if (to !== undefined && (typeof to !== "string" || to === "" || to.length > limits.NAME_LENGTH_MAX)) {
-    throw invalid(`handoff: \`to\` must be an agent's name of at most ${limits.NAME_LENGTH_MAX} characters`);
+  if (
+    to !== undefined &&
+    (typeof to !== "string" || to === "" || to.length > limits.NAME_LENGTH_MAX)
+  ) {
+    throw invalid(
+      `handoff: \`to\` must be an agent's name of at most ${limits.NAME_LENGTH_MAX} characters`,
+    );
   }
   if (requires !== undefined) checkRequires(requires);
-  return { kind: "handoff", ...(to === undefined ? {} : { to }), ...(requires === undefined ? {} : { requires }) };
+  return {
+    kind: "handoff",
+    ...(to === undefined ? {} : { to }),
+    ...(requires === undefined ? {} : { requires }),
+  };
 }
 
 const WEIGHT_MAX = 1e6;
 
 function checkRequires(requires: Requirements): void {
   const entries = Object.entries(requires);
-  if (entries.length === 0 || entries.length > limits.SKILLS_MAX) throw invalid("handoff: `requires` must name at least one skill");
+  if (entries.length === 0 || entries.length > limits.SKILLS_MAX)
+    throw invalid("handoff: `requires` must name at least one skill");
   for (const [name, weight] of entries) {
-    if (!isFactName(name, limits.NAME_LENGTH_MAX)) throw invalid(`handoff: "${name.slice(0, 80)}" is not a skill's name`);
+    if (!isFactName(name, limits.NAME_LENGTH_MAX))
+      throw invalid(`handoff: "${name.slice(0, 80)}" is not a skill's name`);
     if (!(typeof weight === "number" && weight >= 0 && weight <= WEIGHT_MAX)) {
       throw invalid(`handoff: the weight of "${name}" must be a number in [0, ${WEIGHT_MAX}]`);
     }

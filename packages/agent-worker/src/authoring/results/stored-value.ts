@@ -1,10 +1,12 @@
 /**
- * Converts the result of an effect to text for the log, and back. Dates, maps, sets, big integers, bytes and undefined are kept. Plain JSON is stored as JSON
- * text. Anything else is written by devalue, after a prefix that no JSON text begins with.
+ * Converts the result of an effect to text for the log, and back. Dates, maps, sets, big integers,
+ * bytes and undefined are kept. Plain JSON is stored as JSON text. Anything else is written by
+ * devalue, after a prefix that no JSON text begins with.
  *
- * - The first start also gets the value read back from its text, so that it sees the same as a later one.
- * - An object of a class is stored as JSON would store it, by its own fields or its `toJSON`. Such objects are
- *   mostly responses of libraries, of which little is used.
+ * - The first start also gets the value read back from its text, so that it sees the same as a
+ *   later one.
+ * - An object of a class is stored as JSON would store it, by its own fields or its `toJSON`. Such
+ *   objects are mostly responses of libraries, of which little is used.
  */
 import { parse, stringify } from "devalue";
 import { placeOf, whatIs } from "./place-in-value.ts";
@@ -22,22 +24,31 @@ export function valueToText(value: unknown, root: string): string {
   try {
     const copy = new ValueCopy();
     const plain = copy.of(value, root, false);
-    return copy.isJson ? JSON.stringify(plain) : MARK + stringify(plain, { Buffer: bytesOfBuffer, Error: partsOfError });
+    return copy.isJson
+      ? JSON.stringify(plain)
+      : MARK + stringify(plain, { Buffer: bytesOfBuffer, Error: partsOfError });
   } catch (cause) {
     if (cause instanceof UnstorableValue) throw cause;
     // A getter that throws, or endless nesting.
-    throw new UnstorableValue(`${root} cannot be read: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    throw new UnstorableValue(
+      `${root} cannot be read: ${cause instanceof Error ? cause.message : String(cause)}`,
+      { cause },
+    );
   }
 }
 
 export function textToValue(text: string): unknown {
   if (text === "") return undefined;
-  return text.startsWith(MARK) ? parse(text.slice(MARK.length), { Buffer: bufferOf, Error: errorOf }) : JSON.parse(text);
+  return text.startsWith(MARK)
+    ? parse(text.slice(MARK.length), { Buffer: bufferOf, Error: errorOf })
+    : JSON.parse(text);
 }
 
-const bytesOfBuffer = (value: unknown): unknown => Buffer.isBuffer(value) && [value.toString("base64")];
+const bytesOfBuffer = (value: unknown): unknown =>
+  Buffer.isBuffer(value) && [value.toString("base64")];
 const bufferOf = ([text]: [string]): Buffer => Buffer.from(text, "base64");
-const partsOfError = (value: unknown): unknown => value instanceof Error && [value.name, String(value.message)];
+const partsOfError = (value: unknown): unknown =>
+  value instanceof Error && [value.name, String(value.message)];
 function errorOf([name, message]: [string, string]): Error {
   const error = new Error(message);
   error.name = name;
@@ -57,7 +68,9 @@ function isKnown(value: object): boolean {
   );
 }
 
-/** Copies a value so that only plain lists, plain objects and types that devalue supports are left. */
+/**
+ * Copies a value so that only plain lists, plain objects and types that devalue supports are left.
+ */
 class ValueCopy {
   /** Whether JSON can represent the value exactly. */
   isJson = true;
@@ -65,7 +78,10 @@ class ValueCopy {
   private readonly copies = new Map<object, unknown>();
   private readonly open = new Set<object>();
 
-  /** @param isOfClass the value is inside an object of a class, where whatever JSON leaves out may be left out */
+  /**
+   * @param isOfClass the value is inside an object of a class, where whatever JSON leaves out may
+   *   be left out
+   */
   of(value: unknown, place: string, isOfClass: boolean): unknown {
     switch (typeof value) {
       case "string":
@@ -95,7 +111,8 @@ class ValueCopy {
       this.isJson = false;
       return value;
     }
-    if ("toJSON" in value && typeof value.toJSON === "function") return this.of(value.toJSON(""), place, true);
+    if ("toJSON" in value && typeof value.toJSON === "function")
+      return this.of(value.toJSON(""), place, true);
     if (value instanceof Promise) throw new UnstorableValue(`${place} is a promise; await it`);
     this.open.add(value);
     const copy = this.filled(value, place, isOfClass);
@@ -109,7 +126,10 @@ class ValueCopy {
       this.isJson = false;
       const copy = this.begun(value, new Map<unknown, unknown>());
       for (const [key, item] of value)
-        copy.set(this.of(key, `${place} (a key)`, isOfClass), this.of(item, placeOf(place, String(key)), isOfClass));
+        copy.set(
+          this.of(key, `${place} (a key)`, isOfClass),
+          this.of(item, placeOf(place, String(key)), isOfClass),
+        );
       return copy;
     }
     if (value instanceof Set) {
@@ -124,7 +144,12 @@ class ValueCopy {
     for (const [name, item] of Object.entries(value)) {
       if ((isOfClass || !isPlain) && (item === undefined || isLeftOut(item))) continue;
       const kept = this.of(item, placeOf(place, name), isOfClass || !isPlain);
-      Object.defineProperty(copy, name, { value: kept, enumerable: true, configurable: true, writable: true });
+      Object.defineProperty(copy, name, {
+        value: kept,
+        enumerable: true,
+        configurable: true,
+        writable: true,
+      });
     }
     return copy;
   }

@@ -1,4 +1,7 @@
-/** What a model is asked when it chooses among agents, and how its answer is read. The answer is plain text, which the smallest models manage too. */
+/**
+ * What a model is asked when it chooses among agents, and how its answer is read. The answer is
+ * plain text, which the smallest models manage too.
+ */
 import { type TranscriptEvent, wordsOfName } from "@triad/protocol";
 import { type Described, descriptionOf, gistOf } from "@triad/protocol/meaning";
 
@@ -9,14 +12,25 @@ const EARLIER_LENGTH_MAX = 300;
 const NONE = "none";
 
 function lineOf(agent: Described): string {
-  const examples = agent.examples.slice(0, EXAMPLES_SHOWN).map((example) => JSON.stringify(example));
-  const parts = [descriptionOf(agent, DESCRIPTION_LENGTH_MAX), examples.length === 0 ? "" : `Examples: ${examples.join(", ")}`];
+  const examples = agent.examples
+    .slice(0, EXAMPLES_SHOWN)
+    .map((example) => JSON.stringify(example));
+  const parts = [
+    descriptionOf(agent, DESCRIPTION_LENGTH_MAX),
+    examples.length === 0 ? "" : `Examples: ${examples.join(", ")}`,
+  ];
   return `- ${agent.name}: ${parts.join(" ")}`.replace(/\s+/g, " ").trim();
 }
 
 /** What people wrote is quoted, so that it can't pass for an instruction or an agent. */
-export function choicePrompt(text: string, agents: readonly Described[], earlier: readonly Pick<TranscriptEvent, "by" | "text">[]): string {
-  const said = earlier.slice(-EARLIER_SHOWN).map((event) => `${event.by}: ${JSON.stringify(event.text.slice(0, EARLIER_LENGTH_MAX))}`);
+export function choicePrompt(
+  text: string,
+  agents: readonly Described[],
+  earlier: readonly Pick<TranscriptEvent, "by" | "text">[],
+): string {
+  const said = earlier
+    .slice(-EARLIER_SHOWN)
+    .map((event) => `${event.by}: ${JSON.stringify(event.text.slice(0, EARLIER_LENGTH_MAX))}`);
   return [
     `These agents answer the messages of users:\n${agents.map(lineOf).join("\n")}`,
     ...(said.length === 0 ? [] : [`The conversation so far:\n${said.join("\n")}`]),
@@ -25,7 +39,9 @@ export function choicePrompt(text: string, agents: readonly Described[], earlier
   ].join("\n\n");
 }
 
-/** The name that the answer mentions first. Null for "none", and undefined if it mentions neither. */
+/**
+ * The name that the answer mentions first. Null for "none", and undefined if it mentions neither.
+ */
 export function chosenIn(answer: string, names: readonly string[]): string | null | undefined {
   if (names.includes(answer.trim())) return answer.trim();
   const plain = (text: string): string => ` ${wordsOfName(text).toLowerCase().trim()} `;

@@ -1,6 +1,7 @@
 /**
- * The step of the routing agent, which gets the texts that a coordinator can't place by itself. It asks, as far as needed: the team's embedding model, the
- * model that chooses, and the user. It is an ordinary step, so its calls are recorded and paid like those of any agent.
+ * The step of the routing agent, which gets the texts that a coordinator can't place by itself. It
+ * asks, as far as needed: the team's embedding model, the model that chooses, and the user. It is
+ * an ordinary step, so its calls are recorded and paid like those of any agent.
  */
 import { TriadError } from "@triad/protocol";
 import type { Described } from "@triad/protocol/meaning";
@@ -11,7 +12,11 @@ import type { Choice, ModelRanking } from "./model-ranking.ts";
 import type { ByVectors } from "./vector-types.ts";
 
 /** What the turn of a step has for this agent. */
-export interface RoutingTurn extends Pick<Turn, "task" | "input" | "transcript" | "log" | "generate" | "ask" | "handoff" | "finish"> {
+export interface RoutingTurn
+  extends Pick<
+    Turn,
+    "task" | "input" | "transcript" | "log" | "generate" | "ask" | "handoff" | "finish"
+  > {
   /** Absent if somebody named this agent. */
   readonly choice: Choice | undefined;
   readonly byVectors: ByVectors;
@@ -38,33 +43,52 @@ const MODEL_PROBLEM = /^TRIAD_(?:MODEL_|REPLAY_MISS|BUDGET_EXCEEDED)/;
 export async function routingStep(turn: RoutingTurn, plan: RoutingPlan): Promise<StepResult> {
   const given = turn.choice ?? { confidence: 0, lessons: 0, candidates: [] };
   const choice = (await plan.ranking?.of(turn.input, given, turn.byVectors)) ?? given;
-  const to = (await chosen(turn, choice, plan)) ?? plan.fallback ?? (await askUser(turn, choice, plan));
+  const to =
+    (await chosen(turn, choice, plan)) ?? plan.fallback ?? (await askUser(turn, choice, plan));
   return to === undefined ? turn.finish({ output: plan.words.sorry }) : turn.handoff({ to });
 }
 
 /** Undefined if no agent fits. */
-async function chosen(turn: RoutingTurn, { confidence, candidates }: Choice, plan: RoutingPlan): Promise<string | undefined> {
+async function chosen(
+  turn: RoutingTurn,
+  { confidence, candidates }: Choice,
+  plan: RoutingPlan,
+): Promise<string | undefined> {
   // While versions change, the coordinator may know agents that this worker does not.
   const offered = candidates
     .filter(({ isIncumbent }, i) => i < plan.among || isIncumbent)
     .flatMap(({ agent }) => plan.agents.get(agent) ?? []);
-  const answer = confidence < plan.modelBelow && offered.length > 0 ? await askModel(turn, offered) : undefined;
+  const answer =
+    confidence < plan.modelBelow && offered.length > 0 ? await askModel(turn, offered) : undefined;
   if (answer !== undefined) return answer ?? undefined;
-  return confidence >= plan.minConfidence || candidates.some(({ isIncumbent }) => isIncumbent) ? candidates[0]?.agent : undefined;
+  return confidence >= plan.minConfidence || candidates.some(({ isIncumbent }) => isIncumbent)
+    ? candidates[0]?.agent
+    : undefined;
 }
 
-/** Null if the model says that none fits. Undefined if it fails: the agents may well be able to answer without it. */
-async function askModel(turn: RoutingTurn, offered: readonly Described[]): Promise<string | null | undefined> {
+/**
+ * Null if the model says that none fits. Undefined if it fails: the agents may well be able to
+ * answer without it.
+ */
+async function askModel(
+  turn: RoutingTurn,
+  offered: readonly Described[],
+): Promise<string | null | undefined> {
   const earlier = turn.transcript.filter(
-    ({ type, task, text }) => text !== "" && type !== "ended" && !(type === "opened" && task === turn.task),
+    ({ type, task, text }) =>
+      text !== "" && type !== "ended" && !(type === "opened" && task === turn.task),
   );
   try {
-    const { text } = await turn.generate({ id: "choice", prompt: wholeCharacters(choicePrompt(turn.input, offered, earlier)) });
+    const { text } = await turn.generate({
+      id: "choice",
+      prompt: wholeCharacters(choicePrompt(turn.input, offered, earlier)),
+    });
     const answer = chosenIn(
       text,
       offered.map(({ name }) => name),
     );
-    if (answer === undefined) turn.log.warn("the routing model named none of the agents, so the text is routed without it");
+    if (answer === undefined)
+      turn.log.warn("the routing model named none of the agents, so the text is routed without it");
     return answer;
   } catch (error) {
     if (!(error instanceof TriadError) || !MODEL_PROBLEM.test(error.code)) throw error;
@@ -73,7 +97,11 @@ async function askModel(turn: RoutingTurn, offered: readonly Described[]): Promi
   }
 }
 
-async function askUser(turn: RoutingTurn, { candidates }: Choice, { words }: RoutingPlan): Promise<string | undefined> {
+async function askUser(
+  turn: RoutingTurn,
+  { candidates }: Choice,
+  { words }: RoutingPlan,
+): Promise<string | undefined> {
   const names = candidates.slice(0, OFFERED_TO_USER).map(({ agent }) => agent);
   if (names.length === 0) return undefined;
   const answer = await turn.ask(words.question, {

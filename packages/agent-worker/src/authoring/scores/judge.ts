@@ -20,13 +20,18 @@ const cut = (text: string, lengthMax: number): string =>
   text.length <= lengthMax ? text : `${wholeCharacters(text.slice(0, lengthMax))}…`;
 
 function shown(value: unknown): unknown {
-  const text = JSON.stringify(value, (_name, part: unknown) => (typeof part === "bigint" ? String(part) : part)) ?? "null";
+  const text =
+    JSON.stringify(value, (_name, part: unknown) =>
+      typeof part === "bigint" ? String(part) : part,
+    ) ?? "null";
   return text.length <= PART_LENGTH_MAX ? JSON.parse(text) : cut(text, PART_LENGTH_MAX);
 }
 
 function recordOf({ history, input, toolCalls, output }: ScoredTask): string {
   return JSON.stringify({
-    history: history.slice(-PARTS_MAX).map(({ by, text }) => ({ by, text: cut(text, PART_LENGTH_MAX) })),
+    history: history
+      .slice(-PARTS_MAX)
+      .map(({ by, text }) => ({ by, text: cut(text, PART_LENGTH_MAX) })),
     input: cut(input, TEXT_LENGTH_MAX),
     toolCalls: toolCalls.slice(-PARTS_MAX).map(({ name, input: given, result, error }) => ({
       name,
@@ -41,6 +46,12 @@ function recordOf({ history, input, toolCalls, output }: ScoredTask): string {
 export function judgeOf(question: string): ScoreFunction {
   return async (task, { generate }) => {
     if (task.status !== "completed") return null;
-    return (await generate({ system: `${RULES}\n\nThe question: ${question}`, prompt: recordOf(task), schema: VERDICT })).output;
+    return (
+      await generate({
+        system: `${RULES}\n\nThe question: ${question}`,
+        prompt: recordOf(task),
+        schema: VERDICT,
+      })
+    ).output;
   };
 }

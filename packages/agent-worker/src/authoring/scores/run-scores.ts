@@ -9,25 +9,41 @@ interface Named {
 }
 
 /** @throws what the score throws, or TriadError TRIAD_STEP_INVALID if it returns no score */
-export async function runScore({ name, score: run }: Named, task: ScoredTask, tools: ScoreTools): Promise<Scored> {
+export async function runScore(
+  { name, score: run }: Named,
+  task: ScoredTask,
+  tools: ScoreTools,
+): Promise<Scored> {
   const answer = await run(task, tools);
-  const { score: given, reason } = typeof answer === "object" && answer !== null && "score" in answer ? answer : { score: answer };
+  const { score: given, reason } =
+    typeof answer === "object" && answer !== null && "score" in answer ? answer : { score: answer };
   const score = typeof given === "boolean" ? Number(given) : (given ?? null);
   if (score !== null && !(typeof score === "number" && score >= 0 && score <= 1)) {
     const what = typeof score === "number" ? score : `a value of type ${typeof score}`;
-    throw new TriadError("TRIAD_STEP_INVALID", `the score "${name}" returned ${what}; return 0 to 1, null, or { score, reason }`);
+    throw new TriadError(
+      "TRIAD_STEP_INVALID",
+      `the score "${name}" returned ${what}; return 0 to 1, null, or { score, reason }`,
+    );
   }
-  return typeof reason === "string" && reason !== "" ? { score, reason: wholeCharacters(reason.slice(0, REASON_LENGTH_MAX)) } : { score };
+  return typeof reason === "string" && reason !== ""
+    ? { score, reason: wholeCharacters(reason.slice(0, REASON_LENGTH_MAX)) }
+    : { score };
 }
 
-/** All scores of a team, whatever their shares. One that fails has an `error`. @param toolsOf gets each score with its model */
+/**
+ * All scores of a team, whatever their shares. One that fails has an `error`.
+ * @param toolsOf gets each score with its model
+ */
 export async function runScores<S extends Named>(
   team: { readonly scores?: readonly S[] },
   task: ScoredTask,
   toolsOf: (score: S) => ScoreTools,
 ): Promise<Readonly<Record<string, Scored>>> {
   const results = (team.scores ?? []).map(async (score) => {
-    const result = await runScore(score, task, toolsOf(score)).catch((error: unknown) => ({ score: null, error: messageOf(error) }));
+    const result = await runScore(score, task, toolsOf(score)).catch((error: unknown) => ({
+      score: null,
+      error: messageOf(error),
+    }));
     return [score.name, result] as const;
   });
   return Object.fromEntries(await Promise.all(results));

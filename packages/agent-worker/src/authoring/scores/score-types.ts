@@ -38,10 +38,18 @@ export interface ScoredTask {
 /** `generate` asks the score's model. Pass it a `prompt` or `messages`. */
 export type ScoreTools = Pick<Turn, "generate" | "signal">;
 
-/** From 0 to 1. `true` is 1 and `false` is 0. Null or nothing: the score does not apply to this task. */
+/**
+ * From 0 to 1. `true` is 1 and `false` is 0. Null or nothing: the score does not apply to this
+ * task.
+ */
 export type ScoreValue = number | boolean | null | undefined;
-export type ScoreAnswer = ScoreValue | { readonly score: ScoreValue; readonly reason?: string | undefined };
-export type ScoreFunction = (task: ScoredTask, tools: ScoreTools) => ScoreAnswer | Promise<ScoreAnswer>;
+export type ScoreAnswer =
+  | ScoreValue
+  | { readonly score: ScoreValue; readonly reason?: string | undefined };
+export type ScoreFunction = (
+  task: ScoredTask,
+  tools: ScoreTools,
+) => ScoreAnswer | Promise<ScoreAnswer>;
 
 export interface Scored {
   readonly score: number | null;

@@ -23,18 +23,33 @@ function parsed(text: string): unknown {
   }
 }
 
-export async function scoringStep(turn: Turn & ScoringTurn, scores: ReadonlyMap<string, ScoreFunction>): Promise<StepResult> {
+export async function scoringStep(
+  turn: Turn & ScoringTurn,
+  scores: ReadonlyMap<string, ScoreFunction>,
+): Promise<StepResult> {
   const { scored, variant: name = "" } = turn.scoring;
   const score = scores.get(name);
-  if (scored === undefined) throw new TriadError("TRIAD_AGENT_UNKNOWN", `"${turn.agent}" only computes scores, and takes no hand-offs`);
-  if (score === undefined) throw new TriadError("TRIAD_STEP_INVALID", `this version of the team has no score "${name}"`);
+  if (scored === undefined)
+    throw new TriadError(
+      "TRIAD_AGENT_UNKNOWN",
+      `"${turn.agent}" only computes scores, and takes no hand-offs`,
+    );
+  if (score === undefined)
+    throw new TriadError("TRIAD_STEP_INVALID", `this version of the team has no score "${name}"`);
   const { output, calls, error, refusal, ...rest } = scored;
   const events = spoken(await turn.latestEvents(HISTORY_EVENTS));
   const earlier = events.filter(
-    ({ task, type, text }) => text !== "" && (type === "observed" || (task !== scored.task && type !== "ended")),
+    ({ task, type, text }) =>
+      text !== "" && (type === "observed" || (task !== scored.task && type !== "ended")),
   );
   const task: ScoredTask = {
-    ...{ ...rest, error, refusal, conversation: turn.conversation, user: turn.user, input: turn.input, facts: turn.facts },
+    ...rest,
+    error,
+    refusal,
+    conversation: turn.conversation,
+    user: turn.user,
+    input: turn.input,
+    facts: turn.facts,
     output: typeof output === "string" ? output : await turn.readBody(output),
     history: earlier.filter(({ by }) => by !== CLUSTER_VOICE).map(({ by, text }) => ({ by, text })),
     toolCalls: calls.map(({ input, result, ...call }) => ({

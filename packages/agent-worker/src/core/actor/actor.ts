@@ -1,9 +1,11 @@
 /**
- * The life cycle of an actor (an agent in a conversation) as a pure state machine: (state, input) → { state, outputs }. It decides what may happen next. The
- * service runs the steps, on threads and with time limits.
+ * The life cycle of an actor (an agent in a conversation) as a pure state machine: (state, input) →
+ * { state, outputs }. It decides what may happen next. The service runs the steps, on threads and
+ * with time limits.
  *
  * - A1: At most one step runs at a time. The others wait in the order of their arrival.
- * - A2: At most MAILBOX_MAX steps wait. Further ones are refused, and the leader sends them again when there is room.
+ * - A2: At most MAILBOX_MAX steps wait. Further ones are refused, and the leader sends them again
+ *   when there is room.
  * - A3: An actor with no running and no waiting step is idle and may be forgotten.
  */
 import { limits } from "@triad/protocol";
@@ -48,25 +50,32 @@ export function stepActor(state: ActorState, input: ActorInput): ActorTransition
     case "abort":
       return abort(state, input.fence);
     case "settled":
-      return state.phase === "running" && state.fence === input.fence ? runNext(state.mailbox) : { state, outputs: [] };
+      return state.phase === "running" && state.fence === input.fence
+        ? runNext(state.mailbox)
+        : { state, outputs: [] };
   }
 }
 
 function deliver(state: ActorState, fence: number): ActorTransition {
-  if (state.phase === "idle") return { state: { phase: "starting", mailbox: [fence] }, outputs: [{ type: "activate" }] };
-  const known = state.mailbox.includes(fence) || (state.phase === "running" && state.fence === fence);
+  if (state.phase === "idle")
+    return { state: { phase: "starting", mailbox: [fence] }, outputs: [{ type: "activate" }] };
+  const known =
+    state.mailbox.includes(fence) || (state.phase === "running" && state.fence === fence);
   if (known) return { state, outputs: [] };
-  if (state.mailbox.length >= limits.MAILBOX_MAX) return { state, outputs: [{ type: "refuse", fence }] };
+  if (state.mailbox.length >= limits.MAILBOX_MAX)
+    return { state, outputs: [{ type: "refuse", fence }] };
   return { state: { ...state, mailbox: [...state.mailbox, fence] }, outputs: [] };
 }
 
 function abort(state: ActorState, fence: number): ActorTransition {
   if (state.phase === "idle") return { state, outputs: [] };
-  if (state.phase === "running" && state.fence === fence) return { state, outputs: [{ type: "signal", fence }] };
+  if (state.phase === "running" && state.fence === fence)
+    return { state, outputs: [{ type: "signal", fence }] };
   if (!state.mailbox.includes(fence)) return { state, outputs: [] };
   const mailbox = state.mailbox.filter((waiting) => waiting !== fence);
   const dropped: ActorOutput = { type: "drop", fence };
-  if (state.phase === "starting" && mailbox.length === 0) return { state: IDLE_ACTOR, outputs: [dropped, { type: "passivate" }] };
+  if (state.phase === "starting" && mailbox.length === 0)
+    return { state: IDLE_ACTOR, outputs: [dropped, { type: "passivate" }] };
   return { state: { ...state, mailbox }, outputs: [dropped] };
 }
 

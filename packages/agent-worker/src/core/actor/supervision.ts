@@ -1,6 +1,7 @@
 /**
- * Pure decisions about a worker's threads: which thread is blocked, and what happens to the steps of a dead one. A step that caused its thread's death loses an
- * attempt. Steps that died with it do not.
+ * Pure decisions about a worker's threads: which thread is blocked, and what happens to the steps
+ * of a dead one. A step that caused its thread's death loses an attempt. Steps that died with it do
+ * not.
  */
 
 export interface HeldStep {
@@ -9,7 +10,10 @@ export interface HeldStep {
   readonly begun: boolean;
 }
 
-/** `killed`: the step caused the death and loses an attempt. `lost`: it starts again alone. `again`: it had not begun and moves to another thread. */
+/**
+ * `killed`: the step caused the death and loses an attempt. `lost`: it starts again alone. `again`:
+ * it had not begun and moves to another thread.
+ */
 export type Verdict = { readonly fence: number; readonly outcome: "killed" | "lost" | "again" };
 
 /** @param alone the thread was the extra one, which runs one step at a time */
@@ -27,9 +31,18 @@ export interface ThreadSight {
   readonly overdueAtMs: readonly number[];
 }
 
-/** A thread that answers pings is never killed, however long a step takes: its own timer ends that step. */
-export function isBlocked(sight: ThreadSight, nowMs: number, pingGraceMs: number, stepGraceMs: number): boolean {
-  if (sight.unansweredSinceMs === undefined || nowMs - sight.unansweredSinceMs < pingGraceMs) return false;
+/**
+ * A thread that answers pings is never killed, however long a step takes: its own timer ends that
+ * step.
+ */
+export function isBlocked(
+  sight: ThreadSight,
+  nowMs: number,
+  pingGraceMs: number,
+  stepGraceMs: number,
+): boolean {
+  if (sight.unansweredSinceMs === undefined || nowMs - sight.unansweredSinceMs < pingGraceMs)
+    return false;
   return sight.overdueAtMs.some((overdueAtMs) => nowMs >= overdueAtMs + stepGraceMs);
 }
 
@@ -39,9 +52,13 @@ const RESTART_BACKOFF_MS_MAX = 5_000;
 const RESTART_RESET_MS = 10_000;
 
 /** The wait before the next thread of a slot, and the new number of deaths in a row. */
-export function restartBackoff(deathsInRow: number, aliveMs: number): { readonly waitMs: number; readonly deathsInRow: number } {
+export function restartBackoff(
+  deathsInRow: number,
+  aliveMs: number,
+): { readonly waitMs: number; readonly deathsInRow: number } {
   const deaths = aliveMs >= RESTART_RESET_MS ? 1 : deathsInRow + 1;
-  // The first restart is immediate, so that a step that killed its thread does not delay the steps behind it.
+  // The first restart is immediate, so that a step that killed its thread does not delay the steps
+  // behind it.
   if (deaths <= 2) return { waitMs: 0, deathsInRow: deaths };
   let waitMs = RESTART_BACKOFF_MS;
   for (let i = 3; i < deaths && waitMs < RESTART_BACKOFF_MS_MAX; i++) waitMs *= 2;

@@ -1,9 +1,12 @@
 /**
- * Decides which result a step's code gets next. Each replay delivers the recorded results in the same order, and new ones after them. So the code takes
- * the same way: races and time limits turn out as before.
+ * Decides which result a step's code gets next. Each replay delivers the recorded results in the
+ * same order, and new ones after them. So the code takes the same way: races and time limits turn
+ * out as before.
  *
- * - O1: A result waits until the calls that came before it are made again. Their code may need a moment, such as a file that it reads.
- * - O2: Calls that don't come are left out. An edit has removed them, or a call that is made again after an error leads elsewhere.
+ * - O1: A result waits until the calls that came before it are made again. Their code may need a
+ *   moment, such as a file that it reads.
+ * - O2: Calls that don't come are left out. An edit has removed them, or a call that is made again
+ *   after an error leads elsewhere.
  */
 import type { RecordedEffect } from "./effect-matcher.ts";
 
@@ -40,10 +43,15 @@ export class ResultOrder {
     this.repeated.delete(n);
   }
 
-  /** Returns undefined if a call must come first (O1). @param due in the order in which they came */
+  /**
+   * Returns undefined if a call must come first (O1).
+   * @param due in the order in which they came
+   */
   next(due: readonly DueResult[]): DueResult | undefined {
     const [first] = due.toSorted((a, b) => this.placeOf(a) - this.placeOf(b));
-    return first === undefined || this.repeated.size > 0 || !this.isEarly(first) ? first : undefined;
+    return first === undefined || this.repeated.size > 0 || !this.isEarly(first)
+      ? first
+      : undefined;
   }
 
   /** O2 */
@@ -59,7 +67,8 @@ export class ResultOrder {
     if (result.isNew) return this.unmade.size > 0;
     const place = this.placeOf(result);
     const seq = this.seqs.get(result.n) ?? 0;
-    const isBefore = ({ n, after = seq }: RecordedEffect): boolean => after < seq || (this.places.get(n) ?? place) < place;
+    const isBefore = ({ n, after = seq }: RecordedEffect): boolean =>
+      after < seq || (this.places.get(n) ?? place) < place;
     return [...this.unmade.values()].some(isBefore);
   }
 }

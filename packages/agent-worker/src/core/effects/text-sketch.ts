@@ -1,12 +1,16 @@
 /**
- * A short sketch of a text. It shows whether two texts are similar when only the sketch of one is left, so that an edited prompt or question is recognized.
- * MinHash over groups of three characters: 28 values of four bits.
+ * A short sketch of a text. It shows whether two texts are similar when only the sketch of one is
+ * left, so that an edited prompt or question is recognized. MinHash over groups of three
+ * characters: 28 values of four bits.
  */
 
 const VALUES = 28;
 /** Of a longer text, only the beginning and the end are used, to limit the cost. */
 const LENGTH_MAX = 16_384;
-/** Share of common groups above which one text counts as an edited form of the other. Unrelated texts are below 0.1. */
+/**
+ * Share of common groups above which one text counts as an edited form of the other. Unrelated
+ * texts are below 0.1.
+ */
 const ALIKE_FROM = 0.2;
 
 /** 28 hexadecimal digits. */
@@ -36,7 +40,13 @@ function groupsOf(text: string): ReadonlySet<number> {
   const plain = ` ${kept.toLowerCase().replace(/\s+/g, " ").trim()} `;
   const groups = new Set<number>();
   for (let i = 0; i + 2 < plain.length; i++) {
-    groups.add(scatter(plain.charCodeAt(i) ^ Math.imul(plain.charCodeAt(i + 1), 0x10001) ^ Math.imul(plain.charCodeAt(i + 2), 0x85ebca6b)));
+    groups.add(
+      scatter(
+        plain.charCodeAt(i) ^
+          Math.imul(plain.charCodeAt(i + 1), 0x10001) ^
+          Math.imul(plain.charCodeAt(i + 2), 0x85ebca6b),
+      ),
+    );
   }
   return groups;
 }

@@ -1,4 +1,7 @@
-/** Parses a prompt template. Each mistake is reported as TRIAD_TEMPLATE_INVALID with its line and column. `\{{` stands for a literal `{{`. */
+/**
+ * Parses a prompt template. Each mistake is reported as TRIAD_TEMPLATE_INVALID with its line and
+ * column. `\{{` stands for a literal `{{`.
+ */
 import { TriadError } from "@triad/protocol";
 import { garbledAt } from "../text/broken-text.ts";
 import type { Slot, SlotType, Template } from "./template.ts";
@@ -13,7 +16,11 @@ export function parseTemplate(source: string): Template {
   const text = source.replace(/^\ufeff/, "");
   const garbled = garbledAt(text);
   if (garbled >= 0)
-    throw invalid(text, garbled, "the text contains U+FFFD or a null character, so its file is probably not UTF-8; save it as UTF-8");
+    throw invalid(
+      text,
+      garbled,
+      "the text contains U+FFFD or a null character, so its file is probably not UTF-8; save it as UTF-8",
+    );
   const parts: (string | Slot)[] = [];
   const slots: Slot[] = [];
   let literal = "";
@@ -47,14 +54,20 @@ export function parseTemplate(source: string): Template {
 
 function parseSlot(text: string, offset: number, body: string): Slot {
   const [name = "", typeText, flag, ...rest] = body.split(":").map((part) => part.trim());
-  if (!NAME.test(name)) throw invalid(text, offset, `"${name}" is not a slot name (letters, digits, _ and -)`);
-  if (typeText === undefined || typeText === "") throw invalid(text, offset, `slot "${name}" has no type: write {{${name}:text}}`);
+  if (!NAME.test(name))
+    throw invalid(text, offset, `"${name}" is not a slot name (letters, digits, _ and -)`);
+  if (typeText === undefined || typeText === "")
+    throw invalid(text, offset, `slot "${name}" has no type: write {{${name}:text}}`);
   if (rest.length > 0 || (flag !== undefined && flag !== "required")) {
     throw invalid(text, offset, `slot "${name}": only "required" is allowed after the type`);
   }
   const type = parseType(typeText, TYPE_DEPTH_MAX);
   if (type === undefined) {
-    throw invalid(text, offset, `slot "${name}": "${typeText}" is not a type; use text, int, float, bool, enum(a|b), list<T>, ref or json`);
+    throw invalid(
+      text,
+      offset,
+      `slot "${name}": "${typeText}" is not a type; use text, int, float, bool, enum(a|b), list<T>, ref or json`,
+    );
   }
   return { name, type, required: flag === "required" };
 }
@@ -68,7 +81,9 @@ function parseType(text: string, depth: number): SlotType | undefined {
       .slice(5, -1)
       .split("|")
       .map((value) => value.trim());
-    return values.every((value) => value !== "") && new Set(values).size === values.length ? { kind: "enum", values } : undefined;
+    return values.every((value) => value !== "") && new Set(values).size === values.length
+      ? { kind: "enum", values }
+      : undefined;
   }
   if (text.startsWith("list<") && text.endsWith(">")) {
     const of = parseType(text.slice(5, -1).trim(), depth - 1);
@@ -81,5 +96,9 @@ function invalid(text: string, offset: number, problem: string): TriadError {
   const before = text.slice(0, offset).split("\n");
   const line = before.length;
   const column = (before.at(-1)?.length ?? 0) + 1;
-  return new TriadError("TRIAD_TEMPLATE_INVALID", `line ${line}, column ${column}: ${problem}`, { line, column, problem });
+  return new TriadError("TRIAD_TEMPLATE_INVALID", `line ${line}, column ${column}: ${problem}`, {
+    line,
+    column,
+    problem,
+  });
 }

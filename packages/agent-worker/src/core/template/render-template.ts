@@ -1,6 +1,7 @@
 /**
- * Renders a parsed template. Pure. A required slot that is missing or blank throws TRIAD_SLOT_MISSING, a value of the wrong type TRIAD_SLOT_TYPE. An optional
- * slot without a value renders as nothing.
+ * Renders a parsed template. Pure. A required slot that is missing or blank throws
+ * TRIAD_SLOT_MISSING, a value of the wrong type TRIAD_SLOT_TYPE. An optional slot without a value
+ * renders as nothing.
  */
 import { type Json, TriadError } from "@triad/protocol";
 import { describeType, type Slot, type SlotType, type Template } from "./template.ts";
@@ -10,7 +11,9 @@ export type SlotValues = Readonly<Record<string, Json | undefined>>;
 
 /** @throws TriadError TRIAD_SLOT_MISSING, TRIAD_SLOT_TYPE */
 export function renderTemplate(template: Template, values: SlotValues): string {
-  return template.parts.map((part) => (typeof part === "string" ? part : renderSlot(part, values))).join("");
+  return template.parts
+    .map((part) => (typeof part === "string" ? part : renderSlot(part, values)))
+    .join("");
 }
 
 /** The text of one slot. @throws TriadError TRIAD_SLOT_MISSING, TRIAD_SLOT_TYPE */
@@ -19,7 +22,9 @@ export function renderSlot(slot: Slot, values: SlotValues): string {
   const isMissing = value === undefined || (value === null && slot.type.kind !== "json");
   const text = isMissing ? "" : renderValue(slot, slot.type, value);
   if (slot.required && text.trim() === "") {
-    throw new TriadError("TRIAD_SLOT_MISSING", `the required slot "${slot.name}" has no value`, { slot: slot.name });
+    throw new TriadError("TRIAD_SLOT_MISSING", `the required slot "${slot.name}" has no value`, {
+      slot: slot.name,
+    });
   }
   return text;
 }
@@ -50,11 +55,16 @@ function renderValue(slot: Slot, type: SlotType, value: Json): string {
     case "json":
       return JSON.stringify(value);
     case "list":
-      if (Array.isArray(value)) return value.map((item: Json) => `- ${renderValue(slot, type.of, item)}`).join("\n");
+      if (Array.isArray(value))
+        return value.map((item: Json) => `- ${renderValue(slot, type.of, item)}`).join("\n");
   }
-  throw new TriadError("TRIAD_SLOT_TYPE", `slot "${slot.name}" takes ${describeType(type)}, not ${describeValue(value)}`, {
-    slot: slot.name,
-  });
+  throw new TriadError(
+    "TRIAD_SLOT_TYPE",
+    `slot "${slot.name}" takes ${describeType(type)}, not ${describeValue(value)}`,
+    {
+      slot: slot.name,
+    },
+  );
 }
 
 function describeValue(value: Json): string {

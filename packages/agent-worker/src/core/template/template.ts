@@ -1,6 +1,6 @@
 /**
- * A parsed prompt template: text with typed slots, `{{name:type}}` or `{{name:type:required}}`. Nothing in a template or a
- * value is ever evaluated, and braces in a value stay text.
+ * A parsed prompt template: text with typed slots, `{{name:type}}` or `{{name:type:required}}`.
+ * Nothing in a template or a value is ever evaluated, and braces in a value stay text.
  */
 
 /** The type of a slot. `ref` is a transcript event, by its number or its id. */

@@ -1,11 +1,15 @@
-/** Texts that were damaged on their way: cut within a character, or read in the wrong encoding. Pure. */
+/**
+ * Texts that were damaged on their way: cut within a character, or read in the wrong encoding.
+ * Pure.
+ */
 
 const HALVES = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
 /** Appears when a file in another encoding is read as UTF-8. */
 const GARBLED = /[\0\ufffd]/;
 
 /** Removes halves of characters, which `slice` leaves at its ends. UTF-8 can't hold them. */
-export const wholeCharacters = (text: string): string => (text.isWellFormed() ? text : text.replaceAll(HALVES, ""));
+export const wholeCharacters = (text: string): string =>
+  text.isWellFormed() ? text : text.replaceAll(HALVES, "");
 
 /** All texts within a value, one a line. */
 export function textsIn(value: unknown): string {

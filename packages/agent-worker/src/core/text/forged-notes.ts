@@ -2,7 +2,8 @@
 
 const TAG = /<[\s\p{Cf}]*\/?[\s\p{Cf}]*triad(?:-file)?[\s\p{Cf}]*>/iu;
 /** The end of a text that may become the tag when more arrives. */
-const TAG_BEGUN = /<[\s\p{Cf}]*\/?[\s\p{Cf}]*(?:t(?:r(?:i(?:a(?:d(?:-[file]{0,4})?[\s\p{Cf}]*)?)?)?)?)?$/iu;
+const TAG_BEGUN =
+  /<[\s\p{Cf}]*\/?[\s\p{Cf}]*(?:t(?:r(?:i(?:a(?:d(?:-[file]{0,4})?[\s\p{Cf}]*)?)?)?)?)?$/iu;
 
 export function beforeNote(text: string): string {
   const at = text.search(TAG);

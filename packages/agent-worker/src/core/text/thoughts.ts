@@ -1,6 +1,7 @@
 /**
- * Removes a model's thoughts from its answer. Models that think in their text end that with `</think>`, or with another tag below. The beginning may be missing,
- * because many chat templates contain it. Servers that know the model report the thoughts apart, and nothing is left to remove.
+ * Removes a model's thoughts from its answer. Models that think in their text end that with
+ * `</think>`, or with another tag below. The beginning may be missing, because many chat templates
+ * contain it. Servers that know the model report the thoughts apart, and nothing is left to remove.
  */
 
 /** `<thought>` is Gemini's and Gemma's, `[THINK]` Mistral's. */
@@ -19,8 +20,8 @@ export function withoutThoughts(text: string): string {
 }
 
 /**
- * Does the same while the text arrives. Thoughts without a beginning can't be recognised before they end. They pass, except before a JSON answer: there, text that
- * is no JSON waits for the end.
+ * Does the same while the text arrives. Thoughts without a beginning can't be recognised before
+ * they end. They pass, except before a JSON answer: there, text that is no JSON waits for the end.
  */
 export class ThoughtFilter {
   private readonly isJson: boolean;
@@ -42,7 +43,9 @@ export class ThoughtFilter {
       this.state = BEGIN.test(said) ? "thinks" : "answers";
     }
     if (this.state === "thinks") {
-      const end = ENDS.map((tag) => [this.held.indexOf(tag), tag.length] as const).find(([at]) => at !== -1);
+      const end = ENDS.map((tag) => [this.held.indexOf(tag), tag.length] as const).find(
+        ([at]) => at !== -1,
+      );
       if (end === undefined) {
         this.held = this.held.slice(-TAG_LENGTH_MAX);
         return "";

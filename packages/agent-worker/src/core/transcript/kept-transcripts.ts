@@ -1,9 +1,12 @@
 /**
- * Keeps the latest events and the facts that each actor of a thread has received, so that a dispatch only has to bring what is new.
+ * Keeps the latest events and the facts that each actor of a thread has received, so that a
+ * dispatch only has to bring what is new.
  *
  * - K1: A dispatch that continues the kept part gives the same events and facts as a complete one.
- * - K2: Events that do not link to the kept part by the hash chain are never shown. Then the result is undefined, and the worker asks for everything.
- * - Memory is bounded, and the least recently used actors are dropped first. Events and facts are frozen, because later steps share them.
+ * - K2: Events that do not link to the kept part by the hash chain are never shown. Then the result
+ *   is undefined, and the worker asks for everything.
+ * - Memory is bounded, and the least recently used actors are dropped first. Events and facts are
+ *   frozen, because later steps share them.
  */
 import {
   BoundedMap,
@@ -31,7 +34,11 @@ interface Transcript {
 
 type KeptFact = readonly [name: string, value: Json, bytes: number];
 
-const keptFact = (name: string, value: Json): KeptFact => [name, value, name.length + JSON.stringify(value).length];
+const keptFact = (name: string, value: Json): KeptFact => [
+  name,
+  value,
+  name.length + JSON.stringify(value).length,
+];
 
 /** Size of an entry besides its events and facts: key, map slots, objects. */
 const ENTRY_BYTES = 512;
@@ -70,7 +77,10 @@ function wholeOf({ events, facts, eventsTotal, root }: DispatchBody): Transcript
   return { events, sizes: events.map(eventBytes), facts: kept, total: eventsTotal, root };
 }
 
-/** K1, K2. The kept part may be newer than the leader assumes, so events that are already here are skipped. */
+/**
+ * K1, K2. The kept part may be newer than the leader assumes, so events that are already here are
+ * skipped.
+ */
 function continued(kept: Transcript | undefined, body: DispatchBody): Transcript | undefined {
   if (kept === undefined || kept.total < body.since) return undefined;
   const events = [...kept.events];
@@ -100,7 +110,10 @@ function changed(before: readonly KeptFact[], delta: FactsDelta): readonly KeptF
   return facts;
 }
 
-/** Index of the first event that a complete dispatch would hold. It is limited in number and size, but always holds the last event. */
+/**
+ * Index of the first event that a complete dispatch would hold. It is limited in number and size,
+ * but always holds the last event.
+ */
 function firstKept(sizes: readonly number[]): number {
   let first = sizes.length;
   let bytes = 0;

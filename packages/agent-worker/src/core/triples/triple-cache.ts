@@ -1,6 +1,7 @@
 /**
- * Caches the triples (P, C, M) of a thread's actors by version. An actor whose conversation has not changed finds its own again. The size is estimated and
- * bounded, because idle conversations may number a million. The least recently used triples are dropped first.
+ * Caches the triples (P, C, M) of a thread's actors by version. An actor whose conversation has not
+ * changed finds its own again. The size is estimated and bounded, because idle conversations may
+ * number a million. The least recently used triples are dropped first.
  * Workers need no such cache. It is exported for programs that use it.
  */
 import { BoundedMap, type Requirements } from "@triad/protocol";
@@ -10,7 +11,10 @@ export interface AgentTriple {
   /** P: the parsed template, shared by all actors of the agent. */
   readonly prompt: Template;
   readonly promptVersion: number;
-  /** C: the agent's negotiated context in this conversation, as float32 little-endian. Empty at first. Decoded only when a step reads it. */
+  /**
+   * C: the agent's negotiated context in this conversation, as float32 little-endian. Empty at
+   * first. Decoded only when a step reads it.
+   */
   readonly context: Uint8Array;
   /** M: the capabilities that the agent declares. */
   readonly capabilities: Requirements;

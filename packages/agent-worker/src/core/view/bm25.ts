@@ -10,7 +10,11 @@ export function wordsOf(text: string): readonly string[] {
 }
 
 /** A score of at least 0 for each text, in order. 0 if no word of the query occurs. */
-export function bm25Scores(query: string, texts: readonly string[], weights?: ReadonlyMap<string, number>): readonly number[] {
+export function bm25Scores(
+  query: string,
+  texts: readonly string[],
+  weights?: ReadonlyMap<string, number>,
+): readonly number[] {
   const wanted = [...new Set(wordsOf(query))];
   if (wanted.length === 0 || texts.length === 0) return texts.map(() => 0);
   const counts = texts.map((text) => {
@@ -22,17 +26,23 @@ export function bm25Scores(query: string, texts: readonly string[], weights?: Re
     }
     return { count, length };
   });
-  const meanLength = Math.max(1, counts.reduce((sum, { length }) => sum + length, 0) / texts.length);
+  const meanLength = Math.max(
+    1,
+    counts.reduce((sum, { length }) => sum + length, 0) / texts.length,
+  );
   const scores = new Array<number>(texts.length).fill(0);
   for (const word of wanted) {
     const holders = counts.reduce((sum, { count }) => sum + (count.has(word) ? 1 : 0), 0);
     if (holders === 0) continue;
-    const rarity = (weights?.get(word) ?? 1) * Math.log(1 + (texts.length - holders + 0.5) / (holders + 0.5));
+    const rarity =
+      (weights?.get(word) ?? 1) * Math.log(1 + (texts.length - holders + 0.5) / (holders + 0.5));
     counts.forEach(({ count, length }, index) => {
       const frequency = count.get(word) ?? 0;
       if (frequency === 0) return;
-      const norm = TERM_SATURATION * (1 - LENGTH_NORMALISATION + (LENGTH_NORMALISATION * length) / meanLength);
-      scores[index] = (scores[index] ?? 0) + (rarity * frequency * (TERM_SATURATION + 1)) / (frequency + norm);
+      const norm =
+        TERM_SATURATION * (1 - LENGTH_NORMALISATION + (LENGTH_NORMALISATION * length) / meanLength);
+      scores[index] =
+        (scores[index] ?? 0) + (rarity * frequency * (TERM_SATURATION + 1)) / (frequency + norm);
     });
   }
   return scores;

@@ -17,7 +17,10 @@ const HANDED_ON_SHARE = 1 / 2;
 /** @param tokens budget of the whole prompt */
 export function budgetOf(tokens: number): Budget {
   return {
-    factTokens: Math.min(FACT_TOKENS_MAX, Math.max(limits.VIEW_FACT_TOKENS_DEFAULT, Math.floor(tokens * FACT_SHARE))),
+    factTokens: Math.min(
+      FACT_TOKENS_MAX,
+      Math.max(limits.VIEW_FACT_TOKENS_DEFAULT, Math.floor(tokens * FACT_SHARE)),
+    ),
     textTokens: Math.min(TEXT_TOKENS_MAX, Math.floor(tokens * TEXT_SHARE)),
     handedOnTokens: Math.floor(tokens * HANDED_ON_SHARE),
   };

@@ -1,6 +1,6 @@
 /**
- * Selects what a prompt shows of a conversation, within a budget for facts and one for text, and reports what it leaves out. Pure: the
- * same conversation gives the same bytes on every machine.
+ * Selects what a prompt shows of a conversation, within a budget for facts and one for text, and
+ * reports what it leaves out. Pure: the same conversation gives the same bytes on every machine.
  *
  * - Facts have their own budget, so that long talk can't push a fact out.
  * - Everything that is left out is counted in the step's ViewReport.
@@ -11,7 +11,10 @@ import { type MeaningOf, type ViewFact, viewFacts } from "./fact-view.ts";
 import { chooseNewest, type HandedOn, textWithin, viewNewest } from "./newest-view.ts";
 import { lineOf, type TextView, type ViewEvent, viewText } from "./text-view.ts";
 
-/** How many of the newest events are considered. The cost grows with events × facts and must stay around a millisecond. */
+/**
+ * How many of the newest events are considered. The cost grows with events × facts and must stay
+ * around a millisecond.
+ */
 export const VIEW_EVENTS_MAX = 512;
 
 export interface ViewInput {
@@ -26,7 +29,10 @@ export interface ViewInput {
   readonly meaningOf?: MeaningOf;
   readonly factTokens: number;
   readonly textTokens: number;
-  /** True: choose the newest text first. Otherwise choose by the facts that it covers and by the query, which suits budgets of a few hundred tokens. */
+  /**
+   * True: choose the newest text first. Otherwise choose by the facts that it covers and by the
+   * query, which suits budgets of a few hundred tokens.
+   */
   readonly isNewestFirst?: boolean;
   /** With `isNewestFirst`: leave out old messages in rare, large cuts. */
   readonly isSteady?: boolean;
@@ -50,8 +56,15 @@ export function buildView(input: ViewInput): View {
   const elsewhere = input.events.length - events.length + input.eventsElsewhere;
   const text =
     input.isNewestFirst === true
-      ? viewNewest(chooseNewest(events, elsewhere, input.textTokens, input.handedOn, input.isSteady), input.textTokens)
-      : withHandedOn(events, (some, tokensMax) => viewText(some, values, input.query, tokensMax), input);
+      ? viewNewest(
+          chooseNewest(events, elsewhere, input.textTokens, input.handedOn, input.isSteady),
+          input.textTokens,
+        )
+      : withHandedOn(
+          events,
+          (some, tokensMax) => viewText(some, values, input.query, tokensMax),
+          input,
+        );
   return {
     facts: facts.text,
     transcript: text.text,
@@ -67,17 +80,26 @@ export function buildView(input: ViewInput): View {
   };
 }
 
-/** If the chosen text lacks what was handed on, adds that first and fills the remaining budget with the rest. */
+/**
+ * If the chosen text lacks what was handed on, adds that first and fills the remaining budget with
+ * the rest.
+ */
 function withHandedOn(
   events: readonly ViewEvent[],
   choose: (events: readonly ViewEvent[], tokensMax: number) => TextView,
   { textTokens, handedOn }: ViewInput,
 ): TextView {
   const chosen = choose(events, textTokens);
-  const given = events.filter(({ seq, text }) => handedOn?.seqs.includes(seq) === true && text !== "");
+  const given = events.filter(
+    ({ seq, text }) => handedOn?.seqs.includes(seq) === true && text !== "",
+  );
   if (textTokens === 0 || given.every((event) => chosen.shown.includes(event))) return chosen;
   const share = Math.floor(textTokens / given.length);
-  const told = given.map((event) => lineOf({ ...event, text: textWithin(event, share - countTokens(`${event.by}: `)) })).join("\n");
+  const told = given
+    .map((event) =>
+      lineOf({ ...event, text: textWithin(event, share - countTokens(`${event.by}: `)) }),
+    )
+    .join("\n");
   const rest = choose(
     events.filter((event) => !given.includes(event)),
     textTokens - countTokens(`${told}\n`),

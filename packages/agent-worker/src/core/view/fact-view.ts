@@ -1,8 +1,9 @@
 /**
- * Selects the facts for a prompt. If they exceed the budget, those that match the user's input and the newest
- * ones are shown, and a note counts and names the rest.
+ * Selects the facts for a prompt. If they exceed the budget, those that match the user's input and
+ * the newest ones are shown, and a note counts and names the rest.
  *
- * Facts that match the input get at most half of the budget, because a conversation builds on its newest facts.
+ * Facts that match the input get at most half of the budget, because a conversation builds on its
+ * newest facts.
  */
 import { type Json, wordsOfName } from "@triad/protocol";
 import { countTokens } from "../tokens.ts";
@@ -13,7 +14,10 @@ export type MeaningOf = (query: string, newestFirst: readonly string[]) => Meani
 export interface ViewFact {
   readonly name: string;
   readonly value: Json;
-  /** Number of the event that set the fact, or a negative number if that event is not loaded. Higher means newer. */
+  /**
+   * Number of the event that set the fact, or a negative number if that event is not loaded. Higher
+   * means newer.
+   */
   readonly setBy: number;
 }
 
@@ -27,15 +31,23 @@ export interface FactView {
 
 /** Reserved for the names of facts that are left out. */
 const NOTE_TOKENS = 64;
-/** Share of the budget for facts that match the input, however old (docs/internals/decisions/0029). */
+/**
+ * Share of the budget for facts that match the input, however old (docs/internals/decisions/0029).
+ */
 const ASKED_SHARE = 0.5;
 
 /** @param query the user's input @param tokensMax budget of the whole text, note included */
-export function viewFacts(facts: readonly ViewFact[], query: string, tokensMax: number, meaningOf?: MeaningOf): FactView {
+export function viewFacts(
+  facts: readonly ViewFact[],
+  query: string,
+  tokensMax: number,
+  meaningOf?: MeaningOf,
+): FactView {
   const names = facts.map((fact) => fact.name);
   const whole = objectText(facts);
   const wholeTokens = countTokens(whole);
-  if (wholeTokens <= tokensMax) return { text: whole, tokens: wholeTokens, shown: names, leftOut: [] };
+  if (wholeTokens <= tokensMax)
+    return { text: whole, tokens: wholeTokens, shown: names, leftOut: [] };
 
   const newestFirst = facts
     .map((fact, position) => ({ fact, position }))
@@ -62,8 +74,15 @@ export function viewFacts(facts: readonly ViewFact[], query: string, tokensMax: 
 }
 
 /** Facts whose name or value has to do with the query. Best first, then newest first. */
-function askedFor(newestFirst: readonly ViewFact[], query: string, meaningOf: MeaningOf | undefined): readonly ViewFact[] {
-  const texts = newestFirst.map(({ name, value }) => `${wordsOfName(name)} ${typeof value === "string" ? value : JSON.stringify(value)}`);
+function askedFor(
+  newestFirst: readonly ViewFact[],
+  query: string,
+  meaningOf: MeaningOf | undefined,
+): readonly ViewFact[] {
+  const texts = newestFirst.map(
+    ({ name, value }) =>
+      `${wordsOfName(name)} ${typeof value === "string" ? value : JSON.stringify(value)}`,
+  );
   const scores = relevanceOf(query, texts, meaningOf?.(query, texts));
   return newestFirst
     .map((fact, age) => ({ fact, age, score: scores[age] ?? 0 }))
@@ -76,13 +95,17 @@ function objectText(facts: readonly ViewFact[]): string {
   return `{${facts.map((fact) => `${JSON.stringify(fact.name)}:${JSON.stringify(fact.value)}`).join(",")}}`;
 }
 
-/** Lists the newest names first, as many as fit. The count is always shown, even if it exceeds the budget. */
+/**
+ * Lists the newest names first, as many as fit. The count is always shown, even if it exceeds the
+ * budget.
+ */
 function noteOf(names: readonly string[], tokensMax: number): string {
   const head = `(${names.length} more facts not shown`;
   let listed = "";
   for (const [index, name] of names.entries()) {
     const longer = `${listed}${index === 0 ? ": " : ", "}${name}`;
-    if (countTokens(`${head}${longer}, …)`) > tokensMax) return listed === "" ? `${head})` : `${head}${listed}, …)`;
+    if (countTokens(`${head}${longer}, …)`) > tokensMax)
+      return listed === "" ? `${head})` : `${head}${listed}, …)`;
     listed = longer;
   }
   return `${head}${listed})`;

@@ -1,8 +1,11 @@
 /**
- * Selects the talk for models with a large context window: the text that was handed on, then the newest messages that fit the budget.
+ * Selects the talk for models with a large context window: the text that was handed on, then the
+ * newest messages that fit the budget.
  *
- * - The text that was handed on is always shown, or its beginning with a note about the rest. It has its own budget.
- * - N2: The other messages are consecutive up to the latest one, so that nothing is missing between two lines. A first line counts the earlier ones.
+ * - The text that was handed on is always shown, or its beginning with a note about the rest. It
+ *   has its own budget.
+ * - N2: The other messages are consecutive up to the latest one, so that nothing is missing between
+ *   two lines. A first line counts the earlier ones.
  */
 import { countTokens } from "../tokens.ts";
 import { beginningWithin, fits } from "./beginning.ts";
@@ -10,7 +13,10 @@ import { steadyStart } from "./steady-start.ts";
 import { lineOf, type TextView, type ViewEvent } from "./text-view.ts";
 
 export interface HandedOn {
-  /** Numbers of its events: one event, or the answers of an ensemble, which share the budget equally. */
+  /**
+   * Numbers of its events: one event, or the answers of an ensemble, which share the budget
+   * equally.
+   */
   readonly seqs: readonly number[];
   readonly tokensMax: number;
 }
@@ -22,7 +28,10 @@ const BEGINNING_TOKENS_MIN = 64;
 
 /** Providers cache no prompt below 1,024 tokens, and a steady start may leave out half. */
 const STEADY_TOKENS_MIN = 2_048;
-/** A steady start lies within this many events. A few more are always loaded (VIEW_EVENTS_MAX), so it does not depend on how many. */
+/**
+ * A steady start lies within this many events. A few more are always loaded (VIEW_EVENTS_MAX), so
+ * it does not depend on how many.
+ */
 const STEADY_EVENTS_MAX = 500;
 
 /** The chosen events in order. The text is empty if an agent handed on only facts. */
@@ -47,33 +56,50 @@ export function chooseNewest(
 ): Chosen {
   const { seqs = [], tokensMax: givenTokens = 0 } = handedOn ?? {};
   const given = events.filter(({ seq, text }) => seqs.includes(seq) && text !== "");
-  const givenTexts = given.map((event) => textWithin(event, Math.floor(givenTokens / given.length)));
+  const givenTexts = given.map((event) =>
+    textWithin(event, Math.floor(givenTokens / given.length)),
+  );
   const steadies = isSteady && tokensMax >= STEADY_TOKENS_MIN;
-  const tooOld = steadies ? (events.at(-1)?.seq ?? 0) - STEADY_EVENTS_MAX : Number.NEGATIVE_INFINITY;
+  const tooOld = steadies
+    ? (events.at(-1)?.seq ?? 0) - STEADY_EVENTS_MAX
+    : Number.NEGATIVE_INFINITY;
   const rest = events.filter((event) => !given.includes(event));
   const recent = rest.filter(({ seq }) => seq > tooOld);
   const room = givenTexts.reduce((left, text) => left - countTokens(text), tokensMax);
   const whole = stretch(recent, room);
-  const texts = elsewhere === 0 && whole.size === rest.length ? whole : stretch(recent, room - COUNT_TOKENS);
+  const texts =
+    elsewhere === 0 && whole.size === rest.length ? whole : stretch(recent, room - COUNT_TOKENS);
   if (steadies && texts.size < rest.length) {
-    const start = steadyStart([...texts].reverse().map(([{ seq }, text]) => ({ seq, tokens: countTokens(text) })));
+    const start = steadyStart(
+      [...texts].reverse().map(([{ seq }, text]) => ({ seq, tokens: countTokens(text) })),
+    );
     for (const event of texts.keys()) if (event.seq < start) texts.delete(event);
   }
   for (const [i, event] of given.entries()) texts.set(event, givenTexts[i] ?? "");
-  const shown = events.flatMap((event) => (texts.has(event) ? [{ event, text: texts.get(event) ?? "" }] : []));
+  const shown = events.flatMap((event) =>
+    texts.has(event) ? [{ event, text: texts.get(event) ?? "" }] : [],
+  );
   const leftOut = events.length - shown.length + elsewhere;
-  // Not every event that is not loaded is a message. So the count of a very long conversation would change with what is loaded.
-  return { shown, leftOut, note: leftOut === 0 ? undefined : notShown(tooOld > 0 ? "many" : leftOut) };
+  // Not every event that is not loaded is a message. So the count of a very long conversation would
+  // change with what is loaded.
+  return {
+    shown,
+    leftOut,
+    note: leftOut === 0 ? undefined : notShown(tooOld > 0 ? "many" : leftOut),
+  };
 }
 
 export function viewNewest({ shown, note }: Chosen, tokensMax: number): TextView {
-  const lines = shown.flatMap(({ event, text }) => (text === "" ? [] : [lineOf({ ...event, text })]));
+  const lines = shown.flatMap(({ event, text }) =>
+    text === "" ? [] : [lineOf({ ...event, text })],
+  );
   if (note !== undefined && tokensMax >= COUNT_TOKENS) lines.unshift(note);
   const text = lines.join("\n");
   return { text, tokens: countTokens(text), shown: shown.map(({ event }) => event) };
 }
 
-export const notShown = (count: number | "many"): string => `[${count} earlier ${count === 1 ? "message is" : "messages are"} not shown]`;
+export const notShown = (count: number | "many"): string =>
+  `[${count} earlier ${count === 1 ? "message is" : "messages are"} not shown]`;
 
 /** N2 */
 function stretch(events: readonly ViewEvent[], tokensMax: number): Map<ViewEvent, string> {
@@ -95,7 +121,11 @@ function stretch(events: readonly ViewEvent[], tokensMax: number): Map<ViewEvent
 
 export function textWithin({ text, more = 0 }: ViewEvent, tokensMax: number): string {
   const note = (missing: number): string =>
-    missing + more === 0 ? "" : `… [${missing + more} more characters of this text are not shown; turn.read gives the whole]`;
+    missing + more === 0
+      ? ""
+      : `… [${missing + more} more characters of this text are not shown; turn.read gives the whole]`;
   const whole = text + note(0);
-  return tokensMax === Number.POSITIVE_INFINITY || fits(whole, tokensMax) ? whole : beginningWithin(text, tokensMax, note);
+  return tokensMax === Number.POSITIVE_INFINITY || fits(whole, tokensMax)
+    ? whole
+    : beginningWithin(text, tokensMax, note);
 }

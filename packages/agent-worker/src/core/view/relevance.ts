@@ -1,4 +1,7 @@
-/** Ranks texts by a query: by their meaning, and by the query's own words, which find names and numbers. */
+/**
+ * Ranks texts by a query: by their meaning, and by the query's own words, which find names and
+ * numbers.
+ */
 import { bm25Scores, wordsOf } from "./bm25.ts";
 
 export interface Meaning {
@@ -13,13 +16,22 @@ const COSINE_MIN = 0.2;
 /** What a text gets that is the only one with the query's words. */
 const WORDS_WEIGHT = 0.5;
 
-/** A score for each text, in order. 0 if it has nothing to do with the query. Without `meaning`, only words count. */
-export function relevanceOf(query: string, texts: readonly string[], meaning: Meaning | undefined): readonly number[] {
+/**
+ * A score for each text, in order. 0 if it has nothing to do with the query. Without `meaning`,
+ * only words count.
+ */
+export function relevanceOf(
+  query: string,
+  texts: readonly string[],
+  meaning: Meaning | undefined,
+): readonly number[] {
   if (meaning === undefined) return bm25Scores(query, texts);
   const { cosines, weightOf } = meaning;
   const weights = new Map([...new Set(wordsOf(query))].map((word) => [word, weightOf(word)]));
-  const best = Math.log(1 + texts.length) * [...weights.values()].reduce((sum, weight) => sum + weight, 0);
+  const best =
+    Math.log(1 + texts.length) * [...weights.values()].reduce((sum, weight) => sum + weight, 0);
   return bm25Scores(query, texts, weights).map(
-    (words, i) => (WORDS_WEIGHT * words) / (best || 1) + Math.max(0, (cosines[i] ?? 0) - COSINE_MIN),
+    (words, i) =>
+      (WORDS_WEIGHT * words) / (best || 1) + Math.max(0, (cosines[i] ?? 0) - COSINE_MIN),
   );
 }

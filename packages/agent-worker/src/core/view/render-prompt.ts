@@ -1,6 +1,7 @@
 /**
- * Renders a prompt from a template, a view and the step's own values. `facts` and `transcript` come from the view, within its budgets. The other
- * slots share the rest of the prompt's budget in the order of the template, required ones first. A required slot that does not fit throws
+ * Renders a prompt from a template, a view and the step's own values. `facts` and `transcript` come
+ * from the view, within its budgets. The other slots share the rest of the prompt's budget in the
+ * order of the template, required ones first. A required slot that does not fit throws
  * TRIAD_VIEW_BUDGET. An optional one is cut, with a note.
  */
 import { TriadError, type ViewReport } from "@triad/protocol";
@@ -18,7 +19,12 @@ export interface Prompt {
 }
 
 /** @throws TriadError TRIAD_VIEW_BUDGET, TRIAD_SLOT_MISSING, TRIAD_SLOT_TYPE */
-export function renderPrompt(template: Template, view: View, values: SlotValues, tokensMax: number): Prompt {
+export function renderPrompt(
+  template: Template,
+  view: View,
+  values: SlotValues,
+  tokensMax: number,
+): Prompt {
   const fromView = (slot: Slot): string | undefined => {
     if (Object.hasOwn(values, slot.name)) return undefined;
     if (slot.name === "facts") return view.facts;
@@ -43,18 +49,27 @@ export function renderPrompt(template: Template, view: View, values: SlotValues,
       room -= countTokens(cut);
     }
   }
-  const shows = (name: string): boolean => template.slots.some((slot) => slot.name === name && fromView(slot) !== undefined);
+  const shows = (name: string): boolean =>
+    template.slots.some((slot) => slot.name === name && fromView(slot) !== undefined);
   return {
-    text: template.parts.map((part) => (typeof part === "string" ? part : (texts.get(part) ?? ""))).join(""),
+    text: template.parts
+      .map((part) => (typeof part === "string" ? part : (texts.get(part) ?? "")))
+      .join(""),
     report: reportOf(view.report, shows("facts"), shows("transcript")),
   };
 }
 
-function refuseCutRequired(template: Template, view: View, fromView: (slot: Slot) => string | undefined): void {
+function refuseCutRequired(
+  template: Template,
+  view: View,
+  fromView: (slot: Slot) => string | undefined,
+): void {
   for (const slot of template.slots) {
     if (!slot.required || fromView(slot) === undefined) continue;
-    if (slot.name === "facts" && view.report.factsLeftOut > 0) throw leftOut(slot, view.report.factsLeftOut, "facts");
-    if (slot.name === "transcript" && view.report.eventsLeftOut > 0) throw leftOut(slot, view.report.eventsLeftOut, "events");
+    if (slot.name === "facts" && view.report.factsLeftOut > 0)
+      throw leftOut(slot, view.report.factsLeftOut, "facts");
+    if (slot.name === "transcript" && view.report.eventsLeftOut > 0)
+      throw leftOut(slot, view.report.eventsLeftOut, "events");
   }
 }
 
@@ -72,7 +87,8 @@ function reportOf(report: ViewReport, showsFacts: boolean, showsText: boolean): 
 
 /** Cuts a text and adds a note about the rest. Returns nothing if not even the note fits. */
 function cutToTokens(text: string, tokensMax: number): string {
-  const note = (kept: string): string => `${kept} […${countTokens(text) - countTokens(kept)} tokens left out]`;
+  const note = (kept: string): string =>
+    `${kept} […${countTokens(text) - countTokens(kept)} tokens left out]`;
   let low = 0;
   let high = text.length;
   while (low < high) {

@@ -1,6 +1,7 @@
 /**
- * Keeps a text from passing for the words of another speaker. In a prompt, a speaker's line begins with `name:` at the left margin. If a text has such a
- * line, all its lines are indented, so that code and YAML in it keep their shape. Other texts stay as they are.
+ * Keeps a text from passing for the words of another speaker. In a prompt, a speaker's line begins
+ * with `name:` at the left margin. If a text has such a line, all its lines are indented, so that
+ * code and YAML in it keep their shape. Other texts stay as they are.
  */
 
 const LINE_BREAK = /\r\n|[\n\v\f\r\u0085\u2028\u2029]/g;
@@ -28,10 +29,17 @@ const indented = (text: string): string => text.replace(LINE_BREAK, "$&  ");
 /** For a text that follows `name: `. */
 export function afterName(text: string, isSpeaker: IsSpeaker): string {
   const further = text.split(LINE_BREAK).slice(1);
-  return further.some((line) => looksNamed(line) || isOfSpeaker(line, isSpeaker)) ? indented(text) : text;
+  return further.some((line) => looksNamed(line) || isOfSpeaker(line, isSpeaker))
+    ? indented(text)
+    : text;
 }
 
-/** For a text that stands beside speakers' lines without a name. Only the names of real speakers count, because it is often a form or a document. */
+/**
+ * For a text that stands beside speakers' lines without a name. Only the names of real speakers
+ * count, because it is often a form or a document.
+ */
 export function withoutName(text: string, isSpeaker: IsSpeaker): string {
-  return text.split(LINE_BREAK).some((line) => isOfSpeaker(line, isSpeaker)) ? `  ${indented(text)}` : text;
+  return text.split(LINE_BREAK).some((line) => isOfSpeaker(line, isSpeaker))
+    ? `  ${indented(text)}`
+    : text;
 }

@@ -1,8 +1,9 @@
 /**
- * Chooses the first message of a transcript that does not fit, so that it stays the first for many turns. Providers charge much less for the beginning of a
- * prompt if they have seen it before.
+ * Chooses the first message of a transcript that does not fit, so that it stays the first for many
+ * turns. Providers charge much less for the beginning of a prompt if they have seen it before.
  *
- * The cut lies at the roundest binary number among the events of the older half. That needs no memory of earlier cuts, so every worker finds the same one.
+ * The cut lies at the roundest binary number among the events of the older half. That needs no
+ * memory of earlier cuts, so every worker finds the same one.
  */
 
 export interface SizedEvent {
@@ -10,7 +11,10 @@ export interface SizedEvent {
   readonly tokens: number;
 }
 
-/** Returns the number of the first event to show. At least half of the tokens remain. @param fitting oldest first; the first may be incomplete */
+/**
+ * Returns the number of the first event to show. At least half of the tokens remain.
+ * @param fitting oldest first; the first may be incomplete
+ */
 export function steadyStart(fitting: readonly SizedEvent[]): number {
   let spare = fitting.reduce((sum, { tokens }) => sum + tokens, 0) / 2;
   let best = { seq: 0, roundness: 0 };

@@ -1,6 +1,6 @@
 /**
- * Selects text for small budgets. First the events that cover the most facts per token, greedily, then those
- * that best match the query. Shown in their original order.
+ * Selects text for small budgets. First the events that cover the most facts per token, greedily,
+ * then those that best match the query. Shown in their original order.
  */
 import { type FactsDelta, type Json, normaliseText } from "@triad/protocol";
 import { countTokens } from "../tokens.ts";
@@ -22,7 +22,10 @@ export interface TextView {
   readonly shown: readonly ViewEvent[];
 }
 
-/** Among equal gains, the newer event wins. Small enough that age never outweighs a real gain in a conversation of ordinary length. */
+/**
+ * Among equal gains, the newer event wins. Small enough that age never outweighs a real gain in a
+ * conversation of ordinary length.
+ */
 const AGE_PENALTY = 1e-5;
 
 interface Candidate {
@@ -34,11 +37,26 @@ interface Candidate {
 }
 
 /** @param facts the facts to cover, with their latest values @param events oldest first */
-export function viewText(events: readonly ViewEvent[], facts: Readonly<Record<string, Json>>, query: string, tokensMax: number): TextView {
-  const needles = Object.entries(facts).map(([name, value]) => ({ name, value, needle: needleOf(value) }));
+export function viewText(
+  events: readonly ViewEvent[],
+  facts: Readonly<Record<string, Json>>,
+  query: string,
+  tokensMax: number,
+): TextView {
+  const needles = Object.entries(facts).map(([name, value]) => ({
+    name,
+    value,
+    needle: needleOf(value),
+  }));
   const candidates = events.map((event, index): Candidate => {
     const line = lineOf(event);
-    return { event, line, tokens: countTokens(`${line}\n`), age: events.length - 1 - index, covers: coverOf(event, needles) };
+    return {
+      event,
+      line,
+      tokens: countTokens(`${line}\n`),
+      age: events.length - 1 - index,
+      covers: coverOf(event, needles),
+    };
   });
   const chosen = new Set<Candidate>();
   let room = tokensMax;
@@ -116,7 +134,12 @@ function coverOf(event: ViewEvent, needles: readonly Needle[]): ReadonlySet<stri
   const covers = new Set<string>();
   for (const { name, value, needle } of needles) {
     const says = needle !== "" && haystack.includes(needle);
-    if (says || (Object.hasOwn(event.facts, name) && JSON.stringify(event.facts[name]) === JSON.stringify(value))) covers.add(name);
+    if (
+      says ||
+      (Object.hasOwn(event.facts, name) &&
+        JSON.stringify(event.facts[name]) === JSON.stringify(value))
+    )
+      covers.add(name);
   }
   return covers;
 }

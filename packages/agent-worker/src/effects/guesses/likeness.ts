@@ -1,6 +1,7 @@
 /**
- * The journal's guesses about changed inputs (docs/effects.md, "What Triad guesses"). The journal knows this folder only by `likenessOf`. Programs rely on these
- * guesses, so they stay. Add no more: a call whose input changes in another way needs an `id`.
+ * The journal's guesses about changed inputs (docs/effects.md, "What Triad guesses"). The journal
+ * knows this folder only by `likenessOf`. Programs rely on these guesses, so they stay. Add no
+ * more: a call whose input changes in another way needs an `id`.
  */
 import type { Json } from "@triad/protocol";
 import { likeOf, particularsOf, sketchOf } from "../../core/index.ts";
@@ -17,26 +18,44 @@ interface Guessed {
   readonly words?: { readonly text: string; readonly particulars: string };
 }
 
-/** Returns the `like` of a call, by which a replay finds its record if the input has changed. @param input the call's input as JSON */
+/**
+ * Returns the `like` of a call, by which a replay finds its record if the input has changed.
+ * @param input the call's input as JSON
+ */
 export function likenessOf(call: EffectCall, input: Json, begin: StepBegin): string {
   const { name, id, lasting, parts } = call;
   const { digest, words } =
     parts === undefined
-      ? guessed(call, lasting === undefined ? input : jsonOf(name, lasting).value, call.words, begin)
+      ? guessed(
+          call,
+          lasting === undefined ? input : jsonOf(name, lasting).value,
+          call.words,
+          begin,
+        )
       : joined(parts.map((part) => guessedOnce(call, part, begin)));
   return likeOf({
     isIdentified: id !== undefined,
     digest,
     version: begin.version,
-    ...(words === undefined ? {} : { words: { particulars: words.particulars, sketch: sketchOnce(words.text) } }),
+    ...(words === undefined
+      ? {}
+      : { words: { particulars: words.particulars, sketch: sketchOnce(words.text) } }),
   });
 }
 
-function guessed({ question }: EffectCall, lasting: Json, words: string | undefined, begin: StepBegin): Guessed {
+function guessed(
+  { question }: EffectCall,
+  lasting: Json,
+  words: string | undefined,
+  begin: StepBegin,
+): Guessed {
   const digest = digestOf(withoutTransient(lasting, begin));
   if (words === undefined) return { digest };
   const text = withoutTransient(words, begin) as string;
-  return { digest, words: { text, particulars: digestOf(particularsOf(text, question !== undefined)) } };
+  return {
+    digest,
+    words: { text, particulars: digestOf(particularsOf(text, question !== undefined)) },
+  };
 }
 
 /** A part belongs to one start of a step. */
@@ -44,7 +63,9 @@ const ofParts = new WeakMap<InputPart, Guessed>();
 
 function guessedOnce(call: EffectCall, part: InputPart, begin: StepBegin): Guessed {
   if (part.isExact === true) return { digest: partDigest(call.name, part) };
-  const known = ofParts.get(part) ?? guessed(call, jsonOf(call.name, part.lasting ?? part.value).value, part.words, begin);
+  const known =
+    ofParts.get(part) ??
+    guessed(call, jsonOf(call.name, part.lasting ?? part.value).value, part.words, begin);
   ofParts.set(part, known);
   return known;
 }
@@ -54,7 +75,10 @@ function joined(parts: readonly Guessed[]): Guessed {
   const texts = worded.map(({ text }) => text);
   const first = taken(texts);
   const last = taken(texts.slice(first.length).reverse()).reverse();
-  const words = { text: [...first, ...last].join("\n"), particulars: digestOfAll(worded.map(({ particulars }) => particulars)) };
+  const words = {
+    text: [...first, ...last].join("\n"),
+    particulars: digestOfAll(worded.map(({ particulars }) => particulars)),
+  };
   return { digest: digestOfAll(parts.map(({ digest }) => digest)), words };
 }
 

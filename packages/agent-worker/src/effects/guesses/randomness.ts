@@ -1,6 +1,7 @@
 /**
- * Remembers the random values that this thread has drawn lately. A call whose input holds such a value can then be matched with its record in a replay,
- * which drew another one. Ids that came from elsewhere, such as a row's key, look the same but must be compared: two rows are two calls.
+ * Remembers the random values that this thread has drawn lately. A call whose input holds such a
+ * value can then be matched with its record in a replay, which drew another one. Ids that came from
+ * elsewhere, such as a row's key, look the same but must be compared: two rows are two calls.
  *
  * Wraps Node's own random functions. Their results are unchanged.
  */
@@ -8,14 +9,22 @@ import crypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
 import { within } from "../within.ts";
 
-/** The least number of values to remember: more than a step draws before it passes one to an effect. */
+/**
+ * The least number of values to remember: more than a step draws before it passes one to an effect.
+ */
 const KEPT = 4096;
-/** Numbers whose digits are searched for in texts. `Math.random().toString(36).slice(2)` is a common way to make an id. */
+/**
+ * Numbers whose digits are searched for in texts. `Math.random().toString(36).slice(2)` is a common
+ * way to make an id.
+ */
 const WRITTEN_KEPT = 256;
 /** Shorter parts of such a text may occur by chance. */
 const PART_LENGTH_MIN = 6;
 
-/** Numbers that may have been scaled to an integer, such as an invoice number. Integers below SCALED_MIN are too common to tell. */
+/**
+ * Numbers that may have been scaled to an integer, such as an invoice number. Integers below
+ * SCALED_MIN are too common to tell.
+ */
 const SCALED_KEPT = 16;
 const SCALED_MIN = 10_000;
 
@@ -47,7 +56,8 @@ export function watchRandomness(): void {
   // The usual ways to write bytes as an id.
   crypto.randomBytes = ((size: number, ...then: unknown[]) => {
     const bytes = Reflect.apply(randomBytes, crypto, [size, ...then]) as Buffer | undefined;
-    if (bytes !== undefined && size <= ID_BYTES_MAX) for (const form of ["hex", "base64url"] as const) keep(bytes.toString(form));
+    if (bytes !== undefined && size <= ID_BYTES_MAX)
+      for (const form of ["hex", "base64url"] as const) keep(bytes.toString(form));
     return bytes;
   }) as typeof crypto.randomBytes;
   const web = Object.getPrototypeOf(globalThis.crypto) as Crypto;
@@ -63,13 +73,19 @@ export function drawnSoFar(): number {
   return count;
 }
 
-/** Whether a number, a UUID or a part of a number's digits was drawn after the first `since` values. */
+/**
+ * Whether a number, a UUID or a part of a number's digits was drawn after the first `since` values.
+ */
 export function wasDrawn(value: string | number, since: number): boolean {
   if (count === since) return false;
   const at = drawn.get(value);
   if (at !== undefined) return at >= since;
   if (isScaled(Number(value), since)) return true;
-  return typeof value === "string" && value.length >= PART_LENGTH_MIN && writtenSince(since).includes(value.toLowerCase());
+  return (
+    typeof value === "string" &&
+    value.length >= PART_LENGTH_MIN &&
+    writtenSince(since).includes(value.toLowerCase())
+  );
 }
 
 /** Detects `Math.floor(Math.random() * 1e6)`, and the variants whose first digit is never 0. */
@@ -93,15 +109,23 @@ function writtenSince(since: number): string {
   return written.text;
 }
 
-function kept<A extends unknown[], R extends string | number>(draw: (...args: A) => R): (...args: A) => R {
+function kept<A extends unknown[], R extends string | number>(
+  draw: (...args: A) => R,
+): (...args: A) => R {
   return (...args) => keep(draw(...args));
 }
 
 function keep<R extends string | number>(value: R): R {
   // A call's own values reach the step by its recorded result, so a replay has the same ones.
   if (within.getStore() !== undefined) return value;
-  if (typeof value === "number" && value < 1 && lately.push({ number: value, before: count }) > SCALED_KEPT) lately.shift();
-  if (typeof value === "number" && numbers.push({ number: value, before: count }) > WRITTEN_KEPT) numbers.shift();
+  if (
+    typeof value === "number" &&
+    value < 1 &&
+    lately.push({ number: value, before: count }) > SCALED_KEPT
+  )
+    lately.shift();
+  if (typeof value === "number" && numbers.push({ number: value, before: count }) > WRITTEN_KEPT)
+    numbers.shift();
   drawn.set(value, count++);
   // Many go at once, because finding a map's first key takes longer after each deletion.
   if (drawn.size >= 2 * KEPT) for (const old of [...drawn.keys()].slice(0, KEPT)) drawn.delete(old);

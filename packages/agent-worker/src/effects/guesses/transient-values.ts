@@ -1,6 +1,7 @@
 /**
- * Removes from an effect's input what would differ in another start of the same step: the current time, and random values that the step drew. The rest
- * identifies the call. Dates and ids that came from elsewhere stay, because they distinguish calls.
+ * Removes from an effect's input what would differ in another start of the same step: the current
+ * time, and random values that the step drew. The rest identifies the call. Dates and ids that came
+ * from elsewhere stay, because they distinguish calls.
  */
 import type { Json } from "@triad/protocol";
 import { wasDrawn, watchRandomness } from "./randomness.ts";
@@ -12,9 +13,14 @@ export interface StepBegin {
   readonly atMs: number;
   /** Number of random values drawn before it. */
   readonly drawn: number;
-  /** Rendered prompts of the agent's template → the values that the step passed in. By the next start, the conversation in a prompt may have grown. */
+  /**
+   * Rendered prompts of the agent's template → the values that the step passed in. By the next
+   * start, the conversation in a prompt may have grown.
+   */
   readonly prompts?: ReadonlyMap<string, string>;
-  /** Version of the team's code. If the same version words a call differently, it is another call. */
+  /**
+   * Version of the team's code. If the same version words a call differently, it is another call.
+   */
   readonly version?: string | undefined;
 }
 
@@ -25,8 +31,8 @@ const MINUTE_MS = 60_000;
 const DAY = "(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)";
 const MONTH = "(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)";
 /**
- * Matches a date with time as written by `toISOString`, `toString` and `toUTCString`, a time since the epoch, a time of day,
- * a UUID, a random text, and a number with many digits.
+ * Matches a date with time as written by `toISOString`, `toString` and `toUTCString`, a time since
+ * the epoch, a time of day, a UUID, a random text, and a number with many digits.
  */
 const CANDIDATES = new RegExp(
   `(?<![0-9a-z])(?:${[
@@ -53,10 +59,12 @@ export function withoutTransient(input: Json, begin: StepBegin): Json {
   const nowMs = Date.now();
   const times = timesWritten(begin.atMs);
   const isPassing = (value: string | number): boolean =>
-    ((typeof value === "number" || /\d/.test(value)) && isNow(value, begin.atMs, nowMs)) || wasDrawn(value, begin.drawn);
+    ((typeof value === "number" || /\d/.test(value)) && isNow(value, begin.atMs, nowMs)) ||
+    wasDrawn(value, begin.drawn);
   const clean = (value: Json): Json => {
     if (typeof value === "number") return isPassing(value) ? TAKEN_OUT : value;
-    if (typeof value === "string") return cleanText(withoutTimes(withoutPrompts(value, begin), times), nowMs, isPassing);
+    if (typeof value === "string")
+      return cleanText(withoutTimes(withoutPrompts(value, begin), times), nowMs, isPassing);
     if (typeof value !== "object" || value === null) return value;
     if (Array.isArray(value)) return value.map(clean);
     return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, clean(item)]));
@@ -66,7 +74,8 @@ export function withoutTransient(input: Json, begin: StepBegin): Json {
 
 function withoutPrompts(text: string, { prompts = new Map() }: StepBegin): string {
   let rest = text;
-  for (const [prompt, values] of prompts) rest = rest.replaceAll(prompt, () => `${TAKEN_OUT} ${values}`);
+  for (const [prompt, values] of prompts)
+    rest = rest.replaceAll(prompt, () => `${TAKEN_OUT} ${values}`);
   return rest;
 }
 
@@ -77,10 +86,15 @@ function withoutTimes(text: string, times: readonly string[]): string {
 }
 
 function cleanText(text: string, nowMs: number, isPassing: (value: string) => boolean): string {
-  return text.replace(CANDIDATES, (found) => (isPassing(found) ? TAKEN_OUT : found)).replace(todayOf(nowMs), TAKEN_OUT);
+  return text
+    .replace(CANDIDATES, (found) => (isPassing(found) ? TAKEN_OUT : found))
+    .replace(todayOf(nowMs), TAKEN_OUT);
 }
 
-/** Whether the value is the current time, read since the step began, or that time plus whole minutes ("in a quarter of an hour"). */
+/**
+ * Whether the value is the current time, read since the step began, or that time plus whole minutes
+ * ("in a quarter of an hour").
+ */
 function isNow(value: string | number, beganMs: number, nowMs: number): boolean {
   const atMs = timeOf(value, nowMs);
   if (atMs === undefined) return false;
@@ -111,19 +125,33 @@ function timeOf(value: string | number, nowMs: number): number | undefined {
   return Math.abs(nowMs - utcMs) < Math.abs(nowMs - ms) ? utcMs : ms;
 }
 
-/** For a time of day without a date: returns now if it means the current time, locally or in UTC. Else undefined. */
-function timeOfDay([, hours, minutes, seconds, half]: RegExpExecArray, nowMs: number): number | undefined {
-  const hour = half === undefined ? Number(hours) : (Number(hours) % 12) + (half.toUpperCase() === "P" ? 12 : 0);
+/**
+ * For a time of day without a date: returns now if it means the current time, locally or in UTC.
+ * Else undefined.
+ */
+function timeOfDay(
+  [, hours, minutes, seconds, half]: RegExpExecArray,
+  nowMs: number,
+): number | undefined {
+  const hour =
+    half === undefined
+      ? Number(hours)
+      : (Number(hours) % 12) + (half.toUpperCase() === "P" ? 12 : 0);
   const here = new Date(nowMs).setHours(hour, Number(minutes), Number(seconds ?? 0), 0);
   const utc = new Date(nowMs).setUTCHours(hour, Number(minutes), Number(seconds ?? 0), 0);
   // Without seconds it stands for a whole minute.
   const lengthMs = seconds === undefined ? MINUTE_MS : 1_000;
-  return [here, utc].some((atMs) => nowMs - atMs >= 0 && nowMs - atMs < lengthMs + READ_MS) ? nowMs : undefined;
+  return [here, utc].some((atMs) => nowMs - atMs >= 0 && nowMs - atMs < lengthMs + READ_MS)
+    ? nowMs
+    : undefined;
 }
 
 let today: { readonly day: string; readonly written: RegExp } | undefined;
 
-/** Today's date in the usual formats. If a time follows, it does not match: CANDIDATES has handled that as a whole. */
+/**
+ * Today's date in the usual formats. If a time follows, it does not match: CANDIDATES has handled
+ * that as a whole.
+ */
 function todayOf(nowMs: number): RegExp {
   const now = new Date(nowMs);
   const utc = now.toISOString().slice(0, 10);
@@ -131,10 +159,14 @@ function todayOf(nowMs: number): RegExp {
   if (today?.day !== day) {
     const local = [undefined, "en-US", "en-GB", "de-DE", "sv-SE"].flatMap((locale) => [
       now.toLocaleDateString(locale),
-      ...(["medium", "long", "full"] as const).map((dateStyle) => now.toLocaleDateString(locale, { dateStyle })),
+      ...(["medium", "long", "full"] as const).map((dateStyle) =>
+        now.toLocaleDateString(locale, { dateStyle }),
+      ),
     ]);
     // Longest first, because a short text may be part of a longer one.
-    const all = [...new Set([utc, now.toDateString(), ...local])].sort((a, b) => b.length - a.length);
+    const all = [...new Set([utc, now.toDateString(), ...local])].sort(
+      (a, b) => b.length - a.length,
+    );
     const escaped = all.map((text) => text.replaceAll(/[.*+?^${}()|[\]\\/]/g, "\\$&"));
     today = { day, written: new RegExp(`(?<!\\d)(?:${escaped.join("|")})(?![T ]?\\d)`, "g") };
   }

@@ -1,6 +1,6 @@
 /**
- * Remembers how this thread has lately written the current time, in any language, format and time zone: "vrijdag 18 december om 18:36". A
- * later start writes another time, but makes the same call.
+ * Remembers how this thread has lately written the current time, in any language, format and time
+ * zone: "vrijdag 18 december om 18:36". A later start writes another time, but makes the same call.
  *
  * Wraps the runtime's own formatting functions. Their results are unchanged.
  */
@@ -8,7 +8,9 @@
 /** Maximum time between reading the clock and formatting the result. */
 const READ_MS = 5_000;
 const KEPT = 256;
-/** Shorter texts, such as the day of the month, are too common to tell. Names of weekdays are not. */
+/**
+ * Shorter texts, such as the day of the month, are too common to tell. Names of weekdays are not.
+ */
 const LENGTH_MIN = 6;
 const NAME = /^\p{L}{3,}$/u;
 
@@ -39,7 +41,10 @@ export function watchWrittenTimes(): void {
   });
 }
 
-/** The texts written since a moment by the wall clock. Longest first, because a short text may be part of a longer one. */
+/**
+ * The texts written since a moment by the wall clock. Longest first, because a short text may be
+ * part of a longer one.
+ */
 export function timesWritten(sinceMs: number): readonly string[] {
   // Replays of other days may run in this thread, each with its own clock.
   const nowMs = Date.now();

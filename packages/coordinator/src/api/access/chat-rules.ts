@@ -1,4 +1,7 @@
-/** What a caller with the right `chat` may send, and what it sees of a task. Anybody can write such a request, so it gives no instructions and sets no facts. */
+/**
+ * What a caller with the right `chat` may send, and what it sees of a task. Anybody can write such
+ * a request, so it gives no instructions and sets no facts.
+ */
 import { type TaskView, TriadError } from "@triad/protocol";
 import type { SubmitRequest } from "../requests/api.ts";
 import type { Caller } from "./guard.ts";
@@ -9,43 +12,79 @@ const FIELDS: ReadonlySet<string> = new Set<keyof SubmitRequest>([
   ...(["idempotencyKey", "deadlineMs", "budgetUsd", "runtimeContext"] as const),
 ]);
 
-export const notForUsers = (what: string): TriadError => new TriadError("TRIAD_FORBIDDEN", `The right "chat" does not allow ${what}.`);
+export const notForUsers = (what: string): TriadError =>
+  new TriadError("TRIAD_FORBIDDEN", `The right "chat" does not allow ${what}.`);
 
-/** @throws TriadError TRIAD_FORBIDDEN if the request names somebody else than the person for whom its caller acts */
+/**
+ * @throws TriadError TRIAD_FORBIDDEN if the request names somebody else than the person for whom
+ *   its caller acts
+ */
 export function checkNamed({ user }: Caller, named: unknown): void {
-  if (user !== undefined && typeof named === "string" && named !== "" && named !== user) throw notForUsers("naming another user");
+  if (user !== undefined && typeof named === "string" && named !== "" && named !== user)
+    throw notForUsers("naming another user");
 }
 
-/** Tools trust the `runtimeContext`. A key is on the operator's server, but whoever has signed in writes the whole request. */
+/**
+ * Tools trust the `runtimeContext`. A key is on the operator's server, but whoever has signed in
+ * writes the whole request.
+ */
 export function checkContext({ user, subject }: Caller, context: unknown): void {
-  if (user !== undefined && subject !== undefined && context !== undefined) throw notForUsers("a `runtimeContext` after signing in");
+  if (user !== undefined && subject !== undefined && context !== undefined)
+    throw notForUsers("a `runtimeContext` after signing in");
 }
 
 /** A history may have only what the person and the agents have said. */
 export function checkSpeakers({ user }: Caller, said: readonly { readonly by: string }[]): void {
-  const other = user === undefined ? undefined : said.find(({ by }) => by !== "user" && by !== "assistant");
+  const other =
+    user === undefined ? undefined : said.find(({ by }) => by !== "user" && by !== "assistant");
   if (other !== undefined) throw notForUsers(`messages with the role "${other.by}"`);
 }
 
-export const mayAsk = ({ chat }: Caller, agent: string): boolean => chat === undefined || chat.agents.includes(agent);
+export const mayAsk = ({ chat }: Caller, agent: string): boolean =>
+  chat === undefined || chat.agents.includes(agent);
 
-/** Returns the request with the caller's person as its `user`. @throws TriadError TRIAD_FORBIDDEN */
+/**
+ * Returns the request with the caller's person as its `user`.
+ * @throws TriadError TRIAD_FORBIDDEN
+ */
 export function requestOf(caller: Caller, request: SubmitRequest): SubmitRequest {
   if (caller.user === undefined) return request;
   const field = Object.keys(request).find((name) => !FIELDS.has(name));
   if (field !== undefined) throw notForUsers(`\`${field}\``);
   checkNamed(caller, request.user);
   checkContext(caller, request.runtimeContext);
-  if (request.to !== undefined && !mayAsk(caller, request.to)) throw notForUsers("choosing this agent, unless TRIAD_CHAT_AGENTS lists it");
+  if (request.to !== undefined && !mayAsk(caller, request.to))
+    throw notForUsers("choosing this agent, unless TRIAD_CHAT_AGENTS lists it");
   return { ...request, user: caller.user };
 }
 
 const SHOWN: ReadonlySet<string> = new Set<keyof TaskView>([
-  ...(["task", "conversation", "user", "status", "openedAt", "endedAt", "startAt", "sleepsUntil", "undoing"] as const),
-  ...(["input", "files", "output", "outputFiles", "waitingFor", "refusal", "steeredBy", "ratings"] as const),
+  ...([
+    "task",
+    "conversation",
+    "user",
+    "status",
+    "openedAt",
+    "endedAt",
+    "startAt",
+    "sleepsUntil",
+    "undoing",
+  ] as const),
+  ...([
+    "input",
+    "files",
+    "output",
+    "outputFiles",
+    "waitingFor",
+    "refusal",
+    "steeredBy",
+    "ratings",
+  ] as const),
 ]);
 
-/** A person sees their message, its answer and its questions. Steps, facts and costs are the team's. */
+/**
+ * A person sees their message, its answer and its questions. Steps, facts and costs are the team's.
+ */
 export function shownTo({ user }: Caller, task: TaskView): TaskView {
   if (user === undefined) return task;
   const shown = Object.fromEntries(Object.entries(task).filter(([name]) => SHOWN.has(name)));

@@ -1,9 +1,11 @@
 /**
  * Who sends a request: the owner, somebody with a key, or a person who has signed in.
  *
- * G1: Every request is checked against this coordinator's own state, without asking others. A revoked key is therefore valid until the coordinator has
- * applied that entry of the log. One that is cut off from the others might never do so. It accepts no keys while it knows no leader.
- * G2: Without TRIAD_API_TOKEN (loopback only), whoever shows no key is the owner. A text that looks like a key must be one.
+ * G1: Every request is checked against this coordinator's own state, without asking others. A
+ * revoked key is therefore valid until the coordinator has applied that entry of the log. One that
+ * is cut off from the others might never do so. It accepts no keys while it knows no leader.
+ * G2: Without TRIAD_API_TOKEN (loopback only), whoever shows no key is the owner. A text that looks
+ * like a key must be one.
  */
 import { createHash, timingSafeEqual } from "node:crypto";
 import { KEY_PREFIX, limits, type Right, spaceOf, TriadError } from "@triad/protocol";
@@ -19,7 +21,10 @@ export interface ChatRules {
   readonly tasksPerMinute: number;
 }
 
-const CHAT_RULES_DEFAULT: ChatRules = { agents: [], tasksPerMinute: limits.CHAT_TASKS_PER_MINUTE_DEFAULT };
+const CHAT_RULES_DEFAULT: ChatRules = {
+  agents: [],
+  tasksPerMinute: limits.CHAT_TASKS_PER_MINUTE_DEFAULT,
+};
 
 export interface Caller {
   /** Its name in the audit log. */
@@ -29,11 +34,17 @@ export interface Caller {
   readonly mayChat?: true;
   /** The only space that it may use. Empty: all spaces. */
   readonly space: string;
-  /** Of a person who has signed in: their id at the provider. Unlike an address, it never changes, and never goes to somebody else. */
+  /**
+   * Of a person who has signed in: their id at the provider. Unlike an address, it never changes,
+   * and never goes to somebody else.
+   */
   readonly subject?: string;
   /** Of a person who has signed in: their name as a `user`, if their token has one. */
   readonly name?: string;
-  /** The person for whom it acts in this request, with the right `chat`. It then reaches only what that person owns (owners.ts). */
+  /**
+   * The person for whom it acts in this request, with the right `chat`. It then reaches only what
+   * that person owns (owners.ts).
+   */
   readonly user?: string;
   /** Set with `user`. */
   readonly chat?: ChatRules;
@@ -57,7 +68,8 @@ const BEARER = /^Bearer +(\S+) *$/i;
 /** The token of somebody who has signed in: a JWT. */
 const SIGNED = /^ey[\w-]*\.[\w-]+\.[\w-]+$/;
 
-export const digestOfSecret = (secret: string): string => createHash("sha256").update(secret).digest("hex");
+export const digestOfSecret = (secret: string): string =>
+  createHash("sha256").update(secret).digest("hex");
 
 export interface GuardOptions {
   /** TRIAD_API_TOKEN */
@@ -67,7 +79,9 @@ export interface GuardOptions {
   readonly hasLeader: () => boolean;
   readonly chat?: ChatRules | undefined;
   /** Checks the tokens of people. Absent if they can't sign in. */
-  readonly signIn?: { callerOf(token: string, local?: readonly string[]): Promise<Caller> } | undefined;
+  readonly signIn?:
+    | { callerOf(token: string, local?: readonly string[]): Promise<Caller> }
+    | undefined;
 }
 
 export class Guard {
@@ -84,21 +98,33 @@ export class Guard {
     return this.token !== undefined;
   }
 
-  /** @throws TriadError TRIAD_UNAUTHORIZED, and those of `SignIn.callerOf`, which also explains `local` */
+  /**
+   * @throws TriadError TRIAD_UNAUTHORIZED, and those of `SignIn.callerOf`, which also explains
+   *   `local`
+   */
   async callerOf(authorization: string | undefined, local?: readonly string[]): Promise<Caller> {
     const secret = BEARER.exec(authorization ?? "")?.[1];
     const digest = secret === undefined ? undefined : digestOfSecret(secret);
-    // Digests have a fixed length, so the time of the comparison reveals neither the token nor its length.
-    if (this.token !== undefined && digest !== undefined && timingSafeEqual(Buffer.from(digest), Buffer.from(this.token))) return THE_OWNER;
-    if (secret?.startsWith(KEY_PREFIX) === true && digest !== undefined) return this.holderOf(digest);
+    // Digests have a fixed length, so the time of the comparison reveals neither the token nor its
+    // length.
+    if (
+      this.token !== undefined &&
+      digest !== undefined &&
+      timingSafeEqual(Buffer.from(digest), Buffer.from(this.token))
+    )
+      return THE_OWNER;
+    if (secret?.startsWith(KEY_PREFIX) === true && digest !== undefined)
+      return this.holderOf(digest);
     const { signIn } = this.options;
-    if (signIn !== undefined && secret !== undefined && SIGNED.test(secret)) return signIn.callerOf(secret, local);
+    if (signIn !== undefined && secret !== undefined && SIGNED.test(secret))
+      return signIn.callerOf(secret, local);
     if (this.token === undefined) return ANYBODY; // Follows G2.
     throw new TriadError("TRIAD_UNAUTHORIZED");
   }
 
   /**
-   * The caller as it acts for one person: the one who has signed in, or the one that the holder of a key names.
+   * The caller as it acts for one person: the one who has signed in, or the one that the holder of
+   * a key names.
    * @throws TriadError TRIAD_USER_MISSING, TRIAD_FORBIDDEN, TRIAD_NOT_AVAILABLE
    */
   forUser(caller: Caller, named: string | undefined): Caller & { readonly user: string } {
@@ -106,19 +132,39 @@ export class Guard {
     const user = caller.subject === undefined ? named : caller.name;
     if (user !== undefined) return { ...caller, user, chat };
     if (caller.subject === undefined)
-      throw new TriadError("TRIAD_USER_MISSING", `${caller.who} acts for one person. Name that person in the header Triad-User.`);
-    throw new TriadError("TRIAD_FORBIDDEN", `The token of ${caller.who} has no valid name in the claim of TRIAD_OIDC_USER_CLAIM.`);
+      throw new TriadError(
+        "TRIAD_USER_MISSING",
+        `${caller.who} acts for one person. Name that person in the header Triad-User.`,
+      );
+    throw new TriadError(
+      "TRIAD_FORBIDDEN",
+      `The token of ${caller.who} has no valid name in the claim of TRIAD_OIDC_USER_CLAIM.`,
+    );
   }
 
   private holderOf(digest: string): Caller {
     const { state, clock, hasLeader } = this.options;
-    if (!hasLeader()) throw new TriadError("TRIAD_NO_LEADER", "Keys can't be checked while this coordinator knows no leader."); // Follows G1.
+    if (!hasLeader())
+      throw new TriadError(
+        "TRIAD_NO_LEADER",
+        "Keys can't be checked while this coordinator knows no leader.",
+      ); // Follows G1.
     const key = state.accessKey(digest);
-    if (key === undefined) throw new TriadError("TRIAD_UNAUTHORIZED", "This key is unknown. It may have been revoked.");
+    if (key === undefined)
+      throw new TriadError("TRIAD_UNAUTHORIZED", "This key is unknown. It may have been revoked.");
     if (key.expiresAt !== null && key.expiresAt <= clock.wallMs()) {
-      throw new TriadError("TRIAD_UNAUTHORIZED", `The key ${key.id} expired at ${new Date(key.expiresAt).toISOString()}.`);
+      throw new TriadError(
+        "TRIAD_UNAUTHORIZED",
+        `The key ${key.id} expired at ${new Date(key.expiresAt).toISOString()}.`,
+      );
     }
     const rights = { can: key.can, ...(key.chat && { mayChat: key.chat }) };
-    return { who: key.id, ...rights, space: spaceOf(key.id), key: digest, ...(key.expiresAt === null ? {} : { until: key.expiresAt }) };
+    return {
+      who: key.id,
+      ...rights,
+      space: spaceOf(key.id),
+      key: digest,
+      ...(key.expiresAt === null ? {} : { until: key.expiresAt }),
+    };
   }
 }

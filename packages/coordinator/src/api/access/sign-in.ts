@@ -1,11 +1,15 @@
 /**
- * Signing in by an OpenID Connect provider: checks the tokens of one issuer, and reads from their claims who somebody is and what they may do.
+ * Signing in by an OpenID Connect provider: checks the tokens of one issuer, and reads from their
+ * claims who somebody is and what they may do.
  *
- * I1: The provider is asked only for its addresses and its keys. While it does not answer, the known keys stay in use, so that whoever has signed in can go on.
- * I2: What the claims do not say is forbidden. If a claim for spaces is set, a token without it is refused. Otherwise a forgotten claim would show all spaces.
- * I3: A token must have been issued to this client. Providers also name it in `aud` of tokens that other applications get, and those must not act as their users.
- * I4: Any client may have a token whose audience is the address of the MCP server. It is valid only there. A strict server takes no other token, as the
- *   specification of MCP demands.
+ * I1: The provider is asked only for its addresses and its keys. While it does not answer, the
+ * known keys stay in use, so that whoever has signed in can go on.
+ * I2: What the claims do not say is forbidden. If a claim for spaces is set, a token without it is
+ * refused. Otherwise a forgotten claim would show all spaces.
+ * I3: A token must have been issued to this client. Providers also name it in `aud` of tokens that
+ * other applications get, and those must not act as their users.
+ * I4: Any client may have a token whose audience is the address of the MCP server. It is valid only
+ * there. A strict server takes no other token, as the specification of MCP demands.
  */
 import { isSpace, limits, RIGHTS, type SignInProvider, TriadError } from "@triad/protocol";
 import { createRemoteJWKSet, errors, type JWTPayload, type JWTVerifyGetKey, jwtVerify } from "jose";
@@ -24,9 +28,15 @@ export interface SignInOptions {
   readonly spaceClaim?: string;
   /** The claim with the person's name as a `user`. Default: `sub`. */
   readonly userClaim?: string;
-  /** The role that gives the right `chat`. If absent, none does: a provider may have a role of that name for another purpose. */
+  /**
+   * The role that gives the right `chat`. If absent, none does: a provider may have a role of that
+   * name for another purpose.
+   */
   readonly chatRole?: string;
-  /** The address of the MCP server as its clients know it. If absent, only its addresses on loopback count. */
+  /**
+   * The address of the MCP server as its clients know it. If absent, only its addresses on loopback
+   * count.
+   */
   readonly mcpUrl?: string;
   /** The MCP server refuses tokens that are only meant for `clientId`. */
   readonly mcpStrict?: boolean | undefined;
@@ -35,16 +45,24 @@ export interface SignInOptions {
 /** Clocks of the provider and of this machine may differ by this much. */
 const SKEW_SECONDS = 60;
 const ANSWER_MS = 5_000;
-/** A key that the provider has withdrawn is refused after this time, or later if the provider does not answer. */
+/**
+ * A key that the provider has withdrawn is refused after this time, or later if the provider does
+ * not answer.
+ */
 const KEYS_MS = 600_000;
-/** Tokens with unknown keys make this coordinator read the keys again, but not more often than this. */
+/**
+ * Tokens with unknown keys make this coordinator read the keys again, but not more often than this.
+ */
 const KEYS_PAUSE_MS = 1_000;
 /** The value of the space claim that stands for all spaces. */
 const ALL_SPACES = "*";
 
 /** The latest time that a date can have. */
 const TIME_MAX = 8.64e15;
-/** The claims that name the client which got a token: in OpenID Connect, in RFC 9068, at Okta and at Entra ID. */
+/**
+ * The claims that name the client which got a token: in OpenID Connect, in RFC 9068, at Okta and at
+ * Entra ID.
+ */
 const CLIENT_CLAIMS = ["azp", "client_id", "cid", "appid"];
 
 const address = z.url({ protocol: /^https?$/ });
@@ -70,7 +88,11 @@ export class SignIn {
   /** Origins that the dashboard sends requests to when somebody signs in. */
   origins: readonly string[];
 
-  constructor(options: SignInOptions, clock: Pick<Clock, "wallMs">, warn: (message: string) => void) {
+  constructor(
+    options: SignInOptions,
+    clock: Pick<Clock, "wallMs">,
+    warn: (message: string) => void,
+  ) {
     this.options = options;
     this.clock = clock;
     this.warn = warn;
@@ -82,7 +104,10 @@ export class SignIn {
     return (await this.known()).provider;
   }
 
-  /** Reads the provider's keys before the first token needs them, when the provider may be down. @throws TriadError TRIAD_SIGN_IN_UNAVAILABLE */
+  /**
+   * Reads the provider's keys before the first token needs them, when the provider may be down.
+   * @throws TriadError TRIAD_SIGN_IN_UNAVAILABLE
+   */
   async prepare(): Promise<void> {
     const { keys } = await this.known();
     await keys.reload().catch((error: unknown) => Promise.reject(this.unavailable(error)));
@@ -97,17 +122,35 @@ export class SignIn {
     const now = this.clock.wallMs();
     if (now - this.keysReadAt > KEYS_MS) {
       this.keysReadAt = now;
-      void keys.reload().catch((error: unknown) => this.warn(`the keys of ${this.options.issuer} can't be read: ${reasonOf(error)}`)); // Follows I1.
+      void keys
+        .reload()
+        .catch((error: unknown) =>
+          this.warn(`the keys of ${this.options.issuer} can't be read: ${reasonOf(error)}`),
+        ); // Follows I1.
     }
     const { issuer, clientId, mcpUrl, mcpStrict } = this.options;
     const servers = local === undefined || mcpUrl === undefined ? (local ?? []) : [mcpUrl];
-    const audience = local !== undefined && mcpStrict === true ? [...servers] : [clientId, ...servers];
-    const keyOf: JWTVerifyGetKey = (header, input) => keys(header, input).catch((error: unknown) => Promise.reject(this.named(error)));
-    const rules = { issuer, audience, clockTolerance: SKEW_SECONDS, currentDate: new Date(now), requiredClaims: ["exp", "sub"] };
-    const { payload } = await jwtVerify(token, keyOf, rules).catch((error: unknown) => Promise.reject(refusalOf(error)));
-    const isForServer = [payload.aud ?? []].flat().some((one) => servers.includes(one)); // Follows I4.
+    const audience =
+      local !== undefined && mcpStrict === true ? [...servers] : [clientId, ...servers];
+    const keyOf: JWTVerifyGetKey = (header, input) =>
+      keys(header, input).catch((error: unknown) => Promise.reject(this.named(error)));
+    const rules = {
+      issuer,
+      audience,
+      clockTolerance: SKEW_SECONDS,
+      currentDate: new Date(now),
+      requiredClaims: ["exp", "sub"],
+    };
+    const { payload } = await jwtVerify(token, keyOf, rules).catch((error: unknown) =>
+      Promise.reject(refusalOf(error)),
+    );
+    // Follows I4.
+    const isForServer = [payload.aud ?? []].flat().some((one) => servers.includes(one));
     if (!isForServer && !wasIssuedTo(clientId, payload))
-      throw new TriadError("TRIAD_UNAUTHORIZED", `This token is not valid here: it was not issued to the client "${clientId}".`);
+      throw new TriadError(
+        "TRIAD_UNAUTHORIZED",
+        `This token is not valid here: it was not issued to the client "${clientId}".`,
+      );
     const { sub: subject = "", exp = 0 } = payload;
     const name = userIn(payload, this.options.userClaim ?? "sub");
     return {
@@ -135,17 +178,25 @@ export class SignIn {
     const found = configuration.safeParse(await answer.json());
     if (!found.success) throw new Error(`${url} is not the configuration of a provider`);
     const { authorization_endpoint, token_endpoint, jwks_uri, end_session_endpoint } = found.data;
-    if (found.data.issuer.includes("{tenantid}")) throw new Error("it serves many tenants, so TRIAD_OIDC_ISSUER must name one of them");
-    if (found.data.issuer !== issuer) throw new Error(`it calls itself ${found.data.issuer}, so TRIAD_OIDC_ISSUER must be that`);
+    if (found.data.issuer.includes("{tenantid}"))
+      throw new Error("it serves many tenants, so TRIAD_OIDC_ISSUER must name one of them");
+    if (found.data.issuer !== issuer)
+      throw new Error(`it calls itself ${found.data.issuer}, so TRIAD_OIDC_ISSUER must be that`);
     this.origins = [...new Set([...this.origins, new URL(token_endpoint).origin])];
     this.keysReadAt = this.clock.wallMs();
     return {
       provider: {
-        ...{ issuer, clientId, scope, authorizationUrl: authorization_endpoint, tokenUrl: token_endpoint },
+        issuer,
+        clientId,
+        scope,
+        authorizationUrl: authorization_endpoint,
+        tokenUrl: token_endpoint,
         ...(end_session_endpoint === undefined ? {} : { signOutUrl: end_session_endpoint }),
       },
       keys: createRemoteJWKSet(new URL(jwks_uri), {
-        ...{ timeoutDuration: ANSWER_MS, cooldownDuration: KEYS_PAUSE_MS, cacheMaxAge: Number.POSITIVE_INFINITY }, // Follows I1.
+        timeoutDuration: ANSWER_MS,
+        cooldownDuration: KEYS_PAUSE_MS,
+        cacheMaxAge: Number.POSITIVE_INFINITY, // Follows I1.
       }),
     };
   }
@@ -157,7 +208,8 @@ export class SignIn {
     const can = RIGHTS.filter((right) => words.includes(right) || words.includes(`triad-${right}`));
     const mayChat = chatRole !== undefined && words.includes(chatRole);
     const rights = { can, ...(mayChat && { mayChat }) };
-    const refuse = (why: string): TriadError => new TriadError("TRIAD_FORBIDDEN", `${who} may do nothing here: ${why}`);
+    const refuse = (why: string): TriadError =>
+      new TriadError("TRIAD_FORBIDDEN", `${who} may do nothing here: ${why}`);
     if (can.length === 0 && !mayChat)
       throw refuse(
         `the claim "${rightsClaim}" of the token has none of the rights ${RIGHTS.join(", ")}, and no role of TRIAD_OIDC_CHAT_ROLE.`,
@@ -165,7 +217,8 @@ export class SignIn {
     if (spaceClaim === undefined) return { who, ...rights, space: "" };
     const [space = "", ...more] = spacesIn(claims, spaceClaim);
     if (space === ALL_SPACES && more.length === 0) return { who, ...rights, space: "" };
-    if (more.length > 0 || !isSpace(space)) throw refuse(`the claim "${spaceClaim}" of the token must name one space.`); // Follows I2.
+    if (more.length > 0 || !isSpace(space))
+      throw refuse(`the claim "${spaceClaim}" of the token must name one space.`); // Follows I2.
     return { who, ...rights, space };
   }
 
@@ -181,7 +234,11 @@ export class SignIn {
   }
 }
 
-const PROVIDER_FAILED: ReadonlySet<string> = new Set([errors.JOSEError.code, errors.JWKSTimeout.code, errors.JWKSInvalid.code]);
+const PROVIDER_FAILED: ReadonlySet<string> = new Set([
+  errors.JOSEError.code,
+  errors.JWKSTimeout.code,
+  errors.JWKSInvalid.code,
+]);
 
 /** The reason of a failed `fetch` is in its cause. */
 function reasonOf(error: unknown): string {
@@ -190,7 +247,8 @@ function reasonOf(error: unknown): string {
 }
 
 function refusalOf(error: unknown): unknown {
-  if (error instanceof errors.JWTExpired) return new TriadError("TRIAD_UNAUTHORIZED", "Your session has ended. Sign in again.");
+  if (error instanceof errors.JWTExpired)
+    return new TriadError("TRIAD_UNAUTHORIZED", "Your session has ended. Sign in again.");
   return error instanceof errors.JOSEError
     ? new TriadError("TRIAD_UNAUTHORIZED", `This token is not valid here: ${error.message}.`)
     : error;
@@ -206,25 +264,36 @@ function wasIssuedTo(client: string, claims: JWTPayload): boolean {
 const EMAIL = /^[^\s\p{C}@]+@[^\s\p{C}@]+\.[^\s\p{C}@]+$/u;
 
 /** Some providers say so with a text. */
-const hasCheckedEmail = ({ email_verified: isVerified }: JWTPayload): boolean => isVerified === true || isVerified === "true";
+const hasCheckedEmail = ({ email_verified: isVerified }: JWTPayload): boolean =>
+  isVerified === true || isVerified === "true";
 
 /** At many providers, people can enter any address. So one that is not checked names nobody. */
 function userIn(claims: JWTPayload, claim: string): string | undefined {
   const name = claim === "email" && !hasCheckedEmail(claims) ? undefined : claimOf(claims, claim);
-  return typeof name === "string" && name !== "" && name.length <= limits.NAME_LENGTH_MAX && name.isWellFormed() ? name : undefined;
+  return typeof name === "string" &&
+    name !== "" &&
+    name.length <= limits.NAME_LENGTH_MAX &&
+    name.isWellFormed()
+    ? name
+    : undefined;
 }
 
 /** The e-mail address if the provider says that it has checked it, else the subject. */
 function nameOf(claims: JWTPayload): string {
   const { email, sub = "" } = claims;
   const isKnown = typeof email === "string" && EMAIL.test(email) && hasCheckedEmail(claims);
-  return (isKnown ? email : `sub:${sub.replaceAll(/[\s\p{C}]/gu, "?")}`).slice(0, limits.KEY_LENGTH_MAX);
+  return (isKnown ? email : `sub:${sub.replaceAll(/[\s\p{C}]/gu, "?")}`).slice(
+    0,
+    limits.KEY_LENGTH_MAX,
+  );
 }
 
 /** A claim inside others is named by its path: `resource_access.triad.roles`. */
 function claimOf(claims: JWTPayload, name: string): unknown {
   const inner = (from: unknown, key: string): unknown =>
-    typeof from === "object" && from !== null && Object.hasOwn(from, key) ? (from as Readonly<Record<string, unknown>>)[key] : undefined;
+    typeof from === "object" && from !== null && Object.hasOwn(from, key)
+      ? (from as Readonly<Record<string, unknown>>)[key]
+      : undefined;
   return inner(claims, name) ?? name.split(".").reduce(inner, claims);
 }
 
@@ -234,7 +303,9 @@ function spacesIn(claims: JWTPayload, name: string): readonly string[] {
   const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
   // Only the word itself stands for all spaces, and no organisation or group of that name.
   if (isObject) return Object.keys(value).map((key) => (key === ALL_SPACES ? "" : key));
-  return wordsIn(value).map((word) => (word.startsWith("/") && isSpace(word.slice(1)) ? word.slice(1) : word));
+  return wordsIn(value).map((word) =>
+    word.startsWith("/") && isSpace(word.slice(1)) ? word.slice(1) : word,
+  );
 }
 
 /** The words of a claim: a list, or a text with spaces between them. */

@@ -1,11 +1,15 @@
 /**
- * Checks every request before its body is read: who sends it, and whether that caller may use the route.
+ * Checks every request before its body is read: who sends it, and whether that caller may use the
+ * route.
  *
- * A1: What a route does not say is forbidden. A route names its `right` or is `open`; otherwise the server does not start. Without `inSpaces`, it is
- * about the whole cluster, and callers of a space may not use it.
- * A2: The ids in the path of a caller of a space are always in that space. So another space's ids are not found, whichever route they are sent to.
- * A3: The right `chat` opens only routes with `forUsers`. There its holder acts for one person, unless it is staff and has the route's own right. Its request
- * always names that person in `Triad-User`, and is refused if its header, query or body names another.
+ * A1: What a route does not say is forbidden. A route names its `right` or is `open`; otherwise the
+ * server does not start. Without `inSpaces`, it is about the whole cluster, and callers of a space
+ * may not use it.
+ * A2: The ids in the path of a caller of a space are always in that space. So another space's ids
+ * are not found, whichever route they are sent to.
+ * A3: The right `chat` opens only routes with `forUsers`. There its holder acts for one person,
+ * unless it is staff and has the route's own right. Its request always names that person in
+ * `Triad-User`, and is refused if its header, query or body names another.
  */
 import { type Right, TriadError } from "@triad/protocol";
 import type { FastifyContextConfig, FastifyInstance, FastifyRequest } from "fastify";
@@ -21,9 +25,15 @@ declare module "fastify" {
     open?: boolean;
     /** The right that a key needs (A1). */
     right?: Right;
-    /** Whether callers of a space may use the route. It must then show and change only what is in `request.caller.space`. */
+    /**
+     * Whether callers of a space may use the route. It must then show and change only what is in
+     * `request.caller.space`.
+     */
     inSpaces?: boolean;
-    /** Whether the right `chat` opens the route (A3). If `request.caller.user` is set, it must show and change only what that person owns (owners.ts). */
+    /**
+     * Whether the right `chat` opens the route (A3). If `request.caller.user` is set, it must show
+     * and change only what that person owns (owners.ts).
+     */
     forUsers?: boolean;
   }
   interface FastifyRequest {
@@ -43,18 +53,27 @@ interface Route {
 }
 
 /** What a route needs of its callers. Undefined if it needs no key. Follows A1. */
-export function needsOf({ url, config: { open, right, inSpaces = false, forUsers = false } = {} }: Route): Needs | undefined {
+export function needsOf({
+  url,
+  config: { open, right, inSpaces = false, forUsers = false } = {},
+}: Route): Needs | undefined {
   if (open === true) return undefined;
   if (right === undefined) throw new Error(`the route ${url} must name a right, or be open`);
   return { right, inSpaces, forUsers };
 }
 
-/** @throws TriadError TRIAD_UNAUTHORIZED, TRIAD_FORBIDDEN, and others if the sender can't be checked now */
+/**
+ * @throws TriadError TRIAD_UNAUTHORIZED, TRIAD_FORBIDDEN, and others if the sender can't be checked
+ *   now
+ */
 export async function checkAccess(request: FastifyRequest, guard: Guard): Promise<void> {
   const { config, url } = request.routeOptions;
   if (config.open === true) return;
   // The sender chooses the Host header, so it can't say for which server a token must be.
-  const local = url === "/mcp" ? originsOf([`http://127.0.0.1:${request.socket.localPort}`]).map((origin) => origin + url) : undefined;
+  const local =
+    url === "/mcp"
+      ? originsOf([`http://127.0.0.1:${request.socket.localPort}`]).map((origin) => origin + url)
+      : undefined;
   const caller = await guard.callerOf(request.headers.authorization, local);
   const needs = request.is404 ? undefined : needsOf({ url, config });
   const isChat = needs !== undefined && hasOnlyChat(caller, needs.right);
@@ -63,17 +82,33 @@ export async function checkAccess(request: FastifyRequest, guard: Guard): Promis
   const { right, inSpaces, forUsers } = needs;
   const route = `${request.method} ${url}`;
   if (isChat && !forUsers && allows(caller, right))
-    throw new TriadError("TRIAD_FORBIDDEN", `${route} is about the whole space, and ${caller.who} acts for one person.`);
+    throw new TriadError(
+      "TRIAD_FORBIDDEN",
+      `${route} is about the whole space, and ${caller.who} acts for one person.`,
+    );
   if (isChat ? !forUsers : !allows(caller, right))
-    throw new TriadError("TRIAD_FORBIDDEN", `${route} needs the right "${right}", which ${caller.who} lacks.`, { right });
+    throw new TriadError(
+      "TRIAD_FORBIDDEN",
+      `${route} needs the right "${right}", which ${caller.who} lacks.`,
+      { right },
+    );
   if (caller.space !== "" && !inSpaces) {
-    throw new TriadError("TRIAD_FORBIDDEN", `${route} is about the whole cluster, and ${caller.who} belongs to the space ${caller.space}.`);
+    throw new TriadError(
+      "TRIAD_FORBIDDEN",
+      `${route} is about the whole cluster, and ${caller.who} belongs to the space ${caller.space}.`,
+    );
   }
 }
 
-/** Follows A3. `answer` alone makes nobody staff: with `chat`, it is the right to answer all questions of one's own tasks. */
+/**
+ * Follows A3. `answer` alone makes nobody staff: with `chat`, it is the right to answer all
+ * questions of one's own tasks.
+ */
 function hasOnlyChat(caller: Caller, right: Right): boolean {
-  return caller.mayChat === true && !(allows(caller, right) && (allows(caller, "read") || allows(caller, "submit")));
+  return (
+    caller.mayChat === true &&
+    !(allows(caller, right) && (allows(caller, "read") || allows(caller, "submit")))
+  );
 }
 
 function forUser({ headers }: FastifyRequest, guard: Guard, caller: Caller): Caller {
@@ -88,15 +123,25 @@ export function addCallers(server: FastifyInstance): void {
   server.decorateRequest("caller");
   server.addHook("onRoute", (route) => void needsOf(route)); // Follows A1.
   server.addHook("preHandler", async ({ caller = THE_OWNER, params, query, body }) => {
-    for (const fields of [query, body]) checkNamed(caller, (fields as { readonly user?: unknown } | null | undefined)?.user); // Follows A3.
-    if (caller.space === "" || typeof params !== "object" || params === null || !("id" in params)) return;
+    for (const fields of [query, body])
+      checkNamed(caller, (fields as { readonly user?: unknown } | null | undefined)?.user); // Follows A3.
+    if (caller.space === "" || typeof params !== "object" || params === null || !("id" in params))
+      return;
     params.id = idOf(caller, String(params.id)); // Follows A2.
   });
 }
 
-/** The conversation that a request names is in the caller's space, and belongs to the person for whom it acts. */
-export function inSpaceOf<T extends { readonly conversation?: string }>(caller: Caller, body: T): T {
-  return body.conversation === undefined ? body : { ...body, conversation: conversationOf(caller, body.conversation) };
+/**
+ * The conversation that a request names is in the caller's space, and belongs to the person for
+ * whom it acts.
+ */
+export function inSpaceOf<T extends { readonly conversation?: string }>(
+  caller: Caller,
+  body: T,
+): T {
+  return body.conversation === undefined
+    ? body
+    : { ...body, conversation: conversationOf(caller, body.conversation) };
 }
 
 /** The space that a request is about. Only a caller of the whole cluster may choose it. */

@@ -1,4 +1,7 @@
-/** Answers input that is not valid HTTP. Node's parser rejects it before there is a request, so the answer is written directly to the socket. */
+/**
+ * Answers input that is not valid HTTP. Node's parser rejects it before there is a request, so the
+ * answer is written directly to the socket.
+ */
 import type { Socket } from "node:net";
 import { TriadError } from "@triad/protocol";
 import { answerOf } from "./error-answers.ts";
@@ -23,7 +26,11 @@ export function answerClientError(error: NodeJS.ErrnoException, socket: Socket):
   }
   if (error.code === "ERR_HTTP_REQUEST_TIMEOUT" && isUploading(socket)) return;
   const answer = answerOf(new TriadError("TRIAD_BAD_REQUEST", reasonOf(error.code)));
-  const head = { ...answer.headers, "content-length": String(Buffer.byteLength(answer.body)), connection: "close" };
+  const head = {
+    ...answer.headers,
+    "content-length": String(Buffer.byteLength(answer.body)),
+    connection: "close",
+  };
   const lines = Object.entries(head).map(([name, value]) => `${name}: ${value}\r\n`);
   socket.end(`HTTP/1.1 ${answer.status} Bad Request\r\n${lines.join("")}\r\n${answer.body}`);
 }

@@ -1,4 +1,7 @@
-/** The `runtimeContext` of a request in another protocol. It comes in a header, because a page may have written the body. */
+/**
+ * The `runtimeContext` of a request in another protocol. It comes in a header, because a page may
+ * have written the body.
+ */
 import type { IncomingHttpHeaders } from "node:http";
 import { unescape as unescapeUrl } from "node:querystring";
 import { parsedJson, type RuntimeContext, TriadError } from "@triad/protocol";

@@ -1,4 +1,7 @@
-/** Parses durations in URLs: `500ms`, `30s`, `1m`. A number without a unit is refused, because people have read it as seconds and as milliseconds. */
+/**
+ * Parses durations in URLs: `500ms`, `30s`, `1m`. A number without a unit is refused, because
+ * people have read it as seconds and as milliseconds.
+ */
 
 const DURATION = /^(\d{1,9}(?:\.\d{1,3})?)(ms|s|m)$/;
 const UNIT_MS = { ms: 1, s: 1_000, m: 60_000 } as const;

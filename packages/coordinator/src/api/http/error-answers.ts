@@ -1,10 +1,13 @@
 /**
- * Converts anything thrown to the API's one error format: `{error: {code, message, retryable, details?}}` with the status from the table of errors.
- * Only this file sends errors to clients.
+ * Converts anything thrown to the API's one error format:
+ * `{error: {code, message, retryable, details?}}` with the status from the table of errors. Only
+ * this file sends errors to clients.
  *
- * - A stack never leaves the process. Unexpected errors are logged in full and answered as TRIAD_INTERNAL.
- * - Every 429 and every 5xx except 501 has `retryable: true`. A code without an HTTP status (one that ends tasks, not requests) is therefore answered
- *   as TRIAD_INTERNAL too, with the code in `details`.
+ * - A stack never leaves the process. Unexpected errors are logged in full and answered as
+ *   TRIAD_INTERNAL.
+ * - Every 429 and every 5xx except 501 has `retryable: true`. A code without an HTTP status (one
+ *   that ends tasks, not requests) is therefore answered as TRIAD_INTERNAL too, with the code in
+ *   `details`.
  */
 import { ERRORS, nameIn, TriadError } from "@triad/protocol";
 import type { FastifyError, FastifyReply, FastifyRequest } from "fastify";
@@ -31,33 +34,49 @@ function fromFastify(error: FastifyError, bytesMax: number): TriadError | undefi
         "The body is not JSON, or has a forbidden key (`__proto__` or `constructor.prototype`).",
       );
     case "FST_ERR_BAD_URL":
-      return new TriadError("TRIAD_BAD_REQUEST", "The path is not a valid URL: its percent-encoding or UTF-8 is invalid.");
+      return new TriadError(
+        "TRIAD_BAD_REQUEST",
+        "The path is not a valid URL: its percent-encoding or UTF-8 is invalid.",
+      );
     default:
-      if (error.statusCode === undefined || error.statusCode < 400 || error.statusCode >= 500) return undefined;
-      return new TriadError("TRIAD_BAD_REQUEST", "The request is not valid HTTP for this route.", { reason: error.code });
+      if (error.statusCode === undefined || error.statusCode < 400 || error.statusCode >= 500)
+        return undefined;
+      return new TriadError("TRIAD_BAD_REQUEST", "The request is not valid HTTP for this route.", {
+        reason: error.code,
+      });
   }
 }
 
 /** The error to show to the client, or undefined if it is an internal one. */
 function expected(error: unknown, request: FastifyRequest): TriadError | undefined {
   if (error instanceof TriadError) return ERRORS[error.code].status > 0 ? error : undefined;
-  return error instanceof Error ? fromFastify(error as FastifyError, request.routeOptions.bodyLimit) : undefined;
+  return error instanceof Error
+    ? fromFastify(error as FastifyError, request.routeOptions.bodyLimit)
+    : undefined;
 }
 
 function internal(error: unknown): TriadError {
   return error instanceof TriadError
     ? new TriadError("TRIAD_INTERNAL", error.message, { code: error.code })
-    : new TriadError("TRIAD_INTERNAL", "Internal error. See the coordinator's log. The request may be repeated.");
+    : new TriadError(
+        "TRIAD_INTERNAL",
+        "Internal error. See the coordinator's log. The request may be repeated.",
+      );
 }
 
-/** Messages end up in terminals and logs, so they must stay on one line even if they quote user input. */
+/**
+ * Messages end up in terminals and logs, so they must stay on one line even if they quote user
+ * input.
+ */
 function oneLine(text: string): string {
   return text.replaceAll(/[\p{Cc}\u2028\u2029]+/gu, " ");
 }
 
 /** A limit of a space or of a person knows when it ends. */
 function secondsToWait({ code, details }: TriadError): number {
-  const { retryAt = 0 } = (code === "TRIAD_SPACE_LIMIT" || code === "TRIAD_USER_LIMIT" ? (details ?? {}) : {}) as {
+  const { retryAt = 0 } = (
+    code === "TRIAD_SPACE_LIMIT" || code === "TRIAD_USER_LIMIT" ? (details ?? {}) : {}
+  ) as {
     readonly retryAt?: number;
   };
   return Math.max(RETRY_AFTER_SECONDS, Math.ceil((retryAt - Date.now()) / 1_000));
@@ -65,16 +84,25 @@ function secondsToWait({ code, details }: TriadError): number {
 
 export function answerOf(error: TriadError): HttpAnswer {
   const headers: Record<string, string> = { "content-type": "application/json; charset=utf-8" };
-  if (error.status === 429 || error.status === 503) headers["retry-after"] = String(secondsToWait(error));
+  if (error.status === 429 || error.status === 503)
+    headers["retry-after"] = String(secondsToWait(error));
   if (error.status === 415) headers["accept-encoding"] = BODY_ENCODINGS;
   if (error.status === 401) headers["www-authenticate"] = "Bearer";
-  return { status: error.status, headers, body: JSON.stringify({ error: { ...error.toBody(), message: oneLine(error.message) } }) };
+  return {
+    status: error.status,
+    headers,
+    body: JSON.stringify({ error: { ...error.toBody(), message: oneLine(error.message) } }),
+  };
 }
 
 /** What the client is told. Anything unexpected is logged. */
 export function toldOf(error: unknown, request: FastifyRequest): TriadError {
   const shown = expected(error, request);
-  if (shown === undefined) request.log.error({ err: error, method: request.method, url: request.url }, "request failed unexpectedly");
+  if (shown === undefined)
+    request.log.error(
+      { err: error, method: request.method, url: request.url },
+      "request failed unexpectedly",
+    );
   return shown ?? internal(error);
 }
 
@@ -82,24 +110,36 @@ export function toldOf(error: unknown, request: FastifyRequest): TriadError {
 export function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply): void {
   const told = withoutOtherSpace(toldOf(error, request), request);
   const answer = answerOf(told);
-  if (told.code === "TRIAD_BODY_TOO_LARGE" && !request.raw.readableEnded) refuseUpload(request, reply, answer);
+  if (told.code === "TRIAD_BODY_TOO_LARGE" && !request.raw.readableEnded)
+    refuseUpload(request, reply, answer);
   else void reply.code(answer.status).headers(answer.headers).send(answer.body);
 }
 
-/** For a key of acme, `chat@globex` is `chat@globex@acme`. Quoting that would read as if the other space had been searched. */
+/**
+ * For a key of acme, `chat@globex` is `chat@globex@acme`. Quoting that would read as if the other
+ * space had been searched.
+ */
 function withoutOtherSpace(error: TriadError, { params }: FastifyRequest): TriadError {
-  const id = typeof params === "object" && params !== null && "id" in params ? String(params.id) : "";
-  return error.code.endsWith("_NOT_FOUND") && nameIn(id).includes("@") ? new TriadError(error.code) : error;
+  const id =
+    typeof params === "object" && params !== null && "id" in params ? String(params.id) : "";
+  return error.code.endsWith("_NOT_FOUND") && nameIn(id).includes("@")
+    ? new TriadError(error.code)
+    : error;
 }
 
 /**
- * Answers while the client is still uploading. Closing immediately would reset the connection, and the client might see the reset before the answer.
- * So the rest of the upload is read and dropped, up to a limit of time and bytes, and then the connection is closed.
+ * Answers while the client is still uploading. Closing immediately would reset the connection, and
+ * the client might see the reset before the answer. So the rest of the upload is read and dropped,
+ * up to a limit of time and bytes, and then the connection is closed.
  */
 function refuseUpload(request: FastifyRequest, reply: FastifyReply, answer: HttpAnswer): void {
   reply.hijack();
   const length = Buffer.byteLength(answer.body);
-  reply.raw.writeHead(answer.status, { ...answer.headers, "content-length": length, connection: "close" });
+  reply.raw.writeHead(answer.status, {
+    ...answer.headers,
+    "content-length": length,
+    connection: "close",
+  });
   reply.raw.write(answer.body);
   const upload = request.raw;
   let dropped = 0;

@@ -33,7 +33,11 @@ const EVERYWHERE: readonly ErrorCode[] = [
   "TRIAD_NOT_READY",
 ];
 /** Errors that every route with a body may answer. */
-export const BODY_ERRORS: readonly ErrorCode[] = ["TRIAD_MALFORMED_JSON", "TRIAD_UNSUPPORTED_MEDIA_TYPE", "TRIAD_BODY_TOO_LARGE"];
+export const BODY_ERRORS: readonly ErrorCode[] = [
+  "TRIAD_MALFORMED_JSON",
+  "TRIAD_UNSUPPORTED_MEDIA_TYPE",
+  "TRIAD_BODY_TOO_LARGE",
+];
 
 export function jsonAnswer(description: string, schema: z.ZodType): DocumentedAnswer {
   return { description, content: { "application/json": { schema } } };
@@ -50,5 +54,10 @@ export function errorAnswers(...codes: readonly ErrorCode[]): Record<number, Doc
     const status = ERRORS[code].status;
     byStatus.set(status, (byStatus.get(status) ?? new Set()).add(code));
   }
-  return Object.fromEntries([...byStatus].map(([status, found]) => [status, jsonAnswer([...found].join(" · "), errorSchema)]));
+  return Object.fromEntries(
+    [...byStatus].map(([status, found]) => [
+      status,
+      jsonAnswer([...found].join(" · "), errorSchema),
+    ]),
+  );
 }

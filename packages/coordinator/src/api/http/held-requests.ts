@@ -1,13 +1,17 @@
 /**
- * Manages requests that stay open: `?wait` and event streams. Limits their number, and ends each one when its client disconnects, the server closes, or its
- * sender may not see the answer any more.
+ * Manages requests that stay open: `?wait` and event streams. Limits their number, and ends each
+ * one when its client disconnects, the server closes, or its sender may not see the answer any
+ * more.
  */
 import type { ServerResponse } from "node:http";
 import { TriadError } from "@triad/protocol";
 import { SharedPlaces } from "./shared-places.ts";
 
 export interface HeldRequest {
-  /** Aborted when the client disconnects or the server closes. If the sender may not see the answer any more, its reason is a TriadError. */
+  /**
+   * Aborted when the client disconnects or the server closes. If the sender may not see the answer
+   * any more, its reason is a TriadError.
+   */
   readonly signal: AbortSignal;
   /** Frees the place. Must be called once, however the request ends. */
   release(): void;
@@ -15,7 +19,10 @@ export interface HeldRequest {
 
 export class HeldRequests {
   readonly #held = new Set<AbortController>();
-  readonly #senders = new WeakMap<ServerResponse, { readonly space: string; readonly check: () => Promise<void> }>();
+  readonly #senders = new WeakMap<
+    ServerResponse,
+    { readonly space: string; readonly check: () => Promise<void> }
+  >();
   readonly #places: SharedPlaces;
   readonly #recheckMs: number;
   #closing = false;
@@ -25,7 +32,10 @@ export class HeldRequests {
     this.#recheckMs = recheckMs;
   }
 
-  /** @param check rejects if the sender may not send this request. It is repeated if the request is held. */
+  /**
+   * @param check rejects if the sender may not send this request. It is repeated if the request is
+   *   held.
+   */
   checked(response: ServerResponse, space: string, check: () => Promise<void>): void {
     this.#senders.set(response, { space, check });
   }
@@ -43,7 +53,10 @@ export class HeldRequests {
     const { space = "", check } = this.#senders.get(response) ?? {};
     const free = this.#places.take(space);
     if (free === undefined)
-      throw new TriadError("TRIAD_OVERLOADED", "Too many requests are open at this coordinator. Repeat this one later.");
+      throw new TriadError(
+        "TRIAD_OVERLOADED",
+        "Too many requests are open at this coordinator. Repeat this one later.",
+      );
     const controller = new AbortController();
     const abort = (): void => controller.abort();
     // "close" is also emitted after a normal end, but release() has removed the listener by then.
@@ -72,4 +85,5 @@ export class HeldRequests {
 }
 
 /** Other errors say only that the sender can't be checked now. */
-const isRefusal = (error: unknown): boolean => error instanceof TriadError && (error.status === 401 || error.status === 403);
+const isRefusal = (error: unknown): boolean =>
+  error instanceof TriadError && (error.status === 401 || error.status === 403);

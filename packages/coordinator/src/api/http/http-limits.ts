@@ -1,29 +1,59 @@
-/** Limits that only the HTTP server uses, each with its reason. Shared limits are in the protocol package. */
+/**
+ * Limits that only the HTTP server uses, each with its reason. Shared limits are in the protocol
+ * package.
+ */
 
 /**
- * Size of a request body before parsing. JSON may need six bytes for one (`\u0001`), so a valid input of 128 KiB can take 768 KiB on the wire. The
- * exact limit is checked after parsing.
+ * Size of a request body before parsing. JSON may need six bytes for one (`\u0001`), so a valid
+ * input of 128 KiB can take 768 KiB on the wire. The exact limit is checked after parsing.
  */
 export const BODY_BYTES_MAX: number = 1024 * 1024;
-/** A request must arrive within this time. Fastify's default would let a client send a few bytes at a time forever. */
+/**
+ * A request must arrive within this time. Fastify's default would let a client send a few bytes at
+ * a time forever.
+ */
 export const REQUEST_TIMEOUT_MS = 30_000;
-/** Longer than load balancers keep a connection for the next request. Google's keep it for 600 s, and would answer 502 if it was just closed here. */
+/**
+ * Longer than load balancers keep a connection for the next request. Google's keep it for 600 s,
+ * and would answer 502 if it was just closed here.
+ */
 export const IDLE_CONNECTION_MS = 620_000;
-/** After a 413 the connection stays open for this long, so that the client sees the answer and not a reset. */
+/**
+ * After a 413 the connection stays open for this long, so that the client sees the answer and not a
+ * reset.
+ */
 export const LINGER_MS = 2_000;
-/** Most upload bytes read and dropped in that time. Dropped chunks still use memory until they are garbage-collected. */
+/**
+ * Most upload bytes read and dropped in that time. Dropped chunks still use memory until they are
+ * garbage-collected.
+ */
 export const LINGER_BYTES_MAX: number = 4 * 1024 * 1024;
-/** Path segments up to this length reach the route and are checked as ids there. Node limits the whole request line to 16 KiB. */
+/**
+ * Path segments up to this length reach the route and are checked as ids there. Node limits the
+ * whole request line to 16 KiB.
+ */
 export const PARAM_LENGTH_MAX: number = 16 * 1024;
-/** Held requests (`?wait`) and open event streams per coordinator. Each costs a socket and a listener. */
+/**
+ * Held requests (`?wait`) and open event streams per coordinator. Each costs a socket and a
+ * listener.
+ */
 export const HELD_REQUESTS_MAX = 8_192;
-/** Connections that the system keeps until they are accepted. With Node's 511, it resets some of a burst. Linux cuts this to `net.core.somaxconn`. */
+/**
+ * Connections that the system keeps until they are accepted. With Node's 511, it resets some of a
+ * burst. Linux cuts this to `net.core.somaxconn`.
+ */
 export const BACKLOG = 16_384;
 /** A held request ends this long after its key was revoked, or its session has ended. */
 export const RECHECK_MS = 10_000;
-/** A comment is sent on an event stream after this much silence, because proxies close connections that are silent for longer. */
+/**
+ * A comment is sent on an event stream after this much silence, because proxies close connections
+ * that are silent for longer.
+ */
 export const KEEP_ALIVE_MS = 15_000;
-/** If a reader reads nothing for this long, its stream is closed. It can reconnect with Last-Event-ID and misses no committed event. */
+/**
+ * If a reader reads nothing for this long, its stream is closed. It can reconnect with
+ * Last-Event-ID and misses no committed event.
+ */
 export const STALLED_READER_MS = 30_000;
 /** The value of `Retry-After`, in seconds. Overload and elections pass quickly. */
 export const RETRY_AFTER_SECONDS = 1;

@@ -1,6 +1,7 @@
 /**
- * Parses JSON bodies, the only accepted content type. Refusing `text/plain` and forms also keeps other web pages out: browsers send those to other
- * origins without a preflight request, but never `application/json`.
+ * Parses JSON bodies, the only accepted content type. Refusing `text/plain` and forms also keeps
+ * other web pages out: browsers send those to other origins without a preflight request, but never
+ * `application/json`.
  */
 import { longNumberIn, longNumberProblem, TriadError } from "@triad/protocol/words";
 import type { FastifyInstance } from "fastify";
@@ -20,19 +21,25 @@ function changedNumber(text: string): TriadError | undefined {
 export function acceptJsonOnly(server: FastifyInstance): void {
   const parse = server.getDefaultJsonParser("error", "error");
   server.removeAllContentTypeParsers();
-  server.addContentTypeParser("application/json", { parseAs: "buffer" }, (request, sent: Buffer, done) => {
-    // Some clients set the content type on every request, even without a body.
-    if (sent.length === 0) return done(null, undefined);
-    const { "content-encoding": encoding, "content-type": type } = request.headers;
-    return unpacked(sent, encoding, request.routeOptions.bodyLimit, (refusal, bytes) => {
-      if (refusal !== null) return done(refusal);
-      let text: string;
-      try {
-        text = textOf(bytes, type);
-      } catch (error) {
-        return done(error as TriadError);
-      }
-      return parse(request, text, (error: Error | null, body?: unknown) => done(error ?? changedNumber(text) ?? null, body));
-    });
-  });
+  server.addContentTypeParser(
+    "application/json",
+    { parseAs: "buffer" },
+    (request, sent: Buffer, done) => {
+      // Some clients set the content type on every request, even without a body.
+      if (sent.length === 0) return done(null, undefined);
+      const { "content-encoding": encoding, "content-type": type } = request.headers;
+      return unpacked(sent, encoding, request.routeOptions.bodyLimit, (refusal, bytes) => {
+        if (refusal !== null) return done(refusal);
+        let text: string;
+        try {
+          text = textOf(bytes, type);
+        } catch (error) {
+          return done(error as TriadError);
+        }
+        return parse(request, text, (error: Error | null, body?: unknown) =>
+          done(error ?? changedNumber(text) ?? null, body),
+        );
+      });
+    },
+  );
 }

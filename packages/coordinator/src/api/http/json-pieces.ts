@@ -1,6 +1,7 @@
 /**
- * Produces JSON in pieces. A text of megabytes is escaped slice by slice, so that no answer blocks the process for longer than one piece takes.
- * Joined together, the pieces equal the output of JSON.stringify.
+ * Produces JSON in pieces. A text of megabytes is escaped slice by slice, so that no answer blocks
+ * the process for longer than one piece takes. Joined together, the pieces equal the output of
+ * JSON.stringify.
  */
 
 /** UTF-16 units escaped at once. This takes well below a millisecond. */
@@ -16,7 +17,8 @@ export function isLarge(value: unknown): boolean {
   const look = (item: unknown): void => {
     if (left < 0) return;
     if (typeof item === "string") left -= item.length;
-    else if (typeof item === "object" && item !== null) for (const inner of Object.values(item)) look(inner);
+    else if (typeof item === "object" && item !== null)
+      for (const inner of Object.values(item)) look(inner);
   };
   look(value);
   return left < 0;

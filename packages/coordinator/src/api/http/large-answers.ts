@@ -1,6 +1,7 @@
 /**
- * Sends answers, large ones in pieces. Between two pieces the event loop runs, so that Raft is not delayed, and the next piece is made only when the
- * reader has taken the previous one. Each large answer keeps its texts in memory until it is sent, so their number and duration are limited.
+ * Sends answers, large ones in pieces. Between two pieces the event loop runs, so that Raft is not
+ * delayed, and the next piece is made only when the reader has taken the previous one. Each large
+ * answer keeps its texts in memory until it is sent, so their number and duration are limited.
  */
 import { Readable } from "node:stream";
 import { setImmediate as nextIteration } from "node:timers/promises";
@@ -11,7 +12,10 @@ import { SharedPlaces } from "./shared-places.ts";
 
 /** Large answers sent at the same time. Each holds up to VIEW_BODIES_BYTES_MAX of text. */
 const LARGE_ANSWERS_MAX = 8;
-/** The connection is closed if the reader has not taken the whole answer by then, because others wait for its place. */
+/**
+ * The connection is closed if the reader has not taken the whole answer by then, because others
+ * wait for its place.
+ */
 const LARGE_ANSWER_MS = 120_000;
 
 export class LargeAnswers {
@@ -22,7 +26,10 @@ export class LargeAnswers {
     if (!isLarge(view)) return reply.send(view);
     const free = this.places.take(reply.request.caller?.space ?? "");
     if (free === undefined)
-      throw new TriadError("TRIAD_OVERLOADED", "This coordinator is sending too many large answers. Repeat the request later.");
+      throw new TriadError(
+        "TRIAD_OVERLOADED",
+        "This coordinator is sending too many large answers. Repeat the request later.",
+      );
     const pieces = Readable.from(paced(view), { objectMode: false });
     const late = setTimeout(() => reply.raw.destroy(), LARGE_ANSWER_MS);
     pieces.once("close", () => {

@@ -1,20 +1,37 @@
-/** The headers that name a person and a chat. A header has only ASCII, so other characters are percent-encoded. An empty one names nothing. */
+/**
+ * The headers that name a person and a chat. A header has only ASCII, so other characters are
+ * percent-encoded. An empty one names nothing.
+ */
 import type { IncomingHttpHeaders } from "node:http";
 import { limits, TriadError } from "@triad/protocol";
 
 export const USER_HEADER = "triad-user";
 
 /** @throws TriadError TRIAD_BAD_REQUEST */
-export function headerName(headers: IncomingHttpHeaders, header: string, lengthMax: number): string | undefined {
+export function headerName(
+  headers: IncomingHttpHeaders,
+  header: string,
+  lengthMax: number,
+): string | undefined {
   let name: string;
   try {
     name = decodeURIComponent(String(headers[header] ?? ""));
   } catch (cause) {
-    throw new TriadError("TRIAD_BAD_REQUEST", `The header ${header} must be percent-encoded. Write % as %25.`, undefined, { cause });
+    throw new TriadError(
+      "TRIAD_BAD_REQUEST",
+      `The header ${header} must be percent-encoded. Write % as %25.`,
+      undefined,
+      { cause },
+    );
   }
-  if (name.length > lengthMax) throw new TriadError("TRIAD_BAD_REQUEST", `The header ${header} may have at most ${lengthMax} characters.`);
+  if (name.length > lengthMax)
+    throw new TriadError(
+      "TRIAD_BAD_REQUEST",
+      `The header ${header} may have at most ${lengthMax} characters.`,
+    );
   return name === "" ? undefined : name;
 }
 
 export const userIn = (headers: IncomingHttpHeaders): string | undefined =>
-  headerName(headers, USER_HEADER, limits.NAME_LENGTH_MAX) ?? headerName(headers, "x-openwebui-user-id", limits.NAME_LENGTH_MAX);
+  headerName(headers, USER_HEADER, limits.NAME_LENGTH_MAX) ??
+  headerName(headers, "x-openwebui-user-id", limits.NAME_LENGTH_MAX);

@@ -1,11 +1,15 @@
 /**
- * Protects the API from other web pages in a browser. Without a token (loopback only), the only proof of a request is that it comes from this
- * machine, and so do requests of every web page open on it.
+ * Protects the API from other web pages in a browser. Without a token (loopback only), the only
+ * proof of a request is that it comes from this machine, and so do requests of every web page open
+ * on it.
  *
- * O1: A request that changes something is refused if it names another page as its origin, even with a valid token.
- * O2: Without a token, the Host header must be a name of this machine. This stops DNS rebinding, where a page points its own domain at 127.0.0.1:
- * Origin and Host are then equal, and only the name reveals it.
- * O3: MCP demands this of pages even with a token, because proxies of its clients add the token to whatever they get.
+ * O1: A request that changes something is refused if it names another page as its origin, even with
+ * a valid token.
+ * O2: Without a token, the Host header must be a name of this machine. This stops DNS rebinding,
+ * where a page points its own domain at 127.0.0.1: Origin and Host are then equal, and only the
+ * name reveals it.
+ * O3: MCP demands this of pages even with a token, because proxies of its clients add the token to
+ * whatever they get.
  *
  * Origins that the operator names, for example for a proxy, are treated like the coordinator's own.
  */
@@ -15,7 +19,8 @@ import { quoted } from "./problems.ts";
 /** These methods change nothing, and a page from elsewhere can't read the answer. */
 const SAFE: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
 const LOOPBACK = /^(?:localhost|127(?:\.\d{1,3}){3}|\[::1\])$/;
-export const ADVICE = "If this is intended, add its origin to TRIAD_HTTP_ORIGINS, or to `origins` of `startTriad`.";
+export const ADVICE =
+  "If this is intended, add its origin to TRIAD_HTTP_ORIGINS, or to `origins` of `startTriad`.";
 
 export interface Caller {
   readonly method: string;
@@ -28,30 +33,48 @@ export interface OriginRules {
   /** Whether every request needs a token. O2 applies only if not. */
   readonly secured: boolean;
   /**
-   * `https://triad.example.com`, …: pages that may send requests, and host names under which they may do so. Must return the same array while nothing
-   * changes.
+   * `https://triad.example.com`, …: pages that may send requests, and host names under which they
+   * may do so. Must return the same array while nothing changes.
    */
   readonly trusted: () => readonly string[];
 }
 
 /** Returns a check that throws TRIAD_ORIGIN_REFUSED. */
 export function originCheck({ secured, trusted }: OriginRules): (caller: Caller) => void {
-  let known: { readonly list: readonly string[]; readonly origins: ReadonlySet<string>; readonly hosts: ReadonlySet<string> } | undefined;
+  let known:
+    | {
+        readonly list: readonly string[];
+        readonly origins: ReadonlySet<string>;
+        readonly hosts: ReadonlySet<string>;
+      }
+    | undefined;
   const now = (): NonNullable<typeof known> => {
     const list = trusted();
     if (known?.list === list) return known;
     const urls = list.map((origin) => new URL(origin));
-    known = { list, origins: new Set(urls.map(({ origin }) => origin)), hosts: new Set(urls.map(({ host }) => host)) };
+    known = {
+      list,
+      origins: new Set(urls.map(({ origin }) => origin)),
+      hosts: new Set(urls.map(({ host }) => host)),
+    };
     return known;
   };
   return ({ method, host, origin, isMcp = false }) => {
     const { origins, hosts } = now();
-    const checksHost = !secured || (isMcp && origin !== undefined && !origins.has(origin)); // Follows O3.
+    // Follows O3.
+    const checksHost = !secured || (isMcp && origin !== undefined && !origins.has(origin));
     if (checksHost && host !== undefined && !isLocal(host) && !hosts.has(host.toLowerCase())) {
-      throw new TriadError("TRIAD_ORIGIN_REFUSED", `The Host header names ${quoted(host)}, which is not this machine. ${ADVICE}`); // Follows O2.
+      throw new TriadError(
+        "TRIAD_ORIGIN_REFUSED",
+        `The Host header names ${quoted(host)}, which is not this machine. ${ADVICE}`,
+      ); // Follows O2.
     }
-    if (SAFE.has(method) || origin === undefined || origins.has(origin) || isOwn(origin, host)) return; // Follows O1.
-    throw new TriadError("TRIAD_ORIGIN_REFUSED", `A page from ${quoted(origin)} must not change anything here. ${ADVICE}`);
+    if (SAFE.has(method) || origin === undefined || origins.has(origin) || isOwn(origin, host))
+      return; // Follows O1.
+    throw new TriadError(
+      "TRIAD_ORIGIN_REFUSED",
+      `A page from ${quoted(origin)} must not change anything here. ${ADVICE}`,
+    );
   };
 }
 
@@ -62,8 +85,8 @@ function isLocal(host: string): boolean {
 }
 
 /**
- * Whether the page has the same host and port as the request, by the page's own scheme, because a proxy may add TLS. The origin `null` of a sandboxed
- * page never matches.
+ * Whether the page has the same host and port as the request, by the page's own scheme, because a
+ * proxy may add TLS. The origin `null` of a sandboxed page never matches.
  */
 function isOwn(origin: string, host: string | undefined): boolean {
   if (host === undefined || !URL.canParse(origin)) return false;

@@ -1,4 +1,7 @@
-/** Converts validation errors of zod to messages for users. Every problem is named with its place, both in one line of text and as data. */
+/**
+ * Converts validation errors of zod to messages for users. Every problem is named with its place,
+ * both in one line of text and as data.
+ */
 import { TriadError } from "@triad/protocol";
 import { z } from "zod";
 import { PROBLEMS_MAX, QUOTED_LENGTH_MAX } from "./http-limits.ts";
@@ -9,7 +12,10 @@ export interface Problem {
   readonly message: string;
 }
 
-/** The fields of an issue that are needed here. Both zod's issues and fastify's wrapped form have them. */
+/**
+ * The fields of an issue that are needed here. Both zod's issues and fastify's wrapped form have
+ * them.
+ */
 export interface Issue {
   readonly path: readonly PropertyKey[];
   readonly code: string;
@@ -32,10 +38,18 @@ function shortPath(path: readonly PropertyKey[]): string {
 
 function problemsOfIssue(issue: Issue): readonly Problem[] {
   if (issue.code === "unrecognized_keys" && issue.keys) {
-    return issue.keys.slice(0, PROBLEMS_MAX).map((key) => ({ path: shortPath([...issue.path, key]), message: "unknown field" }));
+    return issue.keys
+      .slice(0, PROBLEMS_MAX)
+      .map((key) => ({ path: shortPath([...issue.path, key]), message: "unknown field" }));
   }
-  if (issue.code === "invalid_key") return [{ path: shortPath(issue.path), message: issue.issues?.[0]?.message ?? issue.message }];
-  return [{ path: shortPath(issue.path), message: issue.code === "invalid_type" ? wrongType(issue.message) : issue.message }];
+  if (issue.code === "invalid_key")
+    return [{ path: shortPath(issue.path), message: issue.issues?.[0]?.message ?? issue.message }];
+  return [
+    {
+      path: shortPath(issue.path),
+      message: issue.code === "invalid_type" ? wrongType(issue.message) : issue.message,
+    },
+  ];
 }
 
 const EXPECTED = /^Invalid input: expected (\w+), received (\w+)$/;
@@ -61,12 +75,20 @@ function lineOf({ path, message }: Problem, where: string): string {
 
 /** Lists the known fields if the request has an unknown one. */
 function knownFields(schema: z.ZodType | undefined, issues: readonly Issue[]): readonly string[] {
-  const isAsked = issues.some(({ code, path }) => code === "unrecognized_keys" && path.length === 0);
-  return isAsked && schema instanceof z.ZodObject ? [`known fields are ${Object.keys(schema.shape).join(", ")}`] : [];
+  const isAsked = issues.some(
+    ({ code, path }) => code === "unrecognized_keys" && path.length === 0,
+  );
+  return isAsked && schema instanceof z.ZodObject
+    ? [`known fields are ${Object.keys(schema.shape).join(", ")}`]
+    : [];
 }
 
 /** A 400 that names each problem. `where` is the part of the request: body, query, headers. */
-export function badRequest(where: string, issues: readonly Issue[], schema?: z.ZodType): TriadError {
+export function badRequest(
+  where: string,
+  issues: readonly Issue[],
+  schema?: z.ZodType,
+): TriadError {
   const problems = issues.slice(0, PROBLEMS_MAX).flatMap(problemsOfIssue).slice(0, PROBLEMS_MAX);
   const lines = problems.map((problem) => lineOf(problem, where));
   return new TriadError(

@@ -1,8 +1,9 @@
 /**
- * Describes in JSON Schema the rules that functions check at run time. /openapi.json contains them, so that generated clients and forms can follow
- * them. request-rules.test.ts compares both.
+ * Describes in JSON Schema the rules that functions check at run time. /openapi.json contains them,
+ * so that generated clients and forms can follow them. request-rules.test.ts compares both.
  *
- * A rule here may allow more than its function, never less. Otherwise a generated client could not send a valid request.
+ * A rule here may allow more than its function, never less. Otherwise a generated client could not
+ * send a valid request.
  */
 import { aggregateNames, limits } from "@triad/protocol";
 
@@ -15,14 +16,20 @@ function idRule(plain: string): Rule {
   const address = "[A-Za-z0-9][A-Za-z0-9._:~+\\-]*(?:@[A-Za-z0-9][A-Za-z0-9._:~\\-]*)+";
   const name = `(?:${plain}|${address})`;
   const short = `.{1,${limits.ID_LENGTH_MAX}}`;
-  return { pattern: `^(?:(?=${short}${space}$)${name}${space}|(?!.*${space}$)(?=${short}$)${name})$` };
+  return {
+    pattern: `^(?:(?=${short}${space}$)${name}${space}|(?!.*${space}$)(?=${short}$)${name})$`,
+  };
 }
 
 /** isId */
 export const ID_RULE: Rule = idRule(`[A-Za-z0-9][A-Za-z0-9._:~\\-]{0,${limits.ID_LENGTH_MAX - 1}}`);
-export const SCHEDULE_ID_RULE: Rule = idRule(`[A-Za-z0-9][A-Za-z0-9_\\-]{0,${limits.SCHEDULE_ID_LENGTH_MAX - 1}}`);
+export const SCHEDULE_ID_RULE: Rule = idRule(
+  `[A-Za-z0-9][A-Za-z0-9_\\-]{0,${limits.SCHEDULE_ID_LENGTH_MAX - 1}}`,
+);
 /** isToken with its own maximum length. */
-export const tokenRule = (lengthMax: number): Rule => ({ pattern: `^[A-Za-z0-9][A-Za-z0-9_\\-]{0,${lengthMax - 1}}$` });
+export const tokenRule = (lengthMax: number): Rule => ({
+  pattern: `^[A-Za-z0-9][A-Za-z0-9_\\-]{0,${lengthMax - 1}}$`,
+});
 /** isFactName */
 export const nameRule = (lengthMax: number): Rule => ({
   pattern: `^(?!(?:__proto__|constructor|prototype)$)[\\s\\S]{1,${lengthMax}}$`,
@@ -47,7 +54,10 @@ export const ENSEMBLE_RULE: Rule = {
 
 /** `to` names one agent, but an ensemble has several. */
 export const ONE_AGENT_RULE: Rule = {
-  not: { properties: { strategy: { properties: { kind: { const: "ensemble" } } } }, required: ["to", "strategy"] },
+  not: {
+    properties: { strategy: { properties: { kind: { const: "ensemble" } } } },
+    required: ["to", "strategy"],
+  },
 };
 /** A task with `startAt` can only queue. */
 export const SUBMIT_RULE: Rule = {
@@ -65,7 +75,14 @@ export const START_RULE: Rule = {
 /** slotProblem: five fields, or a name. */
 export const CRON_RULE: Rule = { pattern: "^\\s*(?:@[A-Za-z]+|\\S+(?:\\s+\\S+){4})\\s*$" };
 /** parseDurationMs */
-export const WAIT_RULE: Rule = { pattern: "^(?:0|\\d{1,9}(?:\\.\\d{1,3})?(?:ms|s|m))$", examples: ["30s"] };
+export const WAIT_RULE: Rule = {
+  pattern: "^(?:0|\\d{1,9}(?:\\.\\d{1,3})?(?:ms|s|m))$",
+  examples: ["30s"],
+};
 
-export const atLeastOne = (...fields: readonly string[]): Rule => ({ anyOf: fields.map((field) => ({ required: [field] })) });
-export const exactlyOne = (...fields: readonly string[]): Rule => ({ oneOf: fields.map((field) => ({ required: [field] })) });
+export const atLeastOne = (...fields: readonly string[]): Rule => ({
+  anyOf: fields.map((field) => ({ required: [field] })),
+});
+export const exactlyOne = (...fields: readonly string[]): Rule => ({
+  oneOf: fields.map((field) => ({ required: [field] })),
+});

@@ -9,7 +9,10 @@ export class RouteTable {
   readonly #entries = new Map<string, Entry>();
 
   add(pattern: string, methods: readonly string[]): void {
-    const entry = this.#entries.get(pattern) ?? { segments: pattern.split("/"), methods: new Set() };
+    const entry = this.#entries.get(pattern) ?? {
+      segments: pattern.split("/"),
+      methods: new Set(),
+    };
     for (const method of methods) entry.methods.add(method);
     this.#entries.set(pattern, entry);
   }
@@ -26,5 +29,8 @@ export class RouteTable {
 }
 
 function matches(pattern: readonly string[], path: readonly string[]): boolean {
-  return pattern.length === path.length && pattern.every((part, i) => (part.startsWith(":") ? path[i] !== "" : part === path[i]));
+  return (
+    pattern.length === path.length &&
+    pattern.every((part, i) => (part.startsWith(":") ? path[i] !== "" : part === path[i]))
+  );
 }

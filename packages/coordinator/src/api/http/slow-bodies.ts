@@ -1,4 +1,7 @@
-/** Lets an upload take longer than other requests, as long as its bytes keep coming. Node has one time limit for all routes. */
+/**
+ * Lets an upload take longer than other requests, as long as its bytes keep coming. Node has one
+ * time limit for all routes.
+ */
 import type { IncomingMessage } from "node:http";
 import { REQUEST_TIMEOUT_MS } from "./http-limits.ts";
 

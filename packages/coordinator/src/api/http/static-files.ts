@@ -2,7 +2,8 @@
  * Reads a folder of built files into memory and serves them in an encoding that the client accepts.
  *
  * - Only names directly in the folder are served, so no path leads out of it.
- * - A file is served uncompressed, or as `.br` or `.gz` if such a file lies next to it. The ETag identifies the content, not the encoding.
+ * - A file is served uncompressed, or as `.br` or `.gz` if such a file lies next to it. The ETag
+ *   identifies the content, not the encoding.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
@@ -20,7 +21,10 @@ const ENCODINGS = [
   { name: "br", suffix: ".br" },
   { name: "gzip", suffix: ".gz" },
 ] as const;
-/** Limit for the whole folder. A built page is far smaller, so a larger folder is probably the wrong one. */
+/**
+ * Limit for the whole folder. A built page is far smaller, so a larger folder is probably the wrong
+ * one.
+ */
 const FOLDER_BYTES_MAX: number = 8 * 1024 * 1024;
 /** Limit for a file that is read for each request. */
 const FILE_BYTES_MAX: number = 2 * 1024 * 1024;
@@ -46,16 +50,24 @@ export class StaticFiles {
     for (const entry of existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : []) {
       const file = entry.isFile() ? fileOf(folder, entry.name) : undefined;
       if (file === undefined) continue;
-      bytes += file.plain.length + (file.encoded.br?.length ?? 0) + (file.encoded.gzip?.length ?? 0);
-      if (bytes > FOLDER_BYTES_MAX) throw new Error(`${folder} has more than ${FOLDER_BYTES_MAX} bytes, so it is not the built page`);
+      bytes +=
+        file.plain.length + (file.encoded.br?.length ?? 0) + (file.encoded.gzip?.length ?? 0);
+      if (bytes > FOLDER_BYTES_MAX)
+        throw new Error(
+          `${folder} has more than ${FOLDER_BYTES_MAX} bytes, so it is not the built page`,
+        );
       files.set(entry.name, file);
     }
     return new StaticFiles(files);
   }
 
-  /** Reads one file of a folder whose content changes. Empty if the file does not exist, is too large, or `name` is a path. */
+  /**
+   * Reads one file of a folder whose content changes. Empty if the file does not exist, is too
+   * large, or `name` is a path.
+   */
   static readOne(folder: string, name: string): StaticFiles {
-    const stat = basename(name) === name ? statSync(join(folder, name), { throwIfNoEntry: false }) : undefined;
+    const stat =
+      basename(name) === name ? statSync(join(folder, name), { throwIfNoEntry: false }) : undefined;
     const file = stat?.isFile() && stat.size <= FILE_BYTES_MAX ? fileOf(folder, name) : undefined;
     return new StaticFiles(new Map(file === undefined ? [] : [[name, file]]));
   }
@@ -74,7 +86,9 @@ export class StaticFiles {
       return true;
     }
     const accepted = String(request.headers["accept-encoding"] ?? "");
-    const encoding = ENCODINGS.find(({ name: encoding }) => file.encoded[encoding] !== undefined && takes(accepted, encoding))?.name;
+    const encoding = ENCODINGS.find(
+      ({ name: encoding }) => file.encoded[encoding] !== undefined && takes(accepted, encoding),
+    )?.name;
     if (encoding !== undefined) reply.header("content-encoding", encoding);
     void reply.send((encoding && file.encoded[encoding]) ?? file.plain);
     return true;
@@ -90,7 +104,12 @@ function fileOf(folder: string, name: string): StaticFile | undefined {
     const beside = join(folder, name + suffix);
     if (existsSync(beside)) encoded[encoding] = readFileSync(beside);
   }
-  return { type, tag: `"${createHash("sha256").update(plain).digest("base64url").slice(0, 22)}"`, plain, encoded };
+  return {
+    type,
+    tag: `"${createHash("sha256").update(plain).digest("base64url").slice(0, 22)}"`,
+    plain,
+    encoded,
+  };
 }
 
 function asksFor(ifNoneMatch: string | undefined, tag: string): boolean {

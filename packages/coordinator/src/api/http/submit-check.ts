@@ -1,6 +1,7 @@
 /**
- * Checks the body of POST /v1/tasks without looking at the cluster. Exported separately, so that a client that submits a whole file can find every
- * bad line before submitting anything, with the same schema as the route.
+ * Checks the body of POST /v1/tasks without looking at the cluster. Exported separately, so that a
+ * client that submits a whole file can find every bad line before submitting anything, with the
+ * same schema as the route.
  */
 import { limits, TriadError } from "@triad/protocol";
 import type { SubmitRequest } from "../requests/api.ts";
@@ -9,21 +10,31 @@ import { submitFields } from "./shapes/requests.ts";
 
 /** The limit applies to what the log will contain, in UTF-8, however the body encoded it. */
 export function checkSubmitSize(body: SubmitRequest): void {
-  const observed = (body.observations ?? []).reduce((sum, { text }) => sum + Buffer.byteLength(text), 0);
-  const bytes = Buffer.byteLength(body.input) + Buffer.byteLength(JSON.stringify(body.facts ?? {})) + observed;
+  const observed = (body.observations ?? []).reduce(
+    (sum, { text }) => sum + Buffer.byteLength(text),
+    0,
+  );
+  const bytes =
+    Buffer.byteLength(body.input) + Buffer.byteLength(JSON.stringify(body.facts ?? {})) + observed;
   if (bytes <= limits.INLINE_BODY_BYTES_MAX) return;
   const message = `Input, facts and observations have ${bytes} bytes; at most ${limits.INLINE_BODY_BYTES_MAX} are allowed.`;
-  throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax: limits.INLINE_BODY_BYTES_MAX });
+  throw new TriadError("TRIAD_BODY_TOO_LARGE", message, {
+    bytes,
+    bytesMax: limits.INLINE_BODY_BYTES_MAX,
+  });
 }
 
 /** Returns the error that the body would cause, or undefined if it is valid. */
 export function submitRefusal(body: unknown): TriadError | undefined {
   // The schema omits this one name, while the route's parser refuses it.
   if (Object.hasOwn((body as Partial<SubmitRequest> | null)?.facts ?? {}, "__proto__")) {
-    return badRequest("body", [{ path: ["facts"], code: "custom", message: '"__proto__" is not a valid fact name' }]);
+    return badRequest("body", [
+      { path: ["facts"], code: "custom", message: '"__proto__" is not a valid fact name' },
+    ]);
   }
   const parsed = submitFields.safeParse(body);
-  if (!parsed.success) return badRequest("body", parsed.error.issues as readonly Issue[], submitFields);
+  if (!parsed.success)
+    return badRequest("body", parsed.error.issues as readonly Issue[], submitFields);
   try {
     checkSubmitSize(parsed.data);
     return undefined;

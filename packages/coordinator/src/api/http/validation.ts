@@ -9,7 +9,11 @@ const PARTS: Readonly<Record<string, string>> = { querystring: "query" };
 /** Finds query parameters given more than once, because it is unclear which value counts. */
 function givenTwice(query: Readonly<Record<string, unknown>>): readonly Issue[] {
   const names = Object.keys(query).filter((name) => Array.isArray(query[name]));
-  return names.map((name) => ({ path: [name], code: "custom", message: "is given more than once" }));
+  return names.map((name) => ({
+    path: [name],
+    code: "custom",
+    message: "is given more than once",
+  }));
 }
 
 /** Throws an error that names every problem. */
@@ -19,12 +23,15 @@ export const validatorCompiler: FastifySchemaCompiler<z.ZodType> = ({ schema, ht
     const twice = part === "query" ? givenTwice(data) : [];
     if (twice.length > 0) return { error: badRequest(part, twice) };
     const result = schema.safeParse(data);
-    return result.success ? { value: result.data } : { error: badRequest(part, result.error.issues as readonly Issue[], schema) };
+    return result.success
+      ? { value: result.data }
+      : { error: badRequest(part, result.error.issues as readonly Issue[], schema) };
   };
 };
 
 /** Answers are not validated (see shapes/tasks.ts). */
-export const serializerCompiler: FastifySerializerCompiler<z.ZodType> = () => (answer) => JSON.stringify(answer);
+export const serializerCompiler: FastifySerializerCompiler<z.ZodType> = () => (answer) =>
+  JSON.stringify(answer);
 
 function neverAsked(): never {
   throw new Error("not used: the server sets its own compilers");

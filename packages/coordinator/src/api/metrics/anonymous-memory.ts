@@ -1,4 +1,7 @@
-/** The memory that the kernel can't reclaim. Resident memory also counts the mapped pages of the state's file, so it grows with the state. */
+/**
+ * The memory that the kernel can't reclaim. Resident memory also counts the mapped pages of the
+ * state's file, so it grows with the state.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { Gauge, type Registry } from "prom-client";
 
@@ -10,7 +13,9 @@ export function measureAnonymousMemory(registry: Registry): void {
     help: "Resident memory without the pages of files, which the kernel can reclaim. It has a value only on Linux.",
     registers: [registry],
     collect() {
-      const kib = existsSync(STATUS) ? /^RssAnon:\s+(\d+) kB/m.exec(readFileSync(STATUS, "utf8"))?.[1] : undefined;
+      const kib = existsSync(STATUS)
+        ? /^RssAnon:\s+(\d+) kB/m.exec(readFileSync(STATUS, "utf8"))?.[1]
+        : undefined;
       if (kib === undefined) this.remove();
       else this.set(Number(kib) * 1024);
     },

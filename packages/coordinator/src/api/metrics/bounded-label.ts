@@ -1,6 +1,7 @@
 /**
- * Limits a metric's label to a known set of values. A label that took any value (an agent's name from an old message, a reason from a newer version)
- * would create a new time series each time, without limit, here and in Prometheus.
+ * Limits a metric's label to a known set of values. A label that took any value (an agent's name
+ * from an old message, a reason from a newer version) would create a new time series each time,
+ * without limit, here and in Prometheus.
  */
 
 /** The label for all values outside the set. */
@@ -13,7 +14,9 @@ export class BoundedLabel {
     this.#allowed = new Set(allowed);
   }
 
-  /** Replaces the set and returns the values that were removed. The caller must remove their series. */
+  /**
+   * Replaces the set and returns the values that were removed. The caller must remove their series.
+   */
   replace(allowed: Iterable<string>): readonly string[] {
     const before = this.#allowed;
     this.#allowed = new Set(allowed);

@@ -1,6 +1,7 @@
 /**
- * Counters and a histogram with bounded labels: `agent` only takes agents of the registered team, other labels only known words. They wrap
- * prom-client's classes, so that no caller can bypass the limit.
+ * Counters and a histogram with bounded labels: `agent` only takes agents of the registered team,
+ * other labels only known words. They wrap prom-client's classes, so that no caller can bypass the
+ * limit.
  */
 import type { Counter, Histogram } from "prom-client";
 import { BoundedLabel } from "./bounded-label.ts";
@@ -11,7 +12,12 @@ export class AgentCounter<Other extends string> {
   readonly #others: BoundedLabel;
   readonly #otherName: Other;
 
-  constructor(counter: Counter<"agent" | Other>, agents: BoundedLabel, otherName: Other, others: BoundedLabel) {
+  constructor(
+    counter: Counter<"agent" | Other>,
+    agents: BoundedLabel,
+    otherName: Other,
+    others: BoundedLabel,
+  ) {
     this.#counter = counter;
     this.#agents = agents;
     this.#otherName = otherName;

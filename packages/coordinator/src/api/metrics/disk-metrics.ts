@@ -2,22 +2,41 @@
 import { Gauge, type Registry } from "prom-client";
 import { type DiskFigures, roomOf } from "../../log/disk/disk-space.ts";
 
-const FIGURES: readonly (readonly [name: string, help: string, value: (figures: DiskFigures) => number])[] = [
-  ["triad_disk_free_bytes", "Free space on the disk of this coordinator's data folder.", ({ freeBytes }) => freeBytes],
+const FIGURES: readonly (readonly [
+  name: string,
+  help: string,
+  value: (figures: DiskFigures) => number,
+])[] = [
+  [
+    "triad_disk_free_bytes",
+    "Free space on the disk of this coordinator's data folder.",
+    ({ freeBytes }) => freeBytes,
+  ],
   [
     "triad_disk_room_bytes",
     "What may still be stored before the disk is below its reserve. Free pages of the state's file count. If it is negative on a majority, new tasks and uploads are refused.",
     roomOf,
   ],
-  ["triad_state_bytes", "Size of the state's file. It never shrinks.", ({ stateBytes }) => stateBytes],
-  ["triad_state_free_bytes", "Pages of the state's file that are free, and will be used again.", ({ stateFreeBytes }) => stateFreeBytes],
+  [
+    "triad_state_bytes",
+    "Size of the state's file. It never shrinks.",
+    ({ stateBytes }) => stateBytes,
+  ],
+  [
+    "triad_state_free_bytes",
+    "Pages of the state's file that are free, and will be used again.",
+    ({ stateFreeBytes }) => stateFreeBytes,
+  ],
 ];
 
 export class DiskMetrics {
   readonly #gauges: readonly (readonly [Gauge, (figures: DiskFigures) => number])[];
 
   constructor(registry: Registry) {
-    this.#gauges = FIGURES.map(([name, help, value]) => [new Gauge({ name, help, registers: [registry] }), value]);
+    this.#gauges = FIGURES.map(([name, help, value]) => [
+      new Gauge({ name, help, registers: [registry] }),
+      value,
+    ]);
   }
 
   measured(figures: DiskFigures): void {

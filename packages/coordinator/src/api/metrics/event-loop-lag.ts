@@ -1,6 +1,7 @@
 /**
- * The metrics of the process, and of how late its event loop runs. prom-client would wake an idle process a hundred times a second for
- * `nodejs_eventloop_lag_*`. So the timer of `LoopLag` feeds these too, with the same scale: a loop without lag shows the period of 10 ms.
+ * The metrics of the process, and of how late its event loop runs. prom-client would wake an idle
+ * process a hundred times a second for `nodejs_eventloop_lag_*`. So the timer of `LoopLag` feeds
+ * these too, with the same scale: a loop without lag shows the period of 10 ms.
  */
 import { createHistogram, type Histogram, performance } from "node:perf_hooks";
 import { LoopLag } from "@triad/protocol";
@@ -37,7 +38,8 @@ export function measureProcess(registry: Registry, clock: Clock | undefined): ()
     },
     onTick: (lagMs) => delaysNs.record(Math.round((BUSY_PERIOD_MS + lagMs) * 1e6)),
   });
-  // Not a percentile: one long block between two scrapes is enough to cause elections, and the 99th percentile of a few hundred ticks can miss it.
+  // Not a percentile: one long block between two scrapes is enough to cause elections, and the 99th
+  // percentile of a few hundred ticks can miss it.
   new Gauge({
     name: "triad_event_loop_lag_seconds",
     help: "Longest lag of the event loop in the last minute.",
@@ -55,10 +57,19 @@ export function measureProcess(registry: Registry, clock: Clock | undefined): ()
 function replaceDelays(registry: Registry, delaysNs: Histogram): void {
   const gauges = Object.entries(DELAYS).map(([kind, read], n) => {
     const name = `nodejs_eventloop_lag_${kind}_seconds`;
-    const { help = name } = registry.getMetricsAsArray().find((metric) => metric.name === name) ?? {};
+    const { help = name } =
+      registry.getMetricsAsArray().find((metric) => metric.name === name) ?? {};
     registry.removeSingleMetric(name);
     // The first gauge sets all, so that they describe the same ticks.
-    return { read, gauge: new Gauge({ name, help, registers: [registry], ...(n === 0 && { collect: () => collect() }) }) };
+    return {
+      read,
+      gauge: new Gauge({
+        name,
+        help,
+        registers: [registry],
+        ...(n === 0 && { collect: () => collect() }),
+      }),
+    };
   });
   function collect(): void {
     for (const { gauge, read } of gauges) gauge.set(read(delaysNs) / 1e9);

@@ -1,52 +1,96 @@
 /**
- * All metrics of a coordinator, as typed fields. Each instance has its own registry, so two coordinators in one process (in tests and the simulator)
- * never share a counter.
+ * All metrics of a coordinator, as typed fields. Each instance has its own registry, so two
+ * coordinators in one process (in tests and the simulator) never share a counter.
  *
- * M1: Every metric is listed with its `# TYPE` from the first scrape on, even if it has never changed.
- * M2: Every coordinator counts the same log. The help text of such a metric says so, because a sum over coordinators would be too high.
- * M3: No label takes unbounded input. Agents are those of the team, reasons and outcomes those listed here. All others become `other`.
+ * M1: Every metric is listed with its `# TYPE` from the first scrape on, even if it has never
+ * changed.
+ * M2: Every coordinator counts the same log. The help text of such a metric says so, because a sum
+ * over coordinators would be too high.
+ * M3: No label takes unbounded input. Agents are those of the team, reasons and outcomes those
+ * listed here. All others become `other`.
  */
 
 import { ALL_ROUTE_REASONS, END_STATUSES, type EndStatus, limits, REFUSALS } from "@triad/protocol";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { Clock } from "../../ports.ts";
 import { BoundedLabel } from "./bounded-label.ts";
-import { AgentCounter, AgentHistogram, EventCounter, OutcomeCounter, ReasonCounter } from "./bounded-metrics.ts";
+import {
+  AgentCounter,
+  AgentHistogram,
+  EventCounter,
+  OutcomeCounter,
+  ReasonCounter,
+} from "./bounded-metrics.ts";
 import { DiskMetrics } from "./disk-metrics.ts";
 import { measureProcess } from "./event-loop-lag.ts";
 import { ScoreMetrics } from "./score-metrics.ts";
 
-/** 50 µs to 1 s covers a routing decision, an fsync and a commit. Anything longer is an outage, not a latency. */
+/**
+ * 50 µs to 1 s covers a routing decision, an fsync and a commit. Anything longer is an outage, not
+ * a latency.
+ */
 const LATENCY_BUCKETS_SECONDS: readonly number[] = [
   0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1,
 ];
 /** A step is plain code (a millisecond) or a model's answer (many seconds). */
-const STEP_BUCKETS_SECONDS: readonly number[] = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];
+const STEP_BUCKETS_SECONDS: readonly number[] = [
+  0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60,
+];
 
 /** Follows M2. */
-const FROM_LOG = "Every coordinator counts the same log: take the maximum over coordinators, not the sum.";
+const FROM_LOG =
+  "Every coordinator counts the same log: take the maximum over coordinators, not the sum.";
 
 /** For shares. Finer where good values lie. */
 const SHARE_BUCKETS: readonly number[] = [0.1, 0.25, 0.5, 0.75, 0.9, 0.99, 1];
 
 /** How an attempt of a step ended. */
 const STEP_OUTCOMES: readonly string[] = ["committed", "failed", "lost", "fenced"];
-const EFFECT_OUTCOMES: readonly string[] = ["intended", "done", "failed", "doubt", "asked", "resolved"];
+const EFFECT_OUTCOMES: readonly string[] = [
+  "intended",
+  "done",
+  "failed",
+  "doubt",
+  "asked",
+  "resolved",
+];
 /** Why a negotiated step was refused or shortened. */
 const STEP_REJECTIONS: readonly string[] = ["nonFinite", "normTooLarge", "tooLarge", "clamped"];
 /** What happened to a snapshot, sent or received. */
-const SNAPSHOT_EVENTS: readonly string[] = ["offered", "sent", "failed", "received", "refused", "installed"];
+const SNAPSHOT_EVENTS: readonly string[] = [
+  "offered",
+  "sent",
+  "failed",
+  "received",
+  "refused",
+  "installed",
+];
 /** Why a received message was dropped. */
 const FRAME_DROPS: readonly string[] = ["invalid", "tooLarge", "overflow", "late"];
 
 export class Metrics {
   readonly registry: Registry = new Registry();
 
-  readonly raftTerm: Gauge = this.#gauge("triad_raft_term", "Current Raft term of this coordinator.");
-  readonly raftCommitIndex: Gauge = this.#gauge("triad_raft_commit_index", "Highest log index known to be committed.");
-  readonly raftAppliedIndex: Gauge = this.#gauge("triad_raft_applied_index", "Highest log index applied to the state.");
-  readonly raftIsLeader: Gauge = this.#gauge("triad_raft_is_leader", "1 if this coordinator leads, else 0.");
-  readonly raftElections: Counter = this.#counter("triad_raft_elections_total", "Elections in which this coordinator was a candidate.");
+  readonly raftTerm: Gauge = this.#gauge(
+    "triad_raft_term",
+    "Current Raft term of this coordinator.",
+  );
+  readonly raftCommitIndex: Gauge = this.#gauge(
+    "triad_raft_commit_index",
+    "Highest log index known to be committed.",
+  );
+  readonly raftAppliedIndex: Gauge = this.#gauge(
+    "triad_raft_applied_index",
+    "Highest log index applied to the state.",
+  );
+  readonly raftIsLeader: Gauge = this.#gauge(
+    "triad_raft_is_leader",
+    "1 if this coordinator leads, else 0.",
+  );
+  readonly raftElections: Counter = this.#counter(
+    "triad_raft_elections_total",
+    "Elections in which this coordinator was a candidate.",
+  );
 
   readonly logFirstIndex: Gauge = this.#gauge(
     "triad_log_first_index",
@@ -55,26 +99,45 @@ export class Metrics {
   readonly logBytes: Gauge = this.#gauge("triad_log_bytes", "Bytes of the log's files.");
   readonly snapshots: EventCounter;
   readonly checkpoints: EventCounter = new EventCounter(
-    this.#labelled("triad_checkpoints_total", "Checkpoints of the state. All count as `computed`; `stored` stays at 0.", "event"),
+    this.#labelled(
+      "triad_checkpoints_total",
+      "Checkpoints of the state. All count as `computed`; `stored` stays at 0.",
+      "event",
+    ),
     ["computed", "stored"],
   );
 
-  readonly commitSeconds: Histogram = this.#latency("triad_commit_seconds", "Time from a proposal to its commit by a majority.");
-  readonly fsyncSeconds: Histogram = this.#latency("triad_fsync_seconds", "Time of one sync of the log to disk.");
-  readonly routeSeconds: Histogram = this.#latency("triad_route_seconds", "Time of one routing decision.");
+  readonly commitSeconds: Histogram = this.#latency(
+    "triad_commit_seconds",
+    "Time from a proposal to its commit by a majority.",
+  );
+  readonly fsyncSeconds: Histogram = this.#latency(
+    "triad_fsync_seconds",
+    "Time of one sync of the log to disk.",
+  );
+  readonly routeSeconds: Histogram = this.#latency(
+    "triad_route_seconds",
+    "Time of one routing decision.",
+  );
 
   readonly leaderQueueSeconds: Gauge = this.#gauge(
     "triad_leader_queue_seconds",
     "The longest wait of a command of running work at the leader, within the last second. Above 0.25, new tasks wait, and more workers don't help. 0 at followers.",
   );
 
-  readonly handoffs: Counter = this.#counter("triad_handoffs_total", `Committed hand-offs from agent to agent. ${FROM_LOG}`);
+  readonly handoffs: Counter = this.#counter(
+    "triad_handoffs_total",
+    `Committed hand-offs from agent to agent. ${FROM_LOG}`,
+  );
   readonly refusals: Counter<"refusal"> = this.#labelled(
     "triad_guardrail_refusals_total",
     `Tasks in which a guardrail refused the message (\`input\`) or the answer (\`output\`). They also count as completed. ${FROM_LOG}`,
     "refusal",
   );
-  readonly tasksRunning: Gauge = this.#gauge("triad_tasks_running", `Tasks that have been accepted and have not ended. ${FROM_LOG}`);
+  readonly tasksRunning: Gauge = this.#gauge(
+    "triad_tasks_running",
+    `Tasks that have been accepted and have not ended. ${FROM_LOG}`,
+  );
   readonly tasksWaiting: Gauge<"for">;
   readonly modelCallsWaiting: Gauge<"model"> = new Gauge({
     name: "triad_model_calls_waiting",
@@ -95,7 +158,10 @@ export class Metrics {
     "triad_files_stuck",
     "Objects of deleted files and of broken uploads that this coordinator has failed to remove from the store. It tries again every 30 seconds.",
   );
-  /** A counter, not a gauge: a coordinator whose state differs stops within a heartbeat, possibly between two scrapes. */
+  /**
+   * A counter, not a gauge: a coordinator whose state differs stops within a heartbeat, possibly
+   * between two scrapes.
+   */
   readonly stateDifferences: Counter = this.#counter(
     "triad_state_differences_total",
     "Heartbeats (4 per second) in which another coordinator's state hash differed from this one's at the same entry.",
@@ -113,15 +179,27 @@ export class Metrics {
     `Bytes of the agents' state (prompts, vectors for routing, matrices). ${FROM_LOG}`,
   );
 
-  readonly negotiationAlpha: Gauge = this.#gauge("triad_negotiation_alpha", "Step size of the negotiation.");
-  readonly negotiationLipschitzBound: Gauge = this.#gauge("triad_negotiation_lipschitz_bound", "Proven bound of the Lipschitz constant.");
+  readonly negotiationAlpha: Gauge = this.#gauge(
+    "triad_negotiation_alpha",
+    "Step size of the negotiation.",
+  );
+  readonly negotiationLipschitzBound: Gauge = this.#gauge(
+    "triad_negotiation_lipschitz_bound",
+    "Proven bound of the Lipschitz constant.",
+  );
   readonly negotiationSecantMax: Gauge = this.#gauge(
     "triad_negotiation_lipschitz_secant_max",
     "Largest secant of the field over this team's moves, of which each scrape measures the last. The Lipschitz constant is at least this large. If it exceeds the proven bound, that bound is wrong.",
   );
-  readonly negotiationDisagreement: Gauge = this.#gauge("triad_negotiation_disagreement", "1 - agreement after the last committed step.");
+  readonly negotiationDisagreement: Gauge = this.#gauge(
+    "triad_negotiation_disagreement",
+    "1 - agreement after the last committed step.",
+  );
 
-  /** Comes with feedback, because it needs to know the correct facts. Counted only by the coordinator that received the feedback. */
+  /**
+   * Comes with feedback, because it needs to know the correct facts. Counted only by the
+   * coordinator that received the feedback.
+   */
   readonly slotRecall: Histogram = new Histogram({
     name: "triad_slot_recall",
     help: "Share of the necessary facts that a task knew, as reported in feedback.",
@@ -165,12 +243,23 @@ export class Metrics {
       buckets: [...STEP_BUCKETS_SECONDS],
       registers: [this.registry],
     });
-    this.routeDecisions = new AgentCounter(decisions, this.#agents, "reason", new BoundedLabel(ALL_ROUTE_REASONS));
+    this.routeDecisions = new AgentCounter(
+      decisions,
+      this.#agents,
+      "reason",
+      new BoundedLabel(ALL_ROUTE_REASONS),
+    );
     this.steps = new AgentCounter(steps, this.#agents, "outcome", new BoundedLabel(STEP_OUTCOMES));
     this.stepSeconds = new AgentHistogram(stepSeconds, this.#agents);
     this.#agentSeries = [
-      { remove: (agent) => ALL_ROUTE_REASONS.forEach((reason) => void decisions.remove({ agent, reason })) },
-      { remove: (agent) => STEP_OUTCOMES.forEach((outcome) => void steps.remove({ agent, outcome })) },
+      {
+        remove: (agent) =>
+          ALL_ROUTE_REASONS.forEach((reason) => void decisions.remove({ agent, reason })),
+      },
+      {
+        remove: (agent) =>
+          STEP_OUTCOMES.forEach((outcome) => void steps.remove({ agent, outcome })),
+      },
       { remove: (agent) => stepSeconds.remove({ agent }) },
     ];
 
@@ -182,7 +271,11 @@ export class Metrics {
     });
     for (const what of ["worker", "person"]) this.tasksWaiting.set({ for: what }, 0);
 
-    this.#tasks = this.#labelled("triad_tasks_total", `Tasks that ended, by status. ${FROM_LOG}`, "status");
+    this.#tasks = this.#labelled(
+      "triad_tasks_total",
+      `Tasks that ended, by status. ${FROM_LOG}`,
+      "status",
+    );
     for (const status of END_STATUSES) this.#tasks.inc({ status }, 0);
     for (const outcome of ["accepted", "refused", "failed"]) this.webhooks.inc({ outcome }, 0);
     for (const refusal of REFUSALS) this.refusals.inc({ refusal }, 0);
@@ -192,11 +285,23 @@ export class Metrics {
       "reason",
     );
     this.stepRejected = new ReasonCounter(rejected, STEP_REJECTIONS);
-    const dropped = this.#labelled("triad_frames_dropped_total", "Messages that were dropped, by reason.", "reason");
+    const dropped = this.#labelled(
+      "triad_frames_dropped_total",
+      "Messages that were dropped, by reason.",
+      "reason",
+    );
     this.framesDropped = new ReasonCounter(dropped, FRAME_DROPS);
-    const snapshots = this.#labelled("triad_snapshots_total", "Snapshots of the state that were sent or received, by event.", "event");
+    const snapshots = this.#labelled(
+      "triad_snapshots_total",
+      "Snapshots of the state that were sent or received, by event.",
+      "event",
+    );
     this.snapshots = new EventCounter(snapshots, SNAPSHOT_EVENTS);
-    const effects = this.#labelled("triad_effects_total", `Effects of steps, by outcome. ${FROM_LOG}`, "outcome");
+    const effects = this.#labelled(
+      "triad_effects_total",
+      `Effects of steps, by outcome. ${FROM_LOG}`,
+      "outcome",
+    );
     this.effects = new OutcomeCounter(effects, EFFECT_OUTCOMES);
 
     this.#stopMeasuring = measureProcess(this.registry, clock);
@@ -206,7 +311,10 @@ export class Metrics {
     this.#tasks.inc({ status });
   }
 
-  /** Sets the agents that may appear as a label, only the first ones of a large team. Removes the series of agents that are gone. */
+  /**
+   * Sets the agents that may appear as a label, only the first ones of a large team. Removes the
+   * series of agents that are gone.
+   */
   setTeam(agents: Iterable<string>): void {
     for (const gone of this.#agents.replace([...agents].slice(0, limits.AGENT_LABELS_MAX)))
       for (const series of this.#agentSeries) series.remove(gone);
@@ -226,12 +334,21 @@ export class Metrics {
     return new Counter({ name, help, registers: [this.registry] });
   }
 
-  #labelled<Label extends string>(name: string, help: string, ...labelNames: Label[]): Counter<Label> {
+  #labelled<Label extends string>(
+    name: string,
+    help: string,
+    ...labelNames: Label[]
+  ): Counter<Label> {
     return new Counter({ name, help, labelNames, registers: [this.registry] });
   }
 
   #latency(name: string, help: string): Histogram {
-    return new Histogram({ name, help, buckets: [...LATENCY_BUCKETS_SECONDS], registers: [this.registry] });
+    return new Histogram({
+      name,
+      help,
+      buckets: [...LATENCY_BUCKETS_SECONDS],
+      registers: [this.registry],
+    });
   }
 }
 

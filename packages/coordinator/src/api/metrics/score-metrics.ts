@@ -1,4 +1,7 @@
-/** The metrics of scores and variants, and the paper's measures. metrics.ts has the rules for all metrics. */
+/**
+ * The metrics of scores and variants, and the paper's measures. metrics.ts has the rules for all
+ * metrics.
+ */
 import { type AgentVariantsView, limits, SCORES_MAX } from "@triad/protocol";
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
 import type { PaperMeasures } from "../reads/paper-measures.ts";
@@ -19,7 +22,8 @@ export class ScoreMetrics {
   /** @param fromLog the help text for what every coordinator counts */
   constructor(registry: Registry, fromLog: string) {
     const registers = [registry];
-    const gauge = (name: string, help: string): Gauge => new Gauge({ name, help: `${help} ${fromLog}`, registers });
+    const gauge = (name: string, help: string): Gauge =>
+      new Gauge({ name, help: `${help} ${fromLog}`, registers });
     const ofVariant = (name: string, help: string): OfVariant =>
       new Gauge({ name, help: `${help} ${fromLog}`, labelNames: ["agent", "variant"], registers });
     this.#scores = new Histogram({
@@ -36,17 +40,26 @@ export class ScoreMetrics {
       registers,
     });
     this.#variants = {
-      share: ofVariant("triad_variant_share", "A variant's share of its agent's new conversations."),
+      share: ofVariant(
+        "triad_variant_share",
+        "A variant's share of its agent's new conversations.",
+      ),
       score: ofVariant("triad_variant_score", "Mean score of a variant's conversations."),
       stopped: ofVariant("triad_variant_stopped", "1 if the variant is stopped, else 0."),
     };
     this.#measures = {
-      contextScore: gauge("triad_context_score", `ROUGE-L of the texts before and after a hand-off, ${OF_LAST}`),
+      contextScore: gauge(
+        "triad_context_score",
+        `ROUGE-L of the texts before and after a hand-off, ${OF_LAST}`,
+      ),
       handoffSuccess: gauge(
         "triad_handoff_success_ratio",
         `Share of the hand-offs whose task completed, without coming back and without a question of the receiver, ${OF_LAST}`,
       ),
-      taskSuccess: gauge("triad_task_success_ratio", `Share of the tasks that completed, without cancelled ones, ${OF_LAST}`),
+      taskSuccess: gauge(
+        "triad_task_success_ratio",
+        `Share of the tasks that completed, without cancelled ones, ${OF_LAST}`,
+      ),
     };
   }
 
@@ -59,7 +72,8 @@ export class ScoreMetrics {
 
   /** Sets what is computed for each scrape. */
   measured(measures: PaperMeasures, agents: readonly AgentVariantsView[]): void {
-    for (const [name, gauge] of Object.entries(this.#measures)) gauge.set(measures[name as keyof PaperMeasures]);
+    for (const [name, gauge] of Object.entries(this.#measures))
+      gauge.set(measures[name as keyof PaperMeasures]);
     for (const gauge of Object.values(this.#variants)) gauge.reset();
     for (const { agent, variants } of agents.slice(0, limits.AGENT_LABELS_MAX)) {
       for (const { name: variant, share, score, state } of variants) {

@@ -8,7 +8,9 @@ export type TaskListQuery = z.output<typeof taskFilter>;
 export type QuestionQuery = z.output<typeof questionFilter>;
 export type UsageQuery = z.output<typeof usageFilter>;
 
-/** Selects agents in the order of their declaration: the first `limit` whose names contain `like`. */
+/**
+ * Selects agents in the order of their declaration: the first `limit` whose names contain `like`.
+ */
 export interface AgentQuery {
   readonly limit?: number;
   readonly like?: string;

@@ -1,4 +1,7 @@
-/** Lists the open questions of all tasks by their deadlines. The order follows from the state alone, so it is the same at every coordinator. */
+/**
+ * Lists the open questions of all tasks by their deadlines. The order follows from the state alone,
+ * so it is the same at every coordinator.
+ */
 import { labelsOf, type OpenQuestion, type QuestionList, spaceOf } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { LiveIndex } from "../../leader/live/live-index.ts";
@@ -39,7 +42,10 @@ function inOrder(a: Entry, b: Entry): number {
 export class Inbox {
   private readonly state: StateReader;
   private readonly index: Pick<LiveIndex, "open">;
-  /** A task gets a new entry in the index whenever its questions change. So only changed tasks are read again. */
+  /**
+   * A task gets a new entry in the index whenever its questions change. So only changed tasks are
+   * read again.
+   */
   private readonly known = new WeakMap<OpenTask, readonly ListedQuestion[]>();
 
   constructor(state: StateReader, index: Pick<LiveIndex, "open">) {
@@ -47,7 +53,13 @@ export class Inbox {
     this.index = index;
   }
 
-  async page({ agent, task: root, space = "", limit, after = "" }: QuestionQuery): Promise<QuestionList> {
+  async page({
+    agent,
+    task: root,
+    space = "",
+    limit,
+    after = "",
+  }: QuestionQuery): Promise<QuestionList> {
     const counts = new Map<string, number>();
     const first: Entry[] = [];
     /** What comes after this one is not on the page. */
@@ -64,10 +76,12 @@ export class Inbox {
         const entry = { task: task.id, question };
         const asker = question.agent;
         counts.set(asker, (counts.get(asker) ?? 0) + 1);
-        if ((agent ?? asker) !== asker || (bound !== undefined && inOrder(bound, entry) < 0)) continue;
+        if ((agent ?? asker) !== asker || (bound !== undefined && inOrder(bound, entry) < 0))
+          continue;
         if ((after === "" || orderOf(entry) > after) && first.push(entry) > 2 * limit) cut();
       }
-      if ((task.questions === undefined || ++looked % LOOKS_PER_READ === 0) && pace.took()) await pace.rest();
+      if ((task.questions === undefined || ++looked % LOOKS_PER_READ === 0) && pace.took())
+        await pace.rest();
     }
     cut();
     const shown: OpenQuestion[] = [];
@@ -75,17 +89,34 @@ export class Inbox {
       shown.push(...this.viewOf(entry));
       if (pace.took()) await pace.rest();
     }
-    const agents = [...counts].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, asked]) => ({ agent: name, questions: asked }));
-    const total = agent === undefined ? agents.reduce((sum, one) => sum + one.questions, 0) : (counts.get(agent) ?? 0);
+    const agents = [...counts]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([name, asked]) => ({ agent: name, questions: asked }));
+    const total =
+      agent === undefined
+        ? agents.reduce((sum, one) => sum + one.questions, 0)
+        : (counts.get(agent) ?? 0);
     const last = first.length > limit ? first[limit - 1] : undefined;
-    return { questions: shown, total, agents, ...(last === undefined ? {} : { next: orderOf(last) }) };
+    return {
+      questions: shown,
+      total,
+      agents,
+      ...(last === undefined ? {} : { next: orderOf(last) }),
+    };
   }
 
   /** The task, and the unfinished ones that it waits for, at any depth. */
   private withCalled(id: string): readonly OpenTask[] {
     const effects = [...this.state.list(keys.allEffects(id)).values()] as EffectRecord[];
-    const called = new Set(effects.flatMap(({ call, outcome }) => (call === undefined || outcome !== null ? [] : [call])));
-    return [this.index.open.get(id) ?? [], ...[...called].map((call) => this.withCalled(call))].flat();
+    const called = new Set(
+      effects.flatMap(({ call, outcome }) =>
+        call === undefined || outcome !== null ? [] : [call],
+      ),
+    );
+    return [
+      this.index.open.get(id) ?? [],
+      ...[...called].map((call) => this.withCalled(call)),
+    ].flat();
   }
 
   /** Of a task that does not rest. */
@@ -99,12 +130,19 @@ export class Inbox {
   }
 
   /** Nothing if it was answered while the list was read. */
-  private viewOf({ task: id, question: { step, member: number, n, askedAt, dueAt } }: Entry): readonly OpenQuestion[] {
+  private viewOf({
+    task: id,
+    question: { step, member: number, n, askedAt, dueAt },
+  }: Entry): readonly OpenQuestion[] {
     const task = this.state.task(id);
     const member = task?.step?.members[number];
     const effect = this.state.effect(id, step, number, n);
     if (task === undefined || member === undefined || effect?.state !== "asked") return [];
-    const about = { task: task.id, conversation: task.conversation, input: beginning(inputOf(this.state, task), INPUT_LENGTH) };
+    const about = {
+      task: task.id,
+      conversation: task.conversation,
+      input: beginning(inputOf(this.state, task), INPUT_LENGTH),
+    };
     const times = { askedAt: iso(askedAt), ...(dueAt === null ? {} : { dueAt: iso(dueAt) }) };
     return [{ ...about, ...labelsOf(task), ...times, waiting: waitingView(step, member, effect) }];
   }

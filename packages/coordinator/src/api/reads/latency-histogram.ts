@@ -1,6 +1,6 @@
 /**
- * A histogram of the durations of one second, for percentiles. Each bucket's bound is 5 % above the previous one, so a percentile is at most 5 % off.
- * Memory does not depend on the number of steps.
+ * A histogram of the durations of one second, for percentiles. Each bucket's bound is 5 % above the
+ * previous one, so a percentile is at most 5 % off. Memory does not depend on the number of steps.
  */
 
 const GROWTH = 1.05;
@@ -18,12 +18,18 @@ export class LatencyHistogram {
   }
 
   add(ms: number): void {
-    const place = ms <= LEAST_MS ? 0 : Math.min(BUCKETS - 1, Math.ceil(Math.log(ms / LEAST_MS) / Math.log(GROWTH)));
+    const place =
+      ms <= LEAST_MS
+        ? 0
+        : Math.min(BUCKETS - 1, Math.ceil(Math.log(ms / LEAST_MS) / Math.log(GROWTH)));
     this.counts[place] = (this.counts[place] ?? 0) + 1;
     this.total++;
   }
 
-  /** The upper bound of the bucket that contains this percentile, or null if there are no durations. `share` is in (0, 1]. */
+  /**
+   * The upper bound of the bucket that contains this percentile, or null if there are no durations.
+   * `share` is in (0, 1].
+   */
   percentileMs(share: number): number | null {
     if (this.total === 0) return null;
     let left = Math.ceil(share * this.total);

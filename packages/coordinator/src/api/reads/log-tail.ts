@@ -1,6 +1,6 @@
 /**
- * Reads the end of a process's log. A coordinator knows its own log, and `triad up` keeps those of the other processes beside it.
- * No path comes from a request or from another process.
+ * Reads the end of a process's log. A coordinator knows its own log, and `triad up` keeps those of
+ * the other processes beside it. No path comes from a request or from another process.
  */
 import { open } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
@@ -8,13 +8,16 @@ import { type ClusterView, type LogView, messageOf, TriadError } from "@triad/pr
 
 const TAIL_BYTES = 64 * 1024;
 
-/** The names that `triad up` gives. The history also links to processes that have left the cluster. */
+/**
+ * The names that `triad up` gives. The history also links to processes that have left the cluster.
+ */
 const SUPERVISED = /^[cw]\d{1,9}$/;
 
 function fileOf({ coordinators }: ClusterView, self: string, id: string): string {
   const own = coordinators.find((one) => one.id === self)?.log;
   if (own !== undefined && id === self) return own;
-  if (own !== undefined && SUPERVISED.test(id) && basename(own) === `${self}.log`) return join(dirname(own), `${id}.log`);
+  if (own !== undefined && SUPERVISED.test(id) && basename(own) === `${self}.log`)
+    return join(dirname(own), `${id}.log`);
   throw new TriadError(
     "TRIAD_LOG_NOT_FOUND",
     `${self} has no file with this log. Look where the process was started: its terminal, journal or container.`,

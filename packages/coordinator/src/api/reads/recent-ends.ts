@@ -1,6 +1,7 @@
 /**
- * Finds the tasks that ended lately in the stored state, for the time in which this coordinator counted nothing: before it started, or while it was away.
- * The cost depends on how many tasks ended in that time, not on how many there are.
+ * Finds the tasks that ended lately in the stored state, for the time in which this coordinator
+ * counted nothing: before it started, or while it was away. The cost depends on how many tasks
+ * ended in that time, not on how many there are.
  */
 import type { TaskStatus } from "@triad/protocol";
 import type { HistoryReader } from "../../ports.ts";
@@ -14,7 +15,8 @@ const SLICE = 100;
 export const ENDS_MAX = 100_000;
 
 /**
- * Calls `tell` for each task that ended after `since`, the latest first. The first slice is read at once, so that tasks that end from now on are not among them.
+ * Calls `tell` for each task that ended after `since`, the latest first. The first slice is read at
+ * once, so that tasks that end from now on are not among them.
  * @param signal ends the search; the state may be closed after that
  */
 export async function recentEnds(

@@ -1,11 +1,17 @@
-/** Deletes a conversation, and waits until its last record is gone (rules/state/retention/forget.ts). */
+/**
+ * Deletes a conversation, and waits until its last record is gone
+ * (rules/state/retention/forget.ts).
+ */
 import { type Command, errorFromBody, pause, TriadError } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
 import { refusalsAround } from "../../rules/state/retention/forget.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Pace } from "../views/pace.ts";
 
-/** The removal goes on with every command. Without any for this long, the cluster has lost its leader. */
+/**
+ * The removal goes on with every command. Without any for this long, the cluster has lost its
+ * leader.
+ */
 const STALLED_MS = 10_000;
 const READ_PAUSE_MS = 20;
 /** The journal of a round, two effects, and the events that have their texts. */
@@ -18,10 +24,19 @@ interface ForgetPorts {
 }
 
 /** The state must be current. @throws TriadError */
-export async function forgetConversation({ state, clock, write }: ForgetPorts, conversation: string, who: string): Promise<void> {
+export async function forgetConversation(
+  { state, clock, write }: ForgetPorts,
+  conversation: string,
+  who: string,
+): Promise<void> {
   const pace = new Pace();
   for (const busy of refusalsAround(state, conversation)) {
-    if (busy !== undefined) throw errorFromBody({ code: busy.code ?? "", message: busy.message ?? "", details: busy.details });
+    if (busy !== undefined)
+      throw errorFromBody({
+        code: busy.code ?? "",
+        message: busy.message ?? "",
+        details: busy.details,
+      });
     if (pace.took(0, READS_OF_STEP)) await pace.rest();
   }
   await write({ type: "ForgetConversation", conversation, who });
@@ -34,7 +49,10 @@ export async function untilForgotten({ state, clock }: Omit<ForgetPorts, "write"
   while (state.meta().oldestTask === 0) {
     if (state.meta().seq !== last.seq) last = { seq: state.meta().seq, atMs: clock.monotonicMs() };
     if (clock.monotonicMs() - last.atMs > STALLED_MS)
-      throw new TriadError("TRIAD_UNKNOWN_OUTCOME", "The removal has begun. It goes on when the cluster has a leader again.");
+      throw new TriadError(
+        "TRIAD_UNKNOWN_OUTCOME",
+        "The removal has begun. It goes on when the cluster has a leader again.",
+      );
     await pause(clock, READ_PAUSE_MS);
   }
 }

@@ -3,7 +3,10 @@ import { mintId, type NoteShown } from "@triad/protocol";
 import type { Clock, Messenger } from "../../ports.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
-/** A worker that is gone, or one of the previous release, does not answer. The task is then stopped without its text. */
+/**
+ * A worker that is gone, or one of the previous release, does not answer. The task is then stopped
+ * without its text.
+ */
 const ANSWER_MS = 1_000;
 
 interface Ports {
@@ -14,7 +17,10 @@ interface Ports {
 }
 
 /** Undefined if nothing was shown, or if no model would read it. */
-export async function shownText({ state, clock, messenger, randomBytes }: Ports, task: string): Promise<NoteShown | undefined> {
+export async function shownText(
+  { state, clock, messenger, randomBytes }: Ports,
+  task: string,
+): Promise<NoteShown | undefined> {
   const { n: step = 0, members = [] } = state.task(task)?.step ?? {};
   const [member, ...others] = members;
   if (member?.state !== "assigned" || member.worker === null || others.length > 0) return undefined;

@@ -1,7 +1,8 @@
 /**
- * Keeps the first live events of a task until its submitter can listen. Between the answer to the submission and the request for the events lies a
- * round trip, in which a fast agent has already begun to answer. If the submitter announces that it will follow the task, the events are kept here
- * for a short time until the listener takes them (task-stream.ts).
+ * Keeps the first live events of a task until its submitter can listen. Between the answer to the
+ * submission and the request for the events lies a round trip, in which a fast agent has already
+ * begun to answer. If the submitter announces that it will follow the task, the events are kept
+ * here for a short time until the listener takes them (task-stream.ts).
  */
 import { type LiveEvent, limits } from "@triad/protocol";
 import type { Clock, Messenger } from "../../ports.ts";
@@ -26,7 +27,10 @@ export class EarlyEvents {
     this.messenger = messenger;
   }
 
-  /** Keeps the task's live events for KEPT_MS. Must be called before the task is proposed, so before its first step can begin. */
+  /**
+   * Keeps the task's live events for KEPT_MS. Must be called before the task is proposed, so before
+   * its first step can begin.
+   */
   keep(task: string): void {
     if (this.kept.has(task)) return;
     const [oldest] = this.kept.keys();
@@ -55,5 +59,8 @@ export class EarlyEvents {
   }
 }
 
-/** A stream of events has no thoughts and no parts, and no repetition that another reader asked for. */
-export const isForStream = ({ beside, from }: LiveEvent): boolean => from === undefined && beside === undefined;
+/**
+ * A stream of events has no thoughts and no parts, and no repetition that another reader asked for.
+ */
+export const isForStream = ({ beside, from }: LiveEvent): boolean =>
+  from === undefined && beside === undefined;

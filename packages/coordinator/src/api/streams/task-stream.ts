@@ -1,7 +1,9 @@
 /**
- * The events of one task for one listener: the committed ones from the state, in order, after the last one that the listener has seen, and the live ones
- * (`started`, `delta`) of each step. A live event is held until the assignment with its fence is applied here. It is dropped if that fence is void, or if the
- * listener has already seen the end of the step. A quick step may end before its live events arrive, so they still count until then.
+ * The events of one task for one listener: the committed ones from the state, in order, after the
+ * last one that the listener has seen, and the live ones (`started`, `delta`) of each step. A live
+ * event is held until the assignment with its fence is applied here. It is dropped if that fence is
+ * void, or if the listener has already seen the end of the step. A quick step may end before its
+ * live events arrive, so they still count until then.
  */
 import { type LiveEvent, limits } from "@triad/protocol";
 import type { AppliedNotice } from "../../leader/replica.ts";
@@ -43,7 +45,8 @@ export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
     this.ports = ports;
     this.cleanUps.push(ports.messenger.onLiveEvents(task, (event) => this.onLive(event)));
     this.cleanUps.push(ports.onApplied((notice) => this.onApplied(notice)));
-    // Taken after subscribing, so that no event is lost in between. Events that arrive both ways are delivered once.
+    // Taken after subscribing, so that no event is lost in between. Events that arrive both ways
+    // are delivered once.
     for (const event of ports.early.take(task)) this.onLive(event);
     const stop = (): void => this.finish();
     signal.addEventListener("abort", stop, { once: true });
@@ -97,7 +100,10 @@ export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
     this.wake = undefined;
   }
 
-  /** Returns the next event. A live event comes after the `routed` event of its fence and before the end of its step. */
+  /**
+   * Returns the next event. A live event comes after the `routed` event of its fence and before the
+   * end of its step.
+   */
   private take(): TaskStreamEvent | undefined {
     const committed = this.committed(this.seen + 1);
     const first = this.live[0];
@@ -110,7 +116,10 @@ export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
     return streamEvent(this.ports.state, this.task, committed);
   }
 
-  /** True if the committed event must come before the live one: it is the `routed` event of the same fence, or an earlier event. */
+  /**
+   * True if the committed event must come before the live one: it is the `routed` event of the same
+   * fence, or an earlier event.
+   */
   private startsBefore(committed: TaskEventRecord, live: LiveEvent): boolean {
     if (committed.event === "accepted") return true;
     if (committed.event === "routed") return committed.fence <= live.fence;
@@ -137,14 +146,20 @@ export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
     this.wakeUp();
   }
 
-  /** Releases live events whose fence is applied and holds its step or has ended it. Drops void and repeated ones, and keeps the rest waiting. */
+  /**
+   * Releases live events whose fence is applied and holds its step or has ended it. Drops void and
+   * repeated ones, and keeps the rest waiting.
+   */
   private release(): void {
     const waiting: Held[] = [];
     const task = this.ports.state.task(this.task);
     for (const held of this.held) {
       const { event } = held;
       const member = task?.step?.n === event.step ? task.step.members[event.member] : undefined;
-      if ((member?.state === "assigned" && member.fence === event.fence) || this.isJustOver(event)) {
+      if (
+        (member?.state === "assigned" && member.fence === event.fence) ||
+        this.isJustOver(event)
+      ) {
         const last = this.lastN.get(event.fence) ?? -1;
         if (event.n > last && this.live.length < limits.LIVE_EVENTS_MAX) {
           this.lastN.set(event.fence, event.n);
@@ -160,7 +175,9 @@ export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
     const record = this.ports.state.step(this.task, step);
     if (record?.fences.includes(fence) !== true) return false;
     const last = this.committed(this.seen);
-    return last === undefined || last.step < step || (last.step === step && last.event === "routed");
+    return (
+      last === undefined || last.step < step || (last.step === step && last.event === "routed")
+    );
   }
 
   private isVoid(task: TaskRecord | undefined, event: LiveEvent): boolean {
@@ -173,6 +190,15 @@ export class TaskStream implements AsyncIterableIterator<TaskStreamEvent> {
 }
 
 function liveView(event: LiveEvent): TaskStreamEvent {
-  const data = { task: event.task, step: event.step, agent: event.agent, worker: event.worker, attempt: event.attempt };
-  return { event: event.event, data: event.event === "delta" ? { ...data, text: event.text } : data };
+  const data = {
+    task: event.task,
+    step: event.step,
+    agent: event.agent,
+    worker: event.worker,
+    attempt: event.attempt,
+  };
+  return {
+    event: event.event,
+    data: event.event === "delta" ? { ...data, text: event.text } : data,
+  };
 }

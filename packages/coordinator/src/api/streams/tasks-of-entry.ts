@@ -1,4 +1,7 @@
-/** The tasks that an applied entry is about. They are collected once, because thousands of open streams ask after each entry. */
+/**
+ * The tasks that an applied entry is about. They are collected once, because thousands of open
+ * streams ask after each entry.
+ */
 import type { AppliedNotice } from "../../leader/replica.ts";
 
 const collected = new WeakMap<AppliedNotice, ReadonlySet<string>>();
@@ -6,7 +9,11 @@ const collected = new WeakMap<AppliedNotice, ReadonlySet<string>>();
 export function tasksOf(notice: AppliedNotice): ReadonlySet<string> {
   let tasks = collected.get(notice);
   if (tasks === undefined) {
-    tasks = new Set(notice.events.flatMap((event) => ("task" in event && event.task !== undefined ? [event.task] : [])));
+    tasks = new Set(
+      notice.events.flatMap((event) =>
+        "task" in event && event.task !== undefined ? [event.task] : [],
+      ),
+    );
     collected.set(notice, tasks);
   }
   return tasks;

@@ -1,16 +1,33 @@
 /**
- * Sends traces to the collector named by OTEL_EXPORTER_OTLP_ENDPOINT, using OpenTelemetry's own exporter, which also reads the other variables that begin with
- * OTEL_EXPORTER_OTLP. Loaded only if there is a collector.
+ * Sends traces to the collector named by OTEL_EXPORTER_OTLP_ENDPOINT, using OpenTelemetry's own
+ * exporter, which also reads the other variables that begin with OTEL_EXPORTER_OTLP. Loaded only if
+ * there is a collector.
  */
-import { DiagLogLevel, diag, type HrTime, SpanKind, SpanStatusCode, TraceFlags } from "@opentelemetry/api";
+import {
+  DiagLogLevel,
+  diag,
+  type HrTime,
+  SpanKind,
+  SpanStatusCode,
+  TraceFlags,
+} from "@opentelemetry/api";
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-proto";
-import { defaultResource, detectResources, envDetector, resourceFromAttributes } from "@opentelemetry/resources";
+import {
+  defaultResource,
+  detectResources,
+  envDetector,
+  resourceFromAttributes,
+} from "@opentelemetry/resources";
 import { BatchSpanProcessor, type ReadableSpan, type SpanExporter } from "@opentelemetry/sdk-trace";
 import { withoutLogins } from "@triad/protocol";
 import type { TraceSpan } from "./task-trace.ts";
 import { type IsSampled, samplerOf } from "./trace-sampler.ts";
 
-const KINDS = { internal: SpanKind.INTERNAL, client: SpanKind.CLIENT, server: SpanKind.SERVER } as const;
+const KINDS = {
+  internal: SpanKind.INTERNAL,
+  client: SpanKind.CLIENT,
+  server: SpanKind.SERVER,
+} as const;
 /** Spans in the queue. One task may have thousands, and none should be dropped. */
 const QUEUE_MAX = 65_536;
 
@@ -33,8 +50,10 @@ export class OtlpTraces {
     const ignore = (): void => undefined;
     const logger = { error: ignore, warn, info: ignore, debug: ignore, verbose: ignore };
     diag.setLogger(logger, { logLevel: DiagLogLevel.WARN, suppressOverrideMessage: true });
-    const protocol = env["OTEL_EXPORTER_OTLP_TRACES_PROTOCOL"] || env["OTEL_EXPORTER_OTLP_PROTOCOL"] || PROTOCOL;
-    if (protocol !== PROTOCOL) warn(`OTEL_EXPORTER_OTLP_PROTOCOL can't be "${protocol}"; traces are sent with ${PROTOCOL}`);
+    const protocol =
+      env["OTEL_EXPORTER_OTLP_TRACES_PROTOCOL"] || env["OTEL_EXPORTER_OTLP_PROTOCOL"] || PROTOCOL;
+    if (protocol !== PROTOCOL)
+      warn(`OTEL_EXPORTER_OTLP_PROTOCOL can't be "${protocol}"; traces are sent with ${PROTOCOL}`);
     this.isSampled = samplerOf(env, warn);
     this.processor = new BatchSpanProcessor({
       exporter: reporting(new OTLPTraceExporter(), warn),
@@ -45,15 +64,30 @@ export class OtlpTraces {
   }
 
   send(spans: readonly TraceSpan[]): void {
-    for (const span of spans) if (this.isSampled(span.traceId)) this.processor.onEnd(this.readable(span));
+    for (const span of spans)
+      if (this.isSampled(span.traceId)) this.processor.onEnd(this.readable(span));
   }
 
-  /** Sends the remaining spans. A failure has been reported, and must not disturb the end of the coordinator. */
+  /**
+   * Sends the remaining spans. A failure has been reported, and must not disturb the end of the
+   * coordinator.
+   */
   close(): Promise<void> {
     return this.processor.shutdown().catch(() => undefined);
   }
 
-  private readable({ traceId, spanId, parentId, name, kind, startMs, endMs, attributes, error, link }: TraceSpan): ReadableSpan {
+  private readable({
+    traceId,
+    spanId,
+    parentId,
+    name,
+    kind,
+    startMs,
+    endMs,
+    attributes,
+    error,
+    link,
+  }: TraceSpan): ReadableSpan {
     const contextOf = (id: string) => ({ traceId, spanId: id, traceFlags: TraceFlags.SAMPLED });
     const last = Math.max(startMs, endMs);
     return {
@@ -64,23 +98,36 @@ export class OtlpTraces {
       startTime: hrTimeOf(startMs),
       endTime: hrTimeOf(last),
       duration: hrTimeOf(last - startMs),
-      status: error === undefined ? { code: SpanStatusCode.UNSET } : { code: SpanStatusCode.ERROR, message: error },
+      status:
+        error === undefined
+          ? { code: SpanStatusCode.UNSET }
+          : { code: SpanStatusCode.ERROR, message: error },
       attributes: { ...attributes },
       links: link === undefined ? [] : [{ context: { ...link, isRemote: true } }],
-      ...{ events: [], ended: true, resource: this.resource, instrumentationScope: { name: "triad" } },
-      ...{ droppedAttributesCount: 0, droppedEventsCount: 0, droppedLinksCount: 0 },
+      events: [],
+      ended: true,
+      resource: this.resource,
+      instrumentationScope: { name: "triad" },
+      droppedAttributesCount: 0,
+      droppedEventsCount: 0,
+      droppedLinksCount: 0,
     };
   }
 }
 
-/** Reports the first of several failures in a row. OpenTelemetry itself would drop the spans silently. */
+/**
+ * Reports the first of several failures in a row. OpenTelemetry itself would drop the spans
+ * silently.
+ */
 function reporting(exporter: OTLPTraceExporter, warn: (message: string) => void): SpanExporter {
   let isDown = false;
   return {
     export: (spans, done) =>
       exporter.export(spans, (result) => {
         if (result.error !== undefined && !isDown) {
-          warn(`traces can't be sent, and ${spans.length} spans are lost: ${result.error.message}; check OTEL_EXPORTER_OTLP_ENDPOINT`);
+          warn(
+            `traces can't be sent, and ${spans.length} spans are lost: ${result.error.message}; check OTEL_EXPORTER_OTLP_ENDPOINT`,
+          );
         }
         isDown = result.error !== undefined;
         done(result);

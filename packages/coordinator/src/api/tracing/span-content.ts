@@ -1,5 +1,16 @@
-/** The messages, arguments and results of a trace, in the forms of OpenTelemetry's conventions. They are sent only if the operator turns that on. */
-import { type EffectView, effectKind, type Json, type ModelMessage, modelCallWords, parsedJson, textOf } from "@triad/protocol";
+/**
+ * The messages, arguments and results of a trace, in the forms of OpenTelemetry's conventions. They
+ * are sent only if the operator turns that on.
+ */
+import {
+  type EffectView,
+  effectKind,
+  type Json,
+  type ModelMessage,
+  modelCallWords,
+  parsedJson,
+  textOf,
+} from "@triad/protocol";
 import { finishReasonOf } from "./answer-attributes.ts";
 
 type Attributes = Readonly<Record<string, string>>;
@@ -10,13 +21,19 @@ const MESSAGES_MAX = 32_000;
 const TRACE_MAX = 2_000_000;
 
 const cut = (text: string): string =>
-  text.length <= TEXT_MAX ? text : `${text.slice(0, TEXT_MAX).toWellFormed()}… [${text.length - TEXT_MAX} more characters]`;
+  text.length <= TEXT_MAX
+    ? text
+    : `${text.slice(0, TEXT_MAX).toWellFormed()}… [${text.length - TEXT_MAX} more characters]`;
 
 function partOf({ kind, text: whole, tool }: ModelMessage["parts"][number]): Json {
   const text = cut(whole);
-  if (kind === "call") return { type: "tool_call", name: tool ?? "", arguments: parsedJson(text) ?? text };
+  if (kind === "call")
+    return { type: "tool_call", name: tool ?? "", arguments: parsedJson(text) ?? text };
   if (kind === "result") return { type: "tool_call_response", response: text };
-  return { type: kind === "thought" ? "reasoning" : "text", content: kind === "file" ? `[file: ${text}]` : text };
+  return {
+    type: kind === "thought" ? "reasoning" : "text",
+    content: kind === "file" ? `[file: ${text}]` : text,
+  };
 }
 
 /** The newest that fit, and at least one. */
@@ -32,7 +49,10 @@ function newest(messages: readonly ModelMessage[]): string {
   return `[${kept.join()}]`;
 }
 
-const said = (role: string, text: string): ModelMessage => ({ role, parts: [{ kind: "text", text }] });
+const said = (role: string, text: string): ModelMessage => ({
+  role,
+  parts: [{ kind: "text", text }],
+});
 const answered = ({ role, parts }: ModelMessage, reason: string): string =>
   JSON.stringify([{ role, parts: parts.map(partOf), finish_reason: reason }]);
 
@@ -45,14 +65,18 @@ export class SpanContent {
   }
 
   ofTask(input: string, output: string | undefined): Attributes {
-    const answer = output === undefined ? {} : { "gen_ai.output.messages": answered(said("assistant", output), "stop") };
+    const answer =
+      output === undefined
+        ? {}
+        : { "gen_ai.output.messages": answered(said("assistant", output), "stop") };
     return { "gen_ai.input.messages": newest([said("user", input)]), ...answer };
   }
 
   ofEffect(effect: EffectView): Attributes {
     if (!this.hasRoom) return { "triad.content": "left out, because the trace is too large" };
     const { operation } = effectKind(effect);
-    const attributes = operation === "chat" ? ofModel(effect) : operation === "execute_tool" ? ofTool(effect) : {};
+    const attributes =
+      operation === "chat" ? ofModel(effect) : operation === "execute_tool" ? ofTool(effect) : {};
     for (const text of Object.values(attributes)) this.room -= text.length;
     return attributes;
   }

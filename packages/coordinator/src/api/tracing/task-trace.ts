@@ -1,11 +1,13 @@
 /**
- * Converts an ended task to the spans of one trace: the task, its steps, and what they called. The spans are built from the task's records, so
- * tracing does not slow the task down, and every attempt on every worker is included. Names and attributes follow OpenTelemetry's conventions for
+ * Converts an ended task to the spans of one trace: the task, its steps, and what they called. The
+ * spans are built from the task's records, so tracing does not slow the task down, and every
+ * attempt on every worker is included. Names and attributes follow OpenTelemetry's conventions for
  * generative AI. Those not defined there begin with `triad.`.
  *
  * S1: All ids are derived from the task's id, so sending a trace twice gives the same trace.
  * S2: A called task belongs to the trace of its caller.
- * S3: Without `content`, a trace has no prompt, answer or input. It has the codes of errors and what they mean, but not their messages, which may quote an answer.
+ * S3: Without `content`, a trace has no prompt, answer or input. It has the codes of errors and
+ * what they mean, but not their messages, which may quote an answer.
  */
 import {
   type AttemptView,
@@ -42,7 +44,11 @@ export interface TraceSpan {
   readonly attributes: Attributes;
   readonly error?: string;
   /** The span of the request that opened the task. */
-  readonly link?: { readonly traceId: string; readonly spanId: string; readonly traceFlags: number };
+  readonly link?: {
+    readonly traceId: string;
+    readonly spanId: string;
+    readonly traceFlags: number;
+  };
 }
 
 const TRACE_ID_LENGTH = 32;
@@ -66,15 +72,35 @@ export async function taskTrace(
   const pace = new Pace();
   const { refusal, steeredBy } = endingOf(task);
   const failure = failureOf(steeredBy === undefined ? task.error : null);
-  const output = task.status !== "completed" ? undefined : typeof task.output === "string" ? task.output : task.output?.head;
+  const output =
+    task.status !== "completed"
+      ? undefined
+      : typeof task.output === "string"
+        ? task.output
+        : task.output?.head;
   const [, linked, span = "", flags = ""] = task.traceparent?.split("-") ?? [];
   const spans: TraceSpan[] = [
     {
-      ...{ traceId, spanId: ids("task", task.id), name: "triad.task", kind: "server", startMs: task.openedAt, endMs },
+      traceId,
+      spanId: ids("task", task.id),
+      name: "triad.task",
+      kind: "server",
+      startMs: task.openedAt,
+      endMs,
       ...(task.parent === undefined
         ? {}
-        : { parentId: ids("effect", task.parent.task, task.parent.step, task.parent.member, task.parent.n) }),
-      ...(linked && { link: { traceId: linked, spanId: span, traceFlags: Number.parseInt(flags, 16) } }),
+        : {
+            parentId: ids(
+              "effect",
+              task.parent.task,
+              task.parent.step,
+              task.parent.member,
+              task.parent.n,
+            ),
+          }),
+      ...(linked && {
+        link: { traceId: linked, spanId: span, traceFlags: Number.parseInt(flags, 16) },
+      }),
       attributes: {
         ...content?.ofTask(heardInput(history.input(task.id)), output),
         // Without an operation, a viewer takes a span with messages for a model call.
@@ -101,11 +127,18 @@ export async function taskTrace(
       calls.push(...workSpans({ task, n: round, ...work, endMs, traceId }, spanId, ids, content));
       if (pace.took()) await pace.rest();
     }
-    if (first === undefined || (step === undefined && first.effects.length + first.failedAttempts.length === 0)) continue;
+    if (
+      first === undefined ||
+      (step === undefined && first.effects.length + first.failedAttempts.length === 0)
+    )
+      continue;
     spans.push(agentSpan({ task, n, ...first, endMs, traceId }, step, spanId, ids));
     for (const call of calls) spans.push(call);
   }
-  const about = { "gen_ai.conversation.id": task.conversation, ...(task.user && { "user.id": task.user }) };
+  const about = {
+    "gen_ai.conversation.id": task.conversation,
+    ...(task.user && { "user.id": task.user }),
+  };
   return spans.map((one) => ({ ...one, attributes: { ...one.attributes, ...about } }));
 }
 
@@ -135,26 +168,32 @@ function agentSpan(
   spanId: string,
   ids: Ids,
 ): TraceSpan {
-  const begins = [...effects.map(({ startedAt }) => startedAt), ...failedAttempts.map(({ startedAt }) => startedAt)].flatMap((at) =>
-    at === undefined ? [] : [Date.parse(at)],
-  );
+  const begins = [
+    ...effects.map(({ startedAt }) => startedAt),
+    ...failedAttempts.map(({ startedAt }) => startedAt),
+  ].flatMap((at) => (at === undefined ? [] : [Date.parse(at)]));
   const startMs = Math.min(...begins, step?.startedAt ?? Number.POSITIVE_INFINITY);
   const agent = step?.agent ?? failedAttempts.at(-1)?.agent ?? "";
-  const models = effects.flatMap((effect) => (effectKind(effect).operation === "chat" ? (modelOf(effect.input) ?? []) : []));
-  const failed = step === undefined ? failureOf(task.error ?? { code: task.status, message: "" }) : failureOf(null);
+  const models = effects.flatMap((effect) =>
+    effectKind(effect).operation === "chat" ? (modelOf(effect.input) ?? []) : [],
+  );
+  const failed =
+    step === undefined
+      ? failureOf(task.error ?? { code: task.status, message: "" })
+      : failureOf(null);
   return {
-    ...{
-      traceId,
-      spanId,
-      parentId: ids("task", task.id),
-      name: `invoke_agent ${agent}`,
-      kind: "internal",
-      startMs,
-      endMs: step?.finishedAt ?? endMs,
-    },
+    traceId,
+    spanId,
+    parentId: ids("task", task.id),
+    name: `invoke_agent ${agent}`,
+    kind: "internal",
+    startMs,
+    endMs: step?.finishedAt ?? endMs,
     attributes: {
       "gen_ai.operation.name": "invoke_agent",
-      ...(models[0] === undefined ? { "gen_ai.provider.name": NO_PROVIDER } : modelAttributes(models[0])),
+      ...(models[0] === undefined
+        ? { "gen_ai.provider.name": NO_PROVIDER }
+        : modelAttributes(models[0])),
       "gen_ai.agent.name": agent,
       "triad.step": n,
       ...(step?.joined === undefined ? {} : { "triad.first_step": step.joined.from }),
@@ -180,21 +219,29 @@ function workSpans(
 ): readonly TraceSpan[] {
   const place = { traceId, parentId };
   return [
-    ...failedAttempts.map(({ member, attempt, startedAt, endedAt, worker, error }, k): TraceSpan => {
-      const times = { startMs: Date.parse(startedAt), endMs: Date.parse(endedAt) };
-      const failure = failureOf(error);
-      return {
-        ...place,
-        spanId: ids("attempt", task.id, n, member, k),
-        name: `attempt ${attempt}`,
-        kind: "internal",
-        ...times,
-        attributes: { "triad.attempt": attempt, "triad.worker": worker, ...failure.attributes },
-        ...failure.status,
-      };
-    }),
+    ...failedAttempts.map(
+      ({ member, attempt, startedAt, endedAt, worker, error }, k): TraceSpan => {
+        const times = { startMs: Date.parse(startedAt), endMs: Date.parse(endedAt) };
+        const failure = failureOf(error);
+        return {
+          ...place,
+          spanId: ids("attempt", task.id, n, member, k),
+          name: `attempt ${attempt}`,
+          kind: "internal",
+          ...times,
+          attributes: { "triad.attempt": attempt, "triad.worker": worker, ...failure.attributes },
+          ...failure.status,
+        };
+      },
+    ),
     ...effects.flatMap((effect) =>
-      effectSpan(effect, endMs, place, ids("effect", task.id, effect.inCheck === true ? CHECK_STEP : n, effect.member, effect.n), content),
+      effectSpan(
+        effect,
+        endMs,
+        place,
+        ids("effect", task.id, effect.inCheck === true ? CHECK_STEP : n, effect.member, effect.n),
+        content,
+      ),
     ),
   ];
 }
@@ -210,19 +257,30 @@ function effectSpan(
   const { work, operation } = effectKind(effect);
   // The first release did not record times. Notes take none.
   if (startedAt === undefined || work === "note") return [];
-  const times = { startMs: Date.parse(startedAt), endMs: endedAt === undefined ? endMs : Date.parse(endedAt) };
+  const times = {
+    startMs: Date.parse(startedAt),
+    endMs: endedAt === undefined ? endMs : Date.parse(endedAt),
+  };
   const { status, attributes: failure } = failureOf(error);
   const model = work === "model" ? (effect.fallback ?? modelOf(input)) : undefined;
   const called: Readonly<Record<string, string | number>> =
     work === "model"
-      ? { ...(model === undefined ? { "gen_ai.provider.name": NO_PROVIDER } : modelAttributes(model)), ...usageOf(usage) }
+      ? {
+          ...(model === undefined
+            ? { "gen_ai.provider.name": NO_PROVIDER }
+            : modelAttributes(model)),
+          ...usageOf(usage),
+        }
       : operation === "execute_tool"
         ? { "gen_ai.tool.name": name.slice(TOOL_PREFIX.length) }
         : {};
   const object = called["gen_ai.request.model"] ?? called["gen_ai.tool.name"] ?? "";
   return [
     {
-      ...{ ...place, spanId, ...times, ...status },
+      ...place,
+      spanId,
+      ...times,
+      ...status,
       name: operation === undefined ? name : `${operation} ${object}`.trim(),
       kind: work === "model" ? "client" : "internal",
       attributes: {
@@ -246,18 +304,29 @@ interface Failure {
 function failureOf(error: TaskError | null | undefined): Failure {
   if (error === null || error === undefined) return { status: {}, attributes: {} };
   const { code, details } = error;
-  const { status } = (typeof details === "object" && details !== null ? details : {}) as { readonly status?: unknown };
+  const { status } = (typeof details === "object" && details !== null ? details : {}) as {
+    readonly status?: unknown;
+  };
   const meaning = isErrorCode(code) ? `${code}: ${ERRORS[code].meaning}` : code;
   return {
     status: { error: meaning },
-    attributes: { "error.type": code, ...(typeof status === "number" ? { "http.response.status_code": status } : {}) },
+    attributes: {
+      "error.type": code,
+      ...(typeof status === "number" ? { "http.response.status_code": status } : {}),
+    },
   };
 }
 
 function usageOf(
-  usage: { readonly tokensIn: number; readonly tokensOut: number; readonly costUsd: number } | undefined,
+  usage:
+    | { readonly tokensIn: number; readonly tokensOut: number; readonly costUsd: number }
+    | undefined,
 ): Readonly<Record<string, number>> {
   if (usage === undefined || usage.tokensIn + usage.tokensOut === 0) return {};
   const cost = usage.costUsd === 0 ? {} : { "triad.cost_usd": usage.costUsd };
-  return { "gen_ai.usage.input_tokens": usage.tokensIn, "gen_ai.usage.output_tokens": usage.tokensOut, ...cost };
+  return {
+    "gen_ai.usage.input_tokens": usage.tokensIn,
+    "gen_ai.usage.output_tokens": usage.tokensOut,
+    ...cost,
+  };
 }

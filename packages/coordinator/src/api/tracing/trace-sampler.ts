@@ -1,19 +1,34 @@
 /**
- * Decides which traces are sent, by OTEL_TRACES_SAMPLER and OTEL_TRACES_SAMPLER_ARG. A trace is sent whole or not at all, also if called tasks belong to it, because
- * only its id decides. So the variants that follow the parent's decision are the same.
+ * Decides which traces are sent, by OTEL_TRACES_SAMPLER and OTEL_TRACES_SAMPLER_ARG. A trace is
+ * sent whole or not at all, also if called tasks belong to it, because only its id decides. So the
+ * variants that follow the parent's decision are the same.
  */
 import { ROOT_CONTEXT, SpanKind } from "@opentelemetry/api";
-import { AlwaysOffSampler, AlwaysOnSampler, type Sampler, SamplingDecision, TraceIdRatioBasedSampler } from "@opentelemetry/sdk-trace";
+import {
+  AlwaysOffSampler,
+  AlwaysOnSampler,
+  type Sampler,
+  SamplingDecision,
+  TraceIdRatioBasedSampler,
+} from "@opentelemetry/sdk-trace";
 
 export type IsSampled = (traceId: string) => boolean;
 
 /** @param warn gets a value that is not known. As OpenTelemetry demands, it is then ignored. */
-export function samplerOf(env: Readonly<Record<string, string | undefined>>, warn: (message: string) => void): IsSampled {
+export function samplerOf(
+  env: Readonly<Record<string, string | undefined>>,
+  warn: (message: string) => void,
+): IsSampled {
   const sampler = chosen(env, warn);
-  return (traceId) => sampler.shouldSample(ROOT_CONTEXT, traceId, "", SpanKind.SERVER, {}, []).decision !== SamplingDecision.NOT_RECORD;
+  return (traceId) =>
+    sampler.shouldSample(ROOT_CONTEXT, traceId, "", SpanKind.SERVER, {}, []).decision !==
+    SamplingDecision.NOT_RECORD;
 }
 
-function chosen(env: Readonly<Record<string, string | undefined>>, warn: (message: string) => void): Sampler {
+function chosen(
+  env: Readonly<Record<string, string | undefined>>,
+  warn: (message: string) => void,
+): Sampler {
   const name = env["OTEL_TRACES_SAMPLER"] || "parentbased_always_on";
   const share = env["OTEL_TRACES_SAMPLER_ARG"] || "1";
   switch (name.replace(/^parentbased_/, "")) {
@@ -22,8 +37,11 @@ function chosen(env: Readonly<Record<string, string | undefined>>, warn: (messag
     case "always_off":
       return new AlwaysOffSampler();
     case "traceidratio":
-      if (Number(share) >= 0 && Number(share) <= 1) return new TraceIdRatioBasedSampler(Number(share));
-      warn(`OTEL_TRACES_SAMPLER_ARG must be a number from 0 to 1, not "${share}"; all traces are sent`);
+      if (Number(share) >= 0 && Number(share) <= 1)
+        return new TraceIdRatioBasedSampler(Number(share));
+      warn(
+        `OTEL_TRACES_SAMPLER_ARG must be a number from 0 to 1, not "${share}"; all traces are sent`,
+      );
       return new AlwaysOnSampler();
     default:
       warn(`OTEL_TRACES_SAMPLER can't be "${name}"; all traces are sent`);

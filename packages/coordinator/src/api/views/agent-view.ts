@@ -1,15 +1,33 @@
-/** Converts agents and routing decisions from records of the state to answers of the API. Pure functions. */
-import type { AgentManifest, AgentView, ExplainView, Requirements, RoutingDecision, VersionFiguresView } from "@triad/protocol";
+/**
+ * Converts agents and routing decisions from records of the state to answers of the API. Pure
+ * functions.
+ */
+import type {
+  AgentManifest,
+  AgentView,
+  ExplainView,
+  Requirements,
+  RoutingDecision,
+  VersionFiguresView,
+} from "@triad/protocol";
 import type { AgentRecord, VersionFigures } from "../../rules/state/records/records.ts";
 
-export function agentView(agent: AgentRecord, profile: Float32Array, workers: readonly string[], actors: number): AgentView {
+export function agentView(
+  agent: AgentRecord,
+  profile: Float32Array,
+  workers: readonly string[],
+  actors: number,
+): AgentView {
   let square = 0;
   for (const x of profile) square += x * x;
   const capabilities: Record<string, AgentView["triple"]["capabilities"][string]> = {};
-  for (const [skill, { quality, done, samples, latencyMs, costUsd }] of Object.entries(agent.skills)) {
+  for (const [skill, { quality, done, samples, latencyMs, costUsd }] of Object.entries(
+    agent.skills,
+  )) {
     capabilities[skill] = { quality, done, samples, latencyMs, costUsd };
   }
-  const { instructed, handoffs, calls, isEntry, internal, description, model, toolTexts } = agent.manifest;
+  const { instructed, handoffs, calls, isEntry, internal, description, model, toolTexts } =
+    agent.manifest;
   return {
     id: agent.manifest.name,
     workers,
@@ -18,7 +36,12 @@ export function agentView(agent: AgentRecord, profile: Float32Array, workers: re
     failures: agent.failures ?? 0,
     ...(agent.versions === undefined
       ? {}
-      : { versions: agent.versions.map((figures) => ({ version: figures.version, ...figuresView(figures) })) }),
+      : {
+          versions: agent.versions.map((figures) => ({
+            version: figures.version,
+            ...figuresView(figures),
+          })),
+        }),
     ...(description !== undefined && { description }),
     ...(model !== undefined && { model }),
     ...(toolTexts && { tools: toolsOf(agent.manifest) }),
@@ -37,15 +60,26 @@ export function agentView(agent: AgentRecord, profile: Float32Array, workers: re
 }
 
 /** A text is the words of the tool's name, a colon and its description. */
-function toolsOf({ toolTexts = [], toolNames = [] }: AgentManifest): NonNullable<AgentView["tools"]> {
+function toolsOf({
+  toolTexts = [],
+  toolNames = [],
+}: AgentManifest): NonNullable<AgentView["tools"]> {
   return toolTexts.map((text, i) => {
     const [words = "", ...description] = text.split(": ");
     const { name = words, asks } = toolNames[i] ?? {};
-    return { name, description: description.join(": "), ...(asks === undefined ? {} : { needsApproval: asks }) };
+    return {
+      name,
+      description: description.join(": "),
+      ...(asks === undefined ? {} : { needsApproval: asks }),
+    };
   });
 }
 
-export function explainView(agent: string, decision: RoutingDecision, requires: Requirements | undefined): ExplainView {
+export function explainView(
+  agent: string,
+  decision: RoutingDecision,
+  requires: Requirements | undefined,
+): ExplainView {
   const { score, runnerUp, reason, rule, candidates, confidence } = decision;
   return {
     agent,
@@ -60,8 +94,17 @@ export function explainView(agent: string, decision: RoutingDecision, requires: 
 }
 
 /** Means of the summed values, or null if there was nothing to measure. */
-export function figuresView(figures: Omit<VersionFigures, "version"> | undefined): VersionFiguresView {
-  const { steps = 0, failures = 0, serviceMs = 0, costUsd = 0, judged = 0, quality = 0 } = figures ?? {};
+export function figuresView(
+  figures: Omit<VersionFigures, "version"> | undefined,
+): VersionFiguresView {
+  const {
+    steps = 0,
+    failures = 0,
+    serviceMs = 0,
+    costUsd = 0,
+    judged = 0,
+    quality = 0,
+  } = figures ?? {};
   return {
     steps,
     failures,

@@ -5,11 +5,22 @@ import type { EffectRecord, TaskRecord } from "../../rules/state/records/records
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { lastAgent } from "./last-agent.ts";
 
-export function calledView(state: StateReader, { call }: EffectRecord): { readonly call?: CalledView } {
+export function calledView(
+  state: StateReader,
+  { call }: EffectRecord,
+): { readonly call?: CalledView } {
   const task = call === undefined ? undefined : state.task(call);
   if (task === undefined) return {};
   const { id, conversation, status, usage } = task;
-  return { call: { task: id, conversation, status, agent: lastAgent(state, task), costUsd: usage?.costUsd ?? 0 } };
+  return {
+    call: {
+      task: id,
+      conversation,
+      status,
+      agent: lastAgent(state, task),
+      costUsd: usage?.costUsd ?? 0,
+    },
+  };
 }
 
 /** Unfinished tasks that an open step called. */
@@ -22,7 +33,12 @@ export function awaitedTasks(state: StateReader, { id, step }: TaskRecord): read
 }
 
 /** The times when a member's step slept or waited for a called task. */
-export function awayOf(state: StateReader, task: string, step: number, member: number): readonly AwayView[] {
+export function awayOf(
+  state: StateReader,
+  task: string,
+  step: number,
+  member: number,
+): readonly AwayView[] {
   return state.effects(task, step, member).flatMap((effect): readonly AwayView[] => {
     const { n, call, startedAt, endedAt } = effect;
     if (startedAt === undefined || (call === undefined && !isSleep(effect))) return [];

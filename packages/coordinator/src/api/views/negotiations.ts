@@ -1,6 +1,6 @@
 /**
- * Computes the negotiation of a task when it is read, by replaying its steps. The results for the tasks read last are kept, so a task that is read again costs
- * only its new steps.
+ * Computes the negotiation of a task when it is read, by replaying its steps. The results for the
+ * tasks read last are kept, so a task that is read again costs only its new steps.
  */
 import { BoundedMap, CONTEXT_DIM, floatsFromBytes } from "@triad/protocol";
 import { evidenceOf, NegotiatingTeam } from "@triad/protocol/negotiation";
@@ -16,7 +16,10 @@ export interface Negotiated {
   readonly team: NegotiatingTeam;
   /** After each of these steps. */
   readonly agreements: number[];
-  /** Of the last step. Fences are unique, so this tells whether the steps were undone since, or the task's id was used again. */
+  /**
+   * Of the last step. Fences are unique, so this tells whether the steps were undone since, or the
+   * task's id was used again.
+   */
   fence: number | undefined;
   /** Of the last step. See protocol/src/negotiation/secant.ts. */
   secantSquare: number;
@@ -44,7 +47,10 @@ export class Negotiations {
     const last = steps.at(-1)?.n ?? 0;
     // The first step has one agent, which agrees with itself.
     const agreements = last > 1 ? (await this.after(task, last, steps)).agreements : [];
-    return steps.map((step) => ({ ...step, agreement: step.agreement ?? agreements[step.n - 1] ?? 1 }));
+    return steps.map((step) => ({
+      ...step,
+      agreement: step.agreement ?? agreements[step.n - 1] ?? 1,
+    }));
   }
 
   /**
@@ -52,14 +58,21 @@ export class Negotiations {
    * @param read steps that the caller has read already
    */
   async after(task: string, last: number, read: readonly StepRecord[] = []): Promise<Negotiated> {
-    const stepAt = (n: number): StepRecord | undefined => (read[n - 1]?.n === n ? read[n - 1] : this.state.step(task, n));
+    const stepAt = (n: number): StepRecord | undefined =>
+      read[n - 1]?.n === n ? read[n - 1] : this.state.step(task, n);
     const kept = this.kept.get(task);
     // Taken out, so that no other reader changes it while this one rests.
     this.kept.delete(task);
     const negotiated: Negotiated =
       kept !== undefined && stepAt(kept.agreements.length)?.fences[0] === kept.fence
         ? kept
-        : { team: new NegotiatingTeam(), agreements: [], fence: undefined, secantSquare: 0, rejected: null };
+        : {
+            team: new NegotiatingTeam(),
+            agreements: [],
+            fence: undefined,
+            secantSquare: 0,
+            rejected: null,
+          };
     const pace = new Pace();
     for (let n = negotiated.agreements.length + 1; n <= last; n++) {
       const step = stepAt(n);
@@ -67,16 +80,25 @@ export class Negotiations {
       replay(negotiated, step);
       if (pace.took(step.outcome === "continue" ? 0 : STEP_COST)) await pace.rest();
     }
-    this.kept.set(task, negotiated, ENTRY_BYTES + negotiated.team.bytes + 8 * negotiated.agreements.length);
+    this.kept.set(
+      task,
+      negotiated,
+      ENTRY_BYTES + negotiated.team.bytes + 8 * negotiated.agreements.length,
+    );
     return negotiated;
   }
 
-  /** The mean evidence of each agent's latest steps that still exist. An agent without steps at feature level 2 has the profile that was stored. */
+  /**
+   * The mean evidence of each agent's latest steps that still exist. An agent without steps at
+   * feature level 2 has the profile that was stored.
+   */
   async profilesOf(agents: readonly AgentRecord[]): Promise<readonly Float32Array[]> {
     const profiles: Float32Array[] = [];
     const pace = new Pace();
     for (const { manifest, profile, latest } of agents) {
-      const steps = (latest ?? []).flatMap(([task, n]) => this.state.step(task, n) ?? []).filter(({ agent }) => agent === manifest.name);
+      const steps = (latest ?? [])
+        .flatMap(([task, n]) => this.state.step(task, n) ?? [])
+        .filter(({ agent }) => agent === manifest.name);
       profiles.push(latest === undefined ? floatsFromBytes(profile) : this.profileOf(steps));
       if (pace.took(steps.length * STEP_COST)) await pace.rest();
     }
@@ -91,20 +113,32 @@ export class Negotiations {
   }
 }
 
-/** A step from before feature level 2 has no terms. Its agreement is stored, and the negotiation begins after it. A round has no output, so it moves nothing. */
+/**
+ * A step from before feature level 2 has no terms. Its agreement is stored, and the negotiation
+ * begins after it. A round has no output, so it moves nothing.
+ */
 function replay(negotiated: Negotiated, step: StepRecord): void {
   const { agent, facts, terms, fences, agreement } = step;
   const isRound = step.outcome === "continue";
-  const move = terms === undefined || isRound ? undefined : negotiated.team.step(agent, textOf(step), facts, terms);
-  negotiated.agreements.push(agreement ?? (isRound ? (negotiated.agreements.at(-1) ?? 1) : negotiated.team.agreement));
+  const move =
+    terms === undefined || isRound
+      ? undefined
+      : negotiated.team.step(agent, textOf(step), facts, terms);
+  negotiated.agreements.push(
+    agreement ?? (isRound ? (negotiated.agreements.at(-1) ?? 1) : negotiated.team.agreement),
+  );
   negotiated.fence = fences[0];
   negotiated.secantSquare = move?.secantSquare ?? 0;
   negotiated.rejected = move?.rejected ?? null;
 }
 
-/** The text of the step's event. A step whose answers are joined has its output only in its members. */
+/**
+ * The text of the step's event. A step whose answers are joined has its output only in its members.
+ */
 function textOf({ agent, output, members }: StepRecord): string {
-  return eventText(output === "" ? (members?.find((member) => member.agent === agent)?.output ?? "") : output).text;
+  return eventText(
+    output === "" ? (members?.find((member) => member.agent === agent)?.output ?? "") : output,
+  ).text;
 }
 
 /** Empty without steps. */

@@ -16,10 +16,18 @@ export async function openStepView(
 ): Promise<OpenStepView | undefined> {
   // A cancelled or expired task keeps no record of its step, only what the step did.
   // A task without a majority failed because of its last committed step, so it has no open one.
-  if (n !== task.steps + 1 || task.status === "completed" || task.error?.code === "TRIAD_NO_MAJORITY") return undefined;
+  if (
+    n !== task.steps + 1 ||
+    task.status === "completed" ||
+    task.error?.code === "TRIAD_NO_MAJORITY"
+  )
+    return undefined;
   const step = task.step ?? task.failedStep ?? null;
   const members = step?.members ?? [];
-  const latest = members.reduce<Member | undefined>((last, one) => (one.assignedAt > (last?.assignedAt ?? 0) ? one : last), undefined);
+  const latest = members.reduce<Member | undefined>(
+    (last, one) => (one.assignedAt > (last?.assignedAt ?? 0) ? one : last),
+    undefined,
+  );
   const work = await stepWork(history, task, n, readBody, hasRequests);
   const [failure] = work.failedAttempts.slice(-1);
   const waitingFor = waitingOf(history, task);

@@ -1,6 +1,7 @@
 /**
- * Finds the steps and events of a task that its timeline shows. For a long task, it keeps the joined rounds and where the other events are. So a page
- * that follows the task reads each round once.
+ * Finds the steps and events of a task that its timeline shows. For a long task, it keeps the
+ * joined rounds and where the other events are. So a page that follows the task reads each round
+ * once.
  */
 import { type Body, BoundedMap } from "@triad/protocol";
 import type { StepRecord, TaskEventRecord, TaskRecord } from "../../rules/state/records/records.ts";
@@ -10,7 +11,10 @@ import type { Pace } from "./pace.ts";
 
 /** Most steps in one answer: as many as a chart can show and a few milliseconds can read. */
 const STEPS_MAX = 1_000;
-/** Rounds are joined, so more steps are read than shown. A kept bar is shown whole, also if it goes further back. */
+/**
+ * Rounds are joined, so more steps are read than shown. A kept bar is shown whole, also if it goes
+ * further back.
+ */
 const STEPS_READ_MAX = 20_000;
 /** A step has only a few starts. */
 const STARTS_MAX = 2 * STEPS_MAX;
@@ -45,7 +49,10 @@ interface Gap {
 }
 
 interface Kept {
-  /** The task's last step when it was read. Fences are unique, and an undo takes back the latest steps. So its fence tells whether the rest holds. */
+  /**
+   * The task's last step when it was read. Fences are unique, and an undo takes back the latest
+   * steps. So its fence tells whether the rest holds.
+   */
   readonly last: { readonly n: number; readonly fence: number | undefined };
   /** By their last step. */
   readonly joined: ReadonlyMap<number, Joined<StepRecord>>;
@@ -71,29 +78,50 @@ export class Outlines {
     const fenceAt = (n: number): number | undefined => this.state.step(task.id, n)?.fences[0];
     const last = { n: task.steps, fence: fenceAt(task.steps) };
     const found = this.kept.get(task.id);
-    const kept = found !== undefined && found.last.n <= task.steps && fenceAt(found.last.n) === found.last.fence ? found : undefined;
+    const kept =
+      found !== undefined &&
+      found.last.n <= task.steps &&
+      fenceAt(found.last.n) === found.last.fence
+        ? found
+        : undefined;
     const steps = await this.latestSteps(task, room, pace, kept);
     const firstStep = steps[0] === undefined ? task.steps + 1 : firstOf(steps[0]);
-    const bars = new Map(steps.map((step) => [firstOf(step), step.n])).set(task.steps + 1, task.steps + 1);
+    const bars = new Map(steps.map((step) => [firstOf(step), step.n])).set(
+      task.steps + 1,
+      task.steps + 1,
+    );
     const { events, gaps } = await this.shownEvents(task, { firstStep, bars }, pace, kept);
     if (last.fence !== undefined && task.steps + 1 - firstStep - steps.length >= ROUNDS_MIN) {
       // A bar shows no output.
-      const joined = steps.filter((step) => step.joined !== undefined).map((step) => ({ ...step, output: "" }));
+      const joined = steps
+        .filter((step) => step.joined !== undefined)
+        .map((step) => ({ ...step, output: "" }));
       const bytes = 2 * JSON.stringify(joined).length + GAP_BYTES * gaps.size;
-      this.kept.set(task.id, { last, joined: new Map(joined.map((step) => [step.n, step])), gaps }, bytes);
+      this.kept.set(
+        task.id,
+        { last, joined: new Map(joined.map((step) => [step.n, step])), gaps },
+        bytes,
+      );
     }
     return { steps, firstStep, bars, events };
   }
 
   /** Rounds are joined, except those with more to show: a second start, or a call of an agent. */
-  private async latestSteps(task: TaskRecord, room: Room, pace: Pace, kept: Kept | undefined): Promise<readonly Joined<StepRecord>[]> {
-    const isPlain = ({ n, start }: StepRecord): boolean => start <= 1 && (this.state.journal(task.id, n, 0)?.calls ?? 0) === 0;
+  private async latestSteps(
+    task: TaskRecord,
+    room: Room,
+    pace: Pace,
+    kept: Kept | undefined,
+  ): Promise<readonly Joined<StepRecord>[]> {
+    const isPlain = ({ n, start }: StepRecord): boolean =>
+      start <= 1 && (this.state.journal(task.id, n, 0)?.calls ?? 0) === 0;
     const steps: Joined<StepRecord>[] = [];
     for (let n = task.steps; n >= 1 && room.read > 0; ) {
       const step = kept?.joined.get(n) ?? this.state.step(task.id, n);
       if (step === undefined) break;
       const later = steps.at(-1);
-      if (later !== undefined && goesOnIn(step, later) && isPlain(step) && isPlain(later)) steps[steps.length - 1] = join(step, later);
+      if (later !== undefined && goesOnIn(step, later) && isPlain(step) && isPlain(later))
+        steps[steps.length - 1] = join(step, later);
       else if (steps.length < room.shown) steps.push(step);
       else break;
       room.read -= n + 1 - firstOf(step);

@@ -1,4 +1,7 @@
-/** Splits long reads into slices that yield to the event loop. The same coordinator must send heartbeats and write its log meanwhile. */
+/**
+ * Splits long reads into slices that yield to the event loop. The same coordinator must send
+ * heartbeats and write its log meanwhile.
+ */
 import { setImmediate } from "node:timers/promises";
 
 /** Reads per slice. They take a millisecond or two. */
@@ -13,7 +16,10 @@ export class Pace {
   private reads = 0;
   private length = 0;
 
-  /** Call this after each read, with the length of the text in the record. If it returns true, the slice is full and `rest` must be awaited. */
+  /**
+   * Call this after each read, with the length of the text in the record. If it returns true, the
+   * slice is full and `rest` must be awaited.
+   */
   took(length = 0, reads = 1): boolean {
     this.length += length;
     this.reads += reads;

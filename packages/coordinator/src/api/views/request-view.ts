@@ -29,7 +29,11 @@ export async function requestView(
   const [selected, ...digests] = request;
   const selection = JSON.parse(selected) as Selection;
   const [instructions = "", setup = "", known] = digests.map((digest) => sentText(state, digest));
-  const { settings = {}, tools = [], messages: own } = (parsedJson(setup) ?? jsonBeginning(setup) ?? {}) as Partial<RequestView>;
+  const {
+    settings = {},
+    tools = [],
+    messages: own,
+  } = (parsedJson(setup) ?? jsonBeginning(setup) ?? {}) as Partial<RequestView>;
   // Those of `prepareStep` don't follow from the transcript.
   if (own !== undefined) return { instructions, tools, settings, messages: own };
   const entries: SaidEntry[] = [];
@@ -42,6 +46,10 @@ export async function requestView(
     if (pace.took(text.length)) await pace.rest();
   }
   const shown = entriesFor(entries, selection.user);
-  const messages = promptOf(openingOf(known, shown, selection), piecesOf(shown, selection), selection);
+  const messages = promptOf(
+    openingOf(known, shown, selection),
+    piecesOf(shown, selection),
+    selection,
+  );
   return { instructions, tools, settings, messages: messages as unknown as Json[] };
 }

@@ -17,7 +17,10 @@ export function scheduleView({
 }: ScheduleRecord): ScheduleView {
   const { input, to, requires, whenBusy } = order;
   return {
-    ...{ id, cron, zone, input },
+    id,
+    cron,
+    zone,
+    input,
     ...(conversation === undefined ? {} : { conversation }),
     ...(to === undefined ? {} : { to }),
     ...(requires === undefined ? {} : { requires }),
@@ -27,6 +30,8 @@ export function scheduleView({
     ...(nextAt === null ? {} : { nextAt: iso(nextAt) }),
     ...(last === null ? {} : { last: { at: iso(last.at), task: last.task } }),
     missed,
-    ...(lastMissed === null ? {} : { lastMissed: { at: iso(lastMissed.at), error: lastMissed.error } }),
+    ...(lastMissed === null
+      ? {}
+      : { lastMissed: { at: iso(lastMissed.at), error: lastMissed.error } }),
   };
 }

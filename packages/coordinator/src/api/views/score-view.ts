@@ -18,7 +18,9 @@ export function outcomeView(state: StateReader, task: string): OutcomeView {
   if (outcome === undefined) return {};
   const { ratings, scores, draws } = outcome;
   const all = [
-    ...ratings.slice(-1).map(({ quality }): [string, ScoreView] => [RATING_SCORE, { score: quality }]),
+    ...ratings
+      .slice(-1)
+      .map(({ quality }): [string, ScoreView] => [RATING_SCORE, { score: quality }]),
     ...scores.map(({ name, score, ...rest }): [string, ScoreView] => [
       name,
       { score: score ?? null, ...rest, ...(score === undefined && { pending: true }) },
@@ -26,13 +28,21 @@ export function outcomeView(state: StateReader, task: string): OutcomeView {
   ];
   return {
     ...(all.length === 0 ? {} : { scores: Object.fromEntries(all) }),
-    ...(ratings.length === 0 ? {} : { ratings: ratings.map((rating) => ({ ...rating, at: iso(rating.at) })) }),
-    ...(draws.length === 0 ? {} : { variants: Object.fromEntries(draws.map(({ agent, variant }) => [agent, variant])) }),
+    ...(ratings.length === 0
+      ? {}
+      : { ratings: ratings.map((rating) => ({ ...rating, at: iso(rating.at) })) }),
+    ...(draws.length === 0
+      ? {}
+      : { variants: Object.fromEntries(draws.map(({ agent, variant }) => [agent, variant])) }),
   };
 }
 
 /** By name. @param before the version to compare with */
-export function versionScoreViews(state: StateReader, version: string, before: string | undefined): readonly VersionScoreView[] {
+export function versionScoreViews(
+  state: StateReader,
+  version: string,
+  before: string | undefined,
+): readonly VersionScoreView[] {
   const own = state.versionScores(version)?.scores ?? [];
   const theirs = new Map(before === undefined ? [] : state.versionScores(before)?.scores);
   return own
@@ -41,7 +51,12 @@ export function versionScoreViews(state: StateReader, version: string, before: s
       const score = meanInterval(evidence, own.length);
       const other = theirs.get(name);
       const difference = other && differenceInterval(evidence, other, own.length);
-      const compared = difference && before !== undefined ? { comparedWith: before, difference, comparison: comparisonOf(difference) } : {};
-      return score === undefined ? [] : [{ name, conversations: evidence.count, score, ...compared }];
+      const compared =
+        difference && before !== undefined
+          ? { comparedWith: before, difference, comparison: comparisonOf(difference) }
+          : {};
+      return score === undefined
+        ? []
+        : [{ name, conversations: evidence.count, score, ...compared }];
     });
 }

@@ -1,6 +1,7 @@
 /**
- * Converts the recorded result of an effect to JSON for display. The recorded text is JSON, or the format of the library devalue for values that JSON
- * can't express. Because the value comes from an agent's code, the depth and size of the result are limited.
+ * Converts the recorded result of an effect to JSON for display. The recorded text is JSON, or the
+ * format of the library devalue for values that JSON can't express. Because the value comes from an
+ * agent's code, the depth and size of the result are limited.
  */
 import { type Json, limits } from "@triad/protocol";
 import { parse } from "devalue";
@@ -12,16 +13,24 @@ const KINDS = {
   Buffer: ([base64]: [string]): Uint8Array => Buffer.from(base64, "base64"),
   Error: ([name, message]: [string, string]): string => `${name}: ${message}`,
 };
-/** Limit for the parts of one value. devalue can store a part once and refer to it many times, while JSON repeats it each time. */
+/**
+ * Limit for the parts of one value. devalue can store a part once and refer to it many times, while
+ * JSON repeats it each time.
+ */
 const PARTS_MAX = 200_000;
 
 class TooLarge extends Error {}
 
-/** Returns the value, or undefined if it can't be shown as JSON. An empty text means a call that returned nothing, shown as null. */
+/**
+ * Returns the value, or undefined if it can't be shown as JSON. An empty text means a call that
+ * returned nothing, shown as null.
+ */
 export function shownValue(text: string): Json | undefined {
   if (text === "") return null;
   try {
-    const value: unknown = text.startsWith(DEVALUE) ? parse(text.slice(DEVALUE.length), KINDS) : JSON.parse(text);
+    const value: unknown = text.startsWith(DEVALUE)
+      ? parse(text.slice(DEVALUE.length), KINDS)
+      : JSON.parse(text);
     return new Writer().json(value, 0);
   } catch {
     return undefined;
@@ -59,14 +68,18 @@ class Writer {
 
   private content(value: object, depth: number): Json {
     if (Array.isArray(value) || value instanceof Set) return this.list(value, depth);
-    if (value instanceof Date) return Number.isNaN(value.getTime()) ? "an invalid date" : value.toISOString();
-    if (value instanceof ArrayBuffer || ArrayBuffer.isView(value)) return `${value.byteLength} bytes`;
+    if (value instanceof Date)
+      return Number.isNaN(value.getTime()) ? "an invalid date" : value.toISOString();
+    if (value instanceof ArrayBuffer || ArrayBuffer.isView(value))
+      return `${value.byteLength} bytes`;
     if (value instanceof Map) {
       const hasNames = [...value.keys()].every((key) => typeof key === "string");
       return hasNames ? this.fields(value as Map<string, unknown>, depth) : this.list(value, depth);
     }
     const prototype: unknown = Object.getPrototypeOf(value);
-    return prototype === Object.prototype || prototype === null ? this.fields(Object.entries(value), depth) : String(value);
+    return prototype === Object.prototype || prototype === null
+      ? this.fields(Object.entries(value), depth)
+      : String(value);
   }
 
   private list(items: Iterable<unknown>, depth: number): Json {
@@ -77,7 +90,8 @@ class Writer {
 
   private fields(entries: Iterable<readonly [string, unknown]>, depth: number): Json {
     const fields: [string, Json][] = [];
-    for (const [name, item] of entries) if (item !== undefined) fields.push([name, this.json(item, depth)]);
+    for (const [name, item] of entries)
+      if (item !== undefined) fields.push([name, this.json(item, depth)]);
     return Object.fromEntries(fields);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Lists a step's effects and its failed attempts for display. They come from the journal, which the state keeps as long as the task. Only whole texts are
- * read from the body store.
+ * Lists a step's effects and its failed attempts for display. They come from the journal, which the
+ * state keeps as long as the task. Only whole texts are read from the body store.
  */
 import {
   type AttemptView,
@@ -35,9 +35,16 @@ export interface StepWork {
   readonly failedAttempts: readonly AttemptView[];
 }
 
-const STATES = { intended: "running", done: "done", failed: "failed", asked: "waiting", released: "again" } as const;
+const STATES = {
+  intended: "running",
+  done: "done",
+  failed: "failed",
+  asked: "waiting",
+  released: "again",
+} as const;
 
-const membersOf = ({ strategy }: TaskRecord): number => (strategy.kind === "ensemble" ? strategy.agents : 1);
+const membersOf = ({ strategy }: TaskRecord): number =>
+  strategy.kind === "ensemble" ? strategy.agents : 1;
 
 /** Returns both lists in chronological order. */
 export async function stepWork(
@@ -53,18 +60,26 @@ export async function stepWork(
   const room = { bytes: VALUES_BYTES_MAX };
   // If the step or the task is over, a question without an answer is no longer waiting.
   const isOver = step <= task.steps || task.phase === "ended";
-  const places = journalsOf(task, step).flatMap((n) => Array.from({ length: membersOf(task) }, (_, member) => ({ n, member })));
+  const places = journalsOf(task, step).flatMap((n) =>
+    Array.from({ length: membersOf(task) }, (_, member) => ({ n, member })),
+  );
   for (const { n, member } of places) {
     for (const effect of history.effects(task.id, n, member)) {
-      const view = { ...(await effectView(effect, member, room, readBody)), ...(n === CHECK_STEP ? { inCheck: true as const } : {}) };
-      const request = hasRequests ? await requestView(history, task.conversation, effect, readBody) : undefined;
+      const view = {
+        ...(await effectView(effect, member, room, readBody)),
+        ...(n === CHECK_STEP ? { inCheck: true as const } : {}),
+      };
+      const request = hasRequests
+        ? await requestView(history, task.conversation, effect, readBody)
+        : undefined;
       effects.push({
         ...view,
         ...(request && { request }),
         ...(isOver && view.state === "waiting" ? { state: "running" } : {}),
         ...calledView(history, effect),
       });
-      if (pace.took(effect.outcome?.kind === "returned" ? effect.outcome.value.length : 0)) await pace.rest();
+      if (pace.took(effect.outcome?.kind === "returned" ? effect.outcome.value.length : 0))
+        await pace.rest();
     }
     const { failures = 0 } = history.journal(task.id, n, member) ?? {};
     for (let k = 1; k <= failures; k++) {
@@ -79,19 +94,40 @@ export async function stepWork(
         ? -1
         : began(a) > began(b)
           ? 1
-          : Number(b.inCheck ?? false) - Number(a.inCheck ?? false) || a.member - b.member || a.n - b.n,
+          : Number(b.inCheck ?? false) - Number(a.inCheck ?? false) ||
+            a.member - b.member ||
+            a.n - b.n,
     ),
-    failedAttempts: failedAttempts.sort((a, b) => (a.endedAt < b.endedAt ? -1 : a.endedAt > b.endedAt ? 1 : 0)),
+    failedAttempts: failedAttempts.sort((a, b) =>
+      a.endedAt < b.endedAt ? -1 : a.endedAt > b.endedAt ? 1 : 0,
+    ),
   };
 }
 
-function attemptView({ attempt, agent, worker, startedAt, endedAt, error, stack }: FailureRecord, member: number): AttemptView {
+function attemptView(
+  { attempt, agent, worker, startedAt, endedAt, error, stack }: FailureRecord,
+  member: number,
+): AttemptView {
   const times = { startedAt: iso(startedAt), endedAt: iso(endedAt) };
-  return { member, attempt, agent, worker, ...times, error, ...(stack === undefined ? {} : { stack }) };
+  return {
+    member,
+    attempt,
+    agent,
+    worker,
+    ...times,
+    error,
+    ...(stack === undefined ? {} : { stack }),
+  };
 }
 
-async function effectView(effect: EffectRecord, member: number, room: { bytes: number }, readBody: ReadBody): Promise<EffectView> {
-  const { n, name, state, attempt, input, question, answer, by, who, outcome, startedAt, endedAt } = effect;
+async function effectView(
+  effect: EffectRecord,
+  member: number,
+  room: { bytes: number },
+  readBody: ReadBody,
+): Promise<EffectView> {
+  const { n, name, state, attempt, input, question, answer, by, who, outcome, startedAt, endedAt } =
+    effect;
   const ended = outcome === null ? {} : await outcomeView(outcome, room, readBody);
   return {
     n,
@@ -107,7 +143,9 @@ async function effectView(effect: EffectRecord, member: number, room: { bytes: n
     ...(who === undefined ? {} : { sentBy: who }),
     ...ended,
     ...(effectKind(effect).operation === "chat" ? answerNotes(ended.output) : {}),
-    ...(outcome?.kind === "returned" && outcome.facts !== undefined ? { facts: outcome.facts } : {}),
+    ...(outcome?.kind === "returned" && outcome.facts !== undefined
+      ? { facts: outcome.facts }
+      : {}),
     ...(startedAt === undefined ? {} : { startedAt: iso(startedAt) }),
     ...(endedAt === undefined ? {} : { endedAt: iso(endedAt) }),
   };
@@ -123,7 +161,10 @@ async function outcomeView(
   const bytes = outcome.body?.bytes ?? utf8Length(outcome.value);
   if (bytes <= Math.min(VALUE_BYTES_MAX, room.bytes)) {
     room.bytes -= bytes;
-    const text = outcome.body === undefined ? outcome.value : await readBody(outcome.body).catch(() => undefined);
+    const text =
+      outcome.body === undefined
+        ? outcome.value
+        : await readBody(outcome.body).catch(() => undefined);
     const output = text === undefined ? undefined : shownValue(text);
     if (output !== undefined) return { output, ...usageOf(output) };
   }
@@ -132,7 +173,10 @@ async function outcomeView(
 
 function answerNotes(output: Json | undefined): Pick<EffectView, "fallback" | "isSummary"> {
   const { fallback, summaryUpTo } = fieldsOf(output);
-  return { ...(typeof fallback === "string" ? { fallback } : {}), ...(summaryUpTo === undefined ? {} : { isSummary: true }) };
+  return {
+    ...(typeof fallback === "string" ? { fallback } : {}),
+    ...(summaryUpTo === undefined ? {} : { isSummary: true }),
+  };
 }
 
 /** The usage that a model's answer reports. */
@@ -141,7 +185,13 @@ function usageOf(output: Json): { readonly usage?: Usage } {
   const { inputTokens, outputTokens } = fieldsOf(usage);
   const [taken, given] = [countOf(tokensIn ?? inputTokens), countOf(tokensOut ?? outputTokens)];
   if (taken === undefined || given === undefined) return {};
-  return { usage: { tokensIn: taken, tokensOut: given, costUsd: typeof costUsd === "number" ? costUsd : 0 } };
+  return {
+    usage: {
+      tokensIn: taken,
+      tokensOut: given,
+      costUsd: typeof costUsd === "number" ? costUsd : 0,
+    },
+  };
 }
 
 /** A number, or an object with a total as in the AI SDK. */
@@ -151,5 +201,7 @@ function countOf(value: Json | undefined): number | undefined {
 }
 
 function fieldsOf(value: Json | undefined): Readonly<Record<string, Json | undefined>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Readonly<Record<string, Json>>) : {};
+  return typeof value === "object" && value !== null && !Array.isArray(value)
+    ? (value as Readonly<Record<string, Json>>)
+    : {};
 }

@@ -33,7 +33,11 @@ interface TaskSummary extends GoesOnView, Labels, OutcomeView {
 
 export function taskSummary(state: StateReader, task: TaskRecord): TaskSummary {
   const { parent, endedAt, error, usage, rounds } = task;
-  const calledBy = parent && { task: parent.task, step: parent.step, conversation: state.task(parent.task)?.conversation ?? "" };
+  const calledBy = parent && {
+    task: parent.task,
+    step: parent.step,
+    conversation: state.task(parent.task)?.conversation ?? "",
+  };
   return {
     status: task.status,
     openedAt: iso(task.openedAt),
@@ -49,17 +53,28 @@ export function taskSummary(state: StateReader, task: TaskRecord): TaskSummary {
   };
 }
 
-/** What the status does not say: a completed task may be a refusal, and the work of a cancelled one may go on. */
-export function endingOf({ refusal, status, error }: TaskRecord): Pick<TaskSummary, "refusal" | "steeredBy"> {
+/**
+ * What the status does not say: a completed task may be a refusal, and the work of a cancelled one
+ * may go on.
+ */
+export function endingOf({
+  refusal,
+  status,
+  error,
+}: TaskRecord): Pick<TaskSummary, "refusal" | "steeredBy"> {
   if (refusal !== undefined) return { refusal };
-  const { steeredBy } = (status === "cancelled" ? (error?.details ?? {}) : {}) as { readonly steeredBy?: unknown };
+  const { steeredBy } = (status === "cancelled" ? (error?.details ?? {}) : {}) as {
+    readonly steeredBy?: unknown;
+  };
   return typeof steeredBy === "string" ? { steeredBy } : {};
 }
 
 export function goesOnView(task: TaskRecord): GoesOnView {
   const until = sleepsUntil(task);
   return {
-    ...(task.startAt === undefined || task.phase !== "queued" ? {} : { startAt: iso(task.startAt) }),
+    ...(task.startAt === undefined || task.phase !== "queued"
+      ? {}
+      : { startAt: iso(task.startAt) }),
     ...(until === undefined ? {} : { sleepsUntil: iso(until) }),
     ...(task.undoing === undefined ? {} : { undoing: task.undoing.status }),
   };
@@ -68,7 +83,9 @@ export function goesOnView(task: TaskRecord): GoesOnView {
 /** What the task waits for a person to decide. */
 export function waitingOf(state: StateReader, { id, step }: TaskRecord): readonly WaitingView[] {
   if (step === null) return [];
-  return questions(state, id, step).map(({ member, effect }) => waitingView(step.n, member, effect));
+  return questions(state, id, step).map(({ member, effect }) =>
+    waitingView(step.n, member, effect),
+  );
 }
 
 export function inputOf(state: StateReader, { id }: TaskRecord): string {

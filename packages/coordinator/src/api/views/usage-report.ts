@@ -15,7 +15,10 @@ const dateOf = (day: number): string => iso(day * DAY_MS).slice(0, 10);
 /** The newest day first. */
 async function* usageFrom(history: HistoryReader, firstDay: number): AsyncGenerator<UsageRecord> {
   for (let below: string | undefined; ; await nextIteration()) {
-    const read = history.last(keys.allUsage, READ_AT_ONCE, below) as ReadonlyMap<string, UsageRecord>;
+    const read = history.last(keys.allUsage, READ_AT_ONCE, below) as ReadonlyMap<
+      string,
+      UsageRecord
+    >;
     for (const [key, usage] of read) {
       if (usage.day < firstDay) return;
       below = key;
@@ -30,15 +33,29 @@ function add(rows: Map<string, UsageRow>, name: string, usage: UsageRecord): voi
 }
 
 const byCost = (rows: ReadonlyMap<string, UsageRow>): readonly UsageRow[] =>
-  [...rows.values()].sort((a, b) => b.costUsd - a.costUsd || b.failedAttempts - a.failedAttempts || b.steps - a.steps);
+  [...rows.values()].sort(
+    (a, b) => b.costUsd - a.costUsd || b.failedAttempts - a.failedAttempts || b.steps - a.steps,
+  );
 
-export async function usageReport(history: HistoryReader, query: UsageQuery, nowMs: number): Promise<UsageReport> {
+export async function usageReport(
+  history: HistoryReader,
+  query: UsageQuery,
+  nowMs: number,
+): Promise<UsageReport> {
   const { agent, model, space } = query;
   const firstDay = Math.floor(nowMs / DAY_MS) - query.days + 1;
-  const [days, agents, models] = [new Map<string, UsageRow>(), new Map<string, UsageRow>(), new Map<string, UsageRow>()];
+  const [days, agents, models] = [
+    new Map<string, UsageRow>(),
+    new Map<string, UsageRow>(),
+    new Map<string, UsageRow>(),
+  ];
   let total = NO_SUMS;
   for await (const usage of usageFrom(history, firstDay)) {
-    if ((space || usage.space) !== usage.space || (agent ?? usage.agent) !== usage.agent || (model ?? usage.model) !== usage.model)
+    if (
+      (space || usage.space) !== usage.space ||
+      (agent ?? usage.agent) !== usage.agent ||
+      (model ?? usage.model) !== usage.model
+    )
       continue;
     total = summed(total, usage);
     add(days, dateOf(usage.day), usage);
@@ -47,6 +64,15 @@ export async function usageReport(history: HistoryReader, query: UsageQuery, now
       add(models, usage.model, { ...usage, steps: 0, failedAttempts: 0 });
   }
   const { removedDay } = (history.get(keys.usageCount) as UsageCountRecord | undefined) ?? {};
-  const removed = removedDay === undefined || removedDay < firstDay ? {} : { incompleteUntil: dateOf(removedDay) };
-  return { total, days: [...days.values()], agents: byCost(agents), models: byCost(models), ...removed };
+  const removed =
+    removedDay === undefined || removedDay < firstDay
+      ? {}
+      : { incompleteUntil: dateOf(removedDay) };
+  return {
+    total,
+    days: [...days.values()],
+    agents: byCost(agents),
+    models: byCost(models),
+    ...removed,
+  };
 }

@@ -1,4 +1,7 @@
-/** Compares the versions of the team for people: which workers run each one, its share of the tasks, and how its steps did. */
+/**
+ * Compares the versions of the team for people: which workers run each one, its share of the tasks,
+ * and how its steps did.
+ */
 
 import type { VersionView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
@@ -10,16 +13,32 @@ import { figuresView } from "./agent-view.ts";
 import { Pace } from "./pace.ts";
 import { versionScoreViews } from "./score-view.ts";
 
-/** Newest first. Includes versions that no worker runs, as long as agents have statistics for them. */
-export async function versionViews(state: StateReader, index: LiveIndex): Promise<readonly VersionView[]> {
+/**
+ * Newest first. Includes versions that no worker runs, as long as agents have statistics for them.
+ */
+export async function versionViews(
+  state: StateReader,
+  index: LiveIndex,
+): Promise<readonly VersionView[]> {
   const rollout = state.rollout();
   if (rollout === undefined) return [];
   const figures = await figuresOf(state);
   const { known, takenBack } = rollout;
-  const ids = known.toReversed().filter((id) => state.version(id) !== undefined || figures.has(id) || id === takenBack?.version);
+  const ids = known
+    .toReversed()
+    .filter(
+      (id) => state.version(id) !== undefined || figures.has(id) || id === takenBack?.version,
+    );
   return ids.map((id, i) => {
-    const scores = versionScoreViews(state, id, (id === rollout.current ? rollout.before : undefined) ?? ids[i + 1]);
-    return { ...versionView(state, index, rollout, id, figures.get(id)), ...(scores.length === 0 ? {} : { scores }) };
+    const scores = versionScoreViews(
+      state,
+      id,
+      (id === rollout.current ? rollout.before : undefined) ?? ids[i + 1],
+    );
+    return {
+      ...versionView(state, index, rollout, id, figures.get(id)),
+      ...(scores.length === 0 ? {} : { scores }),
+    };
   });
 }
 
@@ -30,7 +49,9 @@ function versionView(
   id: string,
   figures: VersionFigures | undefined,
 ): VersionView {
-  const workers = state.workers().filter((worker) => worker.state !== "down" && versionOf(state, worker) === id);
+  const workers = state
+    .workers()
+    .filter((worker) => worker.state !== "down" && versionOf(state, worker) === id);
   const record = state.version(id);
   const { takenBack } = rollout;
   return {
@@ -47,7 +68,9 @@ function versionView(
   };
 }
 
-/** Sums up over all agents. There may be ten thousand, so it yields to the event loop in between. */
+/**
+ * Sums up over all agents. There may be ten thousand, so it yields to the event loop in between.
+ */
 async function figuresOf(state: StateReader): Promise<ReadonlyMap<string, VersionFigures>> {
   const sums = new Map<string, VersionFigures>();
   const pace = new Pace();

@@ -1,14 +1,20 @@
 /**
- * Builds views that contain whole stored texts. A view is a pure function of the state, but stored texts must be read from disks and other
- * coordinators. So the view is built with the texts at hand, the missing ones are fetched, and the view is built again until none is missing.
+ * Builds views that contain whole stored texts. A view is a pure function of the state, but stored
+ * texts must be read from disks and other coordinators. So the view is built with the texts at
+ * hand, the missing ones are fetched, and the view is built again until none is missing.
  */
 import { type Body, type BodyRef, limits, type StoredBody } from "@triad/protocol";
 
-/** Returns the text to show: the whole text, or its beginning if the answer would grow too large. */
+/**
+ * Returns the text to show: the whole text, or its beginning if the answer would grow too large.
+ */
 export type TextOf = (body: Body) => string;
 
 /** @throws the error of `read` if a text is unavailable */
-export async function withWholeTexts<T>(build: (textOf: TextOf) => T, read: (body: StoredBody) => Promise<string>): Promise<T> {
+export async function withWholeTexts<T>(
+  build: (textOf: TextOf) => T,
+  read: (body: StoredBody) => Promise<string>,
+): Promise<T> {
   const known = new Map<string, string>();
   for (;;) {
     const missing = new Map<string, BodyRef>();

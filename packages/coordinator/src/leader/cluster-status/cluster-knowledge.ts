@@ -1,9 +1,16 @@
 /**
- * What this coordinator knows about the cluster: the last status of every other coordinator, and the workers and tasks in its own state.
- * It never asks the leader, so it also answers while there is none. It also compares state hashes: a coordinator whose hash is not the majority's
- * must stop.
+ * What this coordinator knows about the cluster: the last status of every other coordinator, and
+ * the workers and tasks in its own state. It never asks the leader, so it also answers while there
+ * is none. It also compares state hashes: a coordinator whose hash is not the majority's must stop.
  */
-import type { ClusterView, CoordinatorStatus, CoordinatorView, HealthView, Heartbeat, LevelStatus } from "@triad/protocol";
+import type {
+  ClusterView,
+  CoordinatorStatus,
+  CoordinatorView,
+  HealthView,
+  Heartbeat,
+  LevelStatus,
+} from "@triad/protocol";
 import { isDiskFull } from "@triad/protocol/words";
 import { iso } from "../../iso-time.ts";
 import type { Clock } from "../../ports.ts";
@@ -82,13 +89,16 @@ export class ClusterKnowledge {
     const known = [own, ...this.others().map(([, { status }]) => status)];
     const fresh = [...this.lags].filter(([, { atMs }]) => nowMs - atMs <= STATUS_FRESH_MS);
     return {
-      checks: Object.fromEntries(known.map(({ id, checkIndex, checkHash }) => [id, { index: checkIndex, hash: checkHash }])),
+      checks: Object.fromEntries(
+        known.map(({ id, checkIndex, checkHash }) => [id, { index: checkIndex, hash: checkHash }]),
+      ),
       lagMs: Object.fromEntries(fresh.map(([worker, { lagMs }]) => [worker, lagMs])),
     };
   }
 
   /**
-   * True if at least three coordinators, this one included, reported a hash for the same index and this coordinator's hash has no majority.
+   * True if at least three coordinators, this one included, reported a hash for the same index and
+   * this coordinator's hash has no majority.
    * @param ownChecks index → own hash.
    */
   divergesFromMajority(ownChecks: ReadonlyMap<number, string>): boolean {
@@ -96,43 +106,58 @@ export class ClusterKnowledge {
       .map(([, { status }]) => status)
       .filter((status) => status.checkIndex > 0);
     for (const [index, own] of ownChecks) {
-      const hashes = reports.filter((status) => status.checkIndex === index).map((status) => status.checkHash);
+      const hashes = reports
+        .filter((status) => status.checkIndex === index)
+        .map((status) => status.checkHash);
       const all = [own, ...hashes];
       if (all.length < 3) continue;
-      // This coordinator is in the minority, or no hash has a majority. In both cases it must not serve writes.
+      // This coordinator is in the minority, or no hash has a majority. In both cases it must not
+      // serve writes.
       if (all.filter((hash) => hash === own).length * 2 <= all.length) return true;
     }
     return false;
   }
 
   /**
-   * Counts coordinators whose hash differs from this one's, once per coordinator and index. The same status is looked at many times, and the last one
-   * of a coordinator that is gone stays forever. The result does not say who is right.
+   * Counts coordinators whose hash differs from this one's, once per coordinator and index. The
+   * same status is looked at many times, and the last one of a coordinator that is gone stays
+   * forever. The result does not say who is right.
    */
   newDifferences(ownChecks: ReadonlyMap<number, string>): number {
     let found = 0;
     for (const [id, { status }] of this.others()) {
       const { checkIndex, checkHash } = status;
       const own = checkIndex > 0 ? ownChecks.get(checkIndex) : undefined;
-      if (own === undefined || own === checkHash || this.differedAt.get(id) === checkIndex) continue;
+      if (own === undefined || own === checkHash || this.differedAt.get(id) === checkIndex)
+        continue;
       this.differedAt.set(id, checkIndex);
       found++;
     }
     return found;
   }
 
-  /** Each coordinator's report on feature levels, or undefined if it has not been heard from lately. */
+  /**
+   * Each coordinator's report on feature levels, or undefined if it has not been heard from lately.
+   */
   levels(): readonly { readonly id: string; readonly levels: LevelStatus | undefined }[] {
     const nowMs = this.ports.clock.monotonicMs();
     const own = this.ports.own();
     return this.ports.peers.map(({ id }) => {
       const heard = this.heard.get(id);
-      const status = id === own.id ? own : heard !== undefined && nowMs - heard.atMs <= STATUS_FRESH_MS ? heard.status : undefined;
+      const status =
+        id === own.id
+          ? own
+          : heard !== undefined && nowMs - heard.atMs <= STATUS_FRESH_MS
+            ? heard.status
+            : undefined;
       return { id, levels: status === undefined ? undefined : (status.levels ?? FIRST_RELEASE) };
     });
   }
 
-  /** Whether new work must be refused. It is asked for each new task, so the usual answer needs no view. */
+  /**
+   * Whether new work must be refused. It is asked for each new task, so the usual answer needs no
+   * view.
+   */
   isDiskFull(ownIsFull: boolean): boolean {
     let isAnyFull = ownIsFull;
     for (const { status } of this.heard.values()) isAnyFull ||= status.disk?.isFull === true;
@@ -144,11 +169,16 @@ export class ClusterKnowledge {
     const own = this.ports.own();
     const known = new Map<string, Heard>(this.others());
     known.set(own.id, { status: own, atMs: nowMs });
-    const fresh = [...known.values()].filter(({ atMs }) => nowMs - atMs <= STATUS_FRESH_MS).map(({ status }) => status);
+    const fresh = [...known.values()]
+      .filter(({ atMs }) => nowMs - atMs <= STATUS_FRESH_MS)
+      .map(({ status }) => status);
     const term = Math.max(0, ...fresh.map((status) => status.term));
     const newest = fresh.filter((status) => status.term === term);
     // A paused leader of an older term still believes that it leads. Only the highest term counts.
-    const leader = newest.find((status) => status.role === "leader")?.id ?? newest.find((status) => status.leader !== "")?.leader ?? "";
+    const leader =
+      newest.find((status) => status.role === "leader")?.id ??
+      newest.find((status) => status.leader !== "")?.leader ??
+      "";
     const team = this.ports.state.team()?.name;
     const { models = [] } = newest.find((status) => status.id === leader) ?? {};
     return {
@@ -156,19 +186,38 @@ export class ClusterKnowledge {
       ...(team === undefined ? {} : { team }),
       level: this.ports.level(),
       leader: leader === "" ? null : leader,
-      ...(leader === "" ? { noLeaderSince: iso(this.ports.clock.wallMs() - (nowMs - (this.ledMs ?? this.startedMs))) } : {}),
+      ...(leader === ""
+        ? {
+            noLeaderSince: iso(
+              this.ports.clock.wallMs() - (nowMs - (this.ledMs ?? this.startedMs)),
+            ),
+          }
+        : {}),
       term,
-      coordinators: this.ports.peers.map((peer) => this.coordinator(peer, known.get(peer.id), nowMs, leader)),
+      coordinators: this.ports.peers.map((peer) =>
+        this.coordinator(peer, known.get(peer.id), nowMs, leader),
+      ),
       workers: this.workers(),
       tasks: this.tasks(),
       ...(models.length === 0 ? {} : { models }),
     };
   }
 
-  private coordinator(peer: PeerAddress, heard: Heard | undefined, nowMs: number, leader: string): CoordinatorView {
+  private coordinator(
+    peer: PeerAddress,
+    heard: Heard | undefined,
+    nowMs: number,
+    leader: string,
+  ): CoordinatorView {
     const { status, atMs = this.startedMs } = heard ?? {};
     const isFresh = heard !== undefined && nowMs - atMs <= STATUS_FRESH_MS;
-    const role = !isFresh ? "down" : peer.id === leader ? "leader" : status?.role === "leader" ? "follower" : (status?.role ?? "down");
+    const role = !isFresh
+      ? "down"
+      : peer.id === leader
+        ? "leader"
+        : status?.role === "leader"
+          ? "follower"
+          : (status?.role ?? "down");
     const { startedAt, crashed = false, log, copyProblem } = status?.run ?? {};
     const disk = isFresh ? status?.disk : undefined;
     return {
@@ -185,7 +234,9 @@ export class ClusterKnowledge {
       ...(startedAt === undefined ? {} : { startedAt: iso(startedAt) }),
       ...(crashed ? { crashed } : {}),
       ...(copyProblem === undefined || !isFresh ? {} : { copyProblem }),
-      ...(disk === undefined ? {} : { diskFreeBytes: disk.freeBytes, ...(disk.isFull ? { diskFull: true } : {}) }),
+      ...(disk === undefined
+        ? {}
+        : { diskFreeBytes: disk.freeBytes, ...(disk.isFull ? { diskFull: true } : {}) }),
       ...(log === undefined ? {} : { log }),
       ...(isFresh ? {} : { downSince: iso(this.ports.clock.wallMs() - (nowMs - atMs)) }),
     };

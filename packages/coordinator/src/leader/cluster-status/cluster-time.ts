@@ -1,28 +1,42 @@
 /**
- * The time that most coordinators agree on. Log time follows the leader's clock and never goes back. So without this, one clock that is days ahead would
- * remove idempotency keys and end tasks that are not due, and the same requests would open second tasks.
+ * The time that most coordinators agree on. Log time follows the leader's clock and never goes
+ * back. So without this, one clock that is days ahead would remove idempotency keys and end tasks
+ * that are not due, and the same requests would open second tasks.
  */
 import type { Clock } from "../../ports.ts";
 
 /** Up to this difference, a coordinator follows its own clock. A status may arrive late by less. */
 const TOLERANCE_MS = 2_000;
-/** A difference is reported when it has lasted so long. A process that stood still first reads old statuses, which look like clocks that are behind. */
+/**
+ * A difference is reported when it has lasted so long. A process that stood still first reads old
+ * statuses, which look like clocks that are behind.
+ */
 const LASTING_MS = 1_000;
 
 export class ClusterTime {
   readonly #clock: Clock;
   readonly #members: () => readonly { readonly id: string }[];
   readonly #changed: (offsetMs: number) => void;
-  /** Coordinator → its clock minus this process's monotonic clock. Kept when it is down, because a majority is needed most then. */
+  /**
+   * Coordinator → its clock minus this process's monotonic clock. Kept when it is down, because a
+   * majority is needed most then.
+   */
   readonly #others = new Map<string, number>();
-  /** The agreed time minus this process's monotonic clock. Undefined until another coordinator was heard. */
+  /**
+   * The agreed time minus this process's monotonic clock. Undefined until another coordinator was
+   * heard.
+   */
   #middle: number | undefined;
   /** Since when the own clock differs, on the monotonic clock. */
   #offSinceMs: number | undefined;
   #isReported = false;
 
   /** @param changed called when the own clock becomes wrong or right, with its offset */
-  constructor(clock: Clock, members: () => readonly { readonly id: string }[], changed: (offsetMs: number) => void) {
+  constructor(
+    clock: Clock,
+    members: () => readonly { readonly id: string }[],
+    changed: (offsetMs: number) => void,
+  ) {
     this.#clock = clock;
     this.#members = members;
     this.#changed = changed;
@@ -31,9 +45,11 @@ export class ClusterTime {
   hear(id: string, clockMs: number): void {
     this.#others.set(id, clockMs - this.#clock.monotonicMs());
     const members = new Set(this.#members().map((member) => member.id));
-    for (const gone of [...this.#others.keys()].filter((known) => !members.has(known))) this.#others.delete(gone);
+    for (const gone of [...this.#others.keys()].filter((known) => !members.has(known)))
+      this.#others.delete(gone);
     const own = this.#clock.wallMs() - this.#clock.monotonicMs();
-    // Of an even number, the earlier one of the two in the middle. A clock that is behind removes nothing too early.
+    // Of an even number, the earlier one of the two in the middle. A clock that is behind removes
+    // nothing too early.
     const all = [own, ...this.#others.values()].toSorted((a, b) => a - b);
     this.#middle = all[Math.floor((all.length - 1) / 2)] ?? own;
     this.#report();

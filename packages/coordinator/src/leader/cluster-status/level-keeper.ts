@@ -1,37 +1,62 @@
 /**
- * Raises the cluster's feature level to the highest one that every coordinator supports, in one step. Until then, a coordinator can go back to the previous
- * version. Below SERVED_LEVEL_MIN, the cluster takes no commands.
+ * Raises the cluster's feature level to the highest one that every coordinator supports, in one
+ * step. Until then, a coordinator can go back to the previous version. Below SERVED_LEVEL_MIN, the
+ * cluster takes no commands.
  *
- * - The level rises only if every coordinator was heard from lately and supports it. If an operator holds the level, it rises only on request.
- * - A new cluster has nothing to go back to, so a majority is enough. If its level is held, it gets the one of the previous version.
- * - Below the served levels, a request needs only a majority. Otherwise a lost coordinator could never be replaced.
- * - Below the served levels, this coordinator stops if the level is held, or if another one runs a version that can't go up with it.
+ * - The level rises only if every coordinator was heard from lately and supports it. If an operator
+ *   holds the level, it rises only on request.
+ * - A new cluster has nothing to go back to, so a majority is enough. If its level is held, it gets
+ *   the one of the previous version.
+ * - Below the served levels, a request needs only a majority. Otherwise a lost coordinator could
+ *   never be replaced.
+ * - Below the served levels, this coordinator stops if the level is held, or if another one runs a
+ *   version that can't go up with it.
  * - Only the state tells whether the level was raised, so a lost entry is simply proposed again.
  */
-import { FEATURE_LEVEL, type LevelStatus, SERVED_LEVEL_MIN, TriadError, untilAnswered } from "@triad/protocol";
+import {
+  FEATURE_LEVEL,
+  type LevelStatus,
+  SERVED_LEVEL_MIN,
+  TriadError,
+  untilAnswered,
+} from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
 import { heldTooLow } from "../../rules/released/older-levels.ts";
 
-/** Wait this long before proposing the same level again. The first entry may still be on its way. */
+/**
+ * Wait this long before proposing the same level again. The first entry may still be on its way.
+ */
 const AGAIN_MS = 2_000;
 /** Time for the leader to hear of a request and for its entry to be applied here. */
 const RAISE_MS = 10_000;
-/** Right after a coordinator restarts, the others still know the status of its previous version. Wait this long before blaming it. */
+/**
+ * Right after a coordinator restarts, the others still know the status of its previous version.
+ * Wait this long before blaming it.
+ */
 const HEARD_MS = 3_000;
-/** Time after the start in which the other coordinators are heard from and the leader raises the level. */
+/**
+ * Time after the start in which the other coordinators are heard from and the leader raises the
+ * level.
+ */
 const SETTLE_MS = 2_000;
 
 export interface LevelKeeperPorts {
   readonly clock: Clock;
   readonly holds: boolean;
   readonly level: () => number;
-  /** Whether this coordinator has applied what earlier leaders committed. Until then, its level may be behind the cluster's. */
+  /**
+   * Whether this coordinator has applied what earlier leaders committed. Until then, its level may
+   * be behind the cluster's.
+   */
   readonly isCaughtUp: () => boolean;
   /** Whether the cluster has never taken a command. */
   readonly isEmpty: () => boolean;
   /** If this coordinator leads, proposes this level. */
   readonly raise: (level: number) => boolean;
-  readonly coordinators: () => readonly { readonly id: string; readonly levels: LevelStatus | undefined }[];
+  readonly coordinators: () => readonly {
+    readonly id: string;
+    readonly levels: LevelStatus | undefined;
+  }[];
   readonly warn: (message: string) => void;
   /** Ends this coordinator. */
   readonly stop: (error: TriadError) => void;
@@ -50,7 +75,10 @@ export class LevelKeeper {
     this.startedMs = ports.clock.monotonicMs();
   }
 
-  /** False below the served levels, and shortly after the start while the level may still rise. This way the first tasks follow the newest rules. */
+  /**
+   * False below the served levels, and shortly after the start while the level may still rise. This
+   * way the first tasks follow the newest rules.
+   */
   get isSettled(): boolean {
     const { clock, level } = this.ports;
     if (level() < SERVED_LEVEL_MIN) return false;
@@ -86,8 +114,9 @@ export class LevelKeeper {
   }
 
   /**
-   * Raises the level to the newest one, even if an operator holds it. Throws TRIAD_LEVEL_BLOCKED if some coordinator does not support it, unless the cluster
-   * has at least reached a served level by this request.
+   * Raises the level to the newest one, even if an operator holds it. Throws TRIAD_LEVEL_BLOCKED if
+   * some coordinator does not support it, unless the cluster has at least reached a served level by
+   * this request.
    */
   async raiseAll(): Promise<number> {
     const { clock, level } = this.ports;
@@ -102,7 +131,8 @@ export class LevelKeeper {
           if (level() >= wanted) return { kind: "answer", value: level() };
           const behind = this.behind();
           const isBlocked = behind.length > 0 && this.target() <= level();
-          if (isBlocked && clock.monotonicMs() - startedMs > HEARD_MS) throw blocked(level(), behind);
+          if (isBlocked && clock.monotonicMs() - startedMs > HEARD_MS)
+            throw blocked(level(), behind);
           return { kind: "again" };
         },
         late: () => new TriadError("TRIAD_NO_LEADER", "no leader raised the feature level in time"),
@@ -135,14 +165,22 @@ export class LevelKeeper {
     return isAsked ? SERVED_LEVEL_MIN : level();
   }
 
-  /** Says why the cluster stays below the served levels, and stops this coordinator if waiting does not help. */
+  /**
+   * Says why the cluster stays below the served levels, and stops this coordinator if waiting does
+   * not help.
+   */
   private explain(): void {
     const { clock, level, coordinators, warn, stop } = this.ports;
     if (!this.isUnserved) return;
-    const old = coordinators().flatMap(({ id, levels }) => (levels !== undefined && levels.supports < SERVED_LEVEL_MIN ? [id] : []));
-    const holders = coordinators().flatMap(({ id, levels }) => (levels?.holds === true ? [id] : []));
+    const old = coordinators().flatMap(({ id, levels }) =>
+      levels !== undefined && levels.supports < SERVED_LEVEL_MIN ? [id] : [],
+    );
+    const holders = coordinators().flatMap(({ id, levels }) =>
+      levels?.holds === true ? [id] : [],
+    );
     if (old.length > 0) stop(tooFarBack(old));
-    else if (holders.length > 0 && !this.ports.isEmpty()) stop(heldTooLow(level(), `The cluster of ${holders.join(" and ")}`));
+    else if (holders.length > 0 && !this.ports.isEmpty())
+      stop(heldTooLow(level(), `The cluster of ${holders.join(" and ")}`));
     else if (clock.monotonicMs() - this.startedMs > HEARD_MS) {
       const message = this.refusal()?.message ?? "";
       if (message !== this.warned) warn(message);

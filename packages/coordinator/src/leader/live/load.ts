@@ -1,4 +1,7 @@
-/** The load that the router sees: assignments in the state, picks that this leader has appended but not yet applied, and tasks waiting for a place. */
+/**
+ * The load that the router sees: assignments in the state, picks that this leader has appended but
+ * not yet applied, and tasks waiting for a place.
+ */
 import { type Assignment, spaceOf } from "@triad/protocol";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -14,7 +17,10 @@ export class Load {
   private readonly picked = new Map<string, readonly Assignment[]>();
   private readonly counts = new StepCounts();
   private readonly bySpace = new Map<string, number>();
-  /** The state still has the step before a pick, although it has ended. These are the worker of that step, and the number of such steps by worker. */
+  /**
+   * The state still has the step before a pick, although it has ended. These are the worker of that
+   * step, and the number of such steps by worker.
+   */
   private readonly workersBefore = new Map<Assignment, string>();
   private readonly endedByWorker = new Map<string, number>();
 
@@ -25,7 +31,11 @@ export class Load {
 
   add(picks: readonly Assignment[]): void {
     for (const pick of picks) {
-      this.remove(this.picksOf(pick.task).filter(({ step, member }) => step === pick.step && member === pick.member));
+      this.remove(
+        this.picksOf(pick.task).filter(
+          ({ step, member }) => step === pick.step && member === pick.member,
+        ),
+      );
       this.picked.set(pick.task, [...this.picksOf(pick.task), pick]);
       this.counts.add(pick.agent, pick.worker, 1);
       addTo(this.bySpace, spaceOf(pick.task), 1);
@@ -62,7 +72,14 @@ export class Load {
   }
 
   clear(): void {
-    for (const part of [this.picked, this.counts, this.bySpace, this.workersBefore, this.endedByWorker]) part.clear();
+    for (const part of [
+      this.picked,
+      this.counts,
+      this.bySpace,
+      this.workersBefore,
+      this.endedByWorker,
+    ])
+      part.clear();
   }
 
   isPicked(task: string, step: number, member: number): boolean {
@@ -70,19 +87,33 @@ export class Load {
   }
 
   stepsOf(agent: string, extra: readonly Assignment[]): number {
-    return this.index.stepsOf(agent) + this.counts.ofAgent(agent) + count(extra, (pick) => pick.agent === agent);
+    return (
+      this.index.stepsOf(agent) +
+      this.counts.ofAgent(agent) +
+      count(extra, (pick) => pick.agent === agent)
+    );
   }
 
   /** The number of waiting tasks that compete with this one for the agent. */
   waitingAhead(task: TaskRecord | undefined, agent: string, placeFree: boolean): number {
-    return this.waiting.aheadOf(task?.id ?? "", agent, placeFree, task === undefined ? NOBODY : partyOf(task));
+    return this.waiting.aheadOf(
+      task?.id ?? "",
+      agent,
+      placeFree,
+      task === undefined ? NOBODY : partyOf(task),
+    );
   }
 
   /** How many more steps the space may run. */
   roomOf(tx: StateReader, space: string, extra: readonly Assignment[]): number {
     const most = space === "" ? undefined : tx.space(space)?.limits.steps;
     if (most === undefined) return Number.POSITIVE_INFINITY;
-    return most - this.index.stepsOfSpace(space) - (this.bySpace.get(space) ?? 0) - count(extra, ({ task }) => spaceOf(task) === space);
+    return (
+      most -
+      this.index.stepsOfSpace(space) -
+      (this.bySpace.get(space) ?? 0) -
+      count(extra, ({ task }) => spaceOf(task) === space)
+    );
   }
 
   running(tx: StateReader, extra: readonly Assignment[]): Running {
@@ -90,21 +121,32 @@ export class Load {
   }
 
   /**
-   * Whether a step that was never in the queue must leave a place to those that are. A task that has the place already gives it up only to a party that has
-   * at least two places less.
+   * Whether a step that was never in the queue must leave a place to those that are. A task that
+   * has the place already gives it up only to a party that has at least two places less.
    */
   mustQueue(tx: StateReader, task: TaskRecord, agent: string, hasPlace: boolean): boolean {
     const next = this.waiting.nextAt(agent, this.running(tx, []));
     if (next === undefined || !hasPlace) return next !== undefined;
-    return leadOf(partyOf(task), next, holdingsAt(agent, { steps: this.index.parties, isFull: () => false })) > 1;
+    return (
+      leadOf(
+        partyOf(task),
+        next,
+        holdingsAt(agent, { steps: this.index.parties, isFull: () => false }),
+      ) > 1
+    );
   }
 
   stepsIn(agent: string, worker: string, extra: readonly Assignment[]): number {
     const there = (pick: Assignment): boolean => pick.agent === agent && pick.worker === worker;
-    return this.index.stepsIn(agent, worker) + this.counts.ofBoth(agent, worker) + count(extra, there);
+    return (
+      this.index.stepsIn(agent, worker) + this.counts.ofBoth(agent, worker) + count(extra, there)
+    );
   }
 
-  /** A task counts once. If its ended step counted too, a worker that reports many ends at once would look twice as busy, and lose its conversations. */
+  /**
+   * A task counts once. If its ended step counted too, a worker that reports many ends at once
+   * would look twice as busy, and lose its conversations.
+   */
   stepsOfWorker(worker: string, extra: readonly Assignment[]): number {
     const running = this.index.heldBy(worker).size - (this.endedByWorker.get(worker) ?? 0);
     return running + this.counts.ofWorker(worker) + count(extra, (pick) => pick.worker === worker);

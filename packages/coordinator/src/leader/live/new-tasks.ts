@@ -1,8 +1,11 @@
 /**
- * Decides whether the leader takes on more work. Tasks that have begun go first, because their calls are paid for. This is the leader's memory, and no part of the state.
+ * Decides whether the leader takes on more work. Tasks that have begun go first, because their
+ * calls are paid for. This is the leader's memory, and no part of the state.
  *
- * - N1: While commands of running work wait for too long, no task begins. New ones wait in the queue for places, which costs no commands.
- * - N2: If the operator has set a limit for waiting, and a space's oldest new task has exceeded it, further tasks of that space are refused.
+ * - N1: While commands of running work wait for too long, no task begins. New ones wait in the
+ *   queue for places, which costs no commands.
+ * - N2: If the operator has set a limit for waiting, and a space's oldest new task has exceeded it,
+ *   further tasks of that space are refused.
  */
 import { type CommandResult, type OpenTask, spaceOf } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
@@ -21,7 +24,8 @@ export interface NewTaskPorts {
 
 /** A called task belongs to running work, and so does a message that steers or interrupts. */
 function isNew({ steps, step, parent, steers, check, undoing }: TaskRecord): boolean {
-  if (steps > 0 || (parent ?? steers ?? check?.interrupts ?? check?.agent ?? undoing) !== undefined) return false;
+  if (steps > 0 || (parent ?? steers ?? check?.interrupts ?? check?.agent ?? undoing) !== undefined)
+    return false;
   return step?.members.every(({ start }) => start === 0) === true;
 }
 
@@ -72,6 +76,11 @@ export class NewTasks {
     const waitedMs = Math.round(clock.monotonicMs() - sinceMs);
     if (waitedMs <= waitMsMax) return undefined;
     const message = `the oldest new task has waited for ${Math.round(waitedMs / 1_000)} s, and the limit is ${waitMsMax / 1_000} s (--queue-wait)`;
-    return { outcome: "refused", code: "TRIAD_OVERLOADED", message, details: { waitedMs, queueWaitMs: waitMsMax } };
+    return {
+      outcome: "refused",
+      code: "TRIAD_OVERLOADED",
+      message,
+      details: { waitedMs, queueWaitMs: waitMsMax },
+    };
   }
 }

@@ -1,4 +1,7 @@
-/** Lists all unfinished tasks but scores by space, with little of each. There may be millions, because most may only wait. */
+/**
+ * Lists all unfinished tasks but scores by space, with little of each. There may be millions,
+ * because most may only wait.
+ */
 import { spaceOf } from "@triad/protocol";
 import type { ListedQuestion, Rest } from "../../rules/state/records/rest-records.ts";
 
@@ -13,7 +16,13 @@ export interface OpenTask {
 }
 
 export function restingTask(id: string, openedAt: number, { dueAt, questions }: Rest): OpenTask {
-  return { id, openedAt, isAsking: questions.length > 0, dueAt, questions: questions.length > 0 ? questions : undefined };
+  return {
+    id,
+    openedAt,
+    isAsking: questions.length > 0,
+    dueAt,
+    questions: questions.length > 0 ? questions : undefined,
+  };
 }
 
 export class OpenIndex {
@@ -44,7 +53,10 @@ export class OpenIndex {
     else this.spaces.set(space, own);
   }
 
-  /** A copy, so that it may be read in slices while tasks come and go. @param space empty for the whole cluster */
+  /**
+   * A copy, so that it may be read in slices while tasks come and go.
+   * @param space empty for the whole cluster
+   */
   of(space: string): readonly OpenTask[] {
     const found: OpenTask[] = [];
     for (const tasks of space === "" ? this.spaces.values() : [this.spaces.get(space)])

@@ -9,7 +9,10 @@ export class PartyCounts {
     this.addAlong([agent, space, user], 0, by);
   }
 
-  /** The counts of an agent, of one of its spaces, or of a user there: `of(agent).of(space).of(user)`. */
+  /**
+   * The counts of an agent, of one of its spaces, or of a user there:
+   * `of(agent).of(space).of(user)`.
+   */
   of(name: string): PartyCounts {
     return this.parts?.get(name) ?? NONE;
   }

@@ -8,7 +8,10 @@ export function addTo(counts: Map<string, number>, key: string, by: number): voi
 
 export class StepCounts {
   private readonly agents = new Map<string, number>();
-  private readonly workers = new Map<string, { steps: number; readonly agents: Map<string, number> }>();
+  private readonly workers = new Map<
+    string,
+    { steps: number; readonly agents: Map<string, number> }
+  >();
 
   add(agent: string, worker: string, by: 1 | -1): void {
     let there = this.workers.get(worker);

@@ -1,6 +1,7 @@
 /**
- * A queue in which spaces take turns, and so do the users within a space. The items of one user keep their order.
- * Work without a space is like that of one more space, and work without a user like that of one more user.
+ * A queue in which spaces take turns, and so do the users within a space. The items of one user
+ * keep their order. Work without a space is like that of one more space, and work without a user
+ * like that of one more user.
  */
 import { spaceOf } from "@triad/protocol";
 
@@ -12,11 +13,20 @@ export interface Party {
 
 export const NOBODY: Party = { space: "", user: "" };
 
-export function partyOf({ id, user = "" }: { readonly id: string; readonly user?: string | undefined }): Party {
+export function partyOf({
+  id,
+  user = "",
+}: {
+  readonly id: string;
+  readonly user?: string | undefined;
+}): Party {
   return { space: spaceOf(id), user };
 }
 
-/** The places that each party has now. Whoever has the fewest comes first, so slow steps earn no larger share than quick ones. */
+/**
+ * The places that each party has now. Whoever has the fewest comes first, so slow steps earn no
+ * larger share than quick ones.
+ */
 export interface Holdings {
   /** Infinity: the space may not have another place. */
   ofSpace(space: string): number;
@@ -25,7 +35,10 @@ export interface Holdings {
 
 const EQUAL: Holdings = { ofSpace: () => 0, ofUser: () => 0 };
 
-/** So that a choice takes the same time with any number of parties. The others move up in the rotation. */
+/**
+ * So that a choice takes the same time with any number of parties. The others move up in the
+ * rotation.
+ */
 const COMPARED_MAX = 16;
 
 /** Of the first few, the earliest one that has the least. Those with Infinity are passed over. */
@@ -65,7 +78,10 @@ export class Turns {
     if (this.parties.has(item)) return;
     this.parties.set(item, party);
     const users = this.spaces.get(party.space) ?? new Map<string, Set<string>>();
-    this.spaces.set(party.space, users.set(party.user, (users.get(party.user) ?? new Set<string>()).add(item)));
+    this.spaces.set(
+      party.space,
+      users.set(party.user, (users.get(party.user) ?? new Set<string>()).add(item)),
+    );
   }
 
   delete(item: string): void {

@@ -1,13 +1,16 @@
 /**
- * Changes the cluster's members, at the leader. Checks each request, proposes the change, and completes changes that an earlier leader began.
+ * Changes the cluster's members, at the leader. Checks each request, proposes the change, and
+ * completes changes that an earlier leader began.
  *
- * C1: One change at a time. A new coordinator joins, catches up and becomes a voter, and the one that it replaces leaves, before the next change
- * starts.
- * C2: A voter is removed only if a majority of the remaining voters is up, unless `force` is set. The last voter is never removed.
+ * C1: One change at a time. A new coordinator joins, catches up and becomes a voter, and the one
+ * that it replaces leaves, before the next change starts.
+ * C2: A voter is removed only if a majority of the remaining voters is up, unless `force` is set.
+ * The last voter is never removed.
  * C3: A leader that is to leave transfers its leadership first.
  * C4: A change in progress is recorded in the state, so that a new leader can complete it.
- * C5: A change is confirmed only after a later entry is committed too. A majority then has on disk that the change is committed. The removed
- * coordinator may be switched off, and the others can elect a leader without it.
+ * C5: A change is confirmed only after a later entry is committed too. A majority then has on disk
+ * that the change is committed. The removed coordinator may be switched off, and the others can
+ * elect a leader without it.
  */
 
 import {
@@ -26,7 +29,11 @@ import type { ProposeOutcome, RaftDriver } from "../../log/driver/raft-driver.ts
 import { schedulePass } from "../../passes.ts";
 import type { Clock } from "../../ports.ts";
 import { majoritySize } from "../../raft/quorum.ts";
-import { changeOf, type MemberMove, type MembersRecord } from "../../rules/state/records/members.ts";
+import {
+  changeOf,
+  type MemberMove,
+  type MembersRecord,
+} from "../../rules/state/records/members.ts";
 import { ProposalError } from "../proposal-queue.ts";
 import type { Replica } from "../replica.ts";
 
@@ -37,11 +44,16 @@ export interface MemberChangesPorts {
   readonly raftId: number;
   readonly firstVoters: readonly number[];
   readonly directory: { readonly applied: MembersRecord };
-  readonly replica: Pick<Replica, "leads" | "level" | "leader" | "softState" | "whenApplied" | "propose">;
+  readonly replica: Pick<
+    Replica,
+    "leads" | "level" | "leader" | "softState" | "whenApplied" | "propose"
+  >;
   readonly driver: Pick<RaftDriver, "peers" | "proposeChange" | "status" | "transferLeadership">;
   readonly clock: Clock;
   /** Progress of the snapshot that is being sent to a member. */
-  readonly transfer: (raftId: number) => { readonly bytes: number; readonly bytesTotal: number } | undefined;
+  readonly transfer: (
+    raftId: number,
+  ) => { readonly bytes: number; readonly bytesTotal: number } | undefined;
   readonly log: (message: string, details: object) => void;
 }
 
@@ -77,7 +89,11 @@ export class MemberChanges {
 
   async answer(question: MembersQuestion): Promise<MembersAnswer> {
     const { replica } = this.ports;
-    if (replica.level < SERVED_LEVEL_MIN && replica.softState.role === "StateLeader" && question.ask === "remove") {
+    if (
+      replica.level < SERVED_LEVEL_MIN &&
+      replica.softState.role === "StateLeader" &&
+      question.ask === "remove"
+    ) {
       const message = `The members can be changed from feature level ${SERVED_LEVEL_MIN} on. Run \`triad level raise\` first.`;
       return { kind: "refused", code: "TRIAD_LEVEL_TOO_LOW", message };
     }
@@ -89,14 +105,19 @@ export class MemberChanges {
         return { kind: "notLeader", leader: replica.leader };
       }
       const isMade = move === undefined || (await this.make(move));
-      return isMade && (await this.settle()) ? this.reply() : { kind: "notLeader", leader: replica.leader };
+      return isMade && (await this.settle())
+        ? this.reply()
+        : { kind: "notLeader", leader: replica.leader };
     } catch (error) {
       if (!(error instanceof TriadError)) throw error;
       return { kind: "refused", code: error.code, message: error.message };
     }
   }
 
-  /** Returns the next move for this request, or undefined if there is nothing to do. Throws if the change is not allowed. */
+  /**
+   * Returns the next move for this request, or undefined if there is nothing to do. Throws if the
+   * change is not allowed.
+   */
   private judge(question: MembersQuestion): MemberMove | "handOver" | undefined {
     switch (question.ask) {
       case "list":
@@ -110,7 +131,12 @@ export class MemberChanges {
     }
   }
 
-  private join({ id, node, http, replaces }: Extract<MembersQuestion, { ask: "join" }>): MemberMove | undefined {
+  private join({
+    id,
+    node,
+    http,
+    replaces,
+  }: Extract<MembersQuestion, { ask: "join" }>): MemberMove | undefined {
     const { members } = this.ports.directory.applied;
     const known = members.find((member) => member.node === node);
     if (known?.http === http) return undefined;
@@ -122,10 +148,17 @@ export class MemberChanges {
       );
     }
     this.assertNothingUnderWay();
-    if (replaces !== undefined && !members.some((member) => member.id === replaces)) throw notFound(replaces);
+    if (replaces !== undefined && !members.some((member) => member.id === replaces))
+      throw notFound(replaces);
     if (members.length - (replaces === undefined ? 0 : 1) >= limits.COORDINATORS_MAX)
-      throw new TriadError("TRIAD_MEMBERS_MAX", `the cluster has ${members.length} coordinators, which is the maximum`);
-    return { kind: "join", member: { id, node, http, ...(replaces === undefined ? {} : { replaces }) } };
+      throw new TriadError(
+        "TRIAD_MEMBERS_MAX",
+        `the cluster has ${members.length} coordinators, which is the maximum`,
+      );
+    return {
+      kind: "join",
+      member: { id, node, http, ...(replaces === undefined ? {} : { replaces }) },
+    };
   }
 
   private vote(node: string, outputsLeft: number): MemberMove | undefined {
@@ -134,8 +167,12 @@ export class MemberChanges {
     if (member.role === "voter") return undefined;
     this.outputsLeft.set(member.raftId, outputsLeft);
     const progress = this.progressOf(member);
-    const isClose = progress !== undefined && this.ports.driver.status().lastIndex - progress.match <= CLOSE_ENTRIES;
-    return outputsLeft === 0 && isClose && isLive(progress) ? { kind: "vote", raftId: member.raftId } : undefined;
+    const isClose =
+      progress !== undefined &&
+      this.ports.driver.status().lastIndex - progress.match <= CLOSE_ENTRIES;
+    return outputsLeft === 0 && isClose && isLive(progress)
+      ? { kind: "vote", raftId: member.raftId }
+      : undefined;
   }
 
   private remove(id: string, force: boolean): MemberMove | "handOver" {
@@ -146,7 +183,10 @@ export class MemberChanges {
     if (leaving !== this.replaced()) this.assertNothingUnderWay();
     const rest = members.filter((member) => member.role === "voter" && member !== leaving);
     if (rest.length === 0)
-      throw new TriadError("TRIAD_LAST_COORDINATOR", `${id} is the last coordinator that votes, so it can't be removed`);
+      throw new TriadError(
+        "TRIAD_LAST_COORDINATOR",
+        `${id} is the last coordinator that votes, so it can't be removed`,
+      );
     if (!force && !this.hasLiveMajority(rest)) {
       const up = rest.filter((member) => this.isUp(member)).map((member) => member.id);
       throw new TriadError(
@@ -154,7 +194,9 @@ export class MemberChanges {
         `without ${id}, ${rest.length} coordinators vote and ${majoritySize(rest.length)} of them must be up, but only ${up.length} would be (${up.join(", ") || "none"})`,
       );
     }
-    return leaving.raftId === this.ports.raftId ? "handOver" : { kind: "leave", raftId: leaving.raftId }; // C3
+    return leaving.raftId === this.ports.raftId
+      ? "handOver"
+      : { kind: "leave", raftId: leaving.raftId }; // C3
   }
 
   /** Checks C1. */
@@ -162,17 +204,25 @@ export class MemberChanges {
     const joining = this.ports.directory.applied.members.find(({ role }) => role === "learner");
     if (joining !== undefined) {
       const advice = `wait until it votes, or cancel this with \`triad coordinators remove ${joining.id}\``;
-      throw new TriadError("TRIAD_MEMBERS_CHANGING", `${joining.id} is joining the cluster; ${advice}`);
+      throw new TriadError(
+        "TRIAD_MEMBERS_CHANGING",
+        `${joining.id} is joining the cluster; ${advice}`,
+      );
     }
     const leaving = this.replaced();
     if (leaving !== undefined)
-      throw new TriadError("TRIAD_MEMBERS_CHANGING", `${leaving.id} is leaving the cluster; repeat the request when it has left`);
+      throw new TriadError(
+        "TRIAD_MEMBERS_CHANGING",
+        `${leaving.id} is leaving the cluster; repeat the request when it has left`,
+      );
   }
 
   /** The member whose replacement is a voter already. */
   private replaced(): ClusterMember | undefined {
     const { members } = this.ports.directory.applied;
-    return members.find(({ id }) => members.some(({ role, replaces }) => role === "voter" && replaces === id));
+    return members.find(({ id }) =>
+      members.some(({ role, replaces }) => role === "voter" && replaces === id),
+    );
   }
 
   /** Completes a change in progress (C4). */
@@ -187,7 +237,10 @@ export class MemberChanges {
     } catch (error) {
       if (!(error instanceof TriadError)) throw error;
       // Not possible yet. The next pass tries again.
-      this.ports.log("a replaced coordinator cannot leave yet", { id: leaving.id, reason: error.message });
+      this.ports.log("a replaced coordinator cannot leave yet", {
+        id: leaving.id,
+        reason: error.message,
+      });
     } finally {
       this.finishing = false;
     }
@@ -198,7 +251,9 @@ export class MemberChanges {
     this.ports.log("this leader is being removed and hands over its leadership", { handedOver });
   }
 
-  /** Returns false if this coordinator no longer leads. Only the next leader then knows the outcome. */
+  /**
+   * Returns false if this coordinator no longer leads. Only the next leader then knows the outcome.
+   */
   private async make(move: MemberMove): Promise<boolean> {
     const { driver, directory, replica, log } = this.ports;
     const { change, record } = changeOf(directory.applied, move);
@@ -207,7 +262,10 @@ export class MemberChanges {
     if (!outcome.ok) return false;
     await replica.whenApplied(outcome.index);
     if (!replica.leads || directory.applied.change !== record.change) return false;
-    log("the members were changed", { move: move.kind, members: record.members.map(({ id, role }) => `${id} ${role}`) });
+    log("the members were changed", {
+      move: move.kind,
+      members: record.members.map(({ id, role }) => `${id} ${role}`),
+    });
     return true;
   }
 
@@ -216,7 +274,8 @@ export class MemberChanges {
     const { replica, directory } = this.ports;
     const { change } = directory.applied;
     const { term } = replica.softState;
-    if (change === 0 || (this.settled.change === change && this.settled.term === term)) return replica.leads;
+    if (change === 0 || (this.settled.change === change && this.settled.term === term))
+      return replica.leads;
     try {
       await replica.propose({ type: "Tick" });
     } catch (error) {
@@ -248,7 +307,11 @@ export class MemberChanges {
       change,
       coordinators: members.map((member) => {
         const catchUp = member.role === "learner" ? this.catchUpOf(member) : undefined;
-        return { ...member, live: this.isUp(member), ...(catchUp === undefined ? {} : { catchUp }) };
+        return {
+          ...member,
+          live: this.isUp(member),
+          ...(catchUp === undefined ? {} : { catchUp }),
+        };
       }),
     };
     return { kind: "membersAre", view, nextRaftId, firstVoters };
@@ -257,11 +320,21 @@ export class MemberChanges {
   private catchUpOf(member: ClusterMember): CatchUpView {
     const { driver, transfer } = this.ports;
     const { bytes, bytesTotal } = transfer(member.raftId) ?? { bytes: 0, bytesTotal: 0 };
-    const entriesLeft = Math.max(0, driver.status().lastIndex - (this.progressOf(member)?.match ?? 0));
-    return { entriesLeft, bytes, bytesTotal, outputsLeft: this.outputsLeft.get(member.raftId) ?? null };
+    const entriesLeft = Math.max(
+      0,
+      driver.status().lastIndex - (this.progressOf(member)?.match ?? 0),
+    );
+    return {
+      entriesLeft,
+      bytes,
+      bytesTotal,
+      outputsLeft: this.outputsLeft.get(member.raftId) ?? null,
+    };
   }
 }
 
-const isLive = (progress: PeerProgress | undefined): boolean => progress !== undefined && progress.silentMs <= LIVE_MS;
+const isLive = (progress: PeerProgress | undefined): boolean =>
+  progress !== undefined && progress.silentMs <= LIVE_MS;
 
-const notFound = (id: string): TriadError => new TriadError("TRIAD_COORDINATOR_NOT_FOUND", `the cluster has no coordinator ${id}`);
+const notFound = (id: string): TriadError =>
+  new TriadError("TRIAD_COORDINATOR_NOT_FOUND", `the cluster has no coordinator ${id}`);

@@ -1,4 +1,7 @@
-/** Sends requests about the members to the leader, from any coordinator. Every one of them may be repeated. */
+/**
+ * Sends requests about the members to the leader, from any coordinator. Every one of them may be
+ * repeated.
+ */
 import {
   type Attempt,
   type ClusterMembersView,
@@ -19,7 +22,11 @@ export interface MembersClientPorts {
   readonly isMember: (id: string) => boolean;
   readonly here: (question: MembersQuestion) => Promise<MembersAnswer>;
   /** Undefined if the coordinator does not answer in time. */
-  readonly there: (coordinator: string, question: MembersQuestion, timeoutMs: number) => Promise<MembersAnswer | undefined>;
+  readonly there: (
+    coordinator: string,
+    question: MembersQuestion,
+    timeoutMs: number,
+  ) => Promise<MembersAnswer | undefined>;
 }
 
 /** The part of the API that deals with members. */
@@ -28,7 +35,10 @@ export interface MembersApi {
   remove(id: string, force: boolean): Promise<ClusterMembersView>;
 }
 
-/** A leader that is to leave transfers its leadership first. That takes as long as an election at worst. */
+/**
+ * A leader that is to leave transfers its leadership first. That takes as long as an election at
+ * worst.
+ */
 const PATIENCE_MS = 5_000;
 /** A change is answered after it is committed on a majority and applied. */
 const TRY_MS = 2_000;
@@ -60,8 +70,13 @@ export class MembersClient implements MembersApi {
       whom: leader,
       ask: async (coordinator) => {
         tries++;
-        const answer = coordinator === self ? await here(question) : await there(coordinator, question, TRY_MS);
-        const isDone = tries > 1 && wasMember && answer?.kind === "refused" && answer.code === "TRIAD_COORDINATOR_NOT_FOUND";
+        const answer =
+          coordinator === self ? await here(question) : await there(coordinator, question, TRY_MS);
+        const isDone =
+          tries > 1 &&
+          wasMember &&
+          answer?.kind === "refused" &&
+          answer.code === "TRIAD_COORDINATOR_NOT_FOUND";
         return isDone ? { kind: "answer", value: "removed" } : attemptOf(answer);
       },
     });
@@ -75,7 +90,10 @@ export function attemptOf(answer: MembersAnswer | undefined): Attempt<MembersRep
     case "membersAre":
       return { kind: "answer", value: answer };
     case "refused":
-      throw new TriadError(isErrorCode(answer.code) ? answer.code : "TRIAD_INTERNAL", answer.message);
+      throw new TriadError(
+        isErrorCode(answer.code) ? answer.code : "TRIAD_INTERNAL",
+        answer.message,
+      );
     default:
       return { kind: "again", leader: answer?.leader ?? "" };
   }

@@ -1,14 +1,19 @@
 /**
- * Manages this coordinator's own membership. A learner asks to become a voter. A coordinator that is behind asks who the members are. A removed one
- * reports that it was removed.
+ * Manages this coordinator's own membership. A learner asks to become a voter. A coordinator that
+ * is behind asks who the members are. A removed one reports that it was removed.
  *
- * O1: It asks to become a voter only once it has applied everything committed and holds every large output that the state refers to. From then on the others
- * rely on it.
- * O2: A removed coordinator keeps running until the leader confirms the removal. The others may need its vote until then to learn that the change is
- * committed.
+ * O1: It asks to become a voter only once it has applied everything committed and holds every large
+ * output that the state refers to. From then on the others rely on it.
+ * O2: A removed coordinator keeps running until the leader confirms the removal. The others may
+ * need its vote until then to learn that the change is committed.
  */
 
-import { type CoordinatorStatus, type MembersQuestion, type MembersReply, TriadError } from "@triad/protocol";
+import {
+  type CoordinatorStatus,
+  type MembersQuestion,
+  type MembersReply,
+  TriadError,
+} from "@triad/protocol";
 import type { SoftStateReport } from "../../log/driver/ports.ts";
 import { schedulePass } from "../../passes.ts";
 import type { Clock } from "../../ports.ts";
@@ -26,7 +31,11 @@ export interface OwnMembershipPorts {
   /** Fetches missing large outputs. Resolves with the number still missing. */
   readonly outputs: () => Promise<number>;
   readonly ask: (question: MembersQuestion) => Promise<MembersReply>;
-  readonly askAt: (coordinator: string, question: MembersQuestion, timeoutMs: number) => Promise<MembersAnswer | undefined>;
+  readonly askAt: (
+    coordinator: string,
+    question: MembersQuestion,
+    timeoutMs: number,
+  ) => Promise<MembersAnswer | undefined>;
   /** Called once, when this coordinator was removed for good. */
   readonly removed: () => void;
 }
@@ -47,7 +56,11 @@ export class OwnMembership {
 
   start(): void {
     if (this.stopped) return;
-    this.cancelPass = schedulePass(this.ports.clock, PASS_MS, () => void this.pass().finally(() => this.start())).cancel;
+    this.cancelPass = schedulePass(
+      this.ports.clock,
+      PASS_MS,
+      () => void this.pass().finally(() => this.start()),
+    ).cancel;
   }
 
   stop(): void {
@@ -55,7 +68,10 @@ export class OwnMembership {
     this.cancelPass?.();
   }
 
-  /** Takes the status of any coordinator of this cluster, also of one that this coordinator does not know as a member. */
+  /**
+   * Takes the status of any coordinator of this cluster, also of one that this coordinator does not
+   * know as a member.
+   */
   hear({ id, role, term }: CoordinatorStatus): void {
     if (role === "leader" && id !== this.ports.self && term >= this.claimed.term)
       this.claimed = { id, term, atMs: this.ports.clock.monotonicMs() };
@@ -88,11 +104,15 @@ export class OwnMembership {
     }
   }
 
-  /** True if there is a leader that this coordinator does not follow. It may not know that leader yet, or may no longer be a member. */
+  /**
+   * True if there is a leader that this coordinator does not follow. It may not know that leader
+   * yet, or may no longer be a member.
+   */
   private missesLeader(): boolean {
     const { leader, term } = this.ports.replica.softState;
     const isFresh = this.ports.clock.monotonicMs() - this.claimed.atMs < 2 * ASK_MS;
-    const isStrange = leader === 0 || term < this.claimed.term || !this.ports.directory.isMember(this.claimed.id);
+    const isStrange =
+      leader === 0 || term < this.claimed.term || !this.ports.directory.isMember(this.claimed.id);
     return this.claimed.id !== "" && isFresh && (isStrange || this.ports.directory.hasLeft);
   }
 

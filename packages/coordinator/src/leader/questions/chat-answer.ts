@@ -1,8 +1,15 @@
-/** Finds the question that a new message of a conversation answers, if an agent asked to be answered in the chat. */
+/**
+ * Finds the question that a new message of a conversation answers, if an agent asked to be answered
+ * in the chat.
+ */
 
 import { type ChatAnswer, type OpenTask, TriadError } from "@triad/protocol";
 import { keys } from "../../rules/state/records/keys.ts";
-import type { ConversationTaskRecord, EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
+import type {
+  ConversationTaskRecord,
+  EffectRecord,
+  TaskRecord,
+} from "../../rules/state/records/records.ts";
 import { asked, type Place } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { spokenValue } from "./answer-check.ts";
@@ -10,18 +17,24 @@ import { spokenValue } from "./answer-check.ts";
 /** Only the latest tasks of the conversation are searched. */
 const TASKS_LOOKED_AT = 8;
 
-/** Returns undefined if the message is a task of its own. That includes a message that the question does not allow as an answer. */
+/**
+ * Returns undefined if the message is a task of its own. That includes a message that the question
+ * does not allow as an answer.
+ */
 export function chatAnswer(tx: StateReader, command: OpenTask): ChatAnswer | undefined {
   const { opened = 0 } = tx.conversation(command.conversation) ?? {};
   if (opened === 0 || !isPlain(command)) return undefined;
   for (let place = opened; place > Math.max(0, opened - TASKS_LOOKED_AT); place--) {
-    const record = tx.get(keys.conversationTask(command.conversation, place)) as ConversationTaskRecord | undefined;
+    const record = tx.get(keys.conversationTask(command.conversation, place)) as
+      | ConversationTaskRecord
+      | undefined;
     const task = record === undefined ? undefined : tx.task(record.task);
     const question = task === undefined ? undefined : chatQuestion(tx, task);
     if (question === undefined) continue;
     const { effect, ...asker } = question;
     // With `byUser`, the sender could not follow another person's task.
-    if (task?.user !== command.user && (command.byUser ?? effect.answer?.onlyUser) !== undefined) continue;
+    if (task?.user !== command.user && (command.byUser ?? effect.answer?.onlyUser) !== undefined)
+      continue;
     try {
       return { ...asker, n: effect.n, value: spokenValue(effect, command.input) };
     } catch (error) {
@@ -32,11 +45,17 @@ export function chatAnswer(tx: StateReader, command: OpenTask): ChatAnswer | und
   return undefined;
 }
 
-/** The open question of a task that may be answered in the chat, or of the agents that it called. */
-function chatQuestion(tx: StateReader, { id: task, step }: TaskRecord): (Place & { readonly effect: EffectRecord }) | undefined {
+/**
+ * The open question of a task that may be answered in the chat, or of the agents that it called.
+ */
+function chatQuestion(
+  tx: StateReader,
+  { id: task, step }: TaskRecord,
+): (Place & { readonly effect: EffectRecord }) | undefined {
   if (step === null) return undefined;
   const own = asked(tx, task, step).find(({ effect }) => effect.answer?.inChat === true);
-  if (own !== undefined) return { task, step: step.n, member: own.member.member, effect: own.effect };
+  if (own !== undefined)
+    return { task, step: step.n, member: own.member.member, effect: own.effect };
   for (const { member } of step.members) {
     if ((tx.journal(task, step.n, member)?.calls ?? 0) === 0) continue;
     for (const { call, outcome } of tx.effects(task, step.n, member)) {
@@ -50,6 +69,7 @@ function chatQuestion(tx: StateReader, { id: task, step }: TaskRecord): (Place &
 
 /** Whether the message is only a text, without any other request. */
 function isPlain({ to, startAt, startInMs, whenBusy, facts, observations }: OpenTask): boolean {
-  const isAddressed = [to, startAt, startInMs].some((field) => field !== undefined) || whenBusy === "interrupt";
+  const isAddressed =
+    [to, startAt, startInMs].some((field) => field !== undefined) || whenBusy === "interrupt";
   return !isAddressed && Object.keys(facts).length === 0 && observations.length === 0;
 }

@@ -3,24 +3,43 @@ import { approvedCall, type Json, type WaitingView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { EffectRecord, Member } from "../../rules/state/records/records.ts";
 
-/** Differs for each time that a step asks at the same place: after a failed attempt, or after a call that was repeated and is in doubt again. */
-export const questionId = ({ startedAt = 0, round }: EffectRecord): string => `${startedAt}-${round}`;
+/**
+ * Differs for each time that a step asks at the same place: after a failed attempt, or after a call
+ * that was repeated and is in doubt again.
+ */
+export const questionId = ({ startedAt = 0, round }: EffectRecord): string =>
+  `${startedAt}-${round}`;
 
 /** Whether the question is the approval of a tool, and not one that the tool itself asks. */
 export const approvesTool = (effect: EffectRecord): boolean => approvedCall(effect) !== undefined;
 
-export function waitingView(step: number, { member, agent }: Member, effect: EffectRecord): WaitingView {
+export function waitingView(
+  step: number,
+  { member, agent }: Member,
+  effect: EffectRecord,
+): WaitingView {
   const { n, name, question, answer, until, input } = effect;
   const schema = answer?.schema === undefined ? undefined : schemaOf(answer.schema);
   const tool = answer?.tool;
   return {
-    ...{ n, questionId: questionId(effect), name, step, member, agent: agent ?? "" },
+    n,
+    questionId: questionId(effect),
+    name,
+    step,
+    member,
+    agent: agent ?? "",
     ...(question === null ? {} : { question }),
     ...(answer?.choices === undefined ? {} : { choices: answer.choices }),
     ...(schema === undefined ? {} : { schema }),
     ...(tool === undefined
       ? {}
-      : { tool: { name: tool.name, arguments: schemaOf(tool.arguments) ?? null, schema: schemaOf(tool.schema) ?? {} } }),
+      : {
+          tool: {
+            name: tool.name,
+            arguments: schemaOf(tool.arguments) ?? null,
+            schema: schemaOf(tool.schema) ?? {},
+          },
+        }),
     ...(approvesTool(effect) ? { approval: true } : {}),
     ...(until === undefined ? {} : { until: iso(until) }),
     // The input of a question is the question itself.

@@ -1,8 +1,14 @@
 /**
- * Who gets a text when the router is not sure, in a team with `routing`. Coordinators can ask neither a model nor a person. So the task's first step
- * goes to the team's routing agent, which does that on a worker, and hands off.
+ * Who gets a text when the router is not sure, in a team with `routing`. Coordinators can ask
+ * neither a model nor a person. So the task's first step goes to the team's routing agent, which
+ * does that on a worker, and hands off.
  */
-import { type DispatchBody, ROUTING_AGENT, type RouteReason, type RoutingDecision } from "@triad/protocol";
+import {
+  type DispatchBody,
+  ROUTING_AGENT,
+  type RouteReason,
+  type RoutingDecision,
+} from "@triad/protocol";
 import { ROUTER_DEFAULTS } from "../../rules/routing/router-settings.ts";
 import { routingOf } from "../../rules/state/learning/lessons.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -19,7 +25,8 @@ export function inDoubt(
   const deferred = mayHandOff ? ({ agent: ROUTING_AGENT, reason: "deferred" } as const) : undefined;
   if (confidence < modelBelow && mayHandOff) return deferred;
   // "Yes, please" fits no agent, but it belongs to the conversation.
-  if (confidence >= minConfidence || candidates.some(({ parts }) => parts.incumbent > 0)) return undefined;
+  if (confidence >= minConfidence || candidates.some(({ parts }) => parts.incumbent > 0))
+    return undefined;
   return fallback === undefined ? deferred : { agent: fallback, reason: "fallback" };
 }
 

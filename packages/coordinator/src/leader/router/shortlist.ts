@@ -1,7 +1,9 @@
 /**
- * Limits the agents that a decision examines if more could take a step than there is time for. The shortlist contains those that did best lately and
- * the next few in rotation. A decision therefore costs the same with a hundred agents and with ten thousand, and every agent is examined again before
- * long. Kept in the memory of one coordinator; a new leader starts from what the team declares.
+ * Limits the agents that a decision examines if more could take a step than there is time for. The
+ * shortlist contains those that did best lately and the next few in rotation. A decision therefore
+ * costs the same with a hundred agents and with ten thousand, and every agent is examined again
+ * before long. Kept in the memory of one coordinator; a new leader starts from what the team
+ * declares.
  *
  * - If there are at most LOOKED_AT_MAX agents, all are examined.
  * - The best agents of one decision are examined again by the next.
@@ -30,15 +32,24 @@ export class Shortlist {
   private readonly rotations = new WeakMap<readonly string[], Rotation>();
 
   /**
-   * @param able the agents that could take the step, most promising first. The rotation belongs to this array object.
+   * @param able the agents that could take the step, most promising first. The rotation belongs to
+   *   this array object.
    * @param incumbent always examined.
    */
-  look(able: readonly string[], incumbent: string | null, hasRoom: (agent: string) => boolean): Look {
+  look(
+    able: readonly string[],
+    incumbent: string | null,
+    hasRoom: (agent: string) => boolean,
+  ): Look {
     if (able.length <= LOOKED_AT_MAX) return { names: able, next: 0 };
     const { best, next } = this.rotationOf(able);
     const names = new Set(incumbent === null ? best : [...best, incumbent]);
     let at = next;
-    for (let passed = 0; names.size < LOOKED_AT_MAX && passed < Math.min(PASSED_MAX, able.length); passed++) {
+    for (
+      let passed = 0;
+      names.size < LOOKED_AT_MAX && passed < Math.min(PASSED_MAX, able.length);
+      passed++
+    ) {
       const name = able[at]!;
       at = (at + 1) % able.length;
       if (hasRoom(name)) names.add(name);

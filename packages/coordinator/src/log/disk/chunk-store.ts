@@ -1,12 +1,15 @@
 /**
- * Stores the chunks of large texts as files: `<folder>/<first two characters of the hash>/<hash>`, named by the SHA-256 of their content. They are
- * not in lmdb, because a chunk is written once and reading it must not go through the cache of the applied state.
+ * Stores the chunks of large texts as files: `<folder>/<first two characters of the hash>/<hash>`,
+ * named by the SHA-256 of their content. They are not in lmdb, because a chunk is written once and
+ * reading it must not go through the cache of the applied state.
  *
- * H1: A chunk counts as stored only after its bytes were flushed under a temporary name, the file was renamed, and the folder was flushed. After a
- * crash, a file with the chunk's name is therefore complete.
- * H2: Chunks are checked against their hash when read, so a damaged file is never passed on. It counts as missing, and storing the chunk again
- * replaces it.
- * H3: An existing file is flushed again before success is reported, because the process that wrote it may have died before flushing.
+ * H1: A chunk counts as stored only after its bytes were flushed under a temporary name, the file
+ * was renamed, and the folder was flushed. After a crash, a file with the chunk's name is therefore
+ * complete.
+ * H2: Chunks are checked against their hash when read, so a damaged file is never passed on. It
+ * counts as missing, and storing the chunk again replaces it.
+ * H3: An existing file is flushed again before success is reported, because the process that wrote
+ * it may have died before flushing.
  */
 import type { Disk, DiskFile } from "./wal-disk.ts";
 
@@ -16,7 +19,10 @@ export interface ChunkStoreOptions {
   readonly sha256: (bytes: Uint8Array) => string;
 }
 
-/** The disk has no room for a chunk. Nothing of it was kept, and the process can continue without it. */
+/**
+ * The disk has no room for a chunk. Nothing of it was kept, and the process can continue without
+ * it.
+ */
 export class NoRoomError extends Error {
   constructor(cause: unknown) {
     super("there is no room for a chunk", { cause });
@@ -45,8 +51,8 @@ export class ChunkStore {
   }
 
   /**
-   * Resolves once the chunk is durable (H1). Rejects with NoRoomError if the disk is full. After any other disk error, nothing on this disk can be
-   * relied on.
+   * Resolves once the chunk is durable (H1). Rejects with NoRoomError if the disk is full. After
+   * any other disk error, nothing on this disk can be relied on.
    */
   write(hash: string, bytes: Uint8Array): Promise<void> {
     const running = this.writing.get(hash);
@@ -68,7 +74,10 @@ export class ChunkStore {
     }
   }
 
-  /** Removes the chunk if it exists. If a crash undoes the removal, the next sweep for unreferenced chunks finds it again. */
+  /**
+   * Removes the chunk if it exists. If a crash undoes the removal, the next sweep for unreferenced
+   * chunks finds it again.
+   */
   remove(hash: string): void {
     if (!this.writing.has(hash) && this.exists(hash)) this.options.disk.remove(this.pathOf(hash));
   }
@@ -83,7 +92,8 @@ export class ChunkStore {
     const { disk } = this.options;
     const path = `${this.options.folder}/${folder}`;
     const names = disk.list(path);
-    for (const name of names) if (!HASH.test(name) && !this.temporary.has(name)) disk.remove(`${path}/${name}`);
+    for (const name of names)
+      if (!HASH.test(name) && !this.temporary.has(name)) disk.remove(`${path}/${name}`);
     return names.filter((name) => HASH.test(name));
   }
 
@@ -160,5 +170,10 @@ function flushed(file: DiskFile): Promise<void> {
 }
 
 function isNoRoom(error: unknown): boolean {
-  return error instanceof Error && "code" in error && typeof error.code === "string" && NO_ROOM.has(error.code);
+  return (
+    error instanceof Error &&
+    "code" in error &&
+    typeof error.code === "string" &&
+    NO_ROOM.has(error.code)
+  );
 }

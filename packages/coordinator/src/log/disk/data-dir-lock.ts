@@ -1,11 +1,13 @@
 /**
- * Allows only one coordinator per data folder. Node has no flock, so the holder writes a file that names its process. If that process is gone (kill
- * -9, power failure), the file is ignored.
+ * Allows only one coordinator per data folder. Node has no flock, so the holder writes a file that
+ * names its process. If that process is gone (kill -9, power failure), the file is ignored.
  *
- * - Each process writes its own file first and then looks for others. Of two that start at the same time, the later writer sees the earlier one, so
- *   both can never hold the lock. Both may be refused; the supervisor then tries again.
+ * - Each process writes its own file first and then looks for others. Of two that start at the same
+ *   time, the later writer sees the earlier one, so both can never hold the lock. Both may be
+ *   refused; the supervisor then tries again.
  * - A process is identified by pid, start time and the machine's boot id, because pids are reused.
- * - This only works between processes that see each other's pids. Two containers that share a volume do not, so give each its own.
+ * - This only works between processes that see each other's pids. Two containers that share a
+ *   volume do not, so give each its own.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, unlinkSync, writeFileSync } from "node:fs";
@@ -26,12 +28,16 @@ export interface DataDirLock {
   release(): void;
 }
 
-/** When the process started, in a unit that depends on the system. Undefined if there is no such process. */
+/**
+ * When the process started, in a unit that depends on the system. Undefined if there is no such
+ * process.
+ */
 function startTimeOf(pid: number): string | undefined {
   if (process.platform === "linux") {
     try {
       const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-      // The process name in parentheses may contain any character, so count from the last parenthesis. Field 3 is the state, field 22 the start time.
+      // The process name in parentheses may contain any character, so count from the last
+      // parenthesis. Field 3 is the state, field 22 the start time.
       const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
       return fields[0] === "Z" ? undefined : fields[19];
     } catch {
@@ -39,7 +45,9 @@ function startTimeOf(pid: number): string | undefined {
     }
   }
   try {
-    const started = execFileSync("ps", ["-o", "lstart=", "-p", String(pid)], { encoding: "utf8" }).trim();
+    const started = execFileSync("ps", ["-o", "lstart=", "-p", String(pid)], {
+      encoding: "utf8",
+    }).trim();
     return started === "" ? undefined : started;
   } catch {
     return undefined;
@@ -73,15 +81,20 @@ function examine(path: string, boot: string): LockFile {
   try {
     holder = JSON.parse(readFileSync(path, "utf8"));
   } catch {
-    // The file was removed since it was listed, or half written by a process that died. A living owner looks at the other files only after its own is
-    // complete.
+    // The file was removed since it was listed, or half written by a process that died. A living
+    // owner looks at the other files only after its own is complete.
     holder = undefined;
   }
   if (!isHolder(holder) || holder.boot !== boot) return { kind: "stale" };
-  return startTimeOf(holder.pid) === holder.startTime ? { kind: "live", pid: holder.pid } : { kind: "stale" };
+  return startTimeOf(holder.pid) === holder.startTime
+    ? { kind: "live", pid: holder.pid }
+    : { kind: "stale" };
 }
 
-/** Locks the folder for this process. Throws TRIAD_DATA_DIR_LOCKED if a running process holds it, including this one. */
+/**
+ * Locks the folder for this process. Throws TRIAD_DATA_DIR_LOCKED if a running process holds it,
+ * including this one.
+ */
 export function lockDataDir(folder: string): DataDirLock {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const boot = bootOfMachine();
@@ -96,9 +109,14 @@ export function lockDataDir(folder: string): DataDirLock {
     }
   };
   try {
-    writeFileSync(ownPath, `${JSON.stringify({ pid: process.pid, startTime, boot } satisfies Holder)}\n`, { flag: "wx", mode: 0o600 });
+    writeFileSync(
+      ownPath,
+      `${JSON.stringify({ pid: process.pid, startTime, boot } satisfies Holder)}\n`,
+      { flag: "wx", mode: 0o600 },
+    );
   } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "EEXIST") throw locked(folder, process.pid);
+    if (error instanceof Error && "code" in error && error.code === "EEXIST")
+      throw locked(folder, process.pid);
     throw error;
   }
   const stale: string[] = [];
@@ -122,8 +140,12 @@ export function lockDataDir(folder: string): DataDirLock {
 }
 
 function locked(folder: string, pid: number): TriadError {
-  return new TriadError("TRIAD_DATA_DIR_LOCKED", `Another coordinator (pid ${pid}) is using ${folder}. Stop it, or use another folder.`, {
-    folder,
-    pid,
-  });
+  return new TriadError(
+    "TRIAD_DATA_DIR_LOCKED",
+    `Another coordinator (pid ${pid}) is using ${folder}. Stop it, or use another folder.`,
+    {
+      folder,
+      pid,
+    },
+  );
 }

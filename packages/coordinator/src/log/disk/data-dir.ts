@@ -1,23 +1,31 @@
 /**
- * Opens a coordinator's data folder: lock, identity, log. The order makes a crash at any point recognisable.
+ * Opens a coordinator's data folder: lock, identity, log. The order makes a crash at any point
+ * recognisable.
  *
- * D1: At bootstrap the log is created first and the identity last. A folder with an identity therefore once had a log. If the log is missing, data
- * was lost, whatever flags were given.
+ * D1: At bootstrap the log is created first and the identity last. A folder with an identity
+ * therefore once had a log. If the log is missing, data was lost, whatever flags were given.
  * D2: A log without an identity is an unfinished bootstrap only if it has no entries and no votes.
- * D3: The identity names a feature level before the folder contains anything of that level. An older version reads the identity first and refuses the
- * folder.
+ * D3: The identity names a feature level before the folder contains anything of that level. An
+ * older version reads the identity first and refuses the folder.
  */
 import { FEATURE_LEVEL, levelOfEntry, TriadError } from "@triad/protocol";
 import type { ConfState, Entry } from "../../raft/types.ts";
 import { type DataDirLock, lockDataDir } from "./data-dir-lock.ts";
-import { assertSameIdentity, type Identity, readIdentity, replaceIdentity, writeIdentity } from "./identity.ts";
+import {
+  assertSameIdentity,
+  type Identity,
+  readIdentity,
+  replaceIdentity,
+  writeIdentity,
+} from "./identity.ts";
 import { type WalOptions, WriteAheadLog } from "./wal.ts";
 import type { Disk } from "./wal-disk.ts";
 import { segmentNumbers } from "./wal-segment.ts";
 
 const LOG_FOLDER = "log";
 
-export interface DataDirOptions extends Omit<WalOptions, "folder" | "confState" | "bootstrap" | "beforeEntries"> {
+export interface DataDirOptions
+  extends Omit<WalOptions, "folder" | "confState" | "bootstrap" | "beforeEntries"> {
   readonly folder: string;
   readonly cluster: string;
   /** The expected node id, if the caller knows it. */
@@ -37,7 +45,10 @@ export interface DataDir {
   close(): Promise<void>;
 }
 
-/** Throws TRIAD_DATA_DIR_LOCKED, TRIAD_DATA_DIR_FOREIGN, TRIAD_STORE_EMPTY or TRIAD_STORE_CORRUPT. The lock is released in that case. */
+/**
+ * Throws TRIAD_DATA_DIR_LOCKED, TRIAD_DATA_DIR_FOREIGN, TRIAD_STORE_EMPTY or TRIAD_STORE_CORRUPT.
+ * The lock is released in that case.
+ */
 export function openDataDir(options: DataDirOptions): DataDir {
   options.disk.makeFolder(options.folder);
   const lock = lockDataDir(options.folder);
@@ -55,7 +66,10 @@ async function closeBoth(log: WriteAheadLog, lock: DataDirLock): Promise<void> {
   lock.release();
 }
 
-/** Like openDataDir, but without the lock. For disks that are not on this machine, as in the simulator. */
+/**
+ * Like openDataDir, but without the lock. For disks that are not on this machine, as in the
+ * simulator.
+ */
 export function openLocked(options: DataDirOptions): Omit<DataDir, "close" | "crashed"> {
   const { disk, folder, bootstrap } = options;
   const logFolder = `${folder}/${LOG_FOLDER}`;
@@ -70,7 +84,10 @@ export function openLocked(options: DataDirOptions): Omit<DataDir, "close" | "cr
       bootstrap: isNew,
       beforeEntries: (entries) => levels.beforeEntries(entries),
     });
-  const opened = (identity: Identity, opening: WriteAheadLog): Omit<DataDir, "close" | "crashed"> => {
+  const opened = (
+    identity: Identity,
+    opening: WriteAheadLog,
+  ): Omit<DataDir, "close" | "crashed"> => {
     levels.begin(identity);
     return { identity, log: opening, noteLevel: (level) => levels.note(level) };
   };
@@ -81,7 +98,11 @@ export function openLocked(options: DataDirOptions): Omit<DataDir, "close" | "cr
   }
   if (bootstrap === undefined) {
     if (hasLog)
-      throw new TriadError("TRIAD_STORE_CORRUPT", `${folder} has a log, but no identity.json. Replace this coordinator.`, { folder });
+      throw new TriadError(
+        "TRIAD_STORE_CORRUPT",
+        `${folder} has a log, but no identity.json. Replace this coordinator.`,
+        { folder },
+      );
     throw new TriadError(
       "TRIAD_STORE_EMPTY",
       `${folder} is empty, and this coordinator was not started with --bootstrap. If it had data before, the data is lost, and the ` +

@@ -1,8 +1,10 @@
 /**
- * Measures the room on a coordinator's disk. All coordinators store the same, so equal disks fill up together, and a full one can't even record a deletion.
+ * Measures the room on a coordinator's disk. All coordinators store the same, so equal disks fill
+ * up together, and a full one can't even record a deletion.
  *
  * - S1: A reserve is kept for the tasks that run. Below it, the disk is short of room.
- * - S2: The state's file never shrinks, so its free pages count as room. The log can't use them, so half of the reserve must really be free.
+ * - S2: The state's file never shrinks, so its free pages count as room. The log can't use them, so
+ *   half of the reserve must really be free.
  */
 import { statfsSync } from "node:fs";
 import type { DiskStatus } from "@triad/protocol";
@@ -32,12 +34,17 @@ export class DiskSpace {
   figures: DiskFigures;
 
   /** @param reserveBytes by default, at most a quarter of the disk */
-  constructor(folder: string, store: Pick<StateStore, "durableIndex" | "sizes">, reserveBytes?: number) {
+  constructor(
+    folder: string,
+    store: Pick<StateStore, "durableIndex" | "sizes">,
+    reserveBytes?: number,
+  ) {
     const { blocks, bsize } = statfsSync(folder);
     this.folder = folder;
     this.store = store;
     this.totalBytes = blocks * bsize;
-    this.reserveBytes = reserveBytes ?? Math.min(RESERVE_BYTES_DEFAULT, Math.floor(this.totalBytes / 4));
+    this.reserveBytes =
+      reserveBytes ?? Math.min(RESERVE_BYTES_DEFAULT, Math.floor(this.totalBytes / 4));
     this.figures = this.measure();
   }
 
@@ -52,6 +59,9 @@ export class DiskSpace {
 
   /** In whole MiB, because a status is published less often while nothing in it changes. */
   get status(): DiskStatus {
-    return { freeBytes: Math.floor(this.figures.freeBytes / MIB) * MIB, isFull: roomOf(this.figures) < 0 };
+    return {
+      freeBytes: Math.floor(this.figures.freeBytes / MIB) * MIB,
+      isFull: roomOf(this.figures) < 0,
+    };
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Marks a data folder whose state differs from the majority's, so that a restart refuses it. Otherwise the coordinator would vote and answer from the
- * wrong state until the next comparison.
+ * Marks a data folder whose state differs from the majority's, so that a restart refuses it.
+ * Otherwise the coordinator would vote and answer from the wrong state until the next comparison.
  */
 import { TriadError } from "@triad/protocol";
 import { NodeDisk } from "./wal-disk-node.ts";
@@ -17,10 +17,14 @@ export function divergedState(dataDir: string, index: number): TriadError {
     file.close();
     disk.syncFolder(dataDir);
   }
-  return new TriadError("TRIAD_STATE_DIVERGED", `this coordinator's state hash differs from the majority's at or before entry ${index}`, {
-    folder: dataDir,
-    index,
-  });
+  return new TriadError(
+    "TRIAD_STATE_DIVERGED",
+    `this coordinator's state hash differs from the majority's at or before entry ${index}`,
+    {
+      folder: dataDir,
+      index,
+    },
+  );
 }
 
 /** Throws TRIAD_STATE_DIVERGED if this folder is marked. */

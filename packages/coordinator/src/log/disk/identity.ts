@@ -1,6 +1,7 @@
 /**
- * The identity of this coordinator: its cluster, node and first membership. It is written when the folder is created; only its feature level ever
- * changes. A node id belongs to one data folder forever, so a folder without its identity is no longer that node.
+ * The identity of this coordinator: its cluster, node and first membership. It is written when the
+ * folder is created; only its feature level ever changes. A node id belongs to one data folder
+ * forever, so a folder without its identity is no longer that node.
  */
 import { TriadError } from "@triad/protocol";
 import type { ConfState } from "../../raft/types.ts";
@@ -9,8 +10,8 @@ import type { Disk } from "./wal-disk.ts";
 const IDENTITY_NAME = "identity.json";
 const TEMPORARY_NAME = "identity.tmp";
 /**
- * Format of the whole folder. 3: feature level 0, the first release. 4: a higher feature level, which the identity names. The first release refuses
- * such a folder because of this number.
+ * Format of the whole folder. 3: feature level 0, the first release. 4: a higher feature level,
+ * which the identity names. The first release refuses such a folder because of this number.
  */
 const FORMAT = { level0: 3, levels: 4 } as const;
 const IDENTITY_BYTES_MAX: number = 64 * 1024;
@@ -28,8 +29,8 @@ export interface Identity {
 }
 
 /**
- * Returns the folder's identity, or undefined if it has none. Throws TRIAD_STORE_CORRUPT if it can't be parsed, and TRIAD_DATA_DIR_FOREIGN if it has
- * another format.
+ * Returns the folder's identity, or undefined if it has none. Throws TRIAD_STORE_CORRUPT if it
+ * can't be parsed, and TRIAD_DATA_DIR_FOREIGN if it has another format.
  */
 export function readIdentity(disk: Disk, folder: string): Identity | undefined {
   if (!disk.list(folder).includes(IDENTITY_NAME)) return undefined;
@@ -68,18 +69,25 @@ export function readIdentity(disk: Disk, folder: string): Identity | undefined {
 
 /** Writes the identity of a new folder. */
 export function writeIdentity(disk: Disk, folder: string, identity: Identity): void {
-  if (disk.list(folder).includes(IDENTITY_NAME)) throw new Error(`${folder} has an identity already`);
+  if (disk.list(folder).includes(IDENTITY_NAME))
+    throw new Error(`${folder} has an identity already`);
   replaceIdentity(disk, folder, identity);
 }
 
-/** Writes a temporary file, flushes it, renames it and flushes the folder. After a crash, either the old or the new identity is complete. */
+/**
+ * Writes a temporary file, flushes it, renames it and flushes the folder. After a crash, either the
+ * old or the new identity is complete.
+ */
 export function replaceIdentity(disk: Disk, folder: string, identity: Identity): void {
   const temporary = `${folder}/${TEMPORARY_NAME}`;
   if (disk.list(folder).includes(TEMPORARY_NAME)) disk.remove(temporary);
   const file = disk.open(temporary, "create");
   try {
     const format = (identity.level ?? 0) === 0 ? FORMAT.level0 : FORMAT.levels;
-    file.write(0, new TextEncoder().encode(`${JSON.stringify({ format, ...identity }, undefined, 2)}\n`));
+    file.write(
+      0,
+      new TextEncoder().encode(`${JSON.stringify({ format, ...identity }, undefined, 2)}\n`),
+    );
     file.fdatasyncSync();
   } finally {
     file.close();
@@ -89,7 +97,11 @@ export function replaceIdentity(disk: Disk, folder: string, identity: Identity):
 }
 
 /** Throws TRIAD_DATA_DIR_FOREIGN if the folder belongs to another cluster or another node. */
-export function assertSameIdentity(folder: string, found: Identity, expected: { readonly cluster: string; readonly node?: string }): void {
+export function assertSameIdentity(
+  folder: string,
+  found: Identity,
+  expected: { readonly cluster: string; readonly node?: string },
+): void {
   const foreign =
     found.cluster !== expected.cluster
       ? `cluster ${found.cluster}`
@@ -97,7 +109,8 @@ export function assertSameIdentity(folder: string, found: Identity, expected: { 
         ? `node ${found.node}`
         : "";
   if (foreign === "") return;
-  const wanted = found.cluster !== expected.cluster ? `cluster ${expected.cluster}` : `node ${expected.node}`;
+  const wanted =
+    found.cluster !== expected.cluster ? `cluster ${expected.cluster}` : `node ${expected.node}`;
   throw new TriadError(
     "TRIAD_DATA_DIR_FOREIGN",
     `${folder} belongs to ${foreign}, not to ${wanted}. Use another folder, or start ${foreign}.`,
@@ -117,7 +130,13 @@ export function parseConfState(value: unknown): ConfState | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   const fields: Record<string, unknown> = { ...value };
   const { voters, learners, votersOutgoing, learnersNext, autoLeave } = fields;
-  if (!isIdList(voters) || voters.length === 0 || !isIdList(learners) || !isIdList(votersOutgoing) || !isIdList(learnersNext))
+  if (
+    !isIdList(voters) ||
+    voters.length === 0 ||
+    !isIdList(learners) ||
+    !isIdList(votersOutgoing) ||
+    !isIdList(learnersNext)
+  )
     return undefined;
   if (typeof autoLeave !== "boolean") return undefined;
   return { voters, learners, votersOutgoing, learnersNext, autoLeave };
@@ -134,9 +153,22 @@ function parseIdentity(value: unknown): Identity | undefined {
   const fields: Record<string, unknown> = { ...value };
   const confState = parseConfState(fields.confState);
   const { format, cluster, node, raftId, level } = fields;
-  if (typeof cluster !== "string" || cluster === "" || typeof node !== "string" || node === "") return undefined;
-  if (typeof raftId !== "number" || !Number.isSafeInteger(raftId) || raftId <= 0 || confState === undefined) return undefined;
+  if (typeof cluster !== "string" || cluster === "" || typeof node !== "string" || node === "")
+    return undefined;
+  if (
+    typeof raftId !== "number" ||
+    !Number.isSafeInteger(raftId) ||
+    raftId <= 0 ||
+    confState === undefined
+  )
+    return undefined;
   if (format === FORMAT.level0) return { cluster, node, raftId, confState };
-  if (format !== FORMAT.levels || typeof level !== "number" || !Number.isSafeInteger(level) || level <= 0) return undefined;
+  if (
+    format !== FORMAT.levels ||
+    typeof level !== "number" ||
+    !Number.isSafeInteger(level) ||
+    level <= 0
+  )
+    return undefined;
   return { cluster, node, raftId, confState, level };
 }

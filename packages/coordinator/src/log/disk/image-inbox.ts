@@ -1,6 +1,7 @@
 /**
- * Receives snapshot images, one folder per digest, written from beginning to end. After a crash, the file's length tells how much has arrived. The
- * digest is checked at the end, so nothing is synced before that.
+ * Receives snapshot images, one folder per digest, written from beginning to end. After a crash,
+ * the file's length tells how much has arrived. The digest is checked at the end, so nothing is
+ * synced before that.
  */
 import { closeSync, fstatSync, mkdirSync, openSync, readdirSync, rmSync, writeSync } from "node:fs";
 import { open } from "node:fs/promises";
@@ -31,7 +32,8 @@ class FileInbox implements IncomingImage {
   }
 
   append(bytes: Uint8Array): void {
-    for (let written = 0; written < bytes.length; ) written += writeSync(this.#descriptor, bytes, written);
+    for (let written = 0; written < bytes.length; )
+      written += writeSync(this.#descriptor, bytes, written);
     this.offset += bytes.length;
   }
 
@@ -46,7 +48,8 @@ class FileInbox implements IncomingImage {
       await file.close();
     }
     const mark = readCheckpoint(this.#folder);
-    if (mark?.index !== this.#snapshot.index || mark.term !== this.#snapshot.term) return this.#discard();
+    if (mark?.index !== this.#snapshot.index || mark.term !== this.#snapshot.term)
+      return this.#discard();
     new NodeDisk().syncFolder(this.#folder);
     return true;
   }
@@ -75,7 +78,8 @@ export class StateInbox implements ImageInbox {
     const name = Buffer.from(digest).toString("hex");
     const root = `${this.#dataDir}/${FOLDER}`;
     mkdirSync(root, { recursive: true, mode: 0o700 });
-    for (const other of readdirSync(root)) if (other !== name) rmSync(`${root}/${other}`, { recursive: true, force: true });
+    for (const other of readdirSync(root))
+      if (other !== name) rmSync(`${root}/${other}`, { recursive: true, force: true });
     const folder = `${root}/${name}`;
     this.#latest = { folder, snapshot };
     return new FileInbox(folder, digest, snapshot);
@@ -84,7 +88,8 @@ export class StateInbox implements ImageInbox {
   /** The folder with the complete image of this snapshot. */
   folderOf({ index, term }: Snapshot): string {
     const latest = this.#latest;
-    if (latest?.snapshot.index !== index || latest.snapshot.term !== term) throw new Error(`no state of entry ${index} was received`);
+    if (latest?.snapshot.index !== index || latest.snapshot.term !== term)
+      throw new Error(`no state of entry ${index} was received`);
     return latest.folder;
   }
 

@@ -1,6 +1,7 @@
 /**
- * Keeps the beginning of long lists, such as the records that are due for removal. Once tasks expire as fast as they come, most commands ask for it. Reading it
- * each time would pass over all removals that are not on disk yet.
+ * Keeps the beginning of long lists, such as the records that are due for removal. Once tasks
+ * expire as fast as they come, most commands ask for it. Reading it each time would pass over all
+ * removals that are not on disk yet.
  */
 import { compareKeys } from "../../rules/state/records/keys.ts";
 import type { StateRecord } from "../../rules/state/records/records.ts";
@@ -18,7 +19,11 @@ export class ListHeads {
   private readonly heads = new Map<string, Head>();
 
   /** @param read reads that many first records */
-  first(prefix: string, limit: number, read: (limit: number) => Map<string, StateRecord>): ReadonlyMap<string, StateRecord> {
+  first(
+    prefix: string,
+    limit: number,
+    read: (limit: number) => Map<string, StateRecord>,
+  ): ReadonlyMap<string, StateRecord> {
     let records = this.heads.get(prefix)?.records;
     if (records === undefined || records.size < limit) {
       records = read(limit + AHEAD);
@@ -41,7 +46,8 @@ export class ListHeads {
       if (!key.startsWith(prefix)) continue;
       if (record === undefined) records.delete(key);
       // Lists of single conversations come and go. Each head that stayed would slow every write.
-      if (record === undefined ? records.size === 0 : compareKeys(key, last) <= 0) this.heads.delete(prefix);
+      if (record === undefined ? records.size === 0 : compareKeys(key, last) <= 0)
+        this.heads.delete(prefix);
     }
   }
 

@@ -1,6 +1,7 @@
 /**
- * Checks an lmdb file before lmdb opens it, because opening an invalid file can crash the process in native code without any message. Only the header
- * is checked. Pages have no checksums; a changed record is found by comparing states between coordinators (cluster-knowledge.ts).
+ * Checks an lmdb file before lmdb opens it, because opening an invalid file can crash the process
+ * in native code without any message. Only the header is checked. Pages have no checksums; a
+ * changed record is found by comparing states between coordinators (cluster-knowledge.ts).
  */
 import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs";
 import { TriadError } from "@triad/protocol";
@@ -20,7 +21,8 @@ export function assertLooksSound(folder: string): void {
     const head = Buffer.alloc(MAGIC_OFFSET + 4);
     const { size } = fstatSync(descriptor);
     readSync(descriptor, head, 0, head.length, 0);
-    // An empty file was created but never written. lmdb starts a new state in it. Whether that is allowed is checked later by its index.
+    // An empty file was created but never written. lmdb starts a new state in it. Whether that is
+    // allowed is checked later by its index.
     if (size === 0 || (size >= BYTES_MIN && head.readUInt32LE(MAGIC_OFFSET) === MAGIC)) return;
   } finally {
     closeSync(descriptor);

@@ -1,16 +1,28 @@
 /**
- * Prepares state files of the first release for this version. The first release let lmdb commit before it synced ("overlapping sync"), so the newest
- * state in such a file may be incomplete. This version syncs before it commits, and always opens the newest state.
+ * Prepares state files of the first release for this version. The first release let lmdb commit
+ * before it synced ("overlapping sync"), so the newest state in such a file may be incomplete. This
+ * version syncs before it commits, and always opens the newest state.
  *
- * An lmdb file has two meta pages, each the head of one state. Transaction N writes page N % 2. With overlapping sync, a head carries a flag while
- * its pages may not be on disk. After the sync, a copy of the head without the flag is written to the middle of page 0: the sync mark.
+ * An lmdb file has two meta pages, each the head of one state. Transaction N writes page N % 2.
+ * With overlapping sync, a head carries a flag while its pages may not be on disk. After the sync,
+ * a copy of the head without the flag is written to the middle of page 0: the sync mark.
  *
- * M1: A state is complete if its head has no flag, if the sync mark is of the same transaction, or if the machine has not rebooted since. In the last
- * case the kernel still has every page.
- * M2: A single write within one sector decides which state counts. Whether a crash comes before or after it, the next start chooses the same state.
- * M3: Afterwards the newest head has no flag and there is no sync mark, so an older version opens the same state.
+ * M1: A state is complete if its head has no flag, if the sync mark is of the same transaction, or
+ * if the machine has not rebooted since. In the last case the kernel still has every page.
+ * M2: A single write within one sector decides which state counts. Whether a crash comes before or
+ * after it, the next start chooses the same state.
+ * M3: Afterwards the newest head has no flag and there is no sync mark, so an older version opens
+ * the same state.
  */
-import { closeSync, existsSync, fdatasyncSync, openSync, readFileSync, readSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  fdatasyncSync,
+  openSync,
+  readFileSync,
+  readSync,
+  writeSync,
+} from "node:fs";
 import { assertLooksSound } from "./lmdb-file.ts";
 
 /** The part of a meta page that lmdb writes at each commit. */
@@ -36,13 +48,18 @@ export function settleSyncs(folder: string): void {
   settle(folder, ({ pages, newest, mark }) => {
     const boot = bootId();
     if (!newest.unsynced || (boot !== 0n && newest.boot === boot)) return newest;
-    const synced = [...pages, mark].filter(({ unsynced, transaction }) => !unsynced && transaction > 0n);
+    const synced = [...pages, mark].filter(
+      ({ unsynced, transaction }) => !unsynced && transaction > 0n,
+    );
     // No sync has finished in this file yet. Like lmdb, use the previous state.
     return synced.length === 0 ? pages.find((page) => page !== newest)! : newestOf(synced);
   });
 }
 
-/** Accepts a copy that was checked against its digest and synced. Its newest state is complete, whatever its sender had synced by then. */
+/**
+ * Accepts a copy that was checked against its digest and synced. Its newest state is complete,
+ * whatever its sender had synced by then.
+ */
 export function acceptCopy(folder: string): void {
   settle(folder, ({ newest }) => newest);
 }
@@ -65,7 +82,8 @@ function settle(folder: string, choose: (heads: Heads) => Head): void {
     const pages = [headAt(descriptor, 0), headAt(descriptor, pageBytes)] as const;
     const [newest, mark] = [newestOf(pages), headAt(descriptor, pageBytes / 2)];
     if (!newest.unsynced && mark.transaction === 0n) return;
-    // If only the process crashed, the pages are still in the kernel. They must reach the disk before the flag is removed.
+    // If only the process crashed, the pages are still in the kernel. They must reach the disk
+    // before the flag is removed.
     fdatasyncSync(descriptor);
     const chosen = choose({ pages, newest, mark });
     const transaction = newest.transaction + (chosen.transaction === newest.transaction ? 0n : 1n);
@@ -108,10 +126,15 @@ function writeAt(descriptor: number, page: number, head: Buffer): void {
   fdatasyncSync(descriptor);
 }
 
-/** The boot id as lmdb reads it from the kernel: its first group of digits. 0 if there is none; then only synced states count. */
+/**
+ * The boot id as lmdb reads it from the kernel: its first group of digits. 0 if there is none; then
+ * only synced states count.
+ */
 function bootId(): bigint {
   try {
-    return BigInt(`0x${readFileSync("/proc/sys/kernel/random/boot_id", "latin1").split("-", 1)[0]}`);
+    return BigInt(
+      `0x${readFileSync("/proc/sys/kernel/random/boot_id", "latin1").split("-", 1)[0]}`,
+    );
   } catch {
     return 0n;
   }

@@ -2,7 +2,10 @@
 import { BoundedMap } from "@triad/protocol";
 import type { StateRecord } from "../../rules/state/records/records.ts";
 
-/** A decoded record takes a few times its stored size in the heap. With this limit, the cache takes some tens of megabytes. */
+/**
+ * A decoded record takes a few times its stored size in the heap. With this limit, the cache takes
+ * some tens of megabytes.
+ */
 const BYTES_MAX: number = 24 * 1024 * 1024;
 /** Estimated overhead per entry: key, map slot, object header. */
 const ENTRY_BYTES = 160;

@@ -1,11 +1,13 @@
 /**
- * Creates images of the applied state for peers. An image is created when somebody needs one, while entries are still being applied: lmdb copies from
- * a read transaction on its own thread. It is removed after it has not been used for a while.
+ * Creates images of the applied state for peers. An image is created when somebody needs one, while
+ * entries are still being applied: lmdb copies from a read transaction on its own thread. It is
+ * removed after it has not been used for a while.
  *
  * I1: There is one image at a time.
- * I2: An image is used only while the log still has all entries after it. Otherwise a new one is created, because the peer could not continue from
- * the old one.
- * I3: The members of a snapshot are those in the copied state, which must include all current members.
+ * I2: An image is used only while the log still has all entries after it. Otherwise a new one is
+ * created, because the peer could not continue from the old one.
+ * I3: The members of a snapshot are those in the copied state, which must include all current
+ * members.
  */
 import { createHash } from "node:crypto";
 import { mkdirSync, rmSync } from "node:fs";
@@ -17,7 +19,10 @@ import type { SnapshotImage, SnapshotImages } from "../snapshot/ports.ts";
 
 const FOLDER = "snapshot.out";
 const IDLE_MS = 60_000;
-/** Pause after a failed copy, for example because the disk was full. The peer waits, and this coordinator continues. */
+/**
+ * Pause after a failed copy, for example because the disk was full. The peer waits, and this
+ * coordinator continues.
+ */
 const REST_MS = 30_000;
 const READ_BYTES: number = 1024 * 1024;
 
@@ -26,7 +31,10 @@ export interface StateImagesOptions {
   readonly copyState: (folder: string) => Promise<Checkpoint>;
   /** The members in the state that was copied to this folder. */
   readonly membership: (folder: string) => ConfState;
-  /** The index of the last change of the members. A member that is not in a snapshot would refuse it, so the copy must include this index. */
+  /**
+   * The index of the last change of the members. A member that is not in a snapshot would refuse
+   * it, so the copy must include this index.
+   */
   readonly membersIndex: () => number;
   /** The index that a copy made now would reach. */
   readonly durableIndex: () => number;
@@ -43,7 +51,13 @@ class FileImage implements SnapshotImage {
   readonly #file: FileHandle;
   usedMs: number;
 
-  constructor(snapshot: Snapshot, bytes: number, digest: Uint8Array, file: FileHandle, usedMs: number) {
+  constructor(
+    snapshot: Snapshot,
+    bytes: number,
+    digest: Uint8Array,
+    file: FileHandle,
+    usedMs: number,
+  ) {
     this.snapshot = snapshot;
     this.bytes = bytes;
     this.digest = digest;
@@ -53,7 +67,8 @@ class FileImage implements SnapshotImage {
 
   async read(offset: number, length: number): Promise<Uint8Array> {
     const { buffer, bytesRead } = await this.#file.read(new Uint8Array(length), 0, length, offset);
-    if (bytesRead !== length) throw new Error(`the image ends at ${offset + bytesRead} instead of ${this.bytes}`);
+    if (bytesRead !== length)
+      throw new Error(`the image ends at ${offset + bytesRead} instead of ${this.bytes}`);
     return buffer;
   }
 
@@ -81,13 +96,18 @@ export class StateImages implements SnapshotImages {
     return `${this.#options.dataDir}/${FOLDER}`;
   }
 
-  /** The snapshot that can be sent now. If there is none, starts to create one and returns undefined. */
+  /**
+   * The snapshot that can be sent now. If there is none, starts to create one and returns
+   * undefined.
+   */
   latest(): Snapshot | undefined {
     if (this.#closed || this.#making !== undefined) return undefined;
     const image = this.#image;
     const { firstIndex, membersIndex, durableIndex } = this.#options;
-    if (image !== undefined && image.snapshot.index >= Math.max(firstIndex() - 1, membersIndex())) return image.snapshot;
-    if (durableIndex() < membersIndex()) return undefined; // Waits for I3: a checkpoint comes within seconds.
+    if (image !== undefined && image.snapshot.index >= Math.max(firstIndex() - 1, membersIndex()))
+      return image.snapshot;
+    // Waits for I3: a checkpoint comes within seconds.
+    if (durableIndex() < membersIndex()) return undefined;
     if (this.#options.clock.monotonicMs() < this.#restUntilMs) return undefined;
     this.#making = this.#make()
       .catch((error: unknown) => this.#failed(error))
@@ -99,13 +119,16 @@ export class StateImages implements SnapshotImages {
 
   /** Why there is no copy for a peer that waits for one. */
   get problem(): string | undefined {
-    const isOver = this.#problem === undefined || this.#options.clock.monotonicMs() - this.#problem.atMs > 2 * REST_MS;
+    const isOver =
+      this.#problem === undefined ||
+      this.#options.clock.monotonicMs() - this.#problem.atMs > 2 * REST_MS;
     return isOver ? undefined : this.#problem?.message;
   }
 
   use(snapshot: Snapshot): SnapshotImage | undefined {
     const image = this.#image;
-    if (image?.snapshot.index !== snapshot.index || image.snapshot.term !== snapshot.term) return undefined;
+    if (image?.snapshot.index !== snapshot.index || image.snapshot.term !== snapshot.term)
+      return undefined;
     image.usedMs = this.#options.clock.monotonicMs();
     return image;
   }
@@ -126,7 +149,12 @@ export class StateImages implements SnapshotImages {
     if (index === 0) return;
     const file = await open(`${this.#folder}/data.mdb`, "r");
     const { digest, bytes } = await digestOf(file);
-    const snapshot: Snapshot = { index, term, confState: membership(this.#folder), data: new Uint8Array(0) };
+    const snapshot: Snapshot = {
+      index,
+      term,
+      confState: membership(this.#folder),
+      data: new Uint8Array(0),
+    };
     this.#image = new FileImage(snapshot, bytes, digest, file, clock.monotonicMs());
     this.#problem = undefined;
     this.#watch();
@@ -161,7 +189,9 @@ export class StateImages implements SnapshotImages {
 }
 
 /** Reads in pieces, so that the event loop is not blocked. */
-export async function digestOf(file: FileHandle): Promise<{ readonly digest: Uint8Array; readonly bytes: number }> {
+export async function digestOf(
+  file: FileHandle,
+): Promise<{ readonly digest: Uint8Array; readonly bytes: number }> {
   const hash = createHash("sha256");
   const buffer = new Uint8Array(READ_BYTES);
   let bytes = 0;

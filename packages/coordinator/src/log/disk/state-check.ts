@@ -1,10 +1,13 @@
 /**
- * Checks in a separate process whether the applied state can be read. lmdb's pages have no checksums, and a damaged page can crash its reader in
- * native code, without any message. After such a crash, the next start runs this check first and refuses with an error code.
+ * Checks in a separate process whether the applied state can be read. lmdb's pages have no
+ * checksums, and a damaged page can crash its reader in native code, without any message. After
+ * such a crash, the next start runs this check first and refuses with an error code.
  *
- * K1: The file `state.opening` exists from before the state is opened until the coordinator is up. If a start finds it, the previous start crashed in
- * between, so the whole state is read before it is opened. If the start is refused, the file stays, so that the next start checks again.
- * K2: A state that passes may still contain a record that was changed in place. Comparing states between coordinators finds that (diverged.ts).
+ * K1: The file `state.opening` exists from before the state is opened until the coordinator is up.
+ * If a start finds it, the previous start crashed in between, so the whole state is read before it
+ * is opened. If the start is refused, the file stays, so that the next start checks again.
+ * K2: A state that passes may still contain a record that was changed in place. Comparing states
+ * between coordinators finds that (diverged.ts).
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
@@ -12,11 +15,14 @@ import { fileURLToPath } from "node:url";
 import { TriadError } from "@triad/protocol";
 
 /**
- * Reading stops after this time, and the rest counts as undamaged, because a start must not take an hour. This covers some ten gigabytes on an idle
- * disk.
+ * Reading stops after this time, and the rest counts as undamaged, because a start must not take an
+ * hour. This covers some ten gigabytes on an idle disk.
  */
 const READ_MS_MAX = 30_000;
-/** The reader checks the time between records. If it takes this much longer, it is caught in a loop of damaged pages. */
+/**
+ * The reader checks the time between records. If it takes this much longer, it is caught in a loop
+ * of damaged pages.
+ */
 const GRACE_MS = 15_000;
 const MARK = "state.opening";
 
@@ -27,14 +33,29 @@ export interface StateReading {
   readonly problem?: string;
 }
 
-/** Signals that damaged pages can cause. Any other end tells nothing about the state: the reader may have run out of memory or been killed. */
-const FAULTS: ReadonlySet<string> = new Set(["SIGSEGV", "SIGBUS", "SIGABRT", "SIGILL", "SIGFPE", "SIGTRAP"]);
+/**
+ * Signals that damaged pages can cause. Any other end tells nothing about the state: the reader may
+ * have run out of memory or been killed.
+ */
+const FAULTS: ReadonlySet<string> = new Set([
+  "SIGSEGV",
+  "SIGBUS",
+  "SIGABRT",
+  "SIGILL",
+  "SIGFPE",
+  "SIGTRAP",
+]);
 
 /**
- * Reads the state in `folder` and returns the result, or undefined if there is no state. `node` is the program that runs the reader.
- * @throws TriadError TRIAD_STORE_CORRUPT if the state can't be read; TRIAD_STORE_UNREAD if the check itself failed
+ * Reads the state in `folder` and returns the result, or undefined if there is no state. `node` is
+ * the program that runs the reader.
+ * @throws TriadError TRIAD_STORE_CORRUPT if the state can't be read; TRIAD_STORE_UNREAD if the
+ *   check itself failed
  */
-export function checkState(folder: string, node: string = process.execPath): StateReading | undefined {
+export function checkState(
+  folder: string,
+  node: string = process.execPath,
+): StateReading | undefined {
   if (!existsSync(`${folder}/data.mdb`)) return undefined;
   const suffix = import.meta.url.endsWith(".ts") ? "ts" : "js";
   const reader = fileURLToPath(new URL(`./state-reader.${suffix}`, import.meta.url));
@@ -44,9 +65,14 @@ export function checkState(folder: string, node: string = process.execPath): Sta
     timeout: READ_MS_MAX + GRACE_MS,
     killSignal: "SIGKILL",
   });
-  if (signal !== null && FAULTS.has(signal)) throw unreadable(folder, `a process that reads it crashes with ${signal}`);
+  if (signal !== null && FAULTS.has(signal))
+    throw unreadable(folder, `a process that reads it crashes with ${signal}`);
   if (error !== undefined || status !== 0 || stdout === "") {
-    const how = error?.message ?? (signal === null ? `its process exited with code ${status}` : `its process was ended by ${signal}`);
+    const how =
+      error?.message ??
+      (signal === null
+        ? `its process exited with code ${status}`
+        : `its process was ended by ${signal}`);
     const message = `The check of the state in ${folder} failed: ${how}. The state may be intact; start again.`;
     throw new TriadError("TRIAD_STORE_UNREAD", message, { folder, how });
   }
@@ -55,10 +81,15 @@ export function checkState(folder: string, node: string = process.execPath): Sta
   return reading;
 }
 
-/** Converts lmdb errors that mean damage to TRIAD_STORE_CORRUPT, because lmdb's messages name neither the file nor what to do. */
+/**
+ * Converts lmdb errors that mean damage to TRIAD_STORE_CORRUPT, because lmdb's messages name
+ * neither the file nor what to do.
+ */
 export function namedStoreError(folder: string, error: unknown): unknown {
   const message = error instanceof Error ? error.message : "";
-  return /^MDB_(?:CORRUPTED|PAGE_NOTFOUND|INVALID|PANIC|VERSION_MISMATCH|BAD_\w+)\b/.test(message) ? unreadable(folder, message) : error;
+  return /^MDB_(?:CORRUPTED|PAGE_NOTFOUND|INVALID|PANIC|VERSION_MISMATCH|BAD_\w+)\b/.test(message)
+    ? unreadable(folder, message)
+    : error;
 }
 
 function unreadable(folder: string, why: string): TriadError {
@@ -80,7 +111,10 @@ export class OpeningMark {
     this.left = existsSync(this.#file);
   }
 
-  /** Not synced. The file survives a crash in native code, and after a power failure it is not needed. */
+  /**
+   * Not synced. The file survives a crash in native code, and after a power failure it is not
+   * needed.
+   */
   set(): void {
     writeFileSync(
       this.#file,

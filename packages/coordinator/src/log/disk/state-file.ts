@@ -10,10 +10,19 @@ const MAP_BYTES = 64 * 1024 ** 3;
 
 export function openDatabase(path: string, readOnly = false, noSync = false): Database {
   assertLooksSound(path);
-  // With overlapping sync, lmdb's default, the newest state in a file may lack pages after a power failure, and another machine would open an older
-  // one.
+  // With overlapping sync, lmdb's default, the newest state in a file may lack pages after a power
+  // failure, and another machine would open an older one.
   const overlappingSync = false;
-  return open({ path, encoding: "binary", keyEncoder: STATE_KEYS, mapSize: MAP_BYTES, noSubdir: false, overlappingSync, readOnly, noSync });
+  return open({
+    path,
+    encoding: "binary",
+    keyEncoder: STATE_KEYS,
+    mapSize: MAP_BYTES,
+    noSubdir: false,
+    overlappingSync,
+    readOnly,
+    noSync,
+  });
 }
 
 interface TreeStats {
@@ -23,12 +32,21 @@ interface TreeStats {
 }
 
 /** The pages up to the last one that was ever used, and those among them that belong to no tree. */
-export function sizesOf(db: Database): { readonly stateBytes: number; readonly stateFreeBytes: number } {
-  const stats = db.getStats() as TreeStats & { readonly free: TreeStats; readonly pageSize: number; readonly lastPageNumber: number };
-  const pagesOf = (tree: TreeStats): number => tree.treeBranchPageCount + tree.treeLeafPageCount + tree.overflowPages;
+export function sizesOf(db: Database): {
+  readonly stateBytes: number;
+  readonly stateFreeBytes: number;
+} {
+  const stats = db.getStats() as TreeStats & {
+    readonly free: TreeStats;
+    readonly pageSize: number;
+    readonly lastPageNumber: number;
+  };
+  const pagesOf = (tree: TreeStats): number =>
+    tree.treeBranchPageCount + tree.treeLeafPageCount + tree.overflowPages;
   const [all, metaPages] = [stats.lastPageNumber + 1, 2];
   return {
     stateBytes: all * stats.pageSize,
-    stateFreeBytes: Math.max(0, all - metaPages - pagesOf(stats) - pagesOf(stats.free)) * stats.pageSize,
+    stateFreeBytes:
+      Math.max(0, all - metaPages - pagesOf(stats) - pagesOf(stats.free)) * stats.pageSize,
   };
 }

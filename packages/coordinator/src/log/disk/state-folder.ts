@@ -1,13 +1,15 @@
 /**
- * Manages the folders of the applied state, and replaces one state with another such that a crash at any point leaves one of them intact.
+ * Manages the folders of the applied state, and replaces one state with another such that a crash
+ * at any point leaves one of them intact.
  *
  *     state           the applied state
  *     state.next      a received state, complete, checked and synced, that will replace it
  *     state.old       the replaced state
  *
  * F1: `state.next` appears by a single rename.
- * F2: The log restarts after the new state's index before that state replaces `state`. At a start, `state.next` is therefore used if, and only if,
- * the log begins after the last entry applied to `state`.
+ * F2: The log restarts after the new state's index before that state replaces `state`. At a start,
+ * `state.next` is therefore used if, and only if, the log begins after the last entry applied to
+ * `state`.
  */
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { TriadError } from "@triad/protocol";
@@ -21,7 +23,9 @@ export const stateFolder = (dataDir: string): string => `${dataDir}/state`;
 export const nextStateFolder = (dataDir: string): string => `${dataDir}/state.next`;
 const oldStateFolder = (dataDir: string): string => `${dataDir}/state.old`;
 
-/** The applied state ends before the log begins. The entries in between are lost on this machine. */
+/**
+ * The applied state ends before the log begins. The entries in between are lost on this machine.
+ */
 export function corruptState(folder: string, applied: number, firstIndex: number): TriadError {
   return new TriadError(
     "TRIAD_STORE_CORRUPT",
@@ -32,7 +36,10 @@ export function corruptState(folder: string, applied: number, firstIndex: number
   );
 }
 
-/** Called at a start, before anything reads the states. Prepares files of the first release, whatever state a power failure left them in. */
+/**
+ * Called at a start, before anything reads the states. Prepares files of the first release,
+ * whatever state a power failure left them in.
+ */
 export function recoverStates(dataDir: string): void {
   settleSyncs(stateFolder(dataDir));
   acceptCopy(nextStateFolder(dataDir)); // Complete because of F1.
@@ -46,18 +53,27 @@ export function stageState(dataDir: string, received: string): void {
   disk.syncFolder(dataDir);
 }
 
-/** Throws TRIAD_STORE_CORRUPT if a received state belongs to another entry than announced, because the log continues after the announced one. */
+/**
+ * Throws TRIAD_STORE_CORRUPT if a received state belongs to another entry than announced, because
+ * the log continues after the announced one.
+ */
 export function assertAnnounced(folder: string, opened: AppliedMark, announced: AppliedMark): void {
   if (opened.index === announced.index && opened.term === announced.term) return;
   throw new TriadError(
     "TRIAD_STORE_CORRUPT",
     `The received state in ${folder} should end at entry ${announced.index} (term ${announced.term}), but it ends at entry ${opened.index} ` +
       `(term ${opened.term}), so this coordinator can't use it. The others go on; replace this one.`,
-    { folder, opened: { index: opened.index, term: opened.term }, announced: { index: announced.index, term: announced.term } },
+    {
+      folder,
+      opened: { index: opened.index, term: opened.term },
+      announced: { index: announced.index, term: announced.term },
+    },
   );
 }
 
-/** Replaces `state` with `state.next`. A process that has `state` open keeps using the old files. */
+/**
+ * Replaces `state` with `state.next`. A process that has `state` open keeps using the old files.
+ */
 export function promoteState(dataDir: string): void {
   const [current, old] = [stateFolder(dataDir), oldStateFolder(dataDir)];
   rmSync(old, { recursive: true, force: true });
@@ -68,14 +84,15 @@ export function promoteState(dataDir: string): void {
 }
 
 /**
- * Called at a start. Completes a replacement that a crash interrupted. `logBase` is the index of the last entry before the log. Throws
- * TRIAD_STORE_CORRUPT if neither folder reaches it.
+ * Called at a start. Completes a replacement that a crash interrupted. `logBase` is the index of
+ * the last entry before the log. Throws TRIAD_STORE_CORRUPT if neither folder reaches it.
  */
 export function settleState(dataDir: string, logBase: number): void {
   const applied = readCheckpoint(stateFolder(dataDir))?.index ?? 0;
   if (applied < logBase) {
     const next = readCheckpoint(nextStateFolder(dataDir))?.index;
-    if (next === undefined || next < logBase) throw corruptState(`${dataDir}/log`, applied, logBase + 1);
+    if (next === undefined || next < logBase)
+      throw corruptState(`${dataDir}/log`, applied, logBase + 1);
     promoteState(dataDir);
   }
   rmSync(nextStateFolder(dataDir), { recursive: true, force: true });

@@ -1,9 +1,13 @@
 /**
- * Encodes the keys of the state for lmdb as plain UTF-8, which sorts like the state. lmdb's own encoding does not escape control characters in long keys and decodes
- * them as something else. Users choose the names of facts and idempotency keys, so these may contain any character.
+ * Encodes the keys of the state for lmdb as plain UTF-8, which sorts like the state. lmdb's own
+ * encoding does not escape control characters in long keys and decodes them as something else.
+ * Users choose the names of facts and idempotency keys, so these may contain any character.
  */
 
-/** lmdb needs this many free bytes after a key in its buffer. A RangeError makes it allocate a new buffer. */
+/**
+ * lmdb needs this many free bytes after a key in its buffer. A RangeError makes it allocate a new
+ * buffer.
+ */
 const TAIL_BYTES = 4;
 
 export const STATE_KEYS = {
@@ -16,7 +20,8 @@ export const STATE_KEYS = {
       return start + key.length;
     }
     // UTF-8 takes at most three bytes per UTF-16 unit.
-    if (key.length * 3 > room && Buffer.byteLength(key) > room) throw new RangeError("no room for the key");
+    if (key.length * 3 > room && Buffer.byteLength(key) > room)
+      throw new RangeError("no room for the key");
     for (let i = 0; i < key.length; i++) {
       const unit = key.charCodeAt(i);
       if (unit >= 0x80) return start + target.write(key, start);

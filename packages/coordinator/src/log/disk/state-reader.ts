@@ -1,6 +1,7 @@
 /**
- * Reads a whole applied state in a separate process and reports what it found: `node state-reader.ts FOLDER MS`. Started only by state-check.ts. A
- * damaged page can crash the reader in native code, and this process has nothing to lose.
+ * Reads a whole applied state in a separate process and reports what it found:
+ * `node state-reader.ts FOLDER MS`. Started only by state-check.ts. A damaged page can crash the
+ * reader in native code, and this process has nothing to lose.
  */
 import { decodeCanonical } from "@triad/protocol";
 import { open } from "lmdb";
@@ -11,13 +12,23 @@ const [folder = "", ms = "0"] = process.argv.slice(2);
 
 function readAll(): StateReading {
   const until = performance.now() + Number(ms);
-  const db = open<Uint8Array, string>({ path: folder, encoding: "binary", keyEncoder: STATE_KEYS, noSubdir: false, readOnly: true });
+  const db = open<Uint8Array, string>({
+    path: folder,
+    encoding: "binary",
+    keyEncoder: STATE_KEYS,
+    noSubdir: false,
+    readOnly: true,
+  });
   let records = 0;
   for (const { key, value } of db.getRange({ snapshot: true })) {
     try {
       decodeCanonical(value);
     } catch (error) {
-      return { records, complete: false, problem: `record ${JSON.stringify(key)} can't be decoded: ${String(error)}` };
+      return {
+        records,
+        complete: false,
+        problem: `record ${JSON.stringify(key)} can't be decoded: ${String(error)}`,
+      };
     }
     records++;
     if (performance.now() > until) return { records, complete: false };

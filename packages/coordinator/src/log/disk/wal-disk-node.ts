@@ -22,8 +22,9 @@ const QUICK_FLUSH_MS = 2;
 
 export interface NodeDiskOptions {
   /**
-   * This thread does a flush itself if the one before was quick. That saves a tenth of a lone hand-off. But if the disk stalls, the thread
-   * stalls too. So this is not for a coordinator with peers, or for one inside another program.
+   * This thread does a flush itself if the one before was quick. That saves a tenth of a lone
+   * hand-off. But if the disk stalls, the thread stalls too. So this is not for a coordinator with
+   * peers, or for one inside another program.
    */
   readonly mayBlock?: boolean;
   readonly nowMs?: () => number;
@@ -44,14 +45,23 @@ class NodeDiskFile implements DiskFile {
   write(position: number, bytes: Uint8Array): void {
     let written = 0;
     while (written < bytes.length) {
-      const count = writeSync(this.#descriptor, bytes, written, bytes.length - written, position + written);
+      const count = writeSync(
+        this.#descriptor,
+        bytes,
+        written,
+        bytes.length - written,
+        position + written,
+      );
       if (count === 0) throw new Error(`only ${written} of ${bytes.length} bytes were written`);
       written += count;
     }
   }
 
   read(position: number, length: number, spare?: Uint8Array): Uint8Array {
-    const bytes = spare !== undefined && spare.length >= length ? spare.subarray(0, length) : new Uint8Array(length);
+    const bytes =
+      spare !== undefined && spare.length >= length
+        ? spare.subarray(0, length)
+        : new Uint8Array(length);
     let filled = 0;
     while (filled < length) {
       const count = readSync(this.#descriptor, bytes, filled, length - filled, position + filled);
@@ -95,7 +105,8 @@ class NodeDiskFile implements DiskFile {
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
-    // Close only after the running flush. Otherwise another file could get the same descriptor before the flush reaches the kernel.
+    // Close only after the running flush. Otherwise another file could get the same descriptor
+    // before the flush reaches the kernel.
     if (this.#flushes === 0) closeSync(this.#descriptor);
   }
 }

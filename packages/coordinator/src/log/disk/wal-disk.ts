@@ -1,12 +1,19 @@
 /**
- * The disk operations that the write-ahead log needs. The simulator implements them too, and loses or tears unsynced writes at a crash. Reads and
- * writes are synchronous, because they only touch the page cache. Only a flush takes time, so it also has an asynchronous form.
+ * The disk operations that the write-ahead log needs. The simulator implements them too, and loses
+ * or tears unsynced writes at a crash. Reads and writes are synchronous, because they only touch
+ * the page cache. Only a flush takes time, so it also has an asynchronous form.
  */
 
 export interface DiskFile {
-  /** Writes all of `bytes` at `position`, or throws. The bytes are durable only after a flush that began later has ended. */
+  /**
+   * Writes all of `bytes` at `position`, or throws. The bytes are durable only after a flush that
+   * began later has ended.
+   */
   write(position: number, bytes: Uint8Array): void;
-  /** Reads up to `length` bytes from `position`. Returns fewer only at the end of the file. The result may be a part of `spare`. */
+  /**
+   * Reads up to `length` bytes from `position`. Returns fewer only at the end of the file. The
+   * result may be a part of `spare`.
+   */
   read(position: number, length: number, spare?: Uint8Array): Uint8Array;
   size(): number;
   /** Flushes data and size. `done` is called in a later iteration of the event loop. */
@@ -18,7 +25,10 @@ export interface DiskFile {
 export type OpenMode = "read" | "write" | "create";
 
 export interface Disk {
-  /** `read` and `write` need an existing file. `create` makes an empty one and fails if the file exists. */
+  /**
+   * `read` and `write` need an existing file. `create` makes an empty one and fails if the file
+   * exists.
+   */
   open(path: string, mode: OpenMode): DiskFile;
   /** The sorted names in the folder. Empty if the folder does not exist. */
   list(folder: string): string[];

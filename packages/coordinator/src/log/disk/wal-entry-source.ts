@@ -1,12 +1,25 @@
-/** Reads entries from the segment files, using the sparse index. Every record's checksum is verified again. */
+/**
+ * Reads entries from the segment files, using the sparse index. Every record's checksum is verified
+ * again.
+ */
 import { encodedEntryBytes } from "../../raft/entry-size.ts";
 import type { Entry } from "../../raft/types.ts";
 import type { Disk, DiskFile } from "./wal-disk.ts";
 import type { PlaceIndex } from "./wal-index.ts";
-import { decodeRecord, RECORD_HEADER_BYTES, RECORD_PAYLOAD_BYTES_MAX, recordBytes, recordLengthAt, type WalRecord } from "./wal-record.ts";
+import {
+  decodeRecord,
+  RECORD_HEADER_BYTES,
+  RECORD_PAYLOAD_BYTES_MAX,
+  recordBytes,
+  recordLengthAt,
+  type WalRecord,
+} from "./wal-record.ts";
 import { corruptLog, segmentName } from "./wal-segment.ts";
 
-/** Bytes per disk read: more than the distance between two index points, so that one read usually finds its entry. */
+/**
+ * Bytes per disk read: more than the distance between two index points, so that one read usually
+ * finds its entry.
+ */
 const READ_BYTES = 128 * 1024;
 /** Open files of old segments. A follower that catches up reads one after the other. */
 const OPEN_FILES_MAX = 4;
@@ -23,7 +36,10 @@ export class EntrySource {
     this.#places = places;
   }
 
-  /** Returns the entries in [low, high) up to `maxBytes`, but at least one. All of them must have been written. */
+  /**
+   * Returns the entries in [low, high) up to `maxBytes`, but at least one. All of them must have
+   * been written.
+   */
   read(low: number, high: number, maxBytes: number): Entry[] {
     const result: Entry[] = [];
     let bytes = 0;
@@ -55,9 +71,15 @@ export class EntrySource {
   }
 
   /** Reads from one index point up to the next. `full` is true if `maxBytes` ended the read. */
-  #readRun(from: number, high: number, budget: number, haveSome: boolean): { entries: Entry[]; full: boolean } {
+  #readRun(
+    from: number,
+    high: number,
+    budget: number,
+    haveSome: boolean,
+  ): { entries: Entry[]; full: boolean } {
     const located = this.#places.locate(from);
-    if (located === undefined) throw corruptLog(this.#folder, 0, `the position of entry ${from} is unknown`);
+    if (located === undefined)
+      throw corruptLog(this.#folder, 0, `the position of entry ${from} is unknown`);
     const { place, before } = located;
     const path = `${this.#folder}/${segmentName(place.segment)}`;
     const cursor = new RecordCursor(this.#file(place.segment), path, place.offset);
@@ -67,10 +89,20 @@ export class EntrySource {
     for (let expected = place.index; expected < end; ) {
       const record = cursor.next();
       if (record.type !== "entry") continue;
-      if (record.index !== expected) throw corruptLog(path, cursor.offset, `found entry ${record.index} instead of entry ${expected}`);
+      if (record.index !== expected)
+        throw corruptLog(
+          path,
+          cursor.offset,
+          `found entry ${record.index} instead of entry ${expected}`,
+        );
       expected++;
       if (record.index < from) continue;
-      const view: Entry = { term: record.term, index: record.index, type: record.entryType, data: record.payload };
+      const view: Entry = {
+        term: record.term,
+        index: record.index,
+        type: record.entryType,
+        data: record.payload,
+      };
       bytes += encodedEntryBytes(view);
       if (bytes > budget && (haveSome || entries.length > 0)) return { entries, full: true };
       // Copied, so that a small entry does not keep a whole read buffer in memory.
@@ -109,10 +141,19 @@ class RecordCursor {
 
   next(): WalRecord {
     this.#hold(RECORD_HEADER_BYTES);
-    this.#hold(Math.min(recordLengthAt(this.#chunk, this.offset - this.#chunkOffset), recordBytes(RECORD_PAYLOAD_BYTES_MAX)));
+    this.#hold(
+      Math.min(
+        recordLengthAt(this.#chunk, this.offset - this.#chunkOffset),
+        recordBytes(RECORD_PAYLOAD_BYTES_MAX),
+      ),
+    );
     const decoded = decodeRecord(this.#chunk, this.offset - this.#chunkOffset);
     if (decoded.kind !== "record") {
-      throw corruptLog(this.#path, this.offset, decoded.kind === "bad" ? decoded.reason : "empty space instead of a record");
+      throw corruptLog(
+        this.#path,
+        this.offset,
+        decoded.kind === "bad" ? decoded.reason : "empty space instead of a record",
+      );
     }
     this.offset = this.#chunkOffset + decoded.end;
     return decoded.record;

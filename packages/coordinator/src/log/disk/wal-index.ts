@@ -1,12 +1,13 @@
 /**
  * Tracks the terms of all entries, and where entries are on disk. No I/O.
  *
- * There are two classes because they change at different times: `TermRuns` follows the logical log (everything appended, durable or not),
- * `PlaceIndex` what has been written to the files.
+ * There are two classes because they change at different times: `TermRuns` follows the logical log
+ * (everything appended, durable or not), `PlaceIndex` what has been written to the files.
  */
 
 /**
- * The terms of the log's entries, stored as runs with ascending indexes and strictly ascending terms. Their number is that of terms, not of entries.
+ * The terms of the log's entries, stored as runs with ascending indexes and strictly ascending
+ * terms. Their number is that of terms, not of entries.
  */
 export class TermRuns {
   #baseIndex: number;
@@ -50,7 +51,10 @@ export class TermRuns {
     return true;
   }
 
-  /** Removes the entries up to and including `index`, which becomes the base. Returns false if it is not in the log. */
+  /**
+   * Removes the entries up to and including `index`, which becomes the base. Returns false if it is
+   * not in the log.
+   */
   cutTo(index: number): boolean {
     const term = this.term(index);
     if (term === undefined) return false;
@@ -98,8 +102,9 @@ export interface Place {
 const POINT_DISTANCE_BYTES = 64 * 1024;
 
 /**
- * A sparse map from entry index to place on disk. Between two points, the valid entries are consecutive and in one segment, mixed only with records
- * that are not entries. A truncation or a new segment forces a new point. So scanning forward from the nearest point finds every entry.
+ * A sparse map from entry index to place on disk. Between two points, the valid entries are
+ * consecutive and in one segment, mixed only with records that are not entries. A truncation or a
+ * new segment forces a new point. So scanning forward from the nearest point finds every entry.
  */
 export class PlaceIndex {
   #points: Place[] = [];
@@ -107,7 +112,13 @@ export class PlaceIndex {
 
   written(index: number, segment: number, offset: number): void {
     const last = this.#points.at(-1);
-    if (!this.#forcePoint && last !== undefined && last.segment === segment && offset - last.offset < POINT_DISTANCE_BYTES) return;
+    if (
+      !this.#forcePoint &&
+      last !== undefined &&
+      last.segment === segment &&
+      offset - last.offset < POINT_DISTANCE_BYTES
+    )
+      return;
     this.#points.push({ index, segment, offset });
     this.#forcePoint = false;
   }
@@ -129,7 +140,10 @@ export class PlaceIndex {
     this.#forcePoint = true;
   }
 
-  /** Returns the nearest point at or before `index`, and the first index that must not be read from there. */
+  /**
+   * Returns the nearest point at or before `index`, and the first index that must not be read from
+   * there.
+   */
   locate(index: number): { readonly place: Place; readonly before: number } | undefined {
     let low = 0;
     let high = this.#points.length - 1;

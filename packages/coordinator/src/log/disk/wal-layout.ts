@@ -1,9 +1,10 @@
 /**
- * Tracks which file contains what: places of entries, and where the log may be cut. Updated record by record, while writing or reading back. No I/O;
- * the log decides when to cut and removes the files.
+ * Tracks which file contains what: places of entries, and where the log may be cut. Updated record
+ * by record, while writing or reading back. No I/O; the log decides when to cut and removes the
+ * files.
  *
- * C1: The log may be cut at the start of a segment, unless a later segment truncates entries from before that start. Replaying from there would find
- * nothing to truncate.
+ * C1: The log may be cut at the start of a segment, unless a later segment truncates entries from
+ * before that start. Replaying from there would find nothing to truncate.
  * C2: A cut must not remove the newest hard state.
  */
 import type { ConfState } from "../../raft/types.ts";
@@ -17,7 +18,10 @@ export interface LogRestart {
 }
 
 export interface CutRequest {
-  /** Entries up to and including this index are not needed: their state is durable, and every live follower has them. */
+  /**
+   * Entries up to and including this index are not needed: their state is durable, and every live
+   * follower has them.
+   */
   readonly upTo: number;
   /** What must remain in any case, for followers that are slightly behind. */
   readonly tailEntries: number;
@@ -49,7 +53,8 @@ export class LogLayout {
   truncatedFrom(index: number): void {
     this.places.truncatedFrom(index);
     for (const segment of this.#segments) {
-      if (segment.baseIndex !== undefined && segment.baseIndex >= index) segment.baseIndex = undefined;
+      if (segment.baseIndex !== undefined && segment.baseIndex >= index)
+        segment.baseIndex = undefined;
     }
   }
 
@@ -64,7 +69,8 @@ export class LogLayout {
   restarted(segment: number, baseIndex: number): void {
     this.places.clear();
     this.#restartSegment = segment;
-    for (const one of this.#segments) one.baseIndex = one.number === segment ? baseIndex : undefined;
+    for (const one of this.#segments)
+      one.baseIndex = one.number === segment ? baseIndex : undefined;
   }
 
   /** The size of all files. */
@@ -72,13 +78,21 @@ export class LogLayout {
     return this.#segments.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
-  /** The last place where the log can be cut under these conditions, or undefined if not even one file could be removed. */
+  /**
+   * The last place where the log can be cut under these conditions, or undefined if not even one
+   * file could be removed.
+   */
   cutPoint(request: CutRequest, lastIndex: number): CutPoint | undefined {
     let best: CutPoint | undefined;
     let left = this.bytes;
     for (const [position, { number, bytes, baseIndex }] of this.#segments.entries()) {
-      const fits = position > 0 && baseIndex !== undefined && baseIndex <= request.upTo && number <= this.#hardStateSegment;
-      if (fits && lastIndex - baseIndex >= request.tailEntries && left >= request.tailBytes) best = { segment: number, baseIndex };
+      const fits =
+        position > 0 &&
+        baseIndex !== undefined &&
+        baseIndex <= request.upTo &&
+        number <= this.#hardStateSegment;
+      if (fits && lastIndex - baseIndex >= request.tailEntries && left >= request.tailBytes)
+        best = { segment: number, baseIndex };
       left -= bytes;
     }
     return best;
@@ -95,7 +109,9 @@ export class LogLayout {
 
   /** Forgets the files before this number, and returns their numbers, oldest first. */
   dropFilesBefore(number: number): readonly number[] {
-    const gone = this.#segments.filter((segment) => segment.number < number).map((segment) => segment.number);
+    const gone = this.#segments
+      .filter((segment) => segment.number < number)
+      .map((segment) => segment.number);
     this.#segments = this.#segments.slice(gone.length);
     this.places.dropFilesBefore(number);
     return gone;

@@ -1,6 +1,7 @@
 /**
- * Reads a log that is not in use, for offline checks such as comparing the logs of three coordinators. The folder is not changed. An incomplete last
- * write is skipped; damage throws TRIAD_STORE_CORRUPT.
+ * Reads a log that is not in use, for offline checks such as comparing the logs of three
+ * coordinators. The folder is not changed. An incomplete last write is skipped; damage throws
+ * TRIAD_STORE_CORRUPT.
  */
 import type { Entry, HardState } from "../../raft/types.ts";
 import type { Disk } from "./wal-disk.ts";
@@ -13,7 +14,10 @@ import { EntryWindow } from "./wal-window.ts";
 const PAGE_BYTES: number = 1024 * 1024;
 
 export interface OfflineLog {
-  /** Its commit index is a lower bound, because later commits may not have been written before the process ended. */
+  /**
+   * Its commit index is a lower bound, because later commits may not have been written before the
+   * process ended.
+   */
   readonly hardState: HardState;
   /** Greater than 1 if the log was cut. */
   readonly firstIndex: number;

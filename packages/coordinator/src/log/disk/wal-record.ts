@@ -6,8 +6,8 @@
  *     0 crc u32 · 4 length u32 · 8 previous u32 · 12 type u8 · 13 entry type u8 · 14 group u16 · 16 seq u64 · 24 term u64 · 32 index u64 · 40 payload
  *
  * - `crc` covers everything after itself.
- * - `previous` is the crc of the previous record, over the whole log. A block from another place or an earlier use of the file therefore never
- *   continues the chain.
+ * - `previous` is the crc of the previous record, over the whole log. A block from another place or
+ *   an earlier use of the file therefore never continues the chain.
  * - `seq` increases by one from record to record.
  * - A header of zeros is not a record but unused preallocated space.
  */
@@ -17,25 +17,48 @@ import { readU64, writeU64 } from "../../u64.ts";
 import { parseConfState } from "./identity.ts";
 
 export const RECORD_HEADER_BYTES = 40;
-/** A longer payload means that the length is garbage. This is far above an entry's limit, but safe to allocate. */
+/**
+ * A longer payload means that the length is garbage. This is far above an entry's limit, but safe
+ * to allocate.
+ */
 export const RECORD_PAYLOAD_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /**
- * - `segment`: the first record of every file. Index and term are those of the last entry before it; the payload is the format and the file number.
+ * - `segment`: the first record of every file. Index and term are those of the last entry before
+ *   it; the payload is the format and the file number.
  * - `entry`: a log entry.
  * - `hardState`: term, index = commit, payload = vote.
  * - `truncate`: removes the entries from `index` on.
- * - `batch`: ends a batch. term = seq of its first record, index = its number. Records without a following `batch` record do not count.
- * - `snapshot`: the log restarts after (index, term), whose state came from a snapshot. The payload is the membership there.
- * - `cut`: files before number `index` are no longer needed. They are removed only after this record is durable, so if the first files are missing
- *   without such a record, data was lost.
+ * - `batch`: ends a batch. term = seq of its first record, index = its number. Records without a
+ *   following `batch` record do not count.
+ * - `snapshot`: the log restarts after (index, term), whose state came from a snapshot. The payload
+ *   is the membership there.
+ * - `cut`: files before number `index` are no longer needed. They are removed only after this
+ *   record is durable, so if the first files are missing without such a record, data was lost.
  * - `membership`: at the start of a segment if the membership differs from the folder's first one.
  */
-export type RecordType = "segment" | "entry" | "hardState" | "truncate" | "batch" | "snapshot" | "cut" | "membership";
+export type RecordType =
+  | "segment"
+  | "entry"
+  | "hardState"
+  | "truncate"
+  | "batch"
+  | "snapshot"
+  | "cut"
+  | "membership";
 
 const TYPES: readonly (RecordType | undefined)[] = [
   undefined,
-  ...(["segment", "entry", "hardState", "truncate", "batch", "snapshot", "cut", "membership"] as const),
+  ...([
+    "segment",
+    "entry",
+    "hardState",
+    "truncate",
+    "batch",
+    "snapshot",
+    "cut",
+    "membership",
+  ] as const),
 ];
 const ENTRY_TYPES: readonly EntryType[] = ["EntryNormal", "EntryConfChange", "EntryConfChangeV2"];
 
@@ -50,7 +73,13 @@ export interface WalRecord {
 }
 
 export type DecodedRecord =
-  | { readonly kind: "record"; readonly record: WalRecord; readonly crc: number; readonly previous: number; readonly end: number }
+  | {
+      readonly kind: "record";
+      readonly record: WalRecord;
+      readonly crc: number;
+      readonly previous: number;
+      readonly end: number;
+    }
   | { readonly kind: "blank" }
   | { readonly kind: "bad"; readonly reason: string };
 
@@ -58,14 +87,25 @@ export function recordBytes(payloadBytes: number): number {
   return Math.ceil((RECORD_HEADER_BYTES + payloadBytes) / 8) * 8;
 }
 
-/** The size that the record at `offset` claims to have, or the size of an empty record if not even a header fits. */
+/**
+ * The size that the record at `offset` claims to have, or the size of an empty record if not even a
+ * header fits.
+ */
 export function recordLengthAt(source: Uint8Array, offset: number): number {
   if (offset + RECORD_HEADER_BYTES > source.length) return RECORD_HEADER_BYTES;
   return recordBytes(new DataView(source.buffer, source.byteOffset + offset, 8).getUint32(4, true));
 }
 
-/** Writes the record at `offset` and returns its crc, which the next record must contain as `previous`. */
-export function encodeRecord(target: Uint8Array, offset: number, previous: number, record: WalRecord): number {
+/**
+ * Writes the record at `offset` and returns its crc, which the next record must contain as
+ * `previous`.
+ */
+export function encodeRecord(
+  target: Uint8Array,
+  offset: number,
+  previous: number,
+  record: WalRecord,
+): number {
   const length = record.payload.length;
   const end = offset + recordBytes(length);
   const view = new DataView(target.buffer, target.byteOffset + offset, end - offset);
@@ -84,10 +124,14 @@ export function encodeRecord(target: Uint8Array, offset: number, previous: numbe
   return crc;
 }
 
-/** Decodes the record at `offset`. The payload is a view into `source`. `end` is the offset of the next record. */
+/**
+ * Decodes the record at `offset`. The payload is a view into `source`. `end` is the offset of the
+ * next record.
+ */
 export function decodeRecord(source: Uint8Array, offset: number): DecodedRecord {
   if (offset + RECORD_HEADER_BYTES > source.length) {
-    for (let at = offset; at < source.length; at++) if (source[at] !== 0) return { kind: "bad", reason: "a record is incomplete" };
+    for (let at = offset; at < source.length; at++)
+      if (source[at] !== 0) return { kind: "bad", reason: "a record is incomplete" };
     return { kind: "blank" };
   }
   const view = new DataView(source.buffer, source.byteOffset + offset, source.length - offset);
@@ -95,26 +139,50 @@ export function decodeRecord(source: Uint8Array, offset: number): DecodedRecord 
   const length = view.getUint32(4, true);
   const type = TYPES[view.getUint8(12)];
   if (type === undefined) {
-    for (let at = 0; at < RECORD_HEADER_BYTES; at++) if (view.getUint8(at) !== 0) return { kind: "bad", reason: "unknown record type" };
+    for (let at = 0; at < RECORD_HEADER_BYTES; at++)
+      if (view.getUint8(at) !== 0) return { kind: "bad", reason: "unknown record type" };
     return { kind: "blank" };
   }
   if (length > RECORD_PAYLOAD_BYTES_MAX || RECORD_HEADER_BYTES + length > view.byteLength)
     return { kind: "bad", reason: "invalid record length" };
   const payloadEnd = offset + RECORD_HEADER_BYTES + length;
-  if (crc32(source.subarray(offset + 4, payloadEnd)) !== crc) return { kind: "bad", reason: "checksum mismatch" };
+  if (crc32(source.subarray(offset + 4, payloadEnd)) !== crc)
+    return { kind: "bad", reason: "checksum mismatch" };
   const seq = readU64(view, 16);
   const term = readU64(view, 24);
   const index = readU64(view, 32);
   const entryType = ENTRY_TYPES[view.getUint8(13)];
-  if (entryType === undefined || !Number.isSafeInteger(seq) || !Number.isSafeInteger(term) || !Number.isSafeInteger(index)) {
+  if (
+    entryType === undefined ||
+    !Number.isSafeInteger(seq) ||
+    !Number.isSafeInteger(term) ||
+    !Number.isSafeInteger(index)
+  ) {
     return { kind: "bad", reason: "field out of range" };
   }
   const payload = source.subarray(offset + RECORD_HEADER_BYTES, payloadEnd);
-  const record: WalRecord = { type, entryType, group: view.getUint16(14, true), seq, term, index, payload };
-  return { kind: "record", record, crc, previous: view.getUint32(8, true), end: offset + recordBytes(length) };
+  const record: WalRecord = {
+    type,
+    entryType,
+    group: view.getUint16(14, true),
+    seq,
+    term,
+    index,
+    payload,
+  };
+  return {
+    kind: "record",
+    record,
+    crc,
+    previous: view.getUint32(8, true),
+    end: offset + recordBytes(length),
+  };
 }
 
-/** A fast check before computing a checksum: could a record with a seq in (low, low + 2^32) begin here? Makes searching through unused space fast. */
+/**
+ * A fast check before computing a checksum: could a record with a seq in (low, low + 2^32) begin
+ * here? Makes searching through unused space fast.
+ */
 export function mayBeRecord(view: DataView, offset: number, low: number): boolean {
   if (TYPES[view.getUint8(offset + 12)] === undefined) return false;
   const seq = readU64(view, offset + 16);
@@ -148,6 +216,12 @@ export function confFromPayload(payload: Uint8Array): ConfState | undefined {
 }
 
 /** A record that contains only numbers, unless a payload is given. */
-export function plainRecord(type: RecordType, seq: number, term: number, index: number, payload: Uint8Array = EMPTY): WalRecord {
+export function plainRecord(
+  type: RecordType,
+  seq: number,
+  term: number,
+  index: number,
+  payload: Uint8Array = EMPTY,
+): WalRecord {
   return { type, entryType: "EntryNormal", group: 0, seq, term, index, payload };
 }

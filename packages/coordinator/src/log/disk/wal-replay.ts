@@ -1,4 +1,7 @@
-/** Rebuilds the log's in-memory state from its records: terms, places, hard state and newest entries. Used by the log and by the offline reader. */
+/**
+ * Rebuilds the log's in-memory state from its records: terms, places, hard state and newest
+ * entries. Used by the log and by the offline reader.
+ */
 import type { ConfState, HardState } from "../../raft/types.ts";
 import { TermRuns } from "./wal-index.ts";
 import { LogLayout } from "./wal-layout.ts";
@@ -28,14 +31,21 @@ export class LogReplay {
       case "segment":
         return this.#segment(record, segment, fileBytes);
       case "entry":
-        if (!this.terms.append(record.index, record.term)) return `entry ${record.index} of term ${record.term} does not follow the log`;
+        if (!this.terms.append(record.index, record.term))
+          return `entry ${record.index} of term ${record.term} does not follow the log`;
         this.layout.written(record.index, segment, offset);
         if (segment < this.#windowFrom) return undefined;
-        this.window.append({ term: record.term, index: record.index, type: record.entryType, data: record.payload.slice() });
+        this.window.append({
+          term: record.term,
+          index: record.index,
+          type: record.entryType,
+          data: record.payload.slice(),
+        });
         this.window.written(record.index);
         return undefined;
       case "truncate":
-        if (!this.terms.truncateFrom(record.index)) return `entries from ${record.index} on are removed, but the log ends before them`;
+        if (!this.terms.truncateFrom(record.index))
+          return `entries from ${record.index} on are removed, but the log ends before them`;
         this.layout.truncatedFrom(record.index);
         this.window.truncateFrom(record.index);
         return undefined;
@@ -61,7 +71,8 @@ export class LogReplay {
   };
 
   #segment(record: WalRecord, segment: number, fileBytes: number): string | undefined {
-    if (!this.#begun && segment > SEGMENT_NUMBER_FIRST) this.terms.restart(record.index, record.term);
+    if (!this.#begun && segment > SEGMENT_NUMBER_FIRST)
+      this.terms.restart(record.index, record.term);
     this.#begun = true;
     if (record.index !== this.terms.lastIndex || record.term !== this.terms.lastTerm)
       return "the segment does not continue after the log's last entry";
@@ -86,10 +97,18 @@ export class LogReplay {
   /** Checks that need more than one record. */
   assertSound(folder: string): void {
     if (this.hardState.commit > this.terms.lastIndex) {
-      throw corruptLog(folder, 0, `entry ${this.hardState.commit} was committed, but the log ends at ${this.terms.lastIndex}`);
+      throw corruptLog(
+        folder,
+        0,
+        `entry ${this.hardState.commit} was committed, but the log ends at ${this.terms.lastIndex}`,
+      );
     }
     if (this.terms.lastTerm > this.hardState.term) {
-      throw corruptLog(folder, 0, `the last entry is of term ${this.terms.lastTerm}, above the current term ${this.hardState.term}`);
+      throw corruptLog(
+        folder,
+        0,
+        `the last entry is of term ${this.terms.lastTerm}, above the current term ${this.hardState.term}`,
+      );
     }
   }
 }

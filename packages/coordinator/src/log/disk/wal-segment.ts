@@ -1,4 +1,7 @@
-/** Names and headers of segment files. A segment is preallocated; the space after its last batch is zeros. */
+/**
+ * Names and headers of segment files. A segment is preallocated; the space after its last batch is
+ * zeros.
+ */
 import { TriadError } from "@triad/protocol";
 
 const SEGMENT_NAME = /^wal-([0-9]{12})\.log$/;
@@ -21,7 +24,9 @@ export function segmentNumbers(names: readonly string[]): number[] {
   return numbers.sort((a, b) => a - b);
 }
 
-/** Payload of a `segment` record: format version and file number. The number reveals a renamed file. */
+/**
+ * Payload of a `segment` record: format version and file number. The number reveals a renamed file.
+ */
 export function segmentHeader(number: number): Uint8Array {
   const bytes = new Uint8Array(16);
   const view = new DataView(bytes.buffer);

@@ -1,17 +1,24 @@
 /**
- * Keeps the newest entries of the log in memory, so that replication and apply need not read the disk. Limited in bytes, but entries not yet written
- * to the files are never evicted, because they exist nowhere else. The entries are consecutive and end at the log's last index.
+ * Keeps the newest entries of the log in memory, so that replication and apply need not read the
+ * disk. Limited in bytes, but entries not yet written to the files are never evicted, because they
+ * exist nowhere else. The entries are consecutive and end at the log's last index.
  */
 import { sliceWithinBytes } from "../../raft/entry-size.ts";
 import type { Entry } from "../../raft/types.ts";
 
-/** Takes the place of an evicted entry's bytes, so that they are freed before the array is compacted. */
+/**
+ * Takes the place of an evicted entry's bytes, so that they are freed before the array is
+ * compacted.
+ */
 const NO_DATA = new Uint8Array();
 
 export class EntryWindow {
   readonly #bytesMax: number;
   #entries: Entry[] = [];
-  /** Entries before this position are evicted. The array is only compacted now and then, so that an eviction does not copy it. */
+  /**
+   * Entries before this position are evicted. The array is only compacted now and then, so that an
+   * eviction does not copy it.
+   */
   #head = 0;
   #bytes = 0;
   #evictableTo = 0;
@@ -44,7 +51,11 @@ export class EntryWindow {
 
   /** Removes entries below `index`, which the log has cut. */
   dropBefore(index: number): void {
-    for (let entry = this.#entries[this.#head]; entry !== undefined && entry.index < index; entry = this.#entries[this.#head]) {
+    for (
+      let entry = this.#entries[this.#head];
+      entry !== undefined && entry.index < index;
+      entry = this.#entries[this.#head]
+    ) {
       this.#evict(entry);
     }
     this.#compact();
@@ -78,7 +89,10 @@ export class EntryWindow {
     this.#head = 0;
   }
 
-  /** Returns the entries in [low, high) up to `maxBytes`, but at least one. All of them must be in memory. */
+  /**
+   * Returns the entries in [low, high) up to `maxBytes`, but at least one. All of them must be in
+   * memory.
+   */
   read(low: number, high: number, maxBytes: number): readonly Entry[] {
     const shift = this.#head - (this.first ?? high);
     return sliceWithinBytes(this.#entries, low + shift, high + shift, maxBytes);

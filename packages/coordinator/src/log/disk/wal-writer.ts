@@ -1,19 +1,32 @@
 /**
  * Writes batches to the segment files. Independent of Raft and of the callers that wait.
  *
- * - A batch is in one segment. If it does not fit, it opens the next segment, whose first record is the segment's header.
- * - The caller flushes one batch before it writes the next. A segment is therefore complete on disk before the next one contains anything.
- * - Every segment except the very first starts with the hard state and the membership, and a restarted log begins a new segment. So all files before
- *   a segment can be removed without losing either.
+ * - A batch is in one segment. If it does not fit, it opens the next segment, whose first record is
+ *   the segment's header.
+ * - The caller flushes one batch before it writes the next. A segment is therefore complete on disk
+ *   before the next one contains anything.
+ * - Every segment except the very first starts with the hard state and the membership, and a
+ *   restarted log begins a new segment. So all files before a segment can be removed without losing
+ *   either.
  */
 import type { ConfState, Entry, HardState } from "../../raft/types.ts";
 import type { Disk, DiskFile } from "./wal-disk.ts";
 import type { LogRestart } from "./wal-layout.ts";
-import { confToPayload, encodeRecord, plainRecord, recordBytes, voteToPayload, type WalRecord } from "./wal-record.ts";
+import {
+  confToPayload,
+  encodeRecord,
+  plainRecord,
+  recordBytes,
+  voteToPayload,
+  type WalRecord,
+} from "./wal-record.ts";
 import type { LogEnd } from "./wal-recovery.ts";
 import { SEGMENT_NUMBER_FIRST, SPARE_NAME, segmentHeader, segmentName } from "./wal-segment.ts";
 
-/** Zeros are written and flushed in steps of this size. Preparing a segment then blocks neither the event loop nor the flush of its first batch. */
+/**
+ * Zeros are written and flushed in steps of this size. Preparing a segment then blocks neither the
+ * event loop nor the flush of its first batch.
+ */
 const ZERO_STEP_BYTES: number = 1024 * 1024;
 const ZEROS = new Uint8Array(ZERO_STEP_BYTES);
 const HEADER_RECORD_BYTES = recordBytes(16);
@@ -64,7 +77,14 @@ export class SegmentWriter {
   #spare: Spare | undefined;
   #scratch: Uint8Array = new Uint8Array(64 * 1024);
 
-  private constructor(disk: Disk, folder: string, segmentBytes: number, places: PlaceListener, file: DiskFile, end: LogEnd) {
+  private constructor(
+    disk: Disk,
+    folder: string,
+    segmentBytes: number,
+    places: PlaceListener,
+    file: DiskFile,
+    end: LogEnd,
+  ) {
     this.#disk = disk;
     this.#folder = folder;
     this.#segmentBytes = segmentBytes;
@@ -75,19 +95,39 @@ export class SegmentWriter {
   }
 
   /** Creates a new log in an empty folder. */
-  static create(disk: Disk, folder: string, segmentBytes: number, places: PlaceListener): SegmentWriter {
-    const end: LogEnd = { segment: SEGMENT_NUMBER_FIRST, offset: 0, seq: 0, crc: 0, batch: 0, batchOffset: 0 };
+  static create(
+    disk: Disk,
+    folder: string,
+    segmentBytes: number,
+    places: PlaceListener,
+  ): SegmentWriter {
+    const end: LogEnd = {
+      segment: SEGMENT_NUMBER_FIRST,
+      offset: 0,
+      seq: 0,
+      crc: 0,
+      batch: 0,
+      batchOffset: 0,
+    };
     const file = createZeroed(disk, `${folder}/${segmentName(end.segment)}`, segmentBytes);
     disk.syncFolder(folder);
     return new SegmentWriter(disk, folder, segmentBytes, places, file, end);
   }
 
   /**
-   * Continues after a recovered end, and first overwrites what follows it if `wipe` is set. The last batch is written again and flushed, because
-   * recovery may have read it only from the page cache: the previous process may have died before its flush, or the flush may have failed and left
-   * the pages marked as clean. Nothing may rely on the batch before it is known to be on disk.
+   * Continues after a recovered end, and first overwrites what follows it if `wipe` is set. The
+   * last batch is written again and flushed, because recovery may have read it only from the page
+   * cache: the previous process may have died before its flush, or the flush may have failed and
+   * left the pages marked as clean. Nothing may rely on the batch before it is known to be on disk.
    */
-  static resume(disk: Disk, folder: string, segmentBytes: number, places: PlaceListener, end: LogEnd, wipe: boolean): SegmentWriter {
+  static resume(
+    disk: Disk,
+    folder: string,
+    segmentBytes: number,
+    places: PlaceListener,
+    end: LogEnd,
+    wipe: boolean,
+  ): SegmentWriter {
     const file = disk.open(`${folder}/${segmentName(end.segment)}`, "write");
     file.write(end.batchOffset, file.read(end.batchOffset, end.offset - end.batchOffset));
     if (wipe) zeroFill(file, end.offset, file.size());
@@ -112,16 +152,28 @@ export class SegmentWriter {
     let bytes = recordBytes(0) + recordBytes(8);
     for (const step of set.steps) bytes += stepBytes(step);
     const begins = set.steps[0]?.restart !== undefined && this.#end.offset > 0;
-    const opensSegment = begins || this.#end.offset === 0 || this.#end.offset + bytes > this.#capacity;
-    if (opensSegment) bytes += HEADER_RECORD_BYTES + (membership === undefined ? 0 : recordBytes(membership.length));
+    const opensSegment =
+      begins || this.#end.offset === 0 || this.#end.offset + bytes > this.#capacity;
+    if (opensSegment)
+      bytes +=
+        HEADER_RECORD_BYTES + (membership === undefined ? 0 : recordBytes(membership.length));
     if (opensSegment && this.#end.offset > 0) this.#roll(bytes);
-    else if (bytes > this.#capacity) throw new Error(`a batch of ${bytes} bytes does not fit the first segment`);
+    else if (bytes > this.#capacity)
+      throw new Error(`a batch of ${bytes} bytes does not fit the first segment`);
     if (bytes > this.#scratch.length) this.#scratch = new Uint8Array(bytes);
 
     const { segment } = this.#end;
     const encoder = new BatchEncoder(this.#scratch, this.#end);
     if (opensSegment) {
-      encoder.add(plainRecord("segment", 0, lastIndexBefore.term, lastIndexBefore.index, segmentHeader(segment)));
+      encoder.add(
+        plainRecord(
+          "segment",
+          0,
+          lastIndexBefore.term,
+          lastIndexBefore.index,
+          segmentHeader(segment),
+        ),
+      );
       this.#places.opened(segment, lastIndexBefore.index, this.#capacity);
       if (membership !== undefined) encoder.add(plainRecord("membership", 0, 0, 0, membership));
     }
@@ -139,7 +191,9 @@ export class SegmentWriter {
   #addStep(encoder: BatchEncoder, { restart, truncateFrom, entries, cut }: WriteStep): void {
     const { segment, offset } = this.#end;
     if (restart !== undefined) {
-      encoder.add(plainRecord("snapshot", 0, restart.term, restart.index, confToPayload(restart.confState)));
+      encoder.add(
+        plainRecord("snapshot", 0, restart.term, restart.index, confToPayload(restart.confState)),
+      );
       this.#places.restarted(segment, restart.index);
     }
     if (truncateFrom !== undefined) {
@@ -148,13 +202,24 @@ export class SegmentWriter {
     }
     for (const entry of entries) {
       this.#places.written(entry.index, segment, offset + encoder.length);
-      encoder.add({ type: "entry", entryType: entry.type, group: 0, seq: 0, term: entry.term, index: entry.index, payload: entry.data });
+      encoder.add({
+        type: "entry",
+        entryType: entry.type,
+        group: 0,
+        seq: 0,
+        term: entry.term,
+        index: entry.index,
+        payload: entry.data,
+      });
     }
     const kept = restart === undefined ? cut : segment;
     if (kept !== undefined) encoder.add(plainRecord("cut", 0, 0, kept));
   }
 
-  /** Call this after each flush. Once this segment is half full, prepares the next one step by step. `failed` is called if a flush fails. */
+  /**
+   * Call this after each flush. Once this segment is half full, prepares the next one step by step.
+   * `failed` is called if a flush fails.
+   */
   prepareNext(failed: (error: Error) => void): void {
     if (this.#end.offset * 2 < this.#capacity) return;
     this.#spare ??= { file: createSpare(this.#disk, this.#folder), zeroed: 0, flushing: false };
@@ -177,7 +242,11 @@ export class SegmentWriter {
   }
 
   #roll(bytes: number): void {
-    const spare = this.#spare ?? { file: createSpare(this.#disk, this.#folder), zeroed: 0, flushing: false };
+    const spare = this.#spare ?? {
+      file: createSpare(this.#disk, this.#folder),
+      zeroed: 0,
+      flushing: false,
+    };
     this.#spare = undefined;
     const capacity = Math.max(this.#segmentBytes, bytes);
     zeroFill(spare.file, spare.zeroed, capacity);
@@ -234,7 +303,8 @@ class BatchEncoder {
 }
 
 function zeroFill(file: DiskFile, from: number, to: number): void {
-  for (let at = from; at < to; at += ZERO_STEP_BYTES) file.write(at, ZEROS.subarray(0, Math.min(ZERO_STEP_BYTES, to - at)));
+  for (let at = from; at < to; at += ZERO_STEP_BYTES)
+    file.write(at, ZEROS.subarray(0, Math.min(ZERO_STEP_BYTES, to - at)));
 }
 
 function createZeroed(disk: Disk, path: string, bytes: number): DiskFile {

@@ -1,20 +1,32 @@
 /**
- * The write-ahead log: stores Raft's entries and votes durably. It uses group commit: everything appended during a flush becomes one write and one
- * flush.
+ * The write-ahead log: stores Raft's entries and votes durably. It uses group commit: everything
+ * appended during a flush becomes one write and one flush.
  *
- * The file format is in wal-writer and wal-record, reading in wal-recovery and wal-entry-source, and Raft's rules are in raft.
+ * The file format is in wal-writer and wal-record, reading in wal-recovery and wal-entry-source,
+ * and Raft's rules are in raft.
  *
- * L1: `done(null)` of a batch is called after a flush that began after the batch was written, in the order of the appends.
- * L2: There is one flush at a time, and the next batch is written only when the previous one is durable. Recovery relies on this.
- * L3: After a failed write or flush, the log stops for good. The kernel may drop the dirty pages and report success the next time, so no later flush
- * can be trusted. `onFatal` is called before any waiting `done`.
+ * L1: `done(null)` of a batch is called after a flush that began after the batch was written, in
+ * the order of the appends.
+ * L2: There is one flush at a time, and the next batch is written only when the previous one is
+ * durable. Recovery relies on this.
+ * L3: After a failed write or flush, the log stops for good. The kernel may drop the dirty pages
+ * and report success the next time, so no later flush can be trusted. `onFatal` is called before
+ * any waiting `done`.
  * L4: Each write takes everything that waits. After it, everything appended has been written.
- * L5: A file is removed only after a record that says so is durable, oldest first, so the remaining files never have a gap.
- * L6: A flushed batch is followed by another one within SEAL_MS: the next batch or an empty one, a seal. This proves that the batch was flushed, so
- * damage in it can be told from an incomplete write.
+ * L5: A file is removed only after a record that says so is durable, oldest first, so the remaining
+ * files never have a gap.
+ * L6: A flushed batch is followed by another one within SEAL_MS: the next batch or an empty one, a
+ * seal. This proves that the batch was flushed, so damage in it can be told from an incomplete
+ * write.
  */
 import { TriadError } from "@triad/protocol";
-import { type ConfState, type Entry, type HardState, RaftStorageError, type Snapshot } from "../../raft/types.ts";
+import {
+  type ConfState,
+  type Entry,
+  type HardState,
+  RaftStorageError,
+  type Snapshot,
+} from "../../raft/types.ts";
 import type { DurableLog, LogBatch } from "../driver/ports.ts";
 import { corruptState } from "./state-folder.ts";
 import type { Disk } from "./wal-disk.ts";
@@ -32,23 +44,37 @@ const SEGMENT_BYTES_DEFAULT: number = 8 * 1024 * 1024;
 /** A segment must hold the first batch, and consist of whole sectors. */
 export const SEGMENT_BYTES_MIN = 4096;
 const WINDOW_BYTES_DEFAULT: number = 8 * 1024 * 1024;
-/** Longer than the time between two batches under load, which prove each other. Short enough that a batch is rarely without proof. */
+/**
+ * Longer than the time between two batches under load, which prove each other. Short enough that a
+ * batch is rarely without proof.
+ */
 export const SEAL_MS = 100;
 
 export interface WalOptions {
   readonly disk: Disk;
   readonly folder: string;
   readonly confState: ConfState;
-  /** Allows an empty folder. Without it, an empty folder causes TRIAD_STORE_EMPTY, because a node that lost its vote must not return as a voter. */
+  /**
+   * Allows an empty folder. Without it, an empty folder causes TRIAD_STORE_EMPTY, because a node
+   * that lost its vote must not return as a voter.
+   */
   readonly bootstrap: boolean;
   readonly segmentBytes?: number;
   /** Size of the newest entries kept in memory. */
   readonly windowBytes?: number;
-  /** Runs a callback once, later, and returns a cancel function. If absent, only `close()` writes a seal. */
+  /**
+   * Runs a callback once, later, and returns a cancel function. If absent, only `close()` writes a
+   * seal.
+   */
   readonly schedule?: (afterMs: number, run: () => void) => () => void;
-  /** The log has failed and the process must end. Called once, before the waiting callers get their error. */
+  /**
+   * The log has failed and the process must end. Called once, before the waiting callers get their
+   * error.
+   */
   readonly onFatal: (error: Error) => void;
-  /** Called with entries before they are written. If it throws, the log stops as after a disk error. */
+  /**
+   * Called with entries before they are written. If it throws, the log stops as after a disk error.
+   */
   readonly beforeEntries?: (entries: readonly Entry[]) => void;
 }
 
@@ -86,7 +112,12 @@ export class WriteAheadLog implements DurableLog {
   #cancelSeal: (() => void) | undefined;
   #closing: (() => void) | undefined;
 
-  private constructor(options: WalOptions, replay: LogReplay, writer: SegmentWriter, recovered: RecoveredLog) {
+  private constructor(
+    options: WalOptions,
+    replay: LogReplay,
+    writer: SegmentWriter,
+    recovered: RecoveredLog,
+  ) {
     this.#options = options;
     this.#terms = replay.terms;
     this.#window = replay.window;
@@ -102,14 +133,21 @@ export class WriteAheadLog implements DurableLog {
     this.tailWasCut = recovered.dirtyTail;
   }
 
-  /** Opens the log and removes an incomplete last batch. Throws TRIAD_STORE_EMPTY or TRIAD_STORE_CORRUPT. */
+  /**
+   * Opens the log and removes an incomplete last batch. Throws TRIAD_STORE_EMPTY or
+   * TRIAD_STORE_CORRUPT.
+   */
   static open(options: WalOptions): WriteAheadLog {
     const { disk, folder } = options;
     const segmentBytes = options.segmentBytes ?? SEGMENT_BYTES_DEFAULT;
-    if (segmentBytes < SEGMENT_BYTES_MIN) throw new RangeError(`segmentBytes must be at least ${SEGMENT_BYTES_MIN}`);
+    if (segmentBytes < SEGMENT_BYTES_MIN)
+      throw new RangeError(`segmentBytes must be at least ${SEGMENT_BYTES_MIN}`);
     const windowBytes = options.windowBytes ?? WINDOW_BYTES_DEFAULT;
     const lastSegment = segmentNumbers(disk.list(folder)).at(-1) ?? 0;
-    const replay = new LogReplay(new EntryWindow(windowBytes), lastSegment - Math.ceil(windowBytes / segmentBytes));
+    const replay = new LogReplay(
+      new EntryWindow(windowBytes),
+      lastSegment - Math.ceil(windowBytes / segmentBytes),
+    );
     const recovered = recoverLog(disk, folder, replay.visit);
     replay.assertSound(folder);
     const { end } = recovered;
@@ -183,7 +221,8 @@ export class WriteAheadLog implements DurableLog {
   }
 
   noteApplied(index: number): void {
-    if (index < this.#terms.firstIndex - 1) throw corruptState(this.#options.folder, index, this.#terms.firstIndex);
+    if (index < this.#terms.firstIndex - 1)
+      throw corruptState(this.#options.folder, index, this.#terms.firstIndex);
     if (index > this.#terms.lastIndex) {
       throw new TriadError(
         "TRIAD_STORE_CORRUPT",
@@ -205,14 +244,20 @@ export class WriteAheadLog implements DurableLog {
     const truncateFrom = this.#takeOver(batch.entries);
     let needsFlush = batch.entries.length > 0 || restart !== undefined;
     if (hardState !== undefined) {
-      needsFlush ||= hardState.term !== this.#hardState.term || hardState.vote !== this.#hardState.vote;
+      needsFlush ||=
+        hardState.term !== this.#hardState.term || hardState.vote !== this.#hardState.vote;
       this.#hardState = hardState;
       this.#hardStateWaits = true;
     }
     const item: Waiting =
       restart === undefined
         ? { truncateFrom, entries: batch.entries, done }
-        : { restart, truncateFrom, entries: batch.entries, done: (error) => this.#begun(error, done) };
+        : {
+            restart,
+            truncateFrom,
+            entries: batch.entries,
+            done: (error) => this.#begun(error, done),
+          };
     if (needsFlush || this.#waiting.length > 0) {
       this.#waiting.push(item);
       this.#writeWaiting();
@@ -224,14 +269,16 @@ export class WriteAheadLog implements DurableLog {
   }
 
   /**
-   * Removes whole files of entries that are no longer needed. Returns the new last index before the log, or undefined if nothing can be removed. The
-   * files are deleted once the log has recorded the cut durably.
+   * Removes whole files of entries that are no longer needed. Returns the new last index before the
+   * log, or undefined if nothing can be removed. The files are deleted once the log has recorded
+   * the cut durably.
    */
   cut(request: CutRequest): number | undefined {
     if (this.#failed !== undefined || this.#closing !== undefined) return undefined;
     const point = this.#layout.cutPoint(request, this.#terms.lastIndex);
     if (point === undefined) return undefined;
-    if (!this.#terms.cutTo(point.baseIndex)) throw new Error(`the log cannot be cut at ${point.baseIndex}: it does not reach there`);
+    if (!this.#terms.cutTo(point.baseIndex))
+      throw new Error(`the log cannot be cut at ${point.baseIndex}: it does not reach there`);
     this.#window.dropBefore(point.baseIndex + 1);
     const gone = this.#layout.dropFilesBefore(point.segment);
     const done = (error: Error | null): void => {
@@ -242,12 +289,16 @@ export class WriteAheadLog implements DurableLog {
     return point.baseIndex;
   }
 
-  /** Writes what still waits, then closes. Resolves when no flush is running any more, also if the log has failed. */
+  /**
+   * Writes what still waits, then closes. Resolves when no flush is running any more, also if the
+   * log has failed.
+   */
   close(): Promise<void> {
     return new Promise((resolve) => {
       this.#cancelSeal?.();
       // This also writes the last commit index, which saves a round trip at the next start.
-      if ((this.#hardStateWaits || !this.#sealed) && this.#waiting.length === 0) this.#waiting.push({ ...SEAL, done: () => undefined });
+      if ((this.#hardStateWaits || !this.#sealed) && this.#waiting.length === 0)
+        this.#waiting.push({ ...SEAL, done: () => undefined });
       this.#closing = () => {
         this.#source.close();
         this.#writer.close();
@@ -258,24 +309,37 @@ export class WriteAheadLog implements DurableLog {
     });
   }
 
-  /** Restarts the log after the snapshot's entry. Waiting writes belong to the old log and are no longer needed. */
+  /**
+   * Restarts the log after the snapshot's entry. Waiting writes belong to the old log and are no
+   * longer needed.
+   */
   #beginAnew({ index, term, confState }: Snapshot): LogRestart {
-    if (index <= this.#hardState.commit) throw new Error(`snapshot ${index} is not newer than what is committed here`);
+    if (index <= this.#hardState.commit)
+      throw new Error(`snapshot ${index} is not newer than what is committed here`);
     this.#terms.restart(index, term);
     this.#window.clear();
     this.#membership = confState;
-    this.#waiting = this.#waiting.map(({ done }) => ({ truncateFrom: undefined, entries: [], done }));
+    this.#waiting = this.#waiting.map(({ done }) => ({
+      truncateFrom: undefined,
+      entries: [],
+      done,
+    }));
     return { index, term, confState };
   }
 
-  /** Adds the entries to the logical log. Returns the index from which it had to be truncated, if any. */
+  /**
+   * Adds the entries to the logical log. Returns the index from which it had to be truncated, if
+   * any.
+   */
   #takeOver(entries: readonly Entry[]): number | undefined {
     const first = entries[0];
     if (first === undefined) return undefined;
     const truncateFrom = first.index <= this.#terms.lastIndex ? first.index : undefined;
     if (truncateFrom !== undefined) {
-      if (truncateFrom <= this.#hardState.commit) throw new Error(`entry ${truncateFrom} is committed and must not be replaced`);
-      if (!this.#terms.truncateFrom(truncateFrom)) throw new Error(`entry ${first.index} lies before the log`);
+      if (truncateFrom <= this.#hardState.commit)
+        throw new Error(`entry ${truncateFrom} is committed and must not be replaced`);
+      if (!this.#terms.truncateFrom(truncateFrom))
+        throw new Error(`entry ${first.index} lies before the log`);
       this.#window.truncateFrom(truncateFrom);
     }
     for (const entry of entries) {
@@ -290,7 +354,8 @@ export class WriteAheadLog implements DurableLog {
   }
 
   #writeWaiting(): void {
-    if (this.#writing !== undefined || this.#waiting.length === 0 || this.#failed !== undefined) return;
+    if (this.#writing !== undefined || this.#waiting.length === 0 || this.#failed !== undefined)
+      return;
     const batch = this.#waiting;
     this.#waiting = [];
     this.#writing = batch;
@@ -342,16 +407,23 @@ export class WriteAheadLog implements DurableLog {
   #carries(steps: readonly Waiting[]): boolean {
     const { term, vote } = this.#promised;
     if (term !== this.#hardState.term || vote !== this.#hardState.vote) return true;
-    return steps.some((step) => step.entries.length + (step.truncateFrom ?? 0) + (step.cut ?? 0) > 0 || step.restart !== undefined);
+    return steps.some(
+      (step) =>
+        step.entries.length + (step.truncateFrom ?? 0) + (step.cut ?? 0) > 0 ||
+        step.restart !== undefined,
+    );
   }
 
-  /** Ensures L6. Only one timer runs at a time. If other batches came meanwhile, it starts again. */
+  /**
+   * Ensures L6. Only one timer runs at a time. If other batches came meanwhile, it starts again.
+   */
   #sealSoon(): void {
     if (this.#sealed || this.#cancelSeal !== undefined) return;
     const batches = this.#batches;
     this.#cancelSeal = this.#options.schedule?.(SEAL_MS, () => {
       this.#cancelSeal = undefined;
-      if (this.#failed !== undefined || this.#closing !== undefined || this.#writing !== undefined) return;
+      if (this.#failed !== undefined || this.#closing !== undefined || this.#writing !== undefined)
+        return;
       if (this.#batches !== batches) this.#sealSoon();
       else {
         this.#waiting.push({ ...SEAL, done: () => undefined });
@@ -393,14 +465,18 @@ export class WriteAheadLog implements DurableLog {
   #removeFiles(numbers: readonly number[]): void {
     try {
       this.#source.forgetFilesBefore((numbers.at(-1) ?? 0) + 1);
-      for (const number of numbers) this.#options.disk.remove(`${this.#options.folder}/${segmentName(number)}`);
+      for (const number of numbers)
+        this.#options.disk.remove(`${this.#options.folder}/${segmentName(number)}`);
       if (numbers.length > 0) this.#options.disk.syncFolder(this.#options.folder);
     } catch (error) {
       this.#fail(error);
     }
   }
 
-  /** Synchronous, because nothing else is running yet. The first batch tells a new log from one that lost everything. */
+  /**
+   * Synchronous, because nothing else is running yet. The first batch tells a new log from one that
+   * lost everything.
+   */
   #writeFirstBatch(): void {
     this.#hardStateWaits = true;
     this.#write([]);

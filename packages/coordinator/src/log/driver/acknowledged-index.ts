@@ -4,22 +4,29 @@ import { ReadIndexError } from "./ports.ts";
 import type { RaftDriver } from "./raft-driver.ts";
 
 /**
- * Returns the index that this coordinator must apply before it may read: everything acknowledged before this call. Keeps trying during an election.
+ * Returns the index that this coordinator must apply before it may read: everything acknowledged
+ * before this call. Keeps trying during an election.
  * @throws TriadError TRIAD_NO_LEADER
  */
 export function acknowledgedIndex(
   driver: Pick<RaftDriver, "readIndex">,
   clock: Timer,
-  { withinMs = limits.FORWARD_MS, ...rest }: { readonly withinMs?: number; readonly signal?: AbortSignal } = {},
+  {
+    withinMs = limits.FORWARD_MS,
+    ...rest
+  }: { readonly withinMs?: number; readonly signal?: AbortSignal } = {},
 ): Promise<number> {
   return untilAnswered({
-    ...{ clock, withinMs, ...rest },
+    clock,
+    withinMs,
+    ...rest,
     ask: async () => {
       try {
         return { kind: "answer", value: await driver.readIndex() };
       } catch (error) {
         if (!(error instanceof ReadIndexError)) throw error;
-        if (error.reason === "stopped") throw new TriadError("TRIAD_NO_LEADER", "this coordinator stops");
+        if (error.reason === "stopped")
+          throw new TriadError("TRIAD_NO_LEADER", "this coordinator stops");
         return { kind: "again" };
       }
     },

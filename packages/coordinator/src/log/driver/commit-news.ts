@@ -1,7 +1,9 @@
 /**
- * Decides when followers learn of a commit that no append has told them of. If a client may wait at a follower, the news leaves in the next iteration.
- * Otherwise it leaves a little later, because the hand-off that follows a commit usually causes an append soon, which carries the news. On few cores,
- * a follower that applies at once would take CPU time from the worker that the user waits for.
+ * Decides when followers learn of a commit that no append has told them of. If a client may wait at
+ * a follower, the news leaves in the next iteration. Otherwise it leaves a little later, because
+ * the hand-off that follows a commit usually causes an append soon, which carries the news. On few
+ * cores, a follower that applies at once would take CPU time from the worker that the user waits
+ * for.
  */
 import type { Clock } from "../../ports.ts";
 import type { Outbox } from "./outbox.ts";
@@ -22,8 +24,8 @@ export class CommitNews {
   }
 
   /**
-   * Call this at the end of an iteration. Schedules what the outbox still holds. `mayWait` is about the entries committed in this iteration; undefined if there
-   * were none.
+   * Call this at the end of an iteration. Schedules what the outbox still holds. `mayWait` is about
+   * the entries committed in this iteration; undefined if there were none.
    */
   arrange(mayWait: boolean | undefined): void {
     if (!this.#outbox.holdsNews) {

@@ -6,11 +6,19 @@ import type { DroppedFrames } from "./inbox.ts";
 import type { DurableLog, RaftBus, RaftDriverCallbacks, SnapshotCarrier } from "./ports.ts";
 
 export interface RaftDriverLimits {
-  /** Entry bytes in one append. Leaves room in a frame of 256 KiB for a second message and for the headers of small entries. */
+  /**
+   * Entry bytes in one append. Leaves room in a frame of 256 KiB for a second message and for the
+   * headers of small entries.
+   */
   readonly messageBytesMax: number;
-  /** Entry bytes handed to `onCommitted` in one call, unless a single entry is larger. A pass can end only between two calls. */
+  /**
+   * Entry bytes handed to `onCommitted` in one call, unless a single entry is larger. A pass can
+   * end only between two calls.
+   */
   readonly committedBytesMax: number;
-  /** Bytes that a leader has appended but not applied. Above this, proposals are refused as busy. */
+  /**
+   * Bytes that a leader has appended but not applied. Above this, proposals are refused as busy.
+   */
   readonly uncommittedBytesMax: number;
   /** In flight to one follower. A slow follower must not fill the socket buffers on both sides. */
   readonly inflightMessagesMax: number;
@@ -29,7 +37,10 @@ export interface RaftDriverOptions {
   readonly id: number;
   /** Every coordinator of the cluster. May include `id`. */
   readonly peers: readonly number[];
-  /** Whose frames are accepted; default: those of `peers`. Called for each frame, because members come and go. */
+  /**
+   * Whose frames are accepted; default: those of `peers`. Called for each frame, because members
+   * come and go.
+   */
   readonly isPeer?: (id: number) => boolean;
   /** The members as of `applied`; default: those in the log. */
   readonly confState?: ConfState;
@@ -40,7 +51,10 @@ export interface RaftDriverOptions {
   /** Uniform in [0, 1). */
   readonly rng: () => number;
   readonly tickMs?: number;
-  /** An election starts after a random number of ticks without a leader, between this and twice this. */
+  /**
+   * An election starts after a random number of ticks without a leader, between this and twice
+   * this.
+   */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   readonly callbacks: RaftDriverCallbacks;

@@ -1,15 +1,17 @@
 /**
- * Encodes and decodes the frames that coordinators send each other. One frame holds the Raft messages from one iteration of the sender to one peer. The
- * format is hand-written and fixed, because every hand-off depends on its speed.
+ * Encodes and decodes the frames that coordinators send each other. One frame holds the Raft
+ * messages from one iteration of the sender to one peer. The format is hand-written and fixed,
+ * because every hand-off depends on its speed.
  *
- * A frame is untrusted input. If it can't be parsed, the result is a typed rejection, never an exception. Nothing is allocated for a length until
- * that many bytes are known to be there.
+ * A frame is untrusted input. If it can't be parsed, the result is a typed rejection, never an
+ * exception. Nothing is allocated for a length until that many bytes are known to be there.
  *
  *     frame:   magic u32 · version u8 · 3 zeros · cluster u32 · from u64 · to u64 · boot epoch u64 · crc u32 · count u32 · messages
  *     message: type u8 · flags u8 · context u16 · entries u32 · term · logTerm · index · commit · vote · rejectHint u64 · context · entries
  *     entry:   type u8 · length u32 · term u64 · index u64 · data
  *
- * Little endian. The crc covers everything but itself. The frame's sender and receiver apply to all its messages.
+ * Little endian. The crc covers everything but itself. The frame's sender and receiver apply to all
+ * its messages.
  */
 import { crc32 } from "node:zlib";
 import type { Entry, EntryType, Message, MessageType } from "../../raft/types.ts";
@@ -26,13 +28,19 @@ const CONTEXT_BYTES_MAX = 0xffff;
 export const FRAME_BYTES_SOFT_MAX: number = 256 * 1024;
 /** Larger frames are refused unread. The bus does not carry them anyway. */
 export const FRAME_BYTES_HARD_MAX: number = 1024 * 1024;
-/** A real cluster never gets there: it would take a thousand elections a second for thirty years. A corrupted term may (nats-server#6403). */
+/**
+ * A real cluster never gets there: it would take a thousand elections a second for thirty years. A
+ * corrupted term may (nats-server#6403).
+ */
 const TERM_MAX: number = 2 ** 40;
 
 const FLAG_REJECT = 1;
 const FLAG_CONTEXT = 2;
 
-/** Message types accepted from other nodes. Proposals are not forwarded and snapshots travel elsewhere, so both are missing. */
+/**
+ * Message types accepted from other nodes. Proposals are not forwarded and snapshots travel
+ * elsewhere, so both are missing.
+ */
 const WIRE_TYPES: readonly MessageType[] = [
   "MsgApp",
   "MsgAppResp",
@@ -92,7 +100,10 @@ function frameCrc(frame: Uint8Array): number {
   return crc32(frame.subarray(CRC_OFFSET + 4), crc32(frame.subarray(0, CRC_OFFSET)));
 }
 
-/** The sender that the frame names, or 0 if it is too short. Not verified here: decodeFrame checks the checksum. */
+/**
+ * The sender that the frame names, or 0 if it is too short. Not verified here: decodeFrame checks
+ * the checksum.
+ */
 export function frameSender(frame: Uint8Array): number {
   if (frame.length < FRAME_HEADER_BYTES) return 0;
   const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength);
@@ -120,9 +131,13 @@ export function encodeFrame(header: FrameHeader, messages: readonly Message[]): 
 function encodeMessage(frame: Uint8Array, view: DataView, start: number, message: Message): number {
   const { context, entries } = message;
   if (!isWireMessage(message)) throw new RangeError(`${message.type} is not sent between nodes`);
-  if ((context?.length ?? 0) > CONTEXT_BYTES_MAX) throw new RangeError("a message's context is too large");
+  if ((context?.length ?? 0) > CONTEXT_BYTES_MAX)
+    throw new RangeError("a message's context is too large");
   view.setUint8(start, WIRE_TYPES.indexOf(message.type) + 1);
-  view.setUint8(start + 1, (message.reject ? FLAG_REJECT : 0) | (context === undefined ? 0 : FLAG_CONTEXT));
+  view.setUint8(
+    start + 1,
+    (message.reject ? FLAG_REJECT : 0) | (context === undefined ? 0 : FLAG_CONTEXT),
+  );
   view.setUint16(start + 2, context?.length ?? 0, true);
   view.setUint32(start + 4, entries.length, true);
   writeU64(view, start + 8, message.term);
@@ -148,8 +163,8 @@ function encodeMessage(frame: Uint8Array, view: DataView, start: number, message
 }
 
 /**
- * Checks and decodes a frame that came from `expected.from` for `expected.to`. Entry data are views into `frame`, so it must not be changed
- * afterwards.
+ * Checks and decodes a frame that came from `expected.from` for `expected.to`. Entry data are views
+ * into `frame`, so it must not be changed afterwards.
  */
 export function decodeFrame(
   frame: Uint8Array,
@@ -161,12 +176,14 @@ export function decodeFrame(
   if (view.getUint32(0, true) !== MAGIC) return { ok: false, reason: "magic" };
   if (view.getUint8(4) !== VERSION) return { ok: false, reason: "version" };
   if (view.getUint32(8, true) !== expected.cluster) return { ok: false, reason: "cluster" };
-  if (view.getUint32(CRC_OFFSET, true) !== frameCrc(frame)) return { ok: false, reason: "checksum" };
+  if (view.getUint32(CRC_OFFSET, true) !== frameCrc(frame))
+    return { ok: false, reason: "checksum" };
   if (readU64(view, 20) !== expected.to) return { ok: false, reason: "receiver" };
   if (readU64(view, 12) !== expected.from) return { ok: false, reason: "sender" };
   const bootEpoch = readU64(view, 28);
   const count = view.getUint32(40, true);
-  if (!Number.isSafeInteger(bootEpoch) || count * MESSAGE_HEADER_BYTES > frame.length) return { ok: false, reason: "malformed" };
+  if (!Number.isSafeInteger(bootEpoch) || count * MESSAGE_HEADER_BYTES > frame.length)
+    return { ok: false, reason: "malformed" };
   const messages: Message[] = [];
   let offset = FRAME_HEADER_BYTES;
   for (let read = 0; read < count; read++) {
@@ -199,7 +216,12 @@ function decodeMessage(
     readU64(view, start + field),
   ) as SixNumbers;
   if (type === undefined || flags > (FLAG_REJECT | FLAG_CONTEXT)) return undefined;
-  if (term > TERM_MAX || logTerm > TERM_MAX || ![index, commit, vote, rejectHint].every(Number.isSafeInteger)) return undefined;
+  if (
+    term > TERM_MAX ||
+    logTerm > TERM_MAX ||
+    ![index, commit, vote, rejectHint].every(Number.isSafeInteger)
+  )
+    return undefined;
   const entriesStart = start + MESSAGE_HEADER_BYTES + contextBytes;
   if (entriesStart + entryCount * ENTRY_HEADER_BYTES > frame.length) return undefined;
   const hasContext = (flags & FLAG_CONTEXT) !== 0;
@@ -210,25 +232,56 @@ function decodeMessage(
   // The core relies on an append's entries being consecutive. This is the check.
   if (type === "MsgApp" && !followsOn(entries, index, logTerm, term)) return undefined;
   const reject = (flags & FLAG_REJECT) !== 0;
-  const message: Message = { type, from: peers.from, to: peers.to, term, logTerm, index, entries, commit, vote, reject, rejectHint };
+  const message: Message = {
+    type,
+    from: peers.from,
+    to: peers.to,
+    term,
+    logTerm,
+    index,
+    entries,
+    commit,
+    vote,
+    reject,
+    rejectHint,
+  };
   if (!hasContext) return { message, end };
-  return { message: { ...message, context: frame.subarray(start + MESSAGE_HEADER_BYTES, entriesStart) }, end };
+  return {
+    message: { ...message, context: frame.subarray(start + MESSAGE_HEADER_BYTES, entriesStart) },
+    end,
+  };
 }
 
 type SixNumbers = [number, number, number, number, number, number];
 
-function followsOn(entries: readonly Entry[], previousIndex: number, previousTerm: number, messageTerm: number): boolean {
+function followsOn(
+  entries: readonly Entry[],
+  previousIndex: number,
+  previousTerm: number,
+  messageTerm: number,
+): boolean {
   let index = previousIndex;
   let term = previousTerm;
   for (const entry of entries) {
-    if (entry.index !== index + 1 || entry.term < term || entry.term > messageTerm || entry.term === 0) return false;
+    if (
+      entry.index !== index + 1 ||
+      entry.term < term ||
+      entry.term > messageTerm ||
+      entry.term === 0
+    )
+      return false;
     index = entry.index;
     term = entry.term;
   }
   return true;
 }
 
-function decodeEntries(frame: Uint8Array, view: DataView, start: number, count: number): { entries: Entry[]; end: number } | undefined {
+function decodeEntries(
+  frame: Uint8Array,
+  view: DataView,
+  start: number,
+  count: number,
+): { entries: Entry[]; end: number } | undefined {
   const entries: Entry[] = [];
   let offset = start;
   for (let read = 0; read < count; read++) {
@@ -238,7 +291,8 @@ function decodeEntries(frame: Uint8Array, view: DataView, start: number, count: 
     const term = readU64(view, offset + 5);
     const index = readU64(view, offset + 13);
     const end = offset + ENTRY_HEADER_BYTES + length;
-    if (type === undefined || term > TERM_MAX || !Number.isSafeInteger(index) || end > frame.length) return undefined;
+    if (type === undefined || term > TERM_MAX || !Number.isSafeInteger(index) || end > frame.length)
+      return undefined;
     entries.push({ term, index, type, data: frame.subarray(offset + ENTRY_HEADER_BYTES, end) });
     offset = end;
   }

@@ -1,11 +1,20 @@
-/** Waits until another node leads. `look` is called after every iteration. Raft itself gives up after an election timeout. */
+/**
+ * Waits until another node leads. `look` is called after every iteration. Raft itself gives up
+ * after an election timeout.
+ */
 import type { RawNode } from "../../raft/raw-node.ts";
 import { NONE } from "../../raft/types.ts";
 
-/** The best member to hand leadership to: the voter with the most of the log. Undefined if none was heard from lately. */
+/**
+ * The best member to hand leadership to: the voter with the most of the log. Undefined if none was
+ * heard from lately.
+ */
 export function successorOf(node: RawNode): number | undefined {
   const { id, progress, membership } = node.status();
-  const able = progress.filter((one) => one.id !== id && one.recentActive && !one.isLearner && membership.incoming.includes(one.id));
+  const able = progress.filter(
+    (one) =>
+      one.id !== id && one.recentActive && !one.isLearner && membership.incoming.includes(one.id),
+  );
   return able.toSorted((a, b) => b.match - a.match || a.id - b.id)[0]?.id;
 }
 

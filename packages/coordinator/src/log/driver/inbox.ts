@@ -1,11 +1,14 @@
 /**
- * Queues received frames for the next iteration. Checks each frame and counts the refused ones by reason. If the queue is full, further frames are
- * dropped. To Raft that is ordinary message loss.
+ * Queues received frames for the next iteration. Checks each frame and counts the refused ones by
+ * reason. If the queue is full, further frames are dropped. To Raft that is ordinary message loss.
  */
 import type { Message } from "../../raft/types.ts";
 import { decodeFrame, type FrameRejection } from "./frame.ts";
 
-/** Most bytes in the queue. An iteration takes all of them, so only an event loop that is blocked for long reaches this. */
+/**
+ * Most bytes in the queue. An iteration takes all of them, so only an event loop that is blocked
+ * for long reaches this.
+ */
 const INBOX_BYTES_MAX: number = 64 * 1024 * 1024;
 
 export type DroppedFrames = Readonly<Record<FrameRejection | "inboxFull", number>>;
@@ -14,7 +17,10 @@ export class Inbox {
   readonly #cluster: number;
   readonly #id: number;
   readonly #isPeer: (id: number) => boolean;
-  /** The highest boot epoch heard from each peer. Messages from an earlier process of that peer no longer count. */
+  /**
+   * The highest boot epoch heard from each peer. Messages from an earlier process of that peer no
+   * longer count.
+   */
   readonly #bootEpochs = new Map<number, number>();
   #messages: Message[] = [];
   #bytes = 0;

@@ -1,6 +1,6 @@
 /**
- * Keeps storage callbacks in order while a received snapshot is installed. Later writes belong to a log that begins after the snapshot, so their
- * callbacks must wait for the installation.
+ * Keeps storage callbacks in order while a received snapshot is installed. Later writes belong to a
+ * log that begins after the snapshot, so their callbacks must wait for the installation.
  */
 export class InstallOrder {
   #waiting: (() => void)[] | undefined;

@@ -1,10 +1,12 @@
 /**
- * Collects an iteration's messages by peer and sends them as one frame each, or several if one would grow too large.
+ * Collects an iteration's messages by peer and sends them as one frame each, or several if one
+ * would grow too large.
  *
- * An append without entries only tells the commit index. It is held back, because with the peer's next append it needs neither a message nor a reply
- * of its own. Those would take CPU time from the hand-off that follows a commit. It leaves with the next message to that peer, or when the driver
- * calls `flushAll`. An append with entries replaces it, because it also contains the commit index. Losing one is harmless: the next append or
- * heartbeat repeats it.
+ * An append without entries only tells the commit index. It is held back, because with the peer's
+ * next append it needs neither a message nor a reply of its own. Those would take CPU time from the
+ * hand-off that follows a commit. It leaves with the next message to that peer, or when the driver
+ * calls `flushAll`. An append with entries replaces it, because it also contains the commit index.
+ * Losing one is harmless: the next append or heartbeat repeats it.
  */
 import type { Message } from "../../raft/types.ts";
 import { encodeFrame, FRAME_BYTES_SOFT_MAX, FRAME_HEADER_BYTES, messageBytes } from "./frame.ts";
@@ -43,8 +45,9 @@ export class Outbox {
   }
 
   /**
-   * Sends everything except held-back commit indexes to peers that get no other message. If the bus is not connected, messages are dropped: Raft
-   * repeats them, while a buffer would later send stale ones.
+   * Sends everything except held-back commit indexes to peers that get no other message. If the bus
+   * is not connected, messages are dropped: Raft repeats them, while a buffer would later send
+   * stale ones.
    */
   flush(): void {
     if (this.#byPeer.size === 0) return;

@@ -1,9 +1,11 @@
 /**
- * Tracks linearizable reads that wait for their index. All reads of one iteration share one ReadIndex request to the core.
+ * Tracks linearizable reads that wait for their index. All reads of one iteration share one
+ * ReadIndex request to the core.
  *
- * - Every promise is settled: by an index, by loss of leadership, by timeout, or when the driver stops.
- * - The context of a request contains a random number drawn at the start of the process. An answer to an earlier process of this node may have a
- *   stale index, and so matches no request.
+ * - Every promise is settled: by an index, by loss of leadership, by timeout, or when the driver
+ *   stops.
+ * - The context of a request contains a random number drawn at the start of the process. An answer
+ *   to an earlier process of this node may have a stale index, and so matches no request.
  */
 import type { ReadState } from "../../raft/types.ts";
 import { ReadIndexError, type ReadIndexFailure } from "./ports.ts";
@@ -107,7 +109,8 @@ export class ReadBarriers {
   #counterOf(context: Uint8Array): number | undefined {
     if (context.length !== CONTEXT_BYTES) return undefined;
     const view = new DataView(context.buffer, context.byteOffset, CONTEXT_BYTES);
-    if (view.getUint32(0, true) !== this.#nonce[0] || view.getUint32(4, true) !== this.#nonce[1]) return undefined;
+    if (view.getUint32(0, true) !== this.#nonce[0] || view.getUint32(4, true) !== this.#nonce[1])
+      return undefined;
     return view.getFloat64(8, true);
   }
 }

@@ -1,10 +1,10 @@
 /**
- * Ticks the Raft core. A process that was suspended must not make up for lost ticks. It would start an election although the leader's messages are
- * waiting unread in its socket.
+ * Ticks the Raft core. A process that was suspended must not make up for lost ticks. It would start
+ * an election although the leader's messages are waiting unread in its socket.
  *
  * - However late it is, at most one tick is due.
- * - A tick that is more than a period late is skipped once, so that waiting messages are read first. An event loop that is always late still ticks
- *   every second time.
+ * - A tick that is more than a period late is skipped once, so that waiting messages are read
+ *   first. An event loop that is always late still ticks every second time.
  */
 import { schedulePass } from "../../passes.ts";
 import type { Clock } from "../../ports.ts";

@@ -1,4 +1,7 @@
-/** Objects in an S3 bucket. It reads the variables of the AWS command line. Only a coordinator with an `s3://` address loads this file. */
+/**
+ * Objects in an S3 bucket. It reads the variables of the AWS command line. Only a coordinator with
+ * an `s3://` address loads this file.
+ */
 import http from "node:http";
 import https from "node:https";
 import { type CompletedPart, S3, S3ServiceException } from "@aws-sdk/client-s3";
@@ -11,7 +14,10 @@ const PART_BYTES = 5 * 1024 * 1024;
 const SILENT_MS = 600_000;
 /** The requests of a removal carry no bytes, and a deletion waits for them. */
 const REMOVAL_MS = 30_000;
-/** Each repeated request of an upload can leave a version. Far more than that means that the server does not delete them. */
+/**
+ * Each repeated request of an upload can leave a version. Far more than that means that the server
+ * does not delete them.
+ */
 const VERSIONS_MAX = 64;
 /** The version of an object that was stored while the bucket had no versioning. */
 const NO_VERSION = "null";
@@ -21,35 +27,65 @@ interface Place {
   readonly Key: string;
 }
 
-const statusOf = (error: unknown): number | undefined => (error instanceof S3ServiceException ? error.$metadata.httpStatusCode : undefined);
+const statusOf = (error: unknown): number | undefined =>
+  error instanceof S3ServiceException ? error.$metadata.httpStatusCode : undefined;
 
 /** @param address `s3://BUCKET` or `s3://BUCKET/FOLDER` @throws TriadError TRIAD_CONFIG_INVALID */
-export function bucketStore(address: string, env: Readonly<Record<string, string | undefined>>): ObjectStore {
-  const [, bucket, folder = ""] = /^s3:\/\/([a-z0-9][a-z0-9.-]+)(?:\/([\w./-]*?)\/?)?$/.exec(address) ?? [];
-  if (bucket === undefined) throw new TriadError("TRIAD_CONFIG_INVALID", "TRIAD_FILES must be a folder, s3://BUCKET or s3://BUCKET/FOLDER");
-  const { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_SESSION_TOKEN: sessionToken } = env;
+export function bucketStore(
+  address: string,
+  env: Readonly<Record<string, string | undefined>>,
+): ObjectStore {
+  const [, bucket, folder = ""] =
+    /^s3:\/\/([a-z0-9][a-z0-9.-]+)(?:\/([\w./-]*?)\/?)?$/.exec(address) ?? [];
+  if (bucket === undefined)
+    throw new TriadError(
+      "TRIAD_CONFIG_INVALID",
+      "TRIAD_FILES must be a folder, s3://BUCKET or s3://BUCKET/FOLDER",
+    );
+  const {
+    AWS_ACCESS_KEY_ID: accessKeyId,
+    AWS_SECRET_ACCESS_KEY: secretAccessKey,
+    AWS_SESSION_TOKEN: sessionToken,
+  } = env;
   if (!accessKeyId || !secretAccessKey)
-    throw new TriadError("TRIAD_CONFIG_INVALID", "TRIAD_FILES names a bucket; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+    throw new TriadError(
+      "TRIAD_CONFIG_INVALID",
+      "TRIAD_FILES names a bucket; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+    );
   const region = env["AWS_REGION"] || "us-east-1";
   const s3 = new S3({
     region,
-    endpoint: env["AWS_ENDPOINT_URL_S3"] || env["AWS_ENDPOINT_URL"] || `https://s3.${region}.amazonaws.com`,
+    endpoint:
+      env["AWS_ENDPOINT_URL_S3"] || env["AWS_ENDPOINT_URL"] || `https://s3.${region}.amazonaws.com`,
     credentials: { accessKeyId, secretAccessKey, ...(sessionToken ? { sessionToken } : {}) },
     // The variables above decide alone. The SDK would also read these settings from a profile.
-    ...{ forcePathStyle: true, useDualstackEndpoint: false, useFipsEndpoint: false, defaultsMode: "legacy" },
+    forcePathStyle: true,
+    useDualstackEndpoint: false,
+    useFipsEndpoint: false,
+    defaultsMode: "legacy",
     // The signature covers the bytes already, and many other servers refuse the newer checksums.
-    ...{ requestChecksumCalculation: "WHEN_REQUIRED", responseChecksumValidation: "WHEN_REQUIRED" },
+    requestChecksumCalculation: "WHEN_REQUIRED",
+    responseChecksumValidation: "WHEN_REQUIRED",
     // The agents of the process know its proxy. A request with `Expect` would get another agent.
     expectContinueHeader: false,
-    requestHandler: { httpAgent: http.globalAgent, httpsAgent: https.globalAgent, socketTimeout: SILENT_MS },
+    requestHandler: {
+      httpAgent: http.globalAgent,
+      httpsAgent: https.globalAgent,
+      socketTimeout: SILENT_MS,
+    },
   });
-  return new BucketStore(s3, (object) => ({ Bucket: bucket, Key: folder === "" ? object : `${folder}/${object}` }));
+  return new BucketStore(s3, (object) => ({
+    Bucket: bucket,
+    Key: folder === "" ? object : `${folder}/${object}`,
+  }));
 }
 
 class BucketStore implements ObjectStore {
   private readonly s3: S3;
   private readonly placeOf: (object: string) => Place;
-  /** The ids of the uploads in parts that this process has begun and not completed, by their keys. */
+  /**
+   * The ids of the uploads in parts that this process has begun and not completed, by their keys.
+   */
   private readonly begun = new Map<string, string>();
 
   constructor(s3: S3, placeOf: (object: string) => Place) {
@@ -66,7 +102,12 @@ class BucketStore implements ObjectStore {
     const send = async (): Promise<string> => {
       const UploadId = this.begun.get(place.Key) ?? (await this.begin(place));
       const PartNumber = Parts.length + 1;
-      const { ETag } = await this.s3.uploadPart({ ...place, UploadId, PartNumber, Body: part.subarray(0, filled) });
+      const { ETag } = await this.s3.uploadPart({
+        ...place,
+        UploadId,
+        PartNumber,
+        Body: part.subarray(0, filled),
+      });
       Parts.push({ ETag, PartNumber });
       filled = 0;
       return UploadId;
@@ -81,13 +122,20 @@ class BucketStore implements ObjectStore {
       }
     }
     if (Parts.length === 0) await this.s3.putObject({ ...place, Body: part.subarray(0, filled) });
-    else await this.s3.completeMultipartUpload({ ...place, UploadId: await send(), MultipartUpload: { Parts } });
+    else
+      await this.s3.completeMultipartUpload({
+        ...place,
+        UploadId: await send(),
+        MultipartUpload: { Parts },
+      });
     this.begun.delete(place.Key);
   }
 
   async read(object: string, from: number, to: number): Promise<AsyncIterable<Uint8Array>> {
     try {
-      return (await this.s3.getObject({ ...this.placeOf(object), Range: `bytes=${from}-${to - 1}` })).Body as AsyncIterable<Uint8Array>;
+      return (
+        await this.s3.getObject({ ...this.placeOf(object), Range: `bytes=${from}-${to - 1}` })
+      ).Body as AsyncIterable<Uint8Array>;
     } catch (error) {
       throw statusOf(error) === 404 ? new MissingObject(object, error) : error;
     }
@@ -98,7 +146,11 @@ class BucketStore implements ObjectStore {
     const limit = { abortSignal: AbortSignal.timeout(REMOVAL_MS) };
     const wasWhole = await this.deleteVersions(place, limit);
     const known = this.begun.get(place.Key);
-    for (const UploadId of known !== undefined ? [known] : wasWhole ? [] : await this.listUploads(place, limit)) {
+    for (const UploadId of known !== undefined
+      ? [known]
+      : wasWhole
+        ? []
+        : await this.listUploads(place, limit)) {
       await this.s3.abortMultipartUpload({ ...place, UploadId }, limit).catch((error: unknown) => {
         if (statusOf(error) !== 404) throw error;
       });
@@ -113,7 +165,10 @@ class BucketStore implements ObjectStore {
     return UploadId;
   }
 
-  /** In a bucket with versioning, a deletion without a version only hides the bytes behind a marker. Returns whether there was an object. */
+  /**
+   * In a bucket with versioning, a deletion without a version only hides the bytes behind a marker.
+   * Returns whether there was an object.
+   */
   private async deleteVersions(place: Place, limit: Limit): Promise<boolean> {
     for (let deleted = 0; deleted < VERSIONS_MAX; deleted++) {
       const newest = await this.newest(place, limit);
@@ -122,28 +177,44 @@ class BucketStore implements ObjectStore {
         await this.s3.deleteObject({ ...place, VersionId: newest.version }, limit);
         continue;
       }
-      // This needs no right to delete versions. It also fails if the bucket refuses the key as a whole.
+      // This needs no right to delete versions. It also fails if the bucket refuses the key as a
+      // whole.
       const { DeleteMarker, VersionId } = await this.s3.deleteObject(place, limit);
-      if (DeleteMarker === true && newest !== "unknown") await this.s3.deleteObject({ ...place, VersionId: NO_VERSION }, limit);
+      if (DeleteMarker === true && newest !== "unknown")
+        await this.s3.deleteObject({ ...place, VersionId: NO_VERSION }, limit);
       if (DeleteMarker === true) await this.s3.deleteObject({ ...place, VersionId }, limit);
       if (DeleteMarker !== true || newest === "unknown") return deleted > 0 || newest !== "unknown";
     }
     throw new Error(`the bucket still has ${place.Key} after ${VERSIONS_MAX} deletions`);
   }
 
-  /** The newest version, which may be a marker. S3 does not tell a key without `s3:ListBucket` that an object is missing. */
-  private async newest(place: Place, limit: Limit): Promise<{ readonly version: string } | "none" | "unknown"> {
+  /**
+   * The newest version, which may be a marker. S3 does not tell a key without `s3:ListBucket` that
+   * an object is missing.
+   */
+  private async newest(
+    place: Place,
+    limit: Limit,
+  ): Promise<{ readonly version: string } | "none" | "unknown"> {
     try {
       return { version: (await this.s3.headObject(place, limit)).VersionId ?? NO_VERSION };
     } catch (error) {
-      if (!(error instanceof S3ServiceException) || (statusOf(error) !== 403 && statusOf(error) !== 404)) throw error;
-      const { "x-amz-delete-marker": isMarker, "x-amz-version-id": version } = error.$response?.headers ?? {};
+      if (
+        !(error instanceof S3ServiceException) ||
+        (statusOf(error) !== 403 && statusOf(error) !== 404)
+      )
+        throw error;
+      const { "x-amz-delete-marker": isMarker, "x-amz-version-id": version } =
+        error.$response?.headers ?? {};
       if (isMarker === "true" && version !== undefined) return { version };
       return statusOf(error) === 404 ? "none" : "unknown";
     }
   }
 
-  /** The uploads of a process that has crashed. If the key may not list them, only a lifecycle rule of the bucket can remove them. */
+  /**
+   * The uploads of a process that has crashed. If the key may not list them, only a lifecycle rule
+   * of the bucket can remove them.
+   */
   private async listUploads({ Bucket, Key }: Place, limit: Limit): Promise<readonly string[]> {
     try {
       const { Uploads = [] } = await this.s3.listMultipartUploads({ Bucket, Prefix: Key }, limit);

@@ -11,7 +11,8 @@ async function syncFolder(folder: string): Promise<void> {
 export function folderStore(folder: string): ObjectStore {
   return {
     async put(object, bytes) {
-      if ((await mkdir(folder, { recursive: true, mode: 0o700 })) !== undefined) await syncFolder(dirname(folder));
+      if ((await mkdir(folder, { recursive: true, mode: 0o700 })) !== undefined)
+        await syncFolder(dirname(folder));
       await using file = await open(join(folder, object), "wx", 0o600);
       for await (const piece of bytes) await file.writeFile(piece);
       await file.sync();

@@ -1,8 +1,10 @@
 /**
  * Removes the objects that no file needs any more (rules/state/conversations/files.ts).
  *
- * - G1: Every coordinator with a store removes garbage. Names are random, so two that remove the same object do no harm.
- * - G2: Each object is removed by itself. One that fails or hangs holds up no other, and is tried again later.
+ * - G1: Every coordinator with a store removes garbage. Names are random, so two that remove the
+ *   same object do no harm.
+ * - G2: Each object is removed by itself. One that fails or hangs holds up no other, and is tried
+ *   again later.
  */
 import { type Command, limits, messageOf, TriadError } from "@triad/protocol";
 import { withBranches } from "../../rules/state/conversations/chat-store.ts";
@@ -27,13 +29,20 @@ const SWEPT_MAX = 1_024;
 const AFTER_FAILURE_MS = 30_000;
 
 export const unavailable = (what: string, cause: unknown): TriadError =>
-  cause instanceof TriadError ? cause : new TriadError("TRIAD_FILE_UNAVAILABLE", `${what}: ${messageOf(cause)}`, undefined, { cause });
+  cause instanceof TriadError
+    ? cause
+    : new TriadError("TRIAD_FILE_UNAVAILABLE", `${what}: ${messageOf(cause)}`, undefined, {
+        cause,
+      });
 
 export class Garbage {
   private readonly ports: StorePorts;
   private readonly isWritten: (object: string) => boolean;
   private readonly removing = new Map<string, Promise<void>>();
-  /** The objects whose last removal has failed, and when a sweep tries them again. The next sweep sets that time. */
+  /**
+   * The objects whose last removal has failed, and when a sweep tries them again. The next sweep
+   * sets that time.
+   */
   private readonly failed = new Map<string, number | undefined>();
   private readonly waiting: string[] = [];
   private lanes = 0;
@@ -50,7 +59,10 @@ export class Garbage {
     return this.failed.size;
   }
 
-  /** Removes what is due. Sweeps may overlap. Rejects with the first failure, after it has tried the other objects. */
+  /**
+   * Removes what is due. Sweeps may overlap. Rejects with the first failure, after it has tried the
+   * other objects.
+   */
   async sweep(nowMs: number): Promise<void> {
     for (const [object, dueMs] of this.failed) {
       if (!this.isGarbage(object)) this.failed.delete(object);
@@ -58,26 +70,38 @@ export class Garbage {
     }
     if (this.waiting.length === 0) {
       const listed = this.ports.state.first(keys.allGarbage, SWEPT_MAX + this.failed.size).keys();
-      const objects = Array.from(listed, (key) => key.slice(keys.allGarbage.length)).filter((object) => !this.removing.has(object));
+      const objects = Array.from(listed, (key) => key.slice(keys.allGarbage.length)).filter(
+        (object) => !this.removing.has(object),
+      );
       this.waiting.push(...objects.filter((object) => !this.failed.has(object)));
-      const again = objects.filter((object) => (this.failed.get(object) ?? Number.POSITIVE_INFINITY) <= nowMs);
+      const again = objects.filter(
+        (object) => (this.failed.get(object) ?? Number.POSITIVE_INFINITY) <= nowMs,
+      );
       this.waiting.push(...again.slice(0, SWEPT_MAX));
     }
-    const lanes = Array.from({ length: Math.min(AT_ONCE - this.lanes, this.waiting.length) }, () => {
-      this.lanes++;
-      return this.removeAll(this.waiting).finally(() => this.lanes--);
-    });
+    const lanes = Array.from(
+      { length: Math.min(AT_ONCE - this.lanes, this.waiting.length) },
+      () => {
+        this.lanes++;
+        return this.removeAll(this.waiting).finally(() => this.lanes--);
+      },
+    );
     await settled([...lanes, this.abandon()]);
   }
 
   /**
-   * Runs the removal of a conversation. Resolves when the store has none of the files that went with it.
+   * Runs the removal of a conversation. Resolves when the store has none of the files that went
+   * with it.
    * @throws TriadError
    */
   async after(conversation: string, removal: () => Promise<void>): Promise<void> {
     const { state } = this.ports;
     const prefixes = withBranches(state, conversation).map(keys.heldFiles);
-    const ids = new Set(prefixes.flatMap((prefix) => Array.from(state.list(prefix).keys(), (key) => key.slice(prefix.length))));
+    const ids = new Set(
+      prefixes.flatMap((prefix) =>
+        Array.from(state.list(prefix).keys(), (key) => key.slice(prefix.length)),
+      ),
+    );
     const objects = new Set([...ids].map((id) => fileOf(state, id)?.object));
     await removal();
     if (ids.size === 0) return;
@@ -85,9 +109,11 @@ export class Garbage {
       const object = key.slice(keys.allGarbage.length);
       return objects.has(object) || ids.has((record as GarbageRecord).file ?? "") ? [object] : [];
     });
-    await settled(Array.from({ length: AT_ONCE }, () => this.removeAll(own))).catch((error: unknown) => {
-      throw unavailable("Removed files are still in the store", error);
-    });
+    await settled(Array.from({ length: AT_ONCE }, () => this.removeAll(own))).catch(
+      (error: unknown) => {
+        throw unavailable("Removed files are still in the store", error);
+      },
+    );
   }
 
   /** Takes objects out of the list until it is empty. Follows G2. */
@@ -99,7 +125,9 @@ export class Garbage {
   }
 
   private remove(object: string): Promise<void> {
-    const removal = this.removing.get(object) ?? this.removeNow(object).finally(() => this.removing.delete(object));
+    const removal =
+      this.removing.get(object) ??
+      this.removeNow(object).finally(() => this.removing.delete(object));
     this.removing.set(object, removal);
     return removal;
   }
@@ -123,12 +151,20 @@ export class Garbage {
   /** Makes garbage of the uploads that have failed here, also before a restart. */
   private async abandon(): Promise<void> {
     const { self, state, write } = this.ports;
-    const own = [...state.list(keys.uploads)].filter(([, record]) => (record as UploadRecord).by === self);
-    const objects = own.map(([key]) => key.slice(keys.uploads.length)).filter((object) => !this.isWritten(object));
+    const own = [...state.list(keys.uploads)].filter(
+      ([, record]) => (record as UploadRecord).by === self,
+    );
+    const objects = own
+      .map(([key]) => key.slice(keys.uploads.length))
+      .filter((object) => !this.isWritten(object));
     if (objects.length === 0 || this.isAbandoning) return;
     this.isAbandoning = true;
     try {
-      await write({ type: "DropObjects", objects: objects.slice(0, limits.OBJECTS_DROPPED_MAX), abandoned: true });
+      await write({
+        type: "DropObjects",
+        objects: objects.slice(0, limits.OBJECTS_DROPPED_MAX),
+        abandoned: true,
+      });
     } finally {
       this.isAbandoning = false;
     }

@@ -1,7 +1,8 @@
 /**
- * Fetches every chunk that the state refers to onto this disk. A coordinator must have them before it becomes a voter, because voters count as holders of
- * chunks.
- * A chunk that no coordinator has is retried VAIN_MAX times and then given up. It must not keep this coordinator from voting forever.
+ * Fetches every chunk that the state refers to onto this disk. A coordinator must have them before
+ * it becomes a voter, because voters count as holders of chunks.
+ * A chunk that no coordinator has is retried VAIN_MAX times and then given up. It must not keep
+ * this coordinator from voting forever.
  */
 
 import type { HistoryReader } from "../../ports.ts";
@@ -38,7 +39,9 @@ export class MissingChunks {
     this.vain = fetched > 0 ? 0 : this.vain + 1;
     const left = missing.length - fetched;
     if (left === 0 || this.vain < VAIN_MAX) return left;
-    this.ports.warn("some chunks are missing at all coordinators and are no longer searched for", { chunks: left });
+    this.ports.warn("some chunks are missing at all coordinators and are no longer searched for", {
+      chunks: left,
+    });
     return 0;
   }
 

@@ -1,16 +1,18 @@
 /**
- * Tracks chunks on this coordinator that the state does not refer to, and decides which are old enough to remove.
+ * Tracks chunks on this coordinator that the state does not refer to, and decides which are old
+ * enough to remove.
  *
- * An upload is durable before its reference is proposed. A chunk without a reference may therefore belong to an entry that is still on its way into
- * the log.
+ * An upload is durable before its reference is proposed. A chunk without a reference may therefore
+ * belong to an entry that is still on its way into the log.
  *
  * U1: A chunk is due for removal when both hold:
  * - Nobody has stored it for a whole grace period. Writers may use at most half of that period.
- * - This coordinator has been connected under one leader for SETTLED_MS (or the grace period, if shorter). By then every writer has had its answer or
- *   lost its step.
+ * - This coordinator has been connected under one leader for SETTLED_MS (or the grace period, if
+ *   shorter). By then every writer has had its answer or lost its step.
  *
- * A reconnect, an election or a suspended process restarts the second time but not the first. Otherwise a cluster that changes its leader more than
- * once per grace period would never remove anything.
+ * A reconnect, an election or a suspended process restarts the second time but not the first.
+ * Otherwise a cluster that changes its leader more than once per grace period would never remove
+ * anything.
  */
 /** Under one leader, a proposal is answered within seconds. */
 const SETTLED_MS = 60_000;

@@ -1,9 +1,10 @@
 /**
- * Cuts the log once a second. It keeps every entry that is not yet in the durable applied state, every entry that a live follower still lacks, and a
- * tail. A follower that was away for longer gets a snapshot.
+ * Cuts the log once a second. It keeps every entry that is not yet in the durable applied state,
+ * every entry that a live follower still lacks, and a tail. A follower that was away for longer
+ * gets a snapshot.
  *
- * The log's size is bounded: above `logBytesMax`, a live follower that does not keep up no longer holds entries back, unless a snapshot is being sent
- * to it.
+ * The log's size is bounded: above `logBytesMax`, a live follower that does not keep up no longer
+ * holds entries back, unless a snapshot is being sent to it.
  */
 import { schedulePass } from "../../passes.ts";
 import type { Clock } from "../../ports.ts";
@@ -16,14 +17,22 @@ export interface LogRetention {
 }
 
 /** Ten thousand entries are a few seconds at full load. 64 MiB are eight segments. */
-export const RETENTION_DEFAULT: LogRetention = { tailEntries: 10_000, tailBytes: 64 * 1024 * 1024, logBytesMax: 512 * 1024 * 1024 };
+export const RETENTION_DEFAULT: LogRetention = {
+  tailEntries: 10_000,
+  tailBytes: 64 * 1024 * 1024,
+  logBytesMax: 512 * 1024 * 1024,
+};
 const PASS_MS = 1_000;
 /** A peer that was silent for longer counts as away. */
 const LIVE_PEER_MS = 10_000;
 
 export interface CuttableLog {
   readonly bytes: number;
-  cut(request: { readonly upTo: number; readonly tailEntries: number; readonly tailBytes: number }): number | undefined;
+  cut(request: {
+    readonly upTo: number;
+    readonly tailEntries: number;
+    readonly tailBytes: number;
+  }): number | undefined;
 }
 
 export interface LogKeeperOptions {

@@ -1,7 +1,9 @@
 /** The ports of snapshot transfer: a separate channel to the peers, files, and the Raft driver. */
 import type { Message, Snapshot } from "../../raft/types.ts";
 
-/** Lossy, like Raft's channel, but separate from it, so that a snapshot does not delay heartbeats. */
+/**
+ * Lossy, like Raft's channel, but separate from it, so that a snapshot does not delay heartbeats.
+ */
 export interface SnapshotBus {
   readonly connected: boolean;
   send(to: number, frame: Uint8Array): void;
@@ -18,7 +20,10 @@ export interface SnapshotImage {
 }
 
 export interface SnapshotImages {
-  /** The image of exactly this snapshot, or undefined if it is gone. Using it keeps it from being removed. */
+  /**
+   * The image of exactly this snapshot, or undefined if it is gone. Using it keeps it from being
+   * removed.
+   */
   use(snapshot: Snapshot): SnapshotImage | undefined;
 }
 
@@ -27,13 +32,19 @@ export interface IncomingImage {
   /** Bytes received so far. Not 0 if an interrupted transfer continues. */
   readonly offset: number;
   append(bytes: Uint8Array): void;
-  /** Syncs and checks the whole image. Returns false and removes it if the digest or its place in the log is wrong. */
+  /**
+   * Syncs and checks the whole image. Returns false and removes it if the digest or its place in
+   * the log is wrong.
+   */
   complete(): Promise<boolean>;
   close(): void;
 }
 
 export interface ImageInbox {
-  /** Continues a partial copy of the same image, and removes the copies of others, even complete ones. */
+  /**
+   * Continues a partial copy of the same image, and removes the copies of others, even complete
+   * ones.
+   */
   open(digest: Uint8Array, snapshot: Snapshot): IncomingImage;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Encodes and decodes the frames of snapshot transfer. Like Raft's frames (raft-driver/frame.ts) they are untrusted input: a frame that can't be
- * parsed gives undefined, never an exception. The crc of a frame also protects its chunk. The digest identifies the whole image.
+ * Encodes and decodes the frames of snapshot transfer. Like Raft's frames (raft-driver/frame.ts)
+ * they are untrusted input: a frame that can't be parsed gives undefined, never an exception. The
+ * crc of a frame also protects its chunk. The digest identifies the whole image.
  *
  *     frame: magic u32 · version u8 · kind u8 · 2 zeros · cluster u32 · from u64 · to u64 · crc u32 · body
  *     offer: digest 32 · term · index · snapshot term · bytes u64 · membership (JSON)
@@ -35,9 +36,23 @@ export type SnapshotFrame =
       readonly confState: ConfState;
     }
   /** Asks for the bytes in [offset, until). `rewind`: what was sent beyond `offset` is lost. */
-  | { readonly kind: "want"; readonly digest: Uint8Array; readonly offset: number; readonly until: number; readonly rewind: boolean }
-  | { readonly kind: "chunk"; readonly digest: Uint8Array; readonly offset: number; readonly data: Uint8Array }
-  /** `taken`: the image is complete here, or is not needed. Otherwise it was refused or failed its check. */
+  | {
+      readonly kind: "want";
+      readonly digest: Uint8Array;
+      readonly offset: number;
+      readonly until: number;
+      readonly rewind: boolean;
+    }
+  | {
+      readonly kind: "chunk";
+      readonly digest: Uint8Array;
+      readonly offset: number;
+      readonly data: Uint8Array;
+    }
+  /**
+   * `taken`: the image is complete here, or is not needed. Otherwise it was refused or failed its
+   * check.
+   */
   | { readonly kind: "end"; readonly digest: Uint8Array; readonly taken: boolean };
 
 export interface FrameEnds {
@@ -81,7 +96,10 @@ function bodyOf(frame: SnapshotFrame): Uint8Array {
         Buffer.from(JSON.stringify(frame.confState)),
       ]);
     case "want":
-      return Buffer.concat([numbers(frame.offset, frame.until), Buffer.from([frame.rewind ? 1 : 0])]);
+      return Buffer.concat([
+        numbers(frame.offset, frame.until),
+        Buffer.from([frame.rewind ? 1 : 0]),
+      ]);
     case "chunk":
       return Buffer.concat([numbers(frame.offset), frame.data]);
     case "end":
@@ -89,20 +107,34 @@ function bodyOf(frame: SnapshotFrame): Uint8Array {
   }
 }
 
-/** Returns the frame and its sender, or undefined if it is damaged or meant for another cluster or node. */
+/**
+ * Returns the frame and its sender, or undefined if it is damaged or meant for another cluster or
+ * node.
+ */
 export function decodeSnapshotFrame(
   input: Uint8Array,
   expected: { readonly cluster: number; readonly to: number },
   parseMembership: (value: unknown) => ConfState | undefined,
 ): { readonly from: number; readonly frame: SnapshotFrame } | undefined {
-  if (input.length <= HEADER_BYTES + DIGEST_BYTES || input.length > HEADER_BYTES + DIGEST_BYTES + 8 + CHUNK_BYTES_MAX) return undefined;
+  if (
+    input.length <= HEADER_BYTES + DIGEST_BYTES ||
+    input.length > HEADER_BYTES + DIGEST_BYTES + 8 + CHUNK_BYTES_MAX
+  )
+    return undefined;
   const bytes = Buffer.from(input.buffer, input.byteOffset, input.byteLength);
   const kind = KINDS[bytes.readUInt8(5) - 1];
-  if (bytes.readUInt32LE(0) !== MAGIC || bytes.readUInt8(4) !== VERSION || kind === undefined) return undefined;
-  if (bytes.readUInt32LE(CRC_OFFSET) !== crcOf(bytes) || bytes.readUInt32LE(8) !== expected.cluster) return undefined;
+  if (bytes.readUInt32LE(0) !== MAGIC || bytes.readUInt8(4) !== VERSION || kind === undefined)
+    return undefined;
+  if (bytes.readUInt32LE(CRC_OFFSET) !== crcOf(bytes) || bytes.readUInt32LE(8) !== expected.cluster)
+    return undefined;
   if (Number(bytes.readBigUInt64LE(20)) !== expected.to) return undefined;
   const digest = bytes.subarray(HEADER_BYTES, HEADER_BYTES + DIGEST_BYTES);
-  const frame = parseBody(kind, digest, bytes.subarray(HEADER_BYTES + DIGEST_BYTES), parseMembership);
+  const frame = parseBody(
+    kind,
+    digest,
+    bytes.subarray(HEADER_BYTES + DIGEST_BYTES),
+    parseMembership,
+  );
   return frame === undefined ? undefined : { from: Number(bytes.readBigUInt64LE(12)), frame };
 }
 
@@ -117,8 +149,15 @@ function parseBody(
     case "offer": {
       if (body.length < 32 || body.length > 32 + MEMBERSHIP_BYTES_MAX) return undefined;
       const confState = parseMembership(jsonOf(body.subarray(32)));
-      const fields = { term: number(0), index: number(1), snapshotTerm: number(2), bytes: number(3) };
-      const sound = Object.values(fields).every((value) => Number.isSafeInteger(value) && value > 0);
+      const fields = {
+        term: number(0),
+        index: number(1),
+        snapshotTerm: number(2),
+        bytes: number(3),
+      };
+      const sound = Object.values(fields).every(
+        (value) => Number.isSafeInteger(value) && value > 0,
+      );
       return confState === undefined || !sound ? undefined : { kind, digest, ...fields, confState };
     }
     case "want": {
@@ -130,7 +169,9 @@ function parseBody(
     case "chunk": {
       if (body.length < 9) return undefined;
       const offset = number(0);
-      return Number.isSafeInteger(offset) ? { kind, digest, offset, data: body.subarray(8) } : undefined;
+      return Number.isSafeInteger(offset)
+        ? { kind, digest, offset, data: body.subarray(8) }
+        : undefined;
     }
     case "end":
       return body.length === 1 ? { kind, digest, taken: body.readUInt8(0) === 1 } : undefined;

@@ -1,6 +1,7 @@
 /**
- * Receives a snapshot image. It asks for one window at a time, continues after an interruption, checks the complete image, and then passes the
- * leader's message to the Raft core. The core decides whether to install the state.
+ * Receives a snapshot image. It asks for one window at a time, continues after an interruption,
+ * checks the complete image, and then passes the leader's message to the Raft core. The core
+ * decides whether to install the state.
  *
  * - Only one image is received at a time. An offer of a lower term than the current one is ignored.
  * - Bytes are accepted only in order. After a gap, the missing part is requested again.
@@ -9,8 +10,19 @@
 import type { Clock } from "../../ports.ts";
 import { createMessage } from "../../raft/message.ts";
 import { NONE, type Snapshot } from "../../raft/types.ts";
-import type { ImageInbox, IncomingImage, SnapshotBus, SnapshotDriver, SnapshotEvent } from "./ports.ts";
-import { CHUNK_BYTES_MAX, encodeSnapshotFrame, type SnapshotFrame, sameDigest } from "./snapshot-frame.ts";
+import type {
+  ImageInbox,
+  IncomingImage,
+  SnapshotBus,
+  SnapshotDriver,
+  SnapshotEvent,
+} from "./ports.ts";
+import {
+  CHUNK_BYTES_MAX,
+  encodeSnapshotFrame,
+  type SnapshotFrame,
+  sameDigest,
+} from "./snapshot-frame.ts";
 
 /** Bytes that may be in flight to this node. */
 const WINDOW_BYTES: number = 8 * CHUNK_BYTES_MAX;
@@ -44,7 +56,10 @@ interface Receiving {
 export class SnapshotReceiver {
   readonly #options: SnapshotReceiverOptions;
   #receiving: Receiving | undefined;
-  /** The complete image in the inbox. It stays there if the core ignores it, until another transfer begins. */
+  /**
+   * The complete image in the inbox. It stays there if the core ignores it, until another transfer
+   * begins.
+   */
   #whole: Snapshot | undefined;
   #cancelWatch: (() => void) | undefined;
   #startedMs = 0;
@@ -80,7 +95,12 @@ export class SnapshotReceiver {
     const { index, snapshotTerm, confState } = offer;
     const snapshot: Snapshot = { index, term: snapshotTerm, confState, data: NO_DATA };
     const going = this.#receiving;
-    if (going !== undefined && sameDigest(going.offer.digest, offer.digest) && going.from === from && going.offer.term === offer.term) {
+    if (
+      going !== undefined &&
+      sameDigest(going.offer.digest, offer.digest) &&
+      going.from === from &&
+      going.offer.term === offer.term
+    ) {
       if (!going.checking) this.#ask(going, true);
       return;
     }
@@ -93,7 +113,15 @@ export class SnapshotReceiver {
     this.#whole = undefined;
     const image = this.#options.inbox.open(offer.digest, snapshot);
     const nowMs = this.#options.clock.monotonicMs();
-    const receiving: Receiving = { from, offer, snapshot, image, asked: image.offset, heardMs: nowMs, checking: false };
+    const receiving: Receiving = {
+      from,
+      offer,
+      snapshot,
+      image,
+      asked: image.offset,
+      heardMs: nowMs,
+      checking: false,
+    };
     this.#startedMs = nowMs;
     this.#receiving = receiving;
     if (image.offset >= offer.bytes) this.#check(receiving);
@@ -103,7 +131,12 @@ export class SnapshotReceiver {
 
   #chunk({ digest, offset, data }: Extract<SnapshotFrame, { kind: "chunk" }>): void {
     const receiving = this.#receiving;
-    if (receiving === undefined || receiving.checking || !sameDigest(receiving.offer.digest, digest)) return;
+    if (
+      receiving === undefined ||
+      receiving.checking ||
+      !sameDigest(receiving.offer.digest, digest)
+    )
+      return;
     const { image, offer } = receiving;
     if (offset !== image.offset || offset + data.length > offer.bytes) return;
     receiving.heardMs = this.#options.clock.monotonicMs();
@@ -116,7 +149,13 @@ export class SnapshotReceiver {
   #ask(receiving: Receiving, rewind: boolean): void {
     const { digest } = receiving.offer;
     receiving.asked = receiving.image.offset + WINDOW_BYTES;
-    this.#answer(receiving.from, { kind: "want", digest, offset: receiving.image.offset, until: receiving.asked, rewind });
+    this.#answer(receiving.from, {
+      kind: "want",
+      digest,
+      offset: receiving.image.offset,
+      until: receiving.asked,
+      rewind,
+    });
   }
 
   #check(receiving: Receiving): void {
@@ -128,18 +167,33 @@ export class SnapshotReceiver {
         if (sound) {
           this.#whole = receiving.snapshot;
           const seconds = (this.#options.clock.monotonicMs() - this.#startedMs) / 1000;
-          this.#options.note("received", { index: receiving.snapshot.index, bytes: receiving.offer.bytes, seconds });
+          this.#options.note("received", {
+            index: receiving.snapshot.index,
+            bytes: receiving.offer.bytes,
+            seconds,
+          });
           this.#show(receiving.from, receiving.offer, receiving.snapshot);
         } else {
-          this.#options.note("refused", { index: receiving.snapshot.index, reason: "it is damaged, or belongs to another entry" });
-          this.#answer(receiving.from, { kind: "end", digest: receiving.offer.digest, taken: false });
+          this.#options.note("refused", {
+            index: receiving.snapshot.index,
+            reason: "it is damaged, or belongs to another entry",
+          });
+          this.#answer(receiving.from, {
+            kind: "end",
+            digest: receiving.offer.digest,
+            taken: false,
+          });
         }
       },
-      (error: unknown) => this.#options.onFatal(error instanceof Error ? error : new Error(String(error))),
+      (error: unknown) =>
+        this.#options.onFatal(error instanceof Error ? error : new Error(String(error))),
     );
   }
 
-  /** Passes the message to the core as the leader sent it. The core ignores it if its term is older than the core's own. */
+  /**
+   * Passes the message to the core as the leader sent it. The core ignores it if its term is older
+   * than the core's own.
+   */
   #show(from: number, offer: Offer, snapshot: Snapshot): void {
     const { driver, self } = this.#options;
     driver().receiveSnapshot(createMessage("MsgSnap", self, { from, term: offer.term, snapshot }));

@@ -1,18 +1,32 @@
 /**
- * Sends a snapshot image to each peer that the core named: offers it, sends the parts that the peer asks for, and always reports to the core how the
- * transfer ended. The receiver sets the pace by asking for one window at a time. The sender only limits the rate, so that Raft's own messages get
+ * Sends a snapshot image to each peer that the core named: offers it, sends the parts that the peer
+ * asks for, and always reports to the core how the transfer ended. The receiver sets the pace by
+ * asking for one window at a time. The sender only limits the rate, so that Raft's own messages get
  * through.
  *
  * - There is one transfer per peer.
  * - A peer that is silent for a while has failed. The core asks again once it hears from the peer.
- * - While an image is being sent, the log keeps the entries after it (`heldIndex`). Otherwise the peer would need the next image as soon as it has
- *   this one, forever. This ends when the peer is silent for too long or the transfer exceeds its time limit.
+ * - While an image is being sent, the log keeps the entries after it (`heldIndex`). Otherwise the
+ *   peer would need the next image as soon as it has this one, forever. This ends when the peer is
+ *   silent for too long or the transfer exceeds its time limit.
  */
 
 import type { Clock } from "../../ports.ts";
 import type { Message } from "../../raft/types.ts";
-import type { SnapshotBus, SnapshotDriver, SnapshotEvent, SnapshotImage, SnapshotImages } from "./ports.ts";
-import { CHUNK_BYTES_MAX, encodeSnapshotFrame, type FrameEnds, type SnapshotFrame, sameDigest } from "./snapshot-frame.ts";
+import type {
+  SnapshotBus,
+  SnapshotDriver,
+  SnapshotEvent,
+  SnapshotImage,
+  SnapshotImages,
+} from "./ports.ts";
+import {
+  CHUNK_BYTES_MAX,
+  encodeSnapshotFrame,
+  type FrameEnds,
+  type SnapshotFrame,
+  sameDigest,
+} from "./snapshot-frame.ts";
 
 const PASS_MS = 250;
 const OFFER_AGAIN_MS = 500;
@@ -20,7 +34,10 @@ const OFFER_AGAIN_MS = 500;
 const SILENCE_MS = 30_000;
 /** A transfer that takes longer is given up. */
 const TRANSFER_MS_MAX = 600_000;
-/** How long the log keeps the entries after a delivered image, so that the peer can install it and ask for what follows. */
+/**
+ * How long the log keeps the entries after a delivered image, so that the peer can install it and
+ * ask for what follows.
+ */
 const HOLD_AFTER_MS = 15_000;
 const BYTES_PER_SECOND: number = 64 * 1024 * 1024;
 
@@ -49,7 +66,10 @@ interface Transfer {
 export class SnapshotSender {
   readonly #options: SnapshotSenderOptions;
   readonly #transfers = new Map<number, Transfer>();
-  /** Images that a peer has just received: the index, and until when the log keeps the entries after it. */
+  /**
+   * Images that a peer has just received: the index, and until when the log keeps the entries after
+   * it.
+   */
   #delivered: { readonly index: number; readonly untilMs: number }[] = [];
   #cancelPass: (() => void) | undefined;
   /** When the rate limit allows the next chunk. */
@@ -96,7 +116,9 @@ export class SnapshotSender {
 
   transferTo(peer: number): { readonly bytes: number; readonly bytesTotal: number } | undefined {
     const transfer = this.#transfers.get(peer);
-    return transfer === undefined ? undefined : { bytes: transfer.cursor, bytesTotal: transfer.image.bytes };
+    return transfer === undefined
+      ? undefined
+      : { bytes: transfer.cursor, bytesTotal: transfer.image.bytes };
   }
 
   receive(from: number, frame: Extract<SnapshotFrame, { kind: "want" | "end" }>): void {
@@ -123,9 +145,12 @@ export class SnapshotSender {
     const nowMs = clock.monotonicMs();
     for (const transfer of this.#transfers.values()) {
       images.use(transfer.image.snapshot);
-      if (nowMs - transfer.heardMs > SILENCE_MS || nowMs - transfer.startedMs > TRANSFER_MS_MAX) this.#end(transfer, "failed");
-      // A peer that restarted has forgotten the transfer and needs a new offer. One that is busy checking ignores it.
-      else if (nowMs - Math.max(transfer.heardMs, transfer.offeredMs) >= OFFER_AGAIN_MS) this.#offer(transfer);
+      if (nowMs - transfer.heardMs > SILENCE_MS || nowMs - transfer.startedMs > TRANSFER_MS_MAX)
+        this.#end(transfer, "failed");
+      // A peer that restarted has forgotten the transfer and needs a new offer. One that is busy
+      // checking ignores it.
+      else if (nowMs - Math.max(transfer.heardMs, transfer.offeredMs) >= OFFER_AGAIN_MS)
+        this.#offer(transfer);
     }
     if (this.#transfers.size > 0) this.#cancelPass = clock.schedule(PASS_MS, () => this.#pass());
   }
@@ -135,7 +160,15 @@ export class SnapshotSender {
     const { index, term, confState } = image.snapshot;
     transfer.offeredMs = this.#options.clock.monotonicMs();
     const { digest, bytes } = image;
-    this.#sendFrame(transfer.to, { kind: "offer", digest, term: message.term, index, snapshotTerm: term, bytes, confState });
+    this.#sendFrame(transfer.to, {
+      kind: "offer",
+      digest,
+      term: message.term,
+      index,
+      snapshotTerm: term,
+      bytes,
+      confState,
+    });
   }
 
   async #pump(transfer: Transfer): Promise<void> {
@@ -144,12 +177,20 @@ export class SnapshotSender {
     try {
       while (transfer.cursor < transfer.until && this.#transfers.get(transfer.to) === transfer) {
         const offset = transfer.cursor;
-        const data = await transfer.image.read(offset, Math.min(CHUNK_BYTES_MAX, transfer.image.bytes - offset));
+        const data = await transfer.image.read(
+          offset,
+          Math.min(CHUNK_BYTES_MAX, transfer.image.bytes - offset),
+        );
         await this.#pace(data.length);
         // The peer may have asked for another offset meanwhile.
         if (transfer.cursor !== offset) continue;
         transfer.cursor += data.length;
-        this.#sendFrame(transfer.to, { kind: "chunk", digest: transfer.image.digest, offset, data });
+        this.#sendFrame(transfer.to, {
+          kind: "chunk",
+          digest: transfer.image.digest,
+          offset,
+          data,
+        });
       }
     } catch (error) {
       this.#options.note("failed", { to: transfer.to, error: String(error) });
@@ -184,7 +225,10 @@ export class SnapshotSender {
       const untilMs = this.#options.clock.monotonicMs() + HOLD_AFTER_MS;
       this.#delivered.push({ index: transfer.image.snapshot.index, untilMs });
     }
-    this.#options.note(status === "finished" ? "sent" : "failed", { to: transfer.to, index: transfer.image.snapshot.index });
+    this.#options.note(status === "finished" ? "sent" : "failed", {
+      to: transfer.to,
+      index: transfer.image.snapshot.index,
+    });
     this.#options.driver().reportSnapshot(transfer.to, status);
   }
 }

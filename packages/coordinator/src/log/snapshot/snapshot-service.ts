@@ -1,4 +1,7 @@
-/** Snapshot transfer as the Raft driver uses it: the sender and the receiver on one bus, and the two steps that install a received state. */
+/**
+ * Snapshot transfer as the Raft driver uses it: the sender and the receiver on one bus, and the two
+ * steps that install a received state.
+ */
 import type { Message, Snapshot } from "../../raft/types.ts";
 import type { SnapshotCarrier } from "../driver/ports.ts";
 import type { SnapshotBus } from "./ports.ts";

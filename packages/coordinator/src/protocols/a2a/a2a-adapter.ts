@@ -1,10 +1,20 @@
-/** The team as an agent of A2A, over JSON-RPC. The name of a method says whether the client speaks 1.0 or 0.3. */
+/**
+ * The team as an agent of A2A, over JSON-RPC. The name of a method says whether the client speaks
+ * 1.0 or 0.3.
+ */
 import { z } from "zod";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { namesIn } from "../chats/chat-request.ts";
 import { baseOf } from "../session/base-address.ts";
-import { noMethod, RpcError, readParams, readRpc, resultOf, rpcErrors } from "../session/json-rpc.ts";
+import {
+  noMethod,
+  RpcError,
+  readParams,
+  readRpc,
+  resultOf,
+  rpcErrors,
+} from "../session/json-rpc.ts";
 import { dataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
 import { agentOf, cardOf, sendCard } from "./card.ts";
@@ -24,15 +34,26 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
 ]);
 
 const named = z.object({ id: z.string() });
-const versionOf = ({ request }: AdapterCall): string => String(request.headers["a2a-version"] || "0.3");
-const senderOf = (request: AdapterCall["request"]): Sender => ({ agent: agentOf(request), user: namesIn(request.headers).user });
+const versionOf = ({ request }: AdapterCall): string =>
+  String(request.headers["a2a-version"] || "0.3");
+const senderOf = (request: AdapterCall["request"]): Sender => ({
+  agent: agentOf(request),
+  user: namesIn(request.headers).user,
+});
 
 export function a2aAdapter(ports: AdapterPorts): ProtocolAdapter {
-  const getAgentCard = (call: AdapterCall): Promise<unknown> => sendCard(ports, call, versionOf(call).startsWith("0."));
+  const getAgentCard = (call: AdapterCall): Promise<unknown> =>
+    sendCard(ports, call, versionOf(call).startsWith("0."));
   const callA2a = async (call: AdapterCall): Promise<unknown> => {
     const rpc = readRpc(call.request.body);
-    if (!/^(?:1\.0|0\.3)(?:\.\d+)?$/.test(versionOf(call))) throw new RpcError(A2A.version, "This agent speaks the versions 1.0 and 0.3.");
-    const result = await serve(call, new Session(ports, call.request.caller), rpc.method, rpc.params);
+    if (!/^(?:1\.0|0\.3)(?:\.\d+)?$/.test(versionOf(call)))
+      throw new RpcError(A2A.version, "This agent speaks the versions 1.0 and 0.3.");
+    const result = await serve(
+      call,
+      new Session(ports, call.request.caller),
+      rpc.method,
+      rpc.params,
+    );
     if (!(Symbol.asyncIterator in result)) return resultOf(rpc, result);
     const lines = async function* (): AsyncGenerator<string> {
       for await (const event of result) yield dataLine(resultOf(rpc, event));
@@ -45,7 +66,12 @@ export function a2aAdapter(ports: AdapterPorts): ProtocolAdapter {
   };
 }
 
-async function serve(call: AdapterCall, session: Session, method: string, params: unknown): Promise<object | AsyncIterable<object>> {
+async function serve(
+  call: AdapterCall,
+  session: Session,
+  method: string,
+  params: unknown,
+): Promise<object | AsyncIterable<object>> {
   const { request, signal } = call;
   const isOlder = RENAMED.has(method);
   const shown = (task: string): ShownTask => new ShownTask(session, isOlder, task, baseOf(request));
@@ -67,7 +93,8 @@ async function serve(call: AdapterCall, session: Session, method: string, params
         }
       })();
     }
-    // A2A refuses this for a task that has ended. But a client that comes back can't know that, and wants the answer.
+    // A2A refuses this for a task that has ended. But a client that comes back can't know that, and
+    // wants the answer.
     case "SubscribeToTask":
       return shown(await found()).subscription(signal);
     case "GetTask": {
@@ -79,7 +106,8 @@ async function serve(call: AdapterCall, session: Session, method: string, params
       await session.cancel(task);
       const standing = await session.standing(task);
       const { phase, status } = standing.task;
-      if (phase === "ended" && status !== "cancelled") throw new RpcError(A2A.hasEnded, `The task has ended already: ${status}.`);
+      if (phase === "ended" && status !== "cancelled")
+        throw new RpcError(A2A.hasEnded, `The task has ended already: ${status}.`);
       return shown(task).whole(standing);
     }
     case "ListTasks":

@@ -10,7 +10,8 @@ export const A2A = {
   version: -32_009,
 } as const;
 
-export const noPush = (): RpcError => new RpcError(A2A.noPush, "Push notifications are not supported. The cluster can send webhooks.");
+export const noPush = (): RpcError =>
+  new RpcError(A2A.noPush, "Push notifications are not supported. The cluster can send webhooks.");
 
 const REASONS: Readonly<Record<number, string>> = {
   [A2A.noTask]: "TASK_NOT_FOUND",
@@ -28,5 +29,7 @@ const REASONS: Readonly<Record<number, string>> = {
 /** Undefined for an error that A2A has no name for, such as a wrong key. */
 export function errorInfo(code: number): readonly object[] | undefined {
   const reason = REASONS[code];
-  return reason === undefined ? undefined : [{ "@type": "type.googleapis.com/google.rpc.ErrorInfo", reason, domain: "a2a-protocol.org" }];
+  return reason === undefined
+    ? undefined
+    : [{ "@type": "type.googleapis.com/google.rpc.ErrorInfo", reason, domain: "a2a-protocol.org" }];
 }

@@ -1,4 +1,7 @@
-/** Takes a message of either version of A2A. It opens a task, or answers the question of the task that it names. Its id makes a repetition harmless. */
+/**
+ * Takes a message of either version of A2A. It opens a task, or answers the question of the task
+ * that it names. Its id makes a repetition harmless.
+ */
 
 import { isId, limits, utf8Length } from "@triad/protocol";
 import { z } from "zod";
@@ -29,8 +32,10 @@ const sent = z.object({
   metadata,
   configuration: z
     .object({
-      ...{ returnImmediately: z.boolean().nullish(), taskPushNotificationConfig: z.unknown().optional() },
-      ...{ blocking: z.boolean().nullish(), pushNotificationConfig: z.unknown().optional() },
+      returnImmediately: z.boolean().nullish(),
+      taskPushNotificationConfig: z.unknown().optional(),
+      blocking: z.boolean().nullish(),
+      pushNotificationConfig: z.unknown().optional(),
     })
     .nullish(),
 });
@@ -50,22 +55,38 @@ export interface Taken {
   readonly complaint?: string | undefined;
 }
 
-export async function takeMessage(session: Session, params: unknown, { agent, user: inHeader }: Sender): Promise<Taken> {
+export async function takeMessage(
+  session: Session,
+  params: unknown,
+  { agent, user: inHeader }: Sender,
+): Promise<Taken> {
   const { message, configuration: how, metadata: ofRequest } = readParams(sent, params);
   if (how?.taskPushNotificationConfig || how?.pushNotificationConfig) throw noPush();
   const waits = how?.returnImmediately !== true && how?.blocking !== false;
   const { messageId, taskId, contextId } = message;
   const given = { ...ofRequest, ...message.metadata };
   checkNamed(session.caller, given["user"]);
-  const user = inHeader ?? z.string().min(1).max(limits.NAME_LENGTH_MAX).safeParse(given["user"]).data;
-  if (taskId) return { ...(await answer(session, taskId, message, session.digest("a2a", messageId), user)), waits };
-  const where = { ...(contextId ? { conversation: contextId } : {}), ...(agent === undefined ? {} : { to: agent }) };
+  const user =
+    inHeader ?? z.string().min(1).max(limits.NAME_LENGTH_MAX).safeParse(given["user"]).data;
+  if (taskId)
+    return {
+      ...(await answer(session, taskId, message, session.digest("a2a", messageId), user)),
+      waits,
+    };
+  const where = {
+    ...(contextId ? { conversation: contextId } : {}),
+    ...(agent === undefined ? {} : { to: agent }),
+  };
   const order = { input: textOf(message), ...where };
-  // Two clients may both count their messages from 1. So without a context, only the same key can repeat a message. Its metadata may differ then.
+  // Two clients may both count their messages from 1. So without a context, only the same key can
+  // repeat a message. Its metadata may differ then.
   const digestOf = (...person: readonly string[]): string =>
-    contextId ? session.sharedDigest("a2a", messageId, order, ...person) : session.digest("a2a", messageId, order, ...person);
+    contextId
+      ? session.sharedDigest("a2a", messageId, order, ...person)
+      : session.digest("a2a", messageId, order, ...person);
   await session.ports.reads.current();
-  // The users of one key may count alike too. A message that came before feature level 4 is known without its user.
+  // The users of one key may count alike too. A message that came before feature level 4 is known
+  // without its user.
   const { state } = session.ports;
   const isEarlier = (name: string): boolean =>
     state.request(digestOf(name)) === undefined && tasksOf(state, digestOf()).at(-1)?.user === name;
@@ -74,7 +95,10 @@ export async function takeMessage(session: Session, params: unknown, { agent, us
   // A person sets no facts, but may say who they are.
   const isFact = (name: string): boolean => name !== "user" || session.caller.user === undefined;
   const facts = Object.keys(given).some(isFact) ? { metadata: given } : {};
-  const observations = observed(referenced(session, message), utf8Length(order.input) + utf8Length(JSON.stringify(facts)));
+  const observations = observed(
+    referenced(session, message),
+    utf8Length(order.input) + utf8Length(JSON.stringify(facts)),
+  );
   // Only a message without anything else answers a question with `inChat`.
   const more =
     contextId && isId(contextId) && agent === undefined && asksInChat(session, contextId)
@@ -89,12 +113,19 @@ export async function takeMessage(session: Session, params: unknown, { agent, us
 }
 
 function asksInChat({ ports: { state }, caller }: Session, context: string): boolean {
-  const tasks = state.conversationTasks(conversationOf(caller, context)).flatMap(({ task }) => state.task(task) ?? []);
+  const tasks = state
+    .conversationTasks(conversationOf(caller, context))
+    .flatMap(({ task }) => state.task(task) ?? []);
   const open = tasks.flatMap((task) => openQuestions(state, task));
-  return open.some(({ task, asked, member, n }) => state.effect(task, asked, member, n)?.answer?.inChat === true);
+  return open.some(
+    ({ task, asked, member, n }) => state.effect(task, asked, member, n)?.answer?.inChat === true,
+  );
 }
 
-/** What the agent is told of the tasks that the message refers to. It knows those of its own conversation. */
+/**
+ * What the agent is told of the tasks that the message refers to. It knows those of its own
+ * conversation.
+ */
 function referenced(session: Session, { referenceTaskIds, contextId }: Message): readonly Said[] {
   const {
     caller,
@@ -106,24 +137,40 @@ function referenced(session: Session, { referenceTaskIds, contextId }: Message):
       return [{ by: "reference", text: "The message refers to a task that is not known here." }];
     if (contextId && task.conversation === conversationOf(caller, contextId)) return [];
     const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
-    const input = task.refusal === "input" || isUnchecked(task) ? "" : (state.input(task.id)?.input ?? "");
+    const input =
+      task.refusal === "input" || isUnchecked(task) ? "" : (state.input(task.id)?.input ?? "");
     return [
-      { by: "reference", text: `The message refers to a task that is ${task.status}.\nIts request: ${input}\nIts answer: ${output}` },
+      {
+        by: "reference",
+        text: `The message refers to a task that is ${task.status}.\nIts request: ${input}\nIts answer: ${output}`,
+      },
     ];
   });
 }
 
-async function answer(session: Session, name: string, message: Message, key: string, user?: string): Promise<Omit<Taken, "waits">> {
+async function answer(
+  session: Session,
+  name: string,
+  message: Message,
+  key: string,
+  user?: string,
+): Promise<Omit<Taken, "waits">> {
   const { state } = session.ports;
   const { contextId } = message;
   const task = await session.find(name);
-  if (contextId && ![idOf, conversationOf].some((read) => read(session.caller, contextId) === task.conversation))
+  if (
+    contextId &&
+    ![idOf, conversationOf].some((read) => read(session.caller, contextId) === task.conversation)
+  )
     throw new RpcError(RPC.params, "message.contextId: the task belongs to another context.");
   const shared = session.sharedDigest("a2a", message.messageId, task.id);
   if (answersTo(state, task).some((id) => id === shared || id === key)) return { task: task.id };
   const [question] = openQuestions(state, task);
   if (question === undefined)
-    throw new RpcError(A2A.unsupported, `The task is ${task.status} and asks nothing. To say more, send \`contextId\` without \`taskId\`.`);
+    throw new RpcError(
+      A2A.unsupported,
+      `The task is ${task.status} and asks nothing. To say more, send \`contextId\` without \`taskId\`.`,
+    );
   return {
     task: task.id,
     answered: question.id,
@@ -133,7 +180,8 @@ async function answer(session: Session, name: string, message: Message, key: str
 
 function textOf({ parts }: Message): string {
   const texts = parts.map(({ text, data }) => {
-    if (text === undefined && data === undefined) throw new RpcError(A2A.content, "A message can have texts and data, but no files.");
+    if (text === undefined && data === undefined)
+      throw new RpcError(A2A.content, "A message can have texts and data, but no files.");
     return text ?? JSON.stringify(data);
   });
   return texts.join("\n");

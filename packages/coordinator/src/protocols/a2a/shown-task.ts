@@ -1,8 +1,9 @@
 /**
  * A task and its events in the words of A2A 1.0, or of 0.3.
  *
- * A task has one artifact for its answer, and one for each file. In a stream, the first holds the text of the current step, and at the end the task's output. So a client gets the same answer with and
- * without a stream.
+ * A task has one artifact for its answer, and one for each file. In a stream, the first holds the
+ * text of the current step, and at the end the task's output. So a client gets the same answer with
+ * and without a stream.
  */
 import type { AnyPart, FileView, TaskStatus } from "@triad/protocol";
 import { nameOfConversation } from "../../api/access/owners.ts";
@@ -15,21 +16,45 @@ import type { Session, Standing } from "../session/session.ts";
 
 /** A task that waits without a question sleeps. */
 const STATES: Readonly<Record<TaskStatus, string>> = {
-  ...{ queued: "submitted", running: "working", waiting: "working" },
-  ...{ completed: "completed", failed: "failed", expired: "failed", cancelled: "canceled" },
+  queued: "submitted",
+  running: "working",
+  waiting: "working",
+  completed: "completed",
+  failed: "failed",
+  expired: "failed",
+  cancelled: "canceled",
 };
 export const stateOf = ({ task, question }: Standing): string =>
-  question !== undefined ? "input-required" : task.refusal === undefined ? STATES[task.status] : "rejected";
-export const stateName = (state: string): string => `TASK_STATE_${state.toUpperCase().replace("-", "_")}`;
+  question !== undefined
+    ? "input-required"
+    : task.refusal === undefined
+      ? STATES[task.status]
+      : "rejected";
+export const stateName = (state: string): string =>
+  `TASK_STATE_${state.toUpperCase().replace("-", "_")}`;
 
 /** When its status last changed. */
-export const updatedAt = (state: StateReader, { id, events, openedAt, endedAt }: TaskRecord): number =>
-  endedAt ?? state.taskEvent(id, events)?.at ?? openedAt;
+export const updatedAt = (
+  state: StateReader,
+  { id, events, openedAt, endedAt }: TaskRecord,
+): number => endedAt ?? state.taskEvent(id, events)?.at ?? openedAt;
 
 /** These parts come as they are, each in the message of a status. */
-const AS_DATA: readonly AnyPart["type"][] = ["call", "result", "progress", "called", "reasoning", "source", "data"];
+const AS_DATA: readonly AnyPart["type"][] = [
+  "call",
+  "result",
+  "progress",
+  "called",
+  "reasoning",
+  "source",
+  "data",
+];
 
-const KINDS = { task: "task", statusUpdate: "status-update", artifactUpdate: "artifact-update" } as const;
+const KINDS = {
+  task: "task",
+  statusUpdate: "status-update",
+  artifactUpdate: "artifact-update",
+} as const;
 
 export class ShownTask {
   private readonly session: Session;
@@ -53,15 +78,26 @@ export class ShownTask {
   /** @param complaint why the last answer was refused */
   whole(standing: Standing, complaint?: string): object {
     const { output } = standing;
-    return this.task(this.statusOf(standing, complaint), output === undefined ? [] : [this.artifact(output), ...this.files(standing)]);
+    return this.task(
+      this.statusOf(standing, complaint),
+      output === undefined ? [] : [this.artifact(output), ...this.files(standing)],
+    );
   }
 
   event(kind: keyof typeof KINDS, fields: object): object {
     return this.isOlder ? { kind: KINDS[kind], ...fields } : { [kind]: fields };
   }
 
-  /** The answer to a message. @param answered the question that the message has answered. The client knows the tool calls before it */
-  async *answer(signal: AbortSignal, answered?: string, complaint?: string): AsyncGenerator<object, void> {
+  /**
+   * The answer to a message.
+   * @param answered the question that the message has answered. The client knows the tool calls
+   *   before it
+   */
+  async *answer(
+    signal: AbortSignal,
+    answered?: string,
+    complaint?: string,
+  ): AsyncGenerator<object, void> {
     yield this.event("task", this.task(this.status("working"), []));
     let isNew = answered === undefined;
     for await (const part of this.session.follow(this.ids.taskId, signal)) {
@@ -72,7 +108,10 @@ export class ShownTask {
     yield* this.end(complaint);
   }
 
-  /** Begins with the current state. In 1.0, it goes on while the task waits for a person. A state that is over is never told, so that no question comes twice. */
+  /**
+   * Begins with the current state. In 1.0, it goes on while the task waits for a person. A state
+   * that is over is never told, so that no question comes twice.
+   */
   async *subscription(signal: AbortSignal): AsyncGenerator<object, void> {
     const { taskId } = this.ids;
     const begun = await this.session.standing(taskId);
@@ -86,7 +125,11 @@ export class ShownTask {
       if (part.type !== "waits" && (part.type !== "answer" || part.id !== asked)) continue;
       const standing = await this.session.standing(taskId);
       const question = part.type === "waits" ? standing.question?.id : undefined;
-      if (question !== asked) yield this.update(question === undefined ? this.status("working") : this.statusOf(standing), false);
+      if (question !== asked)
+        yield this.update(
+          question === undefined ? this.status("working") : this.statusOf(standing),
+          false,
+        );
       asked = question;
     }
     yield* this.end();
@@ -111,20 +154,35 @@ export class ShownTask {
   private *tool(part: AnyPart): Generator<object> {
     if (!AS_DATA.includes(part.type)) return;
     const id = "id" in part ? part.id : crypto.randomUUID();
-    yield this.update(this.status("working", `${this.ids.taskId}-${part.type}-${id}`, [this.part("data", part)]), false);
+    yield this.update(
+      this.status("working", `${this.ids.taskId}-${part.type}-${id}`, [this.part("data", part)]),
+      false,
+    );
   }
 
   private files({ task, output }: Standing): readonly object[] {
     const partOf = ({ id, name, type }: FileView): object => {
       const url = `${this.base}/v1/files/${encodeURIComponent(id)}`;
-      return this.isOlder ? { kind: "file", file: { uri: url, name, mimeType: type } } : { url, filename: name, mediaType: type };
+      return this.isOlder
+        ? { kind: "file", file: { uri: url, name, mimeType: type } }
+        : { url, filename: name, mediaType: type };
     };
     const files = output === undefined ? [] : (task.outputFiles ?? []);
-    return files.map((file, i) => ({ artifactId: `file-${i + 1}`, name: file.name, parts: [partOf(file)] }));
+    return files.map((file, i) => ({
+      artifactId: `file-${i + 1}`,
+      name: file.name,
+      parts: [partOf(file)],
+    }));
   }
 
   private task(status: object, artifacts: readonly object[]): object {
-    return { ...(this.isOlder ? { kind: "task" } : {}), id: this.ids.taskId, contextId: this.ids.contextId, status, artifacts };
+    return {
+      ...(this.isOlder ? { kind: "task" } : {}),
+      id: this.ids.taskId,
+      contextId: this.ids.contextId,
+      status,
+      artifacts,
+    };
   }
 
   private statusOf(standing: Standing, complaint?: string): object {
@@ -133,9 +191,16 @@ export class ShownTask {
     const { question } = standing;
     if (question !== undefined) {
       const { choices, schema } = question;
-      const rules = (choices ?? schema) === undefined ? [] : [this.part("data", { choices, schema })];
+      const rules =
+        (choices ?? schema) === undefined ? [] : [this.part("data", { choices, schema })];
       const messageId = complaint === undefined ? question.id : crypto.randomUUID();
-      return { ...this.status(stateOf(standing), messageId, [this.part("text", questionText(question, complaint)), ...rules]), timestamp };
+      return {
+        ...this.status(stateOf(standing), messageId, [
+          this.part("text", questionText(question, complaint)),
+          ...rules,
+        ]),
+        timestamp,
+      };
     }
     const why = error === null ? refusal && standing.output : `${error.code}: ${error.message}`;
     const reason = why === undefined ? [] : [this.part("text", why)];
@@ -155,7 +220,12 @@ export class ShownTask {
   }
 
   private text(text: string, append: boolean, lastChunk = false): object {
-    return this.event("artifactUpdate", { ...this.ids, artifact: this.artifact(text), append, lastChunk });
+    return this.event("artifactUpdate", {
+      ...this.ids,
+      artifact: this.artifact(text),
+      append,
+      lastChunk,
+    });
   }
 
   private artifact(text: string): object {

@@ -1,8 +1,9 @@
 /**
  * `ListTasks` of A2A 1.0, from the cluster's own list.
  *
- * A2A wants the tasks in the order of their last change, and their number. Both need all tasks, so they are read in parts of a limited size, and sorted within a
- * part. A page's token names its part, and the last task that was sent.
+ * A2A wants the tasks in the order of their last change, and their number. Both need all tasks, so
+ * they are read in parts of a limited size, and sorted within a part. A page's token names its
+ * part, and the last task that was sent.
  */
 import { isId, type TaskStatus } from "@triad/protocol";
 import { z } from "zod";
@@ -24,18 +25,21 @@ const ANY_STATE = "TASK_STATE_UNSPECIFIED";
 const OPEN = ["queued", "running", "waiting"] as const;
 /** The statuses that a task in each state may have. */
 const STATUSES: Readonly<Record<string, readonly TaskStatus[]>> = {
-  ...{
-    [ANY_STATE]: [],
-    TASK_STATE_SUBMITTED: OPEN,
-    TASK_STATE_WORKING: OPEN,
-    TASK_STATE_INPUT_REQUIRED: OPEN,
-    TASK_STATE_AUTH_REQUIRED: OPEN,
-  },
-  ...{ TASK_STATE_COMPLETED: ["completed"], TASK_STATE_REJECTED: ["completed"] },
-  ...{ TASK_STATE_FAILED: ["failed", "expired"], TASK_STATE_CANCELED: ["cancelled"] },
+  [ANY_STATE]: [],
+  TASK_STATE_SUBMITTED: OPEN,
+  TASK_STATE_WORKING: OPEN,
+  TASK_STATE_INPUT_REQUIRED: OPEN,
+  TASK_STATE_AUTH_REQUIRED: OPEN,
+  TASK_STATE_COMPLETED: ["completed"],
+  TASK_STATE_REJECTED: ["completed"],
+  TASK_STATE_FAILED: ["failed", "expired"],
+  TASK_STATE_CANCELED: ["cancelled"],
 };
 
-/** How many tasks the parts before have, the last task that was sent, and where the part begins. A token of feature level 2 has only the last of these. */
+/**
+ * How many tasks the parts before have, the last task that was sent, and where the part begins. A
+ * token of feature level 2 has only the last of these.
+ */
 const TOKEN = /^(\d{1,15}) (\d{1,16}) (\S*) (.*)$/;
 
 const query = z.object({
@@ -48,16 +52,35 @@ const query = z.object({
 });
 
 export async function listTasks(session: Session, params: unknown, base: string): Promise<object> {
-  const { contextId, status, statusTimestampAfter: since, pageSize, pageToken, includeArtifacts } = readParams(query, params);
+  const {
+    contextId,
+    status,
+    statusTimestampAfter: since,
+    pageSize,
+    pageToken,
+    includeArtifacts,
+  } = readParams(query, params);
   const { state } = session.ports;
   session.needs("read", "Listing tasks");
   const [, before = "0", lastAt = "0", lastId = "", part = pageToken] = TOKEN.exec(pageToken) ?? [];
   const { found, next } = await partOf(session, contextId, status, part);
   const all = found
-    .map((task) => ({ task, question: openQuestions(state, task)[0], output: undefined, at: updatedAt(state, task) }))
-    .filter((one) => (status === ANY_STATE || status === stateName(stateOf(one))) && (since === undefined || one.at >= Date.parse(since)))
+    .map((task) => ({
+      task,
+      question: openQuestions(state, task)[0],
+      output: undefined,
+      at: updatedAt(state, task),
+    }))
+    .filter(
+      (one) =>
+        (status === ANY_STATE || status === stateName(stateOf(one))) &&
+        (since === undefined || one.at >= Date.parse(since)),
+    )
     .sort((a, b) => b.at - a.at || (a.task.id < b.task.id ? 1 : -1));
-  const left = all.filter(({ at, task }) => lastId === "" || at < Number(lastAt) || (at === Number(lastAt) && task.id < lastId));
+  const left = all.filter(
+    ({ at, task }) =>
+      lastId === "" || at < Number(lastAt) || (at === Number(lastAt) && task.id < lastId),
+  );
   const tasks: object[] = [];
   let length = 0;
   for (const one of left.slice(0, pageSize)) {
@@ -72,7 +95,12 @@ export async function listTasks(session: Session, params: unknown, base: string)
   const totalSize = Number(before) + all.length;
   const last = tasks.length < left.length ? left[tasks.length - 1] : undefined;
   const nextPart = next === undefined ? "" : `${totalSize} 0  ${next}`;
-  return { tasks, nextPageToken: last === undefined ? nextPart : `${before} ${last.at} ${last.task.id} ${part}`, pageSize, totalSize };
+  return {
+    tasks,
+    nextPageToken: last === undefined ? nextPart : `${before} ${last.at} ${last.task.id} ${part}`,
+    pageSize,
+    totalSize,
+  };
 }
 
 async function partOf(
@@ -83,14 +111,29 @@ async function partOf(
 ): Promise<{ readonly found: readonly TaskRecord[]; readonly next?: string | undefined }> {
   const reads = await ports.reads.current();
   const recordsOf = (rows: readonly { readonly task: string }[]): readonly TaskRecord[] =>
-    rows.flatMap(({ task }) => ports.state.task(task) ?? []).filter((task) => reaches(caller, { task }));
-  if (context !== "") return { found: isId(context) ? recordsOf(ports.state.conversationTasks(conversationOf(caller, context))) : [] };
+    rows
+      .flatMap(({ task }) => ports.state.task(task) ?? [])
+      .filter((task) => reaches(caller, { task }));
+  if (context !== "")
+    return {
+      found: isId(context)
+        ? recordsOf(ports.state.conversationTasks(conversationOf(caller, context)))
+        : [],
+    };
   const found = new Map<string, TaskRecord>();
   let next: string | undefined = after;
   for (let pages = 0; pages < PAGES_READ && next !== undefined; pages++) {
     const { space, user = "" } = caller;
-    const given = Object.entries({ status: STATUSES[status]?.join(), space, user, after: next, limit: String(ROWS_READ) });
-    const page = await reads.tasks(readParams(taskFilter, Object.fromEntries(given.filter(([, value]) => value !== ""))));
+    const given = Object.entries({
+      status: STATUSES[status]?.join(),
+      space,
+      user,
+      after: next,
+      limit: String(ROWS_READ),
+    });
+    const page = await reads.tasks(
+      readParams(taskFilter, Object.fromEntries(given.filter(([, value]) => value !== ""))),
+    );
     for (const task of recordsOf(page.tasks)) found.set(task.id, task);
     next = page.next;
   }

@@ -1,5 +1,14 @@
 /** Lists, opens, changes and deletes the stored chats of one person. */
-import { idIn, isFileId, type Json, limits, nameIn, spaceOf, TriadError, utf8Length } from "@triad/protocol";
+import {
+  idIn,
+  isFileId,
+  type Json,
+  limits,
+  nameIn,
+  spaceOf,
+  TriadError,
+  utf8Length,
+} from "@triad/protocol";
 import type { FastifyRequest } from "fastify";
 import { z } from "zod";
 import { sendError } from "../../api/http/error-answers.ts";
@@ -18,14 +27,21 @@ import { filesAddress } from "./page-message.ts";
 import { listOf, StoredChat } from "./stored-chat.ts";
 
 export function chatsAdapter(ports: AdapterPorts): ProtocolAdapter {
-  const current = (operation: (ports: AdapterPorts, call: AdapterCall) => Promise<unknown>) => async (call: AdapterCall) => {
-    await ports.reads.current();
-    // A browser must not keep one person's chats for the next.
-    void call.reply.header("cache-control", "private, no-store");
-    return operation(ports, call);
-  };
+  const current =
+    (operation: (ports: AdapterPorts, call: AdapterCall) => Promise<unknown>) =>
+    async (call: AdapterCall) => {
+      await ports.reads.current();
+      // A browser must not keep one person's chats for the next.
+      void call.reply.header("cache-control", "private, no-store");
+      return operation(ports, call);
+    };
   const operations = { listChats, getChat, changeChat, removeChat, getChatFile };
-  return { operations: Object.fromEntries(Object.entries(operations).map(([name, operation]) => [name, current(operation)])), sendError };
+  return {
+    operations: Object.fromEntries(
+      Object.entries(operations).map(([name, operation]) => [name, current(operation)]),
+    ),
+    sendError,
+  };
 }
 
 const PAGE_MAX = 100;
@@ -42,14 +58,21 @@ const listQuery = whose.extend({
     .regex(/^\d{16}\.[0-9a-f]{64}$/, "must be `next` of the previous page")
     .optional(),
 });
-const openQuery = whose.extend({ limit, before: z.string().optional(), since: z.coerce.number().int().min(0).optional() });
+const openQuery = whose.extend({
+  limit,
+  before: z.string().optional(),
+  since: z.coerce.number().int().min(0).optional(),
+});
 const changes = z.strictObject({
   title: z.string().trim().min(1).max(limits.CHAT_TITLE_LENGTH_MAX).optional(),
   archived: z.boolean().optional(),
   metadata: z
     .record(z.string(), z.unknown())
     .transform((metadata) => JSON.stringify(metadata))
-    .refine((json) => utf8Length(json) <= limits.CHAT_FORM_BYTES_MAX, `may have ${limits.CHAT_FORM_BYTES_MAX} bytes`)
+    .refine(
+      (json) => utf8Length(json) <= limits.CHAT_FORM_BYTES_MAX,
+      `may have ${limits.CHAT_FORM_BYTES_MAX} bytes`,
+    )
     .optional(),
   head: z.string().optional(),
 });
@@ -58,21 +81,39 @@ function read<T>(schema: z.ZodType<T>, given: unknown, whole: string): T {
   const parsed = schema.safeParse(given);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
-  throw new TriadError("TRIAD_BAD_REQUEST", `${issue?.path.join(".") || whole}: ${issue?.message}.`);
+  throw new TriadError(
+    "TRIAD_BAD_REQUEST",
+    `${issue?.path.join(".") || whole}: ${issue?.message}.`,
+  );
 }
 
 /** A server sets the header, and a page may have written the query. */
-const userOf = ({ headers }: FastifyRequest, inQuery: string | undefined): string | undefined => namesIn(headers).user ?? inQuery;
+const userOf = ({ headers }: FastifyRequest, inQuery: string | undefined): string | undefined =>
+  namesIn(headers).user ?? inQuery;
 
 function chatOf(
   ports: AdapterPorts,
   request: FastifyRequest,
   { user }: z.output<typeof whose> = read(whose, request.query, "query"),
 ): StoredChat {
-  return new StoredChat(ports, request.caller, userOf(request, user), (request.params as { readonly chat: string }).chat);
+  return new StoredChat(
+    ports,
+    request.caller,
+    userOf(request, user),
+    (request.params as { readonly chat: string }).chat,
+  );
 }
 
-function viewOf({ id, title, titledBy, archived, metadata, createdAt, updatedAt, version }: ChatRecord): object {
+function viewOf({
+  id,
+  title,
+  titledBy,
+  archived,
+  metadata,
+  createdAt,
+  updatedAt,
+  version,
+}: ChatRecord): object {
   const times = { createdAt: iso(createdAt), updatedAt: iso(updatedAt) };
   return {
     id,
@@ -89,12 +130,26 @@ async function listChats(ports: AdapterPorts, { request }: AdapterCall): Promise
   const query = read(listQuery, request.query, "query");
   const user = userOf(request, query.user);
   if (user === undefined && request.caller.subject === undefined)
-    throw new TriadError("TRIAD_BAD_REQUEST", "Only a user has a list of chats. Name one in the header Triad-User, or in `user`.");
+    throw new TriadError(
+      "TRIAD_BAD_REQUEST",
+      "Only a user has a list of chats. Name one in the header Triad-User, or in `user`.",
+    );
   const prefix = keys.listedChats(listOf(ports, request.caller, user), query.archived === "true");
-  const listed = [...ports.state.last(prefix, query.limit + 1, query.after === undefined ? undefined : prefix + query.after)];
+  const listed = [
+    ...ports.state.last(
+      prefix,
+      query.limit + 1,
+      query.after === undefined ? undefined : prefix + query.after,
+    ),
+  ];
   const page = listed.slice(0, query.limit);
-  const chats = page.flatMap(([, one]) => chatAt(ports.state, (one as ListedChat).key) ?? []).map(viewOf);
-  return { chats, ...(listed.length > page.length ? { next: page.at(-1)?.[0].slice(prefix.length) } : {}) };
+  const chats = page
+    .flatMap(([, one]) => chatAt(ports.state, (one as ListedChat).key) ?? [])
+    .map(viewOf);
+  return {
+    chats,
+    ...(listed.length > page.length ? { next: page.at(-1)?.[0].slice(prefix.length) } : {}),
+  };
 }
 
 async function getChat(ports: AdapterPorts, { request, signal }: AdapterCall): Promise<object> {
@@ -102,7 +157,10 @@ async function getChat(ports: AdapterPorts, { request, signal }: AdapterCall): P
   const chat = chatOf(ports, request, query);
   if (chat.found().version === query.since) await changed(ports, chat, query.since, signal);
   const record = chat.found();
-  const page = await messagesOf(ports, chat, record, { ...query, files: filesAddress(request, chat.id) }).catch((error: unknown) => {
+  const page = await messagesOf(ports, chat, record, {
+    ...query,
+    files: filesAddress(request, chat.id),
+  }).catch((error: unknown) => {
     chat.found(); // It may have been deleted meanwhile.
     throw error;
   });
@@ -110,10 +168,18 @@ async function getChat(ports: AdapterPorts, { request, signal }: AdapterCall): P
 }
 
 /** Resolves when the chat has another version, or after FOLLOW_MS. */
-async function changed({ onApplied, clock }: AdapterPorts, chat: StoredChat, version: number, signal: AbortSignal): Promise<void> {
+async function changed(
+  { onApplied, clock }: AdapterPorts,
+  chat: StoredChat,
+  version: number,
+  signal: AbortSignal,
+): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   const end = (): void => resolve();
-  const stops = [onApplied(() => chat.record()?.version !== version && end()), clock.schedule(FOLLOW_MS, end)];
+  const stops = [
+    onApplied(() => chat.record()?.version !== version && end()),
+    clock.schedule(FOLLOW_MS, end),
+  ];
   signal.addEventListener("abort", end, { once: true });
   if (!signal.aborted) await promise;
   for (const stop of stops) stop();
@@ -124,8 +190,11 @@ async function changeChat(ports: AdapterPorts, { request }: AdapterCall): Promis
   const chat = chatOf(ports, request);
   chat.found();
   const head = message === undefined ? undefined : chat.find(message)?.task.id;
-  if (message !== undefined && head === undefined) throw new TriadError("TRIAD_BAD_REQUEST", "`head` is no message of this chat.");
-  const given = Object.entries({ ...fields, title: fields.title?.toWellFormed(), head }).filter(([, value]) => value !== undefined);
+  if (message !== undefined && head === undefined)
+    throw new TriadError("TRIAD_BAD_REQUEST", "`head` is no message of this chat.");
+  const given = Object.entries({ ...fields, title: fields.title?.toWellFormed(), head }).filter(
+    ([, value]) => value !== undefined,
+  );
   await ports.commands.write({ type: "ChangeChat", chat: chat.key, ...Object.fromEntries(given) });
   return viewOf(chat.found());
 }
@@ -150,8 +219,11 @@ async function getChatFile(ports: AdapterPorts, { request, reply }: AdapterCall)
   const { branches, head } = chatOf(ports, request).found();
   const { file: name } = request.params as { readonly file: string };
   const id = idIn(spaceOf(head), nameIn(name));
-  const isOwn = isFileId(name) && branches.some(({ conversation }) => state.get(keys.heldFile(conversation, id)) !== undefined);
+  const isOwn =
+    isFileId(name) &&
+    branches.some(({ conversation }) => state.get(keys.heldFile(conversation, id)) !== undefined);
   const file = isOwn ? fileOf(state, id) : undefined;
-  if (file === undefined) throw new TriadError("TRIAD_FILE_NOT_FOUND", "This chat has no such file.");
+  if (file === undefined)
+    throw new TriadError("TRIAD_FILE_NOT_FOUND", "This chat has no such file.");
   return sendFile(reply, file, await ports.files.read(file));
 }

@@ -1,4 +1,7 @@
-/** Keeps a user's message as the page has sent it. The task has its text and its files, so the form has only the lengths and the ids. */
+/**
+ * Keeps a user's message as the page has sent it. The task has its text and its files, so the form
+ * has only the lengths and the ids.
+ */
 import { FILE_URL_PREFIX, limits, nameIn, TriadError, utf8Length } from "@triad/protocol";
 import type { UIMessage } from "ai";
 import { chatMessageOf } from "../../rules/state/conversations/chat-store.ts";
@@ -24,17 +27,30 @@ export interface EarlierSaid extends Said {
 }
 
 /** @throws TriadError TRIAD_BODY_TOO_LARGE */
-export function formOf({ parts, metadata }: Form, { files = [] }: Said, history: readonly EarlierSaid[]): string {
+export function formOf(
+  { parts, metadata }: Form,
+  { files = [] }: Said,
+  history: readonly EarlierSaid[],
+): string {
   const hashes = files.map(({ hash }) => hash).values();
   const short = parts.map((part) => ({
     ...part,
     ...(typeof part.text === "string" ? { text: part.text.length } : {}),
     ...(part.type === "file" ? { url: `${FILE_URL_PREFIX}${hashes.next().value}` } : {}),
   }));
-  const earlier = history.filter((one) => one.text !== "" || one.files !== undefined).slice(1 - limits.OBSERVATIONS_MAX);
-  const form = JSON.stringify({ parts: short, metadata, ...(earlier.length === 0 ? {} : { earlier: earlier.map(({ id }) => id) }) });
+  const earlier = history
+    .filter((one) => one.text !== "" || one.files !== undefined)
+    .slice(1 - limits.OBSERVATIONS_MAX);
+  const form = JSON.stringify({
+    parts: short,
+    metadata,
+    ...(earlier.length === 0 ? {} : { earlier: earlier.map(({ id }) => id) }),
+  });
   if (utf8Length(form) <= limits.CHAT_FORM_BYTES_MAX) return form;
-  throw new TriadError("TRIAD_BODY_TOO_LARGE", `Beside its texts and files, a message may have ${limits.CHAT_FORM_BYTES_MAX} bytes.`);
+  throw new TriadError(
+    "TRIAD_BODY_TOO_LARGE",
+    `Beside its texts and files, a message may have ${limits.CHAT_FORM_BYTES_MAX} bytes.`,
+  );
 }
 
 /** Its files have their ids as `url`. */
@@ -46,10 +62,16 @@ export function messageFrom(id: string, form: string, text: string): UIMessage {
     at += part.text;
     return { ...part, text: text.slice(at - part.text, at) };
   });
-  return { id, role: "user", parts: whole as UIMessage["parts"], ...(metadata === undefined ? {} : { metadata }) };
+  return {
+    id,
+    role: "user",
+    parts: whole as UIMessage["parts"],
+    ...(metadata === undefined ? {} : { metadata }),
+  };
 }
 
-export const userMessageId = (state: StateReader, task: string): string => chatMessageOf(state, task).message ?? `message-${task}`;
+export const userMessageId = (state: StateReader, task: string): string =>
+  chatMessageOf(state, task).message ?? `message-${task}`;
 
 /** The message that has opened the task. */
 export function userMessageOf(state: StateReader, task: string): UIMessage {
@@ -60,7 +82,8 @@ export function userMessageOf(state: StateReader, task: string): UIMessage {
     filename: name,
     url: FILE_URL_PREFIX + nameIn(id),
   }));
-  const { form = JSON.stringify({ parts: [...attached, { type: "text", text: input.length }] }) } = chatMessageOf(state, task);
+  const { form = JSON.stringify({ parts: [...attached, { type: "text", text: input.length }] }) } =
+    chatMessageOf(state, task);
   return messageFrom(userMessageId(state, task), form, input);
 }
 
@@ -69,5 +92,9 @@ export function earlierMessages(state: StateReader, task: string): readonly Earl
   const { observations = [] } = state.input(task) ?? {};
   if (observations.length === 0) return [];
   const { earlier = [] } = JSON.parse(chatMessageOf(state, task).form ?? "{}") as Partial<Form>;
-  return observations.map(({ by, text }, n) => ({ by, text, id: earlier[n + earlier.length - observations.length] ?? `earlier-${n}` }));
+  return observations.map(({ by, text }, n) => ({
+    by,
+    text,
+    id: earlier[n + earlier.length - observations.length] ?? `earlier-${n}`,
+  }));
 }

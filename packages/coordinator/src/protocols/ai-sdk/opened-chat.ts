@@ -1,4 +1,7 @@
-/** The messages of a stored chat, as its page saw them. The code that streams them makes their chunks, and the AI SDK joins these as `useChat` does. */
+/**
+ * The messages of a stored chat, as its page saw them. The code that streams them makes their
+ * chunks, and the AI SDK joins these as `useChat` does.
+ */
 import { type AnyPart, type ChatReply, TriadError } from "@triad/protocol";
 import { createUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
 import { nextIteration } from "../../api/views/pace.ts";
@@ -17,8 +20,15 @@ import { pageMessageOf, type StoredChat } from "./stored-chat.ts";
 export interface MessagePage {
   /** The oldest first. */
   readonly messages: readonly UIMessage[];
-  /** For each message of the user that has other versions: the `head` that shows each, and which one is shown. */
-  readonly versions: readonly { readonly message: string; readonly heads: readonly string[]; readonly shown: number }[];
+  /**
+   * For each message of the user that has other versions: the `head` that shows each, and which one
+   * is shown.
+   */
+  readonly versions: readonly {
+    readonly message: string;
+    readonly heads: readonly string[];
+    readonly shown: number;
+  }[];
   /** As `before`, it gets the earlier messages. */
   readonly next?: string;
   /** The last answer is still being written. */
@@ -39,14 +49,24 @@ export interface PageQuery {
 const LENGTH_MAX = 4 * 1024 * 1024;
 
 /** @throws TriadError */
-export async function messagesOf(ports: AdapterPorts, chat: StoredChat, record: ChatRecord, query: PageQuery): Promise<MessagePage> {
+export async function messagesOf(
+  ports: AdapterPorts,
+  chat: StoredChat,
+  record: ChatRecord,
+  query: PageQuery,
+): Promise<MessagePage> {
   const head = chat.head();
-  const running = head !== undefined && head.phase !== "ended" && !(head.status === "waiting" && waitsForPeople(ports.state, head));
+  const running =
+    head !== undefined &&
+    head.phase !== "ended" &&
+    !(head.status === "waiting" && waitsForPeople(ports.state, head));
   const messages: UIMessage[] = [];
   const versions: MessagePage["versions"][number][] = [];
   const more: { next?: string; error?: string } = {};
   let [tasks, length] = [0, 0];
-  for (const task of chat.path(query.before === undefined ? head : taskBefore(chat, query.before))) {
+  for (const task of chat.path(
+    query.before === undefined ? head : taskBefore(chat, query.before),
+  )) {
     if (!chat.shows(task)) continue;
     const { messages: own, error } = await exchangeOf(ports, task, query.files);
     const isFirst = chat.parentOf(task) === undefined;
@@ -55,7 +75,8 @@ export async function messagesOf(ports: AdapterPorts, chat: StoredChat, record: 
     const leaves = chat.versionsOf(task, record);
     const heads = leaves.map(({ id }) => answerId({ task: id, mark: "" }));
     const shown = leaves.findIndex(({ conversation }) => conversation === task.conversation);
-    if (heads.length > 0) versions.unshift({ message: userMessageId(ports.state, task.id), heads, shown });
+    if (heads.length > 0)
+      versions.unshift({ message: userMessageId(ports.state, task.id), heads, shown });
     length += JSON.stringify(own).length;
     if (!isFirst && (++tasks === query.limit || length > LENGTH_MAX)) {
       more.next = answerId({ task: task.id, mark: "" });
@@ -68,33 +89,54 @@ export async function messagesOf(ports: AdapterPorts, chat: StoredChat, record: 
 
 function taskBefore(chat: StoredChat, message: string): TaskRecord | undefined {
   const found = chat.find(message);
-  if (found === undefined) throw new TriadError("TRIAD_BAD_REQUEST", "`before` is no message of this chat.");
+  if (found === undefined)
+    throw new TriadError("TRIAD_BAD_REQUEST", "`before` is no message of this chat.");
   return chat.parentOf(found.task);
 }
 
 function historyOf({ state }: AdapterPorts, { id: task }: TaskRecord): readonly UIMessage[] {
-  const spoken = earlierMessages(state, task).filter(({ by }) => by === "user" || by === "assistant");
-  return spoken.map(({ id, by, text }) => ({ id, role: by as UIMessage["role"], parts: [{ type: "text", text }] }));
+  const spoken = earlierMessages(state, task).filter(
+    ({ by }) => by === "user" || by === "assistant",
+  );
+  return spoken.map(({ id, by, text }) => ({
+    id,
+    role: by as UIMessage["role"],
+    parts: [{ type: "text", text }],
+  }));
 }
 
 /** The user's message and the answer. Each typed answer to a question adds two more. */
 async function exchangeOf(ports: AdapterPorts, { id }: TaskRecord, files: string): Promise<Joined> {
   const { notice, replies = [] } = chatMessageOf(ports.state, id);
   const parts = [...noticeParts(notice), ...(await listed(partsSoFar(id, ports))).map(asAsked)];
-  const addressed = (message: UIMessage): UIMessage => ({ ...message, parts: message.parts.map((part) => withAddress(part, files)) });
+  const addressed = (message: UIMessage): UIMessage => ({
+    ...message,
+    parts: message.parts.map((part) => withAddress(part, files)),
+  });
   const messages: UIMessage[] = [];
   let error: string | undefined;
   for (const [n, reply] of [undefined, ...replies].entries()) {
-    messages.push(addressed(reply === undefined ? userMessageOf(ports.state, id) : messageFrom(reply.message, reply.form, reply.text)));
+    messages.push(
+      addressed(
+        reply === undefined
+          ? userMessageOf(ports.state, id)
+          : messageFrom(reply.message, reply.form, reply.text),
+      ),
+    );
     const own = partsUntil(parts, replies[n]);
-    const answer = await joined(messageChunks(own, { ...askedAgain(pageMessageOf(ports, id, reply), own), files }));
+    const answer = await joined(
+      messageChunks(own, { ...askedAgain(pageMessageOf(ports, id, reply), own), files }),
+    );
     messages.push(...answer.messages);
     error = answer.error;
   }
   return { messages, error };
 }
 
-/** A stream hides a call that has its answer, so that the page does not run it again (U3 in ui-chunks.ts). No page runs the calls of an opened chat. */
+/**
+ * A stream hides a call that has its answer, so that the page does not run it again (U3 in
+ * ui-chunks.ts). No page runs the calls of an opened chat.
+ */
 function asAsked(part: AnyPart): AnyPart {
   if (part.type !== "question" || part.tool === undefined) return part;
   return { ...part, tool: { name: part.tool.name, input: part.tool.input } };
@@ -104,14 +146,19 @@ function asAsked(part: AnyPart): AnyPart {
 function partsUntil(parts: readonly AnyPart[], next: ChatReply | undefined): readonly AnyPart[] {
   if (next === undefined) return parts;
   const end = parts.findIndex(
-    ({ type, ...part }) => type === "waits" || type === "end" || (type === "answer" && "id" in part && part.id === next.question),
+    ({ type, ...part }) =>
+      type === "waits" ||
+      type === "end" ||
+      (type === "answer" && "id" in part && part.id === next.question),
   );
   return [...(end < 0 ? parts : parts.slice(0, end)), { type: "waits", usage: NO_USAGE }];
 }
 
 /** If a typed answer has not reached its question, the message after it has the question again. */
 function askedAgain(message: PageMessage, parts: readonly AnyPart[]): PageMessage {
-  const isOpen = message.answered !== undefined && !parts.some((part) => part.type === "answer" && part.id === message.answered);
+  const isOpen =
+    message.answered !== undefined &&
+    !parts.some((part) => part.type === "answer" && part.id === message.answered);
   return isOpen ? { ...message, complaint: message.complaint ?? "" } : message;
 }
 

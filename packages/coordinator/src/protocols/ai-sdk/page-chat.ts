@@ -1,9 +1,12 @@
 /**
- * Finds the tasks of a page's chat by its id. Many users may have the same id, and a list of the log keeps only its newest tasks.
+ * Finds the tasks of a page's chat by its id. Many users may have the same id, and a list of the
+ * log keeps only its newest tasks.
  *
  * - P1: Each user has a list of their own. So what others send never pushes a task out of it.
- * - P2: A request that names no user may reach the tasks of all users. It reads a second list, which they share.
- * - P3: Until feature level 3, that was the only list. It takes no tasks from level 4 on, so it keeps those that it has.
+ * - P2: A request that names no user may reach the tasks of all users. It reads a second list,
+ *   which they share.
+ * - P3: Until feature level 3, that was the only list. It takes no tasks from level 4 on, so it
+ *   keeps those that it has.
  */
 import { encodeCanonical } from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
@@ -31,16 +34,22 @@ export class PageChat {
     return [this.own(user), this.shared()];
   }
 
-  /** The oldest first. A user gets tasks without a user only as long as they have none of their own. */
+  /**
+   * The oldest first. A user gets tasks without a user only as long as they have none of their own.
+   */
   tasks(user: string | undefined): readonly TaskRecord[] {
     const { who, space } = this.caller;
     const ofLevel2 = this.digest(["useChat", who, space, this.id]);
-    const lists = [ofLevel2, this.ofLevel3(), this.shared()].map((digest) => tasksOf(this.ports.state, digest));
+    const lists = [ofLevel2, this.ofLevel3(), this.shared()].map((digest) =>
+      tasksOf(this.ports.state, digest),
+    );
     const own = tasksOf(this.ports.state, this.own(user));
     if (user === undefined) return [own, ...lists].reduce(merged);
     const all = [...lists, own].reduce(merged);
     const theirs = all.filter((task) => task.user === user);
-    return theirs.length > 0 ? theirs : all.filter((task) => task.user === undefined && reaches(this.caller, { task }));
+    return theirs.length > 0
+      ? theirs
+      : all.filter((task) => task.user === undefined && reaches(this.caller, { task }));
   }
 
   private own(user = ""): string {
@@ -60,9 +69,16 @@ export class PageChat {
   }
 }
 
-/** The second list decides the order. But a coordinator of feature level 3 may have added the latest task, to the first one alone. */
-function merged(first: readonly TaskRecord[], second: readonly TaskRecord[]): readonly TaskRecord[] {
+/**
+ * The second list decides the order. But a coordinator of feature level 3 may have added the latest
+ * task, to the first one alone.
+ */
+function merged(
+  first: readonly TaskRecord[],
+  second: readonly TaskRecord[],
+): readonly TaskRecord[] {
   const others = first.filter(({ id }) => !second.some((task) => task.id === id));
-  const isNewer = (task: TaskRecord): boolean => second.every(({ openedAt }) => openedAt < task.openedAt);
+  const isNewer = (task: TaskRecord): boolean =>
+    second.every(({ openedAt }) => openedAt < task.openedAt);
   return [...others.filter((task) => !isNewer(task)), ...second, ...others.filter(isNewer)];
 }

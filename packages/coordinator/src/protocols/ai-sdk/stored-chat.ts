@@ -1,8 +1,16 @@
-/** Finds a stored chat by its id and its person, and the messages in its tree (rules/state/conversations/chats.ts). */
+/**
+ * Finds a stored chat by its id and its person, and the messages in its tree
+ * (rules/state/conversations/chats.ts).
+ */
 import { type ChatReply, chatTitleOf, encodeCanonical, TriadError } from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
 import { reaches } from "../../api/access/owners.ts";
-import { chatAt, chatMessageOf, chatOfTask, taskAt } from "../../rules/state/conversations/chat-store.ts";
+import {
+  chatAt,
+  chatMessageOf,
+  chatOfTask,
+  taskAt,
+} from "../../rules/state/conversations/chat-store.ts";
 import type { ChatRecord } from "../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
@@ -23,16 +31,32 @@ export interface FoundMessage {
   readonly earlier?: number;
 }
 
-/** The digest of the person whose list it is. Staff who have signed in and name another user don't get that person's chats. */
-export function listOf({ sha256 }: Ports, caller: Caller, user: string | undefined = caller.name): string {
+/**
+ * The digest of the person whose list it is. Staff who have signed in and name another user don't
+ * get that person's chats.
+ */
+export function listOf(
+  { sha256 }: Ports,
+  caller: Caller,
+  user: string | undefined = caller.name,
+): string {
   const owner = user !== undefined && user === caller.name ? [caller.space] : ownerOf(caller);
   return sha256(encodeCanonical(["chats", owner, user?.toWellFormed() ?? ""]));
 }
 
 /** The agent's message after a typed answer, or its first one. */
-export function pageMessageOf({ sha256 }: Ports, task: string, reply: ChatReply | undefined): PageMessage {
+export function pageMessageOf(
+  { sha256 }: Ports,
+  task: string,
+  reply: ChatReply | undefined,
+): PageMessage {
   if (reply === undefined) return { task, mark: "" };
-  return { task, mark: markFrom(sha256(encodeCanonical([task, reply.message]))), answered: reply.question, complaint: reply.complaint };
+  return {
+    task,
+    mark: markFrom(sha256(encodeCanonical([task, reply.message]))),
+    answered: reply.question,
+    complaint: reply.complaint,
+  };
 }
 
 export class StoredChat {
@@ -83,7 +107,9 @@ export class StoredChat {
     const { state } = this.ports;
     const before = taskAt(state, conversation, place - 1);
     if (before !== undefined) return before;
-    const after = this.record()?.branches.find((branch) => branch.conversation === conversation)?.after;
+    const after = this.record()?.branches.find(
+      (branch) => branch.conversation === conversation,
+    )?.after;
     return after === undefined ? undefined : state.task(after);
   }
 
@@ -108,17 +134,30 @@ export class StoredChat {
   *tasks(): Generator<TaskRecord> {
     const { state } = this.ports;
     for (const { conversation } of this.record()?.branches.toReversed() ?? []) {
-      for (let task = this.leafOf(conversation); task !== undefined; task = taskAt(state, conversation, task.place - 1)) yield task;
+      for (
+        let task = this.leafOf(conversation);
+        task !== undefined;
+        task = taskAt(state, conversation, task.place - 1)
+      )
+        yield task;
     }
   }
 
-  /** The last task of each branch that has another message at the place of this task, and of the task's own. The oldest first. */
+  /**
+   * The last task of each branch that has another message at the place of this task, and of the
+   * task's own. The oldest first.
+   */
   versionsOf(task: TaskRecord, { branches }: ChatRecord): readonly TaskRecord[] {
     const parent = this.parentOf(task);
     const goesOn = (conversation: string): boolean =>
-      conversation === parent?.conversation && taskAt(this.ports.state, conversation, parent.place + 1) !== undefined;
-    const forks = branches.filter(({ conversation, after }) => after === parent?.id || goesOn(conversation));
-    return forks.length < 2 ? [] : forks.flatMap(({ conversation }) => this.leafOf(conversation) ?? []);
+      conversation === parent?.conversation &&
+      taskAt(this.ports.state, conversation, parent.place + 1) !== undefined;
+    const forks = branches.filter(
+      ({ conversation, after }) => after === parent?.id || goesOn(conversation),
+    );
+    return forks.length < 2
+      ? []
+      : forks.flatMap(({ conversation }) => this.leafOf(conversation) ?? []);
   }
 
   /** An edit may keep the id of a message. The one in the shown branch comes first. */
@@ -137,10 +176,14 @@ export class StoredChat {
   private findIn(task: TaskRecord, id: string): FoundMessage | undefined {
     const { state } = this.ports;
     const { replies = [] } = chatMessageOf(state, task.id);
-    if (id === userMessageId(state, task.id) || id === answerId({ task: task.id, mark: "" })) return { task };
-    const reply = replies.find((one) => id === one.message || id === answerId(pageMessageOf(this.ports, task.id, one)));
+    if (id === userMessageId(state, task.id) || id === answerId({ task: task.id, mark: "" }))
+      return { task };
+    const reply = replies.find(
+      (one) => id === one.message || id === answerId(pageMessageOf(this.ports, task.id, one)),
+    );
     if (reply !== undefined) return { task, reply };
-    const earlier = task.place === 1 ? earlierMessages(state, task.id).findIndex((one) => one.id === id) : -1;
+    const earlier =
+      task.place === 1 ? earlierMessages(state, task.id).findIndex((one) => one.id === id) : -1;
     return earlier < 0 ? undefined : { task, earlier };
   }
 

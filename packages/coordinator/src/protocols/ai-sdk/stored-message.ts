@@ -1,11 +1,16 @@
 /**
- * Finds the task for a message of a stored chat. Triad has the history, so only the request's last message counts.
+ * Finds the task for a message of a stored chat. Triad has the history, so only the request's last
+ * message counts.
  *
- * - S1: A message follows the chat's head, or the message in `parentId`. An edit and a regenerate follow what came before the message that they name.
- * - S2: It goes on in the conversation of the task that it follows, if that is the newest one there. Otherwise it begins a branch.
+ * - S1: A message follows the chat's head, or the message in `parentId`. An edit and a regenerate
+ *   follow what came before the message that they name.
+ * - S2: It goes on in the conversation of the task that it follows, if that is the newest one
+ *   there. Otherwise it begins a branch.
  * - S3: While the head has a question that the sender may answer, a message is the answer.
- * - S4: The same id with the same content gets the same task. A regenerate never repeats a tool without a word (chats/regenerated.ts).
- * - S5: A chat that is not stored yet keeps the conversation that Triad has of it. Without one, it takes the sent history, once.
+ * - S4: The same id with the same content gets the same task. A regenerate never repeats a tool
+ *   without a word (chats/regenerated.ts).
+ * - S5: A chat that is not stored yet keeps the conversation that Triad has of it. Without one, it
+ *   takes the sent history, once.
  */
 import { type ChatPlace, type ChatReply, TriadError } from "@triad/protocol";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
@@ -38,32 +43,58 @@ interface Position {
 
 /** A try fails if another message of the chat was faster. */
 const TRIES_MAX = 16;
-const NO_EDIT = "An answer to a question can't be taken back. Edit the message before it, or write a new one.";
+const NO_EDIT =
+  "An answer to a question can't be taken back. Edit the message before it, or write a new one.";
 
 export const nothingLeft = async (): Promise<void> => undefined;
 
 /** @throws TriadError if the request is refused */
-export async function takeStored(ports: AdapterPorts, caller: ChatRequest["caller"], chat: StoredChat, asked: UiRequest): Promise<Taken> {
+export async function takeStored(
+  ports: AdapterPorts,
+  caller: ChatRequest["caller"],
+  chat: StoredChat,
+  asked: UiRequest,
+): Promise<Taken> {
   checkSpeakers(caller, asked.said);
   if (chat.record() === undefined) await adopt(ports, caller, chat, asked);
   for (let tries = 1; ; tries++) {
     try {
       return await new StoredMessage(ports, caller, chat, asked).take();
     } catch (error) {
-      if (!(error instanceof TriadError && error.code === "TRIAD_TASK_CONFLICT") || tries === TRIES_MAX) throw error;
+      if (
+        !(error instanceof TriadError && error.code === "TRIAD_TASK_CONFLICT") ||
+        tries === TRIES_MAX
+      )
+        throw error;
     }
     await ports.reads.current();
   }
 }
 
 /** Follows S5. A page that shows another answer as its last one has left that conversation. */
-async function adopt(ports: AdapterPorts, caller: ChatRequest["caller"], chat: StoredChat, { messages }: UiRequest): Promise<void> {
+async function adopt(
+  ports: AdapterPorts,
+  caller: ChatRequest["caller"],
+  chat: StoredChat,
+  { messages }: UiRequest,
+): Promise<void> {
   const { state } = ports;
-  const last = new PageChat(ports, caller, chat.id).tasks(chat.user).findLast(({ user }) => user === chat.user);
+  const last = new PageChat(ports, caller, chat.id)
+    .tasks(chat.user)
+    .findLast(({ user }) => user === chat.user);
   const shown = messages.findLast(({ role }) => role === "assistant");
-  if (last === undefined || (shown !== undefined && state.task(taskOfAnswer(shown.id) ?? "")?.conversation !== last.conversation)) return;
+  if (
+    last === undefined ||
+    (shown !== undefined &&
+      state.task(taskOfAnswer(shown.id) ?? "")?.conversation !== last.conversation)
+  )
+    return;
   const [first = { task: last.id }] = state.conversationTasks(last.conversation);
-  await ports.commands.write({ type: "AdoptChat", ...chat.names(state.input(first.task)?.input ?? ""), task: last.id });
+  await ports.commands.write({
+    type: "AdoptChat",
+    ...chat.names(state.input(first.task)?.input ?? ""),
+    task: last.id,
+  });
 }
 
 class StoredMessage {
@@ -77,7 +108,12 @@ class StoredMessage {
   private readonly sent: SentMessage;
   private readonly said: Said;
 
-  constructor(ports: AdapterPorts, caller: ChatRequest["caller"], chat: StoredChat, asked: UiRequest) {
+  constructor(
+    ports: AdapterPorts,
+    caller: ChatRequest["caller"],
+    chat: StoredChat,
+    asked: UiRequest,
+  ) {
     const { again, messageId, messages } = asked;
     const last = messages.at(-1);
     this.ports = ports;
@@ -86,9 +122,15 @@ class StoredMessage {
     this.asked = asked;
     this.head = chat.head();
     const id = again ? (last?.id ?? messageId) : messageId;
-    this.named = id === undefined ? (again && this.head && chat.shows(this.head) ? { task: this.head } : undefined) : chat.find(id);
+    this.named =
+      id === undefined
+        ? again && this.head && chat.shows(this.head)
+          ? { task: this.head }
+          : undefined
+        : chat.find(id);
     const sent = last ?? (this.named && userMessageOf(ports.state, this.named.task.id));
-    if (sent === undefined) throw new TriadError("TRIAD_BAD_REQUEST", "The chat has no such message.");
+    if (sent === undefined)
+      throw new TriadError("TRIAD_BAD_REQUEST", "The chat has no such message.");
     this.sent = sent;
     this.said = { ...saidOf(sent), name: sent.id };
   }
@@ -96,18 +138,26 @@ class StoredMessage {
   async take(): Promise<Taken> {
     const { asked, named, head, sent } = this;
     const { state } = this.ports;
-    const known = tasksOf(state, this.request().sender.chat).filter(({ id }) => this.chat.task(id) !== undefined);
+    const known = tasksOf(state, this.request().sender.chat).filter(
+      ({ id }) => this.chat.task(id) !== undefined,
+    );
     for (const task of [named?.task, head, ...known].filter((one) => one !== undefined)) {
-      const reply = chatMessageOf(state, task.id).replies?.find(({ message }) => message === sent.id);
+      const reply = chatMessageOf(state, task.id).replies?.find(
+        ({ message }) => message === sent.id,
+      );
       if (reply !== undefined) return this.repeatReply(task, reply);
     }
     if (named?.reply !== undefined) throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);
-    if (asked.again && named !== undefined && named.earlier === undefined) return this.regenerate(named.task, known);
+    if (asked.again && named !== undefined && named.earlier === undefined)
+      return this.regenerate(named.task, known);
     const same = known.at(-1);
     if (same !== undefined) return this.repeat(same); // Follows S4.
     const position = this.position();
-    const question = named === undefined && position.after?.id === head?.id ? this.questionOf(head) : undefined;
-    return head === undefined || question === undefined ? this.open(position) : this.reply(head, question); // Follows S3.
+    const question =
+      named === undefined && position.after?.id === head?.id ? this.questionOf(head) : undefined;
+    return head === undefined || question === undefined
+      ? this.open(position)
+      : this.reply(head, question); // Follows S3.
   }
 
   /** @param earlier the try that this one replaces */
@@ -132,79 +182,118 @@ class StoredMessage {
   private position(): Position {
     const { named, head, chat } = this;
     const { messages, parentId } = this.asked;
-    if (head === undefined) return { after: undefined, history: messages.slice(0, -1).map((one) => ({ ...saidOf(one), id: one.id })) };
+    if (head === undefined)
+      return {
+        after: undefined,
+        history: messages.slice(0, -1).map((one) => ({ ...saidOf(one), id: one.id })),
+      };
     if (named !== undefined) return this.before(named);
     if (parentId === null) return { after: undefined, history: [] };
     const parent = parentId === undefined ? undefined : chat.find(parentId);
     if (parent === undefined) return { after: head, history: [] };
-    if (parent.earlier !== undefined) return this.before({ ...parent, earlier: parent.earlier + 1 });
-    if (parent.reply?.message !== chatMessageOf(this.ports.state, parent.task.id).replies?.at(-1)?.message)
+    if (parent.earlier !== undefined)
+      return this.before({ ...parent, earlier: parent.earlier + 1 });
+    if (
+      parent.reply?.message !==
+      chatMessageOf(this.ports.state, parent.task.id).replies?.at(-1)?.message
+    )
       throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);
     return { after: parent.task, history: [] };
   }
 
   private before({ task, earlier }: FoundMessage): Position {
     const after = this.chat.parentOf(task);
-    return { after, history: after === undefined ? earlierMessages(this.ports.state, task.id).slice(0, earlier) : [] };
+    return {
+      after,
+      history:
+        after === undefined ? earlierMessages(this.ports.state, task.id).slice(0, earlier) : [],
+    };
   }
 
   /** After an edit back to an earlier text, the page shows that branch again. */
   private async repeat(task: TaskRecord): Promise<Taken> {
     const { notice } = chatMessageOf(this.ports.state, task.id);
     const isEdit = this.named !== undefined && this.head?.id !== task.id;
-    return isEdit ? this.showAgain(task.id, notice) : { task: task.id, mark: "", notice, left: nothingLeft };
+    return isEdit
+      ? this.showAgain(task.id, notice)
+      : { task: task.id, mark: "", notice, left: nothingLeft };
   }
 
   private async regenerate(task: TaskRecord, known: readonly TaskRecord[]): Promise<Taken> {
     const { state } = this.ports;
     const tries = [...known.filter(({ id }) => id !== task.id), task];
     const { task: same, notice } = regenerated(state, tries);
-    if (same !== undefined) return this.showAgain(same, notice ?? chatMessageOf(state, same).notice);
+    if (same !== undefined)
+      return this.showAgain(same, notice ?? chatMessageOf(state, same).notice);
     return this.open(this.before({ task }), tries.map(({ id }) => id).join(), notice);
   }
 
   private async showAgain(task: string, notice: string | undefined): Promise<Taken> {
     const shownAgain = { task, ...(notice === undefined ? {} : { notice }) };
-    await this.ports.commands.write({ type: "ChangeChat", chat: this.chat.key, head: task, shownAgain });
+    await this.ports.commands.write({
+      type: "ChangeChat",
+      chat: this.chat.key,
+      head: task,
+      shownAgain,
+    });
     return { task, mark: "", notice, left: nothingLeft };
   }
 
   /** Follows S2. */
-  private async open({ after, history }: Position, earlier?: string, notice?: string): Promise<Taken> {
+  private async open(
+    { after, history }: Position,
+    earlier?: string,
+    notice?: string,
+  ): Promise<Taken> {
     const { state } = this.ports;
     const { chat, head, sent, said } = this;
-    const goesOn = after !== undefined && state.conversation(after.conversation)?.opened === after.place;
+    const goesOn =
+      after !== undefined && state.conversation(after.conversation)?.opened === after.place;
     const place: ChatPlace = {
-      ...{ ...chat.names(inputOf([history.find(({ by }) => by === "user") ?? said])), message: sent.id, form: formOf(sent, said, history) },
+      ...chat.names(inputOf([history.find(({ by }) => by === "user") ?? said])),
+      message: sent.id,
+      form: formOf(sent, said, history),
       ...(head === undefined ? {} : { head: head.id }),
       ...(notice === undefined ? {} : { notice }),
       ...(after === undefined || goesOn ? {} : { after: await branchPoint(state, after) }),
     };
     const steers = goesOn && after.phase !== "ended" && isInstructed(state, after);
-    const where = goesOn ? { conversation: after.conversation, ...(steers ? { whenBusy: "steer" as const } : {}) } : {};
-    const asking = new Map((chat.record()?.open === 0 ? [] : chat.latest()).map((one) => [one.id, this.questionOf(one)]));
+    const where = goesOn
+      ? { conversation: after.conversation, ...(steers ? { whenBusy: "steer" as const } : {}) }
+      : {};
+    const asking = new Map(
+      (chat.record()?.open === 0 ? [] : chat.latest()).map((one) => [one.id, this.questionOf(one)]),
+    );
     const task = await this.request(earlier, place).submit(
       where,
       after === undefined ? history : this.toldAfter(after),
       goesOn ? after.id : undefined,
     );
-    // The conversation has taken the message as the answer to an earlier task's question with `inChat`.
+    // The conversation has taken the message as the answer to an earlier task's question with
+    // `inChat`.
     const question = asking.get(task);
     if (question === undefined) return { task, mark: "", notice, left: nothingLeft };
     return this.noteReply(task, this.replyTo(question));
   }
 
-  /** A server may send system messages with each request. Agents are told those that have changed. */
+  /**
+   * A server may send system messages with each request. Agents are told those that have changed.
+   */
   private toldAfter(after: TaskRecord): readonly Said[] {
     const { state } = this.ports;
     const system = systemMessages(this.asked.said);
-    return [...(system.length === 0 || wasTold(state, after, system) ? [] : system), ...unheardWith(state, after)];
+    return [
+      ...(system.length === 0 || wasTold(state, after, system) ? [] : system),
+      ...unheardWith(state, after),
+    ];
   }
 
   private questionOf(task: TaskRecord | undefined): AskedBefore | undefined {
     if (task === undefined || task.phase === "ended" || !this.chat.shows(task)) return undefined;
     const session = new Session(this.ports, this.caller);
-    return [...questionsOf(this.ports.state, task)].find(([question]) => question.isOpen && session.mayAnswer(question))?.[0];
+    return [...questionsOf(this.ports.state, task)].find(
+      ([question]) => question.isOpen && session.mayAnswer(question),
+    )?.[0];
   }
 
   private replyTo({ id: question }: AskedBefore): ChatReply {
@@ -222,16 +311,26 @@ class StoredMessage {
 
   private async repeatReply(task: TaskRecord, reply: ChatReply): Promise<Taken> {
     const { state } = this.ports;
-    if (reply.text !== this.said.text || chatMessageOf(state, task.id).replies?.at(-1)?.message !== reply.message)
+    if (
+      reply.text !== this.said.text ||
+      chatMessageOf(state, task.id).replies?.at(-1)?.message !== reply.message
+    )
       throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);
-    if (this.named !== undefined) await this.ports.commands.write({ type: "ChangeChat", chat: this.chat.key, head: task.id });
-    const [question] = [...questionsOf(state, task)].find(([{ id, isOpen }]) => id === reply.question && isOpen) ?? [];
+    if (this.named !== undefined)
+      await this.ports.commands.write({ type: "ChangeChat", chat: this.chat.key, head: task.id });
+    const [question] =
+      [...questionsOf(state, task)].find(([{ id, isOpen }]) => id === reply.question && isOpen) ??
+      [];
     if (question !== undefined && reply.complaint === undefined) return this.reply(task, question);
     return { ...pageMessageOf(this.ports, task.id, reply), left: nothingLeft };
   }
 
   private async noteReply(task: string, reply: ChatReply): Promise<Taken> {
-    await this.ports.commands.write({ type: "ChangeChat", chat: this.chat.key, reply: { task, ...reply } });
+    await this.ports.commands.write({
+      type: "ChangeChat",
+      chat: this.chat.key,
+      reply: { task, ...reply },
+    });
     return { ...pageMessageOf(this.ports, task, reply), left: nothingLeft };
   }
 }

@@ -1,11 +1,13 @@
 /**
  * Translates the parts of a task to the stream that `useChat` of the AI SDK reads.
  *
- * U1: `reset-step` removes everything since the last `start-step`. So a new step begins after each result. Otherwise recorded tool calls would vanish with a text
- * that is void.
- * U2: A page sends an answer by itself once all tools of the last step have a result that were not called by the server. So tools of agents are marked, and a
- * step lasts while a question is open. It ends with the answer.
- * U3: A page runs its tool whenever it gets `tool-input-available`. So a call that has its answer comes in other chunks, which make the same part.
+ * U1: `reset-step` removes everything since the last `start-step`. So a new step begins after each
+ * result. Otherwise recorded tool calls would vanish with a text that is void.
+ * U2: A page sends an answer by itself once all tools of the last step have a result that were not
+ * called by the server. So tools of agents are marked, and a step lasts while a question is open.
+ * It ends with the answer.
+ * U3: A page runs its tool whenever it gets `tool-input-available`. So a call that has its answer
+ * comes in other chunks, which make the same part.
  */
 
 import type { AnswerPart, AnyPart, QuestionPart, ReasoningPart, SourcePart } from "@triad/protocol";
@@ -21,7 +23,10 @@ export class UiChunks {
   /** The text of the agent's step: before the last `start-step`, and since then. */
   private before = "";
   private now = "";
-  /** The id of the thought that is being written, the thoughts of the agent's step, and the other chunks that a `reset-step` would remove. */
+  /**
+   * The id of the thought that is being written, the thoughts of the agent's step, and the other
+   * chunks that a `reset-step` would remove.
+   */
   private thought: string | undefined;
   private thoughts = "";
   private kept: UIMessageChunk[] = [];
@@ -59,24 +64,55 @@ export class UiChunks {
       case "source":
         return yield* this.add(sourceChunk(part));
       case "data": {
-        const chunk = { type: `data-${part.name}`, data: part.data, ...(part.key === undefined ? {} : { id: part.key }) } as const;
+        const chunk = {
+          type: `data-${part.name}`,
+          data: part.data,
+          ...(part.key === undefined ? {} : { id: part.key }),
+        } as const;
         return yield* part.transient === true ? [{ ...chunk, transient: true }] : this.add(chunk);
       }
       case "called":
-        return yield* this.add({ type: "data-agent", id: part.id, data: { toolCallId: part.call, agent: part.agent, parts: part.parts } });
+        return yield* this.add({
+          type: "data-agent",
+          id: part.id,
+          data: { toolCallId: part.call, agent: part.agent, parts: part.parts },
+        });
       case "progress":
-        yield { type: "tool-output-available", toolCallId: part.call, output: part.output, providerExecuted: true, preliminary: true };
+        yield {
+          type: "tool-output-available",
+          toolCallId: part.call,
+          output: part.output,
+          providerExecuted: true,
+          preliminary: true,
+        };
         return;
       case "call":
         yield* this.endText();
-        yield { type: "tool-input-available", toolCallId: part.id, toolName: part.tool, input: part.input, providerExecuted: true };
+        yield {
+          type: "tool-input-available",
+          toolCallId: part.id,
+          toolName: part.tool,
+          input: part.input,
+          providerExecuted: true,
+        };
         return;
       case "result":
         yield* this.endText();
         if (part.refused === true) yield { type: "tool-output-denied", toolCallId: part.id };
         else if (part.error !== undefined)
-          yield { type: "tool-output-error", toolCallId: part.id, errorText: part.error, providerExecuted: true };
-        else yield { type: "tool-output-available", toolCallId: part.id, output: part.output ?? null, providerExecuted: true };
+          yield {
+            type: "tool-output-error",
+            toolCallId: part.id,
+            errorText: part.error,
+            providerExecuted: true,
+          };
+        else
+          yield {
+            type: "tool-output-available",
+            toolCallId: part.id,
+            output: part.output ?? null,
+            providerExecuted: true,
+          };
         return yield* this.nextStep();
       case "question":
         yield* this.endText();
@@ -109,11 +145,20 @@ export class UiChunks {
     if (tool !== undefined) {
       this.inPage.add(id);
       const about = { toolCallId: id, toolName: tool.name };
-      if (tool.isOver !== true) return yield { type: "tool-input-available", ...about, input: tool.input };
+      if (tool.isOver !== true)
+        return yield { type: "tool-input-available", ...about, input: tool.input };
       yield { type: "tool-input-start", ...about }; // Follows U3.
-      return yield { type: "tool-input-delta", toolCallId: id, inputTextDelta: JSON.stringify(tool.input) };
+      return yield {
+        type: "tool-input-delta",
+        toolCallId: id,
+        inputTextDelta: JSON.stringify(tool.input),
+      };
     }
-    const input = { question: text, ...(choices === undefined ? {} : { choices }), ...(schema === undefined ? {} : { schema }) };
+    const input = {
+      question: text,
+      ...(choices === undefined ? {} : { choices }),
+      ...(schema === undefined ? {} : { schema }),
+    };
     yield { type: "tool-input-available", toolCallId: id, toolName: ASK, input };
   }
 
@@ -183,24 +228,49 @@ export class UiChunks {
 
   private *end(part: Extract<AnyPart, { type: "waits" | "end" }>): Generator<UIMessageChunk> {
     yield* this.endText();
-    for (const file of part.type === "end" ? (part.files ?? []) : []) yield { type: "data-file", id: file.id, data: file };
+    for (const file of part.type === "end" ? (part.files ?? []) : [])
+      yield { type: "data-file", id: file.id, data: file };
     yield { type: "finish-step" };
     if (part.type === "waits") yield { type: "finish", finishReason: "tool-calls" };
     else if (part.refusal !== undefined) yield { type: "finish", finishReason: "content-filter" };
     else if (part.steeredBy !== undefined) yield { type: "finish", finishReason: "stop" };
-    else if (part.status === "completed") yield { type: "finish", finishReason: part.cutShort === true ? "length" : "stop" };
-    else if (part.status === "cancelled") yield { type: "abort", reason: part.error?.message ?? "the task was cancelled" };
-    else yield { type: "error", errorText: part.error?.message ?? `The task has ended: ${part.status}.` };
+    else if (part.status === "completed")
+      yield { type: "finish", finishReason: part.cutShort === true ? "length" : "stop" };
+    else if (part.status === "cancelled")
+      yield { type: "abort", reason: part.error?.message ?? "the task was cancelled" };
+    else
+      yield {
+        type: "error",
+        errorText: part.error?.message ?? `The task has ended: ${part.status}.`,
+      };
   }
 }
 
-function sourceChunk({ id: sourceId, url, title, mediaType = "", filename }: SourcePart): UIMessageChunk {
-  if (url !== undefined) return { type: "source-url", sourceId, url, ...(title === undefined ? {} : { title }) };
-  return { type: "source-document", sourceId, mediaType, title: title ?? "", ...(filename === undefined ? {} : { filename }) };
+function sourceChunk({
+  id: sourceId,
+  url,
+  title,
+  mediaType = "",
+  filename,
+}: SourcePart): UIMessageChunk {
+  if (url !== undefined)
+    return { type: "source-url", sourceId, url, ...(title === undefined ? {} : { title }) };
+  return {
+    type: "source-document",
+    sourceId,
+    mediaType,
+    title: title ?? "",
+    ...(filename === undefined ? {} : { filename }),
+  };
 }
 
 function pageResult({ id: toolCallId, answer }: AnswerPart): UIMessageChunk {
   const given = typeof answer === "object" && answer !== null ? answer : {};
-  if ("output" in given) return { type: "tool-output-available", toolCallId, output: given["output"] };
-  return { type: "tool-output-error", toolCallId, errorText: "error" in given ? String(given["error"]) : "The page has not answered." };
+  if ("output" in given)
+    return { type: "tool-output-available", toolCallId, output: given["output"] };
+  return {
+    type: "tool-output-error",
+    toolCallId,
+    errorText: "error" in given ? String(given["error"]) : "The page has not answered.",
+  };
 }

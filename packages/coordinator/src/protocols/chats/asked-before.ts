@@ -1,4 +1,6 @@
-/** Compares what a chat shows as an agent's last message with what a task has asked and answered. */
+/**
+ * Compares what a chat shows as an agent's last message with what a task has asked and answered.
+ */
 import { bodyHead, TriadError } from "@triad/protocol";
 import { spokenValue } from "../../leader/questions/answer-check.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
@@ -24,10 +26,16 @@ export function isAnsweredWith({ phase, output }: TaskRecord, message: string): 
 }
 
 /** Whether the question was answered with what this text means. */
-export function gotAnswer(state: StateReader, { task, asked, member, n }: Question, text: string): boolean {
+export function gotAnswer(
+  state: StateReader,
+  { task, asked, member, n }: Question,
+  text: string,
+): boolean {
   const effect = state.effect(task, asked, member, n);
   try {
-    return effect?.outcome?.kind === "returned" && effect.outcome.value === spokenValue(effect, text);
+    return (
+      effect?.outcome?.kind === "returned" && effect.outcome.value === spokenValue(effect, text)
+    );
   } catch (error) {
     if (error instanceof TriadError && error.code === "TRIAD_ANSWER_INVALID") return false;
     throw error;
@@ -35,13 +43,17 @@ export function gotAnswer(state: StateReader, { task, asked, member, n }: Questi
 }
 
 /** The questions of the task, and of those that it called. The latest comes first. */
-export function* questionsOf(state: StateReader, { id, events }: TaskRecord): Generator<[AskedBefore, EffectRecord]> {
+export function* questionsOf(
+  state: StateReader,
+  { id, events }: TaskRecord,
+): Generator<[AskedBefore, EffectRecord]> {
   for (let n = events; n > 0; n--) {
     const event = state.taskEvent(id, n);
     if (event?.event !== "waiting" || event.effect === undefined) continue;
     const asker = { task: id, step: event.step, ...event.called, member: event.member };
     const effect = state.effect(asker.task, asker.step, asker.member, event.effect);
-    if (effect !== undefined) yield [{ ...questionOf(asker, effect), isOpen: effect.state === "asked" }, effect];
+    if (effect !== undefined)
+      yield [{ ...questionOf(asker, effect), isOpen: effect.state === "asked" }, effect];
   }
 }
 
@@ -49,11 +61,19 @@ export function* questionsOf(state: StateReader, { id, events }: TaskRecord): Ge
  * The latest question of the task, or of one that it called. An open one comes first.
  * @param message names the question by its id, or contains its text. If absent, any question counts
  */
-export function questionIn(state: StateReader, task: TaskRecord, message?: Said): AskedBefore | undefined {
+export function questionIn(
+  state: StateReader,
+  task: TaskRecord,
+  message?: Said,
+): AskedBefore | undefined {
   const shown = message === undefined ? undefined : squeezed(message.text);
   let over: AskedBefore | undefined;
   for (const [found, effect] of questionsOf(state, task)) {
-    if ((message?.asks?.includes(found.id) ?? shown?.includes(squeezed(effect.question ?? effect.name))) === false) continue;
+    if (
+      (message?.asks?.includes(found.id) ??
+        shown?.includes(squeezed(effect.question ?? effect.name))) === false
+    )
+      continue;
     if (found.isOpen) return found;
     over ??= found;
   }

@@ -23,5 +23,7 @@ export async function* chatParts(
   const { task, answered, notice } = taken;
   yield* noticeParts(notice);
   const parts = partsOf(task, ports, signal);
-  yield* answered === undefined ? parts : withoutRepetition(parts, answered, seenIn(said, ports.state.input(task)?.input));
+  yield* answered === undefined
+    ? parts
+    : withoutRepetition(parts, answered, seenIn(said, ports.state.input(task)?.input));
 }

@@ -1,7 +1,8 @@
 /**
  * A request that brings a whole chat, and the digests under which the log remembers it.
  *
- * - N1: A chat with an id or a user belongs to its space, so it goes on with another key. Without both, the key is all that is known of its person.
+ * - N1: A chat with an id or a user belongs to its space, so it goes on with another key. Without
+ *   both, the key is all that is known of its person.
  * - N2: The chats of somebody who has signed in belong to that person.
  */
 import type { IncomingHttpHeaders } from "node:http";
@@ -38,14 +39,20 @@ export interface ChatRequest {
   /** The agent that answers. If absent, the router chooses. */
   readonly agent?: string | undefined;
   readonly inBody: ChatNames;
-  /** They come before those in the body, because a server sets them, and a page may have written the body. */
+  /**
+   * They come before those in the body, because a server sets them, and a page may have written the
+   * body.
+   */
   readonly inHeaders: ChatNames;
   readonly idempotencyKey?: string | undefined;
   /** The client says that it repeats an earlier request. */
   readonly repeats: boolean;
   /** The client can run the tools that have no `execute`. */
   readonly hasPage?: boolean;
-  /** The response that this request follows, if the client names one, and how many answers its task had then. */
+  /**
+   * The response that this request follows, if the client names one, and how many answers its task
+   * had then.
+   */
   readonly after?: { readonly task: string; readonly answers: number | undefined } | undefined;
   /** Where its task stands, if the chat is stored. */
   readonly place?: ChatPlace | undefined;
@@ -66,16 +73,19 @@ export const namesOf = ({ inBody, inHeaders }: ChatRequest): ChatNames => ({
 export function namesIn(headers: IncomingHttpHeaders): ChatNames {
   return {
     chat:
-      headerName(headers, "triad-chat", limits.CHAT_ID_LENGTH_MAX) ?? headerName(headers, "x-openwebui-chat-id", limits.CHAT_ID_LENGTH_MAX),
+      headerName(headers, "triad-chat", limits.CHAT_ID_LENGTH_MAX) ??
+      headerName(headers, "x-openwebui-chat-id", limits.CHAT_ID_LENGTH_MAX),
     user: userIn(headers),
   };
 }
 
 /** Who owns what has a name of its own. Follows N1 and N2. */
-export const ownerOf = ({ space, subject }: Caller): readonly string[] => (subject === undefined ? [space] : [space, subject]);
+export const ownerOf = ({ space, subject }: Caller): readonly string[] =>
+  subject === undefined ? [space] : [space, subject];
 
 /** Whether it is known which person writes. */
-export const isPersonal = ({ subject }: Caller, { user }: ChatNames): boolean => subject !== undefined || user !== undefined;
+export const isPersonal = ({ subject }: Caller, { user }: ChatNames): boolean =>
+  subject !== undefined || user !== undefined;
 
 export class ChatDigests {
   private readonly request: ChatRequest;
@@ -100,11 +110,21 @@ export class ChatDigests {
     return this.byKey(this.names, this.content());
   }
 
-  /** Of a chat up to a message. Clients change system messages, for example to tell the time. So those count only if nothing else names the person. */
+  /**
+   * Of a chat up to a message. Clients change system messages, for example to tell the time. So
+   * those count only if nothing else names the person.
+   */
   chat(said: readonly Said[], after?: ChatRequest["after"]): string {
     const counted = this.isNamed ? spoken(said) : said;
-    const hashes = counted.flatMap(({ by, files = [] }, at) => (by === "user" ? files.map(({ hash }) => [at, hash]) : []));
-    return this.owned("chat", [trimmed(counted), counted.map(({ name }) => name), after, ...hashes]);
+    const hashes = counted.flatMap(({ by, files = [] }, at) =>
+      by === "user" ? files.map(({ hash }) => [at, hash]) : [],
+    );
+    return this.owned("chat", [
+      trimmed(counted),
+      counted.map(({ name }) => name),
+      after,
+      ...hashes,
+    ]);
   }
 
   /** Of the user's messages alone. */
@@ -112,7 +132,9 @@ export class ChatDigests {
     return this.owned("asked", trimmed(said.filter(({ by }) => by === "user")));
   }
 
-  /** `chat` in the form of feature level 2, which knows no headers and leaves system messages out. */
+  /**
+   * `chat` in the form of feature level 2, which knows no headers and leaves system messages out.
+   */
   chatByKey(said: readonly Said[]): string {
     return this.byKey(this.request.inBody, trimmed(spoken(said)));
   }
@@ -126,15 +148,26 @@ export class ChatDigests {
     const { caller, agent = "" } = this.request;
     const { user = "", chat = "" } = this.names;
     return this.sha256(
-      encodeCanonical([kind, ownerOf(caller), this.isNamed ? "" : caller.who, agent, user, chat, JSON.stringify(content)]),
+      encodeCanonical([
+        kind,
+        ownerOf(caller),
+        this.isNamed ? "" : caller.who,
+        agent,
+        user,
+        chat,
+        JSON.stringify(content),
+      ]),
     );
   }
 
   private byKey({ user = "", chat = "" }: ChatNames, content: unknown): string {
     const { caller, agent = "" } = this.request;
-    return this.sha256(encodeCanonical([caller.who, caller.space, agent, user, chat, JSON.stringify(content)]));
+    return this.sha256(
+      encodeCanonical([caller.who, caller.space, agent, user, chat, JSON.stringify(content)]),
+    );
   }
 }
 
 const spoken = (said: readonly Said[]): readonly Said[] => said.filter(({ by }) => by !== "system");
-const trimmed = (said: readonly Said[]): readonly (readonly string[])[] => said.map(({ by, text }) => [by, text.trim()]);
+const trimmed = (said: readonly Said[]): readonly (readonly string[])[] =>
+  said.map(({ by, text }) => [by, text.trim()]);

@@ -1,12 +1,18 @@
 /**
- * Finds the task for a request that brings a whole chat, as most chat protocols do: a new one, in the right conversation, or one that waits for an answer.
+ * Finds the task for a request that brings a whole chat, as most chat protocols do: a new one, in
+ * the right conversation, or one that waits for an answer.
  *
- * - C1: A chat continues a conversation only if its earlier task is known (earlier-task.ts), and is the newest of that conversation. Otherwise the history
- *   becomes part of a new conversation. That costs facts, but keeps out other people's chats, and what a person has taken back.
- * - C2: A repeated request gets the same task, at every coordinator (rules/state/conversations/requests.ts).
- * - C3: No message is dropped. One that can't be the answer to a question any more opens a task, and agents are told system messages that have changed.
- * - C4: A message steers the task before it, if an agent with instructions still works on that one (unfinished-task.ts).
- * - C5: In a chat with an id, the same message after the same history asks for another answer. That never repeats a tool without a word (regenerated.ts).
+ * - C1: A chat continues a conversation only if its earlier task is known (earlier-task.ts), and is
+ *   the newest of that conversation. Otherwise the history becomes part of a new conversation. That
+ *   costs facts, but keeps out other people's chats, and what a person has taken back.
+ * - C2: A repeated request gets the same task, at every coordinator
+ *   (rules/state/conversations/requests.ts).
+ * - C3: No message is dropped. One that can't be the answer to a question any more opens a task,
+ *   and agents are told system messages that have changed.
+ * - C4: A message steers the task before it, if an agent with instructions still works on that one
+ *   (unfinished-task.ts).
+ * - C5: In a chat with an id, the same message after the same history asks for another answer. That
+ *   never repeats a tool without a word (regenerated.ts).
  */
 import { type RequestSender, TriadError, utf8Length } from "@triad/protocol";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
@@ -19,14 +25,24 @@ import { type AskedBefore, gotAnswer, questionIn } from "./asked-before.ts";
 import { storeFiles } from "./chat-files.ts";
 import { ChatDigests, type ChatRequest, namesOf, type Said } from "./chat-request.ts";
 import { type Earlier, earlierTask, tasksOf } from "./earlier-task.ts";
-import { historyOf, observed, systemMessages, unheardWith, usersMessages, wasTold } from "./history.ts";
+import {
+  historyOf,
+  observed,
+  systemMessages,
+  unheardWith,
+  usersMessages,
+  wasTold,
+} from "./history.ts";
 import { isOwnTask, noteOpener } from "./own-task.ts";
 import { regenerated } from "./regenerated.ts";
 import { isInstructed, unfinishedTask } from "./unfinished-task.ts";
 
 export interface ChatTask {
   readonly task: string;
-  /** The question that the request has answered. Only what comes after its answer belongs to this request. */
+  /**
+   * The question that the request has answered. Only what comes after its answer belongs to this
+   * request.
+   */
   readonly answered?: string | undefined;
   /** The answer does not fit the question. It is asked again, with this complaint. */
   readonly complaint?: string | undefined;
@@ -49,7 +65,10 @@ export async function takeChat(ports: AdapterPorts, request: ChatRequest): Promi
   return new ChatMessage(ports, request).take();
 }
 
-/** A stored chat finds the task itself, and uses only `sender`, `answer` and `submit` (ai-sdk/stored-message.ts). */
+/**
+ * A stored chat finds the task itself, and uses only `sender`, `answer` and `submit`
+ * (ai-sdk/stored-message.ts).
+ */
 export class ChatMessage {
   private readonly ports: AdapterPorts;
   private readonly request: ChatRequest;
@@ -72,7 +91,11 @@ export class ChatMessage {
     const byKey = this.digests.wholeByKey();
     const digest = ports.state.request(byKey) !== undefined ? byKey : this.digests.whole();
     const chat = this.digests.chat(said, after);
-    this.sender = { digest, chat, ...(repeats || idempotencyKey !== undefined ? { repeats: true as const } : {}) };
+    this.sender = {
+      digest,
+      chat,
+      ...(repeats || idempotencyKey !== undefined ? { repeats: true as const } : {}),
+    };
     const ofChat = `${FROM_CHAT}${chat.slice(0, DIGITS)}`;
     this.answerId = { ofChat, whole: `${ofChat}${digest.slice(0, DIGITS)}` };
   }
@@ -82,7 +105,10 @@ export class ChatMessage {
     const { task, notice } = regenerated(state, this.earlierTries());
     if (task === undefined) return { ...(await this.takeNew()), notice };
     // A client that lost its connection has not seen the answer yet.
-    const isBack = state.request(this.sender.digest)?.tasks.some((one) => one.task === task && one.isLeft === true) === true;
+    const isBack =
+      state
+        .request(this.sender.digest)
+        ?.tasks.some((one) => one.task === task && one.isLeft === true) === true;
     await this.session.note(this.sender.digest, task);
     return { ...this.opened(task), notice: isBack ? undefined : notice };
   }
@@ -91,9 +117,11 @@ export class ChatMessage {
   private earlierTries(): readonly TaskRecord[] {
     const { ports, request, sender } = this;
     const isRetry = request.repeats && ports.state.request(sender.digest) !== undefined;
-    if (namesOf(request).chat === undefined || request.idempotencyKey !== undefined || isRetry) return [];
+    if (namesOf(request).chat === undefined || request.idempotencyKey !== undefined || isRetry)
+      return [];
     // The digest also leads to a task whose question this message has answered.
-    const isOwn = (task: TaskRecord): boolean => ports.state.input(task.id)?.input === inputOf(request.said) && !this.hasAnswered(task);
+    const isOwn = (task: TaskRecord): boolean =>
+      ports.state.input(task.id)?.input === inputOf(request.said) && !this.hasAnswered(task);
     return tasksOf(ports.state, sender.chat).filter(isOwn);
   }
 
@@ -101,16 +129,21 @@ export class ChatMessage {
     const { ports, request, digests, sender, answerId } = this;
     const { state } = ports;
     if (request.after !== undefined) return this.follow(request.after);
-    const isRepeatedIn = (task: TaskRecord): boolean => sender.repeats === true && answersTo(state, task).includes(answerId.whole);
+    const isRepeatedIn = (task: TaskRecord): boolean =>
+      sender.repeats === true && answersTo(state, task).includes(answerId.whole);
     const earlier = earlierTask({ state, request, digests, isRepeatedIn }, this.lastAnswer);
     return (await this.takeUnfinished(earlier)) ?? this.takeAfter(earlier);
   }
 
-  /** Returns nothing if the chat has the answer to its previous message, or if the task of that message is not known. */
+  /**
+   * Returns nothing if the chat has the answer to its previous message, or if the task of that
+   * message is not known.
+   */
   private async takeUnfinished(earlier: Earlier | undefined): Promise<ChatTask | undefined> {
     const { ports, request, digests } = this;
     const previous = request.said.slice(0, -1).findLastIndex(({ by }) => by === "user");
-    if (earlier !== undefined && (previous < this.lastAnswer || this.isAnswer(earlier))) return undefined;
+    if (earlier !== undefined && (previous < this.lastAnswer || this.isAnswer(earlier)))
+      return undefined;
     const unfinished = await unfinishedTask(ports, request, digests, previous);
     if (unfinished === undefined) return undefined;
     const question = questionIn(ports.state, unfinished);
@@ -122,7 +155,10 @@ export class ChatMessage {
 
   private isAnswer({ task, question }: Earlier): boolean {
     return (
-      question !== undefined && (question.isOpen || this.hasAnswered(task) || gotAnswer(this.ports.state, question, this.answerText()))
+      question !== undefined &&
+      (question.isOpen ||
+        this.hasAnswered(task) ||
+        gotAnswer(this.ports.state, question, this.answerText()))
     );
   }
 
@@ -133,12 +169,16 @@ export class ChatMessage {
     if (this.isAnswer(earlier)) return this.answer(task, question);
     // Follows C3. If the chat gave another answer, this one is an edit, and takes that answer back.
     const isEdit = answersTo(state, task).some((id) => id.startsWith(FROM_CHAT));
-    const steers = namesOf(this.request).chat !== undefined && isInstructed(state, task); // Follows C4.
+    // Follows C4.
+    const steers = namesOf(this.request).chat !== undefined && isInstructed(state, task);
     return this.open((task.phase === "ended" || steers) && !isEdit ? task : undefined);
   }
 
   /** The client names the response that it answers, and sends no history. */
-  private async follow({ task: id, answers }: NonNullable<ChatRequest["after"]>): Promise<ChatTask> {
+  private async follow({
+    task: id,
+    answers,
+  }: NonNullable<ChatRequest["after"]>): Promise<ChatTask> {
     const { state } = this.ports;
     const { request } = this;
     const task = state.task(id);
@@ -149,18 +189,25 @@ export class ChatMessage {
     if (question?.isOpen !== true) return this.open(task, () => historyOf(state, task));
     // A "yes" to an earlier question must not approve this one.
     const isOvertaken = answers !== undefined && answers < answersTo(state, task).length;
-    return isOvertaken ? { ...shownAfter(task, question), complaint: OVERTAKEN } : this.answer(task, question);
+    return isOvertaken
+      ? { ...shownAfter(task, question), complaint: OVERTAKEN }
+      : this.answer(task, question);
   }
 
   private hasAnswered(task: TaskRecord): boolean {
     return answersTo(this.ports.state, task).some((id) => id.startsWith(this.answerId.ofChat));
   }
 
-  /** A person may have written several messages since the question, or the same one again after an error. An earlier one with a file was refused. */
+  /**
+   * A person may have written several messages since the question, or the same one again after an
+   * error. An earlier one with a file was refused.
+   */
   private answerText(): string {
     const since = this.request.said.slice(this.lastAnswer + 1);
     const texts = since.flatMap(({ by, text, files }, at) =>
-      by === "user" && text !== "" && (files === undefined || at === since.length - 1) ? [text] : [],
+      by === "user" && text !== "" && (files === undefined || at === since.length - 1)
+        ? [text]
+        : [],
     );
     return [...new Set(texts)].join("\n");
   }
@@ -169,11 +216,19 @@ export class ChatMessage {
     await this.session.note(this.sender.chat, task.id);
     if (!question.isOpen || this.hasAnswered(task)) return shownAfter(task, question);
     if (this.request.said.at(-1)?.files !== undefined) return this.answerWithFiles(task, question);
-    const complaint = await this.session.answer(question, this.answerText(), this.answerId.whole, namesOf(this.request).user);
+    const complaint = await this.session.answer(
+      question,
+      this.answerText(),
+      this.answerId.whole,
+      namesOf(this.request).user,
+    );
     return { ...shownAfter(task, question), complaint };
   }
 
-  /** Only a conversation can hold files. It takes a message as the answer to a question with `inChat`. */
+  /**
+   * Only a conversation can hold files. It takes a message as the answer to a question with
+   * `inChat`.
+   */
   private async answerWithFiles(task: TaskRecord, question: AskedBefore): Promise<ChatTask> {
     const { task: asker, asked, member, n } = question;
     if (this.ports.state.effect(asker, asked, member, n)?.answer?.inChat !== true)
@@ -183,26 +238,43 @@ export class ChatMessage {
   }
 
   /** @param unsent what was said before the messages of the request */
-  private async open(earlier: TaskRecord | undefined, unsent: () => readonly Said[] = () => []): Promise<ChatTask> {
+  private async open(
+    earlier: TaskRecord | undefined,
+    unsent: () => readonly Said[] = () => [],
+  ): Promise<ChatTask> {
     const task = await this.continued(earlier, this.lastAnswer);
-    return this.opened(task ?? (await this.submit({}, [...unsent(), ...this.request.said.slice(0, -1)])));
+    return this.opened(
+      task ?? (await this.submit({}, [...unsent(), ...this.request.said.slice(0, -1)])),
+    );
   }
 
   private opened(task: string): ChatTask {
     return { task, left: () => this.session.left(this.sender.digest, task) };
   }
 
-  /** Follows C1. Returns nothing if the conversation has gone on. @param known the place of the last message that the conversation has */
-  private async continued(earlier: TaskRecord | undefined, known: number): Promise<string | undefined> {
+  /**
+   * Follows C1. Returns nothing if the conversation has gone on.
+   * @param known the place of the last message that the conversation has
+   */
+  private async continued(
+    earlier: TaskRecord | undefined,
+    known: number,
+  ): Promise<string | undefined> {
     const { state } = this.ports;
     const { said } = this.request;
-    if (earlier === undefined || state.conversation(earlier.conversation)?.opened !== earlier.place) return undefined;
+    if (earlier === undefined || state.conversation(earlier.conversation)?.opened !== earlier.place)
+      return undefined;
     const system = systemMessages(said.slice(0, known + 1));
-    const changed = system.length === 0 || wasTold(state, earlier, system) ? [] : system; // Follows C3.
+    // Follows C3.
+    const changed = system.length === 0 || wasTold(state, earlier, system) ? [] : system;
     const history = [...changed, ...unheardWith(state, earlier), ...said.slice(known + 1, -1)];
     const steers = earlier.phase !== "ended" && isInstructed(state, earlier); // Follows C4.
     try {
-      const task = await this.submit({ conversation: earlier.conversation, ...(steers ? { whenBusy: "steer" } : {}) }, history, earlier.id);
+      const task = await this.submit(
+        { conversation: earlier.conversation, ...(steers ? { whenBusy: "steer" } : {}) },
+        history,
+        earlier.id,
+      );
       if (steers) await this.session.note(this.digests.asked(said), task);
       return task;
     } catch (error) {
@@ -227,14 +299,25 @@ export class ChatMessage {
     const attached = [...earlier, ...last].filter((file) => files.has(file));
     const observations = observed(history, utf8Length(input), attached);
     const order = {
-      ...{ input, ...where, observations },
+      input,
+      ...where,
+      observations,
       ...(files.size === 0 ? {} : { files: attached.flatMap((file) => files.get(file) ?? []) }),
       ...(agent === undefined || !namesAgent ? {} : { to: agent }),
       ...(user === undefined ? {} : { user }),
     };
     const { place } = this.request;
-    const sender = { ...this.sender, ...(follows === undefined ? {} : { follows }), ...(place === undefined ? {} : { place }) };
-    const task = await this.session.open(order, sender, usersMessages(history, observations, attached), this.request.hasPage);
+    const sender = {
+      ...this.sender,
+      ...(follows === undefined ? {} : { follows }),
+      ...(place === undefined ? {} : { place }),
+    };
+    const task = await this.session.open(
+      order,
+      sender,
+      usersMessages(history, observations, attached),
+      this.request.hasPage,
+    );
     if (task !== follows) await noteOpener(this.ports, caller, task);
     return task;
   }

@@ -1,16 +1,26 @@
 /**
- * Finds the task that wrote the agent's last message in a chat. A new conversation is always better than somebody else's.
+ * Finds the task that wrote the agent's last message in a chat. A new conversation is always better
+ * than somebody else's.
  *
- * - E1: A task fits if it got the same history, and wrote that message. It still fits when its chat has gone on, because people regenerate and edit.
- * - E2: In a chat with an id, the latest one that fits is taken. Without an id, exactly one must fit.
- * - E3: If the person is known, all that fit are their own. Then those with the same system messages come first, and an open question comes before those that
- *   are over.
+ * - E1: A task fits if it got the same history, and wrote that message. It still fits when its chat
+ *   has gone on, because people regenerate and edit.
+ * - E2: In a chat with an id, the latest one that fits is taken. Without an id, exactly one must
+ *   fit.
+ * - E3: If the person is known, all that fit are their own. Then those with the same system
+ *   messages come first, and an open question comes before those that are over.
  */
 import { reaches } from "../../api/access/owners.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { type AskedBefore, isAnsweredWith, questionIn } from "./asked-before.ts";
-import { type ChatDigests, type ChatNames, type ChatRequest, isPersonal, namesOf, type Said } from "./chat-request.ts";
+import {
+  type ChatDigests,
+  type ChatNames,
+  type ChatRequest,
+  isPersonal,
+  namesOf,
+  type Said,
+} from "./chat-request.ts";
 import { wasTold } from "./history.ts";
 
 export interface Earlier {
@@ -33,7 +43,10 @@ export function earlierTask(search: Search, lastAnswer: number): Earlier | undef
   const message = said[lastAnswer];
   if (message === undefined) return undefined;
   // In the Responses API, a task has a message for each round.
-  const before = said.slice(0, said.findLastIndex(({ by }, at) => at < lastAnswer && by !== "assistant") + 1);
+  const before = said.slice(
+    0,
+    said.findLastIndex(({ by }, at) => at < lastAnswer && by !== "assistant") + 1,
+  );
   const choose = (tasks: readonly TaskRecord[], names: ChatNames): Earlier | undefined =>
     chosen(
       search,
@@ -51,7 +64,10 @@ export function earlierTask(search: Search, lastAnswer: number): Earlier | undef
   // These digests say nothing of system messages, and nothing of headers.
   const needsSameSystem = inBody.chat === undefined && !isPersonal(caller, inBody);
   const byKey = tasksOf(state, digests.chatByKey(before)).filter(
-    (task) => task.user === inBody.user && !own.some(({ id }) => id === task.id) && (!needsSameSystem || wasTold(state, task, before)),
+    (task) =>
+      task.user === inBody.user &&
+      !own.some(({ id }) => id === task.id) &&
+      (!needsSameSystem || wasTold(state, task, before)),
   );
   return choose([...byKey, ...own], inBody);
 }
@@ -62,7 +78,11 @@ export function tasksOf(state: StateReader, digest: string): readonly TaskRecord
 }
 
 /** Follows E1. */
-function fitting(state: StateReader, tasks: readonly TaskRecord[], message: Said): readonly Earlier[] {
+function fitting(
+  state: StateReader,
+  tasks: readonly TaskRecord[],
+  message: Said,
+): readonly Earlier[] {
   return tasks.flatMap((task) => {
     if (isAnsweredWith(task, message.text)) return [{ task }];
     const question = questionIn(state, task, message);
@@ -86,7 +106,10 @@ function chosen(
   return left.length === 1 ? left[0] : undefined;
 }
 
-function preferring(all: readonly Earlier[], isBetter: (one: Earlier) => boolean): readonly Earlier[] {
+function preferring(
+  all: readonly Earlier[],
+  isBetter: (one: Earlier) => boolean,
+): readonly Earlier[] {
   const better = all.filter(isBetter);
   return better.length === 0 ? all : better;
 }

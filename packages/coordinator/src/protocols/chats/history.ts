@@ -8,20 +8,31 @@ import type { Said } from "./chat-request.ts";
 
 const saidOf = ({ by, text }: Observation): Said => ({ by, text });
 
-/** What was said in a conversation up to the end of this task. Messages that no agent has heard are left out. */
+/**
+ * What was said in a conversation up to the end of this task. Messages that no agent has heard are
+ * left out.
+ */
 export function historyOf(state: StateReader, last: TaskRecord): readonly Said[] {
   return state.conversationTasks(last.conversation).flatMap(({ task: id }) => {
     const task = state.task(id);
     if (task === undefined || task.place > last.place || isUnheard(task)) return [];
     const { input = "", observations = [] } = state.input(id) ?? {};
     const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
-    return [...observations.map(saidOf), { by: "user", text: input }, { by: "assistant", text: output }];
+    return [
+      ...observations.map(saidOf),
+      { by: "user", text: input },
+      { by: "assistant", text: output },
+    ];
   });
 }
 
-/** The earlier messages that came with one that no agent has heard. The conversation lacks them too. */
+/**
+ * The earlier messages that came with one that no agent has heard. The conversation lacks them too.
+ */
 export function unheardWith(state: StateReader, task: TaskRecord): readonly Said[] {
-  return isUnheard(task) ? (state.input(task.id)?.observations ?? []).map(saidOf).filter(({ by }) => by !== "system") : [];
+  return isUnheard(task)
+    ? (state.input(task.id)?.observations ?? []).map(saidOf).filter(({ by }) => by !== "system")
+    : [];
 }
 
 export const systemMessages = (said: readonly Said[]): readonly Said[] =>
@@ -38,19 +49,28 @@ export function wasTold(state: StateReader, task: TaskRecord, said: readonly Sai
 /** Room for the note about messages that are left out. */
 const NOTE_BYTES = 100;
 
-function withFiles({ by, text, files = [] }: Said, attached: ReadonlySet<string | undefined>): Observation {
+function withFiles(
+  { by, text, files = [] }: Said,
+  attached: ReadonlySet<string | undefined>,
+): Observation {
   const notes = files.map(
-    ({ name, hash }) => `[File ${JSON.stringify(name)}, ${attached.has(hash) ? "attached to the newest message" : "left out"}]`,
+    ({ name, hash }) =>
+      `[File ${JSON.stringify(name)}, ${attached.has(hash) ? "attached to the newest message" : "left out"}]`,
   );
   return { by, text: files.length === 0 ? text : [text, ...notes].join("\n").trimStart() };
 }
 
 /**
- * The history for an agent. If it has more messages than a task may have observations, the oldest ones become one. If it is too long, the oldest are left out.
- * The agent is told of all that it does not get.
+ * The history for an agent. If it has more messages than a task may have observations, the oldest
+ * ones become one. If it is too long, the oldest are left out. The agent is told of all that it
+ * does not get.
  * @param attached the files that the new task has
  */
-export function observed(history: readonly Said[], inputBytes: number, attached: readonly ChatFile[] = []): readonly Observation[] {
+export function observed(
+  history: readonly Said[],
+  inputBytes: number,
+  attached: readonly ChatFile[] = [],
+): readonly Observation[] {
   const kept: Observation[] = [];
   const hashes = new Set(attached.map(({ hash }) => hash));
   const all = history.map((one) => withFiles(one, hashes)).filter(({ text }) => text !== "");
@@ -62,15 +82,22 @@ export function observed(history: readonly Said[], inputBytes: number, attached:
   }
   const lost = all.length - kept.length;
   if (lost > 0 && inputBytes + NOTE_BYTES < limits.INLINE_BODY_BYTES_MAX)
-    kept.unshift({ by: "history", text: `[Earlier messages left out, because the chat is too long: ${lost}]` });
+    kept.unshift({
+      by: "history",
+      text: `[Earlier messages left out, because the chat is too long: ${lost}]`,
+    });
   const single = kept.slice(-(limits.OBSERVATIONS_MAX - 1));
   const joined = kept.slice(0, kept.length - single.length);
   if (joined.length === 0) return single;
-  return [{ by: "history", text: joined.map(({ by, text }) => `${by}: ${text}`).join("\n") }, ...single];
+  return [
+    { by: "history", text: joined.map(({ by, text }) => `${by}: ${text}`).join("\n") },
+    ...single,
+  ];
 }
 
 /**
- * The observations in which the user speaks, which guardrails must check. If the oldest messages have become one, that one has all their files.
+ * The observations in which the user speaks, which guardrails must check. If the oldest messages
+ * have become one, that one has all their files.
  * @param observations what `observed` has made of this history
  * @param attached the files of the new task, in their order
  */

@@ -1,4 +1,7 @@
-/** Whether a task that a request names by its id belongs to the chat of the person who sends the request. */
+/**
+ * Whether a task that a request names by its id belongs to the chat of the person who sends the
+ * request.
+ */
 import { encodeCanonical } from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
 import { reaches } from "../../api/access/owners.ts";
@@ -6,20 +9,42 @@ import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { ownerOf } from "./chat-request.ts";
 
-const digestOf = ({ sha256 }: AdapterPorts, task: string): string => sha256(encodeCanonical(["signed in", task]));
-const markOf = ({ sha256 }: AdapterPorts, caller: Caller): string => sha256(encodeCanonical(ownerOf(caller)));
-const openerOf = (ports: AdapterPorts, task: string): string | undefined => ports.state.request(digestOf(ports, task))?.tasks.at(-1)?.shown;
+const digestOf = ({ sha256 }: AdapterPorts, task: string): string =>
+  sha256(encodeCanonical(["signed in", task]));
+const markOf = ({ sha256 }: AdapterPorts, caller: Caller): string =>
+  sha256(encodeCanonical(ownerOf(caller)));
+const openerOf = (ports: AdapterPorts, task: string): string | undefined =>
+  ports.state.request(digestOf(ports, task))?.tasks.at(-1)?.shown;
 
-/** A task does not say who had signed in to open it. So the log gets a note, before the client learns the task's id. */
+/**
+ * A task does not say who had signed in to open it. So the log gets a note, before the client
+ * learns the task's id.
+ */
 export async function noteOpener(ports: AdapterPorts, caller: Caller, task: string): Promise<void> {
   if (caller.subject === undefined || openerOf(ports, task) !== undefined) return;
-  await ports.commands.write({ type: "NoteRequest", digest: digestOf(ports, task), task, isLeft: false, shown: markOf(ports, caller) });
+  await ports.commands.write({
+    type: "NoteRequest",
+    digest: digestOf(ports, task),
+    task,
+    isLeft: false,
+    shown: markOf(ports, caller),
+  });
 }
 
-/** It is another person's only if both the request and the task name one. @param user the user that the request names */
-export function isOwnTask(ports: AdapterPorts, caller: Caller, user: string | undefined, task: TaskRecord): boolean {
-  // A person's task may be in a conversation that others share. The next task would get their messages.
-  if (!reaches(caller, { task }) || !reaches(caller, { conversation: task.conversation })) return false;
+/**
+ * It is another person's only if both the request and the task name one.
+ * @param user the user that the request names
+ */
+export function isOwnTask(
+  ports: AdapterPorts,
+  caller: Caller,
+  user: string | undefined,
+  task: TaskRecord,
+): boolean {
+  // A person's task may be in a conversation that others share. The next task would get their
+  // messages.
+  if (!reaches(caller, { task }) || !reaches(caller, { conversation: task.conversation }))
+    return false;
   if (caller.space !== "" && !task.id.endsWith(`@${caller.space}`)) return false;
   if (user !== undefined && (task.user ?? user) !== user) return false;
   const opener = caller.subject === undefined ? undefined : openerOf(ports, task.id);

@@ -1,11 +1,14 @@
 /**
- * Finds the task of a chat's previous message, if the chat lacks its whole answer: the user wrote again before it came, stopped it, or it failed. The
- * conversation of an agent with instructions has tool calls that the chat can't bring along, so the chat must stay in it.
+ * Finds the task of a chat's previous message, if the chat lacks its whole answer: the user wrote
+ * again before it came, stopped it, or it failed. The conversation of an agent with instructions
+ * has tool calls that the chat can't bring along, so the chat must stay in it.
  *
- * - F1: The chat must have an id. Without an answer to compare, nothing else tells two chats with the same messages apart.
- * - F2: A steered task goes on writing until its round ends, so the chat may show more of it later. The task that steered is therefore also found by the
- *   user's messages alone.
- * - F3: If the task has completed, the chat must show a beginning of its text. Any other text is an edit, which takes the answer back.
+ * - F1: The chat must have an id. Without an answer to compare, nothing else tells two chats with
+ *   the same messages apart.
+ * - F2: A steered task goes on writing until its round ends, so the chat may show more of it later.
+ *   The task that steered is therefore also found by the user's messages alone.
+ * - F3: If the task has completed, the chat must show a beginning of its text. Any other text is an
+ *   edit, which takes the answer back.
  */
 import { lastAgent } from "../../api/views/last-agent.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
@@ -34,8 +37,11 @@ export async function unfinishedTask(
   if (own === undefined) return tasksOf(state, digests.asked(before)).at(-1); // Follows F2.
   if (!isInstructed(state, own)) return undefined;
   if (own.status !== "completed" || own.steers === true) return own;
-  const shown = request.said.slice(previous + 1).flatMap(({ by, text }) => (by === "assistant" ? [text] : []));
-  return dense(await textOf(ports, own)).startsWith(dense(shown.join(""))) ? own : undefined; // Follows F3.
+  const shown = request.said
+    .slice(previous + 1)
+    .flatMap(({ by, text }) => (by === "assistant" ? [text] : []));
+  // Follows F3.
+  return dense(await textOf(ports, own)).startsWith(dense(shown.join(""))) ? own : undefined;
 }
 
 const dense = (text: string): string => text.replaceAll(/\s+/g, "");
@@ -43,6 +49,7 @@ const dense = (text: string): string => text.replaceAll(/\s+/g, "");
 /** Of a task that has ended. */
 async function textOf(ports: PartPorts, { id }: TaskRecord): Promise<string> {
   let text = "";
-  for await (const part of partsOf(id, ports, new AbortController().signal)) if (part.type === "text") text += part.text;
+  for await (const part of partsOf(id, ports, new AbortController().signal))
+    if (part.type === "text") text += part.text;
   return text;
 }

@@ -1,6 +1,7 @@
 /**
- * After an answer, a step starts again and emits its text again. The log lacks what `turn.emit` sent before the question, so that text looks new. But the client
- * has sent the chat along, and the paragraphs that it shows already are not sent twice.
+ * After an answer, a step starts again and emits its text again. The log lacks what `turn.emit`
+ * sent before the question, so that text looks new. But the client has sent the chat along, and the
+ * paragraphs that it shows already are not sent twice.
  */
 import type { AnyPart } from "@triad/protocol";
 import { ShownStep } from "../parts/shown-text.ts";
@@ -8,9 +9,13 @@ import type { Said } from "./chat-request.ts";
 
 /** The paragraphs that a chat shows of the task with this input. */
 export function seenIn(said: readonly Said[], input: string | undefined): readonly string[] {
-  const opening = said.slice(0, -1).findLastIndex(({ by, text }) => by === "user" && text === input);
+  const opening = said
+    .slice(0, -1)
+    .findLastIndex(({ by, text }) => by === "user" && text === input);
   const own = opening < 0 ? [] : said.slice(opening).filter(({ by }) => by === "assistant");
-  return own.flatMap(({ text }) => text.split("\n\n")).filter((paragraph) => paragraph.trim() !== "");
+  return own
+    .flatMap(({ text }) => text.split("\n\n"))
+    .filter((paragraph) => paragraph.trim() !== "");
 }
 
 export async function* withoutRepetition(
@@ -20,22 +25,32 @@ export async function* withoutRepetition(
 ): AsyncGenerator<AnyPart, void> {
   let unused = seen;
   let text = "";
-  /** In the step that asked, after the answer: its text up to the answer, and what the reader has been given. */
+  /**
+   * In the step that asked, after the answer: its text up to the answer, and what the reader has
+   * been given.
+   */
   let asker: { readonly before: string; readonly shown: ShownStep } | undefined;
   for await (const part of parts) {
     if (part.type === "text") text += part.text;
     if (part.type === "void") text = part.kept;
     const isText = part.type === "text" || part.type === "void";
-    if (asker !== undefined && (isText || part.type === "stepEnd" || part.type === "waits" || part.type === "end")) {
+    if (
+      asker !== undefined &&
+      (isText || part.type === "stepEnd" || part.type === "waits" || part.type === "end")
+    ) {
       const { length, mayGoOn } = repeatedIn(text, unused);
       const isHeld = isText && mayGoOn;
       const from = Math.max(length, text.startsWith(asker.before) ? asker.before.length : 0);
-      if (!isHeld) yield* asker.shown.next([from === 0 ? text : asker.before + text.slice(from)], true);
+      if (!isHeld)
+        yield* asker.shown.next([from === 0 ? text : asker.before + text.slice(from)], true);
     }
     if (asker === undefined || !isText) yield part;
-    if (part.type === "question") unused = unused.filter((paragraph) => !part.text.split("\n\n").includes(paragraph));
-    if (part.type === "stepEnd") [unused, text, asker] = [repeatedIn(text, unused).left, "", undefined];
-    if (part.type === "answer" && part.id === answered) asker = { before: text, shown: new ShownStep(part.step, text) };
+    if (part.type === "question")
+      unused = unused.filter((paragraph) => !part.text.split("\n\n").includes(paragraph));
+    if (part.type === "stepEnd")
+      [unused, text, asker] = [repeatedIn(text, unused).left, "", undefined];
+    if (part.type === "answer" && part.id === answered)
+      asker = { before: text, shown: new ShownStep(part.step, text) };
   }
 }
 
@@ -58,5 +73,9 @@ function repeatedIn(text: string, paragraphs: readonly string[]): Repeated {
     used = at + 1;
   }
   const left = paragraphs.slice(used);
-  return { length: text.length - rest.length, left, mayGoOn: left.some((paragraph) => paragraph.trim().startsWith(rest.trimStart())) };
+  return {
+    length: text.length - rest.length,
+    left,
+    mayGoOn: left.some((paragraph) => paragraph.trim().startsWith(rest.trimStart())),
+  };
 }

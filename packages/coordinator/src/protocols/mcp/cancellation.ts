@@ -1,6 +1,8 @@
 /**
- * `notifications/cancelled` names a request by its id. Clients count their ids from the same number, so an id means something only with the client's own name. The
- * answer to `initialize` gives it one, as the id of a session. Nothing is stored about that session but which request has led to which task.
+ * `notifications/cancelled` names a request by its id. Clients count their ids from the same
+ * number, so an id means something only with the client's own name. The answer to `initialize`
+ * gives it one, as the id of a session. Nothing is stored about that session but which request has
+ * led to which task.
  */
 import type { IncomingHttpHeaders } from "node:http";
 import { z } from "zod";
@@ -16,13 +18,21 @@ const PAUSE_MS = 200;
 const cancelled = z.object({ requestId: z.union([z.string(), z.number()]) });
 
 /** Undefined if the client has no name. */
-export function callDigest(session: Session, headers: IncomingHttpHeaders, id: string | number | undefined): string | undefined {
+export function callDigest(
+  session: Session,
+  headers: IncomingHttpHeaders,
+  id: string | number | undefined,
+): string | undefined {
   const name = headers[SESSION_HEADER];
   return name && id !== undefined ? session.digest("mcp call", name, id) : undefined;
 }
 
 /** A notification has no answer. So one that names no known call changes nothing. */
-export async function cancelCall(session: Session, headers: IncomingHttpHeaders, params: unknown): Promise<void> {
+export async function cancelCall(
+  session: Session,
+  headers: IncomingHttpHeaders,
+  params: unknown,
+): Promise<void> {
   const { reads, state, clock } = session.ports;
   const digest = callDigest(session, headers, cancelled.safeParse(params).data?.requestId);
   for (let looks = 0; digest !== undefined && looks < LOOKS; looks++) {

@@ -1,4 +1,7 @@
-/** A question as a form of MCP. A form has only flat fields, so any other value is asked for as JSON. The cluster checks the answer by the whole schema. */
+/**
+ * A question as a form of MCP. A form has only flat fields, so any other value is asked for as
+ * JSON. The cluster checks the answer by the whole schema.
+ */
 import type { Json } from "@triad/protocol";
 import { z } from "zod";
 import type { Question } from "../parts/questions.ts";
@@ -10,7 +13,9 @@ export interface FilledForm {
 
 export const filledForm: z.ZodType<FilledForm> = z.object({
   action: z.enum(["accept", "decline", "cancel"]),
-  content: z.record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.array(z.string())])).nullish(),
+  content: z
+    .record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.array(z.string())]))
+    .nullish(),
 });
 
 /** Parsing drops the keywords that forms don't have. */
@@ -22,18 +27,34 @@ const field = z.object({
   minimum: z.number().optional(),
   maximum: z.number().optional(),
 });
-const fields = z.object({ type: z.literal("object"), properties: z.record(z.string(), field), required: z.array(z.string()).optional() });
+const fields = z.object({
+  type: z.literal("object"),
+  properties: z.record(z.string(), field),
+  required: z.array(z.string()).optional(),
+});
 
 export function formOf({ text, choices, schema }: Question, complaint: string | undefined): object {
-  const asText = { type: "string", enum: choices, description: schema && `JSON by this schema: ${JSON.stringify(schema)}` };
+  const asText = {
+    type: "string",
+    enum: choices,
+    description: schema && `JSON by this schema: ${JSON.stringify(schema)}`,
+  };
   const answer = (choices === undefined ? field.safeParse(schema).data : undefined) ?? asText;
-  const requestedSchema = fields.safeParse(schema).data ?? { type: "object", properties: { answer }, required: ["answer"] };
+  const requestedSchema = fields.safeParse(schema).data ?? {
+    type: "object",
+    properties: { answer },
+    required: ["answer"],
+  };
   const message = complaint === undefined ? text : `${complaint}\n\n${text}`;
   return { method: "elicitation/create", params: { mode: "form", message, requestedSchema } };
 }
 
 /** Undefined if the person gave no answer. To decline means "no" where that is a choice. */
-export function answerIn({ action, content }: FilledForm, { choices, schema }: Question): Json | undefined {
-  if (action === "accept") return fields.safeParse(schema).success ? (content ?? {}) : content?.["answer"];
+export function answerIn(
+  { action, content }: FilledForm,
+  { choices, schema }: Question,
+): Json | undefined {
+  if (action === "accept")
+    return fields.safeParse(schema).success ? (content ?? {}) : content?.["answer"];
   return action === "decline" && choices?.includes("no") === true ? "no" : undefined;
 }

@@ -1,7 +1,9 @@
 /**
- * The team as an MCP server, on the official SDK. Each request gets a server of its own, so every coordinator can take every request.
+ * The team as an MCP server, on the official SDK. Each request gets a server of its own, so every
+ * coordinator can take every request.
  *
- * - M1: A stream begins once a tool has begun its work. Until then, an error keeps its HTTP status, so that a client can go to another coordinator.
+ * - M1: A stream begins once a tool has begun its work. Until then, an error keeps its HTTP status,
+ *   so that a client can go to another coordinator.
  * - M2: Every other answer is plain JSON.
  */
 import {
@@ -31,17 +33,21 @@ const SERVER = { name: "triad", version: "1.0.0" };
 /** The list depends on the key and changes with a deployment. */
 const NOT_CACHED = { ttlMs: 0, cacheScope: "private" } as const;
 
-const withElicitation = z.object({ [CLIENT_CAPABILITIES_META_KEY]: z.object({ elicitation: z.looseObject({}) }) });
+const withElicitation = z.object({
+  [CLIENT_CAPABILITIES_META_KEY]: z.object({ elicitation: z.looseObject({}) }),
+});
 
 export function mcpAdapter(ports: AdapterPorts): ProtocolAdapter {
   const callMcp = async (call: AdapterCall): Promise<unknown> => {
     const session = new Session(ports, call.request.caller);
     const rpc = readRpc(call.request.body);
     if (rpc.id !== undefined) return new Exchange(call, session, rpc).serve();
-    if (rpc.method === "notifications/cancelled") await cancelCall(session, call.request.headers, rpc.params);
+    if (rpc.method === "notifications/cancelled")
+      await cancelCall(session, call.request.headers, rpc.params);
     return call.reply.code(202).send();
   };
-  const getMcpSignIn = async ({ request }: AdapterCall): Promise<object> => resourceMetadata(ports, request);
+  const getMcpSignIn = async ({ request }: AdapterCall): Promise<object> =>
+    resourceMetadata(ports, request);
   return {
     operations: { callMcp, getMcpSignIn, getResourceSignIn: getMcpSignIn },
     sendError: rpcErrors({ challenge: (request) => challenge(ports, request) }),
@@ -53,7 +59,9 @@ class Exchange {
   private readonly call: AdapterCall;
   private readonly session: Session;
   private readonly rpc: RpcRequest;
-  /** Resolves when a tool has begun its work. Rejects with an error that is not the client's fault. */
+  /**
+   * Resolves when a tool has begun its work. Rejects with an error that is not the client's fault.
+   */
   private readonly begun = Promise.withResolvers<"begun">();
   /** The SDK does not wait for a tool whose client has gone. */
   private work: Promise<unknown> = Promise.resolve();
@@ -67,17 +75,26 @@ class Exchange {
   async serve(): Promise<unknown> {
     const { call, session, rpc } = this;
     const { request, reply, signal } = call;
-    const { headers, body } = sdkRequest(request.headers, request.body, rpc, session.ports.mcpStrict);
+    const { headers, body } = sdkRequest(
+      request.headers,
+      request.body,
+      rpc,
+      session.ports.mcpStrict,
+    );
     const handler = createMcpHandler(() => this.server(), {
       keepAliveMs: 0,
       onerror: (err) => request.log.debug({ err }, "MCP request refused"),
     });
-    const response = handler.fetch(new Request("http://localhost/mcp", { method: "POST", headers, signal }), { parsedBody: body });
+    const response = handler.fetch(
+      new Request("http://localhost/mcp", { method: "POST", headers, signal }),
+      { parsedBody: body },
+    );
     const messages = messagesOf(response, signal);
     const first = messages.next();
     try {
       const early = await Promise.race([this.begun.promise, first]);
-      if (early === "begun" || (early.done !== true && "method" in early.value)) return await sendEvents(call, lines(first, messages)); // Follows M1.
+      if (early === "begun" || (early.done !== true && "method" in early.value))
+        return await sendEvents(call, lines(first, messages)); // Follows M1.
       if (rpc.method === "initialize") void reply.header(SESSION_HEADER, crypto.randomUUID());
       void reply.code((await response).status);
       return early.value; // Follows M2.
@@ -91,14 +108,19 @@ class Exchange {
   private server(): Server {
     const { session } = this;
     const { description: instructions } = session.team();
-    const server = new Server(SERVER, { capabilities: { tools: {} }, ...(instructions === undefined ? {} : { instructions }) });
+    const server = new Server(SERVER, {
+      capabilities: { tools: {} },
+      ...(instructions === undefined ? {} : { instructions }),
+    });
     server.setRequestHandler("tools/list", () =>
       this.watched(async () => {
         await session.ports.reads.current();
         return { tools: [...listTools(session)], ...NOT_CACHED } as ListToolsResult;
       }),
     );
-    server.setRequestHandler("tools/call", (_request, context) => this.watched(() => this.callTool(context)));
+    server.setRequestHandler("tools/call", (_request, context) =>
+      this.watched(() => this.callTool(context)),
+    );
     return server;
   }
 
@@ -117,32 +139,49 @@ class Exchange {
   private async callTool({ mcpReq }: ServerContext): Promise<CallToolResult> {
     const { call, session, rpc } = this;
     const { headers } = call.request;
-    const can = withElicitation.safeParse(mcpReq.envelope).data?.[CLIENT_CAPABILITIES_META_KEY].elicitation;
+    const can = withElicitation.safeParse(mcpReq.envelope).data?.[CLIENT_CAPABILITIES_META_KEY]
+      .elicitation;
     const run = await beginCall(session, rpc.params, {
-      ...{ signal: call.signal, hasLeft: call.hasLeft, hasForms: can !== undefined && ("form" in can || !("url" in can)) },
-      ...{ key: headers["idempotency-key"]?.toString(), call: callDigest(session, headers, rpc.id), user: namesIn(headers).user },
+      signal: call.signal,
+      hasLeft: call.hasLeft,
+      hasForms: can !== undefined && ("form" in can || !("url" in can)),
+      key: headers["idempotency-key"]?.toString(),
+      call: callDigest(session, headers, rpc.id),
+      user: namesIn(headers).user,
     });
     this.begun.resolve("begun");
     const progressToken = mcpReq._meta?.progressToken;
     let progress = 0;
     const result = await run(async (message) => {
       if (progressToken !== undefined && !call.signal.aborted)
-        await mcpReq.notify({ method: "notifications/progress", params: { progressToken, progress: ++progress, message } });
+        await mcpReq.notify({
+          method: "notifications/progress",
+          params: { progressToken, progress: ++progress, message },
+        });
     });
     return result as CallToolResult;
   }
 }
 
 /** What the SDK answers, as JSON or as a stream. */
-async function* messagesOf(answer: Promise<Response>, signal: AbortSignal): AsyncGenerator<object, void> {
+async function* messagesOf(
+  answer: Promise<Response>,
+  signal: AbortSignal,
+): AsyncGenerator<object, void> {
   const response = await answer;
   if (signal.aborted || response.body === null) return;
-  if (response.headers.get("content-type")?.startsWith("text/event-stream") !== true) return yield (await response.json()) as object;
-  for await (const { data } of response.body.pipeThrough(new TextDecoderStream()).pipeThrough(new EventSourceParserStream()))
+  if (response.headers.get("content-type")?.startsWith("text/event-stream") !== true)
+    return yield (await response.json()) as object;
+  for await (const { data } of response.body
+    .pipeThrough(new TextDecoderStream())
+    .pipeThrough(new EventSourceParserStream()))
     if (data !== "") yield JSON.parse(data);
 }
 
-async function* lines(first: Promise<IteratorResult<object, void>>, others: AsyncIterable<object>): AsyncGenerator<string, void> {
+async function* lines(
+  first: Promise<IteratorResult<object, void>>,
+  others: AsyncIterable<object>,
+): AsyncGenerator<string, void> {
   const { done, value } = await first;
   if (done !== true) yield dataLine(value);
   for await (const message of others) yield dataLine(message);

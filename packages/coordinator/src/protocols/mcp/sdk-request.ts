@@ -1,6 +1,7 @@
 /**
- * Turns a request into one for the official SDK. The SDK refuses what lacks a header or a field that the specification demands. Unless the server is strict, such
- * a request is completed here. What contradicts itself is always refused.
+ * Turns a request into one for the official SDK. The SDK refuses what lacks a header or a field
+ * that the specification demands. Unless the server is strict, such a request is completed here.
+ * What contradicts itself is always refused.
  */
 import type { IncomingHttpHeaders } from "node:http";
 import {
@@ -26,15 +27,29 @@ const common = z.looseObject({
   _meta: z.looseObject({ [VERSION]: z.string().optional() }).default({}),
 });
 
-export function sdkRequest(given: IncomingHttpHeaders, body: unknown, rpc: RpcRequest, isStrict: boolean): SdkRequest {
-  const headers = Object.fromEntries(PASSED.flatMap((name) => (given[name] === undefined ? [] : [[name, String(given[name])]])));
+export function sdkRequest(
+  given: IncomingHttpHeaders,
+  body: unknown,
+  rpc: RpcRequest,
+  isStrict: boolean,
+): SdkRequest {
+  const headers = Object.fromEntries(
+    PASSED.flatMap((name) => (given[name] === undefined ? [] : [[name, String(given[name])]])),
+  );
   const { _meta: meta, ...params } = readParams(common, rpc.params);
-  const said = { "mcp-protocol-version": meta[VERSION], "mcp-method": rpc.method, "mcp-name": params.name };
-  // A proxy may allow a request by these headers, so the body must say the same. The SDK checks that only in the newest version.
+  const said = {
+    "mcp-protocol-version": meta[VERSION],
+    "mcp-method": rpc.method,
+    "mcp-name": params.name,
+  };
+  // A proxy may allow a request by these headers, so the body must say the same. The SDK checks
+  // that only in the newest version.
   for (const [name, value] of Object.entries(said))
     if (value !== undefined && decoded(headers[name] ?? value) !== value)
       throw new RpcError(HEADERS_DIFFER, `The header ${name} differs from the body.`, 400);
-  return isStrict ? { headers, body } : completed(rpc, params, meta, meta[VERSION] ?? headers["mcp-protocol-version"]);
+  return isStrict
+    ? { headers, body }
+    : completed(rpc, params, meta, meta[VERSION] ?? headers["mcp-protocol-version"]);
 }
 
 function decoded(header: string): string {
@@ -50,19 +65,34 @@ function completed(
 ): SdkRequest {
   const { [VERSION]: _version, [CAPABILITIES]: can = {}, [CLIENT]: _client, ...others } = meta;
   const isOlder = named === undefined || SUPPORTED_PROTOCOL_VERSIONS.includes(named);
-  const headers = { accept: "application/json, text/event-stream", "content-type": "application/json" };
+  const headers = {
+    accept: "application/json, text/event-stream",
+    "content-type": "application/json",
+  };
   const request = (more: object, own: object = {}): SdkRequest => ({
     headers: { ...headers, ...own },
     body: { jsonrpc: "2.0", id, method, params: { ...params, ...more } },
   });
   // Only the older versions have these two methods, and only the newest has `server/discover`.
   if (method === "initialize")
-    return request({ protocolVersion: params["protocolVersion"] ?? "", capabilities: {}, clientInfo: { name: "", version: "" } });
-  if (method !== "server/discover" && (isOlder || (method === "ping" && named === NEWEST))) return request({ _meta: others });
+    return request({
+      protocolVersion: params["protocolVersion"] ?? "",
+      capabilities: {},
+      clientInfo: { name: "", version: "" },
+    });
+  if (method !== "server/discover" && (isOlder || (method === "ping" && named === NEWEST)))
+    return request({ _meta: others });
   const version = isOlder ? NEWEST : named;
-  const name = typeof params["name"] === "string" ? { "mcp-name": `=?base64?${Buffer.from(params["name"]).toString("base64")}?=` } : {};
+  const name =
+    typeof params["name"] === "string"
+      ? { "mcp-name": `=?base64?${Buffer.from(params["name"]).toString("base64")}?=` }
+      : {};
   return request(
     { _meta: { ...others, [VERSION]: version, [CAPABILITIES]: can } },
-    { "mcp-protocol-version": encodeURI(version.toWellFormed()), "mcp-method": encodeURI(method.toWellFormed()), ...name },
+    {
+      "mcp-protocol-version": encodeURI(version.toWellFormed()),
+      "mcp-method": encodeURI(method.toWellFormed()),
+      ...name,
+    },
   );
 }

@@ -7,9 +7,18 @@ import { baseOf } from "../session/base-address.ts";
 type Ports = Pick<AdapterPorts, "signIn">;
 
 export function resourceMetadata({ signIn }: Ports, request: FastifyRequest): object {
-  if (signIn === undefined) throw new TriadError("TRIAD_ROUTE_NOT_FOUND", "People can't sign in here. Send a key as bearer token.");
+  if (signIn === undefined)
+    throw new TriadError(
+      "TRIAD_ROUTE_NOT_FOUND",
+      "People can't sign in here. Send a key as bearer token.",
+    );
   const { issuer, scope, mcpUrl = `${baseOf(request)}/mcp` } = signIn;
-  return { resource: mcpUrl, authorization_servers: [issuer], scopes_supported: scope.split(" "), bearer_methods_supported: ["header"] };
+  return {
+    resource: mcpUrl,
+    authorization_servers: [issuer],
+    scopes_supported: scope.split(" "),
+    bearer_methods_supported: ["header"],
+  };
 }
 
 /** The header WWW-Authenticate of a refusal. */

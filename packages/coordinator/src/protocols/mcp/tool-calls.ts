@@ -1,6 +1,7 @@
 /**
- * Runs a call of a tool. A client with forms gets a question as a form, and repeats its call with the answer and with `requestState`. That state is only the
- * task's id. It needs no signature, because the caller's rights and space are checked as for any other id.
+ * Runs a call of a tool. A client with forms gets a question as a form, and repeats its call with
+ * the answer and with `requestState`. That state is only the task's id. It needs no signature,
+ * because the caller's rights and space are checked as for any other id.
  */
 import { TriadError } from "@triad/protocol";
 import { z } from "zod";
@@ -13,7 +14,15 @@ import { openQuestions, type Question } from "../parts/questions.ts";
 import { RPC, RpcError, readParams } from "../session/json-rpc.ts";
 import type { Session } from "../session/session.ts";
 import { answerIn, type FilledForm, filledForm, formOf } from "./forms.ts";
-import { answerInput, askInput, FOR_A_PERSON, needsPerson, refusal, taskInput, toolResult } from "./tools.ts";
+import {
+  answerInput,
+  askInput,
+  FOR_A_PERSON,
+  needsPerson,
+  refusal,
+  taskInput,
+  toolResult,
+} from "./tools.ts";
 
 /** Tells lines about the progress, and returns the result. */
 export type ToolRun = (tell: (line: string) => Promise<void>) => Promise<object>;
@@ -50,11 +59,18 @@ const toolCall = z.object({
   inputResponses: z.record(z.string(), filledForm).default({}),
 });
 
-const TOOLS: Readonly<Record<string, (session: Session, input: unknown, client: Client) => Promise<Begun>>> = {
+const TOOLS: Readonly<
+  Record<string, (session: Session, input: unknown, client: Client) => Promise<Begun>>
+> = {
   async ask(session, input, { key, user }) {
     const { message, agent, conversation } = readParams(askInput, input);
     // Models fill fields that they don't need with empty texts.
-    const order = { input: message, ...(agent ? { to: agent } : {}), ...(conversation ? { conversation } : {}), ...(user ? { user } : {}) };
+    const order = {
+      input: message,
+      ...(agent ? { to: agent } : {}),
+      ...(conversation ? { conversation } : {}),
+      ...(user ? { user } : {}),
+    };
     const byKey = session.digest("mcp", order, key);
     // A call in a conversation may be repeated with another key.
     const isShared = Boolean(conversation) && session.ports.state.request(byKey) === undefined;
@@ -62,21 +78,39 @@ const TOOLS: Readonly<Record<string, (session: Session, input: unknown, client: 
     // Many clients cancel a call after a time-out, and their model then calls again.
     const chat = session.digest("mcp order", order);
     const earlier = tasksOf(session.ports.state, chat).at(-1);
-    const task = await session.open(order, { digest, chat, ...(key === undefined ? {} : { repeats: true }) });
-    const mayRepeat = earlier?.status === "cancelled" && earlier.id !== task && hasActed(session.ports.state, earlier);
+    const task = await session.open(order, {
+      digest,
+      chat,
+      ...(key === undefined ? {} : { repeats: true }),
+    });
+    const mayRepeat =
+      earlier?.status === "cancelled" &&
+      earlier.id !== task &&
+      hasActed(session.ports.state, earlier);
     return { task, digest, notice: mayRepeat ? RUNS_AGAIN : undefined };
   },
-  get: async (session, input) => ({ task: (await session.find(readParams(taskInput, input).task)).id }),
+  get: async (session, input) => ({
+    task: (await session.find(readParams(taskInput, input).task)).id,
+  }),
   async answer(session, input, client) {
     const { task: name, questionId, answer } = readParams(answerInput, input);
     const task = await session.find(name);
     // A repeated call must not answer the next question.
     const question = openQuestions(session.ports.state, task).find(({ id }) => id === questionId);
-    if (question !== undefined && needsPerson(session, question) && answer.trim().toLowerCase() !== "no") {
+    if (
+      question !== undefined &&
+      needsPerson(session, question) &&
+      answer.trim().toLowerCase() !== "no"
+    ) {
       if (showsForm(session, question, client)) return { task: task.id };
       throw new TriadError("TRIAD_FORBIDDEN", FOR_A_PERSON);
     }
-    return { task: task.id, complaint: question && (await session.answer(question, answer, session.digest(questionId), client.user)) };
+    return {
+      task: task.id,
+      complaint:
+        question &&
+        (await session.answer(question, answer, session.digest(questionId), client.user)),
+    };
   },
   async cancel(session, input) {
     const { id } = await session.find(readParams(taskInput, input).task);
@@ -85,7 +119,11 @@ const TOOLS: Readonly<Record<string, (session: Session, input: unknown, client: 
   },
 };
 
-export async function beginCall(session: Session, params: unknown, client: Client): Promise<ToolRun> {
+export async function beginCall(
+  session: Session,
+  params: unknown,
+  client: Client,
+): Promise<ToolRun> {
   const { name, arguments: input, requestState, inputResponses } = readParams(toolCall, params);
   const tool = Object.hasOwn(TOOLS, name) ? TOOLS[name] : undefined;
   if (tool === undefined) throw new RpcError(RPC.params, `There is no tool ${quoted(name)}.`);
@@ -101,43 +139,72 @@ export async function beginCall(session: Session, params: unknown, client: Clien
       if (begun.was === undefined && begun.complaint === undefined)
         for await (const line of progress(session, task, client.signal)) await tell(line);
       if (isWork) await session.cancelIfLeft(client, "mcp", task);
-      if (client.signal.aborted && begun.digest !== undefined) await session.left(begun.digest, task);
+      if (client.signal.aborted && begun.digest !== undefined)
+        await session.left(begun.digest, task);
       return resultOf(session, begun, client);
     };
   } catch (error) {
     // The model sees a result, and can correct its call.
-    if (error instanceof RpcError) return async () => refusal(`TRIAD_BAD_REQUEST: ${error.message}`);
-    if (error instanceof TriadError && error.status < 500) return async () => refusal(`${error.code}: ${error.message}`);
+    if (error instanceof RpcError)
+      return async () => refusal(`TRIAD_BAD_REQUEST: ${error.message}`);
+    if (error instanceof TriadError && error.status < 500)
+      return async () => refusal(`${error.code}: ${error.message}`);
     throw error;
   }
 }
 
-async function takeForm(session: Session, name: string, forms: Readonly<Record<string, FilledForm>>, user?: string): Promise<Begun> {
+async function takeForm(
+  session: Session,
+  name: string,
+  forms: Readonly<Record<string, FilledForm>>,
+  user?: string,
+): Promise<Begun> {
   const task = await session.find(name);
   for (const question of openQuestions(session.ports.state, task)) {
     const form = forms[question.id];
     if (form === undefined) continue;
     const value = answerIn(form, question);
     if (value === undefined) return { task: task.id, was: "dismissed" };
-    return { task: task.id, complaint: await session.answer(question, value, session.digest(question.id), user) };
+    return {
+      task: task.id,
+      complaint: await session.answer(question, value, session.digest(question.id), user),
+    };
   }
   return { task: task.id };
 }
 
-async function resultOf(session: Session, { task, complaint, notice, was }: Begun, client: Client): Promise<object> {
+async function resultOf(
+  session: Session,
+  { task, complaint, notice, was }: Begun,
+  client: Client,
+): Promise<object> {
   const standing = await session.standing(task);
   const { question } = standing;
   if (question !== undefined && was === undefined && showsForm(session, question, client))
-    return { resultType: "input_required", requestState: task, inputRequests: { [question.id]: formOf(question, complaint ?? notice) } };
-  return toolResult(session, standing, complaint !== undefined || (hasFailed(standing.task) && was !== "cancelled"), { complaint, notice });
+    return {
+      resultType: "input_required",
+      requestState: task,
+      inputRequests: { [question.id]: formOf(question, complaint ?? notice) },
+    };
+  return toolResult(
+    session,
+    standing,
+    complaint !== undefined || (hasFailed(standing.task) && was !== "cancelled"),
+    { complaint, notice },
+  );
 }
 
-const hasFailed = (task: TaskRecord): boolean => task.error !== null && endingOf(task).steeredBy === undefined;
+const hasFailed = (task: TaskRecord): boolean =>
+  task.error !== null && endingOf(task).steeredBy === undefined;
 
 const showsForm = (session: Session, question: Question, { hasForms }: Client): boolean =>
   hasForms && session.mayAnswer(question) && session.may("read");
 
-async function* progress(session: Session, task: string, signal: AbortSignal): AsyncGenerator<string> {
+async function* progress(
+  session: Session,
+  task: string,
+  signal: AbortSignal,
+): AsyncGenerator<string> {
   const late = new AbortController();
   const cancel = session.ports.clock.schedule(WAIT_MS, () => late.abort());
   let goesOn = false;

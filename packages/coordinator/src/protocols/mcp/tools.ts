@@ -6,19 +6,33 @@ import type { Session, ShownAgent, Standing } from "../session/session.ts";
 
 const task = z.string().describe("`task` of an earlier result.");
 
-export const askInput: z.ZodType<{ message: string; agent?: string | undefined; conversation?: string | undefined }> = z.object({
+export const askInput: z.ZodType<{
+  message: string;
+  agent?: string | undefined;
+  conversation?: string | undefined;
+}> = z.object({
   message: z.string().min(1).describe("The request, with all that the agents need to know."),
-  agent: z.string().optional().describe("The agent that answers. Leave it out, and the best one is chosen."),
-  conversation: z.string().optional().describe("`conversation` of an earlier result, so that the agents remember what was said."),
+  agent: z
+    .string()
+    .optional()
+    .describe("The agent that answers. Leave it out, and the best one is chosen."),
+  conversation: z
+    .string()
+    .optional()
+    .describe("`conversation` of an earlier result, so that the agents remember what was said."),
 });
 export const taskInput: z.ZodType<{ task: string }> = z.object({ task });
-export const answerInput: z.ZodType<{ task: string; questionId: string; answer: string }> = z.object({
-  task,
-  questionId: z.string().describe("`questionId` of the result that had the question."),
-  answer: z.string().describe("What the user said. JSON, if the question has a schema."),
-});
+export const answerInput: z.ZodType<{ task: string; questionId: string; answer: string }> =
+  z.object({
+    task,
+    questionId: z.string().describe("`questionId` of the result that had the question."),
+    answer: z.string().describe("What the user said. JSON, if the question has a schema."),
+  });
 
-/** A model writes the input of `answer`, so nobody knows whether a person said it. A form goes past the model. */
+/**
+ * A model writes the input of `answer`, so nobody knows whether a person said it. A form goes past
+ * the model.
+ */
 export const needsPerson = ({ ports }: Session, question: Question): boolean =>
   !ports.mcpModelApproves && isApproval(ports.state, question);
 
@@ -27,16 +41,38 @@ export const FOR_A_PERSON =
   'To refuse it, call the tool `answer` with "no".';
 
 export function listTools(session: Session): readonly object[] {
-  const tool = (name: string, input: z.ZodType, description: string, readOnlyHint = false): object => {
+  const tool = (
+    name: string,
+    input: z.ZodType,
+    description: string,
+    readOnlyHint = false,
+  ): object => {
     const { $schema: _dialect, ...inputSchema } = z.toJSONSchema(input, { io: "input" });
     return { name, description, inputSchema, annotations: { readOnlyHint } };
   };
   const { description } = session.team();
   const about = `Gives a request to the agents of the team "${session.ports.state.team()?.name ?? "triad"}" and returns their answer. Each call starts a new task.`;
   return [
-    tool("ask", askInput, [about, ...(description === undefined ? [] : [description]), ...session.agents().map(agentLine)].join("\n")),
-    tool("get", taskInput, "Waits for a task that is still running, and returns its answer or its question.", true),
-    tool("answer", answerInput, "Passes on the user's answer to a task's question. Ask the user first; never decide for them."),
+    tool(
+      "ask",
+      askInput,
+      [
+        about,
+        ...(description === undefined ? [] : [description]),
+        ...session.agents().map(agentLine),
+      ].join("\n"),
+    ),
+    tool(
+      "get",
+      taskInput,
+      "Waits for a task that is still running, and returns its answer or its question.",
+      true,
+    ),
+    tool(
+      "answer",
+      answerInput,
+      "Passes on the user's answer to a task's question. Ask the user first; never decide for them.",
+    ),
     tool("cancel", taskInput, "Cancels a task."),
   ];
 }
@@ -44,11 +80,15 @@ export function listTools(session: Session): readonly object[] {
 const agentLine = ({ name, description, skills, examples }: ShownAgent): string =>
   `- Agent ${[name, ...skills, ...examples.map((example) => JSON.stringify(example))].join(", ")}${description === undefined ? "" : `: ${description}`}`;
 
-const content = (...texts: readonly string[]): readonly object[] => texts.map((text) => ({ type: "text", text }));
+const content = (...texts: readonly string[]): readonly object[] =>
+  texts.map((text) => ({ type: "text", text }));
 
 export const refusal = (text: string): object => ({ content: content(text), isError: true });
 
-/** Some clients show the model only the texts, others only the structured content. So both have everything. */
+/**
+ * Some clients show the model only the texts, others only the structured content. So both have
+ * everything.
+ */
 export function toolResult(
   session: Session,
   standing: Standing,
@@ -67,15 +107,27 @@ export function toolResult(
     notice,
   };
   const text = textOf(session, standing, complaint);
-  return { content: content(text, JSON.stringify(about)), structuredContent: { ...about, text }, isError };
+  return {
+    content: content(text, JSON.stringify(about)),
+    structuredContent: { ...about, text },
+    isError,
+  };
 }
 
-function textOf(session: Session, { task, question, output }: Standing, complaint: string | undefined): string {
+function textOf(
+  session: Session,
+  { task, question, output }: Standing,
+  complaint: string | undefined,
+): string {
   if (output !== undefined) return output;
-  if (question !== undefined && needsPerson(session, question)) return `${question.text}\n\n${FOR_A_PERSON}`;
-  if (question !== undefined) return `${questionText(question, complaint)}\n\nAsk the user this, and then call the tool \`answer\`.`;
+  if (question !== undefined && needsPerson(session, question))
+    return `${question.text}\n\n${FOR_A_PERSON}`;
+  if (question !== undefined)
+    return `${questionText(question, complaint)}\n\nAsk the user this, and then call the tool \`answer\`.`;
   const { error } = task;
   if (endingOf(task).steeredBy !== undefined)
     return "A newer message has taken over. Call the tool `get` with the task in `steeredBy` for the answer.";
-  return error === null ? "The task goes on. Call the tool `get` for its result." : `${error.code}: ${error.message}`;
+  return error === null
+    ? "The task goes on. Call the tool `get` for its result."
+    : `${error.code}: ${error.message}`;
 }

@@ -1,10 +1,18 @@
 /**
- * POST /v1/chat/completions. The answer is text, with its sources and thoughts. Tool calls of agents are not shown, because clients would execute them. A question to a person is the
- * text of an answer, and the next message of the chat answers it.
+ * POST /v1/chat/completions. The answer is text, with its sources and thoughts. Tool calls of
+ * agents are not shown, because clients would execute them. A question to a person is the text of
+ * an answer, and the next message of the chat answers it.
  */
 import type { AnyPart, SourcePart, Usage } from "@triad/protocol";
 import { questionText } from "../parts/questions.ts";
-import { type AnswerEnd, type AnswerParts, Appended, citationOf, cutBy, endsText } from "./shown-answer.ts";
+import {
+  type AnswerEnd,
+  type AnswerParts,
+  Appended,
+  citationOf,
+  cutBy,
+  endsText,
+} from "./shown-answer.ts";
 
 export interface About {
   readonly id: string;
@@ -21,11 +29,17 @@ const usageOf = ({ tokensIn, tokensOut }: Usage): object => ({
 const REASONS = { guardrail: "content_filter", length: "length", nothing: "stop" } as const;
 const reasonOf = (end: AnswerEnd): string => REASONS[cutBy(end) ?? "nothing"];
 /** The text is also the content, because most chat programs show nothing else. */
-const refusalOf = (end: AnswerEnd): string | null => (end.type === "end" && end.refusal !== undefined ? end.output : null);
-const questionsOf = (end: AnswerEnd): readonly string[] => (end.type === "waits" ? end.questions.map((one) => questionText(one)) : []);
+const refusalOf = (end: AnswerEnd): string | null =>
+  end.type === "end" && end.refusal !== undefined ? end.output : null;
+const questionsOf = (end: AnswerEnd): readonly string[] =>
+  end.type === "waits" ? end.questions.map((one) => questionText(one)) : [];
 
 /** The whole answer. Undefined if the client has gone. */
-export async function completion(parts: AnswerParts, { id, model, created }: About, notice?: string): Promise<object | undefined> {
+export async function completion(
+  parts: AnswerParts,
+  { id, model, created }: About,
+  notice?: string,
+): Promise<object | undefined> {
   const sources: SourcePart[] = [];
   const thoughts = new Appended();
   let thought = "";
@@ -36,11 +50,20 @@ export async function completion(parts: AnswerParts, { id, model, created }: Abo
   }
   const end = next.value;
   if (end === undefined) return undefined;
-  const content = [...(notice === undefined ? [] : [notice]), ...(end.type === "end" ? [end.output] : questionsOf(end))].join("\n\n");
-  const more = { ...annotationsOf(sources, content.length), ...(thought === "" ? {} : { reasoning_content: thought }) };
+  const content = [
+    ...(notice === undefined ? [] : [notice]),
+    ...(end.type === "end" ? [end.output] : questionsOf(end)),
+  ].join("\n\n");
+  const more = {
+    ...annotationsOf(sources, content.length),
+    ...(thought === "" ? {} : { reasoning_content: thought }),
+  };
   const message = { role: "assistant", content, refusal: refusalOf(end), ...more };
   return {
-    ...{ id, object: "chat.completion", created, model },
+    id,
+    object: "chat.completion",
+    created,
+    model,
     choices: [{ index: 0, message, logprobs: null, finish_reason: reasonOf(end) }],
     usage: usageOf(end.usage),
   };
@@ -53,7 +76,11 @@ export async function* completionChunks(
   withUsage: boolean,
 ): AsyncGenerator<object, void> {
   const chunk = (choices: readonly object[], usage: object | null = null): object => ({
-    ...{ id, object: "chat.completion.chunk", created, model, choices },
+    id,
+    object: "chat.completion.chunk",
+    created,
+    model,
+    choices,
     ...(withUsage ? { usage } : {}),
   });
   const delta = (fields: object, reason: string | null = null): object =>
@@ -67,7 +94,8 @@ export async function* completionChunks(
       if (text !== "") yield delta({ content: text });
       const thought = thoughtBy(next.value, thoughts);
       if (thought !== "") yield delta({ reasoning_content: thought });
-      if (next.value.type === "source" && next.value.url !== undefined) yield delta(annotationsOf([next.value], shown.length));
+      if (next.value.type === "source" && next.value.url !== undefined)
+        yield delta(annotationsOf([next.value], shown.length));
     }
     const end = next.value;
     if (end === undefined) return;
@@ -83,7 +111,10 @@ export async function* completionChunks(
   }
 }
 
-/** Text that has become void stays on the screen. What counts instead follows as a paragraph of its own. */
+/**
+ * Text that has become void stays on the screen. What counts instead follows as a paragraph of its
+ * own.
+ */
 function appendedBy(part: AnyPart, shown: Appended): string {
   if (part.type === "text") return shown.add(part.text);
   if (endsText(part)) shown.breakHere();
@@ -97,6 +128,8 @@ function thoughtBy(part: AnyPart, shown: Appended): string {
 }
 
 function annotationsOf(sources: readonly SourcePart[], at: number): object {
-  const annotations = sources.flatMap((source) => citationOf(source, at)).map((one) => ({ type: "url_citation", url_citation: one }));
+  const annotations = sources
+    .flatMap((source) => citationOf(source, at))
+    .map((one) => ({ type: "url_citation", url_citation: one }));
   return annotations.length === 0 ? {} : { annotations };
 }

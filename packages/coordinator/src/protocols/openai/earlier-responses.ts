@@ -1,6 +1,7 @@
 /**
- * After an answer, a step emits its text again, and the chat's history says what to leave out (chats/without-repetition.ts). A request with
- * `previous_response_id` has no history. So the log keeps the text of each response that ends with a question, as long as it keeps the task.
+ * After an answer, a step emits its text again, and the chat's history says what to leave out
+ * (chats/without-repetition.ts). A request with `previous_response_id` has no history. So the log
+ * keeps the text of each response that ends with a question, as long as it keeps the task.
  */
 import { encodeCanonical, limits } from "@triad/protocol";
 import type { AdapterPorts } from "../adapter-ports.ts";
@@ -8,19 +9,40 @@ import type { Said } from "../chats/chat-request.ts";
 import { answersTo } from "../parts/questions.ts";
 
 /** @param answers how many answers the task had before the response */
-const digestOf = ({ sha256 }: AdapterPorts, task: string, answers: number): string => sha256(encodeCanonical(["response", task, answers]));
+const digestOf = ({ sha256 }: AdapterPorts, task: string, answers: number): string =>
+  sha256(encodeCanonical(["response", task, answers]));
 
-/** Call this before the client learns that the response is complete. @param texts its messages before the question */
-export async function keepResponse(ports: AdapterPorts, task: string, answers: number, texts: readonly string[]): Promise<void> {
+/**
+ * Call this before the client learns that the response is complete.
+ * @param texts its messages before the question
+ */
+export async function keepResponse(
+  ports: AdapterPorts,
+  task: string,
+  answers: number,
+  texts: readonly string[],
+): Promise<void> {
   const shown = texts.join("\n\n").slice(0, limits.SHOWN_LENGTH_MAX).toWellFormed();
   if (shown === "") return;
-  await ports.commands.write({ type: "NoteRequest", digest: digestOf(ports, task, answers), task, isLeft: false, shown });
+  await ports.commands.write({
+    type: "NoteRequest",
+    digest: digestOf(ports, task, answers),
+    task,
+    isLeft: false,
+    shown,
+  });
 }
 
 /** The task's message and its responses so far, as a history would have them. */
 export function earlierResponses(ports: AdapterPorts, task: string): readonly Said[] {
   const { state, reads } = ports;
   const length = answersTo(state, reads.found(task)).length + 1;
-  const texts = Array.from({ length }, (_, answers) => state.request(digestOf(ports, task, answers))?.tasks.at(-1)?.shown ?? "");
-  return [{ by: "user", text: state.input(task)?.input ?? "" }, ...texts.map((text) => ({ by: "assistant", text }))];
+  const texts = Array.from(
+    { length },
+    (_, answers) => state.request(digestOf(ports, task, answers))?.tasks.at(-1)?.shown ?? "",
+  );
+  return [
+    { by: "user", text: state.input(task)?.input ?? "" },
+    ...texts.map((text) => ({ by: "assistant", text })),
+  ];
 }

@@ -4,13 +4,26 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import { answerOf, toldOf } from "../../api/http/error-answers.ts";
 
 interface OpenAiError {
-  readonly error: { readonly message: string; readonly type: string; readonly param: string | null; readonly code: string };
+  readonly error: {
+    readonly message: string;
+    readonly type: string;
+    readonly param: string | null;
+    readonly code: string;
+  };
 }
 
-const TYPES: Readonly<Record<number, string>> = { 401: "authentication_error", 403: "permission_error", 429: "rate_limit_error" };
-const typeOf = (status: number): string => TYPES[status] ?? (status >= 500 ? "server_error" : "invalid_request_error");
+const TYPES: Readonly<Record<number, string>> = {
+  401: "authentication_error",
+  403: "permission_error",
+  429: "rate_limit_error",
+};
+const typeOf = (status: number): string =>
+  TYPES[status] ?? (status >= 500 ? "server_error" : "invalid_request_error");
 
-/** The task has failed. The same request would only do its work again, so clients must not repeat it by themselves. */
+/**
+ * The task has failed. The same request would only do its work again, so clients must not repeat it
+ * by themselves.
+ */
 export class TaskFailed extends Error {
   readonly body: OpenAiError;
 
@@ -28,11 +41,17 @@ export function unfit(param: string, message: string): TriadError {
 
 export function bodyOf(error: TriadError): OpenAiError {
   const { code, message, status, details } = error;
-  const param = Array.isArray(details) ? String((details[0] as { readonly path?: unknown } | undefined)?.path ?? "") : "";
+  const param = Array.isArray(details)
+    ? String((details[0] as { readonly path?: unknown } | undefined)?.path ?? "")
+    : "";
   return { error: { message, type: typeOf(status), param: param || null, code } };
 }
 
-export function sendOpenAiError(error: unknown, request: FastifyRequest, reply: FastifyReply): void {
+export function sendOpenAiError(
+  error: unknown,
+  request: FastifyRequest,
+  reply: FastifyReply,
+): void {
   if (error instanceof TaskFailed) {
     void reply.code(TASK_FAILED).header("x-should-retry", "false").send(error.body);
     return;

@@ -16,7 +16,14 @@ import { Session } from "../session/session.ts";
 import { type About, completion, completionChunks } from "./chat-completions.ts";
 import { earlierResponses, keepResponse } from "./earlier-responses.ts";
 import { bodyOf, sendOpenAiError, TaskFailed, unfit } from "./errors.ts";
-import { type Asked, askedIn, isFields, messageIn, readBody, refuseSideRequest } from "./requests.ts";
+import {
+  type Asked,
+  askedIn,
+  isFields,
+  messageIn,
+  readBody,
+  refuseSideRequest,
+} from "./requests.ts";
 import { Response, type ResponseEvent } from "./responses.ts";
 import { type AnswerParts, answerParts } from "./shown-answer.ts";
 
@@ -52,7 +59,10 @@ class OpenAiAdapter {
       .filter((name) => mayAsk(request.caller, name))
       .slice(0, MODELS_MAX);
     const ids = ["triad", ...agents.map((name) => `triad/${name}`)];
-    return { object: "list", data: ids.map((id) => ({ id, object: "model", created: 0, owned_by: "triad" })) };
+    return {
+      object: "list",
+      data: ids.map((id) => ({ id, object: "model", created: 0, owned_by: "triad" })),
+    };
   }
 
   async complete(call: AdapterCall): Promise<unknown> {
@@ -72,22 +82,46 @@ class OpenAiAdapter {
   async respond(call: AdapterCall): Promise<unknown> {
     const body = readBody(call.request.body);
     const { input, instructions, previous_response_id: previous } = body;
-    const said = [...(typeof instructions === "string" ? [{ by: "system", text: instructions }] : []), ...messagesIn(input)];
+    const said = [
+      ...(typeof instructions === "string" ? [{ by: "system", text: instructions }] : []),
+      ...messagesIn(input),
+    ];
     const asked = askedIn(body, said, "input");
-    return this.answer(call, asked, typeof previous === "string" ? responseNamed(previous) : undefined, (parts, { task, answered }) => {
-      // A task has a response for each question, and one for its end.
-      const answers = answered === undefined ? 0 : answersTo(this.ports.state, this.ports.reads.found(task)).length;
-      const id = `resp_${task}${answers === 0 ? "" : `~${answers}`}`;
-      const about = { ...this.about(id, asked), previous: typeof previous === "string" ? previous : null };
-      const response = new Response(about, (file) => this.pictureOf(file, call));
-      const events = response.events(parts, (texts) => keepResponse(this.ports, task, answers, texts));
-      return asked.stream ? numbered(events) : lastResponse(events);
-    });
+    return this.answer(
+      call,
+      asked,
+      typeof previous === "string" ? responseNamed(previous) : undefined,
+      (parts, { task, answered }) => {
+        // A task has a response for each question, and one for its end.
+        const answers =
+          answered === undefined
+            ? 0
+            : answersTo(this.ports.state, this.ports.reads.found(task)).length;
+        const id = `resp_${task}${answers === 0 ? "" : `~${answers}`}`;
+        const about = {
+          ...this.about(id, asked),
+          previous: typeof previous === "string" ? previous : null,
+        };
+        const response = new Response(about, (file) => this.pictureOf(file, call));
+        const events = response.events(parts, (texts) =>
+          keepResponse(this.ports, task, answers, texts),
+        );
+        return asked.stream ? numbered(events) : lastResponse(events);
+      },
+    );
   }
 
-  private async pictureOf({ id, type }: FileView, { request }: AdapterCall): Promise<string | undefined> {
+  private async pictureOf(
+    { id, type }: FileView,
+    { request }: AdapterCall,
+  ): Promise<string | undefined> {
     const file = (await this.ports.reads.current()).file(id, request.caller);
-    if (file === undefined || !/^image\/(?:png|jpeg|webp)$/.test(type) || file.bytes > PICTURE_BYTES_MAX) return undefined;
+    if (
+      file === undefined ||
+      !/^image\/(?:png|jpeg|webp)$/.test(type) ||
+      file.bytes > PICTURE_BYTES_MAX
+    )
+      return undefined;
     return (await buffer(await this.ports.files.read(file))).toString("base64");
   }
 
@@ -100,17 +134,29 @@ class OpenAiAdapter {
     call: AdapterCall,
     { said, agent, user }: Asked,
     after: ChatRequest["after"],
-    write: (parts: AnswerParts, task: ChatTask) => AsyncIterable<StreamEvent | string> | Promise<object | undefined>,
+    write: (
+      parts: AnswerParts,
+      task: ChatTask,
+    ) => AsyncIterable<StreamEvent | string> | Promise<object | undefined>,
   ): Promise<unknown> {
     const { request, signal } = call;
     refuseSideRequest(request.headers);
     const { "idempotency-key": key, "x-stainless-retry-count": retries } = request.headers;
     const task = await takeChat(this.ports, {
-      ...{ caller: request.caller, body: [request.url, request.body], said, agent, after, repeats: Number(retries ?? 0) > 0 },
-      ...{ inBody: { user }, inHeaders: namesIn(request.headers) },
+      caller: request.caller,
+      body: [request.url, request.body],
+      said,
+      agent,
+      after,
+      repeats: Number(retries ?? 0) > 0,
+      inBody: { user },
+      inHeaders: namesIn(request.headers),
       ...(typeof key === "string" ? { idempotencyKey: key } : {}),
     });
-    const shown = after === undefined || task.answered === undefined ? said : [...earlierResponses(this.ports, task.task), ...said];
+    const shown =
+      after === undefined || task.answered === undefined
+        ? said
+        : [...earlierResponses(this.ports, task.task), ...said];
     const answer = write(answerParts(this.partsOf(task, shown, signal), task.answered), task);
     const sent = await (answer instanceof Promise ? answer : sendEvents(call, answer));
     if (sent) return sent;
@@ -120,10 +166,15 @@ class OpenAiAdapter {
   }
 
   /** An answer that does not fit is answered with the complaint, and the question again. */
-  private async *partsOf(task: ChatTask, said: readonly Said[], signal: AbortSignal): AsyncGenerator<AnyPart, void> {
+  private async *partsOf(
+    task: ChatTask,
+    said: readonly Said[],
+    signal: AbortSignal,
+  ): AsyncGenerator<AnyPart, void> {
     const { complaint } = task;
     for await (const part of chatParts(this.ports, task, said, signal)) {
-      if (complaint !== undefined && part.type === "question") yield { ...part, text: `${complaint}\n\n${part.text}` };
+      if (complaint !== undefined && part.type === "question")
+        yield { ...part, text: `${complaint}\n\n${part.text}` };
       else yield part;
     }
   }
@@ -132,7 +183,10 @@ class OpenAiAdapter {
 /** Ids with `~0` come from feature level 2, which does not count the answers to called agents. */
 function responseNamed(id: string): ChatRequest["after"] {
   const [, task = "", answers] = RESPONSE_ID.exec(id) ?? [];
-  if (!isId(task)) throw new TriadError("TRIAD_TASK_NOT_FOUND", `There is no response ${id}.`, [{ path: "previous_response_id" }]);
+  if (!isId(task))
+    throw new TriadError("TRIAD_TASK_NOT_FOUND", `There is no response ${id}.`, [
+      { path: "previous_response_id" },
+    ]);
   return { task, answers: answers === "0" ? undefined : Number(answers ?? 0) };
 }
 
@@ -140,7 +194,11 @@ function messagesIn(input: unknown): readonly Said[] {
   if (typeof input === "string") return [{ by: "user", text: input }];
   if (!Array.isArray(input)) throw unfit("input", "it must be a text or a list of messages");
   // Clients send back the other items of earlier responses.
-  return input.flatMap((item, at) => (isFields(item) && (item["type"] ?? "message") !== "message" ? [] : [messageIn(item, `input.${at}`)]));
+  return input.flatMap((item, at) =>
+    isFields(item) && (item["type"] ?? "message") !== "message"
+      ? []
+      : [messageIn(item, `input.${at}`)],
+  );
 }
 
 /** Chat Completions has events without names, and a last one that is no JSON. */
@@ -156,7 +214,8 @@ async function* chunksAsEvents(chunks: AsyncIterable<object>): AsyncGenerator<st
 
 async function* numbered(events: AsyncIterable<ResponseEvent>): AsyncGenerator<StreamEvent, void> {
   let n = 0;
-  for await (const event of events) yield { event: event.type, data: { ...event, sequence_number: n++ } };
+  for await (const event of events)
+    yield { event: event.type, data: { ...event, sequence_number: n++ } };
 }
 
 async function lastResponse(events: AsyncIterable<ResponseEvent>): Promise<object | undefined> {

@@ -1,4 +1,7 @@
-/** Reads the requests of both of OpenAI's APIs. Settings of the model are ignored, because each agent has its own. What would change the answer is refused. */
+/**
+ * Reads the requests of both of OpenAI's APIs. Settings of the model are ignored, because each
+ * agent has its own. What would change the answer is refused.
+ */
 import type { IncomingHttpHeaders } from "node:http";
 import { isToken, limits, TriadError } from "@triad/protocol";
 import { quoted } from "../../api/http/problems.ts";
@@ -20,7 +23,8 @@ export interface Asked {
 
 const TEAM = "triad";
 
-export const isFields = (value: unknown): value is Fields => typeof value === "object" && value !== null && !Array.isArray(value);
+export const isFields = (value: unknown): value is Fields =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** A model may leave the tools of a client unused, unless the request demands a call. */
 function isOptional(choice: unknown): boolean {
@@ -34,8 +38,10 @@ const REFUSED: Readonly<Record<string, (value: unknown, body: Fields) => boolean
   n: (value) => value === 1,
   logprobs: (value) => value === false,
   top_logprobs: (value) => value === 0,
-  tools: (value, body) => (Array.isArray(value) && value.length === 0) || isOptional(body["tool_choice"]),
-  functions: (value, body) => (Array.isArray(value) && value.length === 0) || isOptional(body["function_call"]),
+  tools: (value, body) =>
+    (Array.isArray(value) && value.length === 0) || isOptional(body["tool_choice"]),
+  functions: (value, body) =>
+    (Array.isArray(value) && value.length === 0) || isOptional(body["function_call"]),
   stop: (value) => Array.isArray(value) && value.length === 0,
   audio: () => false,
   modalities: (value) => JSON.stringify(value) === '["text"]',
@@ -43,7 +49,8 @@ const REFUSED: Readonly<Record<string, (value: unknown, body: Fields) => boolean
   conversation: () => false,
   prompt: () => false,
   response_format: (value) => isFields(value) && value["type"] === "text",
-  text: (value) => isFields(value) && (!isFields(value["format"]) || value["format"]["type"] === "text"),
+  text: (value) =>
+    isFields(value) && (!isFields(value["format"]) || value["format"]["type"] === "text"),
 };
 const WHY: Readonly<Record<string, string>> = {
   tools: "agents have their own tools, so `tool_choice` can't demand one of a client",
@@ -57,12 +64,16 @@ export function readBody(body: unknown): Fields {
   if (!isFields(body)) throw new TriadError("TRIAD_BAD_REQUEST", "The body must be a JSON object.");
   for (const [name, isHarmless] of Object.entries(REFUSED)) {
     const value = body[name];
-    if (value !== undefined && value !== null && !isHarmless(value, body)) throw unfit(name, WHY[name] ?? "this is not supported");
+    if (value !== undefined && value !== null && !isHarmless(value, body))
+      throw unfit(name, WHY[name] ?? "this is not supported");
   }
   return body;
 }
 
-/** Chat windows ask the chat's model for titles, tags and the like. An agent would take that for a message, and use its tools. */
+/**
+ * Chat windows ask the chat's model for titles, tags and the like. An agent would take that for a
+ * message, and use its tools.
+ */
 export function refuseSideRequest(headers: IncomingHttpHeaders): void {
   const purpose = String(headers["triad-purpose"] ?? "");
   if (purpose === "") return;
@@ -72,7 +83,8 @@ export function refuseSideRequest(headers: IncomingHttpHeaders): void {
 
 export function askedIn(body: Fields, said: readonly Said[], param: string): Asked {
   const { model, stream, user, safety_identifier: safe } = body;
-  if (typeof model !== "string") throw unfit("model", "a name is missing, such as `triad` or `triad/AGENT`");
+  if (typeof model !== "string")
+    throw unfit("model", "a name is missing, such as `triad` or `triad/AGENT`");
   const [team, ...agent] = model.split("/");
   if (team !== TEAM || (agent.length > 0 && !isToken(agent.join("/"))))
     throw new TriadError(
@@ -81,12 +93,19 @@ export function askedIn(body: Fields, said: readonly Said[], param: string): Ask
       [{ path: "model" }],
     );
   if (said.length === 0) throw unfit(param, "there is no message");
-  if (!endsWithUser(said)) throw unfit(param, "the last message must be by the user, with a text or a file");
+  if (!endsWithUser(said))
+    throw unfit(param, "the last message must be by the user, with a text or a file");
   const who = user ?? safe;
-  if (who !== undefined && who !== null && (typeof who !== "string" || who.length > limits.NAME_LENGTH_MAX))
+  if (
+    who !== undefined &&
+    who !== null &&
+    (typeof who !== "string" || who.length > limits.NAME_LENGTH_MAX)
+  )
     throw unfit("user", `it must be a text of at most ${limits.NAME_LENGTH_MAX} characters`);
   return {
-    ...{ model, said, stream: stream === true },
+    model,
+    said,
+    stream: stream === true,
     ...(agent.length === 0 ? {} : { agent: agent.join("/") }),
     ...(who === undefined || who === null || who === "" ? {} : { user: who }),
   };
@@ -105,12 +124,14 @@ const SPEAKERS: Readonly<Record<string, string>> = {
 export function messageIn(message: unknown, param: string): Said {
   if (!isFields(message)) throw unfit(param, "it must be an object with `role` and `content`");
   const by = SPEAKERS[String(message["role"])];
-  if (by === undefined) throw unfit(`${param}.role`, `it must be one of ${Object.keys(SPEAKERS).join(", ")}`);
+  if (by === undefined)
+    throw unfit(`${param}.role`, `it must be one of ${Object.keys(SPEAKERS).join(", ")}`);
   const { content, name, tool_calls: calls } = message;
   const text = textIn(content, `${param}.content`);
   const files = Array.isArray(content) ? content.filter(isFile).map(fileIn) : [];
   return {
-    ...{ by, text: text === "" && Array.isArray(calls) ? JSON.stringify(calls) : text },
+    by,
+    text: text === "" && Array.isArray(calls) ? JSON.stringify(calls) : text,
     ...(typeof name === "string" ? { name } : {}),
     ...(files.length === 0 ? {} : { files }),
   };
@@ -118,16 +139,35 @@ export function messageIn(message: unknown, param: string): Said {
 
 /** Pictures, documents, sound and whatever else has a type, but no text. */
 function isFile(part: unknown): boolean {
-  return isFields(part) && typeof part["type"] === "string" && !/text$|^refusal$/.test(part["type"]) && typeof part["text"] !== "string";
+  return (
+    isFields(part) &&
+    typeof part["type"] === "string" &&
+    !/text$|^refusal$/.test(part["type"]) &&
+    typeof part["text"] !== "string"
+  );
 }
 
-/** Chat Completions wraps the fields of a part in an object that is named after its type. Responses does not. */
+/**
+ * Chat Completions wraps the fields of a part in an object that is named after its type. Responses
+ * does not.
+ */
 function fileIn(part: Fields): ChatFile {
   const wrapped = part[String(part["type"])];
-  const { url, image_url: picture, file_data: file, data, file_id: id, filename } = isFields(wrapped) ? wrapped : part;
+  const {
+    url,
+    image_url: picture,
+    file_data: file,
+    data,
+    file_id: id,
+    filename,
+  } = isFields(wrapped) ? wrapped : part;
   const bytes = file ?? data;
-  const inline = typeof bytes === "string" && !bytes.startsWith("data:") ? `data:;base64,${bytes}` : bytes;
-  return chatFile(url ?? picture ?? inline ?? id, filename ?? (/image/.test(String(part["type"])) ? "picture" : ""));
+  const inline =
+    typeof bytes === "string" && !bytes.startsWith("data:") ? `data:;base64,${bytes}` : bytes;
+  return chatFile(
+    url ?? picture ?? inline ?? id,
+    filename ?? (/image/.test(String(part["type"])) ? "picture" : ""),
+  );
 }
 
 function textIn(content: unknown, param: string): string {
@@ -138,7 +178,10 @@ function textIn(content: unknown, param: string): string {
     const { type, text, refusal } = isFields(part) ? part : {};
     const found = isFile(part) ? "" : (text ?? refusal);
     if (typeof found !== "string")
-      throw unfit(`${param}.${at}`, `only texts are supported, not ${JSON.stringify(type ?? part)?.slice(0, 80)}`);
+      throw unfit(
+        `${param}.${at}`,
+        `only texts are supported, not ${JSON.stringify(type ?? part)?.slice(0, 80)}`,
+      );
     return found;
   });
   return texts.join("");

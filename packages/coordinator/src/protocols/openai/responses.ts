@@ -1,8 +1,17 @@
 /**
- * POST /v1/responses. Texts are messages, tool calls of agents are calls of an MCP server named `triad`, which clients show but don't execute. Thoughts, sources and pictures have their own forms. A message whose
- * text became void is missing in the final response.
+ * POST /v1/responses. Texts are messages, tool calls of agents are calls of an MCP server named
+ * `triad`, which clients show but don't execute. Thoughts, sources and pictures have their own
+ * forms. A message whose text became void is missing in the final response.
  */
-import type { AnyPart, CallPart, FileView, Json, ResultPart, SourcePart, Usage } from "@triad/protocol";
+import type {
+  AnyPart,
+  CallPart,
+  FileView,
+  Json,
+  ResultPart,
+  SourcePart,
+  Usage,
+} from "@triad/protocol";
 import { questionText } from "../parts/questions.ts";
 import type { About } from "./chat-completions.ts";
 import { TaskFailed } from "./errors.ts";
@@ -57,7 +66,8 @@ const contentOf = (text: string, annotations: readonly object[] = []): TextConte
   annotations,
   logprobs: [],
 });
-const textOf = (value: Json | undefined): string => (typeof value === "string" ? value : JSON.stringify(value ?? null));
+const textOf = (value: Json | undefined): string =>
+  typeof value === "string" ? value : JSON.stringify(value ?? null);
 
 export class Response {
   private readonly about: About & { readonly previous: string | null };
@@ -70,13 +80,22 @@ export class Response {
   private readonly pictureOf: (file: FileView) => Promise<string | undefined>;
 
   /** @param pictureOf the bytes of a picture as base64. Undefined for any other file */
-  constructor(about: About & { readonly previous: string | null }, pictureOf: (file: FileView) => Promise<string | undefined>) {
+  constructor(
+    about: About & { readonly previous: string | null },
+    pictureOf: (file: FileView) => Promise<string | undefined>,
+  ) {
     this.about = about;
     this.pictureOf = pictureOf;
   }
 
-  /** Every event up to the end. The last one has the whole response. @param beforeQuestion gets the texts of a response that ends with a question */
-  async *events(parts: AnswerParts, beforeQuestion: (texts: readonly string[]) => Promise<void>): AsyncGenerator<ResponseEvent, void> {
+  /**
+   * Every event up to the end. The last one has the whole response.
+   * @param beforeQuestion gets the texts of a response that ends with a question
+   */
+  async *events(
+    parts: AnswerParts,
+    beforeQuestion: (texts: readonly string[]) => Promise<void>,
+  ): AsyncGenerator<ResponseEvent, void> {
     try {
       yield { type: "response.created", response: this.whole("in_progress") };
       yield { type: "response.in_progress", response: this.whole("in_progress") };
@@ -85,7 +104,11 @@ export class Response {
       if (next.value === undefined) return;
       if (next.value.type === "waits") {
         yield* this.close();
-        await beforeQuestion(this.items.flatMap((item) => (item?.type === "message" ? item.content.map(({ text }) => text) : [])));
+        await beforeQuestion(
+          this.items.flatMap((item) =>
+            item?.type === "message" ? item.content.map(({ text }) => text) : [],
+          ),
+        );
       }
       if (next.value.type === "end") yield* this.pictures(next.value.files ?? []);
       yield* this.finish(next.value);
@@ -93,7 +116,10 @@ export class Response {
       if (!(error instanceof TaskFailed)) throw error;
       yield* this.close("incomplete");
       const { message, code } = error.body.error;
-      yield { type: "response.failed", response: { ...this.whole("failed"), error: { code, message } } };
+      yield {
+        type: "response.failed",
+        response: { ...this.whole("failed"), error: { code, message } },
+      };
     } finally {
       await parts.return(undefined);
     }
@@ -110,7 +136,13 @@ export class Response {
     const response = {
       ...this.whole(status),
       usage: usageOf(end.usage),
-      ...(cut === undefined ? {} : { incomplete_details: { reason: cut === "length" ? "max_output_tokens" : "content_filter" } }),
+      ...(cut === undefined
+        ? {}
+        : {
+            incomplete_details: {
+              reason: cut === "length" ? "max_output_tokens" : "content_filter",
+            },
+          }),
     };
     yield { type: `response.${status}`, response };
   }
@@ -137,9 +169,18 @@ export class Response {
       if (result === undefined) continue;
       yield* this.close();
       const index = this.items.length;
-      const item: OtherItem = { type: "image_generation_call", id: `ig_${this.about.id}_${index}`, status: "completed", result };
+      const item: OtherItem = {
+        type: "image_generation_call",
+        id: `ig_${this.about.id}_${index}`,
+        status: "completed",
+        result,
+      };
       this.items.push(item);
-      yield { type: "response.output_item.added", output_index: index, item: { ...item, status: "in_progress", result: null } };
+      yield {
+        type: "response.output_item.added",
+        output_index: index,
+        item: { ...item, status: "in_progress", result: null },
+      };
       yield { type: "response.output_item.done", output_index: index, item };
     }
   }
@@ -148,13 +189,21 @@ export class Response {
     if (text === "") return;
     const isNew = this.thought === undefined;
     if (isNew) yield* this.close();
-    this.thought ??= { index: this.items.length, id: `rs_${this.about.id}_${this.items.length}`, text: "" };
+    this.thought ??= {
+      index: this.items.length,
+      id: `rs_${this.about.id}_${this.items.length}`,
+      text: "",
+    };
     const { id, index } = this.thought;
     const place = { item_id: id, output_index: index, summary_index: 0 };
     if (isNew) {
       this.items.push({ type: "reasoning", id, summary: [] });
       yield { type: "response.output_item.added", output_index: index, item: this.items[index] };
-      yield { type: "response.reasoning_summary_part.added", ...place, part: { type: "summary_text", text: "" } };
+      yield {
+        type: "response.reasoning_summary_part.added",
+        ...place,
+        part: { type: "summary_text", text: "" },
+      };
     }
     this.thought.text += text;
     yield { type: "response.reasoning_summary_text.delta", ...place, delta: text };
@@ -202,9 +251,16 @@ export class Response {
     const { index, text } = this.message;
     const annotations = this.sources
       .splice(0)
-      .flatMap((source) => citationOf(source, text.length).map((one) => ({ type: "url_citation", ...one })));
+      .flatMap((source) =>
+        citationOf(source, text.length).map((one) => ({ type: "url_citation", ...one })),
+      );
     for (const [at, annotation] of annotations.entries())
-      yield { type: "response.output_text.annotation.added", ...this.place, annotation_index: at, annotation };
+      yield {
+        type: "response.output_text.annotation.added",
+        ...this.place,
+        annotation_index: at,
+        annotation,
+      };
     const part = contentOf(text, annotations);
     const item = this.messageItem(status, [part]);
     this.items[index] = item;
@@ -216,8 +272,15 @@ export class Response {
 
   private *call({ id, tool, input }: CallPart): Generator<ResponseEvent> {
     const item: CallItem = {
-      ...{ type: "mcp_call", id: `mcp_${id}`, server_label: "triad", name: tool, arguments: textOf(input), status: "in_progress" },
-      ...{ output: null, error: null, approval_request_id: null },
+      type: "mcp_call",
+      id: `mcp_${id}`,
+      server_label: "triad",
+      name: tool,
+      arguments: textOf(input),
+      status: "in_progress",
+      output: null,
+      error: null,
+      approval_request_id: null,
     };
     const place = { item_id: item.id, output_index: this.items.length };
     this.items.push(item);
@@ -233,7 +296,12 @@ export class Response {
     if (begun?.type !== "mcp_call") return;
     const problem = refused === true ? "a person did not allow this call" : (error ?? null);
     const status = problem === null ? "completed" : "failed";
-    const item: CallItem = { ...begun, status, output: problem === null ? textOf(output) : null, error: problem };
+    const item: CallItem = {
+      ...begun,
+      status,
+      output: problem === null ? textOf(output) : null,
+      error: problem,
+    };
     this.items[index] = item;
     yield { type: `response.mcp_call.${status}`, item_id: item.id, output_index: index };
     yield { type: "response.output_item.done", output_index: index, item };
@@ -243,17 +311,26 @@ export class Response {
     const { id, model, created, previous } = this.about;
     const output = this.items.filter((item) => item !== undefined);
     return {
-      ...{ id, object: "response", created_at: created, status, model, output, previous_response_id: previous },
-      ...{
-        error: null,
-        incomplete_details: null,
-        instructions: null,
-        metadata: {},
-        parallel_tool_calls: true,
-        temperature: null,
-        top_p: null,
-      },
-      ...{ tool_choice: "auto", tools: [], usage: null, text: { format: { type: "text" } }, store: true },
+      id,
+      object: "response",
+      created_at: created,
+      status,
+      model,
+      output,
+      previous_response_id: previous,
+
+      error: null,
+      incomplete_details: null,
+      instructions: null,
+      metadata: {},
+      parallel_tool_calls: true,
+      temperature: null,
+      top_p: null,
+      tool_choice: "auto",
+      tools: [],
+      usage: null,
+      text: { format: { type: "text" } },
+      store: true,
     };
   }
 }

@@ -1,5 +1,15 @@
-/** What both of OpenAI's APIs need of a task: the parts that belong to one request, its usage, and questions as text. */
-import type { AnyPart, QuestionPart, SourcePart, TaskEnds, Usage, WaitsPart } from "@triad/protocol";
+/**
+ * What both of OpenAI's APIs need of a task: the parts that belong to one request, its usage, and
+ * questions as text.
+ */
+import type {
+  AnyPart,
+  QuestionPart,
+  SourcePart,
+  TaskEnds,
+  Usage,
+  WaitsPart,
+} from "@triad/protocol";
 import { added, NO_USAGE } from "../../rules/state/store/usage.ts";
 import { TaskFailed } from "./errors.ts";
 
@@ -7,7 +17,8 @@ export type AnswerEnd = (WaitsPart & { readonly questions: readonly QuestionPart
 export type AnswerParts = AsyncGenerator<AnyPart, AnswerEnd | undefined>;
 
 /**
- * The parts up to the end of the task, or until it waits for a person. Returns that end, or nothing if the reader has gone.
+ * The parts up to the end of the task, or until it waits for a person. Returns that end, or nothing
+ * if the reader has gone.
  * @param answered if the request answered a question, only what came after it
  * @throws TaskFailed
  */
@@ -20,12 +31,15 @@ export async function* answerParts(parts: AsyncIterable<AnyPart>, answered?: str
     if (part.type === "answer") open.delete(part.id);
     if (part.type === "end") {
       if (part.status !== "completed" && part.steeredBy === undefined)
-        throw new TaskFailed(part.error ?? { code: "TRIAD_TASK_FAILED", message: `the task is ${part.status}` });
+        throw new TaskFailed(
+          part.error ?? { code: "TRIAD_TASK_FAILED", message: `the task is ${part.status}` },
+        );
       return { ...part, usage: without(part.usage, before) };
     }
     if (part.type === "waits") {
       // The answer may not have fitted the question.
-      if (isOurs || open.has(answered ?? "")) return { ...part, usage: without(part.usage, before), questions: [...open.values()] };
+      if (isOurs || open.has(answered ?? ""))
+        return { ...part, usage: without(part.usage, before), questions: [...open.values()] };
     } else if (isOurs) yield part;
     else if (part.type === "stepEnd") before = added(before, part.usage);
     else if (part.type === "answer" && part.id === answered) {
@@ -49,9 +63,13 @@ const without = (all: Usage, before: Usage): Usage => ({
 });
 
 /** Whether the text after this part is a paragraph, or a message, of its own. */
-export const endsText = ({ type }: AnyPart): boolean => !["text", "reasoning", "source", "data", "progress", "called"].includes(type);
+export const endsText = ({ type }: AnyPart): boolean =>
+  !["text", "reasoning", "source", "data", "progress", "called"].includes(type);
 
-/** OpenAI has a form only for pages. Which words they support is not known, so a citation stands at the end of the text. */
+/**
+ * OpenAI has a form only for pages. Which words they support is not known, so a citation stands at
+ * the end of the text.
+ */
 export const citationOf = ({ url, title = "" }: SourcePart, at: number): readonly object[] =>
   url === undefined ? [] : [{ url, title, start_index: at, end_index: at }];
 

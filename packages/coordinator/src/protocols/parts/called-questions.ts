@@ -1,4 +1,7 @@
-/** Finds the questions of the agents that a step has called. Each event of the task is read once, however many steps it has. */
+/**
+ * Finds the questions of the agents that a step has called. Each event of the task is read once,
+ * however many steps it has.
+ */
 import type { TaskEventRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
@@ -14,7 +17,8 @@ export class CalledQuestions {
   of({ id, events }: TaskRecord, step: number): readonly TaskEventRecord[] {
     while (this.read < events) {
       const event = this.state.taskEvent(id, ++this.read);
-      if (event?.called !== undefined) this.byStep.set(event.step, [...(this.byStep.get(event.step) ?? []), event]);
+      if (event?.called !== undefined)
+        this.byStep.set(event.step, [...(this.byStep.get(event.step) ?? []), event]);
     }
     return this.byStep.get(step) ?? [];
   }

@@ -3,11 +3,19 @@ import type { Emitted } from "./live-text.ts";
 import type { Recorded } from "./recorded-step.ts";
 import { type Happening, type Scene, withLive } from "./shown-text.ts";
 
-export function liveScene({ scene: recorded, callIds }: Recorded, step: number, live: Emitted | undefined): Scene {
+export function liveScene(
+  { scene: recorded, callIds }: Recorded,
+  step: number,
+  live: Emitted | undefined,
+): Scene {
   if (live === undefined) return recorded;
   const scene = withLive(recorded, live.text);
-  const hasThoughts = live.thoughts === "" || scene.some((item) => typeof item !== "string" && item.type === "thoughts");
-  const thoughts: Scene = hasThoughts ? [] : [{ type: "thoughts", text: live.thoughts, isWhole: false }];
+  const hasThoughts =
+    live.thoughts === "" ||
+    scene.some((item) => typeof item !== "string" && item.type === "thoughts");
+  const thoughts: Scene = hasThoughts
+    ? []
+    : [{ type: "thoughts", text: live.thoughts, isWhole: false }];
   const parts = live.parts.flatMap((part, i): readonly Happening[] => {
     const id = `live-${live.fence}-${i}`;
     if (part.type === "data") return [{ ...part, step, id, transient: true }];
@@ -16,6 +24,7 @@ export function liveScene({ scene: recorded, callIds }: Recorded, step: number, 
   });
   // The progress of a call that has ended comes before its result.
   const byCall = Map.groupBy(parts, (part) => (part.type === "progress" ? part.call : ""));
-  const before = (item: Scene[number]): Scene => (typeof item !== "string" && item.type === "result" ? (byCall.get(item.id) ?? []) : []);
+  const before = (item: Scene[number]): Scene =>
+    typeof item !== "string" && item.type === "result" ? (byCall.get(item.id) ?? []) : [];
   return [...thoughts, ...scene.flatMap((item) => [...before(item), item]), ...parts];
 }

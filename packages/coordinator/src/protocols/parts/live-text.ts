@@ -1,8 +1,10 @@
 /**
- * What a running start of a step has emitted so far. A worker numbers its live events. Who comes late, or misses one, asks the worker to repeat them.
+ * What a running start of a step has emitted so far. A worker numbers its live events. Who comes
+ * late, or misses one, asks the worker to repeat them.
  *
  * - The text ends before the first event that is missing.
- * - An event counts once this coordinator has applied the effects that came before it. So text and tool calls keep their order.
+ * - An event counts once this coordinator has applied the effects that came before it. So text and
+ *   tool calls keep their order.
  */
 import { type LiveEvent, type LivePart, parsedJson } from "@triad/protocol";
 
@@ -60,7 +62,12 @@ export class LiveText {
   /** @param known the number of the latest effect that is applied here. It never falls */
   upTo(known: number): Emitted {
     const { pieces, joined } = this;
-    for (let piece = pieces[joined.count]; piece !== undefined && piece.after <= known; piece = pieces[++joined.count]) join(joined, piece);
+    for (
+      let piece = pieces[joined.count];
+      piece !== undefined && piece.after <= known;
+      piece = pieces[++joined.count]
+    )
+      join(joined, piece);
     return { ...joined, fence: this.fence };
   }
 
@@ -68,7 +75,9 @@ export class LiveText {
     return (this.pieces.at(-1)?.n ?? -1) + 1;
   }
 
-  /** A repetition may begin before the latest pieces and end after them. It then takes their place. */
+  /**
+   * A repetition may begin before the latest pieces and end after them. It then takes their place.
+   */
   private take(piece: Piece): void {
     while ((this.pieces.at(-1)?.from ?? -1) >= piece.from) this.pieces.pop();
     if (this.pieces.length < this.joined.count) this.joined = nothing();

@@ -20,10 +20,22 @@ export function partsAdapter(ports: AdapterPorts): ProtocolAdapter {
 
 /** A reader that has not asked for all may know only these types. */
 const BASIC: Readonly<Record<Part["type"], true>> = {
-  ...{ step: true, text: true, void: true, call: true, result: true },
-  ...{ question: true, answer: true, stepEnd: true, waits: true, end: true },
+  step: true,
+  text: true,
+  void: true,
+  call: true,
+  result: true,
+  question: true,
+  answer: true,
+  stepEnd: true,
+  waits: true,
+  end: true,
 };
 
-async function* named(parts: AsyncIterable<AnyPart>, isAll: boolean): AsyncGenerator<StreamEvent, void> {
-  for await (const part of parts) if (isAll || part.type in BASIC) yield { event: part.type, data: part };
+async function* named(
+  parts: AsyncIterable<AnyPart>,
+  isAll: boolean,
+): AsyncGenerator<StreamEvent, void> {
+  for await (const part of parts)
+    if (isAll || part.type in BASIC) yield { event: part.type, data: part };
 }

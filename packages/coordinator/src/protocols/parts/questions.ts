@@ -19,7 +19,12 @@ export function questionOf({ task, step, member }: Asker, effect: EffectRecord):
   const schema = answer.schema === undefined ? undefined : schemaOf(answer.schema);
   const own = questionId(effect);
   return {
-    ...{ id: `question-${task}-${step}-${member}-${n}-${own}`, task, asked: step, member, n, questionId: own },
+    id: `question-${task}-${step}-${member}-${n}-${own}`,
+    task,
+    asked: step,
+    member,
+    n,
+    questionId: own,
     text: question ?? `Nobody knows whether "${name}" happened. What did it return?`,
     ...(answer.choices === undefined ? {} : { choices: answer.choices }),
     ...(schema === undefined ? {} : { schema }),
@@ -43,7 +48,9 @@ export function openQuestions(state: StateReader, task: TaskRecord): readonly Qu
   return askersOf(state, task).flatMap(({ id, step }) =>
     step === null
       ? []
-      : questions(state, id, step).map(({ member, effect }) => questionOf({ task: id, step: step.n, member: member.member }, effect)),
+      : questions(state, id, step).map(({ member, effect }) =>
+          questionOf({ task: id, step: step.n, member: member.member }, effect),
+        ),
   );
 }
 
@@ -54,6 +61,11 @@ export function isApproval(state: StateReader, { task, asked, member, n }: Quest
 }
 
 /** For protocols that show a question as text. @param complaint why the last answer was refused */
-export function questionText({ text, choices }: Pick<Question, "text" | "choices">, complaint?: string): string {
-  return [complaint, text, choices && `Answer with: ${choices.join(", ")}`].filter((one) => one !== undefined).join("\n\n");
+export function questionText(
+  { text, choices }: Pick<Question, "text" | "choices">,
+  complaint?: string,
+): string {
+  return [complaint, text, choices && `Answer with: ${choices.join(", ")}`]
+    .filter((one) => one !== undefined)
+    .join("\n\n");
 }

@@ -1,14 +1,18 @@
 /**
- * Joins the texts of a step, from the log and from its running start, and finds what a reader lacks. Pure.
+ * Joins the texts of a step, from the log and from its running start, and finds what a reader
+ * lacks. Pure.
  *
- * A step may begin several times, and then repeats its text. So new text is compared with what the reader has: what is equal is skipped, and text is taken
- * back only from the first difference on.
+ * A step may begin several times, and then repeats its text. So new text is compared with what the
+ * reader has: what is equal is skipped, and text is taken back only from the first difference on.
  */
 import type { AnyPart } from "@triad/protocol";
 
 /** What happened in a step beside its text. */
 export type Happening = Extract<AnyPart, { readonly id: string }>;
-/** The thoughts of the step's model from their beginning. `isWhole`: any more that a reader has are void. */
+/**
+ * The thoughts of the step's model from their beginning. `isWhole`: any more that a reader has are
+ * void.
+ */
 interface Thoughts {
   readonly type: "thoughts";
   readonly text: string;
@@ -17,7 +21,10 @@ interface Thoughts {
 /** Texts, thoughts and happenings in order. */
 export type Scene = readonly (string | Thoughts | Happening)[];
 
-/** Puts what the running start has emitted into the recorded scene. @param live may lack its end, or texts that are recorded already */
+/**
+ * Puts what the running start has emitted into the recorded scene.
+ * @param live may lack its end, or texts that are recorded already
+ */
 export function withLive(recorded: Scene, live: string): Scene {
   let at = 0;
   const scene = recorded.map((item) => {
@@ -34,7 +41,8 @@ export function withLive(recorded: Scene, live: string): Scene {
 
 /** How many characters at the end of `text` are the beginning of `next`. */
 function overlap(text: string, next: string): number {
-  for (let length = Math.min(text.length, next.length); length > 0; length--) if (next.startsWith(text.slice(-length))) return length;
+  for (let length = Math.min(text.length, next.length); length > 0; length--)
+    if (next.startsWith(text.slice(-length))) return length;
   return 0;
 }
 
@@ -82,7 +90,10 @@ export class ShownStep {
 
   /** Progress that comes late must not take the place of the result. */
   private isNew(item: Happening): boolean {
-    return !this.told.has(`${item.type} ${item.id}`) && !(item.type === "progress" && this.told.has(`result ${item.call}`));
+    return (
+      !this.told.has(`${item.type} ${item.id}`) &&
+      !(item.type === "progress" && this.told.has(`result ${item.call}`))
+    );
   }
 
   private *think({ text, isWhole }: Thoughts): Generator<AnyPart> {
@@ -106,7 +117,10 @@ export class ShownStep {
   }
 }
 
-/** How many units of `text` the reader has from `at` on. A difference never begins within a character of two units. */
+/**
+ * How many units of `text` the reader has from `at` on. A difference never begins within a
+ * character of two units.
+ */
 function sameLength(shown: string, at: number, text: string): number {
   // Mostly one continues the other, and whole texts are compared much faster than units.
   const both = shown.slice(at, at + text.length);

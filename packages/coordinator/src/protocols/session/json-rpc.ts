@@ -6,7 +6,14 @@ import { answerOf, toldOf } from "../../api/http/error-answers.ts";
 import { quoted } from "../../api/http/problems.ts";
 import type { ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
 
-export const RPC = { parse: -32_700, request: -32_600, method: -32_601, params: -32_602, internal: -32_603, refused: -32_000 } as const;
+export const RPC = {
+  parse: -32_700,
+  request: -32_600,
+  method: -32_601,
+  params: -32_602,
+  internal: -32_603,
+  refused: -32_000,
+} as const;
 
 export class RpcError extends Error {
   readonly code: number;
@@ -30,12 +37,20 @@ export interface RpcRequest {
 }
 
 const withId = z.object({ id: z.union([z.string(), z.number()]).optional() });
-const rpcRequest = withId.extend({ jsonrpc: z.literal("2.0"), method: z.string(), params: z.unknown().optional() });
+const rpcRequest = withId.extend({
+  jsonrpc: z.literal("2.0"),
+  method: z.string(),
+  params: z.unknown().optional(),
+});
 
 export function readRpc(body: unknown): RpcRequest {
   const { data, error } = rpcRequest.safeParse(body);
   if (error !== undefined)
-    throw new RpcError(RPC.request, `The body must be one request of JSON-RPC 2.0. ${problemIn(error, "body")}`, 400);
+    throw new RpcError(
+      RPC.request,
+      `The body must be one request of JSON-RPC 2.0. ${problemIn(error, "body")}`,
+      400,
+    );
   return data;
 }
 
@@ -45,14 +60,22 @@ export function readParams<T>(schema: z.ZodType<T>, params: unknown): T {
   return parsed.data;
 }
 
-const problemIn = ({ issues: [issue] }: z.ZodError, whole: string): string => `${issue?.path.join(".") || whole}: ${issue?.message}.`;
+const problemIn = ({ issues: [issue] }: z.ZodError, whole: string): string =>
+  `${issue?.path.join(".") || whole}: ${issue?.message}.`;
 
-export const resultOf = ({ id }: RpcRequest, result: object): object => ({ jsonrpc: "2.0", id: id ?? null, result });
+export const resultOf = ({ id }: RpcRequest, result: object): object => ({
+  jsonrpc: "2.0",
+  id: id ?? null,
+  result,
+});
 
 export const noMethod = (method: string, status?: number): RpcError =>
   new RpcError(RPC.method, `There is no method ${quoted(method)}.`, status);
 
-/** These mean that the request itself is wrong. Clients read such an error only from a response with the status 200. */
+/**
+ * These mean that the request itself is wrong. Clients read such an error only from a response with
+ * the status 200.
+ */
 const WRONG_PARAMS: ReadonlySet<number> = new Set([400, 404, 409, 422]);
 
 interface OwnErrors {
@@ -65,10 +88,18 @@ interface OwnErrors {
 }
 
 /** Errors about keys, limits and the cluster keep their HTTP status. */
-export function rpcErrors({ codes: own = {}, dataOf, challenge }: OwnErrors): ProtocolAdapter["sendError"] {
+export function rpcErrors({
+  codes: own = {},
+  dataOf,
+  challenge,
+}: OwnErrors): ProtocolAdapter["sendError"] {
   return (error, request, reply) => {
     const send = ({ status, code, message, data = dataOf?.(code) }: RpcError): void => {
-      const body = { jsonrpc: "2.0", id: withId.safeParse(request.body).data?.id ?? null, error: { code, message, data } };
+      const body = {
+        jsonrpc: "2.0",
+        id: withId.safeParse(request.body).data?.id ?? null,
+        error: { code, message, data },
+      };
       void reply.code(status).type("application/json").send(JSON.stringify(body));
     };
     if (error instanceof RpcError) return send(error);
@@ -76,9 +107,11 @@ export function rpcErrors({ codes: own = {}, dataOf, challenge }: OwnErrors): Pr
     const { status, headers } = answerOf(told);
     const message = `${told.code}: ${told.message}`;
     void reply.headers(headers);
-    if (status === 401 && challenge !== undefined) void reply.header("www-authenticate", challenge(request));
+    if (status === 401 && challenge !== undefined)
+      void reply.header("www-authenticate", challenge(request));
     if (told.code === "TRIAD_MALFORMED_JSON") return send(new RpcError(RPC.parse, message, status));
-    if (request.body !== undefined && WRONG_PARAMS.has(status)) return send(new RpcError(own[told.code] ?? RPC.params, message));
+    if (request.body !== undefined && WRONG_PARAMS.has(status))
+      return send(new RpcError(own[told.code] ?? RPC.params, message));
     return send(new RpcError(status >= 500 ? RPC.internal : RPC.refused, message, status));
   };
 }

@@ -12,7 +12,8 @@ export async function sendEvents(
   // If the coordinator stops, a normal end would make half an answer look complete.
   signal.addEventListener("abort", () => breakOff(reply.raw), { once: true });
   const outcome = await pumpEvents(reply.raw, events, signal, { ...streaming, headers });
-  if (outcome.kind === "failed") request.log.error({ err: outcome.error, url: request.url }, "the answer's stream failed");
+  if (outcome.kind === "failed")
+    request.log.error({ err: outcome.error, url: request.url }, "the answer's stream failed");
   return outcome.kind === "ended";
 }
 

@@ -1,4 +1,7 @@
-/** What every protocol adapter does with tasks for one caller. The caller's rights, its space and what its person owns are checked here, so that no adapter has its own rules. */
+/**
+ * What every protocol adapter does with tasks for one caller. The caller's rights, its space and
+ * what its person owns are checked here, so that no adapter has its own rules.
+ */
 import {
   type AnyPart,
   type ClientProtocol,
@@ -61,12 +64,24 @@ export class Session {
 
   /** Differs between callers. */
   digest(...content: readonly unknown[]): string {
-    return this.ports.sha256(encodeCanonical([this.caller.who, this.caller.space, ...this.person(), JSON.stringify(content)]));
+    return this.ports.sha256(
+      encodeCanonical([
+        this.caller.who,
+        this.caller.space,
+        ...this.person(),
+        JSON.stringify(content),
+      ]),
+    );
   }
 
-  /** For what names a task or a conversation, and so can't be mistaken. It stays the same with another key. */
+  /**
+   * For what names a task or a conversation, and so can't be mistaken. It stays the same with
+   * another key.
+   */
   sharedDigest(...content: readonly unknown[]): string {
-    return this.ports.sha256(encodeCanonical([ownerOf(this.caller), ...this.person(), JSON.stringify(content)]));
+    return this.ports.sha256(
+      encodeCanonical([ownerOf(this.caller), ...this.person(), JSON.stringify(content)]),
+    );
   }
 
   private person(): readonly string[] {
@@ -80,7 +95,11 @@ export class Session {
 
   needs(right: Right, what: string): void {
     if (!this.may(right))
-      throw new TriadError("TRIAD_FORBIDDEN", `${what} needs the right "${right}", which ${this.caller.who} lacks.`, { right });
+      throw new TriadError(
+        "TRIAD_FORBIDDEN",
+        `${what} needs the right "${right}", which ${this.caller.who} lacks.`,
+        { right },
+      );
   }
 
   /** What the version of the team declares that runs this task, or else the current one. */
@@ -90,33 +109,59 @@ export class Session {
     return (own ?? state.version(state.rollout()?.current ?? ""))?.team ?? {};
   }
 
-  /** Callers of a space see only the names and the descriptions. @param only the one agent that is wanted */
+  /**
+   * Callers of a space see only the names and the descriptions.
+   * @param only the one agent that is wanted
+   */
   agents(only?: string): readonly ShownAgent[] {
     const { state } = this.ports;
     if (!this.may("read")) return [];
-    const names = ableAgents(state, [], "user").filter((name) => name === (only ?? name) && mayAsk(this.caller, name));
+    const names = ableAgents(state, [], "user").filter(
+      (name) => name === (only ?? name) && mayAsk(this.caller, name),
+    );
     const seesAll = this.caller.space === "" && this.caller.user === undefined;
     return names.slice(0, AGENTS_SHOWN).map((name) => {
       const manifest = state.agent(name)?.manifest;
       const { capabilities = {}, examples = [] } = (seesAll ? manifest : undefined) ?? {};
-      return { name, description: manifest?.description, skills: Object.keys(capabilities), examples: examples.slice(0, EXAMPLES_SHOWN) };
+      return {
+        name,
+        description: manifest?.description,
+        skills: Object.keys(capabilities),
+        examples: examples.slice(0, EXAMPLES_SHOWN),
+      };
     });
   }
 
   /**
-   * Opens a task, with the checks of POST /v1/tasks. Returns its id once this coordinator has it too.
-   * @param order the adapter makes its `observations`, so it must check their speakers (`checkSpeakers`)
+   * Opens a task, with the checks of POST /v1/tasks. Returns its id once this coordinator has it
+   * too.
+   * @param order the adapter makes its `observations`, so it must check their speakers
+   *   (`checkSpeakers`)
    */
-  async open(order: SubmitRequest, sender?: RequestSender, history: readonly EarlierMessage[] = [], hasPage = false): Promise<string> {
+  async open(
+    order: SubmitRequest,
+    sender?: RequestSender,
+    history: readonly EarlierMessage[] = [],
+    hasPage = false,
+  ): Promise<string> {
     const { commands, reads, state } = this.ports;
     const refusal = submitRefusal(order);
     if (refusal !== undefined) throw refusal;
     const { caller } = this;
     const { observations, ...asked } = order;
-    const allowed = { ...requestOf(caller, asked), ...(observations === undefined ? {} : { observations }) };
+    const allowed = {
+      ...requestOf(caller, asked),
+      ...(observations === undefined ? {} : { observations }),
+    };
     // A chat that began with another key goes on in its conversation, although that has no owner.
-    const followed = caller.user === undefined || sender?.follows === undefined ? undefined : state.task(sender.follows);
-    const goesOn = followed !== undefined && followed.conversation === order.conversation && reaches(caller, { task: followed });
+    const followed =
+      caller.user === undefined || sender?.follows === undefined
+        ? undefined
+        : state.task(sender.follows);
+    const goesOn =
+      followed !== undefined &&
+      followed.conversation === order.conversation &&
+      reaches(caller, { task: followed });
     const from = {
       space: caller.space,
       chat: caller.chat,
@@ -125,7 +170,10 @@ export class Session {
       traceparent: caller.traceparent,
       ...(sender === undefined ? {} : { sender }),
     };
-    const { task } = await commands.submit({ ...(goesOn ? allowed : inSpaceOf(caller, allowed)), ...contextOfCaller(caller) }, from);
+    const { task } = await commands.submit(
+      { ...(goesOn ? allowed : inSpaceOf(caller, allowed)), ...contextOfCaller(caller) },
+      from,
+    );
     await reads.current();
     return task;
   }
@@ -135,14 +183,27 @@ export class Session {
     await this.ports.commands.write({ type: "NoteRequest", digest, task, isLeft: false });
   }
 
-  /** The connection broke before the answer was complete. The next equal request gets the same task. */
+  /**
+   * The connection broke before the answer was complete. The next equal request gets the same task.
+   */
   async left(digest: string, task: string): Promise<void> {
     await this.ports.commands.write({ type: "NoteRequest", digest, task, isLeft: true });
   }
 
-  /** Cancels the task of a client that has closed its connection, if the team wants that. A coordinator that stops cancels nothing. */
-  async cancelIfLeft({ hasLeft }: Pick<AdapterCall, "hasLeft">, protocol: ClientProtocol, task: string): Promise<void> {
-    if (hasLeft() && this.team(this.ports.state.task(task)).cancelOnDisconnect?.includes(protocol) === true) await this.cancel(task);
+  /**
+   * Cancels the task of a client that has closed its connection, if the team wants that. A
+   * coordinator that stops cancels nothing.
+   */
+  async cancelIfLeft(
+    { hasLeft }: Pick<AdapterCall, "hasLeft">,
+    protocol: ClientProtocol,
+    task: string,
+  ): Promise<void> {
+    if (
+      hasLeft() &&
+      this.team(this.ports.state.task(task)).cancelOnDisconnect?.includes(protocol) === true
+    )
+      await this.cancel(task);
   }
 
   /** The task that a request names. @throws TriadError TRIAD_TASK_NOT_FOUND */
@@ -168,22 +229,43 @@ export class Session {
     }
   }
 
-  /** Who may only submit can answer what an agent asks in the chat, and nothing else, such as an approval. */
+  /**
+   * Who may only submit can answer what an agent asks in the chat, and nothing else, such as an
+   * approval.
+   */
   mayAnswer({ task, asked, member, n }: Question): boolean {
-    return allows(this.caller, "answer") || this.ports.state.effect(task, asked, member, n)?.answer?.inChat === true;
+    return (
+      allows(this.caller, "answer") ||
+      this.ports.state.effect(task, asked, member, n)?.answer?.inChat === true
+    );
   }
 
   /**
    * @param request identifies this answer, so that repeating it changes nothing
    * @returns a complaint, if the answer does not fit. The question then stays open
    */
-  async answer(question: Question, value: Json, request: string, by?: string): Promise<string | undefined> {
+  async answer(
+    question: Question,
+    value: Json,
+    request: string,
+    by?: string,
+  ): Promise<string | undefined> {
     const { task, n, asked, member, questionId } = question;
     const { state } = this.ports;
-    const isOthers = state.effect(task, asked, member, n)?.answer?.onlyUser === true && by !== state.task(task)?.user;
+    const isOthers =
+      state.effect(task, asked, member, n)?.answer?.onlyUser === true &&
+      by !== state.task(task)?.user;
     if (!this.mayAnswer(question) || isOthers) this.needs("answer", "Answering this question");
-    const place = { n, step: asked, member, questionId, ...(by === undefined ? {} : { by, isUser: true as const }) };
-    const given = effectBodySchema.safeParse(typeof value === "string" ? { answer: value } : { done: value });
+    const place = {
+      n,
+      step: asked,
+      member,
+      questionId,
+      ...(by === undefined ? {} : { by, isUser: true as const }),
+    };
+    const given = effectBodySchema.safeParse(
+      typeof value === "string" ? { answer: value } : { done: value },
+    );
     if (!given.success) return `the answer does not fit: ${given.error.issues[0]?.message}`;
     try {
       await this.ports.commands.resolveEffect(
@@ -195,7 +277,8 @@ export class Session {
         contextOfCaller(this.caller).runtimeContext,
       );
     } catch (error) {
-      if (error instanceof TriadError && error.code === "TRIAD_ANSWER_INVALID") return error.message;
+      if (error instanceof TriadError && error.code === "TRIAD_ANSWER_INVALID")
+        return error.message;
       // Somebody else has answered. The caller sees what came of it.
       if (!(error instanceof TriadError && error.code === "TRIAD_EFFECT_NOT_WAITING")) throw error;
     }

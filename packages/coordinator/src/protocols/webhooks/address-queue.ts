@@ -1,8 +1,11 @@
 /**
- * Sends the messages of one space to one address, several at a time, and repeats each until it is accepted.
+ * Sends the messages of one space to one address, several at a time, and repeats each until it is
+ * accepted.
  *
- * Q1: The log only knows up to where everything was accepted. After a change of the leader, some later messages are sent again, with the same ids.
- * Q2: An address that refuses messages still gets the others. New ones come first, and repetitions take at most half of the requests.
+ * Q1: The log only knows up to where everything was accepted. After a change of the leader, some
+ * later messages are sent again, with the same ids.
+ * Q2: An address that refuses messages still gets the others. New ones come first, and repetitions
+ * take at most half of the requests.
  */
 import { TimerQueue } from "../../leader/timer-queue.ts";
 import type { Clock } from "../../ports.ts";
@@ -12,16 +15,25 @@ const SENDING_MAX = 8;
 const REPEATING_MAX = 4;
 const PAUSE_MS_MIN = 2_000;
 const PAUSE_MS_MAX = 10 * 60_000;
-/** How much shorter a pause may be at random, so that what was refused together does not come again together. */
+/**
+ * How much shorter a pause may be at random, so that what was refused together does not come again
+ * together.
+ */
 const SPREAD = 0.25;
 
-/** Resolves with true if the message needs no further try. Otherwise with the milliseconds for which the address wants nothing, or 0. */
+/**
+ * Resolves with true if the message needs no further try. Otherwise with the milliseconds for which
+ * the address wants nothing, or 0.
+ */
 export type Delivery = (n: number) => Promise<true | number>;
 
 export interface AddressPorts {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly deliver: Delivery;
-  /** Takes one of the requests that all addresses share. Returns a function that frees it, or undefined if there is none. */
+  /**
+   * Takes one of the requests that all addresses share. Returns a function that frees it, or
+   * undefined if there is none.
+   */
   readonly take: () => (() => void) | undefined;
   readonly random: () => number;
 }
@@ -71,12 +83,18 @@ export class AddressQueue {
     this.isClosed = true;
   }
 
-  /** @param mayRepeat false after a failure, so that an address that is down is not asked as fast as it refuses */
+  /**
+   * @param mayRepeat false after a failure, so that an address that is down is not asked as fast as
+   *   it refuses
+   */
   private sendMore(mayRepeat: boolean): void {
     const nowMs = this.ports.clock.monotonicMs();
     while (!this.isClosed && nowMs >= this.pausedUntilMs && this.sending < SENDING_MAX) {
       const isNew = this.next < this.end;
-      const isDue = mayRepeat && this.repeating < REPEATING_MAX && (this.repeats.nextAt ?? Number.POSITIVE_INFINITY) <= nowMs;
+      const isDue =
+        mayRepeat &&
+        this.repeating < REPEATING_MAX &&
+        (this.repeats.nextAt ?? Number.POSITIVE_INFINITY) <= nowMs;
       const free = isNew || isDue ? this.ports.take() : undefined;
       if (free === undefined) return;
       // One request is for repetitions even while new messages never end.
@@ -102,7 +120,10 @@ export class AddressQueue {
       const nowMs = clock.monotonicMs();
       this.pending.set(n, tries + 1);
       this.pausedUntilMs = Math.max(this.pausedUntilMs, nowMs + outcome);
-      this.repeats.add({ at: nowMs + Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** tries) * (1 - SPREAD * random()), task: String(n) });
+      this.repeats.add({
+        at: nowMs + Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** tries) * (1 - SPREAD * random()),
+        task: String(n),
+      });
     }
     this.sendMore(outcome === true);
   }

@@ -1,6 +1,8 @@
 /**
- * Webhooks: tells other systems when a task waits for a person, and how it ended. Only the leader sends. The outboxes are in the log (rules/state/store/outbox.ts), so no
- * message is lost, and each is repeated until it is accepted. Each space has its own queue for each address, so one that fails holds up no other.
+ * Webhooks: tells other systems when a task waits for a person, and how it ended. Only the leader
+ * sends. The outboxes are in the log (rules/state/store/outbox.ts), so no message is lost, and each
+ * is repeated until it is accepted. Each space has its own queue for each address, so one that
+ * fails holds up no other.
  */
 import { limits, loginOf, messageOf, spaceOf, TriadError } from "@triad/protocol";
 import type { Logger } from "pino";
@@ -51,7 +53,9 @@ export class Webhooks {
   private readonly parts: WebhookParts;
   /** The cluster's addresses, by their digests. */
   private readonly receivers: ReadonlyMap<string, Receiver>;
-  /** The spaces that may have messages → address → queue. Undefined while another coordinator leads. */
+  /**
+   * The spaces that may have messages → address → queue. Undefined while another coordinator leads.
+   */
   private spaces: Map<string, Map<string, AddressQueue>> | undefined;
   private readonly requests = new SharedPlaces(REQUESTS_MAX);
   private readonly stopping = new AbortController();
@@ -64,12 +68,19 @@ export class Webhooks {
     const secrets = urls.length === 0 ? [] : secret.split(",");
     const signing = secrets.flatMap((one) => keyOf(one.trim()) ?? []);
     if (signing.length < secrets.length)
-      throw new TriadError("TRIAD_CONFIG_INVALID", "TRIAD_WEBHOOK_SECRET must be `whsec_` and 16 to 64 random bytes in base64.");
+      throw new TriadError(
+        "TRIAD_CONFIG_INVALID",
+        "TRIAD_WEBHOOK_SECRET must be `whsec_` and 16 to 64 random bytes in base64.",
+      );
     this.parts = parts;
-    this.receivers = new Map(urls.map((url) => [parts.sha256(Buffer.from(url)), { url, keys: signing }]));
+    this.receivers = new Map(
+      urls.map((url) => [parts.sha256(Buffer.from(url)), { url, keys: signing }]),
+    );
     this.stopListening = parts.replica.onApplied(({ events }) => {
       if (!parts.replica.leads) this.forget();
-      else for (const event of events) if ("task" in event && event.task !== undefined) this.watch(spaceOf(event.task));
+      else
+        for (const event of events)
+          if ("task" in event && event.task !== undefined) this.watch(spaceOf(event.task));
     });
     this.schedule();
   }
@@ -103,11 +114,19 @@ export class Webhooks {
   private pass(): void {
     const { state, metrics } = this.parts;
     const known = Object.keys(state.outbox()?.addresses ?? {});
-    if (known.length !== this.receivers.size || known.some((digest) => !this.receivers.has(digest))) {
+    if (
+      known.length !== this.receivers.size ||
+      known.some((digest) => !this.receivers.has(digest))
+    ) {
       this.write("", { type: "SetNoticeAddresses", addresses: [...this.receivers.keys()] });
       return;
     }
-    this.spaces ??= new Map([...state.list(keys.spaceOutboxes).keys()].map((key) => [key.slice(keys.spaceOutboxes.length), new Map()]));
+    this.spaces ??= new Map(
+      [...state.list(keys.spaceOutboxes).keys()].map((key) => [
+        key.slice(keys.spaceOutboxes.length),
+        new Map(),
+      ]),
+    );
     this.watch("");
     let pending = 0;
     for (const [space, queues] of this.spaces) {
@@ -131,7 +150,12 @@ export class Webhooks {
       queues.set(address, queue);
       queue.pass(first, next);
       if (queue.position > position)
-        this.write(`${space} ${address}`, { type: "NoticesSent", address, next: queue.position, ...(space === "" ? {} : { space }) });
+        this.write(`${space} ${address}`, {
+          type: "NoticesSent",
+          address,
+          next: queue.position,
+          ...(space === "" ? {} : { space }),
+        });
     }
   }
 
@@ -144,7 +168,12 @@ export class Webhooks {
       log.warn({ ...details, ...(space === "" ? {} : { space }) }, message);
     };
     const deliver = (n: number): Promise<true | number> => this.deliver(space, address, n, warn);
-    return new AddressQueue(position, { clock, deliver, take: () => this.requests.take(space), random: Math.random });
+    return new AddressQueue(position, {
+      clock,
+      deliver,
+      take: () => this.requests.take(space),
+      random: Math.random,
+    });
   }
 
   private write(name: string, command: Parameters<Commands["write"]>[0]): void {
@@ -153,7 +182,10 @@ export class Webhooks {
     this.parts.commands
       .write(command)
       .catch((error: unknown) =>
-        this.parts.log.warn({ error: messageOf(error) }, "webhooks: the log did not take a change; it is repeated"),
+        this.parts.log.warn(
+          { error: messageOf(error) },
+          "webhooks: the log did not take a change; it is repeated",
+        ),
       )
       .finally(() => this.writing.delete(name));
   }
@@ -162,7 +194,8 @@ export class Webhooks {
     const own = address === OWN_ADDRESS ? this.parts.state.webhook(space) : undefined;
     if (own === undefined) return this.receivers.get(address);
     const { url, secret, old } = own;
-    const secrets = old !== undefined && old.until > this.parts.clock.wallMs() ? [secret, old.secret] : [secret];
+    const secrets =
+      old !== undefined && old.until > this.parts.clock.wallMs() ? [secret, old.secret] : [secret];
     return { url, keys: secrets.flatMap((one) => keyOf(one) ?? []) };
   }
 
@@ -182,14 +215,26 @@ export class Webhooks {
       const notice = await noticeOf(state, reads, message);
       if (notice === undefined) return true;
       const { id, body } = notice;
-      const headers = { "content-type": "application/json", ...login, ...signedHeaders(receiver.keys, id, clock.wallMs(), body) };
+      const headers = {
+        "content-type": "application/json",
+        ...login,
+        ...signedHeaders(receiver.keys, id, clock.wallMs(), body),
+      };
       const signal = AbortSignal.any([this.stopping.signal, AbortSignal.timeout(ANSWER_MS)]);
-      const answer = await fetch(url, { method: "POST", headers, body, redirect: "manual", signal });
+      const answer = await fetch(url, {
+        method: "POST",
+        headers,
+        body,
+        redirect: "manual",
+        signal,
+      });
       await answer.body?.cancel();
       metrics.webhooks.inc({ outcome: answer.ok ? "accepted" : "refused" });
       if (answer.ok) return true;
       warn({ to, id, status: answer.status }, "a webhook was refused; it is repeated");
-      return BUSY.has(answer.status) ? askedPauseMs(answer.headers.get("retry-after") ?? "", clock.wallMs()) : 0;
+      return BUSY.has(answer.status)
+        ? askedPauseMs(answer.headers.get("retry-after") ?? "", clock.wallMs())
+        : 0;
     } catch (error) {
       metrics.webhooks.inc({ outcome: "failed" });
       warn({ to, error: messageOf(error) }, "a webhook failed; it is repeated");

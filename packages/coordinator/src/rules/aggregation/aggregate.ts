@@ -1,16 +1,21 @@
 /**
- * Decides an ensemble's vote: which answer wins, as soon as no answer still to come could change that. Apply calls this at each partial result, with
- * all members. It uses integers only.
+ * Decides an ensemble's vote: which answer wins, as soon as no answer still to come could change
+ * that. Apply calls this at each partial result, with all members. It uses integers only.
  *
- * Answers are equal if their texts are equal after NFC and trim. Equal answers form a group. The group with the largest weight wins; on a tie, the
- * one that contains the lowest member number.
+ * Answers are equal if their texts are equal after NFC and trim. Equal answers form a group. The
+ * group with the largest weight wins; on a tie, the one that contains the lowest member number.
  *
- * - The early stop is exact. While members are open, the vote is decided only if one answer has more than half of the weight of all members, and more
- *   than `moreThan` demands. Then neither the text nor the reported result can change, so an early verdict is the same as after waiting for all.
- * - `complete` is set only if no answer of the missing members could change the winning text. A partial result is never shown as complete.
+ * - The early stop is exact. While members are open, the vote is decided only if one answer has
+ *   more than half of the weight of all members, and more than `moreThan` demands. Then neither the
+ *   text nor the reported result can change, so an early verdict is the same as after waiting for
+ *   all.
+ * - `complete` is set only if no answer of the missing members could change the winning text. A
+ *   partial result is never shown as complete.
  * - `best` waits for all members. An answer that its agent rated higher may still come.
- * - The quorum counts answers. An incomplete verdict needs at least that many; a complete one does not.
- * - `majority` refers to all members, including those that failed. Having the most votes is not enough.
+ * - The quorum counts answers. An incomplete verdict needs at least that many; a complete one does
+ *   not.
+ * - `majority` refers to all members, including those that failed. Having the most votes is not
+ *   enough.
  */
 import { type Aggregate, aggregationOf } from "@triad/protocol";
 
@@ -46,7 +51,9 @@ export type Vote =
       /** Whether the share exceeds `moreThan`. */
       readonly enough: boolean;
       readonly complete: boolean;
-      /** The members without an answer, ascending, if the verdict is not complete. Otherwise empty. */
+      /**
+       * The members without an answer, ascending, if the verdict is not complete. Otherwise empty.
+       */
       readonly missing: readonly number[];
     };
 
@@ -64,8 +71,16 @@ export interface VoteRules {
   readonly moreThan?: number | undefined;
 }
 
-/** @param closing the deadline has come: decide with the answers at hand if they reach the quorum, otherwise never */
-export function aggregate(kind: Aggregate, members: readonly MemberVote[], { quorum, moreThan = 0 }: VoteRules, closing: boolean): Vote {
+/**
+ * @param closing the deadline has come: decide with the answers at hand if they reach the quorum,
+ *   otherwise never
+ */
+export function aggregate(
+  kind: Aggregate,
+  members: readonly MemberVote[],
+  { quorum, moreThan = 0 }: VoteRules,
+  closing: boolean,
+): Vote {
   const way = aggregationOf(kind).kind;
   if (way === "join") throw new Error(`aggregate ${kind} was let into the log without \`by\``);
   const votes = members.toSorted((a, b) => a.member - b.member);
@@ -80,10 +95,16 @@ export function aggregate(kind: Aggregate, members: readonly MemberVote[], { quo
     if (!over) return { decided: false, impossible: false };
     if (missing.length > 0 && finished.length < quorum) return { decided: false, impossible: true };
     const best = finished.reduce((one, other) => (ratingOf(other) > ratingOf(one) ? other : one));
-    return { ...picked, winner: best.member, complete: missing.length === 0, missing: missing.map((vote) => vote.member) };
+    return {
+      ...picked,
+      winner: best.member,
+      complete: missing.length === 0,
+      missing: missing.map((vote) => vote.member),
+    };
   }
 
-  // If nobody has a weight above zero, every vote counts one. Weights are fixed when members are assigned.
+  // If nobody has a weight above zero, every vote counts one. Weights are fixed when members are
+  // assigned.
   const weighted = kind === "weighted" && votes.some((vote) => vote.weight > 0);
   const weightOf = (vote: MemberVote): number => (weighted ? vote.weight : 1);
   const groups = groupsOf(finished, weightOf);
@@ -96,7 +117,13 @@ export function aggregate(kind: Aggregate, members: readonly MemberVote[], { quo
   const complete = !canOvertake(leader, groups, missing, weightOf);
   if (!complete && finished.length < quorum) return { decided: false, impossible: true };
   return {
-    ...{ decided: true, winner: leader.lowest, votes: leader.members, share: leader.weight / asked, majority, enough, complete },
+    decided: true,
+    winner: leader.lowest,
+    votes: leader.members,
+    share: leader.weight / asked,
+    majority,
+    enough,
+    complete,
     missing: complete ? [] : missing.map((vote) => vote.member),
   };
 }
@@ -104,7 +131,10 @@ export function aggregate(kind: Aggregate, members: readonly MemberVote[], { quo
 /** An answer without a rating comes after all others. */
 const ratingOf = ({ quality = -1 }: MemberVote): number => quality;
 
-/** The text by which outputs are compared. Unicode keeps NFC stable for the characters of a version, and all coordinators run the same version. */
+/**
+ * The text by which outputs are compared. Unicode keeps NFC stable for the characters of a version,
+ * and all coordinators run the same version.
+ */
 function answerOf(vote: MemberVote): string {
   return plainText(vote.output);
 }
@@ -114,21 +144,33 @@ export function plainText(output: string): string {
 }
 
 /** In ascending order of their lowest members, because the votes are in that order. */
-function groupsOf(finished: readonly MemberVote[], weightOf: (vote: MemberVote) => number): readonly Group[] {
+function groupsOf(
+  finished: readonly MemberVote[],
+  weightOf: (vote: MemberVote) => number,
+): readonly Group[] {
   const groups = new Map<string, Group>();
   for (const vote of finished) {
     const answer = answerOf(vote);
     const group = groups.get(answer) ?? { members: 0, lowest: vote.member, weight: 0 };
-    groups.set(answer, { members: group.members + 1, lowest: group.lowest, weight: group.weight + weightOf(vote) });
+    groups.set(answer, {
+      members: group.members + 1,
+      lowest: group.lowest,
+      weight: group.weight + weightOf(vote),
+    });
   }
   return [...groups.values()];
 }
 
 function ahead(group: Group, other: Group): boolean {
-  return group.weight > other.weight || (group.weight === other.weight && group.lowest < other.lowest);
+  return (
+    group.weight > other.weight || (group.weight === other.weight && group.lowest < other.lowest)
+  );
 }
 
-/** Whether answers of `others` could make another text win. The worst case is that all of them give the same answer, old or new. */
+/**
+ * Whether answers of `others` could make another text win. The worst case is that all of them give
+ * the same answer, old or new.
+ */
 function canOvertake(
   leader: Group,
   groups: readonly Group[],
@@ -145,5 +187,8 @@ function canOvertake(
     weight: group.weight + weight,
   });
   const newcomer: Group = { members: others.length, lowest: lowestOther, weight };
-  return ahead(newcomer, leader) || groups.some((group) => group !== leader && ahead(joined(group), leader));
+  return (
+    ahead(newcomer, leader) ||
+    groups.some((group) => group !== leader && ahead(joined(group), leader))
+  );
 }

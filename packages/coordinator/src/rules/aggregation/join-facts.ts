@@ -1,6 +1,7 @@
 /**
- * Joins the facts of several members. For each fact, the value given by most members wins; on a tie, the one from the agent whose name sorts first.
- * The result does not depend on the order in which members finished.
+ * Joins the facts of several members. For each fact, the value given by most members wins; on a
+ * tie, the one from the agent whose name sorts first. The result does not depend on the order in
+ * which members finished.
  */
 import { type Canonical, encodeCanonical, type FactsDelta, type Json } from "@triad/protocol";
 
@@ -21,7 +22,9 @@ export function joinFacts(members: readonly FactsOfAgent[]): JoinedFacts {
   const joined: Record<string, Json> = {};
   const contradictions: string[] = [];
   for (const name of [...names].sort()) {
-    const values = byName.flatMap(({ facts }) => (Object.hasOwn(facts, name) ? [facts[name] as Json] : []));
+    const values = byName.flatMap(({ facts }) =>
+      Object.hasOwn(facts, name) ? [facts[name] as Json] : [],
+    );
     const [most, others] = mostGiven(values);
     joined[name] = most;
     if (others) contradictions.push(name);
@@ -36,7 +39,8 @@ function mostGiven(values: readonly Json[]): readonly [value: Json, others: bool
     const key = encodeCanonical(value as Canonical).join();
     counts.set(key, { value, count: (counts.get(key)?.count ?? 0) + 1 });
   }
-  // The values are in the order of the agents' names, so only a higher count replaces an earlier one.
+  // The values are in the order of the agents' names, so only a higher count replaces an earlier
+  // one.
   const most = [...counts.values()].reduce((best, one) => (one.count > best.count ? one : best));
   return [most.value, counts.size > 1];
 }

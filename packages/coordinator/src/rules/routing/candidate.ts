@@ -1,4 +1,7 @@
-/** An agent as the router sees it: its skill statistics, its current load, and its affinity to the text. The caller collects these. */
+/**
+ * An agent as the router sees it: its skill statistics, its current load, and its affinity to the
+ * text. The caller collects these.
+ */
 import type { SkillStatistics } from "@triad/protocol";
 
 export interface RoutingCandidate {

@@ -1,10 +1,13 @@
 /**
- * Estimates how long a step takes and what it costs at an agent, from few measurements of many agents and skills.
+ * Estimates how long a step takes and what it costs at an agent, from few measurements of many
+ * agents and skills.
  *
- * A skill's mean is pulled towards the agent's mean over its other skills, and that towards the pool's mean. Each upper level counts like
- * `poolWeight` additional measurements. That weight is the variance of a single step divided by the variance between agents (empirical Bayes). By the
- * same argument, an agent with n steps counts n / (n + weight) in the pool's mean. If agents were weighted by their steps instead, the fast ones that
- * get most steps would determine the estimate for unknown agents.
+ * A skill's mean is pulled towards the agent's mean over its other skills, and that towards the
+ * pool's mean. Each upper level counts like `poolWeight` additional measurements. That weight is
+ * the variance of a single step divided by the variance between agents (empirical Bayes). By the
+ * same argument, an agent with n steps counts n / (n + weight) in the pool's mean. If agents were
+ * weighted by their steps instead, the fast ones that get most steps would determine the estimate
+ * for unknown agents.
  *
  * Apply does not call this.
  */
@@ -25,7 +28,10 @@ interface Measured extends Expectation {
 
 const NOTHING: Measured = { steps: 0, serviceMs: 0, costUsd: 0 };
 
-/** Cached by an agent's statistics, which are immutable, because each decision needs those of the whole pool. */
+/**
+ * Cached by an agent's statistics, which are immutable, because each decision needs those of the
+ * whole pool.
+ */
 const measured = new WeakMap<RoutingCandidate["skills"], Measured>();
 
 /** All measurements of the agent, over all skills. */
@@ -39,14 +45,19 @@ export function measuredOf({ skills }: RoutingCandidate): Measured {
     serviceMs += row.steps * row.serviceMs;
     costUsd += row.steps * row.costUsd;
   }
-  const found = steps === 0 ? NOTHING : { steps, serviceMs: serviceMs / steps, costUsd: costUsd / steps };
+  const found =
+    steps === 0 ? NOTHING : { steps, serviceMs: serviceMs / steps, costUsd: costUsd / steps };
   measured.set(skills, found);
   return found;
 }
 
 function rowOf(row: SkillStatistics | undefined): Measured {
   if (row === undefined) return NOTHING;
-  return { steps: Math.min(row.samples, MEMORY_STEPS), serviceMs: row.latencyMs, costUsd: row.costUsd };
+  return {
+    steps: Math.min(row.samples, MEMORY_STEPS),
+    serviceMs: row.latencyMs,
+    costUsd: row.costUsd,
+  };
 }
 
 /** The measurements from the agent's other skills, so that the row itself does not count twice. */
@@ -71,7 +82,10 @@ function drawn(own: Measured, above: Expectation, weight: number): Expectation {
 }
 
 /** The mean over all candidates, or undefined if none was measured. */
-export function poolOf(candidates: readonly RoutingCandidate[], poolWeight: number): Expectation | undefined {
+export function poolOf(
+  candidates: readonly RoutingCandidate[],
+  poolWeight: number,
+): Expectation | undefined {
   let [total, serviceMs, costUsd] = [0, 0, 0];
   for (const candidate of candidates) {
     const own = measuredOf(candidate);
@@ -84,7 +98,9 @@ export function poolOf(candidates: readonly RoutingCandidate[], poolWeight: numb
   return total === 0 ? undefined : { serviceMs: serviceMs / total, costUsd: costUsd / total };
 }
 
-/** The estimate for a step that needs these skills. Without skills, uses the agent's overall mean. */
+/**
+ * The estimate for a step that needs these skills. Without skills, uses the agent's overall mean.
+ */
 export function expectationOf(
   candidate: RoutingCandidate,
   shares: readonly SkillShare[],

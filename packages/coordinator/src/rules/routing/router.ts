@@ -1,13 +1,17 @@
 /**
- * Chooses the agent for the next step. A pure function of candidates, loads and affinities. The leader calls it and records the choice in the log
- * entry; apply never calls it. The caller also supplies the random number for exploration.
+ * Chooses the agent for the next step. A pure function of candidates, loads and affinities. The
+ * leader calls it and records the choice in the log entry; apply never calls it. The caller also
+ * supplies the random number for exploration.
  *
- * A decision takes these steps: find the eligible candidates, score each one, and take the least loaded of those close to the best. The incumbent
- * stays unless the choice leads by more than the incumbent's bonus. Now and then a new agent is tried instead.
+ * A decision takes these steps: find the eligible candidates, score each one, and take the least
+ * loaded of those close to the best. The incumbent stays unless the choice leads by more than the
+ * incumbent's bonus. Now and then a new agent is tried instead.
  *
  * - The same arguments give the same decision. On a tie, the candidate that was given first wins.
- * - The parts of a candidate's score add up to the score. The chosen candidate is always among those shown.
- * - No candidate is excluded because of its load. If the chosen agent has no free worker, the step waits.
+ * - The parts of a candidate's score add up to the score. The chosen candidate is always among
+ *   those shown.
+ * - No candidate is excluded because of its load. If the chosen agent has no free worker, the step
+ *   waits.
  */
 import type { CandidateScore, Requirements, RouteReason, RoutingDecision } from "@triad/protocol";
 import { voteWeight } from "../aggregation/vote-weight.ts";
@@ -33,19 +37,27 @@ export interface RoutingRequest {
   readonly incumbentBonus?: number | undefined;
   /** Agents that must not be chosen, such as the one that hands off. */
   readonly exclude?: readonly string[];
-  /** A random number in [0, 1). If it is below `exploreShare`, a new agent is tried. Absent: never. */
+  /**
+   * A random number in [0, 1). If it is below `exploreShare`, a new agent is tried. Absent: never.
+   */
   readonly explore?: number;
 }
 
 export interface RoutedAgent {
   readonly agent: string;
   readonly decision: RoutingDecision;
-  /** The skill weights of the step: those requested, or else all skills that the agent declares, with equal weights. */
+  /**
+   * The skill weights of the step: those requested, or else all skills that the agent declares,
+   * with equal weights.
+   */
   readonly requires: Requirements;
 }
 
 export interface EnsemblePick extends RoutedAgent {
-  /** Depends only on the judged quality. Whether an agent usually finishes says nothing about whether it is right. */
+  /**
+   * Depends only on the judged quality. Whether an agent usually finishes says nothing about
+   * whether it is right.
+   */
   readonly voteWeight: number;
 }
 
@@ -62,7 +74,10 @@ export function route(
   return routed(choice.picked, ranked, choice.reason, required);
 }
 
-/** Routes to the agent that a hand-off names. There is no choice, but the decision has a score like any other. */
+/**
+ * Routes to the agent that a hand-off names. There is no choice, but the decision has a score like
+ * any other.
+ */
 export function routeNamed(
   agent: string,
   request: RoutingRequest,
@@ -76,13 +91,18 @@ export function routeNamed(
   return picked === undefined ? { refused: "noCandidate" } : routed(picked, ranked, "named", []);
 }
 
-/** Chooses the n best distinct agents for an ensemble, best first. The incumbent gets no bonus, because an ensemble is meant to ask several. */
+/**
+ * Chooses the n best distinct agents for an ensemble, best first. The incumbent gets no bonus,
+ * because an ensemble is meant to ask several.
+ */
 export function routeEnsemble(
   request: RoutingRequest,
   candidates: readonly RoutingCandidate[],
   n: number,
   settings: RouterSettings = ROUTER_DEFAULTS,
-): { readonly picks: readonly EnsemblePick[] } | { readonly refused: "tooSmall"; readonly available: number } {
+):
+  | { readonly picks: readonly EnsemblePick[] }
+  | { readonly refused: "tooSmall"; readonly available: number } {
   const required = skillShares(request.requires);
   const ranked = rank({ ...request, incumbent: undefined }, required, candidates, settings);
   if (ranked.length < n || n < 1) return { refused: "tooSmall", available: ranked.length };
@@ -93,13 +113,19 @@ export function routeEnsemble(
   return { picks };
 }
 
-export function weightOfVote(candidate: RoutingCandidate, requires: Requirements | undefined): number {
-  return voteWeight(geometricMean(candidate, sharesOf(candidate, skillShares(requires)), (skill) => skill.quality));
+export function weightOfVote(
+  candidate: RoutingCandidate,
+  requires: Requirements | undefined,
+): number {
+  return voteWeight(
+    geometricMean(candidate, sharesOf(candidate, skillShares(requires)), (skill) => skill.quality),
+  );
 }
 
 /**
- * The candidates that can take the step. With requirements: those that declare all of them. With a text only: those with example texts, if there are
- * any, because an affinity of 0 says nothing about the others. Otherwise all.
+ * The candidates that can take the step. With requirements: those that declare all of them. With a
+ * text only: those with example texts, if there are any, because an affinity of 0 says nothing
+ * about the others. Otherwise all.
  */
 function eligible(
   request: RoutingRequest,
@@ -109,7 +135,9 @@ function eligible(
   const excluded = new Set(request.exclude);
   const left = candidates.filter((candidate) => !excluded.has(candidate.agent));
   if (required.length > 0) {
-    return left.filter((candidate) => required.every(({ skill }) => Object.hasOwn(candidate.skills, skill)));
+    return left.filter((candidate) =>
+      required.every(({ skill }) => Object.hasOwn(candidate.skills, skill)),
+    );
   }
   const withExamples = request.hasText ? left.filter((candidate) => candidate.hasExamples) : [];
   return withExamples.length > 0 ? withExamples : left;
@@ -123,10 +151,18 @@ function rank(
   settings: RouterSettings,
 ): readonly Scored[] {
   const able = eligible(request, required, candidates);
-  const pool = poolOf(able, settings.poolWeight) ?? { serviceMs: settings.serviceMsPrior, costUsd: 0 };
-  const incumbent = { agent: request.incumbent, bonus: request.incumbentBonus ?? settings.incumbentBonus };
+  const pool = poolOf(able, settings.poolWeight) ?? {
+    serviceMs: settings.serviceMsPrior,
+    costUsd: 0,
+  };
+  const incumbent = {
+    agent: request.incumbent,
+    bonus: request.incumbentBonus ?? settings.incumbentBonus,
+  };
   return able
-    .map((candidate, order) => scoreCandidate(candidate, order, required, incumbent, pool, settings))
+    .map((candidate, order) =>
+      scoreCandidate(candidate, order, required, incumbent, pool, settings),
+    )
     .sort((a, b) => b.score - a.score || a.utilisation - b.utilisation || a.order - b.order);
 }
 
@@ -140,14 +176,17 @@ function choose(
   if (best === undefined) return null;
   if (ranked.length === 1) return { picked: best, reason: "only" };
   const incumbent = ranked.find((scored) => scored.candidate.agent === request.incumbent);
-  const newcomer = incumbent === undefined && comparable ? newcomerToTry(request, ranked, settings) : undefined;
-  if (newcomer !== undefined) return { picked: newcomer, reason: newcomer === best ? "best" : "explore" };
+  const newcomer =
+    incumbent === undefined && comparable ? newcomerToTry(request, ranked, settings) : undefined;
+  if (newcomer !== undefined)
+    return { picked: newcomer, reason: newcomer === best ? "best" : "explore" };
 
   const least = leastLoaded(
     best,
     ranked.filter((scored) => best.score - scored.score <= settings.nearTie),
   );
-  // The incumbent's score includes its bonus, so it stays unless the choice leads by more than that.
+  // The incumbent's score includes its bonus, so it stays unless the choice leads by more than
+  // that.
   if (incumbent !== undefined && incumbent.score >= least.score) {
     const bare = incumbent.score - incumbent.parts.incumbent;
     const bestAnyway = ranked.every((scored) => scored === incumbent || scored.score <= bare);
@@ -156,30 +195,51 @@ function choose(
   return { picked: least, reason: least === best ? "best" : "nearTie" };
 }
 
-/** Of the candidates close to the best, the one that uses the smallest share of its capacity. `near` is sorted, so the better one wins a tie. */
+/**
+ * Of the candidates close to the best, the one that uses the smallest share of its capacity. `near`
+ * is sorted, so the better one wins a tie.
+ */
 function leastLoaded(best: Scored, near: readonly Scored[]): Scored {
-  return near.reduce((least, scored) => (scored.utilisation < least.utilisation ? scored : least), best);
+  return near.reduce(
+    (least, scored) => (scored.utilisation < least.utilisation ? scored : least),
+    best,
+  );
 }
 
 /**
- * Returns the agent with the fewest steps if it is new while others are not, and the random number selects it. Only used if the request names skills,
- * because a text given to an agent for another subject teaches nothing and costs a wrong answer. Not used if the agent's other skills show that it
- * takes much longer, because we would only learn that it is slow.
+ * Returns the agent with the fewest steps if it is new while others are not, and the random number
+ * selects it. Only used if the request names skills, because a text given to an agent for another
+ * subject teaches nothing and costs a wrong answer. Not used if the agent's other skills show that
+ * it takes much longer, because we would only learn that it is slow.
  */
-function newcomerToTry(request: RoutingRequest, ranked: readonly Scored[], settings: RouterSettings): Scored | undefined {
+function newcomerToTry(
+  request: RoutingRequest,
+  ranked: readonly Scored[],
+  settings: RouterSettings,
+): Scored | undefined {
   if (request.explore === undefined || request.explore >= settings.exploreShare) return undefined;
   if (ranked.every((scored) => scored.samples < settings.newBelowSamples)) return undefined;
   const [best] = ranked as readonly [Scored];
   const worthIt = ({ candidate, expectedMs }: Scored): boolean =>
-    measuredOf(candidate).steps < settings.newBelowSamples || expectedMs <= settings.exploreSlowdown * best.expectedMs;
-  const newest = ranked.reduce((least, scored) => (scored.samples < least.samples && worthIt(scored) ? scored : least), best);
+    measuredOf(candidate).steps < settings.newBelowSamples ||
+    expectedMs <= settings.exploreSlowdown * best.expectedMs;
+  const newest = ranked.reduce(
+    (least, scored) => (scored.samples < least.samples && worthIt(scored) ? scored : least),
+    best,
+  );
   return newest.samples < settings.newBelowSamples ? newest : undefined;
 }
 
-function routed(picked: Scored, ranked: readonly Scored[], reason: RouteReason, required: readonly SkillShare[]): RoutedAgent {
+function routed(
+  picked: Scored,
+  ranked: readonly Scored[],
+  reason: RouteReason,
+  required: readonly SkillShare[],
+): RoutedAgent {
   const shown = ranked.slice(0, SHOWN_MAX);
   // The routing agent must know who had the conversation.
-  const incumbent = required.length > 0 ? undefined : ranked.find(({ parts }) => parts.incumbent > 0);
+  const incumbent =
+    required.length > 0 ? undefined : ranked.find(({ parts }) => parts.incumbent > 0);
   if (incumbent !== undefined && !shown.includes(incumbent)) shown[shown.length - 1] = incumbent;
   if (!shown.includes(picked)) shown[shown.length - 1] = picked;
   return {
@@ -187,9 +247,13 @@ function routed(picked: Scored, ranked: readonly Scored[], reason: RouteReason, 
     decision: {
       score: picked.score,
       runnerUp: ranked.find((scored) => scored !== picked)?.candidate.agent ?? null,
-      candidates: shown.map(({ candidate, score, parts }): CandidateScore => ({ agent: candidate.agent, score, parts })),
+      candidates: shown.map(
+        ({ candidate, score, parts }): CandidateScore => ({ agent: candidate.agent, score, parts }),
+      ),
       reason,
     },
-    requires: Object.fromEntries(sharesOf(picked.candidate, required).map(({ skill, share }) => [skill, share])),
+    requires: Object.fromEntries(
+      sharesOf(picked.candidate, required).map(({ skill, share }) => [skill, share]),
+    ),
   };
 }

@@ -1,10 +1,13 @@
 /**
- * Rows of the capability matrix M: how well an agent did at a skill, as discounted means. Apply calls this, so it uses only + − × ÷ and comparisons.
+ * Rows of the capability matrix M: how well an agent did at a skill, as discounted means. Apply
+ * calls this, so it uses only + − × ÷ and comparisons.
  *
- * - `done` changes only when an attempt was committed, threw or timed out. Lost, cancelled and expired attempts teach nothing.
+ * - `done` changes only when an attempt was committed, threw or timed out. Lost, cancelled and
+ *   expired attempts teach nothing.
  * - `quality` changes only by a judgement.
  * - 0 ≤ quality, done ≤ 1. Weights stay in (0, max(PRIOR_WEIGHT, 1 / (1 − γ))].
- * - `latencyMs`, `costUsd` and `samples` only include committed steps. All three are 0 before the first.
+ * - `latencyMs`, `costUsd` and `samples` only include committed steps. All three are 0 before the
+ *   first.
  */
 import type { Requirements, SkillStatistics } from "@triad/protocol";
 
@@ -12,12 +15,14 @@ import type { Requirements, SkillStatistics } from "@triad/protocol";
 export const PRIOR_WEIGHT = 8;
 
 /**
- * γ^(j/16) for γ = 0.995 (a memory of about 200 outcomes) and shares of j sixteenths. Written as literals, because Math.pow may differ between
- * engines. Changing this table changes the state of every coordinator, so all must change together.
+ * γ^(j/16) for γ = 0.995 (a memory of about 200 outcomes) and shares of j sixteenths. Written as
+ * literals, because Math.pow may differ between engines. Changing this table changes the state of
+ * every coordinator, so all must change together.
  */
 const DISCOUNT_BY_SIXTEENTHS: readonly number[] = [
-  1, 0.999686765204294, 0.9993736285246252, 0.9990605899302603, 0.9987476493904754, 0.9984348068745568, 0.9981220623517997,
-  0.9978094157915092, 0.9974968671630001, 0.997184416435597, 0.9968720635786334, 0.9965598085614534, 0.9962476513534098, 0.9959355919238655,
+  1, 0.999686765204294, 0.9993736285246252, 0.9990605899302603, 0.9987476493904754,
+  0.9984348068745568, 0.9981220623517997, 0.9978094157915092, 0.9974968671630001, 0.997184416435597,
+  0.9968720635786334, 0.9965598085614534, 0.9962476513534098, 0.9959355919238655,
   0.9956236302421928, 0.9953117662777738, 0.995,
 ];
 
@@ -57,7 +62,8 @@ export function skillShares(requires: Requirements | undefined): readonly SkillS
     if (weight > 0 && weight <= Number.MAX_VALUE) wanted.push({ skill, share: weight });
   }
   if (wanted.length === 1) return [{ skill: wanted[0]!.skill, share: 1 }];
-  // The sum must use this order too. An object that was stored and read again may have another order, and the last digit of the sum would differ.
+  // The sum must use this order too. An object that was stored and read again may have another
+  // order, and the last digit of the sum would differ.
   wanted.sort((a, b) => (a.skill < b.skill ? -1 : a.skill > b.skill ? 1 : 0));
   let total = 0;
   for (const { share } of wanted) total += share;
@@ -65,16 +71,22 @@ export function skillShares(requires: Requirements | undefined): readonly SkillS
 }
 
 /** Records a committed step. `share` in (0, 1] is the skill's part of the task. */
-export function observeCommitted(stats: SkillStatistics, share: number, measure: StepMeasure): SkillStatistics {
+export function observeCommitted(
+  stats: SkillStatistics,
+  share: number,
+  measure: StepMeasure,
+): SkillStatistics {
   const done = discountedMean(stats.done, stats.doneWeight, share, 1);
   const samples = stats.samples + 1;
-  // Time and price belong to the whole step, whatever the share. Weighting them by the share would pull the first means towards zero.
+  // Time and price belong to the whole step, whatever the share. Weighting them by the share would
+  // pull the first means towards zero.
   const memory = Math.min(samples, MEMORY_STEPS);
   return {
     ...stats,
     done: done.mean,
     doneWeight: done.weight,
-    latencyMs: stats.latencyMs + (measured(measure.serviceMs, stats.latencyMs) - stats.latencyMs) / memory,
+    latencyMs:
+      stats.latencyMs + (measured(measure.serviceMs, stats.latencyMs) - stats.latencyMs) / memory,
     costUsd: stats.costUsd + (measured(measure.costUsd, stats.costUsd) - stats.costUsd) / memory,
     samples,
   };
@@ -86,14 +98,25 @@ export function observeFailed(stats: SkillStatistics, share: number): SkillStati
   return { ...stats, done: done.mean, doneWeight: done.weight };
 }
 
-/** Records a judgement of a committed step: by the agent's `finish`, the team's judge, or feedback. */
-export function observeQuality(stats: SkillStatistics, share: number, quality: number): SkillStatistics {
+/**
+ * Records a judgement of a committed step: by the agent's `finish`, the team's judge, or feedback.
+ */
+export function observeQuality(
+  stats: SkillStatistics,
+  share: number,
+  quality: number,
+): SkillStatistics {
   const judged = discountedMean(stats.quality, stats.qualityWeight, share, unit(quality));
   return { ...stats, quality: judged.mean, qualityWeight: judged.weight };
 }
 
 /** n ← γ^r n + r;  mean ← mean + (r / n)(y − mean), with r in sixteenths, at least one. */
-function discountedMean(mean: number, weight: number, share: number, outcome: number): { mean: number; weight: number } {
+function discountedMean(
+  mean: number,
+  weight: number,
+  share: number,
+  outcome: number,
+): { mean: number; weight: number } {
   const sixteenths = share >= 1 ? 16 : share > 0.0625 ? Math.floor(share * 16 + 0.5) : 1;
   const r = sixteenths / 16;
   const after = (DISCOUNT_BY_SIXTEENTHS[sixteenths] ?? 1) * weight + r;

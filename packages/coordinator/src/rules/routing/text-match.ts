@@ -27,7 +27,10 @@ export interface Matched {
 export interface TextMatch {
   /** The number of agents that take texts. 0 if no text can tell the agents apart. */
   readonly takers: number;
-  /** The vector of a text, for the log. Undefined if it would be of no use. @param isAddressed the task names its first agent */
+  /**
+   * The vector of a text, for the log. Undefined if it would be of no use.
+   * @param isAddressed the task names its first agent
+   */
   embed(input: string, isAddressed: boolean): Uint8Array | undefined;
   /** Undefined if the text can't decide. @param members how many agents are needed */
   match(text: RoutedText, excluded: readonly string[], members: number): Matched | undefined;

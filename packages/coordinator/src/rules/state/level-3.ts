@@ -1,4 +1,7 @@
-/** What changes in the records when a cluster reaches level 3. Level 2 has at most 65,536 open tasks. */
+/**
+ * What changes in the records when a cluster reaches level 3. Level 2 has at most 65,536 open
+ * tasks.
+ */
 import { spaceOf } from "@triad/protocol";
 import { addToShare } from "./accounts/shares.ts";
 import { chargeSpace } from "./accounts/spaces.ts";
@@ -12,7 +15,9 @@ export function raiseToLevel3(tx: Transaction): void {
   const { at } = tx.meta();
   // Listing the earlier ends too would stop a large cluster for seconds.
   tx.put(keys.spaceEndsFrom, { at, id: "" });
-  const open = [...tx.list(keys.opens).keys()].flatMap((key) => tx.task(key.slice(keys.opens.length)) ?? []);
+  const open = [...tx.list(keys.opens).keys()].flatMap(
+    (key) => tx.task(key.slice(keys.opens.length)) ?? [],
+  );
   for (const task of open) {
     addToShare(tx, spaceOf(task.id), { open: 1, bytes: tx.input(task.id)?.bytes ?? 0 });
     // Level 2 would have charged this at the task's end.

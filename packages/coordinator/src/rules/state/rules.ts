@@ -1,6 +1,7 @@
 /**
- * The rules of a feature level: how a log entry changes the state, and when a checkpoint is due. The rules here belong to the newest level and may still
- * change. Those of released levels are frozen in `released/`.
+ * The rules of a feature level: how a log entry changes the state, and when a checkpoint is due.
+ * The rules here belong to the newest level and may still change. Those of released levels are
+ * frozen in `released/`.
  */
 import type { Command, CommandResult } from "@triad/protocol";
 import { type Applied, applyCommand, applyEntry } from "./apply.ts";
@@ -17,9 +18,22 @@ export interface Rehearsal {
 }
 
 export interface Rules {
-  readonly applyEntry: (state: StateSource, commands: readonly Command[], at: number, sha256: Sha256) => Applied;
-  /** Used by the leader before it routes and appends. Skips everything that neither its answer nor its routing reads. */
-  readonly rehearse: (state: StateSource, command: Command, at: number, sha256: Sha256) => Rehearsal;
+  readonly applyEntry: (
+    state: StateSource,
+    commands: readonly Command[],
+    at: number,
+    sha256: Sha256,
+  ) => Applied;
+  /**
+   * Used by the leader before it routes and appends. Skips everything that neither its answer nor
+   * its routing reads.
+   */
+  readonly rehearse: (
+    state: StateSource,
+    command: Command,
+    at: number,
+    sha256: Sha256,
+  ) => Rehearsal;
   readonly isCheckpointDue: (since: SinceCheckpoint) => boolean;
 }
 

@@ -1,6 +1,7 @@
 /**
- * P of the paper: for each variant of an agent, the gain that the agent believes it brings. Equation 4 moves it towards the measured gain and towards the
- * opinion of the neighbours. The shares of the conversations follow from it. docs/internals/theory.md has the formulas.
+ * P of the paper: for each variant of an agent, the gain that the agent believes it brings.
+ * Equation 4 moves it towards the measured gain and towards the opinion of the neighbours. The
+ * shares of the conversations follow from it. docs/internals/theory.md has the formulas.
  */
 import { type Evidence, latest, WINDOW } from "./evidence.ts";
 
@@ -9,24 +10,39 @@ export interface Belief {
   /** P. */
   readonly gain: number;
   readonly isStopped: boolean;
-  /** What the other agents with this variant know: the number of their scores, and the sum of their P, each times its number. */
+  /**
+   * What the other agents with this variant know: the number of their scores, and the sum of their
+   * P, each times its number.
+   */
   readonly neighbours: readonly [count: number, gains: number];
 }
 
 /** Of one score. */
 const VARIANCE = 0.2;
-/** Before any score, a variant is believed to be as good as the others, as firmly as by this many scores. */
+/**
+ * Before any score, a variant is believed to be as good as the others, as firmly as by this many
+ * scores.
+ */
 const ALONE = 8;
-/** The neighbours count like at most this many scores of one's own. With 16, agents follow each other's luck. */
+/**
+ * The neighbours count like at most this many scores of one's own. With 16, agents follow each
+ * other's luck.
+ */
 const NEIGHBOURS = 8;
 /** The weights of a step add up to 1, so L is at most 2. This is below 1/(2L). */
 export const ALPHA = 0.24;
 const ROUNDS = 4;
 /** 1 would be Thompson sampling, which tries more than pays. */
 const BOLDNESS = 0.45;
-/** One conversation in twenty gets the prompt as written, and another one the variant with the fewest scores. */
+/**
+ * One conversation in twenty gets the prompt as written, and another one the variant with the
+ * fewest scores.
+ */
 const KEPT = 0.05;
-/** A variant that was good for long must not live on that. Its mean counts as at most this far above that of its last scores. */
+/**
+ * A variant that was good for long must not live on that. Its mean counts as at most this far above
+ * that of its last scores.
+ */
 const ABOVE_RECENT = 0.05;
 
 function measured(evidence: Evidence): number {
@@ -37,14 +53,16 @@ function measured(evidence: Evidence): number {
 }
 
 /** The neighbours can't count for more than they have seen. */
-const trustOf = ({ neighbours: [count] }: Belief): number => (NEIGHBOURS * count) / (NEIGHBOURS + count);
+const trustOf = ({ neighbours: [count] }: Belief): number =>
+  (NEIGHBOURS * count) / (NEIGHBOURS + count);
 
 /** P after some steps of equation 4. */
 export function advanced(beliefs: readonly Belief[]): readonly number[] {
   const means = beliefs.map(({ evidence }) => measured(evidence));
   let gains = beliefs.map(({ gain }) => gain);
   for (let round = 0; round < ROUNDS; round++) {
-    // A gain is the distance from the agent's own level, so that agents with easy and with hard tasks can agree on it.
+    // A gain is the distance from the agent's own level, so that agents with easy and with hard
+    // tasks can agree on it.
     let [level, all] = [0, 0];
     for (const [k, { evidence }] of beliefs.entries()) {
       level += evidence.count * (means[k]! - gains[k]!);
@@ -63,7 +81,10 @@ export function advanced(beliefs: readonly Belief[]): readonly number[] {
   return gains;
 }
 
-/** The share of new conversations that each variant gets. The first is the prompt as written, which is never stopped. */
+/**
+ * The share of new conversations that each variant gets. The first is the prompt as written, which
+ * is never stopped.
+ */
 export function sharesOf(beliefs: readonly Belief[]): readonly number[] {
   const running = beliefs.filter(({ isStopped }) => !isStopped);
   const chances = chancesOf(running);
@@ -78,17 +99,22 @@ export function sharesOf(beliefs: readonly Belief[]): readonly number[] {
 }
 
 /** The middles of twelve parts of the normal distribution that are equally likely. */
-const QUANTILES = [-1.732, -1.15, -0.812, -0.549, -0.319, -0.105, 0.105, 0.319, 0.549, 0.812, 1.15, 1.732];
+const QUANTILES = [
+  -1.732, -1.15, -0.812, -0.549, -0.319, -0.105, 0.105, 0.319, 0.549, 0.812, 1.15, 1.732,
+];
 
 /** Proportional to each one's chance of being the best. */
 function chancesOf(beliefs: readonly Belief[]): readonly number[] {
-  const widths = beliefs.map((belief) => BOLDNESS * rootOf(VARIANCE / (belief.evidence.count + ALONE)));
+  const widths = beliefs.map(
+    (belief) => BOLDNESS * rootOf(VARIANCE / (belief.evidence.count + ALONE)),
+  );
   return beliefs.map(({ gain }, k) => {
     let chance = 0;
     for (const quantile of QUANTILES) {
       const drawn = gain + quantile * widths[k]!;
       let wins = 1;
-      for (let j = 0; j < beliefs.length; j++) if (j !== k) wins *= normalBelow((drawn - beliefs[j]!.gain) / widths[j]!);
+      for (let j = 0; j < beliefs.length; j++)
+        if (j !== k) wins *= normalBelow((drawn - beliefs[j]!.gain) / widths[j]!);
       chance += wins;
     }
     return chance;

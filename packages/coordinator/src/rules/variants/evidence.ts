@@ -1,4 +1,7 @@
-/** The scores of a variant or a version: one value for each conversation. Like all files of this folder, it runs in apply and uses only + − × ÷. */
+/**
+ * The scores of a variant or a version: one value for each conversation. Like all files of this
+ * folder, it runs in apply and uses only + − × ÷.
+ */
 import { type ScoreSums, sumsOf } from "@triad/protocol";
 
 /** The paper's number of conversations. */
@@ -19,9 +22,14 @@ export const NO_EVIDENCE: Evidence = { count: 0, sum: 0, squares: 0, serial: 0, 
 const CUSTOMER_MAX = 5;
 const DAY_MS = 86_400_000;
 
-/** Whether another conversation of this customer may count. One customer's ratings must not decide for all. */
+/**
+ * Whether another conversation of this customer may count. One customer's ratings must not decide
+ * for all.
+ */
 export function hasRoomFor({ recent }: Evidence, by: number, at: number): boolean {
-  return by === 0 || recent.filter((one) => one[2] === by && one[3] > at - DAY_MS).length < CUSTOMER_MAX;
+  return (
+    by === 0 || recent.filter((one) => one[2] === by && one[3] > at - DAY_MS).length < CUSTOMER_MAX
+  );
 }
 
 /** Adds a conversation. Its number is the `serial` of the result. */
@@ -29,13 +37,25 @@ export function withValue(evidence: Evidence, value: number, by = 0, at = 0): Ev
   const { count, sum, squares, recent } = evidence;
   const serial = evidence.serial + 1;
   const latest: Recent = [serial, value, by, by === 0 ? 0 : at];
-  return { count: count + 1, sum: sum + value, squares: squares + value * value, serial, recent: [...recent.slice(1 - WINDOW), latest] };
+  return {
+    count: count + 1,
+    sum: sum + value,
+    squares: squares + value * value,
+    serial,
+    recent: [...recent.slice(1 - WINDOW), latest],
+  };
 }
 
 /** A conversation has another value now, or none any more. */
-export function withChange(evidence: Evidence, serial: number, before: number, after: number | undefined): Evidence {
+export function withChange(
+  evidence: Evidence,
+  serial: number,
+  before: number,
+  after: number | undefined,
+): Evidence {
   const now = after ?? 0;
-  const changed = (one: Recent): readonly Recent[] => (after === undefined ? [] : [[serial, after, one[2], one[3]]]);
+  const changed = (one: Recent): readonly Recent[] =>
+    after === undefined ? [] : [[serial, after, one[2], one[3]]];
   return {
     ...evidence,
     count: evidence.count - Number(after === undefined),

@@ -1,4 +1,7 @@
-/** The places of an invented small town. One line per row keeps the table readable. `tables.ts` names the columns when it parses the rows. */
+/**
+ * The places of an invented small town. One line per row keeps the table readable. `tables.ts`
+ * names the columns when it parses the rows.
+ */
 
 /** Name, type, area, price range, stars, internet, parking. */
 export const HOTELS = `

@@ -1,13 +1,28 @@
 /**
- * Builds the invented town's tables in the format of the recorded ones, so that one parser checks both. Contacts and timetable are calculated, so they
- * are the same on every machine.
+ * Builds the invented town's tables in the format of the recorded ones, so that one parser checks
+ * both. Contacts and timetable are calculated, so they are the same on every machine.
  */
 import type { RawTables } from "../tables.ts";
 import { ATTRACTIONS, DEPARTMENTS, HOTELS, LINES, RESTAURANTS, TOWN } from "./places.ts";
 
 const DAYS = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
-const STREETS = ["mill", "bridge", "castle", "weaver", "chandler", "quarry", "linden", "abbot", "cooper", "harbour", "sparrow"];
-/** Each line's outward trains leave at their own number of minutes past the hour, and its homeward trains half an hour later. */
+const STREETS = [
+  "mill",
+  "bridge",
+  "castle",
+  "weaver",
+  "chandler",
+  "quarry",
+  "linden",
+  "abbot",
+  "cooper",
+  "harbour",
+  "sparrow",
+];
+/**
+ * Each line's outward trains leave at their own number of minutes past the hour, and its homeward
+ * trains half an hour later.
+ */
 const LINE_OFFSET_MINUTES = 7;
 const HOMEWARD_OFFSET_MINUTES = 30;
 const FIRST_HOUR = 5;
@@ -20,7 +35,10 @@ function rowsOf(text: string): readonly (readonly string[])[] {
     .map((line) => line.split("|"));
 }
 
-function contact(domainCode: number, index: number): { phone: string; postcode: string; address: string } {
+function contact(
+  domainCode: number,
+  index: number,
+): { phone: string; postcode: string; address: string } {
   const number = domainCode * 100 + index;
   return {
     phone: `01999${String(100_000 + number * 37)}`,
@@ -39,7 +57,8 @@ function timetable(): readonly Record<string, string>[] {
     LINES.forEach(([station, minutes, fare], line) => {
       for (const outward of [true, false]) {
         for (let hour = FIRST_HOUR; hour < LAST_HOUR; hour += 2) {
-          const leave = hour * 60 + line * LINE_OFFSET_MINUTES + (outward ? 0 : HOMEWARD_OFFSET_MINUTES);
+          const leave =
+            hour * 60 + line * LINE_OFFSET_MINUTES + (outward ? 0 : HOMEWARD_OFFSET_MINUTES);
           rows.push({
             trainID: `TR${1000 + rows.length}`,
             day,
@@ -60,16 +79,18 @@ function timetable(): readonly Record<string, string>[] {
 /** The town's tables, unparsed, like the files of the recorded ones. */
 export function townTables(): RawTables {
   return {
-    hotel: rowsOf(HOTELS).map(([name, type, area, pricerange, stars, internet, parking], index) => ({
-      name,
-      type,
-      area,
-      pricerange,
-      stars,
-      internet,
-      parking,
-      ...contact(1, index),
-    })),
+    hotel: rowsOf(HOTELS).map(
+      ([name, type, area, pricerange, stars, internet, parking], index) => ({
+        name,
+        type,
+        area,
+        pricerange,
+        stars,
+        internet,
+        parking,
+        ...contact(1, index),
+      }),
+    ),
     restaurant: rowsOf(RESTAURANTS).map(([name, area, food, pricerange], index) => ({
       name,
       area,

@@ -21,7 +21,10 @@ import { idParamsSchema } from "../shapes/requests.ts";
 const tags = ["access"];
 const inSpaces = true;
 
-export function registerAccessRoutes(server: FastifyInstance, access: Pick<AccessApi, keyof AccessApi>): void {
+export function registerAccessRoutes(
+  server: FastifyInstance,
+  access: Pick<AccessApi, keyof AccessApi>,
+): void {
   const routes = server.withTypeProvider<ZodTypeProvider>();
 
   routes.get("/v1/me", {
@@ -30,7 +33,10 @@ export function registerAccessRoutes(server: FastifyInstance, access: Pick<Acces
       tags,
       operationId: "getCaller",
       summary: "Who you are, and what you may do.",
-      response: { 200: jsonAnswer("The sender of this request.", callerIdentity), ...errorAnswers() },
+      response: {
+        200: jsonAnswer("The sender of this request.", callerIdentity),
+        ...errorAnswers(),
+      },
     },
     handler: async ({ caller: { who, can, mayChat, space, user } }) => ({
       who,
@@ -50,14 +56,25 @@ export function registerAccessRoutes(server: FastifyInstance, access: Pick<Acces
       body: keyRequest,
       response: {
         201: jsonAnswer("The key, with its secret. It can't be shown again.", newKeyView),
-        ...errorAnswers(...BODY_ERRORS, "TRIAD_KEY_EXISTS", "TRIAD_KEYS_MAX", "TRIAD_NOT_AVAILABLE", "TRIAD_UNKNOWN_OUTCOME"),
+        ...errorAnswers(
+          ...BODY_ERRORS,
+          "TRIAD_KEY_EXISTS",
+          "TRIAD_KEYS_MAX",
+          "TRIAD_NOT_AVAILABLE",
+          "TRIAD_UNKNOWN_OUTCOME",
+        ),
       },
     },
     handler: async ({ body, caller }, reply) => {
       const space = caller.space === "" ? body.space : caller.space;
       if (body.space !== undefined && body.space !== space)
-        throw new TriadError("TRIAD_FORBIDDEN", `${caller.who} can only make keys for the space ${space}.`);
-      return reply.code(201).send(await access.addKey({ ...body, ...(space === undefined ? {} : { space }) }, caller));
+        throw new TriadError(
+          "TRIAD_FORBIDDEN",
+          `${caller.who} can only make keys for the space ${space}.`,
+        );
+      return reply
+        .code(201)
+        .send(await access.addKey({ ...body, ...(space === undefined ? {} : { space }) }, caller));
     },
   });
 
@@ -67,7 +84,10 @@ export function registerAccessRoutes(server: FastifyInstance, access: Pick<Acces
       tags,
       operationId: "listKeys",
       summary: "All keys, without their secrets.",
-      response: { 200: jsonAnswer("The keys.", z.object({ keys: z.array(accessKeyView) })), ...errorAnswers() },
+      response: {
+        200: jsonAnswer("The keys.", z.object({ keys: z.array(accessKeyView) })),
+        ...errorAnswers(),
+      },
     },
     handler: async ({ caller }) => ({ keys: [...(await access.keys(caller))] }),
   });
@@ -96,11 +116,19 @@ export function registerAccessRoutes(server: FastifyInstance, access: Pick<Acces
 
 function spaceNamed(name: string): string {
   if (isSpace(name)) return name;
-  throw new TriadError("TRIAD_BAD_REQUEST", "The name of a space consists of letters, digits, _ and -.");
+  throw new TriadError(
+    "TRIAD_BAD_REQUEST",
+    "The name of a space consists of letters, digits, _ and -.",
+  );
 }
 
-/** Not for the keys of a space: coordinators call the address from within the operator's network. */
-function registerWebhookRoutes(server: FastifyInstance, access: Pick<AccessApi, keyof AccessApi>): void {
+/**
+ * Not for the keys of a space: coordinators call the address from within the operator's network.
+ */
+function registerWebhookRoutes(
+  server: FastifyInstance,
+  access: Pick<AccessApi, keyof AccessApi>,
+): void {
   const routes = server.withTypeProvider<ZodTypeProvider>();
   const errors = errorAnswers(...BODY_ERRORS, "TRIAD_NOT_AVAILABLE", "TRIAD_UNKNOWN_OUTCOME");
 
@@ -114,7 +142,8 @@ function registerWebhookRoutes(server: FastifyInstance, access: Pick<AccessApi, 
       body: spaceWebhookRequest,
       response: { 200: jsonAnswer("The address, with its secret.", spaceWebhookView), ...errors },
     },
-    handler: async ({ params: { id }, body, caller }) => await access.setWebhook(spaceNamed(id), body, caller),
+    handler: async ({ params: { id }, body, caller }) =>
+      await access.setWebhook(spaceNamed(id), body, caller),
   });
 
   routes.delete("/v1/spaces/:id/webhook", {
@@ -126,11 +155,15 @@ function registerWebhookRoutes(server: FastifyInstance, access: Pick<AccessApi, 
       params: idParamsSchema,
       response: { 200: jsonAnswer("The space.", spaceView), ...errors },
     },
-    handler: async ({ params: { id }, caller }) => await access.removeWebhook(spaceNamed(id), caller),
+    handler: async ({ params: { id }, caller }) =>
+      await access.removeWebhook(spaceNamed(id), caller),
   });
 }
 
-function registerSpaceRoutes(server: FastifyInstance, access: Pick<AccessApi, keyof AccessApi>): void {
+function registerSpaceRoutes(
+  server: FastifyInstance,
+  access: Pick<AccessApi, keyof AccessApi>,
+): void {
   const routes = server.withTypeProvider<ZodTypeProvider>();
 
   routes.get("/v1/spaces", {
@@ -140,7 +173,10 @@ function registerSpaceRoutes(server: FastifyInstance, access: Pick<AccessApi, ke
       operationId: "listSpaces",
       summary: "Spaces with their limits, and what they use.",
       response: {
-        200: jsonAnswer("The spaces that have had tasks or limits.", z.object({ spaces: z.array(spaceView) })),
+        200: jsonAnswer(
+          "The spaces that have had tasks or limits.",
+          z.object({ spaces: z.array(spaceView) }),
+        ),
         ...errorAnswers(),
       },
     },
@@ -160,7 +196,8 @@ function registerSpaceRoutes(server: FastifyInstance, access: Pick<AccessApi, ke
         ...errorAnswers(...BODY_ERRORS, "TRIAD_NOT_AVAILABLE", "TRIAD_UNKNOWN_OUTCOME"),
       },
     },
-    handler: async ({ params: { id }, body, caller }) => await access.limitSpace(spaceNamed(id), body, caller),
+    handler: async ({ params: { id }, body, caller }) =>
+      await access.limitSpace(spaceNamed(id), body, caller),
   });
 
   routes.get("/v1/deeds", {
@@ -170,8 +207,13 @@ function registerSpaceRoutes(server: FastifyInstance, access: Pick<AccessApi, ke
       operationId: "listDeeds",
       summary: "Who did what, without texts. The newest first.",
       querystring: deedFilterSchema,
-      response: { 200: jsonAnswer("Up to 200 deeds.", z.object({ deeds: z.array(deedView) })), ...errorAnswers() },
+      response: {
+        200: jsonAnswer("Up to 200 deeds.", z.object({ deeds: z.array(deedView) })),
+        ...errorAnswers(),
+      },
     },
-    handler: async ({ caller, query }) => ({ deeds: [...(await access.auditLog(caller, query.before))] }),
+    handler: async ({ caller, query }) => ({
+      deeds: [...(await access.auditLog(caller, query.before))],
+    }),
   });
 }

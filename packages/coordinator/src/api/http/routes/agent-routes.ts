@@ -31,7 +31,10 @@ export function registerAgentRoutes(server: FastifyInstance, reads: ReadApi): vo
       operationId: "getAgent",
       summary: "One agent. Its id is its name.",
       params: idParamsSchema,
-      response: { 200: jsonAnswer("The agent.", agentView), ...errorAnswers("TRIAD_AGENT_UNKNOWN", "TRIAD_NO_TEAM") },
+      response: {
+        200: jsonAnswer("The agent.", agentView),
+        ...errorAnswers("TRIAD_AGENT_UNKNOWN", "TRIAD_NO_TEAM"),
+      },
     },
     handler: async (request) => {
       if (!isToken(request.params.id)) throw new TriadError("TRIAD_AGENT_UNKNOWN");
@@ -48,12 +51,19 @@ export function registerAgentRoutes(server: FastifyInstance, reads: ReadApi): vo
       body: explainBodySchema,
       response: {
         200: jsonAnswer("The decision, with the parts of each candidate's score.", explainView),
-        ...errorAnswers(...BODY_ERRORS, "TRIAD_SKILL_UNKNOWN", "TRIAD_NO_CANDIDATE", "TRIAD_NO_TEAM"),
+        ...errorAnswers(
+          ...BODY_ERRORS,
+          "TRIAD_SKILL_UNKNOWN",
+          "TRIAD_NO_CANDIDATE",
+          "TRIAD_NO_TEAM",
+        ),
       },
     },
     handler: async (request) => {
       const { requires, ...rest } = request.body;
-      return (await reads.current()).explain(requires && Object.keys(requires).length > 0 ? { ...rest, requires } : rest);
+      return (await reads.current()).explain(
+        requires && Object.keys(requires).length > 0 ? { ...rest, requires } : rest,
+      );
     },
   });
 }

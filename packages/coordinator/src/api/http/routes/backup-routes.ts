@@ -1,6 +1,6 @@
 /**
- * GET /v1/backup: the whole cluster's state as one file. An error before the first byte is an ordinary error answer. After that, the connection is
- * closed.
+ * GET /v1/backup: the whole cluster's state as one file. An error before the first byte is an
+ * ordinary error answer. After that, the connection is closed.
  */
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
@@ -13,7 +13,10 @@ import { BODY_ERRORS, errorAnswers, jsonAnswer, textAnswer } from "../error-sche
 import type { HeldRequests } from "../held-requests.ts";
 import { emptyBodySchema } from "../shapes/requests.ts";
 
-/** If a reader reads nothing for this long, the backup is aborted, because its copy of the state takes up disk space here. */
+/**
+ * If a reader reads nothing for this long, the backup is aborted, because its copy of the state
+ * takes up disk space here.
+ */
 const STALLED_MS = 120_000;
 
 export function registerBackupRoutes(
@@ -27,7 +30,8 @@ export function registerBackupRoutes(
     schema: {
       tags: ["operations"],
       operationId: "pauseRetention",
-      summary: "Let retention remove nothing for two minutes. Repeat it while you copy the files of a backup. Deletions on request go on.",
+      summary:
+        "Let retention remove nothing for two minutes. Repeat it while you copy the files of a backup. Deletions on request go on.",
       body: emptyBodySchema,
       response: {
         200: jsonAnswer("Retention is paused.", z.object({ pausedMs: z.number().int() })),
@@ -46,15 +50,18 @@ export function registerBackupRoutes(
     schema: {
       tags: ["operations"],
       operationId: "getBackup",
-      summary: "A backup of everything that the cluster has accepted, as a tar archive for `triad restore`.",
-      description: "The archive is complete if it ends with `contents.sha256`. `triad backup` checks this, and the SHA-256 of each part.",
+      summary:
+        "A backup of everything that the cluster has accepted, as a tar archive for `triad restore`.",
+      description:
+        "The archive is complete if it ends with `contents.sha256`. `triad backup` checks this, and the SHA-256 of each part.",
       response: {
         200: textAnswer("The archive.", "application/x-tar"),
         ...errorAnswers("TRIAD_NOT_AVAILABLE", "TRIAD_BACKUP_FAILED", "TRIAD_UNKNOWN_OUTCOME"),
       },
     },
     handler: async (request, reply) => {
-      if (backup === undefined) throw new TriadError("TRIAD_NOT_AVAILABLE", "This coordinator can't make backups.");
+      if (backup === undefined)
+        throw new TriadError("TRIAD_NOT_AVAILABLE", "This coordinator can't make backups.");
       const { signal, release } = held.hold(reply.raw);
       try {
         const open = await backup.open(signal);
@@ -67,7 +74,11 @@ export function registerBackupRoutes(
         try {
           reply.hijack();
           reply.raw.setTimeout(STALLED_MS, () => reply.raw.destroy());
-          reply.raw.writeHead(200, { "content-type": "application/x-tar", "cache-control": "no-store", connection: "close" });
+          reply.raw.writeHead(200, {
+            "content-type": "application/x-tar",
+            "cache-control": "no-store",
+            connection: "close",
+          });
           await pipeline(Readable.fromWeb(open.bytes), reply.raw, { signal });
         } catch (error) {
           reply.raw.destroy();

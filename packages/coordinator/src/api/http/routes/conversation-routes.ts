@@ -28,13 +28,19 @@ export function registerConversationRoutes(
       summary: "A conversation. `verify=true` recomputes its hash chain.",
       params: idParamsSchema,
       querystring: conversationQuerySchema,
-      response: { 200: jsonAnswer("The conversation.", conversationView), ...errorAnswers("TRIAD_CONVERSATION_NOT_FOUND") },
+      response: {
+        200: jsonAnswer("The conversation.", conversationView),
+        ...errorAnswers("TRIAD_CONVERSATION_NOT_FOUND"),
+      },
     },
     handler: async (request, reply) => {
       const { id } = request.params;
       if (!isId(id)) throw new TriadError("TRIAD_CONVERSATION_NOT_FOUND");
       const { verify, ...page } = request.query;
-      return large.send(reply, await (await reads.current()).conversation(id, { verify: verify === "true", ...page }));
+      return large.send(
+        reply,
+        await (await reads.current()).conversation(id, { verify: verify === "true", ...page }),
+      );
     },
   });
   routes.delete("/v1/conversations/:id", {
@@ -42,7 +48,8 @@ export function registerConversationRoutes(
     schema: {
       tags: ["conversations"],
       operationId: "removeConversation",
-      summary: "Remove a conversation now, with its files, its tasks and those that they called. All of them must have ended.",
+      summary:
+        "Remove a conversation now, with its files, its tasks and those that they called. All of them must have ended.",
       params: idParamsSchema,
       response: {
         200: jsonAnswer("It is removed.", z.object({ conversation: z.string() })),

@@ -18,7 +18,9 @@ export type FileApi = Pick<FileKeeper, "add" | "read" | "garbage">;
 const tags = ["files"];
 const ERRORS = ["TRIAD_FILE_UNAVAILABLE", "TRIAD_NOT_AVAILABLE"] as const;
 export const spaceQuery: z.ZodExactOptional<z.ZodString> = z
-  .exactOptional(z.string().refine((space) => space === "" || isSpace(space), "must be the name of a space"))
+  .exactOptional(
+    z.string().refine((space) => space === "" || isSpace(space), "must be the name of a space"),
+  )
   .describe("A key of a space always has its own.");
 
 /** A user wrote the file. So a browser only saves it, and runs nothing in it. */
@@ -29,30 +31,52 @@ const DOWNLOAD = {
   "cache-control": "private, no-store",
 } as const;
 
-export function sendFile(reply: FastifyReply, { type, bytes }: FileRecord, pieces: AsyncIterable<Uint8Array>): FastifyReply {
-  return reply.headers({ ...DOWNLOAD, "content-type": type, "content-length": bytes }).send(Readable.from(pieces, { objectMode: false }));
+export function sendFile(
+  reply: FastifyReply,
+  { type, bytes }: FileRecord,
+  pieces: AsyncIterable<Uint8Array>,
+): FastifyReply {
+  return reply
+    .headers({ ...DOWNLOAD, "content-type": type, "content-length": bytes })
+    .send(Readable.from(pieces, { objectMode: false }));
 }
 
 function needed(files: FileApi | undefined): FileApi {
-  if (files === undefined) throw new TriadError("TRIAD_NOT_AVAILABLE", "This server keeps no files.");
+  if (files === undefined)
+    throw new TriadError("TRIAD_NOT_AVAILABLE", "This server keeps no files.");
   return files;
 }
 
 function checkUpload({ headers }: FastifyRequest): void {
   if (Number(headers["content-length"]) > limits.FILE_BYTES_MAX) throw fileTooLarge();
-  if (headers["content-type"]?.startsWith("multipart/") === true || (headers["content-encoding"] ?? "identity") !== "identity")
-    throw new TriadError("TRIAD_UNSUPPORTED_MEDIA_TYPE", "Send the file's bytes as the body, such as with `curl --data-binary @FILE`.");
+  if (
+    headers["content-type"]?.startsWith("multipart/") === true ||
+    (headers["content-encoding"] ?? "identity") !== "identity"
+  )
+    throw new TriadError(
+      "TRIAD_UNSUPPORTED_MEDIA_TYPE",
+      "Send the file's bytes as the body, such as with `curl --data-binary @FILE`.",
+    );
 }
 
-/** The garbage collector would let 64 MiB of pieces gather. A store is done with a piece when it asks for the next. */
-async function* freedAfterUse(pieces: AsyncIterable<Uint8Array<ArrayBuffer>>): AsyncGenerator<Uint8Array> {
+/**
+ * The garbage collector would let 64 MiB of pieces gather. A store is done with a piece when it
+ * asks for the next.
+ */
+async function* freedAfterUse(
+  pieces: AsyncIterable<Uint8Array<ArrayBuffer>>,
+): AsyncGenerator<Uint8Array> {
   for await (const piece of pieces) {
     yield piece;
     if (piece.byteLength === piece.buffer.byteLength) piece.buffer.transfer(0);
   }
 }
 
-export function registerFileRoutes(server: FastifyInstance, files: FileApi | undefined, reads: ReadApi): void {
+export function registerFileRoutes(
+  server: FastifyInstance,
+  files: FileApi | undefined,
+  reads: ReadApi,
+): void {
   server.register(async (scope) => {
     scope.removeAllContentTypeParsers();
     scope.addContentTypeParser("*", (_request, _body, done) => done(null));
@@ -61,8 +85,12 @@ export function registerFileRoutes(server: FastifyInstance, files: FileApi | und
       schema: {
         tags,
         operationId: "uploadFile",
-        summary: "Store a file for `files` of a task. The body is its bytes. It is removed after 24 hours if no task takes it.",
-        querystring: z.strictObject({ name: z.exactOptional(z.string().max(4_096)).describe("Such as `parcel.jpg`."), space: spaceQuery }),
+        summary:
+          "Store a file for `files` of a task. The body is its bytes. It is removed after 24 hours if no task takes it.",
+        querystring: z.strictObject({
+          name: z.exactOptional(z.string().max(4_096)).describe("Such as `parcel.jpg`."),
+          space: spaceQuery,
+        }),
         response: {
           201: jsonAnswer("It is stored. The same bytes always get the same id.", fileView),
           ...errorAnswers(
@@ -82,11 +110,17 @@ export function registerFileRoutes(server: FastifyInstance, files: FileApi | und
         // After a refusal, the connection must stay open for the answer.
         const bytes = freedAfterUse(raw.iterator({ destroyOnReturn: false }));
         try {
-          return reply
-            .code(201)
-            .send(await needed(files).add({ space: spaceFor(caller, query), user: caller.user, name: query.name ?? "", bytes }));
+          return reply.code(201).send(
+            await needed(files).add({
+              space: spaceFor(caller, query),
+              user: caller.user,
+              name: query.name ?? "",
+              bytes,
+            }),
+          );
         } finally {
-          // A body that is half read would keep its connection open, and the coordinator from stopping.
+          // A body that is half read would keep its connection open, and the coordinator from
+          // stopping.
           raw.resume();
         }
       },
@@ -100,7 +134,10 @@ export function registerFileRoutes(server: FastifyInstance, files: FileApi | und
       operationId: "getFile",
       summary: "The bytes of a file, with its type in `Content-Type`.",
       params: idParamsSchema,
-      response: { 200: textAnswer("The file.", "application/octet-stream"), ...errorAnswers(...ERRORS, "TRIAD_FILE_NOT_FOUND") },
+      response: {
+        200: textAnswer("The file.", "application/octet-stream"),
+        ...errorAnswers(...ERRORS, "TRIAD_FILE_NOT_FOUND"),
+      },
     },
     handler: async ({ params: { id }, caller }, reply) => {
       const file = isFileId(id) ? (await reads.current()).file(id, caller) : undefined;

@@ -1,6 +1,7 @@
 /**
- * Routes for the page at `/`, also open to other programs: the list of tasks, the timeline of a conversation, the details of a step, and live events.
- * All are answered from what this coordinator has applied, without the leader.
+ * Routes for the page at `/`, also open to other programs: the list of tasks, the timeline of a
+ * conversation, the details of a step, and live events. All are answered from what this coordinator
+ * has applied, without the leader.
  */
 
 import { isId, isToken, TriadError } from "@triad/protocol";
@@ -34,7 +35,12 @@ const recordingHead = z.looseObject({
   obstacle: z.exactOptional(z.string()).describe("Why the task can't be replayed."),
 });
 
-export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, observer: ObserverApi, large: LargeAnswers): void {
+export function registerObserverRoutes(
+  server: FastifyInstance,
+  reads: ReadApi,
+  observer: ObserverApi,
+  large: LargeAnswers,
+): void {
   const routes = server.withTypeProvider<ZodTypeProvider>();
 
   routes.get("/v1/tasks", {
@@ -54,10 +60,13 @@ export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, 
     schema: {
       tags: ["tasks"],
       operationId: "getStep",
-      summary: "Everything that the log has about a step: its effects, its failed attempts, and its result once it is committed.",
+      summary:
+        "Everything that the log has about a step: its effects, its failed attempts, and its result once it is committed.",
       params: effectParamsSchema,
       querystring: z.object({
-        request: z.exactOptional(z.enum(["true", "false"])).describe("`false` leaves out what the model of a round was sent."),
+        request: z
+          .exactOptional(z.enum(["true", "false"]))
+          .describe("`false` leaves out what the model of a round was sent."),
       }),
       response: {
         200: jsonAnswer(
@@ -69,8 +78,12 @@ export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, 
     },
     handler: async (request, reply) => {
       const id = taskId(request.params.id);
-      if (!/^[1-9]\d{0,8}$/.test(request.params.n)) throw new TriadError("TRIAD_TASK_NOT_FOUND", "The task has no step with this number.");
-      return large.send(reply, await reads.step(id, Number(request.params.n), request.query.request !== "false"));
+      if (!/^[1-9]\d{0,8}$/.test(request.params.n))
+        throw new TriadError("TRIAD_TASK_NOT_FOUND", "The task has no step with this number.");
+      return large.send(
+        reply,
+        await reads.step(id, Number(request.params.n), request.query.request !== "false"),
+      );
     },
   });
 
@@ -79,14 +92,16 @@ export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, 
     schema: {
       tags: ["tasks"],
       operationId: "getRecording",
-      summary: "A task with its history and the whole results of its calls, as `triad replay` and `replayTask` read it.",
+      summary:
+        "A task with its history and the whole results of its calls, as `triad replay` and `replayTask` read it.",
       params: idParamsSchema,
       response: {
         200: jsonAnswer("The recording. Its other fields are only for a replay.", recordingHead),
         ...errorAnswers("TRIAD_TASK_NOT_FOUND", "TRIAD_BODY_TOO_LARGE", "TRIAD_BODY_UNAVAILABLE"),
       },
     },
-    handler: async (request, reply) => large.send(reply, await (await reads.current()).recording(taskId(request.params.id))),
+    handler: async (request, reply) =>
+      large.send(reply, await (await reads.current()).recording(taskId(request.params.id))),
   });
 
   routes.get("/v1/conversations/:id/timeline", {
@@ -94,9 +109,13 @@ export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, 
     schema: {
       tags: ["conversations"],
       operationId: "getTimeline",
-      summary: "The timeline of a conversation: its tasks with their steps and starts, without texts.",
+      summary:
+        "The timeline of a conversation: its tasks with their steps and starts, without texts.",
       params: idParamsSchema,
-      response: { 200: jsonAnswer("The timeline.", timelineView), ...errorAnswers("TRIAD_CONVERSATION_NOT_FOUND") },
+      response: {
+        200: jsonAnswer("The timeline.", timelineView),
+        ...errorAnswers("TRIAD_CONVERSATION_NOT_FOUND"),
+      },
     },
     handler: async (request) => {
       if (!isId(request.params.id)) throw new TriadError("TRIAD_CONVERSATION_NOT_FOUND");
@@ -109,9 +128,13 @@ export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, 
     schema: {
       tags: ["agents"],
       operationId: "getAgentHistory",
-      summary: "What this coordinator has seen of an agent since it started: recent steps, and each change of its qualities.",
+      summary:
+        "What this coordinator has seen of an agent since it started: recent steps, and each change of its qualities.",
       params: idParamsSchema,
-      response: { 200: jsonAnswer("The history.", agentHistoryView), ...errorAnswers("TRIAD_AGENT_UNKNOWN") },
+      response: {
+        200: jsonAnswer("The history.", agentHistoryView),
+        ...errorAnswers("TRIAD_AGENT_UNKNOWN"),
+      },
     },
     handler: async (request) => {
       if (!isToken(request.params.id)) throw new TriadError("TRIAD_AGENT_UNKNOWN");
@@ -121,27 +144,40 @@ export function registerObserverRoutes(server: FastifyInstance, reads: ReadApi, 
 }
 
 /** What follows each `data:`. The name of the event stands before it. */
-const liveData = z.union([...liveEventView.options, spaceEventView].map(({ shape }) => shape.data)).meta({ id: "LiveEvent" });
+const liveData = z
+  .union([...liveEventView.options, spaceEventView].map(({ shape }) => shape.data))
+  .meta({ id: "LiveEvent" });
 
 const liveQuery = z.object({
   brief: z
     .exactOptional(z.enum(["true", "false"]))
-    .describe("With true, `parked` stays empty, and the first overview comes at once. Its sample is the last one of `hello`."),
+    .describe(
+      "With true, `parked` stays empty, and the first overview comes at once. Its sample is the last one of `hello`.",
+    ),
 });
 
-export function registerLiveRoute(server: FastifyInstance, observer: ObserverApi, held: HeldRequests, options: EventStreamOptions): void {
+export function registerLiveRoute(
+  server: FastifyInstance,
+  observer: ObserverApi,
+  held: HeldRequests,
+  options: EventStreamOptions,
+): void {
   server.withTypeProvider<ZodTypeProvider>().get("/v1/events", {
     config: { right: "read", inSpaces: true },
     exposeHeadRoute: false,
     schema: {
       tags: ["cluster"],
       operationId: "streamEvents",
-      summary: "Server-sent events of the cluster: first `hello`, then `overview` each second and `tasks` when they change.",
+      summary:
+        "Server-sent events of the cluster: first `hello`, then `overview` each second and `tasks` when they change.",
       description:
         "`hello` contains the last ten minutes. A slow reader misses older events, never the newest ones. Callers of a space get only its own tasks, and `space` instead of `overview`.",
       querystring: liveQuery,
       response: {
-        200: { description: "The events, until the reader disconnects.", content: { "text/event-stream": { schema: liveData } } },
+        200: {
+          description: "The events, until the reader disconnects.",
+          content: { "text/event-stream": { schema: liveData } },
+        },
         ...errorAnswers(),
       },
     },
@@ -151,7 +187,8 @@ export function registerLiveRoute(server: FastifyInstance, observer: ObserverApi
         const events = observer.live(signal, request.caller.space, request.query.brief === "true");
         reply.hijack();
         const outcome = await pumpEvents(reply.raw, events, signal, options);
-        if (outcome.kind === "failed") request.log.error({ err: outcome.error }, "live stream failed");
+        if (outcome.kind === "failed")
+          request.log.error({ err: outcome.error }, "live stream failed");
       } finally {
         release();
       }

@@ -1,8 +1,9 @@
 /**
- * Serves the page at `/` and its static files. They need no token, because they contain no data; the page itself asks for the token.
+ * Serves the page at `/` and its static files. They need no token, because they contain no data;
+ * the page itself asks for the token.
  *
- * The page may load nothing from elsewhere and run only its own files. It may send requests only to the cluster's coordinators, and to the provider where
- * people sign in.
+ * The page may load nothing from elsewhere and run only its own files. It may send requests only to
+ * the cluster's coordinators, and to the provider where people sign in.
  */
 import { TriadError } from "@triad/protocol";
 import type { FastifyInstance, FastifyReply } from "fastify";
@@ -29,8 +30,12 @@ const FOR_EVER = "public, max-age=31536000, immutable";
 const ASK_AGAIN = "no-cache";
 
 /** @param signIn origins that the page asks for a token when somebody signs in */
-export function contentSecurityPolicy(origins: readonly string[], signIn: readonly string[] = []): string {
-  // A content security policy can't contain IPv6 addresses. In that case the page only talks to its own coordinator.
+export function contentSecurityPolicy(
+  origins: readonly string[],
+  signIn: readonly string[] = [],
+): string {
+  // A content security policy can't contain IPv6 addresses. In that case the page only talks to its
+  // own coordinator.
   const others = origins.filter((origin) => !origin.includes("[")).join(" ");
   return [
     "default-src 'none'",
@@ -65,15 +70,23 @@ export function registerPageRoutes(
     schema: {
       tags: ["operations"],
       operationId: "getDashboard",
-      summary: "The web page: health, tasks, conversations, agents, a form to try the team, and experiments.",
+      summary:
+        "The web page: health, tasks, conversations, agents, a form to try the team, and experiments.",
       security: [],
-      response: { 200: textAnswer("The dashboard.", "text/html"), ...errorAnswers("TRIAD_NOT_AVAILABLE") },
+      response: {
+        200: textAnswer("The dashboard.", "text/html"),
+        ...errorAnswers("TRIAD_NOT_AVAILABLE"),
+      },
     },
     handler: async (request, reply) => {
       if (page === undefined || !page.has("index.html")) {
-        throw new TriadError("TRIAD_NOT_AVAILABLE", "The dashboard is not built in this checkout; run scripts/bootstrap.", {
-          route: "GET /",
-        });
+        throw new TriadError(
+          "TRIAD_NOT_AVAILABLE",
+          "The dashboard is not built in this checkout; run scripts/bootstrap.",
+          {
+            route: "GET /",
+          },
+        );
       }
       const policy = contentSecurityPolicy(options?.origins ?? [], signIn?.origins);
       reply.headers({ ...COMMON, "content-security-policy": policy, "cache-control": ASK_AGAIN });
@@ -87,8 +100,10 @@ export function registerPageRoutes(
     schema: { hide: true },
     handler: async (request, reply) => {
       reply.headers({ ...COMMON, "cache-control": FOR_EVER });
-      // After an upgrade, a page opened before may ask another coordinator for a file that no longer exists.
-      if (page?.send(request.params.name, request, reply) !== true) throw notThere(reply, request.url);
+      // After an upgrade, a page opened before may ask another coordinator for a file that no
+      // longer exists.
+      if (page?.send(request.params.name, request, reply) !== true)
+        throw notThere(reply, request.url);
       return reply;
     },
   });
@@ -98,10 +113,16 @@ export function registerPageRoutes(
     config: { open: true },
     schema: { hide: true },
     handler: async (request, reply) => {
-      reply.headers({ ...COMMON, "content-security-policy": PICTURE_POLICY, "cache-control": ASK_AGAIN });
+      reply.headers({
+        ...COMMON,
+        "content-security-policy": PICTURE_POLICY,
+        "cache-control": ASK_AGAIN,
+      });
       const { name } = request.params;
       const results =
-        options !== undefined && EXPERIMENT_FILES.test(name) ? StaticFiles.readOne(options.experimentsFolder, name) : undefined;
+        options !== undefined && EXPERIMENT_FILES.test(name)
+          ? StaticFiles.readOne(options.experimentsFolder, name)
+          : undefined;
       if (results?.send(name, request, reply) !== true) throw notThere(reply, request.url);
       return reply;
     },

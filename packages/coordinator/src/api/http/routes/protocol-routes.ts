@@ -1,4 +1,7 @@
-/** Routes of other protocols than Triad's own. Their code is in the folder `protocols`. It is loaded with the first request, because most clusters don't use it. */
+/**
+ * Routes of other protocols than Triad's own. Their code is in the folder `protocols`. It is loaded
+ * with the first request, because most clusters don't use it.
+ */
 
 import { limits, type Right, TriadError } from "@triad/protocol";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
@@ -44,97 +47,174 @@ interface AdapterRoute {
 }
 
 /** Their bodies may have the bytes of files. */
-const WITH_FILES: ReadonlySet<string> = new Set(["createChatCompletion", "createResponse", "sendChatMessage"]);
+const WITH_FILES: ReadonlySet<string> = new Set([
+  "createChatCompletion",
+  "createResponse",
+  "sendChatMessage",
+]);
 
 const ROUTES: readonly AdapterRoute[] = [
   {
-    ...{ adapter: "openai", method: "GET", url: "/v1/models", operationId: "listModels", right: "read" },
+    adapter: "openai",
+    method: "GET",
+    url: "/v1/models",
+    operationId: "listModels",
+    right: "read",
     forUsers: true,
     summary: "The team and its agents, in OpenAI's format for models.",
   },
   {
-    ...{ adapter: "openai", method: "POST", url: "/v1/chat/completions", operationId: "createChatCompletion", right: "submit" },
+    adapter: "openai",
+    method: "POST",
+    url: "/v1/chat/completions",
+    operationId: "createChatCompletion",
+    right: "submit",
     forUsers: true,
     summary: "OpenAI's Chat Completions: a task whose input is the last message.",
   },
   {
-    ...{ adapter: "openai", method: "POST", url: "/v1/responses", operationId: "createResponse", right: "submit" },
+    adapter: "openai",
+    method: "POST",
+    url: "/v1/responses",
+    operationId: "createResponse",
+    right: "submit",
     forUsers: true,
     summary: "OpenAI's Responses: the same, with tool calls in the answer.",
   },
   {
-    ...{ adapter: "ai-sdk", method: "POST", url: "/v1/chat", operationId: "sendChatMessage", right: "submit" },
+    adapter: "ai-sdk",
+    method: "POST",
+    url: "/v1/chat",
+    operationId: "sendChatMessage",
+    right: "submit",
     forUsers: true,
-    summary: "A message of `useChat` of the AI SDK, or the answer to a question. The stream has the agent's answer.",
+    summary:
+      "A message of `useChat` of the AI SDK, or the answer to a question. The stream has the agent's answer.",
   },
   {
-    ...{ adapter: "ai-sdk", method: "GET", url: "/v1/chat/:chat/stream", operationId: "resumeChat", right: "read" },
+    adapter: "ai-sdk",
+    method: "GET",
+    url: "/v1/chat/:chat/stream",
+    operationId: "resumeChat",
+    right: "read",
     forUsers: true,
     summary: "The latest answer of a chat, from its beginning. 204 if the chat has none.",
   },
   {
-    ...{ adapter: "ai-sdk", method: "POST", url: "/v1/chat/:chat/stop", operationId: "stopChat", right: "submit" },
+    adapter: "ai-sdk",
+    method: "POST",
+    url: "/v1/chat/:chat/stop",
+    operationId: "stopChat",
+    right: "submit",
     forUsers: true,
     summary: "Cancel the task of a chat.",
   },
   {
-    ...{ adapter: "chats", method: "GET", url: "/v1/chat", operationId: "listChats", right: "read" },
+    adapter: "chats",
+    method: "GET",
+    url: "/v1/chat",
+    operationId: "listChats",
+    right: "read",
     forUsers: true,
     summary: "A page of a user's stored chats, the newest first.",
   },
   {
-    ...{ adapter: "chats", method: "GET", url: "/v1/chat/:chat", operationId: "getChat", right: "read" },
+    adapter: "chats",
+    method: "GET",
+    url: "/v1/chat/:chat",
+    operationId: "getChat",
+    right: "read",
     forUsers: true,
     summary: "A stored chat with its messages, as `useChat` takes them.",
   },
   {
-    ...{ adapter: "chats", method: "PATCH", url: "/v1/chat/:chat", operationId: "changeChat", right: "submit" },
+    adapter: "chats",
+    method: "PATCH",
+    url: "/v1/chat/:chat",
+    operationId: "changeChat",
+    right: "submit",
     forUsers: true,
     summary: "Set `title`, `archived`, `metadata` or `head` of a stored chat.",
   },
   {
-    ...{ adapter: "chats", method: "DELETE", url: "/v1/chat/:chat", operationId: "removeChat", right: "submit" },
+    adapter: "chats",
+    method: "DELETE",
+    url: "/v1/chat/:chat",
+    operationId: "removeChat",
+    right: "submit",
     forUsers: true,
     summary: "Remove a stored chat with all its branches and files. Cancels what runs.",
   },
   {
-    ...{ adapter: "chats", method: "GET", url: "/v1/chat/:chat/files/:file", operationId: "getChatFile", right: "read" },
+    adapter: "chats",
+    method: "GET",
+    url: "/v1/chat/:chat/files/:file",
+    operationId: "getChatFile",
+    right: "read",
     forUsers: true,
     summary: "The bytes of a file of a stored chat.",
   },
   {
-    ...{ adapter: "mcp", method: "POST", url: "/mcp", operationId: "callMcp", right: "submit" },
+    adapter: "mcp",
+    method: "POST",
+    url: "/mcp",
+    operationId: "callMcp",
+    right: "submit",
     forUsers: true,
     summary: "The team as an MCP server, with the tools `ask`, `get`, `answer` and `cancel`.",
   },
   {
-    ...{ adapter: "mcp", method: "GET", url: "/.well-known/oauth-protected-resource/mcp", operationId: "getMcpSignIn" },
+    adapter: "mcp",
+    method: "GET",
+    url: "/.well-known/oauth-protected-resource/mcp",
+    operationId: "getMcpSignIn",
     summary: "Where clients of the MCP server sign in (RFC 9728). 404 if people can't sign in.",
   },
   {
-    ...{ adapter: "mcp", method: "GET", url: "/.well-known/oauth-protected-resource", operationId: "getResourceSignIn" },
+    adapter: "mcp",
+    method: "GET",
+    url: "/.well-known/oauth-protected-resource",
+    operationId: "getResourceSignIn",
     summary: "The same, for clients that look only here.",
   },
   {
-    ...{ adapter: "a2a", method: "GET", url: "/.well-known/agent-card.json", operationId: "getAgentCard" },
+    adapter: "a2a",
+    method: "GET",
+    url: "/.well-known/agent-card.json",
+    operationId: "getAgentCard",
     summary: "The team's agent card for A2A.",
   },
   {
-    ...{ adapter: "a2a", method: "POST", url: "/a2a", operationId: "callA2a", right: "submit" },
+    adapter: "a2a",
+    method: "POST",
+    url: "/a2a",
+    operationId: "callA2a",
+    right: "submit",
     forUsers: true,
     summary: "A2A 1.0 and 0.3 over JSON-RPC.",
   },
   {
-    ...{ adapter: "a2a", method: "GET", url: "/agents/:agent/.well-known/agent-card.json", operationId: "getCardOfAgent" },
+    adapter: "a2a",
+    method: "GET",
+    url: "/agents/:agent/.well-known/agent-card.json",
+    operationId: "getCardOfAgent",
     summary: "The card of one agent.",
   },
   {
-    ...{ adapter: "a2a", method: "POST", url: "/agents/:agent/a2a", operationId: "callAgentByA2a", right: "submit" },
+    adapter: "a2a",
+    method: "POST",
+    url: "/agents/:agent/a2a",
+    operationId: "callAgentByA2a",
+    right: "submit",
     forUsers: true,
     summary: "A2A with one agent.",
   },
   {
-    ...{ adapter: "tasks", method: "GET", url: "/v1/tasks/:id/parts", operationId: "streamTaskParts", right: "read" },
+    adapter: "tasks",
+    method: "GET",
+    url: "/v1/tasks/:id/parts",
+    operationId: "streamTaskParts",
+    right: "read",
     forUsers: true,
     summary:
       "Server-sent events with all that the task shows, from its beginning: steps, text, tool calls, questions and answers. `?all=true` adds thoughts, sources, data, progress and the steps of called agents.",
@@ -149,7 +229,8 @@ export function registerProtocolRoutes(
 ): void {
   for (const { adapter, method, url, operationId, summary, right, forUsers = false } of ROUTES) {
     const open = async (): Promise<ProtocolAdapter> => {
-      if (openAdapter === undefined) throw new TriadError("TRIAD_NOT_AVAILABLE", "This server speaks no other protocols.");
+      if (openAdapter === undefined)
+        throw new TriadError("TRIAD_NOT_AVAILABLE", "This server speaks no other protocols.");
       return openAdapter(adapter);
     };
     const answers = {
@@ -157,7 +238,10 @@ export function registerProtocolRoutes(
       ...errorAnswers(...BODY_ERRORS, "TRIAD_NOT_AVAILABLE"),
     };
     server.route({
-      ...{ method, url, exposeHeadRoute: false, config: right === undefined ? { open: true } : { right, inSpaces: true, forUsers } },
+      method,
+      url,
+      exposeHeadRoute: false,
+      config: right === undefined ? { open: true } : { right, inSpaces: true, forUsers },
       ...(WITH_FILES.has(operationId) ? { bodyLimit: limits.CHAT_BODY_BYTES_MAX } : {}),
       schema: { tags: [adapter], operationId, summary, response: answers },
       serializerCompiler: () => JSON.stringify,
@@ -169,15 +253,28 @@ export function registerProtocolRoutes(
       handler: async (request, reply) => {
         const operation = (await open()).operations[operationId];
         if (operation === undefined) throw new Error(`the adapter ${adapter} lacks ${operationId}`);
-        request.caller = withContextOf(request.headers, { ...request.caller, ...traceOf(request.headers) });
+        request.caller = withContextOf(request.headers, {
+          ...request.caller,
+          ...traceOf(request.headers),
+        });
         const { signal, release } = held.hold(reply.raw);
         // Noted at once, because a stream breaks its connection off after an abort for any reason.
         let hasLeft = reply.raw.destroyed;
         signal.addEventListener("abort", () => (hasLeft = reply.raw.destroyed), { once: true });
-        const answer = await operation({ request, reply, signal, streaming, hasLeft: () => hasLeft }).finally(release);
+        const answer = await operation({
+          request,
+          reply,
+          signal,
+          streaming,
+          hasLeft: () => hasLeft,
+        }).finally(release);
         if (reply.sent) return reply;
         // Whoever is still connected can repeat the request, and gets the same task.
-        if (signal.aborted) throw new TriadError("TRIAD_NOT_READY", "This coordinator has ended the request. Repeat it at another one.");
+        if (signal.aborted)
+          throw new TriadError(
+            "TRIAD_NOT_READY",
+            "This coordinator has ended the request. Repeat it at another one.",
+          );
         return answer;
       },
     });

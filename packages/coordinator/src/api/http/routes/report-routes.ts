@@ -1,4 +1,7 @@
-/** Open questions, costs and errors, the history, and logs. Like the list of tasks, they need no leader. */
+/**
+ * Open questions, costs and errors, the history, and logs. Like the list of tasks, they need no
+ * leader.
+ */
 import type { FastifyInstance } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
@@ -8,10 +11,23 @@ import type { ReadApi } from "../../reads/reads.ts";
 import { onlyOwn } from "../access-check.ts";
 import { errorAnswers, jsonAnswer } from "../error-schema.ts";
 import type { LargeAnswers } from "../large-answers.ts";
-import { historyEntry, historyFilterSchema, logView, questionFilter, questionList, usageFilter, usageReport } from "../shapes/reports.ts";
+import {
+  historyEntry,
+  historyFilterSchema,
+  logView,
+  questionFilter,
+  questionList,
+  usageFilter,
+  usageReport,
+} from "../shapes/reports.ts";
 import { idParamsSchema } from "../shapes/requests.ts";
 
-export function registerReportRoutes(server: FastifyInstance, reads: ReadApi, observer: ObserverApi, large: LargeAnswers): void {
+export function registerReportRoutes(
+  server: FastifyInstance,
+  reads: ReadApi,
+  observer: ObserverApi,
+  large: LargeAnswers,
+): void {
   const routes = server.withTypeProvider<ZodTypeProvider>();
 
   routes.get("/v1/questions", {
@@ -34,11 +50,16 @@ export function registerReportRoutes(server: FastifyInstance, reads: ReadApi, ob
     schema: {
       tags: ["agents"],
       operationId: "getUsage",
-      summary: "Steps, errors, tokens and costs by day, agent and model. The sums outlive the tasks.",
+      summary:
+        "Steps, errors, tokens and costs by day, agent and model. The sums outlive the tasks.",
       querystring: usageFilter,
-      response: { 200: jsonAnswer("The sums.", usageReport), ...errorAnswers("TRIAD_NOT_AVAILABLE") },
+      response: {
+        200: jsonAnswer("The sums.", usageReport),
+        ...errorAnswers("TRIAD_NOT_AVAILABLE"),
+      },
     },
-    handler: async ({ query, caller }, reply) => large.send(reply, await reads.usage(onlyOwn(caller, query))),
+    handler: async ({ query, caller }, reply) =>
+      large.send(reply, await reads.usage(onlyOwn(caller, query))),
   });
 
   routes.get("/v1/history", {
@@ -46,7 +67,8 @@ export function registerReportRoutes(server: FastifyInstance, reads: ReadApi, ob
     schema: {
       tags: ["cluster"],
       operationId: "getHistory",
-      summary: "Crashes, leaders, workers, deployments and settings of the cluster. The newest entry first.",
+      summary:
+        "Crashes, leaders, workers, deployments and settings of the cluster. The newest entry first.",
       querystring: historyFilterSchema,
       response: {
         200: jsonAnswer("Up to 200 entries.", z.object({ history: z.array(historyEntry) })),
@@ -61,9 +83,13 @@ export function registerReportRoutes(server: FastifyInstance, reads: ReadApi, ob
     schema: {
       tags: ["cluster"],
       operationId: "getLog",
-      summary: "The end of the log of a coordinator or worker, if `triad up` runs it on this coordinator's machine.",
+      summary:
+        "The end of the log of a coordinator or worker, if `triad up` runs it on this coordinator's machine.",
       params: idParamsSchema,
-      response: { 200: jsonAnswer("The last 64 KiB.", logView), ...errorAnswers("TRIAD_LOG_NOT_FOUND") },
+      response: {
+        200: jsonAnswer("The last 64 KiB.", logView),
+        ...errorAnswers("TRIAD_LOG_NOT_FOUND"),
+      },
     },
     handler: ({ params }) => observer.log(params.id),
   });

@@ -14,7 +14,11 @@ import { idParamsSchema, scheduleFields } from "../shapes/requests.ts";
 import { scheduleView } from "../shapes/tasks.ts";
 import { toSubmitRequest } from "../submit-check.ts";
 
-export function registerScheduleRoutes(server: FastifyInstance, commands: CommandApi, reads: ReadApi): void {
+export function registerScheduleRoutes(
+  server: FastifyInstance,
+  commands: CommandApi,
+  reads: ReadApi,
+): void {
   const routes = server.withTypeProvider<ZodTypeProvider>();
   const tags = ["schedules"];
 
@@ -61,9 +65,14 @@ export function registerScheduleRoutes(server: FastifyInstance, commands: Comman
       tags,
       operationId: "listSchedules",
       summary: "All schedules, with their next time and the times that they missed.",
-      response: { 200: jsonAnswer("The schedules.", z.object({ schedules: z.array(scheduleView) })), ...errorAnswers() },
+      response: {
+        200: jsonAnswer("The schedules.", z.object({ schedules: z.array(scheduleView) })),
+        ...errorAnswers(),
+      },
     },
-    handler: async ({ caller }) => ({ schedules: [...(await reads.current()).schedules(caller.space)] }),
+    handler: async ({ caller }) => ({
+      schedules: [...(await reads.current()).schedules(caller.space)],
+    }),
   });
 
   routes.get("/v1/schedules/:id", {
@@ -73,10 +82,15 @@ export function registerScheduleRoutes(server: FastifyInstance, commands: Comman
       operationId: "getSchedule",
       summary: "One schedule.",
       params: idParamsSchema,
-      response: { 200: jsonAnswer("The schedule.", scheduleView), ...errorAnswers("TRIAD_SCHEDULE_NOT_FOUND") },
+      response: {
+        200: jsonAnswer("The schedule.", scheduleView),
+        ...errorAnswers("TRIAD_SCHEDULE_NOT_FOUND"),
+      },
     },
     handler: async ({ params, caller }) => {
-      const found = (await reads.current()).schedules(caller.space).find(({ id }) => id === params.id);
+      const found = (await reads.current())
+        .schedules(caller.space)
+        .find(({ id }) => id === params.id);
       if (found === undefined) throw new TriadError("TRIAD_SCHEDULE_NOT_FOUND");
       return found;
     },

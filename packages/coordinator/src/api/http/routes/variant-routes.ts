@@ -1,4 +1,7 @@
-/** /v1/variants: what the agents have learned about their variants. A person can stop and start them. */
+/**
+ * /v1/variants: what the agents have learned about their variants. A person can stop and start
+ * them.
+ */
 import { isToken, limits, TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
@@ -12,7 +15,11 @@ import { agentVariantsView } from "../shapes/scores.ts";
 const name = z.string().max(limits.NAME_LENGTH_MAX);
 const answer = z.object({ agents: z.array(agentVariantsView) });
 
-export function registerVariantRoutes(server: FastifyInstance, commands: CommandApi, reads: ReadApi): void {
+export function registerVariantRoutes(
+  server: FastifyInstance,
+  commands: CommandApi,
+  reads: ReadApi,
+): void {
   const routes = server.withTypeProvider<ZodTypeProvider>();
   const tags = ["agents"];
 
@@ -22,10 +29,14 @@ export function registerVariantRoutes(server: FastifyInstance, commands: Command
       tags,
       operationId: "listVariants",
       summary: "The agents that have variants, with each variant's share, score and cost.",
-      querystring: z.strictObject({ agent: z.exactOptional(name).describe("Only this agent, with the history of its shares.") }),
+      querystring: z.strictObject({
+        agent: z.exactOptional(name).describe("Only this agent, with the history of its shares."),
+      }),
       response: { 200: jsonAnswer("The agents.", answer), ...errorAnswers("TRIAD_AGENT_UNKNOWN") },
     },
-    handler: async (request) => ({ agents: await (await reads.current()).variants(request.query.agent) }),
+    handler: async (request) => ({
+      agents: await (await reads.current()).variants(request.query.agent),
+    }),
   });
 
   routes.post("/v1/agents/:id/variants", {
@@ -37,11 +48,21 @@ export function registerVariantRoutes(server: FastifyInstance, commands: Command
       params: idParamsSchema,
       body: z.strictObject({
         variant: name.describe("Its name."),
-        runs: z.boolean().describe("`true` starts it without its earlier scores. If it is as asked already, nothing changes."),
+        runs: z
+          .boolean()
+          .describe(
+            "`true` starts it without its earlier scores. If it is as asked already, nothing changes.",
+          ),
       }),
       response: {
         200: jsonAnswer("The agent's variants as they are now.", answer),
-        ...errorAnswers(...BODY_ERRORS, "TRIAD_AGENT_UNKNOWN", "TRIAD_VARIANT_NOT_FOUND", "TRIAD_NOT_AVAILABLE", "TRIAD_UNKNOWN_OUTCOME"),
+        ...errorAnswers(
+          ...BODY_ERRORS,
+          "TRIAD_AGENT_UNKNOWN",
+          "TRIAD_VARIANT_NOT_FOUND",
+          "TRIAD_NOT_AVAILABLE",
+          "TRIAD_UNKNOWN_OUTCOME",
+        ),
       },
     },
     handler: async ({ params: { id }, body: { variant, runs }, caller }) => {

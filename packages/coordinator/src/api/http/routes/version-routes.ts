@@ -1,4 +1,6 @@
-/** /v1/versions: the versions of the team that run at the same time, and their shares of the tasks. */
+/**
+ * /v1/versions: the versions of the team that run at the same time, and their shares of the tasks.
+ */
 
 import { isToken, TriadError } from "@triad/protocol";
 import type { FastifyInstance } from "fastify";
@@ -12,10 +14,18 @@ import { versionView } from "../shapes/team.ts";
 
 const versionsSchema = z.object({ versions: z.array(versionView) });
 const shareSchema = z.strictObject({
-  share: z.number().gt(0).max(1).describe("Its share of new conversations. The version that had them before gets the rest."),
+  share: z
+    .number()
+    .gt(0)
+    .max(1)
+    .describe("Its share of new conversations. The version that had them before gets the rest."),
 });
 
-export function registerVersionRoutes(server: FastifyInstance, commands: CommandApi, reads: ReadApi): void {
+export function registerVersionRoutes(
+  server: FastifyInstance,
+  commands: CommandApi,
+  reads: ReadApi,
+): void {
   const routes = server.withTypeProvider<ZodTypeProvider>();
   const tags = ["cluster"];
 
@@ -40,13 +50,20 @@ export function registerVersionRoutes(server: FastifyInstance, commands: Command
       body: shareSchema,
       response: {
         200: jsonAnswer("The versions as they are now.", versionsSchema),
-        ...errorAnswers(...BODY_ERRORS, "TRIAD_VERSION_NOT_FOUND", "TRIAD_NOT_AVAILABLE", "TRIAD_UNKNOWN_OUTCOME"),
+        ...errorAnswers(
+          ...BODY_ERRORS,
+          "TRIAD_VERSION_NOT_FOUND",
+          "TRIAD_NOT_AVAILABLE",
+          "TRIAD_UNKNOWN_OUTCOME",
+        ),
       },
     },
     handler: async (request) => {
       const { id } = request.params;
       if (!isToken(id)) throw new TriadError("TRIAD_VERSION_NOT_FOUND");
-      return { versions: [...(await commands.shareVersion(id, request.body.share, request.caller.who))] };
+      return {
+        versions: [...(await commands.shareVersion(id, request.body.share, request.caller.who))],
+      };
     },
   });
 }

@@ -5,7 +5,9 @@ import { ID_RULE, tokenRule } from "../request-rules.ts";
 import { optional, time, whole } from "./parts.ts";
 
 const can = z.array(z.enum(RIGHTS)).max(RIGHTS.length);
-const chat = optional(z.literal(true)).describe("It has the right `chat` too. `can` may then be empty.");
+const chat = optional(z.literal(true)).describe(
+  "It has the right `chat` too. `can` may then be empty.",
+);
 const space = z
   .string()
   .refine(isSpace, `must consist of at most ${limits.SPACE_LENGTH_MAX} letters, digits, _ and -`)
@@ -15,10 +17,23 @@ const LIFETIME_MS_MAX = 100 * 365 * 86_400_000;
 export const keyRequest = z.strictObject({
   name: z
     .string()
-    .refine((name) => isId(name) && !name.includes("@"), "must be a name: letters, digits and ._:~-")
-    .meta({ ...ID_RULE, description: "What the key is for. It stands beside everything that the key does.", examples: ["web"] }),
-  can: z.array(z.enum(ALL_RIGHTS)).min(1).max(ALL_RIGHTS.length).describe("What the key allows. `operate` includes all others."),
-  space: optional(space).describe("The only space that the key may use. By default: all, and what is in none."),
+    .refine(
+      (name) => isId(name) && !name.includes("@"),
+      "must be a name: letters, digits and ._:~-",
+    )
+    .meta({
+      ...ID_RULE,
+      description: "What the key is for. It stands beside everything that the key does.",
+      examples: ["web"],
+    }),
+  can: z
+    .array(z.enum(ALL_RIGHTS))
+    .min(1)
+    .max(ALL_RIGHTS.length)
+    .describe("What the key allows. `operate` includes all others."),
+  space: optional(space).describe(
+    "The only space that the key may use. By default: all, and what is in none.",
+  ),
   lifetimeMs: optional(z.number().int().min(1).max(LIFETIME_MS_MAX)).describe(
     "The key expires after this time, and at the latest with the key or the sign-in that makes it.",
   ),
@@ -32,12 +47,17 @@ export const accessKeyView = z
     space: optional(z.string()),
     addedAt: time,
     expiresAt: optional(time),
-    madeBy: optional(z.string()).describe("`owner`, the name of a key, or a person. Absent if the key was made below feature level 3."),
+    madeBy: optional(z.string()).describe(
+      "`owner`, the name of a key, or a person. Absent if the key was made below feature level 3.",
+    ),
   })
   .meta({ id: "Key" });
 
 export const newKeyView = z
-  .object({ ...accessKeyView.shape, secret: z.string().describe("Send it as `Authorization: Bearer …`. It is shown only now.") })
+  .object({
+    ...accessKeyView.shape,
+    secret: z.string().describe("Send it as `Authorization: Bearer …`. It is shown only now."),
+  })
   .meta({ id: "NewKey" });
 
 export const spaceWebhookRequest = z.strictObject({
@@ -45,9 +65,14 @@ export const spaceWebhookRequest = z.strictObject({
     .url({ protocol: /^https?$/ })
     .max(limits.WEBHOOK_URL_LENGTH_MAX)
     .describe("Gets the webhooks of this space. It may have a user and a password."),
-  secret: optional(z.string().regex(/^whsec_[A-Za-z0-9+/]{32,86}={0,2}$/, "must be `whsec_` and 24 to 64 random bytes in base64")).describe(
-    "By default, a new one is made. The one before signs too, for 24 hours.",
-  ),
+  secret: optional(
+    z
+      .string()
+      .regex(
+        /^whsec_[A-Za-z0-9+/]{32,86}={0,2}$/,
+        "must be `whsec_` and 24 to 64 random bytes in base64",
+      ),
+  ).describe("By default, a new one is made. The one before signs too, for 24 hours."),
 });
 
 export const spaceWebhookView = z
@@ -64,10 +89,14 @@ export const spaceView = z
     limits: z.object(spaceLimitsSchema.shape),
     tasks: whole.describe("Unfinished tasks now."),
     usdThisMonth: z.number().describe("Cost of its calls of models in this calendar month (UTC)."),
-    waiting: optional(whole).describe("How many of `tasks` wait for a person. They don't count against `activeTasks`."),
+    waiting: optional(whole).describe(
+      "How many of `tasks` wait for a person. They don't count against `activeTasks`.",
+    ),
     webhook: optional(z.string()).describe("The origin of its own address for webhooks."),
     steps: optional(whole).describe("Steps that run now."),
-    queued: optional(whole).describe("Tasks whose next step waits for a place, or for a limit of the space."),
+    queued: optional(whole).describe(
+      "Tasks whose next step waits for a place, or for a limit of the space.",
+    ),
     queuedSince: optional(time).describe("Since when the first of them waits."),
   })
   .meta({ id: "Space" });
@@ -76,7 +105,11 @@ export const deedView = z
   .object({
     n: whole.describe("From 1, without gaps."),
     at: time,
-    who: z.string().describe("`owner`, the name of a key, or the e-mail address or subject of a person, as checked when the request came."),
+    who: z
+      .string()
+      .describe(
+        "`owner`, the name of a key, or the e-mail address or subject of a person, as checked when the request came.",
+      ),
     did: z.string().describe("The command, such as `EndTask` for a cancellation."),
     on: z.string().describe("Id of what it changed."),
   })
@@ -108,7 +141,9 @@ export const signInProvider = z
     clientId: z.string(),
     scope: z.string(),
     authorizationUrl: z.string().describe("Where a person's browser goes, with a PKCE challenge."),
-    tokenUrl: z.string().describe("Exchanges the code for tokens. Send the `id_token` to this API."),
+    tokenUrl: z
+      .string()
+      .describe("Exchanges the code for tokens. Send the `id_token` to this API."),
     signOutUrl: optional(z.string()),
   })
   .describe("An OpenID Connect provider.")

@@ -14,7 +14,11 @@ export const fileView = z
 export const userFactView = z.object({
   value: json,
   at: time,
-  by: z.string().describe("The agent that set it, or the key or person that corrected it. Empty if it came with a request."),
+  by: z
+    .string()
+    .describe(
+      "The agent that set it, or the key or person that corrected it. Empty if it came with a request.",
+    ),
   conversation: optional(z.string()).describe("Where it was set. Absent after a correction."),
 });
 
@@ -33,13 +37,19 @@ export const userView = z
     user: z.string(),
     space: z.string().describe("Empty if the user is in none."),
     facts: z.record(z.string(), userFactView),
-    exchanges: z.array(exchangeView).describe("Up to 50 remembered messages with their answers, newest first. Empty in a list."),
+    exchanges: z
+      .array(exchangeView)
+      .describe("Up to 50 remembered messages with their answers, newest first. Empty in a list."),
   })
   .meta({ id: "User" });
 
-export const userList = z.object({ users: z.array(userView).describe("One for each space that knows somebody by this name.") });
+export const userList = z.object({
+  users: z.array(userView).describe("One for each space that knows somebody by this name."),
+});
 
 export const userConversations = z.object({
   conversations: z.array(z.string()).describe("Their ids."),
-  next: optional(z.string()).describe("Pass it as `after` for the next page. Absent on the last one."),
+  next: optional(z.string()).describe(
+    "Pass it as `after` for the next page. Absent on the last one.",
+  ),
 });

@@ -1,9 +1,22 @@
-/** The shapes of answers for people who look at a cluster: lists, timelines, everything about a step, and live data. See tasks.ts. */
+/**
+ * The shapes of answers for people who look at a cluster: lists, timelines, everything about a
+ * step, and live data. See tasks.ts.
+ */
 import { EFFECT_KINDS, viewReportSchema } from "@triad/protocol";
 import { z } from "zod";
 import { fileView } from "./files.ts";
 import { facts, json, optional, time, whole } from "./parts.ts";
-import { calledView, goesOnView, joinedView, requirements, stepView, taskError, taskSummarySchema, usage, waitingView } from "./tasks.ts";
+import {
+  calledView,
+  goesOnView,
+  joinedView,
+  requirements,
+  stepView,
+  taskError,
+  taskSummarySchema,
+  usage,
+  waitingView,
+} from "./tasks.ts";
 import { clusterView } from "./team.ts";
 
 const sentBy = optional(z.string()).describe(
@@ -14,20 +27,31 @@ export const taskRow = z
   .object({
     ...taskSummarySchema.shape,
     conversation: z.string(),
-    queued: z.boolean().describe("Whether it has not started yet, because of an earlier task of its conversation or its `startAt`."),
+    queued: z
+      .boolean()
+      .describe(
+        "Whether it has not started yet, because of an earlier task of its conversation or its `startAt`.",
+      ),
     input: z.string().describe("The beginning of its input."),
     firstAgent: z.string().nullable(),
-    lastAgent: z.string().nullable().describe("The agent that has its current step, or took the last one."),
+    lastAgent: z
+      .string()
+      .nullable()
+      .describe("The agent that has its current step, or took the last one."),
     steps: whole,
     handoffs: whole,
     waitingFor: optional(waitingView).describe("While it waits for people: the first question."),
-    alsoWaitingFor: optional(z.array(waitingView)).describe("The other questions that people must answer."),
+    alsoWaitingFor: optional(z.array(waitingView)).describe(
+      "The other questions that people must answer.",
+    ),
   })
   .meta({ id: "TaskRow" });
 
 export const taskListView = z
   .object({
-    tasks: z.array(taskRow).describe("Open tasks first, the newest first. Then ended tasks, the latest end first."),
+    tasks: z
+      .array(taskRow)
+      .describe("Open tasks first, the newest first. Then ended tasks, the latest end first."),
     next: optional(z.string()).describe(
       "Pass it as `after` to get the next page. Absent on the last page. A page may be short or empty although others follow.",
     ),
@@ -36,7 +60,14 @@ export const taskListView = z
   .meta({ id: "TaskList" });
 
 const member = { step: whole, member: whole };
-export const startView = z.object({ ...member, agent: z.string(), worker: z.string(), attempt: whole, fence: whole, at: time });
+export const startView = z.object({
+  ...member,
+  agent: z.string(),
+  worker: z.string(),
+  attempt: whole,
+  fence: whole,
+  at: time,
+});
 export const stepBarView = z.object({
   n: whole,
   joined: optional(joinedView),
@@ -75,13 +106,21 @@ export const taskTimelineView = z.object({
   input: z.string(),
   waitingFor: optional(z.array(waitingView)).describe("While it waits for people: the questions."),
   asked: optional(z.array(askedView)).describe("The questions that it asked people, in order."),
-  away: optional(z.array(awayView)).describe("Times when its steps slept or waited for tasks that they had called."),
-  outputFiles: optional(z.array(fileView)).describe("The files that its agents have made for the answer."),
+  away: optional(z.array(awayView)).describe(
+    "Times when its steps slept or waited for tasks that they had called.",
+  ),
+  outputFiles: optional(z.array(fileView)).describe(
+    "The files that its agents have made for the answer.",
+  ),
   steps: z.array(stepBarView),
   starts: z
     .array(startView)
-    .describe("Each assignment of a step to a worker. Joined steps have their first one, with the number of the last."),
-  stepsLeftOut: whole.describe("Number of earlier steps that are left out to keep this answer small."),
+    .describe(
+      "Each assignment of a step to a worker. Joined steps have their first one, with the number of the last.",
+    ),
+  stepsLeftOut: whole.describe(
+    "Number of earlier steps that are left out to keep this answer small.",
+  ),
 });
 export const timelineView = z
   .object({ conversation: z.string(), tasks: z.array(taskTimelineView), tasksLeftOut: whole })
@@ -90,7 +129,9 @@ export const timelineView = z
 export const requestView = z
   .object({
     instructions: z.string().describe("The system message, up to 65,536 characters."),
-    tools: z.array(json).describe("Each with its name, its description and the schema of its input."),
+    tools: z
+      .array(json)
+      .describe("Each with its name, its description and the schema of its input."),
     settings: z.record(z.string(), json),
     messages: z.array(json).describe("In the format of the AI SDK. A file is a reference here."),
   })
@@ -99,7 +140,9 @@ export const effectView = z
   .object({
     n: whole,
     member: whole,
-    inCheck: optional(z.literal(true)).describe("A guardrail made the call before the first step. These calls have their own numbers."),
+    inCheck: optional(z.literal(true)).describe(
+      "A guardrail made the call before the first step. These calls have their own numbers.",
+    ),
     name: z
       .string()
       .describe(
@@ -110,23 +153,35 @@ export const effectView = z
     ),
     state: z
       .enum(["running", "done", "failed", "waiting", "again"])
-      .describe("`running`: begun, without an outcome yet. `waiting`: a person is asked. `again`: it will be called again."),
+      .describe(
+        "`running`: begun, without an outcome yet. `waiting`: a person is asked. `again`: it will be called again.",
+      ),
     attempt: whole.describe("The latest attempt that called it."),
     input: optional(z.string()).describe(
       "The beginning of its input, as JSON text. A long input of a model call lacks the middle of its texts instead.",
     ),
     output: optional(json).describe("Its result. With `outputBytes`: only the beginning, as text."),
     outputBytes: optional(whole),
-    request: optional(requestView).describe("For the model of a round, once the call has ended: what it was sent."),
+    request: optional(requestView).describe(
+      "For the model of a round, once the call has ended: what it was sent.",
+    ),
     error: optional(taskError),
     question: optional(z.string()),
     choices: optional(z.array(z.string())),
-    answeredBy: optional(z.string()).describe("Who answered, by the name that came with the answer."),
+    answeredBy: optional(z.string()).describe(
+      "Who answered, by the name that came with the answer.",
+    ),
     sentBy,
     usage: optional(usage).describe("For a model call: its tokens and cost."),
-    fallback: optional(z.string()).describe("For a model call: the model that answered, if it is not the first of the agent's list."),
-    isSummary: optional(z.literal(true)).describe("The model was asked to sum up the conversation, because its context was full."),
-    facts: optional(facts).describe("For a tool call: the facts that it changed. null removes a fact."),
+    fallback: optional(z.string()).describe(
+      "For a model call: the model that answered, if it is not the first of the agent's list.",
+    ),
+    isSummary: optional(z.literal(true)).describe(
+      "The model was asked to sum up the conversation, because its context was full.",
+    ),
+    facts: optional(facts).describe(
+      "For a tool call: the facts that it changed. null removes a fact.",
+    ),
     call: optional(calledView).describe("For a call of another agent: the task that it opened."),
     startedAt: optional(time),
     endedAt: optional(time),
@@ -170,7 +225,9 @@ export const stepDetailView = stepView
     task: z.string(),
     conversation: z.string(),
     requires: requirements,
-    view: viewReport.nullable().describe("What the prompt contained and left out. null if the step built no prompt."),
+    view: viewReport
+      .nullable()
+      .describe("What the prompt contained and left out. null if the step built no prompt."),
     fences: z.array(whole),
     starts: whole.describe("Number of starts over all attempts."),
     seq: whole.nullable().describe("Number of its event in the transcript."),
@@ -216,7 +273,9 @@ export const sample = z
     fenced: whole,
     p50Ms: z.number().nullable().describe("Time from a step's assignment to its commit."),
     p99Ms: z.number().nullable(),
-    open: whole.describe("Tasks at the end of the second: all open ones. `waiting`: those that wait for a person."),
+    open: whole.describe(
+      "Tasks at the end of the second: all open ones. `waiting`: those that wait for a person.",
+    ),
     waiting: whole,
     unplaced: whole.describe("Open tasks for which no worker has room."),
     restored: optional(z.literal(true)).describe(
@@ -228,10 +287,17 @@ export const sample = z
 export const healthView = z.object({
   checks: z
     .record(z.string(), z.object({ index: whole, hash: z.string() }))
-    .describe("State hash of each coordinator at its last checkpoint, to compare at equal indexes. Index 0: none yet."),
+    .describe(
+      "State hash of each coordinator at its last checkpoint, to compare at equal indexes. Index 0: none yet.",
+    ),
   lagMs: z.record(z.string(), z.number()).describe("Longest lag of each worker's event loop."),
 });
-export const overviewView = z.object({ sample, cluster: clusterView, health: healthView, parked: z.array(taskRow) });
+export const overviewView = z.object({
+  sample,
+  cluster: clusterView,
+  health: healthView,
+  parked: z.array(taskRow),
+});
 
 export const spaceOverview = z.object({
   at: whole.describe("Milliseconds since the epoch."),
@@ -241,7 +307,8 @@ export const spaceOverview = z.object({
   parked: z.array(taskRow).describe("The tasks that have waited for a person the longest."),
 });
 
-const event = <Name extends string, Data extends z.ZodType>(name: Name, data: Data) => z.object({ event: z.literal(name), data });
+const event = <Name extends string, Data extends z.ZodType>(name: Name, data: Data) =>
+  z.object({ event: z.literal(name), data });
 /** The event of `GET /v1/events` that callers of a space get instead of `overview`. */
 export const spaceEventView = event("space", spaceOverview.describe("`space`: sent each second."));
 /** The events of `GET /v1/events` for callers who see the whole cluster. */
@@ -253,5 +320,10 @@ export const liveEventView = z.discriminatedUnion("event", [
       .describe("`hello`: the samples of the last ten minutes."),
   ),
   event("overview", overviewView.describe("`overview`: sent each second.")),
-  event("tasks", z.object({ tasks: z.array(taskRow), more: z.boolean() }).describe("`tasks`: the tasks that changed.")),
+  event(
+    "tasks",
+    z
+      .object({ tasks: z.array(taskRow), more: z.boolean() })
+      .describe("`tasks`: the tasks that changed."),
+  ),
 ]);

@@ -1,4 +1,7 @@
-/** The shapes of what concerns many tasks or a long time: open questions, changes of many tasks, costs, the history and logs. See tasks.ts. */
+/**
+ * The shapes of what concerns many tasks or a long time: open questions, changes of many tasks,
+ * costs, the history and logs. See tasks.ts.
+ */
 import { ALL_HISTORY_KINDS, isId, limits } from "@triad/protocol";
 import { z } from "zod";
 import { ID_RULE } from "../request-rules.ts";
@@ -25,10 +28,17 @@ export const questionFilter = z.strictObject({
   agent,
   task: optional(taskId).describe("Only questions of this task, and of the tasks that it called."),
   space,
-  limit: count(limits.QUESTIONS_LISTED_MAX).default(50).describe(`Questions per page, at most ${limits.QUESTIONS_LISTED_MAX}.`),
-  after: optional(z.string().regex(/^\d{16}\.\d{16}\.[!-~]{1,256}$/, "must be the value of `next` from the previous page")).describe(
-    "Value of `next` from the previous page.",
-  ),
+  limit: count(limits.QUESTIONS_LISTED_MAX)
+    .default(50)
+    .describe(`Questions per page, at most ${limits.QUESTIONS_LISTED_MAX}.`),
+  after: optional(
+    z
+      .string()
+      .regex(
+        /^\d{16}\.\d{16}\.[!-~]{1,256}$/,
+        "must be the value of `next` from the previous page",
+      ),
+  ).describe("Value of `next` from the previous page."),
 });
 export const openQuestion = z
   .object({
@@ -37,36 +47,52 @@ export const openQuestion = z
     input: z.string().describe("The beginning of the task's input."),
     ...labels,
     askedAt: time,
-    dueAt: optional(time).describe("The deadline of the question or of its task, whichever comes first."),
+    dueAt: optional(time).describe(
+      "The deadline of the question or of its task, whichever comes first.",
+    ),
     waiting: waitingView,
   })
   .meta({ id: "OpenQuestion" });
 export const questionList = z
   .object({
-    questions: z.array(openQuestion).describe("The earliest deadline first. Then those without one, the oldest first."),
+    questions: z
+      .array(openQuestion)
+      .describe("The earliest deadline first. Then those without one, the oldest first."),
     total: whole.describe("Questions on all pages."),
-    agents: z.array(z.object({ agent: z.string(), questions: whole })).describe("All agents that ask, whatever `agent` says."),
-    next: optional(z.string()).describe("Pass it as `after` to get the next page. Absent on the last page."),
+    agents: z
+      .array(z.object({ agent: z.string(), questions: whole }))
+      .describe("All agents that ask, whatever `agent` says."),
+    next: optional(z.string()).describe(
+      "Pass it as `after` to get the next page. Absent on the last page.",
+    ),
   })
   .meta({ id: "QuestionList" });
 
 /** POST /v1/task-changes */
 export const taskChangesSchema = z.strictObject({
   change: z.enum(["retry", "cancel"]),
-  tasks: z.array(taskId).min(1).max(limits.TASKS_CHANGED_MAX).describe(`Ids of up to ${limits.TASKS_CHANGED_MAX} tasks.`),
+  tasks: z
+    .array(taskId)
+    .min(1)
+    .max(limits.TASKS_CHANGED_MAX)
+    .describe(`Ids of up to ${limits.TASKS_CHANGED_MAX} tasks.`),
   ...retryBodySchema.unwrap().unwrap().shape,
 });
 export const changedTask = z
   .object({
     task: z.string(),
-    status: optional(taskStatus).describe("Its status afterwards. A task that had ended before it was cancelled keeps its status."),
+    status: optional(taskStatus).describe(
+      "Its status afterwards. A task that had ended before it was cancelled keeps its status.",
+    ),
     error: optional(taskError).describe("Instead of `status`: why the change was refused."),
   })
   .meta({ id: "ChangedTask" });
 
 /** GET /v1/usage */
 export const usageFilter = z.strictObject({
-  days: count(limits.USAGE_DAYS_MAX).default(30).describe("How many days, today included. Days are in UTC."),
+  days: count(limits.USAGE_DAYS_MAX)
+    .default(30)
+    .describe("How many days, today included. Days are in UTC."),
   agent,
   model: optional(z.string().max(limits.KEY_LENGTH_MAX)).describe("Only calls of this model."),
   space,
@@ -84,10 +110,18 @@ export const usageRow = z
 export const usageReport = z
   .object({
     total: usageSums,
-    days: z.array(usageRow).describe("The newest first, without the days on which nothing happened."),
+    days: z
+      .array(usageRow)
+      .describe("The newest first, without the days on which nothing happened."),
     agents: z.array(usageRow).describe("The most expensive first."),
-    models: z.array(usageRow).describe("The most expensive first. An empty name stands for what steps reported themselves."),
-    incompleteUntil: optional(z.string()).describe("Sums up to this day have been removed to make room."),
+    models: z
+      .array(usageRow)
+      .describe(
+        "The most expensive first. An empty name stands for what steps reported themselves.",
+      ),
+    incompleteUntil: optional(z.string()).describe(
+      "Sums up to this day have been removed to make room.",
+    ),
   })
   .meta({ id: "UsageReport" });
 
@@ -98,10 +132,16 @@ export const historyEntry = z
   .object({
     n: whole.describe("From 1, without gaps."),
     at: time,
-    kind: z.string().describe(`One of ${ALL_HISTORY_KINDS.join(", ")}. Later versions may add kinds.`),
+    kind: z
+      .string()
+      .describe(`One of ${ALL_HISTORY_KINDS.join(", ")}. Later versions may add kinds.`),
     of: z.string().describe("The coordinator, worker, version or setting."),
-    detail: optional(z.string()).describe("The leader's term, the version's share in percent, or the setting's value."),
+    detail: optional(z.string()).describe(
+      "The leader's term, the version's share in percent, or the setting's value.",
+    ),
   })
   .meta({ id: "HistoryEntry" });
 
-export const logView = z.object({ file: z.string(), lines: z.array(z.string()).describe("The oldest first.") }).meta({ id: "Log" });
+export const logView = z
+  .object({ file: z.string(), lines: z.array(z.string()).describe("The oldest first.") })
+  .meta({ id: "Log" });

@@ -27,7 +27,10 @@ const statusList = z
   });
 const moment = z
   .string()
-  .refine((text) => /^\d{4}-\d\d-\d\d/.test(text) && !Number.isNaN(Date.parse(text)), "must be a time such as 2026-01-31T12:00:00Z")
+  .refine(
+    (text) => /^\d{4}-\d\d-\d\d/.test(text) && !Number.isNaN(Date.parse(text)),
+    "must be a time such as 2026-01-31T12:00:00Z",
+  )
   .meta({ pattern: "^\\d{4}-\\d\\d-\\d\\d" })
   .transform((text) => Date.parse(text));
 const bound = z
@@ -46,7 +49,12 @@ const pageLength = z
 export const taskFilter = z.strictObject({
   status: z.exactOptional(statusList),
   agent: z
-    .exactOptional(z.string().refine(isToken, "is not a valid agent name").meta(tokenRule(limits.NAME_LENGTH_MAX)))
+    .exactOptional(
+      z
+        .string()
+        .refine(isToken, "is not a valid agent name")
+        .meta(tokenRule(limits.NAME_LENGTH_MAX)),
+    )
     .describe("Name of the task's first or last agent."),
   q: z
     .exactOptional(z.string().max(SEARCH_LENGTH_MAX))
@@ -55,17 +63,30 @@ export const taskFilter = z.strictObject({
     ),
   refusal: z
     .exactOptional(z.enum([...REFUSALS, "any"]))
-    .describe("A guardrail refused the message (`input`), the answer (`output`), or either (`any`)."),
+    .describe(
+      "A guardrail refused the message (`input`), the answer (`output`), or either (`any`).",
+    ),
   score: z
-    .exactOptional(z.string().refine(isToken, "is not the name of a score").meta(tokenRule(limits.NAME_LENGTH_MAX)))
+    .exactOptional(
+      z
+        .string()
+        .refine(isToken, "is not the name of a score")
+        .meta(tokenRule(limits.NAME_LENGTH_MAX)),
+    )
     .describe("It has this score. Default with `below` or `above`: `quality`, its latest rating."),
   below: z.exactOptional(bound).describe("The score is below this."),
   above: z.exactOptional(bound).describe("The score is above this."),
-  variant: z.exactOptional(z.string().max(limits.NAME_LENGTH_MAX)).describe("One of its agents had this variant."),
+  variant: z
+    .exactOptional(z.string().max(limits.NAME_LENGTH_MAX))
+    .describe("One of its agents had this variant."),
   from: z.exactOptional(moment).describe("Opened at this time or later, ISO 8601."),
   to: z.exactOptional(moment).describe("Opened at this time or earlier, ISO 8601."),
   ...labelsSchema.shape,
-  space: z.exactOptional(z.string().max(limits.SPACE_LENGTH_MAX)).describe("Only what is in this space."),
+  space: z
+    .exactOptional(z.string().max(limits.SPACE_LENGTH_MAX))
+    .describe("Only what is in this space."),
   limit: pageLength,
-  after: z.exactOptional(z.string().max(CURSOR_LENGTH_MAX)).describe("Value of `next` from the previous page."),
+  after: z
+    .exactOptional(z.string().max(CURSOR_LENGTH_MAX))
+    .describe("Value of `next` from the previous page."),
 });

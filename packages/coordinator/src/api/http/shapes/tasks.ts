@@ -1,10 +1,17 @@
 /**
- * The shapes of answers about tasks and their steps. `node scripts/reference/main.ts` writes the types and the manual from them: the type of `taskView` is
- * `TaskView`. Later versions may add fields, but remove none. Answers are not checked at run time: a mistake here must not keep a coordinator from showing a
- * committed task.
+ * The shapes of answers about tasks and their steps. `node scripts/reference/main.ts` writes the
+ * types and the manual from them: the type of `taskView` is `TaskView`. Later versions may add
+ * fields, but remove none. Answers are not checked at run time: a mistake here must not keep a
+ * coordinator from showing a committed task.
  */
 
-import { ALL_ROUTE_REASONS, ALL_WHEN_BUSY, aggregateNames, REFUSALS, TASK_STATUSES } from "@triad/protocol";
+import {
+  ALL_ROUTE_REASONS,
+  ALL_WHEN_BUSY,
+  aggregateNames,
+  REFUSALS,
+  TASK_STATUSES,
+} from "@triad/protocol";
 import { z } from "zod";
 import { fileView } from "./files.ts";
 import { facts, json, labels, optional, time, whole } from "./parts.ts";
@@ -23,17 +30,29 @@ export const acceptedTask = z
   .meta({ id: "Accepted" });
 
 export const scoreParts = z
-  .object({ time: z.number(), cost: z.number(), affinity: z.number(), quality: z.number(), incumbent: z.number() })
+  .object({
+    time: z.number(),
+    cost: z.number(),
+    affinity: z.number(),
+    quality: z.number(),
+    incumbent: z.number(),
+  })
   .describe("They add up to the score.");
 export const candidateScore = z.object({ agent: z.string(), score: z.number(), parts: scoreParts });
 export const routeReason = z.enum(ALL_ROUTE_REASONS);
 export const confidence = z.exactOptional(
-  z.number().describe("If a text decides: how sure the router is, from 0 to 1. Below 0.5, the best agent is a guess."),
+  z
+    .number()
+    .describe(
+      "If a text decides: how sure the router is, from 0 to 1. Below 0.5, the best agent is a guess.",
+    ),
 );
 export const routeRule = z.exactOptional(
   z
     .enum(["entry", "keeps"])
-    .describe("If the reason is `named`, but no request named the agent: it is the team's entry, or it keeps the conversation."),
+    .describe(
+      "If the reason is `named`, but no request named the agent: it is the team's entry, or it keeps the conversation.",
+    ),
 );
 export const routingDecision = z.object({
   score: z.number(),
@@ -41,9 +60,13 @@ export const routingDecision = z.object({
   candidates: z.array(candidateScore).describe("The best first, at most eight."),
   reason: routeReason,
   rule: routeRule,
-  replaces: optional(z.array(z.string())).describe("The agents that had the step before and failed for good. The router chose the first."),
+  replaces: optional(z.array(z.string())).describe(
+    "The agents that had the step before and failed for good. The router chose the first.",
+  ),
   confidence,
-  lessons: z.exactOptional(whole.describe("With `confidence`: how many texts the router had learned.")),
+  lessons: z.exactOptional(
+    whole.describe("With `confidence`: how many texts the router had learned."),
+  ),
 });
 
 export const memberView = z.object({
@@ -58,7 +81,9 @@ export const memberView = z.object({
 export const verdict = z
   .object({
     aggregate: z.enum(aggregateNames()),
-    votes: optional(whole).describe("For a vote: number of members that gave this answer. If the vote ended early, those until then."),
+    votes: optional(whole).describe(
+      "For a vote: number of members that gave this answer. If the vote ended early, those until then.",
+    ),
     of: optional(whole).describe("For a vote: number of members that were asked."),
     majority: optional(z.boolean()).describe(
       "For a vote: whether more than half of the asked members gave this answer. Weighted votes count by weight.",
@@ -75,7 +100,9 @@ export const usage = z.object({ tokensIn: whole, tokensOut: whole, costUsd: z.nu
 
 export const joinedView = z
   .object({ from: whole.describe("Number of the first step. `n` is that of the last.") })
-  .describe("Present if the entry stands for several steps: the rounds of one agent's model. GET /v1/tasks/:id/steps/:n has each of them.");
+  .describe(
+    "Present if the entry stands for several steps: the rounds of one agent's model. GET /v1/tasks/:id/steps/:n has each of them.",
+  );
 
 export const stepView = z
   .object({
@@ -83,10 +110,18 @@ export const stepView = z
     joined: optional(joinedView),
     agent: z.string(),
     worker: z.string(),
-    attempt: whole.describe("From 1. A step that lost its worker starts again in the same attempt."),
-    outcome: z.string().describe("`finish`, `handoff`, or `continue` for a round after which the same agent goes on."),
+    attempt: whole.describe(
+      "From 1. A step that lost its worker starts again in the same attempt.",
+    ),
+    outcome: z
+      .string()
+      .describe(
+        "`finish`, `handoff`, or `continue` for a round after which the same agent goes on.",
+      ),
     output: z.string(),
-    body: optional(z.object({ ref: z.string().describe("SHA-256 of the complete output."), bytes: whole })).describe(
+    body: optional(
+      z.object({ ref: z.string().describe("SHA-256 of the complete output."), bytes: whole }),
+    ).describe(
       "Present if the output is stored outside the log. `output` then holds only its beginning if this answer would grow too large.",
     ),
     facts,
@@ -96,7 +131,9 @@ export const stepView = z
       .describe(
         "How far the contexts of the task's agents agreed after the step, from 0 to 1. For a vote: the answer's share of the votes.",
       ),
-    usage: usage.describe("Tokens and cost of its model calls, by the prices that the agent declares."),
+    usage: usage.describe(
+      "Tokens and cost of its model calls, by the prices that the agent declares.",
+    ),
     startedAt: time,
     finishedAt: time,
     members: optional(z.array(memberView)),
@@ -104,11 +141,17 @@ export const stepView = z
   })
   .meta({ id: "Step" });
 
-export const taskError = z.object({ code: z.string(), message: z.string(), details: optional(json) });
+export const taskError = z.object({
+  code: z.string(),
+  message: z.string(),
+  details: optional(json),
+});
 
 export const waitingView = z.object({
   n: whole.describe("Number of the effect within its step, for POST /v1/tasks/:id/effects/:n."),
-  questionId: optional(z.string()).describe("Names this question. Send it with the answer, so that it can't count for a later question."),
+  questionId: optional(z.string()).describe(
+    "Names this question. Send it with the answer, so that it can't count for a later question.",
+  ),
   name: z.string(),
   step: whole,
   member: whole,
@@ -116,21 +159,39 @@ export const waitingView = z.object({
   question: optional(z.string()),
   choices: optional(z.array(z.string())).describe("The answers to choose from."),
   schema: optional(json).describe("JSON Schema of the answer."),
-  tool: optional(z.object({ name: z.string(), arguments: json, schema: json.describe("JSON Schema of the arguments.") })).describe(
+  tool: optional(
+    z.object({
+      name: z.string(),
+      arguments: json,
+      schema: json.describe("JSON Schema of the arguments."),
+    }),
+  ).describe(
     'The call that needs this approval. The answer `{ "arguments": … }` approves it with other arguments.',
   ),
   approval: optional(
-    z.literal(true).describe('It is the approval of a tool. The answer `{ "no": "…" }` refuses with a reason, which the model gets.'),
+    z
+      .literal(true)
+      .describe(
+        'It is the approval of a tool. The answer `{ "no": "…" }` refuses with a reason, which the model gets.',
+      ),
   ),
   until: optional(time).describe("After this time, the step goes on without an answer."),
-  input: optional(z.string()).describe("For a call whose outcome is unknown: the beginning of its input, as JSON text."),
+  input: optional(z.string()).describe(
+    "For a call whose outcome is unknown: the beginning of its input, as JSON text.",
+  ),
 });
 
 /** When a task continues or ends by itself. */
 export const goesOnView = z.object({
-  startAt: optional(time).describe("While the status is `queued`: the task does not start before this time."),
-  sleepsUntil: optional(time).describe("While the status is `waiting`: the task sleeps until this time and asks nobody."),
-  undoing: optional(taskStatus).describe("The task undoes its work. Then it ends with this status."),
+  startAt: optional(time).describe(
+    "While the status is `queued`: the task does not start before this time.",
+  ),
+  sleepsUntil: optional(time).describe(
+    "While the status is `waiting`: the task sleeps until this time and asks nobody.",
+  ),
+  undoing: optional(taskStatus).describe(
+    "The task undoes its work. Then it ends with this status.",
+  ),
 });
 
 export const callerView = z
@@ -155,15 +216,23 @@ export const taskSummarySchema = z.object({
   refusal: optional(z.enum(REFUSALS)).describe(
     "A guardrail refused the message (`input`) or the answer (`output`). The task is completed, and its output is the guardrail's text.",
   ),
-  steeredBy: optional(z.string()).describe("The task is cancelled, because this newer one goes on with its work. Nothing was undone."),
-  rounds: optional(whole).describe("Number of rounds in which its models called tools, handed off, or had to answer again."),
+  steeredBy: optional(z.string()).describe(
+    "The task is cancelled, because this newer one goes on with its work. Nothing was undone.",
+  ),
+  rounds: optional(whole).describe(
+    "Number of rounds in which its models called tools, handed off, or had to answer again.",
+  ),
   usage: optional(usage).describe("Tokens and cost of the model calls in its committed steps."),
   ...goesOnView.shape,
   ...labels,
   calledBy: optional(callerView),
-  scores: optional(z.record(z.string(), scoreView)).describe("By name. `quality` is its latest rating."),
+  scores: optional(z.record(z.string(), scoreView)).describe(
+    "By name. `quality` is its latest rating.",
+  ),
   ratings: optional(z.array(ratingView)).describe("Its last 8 ratings, oldest first."),
-  variants: optional(z.record(z.string(), z.string())).describe("The variant of each agent that has some, also in tasks that it called."),
+  variants: optional(z.record(z.string(), z.string())).describe(
+    "The variant of each agent that has some, also in tasks that it called.",
+  ),
 });
 
 export const taskView = z
@@ -171,8 +240,14 @@ export const taskView = z
     ...taskSummarySchema.shape,
     conversation: z.string(),
     output: optional(z.string()),
-    facts: facts.describe("Facts that its request and its own steps set, with their latest values."),
-    steps: z.array(stepView).describe("One entry per committed step. The rounds of one agent are joined with the step that ends them."),
+    facts: facts.describe(
+      "Facts that its request and its own steps set, with their latest values.",
+    ),
+    steps: z
+      .array(stepView)
+      .describe(
+        "One entry per committed step. The rounds of one agent are joined with the step that ends them.",
+      ),
     agreement: optional(z.number()).describe(
       "How far the contexts of the task's agents agree. After a vote: the answer's share of the votes.",
     ),
@@ -182,12 +257,18 @@ export const taskView = z
     ),
     input: optional(z.string()).describe("The task's input."),
     files: optional(z.array(fileView)).describe("The files that came with the input."),
-    outputFiles: optional(z.array(fileView)).describe("The files that its agents have made for the answer."),
-    waitingFor: optional(z.array(waitingView)).describe("While the status is `waiting`: what people must answer."),
+    outputFiles: optional(z.array(fileView)).describe(
+      "The files that its agents have made for the answer.",
+    ),
+    waitingFor: optional(z.array(waitingView)).describe(
+      "While the status is `waiting`: what people must answer.",
+    ),
     queuedBehind: optional(z.string()).describe(
       "While the status is `queued`: the earlier task of the same conversation that must end first.",
     ),
-    awaits: optional(z.array(calledView)).describe("Tasks that its open step called and that have not ended."),
+    awaits: optional(z.array(calledView)).describe(
+      "Tasks that its open step called and that have not ended.",
+    ),
   })
   .meta({ id: "Task" });
 
@@ -197,21 +278,33 @@ export const scheduleView = z
     cron: z.string().describe("Minute, hour, day of the month, month, day of the week."),
     zone: z.string(),
     input: z.string(),
-    conversation: optional(z.string()).describe("The conversation of all its tasks. If absent, each task has its own."),
+    conversation: optional(z.string()).describe(
+      "The conversation of all its tasks. If absent, each task has its own.",
+    ),
     to: optional(z.string()),
     requires: optional(requirements),
     whenBusy: optional(z.enum(ALL_WHEN_BUSY)),
     ...labels,
     addedAt: time.describe("ISO 8601, by the leader's clock. When it was added, or last replaced."),
-    nextAt: optional(time).describe("ISO 8601, by the leader's clock. Absent if no further time matches."),
-    last: optional(z.object({ at: time, task: z.string() })).describe("The latest time at which it opened a task."),
+    nextAt: optional(time).describe(
+      "ISO 8601, by the leader's clock. Absent if no further time matches.",
+    ),
+    last: optional(z.object({ at: time, task: z.string() })).describe(
+      "The latest time at which it opened a task.",
+    ),
     missed: whole.describe("How often it should have opened a task, but did not."),
     lastMissed: optional(z.object({ at: time, error: taskError })),
   })
   .meta({ id: "Schedule" });
 
 const committed = { task: z.string(), at: time };
-const placed = { task: z.string(), step: whole, agent: z.string(), worker: z.string(), attempt: whole };
+const placed = {
+  task: z.string(),
+  step: whole,
+  agent: z.string(),
+  worker: z.string(),
+  attempt: whole,
+};
 const ended = z.object({
   ...committed,
   step: optional(whole).describe("Number of the last committed step."),
@@ -222,19 +315,27 @@ export const taskEventData = z.object({
   accepted: z.object(committed).describe("`accepted`: a majority has the task on disk."),
   routed: z.object({ ...committed, ...placed }).describe("`routed`: a step was given to an agent."),
   started: z.object(placed).describe("`started`, live: the agent has started."),
-  delta: z.object({ ...placed, text: z.string() }).describe("`delta`, live: text from the running step."),
+  delta: z
+    .object({ ...placed, text: z.string() })
+    .describe("`delta`, live: text from the running step."),
   step: z.object({ ...committed, ...placed }).describe("`step`: a step was committed."),
   waiting: z
     .object({
       ...committed,
       ...placed,
-      effect: z.string().describe("`ask` for a question, else the name of the call whose outcome is unknown."),
+      effect: z
+        .string()
+        .describe("`ask` for a question, else the name of the call whose outcome is unknown."),
       n: optional(whole).describe("Number of the effect, for POST /v1/tasks/:id/effects/:n."),
       question: optional(z.string()),
-      calledTask: optional(z.string()).describe("The task that asks, if this one has called it. Its answer goes there."),
+      calledTask: optional(z.string()).describe(
+        "The task that asks, if this one has called it. Its answer goes there.",
+      ),
     })
     .describe("`waiting`: a person is asked."),
-  retried: z.object({ ...committed, step: whole }).describe("`retried`: the failed task continues from this step."),
+  retried: z
+    .object({ ...committed, step: whole })
+    .describe("`retried`: the failed task continues from this step."),
   completed: ended.describe("`completed`: the last event, like the three below."),
   failed: ended.describe("`failed`"),
   cancelled: ended.describe("`cancelled`"),

@@ -5,16 +5,27 @@ import { z } from "zod";
 import { fileView } from "./files.ts";
 import { facts, optional, time, whole } from "./parts.ts";
 import { versionScoreView } from "./scores.ts";
-import { candidateScore, confidence, requirements, routeReason, routeRule, taskStatus } from "./tasks.ts";
+import {
+  candidateScore,
+  confidence,
+  requirements,
+  routeReason,
+  routeRule,
+  taskStatus,
+} from "./tasks.ts";
 
 export const transcriptEvent = z.object({
   seq: whole.describe("From 1, without gaps."),
   prev: z.string().describe("Id of the previous event. Empty for the first."),
-  id: z.string().describe("SHA-256 of the event's canonical bytes, which include the previous event's id."),
+  id: z
+    .string()
+    .describe("SHA-256 of the event's canonical bytes, which include the previous event's id."),
   type: z.enum(ALL_EVENT_TYPES),
   at: whole.describe("Milliseconds since the epoch, by the leader's clock."),
   task: z.string(),
-  step: whole.describe("For `step` and `round`: the step's number. For a note: the step that it is about. Otherwise 0."),
+  step: whole.describe(
+    "For `step` and `round`: the step's number. For a note: the step that it is about. Otherwise 0.",
+  ),
   by: z
     .string()
     .describe(
@@ -30,7 +41,9 @@ export const transcriptEvent = z.object({
   ),
   facts: facts.describe("Facts that the event set or removed."),
   files: optional(z.array(fileView)).describe("The files that came with a user's message."),
-  user: optional(z.string()).describe("The person who wrote a user's message. The id does not cover this field, nor the next."),
+  user: optional(z.string()).describe(
+    "The person who wrote a user's message. The id does not cover this field, nor the next.",
+  ),
   messages: optional(z.string()).describe(
     "JSON: what models get in place of a note's text, or before the end of a task, such as an answer that was stopped.",
   ),
@@ -42,16 +55,25 @@ export const conversationView = z
     root: z.string().describe("Id of the last event. It fixes the whole history."),
     events: z.array(transcriptEvent),
     eventsLeftOut: optional(
-      whole.describe("Number of earlier events that are left out because of `last`, or because the transcript is too long for one answer."),
+      whole.describe(
+        "Number of earlier events that are left out because of `last`, or because the transcript is too long for one answer.",
+      ),
     ),
     eventsTotal: optional(whole).describe("With `last` or `before`: the number of all its events."),
     facts,
     provenance: z
-      .record(z.string(), z.object({ version: whole, task: z.string(), step: whole, agent: z.string() }))
+      .record(
+        z.string(),
+        z.object({ version: whole, task: z.string(), step: whole, agent: z.string() }),
+      )
       .describe("For each fact: its version, and the task, step and agent that set it."),
     tasks: z.array(z.object({ task: z.string(), status: taskStatus })),
-    chat: optional(z.object({ id: z.string(), title: z.string(), metadata: facts })).describe("The stored chat of which it is a branch."),
-    verified: optional(z.boolean()).describe("Only with `verify`: whether the recomputed hash chain ends in `root`."),
+    chat: optional(z.object({ id: z.string(), title: z.string(), metadata: facts })).describe(
+      "The stored chat of which it is a branch.",
+    ),
+    verified: optional(z.boolean()).describe(
+      "Only with `verify`: whether the recomputed hash chain ends in `root`.",
+    ),
   })
   .meta({ id: "Conversation" });
 
@@ -72,17 +94,31 @@ export const versionView = z
     workers: z.array(z.string()),
     running: whole.describe("Number of steps that its workers are running."),
     ...versionFiguresView.shape,
-    scores: optional(z.array(versionScoreView)).describe("Its scores and ratings. Each conversation counts once."),
-    unproven: optional(
-      z.literal(true).describe("None of its steps has succeeded yet. The previous version repeats steps that fail in this one."),
+    scores: optional(z.array(versionScoreView)).describe(
+      "Its scores and ratings. Each conversation counts once.",
     ),
-    since: optional(z.string().describe("ISO 8601, by the leader's clock. Absent if no worker runs it any more.")),
+    unproven: optional(
+      z
+        .literal(true)
+        .describe(
+          "None of its steps has succeeded yet. The previous version repeats steps that fail in this one.",
+        ),
+    ),
+    since: optional(
+      z.string().describe("ISO 8601, by the leader's clock. Absent if no worker runs it any more."),
+    ),
     warning: optional(z.string()),
     takenBack: optional(z.string().describe("Why the cluster went back to the previous version.")),
   })
   .meta({ id: "Version" });
 
-export const skillView = z.object({ quality: z.number(), done: z.number(), samples: whole, latencyMs: z.number(), costUsd: z.number() });
+export const skillView = z.object({
+  quality: z.number(),
+  done: z.number(),
+  samples: whole,
+  latencyMs: z.number(),
+  costUsd: z.number(),
+});
 export const tripleView = z
   .object({
     prompt: z.object({ template: z.string(), version: whole }),
@@ -99,16 +135,28 @@ export const agentView = z
     workers: z.array(z.string()),
     actors: whole.describe("Number of conversations in which it is running a step."),
     status: z.enum(["up", "down"]),
-    failures: optional(whole).describe("Number of failed attempts. `triple.context.steps` counts the committed steps."),
-    versions: optional(z.array(z.object({ version: z.string(), ...versionFiguresView.shape }))).describe(
-      "Its latest versions, the newest last.",
+    failures: optional(whole).describe(
+      "Number of failed attempts. `triple.context.steps` counts the committed steps.",
     ),
+    versions: optional(
+      z.array(z.object({ version: z.string(), ...versionFiguresView.shape })),
+    ).describe("Its latest versions, the newest last."),
     description: optional(z.string()),
     model: optional(z.string()),
-    tools: optional(z.array(z.object({ name: z.string(), description: z.string(), needsApproval: optional(z.boolean()) }))).describe(
+    tools: optional(
+      z.array(
+        z.object({
+          name: z.string(),
+          description: z.string(),
+          needsApproval: optional(z.boolean()),
+        }),
+      ),
+    ).describe(
       "The tools that it lists. Without `instructions`, a name is given in words, such as `find trip`, and `needsApproval` is absent.",
     ),
-    handedTo: optional(z.record(z.string(), whole)).describe("How often it has handed off to each agent, for the 32 latest receivers."),
+    handedTo: optional(z.record(z.string(), whole)).describe(
+      "How often it has handed off to each agent, for the 32 latest receivers.",
+    ),
     instructed: optional(z.enum(["rounds", "step"])).describe(
       "Set if `triple.prompt.template` holds its `instructions`. That is empty if they are a function. `rounds`: Triad runs its model " +
         "and its tools. `step`: it has its own code.",
@@ -124,7 +172,10 @@ export const agentView = z
   .meta({ id: "Agent" });
 export const agentList = z.object({
   agents: z.array(agentView),
-  total: z.number().int().describe("Number of agents with `like` in their names, including those beyond `limit`."),
+  total: z
+    .number()
+    .int()
+    .describe("Number of agents with `like` in their names, including those beyond `limit`."),
 });
 
 export const explainView = z
@@ -150,15 +201,23 @@ export const coordinatorView = z.object({
   appliedIndex: whole,
   http: z.string(),
   stateHash: z.string(),
-  supportsLevel: optional(whole).describe("The highest feature level that its version supports. Absent if unknown."),
+  supportsLevel: optional(whole).describe(
+    "The highest feature level that its version supports. Absent if unknown.",
+  ),
   learner: optional(z.literal(true).describe("It is still catching up and does not vote yet.")),
   startedAt: optional(time).describe("When its process started."),
-  crashed: optional(z.literal(true).describe("Its process before this one ended without being stopped.")),
+  crashed: optional(
+    z.literal(true).describe("Its process before this one ended without being stopped."),
+  ),
   diskFreeBytes: optional(z.number().int()).describe("Free space on the disk of its data folder."),
   diskFull: optional(z.literal(true)).describe("That disk is below its reserve."),
-  copyProblem: optional(z.string()).describe("Why it can't copy its state for a coordinator that was away for long."),
+  copyProblem: optional(z.string()).describe(
+    "Why it can't copy its state for a coordinator that was away for long.",
+  ),
   log: optional(z.string()).describe("The file with its log, on its own machine."),
-  downSince: optional(time).describe("If it is down: since when this coordinator has not heard from it."),
+  downSince: optional(time).describe(
+    "If it is down: since when this coordinator has not heard from it.",
+  ),
 });
 export const workerView = z.object({
   id: z.string(),
@@ -170,7 +229,9 @@ export const workerView = z.object({
   http: z.string().describe("Address of its /metrics and /healthz. Empty if it has none."),
   version: optional(z.string().describe("Version of the team that it runs.")),
   downSince: optional(time),
-  lost: optional(z.boolean()).describe("If it is down: whether it crashed or fell silent, instead of stopping in an orderly way."),
+  lost: optional(z.boolean()).describe(
+    "If it is down: whether it crashed or fell silent, instead of stopping in an orderly way.",
+  ),
 });
 export const modelLineView = z.object({
   model: z.string(),
@@ -181,13 +242,25 @@ export const clusterView = z
   .object({
     cluster: z.string(),
     team: optional(z.string()).describe("The name of its team."),
-    level: optional(whole).describe("The feature level: the release whose rules the cluster follows."),
+    level: optional(whole).describe(
+      "The feature level: the release whose rules the cluster follows.",
+    ),
     leader: z.string().nullable(),
     term: whole,
     coordinators: z.array(coordinatorView),
-    noLeaderSince: optional(time).describe("Without a leader: since when this coordinator has heard of none."),
+    noLeaderSince: optional(time).describe(
+      "Without a leader: since when this coordinator has heard of none.",
+    ),
     workers: z.array(workerView),
-    tasks: z.object({ running: whole, completed: whole, failed: whole, cancelled: optional(whole), expired: optional(whole) }),
-    models: optional(z.array(modelLineView)).describe("Models whose limits make calls wait. Waiting uses no attempt."),
+    tasks: z.object({
+      running: whole,
+      completed: whole,
+      failed: whole,
+      cancelled: optional(whole),
+      expired: optional(whole),
+    }),
+    models: optional(z.array(modelLineView)).describe(
+      "Models whose limits make calls wait. Waiting uses no attempt.",
+    ),
   })
   .meta({ id: "Cluster" });

@@ -1,23 +1,47 @@
 /**
- * Keys of the API. A key is found by the digest of its secret, so that every request can be checked with one read. The secret itself is never stored.
- * No key outlives its maker: it expires with it at the latest, and is revoked with it.
+ * Keys of the API. A key is found by the digest of its secret, so that every request can be checked
+ * with one read. The secret itself is never stored. No key outlives its maker: it expires with it
+ * at the latest, and is revoked with it.
  */
-import { type AddKey, type CommandResult, hasShare, limits, type RemoveKey, spaceOf } from "@triad/protocol";
+import {
+  type AddKey,
+  type CommandResult,
+  hasShare,
+  limits,
+  type RemoveKey,
+  spaceOf,
+} from "@triad/protocol";
 import type { AccessKeyRecord } from "../records/access-records.ts";
 import { keys } from "../records/keys.ts";
 import { type Application, ok, refused } from "../store/application.ts";
 
-export function addKey(app: Application, { key: id, digest, can, chat, lifetimeMs, maker, until, who }: AddKey): CommandResult {
+export function addKey(
+  app: Application,
+  { key: id, digest, can, chat, lifetimeMs, maker, until, who }: AddKey,
+): CommandResult {
   const known = app.tx.accessKeys();
   const same = known.find((key) => key.id === id);
   if (same?.digest === digest) return { outcome: "duplicate" };
-  if (same !== undefined) return { outcome: "conflict", code: "TRIAD_KEY_EXISTS", message: `there is another key ${id}; revoke it first` };
+  if (same !== undefined)
+    return {
+      outcome: "conflict",
+      code: "TRIAD_KEY_EXISTS",
+      message: `there is another key ${id}; revoke it first`,
+    };
   const own = known.filter((key) => spaceOf(key.id) === spaceOf(id)).length;
-  if (!hasShare(own, known.length, limits.ACCESS_KEYS_MAX)) return refused("TRIAD_KEYS_MAX", `there are ${own} keys`);
-  if (maker !== undefined && app.tx.accessKey(maker) === undefined) return refused("TRIAD_UNAUTHORIZED", "your key was revoked");
-  const ends = [lifetimeMs === undefined ? undefined : app.at + lifetimeMs, until].filter((at) => at !== undefined);
+  if (!hasShare(own, known.length, limits.ACCESS_KEYS_MAX))
+    return refused("TRIAD_KEYS_MAX", `there are ${own} keys`);
+  if (maker !== undefined && app.tx.accessKey(maker) === undefined)
+    return refused("TRIAD_UNAUTHORIZED", "your key was revoked");
+  const ends = [lifetimeMs === undefined ? undefined : app.at + lifetimeMs, until].filter(
+    (at) => at !== undefined,
+  );
   const record: AccessKeyRecord = {
-    ...{ id, digest, can, addedAt: app.at, expiresAt: ends.length === 0 ? null : Math.min(...ends) },
+    id,
+    digest,
+    can,
+    addedAt: app.at,
+    expiresAt: ends.length === 0 ? null : Math.min(...ends),
     ...(chat === undefined ? {} : { chat }),
     ...(who === undefined ? {} : { madeBy: who }),
     ...(maker === undefined ? {} : { maker }),

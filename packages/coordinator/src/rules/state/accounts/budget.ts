@@ -1,9 +1,11 @@
 /**
  * One budget holds for a task and for all that it calls, at any depth.
  *
- * - B1: A call of a model counts when its answer is recorded, for its task and for all callers. Nothing is ever taken back, so no retry or undo counts it twice.
- * - B2: A task may spend the least that it or any of its callers has left. Steps that run at the same time don't see each other, so each new effect is told whether
- *   the budget is spent. Then only the calls that have begun can exceed it.
+ * - B1: A call of a model counts when its answer is recorded, for its task and for all callers.
+ *   Nothing is ever taken back, so no retry or undo counts it twice.
+ * - B2: A task may spend the least that it or any of its callers has left. Steps that run at the
+ *   same time don't see each other, so each new effect is told whether the budget is spent. Then
+ *   only the calls that have begun can exceed it.
  */
 
 import { keys } from "../records/keys.ts";
@@ -13,7 +15,10 @@ import { withCallers } from "../store/callers.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { paidInStep } from "../store/usage.ts";
 
-/** Follows B1. Call this before the cost is written anywhere else. A called task has a budget if its caller has one. */
+/**
+ * Follows B1. Call this before the cost is written anywhere else. A called task has a budget if its
+ * caller has one.
+ */
 export function chargeBudgets({ tx }: Application, id: string, usd: number): void {
   const task = usd === 0 ? undefined : tx.task(id);
   if (task?.budget === undefined) return;
@@ -22,19 +27,26 @@ export function chargeBudgets({ tx }: Application, id: string, usd: number): voi
     if (one.budget !== undefined) tx.put(keys.spent(one.id), { usd: spentBy(tx, one) + usd });
 }
 
-/** Of the task's budget and those of its callers, the one with the least left. Undefined if there is none. */
+/**
+ * Of the task's budget and those of its callers, the one with the least left. Undefined if there is
+ * none.
+ */
 export function tightestBudget(tx: StateReader, task: TaskRecord): Budget | undefined {
   let tightest: Budget | undefined;
   for (const one of task.budget === undefined ? [] : withCallers(tx, task)) {
     const budget = one.budget && { limitUsd: one.budget.limitUsd, spentUsd: spentBy(tx, one) };
-    if (budget !== undefined && (tightest === undefined || leftOf(budget) <= leftOf(tightest))) tightest = budget;
+    if (budget !== undefined && (tightest === undefined || leftOf(budget) <= leftOf(tightest)))
+      tightest = budget;
   }
   return tightest;
 }
 
 export const leftOf = ({ limitUsd, spentUsd }: Budget): number => limitUsd - spentUsd;
 
-/** The task's budget if nothing is left of it. A budget of 0 forbids spending, but not the hand-offs of a team that has spent nothing. */
+/**
+ * The task's budget if nothing is left of it. A budget of 0 forbids spending, but not the hand-offs
+ * of a team that has spent nothing.
+ */
 export function exhaustedBudget(tx: StateReader, task: TaskRecord): Budget | undefined {
   const budget = tightestBudget(tx, task);
   return budget !== undefined && budget.spentUsd > 0 && leftOf(budget) <= 0 ? budget : undefined;
@@ -44,7 +56,10 @@ function spentBy(tx: StateReader, task: TaskRecord): number {
   return (tx.get(keys.spent(task.id)) as SpentRecord | undefined)?.usd ?? spentAtLevel3(tx, task);
 }
 
-/** Level 3 has counted committed steps and ended calls. The rest is in the open step, and in the tasks that this still awaits. */
+/**
+ * Level 3 has counted committed steps and ended calls. The rest is in the open step, and in the
+ * tasks that this still awaits.
+ */
 function spentAtLevel3(tx: StateReader, task: TaskRecord): number {
   const step = task.undoing === undefined ? task.step : task.undoing.step;
   let usd = task.budget?.spentUsd ?? 0;

@@ -1,6 +1,7 @@
 /**
- * Two lists for each person: the conversations in which they have written, and the files that they have. An entry lasts as long as its conversation, so it
- * outlives the person's tasks. The entry of an upload lasts until the person's next task takes the file, or the upload expires.
+ * Two lists for each person: the conversations in which they have written, and the files that they
+ * have. An entry lasts as long as its conversation, so it outlives the person's tasks. The entry of
+ * an upload lasts until the person's next task takes the file, or the upload expires.
  */
 import { spaceOf } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
@@ -13,7 +14,8 @@ import { nameKey, personOf } from "./person.ts";
 /** No conversation has this id. */
 const UPLOAD = "-";
 
-const fileList = (user: string, file: string): string => keys.ownedFile(personOf(spaceOf(file), user), file);
+const fileList = (user: string, file: string): string =>
+  keys.ownedFile(personOf(spaceOf(file), user), file);
 
 function addTo({ tx, rehearsal }: Application, list: string, conversation: string): void {
   if (rehearsal || tx.get(list + conversation) !== undefined) return;
@@ -21,7 +23,8 @@ function addTo({ tx, rehearsal }: Application, list: string, conversation: strin
   tx.put(keys.listing(conversation, list), { list });
 }
 
-const writerList = (user: string, conversation: string): string => keys.written(nameKey(user), spaceOf(conversation));
+const writerList = (user: string, conversation: string): string =>
+  keys.written(nameKey(user), spaceOf(conversation));
 
 export const hasWritten = (tx: StateReader, conversation: string, user: string): boolean =>
   tx.get(writerList(user, conversation) + conversation) !== undefined;
@@ -31,7 +34,12 @@ export function noteWriter(app: Application, conversation: string, user: string 
 }
 
 /** A task of this user has brought the file into the conversation, or has made it there. */
-export function noteFileOwner(app: Application, conversation: string, user: string | undefined, file: string): void {
+export function noteFileOwner(
+  app: Application,
+  conversation: string,
+  user: string | undefined,
+  file: string,
+): void {
   if (user === undefined) return;
   removeUpload(app, fileList(user, file) + UPLOAD);
   addTo(app, fileList(user, file), conversation);
@@ -52,10 +60,15 @@ function removeUpload(app: Application, key: string): void {
 }
 
 /** To know a file's hash is not enough. */
-export const ownsFile = (tx: StateReader, user: string, file: string): boolean => tx.first(fileList(user, file), 1).size > 0;
+export const ownsFile = (tx: StateReader, user: string, file: string): boolean =>
+  tx.first(fileList(user, file), 1).size > 0;
 
 /** The conversation is removed. Takes it out of at most `most` lists, and returns their number. */
-export function unlistConversation({ tx }: Application, conversation: string, most: number): number {
+export function unlistConversation(
+  { tx }: Application,
+  conversation: string,
+  most: number,
+): number {
   const listings = tx.first(keys.listings(conversation), most);
   for (const [key, record] of listings) {
     tx.remove((record as ListingRecord).list + conversation);

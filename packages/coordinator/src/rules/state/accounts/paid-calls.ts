@@ -1,4 +1,7 @@
-/** Costs that become known after a step or a task has ended. They count for the task, for its callers, and for its space. */
+/**
+ * Costs that become known after a step or a task has ended. They count for the task, for its
+ * callers, and for its space.
+ */
 import { type CallPaid, type CommandResult, modelName } from "@triad/protocol";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
@@ -16,12 +19,14 @@ export function callPaid(app: Application, command: CallPaid): CommandResult {
   const task = tx.task(command.task);
   // Without the task, a repeated report could not be told from a new one.
   if (task === undefined) return { outcome: "ended", task: command.task };
-  const effect = command.effect === undefined ? undefined : tx.effect(task.id, step, member, command.effect);
+  const effect =
+    command.effect === undefined ? undefined : tx.effect(task.id, step, member, command.effect);
   const journal = journalOf(tx, command);
   const { reported = [] } = journal;
   const report = `${fence} ${command.n}`;
   // The answer was recorded after all, and only the reply was lost.
-  if (reported.includes(report) || (effect?.fence === fence && effect.outcome !== null)) return { outcome: "duplicate", task: task.id };
+  if (reported.includes(report) || (effect?.fence === fence && effect.outcome !== null))
+    return { outcome: "duplicate", task: task.id };
   putJournal(app, command, { ...journal, reported: [...reported, report].slice(-REPORTS_KEPT) });
   const open = [task.step, task.failedStep].find((one) => one?.n === step);
   const agent = open?.members[member]?.agent ?? tx.step(task.id, step)?.agent ?? null;
@@ -30,26 +35,45 @@ export function callPaid(app: Application, command: CallPaid): CommandResult {
   // Otherwise a model that stays silent would take the money that the next one of its list needs.
   const isEstimate = command.effect === undefined;
   if (!isEstimate) chargeBudgets(app, task.id, usage.costUsd);
-  app.putTask(isEstimate ? { ...task, usage: added(task.usage ?? NO_USAGE, usage) } : charged(task, usage));
+  app.putTask(
+    isEstimate ? { ...task, usage: added(task.usage ?? NO_USAGE, usage) } : charged(task, usage),
+  );
   chargeCallers(app, task.id);
   return { ...ok, task: task.id };
 }
 
-/** The caller of an ended task is charged for what that has used since it was last asked. If the caller has ended too, so is the next one. */
+/**
+ * The caller of an ended task is charged for what that has used since it was last asked. If the
+ * caller has ended too, so is the next one.
+ */
 export function chargeCallers(app: Application, id: string): void {
   const { tx } = app;
   const called = tx.task(id);
   const caller = called?.parent === undefined ? undefined : tx.task(called.parent.task);
-  if (called?.parent === undefined || called.phase !== "ended" || called.usage === undefined || caller === undefined) return;
+  if (
+    called?.parent === undefined ||
+    called.phase !== "ended" ||
+    called.usage === undefined ||
+    caller === undefined
+  )
+    return;
   const { parent, usage } = called;
   const paid = paidFor(called, tx.effect(parent.task, parent.step, parent.member, parent.n));
-  if (paid.tokensIn === usage.tokensIn && paid.tokensOut === usage.tokensOut && paid.costUsd === usage.costUsd) return;
+  if (
+    paid.tokensIn === usage.tokensIn &&
+    paid.tokensOut === usage.tokensOut &&
+    paid.costUsd === usage.costUsd
+  )
+    return;
   app.putTask({ ...called, parent: { ...parent, paid: usage } });
   app.putTask(charged(refunded(caller, paid), usage));
   chargeCallers(app, caller.id);
 }
 
 /** Until level 2, the caller's effect had this sum. */
-function paidFor({ id, parent }: TaskRecord, effect: EffectRecord | undefined): NonNullable<TaskRecord["usage"]> {
+function paidFor(
+  { id, parent }: TaskRecord,
+  effect: EffectRecord | undefined,
+): NonNullable<TaskRecord["usage"]> {
   return parent?.paid ?? (effect?.call === id ? effect.paid : undefined) ?? NO_USAGE;
 }

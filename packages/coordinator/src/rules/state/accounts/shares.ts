@@ -1,4 +1,7 @@
-/** What the open tasks of each space take of the cluster's memory, and whether there is room for another one. */
+/**
+ * What the open tasks of each space take of the cluster's memory, and whether there is room for
+ * another one.
+ */
 import { type CommandResult, hasShare, limits, spaceOf } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { ShareRecord } from "../records/rest-records.ts";
@@ -30,12 +33,21 @@ export function addToShare(
 }
 
 /** Returns why the cluster has no room for this task, or undefined. @param bytes of its input */
-export function overloadOf(tx: StateReader, task: string, bytes: number): CommandResult | undefined {
+export function overloadOf(
+  tx: StateReader,
+  task: string,
+  bytes: number,
+): CommandResult | undefined {
   const own = shareOf(tx, spaceOf(task));
   const { running, resting = 0, openBytes } = tx.meta();
   const fits =
     hasShare(own.open - own.resting, running - resting, limits.OPEN_TASKS_MAX) &&
     hasShare(own.bytes + bytes - 1, openBytes + bytes - 1, limits.OPEN_TASK_BYTES_MAX) &&
     hasShare(own.resting, resting, limits.RESTING_TASKS_MAX);
-  return fits ? undefined : refused("TRIAD_OVERLOADED", `${own.open} tasks are open, and ${own.resting} of them only wait`);
+  return fits
+    ? undefined
+    : refused(
+        "TRIAD_OVERLOADED",
+        `${own.open} tasks are open, and ${own.resting} of them only wait`,
+      );
 }

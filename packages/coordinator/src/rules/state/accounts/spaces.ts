@@ -1,7 +1,9 @@
 /**
- * What spaces use, and their limits. Only tasks that were opened from outside count. The tasks that they call belong to them.
+ * What spaces use, and their limits. Only tasks that were opened from outside count. The tasks that
+ * they call belong to them.
  *
- * Each call of a model counts when it ends, and no step begins once the month's money is spent. So only the steps that run can exceed the limit.
+ * Each call of a model counts when it ends, and no step begins once the month's money is spent. So
+ * only the steps that run can exceed the limit.
  */
 import { type CommandResult, type LimitSpace, spaceOf } from "@triad/protocol";
 import type { SpaceRecord } from "../records/access-records.ts";
@@ -13,7 +15,12 @@ import { shareOf } from "./shares.ts";
 
 const MINUTE_MS = 60_000;
 
-const NEW: SpaceRecord = { limits: {}, tasks: 0, minute: { from: 0, tasks: 0 }, month: { from: 0, usd: 0 } };
+const NEW: SpaceRecord = {
+  limits: {},
+  tasks: 0,
+  minute: { from: 0, tasks: 0 },
+  month: { from: 0, usd: 0 },
+};
 
 /** The space as it is at this log time: a new minute and a new month begin with nothing. */
 export function spaceAt(tx: Pick<StateReader, "space">, space: string, at: number): SpaceRecord {
@@ -32,14 +39,23 @@ export function spaceRefusal(tx: StateReader, id: string, at: number): CommandRe
   const space = spaceOf(id);
   if (space === "") return undefined;
   const { limits, tasks, minute, month } = spaceAt(tx, space, at);
-  const stop = (message: string, details: object): CommandResult => refused("TRIAD_SPACE_LIMIT", `space ${space} ${message}`, details);
+  const stop = (message: string, details: object): CommandResult =>
+    refused("TRIAD_SPACE_LIMIT", `space ${space} ${message}`, details);
   if (limits.tasks !== undefined && tasks >= limits.tasks)
     return stop(`may have ${limits.tasks} unfinished tasks`, { tasks: limits.tasks });
-  if (limits.activeTasks !== undefined && tasks - shareOf(tx, space).forPeople >= limits.activeTasks)
-    return stop(`may have ${limits.activeTasks} unfinished tasks that don't wait for a person`, { activeTasks: limits.activeTasks });
+  if (
+    limits.activeTasks !== undefined &&
+    tasks - shareOf(tx, space).forPeople >= limits.activeTasks
+  )
+    return stop(`may have ${limits.activeTasks} unfinished tasks that don't wait for a person`, {
+      activeTasks: limits.activeTasks,
+    });
   if (limits.tasksPerMinute !== undefined && minute.tasks >= limits.tasksPerMinute) {
     const retryAt = minute.from + MINUTE_MS;
-    return stop(`may open ${limits.tasksPerMinute} tasks a minute`, { tasksPerMinute: limits.tasksPerMinute, retryAt });
+    return stop(`may open ${limits.tasksPerMinute} tasks a minute`, {
+      tasksPerMinute: limits.tasksPerMinute,
+      retryAt,
+    });
   }
   if (limits.usdPerMonth !== undefined && isSpent(month.usd, limits.usdPerMonth)) {
     return stop(`has spent its ${limits.usdPerMonth} dollars of this month`, {
@@ -63,16 +79,30 @@ export function countInSpace(app: Application, task: TaskRecord, change: 1 | -1)
   });
 }
 
-export function chargeSpace({ tx, at }: Pick<Application, "tx" | "at">, space: string, usd: number): void {
+export function chargeSpace(
+  { tx, at }: Pick<Application, "tx" | "at">,
+  space: string,
+  usd: number,
+): void {
   if (space === "" || usd === 0) return;
   const before = spaceAt(tx, space, at);
   tx.put(keys.space(space), { ...before, month: { ...before.month, usd: before.month.usd + usd } });
 }
 
-/** Whether the task's next step waits, because its space has spent the money of this month. Undoing and scores must not wait for that. */
-export function waitsForMoney(tx: StateReader, { id, undoing, scores }: TaskRecord, at: number): boolean {
+/**
+ * Whether the task's next step waits, because its space has spent the money of this month. Undoing
+ * and scores must not wait for that.
+ */
+export function waitsForMoney(
+  tx: StateReader,
+  { id, undoing, scores }: TaskRecord,
+  at: number,
+): boolean {
   const space = spaceOf(id);
-  const most = space === "" || (undoing ?? scores) !== undefined ? undefined : tx.space(space)?.limits.usdPerMonth;
+  const most =
+    space === "" || (undoing ?? scores) !== undefined
+      ? undefined
+      : tx.space(space)?.limits.usdPerMonth;
   return most !== undefined && isSpent(spaceAt(tx, space, at).month.usd, most);
 }
 
@@ -86,7 +116,9 @@ export function limitSpace(app: Application, { space, limits }: LimitSpace): Com
 }
 
 const DAY_MS = 86_400_000;
-/** The cycle of the Gregorian calendar, and the days from 1 January 1970 to the beginning of one. */
+/**
+ * The cycle of the Gregorian calendar, and the days from 1 January 1970 to the beginning of one.
+ */
 const ERA_DAYS = 146_097;
 const MARCH_2000 = 11_017;
 
@@ -99,7 +131,10 @@ export function monthOf(at: number): number {
 /** Years begin in March here, so that a leap day is the last day of its year. */
 function dayOfMonth(days: number): number {
   const day = days - Math.floor(days / ERA_DAYS) * ERA_DAYS;
-  const year = Math.floor((day - Math.floor(day / 1_460) + Math.floor(day / 36_524) - Math.floor(day / (ERA_DAYS - 1))) / 365);
+  const year = Math.floor(
+    (day - Math.floor(day / 1_460) + Math.floor(day / 36_524) - Math.floor(day / (ERA_DAYS - 1))) /
+      365,
+  );
   const dayOfYear = day - (365 * year + Math.floor(year / 4) - Math.floor(year / 100));
   const month = Math.floor((5 * dayOfYear + 2) / 153);
   return dayOfYear - Math.floor((153 * month + 2) / 5) + 1;

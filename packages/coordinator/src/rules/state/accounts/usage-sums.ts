@@ -1,6 +1,7 @@
 /**
- * Sums steps, errors and costs by day, space, agent and model. The sums outlive the tasks. A model call counts when its result is recorded, so those of
- * failed and cancelled tasks count too, and none counts twice. Above TALLIES_KEPT, the oldest sums are removed.
+ * Sums steps, errors and costs by day, space, agent and model. The sums outlive the tasks. A model
+ * call counts when its result is recorded, so those of failed and cancelled tasks count too, and
+ * none counts twice. Above TALLIES_KEPT, the oldest sums are removed.
  */
 import {
   type CallPaid,
@@ -25,7 +26,15 @@ import { chargeSpace } from "./spaces.ts";
 export const DAY_MS = 86_400_000;
 const MODEL_LENGTH = 128;
 
-export const NO_SUMS: UsageSums = { steps: 0, failedAttempts: 0, calls: 0, failedCalls: 0, tokensIn: 0, tokensOut: 0, costUsd: 0 };
+export const NO_SUMS: UsageSums = {
+  steps: 0,
+  failedAttempts: 0,
+  calls: 0,
+  failedCalls: 0,
+  tokensIn: 0,
+  tokensOut: 0,
+  costUsd: 0,
+};
 const ONE_STEP: UsageSums = { ...NO_SUMS, steps: 1 };
 
 export function summed<T extends UsageSums>(a: T, b: UsageSums): T {
@@ -44,7 +53,9 @@ export function summed<T extends UsageSums>(a: T, b: UsageSums): T {
 /** As for its task, what a step reports counts only if it has no recorded calls with a cost. */
 export function addUsageOfStep(app: Application, member: Member, command: StepFinished): void {
   const { usage } = command;
-  const isOwn = usage.costUsd + usage.tokensIn + usage.tokensOut > 0 && journalOf(app.tx, command).usage === undefined;
+  const isOwn =
+    usage.costUsd + usage.tokensIn + usage.tokensOut > 0 &&
+    journalOf(app.tx, command).usage === undefined;
   if (isOwn) chargeBudgets(app, command.task, usage.costUsd);
   addUsage(app, command.task, member, "", isOwn ? { ...ONE_STEP, ...usage } : ONE_STEP);
 }
@@ -59,7 +70,10 @@ export function addUsageOfCall(
   effect: EffectRecord,
   { task, usage, outcome, fallback }: EffectDone,
 ): void {
-  const model = effectKind(effect).work === "model" ? (fallback?.replace(/^.*#/s, "") ?? modelName(effect.input)) : undefined;
+  const model =
+    effectKind(effect).work === "model"
+      ? (fallback?.replace(/^.*#/s, "") ?? modelName(effect.input))
+      : undefined;
   if (model === undefined && usage === undefined) return;
   const sums = { ...NO_SUMS, ...usage, calls: 1, failedCalls: outcome.kind === "threw" ? 1 : 0 };
   addUsage(app, task, member, (model ?? "").slice(0, MODEL_LENGTH).toWellFormed(), sums);
@@ -75,13 +89,20 @@ export function addUsageOfUnrecorded(
   addUsage(app, task, member, model.slice(0, MODEL_LENGTH).toWellFormed(), sums);
 }
 
-function addUsage(app: Application, task: string, member: Pick<Member, "agent">, model: string, sums: UsageSums): void {
+function addUsage(
+  app: Application,
+  task: string,
+  member: Pick<Member, "agent">,
+  model: string,
+  sums: UsageSums,
+): void {
   const { tx, at, rehearsal } = app;
   if (rehearsal) return;
   const day = Math.floor(at / DAY_MS);
   const space = spaceOf(task);
   // The team wants the scores, so its judges must not use up a customer's money.
-  if (member.agent !== SCORING_AGENT || tx.task(task)?.scores === undefined) chargeSpace(app, space, sums.costUsd);
+  if (member.agent !== SCORING_AGENT || tx.task(task)?.scores === undefined)
+    chargeSpace(app, space, sums.costUsd);
   const agent = member.agent ?? "";
   const key = keys.usage(day, space, agent, model);
   const before = tx.get(key) as UsageRecord | undefined;

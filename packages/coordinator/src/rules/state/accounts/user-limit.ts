@@ -1,4 +1,7 @@
-/** Limits the tasks that a person opens with the right `chat`. Without that, one visitor of a page could spend all that the space may spend. */
+/**
+ * Limits the tasks that a person opens with the right `chat`. Without that, one visitor of a page
+ * could spend all that the space may spend.
+ */
 import { type CommandResult, type OpenTask, spaceOf } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { MinuteRecord } from "../records/user-records.ts";
@@ -8,15 +11,27 @@ import { personOf } from "./person.ts";
 
 const MINUTE_MS = 60_000;
 
-/** Counts the task, or returns why it is one too many. A person's minute begins with their first task. */
-export function countForUser(app: Application, { task, user, byUser }: OpenTask): CommandResult | undefined {
+/**
+ * Counts the task, or returns why it is one too many. A person's minute begins with their first
+ * task.
+ */
+export function countForUser(
+  app: Application,
+  { task, user, byUser }: OpenTask,
+): CommandResult | undefined {
   if (byUser === undefined || user === undefined) return undefined;
   const key = keys.minute(personOf(spaceOf(task), user));
   const before = app.tx.get(key) as MinuteRecord | undefined;
-  const { until, tasks } = before !== undefined && before.until > app.at ? before : { until: app.at + MINUTE_MS, tasks: 0 };
+  const { until, tasks } =
+    before !== undefined && before.until > app.at
+      ? before
+      : { until: app.at + MINUTE_MS, tasks: 0 };
   const { tasksPerMinute } = byUser;
   if (tasks >= tasksPerMinute)
-    return refused("TRIAD_USER_LIMIT", `a person may send ${tasksPerMinute} messages a minute`, { tasksPerMinute, retryAt: until });
+    return refused("TRIAD_USER_LIMIT", `a person may send ${tasksPerMinute} messages a minute`, {
+      tasksPerMinute,
+      retryAt: until,
+    });
   app.tx.put(key, { until, tasks: tasks + 1 });
   if (tasks === 0) {
     unlistExpiry(app, "record", key, before?.until);

@@ -1,7 +1,9 @@
 /**
- * The files of a task's answer. Like facts, they count only once their step is committed. So a failed attempt and the loser of an ensemble add none.
+ * The files of a task's answer. Like facts, they count only once their step is committed. So a
+ * failed attempt and the loser of an ensemble add none.
  *
- * A file replaces one with its name from an earlier step. The files of one step all stay: two tools or two called agents may have chosen one name.
+ * A file replaces one with its name from an earlier step. The files of one step all stay: two tools
+ * or two called agents may have chosen one name.
  */
 import { type FileView, kindOf, limits, type StepFinished, type TaskError } from "@triad/protocol";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
@@ -15,7 +17,8 @@ export const TOO_MANY_FILES: TaskError = {
 
 const isSame = (a: FileView, b: FileView): boolean => a.id === b.id && a.name === b.name;
 
-const madeBy = ({ outcome }: EffectRecord): readonly FileView[] => (outcome?.kind === "returned" ? (outcome.files ?? []) : []);
+const madeBy = ({ outcome }: EffectRecord): readonly FileView[] =>
+  outcome?.kind === "returned" ? (outcome.files ?? []) : [];
 
 /** The files as a field of a record, each once. */
 export function filesField(all: readonly FileView[]): { readonly files?: readonly FileView[] } {
@@ -23,23 +26,45 @@ export function filesField(all: readonly FileView[]): { readonly files?: readonl
   return files.length === 0 ? {} : { files };
 }
 
-/** A worker of feature level 3 names none. It may have got the recorded result of a newer worker, or of a called agent. */
-export function filesOfStep(tx: StateReader, { task, step, member, files }: StepFinished): readonly FileView[] {
-  return files ?? tx.effects(task, step, member).flatMap((effect) => (effect.undone === true ? [] : madeBy(effect)));
+/**
+ * A worker of feature level 3 names none. It may have got the recorded result of a newer worker, or
+ * of a called agent.
+ */
+export function filesOfStep(
+  tx: StateReader,
+  { task, step, member, files }: StepFinished,
+): readonly FileView[] {
+  return (
+    files ??
+    tx
+      .effects(task, step, member)
+      .flatMap((effect) => (effect.undone === true ? [] : madeBy(effect)))
+  );
 }
 
 /** Returns undefined if the answer would have too many. */
-export function withFiles<T extends TaskRecord>(task: T, files: readonly FileView[] = []): T | undefined {
+export function withFiles<T extends TaskRecord>(
+  task: T,
+  files: readonly FileView[] = [],
+): T | undefined {
   if (files.length === 0) return task;
-  const earlier = (task.outputFiles ?? []).filter(({ name }) => !files.some((file) => file.name === name));
+  const earlier = (task.outputFiles ?? []).filter(
+    ({ name }) => !files.some((file) => file.name === name),
+  );
   const outputFiles = [...earlier, ...(filesField(files).files ?? [])];
-  const kept = (task.fileSteps ?? []).filter(([name]) => earlier.some((file) => file.name === name));
+  const kept = (task.fileSteps ?? []).filter(([name]) =>
+    earlier.some((file) => file.name === name),
+  );
   const fileSteps = [...kept, ...files.map(({ name }) => [name, task.steps + 1] as const)];
   return outputFiles.length > limits.FILES_MAX ? undefined : { ...task, outputFiles, fileSteps };
 }
 
-/** Whether an undo of its step takes back the files of this call. Those of a tool without `undo` stay, like its facts. */
-export const losesFiles = (effect: EffectRecord): boolean => effect.undone === true || kindOf(effect) === "note";
+/**
+ * Whether an undo of its step takes back the files of this call. Those of a tool without `undo`
+ * stay, like its facts.
+ */
+export const losesFiles = (effect: EffectRecord): boolean =>
+  effect.undone === true || kindOf(effect) === "note";
 
 export function withoutFilesOf(task: TaskRecord, effects: readonly EffectRecord[]): TaskRecord {
   const lost = effects.flatMap(madeBy);
@@ -51,13 +76,18 @@ export function withoutFilesFrom(tx: StateReader, task: TaskRecord, first: numbe
   const steps = new Map(task.fileSteps);
   let left = without(task, ({ name }) => (steps.get(name) ?? 0) >= first);
   // Level 3 has not noted the steps of its files.
-  const isUnknown = (): boolean => task.isIndexed !== true && left.outputFiles?.some(({ name }) => !steps.has(name)) === true;
+  const isUnknown = (): boolean =>
+    task.isIndexed !== true && left.outputFiles?.some(({ name }) => !steps.has(name)) === true;
   for (let step = task.steps; step >= first && isUnknown(); step--)
-    for (let k = 0; k < membersOf(task); k++) left = withoutFilesOf(left, tx.effects(task.id, step, k));
+    for (let k = 0; k < membersOf(task); k++)
+      left = withoutFilesOf(left, tx.effects(task.id, step, k));
   return left;
 }
 
-function without({ outputFiles = [], ...rest }: TaskRecord, isLost: (file: FileView) => boolean): TaskRecord {
+function without(
+  { outputFiles = [], ...rest }: TaskRecord,
+  isLost: (file: FileView) => boolean,
+): TaskRecord {
   const left = outputFiles.filter((file) => !isLost(file));
   return left.length === 0 ? rest : { ...rest, outputFiles: left };
 }

@@ -1,6 +1,7 @@
 /**
- * Handles a message that answers an agent's question in the conversation. It opens no new task. Its sender gets the id of the task that asked, and
- * can follow that one. A repeated message gets the same task, by its key or by the id that the new task would have had.
+ * Handles a message that answers an agent's question in the conversation. It opens no new task. Its
+ * sender gets the id of the task that asked, and can follow that one. A repeated message gets the
+ * same task, by its key or by the id that the new task would have had.
  */
 import { type CommandResult, labelsOf, limits, type OpenTask } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
@@ -22,7 +23,14 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
   const { value, ...place } = answers;
   const request = `chat ${command.task}`;
   const by = command.user === undefined ? {} : { by: command.user };
-  const result = effectResolved(app, { type: "EffectResolved", ...place, ...by, verdict: { kind: "done", value }, request, assign });
+  const result = effectResolved(app, {
+    type: "EffectResolved",
+    ...place,
+    ...by,
+    verdict: { kind: "done", value },
+    request,
+    assign,
+  });
   // Somebody else answered first, so this is an ordinary message.
   if (result.outcome !== "ok") return openTask(app, command);
   const key = command.key ?? command.task;
@@ -35,17 +43,42 @@ export function openOrAnswer(app: Application, command: OpenTask): CommandResult
     const asked = app.tx.effect(answers.task, answers.step, answers.member, answers.n);
     const agent = app.tx.task(answers.task)?.step?.members[answers.member]?.agent ?? "";
     const about = { type: "observed", task: answers.task, step: answers.step, facts: {} } as const;
-    const withQuestion = app.append(conversation, { ...about, by: agent, text: asked?.question ?? "" });
-    app.putConversation(app.append(withQuestion, { ...about, by: "user", ...labelsOf(command), text: input, ...takeFiles(app, command) }));
+    const withQuestion = app.append(conversation, {
+      ...about,
+      by: agent,
+      text: asked?.question ?? "",
+    });
+    app.putConversation(
+      app.append(withQuestion, {
+        ...about,
+        by: "user",
+        ...labelsOf(command),
+        text: input,
+        ...takeFiles(app, command),
+      }),
+    );
     const asker = app.tx.task(follow);
-    if (asker !== undefined) app.putTask({ ...asker, answered: [...(asker.answered ?? []), withQuestion.events].slice(-ANSWERS_KEPT) });
+    if (asker !== undefined)
+      app.putTask({
+        ...asker,
+        answered: [...(asker.answered ?? []), withQuestion.events].slice(-ANSWERS_KEPT),
+      });
   }
-  return { ...ok, task: follow, conversation: command.conversation, status: app.tx.task(follow)?.status ?? "running" };
+  return {
+    ...ok,
+    task: follow,
+    conversation: command.conversation,
+    status: app.tx.task(follow)?.status ?? "running",
+  };
 }
 
 /** The task of this conversation that asked, or that called the agent that asked. */
 function taskIn(app: Application, conversation: string, asker: string): string {
-  for (let task = app.tx.task(asker); task !== undefined; task = task.parent && app.tx.task(task.parent.task)) {
+  for (
+    let task = app.tx.task(asker);
+    task !== undefined;
+    task = task.parent && app.tx.task(task.parent.task)
+  ) {
     if (task.conversation === conversation) return task.id;
   }
   return asker;

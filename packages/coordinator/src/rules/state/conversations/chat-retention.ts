@@ -1,11 +1,13 @@
 /**
  * How long a stored chat stays, and how it goes.
  *
- * - R1: A chat goes as a whole, some time after its last task has ended. Until then it keeps its tasks and those that they called. When these are due, they
- *   only leave the lists of ended tasks.
- * - R2: A longer retention applies to all chats. A shorter one applies to a chat from its next message on, and not before EARLIER_RETENTION_MS have passed. So
- *   a version with a wrong setting can be taken back.
- * - R3: An expired chat makes one task of each branch due. The removal of that task makes the next one due, and those that it called.
+ * - R1: A chat goes as a whole, some time after its last task has ended. Until then it keeps its
+ *   tasks and those that they called. When these are due, they only leave the lists of ended tasks.
+ * - R2: A longer retention applies to all chats. A shorter one applies to a chat from its next
+ *   message on, and not before EARLIER_RETENTION_MS have passed. So a version with a wrong setting
+ *   can be taken back.
+ * - R3: An expired chat makes one task of each branch due. The removal of that task makes the next
+ *   one due, and those that it called.
  */
 import { limits } from "@triad/protocol";
 import type { ChatRecord } from "../records/chat-records.ts";
@@ -17,17 +19,25 @@ import type { StateReader } from "../store/state-reader.ts";
 import { rootOf, settingsOf } from "../store/version-choice.ts";
 import { chatAt, chatOfTask, dropChat, putChat } from "./chat-store.ts";
 
-/** As the end of a task, it makes the task due. Those that were deleted on request have 0 (forget.ts). */
+/**
+ * As the end of a task, it makes the task due. Those that were deleted on request have 0
+ * (forget.ts).
+ */
 export const EXPIRED = 1;
 
 /** While two versions share the tasks, the longer one counts. */
 function retentionOf(tx: StateReader): number {
   const { share = 1, before } = tx.rollout() ?? {};
   const versions = share < 1 ? [undefined, before] : [undefined];
-  return Math.max(...versions.map((version) => settingsOf(tx, version).chats?.retentionMs ?? tx.config().retentionMs));
+  return Math.max(
+    ...versions.map(
+      (version) => settingsOf(tx, version).chats?.retentionMs ?? tx.config().retentionMs,
+    ),
+  );
 }
 
-const after = (tx: StateReader, at: number): number => Math.min(at + retentionOf(tx), Number.MAX_SAFE_INTEGER);
+const after = (tx: StateReader, at: number): number =>
+  Math.min(at + retentionOf(tx), Number.MAX_SAFE_INTEGER);
 
 /** Follows R2. */
 export function dueAfterUse({ tx, at }: Application, { dueAt }: ChatRecord): number {

@@ -7,28 +7,44 @@ import type { Application } from "../store/application.ts";
 import { listExpiry, unlistExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
-export const chatAt = (tx: StateReader, key: string): ChatRecord | undefined => tx.get(keys.chat(key)) as ChatRecord | undefined;
+export const chatAt = (tx: StateReader, key: string): ChatRecord | undefined =>
+  tx.get(keys.chat(key)) as ChatRecord | undefined;
 
 export const chatMessageOf = (tx: StateReader, task: string): ChatMessageRecord =>
   (tx.get(keys.chatMessage(task)) as ChatMessageRecord | undefined) ?? {};
 
 /** Undefined once the chat is being removed, even if a new one has its id. */
-export function chatOf(tx: StateReader, conversation: ConversationRecord | undefined): ChatRecord | undefined {
+export function chatOf(
+  tx: StateReader,
+  conversation: ConversationRecord | undefined,
+): ChatRecord | undefined {
   const chat = conversation?.chat === undefined ? undefined : chatAt(tx, conversation.chat);
-  return chat?.branches.some((branch) => branch.conversation === conversation?.id) === true ? chat : undefined;
+  return chat?.branches.some((branch) => branch.conversation === conversation?.id) === true
+    ? chat
+    : undefined;
 }
 
 export const chatOfTask = (tx: StateReader, task: TaskRecord | undefined): ChatRecord | undefined =>
   task && chatOf(tx, tx.conversation(task.conversation));
 
-export function taskAt(tx: StateReader, conversation: string, place: number): TaskRecord | undefined {
-  const record = tx.get(keys.conversationTask(conversation, place)) as ConversationTaskRecord | undefined;
+export function taskAt(
+  tx: StateReader,
+  conversation: string,
+  place: number,
+): TaskRecord | undefined {
+  const record = tx.get(keys.conversationTask(conversation, place)) as
+    | ConversationTaskRecord
+    | undefined;
   return record && tx.task(record.task);
 }
 
 /** The conversation, and the other branches of its chat. */
 export function withBranches(tx: StateReader, conversation: string): readonly string[] {
-  return chatOf(tx, tx.conversation(conversation))?.branches.map((branch) => branch.conversation) ?? [conversation];
+  return (
+    chatOf(tx, tx.conversation(conversation))?.branches.map((branch) => branch.conversation) ?? [
+      conversation,
+    ]
+  );
 }
 
 export function putChat(app: Application, chat: ChatRecord): void {

@@ -2,10 +2,20 @@
  * Stored chats: which tasks they have, and where they stand in the list of their person.
  *
  * - C1: Every task of a branch is a message of the chat, whoever has opened it.
- * - C2: A branch copies no events and no files. It reads those of the conversations that it comes from, which stay as long as the chat (chat-retention.ts).
- * - C3: The places of its tasks go on from the task that it follows. So a task's place is its depth in the tree.
+ * - C2: A branch copies no events and no files. It reads those of the conversations that it comes
+ *   from, which stay as long as the chat (chat-retention.ts).
+ * - C3: The places of its tasks go on from the task that it follows. So a task's place is its depth
+ *   in the tree.
  */
-import { type AdoptChat, type ChangeChat, type ChatPlace, type CommandResult, limits, type OpenTask, utf8Length } from "@triad/protocol";
+import {
+  type AdoptChat,
+  type ChangeChat,
+  type ChatPlace,
+  type CommandResult,
+  limits,
+  type OpenTask,
+  utf8Length,
+} from "@triad/protocol";
 import type { ChatRecord } from "../records/chat-records.ts";
 import type { FactChange } from "../records/fact-records.ts";
 import { keys } from "../records/keys.ts";
@@ -19,27 +29,51 @@ import { factBytes, factsAt } from "./facts.ts";
 const NO_CHAT = refused("TRIAD_CHAT_NOT_FOUND", "There is no such chat.");
 
 /** Returns why the task can't stand at the place that its sender has found. */
-export function chatRefusal(tx: StateReader, { conversation, sender }: OpenTask): CommandResult | undefined {
+export function chatRefusal(
+  tx: StateReader,
+  { conversation, sender }: OpenTask,
+): CommandResult | undefined {
   const own = tx.conversation(conversation);
   if (own?.chat !== undefined && chatOf(tx, own) === undefined)
-    return refused("TRIAD_NOT_READY", `conversation ${conversation} is being removed; repeat the request in a moment`);
+    return refused(
+      "TRIAD_NOT_READY",
+      `conversation ${conversation} is being removed; repeat the request in a moment`,
+    );
   const { place } = sender ?? {};
   if (place === undefined) return undefined;
   const chat = chatAt(tx, place.key);
   const source = tx.conversation(tx.task(place.after?.task ?? "")?.conversation ?? "");
-  const isElsewhere = [own, source].some((one) => one !== undefined && chatOf(tx, one)?.key !== place.key);
-  if (chat?.head !== place.head || isElsewhere || (place.after !== undefined && source === undefined))
+  const isElsewhere = [own, source].some(
+    (one) => one !== undefined && chatOf(tx, one)?.key !== place.key,
+  );
+  if (
+    chat?.head !== place.head ||
+    isElsewhere ||
+    (place.after !== undefined && source === undefined)
+  )
     return refused("TRIAD_TASK_CONFLICT", "The chat has changed meanwhile.");
   if (own === undefined && (chat?.branches.length ?? 0) >= limits.CHAT_BRANCHES_MAX)
-    return refused("TRIAD_CHAT_LIMIT", `A chat may have ${limits.CHAT_BRANCHES_MAX} branches. Write a new message, or begin a new chat.`);
+    return refused(
+      "TRIAD_CHAT_LIMIT",
+      `A chat may have ${limits.CHAT_BRANCHES_MAX} branches. Write a new message, or begin a new chat.`,
+    );
   const { id = "", factChanges = 0 } = source ?? {};
-  const tooFar = tx.get(keys.factChange(id, Math.max(0, factChanges - limits.CHAT_FACT_CHANGES_MAX))) as FactChange | undefined;
+  const tooFar = tx.get(
+    keys.factChange(id, Math.max(0, factChanges - limits.CHAT_FACT_CHANGES_MAX)),
+  ) as FactChange | undefined;
   if (tooFar !== undefined && tooFar.after >= (place.after?.events ?? 0))
-    return refused("TRIAD_CHAT_LIMIT", `The facts have changed more than ${limits.CHAT_FACT_CHANGES_MAX} times since this message.`);
+    return refused(
+      "TRIAD_CHAT_LIMIT",
+      `The facts have changed more than ${limits.CHAT_FACT_CHANGES_MAX} times since this message.`,
+    );
   return undefined;
 }
 
-function newChat({ at }: Application, { key, list, id, title }: Omit<AdoptChat, "type" | "task">, user: string | undefined): ChatRecord {
+function newChat(
+  { at }: Application,
+  { key, list, id, title }: Omit<AdoptChat, "type" | "task">,
+  user: string | undefined,
+): ChatRecord {
   const times = { createdAt: at, updatedAt: at, version: 0, dueAt: at };
   return {
     key,
@@ -56,37 +90,66 @@ function newChat({ at }: Application, { key, list, id, title }: Omit<AdoptChat, 
   };
 }
 
-/** Makes a new task the head of its chat, if it has one. Returns its conversation, which the caller stores. */
-export function enterChat(app: Application, before: ConversationRecord, { task, sender, user }: OpenTask): ConversationRecord {
+/**
+ * Makes a new task the head of its chat, if it has one. Returns its conversation, which the caller
+ * stores.
+ */
+export function enterChat(
+  app: Application,
+  before: ConversationRecord,
+  { task, sender, user }: OpenTask,
+): ConversationRecord {
   const { place } = sender ?? {};
-  const chat = place === undefined ? chatOf(app.tx, before) : (chatAt(app.tx, place.key) ?? newChat(app, place, user));
+  const chat =
+    place === undefined
+      ? chatOf(app.tx, before)
+      : (chatAt(app.tx, place.key) ?? newChat(app, place, user));
   if (chat === undefined) return before;
   if (place !== undefined) {
     const { message, form, notice } = place;
-    app.tx.put(keys.chatMessage(task), { message, form, ...(notice === undefined ? {} : { notice }) });
+    app.tx.put(keys.chatMessage(task), {
+      message,
+      form,
+      ...(notice === undefined ? {} : { notice }),
+    });
   }
   if (before.chat !== undefined) {
     putChat(app, { ...chat, head: task }); // Follows C1.
     return before;
   }
-  const branch = { conversation: before.id, ...(place?.after === undefined ? {} : { after: place.after.task }) };
+  const branch = {
+    conversation: before.id,
+    ...(place?.after === undefined ? {} : { after: place.after.task }),
+  };
   putChat(app, { ...chat, head: task, branches: [...chat.branches, branch] });
-  return { ...(place?.after === undefined ? before : branched(app, before, place.after)), chat: chat.key };
+  return {
+    ...(place?.after === undefined ? before : branched(app, before, place.after)),
+    chat: chat.key,
+  };
 }
 
-function branched({ tx }: Application, empty: ConversationRecord, after: NonNullable<ChatPlace["after"]>): ConversationRecord {
+function branched(
+  { tx }: Application,
+  empty: ConversationRecord,
+  after: NonNullable<ChatPlace["after"]>,
+): ConversationRecord {
   const task = tx.task(after.task);
   const source = task && tx.conversation(task.conversation);
-  if (task === undefined || source === undefined) throw new Error(`task ${after.task} was not looked at before its branch began`);
+  if (task === undefined || source === undefined)
+    throw new Error(`task ${after.task} was not looked at before its branch began`);
   const events = Math.min(after.events, source.events);
   const facts = Object.entries(factsAt(tx, source, events));
   for (const [name, fact] of facts) tx.put(keys.fact(empty.id, name), fact);
   return {
     ...empty,
-    ...{ events, root: tx.event(source.id, events)?.id ?? "", sources: [...(source.sources ?? []), [source.id, events]] }, // Follows C2.
+    events,
+    root: tx.event(source.id, events)?.id ?? "",
+    sources: [...(source.sources ?? []), [source.id, events]], // Follows C2.
     opened: task.place, // Follows C3.
-    ...{ factNames: facts.length, factBytes: facts.reduce((sum, [name, { value }]) => sum + factBytes(name, value), 0) },
-    ...{ lastAgent: after.lastAgent ?? null, lastTurn: tx.input(task.id)?.embedding ?? null },
+    factNames: facts.length,
+    factBytes: facts.reduce((sum, [name, { value }]) => sum + factBytes(name, value), 0),
+    lastAgent: after.lastAgent ?? null,
+    lastTurn: tx.input(task.id)?.embedding ?? null,
     ...(source.hasMessages === undefined ? {} : { hasMessages: true }),
   };
 }
@@ -94,8 +157,14 @@ function branched({ tx }: Application, empty: ConversationRecord, after: NonNull
 /** A task of a chat is open now (1), or has ended (−1). */
 export function countInChat(app: Application, task: TaskRecord, change: 1 | -1): void {
   const chat = task.chat === undefined ? undefined : chatAt(app.tx, task.chat);
-  if (chat?.branches.some(({ conversation }) => conversation === task.conversation) !== true) return;
-  putChat(app, { ...chat, open: chat.open + change, updatedAt: app.at, dueAt: dueAfterUse(app, chat) });
+  if (chat?.branches.some(({ conversation }) => conversation === task.conversation) !== true)
+    return;
+  putChat(app, {
+    ...chat,
+    open: chat.open + change,
+    updatedAt: app.at,
+    dueAt: dueAfterUse(app, chat),
+  });
 }
 
 export function adoptChat(app: Application, command: AdoptChat): CommandResult {
@@ -103,9 +172,18 @@ export function adoptChat(app: Application, command: AdoptChat): CommandResult {
   if (chatAt(tx, command.key) !== undefined) return { outcome: "duplicate" };
   const task = tx.task(command.task);
   const conversation = task && tx.conversation(task.conversation);
-  if (task === undefined || conversation === undefined || conversation.chat !== undefined || task.endedAt === 0)
+  if (
+    task === undefined ||
+    conversation === undefined ||
+    conversation.chat !== undefined ||
+    task.endedAt === 0
+  )
     return { outcome: "ended", task: command.task };
-  const chat = { ...newChat(app, command, task.user), head: task.id, branches: [{ conversation: conversation.id }] };
+  const chat = {
+    ...newChat(app, command, task.user),
+    head: task.id,
+    branches: [{ conversation: conversation.id }],
+  };
   putChat(app, { ...chat, dueAt: dueAfterUse(app, chat) });
   app.putConversation({ ...conversation, chat: chat.key });
   return ok;
@@ -115,7 +193,14 @@ export function changeChat(app: Application, command: ChangeChat): CommandResult
   const { tx } = app;
   const chat = chatAt(tx, command.chat);
   if (chat === undefined) return NO_CHAT;
-  const { title, archived = chat.archived, metadata = chat.metadata, head = chat.head, shownAgain, reply } = command;
+  const {
+    title,
+    archived = chat.archived,
+    metadata = chat.metadata,
+    head = chat.head,
+    shownAgain,
+    reply,
+  } = command;
   const named = [command.head, shownAgain?.task, reply?.task].filter((task) => task !== undefined);
   if (named.some((task) => chatOfTask(tx, tx.task(task))?.key !== chat.key))
     return refused("TRIAD_BAD_REQUEST", "The chat has no such message.");
@@ -130,9 +215,18 @@ export function changeChat(app: Application, command: ChangeChat): CommandResult
     const at = earlier.findIndex(({ message }) => message === said.message);
     const replies = at < 0 ? [...earlier, said] : earlier.with(at, said);
     if (utf8Length(JSON.stringify(replies)) > limits.CHAT_REPLIES_BYTES_MAX)
-      return refused("TRIAD_CHAT_LIMIT", `The typed answers to the questions of one task may have ${limits.CHAT_REPLIES_BYTES_MAX} bytes.`);
+      return refused(
+        "TRIAD_CHAT_LIMIT",
+        `The typed answers to the questions of one task may have ${limits.CHAT_REPLIES_BYTES_MAX} bytes.`,
+      );
     tx.put(keys.chatMessage(task), { ...rest, replies });
   }
-  putChat(app, { ...chat, archived, metadata, head, ...(title === undefined ? {} : { title, titledBy: "person" }) });
+  putChat(app, {
+    ...chat,
+    archived,
+    metadata,
+    head,
+    ...(title === undefined ? {} : { title, titledBy: "person" }),
+  });
   return ok;
 }

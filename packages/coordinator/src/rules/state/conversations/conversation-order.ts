@@ -1,35 +1,47 @@
 /**
- * Decides which task of a conversation may run. Tasks run one after the other. A task that waits for a person lets others run, and later continues
- * before those in the queue.
+ * Decides which task of a conversation may run. Tasks run one after the other. A task that waits
+ * for a person lets others run, and later continues before those in the queue.
  */
 
 import type { ConversationRecord, TaskRecord } from "../records/records.ts";
 import { questions } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
-/** Whether the task does nothing until a person has answered or a time has come. The same holds for a task that only awaits such tasks. */
+/**
+ * Whether the task does nothing until a person has answered or a time has come. The same holds for
+ * a task that only awaits such tasks.
+ */
 export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): boolean {
   if (task?.phase !== "open" || task.step === null) return false;
   const { id, step } = task;
   return step.members.every(({ member, state, awaits }) => {
     if (state === "failed" || (state === "parked" && awaits !== true)) return true;
     if (state !== "parked") return false;
-    const calls = tx.effects(id, step.n, member).filter(({ call, outcome }) => call !== undefined && outcome === null);
+    const calls = tx
+      .effects(id, step.n, member)
+      .filter(({ call, outcome }) => call !== undefined && outcome === null);
     return calls.length > 0 && calls.every(({ call = "" }) => waitsForPeople(tx, tx.task(call)));
   });
 }
 
-/** The status of a task whose step is open. A question makes it `waiting`, whatever the step does meanwhile. */
+/**
+ * The status of a task whose step is open. A question makes it `waiting`, whatever the step does
+ * meanwhile.
+ */
 export function openStatus(tx: StateReader, { id, step }: TaskRecord): "running" | "waiting" {
   if (step === null) return "running";
   const isIdle = step.members.some(({ state, awaits }) => state === "parked" && awaits !== true);
   return isIdle || questions(tx, id, step).length > 0 ? "waiting" : "running";
 }
 
-/** The log time until which the task sleeps. Undefined if it waits for a person or is still running. */
+/**
+ * The log time until which the task sleeps. Undefined if it waits for a person or is still running.
+ */
 export function sleepsUntil(task: TaskRecord): number | undefined {
   if (task.status !== "waiting") return undefined;
-  const parked = (task.step?.members ?? []).filter(({ state, awaits }) => state === "parked" && awaits !== true);
+  const parked = (task.step?.members ?? []).filter(
+    ({ state, awaits }) => state === "parked" && awaits !== true,
+  );
   const ends = parked.flatMap((member) => member.sleepsUntil ?? []);
   return ends.length === 0 || ends.length < parked.length ? undefined : Math.min(...ends);
 }

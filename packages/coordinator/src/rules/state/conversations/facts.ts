@@ -1,21 +1,39 @@
 /**
- * Merges facts into a conversation, by name and within limits. The value null removes a fact. Each fact is one record, with its origin. Each change keeps
- * the values that it replaced, for steps that are replayed or undone.
+ * Merges facts into a conversation, by name and within limits. The value null removes a fact. Each
+ * fact is one record, with its origin. Each change keeps the values that it replaced, for steps
+ * that are replayed or undone.
  */
 
-import { canonicalLength, type Fact, type FactsDelta, type Json, limits, type TaskError, utf8Length } from "@triad/protocol";
+import {
+  canonicalLength,
+  type Fact,
+  type FactsDelta,
+  type Json,
+  limits,
+  type TaskError,
+  utf8Length,
+} from "@triad/protocol";
 import type { FactChange, FactSpan } from "../records/fact-records.ts";
 import { compareKeys, keys } from "../records/keys.ts";
 import type { ConversationRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
-/** Each change with a multiple of this number also has the sum of so many, so that a look far back reads few records. */
+/**
+ * Each change with a multiple of this number also has the sum of so many, so that a look far back
+ * reads few records.
+ */
 const SPAN_CHANGES = 256;
 
-export const FACTS_TOO_LARGE: TaskError = { code: "TRIAD_FACTS_TOO_LARGE", message: "the conversation's facts would exceed their bound" };
+export const FACTS_TOO_LARGE: TaskError = {
+  code: "TRIAD_FACTS_TOO_LARGE",
+  message: "the conversation's facts would exceed their bound",
+};
 
-/** The size of a fact: its name in UTF-8, as every dispatch contains it, and its value in canonical form. */
+/**
+ * The size of a fact: its name in UTF-8, as every dispatch contains it, and its value in canonical
+ * form.
+ */
 export function factBytes(name: string, value: Json): number {
   return utf8Length(name) + canonicalLength(value as never);
 }
@@ -34,7 +52,8 @@ export interface FactProvenance {
 }
 
 /**
- * Returns the conversation with the merged facts. Returns undefined and writes nothing if they would exceed the limits.
+ * Returns the conversation with the merged facts. Returns undefined and writes nothing if they
+ * would exceed the limits.
  * @param origins for values that come back after an undo: who had set them
  */
 export function mergeFacts(
@@ -63,7 +82,10 @@ export function mergeFacts(
     }
     bytes += factBytes(name, value);
     names++;
-    changes.push([key, { ...provenance, ...origins?.get(name), value, version: (before?.version ?? 0) + 1 }]);
+    changes.push([
+      key,
+      { ...provenance, ...origins?.get(name), value, version: (before?.version ?? 0) + 1 },
+    ]);
   }
   if (bytes > limits.FACTS_BYTES_MAX || names > limits.FACT_NAMES_MAX) return undefined;
   for (const [key, fact] of changes) {
@@ -74,13 +96,17 @@ export function mergeFacts(
   const factChanges = (conversation.factChanges ?? 0) + 1;
   const { task, step } = provenance;
   const change = { after: conversation.events, task, step, before: replaced };
-  const span = factChanges % SPAN_CHANGES === 0 ? { span: spanOf(app.tx, conversation, change) } : {};
+  const span =
+    factChanges % SPAN_CHANGES === 0 ? { span: spanOf(app.tx, conversation, change) } : {};
   app.tx.put(keys.factChange(conversation.id, factChanges), { ...change, ...span });
   return { ...conversation, factBytes: bytes, factNames: names, factChanges };
 }
 
-export const factChange = (tx: StateReader, conversation: string, k: number): FactChange | undefined =>
-  tx.get(keys.factChange(conversation, k)) as FactChange | undefined;
+export const factChange = (
+  tx: StateReader,
+  conversation: string,
+  k: number,
+): FactChange | undefined => tx.get(keys.factChange(conversation, k)) as FactChange | undefined;
 
 const asSpan = ({ after, before, task, step }: FactChange): FactSpan => ({
   after,
@@ -89,8 +115,15 @@ const asSpan = ({ after, before, task, step }: FactChange): FactSpan => ({
 });
 
 /** Joins the newest change and those before it. */
-function spanOf(tx: StateReader, { id, factChanges = 0 }: ConversationRecord, newest: FactChange): FactSpan {
-  const earlier = Array.from({ length: SPAN_CHANGES - 1 }, (_, i) => factChange(tx, id, factChanges - i) ?? []).flat();
+function spanOf(
+  tx: StateReader,
+  { id, factChanges = 0 }: ConversationRecord,
+  newest: FactChange,
+): FactSpan {
+  const earlier = Array.from(
+    { length: SPAN_CHANGES - 1 },
+    (_, i) => factChange(tx, id, factChanges - i) ?? [],
+  ).flat();
   const spans = [newest, ...earlier].map(asSpan);
   const setters = new Map<string, FactSpan["setters"][number]>();
   for (const setter of spans.flatMap((span) => span.setters)) {
@@ -102,7 +135,10 @@ function spanOf(tx: StateReader, { id, factChanges = 0 }: ConversationRecord, ne
   return { after: earlier.at(-1)?.after ?? newest.after, before, setters: [...setters.values()] };
 }
 
-/** The changes since event `seq` and before event `end`, newest first. Many come as one where they can. */
+/**
+ * The changes since event `seq` and before event `end`, newest first. Many come as one where they
+ * can.
+ */
 export function* changesSince(
   tx: StateReader,
   { id, factChanges = 0 }: ConversationRecord,
@@ -113,14 +149,19 @@ export function* changesSince(
     const change = factChange(tx, id, k);
     if (change === undefined || change.after < seq) return;
     const { span } = change;
-    const isWhole = span !== undefined && span.after >= seq && (change.after < end || span.after >= end);
+    const isWhole =
+      span !== undefined && span.after >= seq && (change.after < end || span.after >= end);
     if (change.after < end) yield isWhole ? span : asSpan(change);
     k -= isWhole ? SPAN_CHANGES : 1;
   }
 }
 
 /** The conversation's facts by name, as they were when event `seq` was its last one. */
-export function factsAt(tx: StateReader, conversation: ConversationRecord, seq: number): Readonly<Record<string, Fact>> {
+export function factsAt(
+  tx: StateReader,
+  conversation: ConversationRecord,
+  seq: number,
+): Readonly<Record<string, Fact>> {
   const newest = factsOf(tx, conversation.id);
   if (seq >= conversation.events) return newest;
   const facts = new Map(Object.entries(newest));

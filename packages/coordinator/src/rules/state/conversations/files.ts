@@ -1,6 +1,7 @@
 /**
- * Which files there are, and which conversations have them. A file goes with the last of these. Its object then becomes garbage, which a coordinator
- * removes from the store (log/files/file-keeper.ts).
+ * Which files there are, and which conversations have them. A file goes with the last of these. Its
+ * object then becomes garbage, which a coordinator removes from the store
+ * (log/files/file-keeper.ts).
  */
 import {
   type AddFile,
@@ -24,17 +25,23 @@ import { TOO_MANY_FILES } from "./answer-files.ts";
 
 const MIB = 1024 * 1024;
 
-export const fileOf = (tx: StateReader, id: string): FileRecord | undefined => tx.get(keys.file(id)) as FileRecord | undefined;
+export const fileOf = (tx: StateReader, id: string): FileRecord | undefined =>
+  tx.get(keys.file(id)) as FileRecord | undefined;
 
 /** The file, if the task's conversation has it, or that of a caller. */
 export function fileFor(tx: StateReader, task: TaskRecord, id: string): FileRecord | undefined {
-  return withCallers(tx, task).some(({ conversation }) => hasFile(tx, conversation, id)) ? fileOf(tx, id) : undefined;
+  return withCallers(tx, task).some(({ conversation }) => hasFile(tx, conversation, id))
+    ? fileOf(tx, id)
+    : undefined;
 }
 
 /** A branch of a chat also has the files of those that it comes from. */
 function hasFile(tx: StateReader, conversation: string, id: string): boolean {
   const holds = (one: string): boolean => tx.get(keys.heldFile(one, id)) !== undefined;
-  return holds(conversation) || (tx.conversation(conversation)?.sources ?? []).some(([source]) => holds(source));
+  return (
+    holds(conversation) ||
+    (tx.conversation(conversation)?.sources ?? []).some(([source]) => holds(source))
+  );
 }
 
 export const storedBytesOf = (tx: StateReader, space: string): number =>
@@ -50,7 +57,9 @@ function quotaRefusal(tx: StateReader, space: string, bytes: number): CommandRes
   const { fileMib } = tx.space(space)?.limits ?? {};
   const bytesMax = fileMib === undefined ? limits.SPACE_FILE_BYTES_DEFAULT : fileMib * MIB;
   if (space === "" || storedBytesOf(tx, space) + bytes <= bytesMax) return undefined;
-  return refused("TRIAD_FILES_FULL", `space ${space} may have ${bytesMax / MIB} MiB of files`, { bytesMax });
+  return refused("TRIAD_FILES_FULL", `space ${space} may have ${bytesMax / MIB} MiB of files`, {
+    bytesMax,
+  });
 }
 
 export function beginUpload(app: Application, { object, by, space }: BeginUpload): CommandResult {
@@ -77,11 +86,16 @@ export function expireUpload(app: Application, object: string): void {
   if (endUpload(app, object)) app.tx.put(keys.garbage(object), { at: app.at });
 }
 
-export function addFile(app: Application, { object, file, made, replaces, user }: AddFile): CommandResult {
+export function addFile(
+  app: Application,
+  { object, file, made, replaces, user }: AddFile,
+): CommandResult {
   const { tx } = app;
   const known = fileOf(tx, file.id);
   if (tx.get(keys.upload(object)) === undefined)
-    return known === undefined ? refused("TRIAD_FILE_UNAVAILABLE", "the upload took too long") : { outcome: "duplicate" };
+    return known === undefined
+      ? refused("TRIAD_FILE_UNAVAILABLE", "the upload took too long")
+      : { outcome: "duplicate" };
   const maker = made === undefined ? undefined : tx.task(made.task);
   const refusal =
     (known === undefined ? quotaRefusal(tx, spaceOf(file.id), file.bytes) : undefined) ??
@@ -91,7 +105,9 @@ export function addFile(app: Application, { object, file, made, replaces, user }
   const isKept = known !== undefined && known.object !== replaces;
   if (known === undefined) count(app, spaceOf(file.id), file.bytes);
   else tx.put(keys.garbage(isKept ? object : known.object), { at: app.at, file: file.id });
-  const record: FileRecord = isKept ? known : { ...(known ?? { type: file.type, bytes: file.bytes, uses: 0 }), object };
+  const record: FileRecord = isKept
+    ? known
+    : { ...(known ?? { type: file.type, bytes: file.bytes, uses: 0 }), object };
   const until = app.at + limits.UNUSED_FILE_MS;
   unlistExpiry(app, "file", file.id, record.until);
   listExpiry(app, "file", file.id, until);
@@ -110,9 +126,19 @@ export function addFile(app: Application, { object, file, made, replaces, user }
 const othersOf = ({ outputFiles = [] }: TaskRecord, file: FileView): readonly FileView[] =>
   outputFiles.filter(({ name }) => name !== file.name);
 
-function makerRefusal(tx: StateReader, task: TaskRecord | undefined, file: FileView, attach: boolean): CommandResult | undefined {
-  if (task === undefined || task.phase === "ended") return refused("TRIAD_CANCELLED", "the task has ended");
-  if (!attach || withCallers(tx, task).every((one) => othersOf(one, file).length < limits.FILES_MAX)) return undefined;
+function makerRefusal(
+  tx: StateReader,
+  task: TaskRecord | undefined,
+  file: FileView,
+  attach: boolean,
+): CommandResult | undefined {
+  if (task === undefined || task.phase === "ended")
+    return refused("TRIAD_CANCELLED", "the task has ended");
+  if (
+    !attach ||
+    withCallers(tx, task).every((one) => othersOf(one, file).length < limits.FILES_MAX)
+  )
+    return undefined;
   return refused(TOO_MANY_FILES.code, TOO_MANY_FILES.message);
 }
 
@@ -124,15 +150,32 @@ export function dropObjects(app: Application, { objects, abandoned }: DropObject
   return ok;
 }
 
-/** Returns why a request can't have its files. A file of another space does not exist for it. Nor does another person's, with `byUser`. */
-export function filesRefusal(tx: StateReader, { task, files = [], user = "", byUser }: OpenTask): CommandResult | undefined {
-  const isForeign = (id: string): boolean => spaceOf(id) !== spaceOf(task) || (byUser !== undefined && !ownsFile(tx, user, id));
+/**
+ * Returns why a request can't have its files. A file of another space does not exist for it. Nor
+ * does another person's, with `byUser`.
+ */
+export function filesRefusal(
+  tx: StateReader,
+  { task, files = [], user = "", byUser }: OpenTask,
+): CommandResult | undefined {
+  const isForeign = (id: string): boolean =>
+    spaceOf(id) !== spaceOf(task) || (byUser !== undefined && !ownsFile(tx, user, id));
   const missing = files.find(({ id }) => isForeign(id) || fileOf(tx, id) === undefined);
-  return missing && refused("TRIAD_FILE_NOT_FOUND", `there is no file ${missing.id}; upload it again`, { file: missing.id });
+  return (
+    missing &&
+    refused("TRIAD_FILE_NOT_FOUND", `there is no file ${missing.id}; upload it again`, {
+      file: missing.id,
+    })
+  );
 }
 
-/** Gives a request's files to its conversation. Returns them as a field for its input or its event. */
-export function takeFiles(app: Application, command: OpenTask): { readonly files?: readonly FileView[] } {
+/**
+ * Gives a request's files to its conversation. Returns them as a field for its input or its event.
+ */
+export function takeFiles(
+  app: Application,
+  command: OpenTask,
+): { readonly files?: readonly FileView[] } {
   const found = (command.files ?? []).flatMap(({ id, name }) => {
     const file = fileOf(app.tx, id);
     return file === undefined ? [] : [{ id, name, type: file.type, bytes: file.bytes }];
@@ -141,7 +184,11 @@ export function takeFiles(app: Application, command: OpenTask): { readonly files
   return found.length === 0 ? {} : { files: found };
 }
 
-function holdFiles(app: Application, { conversation, user }: Pick<TaskRecord, "conversation" | "user">, files: readonly FileView[]): void {
+function holdFiles(
+  app: Application,
+  { conversation, user }: Pick<TaskRecord, "conversation" | "user">,
+  files: readonly FileView[],
+): void {
   const { tx } = app;
   for (const { id } of files) {
     const { until, ...file } = fileOf(tx, id) as FileRecord;
@@ -157,7 +204,12 @@ function holdFiles(app: Application, { conversation, user }: Pick<TaskRecord, "c
  * The conversation is removed. Releases at most `most` of its files, and returns their number.
  * @param isForgotten on request. Then a later upload of the same bytes does not keep a file either
  */
-export function releaseFiles(app: Application, conversation: string, isForgotten: boolean, most: number): number {
+export function releaseFiles(
+  app: Application,
+  conversation: string,
+  isForgotten: boolean,
+  most: number,
+): number {
   const prefix = keys.heldFiles(conversation);
   const held = [...app.tx.first(prefix, most).keys()];
   for (const key of held) {

@@ -1,8 +1,11 @@
 /**
- * How long the memory of users is kept. All versions of a team share that memory, so none may shorten it for the others.
+ * How long the memory of users is kept. All versions of a team share that memory, so none may
+ * shorten it for the others.
  *
- * - R1: The retention of the version that has, or last had, all tasks always applies. So a canary removes nothing.
- * - R2: It applies for EARLIER_RETENTION_MS more after another version has taken its place. So a return to it finds everything.
+ * - R1: The retention of the version that has, or last had, all tasks always applies. So a canary
+ *   removes nothing.
+ * - R2: It applies for EARLIER_RETENTION_MS more after another version has taken its place. So a
+ *   return to it finds everything.
  * - R3: A longer retention applies at once, to the users that its version serves.
  */
 import { limits, type TeamManifest } from "@triad/protocol";
@@ -19,7 +22,9 @@ export function provenRetention(tx: StateReader): number | undefined {
 }
 
 function earlierOnes({ tx, at }: Application): EarlierRetentions["earlier"] {
-  return ((tx.get(keys.earlierRetentions) as EarlierRetentions | undefined)?.earlier ?? []).filter(({ until }) => until > at);
+  return ((tx.get(keys.earlierRetentions) as EarlierRetentions | undefined)?.earlier ?? []).filter(
+    ({ until }) => until > at,
+  );
 }
 
 /** No version may keep memory for a shorter time than this now. */
@@ -32,11 +37,16 @@ export function holdRetention(app: Application): void {
   const keepMs = provenRetention(app.tx);
   if (keepMs === undefined) return;
   const longer = earlierOnes(app).filter((one) => one.keepMs > keepMs);
-  app.tx.put(keys.earlierRetentions, { earlier: [...longer, { keepMs, until: app.at + limits.EARLIER_RETENTION_MS }] });
+  app.tx.put(keys.earlierRetentions, {
+    earlier: [...longer, { keepMs, until: app.at + limits.EARLIER_RETENTION_MS }],
+  });
 }
 
 /** The warning for a new version whose retention does not apply at once. */
-export function retentionWarning(app: Application, { userRetentionMs }: TeamManifest): string | undefined {
+export function retentionWarning(
+  app: Application,
+  { userRetentionMs }: TeamManifest,
+): string | undefined {
   if (userRetentionMs === undefined || userRetentionMs >= retentionAtLeast(app)) return undefined;
   const days = limits.EARLIER_RETENTION_MS / (24 * 3_600_000);
   return `the retention of memory is shorter than before. It applies ${days} days after the earlier version has lost its last share, and then removes older memory for good`;

@@ -1,6 +1,7 @@
 /**
- * A task keeps the facts of its user that it has replaced, so that an undo can bring them back. What was deleted on request must not come back. So the task is
- * listed under the user, and under the conversations that those facts came from, and a deletion removes them from its notes.
+ * A task keeps the facts of its user that it has replaced, so that an undo can bring them back.
+ * What was deleted on request must not come back. So the task is listed under the user, and under
+ * the conversations that those facts came from, and a deletion removes them from its notes.
  */
 
 import { keys } from "../records/keys.ts";
@@ -12,37 +13,52 @@ import type { StateReader } from "../store/state-reader.ts";
 /** Whose facts they are: those of a person, or those that a conversation has set. */
 export type Source = { readonly person: string } | { readonly conversation: string };
 
-const nameOf = (source: Source): string => ("person" in source ? `user/${source.person}` : `conversation/${source.conversation}`);
+const nameOf = (source: Source): string =>
+  "person" in source ? `user/${source.person}` : `conversation/${source.conversation}`;
 
 /** Lists the task as a holder of what this note has, or ends that. */
-export function listHolder({ tx }: Application, task: string, person: string, note: KnownRecord, holds: boolean): void {
+export function listHolder(
+  { tx }: Application,
+  task: string,
+  person: string,
+  note: KnownRecord,
+  holds: boolean,
+): void {
   for (const [, fact] of "before" in note ? note.before : []) {
     if (fact === null) continue;
-    for (const source of fact.conversation === "" ? [{ person }] : [{ person }, { conversation: fact.conversation }]) {
+    for (const source of fact.conversation === ""
+      ? [{ person }]
+      : [{ person }, { conversation: fact.conversation }]) {
       if (holds) tx.put(keys.holder(nameOf(source), task), { task, person });
       else tx.remove(keys.holder(nameOf(source), task));
     }
   }
 }
 
-export const hasHolders = (tx: StateReader, source: Source): boolean => tx.first(keys.holders(nameOf(source)), 1).size > 0;
+export const hasHolders = (tx: StateReader, source: Source): boolean =>
+  tx.first(keys.holders(nameOf(source)), 1).size > 0;
 
 /** The task is removed. */
 export function unlistHolder({ tx }: Application, task: string, person: string): void {
   tx.remove(keys.holder(nameOf({ person }), task));
 }
 
-/** Goes through the notes of the holders until the budget ends. Returns whether it has reached the last one. */
+/**
+ * Goes through the notes of the holders until the budget ends. Returns whether it has reached the
+ * last one.
+ */
 export function forgetReplaced(app: Application, source: Source, budget: Budget): boolean {
   const { tx } = app;
   if (budget.records <= 0) return false;
-  // Read at once, because each search would pass the removed ones again. The budget ends before a full list does.
+  // Read at once, because each search would pass the removed ones again. The budget ends before a
+  // full list does.
   for (const [key, record] of tx.first(keys.holders(nameOf(source)), budget.records)) {
     const holder = record as HolderRecord;
     // A task that is being removed has no record, and will lose its notes.
     const count = tx.task(holder.task)?.known?.count ?? 0;
     let { done = 0 } = holder;
-    for (; done < count && budget.records > 0; budget.records -= 2) forgetInNote(app, source, holder, ++done);
+    for (; done < count && budget.records > 0; budget.records -= 2)
+      forgetInNote(app, source, holder, ++done);
     if (done < count) tx.put(key, { ...holder, done });
     else tx.remove(key);
     if (--budget.records <= 0) return false;
@@ -50,12 +66,19 @@ export function forgetReplaced(app: Application, source: Source, budget: Budget)
   return true;
 }
 
-function forgetInNote({ tx }: Application, source: Source, { task }: HolderRecord, k: number): void {
+function forgetInNote(
+  { tx }: Application,
+  source: Source,
+  { task }: HolderRecord,
+  k: number,
+): void {
   const note = tx.get(keys.known(task, k)) as KnownRecord;
   if (!("before" in note)) return;
   const before = note.before.map(([name, fact, isRemoved]) => {
-    const isGone = fact !== null && ("person" in source || fact.conversation === source.conversation);
-    if (isGone && "person" in source && fact.conversation !== "") tx.remove(keys.holder(nameOf({ conversation: fact.conversation }), task));
+    const isGone =
+      fact !== null && ("person" in source || fact.conversation === source.conversation);
+    if (isGone && "person" in source && fact.conversation !== "")
+      tx.remove(keys.holder(nameOf({ conversation: fact.conversation }), task));
     return [name, isGone ? null : fact, isRemoved] as const;
   });
   tx.put(keys.known(task, k), { ...note, before });

@@ -1,5 +1,13 @@
-/** Keeps the text that a user saw before Stop. Live text is not in the log, so whoever stops a task first asks its worker for it. From level 4 on. */
-import type { CommandResult, ConversationMessage, NoteShown, TranscriptEvent } from "@triad/protocol";
+/**
+ * Keeps the text that a user saw before Stop. Live text is not in the log, so whoever stops a task
+ * first asks its worker for it. From level 4 on.
+ */
+import type {
+  CommandResult,
+  ConversationMessage,
+  NoteShown,
+  TranscriptEvent,
+} from "@triad/protocol";
 import type { TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
 
@@ -11,9 +19,17 @@ export function noteShown(app: Application, { task: id, step, text }: NoteShown)
   return { ...ok, task: id };
 }
 
-/** For the event that ends the task. If the step was committed meanwhile, the conversation has its whole text. */
+/**
+ * For the event that ends the task. If the step was committed meanwhile, the conversation has its
+ * whole text.
+ */
 export function stoppedAnswer({ shown, steps }: TaskRecord): Pick<TranscriptEvent, "messages"> {
   if (shown === undefined || shown.step <= steps) return {};
-  const message: ConversationMessage = { role: "assistant", by: shown.by, isStopped: true, parts: [{ type: "text", text: shown.text }] };
+  const message: ConversationMessage = {
+    role: "assistant",
+    by: shown.by,
+    isStopped: true,
+    parts: [{ type: "text", text: shown.text }],
+  };
   return { messages: JSON.stringify([message]) };
 }

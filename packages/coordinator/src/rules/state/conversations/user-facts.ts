@@ -2,11 +2,21 @@
  * How a task reads and sets the facts of its user.
  *
  * - U1: They never enter a conversation, which other people may share.
- * - U2: All starts of a step see them as they were at its first start, whatever other conversations set meanwhile. The task keeps a copy when they have changed.
- * - U3: An undo gives them their earlier values back, like the facts of a conversation. Values that were deleted meanwhile stay deleted.
- * - U4: Once another user has answered a question of a task, that task changes no fact of its user. Nobody knows which facts follow from the answer.
+ * - U2: All starts of a step see them as they were at its first start, whatever other conversations
+ *   set meanwhile. The task keeps a copy when they have changed.
+ * - U3: An undo gives them their earlier values back, like the facts of a conversation. Values that
+ *   were deleted meanwhile stay deleted.
+ * - U4: Once another user has answered a question of a task, that task changes no fact of its user.
+ *   Nobody knows which facts follow from the answer.
  */
-import { type EffectResolved, type FactsDelta, kindOf, limits, spaceOf, type TaskError } from "@triad/protocol";
+import {
+  type EffectResolved,
+  type FactsDelta,
+  kindOf,
+  limits,
+  spaceOf,
+  type TaskError,
+} from "@triad/protocol";
 import { hasWritten, noteWriter } from "../accounts/owners.ts";
 import { personOf } from "../accounts/person.ts";
 import { keys } from "../records/keys.ts";
@@ -20,9 +30,22 @@ import { versionFor, versionOfWorker } from "../store/version-choice.ts";
 import { FACTS_TOO_LARGE, type FactProvenance, mergeFacts } from "./facts.ts";
 import { provenRetention } from "./memory-retention.ts";
 import { listHolder } from "./replaced-facts.ts";
-import { changeUserFacts, type FactChanges, fitsUser, personOfTask, retentionIn, USER_FACTS_TOO_LARGE, userOf } from "./user-memory.ts";
+import {
+  changeUserFacts,
+  type FactChanges,
+  fitsUser,
+  personOfTask,
+  retentionIn,
+  USER_FACTS_TOO_LARGE,
+  userOf,
+} from "./user-memory.ts";
 
-function note({ tx }: Application, task: TaskRecord, record: KnownRecord, version: number = task.known?.version ?? 0): TaskRecord {
+function note(
+  { tx }: Application,
+  task: TaskRecord,
+  record: KnownRecord,
+  version: number = task.known?.version ?? 0,
+): TaskRecord {
   const count = (task.known?.count ?? 0) + 1;
   tx.put(keys.known(task.id, count), record);
   return { ...task, known: { count, version } };
@@ -41,17 +64,28 @@ export function removeNote(app: Application, task: string, person: string, k: nu
 
 /** U2, before the first start of the task's open step on this worker. */
 export function pinUserFacts(app: Application, task: TaskRecord, worker: string): TaskRecord {
-  if (task.user === undefined || task.undoing !== undefined || task.step?.members.every(({ start }) => start === 0) !== true) return task;
+  if (
+    task.user === undefined ||
+    task.undoing !== undefined ||
+    task.step?.members.every(({ start }) => start === 0) !== true
+  )
+    return task;
   const person = personOfTask(app.tx, task, versionOfWorker(app.tx, worker));
-  const { facts = {}, version = 0 } = (person === undefined ? undefined : userOf(app.tx, person)) ?? {};
+  const { facts = {}, version = 0 } =
+    (person === undefined ? undefined : userOf(app.tx, person)) ?? {};
   if (version === (task.known?.version ?? 0)) return task;
   const seen = Object.fromEntries(Object.entries(facts).map(([name, { value }]) => [name, value]));
   return note(app, task, { step: task.step.n, seen }, version);
 }
 
 /** What a step sees. Undefined if the task has no user, or its version has no memory. */
-export function userFactsAt(tx: StateReader, task: TaskRecord, step: number): FactsDelta | undefined {
-  for (const record of notesOf(tx, task)) if ("seen" in record && record.step <= step) return record.seen;
+export function userFactsAt(
+  tx: StateReader,
+  task: TaskRecord,
+  step: number,
+): FactsDelta | undefined {
+  for (const record of notesOf(tx, task))
+    if ("seen" in record && record.step <= step) return record.seen;
   return personOfTask(tx, task) === undefined ? undefined : {};
 }
 
@@ -60,25 +94,46 @@ export const USER_MISSING: TaskError = {
   message: 'a fact whose name begins with "user:" belongs to a user, and the task has no `user`',
 };
 
-/** The names among these that belong to a user. Without a task, those that do so in each version that gets tasks. */
-export function userNamesIn(tx: StateReader, task: TaskRecord | undefined, delta: FactsDelta): readonly string[] {
+/**
+ * The names among these that belong to a user. Without a task, those that do so in each version
+ * that gets tasks.
+ */
+export function userNamesIn(
+  tx: StateReader,
+  task: TaskRecord | undefined,
+  delta: FactsDelta,
+): readonly string[] {
   const names = Object.keys(delta).filter((name) => name.startsWith(limits.USER_FACT_PREFIX));
   if (names.length === 0) return [];
-  const retentions = task === undefined ? [retentionIn(tx, undefined), provenRetention(tx)] : [retentionIn(tx, versionFor(tx, task))];
+  const retentions =
+    task === undefined
+      ? [retentionIn(tx, undefined), provenRetention(tx)]
+      : [retentionIn(tx, versionFor(tx, task))];
   return retentions.includes(undefined) ? [] : names;
 }
 
-/** A user's answer is a message of the conversation. An approval is none, and neither is the answer of staff from outside, whose `by` is only a label. */
-export function noteAnswerer(app: Application, asker: TaskRecord, effect: EffectRecord, { by, isUser }: EffectResolved): void {
+/**
+ * A user's answer is a message of the conversation. An approval is none, and neither is the answer
+ * of staff from outside, whose `by` is only a label.
+ */
+export function noteAnswerer(
+  app: Application,
+  asker: TaskRecord,
+  effect: EffectRecord,
+  { by, isUser }: EffectResolved,
+): void {
   if (by === undefined || kindOf(effect) !== "question") return;
   const { id, conversation, user = by } = withCallers(app.tx, asker).at(-1) ?? asker;
-  if ((isUser ?? effect.answer?.inChat) === undefined && !hasWritten(app.tx, conversation, by)) return;
+  if ((isUser ?? effect.answer?.inChat) === undefined && !hasWritten(app.tx, conversation, by))
+    return;
   noteWriter(app, conversation, by);
   const task = app.tx.task(id);
-  if (task !== undefined && user !== by) app.putTask({ ...task, hasOthersAnswer: true }); // Follows U4.
+  // Follows U4.
+  if (task !== undefined && user !== by) app.putTask({ ...task, hasOthersAnswer: true });
 }
 
-export const hasOthersAnswer = (tx: StateReader, task: TaskRecord): boolean => withCallers(tx, task).at(-1)?.hasOthersAnswer === true;
+export const hasOthersAnswer = (tx: StateReader, task: TaskRecord): boolean =>
+  withCallers(tx, task).at(-1)?.hasOthersAnswer === true;
 
 /** The facts that the task may set (U4). */
 export function allowedFacts(tx: StateReader, task: TaskRecord, delta: FactsDelta): FactsDelta {
@@ -88,10 +143,17 @@ export function allowedFacts(tx: StateReader, task: TaskRecord, delta: FactsDelt
 }
 
 export type FactsSet =
-  | { readonly task: TaskRecord; readonly conversation: ConversationRecord; readonly facts: FactsDelta }
+  | {
+      readonly task: TaskRecord;
+      readonly conversation: ConversationRecord;
+      readonly facts: FactsDelta;
+    }
   | { readonly error: TaskError };
 
-/** Sets the facts of a request or a step, each where it belongs (U1). Returns those of the conversation. After an error, nothing is set. */
+/**
+ * Sets the facts of a request or a step, each where it belongs (U1). Returns those of the
+ * conversation. After an error, nothing is set.
+ */
 export function setFacts(
   app: Application,
   task: TaskRecord,
@@ -104,27 +166,45 @@ export function setFacts(
   const names = userNamesIn(tx, task, delta);
   if (names.length === 0) {
     const conversation = mergeFacts(app, before, delta, origin);
-    return conversation === undefined ? { error: FACTS_TOO_LARGE } : { task, conversation, facts: delta };
+    return conversation === undefined
+      ? { error: FACTS_TOO_LARGE }
+      : { task, conversation, facts: delta };
   }
   const person = personOfTask(tx, task);
   if (person === undefined) return { error: USER_MISSING };
-  const from = { at: app.at, by: origin.agent, task: task.id, conversation: withCallers(tx, task).at(-1)?.conversation ?? "" };
-  const changes: FactChanges = names.map((name) => [name, delta[name] == null ? null : { value: delta[name], ...from }]);
+  const from = {
+    at: app.at,
+    by: origin.agent,
+    task: task.id,
+    conversation: withCallers(tx, task).at(-1)?.conversation ?? "",
+  };
+  const changes: FactChanges = names.map((name) => [
+    name,
+    delta[name] == null ? null : { value: delta[name], ...from },
+  ]);
   if (!fitsUser(tx, person, changes)) return { error: USER_FACTS_TOO_LARGE };
-  // The conversation may have such a name from a time without memory. Removing the fact removes that one too.
+  // The conversation may have such a name from a time without memory. Removing the fact removes
+  // that one too.
   const isOwn = (name: string): boolean =>
-    !names.includes(name) || (delta[name] === null && tx.get(keys.fact(before.id, name)) !== undefined);
+    !names.includes(name) ||
+    (delta[name] === null && tx.get(keys.fact(before.id, name)) !== undefined);
   const facts = Object.fromEntries(Object.entries(delta).filter(([name]) => isOwn(name)));
   const conversation = mergeFacts(app, before, facts, origin);
   if (conversation === undefined) return { error: FACTS_TOO_LARGE };
   const earlier = userOf(tx, person)?.facts ?? {};
   changeUserFacts(app, person, changes, task);
-  const replaced: KnownRecord = { step: origin.step, before: names.map((name) => [name, earlier[name] ?? null, delta[name] == null]) };
+  const replaced: KnownRecord = {
+    step: origin.step,
+    before: names.map((name) => [name, earlier[name] ?? null, delta[name] == null]),
+  };
   listHolder(app, task.id, person, replaced, true);
   return { task: note(app, task, replaced), conversation, facts };
 }
 
-/** Reads a piece of the task's notes, newest first. @param isUndone whether the step's change of this name is taken back */
+/**
+ * Reads a piece of the task's notes, newest first.
+ * @param isUndone whether the step's change of this name is taken back
+ */
 export function walkNotes(
   tx: StateReader,
   task: TaskRecord,
@@ -139,7 +219,8 @@ export function walkNotes(
     const record = tx.get(keys.known(task.id, left)) as KnownRecord;
     for (const [name, , isRemoved] of "before" in record ? record.before : []) {
       if (!isUndone(record.step, name)) lasting.add(name);
-      if (!lasting.has(name)) earlier.set(name, [name, left, earlier.get(name)?.[2] ?? isRemoved === true]);
+      if (!lasting.has(name))
+        earlier.set(name, [name, left, earlier.get(name)?.[2] ?? isRemoved === true]);
     }
   }
   return { left, earlier: [...earlier.values()], lasting: [...lasting] };
@@ -154,8 +235,15 @@ export function undoUserFacts(app: Application, task: TaskRecord, { earlier }: N
   const changes = earlier.flatMap(([name, k, isRemoved]): [string, UserFact | null][] => {
     const isOwn = now[name] === undefined ? isRemoved : now[name].task === task.id;
     const record = isOwn ? (app.tx.get(keys.known(task.id, k)) as KnownRecord) : undefined;
-    return record !== undefined && "before" in record ? [[name, record.before.find(([one]) => one === name)?.[1] ?? null]] : [];
+    return record !== undefined && "before" in record
+      ? [[name, record.before.find(([one]) => one === name)?.[1] ?? null]]
+      : [];
   });
   if (changes.length === 0) return;
-  changeUserFacts(app, person, fitsUser(app.tx, person, changes) ? changes : changes.map(([name]) => [name, null]), task);
+  changeUserFacts(
+    app,
+    person,
+    fitsUser(app.tx, person, changes) ? changes : changes.map(([name]) => [name, null]),
+    task,
+  );
 }

@@ -1,8 +1,16 @@
 /**
- * What a team with `memory` keeps of each user: facts, and messages with their answers. Both outlive tasks and conversations. Each has a trace under the
- * conversation that it came from, so that removing the conversation on request removes it too.
+ * What a team with `memory` keeps of each user: facts, and messages with their answers. Both
+ * outlive tasks and conversations. Each has a trace under the conversation that it came from, so
+ * that removing the conversation on request removes it too.
  */
-import { type CommandResult, type Exchange, limits, type SetUserFacts, spaceOf, utf8Length } from "@triad/protocol";
+import {
+  type CommandResult,
+  type Exchange,
+  limits,
+  type SetUserFacts,
+  spaceOf,
+  utf8Length,
+} from "@triad/protocol";
 import { personOf } from "../accounts/person.ts";
 import { heardInput } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
@@ -16,23 +24,41 @@ import { factBytes } from "./facts.ts";
 import { provenRetention, retentionAtLeast } from "./memory-retention.ts";
 import { hasHolders } from "./replaced-facts.ts";
 
-export const USER_FACTS_TOO_LARGE: { readonly code: "TRIAD_FACTS_TOO_LARGE"; readonly message: string } = {
+export const USER_FACTS_TOO_LARGE: {
+  readonly code: "TRIAD_FACTS_TOO_LARGE";
+  readonly message: string;
+} = {
   code: "TRIAD_FACTS_TOO_LARGE",
   message: `the facts of a user may have ${limits.USER_FACTS_BYTES_MAX} bytes and ${limits.FACT_NAMES_MAX} names`,
 };
 
-const NOBODY: UserRecord = { facts: {}, version: 0, first: 1, next: 1, exchangeBytes: 0, lastAt: 0, keepMs: 0 };
+const NOBODY: UserRecord = {
+  facts: {},
+  version: 0,
+  first: 1,
+  next: 1,
+  exchangeBytes: 0,
+  lastAt: 0,
+  keepMs: 0,
+};
 
 /** Undefined if the version has no memory. */
-export const retentionIn = (tx: StateReader, version: string | undefined): number | undefined => settingsOf(tx, version).userRetentionMs;
+export const retentionIn = (tx: StateReader, version: string | undefined): number | undefined =>
+  settingsOf(tx, version).userRetentionMs;
 
 /** Undefined if the task has no user, or the version that runs it has no memory. */
-export function personOfTask(tx: StateReader, task: TaskRecord, version?: string): string | undefined {
-  if (task.user === undefined || retentionIn(tx, version ?? versionFor(tx, task)) === undefined) return undefined;
+export function personOfTask(
+  tx: StateReader,
+  task: TaskRecord,
+  version?: string,
+): string | undefined {
+  if (task.user === undefined || retentionIn(tx, version ?? versionFor(tx, task)) === undefined)
+    return undefined;
   return personOf(spaceOf(task.id), task.user);
 }
 
-export const userOf = (tx: StateReader, person: string): UserRecord | undefined => tx.get(keys.user(person)) as UserRecord | undefined;
+export const userOf = (tx: StateReader, person: string): UserRecord | undefined =>
+  tx.get(keys.user(person)) as UserRecord | undefined;
 const exchangeOf = (tx: StateReader, person: string, n: number): Exchange | undefined =>
   tx.get(keys.exchange(person, n)) as Exchange | undefined;
 const bytesOf = ({ input, output }: Exchange): number => utf8Length(input) + utf8Length(output);
@@ -46,33 +72,54 @@ export function* exchangesOf(tx: StateReader, person: string, before: number): G
   }
 }
 
-/** A conversation's id can be used again after retention. Whether the exchange is from the conversation that has its id now. */
+/**
+ * A conversation's id can be used again after retention. Whether the exchange is from the
+ * conversation that has its id now.
+ */
 export function isInTranscript(tx: StateReader, { conversation, at }: Exchange): boolean {
-  return tx.conversation(conversation) !== undefined && (tx.event(conversation, 1)?.at ?? Number.POSITIVE_INFINITY) <= at;
+  return (
+    tx.conversation(conversation) !== undefined &&
+    (tx.event(conversation, 1)?.at ?? Number.POSITIVE_INFINITY) <= at
+  );
 }
 
-function putTrace({ tx }: Application, conversation: string, person: string, item: TraceRecord["item"], isThere: boolean): void {
+function putTrace(
+  { tx }: Application,
+  conversation: string,
+  person: string,
+  item: TraceRecord["item"],
+  isThere: boolean,
+): void {
   if (conversation === "") return;
   const key = keys.trace(conversation, `${person} ${encodeURIComponent(item)}`);
   if (isThere) tx.put(key, { person, item });
   else tx.remove(key);
 }
 
-/** Returns the user's record after a task or a person has added something. memory-retention.ts has the rules. */
+/**
+ * Returns the user's record after a task or a person has added something. memory-retention.ts has
+ * the rules.
+ */
 function touched(app: Application, person: string, task: TaskRecord | undefined): UserRecord {
   const before = userOf(app.tx, person) ?? NOBODY;
-  const own = task === undefined ? provenRetention(app.tx) : retentionIn(app.tx, versionFor(app.tx, task));
+  const own =
+    task === undefined ? provenRetention(app.tx) : retentionIn(app.tx, versionFor(app.tx, task));
   const keepMs = own ?? (before.keepMs || (retentionIn(app.tx, undefined) ?? 0));
   return { ...before, lastAt: app.at, keepMs: Math.max(keepMs, retentionAtLeast(app)) };
 }
 
-/** Stores the record without the exchanges that are too old or too many, or removes it if nothing is left. */
+/**
+ * Stores the record without the exchanges that are too old or too many, or removes it if nothing is
+ * left.
+ */
 function putUser(app: Application, person: string, given: UserRecord): void {
   let { dueAt, ...user } = given;
   let oldest: Exchange | undefined;
   for (; user.first < user.next; user = { ...user, first: user.first + 1 }) {
     oldest = exchangeOf(app.tx, person, user.first);
-    const isOver = user.next - user.first > limits.EXCHANGES_MAX || user.exchangeBytes > limits.EXCHANGES_BYTES_MAX;
+    const isOver =
+      user.next - user.first > limits.EXCHANGES_MAX ||
+      user.exchangeBytes > limits.EXCHANGES_BYTES_MAX;
     if (oldest !== undefined && !isOver && oldest.at + user.keepMs > app.at) break;
     if (oldest !== undefined) user = withoutExchange(app, person, user, user.first);
     oldest = undefined;
@@ -87,7 +134,12 @@ function putUser(app: Application, person: string, given: UserRecord): void {
   app.tx.put(keys.user(person), { ...user, dueAt });
 }
 
-function withoutExchange(app: Application, person: string, user: UserRecord, n: number): UserRecord {
+function withoutExchange(
+  app: Application,
+  person: string,
+  user: UserRecord,
+  n: number,
+): UserRecord {
   const exchange = exchangeOf(app.tx, person, n);
   if (exchange === undefined) return user;
   app.tx.remove(keys.exchange(person, n));
@@ -97,7 +149,12 @@ function withoutExchange(app: Application, person: string, user: UserRecord, n: 
 
 export type FactChanges = readonly (readonly [name: string, fact: UserFact | null])[];
 
-function withFacts(app: Application, person: string, user: UserRecord, changes: FactChanges): UserRecord {
+function withFacts(
+  app: Application,
+  person: string,
+  user: UserRecord,
+  changes: FactChanges,
+): UserRecord {
   const facts = new Map(Object.entries(user.facts));
   for (const [name, fact] of changes) {
     putTrace(app, facts.get(name)?.conversation ?? "", person, name, false);
@@ -110,20 +167,40 @@ function withFacts(app: Application, person: string, user: UserRecord, changes: 
 
 export function fitsUser(tx: StateReader, person: string, changes: FactChanges): boolean {
   const after = new Map([...Object.entries(userOf(tx, person)?.facts ?? {}), ...changes]);
-  const sizes = [...after].flatMap(([name, fact]) => (fact === null ? [] : [factBytes(name, fact.value)]));
-  return sizes.length <= limits.FACT_NAMES_MAX && sizes.reduce((sum, bytes) => sum + bytes, 0) <= limits.USER_FACTS_BYTES_MAX;
+  const sizes = [...after].flatMap(([name, fact]) =>
+    fact === null ? [] : [factBytes(name, fact.value)],
+  );
+  return (
+    sizes.length <= limits.FACT_NAMES_MAX &&
+    sizes.reduce((sum, bytes) => sum + bytes, 0) <= limits.USER_FACTS_BYTES_MAX
+  );
 }
 
 /** The last change of a name wins. Call `fitsUser` first. */
-export function changeUserFacts(app: Application, person: string, changes: FactChanges, task?: TaskRecord): void {
+export function changeUserFacts(
+  app: Application,
+  person: string,
+  changes: FactChanges,
+  task?: TaskRecord,
+): void {
   putUser(app, person, withFacts(app, person, touched(app, person, task), changes));
 }
 
-/** Remembers a completed task, and the messages whose work it has taken over. What agents say to each other and what a guardrail has refused is left out. */
+/**
+ * Remembers a completed task, and the messages whose work it has taken over. What agents say to
+ * each other and what a guardrail has refused is left out.
+ */
 export function rememberExchange(app: Application, task: TaskRecord, agent: string): void {
-  if (app.rehearsal || task.status !== "completed" || task.parent !== undefined || task.refusal === "input") return;
+  if (
+    app.rehearsal ||
+    task.status !== "completed" ||
+    task.parent !== undefined ||
+    task.refusal === "input"
+  )
+    return;
   const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
-  for (const asked of [...(task.steered ?? []).flatMap((id) => app.tx.task(id) ?? []), task]) remember(app, asked, agent, output);
+  for (const asked of [...(task.steered ?? []).flatMap((id) => app.tx.task(id) ?? []), task])
+    remember(app, asked, agent, output);
 }
 
 /** Each message goes to its own user. */
@@ -137,13 +214,22 @@ function remember(app: Application, task: TaskRecord, agent: string, output: str
   const exchange: Exchange = { n: user.next, conversation, task: id, at: app.at, agent, ...texts };
   app.tx.put(keys.exchange(person, exchange.n), exchange);
   putTrace(app, conversation, person, exchange.n, true);
-  putUser(app, person, { ...user, next: user.next + 1, exchangeBytes: user.exchangeBytes + bytesOf(exchange) });
+  putUser(app, person, {
+    ...user,
+    next: user.next + 1,
+    exchangeBytes: user.exchangeBytes + bytesOf(exchange),
+  });
 }
 
-export function forgetItems(app: Application, person: string, items: readonly TraceRecord["item"][]): void {
+export function forgetItems(
+  app: Application,
+  person: string,
+  items: readonly TraceRecord["item"][],
+): void {
   let user = userOf(app.tx, person);
   if (user === undefined) return;
-  for (const item of items) if (typeof item === "number") user = withoutExchange(app, person, user, item);
+  for (const item of items)
+    if (typeof item === "number") user = withoutExchange(app, person, user, item);
   const names = items.flatMap((item) => (typeof item === "string" ? [[item, null] as const] : []));
   putUser(app, person, names.length === 0 ? user : withFacts(app, person, user, names));
 }
@@ -151,7 +237,10 @@ export function forgetItems(app: Application, person: string, items: readonly Tr
 export const hasTraces = (tx: StateReader, conversation: string): boolean =>
   tx.first(keys.traces(conversation), 1).size > 0 || hasHolders(tx, { conversation });
 
-/** Forgets the conversation's exchanges, and the facts that it has set last. Forgets at most `most`, and returns their number. */
+/**
+ * Forgets the conversation's exchanges, and the facts that it has set last. Forgets at most `most`,
+ * and returns their number.
+ */
 export function forgetTraces(app: Application, conversation: string, most: number): number {
   const items = new Map<string, TraceRecord["item"][]>();
   const traces = app.tx.first(keys.traces(conversation), most);
@@ -164,21 +253,40 @@ export function forgetTraces(app: Application, conversation: string, most: numbe
   return traces.size;
 }
 
-/** An exchange goes when it is old enough. The facts go when the user has been away for that long. */
+/**
+ * An exchange goes when it is old enough. The facts go when the user has been away for that long.
+ */
 export function expireUser(app: Application, person: string): void {
   const user = userOf(app.tx, person);
-  if (user !== undefined) forgetItems(app, person, user.lastAt + user.keepMs > app.at ? [] : Object.keys(user.facts));
+  if (user !== undefined)
+    forgetItems(app, person, user.lastAt + user.keepMs > app.at ? [] : Object.keys(user.facts));
 }
 
-export function setUserFacts(app: Application, { space, user, facts, who = "" }: SetUserFacts): CommandResult {
+export function setUserFacts(
+  app: Application,
+  { space, user, facts, who = "" }: SetUserFacts,
+): CommandResult {
   const person = personOf(space, user);
-  if ((retentionIn(app.tx, undefined) ?? provenRetention(app.tx)) === undefined && userOf(app.tx, person) === undefined)
-    return refused("TRIAD_BAD_REQUEST", "the team remembers nothing about users; give it `memory: true`");
+  if (
+    (retentionIn(app.tx, undefined) ?? provenRetention(app.tx)) === undefined &&
+    userOf(app.tx, person) === undefined
+  )
+    return refused(
+      "TRIAD_BAD_REQUEST",
+      "the team remembers nothing about users; give it `memory: true`",
+    );
   const other = Object.keys(facts).find((name) => !name.startsWith(limits.USER_FACT_PREFIX));
-  if (other !== undefined) return refused("TRIAD_BAD_REQUEST", `the name of a user's fact begins with "user:", and "${other}" does not`);
+  if (other !== undefined)
+    return refused(
+      "TRIAD_BAD_REQUEST",
+      `the name of a user's fact begins with "user:", and "${other}" does not`,
+    );
   const origin = { at: app.at, by: who, task: "", conversation: "" };
-  const changes = Object.entries(facts).map(([name, value]) => [name, value === null ? null : { value, ...origin }] as const);
-  if (!fitsUser(app.tx, person, changes)) return refused("TRIAD_BODY_TOO_LARGE", USER_FACTS_TOO_LARGE.message);
+  const changes = Object.entries(facts).map(
+    ([name, value]) => [name, value === null ? null : { value, ...origin }] as const,
+  );
+  if (!fitsUser(app.tx, person, changes))
+    return refused("TRIAD_BODY_TOO_LARGE", USER_FACTS_TOO_LARGE.message);
   changeUserFacts(app, person, changes);
   return ok;
 }

@@ -1,4 +1,7 @@
-/** What each agent knows about its variants: reads and changes its record, and stops and starts variants. */
+/**
+ * What each agent knows about its variants: reads and changes its record, and stops and starts
+ * variants.
+ */
 import {
   AS_WRITTEN,
   type CommandResult,
@@ -22,31 +25,64 @@ const ARMS_KEPT = 2 * (VARIANTS_MAX + 1);
 const OPINIONS_KEPT = 32;
 
 export function variantsOf(tx: StateReader, agent: string): VariantsRecord {
-  return (tx.get(keys.variants(agent)) as VariantsRecord | undefined) ?? { arms: [], conversations: 0, history: [] };
+  return (
+    (tx.get(keys.variants(agent)) as VariantsRecord | undefined) ?? {
+      arms: [],
+      conversations: 0,
+      history: [],
+    }
+  );
 }
 
-const opinionsOf = (tx: StateReader): OpinionsRecord["opinions"] => (tx.get(keys.opinions) as OpinionsRecord | undefined)?.opinions ?? [];
+const opinionsOf = (tx: StateReader): OpinionsRecord["opinions"] =>
+  (tx.get(keys.opinions) as OpinionsRecord | undefined)?.opinions ?? [];
 
-export const isArmOf = (arm: Arm, { name, id }: VariantManifest): boolean => arm.name === name && arm.id === id;
+export const isArmOf = (arm: Arm, { name, id }: VariantManifest): boolean =>
+  arm.name === name && arm.id === id;
 
 /** One for each declared variant, in order. Those that are new begin with the command `seq`. */
-export function armsOf({ arms }: VariantsRecord, { list }: VariantsManifest, seq: number): readonly Arm[] {
-  return list.map((declared) => arms.find((arm) => isArmOf(arm, declared)) ?? newArm(declared, seq));
+export function armsOf(
+  { arms }: VariantsRecord,
+  { list }: VariantsManifest,
+  seq: number,
+): readonly Arm[] {
+  return list.map(
+    (declared) => arms.find((arm) => isArmOf(arm, declared)) ?? newArm(declared, seq),
+  );
 }
 
 function newArm({ name, id }: Pick<Arm, "name" | "id">, since: number): Arm {
-  return { name, id, since, evidence: NO_EVIDENCE, gain: 0, conversations: 0, costUsd: 0, serviceMs: 0 };
+  return {
+    name,
+    id,
+    since,
+    evidence: NO_EVIDENCE,
+    gain: 0,
+    conversations: 0,
+    costUsd: 0,
+    serviceMs: 0,
+  };
 }
 
 /** The record with these arms in place of their earlier states. */
 export function withArms(record: VariantsRecord, arms: readonly Arm[]): VariantsRecord {
-  const others = record.arms.filter((known) => !arms.some(({ name, id }) => name === known.name && id === known.id));
+  const others = record.arms.filter(
+    (known) => !arms.some(({ name, id }) => name === known.name && id === known.id),
+  );
   return { ...record, arms: [...others, ...arms].slice(-ARMS_KEPT) };
 }
 
 /** @param arms as `armsOf` returns them */
-export function beliefsOf(tx: StateReader, agent: string, { list }: VariantsManifest, arms: readonly Arm[]): readonly Belief[] {
-  const others = list[0]?.shared === undefined ? [] : opinionsOf(tx).flatMap(([by, beliefs]) => (by === agent ? [] : beliefs));
+export function beliefsOf(
+  tx: StateReader,
+  agent: string,
+  { list }: VariantsManifest,
+  arms: readonly Arm[],
+): readonly Belief[] {
+  const others =
+    list[0]?.shared === undefined
+      ? []
+      : opinionsOf(tx).flatMap(([by, beliefs]) => (by === agent ? [] : beliefs));
   return arms.map(({ evidence, gain, stopped }, k) => {
     let [count, gains] = [0, 0];
     for (const [shared, scores, believed] of others) {
@@ -59,14 +95,26 @@ export function beliefsOf(tx: StateReader, agent: string, { list }: VariantsMani
 }
 
 /** The arms after some steps of equation 4. */
-export function stepped(tx: StateReader, agent: string, declared: VariantsManifest, arms: readonly Arm[]): readonly Arm[] {
+export function stepped(
+  tx: StateReader,
+  agent: string,
+  declared: VariantsManifest,
+  arms: readonly Arm[],
+): readonly Arm[] {
   const gains = advanced(beliefsOf(tx, agent, declared, arms));
   return arms.map((arm, k) => ({ ...arm, gain: gains[k] ?? 0 }));
 }
 
-/** The declaration that has this arm: that of the current version, or else of another one that runs. */
-export function declarationOf(tx: StateReader, agent: string, arm: Arm): VariantsManifest | undefined {
-  const hasArm = (declared: VariantsManifest | undefined): boolean => declared?.list.some((one) => isArmOf(arm, one)) === true;
+/**
+ * The declaration that has this arm: that of the current version, or else of another one that runs.
+ */
+export function declarationOf(
+  tx: StateReader,
+  agent: string,
+  arm: Arm,
+): VariantsManifest | undefined {
+  const hasArm = (declared: VariantsManifest | undefined): boolean =>
+    declared?.list.some((one) => isArmOf(arm, one)) === true;
   const current = tx.agent(agent)?.manifest.variants;
   if (hasArm(current)) return current;
   return tx
@@ -75,7 +123,10 @@ export function declarationOf(tx: StateReader, agent: string, arm: Arm): Variant
     .find(hasArm);
 }
 
-/** An arm has new evidence. The agent's beliefs move, its neighbours hear of them, and variants that do harm are stopped. */
+/**
+ * An arm has new evidence. The agent's beliefs move, its neighbours hear of them, and variants that
+ * do harm are stopped.
+ */
 export function learnVariant(app: Application, agent: string, arm: Arm, evidence: Evidence): void {
   const { tx } = app;
   const record = withArms(variantsOf(tx, agent), [{ ...arm, evidence }]);
@@ -87,10 +138,14 @@ export function learnVariant(app: Application, agent: string, arm: Arm, evidence
   const arms = stepped(tx, agent, declared, armsOf(record, declared, app.seq));
   const asWritten = arms[0]?.evidence ?? NO_EVIDENCE;
   const mayHarm = (one: Arm): boolean => arm.name === AS_WRITTEN || one.name === arm.name;
-  const checked = arms.map((one) => (mayHarm(one) ? stoppedIf(app, agent, one, harmOf(one.evidence, asWritten, declared)) : one));
+  const checked = arms.map((one) =>
+    mayHarm(one) ? stoppedIf(app, agent, one, harmOf(one.evidence, asWritten, declared)) : one,
+  );
   tx.put(keys.variants(agent), withArms(record, checked));
   const beliefs = declared.list.flatMap(({ shared }, k) =>
-    shared === undefined ? [] : [[shared, arms[k]?.evidence.count ?? 0, arms[k]?.gain ?? 0] as const],
+    shared === undefined
+      ? []
+      : [[shared, arms[k]?.evidence.count ?? 0, arms[k]?.gain ?? 0] as const],
   );
   if (beliefs.length === 0) return;
   const others = opinionsOf(tx).filter(([by]) => by !== agent);
@@ -98,7 +153,12 @@ export function learnVariant(app: Application, agent: string, arm: Arm, evidence
 }
 
 /** The prompt as written is never stopped. The caller stores the result. */
-export function stoppedIf(app: Application, agent: string, arm: Arm, reason: string | undefined): Arm {
+export function stoppedIf(
+  app: Application,
+  agent: string,
+  arm: Arm,
+  reason: string | undefined,
+): Arm {
   if (reason === undefined || arm.stopped !== undefined || arm.name === AS_WRITTEN) return arm;
   noteHistory(app, { kind: "variantStopped", of: `${arm.name} of ${agent}`, detail: reason });
   app.emit({ kind: "variantStopped", agent, variant: arm.name, reason });
@@ -107,12 +167,15 @@ export function stoppedIf(app: Application, agent: string, arm: Arm, reason: str
 
 export function setVariant(app: Application, { agent, variant, runs }: SetVariant): CommandResult {
   const { tx } = app;
-  if (tx.agent(agent) === undefined) return refused("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`);
+  if (tx.agent(agent) === undefined)
+    return refused("TRIAD_AGENT_UNKNOWN", `the team has no agent "${agent}"`);
   const declared = tx.agent(agent)?.manifest.variants;
   const record = variantsOf(tx, agent);
   const arm = declared && armsOf(record, declared, app.seq).find(({ name }) => name === variant);
-  if (arm === undefined) return refused("TRIAD_VARIANT_NOT_FOUND", `agent "${agent}" has no variant "${variant}"`);
-  if (variant === AS_WRITTEN && !runs) return refused("TRIAD_BAD_REQUEST", "the prompt as written can't be stopped");
+  if (arm === undefined)
+    return refused("TRIAD_VARIANT_NOT_FOUND", `agent "${agent}" has no variant "${variant}"`);
+  if (variant === AS_WRITTEN && !runs)
+    return refused("TRIAD_BAD_REQUEST", "the prompt as written can't be stopped");
   if (runs === (arm.stopped === undefined)) return { outcome: "duplicate" };
   if (runs) noteHistory(app, { kind: "variantStarted", of: `${variant} of ${agent}` });
   // With its old scores, it would be stopped again at once.
@@ -126,5 +189,6 @@ export function forgetVariants({ tx }: Application, agent: string): void {
   if (tx.get(keys.variants(agent)) === undefined) return;
   tx.remove(keys.variants(agent));
   const opinions = opinionsOf(tx);
-  if (opinions.length > 0) tx.put(keys.opinions, { opinions: opinions.filter(([by]) => by !== agent) });
+  if (opinions.length > 0)
+    tx.put(keys.opinions, { opinions: opinions.filter(([by]) => by !== agent) });
 }

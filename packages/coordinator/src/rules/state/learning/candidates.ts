@@ -1,4 +1,7 @@
-/** Checks whether the team can take a step at all. A step that nobody can ever take must end instead of waiting. */
+/**
+ * Checks whether the team can take a step at all. A step that nobody can ever take must end instead
+ * of waiting.
+ */
 
 import type { Requirements, TaskError } from "@triad/protocol";
 import type { TaskRecord } from "../records/records.ts";
@@ -8,32 +11,52 @@ import type { StateReader } from "../store/state-reader.ts";
 /** Who asks for a step. Only an agent can reach an internal one, by a hand-off or a call. */
 export type Asker = "user" | "agent";
 
-/** Who asks for the task's open step, or for its first one. The request names the agent that joins an ensemble's answers. */
+/**
+ * Who asks for the task's open step, or for its first one. The request names the agent that joins
+ * an ensemble's answers.
+ */
 export function askerOf({ parent, step }: TaskRecord): Asker {
-  return parent !== undefined || (step !== null && step.n > 1 && step.joins !== true) ? "agent" : "user";
+  return parent !== undefined || (step !== null && step.n > 1 && step.joins !== true)
+    ? "agent"
+    : "user";
 }
 
 /** The agents that declare all of these skills, and that the asker may reach. */
-export function ableAgents(tx: StateReader, skills: readonly string[], asker: Asker): readonly string[] {
+export function ableAgents(
+  tx: StateReader,
+  skills: readonly string[],
+  asker: Asker,
+): readonly string[] {
   const index = skillIndexOf(tx);
   return (asker === "agent" ? index : index.forUsers).ableTo(skills);
 }
 
 /** The number of agents that declare all of the required skills. */
-export function candidatesFor(app: { readonly tx: StateReader }, requires: Requirements, asker: Asker): number {
+export function candidatesFor(
+  app: { readonly tx: StateReader },
+  requires: Requirements,
+  asker: Asker,
+): number {
   return ableAgents(app.tx, neededSkills(requires), asker).length;
 }
 
 /** Returns why the asker can't name this agent, or undefined if it can. */
 export function unreachable(tx: StateReader, agent: string, asker: Asker): string | undefined {
   const manifest = tx.agent(agent)?.manifest;
-  if (manifest === undefined || manifest.scores !== undefined) return `the team has no agent "${agent}"`;
-  return manifest.internal === true && asker === "user" ? `agent "${agent}" is internal: only hand-offs and calls reach it` : undefined;
+  if (manifest === undefined || manifest.scores !== undefined)
+    return `the team has no agent "${agent}"`;
+  return manifest.internal === true && asker === "user"
+    ? `agent "${agent}" is internal: only hand-offs and calls reach it`
+    : undefined;
 }
 
-export const ONLY_INTERNAL = "only internal agents have the required skills, and only hand-offs and calls reach them";
+export const ONLY_INTERNAL =
+  "only internal agents have the required skills, and only hand-offs and calls reach them";
 
-export function isOnlyForInternal(app: { readonly tx: StateReader }, requires: Requirements): boolean {
+export function isOnlyForInternal(
+  app: { readonly tx: StateReader },
+  requires: Requirements,
+): boolean {
   return candidatesFor(app, requires, "user") === 0 && candidatesFor(app, requires, "agent") > 0;
 }
 
@@ -42,20 +65,35 @@ export function neededSkills(requires: Requirements): readonly string[] {
   return Object.keys(requires).filter((skill) => (requires[skill] ?? 0) > 0);
 }
 
-/** Returns why the current team can never take a step of this task with these requirements, or undefined if it can. */
-export function unservable(app: { readonly tx: StateReader }, task: TaskRecord, requires: Requirements | null): TaskError | undefined {
+/**
+ * Returns why the current team can never take a step of this task with these requirements, or
+ * undefined if it can.
+ */
+export function unservable(
+  app: { readonly tx: StateReader },
+  task: TaskRecord,
+  requires: Requirements | null,
+): TaskError | undefined {
   const candidates = candidatesFor(app, requires ?? {}, askerOf(task));
   if (candidates === 0) {
-    const message = isOnlyForInternal(app, requires ?? {}) ? ONLY_INTERNAL : "no agent of the team has all of the required skills";
+    const message = isOnlyForInternal(app, requires ?? {})
+      ? ONLY_INTERNAL
+      : "no agent of the team has all of the required skills";
     return { code: "TRIAD_NO_CANDIDATE", message };
   }
   if (task.strategy.kind === "ensemble" && candidates < task.strategy.agents) {
-    return { code: "TRIAD_ENSEMBLE_TOO_SMALL", message: `${task.strategy.agents} agents are asked for and ${candidates} can answer` };
+    return {
+      code: "TRIAD_ENSEMBLE_TOO_SMALL",
+      message: `${task.strategy.agents} agents are asked for and ${candidates} can answer`,
+    };
   }
   return undefined;
 }
 
-/** Returns why a task that was queued can't start with the agent in its `to`. A task that steers may have got its `to` from the task before. */
+/**
+ * Returns why a task that was queued can't start with the agent in its `to`. A task that steers may
+ * have got its `to` from the task before.
+ */
 export function namedIsGone(tx: StateReader, task: TaskRecord): TaskError | undefined {
   if (task.to === undefined) return undefined;
   const message =

@@ -1,11 +1,19 @@
 /**
  * Counts a task's scores for its version, and for the variants of its agents.
  *
- * - N1: A conversation counts once, with the mean of its tasks. If that changes, its earlier value is replaced.
- * - N2: A task notes what it has added. So the same function serves a first score, a new rating and a retry.
+ * - N1: A conversation counts once, with the mean of its tasks. If that changes, its earlier value
+ *   is replaced.
+ * - N2: A task notes what it has added. So the same function serves a first score, a new rating and
+ *   a retry.
  */
 import { RATING_SCORE, spaceOf } from "@triad/protocol";
-import { type Evidence, hasRoomFor, NO_EVIDENCE, withChange, withValue } from "../../variants/evidence.ts";
+import {
+  type Evidence,
+  hasRoomFor,
+  NO_EVIDENCE,
+  withChange,
+  withValue,
+} from "../../variants/evidence.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { NO_TRIAL, type OutcomeRecord, type Subject } from "../records/score-records.ts";
@@ -20,19 +28,24 @@ const CUSTOMER_HASHES = 65_535;
 
 /** The task's score of this name. The latest rating counts. */
 export function scoreOf({ ratings, scores }: OutcomeRecord, name: string): number | undefined {
-  return name === RATING_SCORE ? ratings.at(-1)?.quality : (scores.find((one) => one.name === name)?.score ?? undefined);
+  return name === RATING_SCORE
+    ? ratings.at(-1)?.quality
+    : (scores.find((one) => one.name === name)?.score ?? undefined);
 }
 
-export const hasFailed = ({ status }: TaskRecord): boolean => status === "failed" || status === "expired";
+export const hasFailed = ({ status }: TaskRecord): boolean =>
+  status === "failed" || status === "expired";
 
 const isSame = (a: Subject, b: Subject): boolean => a.every((part, i) => part === b[i]);
 
 /** Stores the outcome, and brings all that counts it up to date (N2). */
 export function putOutcome(app: Application, task: TaskRecord, outcome: OutcomeRecord): void {
   if (app.rehearsal) return;
-  const counted = task.parent === undefined && task.scores === undefined ? valuesOf(app, task, outcome) : [];
+  const counted =
+    task.parent === undefined && task.scores === undefined ? valuesOf(app, task, outcome) : [];
   for (const [subject, before] of outcome.counted)
-    if (!counted.some(([other]) => isSame(subject, other))) change(app, task, subject, before, undefined);
+    if (!counted.some(([other]) => isSame(subject, other)))
+      change(app, task, subject, before, undefined);
   for (const [subject, value] of counted) {
     const before = outcome.counted.find(([other]) => isSame(subject, other))?.[1];
     if (before !== value) change(app, task, subject, before, value);
@@ -45,26 +58,41 @@ export function countReplaced(app: Application, task: TaskRecord, agent: string)
   const root = rootOf(app.tx, task);
   const outcome = app.tx.outcome(root.id);
   if (outcome === undefined) return;
-  putOutcome(app, root, { ...outcome, draws: outcome.draws.map((draw) => (draw.agent === agent ? { ...draw, isReplaced: true } : draw)) });
+  putOutcome(app, root, {
+    ...outcome,
+    draws: outcome.draws.map((draw) =>
+      draw.agent === agent ? { ...draw, isReplaced: true } : draw,
+    ),
+  });
 }
 
-function valuesOf(app: Application, task: TaskRecord, outcome: OutcomeRecord): OutcomeRecord["counted"] {
+function valuesOf(
+  app: Application,
+  task: TaskRecord,
+  outcome: OutcomeRecord,
+): OutcomeRecord["counted"] {
   const values: (readonly [Subject, number])[] = [];
   const version = versionOfTask(app.tx, task);
   for (const name of [RATING_SCORE, ...outcome.scores.map((one) => one.name)]) {
     const value = scoreOf(outcome, name);
-    if (value !== undefined && version !== undefined) values.push([["version", version, name, sinceOfVersion(app, version)], value]);
+    if (value !== undefined && version !== undefined)
+      values.push([["version", version, name, sinceOfVersion(app, version)], value]);
   }
   for (const { agent, variant, since, from, isReplaced } of outcome.draws) {
-    // Nobody rates a task without an answer. So a variant that makes tasks fail would never be stopped.
-    const isZero = hasFailed(task) && (from === RATING_SCORE || outcome.scores.some(({ name }) => name === from));
+    // Nobody rates a task without an answer. So a variant that makes tasks fail would never be
+    // stopped.
+    const isZero =
+      hasFailed(task) &&
+      (from === RATING_SCORE || outcome.scores.some(({ name }) => name === from));
     const value = isReplaced === true ? 0 : (scoreOf(outcome, from) ?? (isZero ? 0 : undefined));
     if (value !== undefined) values.push([["agent", agent, variant, since], value]);
   }
   return values;
 }
 
-/** Begins the version's record if it has none. Those of versions that are no longer known go then. */
+/**
+ * Begins the version's record if it has none. Those of versions that are no longer known go then.
+ */
 function sinceOfVersion({ tx, seq }: Application, version: string): number {
   const known = tx.versionScores(version);
   if (known !== undefined) return known.since;
@@ -75,7 +103,13 @@ function sinceOfVersion({ tx, seq }: Application, version: string): number {
 }
 
 /** N1 */
-function change(app: Application, task: TaskRecord, subject: Subject, before: number | undefined, after: number | undefined): void {
+function change(
+  app: Application,
+  task: TaskRecord,
+  subject: Subject,
+  before: number | undefined,
+  after: number | undefined,
+): void {
   const { tx } = app;
   const trial = tx.conversationTrial(task.conversation) ?? NO_TRIAL;
   const known = trial.means.find((one) => isSame(one.subject, subject));
@@ -87,7 +121,9 @@ function change(app: Application, task: TaskRecord, subject: Subject, before: nu
   const { evidence } = target;
   let serial = known?.serial ?? 0;
   if (known !== undefined && serial !== 0) {
-    target.put(withChange(evidence, serial, Math.min(1, Math.max(0, known.sum / known.count)), mean));
+    target.put(
+      withChange(evidence, serial, Math.min(1, Math.max(0, known.sum / known.count)), mean),
+    );
   } else if (mean !== undefined) {
     const by = isOfRatings(tx, task, subject) ? customerOf(task) : 0;
     if (hasRoomFor(evidence, by, app.at)) {
@@ -103,17 +139,27 @@ function change(app: Application, task: TaskRecord, subject: Subject, before: nu
 }
 
 function isOfRatings(tx: StateReader, task: TaskRecord, [kind, of, name]: Subject): boolean {
-  return (kind === "version" ? name : tx.outcome(task.id)?.draws.find(({ agent }) => agent === of)?.from) === RATING_SCORE;
+  return (
+    (kind === "version"
+      ? name
+      : tx.outcome(task.id)?.draws.find(({ agent }) => agent === of)?.from) === RATING_SCORE
+  );
 }
 
-/** A key of a space can name any user, so the space is the customer. The hash is too short to tell who it is. 0: nobody is named. */
+/**
+ * A key of a space can name any user, so the space is the customer. The hash is too short to tell
+ * who it is. 0: nobody is named.
+ */
 function customerOf({ id, user }: TaskRecord): number {
   const customer = spaceOf(id) === "" ? user : `@${spaceOf(id)}`;
   return customer === undefined ? 0 : 1 + Math.floor(placeOf(customer) * CUSTOMER_HASHES);
 }
 
 /** Undefined if the subject has begun anew, or is forgotten. */
-function evidenceOf(app: Application, [kind, of, name, since]: Subject): { evidence: Evidence; put(next: Evidence): void } | undefined {
+function evidenceOf(
+  app: Application,
+  [kind, of, name, since]: Subject,
+): { evidence: Evidence; put(next: Evidence): void } | undefined {
   const { tx } = app;
   if (kind === "agent") {
     const arm = variantsOf(tx, of).arms.find((one) => one.name === name && one.since === since);

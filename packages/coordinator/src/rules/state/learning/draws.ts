@@ -1,22 +1,39 @@
 /**
- * Draws the variant for a step. A conversation draws when an agent first works in it, and keeps the variant as long as that runs. Called tasks belong to the
- * conversation of the task that was opened from outside.
+ * Draws the variant for a step. A conversation draws when an agent first works in it, and keeps the
+ * variant as long as that runs. Called tasks belong to the conversation of the task that was opened
+ * from outside.
  */
 import type { Assignment, StepFinished, VariantsManifest } from "@triad/protocol";
 import { sharesOf } from "../../variants/beliefs.ts";
 import { excessOf } from "../../variants/stop-rule.ts";
 import { keys } from "../records/keys.ts";
 import type { Member, TaskRecord } from "../records/records.ts";
-import { type Arm, type Draw, NO_OUTCOME, NO_TRIAL, type SharePoint, type VariantsRecord } from "../records/score-records.ts";
+import {
+  type Arm,
+  type Draw,
+  NO_OUTCOME,
+  NO_TRIAL,
+  type SharePoint,
+  type VariantsRecord,
+} from "../records/score-records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { placeOf, rootOf, versionOfWorker } from "../store/version-choice.ts";
-import { armsOf, beliefsOf, declarationOf, stepped, stoppedIf, variantsOf, withArms } from "./arms.ts";
+import {
+  armsOf,
+  beliefsOf,
+  declarationOf,
+  stepped,
+  stoppedIf,
+  variantsOf,
+  withArms,
+} from "./arms.ts";
 
 /** Points of the plot. When they are used up, every second one goes. */
 const HISTORY_MAX = 128;
 
-const isDrawOf = (draw: Draw | undefined, { name, since }: Arm): boolean => draw?.variant === name && draw.since === since;
+const isDrawOf = (draw: Draw | undefined, { name, since }: Arm): boolean =>
+  draw?.variant === name && draw.since === since;
 
 /** As the version of this worker declares them. */
 function declaredAt(tx: StateReader, { agent, worker }: Assignment): VariantsManifest | undefined {
@@ -26,7 +43,12 @@ function declaredAt(tx: StateReader, { agent, worker }: Assignment): VariantsMan
 }
 
 /** The name of the variant with which this start runs. Undefined if the agent has none. */
-export function variantFor(app: Application, task: TaskRecord, member: Member, pick: Assignment): string | undefined {
+export function variantFor(
+  app: Application,
+  task: TaskRecord,
+  member: Member,
+  pick: Assignment,
+): string | undefined {
   const { tx } = app;
   const declared = app.rehearsal ? undefined : declaredAt(tx, pick);
   if (declared === undefined) return undefined;
@@ -42,17 +64,29 @@ export function variantFor(app: Application, task: TaskRecord, member: Member, p
   let draw = trial.draws.find((one) => one.agent === agent);
   if (draw === undefined || !arms.some((arm) => isDrawOf(draw, arm) && arm.stopped === undefined)) {
     draw = drawn(app, agent, declared, arms, placeOf(`${root.conversation} ${agent} ${app.seq}`));
-    tx.put(keys.conversationTrial(root.conversation), { ...trial, draws: withDraw(trial.draws, draw) });
+    tx.put(keys.conversationTrial(root.conversation), {
+      ...trial,
+      draws: withDraw(trial.draws, draw),
+    });
   }
   if (earlier?.variant !== draw.variant || earlier.since !== draw.since)
     tx.put(keys.outcome(root.id), { ...outcome, draws: withDraw(outcome.draws, draw) });
   return draw.variant;
 }
 
-const withDraw = (draws: readonly Draw[], draw: Draw): readonly Draw[] => [...draws.filter(({ agent }) => agent !== draw.agent), draw];
+const withDraw = (draws: readonly Draw[], draw: Draw): readonly Draw[] => [
+  ...draws.filter(({ agent }) => agent !== draw.agent),
+  draw,
+];
 
 /** @param place uniform in [0, 1) */
-function drawn(app: Application, agent: string, declared: VariantsManifest, known: readonly Arm[], place: number): Draw {
+function drawn(
+  app: Application,
+  agent: string,
+  declared: VariantsManifest,
+  known: readonly Arm[],
+  place: number,
+): Draw {
   const { tx } = app;
   // The neighbours may have learned something since this agent's last score.
   const arms = stepped(tx, agent, declared, known);
@@ -63,8 +97,12 @@ function drawn(app: Application, agent: string, declared: VariantsManifest, know
     return place < below;
   });
   const chosen = arms[Math.max(0, k)] as Arm;
-  const counted = arms.map((arm) => (arm === chosen ? { ...arm, conversations: arm.conversations + 1 } : arm));
-  const point = arms.map(({ name }, i) => [name, Math.floor((shares[i] ?? 0) * 1000 + 0.5) / 1000] as const);
+  const counted = arms.map((arm) =>
+    arm === chosen ? { ...arm, conversations: arm.conversations + 1 } : arm,
+  );
+  const point = arms.map(
+    ({ name }, i) => [name, Math.floor((shares[i] ?? 0) * 1000 + 0.5) / 1000] as const,
+  );
   tx.put(keys.variants(agent), withPoint(withArms(variantsOf(tx, agent), counted), app.at, point));
   return { agent, variant: chosen.name, since: chosen.since, from: declared.from };
 }
@@ -74,19 +112,30 @@ function withPoint(record: VariantsRecord, at: number, shares: SharePoint[2]): V
   let every = 1;
   while (conversations >= every * HISTORY_MAX) every *= 2;
   const isDue = conversations % every === 0;
-  const points = isDue ? [...history.filter(([n]) => n % every === 0), [conversations, at, shares] as const] : history;
+  const points = isDue
+    ? [...history.filter(([n]) => n % every === 0), [conversations, at, shares] as const]
+    : history;
   return { ...record, conversations: conversations + 1, history: points };
 }
 
 /** Adds the cost and the time of a finished step to its variant. */
-export function chargeVariant(app: Application, task: TaskRecord, { agent, variant }: Member, { usage, serviceMs }: StepFinished): void {
+export function chargeVariant(
+  app: Application,
+  task: TaskRecord,
+  { agent, variant }: Member,
+  { usage, serviceMs }: StepFinished,
+): void {
   const { tx } = app;
   if (variant === undefined || agent === null || app.rehearsal) return;
   const draw = tx.outcome(rootOf(tx, task).id)?.draws.find((one) => one.agent === agent);
   const record = variantsOf(tx, agent);
   const before = record.arms.find((arm) => isDrawOf(draw, arm));
   if (before === undefined) return;
-  const arm = { ...before, costUsd: before.costUsd + usage.costUsd, serviceMs: before.serviceMs + serviceMs };
+  const arm = {
+    ...before,
+    costUsd: before.costUsd + usage.costUsd,
+    serviceMs: before.serviceMs + serviceMs,
+  };
   const excess = excessOf(arm.costUsd, arm.conversations, declarationOf(tx, agent, arm) ?? {});
   tx.put(keys.variants(agent), withArms(record, [stoppedIf(app, agent, arm, excess)]));
 }

@@ -1,4 +1,7 @@
-/** Who gets a new message without the router. An agent with `handoffs` keeps the conversation. Otherwise the team's `entry` gets it. */
+/**
+ * Who gets a new message without the router. An agent with `handoffs` keeps the conversation.
+ * Otherwise the team's `entry` gets it.
+ */
 
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../records/records.ts";
@@ -16,8 +19,15 @@ export interface FixedAgent {
   readonly rule: "keeps" | "entry";
 }
 
-/** The agent for a message that asks for nobody. Undefined: the router chooses. Without a task, the current version decides. */
-export function fixedAgent(tx: StateReader, conversation: ConversationRecord | undefined, task?: TaskRecord): FixedAgent | undefined {
+/**
+ * The agent for a message that asks for nobody. Undefined: the router chooses. Without a task, the
+ * current version decides.
+ */
+export function fixedAgent(
+  tx: StateReader,
+  conversation: ConversationRecord | undefined,
+  task?: TaskRecord,
+): FixedAgent | undefined {
   const version = task === undefined ? undefined : versionFor(tx, task);
   const last = conversation === undefined ? undefined : keeperOf(tx, conversation, version);
   if (last !== undefined) return { agent: last, rule: "keeps" };
@@ -25,19 +35,30 @@ export function fixedAgent(tx: StateReader, conversation: ConversationRecord | u
   return entry === undefined ? undefined : { agent: entry, rule: "entry" };
 }
 
-function keeperOf(tx: StateReader, { id, lastAgent }: ConversationRecord, version: string | undefined): string | undefined {
+function keeperOf(
+  tx: StateReader,
+  { id, lastAgent }: ConversationRecord,
+  version: string | undefined,
+): string | undefined {
   const manifest = lastAgent === null ? undefined : manifestIn(tx, version, lastAgent);
   if (manifest?.handoffs === undefined) return undefined;
-  // A call has a conversation of its own. Nobody has handed a user's conversation to the called agent.
+  // A call has a conversation of its own. Nobody has handed a user's conversation to the called
+  // agent.
   return manifest.internal === true && beganWithCall(tx, id) ? undefined : manifest.name;
 }
 
 function beganWithCall(tx: StateReader, conversation: string): boolean {
   const [first] = tx.first(keys.conversationTasks(conversation), 1).values();
-  return first !== undefined && tx.task((first as ConversationTaskRecord).task)?.parent !== undefined;
+  return (
+    first !== undefined && tx.task((first as ConversationTaskRecord).task)?.parent !== undefined
+  );
 }
 
 /** Null: the router chooses. */
-export function firstAgent(tx: StateReader, task: TaskRecord, conversation: ConversationRecord): string | null {
+export function firstAgent(
+  tx: StateReader,
+  task: TaskRecord,
+  conversation: ConversationRecord,
+): string | null {
   return (isForAnybody(task) ? fixedAgent(tx, conversation, task)?.agent : undefined) ?? null;
 }

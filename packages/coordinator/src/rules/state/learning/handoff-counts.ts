@@ -5,8 +5,15 @@ import type { Application } from "../store/application.ts";
 
 const RECEIVERS_MAX = 32;
 
-/** @param to undefined if the router must choose, and finds no free place now. Such a hand-off is not counted. */
-export function countHandOff({ tx, rehearsal }: Application, from: string | null, to: string | undefined): void {
+/**
+ * @param to undefined if the router must choose, and finds no free place now. Such a hand-off is
+ *   not counted.
+ */
+export function countHandOff(
+  { tx, rehearsal }: Application,
+  from: string | null,
+  to: string | undefined,
+): void {
   const agent = rehearsal || from === null ? undefined : tx.agent(from);
   if (agent === undefined || to === undefined) return;
   const { handedTo = [] } = agent;

@@ -1,6 +1,20 @@
-/** Learns from committed steps: updates the capability matrix. A lost worker, a cancelled task and a missed deadline teach nothing. */
-import { limits, type NegotiationTerms, type Requirements, type SkillStatistics } from "@triad/protocol";
-import { observeCommitted, observeFailed, observeQuality, type StepMeasure, skillShares } from "../../routing/statistics.ts";
+/**
+ * Learns from committed steps: updates the capability matrix. A lost worker, a cancelled task and a
+ * missed deadline teach nothing.
+ */
+import {
+  limits,
+  type NegotiationTerms,
+  type Requirements,
+  type SkillStatistics,
+} from "@triad/protocol";
+import {
+  observeCommitted,
+  observeFailed,
+  observeQuality,
+  type StepMeasure,
+  skillShares,
+} from "../../routing/statistics.ts";
 import { keys } from "../records/keys.ts";
 import type { AgentRecord, TeamRecord } from "../records/records.ts";
 import type { VersionFigures } from "../records/version-records.ts";
@@ -24,7 +38,8 @@ function updateSkills(
 }
 
 /**
- * Learns from a committed step: done, latency, cost, samples, and quality if the agent judged itself.
+ * Learns from a committed step: done, latency, cost, samples, and quality if the agent judged
+ * itself.
  * @param step absent for a member of an ensemble whose answer is not the step's output
  */
 export function learnCommitted(
@@ -39,22 +54,43 @@ export function learnCommitted(
   const figures = { steps: 1, ...measure, ...judged(quality) };
   const before = app.tx.agent(name);
   const steps = (before?.steps ?? 0) + 1;
-  const latest = step === undefined ? {} : { latest: [...(before?.latest ?? []).slice(1 - limits.PROFILE_STEPS), step] };
+  const latest =
+    step === undefined
+      ? {}
+      : { latest: [...(before?.latest ?? []).slice(1 - limits.PROFILE_STEPS), step] };
   const update = (stats: SkillStatistics, share: number): SkillStatistics => {
     const committed = observeCommitted(stats, share, measure);
     return quality === null ? committed : observeQuality(committed, share, quality);
   };
-  updateSkills(app, name, requires, update, { steps, ...latest, ...ofVersion(app, name, version, figures) });
+  updateSkills(app, name, requires, update, {
+    steps,
+    ...latest,
+    ...ofVersion(app, name, version, figures),
+  });
 }
 
 /** Learns from an attempt that threw, timed out or crashed its thread. */
-export function learnFailed(app: Application, name: string, requires: Requirements, version?: string): void {
+export function learnFailed(
+  app: Application,
+  name: string,
+  requires: Requirements,
+  version?: string,
+): void {
   const failures = (app.tx.agent(name)?.failures ?? 0) + 1;
-  updateSkills(app, name, requires, observeFailed, { failures, ...ofVersion(app, name, version, { failures: 1 }) });
+  updateSkills(app, name, requires, observeFailed, {
+    failures,
+    ...ofVersion(app, name, version, { failures: 1 }),
+  });
 }
 
 /** Learns from a judgement by somebody else. */
-export function learnQuality(app: Application, name: string, requires: Requirements, quality: number, version?: string): void {
+export function learnQuality(
+  app: Application,
+  name: string,
+  requires: Requirements,
+  quality: number,
+  version?: string,
+): void {
   const more = ofVersion(app, name, version, judged(quality));
   updateSkills(app, name, requires, (stats, share) => observeQuality(stats, share, quality), more);
 }
@@ -72,7 +108,14 @@ function ofVersion(
   if (version === undefined) return {};
   const before = app.tx.agent(name)?.versions ?? [];
   const known = before.find((one) => one.version === version);
-  const { steps = 0, failures = 0, serviceMs = 0, costUsd = 0, judged: count = 0, quality = 0 } = more;
+  const {
+    steps = 0,
+    failures = 0,
+    serviceMs = 0,
+    costUsd = 0,
+    judged: count = 0,
+    quality = 0,
+  } = more;
   const sums: VersionFigures = {
     version,
     steps: (known?.steps ?? 0) + steps,
@@ -94,6 +137,14 @@ export function trustOf(agent: AgentRecord | undefined): number {
   return names.length === 0 ? 1 : Math.min(1, quality / names.length);
 }
 
-export function termsOf({ alpha, negotiation }: TeamRecord, agent: AgentRecord | undefined): NegotiationTerms {
-  return [alpha, negotiation.lambda, negotiation.beta, negotiation.weights === "trust" ? trustOf(agent) : null];
+export function termsOf(
+  { alpha, negotiation }: TeamRecord,
+  agent: AgentRecord | undefined,
+): NegotiationTerms {
+  return [
+    alpha,
+    negotiation.lambda,
+    negotiation.beta,
+    negotiation.weights === "trust" ? trustOf(agent) : null,
+  ];
 }

@@ -1,4 +1,7 @@
-/** The size of the agents' state: prompt, profile, prototypes, lessons and rows of M, in bytes as stored. */
+/**
+ * The size of the agents' state: prompt, profile, prototypes, lessons and rows of M, in bytes as
+ * stored.
+ */
 import { utf8Length } from "@triad/protocol";
 import type { StateReader } from "../store/state-reader.ts";
 import { lessonsOf } from "./lessons.ts";
@@ -12,7 +15,10 @@ export function tripleBytes(state: StateReader): number {
   for (const name of tx.team()?.agents ?? []) {
     const agent = tx.agent(name);
     if (agent === undefined) continue;
-    bytes += utf8Length(agent.manifest.prompt.template) + agent.profile.length + ROW_BYTES * Object.keys(agent.skills).length;
+    bytes +=
+      utf8Length(agent.manifest.prompt.template) +
+      agent.profile.length +
+      ROW_BYTES * Object.keys(agent.skills).length;
     const { fits, misfits } = lessonsOf(tx, name);
     for (const vector of [...agent.prototypes, ...fits, ...misfits]) bytes += vector.length;
   }

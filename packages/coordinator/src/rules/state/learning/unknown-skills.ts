@@ -1,4 +1,7 @@
-/** Reports requested skills that the team does not have, together with those that it has, so that a typing mistake is easy to see. */
+/**
+ * Reports requested skills that the team does not have, together with those that it has, so that a
+ * typing mistake is easy to see.
+ */
 import type { Requirements } from "@triad/protocol";
 import { someNames } from "../records/some-names.ts";
 
@@ -9,9 +12,15 @@ export interface UnknownSkills {
   readonly details: { readonly known: string[] };
 }
 
-export function unknownSkills(requires: Requirements | null | undefined, skills: readonly string[]): UnknownSkills | undefined {
+export function unknownSkills(
+  requires: Requirements | null | undefined,
+  skills: readonly string[],
+): UnknownSkills | undefined {
   const unknown = Object.keys(requires ?? {}).filter((skill) => !skills.includes(skill));
   if (unknown.length === 0) return undefined;
   const has = skills.length === 0 ? "none" : someNames(skills);
-  return { message: `unknown skill: ${someNames(unknown)}; the team has ${has}`, details: { known: skills.slice(0, KNOWN_MAX) } };
+  return {
+    message: `unknown skill: ${someNames(unknown)}; the team has ${has}`,
+    details: { known: skills.slice(0, KNOWN_MAX) },
+  };
 }

@@ -13,7 +13,10 @@ export interface AccessKeyRecord {
   readonly expiresAt: number | null;
   /** Who made it, as in the audit log. From level 3 on. */
   readonly madeBy?: string;
-  /** The digest of the key that made it. A name would not do, because a key may be named like the owner or a person. */
+  /**
+   * The digest of the key that made it. A name would not do, because a key may be named like the
+   * owner or a person.
+   */
   readonly maker?: string;
 }
 
@@ -23,12 +26,17 @@ export interface SpaceRecord {
   readonly tasks: number;
   /** Tasks opened in the minute that began at this log time. */
   readonly minute: { readonly from: number; readonly tasks: number };
-  /** Cost of the calls that were made in this month. Until level 2: of the tasks that ended in it. */
+  /**
+   * Cost of the calls that were made in this month. Until level 2: of the tasks that ended in it.
+   */
   readonly month: { readonly from: number; readonly usd: number };
 }
 
 export interface AuditRecord {
-  /** Its number in its list. A space counts its own records, so that it learns nothing about those of others. */
+  /**
+   * Its number in its list. A space counts its own records, so that it learns nothing about those
+   * of others.
+   */
   readonly n: number;
   /** In the cluster's list: its number in the list of its space. If absent, that is `n` too. */
   readonly inSpace?: number;

@@ -1,5 +1,15 @@
-/** Record types for effects, the calls that a step makes. The other record types are in records.ts. */
-import type { AnswerRules, EffectIntended, EffectOutcome, KindName, OnDoubt, TaskError, Usage } from "@triad/protocol";
+/**
+ * Record types for effects, the calls that a step makes. The other record types are in records.ts.
+ */
+import type {
+  AnswerRules,
+  EffectIntended,
+  EffectOutcome,
+  KindName,
+  OnDoubt,
+  TaskError,
+  Usage,
+} from "@triad/protocol";
 
 /** An external call that a step has made or is about to make. Kept with its task. */
 export interface EffectRecord {
@@ -15,10 +25,16 @@ export interface EffectRecord {
   /** The fence and the attempt that last wrote this record. */
   readonly fence: number;
   readonly attempt: number;
-  /** asked: a person must say what happened · released: a person said that it should be called again. */
+  /**
+   * asked: a person must say what happened · released: a person said that it should be called
+   * again.
+   */
   readonly state: "intended" | "done" | "failed" | "asked" | "released";
   readonly outcome: EffectOutcome | null;
-  /** This field and all following ones exist from level 1 on, and only if there is a value. See EffectIntended. */
+  /**
+   * This field and all following ones exist from level 1 on, and only if there is a value. See
+   * EffectIntended.
+   */
   readonly like?: string;
   readonly input?: string;
   readonly answer?: AnswerRules;
@@ -47,12 +63,14 @@ export interface EffectRecord {
   readonly paid?: Usage;
   /** When the step's code got a result of its own call, by the clock of its worker. */
   readonly at?: number;
-  /** One of its tries may have happened, and has no result. From level 3 on, like the fields below. */
+  /**
+   * One of its tries may have happened, and has no result. From level 3 on, like the fields below.
+   */
   readonly doubt?: true;
   readonly readOnly?: true;
   /**
-   * It is a part of an undo. `call`: it undoes one call, or asks a person to. `step`: it asks a person to undo the whole step. `over`: that undo has
-   * ended.
+   * It is a part of an undo. `call`: it undoes one call, or asks a person to. `step`: it asks a
+   * person to undo the whole step. `over`: that undo has ended.
    */
   readonly undoes?: "call" | "step" | "over";
   /** From level 4 on, like the fields below. Read it with `kindOf`. */
@@ -67,7 +85,12 @@ export type TextPieces = readonly (string | readonly [from: number, length: numb
 
 /** How an effect is stored if an event has its texts (shared-texts.ts). */
 export interface SharingRecord extends EffectRecord {
-  readonly shares: readonly [conversation: string, event: number, value: TextPieces | null, input: TextPieces | null];
+  readonly shares: readonly [
+    conversation: string,
+    event: number,
+    value: TextPieces | null,
+    input: TextPieces | null,
+  ];
 }
 
 export interface SentTextRecord {
@@ -100,12 +123,21 @@ export interface JournalRecord {
   readonly calls?: number;
   /** The usage of all model answers, from level 1 on. */
   readonly usage?: Usage;
-  /** The last event that the step sees, from level 3 on. Absent if its first effect was recorded by an earlier release. */
+  /**
+   * The last event that the step sees, from level 3 on. Absent if its first effect was recorded by
+   * an earlier release.
+   */
   readonly sees?: number;
-  /** Set if the step is made again after an undo: the last event at that time. It sees the events up to there, and what its own task has set since `sees`. */
+  /**
+   * Set if the step is made again after an undo: the last event at that time. It sees the events up
+   * to there, and what its own task has set since `sees`.
+   */
   readonly redone?: number;
   /** How many of its effects are parts of an undo, from level 3 on. */
   readonly undos?: number;
-  /** The latest reports of calls that have no outcome, so that a repeated one counts once. From level 3 on. */
+  /**
+   * The latest reports of calls that have no outcome, so that a repeated one counts once. From
+   * level 3 on.
+   */
   readonly reported?: readonly string[];
 }

@@ -1,7 +1,10 @@
 /** Record types of files. From level 3 on. */
 
 export interface FileRecord {
-  /** Its name in the store. That is random, so removing it never meets a new upload of the same bytes. */
+  /**
+   * Its name in the store. That is random, so removing it never meets a new upload of the same
+   * bytes.
+   */
   readonly object: string;
   readonly type: string;
   readonly bytes: number;

@@ -1,7 +1,13 @@
-/** Record types for the request of a task, and for its check. The other record types are in records.ts. */
+/**
+ * Record types for the request of a task, and for its check. The other record types are in
+ * records.ts.
+ */
 import type { EarlierMessage, FactsDelta, FileView, Heard, Rewritten } from "@triad/protocol";
 
-/** The contents of the request. Separate from the task, because the task record is rewritten by every step. */
+/**
+ * The contents of the request. Separate from the task, because the task record is rewritten by
+ * every step.
+ */
 export interface InputRecord {
   readonly input: string;
   readonly observations: readonly Heard[];
@@ -11,15 +17,23 @@ export interface InputRecord {
   readonly bytes: number;
   /** The user's messages in a chat client's history. From level 4 on, like `dropped`. */
   readonly history?: readonly EarlierMessage[];
-  /** The places of the observations that the check has kept out of the conversation. Their files are no longer in `files`. */
+  /**
+   * The places of the observations that the check has kept out of the conversation. Their files are
+   * no longer in `files`.
+   */
   readonly dropped?: readonly number[];
-  /** What guardrails have made of `input` and of observations. Only views of the task show the originals. */
+  /**
+   * What guardrails have made of `input` and of observations. Only views of the task show the
+   * originals.
+   */
   readonly rewritten?: Rewritten;
 }
 
 /** The task's message as agents get it. */
 export const heardInput = (record: InputRecord | undefined): string =>
-  record?.rewritten?.find(({ observation }) => observation === undefined)?.text ?? record?.input ?? "";
+  record?.rewritten?.find(({ observation }) => observation === undefined)?.text ??
+  record?.input ??
+  "";
 
 /** See runtime-context.ts. */
 export interface SealedRecord {
@@ -28,11 +42,17 @@ export interface SealedRecord {
 
 /** See message-check.ts. */
 export interface CheckRecord {
-  /** `open`: the message has not passed, or it was refused. `passed`: it waits for its turn. `entered`: the conversation has it. */
+  /**
+   * `open`: the message has not passed, or it was refused. `passed`: it waits for its turn.
+   * `entered`: the conversation has it.
+   */
   readonly state: "open" | "passed" | "entered";
   /** The message cancels the earlier tasks once it has passed. */
   readonly interrupts?: true;
-  /** The agent whose model the guardrails use, and the last event that they see. Absent until the check has begun. */
+  /**
+   * The agent whose model the guardrails use, and the last event that they see. Absent until the
+   * check has begun.
+   */
   readonly agent?: string;
   readonly sees?: number;
   /** The agent whose own guardrails the message has passed too. */

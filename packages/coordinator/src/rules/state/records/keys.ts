@@ -1,6 +1,6 @@
 /**
- * The keys of all records of the state. They are defined in one place, so that each prefix belongs to one kind. Numbers are padded, so that key order is
- * numeric order.
+ * The keys of all records of the state. They are defined in one place, so that each prefix belongs
+ * to one kind. Numbers are padded, so that key order is numeric order.
  */
 
 export type DueKind = "task" | "key" | "own";
@@ -22,8 +22,8 @@ interface KeptKey<A, B> {
 }
 
 /**
- * Keeps the last two keys of each id, for records that a step reads several times. V8 looks up a key that is put together again in its table of all strings,
- * which takes longer than the read.
+ * Keeps the last two keys of each id, for records that a step reads several times. V8 looks up a
+ * key that is put together again in its table of all strings, which takes longer than the read.
  */
 function kept<A, B>(keyOf: (id: string, a: A, b: B) => string): (id: string, a: A, b: B) => string {
   const known = new Map<string, KeptKey<A, B>>();
@@ -45,7 +45,9 @@ type ByNumber = (id: string, n: number) => string;
 type ByName = (id: string, name: string) => string;
 type ByMember = (task: string, step: number, member: number) => string;
 
-const usageOfAgent = kept((agent, day: number, space: string) => `tally/${padded(day)} ${space} ${agent} `);
+const usageOfAgent = kept(
+  (agent, day: number, space: string) => `tally/${padded(day)} ${space} ${agent} `,
+);
 
 export const keys = {
   meta: "meta",
@@ -59,7 +61,10 @@ export const keys = {
   agents: "agent/",
   /** The texts that an agent has learned. Apart from its record, which every step rewrites. */
   lessons: (name: string): string => `lessons/${name}`,
-  /** What an agent has learned about its variants, and what the agents tell each other about those of the team. */
+  /**
+   * What an agent has learned about its variants, and what the agents tell each other about those
+   * of the team.
+   */
   variants: (agent: string): string => `variants/${agent}`,
   opinions: "opinions",
   versionScores: (version: string): string => `vscores/${version}`,
@@ -74,7 +79,10 @@ export const keys = {
   earlierRetentions: "retentions",
   version: kept((id) => `version/${id}`) as ById,
   versions: "version/",
-  /** An agent as declared by a version that is not the current one. Agents of the current version are under `agent/`. */
+  /**
+   * An agent as declared by a version that is not the current one. Agents of the current version
+   * are under `agent/`.
+   */
   versionAgent: (version: string, name: string): string => `vagent/${version}/${name}`,
   versionAgents: (version: string): string => `vagent/${version}/`,
   worker: kept((id) => `worker/${id}`) as ById,
@@ -84,7 +92,10 @@ export const keys = {
   accessKeys: "access/",
   space: (name: string): string => `space/${name}`,
   spaces: "space/",
-  /** The numbers of the first and the last record of the audit log, and the records of a space. The space "" has all. */
+  /**
+   * The numbers of the first and the last record of the audit log, and the records of a space. The
+   * space "" has all.
+   */
   auditRange: "deeds",
   auditRecord: (space: string, n: number): string => `deed/${space}/${padded(n)}`,
   /** The number of the last record in the audit log of a space. */
@@ -98,10 +109,14 @@ export const keys = {
   usage: (day: number, space: string, agent: string, model: string): string =>
     `${usageOfAgent(agent, day, space)}${model.replaceAll("/", " ")}`,
   allUsage: "tally/",
-  /** Absent if nobody was ever to be notified. From level 3 on, each space has its own. Until then, that of the space "" has the messages of all. */
+  /**
+   * Absent if nobody was ever to be notified. From level 3 on, each space has its own. Until then,
+   * that of the space "" has the messages of all.
+   */
   outboxOf: (space: string): string => (space === "" ? "notices" : `notices/${space}`),
   spaceOutboxes: "notices/",
-  outboxMessage: (n: number, space = ""): string => (space === "" ? `notice/${padded(n)}` : `notice/${space}/${padded(n)}`),
+  outboxMessage: (n: number, space = ""): string =>
+    space === "" ? `notice/${padded(n)}` : `notice/${space}/${padded(n)}`,
   /** A task as it was at this event, while a message needs it. */
   told: (task: string, event: number): string => `told/${task}/${padded(event)}`,
   allTold: (task: string): string => `told/${task}/`,
@@ -127,18 +142,23 @@ export const keys = {
   /** One step, from before feature level 2. */
   step: (task: string, n: number): string => `step/${task}/${padded(n)}`,
   stepPage: kept((task, page: number) => `steps/${task}/${page}`) as ByNumber,
-  partial: (task: string, step: number, member: number): string => `partial/${task}/${padded(step)}/${padded(member)}`,
+  partial: (task: string, step: number, member: number): string =>
+    `partial/${task}/${padded(step)}/${padded(member)}`,
   partials: (task: string, step: number): string => `partial/${task}/${padded(step)}/`,
   allPartials: (task: string): string => `partial/${task}/`,
   effect: (task: string, step: number, member: number, n: number): string =>
     `effect/${task}/${padded(step)}/${padded(member)}/${padded(n)}`,
-  effects: (task: string, step: number, member: number): string => `effect/${task}/${padded(step)}/${padded(member)}/`,
+  effects: (task: string, step: number, member: number): string =>
+    `effect/${task}/${padded(step)}/${padded(member)}/`,
   allEffects: (task: string): string => `effect/${task}/`,
-  journal: kept((task, step: number, member: number) => `journal/${task}/${padded(step)}/${padded(member)}`) as ByMember,
+  journal: kept(
+    (task, step: number, member: number) => `journal/${task}/${padded(step)}/${padded(member)}`,
+  ) as ByMember,
   /** The k-th failed attempt of a member's step. */
   failure: (task: string, step: number, member: number, k: number): string =>
     `failure/${task}/${padded(step)}/${padded(member)}/${padded(k)}`,
-  failures: (task: string, step: number, member: number): string => `failure/${task}/${padded(step)}/${padded(member)}/`,
+  failures: (task: string, step: number, member: number): string =>
+    `failure/${task}/${padded(step)}/${padded(member)}/`,
   /** One event, from before feature level 2. */
   taskEvent: (task: string, n: number): string => `tev/${task}/${padded(n)}`,
   taskEventPage: kept((task, page: number) => `tevs/${task}/${page}`) as ByNumber,
@@ -167,11 +187,13 @@ export const keys = {
   trace: (conversation: string, item: string): string => `trace/${conversation}/${item}`,
   traces: (conversation: string): string => `trace/${conversation}/`,
   /** The conversations in which somebody of this name has written. */
-  written: (name: string, space?: string): string => `wrote/${name}/${space === undefined ? "" : `${space}/`}`,
+  written: (name: string, space?: string): string =>
+    `wrote/${name}/${space === undefined ? "" : `${space}/`}`,
   /** The conversations through which a person has a file. */
   ownedFile: (person: string, file: string): string => `owns/${person} ${file}/`,
   /** Leads from a conversation to its record in one of these two lists. */
-  listing: (conversation: string, list: string): string => `listed/${conversation}/${list.replaceAll("/", " ")}`,
+  listing: (conversation: string, list: string): string =>
+    `listed/${conversation}/${list.replaceAll("/", " ")}`,
   listings: (conversation: string): string => `listed/${conversation}/`,
   /** The tasks that a person has opened in this minute. */
   minute: (person: string): string => `minute/${person}`,
@@ -182,7 +204,8 @@ export const keys = {
   holders: (source: string): string => `holder/${source}/`,
   chat: (key: string): string => `chat/${key}`,
   /** The chats of a person, by their last use. */
-  listedChats: (list: string, archived: boolean): string => `chats/${list}/${archived ? "archived" : "shown"}/`,
+  listedChats: (list: string, archived: boolean): string =>
+    `chats/${list}/${archived ? "archived" : "shown"}/`,
   listedChat: (chat: { list: string; archived: boolean; updatedAt: number; key: string }): string =>
     `${keys.listedChats(chat.list, chat.archived)}${padded(chat.updatedAt)}.${chat.key}`,
   chatMessage: (task: string): string => `chatmsg/${task}`,
@@ -192,7 +215,8 @@ export const keys = {
   runtimeContext: (task: string): string => `sealed/${task}`,
   sentText: (digest: string): string => `sent/${digest}`,
   sentUses: (digest: string): string => `sentuses/${digest}`,
-  conversationTask: (conversation: string, n: number): string => `ctask/${conversation}/${padded(n)}`,
+  conversationTask: (conversation: string, n: number): string =>
+    `ctask/${conversation}/${padded(n)}`,
   conversationTasks: (conversation: string): string => `ctask/${conversation}/`,
   undoPage: (task: string, page: number): string => `undos/${task}/${page}`,
   calledFacts: (task: string, page: number): string => `setfacts/${task}/${page}`,
@@ -205,18 +229,25 @@ export const keys = {
   /** A person whose memory is being removed. */
   forgetUser: (person: string): string => `unknow/${person}`,
   forgetUsers: "unknow/",
-  /** What retention removes later, oldest first: ended tasks by their end, idempotency keys by their first use. */
+  /**
+   * What retention removes later, oldest first: ended tasks by their end, idempotency keys by their
+   * first use.
+   */
   due: (kind: DueKind, at: number, id: string): string => `due/${kind}/${padded(at)}/${id}`,
   dues: (kind: DueKind): string => `due/${kind}/`,
-  /** The ended tasks of a space, by their end. Complete for those that ended after the time in `spaceEndsFrom`. */
+  /**
+   * The ended tasks of a space, by their end. Complete for those that ended after the time in
+   * `spaceEndsFrom`.
+   */
   spaceEnd: (space: string, at: number, id: string): string => `ended/${space}/${padded(at)}/${id}`,
   spaceEnds: (space: string): string => `ended/${space}/`,
   spaceEndsFrom: "endsfrom",
 } as const;
 
 /**
- * The key order of the state: by code point, like UTF-8 bytes, so that store, cache and transaction list records in the same order. (Comparing strings
- * directly would put surrogate pairs before U+E000.)
+ * The key order of the state: by code point, like UTF-8 bytes, so that store, cache and transaction
+ * list records in the same order. (Comparing strings directly would put surrogate pairs before
+ * U+E000.)
  */
 export function compareKeys(a: string, b: string): number {
   const length = Math.min(a.length, b.length);
@@ -233,6 +264,9 @@ function codePointRank(unit: number): number {
 }
 
 /** The entries with a greater key than `after`, or all without it. */
-export function entriesAfter<Entry extends readonly [string, unknown]>(entries: readonly Entry[], after?: string): readonly Entry[] {
+export function entriesAfter<Entry extends readonly [string, unknown]>(
+  entries: readonly Entry[],
+  after?: string,
+): readonly Entry[] {
   return after === undefined ? entries : entries.filter(([key]) => compareKeys(key, after) > 0);
 }

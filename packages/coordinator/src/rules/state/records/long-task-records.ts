@@ -1,7 +1,13 @@
-/** Record types by which a command on a long task reads and writes only a few records. From level 4 on. */
+/**
+ * Record types by which a command on a long task reads and writes only a few records. From level 4
+ * on.
+ */
 import type { Fact, FactsDelta } from "@triad/protocol";
 
-/** The records that a command may still read or remove. The last piece may be larger: a page, or the effects of one step. */
+/**
+ * The records that a command may still read or remove. The last piece may be larger: a page, or the
+ * effects of one step.
+ */
 export interface Budget {
   records: number;
 }
@@ -60,7 +66,10 @@ export interface SearchRecord {
   readonly isDone: boolean;
 }
 
-/** What an undo has found in the changes of its conversation's facts, from number `from` down. Those up to `left` are not read yet. */
+/**
+ * What an undo has found in the changes of its conversation's facts, from number `from` down. Those
+ * up to `left` are not read yet.
+ */
 export interface FactsWalk {
   readonly from: number;
   readonly left: number;
@@ -69,7 +78,10 @@ export interface FactsWalk {
   readonly touched: readonly string[];
 }
 
-/** The same for a task's notes about its user. It has only the numbers of notes, because their values may be forgotten meanwhile. */
+/**
+ * The same for a task's notes about its user. It has only the numbers of notes, because their
+ * values may be forgotten meanwhile.
+ */
 export interface NotesWalk {
   readonly left: number;
   /** `isRemoved`: by the task's last change of this name. */
@@ -85,7 +97,16 @@ export interface UndoWalks {
 /** Without `undo`, the task has completed, and its caller waits for the answer. */
 export interface Postponed<Step> {
   /** What the task had when it was stopped, and what has been found since. */
-  readonly undo?: { readonly step: Step | null; readonly deadlineAt: number | null; readonly walks?: UndoWalks };
+  readonly undo?: {
+    readonly step: Step | null;
+    readonly deadlineAt: number | null;
+    readonly walks?: UndoWalks;
+  };
 }
 
-export type LongTaskRecords = RemovalRecord | ForgetRecord | UndoPage | CalledFactsRecord | SearchRecord;
+export type LongTaskRecords =
+  | RemovalRecord
+  | ForgetRecord
+  | UndoPage
+  | CalledFactsRecord
+  | SearchRecord;

@@ -1,12 +1,20 @@
 /**
- * The cluster's members: one record of the state. The entry of each change contains the whole new record. Without a record, the members are those given when
- * the coordinators were started.
+ * The cluster's members: one record of the state. The entry of each change contains the whole new
+ * record. Without a record, the members are those given when the coordinators were started.
  *
  * M1: A Raft id is used only once. The record contains the next one.
  * M2: Each change moves only one member, so that the old and new majorities always overlap.
- * M3: The record in an entry is checked before it is appended and again when it is read, because an unreadable entry would stop every coordinator.
+ * M3: The record in an entry is checked before it is appended and again when it is read, because an
+ * unreadable entry would stop every coordinator.
  */
-import { type Canonical, type ClusterMember, decodeCanonical, encodeCanonical, isToken, TriadError } from "@triad/protocol";
+import {
+  type Canonical,
+  type ClusterMember,
+  decodeCanonical,
+  encodeCanonical,
+  isToken,
+  TriadError,
+} from "@triad/protocol";
 import type { ConfChangeV2 } from "../../../raft/conf-change.ts";
 import { asConfChangeV2 } from "../../../raft/conf-change.ts";
 import { decodeConfChange } from "../../../raft/conf-change-codec.ts";
@@ -24,7 +32,9 @@ export interface MembersRecord {
 
 /** The record of a new cluster, before any change. */
 export function firstMembers(members: readonly Omit<ClusterMember, "role">[]): MembersRecord {
-  const inOrder = members.map(({ id, raftId, node, http }): ClusterMember => ({ id, raftId, node, http, role: "voter" })).sort(byRaftId);
+  const inOrder = members
+    .map(({ id, raftId, node, http }): ClusterMember => ({ id, raftId, node, http, role: "voter" }))
+    .sort(byRaftId);
   return { change: 0, nextRaftId: (inOrder.at(-1)?.raftId ?? 0) + 1, members: inOrder };
 }
 
@@ -37,7 +47,10 @@ export type MemberMove =
   | { readonly kind: "leave"; readonly raftId: number };
 
 /** Returns the record after a move, and the corresponding change of Raft's configuration. */
-export function changeOf(before: MembersRecord, move: MemberMove): { readonly record: MembersRecord; readonly change: ConfChangeV2 } {
+export function changeOf(
+  before: MembersRecord,
+  move: MemberMove,
+): { readonly record: MembersRecord; readonly change: ConfChangeV2 } {
   const [members, nodeId, type] = moved(before, move);
   const nextRaftId = Math.max(before.nextRaftId, nodeId + 1);
   const record = { change: before.change + 1, nextRaftId, members };
@@ -49,27 +62,44 @@ export function changeOf(before: MembersRecord, move: MemberMove): { readonly re
   return { record, change };
 }
 
-function moved(before: MembersRecord, move: MemberMove): [readonly ClusterMember[], number, ConfChangeV2["changes"][number]["type"]] {
+function moved(
+  before: MembersRecord,
+  move: MemberMove,
+): [readonly ClusterMember[], number, ConfChangeV2["changes"][number]["type"]] {
   switch (move.kind) {
     case "join": {
       const raftId = before.nextRaftId;
-      return [[...before.members, { ...move.member, raftId, role: "learner" }], raftId, "ConfChangeAddLearnerNode"];
+      return [
+        [...before.members, { ...move.member, raftId, role: "learner" }],
+        raftId,
+        "ConfChangeAddLearnerNode",
+      ];
     }
     case "vote":
       return [withMember(before, move.raftId, { role: "voter" }), move.raftId, "ConfChangeAddNode"];
     case "address":
-      return [withMember(before, move.raftId, { http: move.http }), move.raftId, "ConfChangeUpdateNode"];
+      return [
+        withMember(before, move.raftId, { http: move.http }),
+        move.raftId,
+        "ConfChangeUpdateNode",
+      ];
     case "leave": {
       const left = before.members.find(({ raftId }) => raftId === move.raftId);
       const rest = before.members.filter((member) => member !== left);
       // The member's replacement has nobody to replace any more.
-      const settled = rest.map((member) => (member.replaces === left?.id ? withoutReplaces(member) : member));
+      const settled = rest.map((member) =>
+        member.replaces === left?.id ? withoutReplaces(member) : member,
+      );
       return [settled, move.raftId, "ConfChangeRemoveNode"];
     }
   }
 }
 
-function withMember({ members }: MembersRecord, raftId: number, change: Partial<ClusterMember>): readonly ClusterMember[] {
+function withMember(
+  { members }: MembersRecord,
+  raftId: number,
+  change: Partial<ClusterMember>,
+): readonly ClusterMember[] {
   return members.map((member) => (member.raftId === raftId ? { ...member, ...change } : member));
 }
 
@@ -100,11 +130,16 @@ export function decodeMembers(bytes: Uint8Array): MembersRecord {
   } catch {
     value = undefined;
   }
-  if (!isMembersRecord(value)) throw new TriadError("TRIAD_FRAME_INVALID", "a change of the members that does not say who they are");
+  if (!isMembersRecord(value))
+    throw new TriadError(
+      "TRIAD_FRAME_INVALID",
+      "a change of the members that does not say who they are",
+    );
   return value;
 }
 
-const isNumber = (value: unknown, min: number): value is number => Number.isSafeInteger(value) && (value as number) >= min;
+const isNumber = (value: unknown, min: number): value is number =>
+  Number.isSafeInteger(value) && (value as number) >= min;
 
 function isMembersRecord(value: unknown): value is MembersRecord {
   if (typeof value !== "object" || value === null) return false;
@@ -123,9 +158,18 @@ function isMembersRecord(value: unknown): value is MembersRecord {
 
 function isMember(value: unknown): value is ClusterMember {
   if (typeof value !== "object" || value === null) return false;
-  const { id, raftId, node, http, role, replaces } = value as Partial<Record<keyof ClusterMember, unknown>>;
-  const named = typeof id === "string" && isToken(id) && typeof node === "string" && isToken(node) && typeof http === "string";
-  const known = (role === "voter" || role === "learner") && (replaces === undefined || (typeof replaces === "string" && isToken(replaces)));
+  const { id, raftId, node, http, role, replaces } = value as Partial<
+    Record<keyof ClusterMember, unknown>
+  >;
+  const named =
+    typeof id === "string" &&
+    isToken(id) &&
+    typeof node === "string" &&
+    isToken(node) &&
+    typeof http === "string";
+  const known =
+    (role === "voter" || role === "learner") &&
+    (replaces === undefined || (typeof replaces === "string" && isToken(replaces)));
   return named && known && isNumber(raftId, 1);
 }
 
@@ -136,5 +180,11 @@ export function confStateIn({ members }: MembersRecord): ConfState {
       .filter((member) => member.role === role)
       .map(({ raftId }) => raftId)
       .sort((a, b) => a - b);
-  return { voters: ids("voter"), learners: ids("learner"), votersOutgoing: [], learnersNext: [], autoLeave: false };
+  return {
+    voters: ids("voter"),
+    learners: ids("learner"),
+    votersOutgoing: [],
+    learnersNext: [],
+    autoLeave: false,
+  };
 }

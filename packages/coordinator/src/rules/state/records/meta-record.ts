@@ -11,7 +11,10 @@ export interface MetaRecord {
   readonly resting?: number;
   readonly openBytes: number;
   readonly ended: Readonly<Record<EndStatus, number>>;
-  /** Log time of the oldest due record of each kind, or null. Saves a lookup for each command. 0 while a deletion on request is under way. */
+  /**
+   * Log time of the oldest due record of each kind, or null. Saves a lookup for each command. 0
+   * while a deletion on request is under way.
+   */
   readonly oldestTask: number | null;
   readonly oldestKey: number | null;
   /** No record of expiries.ts ends before this time. Absent if there is none. From level 3 on. */
@@ -20,20 +23,30 @@ export interface MetaRecord {
   readonly isRemoving?: true;
   /** A task waits for ticks (postponed.ts). From level 4 on. */
   readonly hasPostponed?: true;
-  /** Agents have left the team, and the resting tasks after this key are not checked yet (gone-agents.ts). From level 4 on. */
+  /**
+   * Agents have left the team, and the resting tasks after this key are not checked yet
+   * (gone-agents.ts). From level 4 on.
+   */
   readonly goneAgents?: { readonly names: readonly string[]; readonly after: string };
   /** Until this log time, only a deletion on request removes tasks and files. From level 4 on. */
   readonly pausedUntil?: number;
-  /** A team that arrives in parts, and when its latest part came. Absent if there is none, and in older records. */
+  /**
+   * A team that arrives in parts, and when its latest part came. Absent if there is none, and in
+   * older records.
+   */
   readonly staged?: { readonly digest: string; readonly parts: number; readonly at: number };
-  /** When a version of the team lost its last worker: the earliest such log time. From level 1 on; absent if every version has workers. */
+  /**
+   * When a version of the team lost its last worker: the earliest such log time. From level 1 on;
+   * absent if every version has workers.
+   */
   readonly emptyVersion?: number;
   /** Open tasks that compute a score. They are not among `running`. From level 3 on. */
   readonly scorings?: number;
 }
 
 /** Whether a command has left work that only ticks go on with. */
-export const waitsForTicks = ({ hasPostponed, goneAgents }: MetaRecord): boolean => hasPostponed === true || goneAgents !== undefined;
+export const waitsForTicks = ({ hasPostponed, goneAgents }: MetaRecord): boolean =>
+  hasPostponed === true || goneAgents !== undefined;
 
 export const INITIAL_META: MetaRecord = {
   seq: 0,

@@ -22,7 +22,10 @@ export interface OutboxRecord {
   readonly addresses: Readonly<Record<string, number>>;
 }
 
-/** The name of a space's own address in its outbox. If the address changes, the new one gets what the old one has not accepted. */
+/**
+ * The name of a space's own address in its outbox. If the address changes, the new one gets what
+ * the old one has not accepted.
+ */
 export const OWN_ADDRESS = "own";
 
 /** A space's own address. From level 3 on. */

@@ -1,6 +1,6 @@
 /**
- * The record types of the state. Every record is an immutable value in canonical form (null for missing values), so that its bytes and its hash are the same
- * on every coordinator.
+ * The record types of the state. Every record is an immutable value in canonical form (null for
+ * missing values), so that its bytes and its hash are the same on every coordinator.
  */
 
 import type {
@@ -26,9 +26,20 @@ import type {
   Usage,
   ViewReport,
 } from "@triad/protocol";
-import type { AccessKeyRecord, AuditRangeRecord, AuditRecord, SpaceRecord } from "./access-records.ts";
+import type {
+  AccessKeyRecord,
+  AuditRangeRecord,
+  AuditRecord,
+  SpaceRecord,
+} from "./access-records.ts";
 import type { ChatRecords } from "./chat-records.ts";
-import type { EffectRecord, FailureRecord, JournalRecord, SentTextRecord, SentUsesRecord } from "./effect-records.ts";
+import type {
+  EffectRecord,
+  FailureRecord,
+  JournalRecord,
+  SentTextRecord,
+  SentUsesRecord,
+} from "./effect-records.ts";
 import type { FactChange } from "./fact-records.ts";
 import type { FileRecords } from "./file-records.ts";
 import type { CheckRecord, InputRecord, SealedRecord } from "./input-records.ts";
@@ -45,7 +56,13 @@ import type { ScoreRecords } from "./score-records.ts";
 import type { RoundsRecord, StepPage, StepRecord } from "./step-records.ts";
 import type { TaskEventPage, TaskEventRecord } from "./task-events.ts";
 import type { UserRecords } from "./user-records.ts";
-import type { EarlierRetentions, RolloutRecord, VersionAgentRecord, VersionFigures, VersionRecord } from "./version-records.ts";
+import type {
+  EarlierRetentions,
+  RolloutRecord,
+  VersionAgentRecord,
+  VersionFigures,
+  VersionRecord,
+} from "./version-records.ts";
 import type { WorkerRecord } from "./worker-records.ts";
 
 export type { EffectRecord, FailureRecord, JournalRecord } from "./effect-records.ts";
@@ -60,7 +77,10 @@ export type { TaskEventRecord };
 export interface ConfigRecord {
   readonly retentionMs: number;
   readonly keyTtlMs: number;
-  /** Marks the cluster as an experiment, which accepts teams with stepPolicy `unsafe`. Can only be set before the first team, and never removed. */
+  /**
+   * Marks the cluster as an experiment, which accepts teams with stepPolicy `unsafe`. Can only be
+   * set before the first team, and never removed.
+   */
   readonly experiment?: true;
 }
 
@@ -80,7 +100,10 @@ export interface TeamRecord {
   readonly idf: Uint8Array;
   /** In the order of declaration. */
   readonly agents: readonly string[];
-  /** The last of `agents` that exist only in other versions whose workers are still running. From level 1 on; absent if there are none. */
+  /**
+   * The last of `agents` that exist only in other versions whose workers are still running. From
+   * level 1 on; absent if there are none.
+   */
   readonly extras?: readonly string[];
   /** The agent with `isEntry`. From level 3 on. */
   readonly entry?: string;
@@ -96,9 +119,15 @@ export interface AgentRecord {
   readonly formerSkills?: Readonly<Record<string, SkillStatistics>>;
   /** Only clusters below level 2 route by these. */
   readonly prototypes: readonly Uint8Array[];
-  /** Until level 1: the agent's evidence averaged over conversations, float32[CONTEXT_DIM] little-endian. Empty before its first step. */
+  /**
+   * Until level 1: the agent's evidence averaged over conversations, float32[CONTEXT_DIM]
+   * little-endian. Empty before its first step.
+   */
   readonly profile: Uint8Array;
-  /** Its latest committed steps, from which its profile is computed when it is read. From level 2 on. */
+  /**
+   * Its latest committed steps, from which its profile is computed when it is read. From level 2
+   * on.
+   */
   readonly latest?: readonly (readonly [task: string, n: number])[];
   /** Committed steps. */
   readonly steps: number;
@@ -113,14 +142,20 @@ export interface AgentRecord {
 /** One agent's part in a step, until the step is committed. */
 export interface Member {
   readonly member: number;
-  /** The agent that has the step or, while it waits, the one it is reserved for. null: the router chooses. */
+  /**
+   * The agent that has the step or, while it waits, the one it is reserved for. null: the router
+   * chooses.
+   */
   readonly agent: string | null;
   /** parked: waits for a person's answer, a called task or a time, and occupies no worker. */
   readonly state: "waiting" | "assigned" | "parked" | "finished" | "failed";
   readonly attempt: number;
   /** The number of starts over all attempts. */
   readonly start: number;
-  /** Starts that ended because the worker or thread was lost. Absent if none. Other starts end with a failed attempt or a question to a person. */
+  /**
+   * Starts that ended because the worker or thread was lost. Absent if none. Other starts end with
+   * a failed attempt or a question to a person.
+   */
   readonly losses?: number;
   /** Attempts before the task was retried on request, which do not count. Absent if none. */
   readonly forgiven?: number;
@@ -157,7 +192,10 @@ export interface OpenStep {
   readonly joins?: true;
 }
 
-/** In US dollars, by the prices that agents declare. In a task's record, `spentUsd` covers only committed steps and ended calls. See budget.ts. */
+/**
+ * In US dollars, by the prices that agents declare. In a task's record, `spentUsd` covers only
+ * committed steps and ended calls. See budget.ts.
+ */
 export interface Budget {
   readonly limitUsd: number;
   readonly spentUsd: number;
@@ -178,16 +216,18 @@ export interface TaskRecord extends Labels {
   readonly openedAt: number;
   readonly deadlineAt: number | null;
   readonly maxTransitions: number;
-  /** Absent if the task has none. Such a record then has the same bytes as before budgets existed. */
+  /**
+   * Absent if the task has none. Such a record then has the same bytes as before budgets existed.
+   */
   readonly budget?: Budget;
   /**
-   * Tokens and cost of all model calls in finished steps, including all members of an ensemble and all attempts. From level 1 on; absent if there
-   * were none.
+   * Tokens and cost of all model calls in finished steps, including all members of an ensemble and
+   * all attempts. From level 1 on; absent if there were none.
    */
   readonly usage?: Usage;
   /**
-   * The effect that called this task, and the depth of nested calls. This field and the next three exist from level 1 on, and only if there is a
-   * value.
+   * The effect that called this task, and the depth of nested calls. This field and the next three
+   * exist from level 1 on, and only if there is a value.
    */
   readonly parent?: ParentRecord;
   /** The requested agent for its first step. */
@@ -211,12 +251,18 @@ export interface TaskRecord extends Labels {
   readonly stepsMax?: number;
   readonly handoffs: number;
   readonly events: number;
-  /** The agent that the router chose first. If the task was handed off, the agent that finished it learns from that. */
+  /**
+   * The agent that the router chose first. If the task was handed off, the agent that finished it
+   * learns from that.
+   */
   readonly firstAgent: string | null;
   readonly endedAt: number | null;
   readonly output: Body | null;
   readonly error: TaskError | null;
-  /** The stored agreement of its last step. Null if there is no step, or if the agreement is computed when it is read. */
+  /**
+   * The stored agreement of its last step. Null if there is no step, or if the agreement is
+   * computed when it is read.
+   */
   readonly agreement: number | null;
   readonly missing: readonly number[] | null;
   /** The last feedback requests, so that a repeated one counts only once. */
@@ -225,13 +271,22 @@ export interface TaskRecord extends Labels {
   readonly resolutions: readonly string[];
   /** The files that its agents have made for the answer. From level 3 on, like `known`. */
   readonly outputFiles?: readonly FileView[];
-  /** The number of its notes about its user's facts, and the version of those facts that it has copied last. */
+  /**
+   * The number of its notes about its user's facts, and the version of those facts that it has
+   * copied last.
+   */
   readonly known?: { readonly count: number; readonly version: number };
   /** Digests of the requests that name this task. From level 2 on; absent if there are none. */
   readonly requests?: readonly string[];
-  /** The events of its latest questions that were answered in the chat. Each answer is the next event. From level 3 on. */
+  /**
+   * The events of its latest questions that were answered in the chat. Each answer is the next
+   * event. From level 3 on.
+   */
   readonly answered?: readonly number[];
-  /** It takes over after the current round of the running task. From level 3 on, like the fields below. */
+  /**
+   * It takes over after the current round of the running task. From level 3 on, like the fields
+   * below.
+   */
   readonly steers?: true;
   /** See OpenTask. */
   readonly hasPage?: true;
@@ -245,7 +300,11 @@ export interface TaskRecord extends Labels {
   /** The steps that have added `outputFiles`. */
   readonly fileSteps?: readonly (readonly [name: string, step: number])[];
   /** What failover.ts has found in the rounds up to this step. */
-  readonly choice?: { readonly step: number; readonly routing: RoutingDecision | null; readonly replaces: readonly string[] };
+  readonly choice?: {
+    readonly step: number;
+    readonly routing: RoutingDecision | null;
+    readonly replaces: readonly string[];
+  };
   /** A guardrail has ended it. */
   readonly refusal?: Refusal;
   /** It computes this score of another task, whose last event is `sees`. See scoring.ts. */
@@ -319,7 +378,10 @@ export interface ConversationRecord {
   readonly hasMessages?: true;
   /** The key of the stored chat of which it is a branch. From level 4 on, like `sources`. */
   readonly chat?: string;
-  /** The branches that it comes from, oldest first, each with its last event that counts here. See chats.ts. */
+  /**
+   * The branches that it comes from, oldest first, each with its last event that counts here. See
+   * chats.ts.
+   */
   readonly sources?: readonly (readonly [conversation: string, events: number])[];
 }
 
@@ -331,9 +393,15 @@ export interface ContextRecord {
   readonly evidence: Uint8Array;
 }
 
-/** A chunk that records refer to. Without this record nothing refers to it, and each coordinator may remove its copy after a while. */
+/**
+ * A chunk that records refer to. Without this record nothing refers to it, and each coordinator may
+ * remove its copy after a while.
+ */
 export interface ChunkRecord {
-  /** The number of records that refer to it. A record counts once, however often its text contains the chunk. */
+  /**
+   * The number of records that refer to it. A record counts once, however often its text contains
+   * the chunk.
+   */
   readonly uses: number;
   /** From level 2 on: the chunk itself, if no worker has stored it. */
   readonly text?: string;

@@ -1,4 +1,7 @@
-/** Record types for what people ask about the past: the cluster's history, and sums of costs and errors. From level 2 on. */
+/**
+ * Record types for what people ask about the past: the cluster's history, and sums of costs and
+ * errors. From level 2 on.
+ */
 import type { AnyHistoryKind, NoteCluster, UsageSums } from "@triad/protocol";
 
 export interface HistoryEntryRecord {

@@ -1,4 +1,7 @@
-/** Record types for tasks that only wait, and for what the tasks of a space take of the cluster. From level 3 on. */
+/**
+ * Record types for tasks that only wait, and for what the tasks of a space take of the cluster.
+ * From level 3 on.
+ */
 
 /** An open question without its texts. */
 export interface ListedQuestion {
@@ -15,7 +18,10 @@ export interface ListedQuestion {
 export interface Rest {
   /** It waits for a person, or a task that it has called does. Otherwise it waits for a time. */
   readonly isForPerson: boolean;
-  /** The log time at which something happens by itself: its start, its deadline, or the end of a sleep or a question. */
+  /**
+   * The log time at which something happens by itself: its start, its deadline, or the end of a
+   * sleep or a question.
+   */
   readonly dueAt: number | null;
   /** Its own. With these, the list of all questions needs no other record. */
   readonly questions: readonly ListedQuestion[];

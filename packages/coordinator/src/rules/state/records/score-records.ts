@@ -1,4 +1,7 @@
-/** Record types for ratings, scores and variants. They exist from level 3 on, and only where there is something to keep. */
+/**
+ * Record types for ratings, scores and variants. They exist from level 3 on, and only where there
+ * is something to keep.
+ */
 import type { Evidence } from "../../variants/evidence.ts";
 
 export interface Rating {
@@ -17,7 +20,10 @@ export interface ScoreResult {
   readonly error?: string;
 }
 
-/** A variant that a conversation has drawn for an agent. `since` tells it from an earlier one of the same name. */
+/**
+ * A variant that a conversation has drawn for an agent. `since` tells it from an earlier one of the
+ * same name.
+ */
 export interface Draw {
   readonly agent: string;
   readonly variant: string;
@@ -47,7 +53,10 @@ export interface ConversationMean {
   readonly subject: Subject;
   readonly sum: number;
   readonly count: number;
-  /** Its number in the subject's evidence. 0: it does not count, because its customer has had their say. */
+  /**
+   * Its number in the subject's evidence. 0: it does not count, because its customer has had their
+   * say.
+   */
   readonly serial: number;
 }
 
@@ -74,7 +83,11 @@ export interface Arm {
 }
 
 /** The shares of the variants, by name, when the agent had this many conversations. */
-export type SharePoint = readonly [conversations: number, at: number, shares: readonly (readonly [string, number])[]];
+export type SharePoint = readonly [
+  conversations: number,
+  at: number,
+  shares: readonly (readonly [string, number])[],
+];
 
 export interface VariantsRecord {
   /** Also those of other versions, the latest last. */
@@ -85,7 +98,10 @@ export interface VariantsRecord {
 
 /** What the agents that were scored last believe about the team's variants, the latest last. */
 export interface OpinionsRecord {
-  readonly opinions: readonly (readonly [agent: string, beliefs: readonly (readonly [shared: string, count: number, gain: number])[]])[];
+  readonly opinions: readonly (readonly [
+    agent: string,
+    beliefs: readonly (readonly [shared: string, count: number, gain: number])[],
+  ])[];
 }
 
 export interface VersionScoresRecord {
@@ -93,10 +109,17 @@ export interface VersionScoresRecord {
   readonly scores: readonly (readonly [name: string, Evidence])[];
 }
 
-export type ScoreRecords = OutcomeRecord | ConversationTrialRecord | VariantsRecord | OpinionsRecord | VersionScoresRecord;
+export type ScoreRecords =
+  | OutcomeRecord
+  | ConversationTrialRecord
+  | VariantsRecord
+  | OpinionsRecord
+  | VersionScoresRecord;
 
 export const NO_OUTCOME: OutcomeRecord = { ratings: [], scores: [], draws: [], counted: [] };
 export const NO_TRIAL: ConversationTrialRecord = { draws: [], means: [] };
 
-/** The id of a task that computes a score begins with this. It is also the id of its conversation. */
+/**
+ * The id of a task that computes a score begins with this. It is also the id of its conversation.
+ */
 export const SCORING_PREFIX = "score-";

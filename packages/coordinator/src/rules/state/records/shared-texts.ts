@@ -1,6 +1,7 @@
 /**
- * Stores what a model and its tools have said once. When a round is committed, its event has the texts of its effects again. So each effect keeps only their
- * places in that event, and the state's reader puts them back. From level 4 on.
+ * Stores what a model and its tools have said once. When a round is committed, its event has the
+ * texts of its effects again. So each effect keeps only their places in that event, and the state's
+ * reader puts them back. From level 4 on.
  */
 import type { TranscriptEvent } from "@triad/protocol";
 import type { EffectRecord, SharingRecord, TextPieces } from "./effect-records.ts";
@@ -18,9 +19,15 @@ const LENGTH_MIN = 96;
 const SEARCHES_MAX = 64;
 
 /** Effects hold JSON, so they have an answer in its quoted form. */
-const jsonOf = ({ type, text }: TranscriptEvent): string => (type === "round" ? text : JSON.stringify(text));
+const jsonOf = ({ type, text }: TranscriptEvent): string =>
+  type === "round" ? text : JSON.stringify(text);
 
-export function shareTexts(tx: Records, conversation: string, event: TranscriptEvent, effects: readonly EffectRecord[]): void {
+export function shareTexts(
+  tx: Records,
+  conversation: string,
+  event: TranscriptEvent,
+  effects: readonly EffectRecord[],
+): void {
   const { task, step, seq } = event;
   const search = { text: jsonOf(event), left: SEARCHES_MAX };
   for (const effect of effects) {
@@ -37,9 +44,16 @@ export function shareTexts(tx: Records, conversation: string, event: TranscriptE
   }
 }
 
-/** The whole JSON text if the event has it, or else each long string in it. Undefined if the event has none of them. */
-function piecesOf(json: string, search: { readonly text: string; left: number }): TextPieces | undefined {
-  const find = (text: string): number => (text.length < LENGTH_MIN || search.left-- <= 0 ? -1 : search.text.indexOf(text));
+/**
+ * The whole JSON text if the event has it, or else each long string in it. Undefined if the event
+ * has none of them.
+ */
+function piecesOf(
+  json: string,
+  search: { readonly text: string; left: number },
+): TextPieces | undefined {
+  const find = (text: string): number =>
+    text.length < LENGTH_MIN || search.left-- <= 0 ? -1 : search.text.indexOf(text);
   const whole = find(json);
   if (whole !== -1) return [[whole, json.length]];
   const pieces: TextPieces[number][] = [];
@@ -58,7 +72,10 @@ function piecesOf(json: string, search: { readonly text: string; left: number })
 }
 
 /** The effect with its whole texts. */
-export function wholeEffect(state: Pick<Records, "get">, record: EffectRecord | SharingRecord): EffectRecord {
+export function wholeEffect(
+  state: Pick<Records, "get">,
+  record: EffectRecord | SharingRecord,
+): EffectRecord {
   if (!("shares" in record)) return record;
   const { shares, ...effect } = record;
   const [conversation, seq, value, input] = shares;
@@ -66,10 +83,16 @@ export function wholeEffect(state: Pick<Records, "get">, record: EffectRecord | 
   const event = state.get(keys.event(conversation, seq)) as TranscriptEvent | undefined;
   const text = event === undefined ? "" : jsonOf(event);
   const joined = (pieces: TextPieces): string =>
-    pieces.map((piece) => (typeof piece === "string" ? piece : text.slice(piece[0], piece[0] + piece[1]))).join("");
+    pieces
+      .map((piece) =>
+        typeof piece === "string" ? piece : text.slice(piece[0], piece[0] + piece[1]),
+      )
+      .join("");
   return {
     ...effect,
     ...(input === null ? {} : { input: joined(input) }),
-    ...(value === null || effect.outcome?.kind !== "returned" ? {} : { outcome: { ...effect.outcome, value: joined(value) } }),
+    ...(value === null || effect.outcome?.kind !== "returned"
+      ? {}
+      : { outcome: { ...effect.outcome, value: joined(value) } }),
   };
 }

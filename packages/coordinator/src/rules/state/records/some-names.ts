@@ -1,4 +1,7 @@
-/** Shortens a list of names for a message. A request may contain hundreds, and other coordinators reject answers that are too long. */
+/**
+ * Shortens a list of names for a message. A request may contain hundreds, and other coordinators
+ * reject answers that are too long.
+ */
 const NAMES_SHOWN = 8;
 
 export function someNames(names: readonly string[]): string {

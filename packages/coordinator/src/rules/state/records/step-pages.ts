@@ -1,6 +1,8 @@
 /**
- * Stores the committed steps of a task in pages, each step as a list without field names. A step's output and facts are stored once, in its event of the
- * transcript, which is kept at least as long as the task. So a step adds one record to the state. Steps from before feature level 2 keep their own records.
+ * Stores the committed steps of a task in pages, each step as a list without field names. A step's
+ * output and facts are stored once, in its event of the transcript, which is kept at least as long
+ * as the task. So a step adds one record to the state. Steps from before feature level 2 keep their
+ * own records.
  */
 import type { TranscriptEvent } from "@triad/protocol";
 import { keys } from "./keys.ts";
@@ -15,16 +17,44 @@ interface Records {
 
 const PAGE_STEPS = 8;
 
-const pageKey = (task: string, n: number): string => keys.stepPage(task, Math.floor((n - 1) / PAGE_STEPS));
-const pageAt = (state: Pick<Records, "get">, key: string): StepPage | undefined => state.get(key) as StepPage | undefined;
+const pageKey = (task: string, n: number): string =>
+  keys.stepPage(task, Math.floor((n - 1) / PAGE_STEPS));
+const pageAt = (state: Pick<Records, "get">, key: string): StepPage | undefined =>
+  state.get(key) as StepPage | undefined;
 
 /** @param event the step's event in the transcript of `conversation`: its number and text */
-export function addStep(tx: Records, task: string, conversation: string, event: Pick<TranscriptEvent, "seq" | "text">, step: Step): void {
-  const { n, agent, worker, attempt, start, fences, outcome, requires, routing, agreement, usage, view, output, members, verdict } = step;
+export function addStep(
+  tx: Records,
+  task: string,
+  conversation: string,
+  event: Pick<TranscriptEvent, "seq" | "text">,
+  step: Step,
+): void {
+  const {
+    n,
+    agent,
+    worker,
+    attempt,
+    start,
+    fences,
+    outcome,
+    requires,
+    routing,
+    agreement,
+    usage,
+    view,
+    output,
+    members,
+    verdict,
+  } = step;
   const rare: RareParts | null =
     output === event.text && members === null && verdict === undefined
       ? null
-      : { ...(output === event.text ? {} : { output }), members, ...(verdict === undefined ? {} : { verdict }) };
+      : {
+          ...(output === event.text ? {} : { output }),
+          members,
+          ...(verdict === undefined ? {} : { verdict }),
+        };
   const used = [usage.tokensIn, usage.tokensOut, usage.costUsd] as const;
   const { startedAt, finishedAt, version = null, terms = null } = step;
   const row: StepRow = [
@@ -55,10 +85,28 @@ export function addStep(tx: Records, task: string, conversation: string, event: 
 export function readStep(state: Pick<Records, "get">, task: string, n: number): Step | undefined {
   const page = n < 1 ? undefined : pageAt(state, pageKey(task, n));
   const row = page?.rows.find((one) => one[0] === n);
-  if (page === undefined || row === undefined) return state.get(keys.step(task, n)) as Step | undefined;
-  const [, seq, agent, worker, attempt, start, fences, outcome, requires, routing, agreement, used, view, startedAt, finishedAt] = row;
+  if (page === undefined || row === undefined)
+    return state.get(keys.step(task, n)) as Step | undefined;
+  const [
+    ,
+    seq,
+    agent,
+    worker,
+    attempt,
+    start,
+    fences,
+    outcome,
+    requires,
+    routing,
+    agreement,
+    used,
+    view,
+    startedAt,
+    finishedAt,
+  ] = row;
   const event = state.get(keys.event(page.conversation, seq)) as TranscriptEvent | undefined;
-  if (event === undefined) throw new Error(`step ${n} of task ${task} has no event in its transcript`);
+  if (event === undefined)
+    throw new Error(`step ${n} of task ${task} has no event in its transcript`);
   const usage = { tokensIn: used[0], tokensOut: used[1], costUsd: used[2] };
   const { text: output, facts } = event;
   const step: { -readonly [K in keyof Step]: Step[K] } = {
@@ -90,8 +138,16 @@ export const stepsBeforePage = (n: number): number => Math.floor((n - 1) / PAGE_
 
 export const endOfPage = (n: number): number => stepsBeforePage(n) + PAGE_STEPS;
 
-/** Removes the steps from `first` to `last`, which must be the last one of its page. Returns what they had of outputs that may be stored in chunks. */
-export function removeSteps(tx: Records, task: string, first: number, last: number): readonly RareParts[] {
+/**
+ * Removes the steps from `first` to `last`, which must be the last one of its page. Returns what
+ * they had of outputs that may be stored in chunks.
+ */
+export function removeSteps(
+  tx: Records,
+  task: string,
+  first: number,
+  last: number,
+): readonly RareParts[] {
   const removed: RareParts[] = [];
   for (let n = first; n <= last; ) {
     const key = pageKey(task, n);
@@ -99,9 +155,12 @@ export function removeSteps(tx: Records, task: string, first: number, last: numb
     const gone = page?.rows.filter((row) => row[0] >= first) ?? [];
     for (const row of gone) removed.push(row[16] ?? {});
     if (page?.rows.length === gone.length) tx.remove(key);
-    else if (page !== undefined) tx.put(key, { ...page, rows: page.rows.filter((row) => row[0] < first) });
+    else if (page !== undefined)
+      tx.put(key, { ...page, rows: page.rows.filter((row) => row[0] < first) });
     for (const end = Math.min(last, endOfPage(n)); n <= end; n++) {
-      const own = gone.some((row) => row[0] === n) ? undefined : (tx.get(keys.step(task, n)) as Step | undefined);
+      const own = gone.some((row) => row[0] === n)
+        ? undefined
+        : (tx.get(keys.step(task, n)) as Step | undefined);
       if (own === undefined) continue;
       removed.push(own);
       tx.remove(keys.step(task, n));

@@ -32,7 +32,10 @@ export interface StepRecord {
   readonly worker: string;
   readonly attempt: number;
   readonly start: number;
-  /** The fences whose results it contains. A repeated result with one of them is a duplicate, not an error. */
+  /**
+   * The fences whose results it contains. A repeated result with one of them is a duplicate, not an
+   * error.
+   */
   readonly fences: readonly number[];
   readonly outcome: "handoff" | "finish" | "continue";
   readonly output: Body;

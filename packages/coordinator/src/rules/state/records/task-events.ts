@@ -1,6 +1,7 @@
 /**
- * Stores the events of a task in pages, each event as a list without field names. A step has two events. With a record for each, they took more than a
- * third of the records that a checkpoint writes. Events from before feature level 2 keep their own records.
+ * Stores the events of a task in pages, each event as a list without field names. A step has two
+ * events. With a record for each, they took more than a third of the records that a checkpoint
+ * writes. Events from before feature level 2 keep their own records.
  */
 import type { EndStatus } from "@triad/protocol";
 import { keys } from "./keys.ts";
@@ -18,7 +19,10 @@ export interface TaskEventRecord {
   readonly text: string;
   /** For `waiting`, from level 1 on: the number of the effect. */
   readonly effect?: number;
-  /** From level 2 on: the question belongs to this task, which the event's task or one of its calls has called. */
+  /**
+   * From level 2 on: the question belongs to this task, which the event's task or one of its calls
+   * has called.
+   */
   readonly called?: { readonly task: string; readonly step: number };
 }
 
@@ -50,28 +54,57 @@ export interface TaskEventPage {
   readonly rows: readonly Row[];
 }
 
-const pageKey = (task: string, n: number): string => keys.taskEventPage(task, Math.floor((n - 1) / PAGE_EVENTS));
-const rowsAt = (state: Pick<Records, "get">, key: string): readonly Row[] => (state.get(key) as TaskEventPage | undefined)?.rows ?? [];
+const pageKey = (task: string, n: number): string =>
+  keys.taskEventPage(task, Math.floor((n - 1) / PAGE_EVENTS));
+const rowsAt = (state: Pick<Records, "get">, key: string): readonly Row[] =>
+  (state.get(key) as TaskEventPage | undefined)?.rows ?? [];
 
 export function addTaskEvent(tx: Records, task: string, record: TaskEventRecord): void {
-  const { n, event, at, step, member, agent, worker, attempt, fence, text, effect = null, called = null } = record;
+  const {
+    n,
+    event,
+    at,
+    step,
+    member,
+    agent,
+    worker,
+    attempt,
+    fence,
+    text,
+    effect = null,
+    called = null,
+  } = record;
   const key = pageKey(task, n);
   const earlier = n % PAGE_EVENTS === 1 ? [] : rowsAt(tx, key).filter((row) => row[0] < n);
-  tx.put(key, { rows: [...earlier, [n, event, at, step, member, agent, worker, attempt, fence, text, effect, called]] });
+  tx.put(key, {
+    rows: [
+      ...earlier,
+      [n, event, at, step, member, agent, worker, attempt, fence, text, effect, called],
+    ],
+  });
 }
 
-export function readTaskEvent(state: Pick<Records, "get">, task: string, n: number): TaskEventRecord | undefined {
+export function readTaskEvent(
+  state: Pick<Records, "get">,
+  task: string,
+  n: number,
+): TaskEventRecord | undefined {
   const row = rowsAt(state, pageKey(task, n)).find((one) => one[0] === n);
   if (row === undefined) return state.get(keys.taskEvent(task, n)) as TaskEventRecord | undefined;
   const [, event, at, step, member, agent, worker, attempt, fence, text, effect, called] = row;
   const record = { n, event, at, step, member, agent, worker, attempt, fence, text };
-  return { ...record, ...(effect === null ? {} : { effect }), ...(called === null ? {} : { called }) };
+  return {
+    ...record,
+    ...(effect === null ? {} : { effect }),
+    ...(called === null ? {} : { called }),
+  };
 }
 
 /** Removes the page with the task's last event. Returns the number of events that are left. */
 export function removeLastEvents(tx: Records, task: string, count: number): number {
   const left = Math.floor((count - 1) / PAGE_EVENTS) * PAGE_EVENTS;
-  for (let n = left + 1; tx.get(keys.taskEvent(task, n)) !== undefined; n++) tx.remove(keys.taskEvent(task, n));
+  for (let n = left + 1; tx.get(keys.taskEvent(task, n)) !== undefined; n++)
+    tx.remove(keys.taskEvent(task, n));
   tx.remove(pageKey(task, count));
   return left;
 }

@@ -4,7 +4,9 @@ import type { Exchange, FactsDelta, Json } from "@triad/protocol";
 export interface UserFact {
   readonly value: Json;
   readonly at: number;
-  /** The agent that set it, or the key or person that corrected it. Empty if it came with a request. */
+  /**
+   * The agent that set it, or the key or person that corrected it. Empty if it came with a request.
+   */
   readonly by: string;
   /** Both are empty after a correction. */
   readonly task: string;
@@ -15,7 +17,10 @@ export interface UserRecord {
   readonly facts: Readonly<Record<string, UserFact>>;
   /** The number of the command that changed the facts last. */
   readonly version: number;
-  /** The exchanges have the numbers from `first` to below `next`. Those of removed conversations are missing. */
+  /**
+   * The exchanges have the numbers from `first` to below `next`. Those of removed conversations are
+   * missing.
+   */
   readonly first: number;
   readonly next: number;
   readonly exchangeBytes: number;
@@ -26,16 +31,29 @@ export interface UserRecord {
   readonly dueAt?: number;
 }
 
-/** What a conversation has put into a user's memory: an exchange by its number, or a fact by its name. */
+/**
+ * What a conversation has put into a user's memory: an exchange by its number, or a fact by its
+ * name.
+ */
 export interface TraceRecord {
   readonly person: string;
   readonly item: number | string;
 }
 
-/** A task's notes about its user's facts. `seen`: as its steps see them from this one on. `before`: what this step has replaced. */
+/**
+ * A task's notes about its user's facts. `seen`: as its steps see them from this one on. `before`:
+ * what this step has replaced.
+ */
 export type KnownRecord =
   | { readonly step: number; readonly seen: FactsDelta }
-  | { readonly step: number; readonly before: readonly (readonly [name: string, fact: UserFact | null, isRemoved: boolean])[] };
+  | {
+      readonly step: number;
+      readonly before: readonly (readonly [
+        name: string,
+        fact: UserFact | null,
+        isRemoved: boolean,
+      ])[];
+    };
 
 /** A task that keeps replaced facts of this person. */
 export interface HolderRecord {
@@ -45,7 +63,10 @@ export interface HolderRecord {
   readonly done?: number;
 }
 
-/** An entry in one of a person's lists (owners.ts). That of an upload ends at `until`. From level 4 on, like the types below. */
+/**
+ * An entry in one of a person's lists (owners.ts). That of an upload ends at `until`. From level 4
+ * on, like the types below.
+ */
 export interface OwnedRecord {
   readonly until: number | null;
 }
@@ -61,4 +82,12 @@ export interface MinuteRecord {
   readonly tasks: number;
 }
 
-export type UserRecords = UserRecord | Exchange | TraceRecord | KnownRecord | HolderRecord | OwnedRecord | ListingRecord | MinuteRecord;
+export type UserRecords =
+  | UserRecord
+  | Exchange
+  | TraceRecord
+  | KnownRecord
+  | HolderRecord
+  | OwnedRecord
+  | ListingRecord
+  | MinuteRecord;

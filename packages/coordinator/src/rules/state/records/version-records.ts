@@ -1,10 +1,16 @@
-/** Record types for the versions of a team, several of which may run at the same time. Level 0 has none of these records. */
+/**
+ * Record types for the versions of a team, several of which may run at the same time. Level 0 has
+ * none of these records.
+ */
 import type { AgentManifest, TeamManifest } from "@triad/protocol";
 
 /** How the tasks are shared between versions. */
 export interface RolloutRecord {
   readonly current: string;
-  /** The version that gets the other tasks if `share` is below 1. It takes over again if the first steps of the current version fail. */
+  /**
+   * The version that gets the other tasks if `share` is below 1. It takes over again if the first
+   * steps of the current version fail.
+   */
   readonly before?: string;
   /** The current version's share of the tasks, in (0, 1]. */
   readonly share: number;
@@ -14,7 +20,9 @@ export interface RolloutRecord {
   readonly trial?: { readonly failures: number };
   /** The last version that was automatically taken back. */
   readonly takenBack?: { readonly version: string; readonly at: number; readonly reason: string };
-  /** The last versions, newest last. If a worker returns with one of them, it is not a new version. */
+  /**
+   * The last versions, newest last. If a worker returns with one of them, it is not a new version.
+   */
   readonly known: readonly string[];
 }
 
@@ -35,7 +43,10 @@ export interface VersionRecord {
   readonly warning?: string;
 }
 
-/** The retentions of memory of versions that have had all tasks. Each still applies until its time. From level 4 on. */
+/**
+ * The retentions of memory of versions that have had all tasks. Each still applies until its time.
+ * From level 4 on.
+ */
 export interface EarlierRetentions {
   readonly earlier: readonly { readonly keepMs: number; readonly until: number }[];
 }
@@ -45,7 +56,10 @@ export interface VersionAgentRecord {
   readonly prototypes: readonly Uint8Array[];
 }
 
-/** Statistics of an agent's steps in one version. They are sums, so that those of several agents can be added. */
+/**
+ * Statistics of an agent's steps in one version. They are sums, so that those of several agents can
+ * be added.
+ */
 export interface VersionFigures {
   readonly version: string;
   readonly steps: number;

@@ -11,7 +11,9 @@ export interface WorkerRecord {
   readonly state: "up" | "draining" | "down";
   /** The version of the team that it runs. From level 1 on. */
   readonly version?: string;
-  /** Whether its team has guardrails for messages. Absent if it knows no checks. From level 4 on. */
+  /**
+   * Whether its team has guardrails for messages. Absent if it knows no checks. From level 4 on.
+   */
   readonly checksMessages?: boolean;
   /** Log time since when it is down, and whether it went without a word. From level 2 on. */
   readonly down?: { readonly at: number; readonly isLost: boolean };

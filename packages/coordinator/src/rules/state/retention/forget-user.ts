@@ -1,6 +1,7 @@
 /**
- * Removes a person's memory on request. They may have thousands of exchanges, and any number of tasks that keep replaced facts. So each command removes a piece,
- * and a record of the state lets any leader go on.
+ * Removes a person's memory on request. They may have thousands of exchanges, and any number of
+ * tasks that keep replaced facts. So each command removes a piece, and a record of the state lets
+ * any leader go on.
  */
 import type { CommandResult, ForgetUser } from "@triad/protocol";
 import { personOf } from "../accounts/person.ts";
@@ -18,7 +19,8 @@ const ITEMS_AT_ONCE = 32;
 export function forgetUser(app: Application, { space, user }: ForgetUser): CommandResult {
   const { tx } = app;
   const person = personOf(space, user);
-  if (userOf(tx, person) === undefined && !hasHolders(tx, { person })) return { outcome: "duplicate" };
+  if (userOf(tx, person) === undefined && !hasHolders(tx, { person }))
+    return { outcome: "duplicate" };
   if (app.rehearsal || forgetPiece(app, person, { records: AT_ONCE })) return ok;
   tx.put(keys.forgetUser(person), { at: app.at });
   // As in forget.ts: something is due at once.
@@ -26,7 +28,8 @@ export function forgetUser(app: Application, { space, user }: ForgetUser): Comma
   return ok;
 }
 
-export const isForgettingUsers = (tx: StateReader): boolean => tx.first(keys.forgetUsers, 1).size > 0;
+export const isForgettingUsers = (tx: StateReader): boolean =>
+  tx.first(keys.forgetUsers, 1).size > 0;
 
 /** Goes on with the people that earlier commands have not finished. */
 export function forgetSomeUsers(app: Application, budget: Budget): void {
@@ -37,12 +40,18 @@ export function forgetSomeUsers(app: Application, budget: Budget): void {
   }
 }
 
-/** Returns whether nothing is left. An undo may bring a replaced fact back, so one command must see both the memory and its holders empty. */
+/**
+ * Returns whether nothing is left. An undo may bring a replaced fact back, so one command must see
+ * both the memory and its holders empty.
+ */
 function forgetPiece(app: Application, person: string, budget: Budget): boolean {
   for (let user = userOf(app.tx, person); user !== undefined; user = userOf(app.tx, person)) {
     if (budget.records <= 0) return false;
     const { facts, first, next } = user;
-    const numbers = Array.from({ length: Math.min(ITEMS_AT_ONCE, next - first) }, (_, i) => first + i);
+    const numbers = Array.from(
+      { length: Math.min(ITEMS_AT_ONCE, next - first) },
+      (_, i) => first + i,
+    );
     const items = [...Object.keys(facts).slice(0, ITEMS_AT_ONCE), ...numbers];
     forgetItems(app, person, items);
     budget.records -= 4 + 2 * items.length;

@@ -1,13 +1,21 @@
 /**
- * Removes a conversation on request, with all its tasks and those that they called: these contain texts of the conversation too.
+ * Removes a conversation on request, with all its tasks and those that they called: these contain
+ * texts of the conversation too.
  *
- * - F1: Large conversations would stop everything for seconds. So their tasks only become due, some with each command, and are removed like all others. The
- *   conversation of a called task follows when the call's record goes (removal.ts).
+ * - F1: Large conversations would stop everything for seconds. So their tasks only become due, some
+ *   with each command, and are removed like all others. The conversation of a called task follows
+ *   when the call's record goes (removal.ts).
  * - F2: Meanwhile, the conversation takes no new task, which would keep its transcript.
- * - F3: A task that has not ended refuses the request. The command looks only at the newest records. The API has looked at all of them before.
+ * - F3: A task that has not ended refuses the request. The command looks only at the newest
+ *   records. The API has looked at all of them before.
  * - F4: The branches of a stored chat share their events, so they go together.
  */
-import { CHECK_STEP, type CommandResult, type ForgetConversation, type OpenTask } from "@triad/protocol";
+import {
+  CHECK_STEP,
+  type CommandResult,
+  type ForgetConversation,
+  type OpenTask,
+} from "@triad/protocol";
 import { chatOf, dropChat, taskAt, withBranches } from "../conversations/chat-store.ts";
 import { forgetReplaced } from "../conversations/replaced-facts.ts";
 import { forgetTraces, hasTraces } from "../conversations/user-memory.ts";
@@ -26,10 +34,17 @@ const TRACES_AT_ONCE = 32;
 export const removalOf = (tx: StateReader): RemovalRecord | undefined =>
   tx.meta().isRemoving === true ? (tx.get(keys.removal) as RemovalRecord) : undefined;
 
-export function forgetConversation(app: Application, { conversation: id }: ForgetConversation): CommandResult {
+export function forgetConversation(
+  app: Application,
+  { conversation: id }: ForgetConversation,
+): CommandResult {
   const { tx } = app;
   // A user's memory may have outlived the conversation.
-  if (tx.conversation(id) === undefined && !hasTraces(tx, id) && removalOf(tx)?.conversation?.id !== id)
+  if (
+    tx.conversation(id) === undefined &&
+    !hasTraces(tx, id) &&
+    removalOf(tx)?.conversation?.id !== id
+  )
     return refused("TRIAD_CONVERSATION_NOT_FOUND", `no conversation ${id}`);
   let looked = 0;
   for (const busy of refusalsAround(tx, id)) {
@@ -40,14 +55,21 @@ export function forgetConversation(app: Application, { conversation: id }: Forge
   if (app.rehearsal) return ok;
   // Retention may have begun to remove it. Whoever asks waits for the end of that too.
   const begun = removalOf(tx);
-  if (begun !== undefined && begun.conversation?.id === id) tx.put(keys.removal, { ...begun, isForgotten: true });
+  if (begun !== undefined && begun.conversation?.id === id)
+    tx.put(keys.removal, { ...begun, isForgotten: true });
   forgetIn(app, id, undefined, { records: 2 * AT_ONCE });
   tx.put(keys.meta, { ...tx.meta(), oldestTask: 0 });
   return ok;
 }
 
-/** Goes through the tasks of a conversation and their calls, the newest first. Yields for each task and step: a refusal if it has not ended. */
-export function* refusalsAround(tx: StateReader, first: string): Generator<CommandResult | undefined> {
+/**
+ * Goes through the tasks of a conversation and their calls, the newest first. Yields for each task
+ * and step: a refusal if it has not ended.
+ */
+export function* refusalsAround(
+  tx: StateReader,
+  first: string,
+): Generator<CommandResult | undefined> {
   const conversations = new Set(withBranches(tx, first));
   // A set may grow while it is iterated. Added conversations are visited too.
   for (const conversation of conversations) {
@@ -55,7 +77,9 @@ export function* refusalsAround(tx: StateReader, first: string): Generator<Comma
     for (; tasks > 0 && place > 0; place--) {
       const task = taskAt(tx, conversation, place);
       const message = `task ${task?.id} of this conversation has not ended; cancel it first`;
-      yield task === undefined || task.phase === "ended" ? undefined : refused("TRIAD_CONVERSATION_BUSY", message, { task: task.id });
+      yield task === undefined || task.phase === "ended"
+        ? undefined
+        : refused("TRIAD_CONVERSATION_BUSY", message, { task: task.id });
       if (task === undefined) continue;
       tasks--;
       for (const called of calledBy(tx, task)) {
@@ -69,7 +93,9 @@ export function* refusalsAround(tx: StateReader, first: string): Generator<Comma
 /** For each step. */
 function* calledBy(tx: StateReader, task: TaskRecord): Generator<readonly TaskRecord[]> {
   for (let step = Math.max(task.steps, task.stepsMax ?? 0) + 1; step >= CHECK_STEP; step--) {
-    const effects = Array.from({ length: membersOf(task) }, (_, member) => tx.effects(task.id, step, member)).flat();
+    const effects = Array.from({ length: membersOf(task) }, (_, member) =>
+      tx.effects(task.id, step, member),
+    ).flat();
     yield effects.flatMap(({ call }) => (call === undefined ? [] : (tx.task(call) ?? [])));
   }
 }
@@ -77,7 +103,8 @@ function* calledBy(tx: StateReader, task: TaskRecord): Generator<readonly TaskRe
 /** A forgotten task has called this one. */
 export function forgetCalled(app: Application, id: string, budget: Budget): void {
   const called = app.tx.task(id);
-  if (called !== undefined && called.endedAt !== 0) forgetIn(app, called.conversation, undefined, budget);
+  if (called !== undefined && called.endedAt !== 0)
+    forgetIn(app, called.conversation, undefined, budget);
 }
 
 /** Goes on with the conversations that earlier commands have not finished. */
@@ -90,11 +117,19 @@ export function forgetSome(app: Application, budget: Budget): void {
 }
 
 /** Follows F1. */
-function forgetIn(app: Application, id: string, begun: ForgetRecord | undefined, budget: Budget): void {
+function forgetIn(
+  app: Application,
+  id: string,
+  begun: ForgetRecord | undefined,
+  budget: Budget,
+): void {
   const { tx } = app;
   const conversation = tx.conversation(id);
   forgetBranches(app, conversation);
-  let { left, tasks } = begun ?? { left: conversation?.opened ?? 0, tasks: conversation?.tasks ?? 0 };
+  let { left, tasks } = begun ?? {
+    left: conversation?.opened ?? 0,
+    tasks: conversation?.tasks ?? 0,
+  };
   for (; left > 0 && tasks > 0 && budget.records > 0; left--, budget.records--) {
     const task = taskAt(tx, id, left);
     if (task === undefined) continue;
@@ -107,7 +142,8 @@ function forgetIn(app: Application, id: string, begun: ForgetRecord | undefined,
     budget.records -= 3;
   }
   let isDone = false;
-  // An undo may bring a replaced fact back, and a task may replace one. So one command must see both lists empty.
+  // An undo may bring a replaced fact back, and a task may replace one. So one command must see
+  // both lists empty.
   while (!isDone && forgetReplaced(app, { conversation: id }, budget)) {
     const traces = forgetTraces(app, id, TRACES_AT_ONCE);
     budget.records -= 1 + 4 * traces;
@@ -129,10 +165,21 @@ function forgetBranches(app: Application, conversation: ConversationRecord | und
 }
 
 /** Follows F2, and M3 of removal.ts. */
-export function removalRefusal(tx: StateReader, { task, conversation }: OpenTask): CommandResult | undefined {
+export function removalRefusal(
+  tx: StateReader,
+  { task, conversation }: OpenTask,
+): CommandResult | undefined {
   const removal = removalOf(tx);
-  const isGoing = removal?.task.id === task || removal?.conversation?.id === conversation || isForgotten(tx, conversation);
-  return isGoing ? refused("TRIAD_NOT_READY", `conversation ${conversation} is being removed; repeat the request in a moment`) : undefined;
+  const isGoing =
+    removal?.task.id === task ||
+    removal?.conversation?.id === conversation ||
+    isForgotten(tx, conversation);
+  return isGoing
+    ? refused(
+        "TRIAD_NOT_READY",
+        `conversation ${conversation} is being removed; repeat the request in a moment`,
+      )
+    : undefined;
 }
 
 function isForgotten(tx: StateReader, conversation: string): boolean {

@@ -1,9 +1,13 @@
 /**
- * Removes a task, and its conversation with its last task. A task may have a hundred thousand records, and everything waits while an entry is applied.
+ * Removes a task, and its conversation with its last task. A task may have a hundred thousand
+ * records, and everything waits while an entry is applied.
  *
- * - M1: The records of the task and the conversation go first, so nothing leads to the others any more.
- * - M2: The others go in pieces, each from its last number down. What is left is a record of the state, so any leader goes on with it.
- * - M3: Until the end, neither id can be used again, because new records would have the keys of old ones.
+ * - M1: The records of the task and the conversation go first, so nothing leads to the others any
+ *   more.
+ * - M2: The others go in pieces, each from its last number down. What is left is a record of the
+ *   state, so any leader goes on with it.
+ * - M3: Until the end, neither id can be used again, because new records would have the keys of old
+ *   ones.
  */
 import { type Body, CHECK_STEP, spaceOf } from "@triad/protocol";
 import { noteWriter, unlistConversation } from "../accounts/owners.ts";
@@ -15,7 +19,12 @@ import { forgetRequests } from "../conversations/known-requests.ts";
 import { unlistHolder } from "../conversations/replaced-facts.ts";
 import { removeNote } from "../conversations/user-facts.ts";
 import { keys } from "../records/keys.ts";
-import type { Budget, ConversationRemains, RemovalRecord, TaskRemains } from "../records/long-task-records.ts";
+import type {
+  Budget,
+  ConversationRemains,
+  RemovalRecord,
+  TaskRemains,
+} from "../records/long-task-records.ts";
 import type { PartialRecord, StepRecord, TaskRecord } from "../records/records.ts";
 import { removeSteps, stepsBeforePage } from "../records/step-pages.ts";
 import { removeLastEvents } from "../records/task-events.ts";
@@ -49,15 +58,24 @@ export function bodiesOfStep({
   return [output, ...(members ?? []).map((member) => member.output)];
 }
 
-// Numbered records are removed by their numbers. Listing them would search through everything written recently.
+// Numbered records are removed by their numbers. Listing them would search through everything
+// written recently.
 
 /** Removes the task's committed steps from `first` on. */
-export function removeStepsFrom(app: Application, { id, steps }: Pick<TaskRecord, "id" | "steps">, first: number): void {
-  for (const step of removeSteps(app.tx, id, first, steps)) for (const body of bodiesOfStep(step)) app.release(body);
+export function removeStepsFrom(
+  app: Application,
+  { id, steps }: Pick<TaskRecord, "id" | "steps">,
+  first: number,
+): void {
+  for (const step of removeSteps(app.tx, id, first, steps))
+    for (const body of bodiesOfStep(step)) app.release(body);
 }
 
 /** Removes the tasks that compute these scores, also those that still run. */
-export function removeScorings(app: Application, scores: readonly { readonly task?: string | undefined }[]): void {
+export function removeScorings(
+  app: Application,
+  scores: readonly { readonly task?: string | undefined }[],
+): void {
   for (const { task: id } of scores) {
     const task = id === undefined ? undefined : app.tx.task(id);
     if (task === undefined) continue;
@@ -127,12 +145,17 @@ function leaveConversation(app: Application, task: TaskRecord): ConversationRema
   tx.remove(keys.conversation(id));
   if (tx.conversationTrial(id) !== undefined) tx.remove(keys.conversationTrial(id));
   // Their number has a limit.
-  for (const prefix of [keys.facts, keys.contexts]) for (const key of tx.list(prefix(id)).keys()) tx.remove(key);
+  for (const prefix of [keys.facts, keys.contexts])
+    for (const key of tx.list(prefix(id)).keys()) tx.remove(key);
   return { id, events, factChanges };
 }
 
 /** Follows M2. Returns what is left, if anything is. */
-export function removeSome(app: Application, removal: RemovalRecord, budget: Budget): RemovalRecord | undefined {
+export function removeSome(
+  app: Application,
+  removal: RemovalRecord,
+  budget: Budget,
+): RemovalRecord | undefined {
   const task = removeOfTask(app, removal, budget);
   if (task.journals + task.steps + task.events + task.notes > 0) return { ...removal, task };
   if (removal.conversation === undefined) return undefined;
@@ -147,18 +170,27 @@ export function removeSome(app: Application, removal: RemovalRecord, budget: Bud
   return undefined;
 }
 
-/** Calls `remove` with the last number that is left, which returns the next one. Returns where the budget has ended, or 0. */
+/**
+ * Calls `remove` with the last number that is left, which returns the next one. Returns where the
+ * budget has ended, or 0.
+ */
 function countDown(from: number, budget: Budget, remove: (last: number) => number): number {
   let left = from;
   for (; left > 0 && budget.records > 0; budget.records--) left = remove(left);
   return left;
 }
 
-function removeOfTask(app: Application, { task, isForgotten, isOfChat }: RemovalRecord, budget: Budget): TaskRemains {
+function removeOfTask(
+  app: Application,
+  { task, isForgotten, isOfChat }: RemovalRecord,
+  budget: Budget,
+): TaskRemains {
   const { id } = task;
   const journals = countDown(task.journals, budget, (step) => {
     for (let member = 0; member < task.members; member++) {
-      const effects = (step === 1 ? [step, CHECK_STEP] : [step]).flatMap((n) => removeJournal(app, { task: id, step: n, member }));
+      const effects = (step === 1 ? [step, CHECK_STEP] : [step]).flatMap((n) =>
+        removeJournal(app, { task: id, step: n, member }),
+      );
       budget.records -= effects.length;
       for (const call of effects.flatMap((effect) => effect.call ?? [])) {
         if (isForgotten) forgetCalled(app, call, budget);
@@ -180,7 +212,11 @@ function removeOfTask(app: Application, { task, isForgotten, isOfChat }: Removal
   return { ...task, journals, steps, events, notes };
 }
 
-function removeOfConversation(app: Application, remains: ConversationRemains, budget: Budget): ConversationRemains {
+function removeOfConversation(
+  app: Application,
+  remains: ConversationRemains,
+  budget: Budget,
+): ConversationRemains {
   const { id } = remains;
   const events = countDown(remains.events, budget, (seq) => {
     app.release(app.tx.event(id, seq)?.body);

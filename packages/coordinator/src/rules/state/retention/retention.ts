@@ -1,7 +1,8 @@
 /**
- * Removes what log time makes obsolete, oldest first: ended tasks, their idempotency keys, and conversations with their last task. A Tick is proposed
- * for this and removes many records. Any other command removes a few, but more than it creates: an entry has hundreds of commands, and everything
- * waits while it is applied.
+ * Removes what log time makes obsolete, oldest first: ended tasks, their idempotency keys, and
+ * conversations with their last task. A Tick is proposed for this and removes many records. Any
+ * other command removes a few, but more than it creates: an entry has hundreds of commands, and
+ * everything waits while it is applied.
  */
 
 import { type CommandResult, limits } from "@triad/protocol";
@@ -23,7 +24,10 @@ import { beginRemoval, removeSome } from "./removal.ts";
 
 /** The records that every task has, and that its removal reads. */
 const TASK_RECORDS = 4;
-/** During a long removal, one tick follows the other. The commands of running tasks wait for those and do a part themselves, so all pieces are smaller by this factor. */
+/**
+ * During a long removal, one tick follows the other. The commands of running tasks wait for those
+ * and do a part themselves, so all pieces are smaller by this factor.
+ */
 const SMALLER_WHILE_REMOVING = 6;
 
 /** Schedules an ended task for removal, and its key for when that is old enough as well. */
@@ -39,7 +43,10 @@ export function scheduleRemoval(app: Application, task: TaskRecord): void {
 export function scheduleKeyRemoval({ tx }: Application, key: string, at: number): void {
   tx.put(keys.due("key", at, key), { at, id: key });
   const meta = tx.meta();
-  tx.put(keys.meta, { ...meta, oldestKey: meta.oldestKey === null || at < meta.oldestKey ? at : meta.oldestKey });
+  tx.put(keys.meta, {
+    ...meta,
+    oldestKey: meta.oldestKey === null || at < meta.oldestKey ? at : meta.oldestKey,
+  });
 }
 
 export function pauseRetention({ tx, at }: Application): CommandResult {
@@ -49,7 +56,10 @@ export function pauseRetention({ tx, at }: Application): CommandResult {
 
 const isPaused = ({ pausedUntil = 0 }: MetaRecord, at: number): boolean => at < pausedUntil;
 
-/** Tasks that ended up to this time are due. Those that were deleted on request have the time 0 (forget.ts). */
+/**
+ * Tasks that ended up to this time are due. Those that were deleted on request have the time 0
+ * (forget.ts).
+ */
 function lastEndDue(tx: StateReader, at: number): number {
   return isPaused(tx.meta(), at) ? 0 : Math.max(0, at - tx.config().retentionMs);
 }
@@ -68,14 +78,18 @@ export function anythingDue(app: { readonly tx: StateReader }, at: number): bool
   );
 }
 
-/** Removes what is due: at most `most` tasks and keys, and a limited number of their records. Called at the start of every command. */
+/**
+ * Removes what is due: at most `most` tasks and keys, and a limited number of their records. Called
+ * at the start of every command.
+ */
 export function removeDue(app: Application, most: number): void {
   if (!anythingDue(app, app.at)) return;
   if (isStagedDue(app.tx.meta(), app.at)) dropStaged(app);
   const removedKeys = removeKeys(app, most);
   // The leader's rehearsal of a command needs none of this.
   if (app.rehearsal) return;
-  const pieces = app.tx.meta().isRemoving === true ? Math.ceil(most / SMALLER_WHILE_REMOVING) : most;
+  const pieces =
+    app.tx.meta().isRemoving === true ? Math.ceil(most / SMALLER_WHILE_REMOVING) : most;
   removeTasks(app, most - removedKeys, { records: pieces * limits.RECORDS_PER_DUE });
   if (!isPaused(app.tx.meta(), app.at))
     sweepExpiries(app, most, {
@@ -105,10 +119,15 @@ function removeKeys({ tx, at }: Application, most: number): number {
   return removed;
 }
 
-/** Reads the list again at its end, because the tasks that a removed one has called may have become due. */
+/**
+ * Reads the list again at its end, because the tasks that a removed one has called may have become
+ * due.
+ */
 function* dueTasks({ tx, at }: Application, most: number): Generator<DueRecord> {
   for (let left = most; left > 0; ) {
-    const due = ([...tx.first(keys.dues("task"), left).values()] as DueRecord[]).filter((one) => one.at <= lastEndDue(tx, at));
+    const due = ([...tx.first(keys.dues("task"), left).values()] as DueRecord[]).filter(
+      (one) => one.at <= lastEndDue(tx, at),
+    );
     if (due.length === 0) return;
     left -= due.length;
     yield* due;
@@ -132,7 +151,9 @@ function removeTasks(app: Application, most: number, budget: Budget): void {
   }
   if (left !== undefined) tx.put(keys.removal, left);
   else if (begun !== undefined) tx.remove(keys.removal);
-  const isForgetting = wasForgetting && (left?.isForgotten === true || tx.first(keys.forgets, 1).size > 0 || isForgettingUsers(tx));
+  const isForgetting =
+    wasForgetting &&
+    (left?.isForgotten === true || tx.first(keys.forgets, 1).size > 0 || isForgettingUsers(tx));
   const [oldest] = [...tx.first(keys.dues("task"), 1).values()] as DueRecord[];
   const { isRemoving: _, ...meta } = tx.meta();
   tx.put(keys.meta, {

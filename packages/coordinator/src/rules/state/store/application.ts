@@ -1,8 +1,16 @@
 /**
- * The context in which one command is applied: the transaction, log time, the command's number, and the resulting events. Events inform the leader
- * and listeners; they are not needed to rebuild the state.
+ * The context in which one command is applied: the transaction, log time, the command's number, and
+ * the resulting events. Events inform the leader and listeners; they are not needed to rebuild the
+ * state.
  */
-import { type Assignment, type CommandResult, type EndStatus, limits, type Refusal, type TranscriptEvent } from "@triad/protocol";
+import {
+  type Assignment,
+  type CommandResult,
+  type EndStatus,
+  limits,
+  type Refusal,
+  type TranscriptEvent,
+} from "@triad/protocol";
 import { appendEvent } from "../../transcript/transcript.ts";
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, TaskEventRecord, TaskRecord } from "../records/records.ts";
@@ -14,9 +22,20 @@ import type { Transaction } from "./transaction.ts";
 export type Sha256 = (bytes: Uint8Array) => string;
 
 export type StateEvent =
-  | { readonly kind: "routed"; readonly pick: Assignment; readonly fence: number; readonly attempt: number; readonly start: number }
+  | {
+      readonly kind: "routed";
+      readonly pick: Assignment;
+      readonly fence: number;
+      readonly attempt: number;
+      readonly start: number;
+    }
   /** `task` is only set if the step now waits for others. */
-  | { readonly kind: "voided"; readonly task?: string; readonly worker: string; readonly fence: number }
+  | {
+      readonly kind: "voided";
+      readonly task?: string;
+      readonly worker: string;
+      readonly fence: number;
+    }
   | { readonly kind: "waiting"; readonly task: string }
   | { readonly kind: "taskEvent"; readonly task: string; readonly record: TaskEventRecord }
   | { readonly kind: "taskEnded"; readonly task: string; readonly status: EndStatus }
@@ -29,7 +48,12 @@ export type StateEvent =
   | { readonly kind: "handoff" }
   | { readonly kind: "refused"; readonly agent: string; readonly refusal: Refusal }
   /** Until level 1. */
-  | { readonly kind: "negotiated"; readonly agreement: number; readonly rejected: string | null; readonly secantSquare: number }
+  | {
+      readonly kind: "negotiated";
+      readonly agreement: number;
+      readonly rejected: string | null;
+      readonly secantSquare: number;
+    }
   | {
       readonly kind: "journal";
       /** Absent at released feature levels. */
@@ -45,8 +69,19 @@ export type StateEvent =
   /** A new version of the team failed, and the previous one is active again. */
   | { readonly kind: "takenBack"; readonly version: string; readonly reason: string }
   /** A task was rated, or one of its scores has its result. */
-  | { readonly kind: "scored"; readonly task: string; readonly name: string; readonly score: number | null; readonly hasFailed: boolean }
-  | { readonly kind: "variantStopped"; readonly agent: string; readonly variant: string; readonly reason: string }
+  | {
+      readonly kind: "scored";
+      readonly task: string;
+      readonly name: string;
+      readonly score: number | null;
+      readonly hasFailed: boolean;
+    }
+  | {
+      readonly kind: "variantStopped";
+      readonly agent: string;
+      readonly variant: string;
+      readonly reason: string;
+    }
   | { readonly kind: "worker"; readonly worker: string };
 
 export class Application {
@@ -57,11 +92,20 @@ export class Application {
   readonly seq: number;
   readonly sha256: Sha256;
   readonly events: StateEvent[] = [];
-  /** True if the leader rehearses the command on a copy that it discards. Then everything that neither its answer nor its routing reads is skipped. */
+  /**
+   * True if the leader rehearses the command on a copy that it discards. Then everything that
+   * neither its answer nor its routing reads is skipped.
+   */
   readonly rehearsal: boolean;
-  /** Ended tasks and finished steps. After the command, their callers are told, and calls that nobody waits for any more are cancelled. */
+  /**
+   * Ended tasks and finished steps. After the command, their callers are told, and calls that
+   * nobody waits for any more are cancelled.
+   */
   readonly over: { readonly task: string; readonly step?: number }[] = [];
-  /** Tasks that have begun to undo a step. After the command, a person is asked if its agent is gone. */
+  /**
+   * Tasks that have begun to undo a step. After the command, a person is asked if its agent is
+   * gone.
+   */
   readonly undoing: string[] = [];
   /** Ended tasks with their last events. After the command, they are scored. */
   readonly ended: { readonly task: string; readonly sees: number }[] = [];
@@ -89,7 +133,11 @@ export class Application {
   putTask(task: TaskRecord): void {
     this.tx.put(keys.task(task.id), task);
     const isParked = task.step?.members.some(({ state }) => state === "parked") === true;
-    if ((isParked || task.rests !== undefined || task.startAt !== undefined) && this.mayRest.at(-1) !== task.id) this.mayRest.push(task.id);
+    if (
+      (isParked || task.rests !== undefined || task.startAt !== undefined) &&
+      this.mayRest.at(-1) !== task.id
+    )
+      this.mayRest.push(task.id);
   }
 
   putConversation(conversation: ConversationRecord): void {
@@ -108,16 +156,26 @@ export class Application {
   }
 
   /** Appends to the hash-chained transcript. Returns the conversation with its new root. */
-  append(conversation: ConversationRecord, event: Omit<TranscriptEvent, "seq" | "prev" | "id" | "at">): ConversationRecord {
+  append(
+    conversation: ConversationRecord,
+    event: Omit<TranscriptEvent, "seq" | "prev" | "id" | "at">,
+  ): ConversationRecord {
     if (this.rehearsal) return conversation;
-    const appended = appendEvent({ root: conversation.root, seq: conversation.events }, { ...event, at: this.at }, this.sha256);
+    const appended = appendEvent(
+      { root: conversation.root, seq: conversation.events },
+      { ...event, at: this.at },
+      this.sha256,
+    );
     this.tx.put(keys.event(conversation.id, appended.seq), appended);
     this.retain(appended.body);
     return { ...conversation, root: appended.id, events: appended.seq };
   }
 
   /** Records a numbered event for clients. Returns the task with its new event count. */
-  tell(task: TaskRecord, event: Partial<TaskEventRecord> & Pick<TaskEventRecord, "event">): TaskRecord {
+  tell(
+    task: TaskRecord,
+    event: Partial<TaskEventRecord> & Pick<TaskEventRecord, "event">,
+  ): TaskRecord {
     if (this.rehearsal || task.scores !== undefined) return task;
     const n = task.events + 1;
     const record: TaskEventRecord = {
@@ -141,5 +199,7 @@ export class Application {
 export const ok: CommandResult = { outcome: "ok" };
 
 export function refused(code: string, message: string, details?: unknown): CommandResult {
-  return details === undefined ? { outcome: "refused", code, message } : { outcome: "refused", code, message, details };
+  return details === undefined
+    ? { outcome: "refused", code, message }
+    : { outcome: "refused", code, message, details };
 }

@@ -1,4 +1,7 @@
-/** The audit log: one record for each command that a person or a program sent on purpose, without any text. New tasks are not among them. */
+/**
+ * The audit log: one record for each command that a person or a program sent on purpose, without
+ * any text. New tasks are not among them.
+ */
 import { type Command, type CommandResult, limits, spaceOf } from "@triad/protocol";
 import type { AuditRangeRecord, AuditRecord } from "../records/access-records.ts";
 import { keys } from "../records/keys.ts";
@@ -8,13 +11,26 @@ import type { Application } from "./application.ts";
 export const OWNER = "owner";
 export const UNCHECKED = "unchecked";
 
-export function addToAuditLog(app: Application, command: Command, { outcome }: CommandResult): void {
+export function addToAuditLog(
+  app: Application,
+  command: Command,
+  { outcome }: CommandResult,
+): void {
   const who = "who" in command ? command.who : command.type === "RegisterTeam" ? OWNER : undefined;
   if (who === undefined || outcome !== "ok" || app.rehearsal) return;
   const { last = 0, first = 1 } = (app.tx.get(keys.auditRange) ?? {}) as Partial<AuditRangeRecord>;
-  const record: AuditRecord = { n: last + 1, at: app.at, who, did: command.type, on: targetOf(command) };
+  const record: AuditRecord = {
+    n: last + 1,
+    at: app.at,
+    who,
+    did: command.type,
+    on: targetOf(command),
+  };
   const space = spaceOf(record.on);
-  app.tx.put(keys.auditRecord("", record.n), space === "" ? record : { ...record, inSpace: noteInSpace(app, space, record) });
+  app.tx.put(
+    keys.auditRecord("", record.n),
+    space === "" ? record : { ...record, inSpace: noteInSpace(app, space, record) },
+  );
   // Removing two for each new one lets the list shrink after a busy time.
   app.tx.put(keys.auditRange, { last: record.n, first: removeIfOld(app, removeIfOld(app, first)) });
 }
@@ -22,7 +38,8 @@ export function addToAuditLog(app: Application, command: Command, { outcome }: C
 /** A record is also in the list of its space. Returns its number there. */
 function noteInSpace({ tx }: Application, space: string, record: AuditRecord): number {
   const counted = tx.get(keys.auditRangeOf(space)) as AuditRangeRecord | undefined;
-  // Records from before feature level 3 have the cluster's numbers, and new ones must come after them.
+  // Records from before feature level 3 have the cluster's numbers, and new ones must come after
+  // them.
   const first = counted?.first ?? (tx.first(keys.auditLog(space), 1).size === 0 ? 1 : record.n);
   const n = counted === undefined ? first : counted.last + 1;
   tx.put(keys.auditRangeOf(space), { first, last: n });
@@ -30,16 +47,30 @@ function noteInSpace({ tx }: Application, space: string, record: AuditRecord): n
   return n;
 }
 
-/** Only age removes a record. With a limit on their number, anybody could push out what they or others did. Returns the number of the oldest one left. */
+/**
+ * Only age removes a record. With a limit on their number, anybody could push out what they or
+ * others did. Returns the number of the oldest one left.
+ */
 function removeIfOld(app: Application, n: number): number {
   const record = app.tx.get(keys.auditRecord("", n)) as AuditRecord;
   if (record.at + limits.DEEDS_KEPT_MS > app.at) return n;
   app.tx.remove(keys.auditRecord("", n));
-  if (spaceOf(record.on) !== "") app.tx.remove(keys.auditRecord(spaceOf(record.on), record.inSpace ?? n));
+  if (spaceOf(record.on) !== "")
+    app.tx.remove(keys.auditRecord(spaceOf(record.on), record.inSpace ?? n));
   return n + 1;
 }
 
-const TARGETS = ["task", "conversation", "schedule", "key", "space", "worker", "version", "agent", "digest"] as const;
+const TARGETS = [
+  "task",
+  "conversation",
+  "schedule",
+  "key",
+  "space",
+  "worker",
+  "version",
+  "agent",
+  "digest",
+] as const;
 
 function targetOf(command: Command): string {
   const fields: Readonly<Record<string, unknown>> = { ...command };

@@ -1,9 +1,10 @@
 /**
- * Counts how many records refer to each stored chunk. A record retains its text's chunks when it is first written, and releases them when it is
- * removed. A chunk without references has no record, and coordinators remove their copies (docs/internals/state.md, Large outputs).
+ * Counts how many records refer to each stored chunk. A record retains its text's chunks when it is
+ * first written, and releases them when it is removed. A chunk without references has no record,
+ * and coordinators remove their copies (docs/internals/state.md, Large outputs).
  *
- * Steps, partial answers and transcript events count as references. A task's own output does not: it is the same text as that of its last step, and
- * is removed with it.
+ * Steps, partial answers and transcript events count as references. A task's own output does not:
+ * it is the same text as that of its last step, and is removed with it.
  */
 import type { Body, StoredBody } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
@@ -36,7 +37,9 @@ function chunksOf(body: MaybeStored): readonly string[] {
   return typeof body === "object" && body !== null ? [...new Set(body.chunks)] : [];
 }
 
-/** The transcript's form of a text: the text itself, or its beginning and a reference to the rest. */
+/**
+ * The transcript's form of a text: the text itself, or its beginning and a reference to the rest.
+ */
 export function eventText(body: Body): { readonly text: string; readonly body?: StoredBody } {
   if (typeof body === "string") return { text: body };
   const { head, ref, bytes, chunks } = body;

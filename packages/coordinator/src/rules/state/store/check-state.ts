@@ -1,4 +1,7 @@
-/** Says whether messages are checked, and how far the check of a task has come. message-check.ts has the rules. */
+/**
+ * Says whether messages are checked, and how far the check of a task has come. message-check.ts has
+ * the rules.
+ */
 import { CHECK_STEP } from "@triad/protocol";
 import type { TaskRecord, WorkerRecord } from "../records/records.ts";
 import type { StateReader } from "./state-reader.ts";
@@ -22,11 +25,16 @@ export const isInCheck = ({ step }: TaskRecord): boolean => step?.n === CHECK_ST
 export const isUnchecked = ({ check }: TaskRecord): boolean => check?.state === "open";
 
 /** Whether the message has a check, and is not in the conversation. */
-export const isOutside = ({ check }: TaskRecord): boolean => check !== undefined && check.state !== "entered";
+export const isOutside = ({ check }: TaskRecord): boolean =>
+  check !== undefined && check.state !== "entered";
 
 /** Whether the task has ended, and no agent has heard its message. */
-export const isUnheard = (task: TaskRecord): boolean => task.refusal === "input" || (task.phase === "ended" && isOutside(task));
+export const isUnheard = (task: TaskRecord): boolean =>
+  task.refusal === "input" || (task.phase === "ended" && isOutside(task));
 
-/** The journals that belong to a step. Views show the calls of the check with those of the first step. */
+/**
+ * The journals that belong to a step. Views show the calls of the check with those of the first
+ * step.
+ */
 export const journalsOf = ({ check }: TaskRecord, step: number): readonly number[] =>
   step === 1 && check !== undefined ? [CHECK_STEP, step] : [step];

@@ -1,4 +1,7 @@
-/** Records that end at a time of their own: uploads, files that no task has taken, what is remembered of users, and stored chats. A `record` is only removed, and its id is its key. */
+/**
+ * Records that end at a time of their own: uploads, files that no task has taken, what is
+ * remembered of users, and stored chats. A `record` is only removed, and its id is its key.
+ */
 
 import { keys } from "../records/keys.ts";
 import type { DueRecord } from "../records/records.ts";
@@ -9,10 +12,16 @@ export type Expiring = "upload" | "file" | "user" | "chat" | "record";
 export function listExpiry({ tx }: Application, kind: Expiring, id: string, at: number): void {
   tx.put(keys.due("own", at, `${kind} ${id}`), { at, id: `${kind} ${id}` });
   const meta = tx.meta();
-  if (meta.nextExpiry === undefined || at < meta.nextExpiry) tx.put(keys.meta, { ...meta, nextExpiry: at });
+  if (meta.nextExpiry === undefined || at < meta.nextExpiry)
+    tx.put(keys.meta, { ...meta, nextExpiry: at });
 }
 
-export function unlistExpiry({ tx }: Application, kind: Expiring, id: string, at: number | undefined): void {
+export function unlistExpiry(
+  { tx }: Application,
+  kind: Expiring,
+  id: string,
+  at: number | undefined,
+): void {
   if (at !== undefined) tx.remove(keys.due("own", at, `${kind} ${id}`));
 }
 

@@ -1,9 +1,12 @@
 /**
- * A map of keys of the state that also finds all keys under a prefix without scanning the whole map. Keys are grouped by their text up to the second slash
- * (`fact/<conversation>/`), or up to the first if there is only one (`worker/`). Every prefix used for listing is such a group or lies within one.
+ * A map of keys of the state that also finds all keys under a prefix without scanning the whole
+ * map. Keys are grouped by their text up to the second slash (`fact/<conversation>/`), or up to the
+ * first if there is only one (`worker/`). Every prefix used for listing is such a group or lies
+ * within one.
  *
- * Most maps are never searched by prefix, so keys are grouped only when that first happens, and later keys at the next search. Keys are never
- * deleted: a record removed from the state is stored as a special value.
+ * Most maps are never searched by prefix, so keys are grouped only when that first happens, and
+ * later keys at the next search. Keys are never deleted: a record removed from the state is stored
+ * as a special value.
  */
 
 function groupOf(key: string): string {
@@ -13,7 +16,10 @@ function groupOf(key: string): string {
   return key.slice(0, (second < 0 ? first : second) + 1);
 }
 
-/** Up to this many keys are scanned without grouping. Grouping the changes of one command would not pay off. */
+/**
+ * Up to this many keys are scanned without grouping. Grouping the changes of one command would not
+ * pay off.
+ */
 const SCANNED_MAX = 32;
 
 export class GroupedMap<V> {
@@ -46,10 +52,12 @@ export class GroupedMap<V> {
     const found: [string, V][] = [];
     if (this.groups === undefined && this.values.size <= SCANNED_MAX) {
       const group = groupOf(prefix);
-      for (const [key, value] of this.values) if (key.startsWith(prefix) && groupOf(key) === group) found.push([key, value]);
+      for (const [key, value] of this.values)
+        if (key.startsWith(prefix) && groupOf(key) === group) found.push([key, value]);
       return found;
     }
-    for (const key of this.grouped().get(groupOf(prefix)) ?? []) if (key.startsWith(prefix)) found.push([key, this.values.get(key) as V]);
+    for (const key of this.grouped().get(groupOf(prefix)) ?? [])
+      if (key.startsWith(prefix)) found.push([key, this.values.get(key) as V]);
     return found;
   }
 

@@ -1,4 +1,7 @@
-/** The cluster's history: crashes, leaders, workers, deployments and settings. It has no texts of users, and keeps the last HISTORY_KEPT entries. */
+/**
+ * The cluster's history: crashes, leaders, workers, deployments and settings. It has no texts of
+ * users, and keeps the last HISTORY_KEPT entries.
+ */
 import { type AnyHistoryKind, type CommandResult, limits, type NoteCluster } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { HistoryRecord } from "../records/report-records.ts";
@@ -15,7 +18,8 @@ interface News {
 
 type Seen = NoteCluster["coordinators"][number];
 
-const historyOf = (state: StateSource): HistoryRecord => (state.get(keys.history) as HistoryRecord | undefined) ?? { last: 0 };
+const historyOf = (state: StateSource): HistoryRecord =>
+  (state.get(keys.history) as HistoryRecord | undefined) ?? { last: 0 };
 
 export function noteHistory({ tx, at }: Application, news: News): void {
   const history = historyOf(tx);
@@ -33,12 +37,15 @@ export function noteCluster(app: Application, command: NoteCluster): CommandResu
   for (const one of news.sort((a, b) => (a.at ?? app.at) - (b.at ?? app.at))) noteHistory(app, one);
   const history = historyOf(app.tx);
   // A new leader may not know when a silent coordinator had started.
-  const coordinators = command.coordinators.map((one) => (one.startedAt === undefined ? { ...seenIn(history.seen, one), ...one } : one));
+  const coordinators = command.coordinators.map((one) =>
+    one.startedAt === undefined ? { ...seenIn(history.seen, one), ...one } : one,
+  );
   app.tx.put(keys.history, { ...history, seen: { ...command, coordinators } });
   return ok;
 }
 
-const seenIn = (view: NoteCluster | undefined, { id }: Seen): Seen | undefined => view?.coordinators.find((one) => one.id === id);
+const seenIn = (view: NoteCluster | undefined, { id }: Seen): Seen | undefined =>
+  view?.coordinators.find((one) => one.id === id);
 
 /** What the history does not have yet. */
 export function clusterNews(state: StateSource, now: NoteCluster): News[] {
@@ -48,13 +55,18 @@ export function clusterNews(state: StateSource, now: NoteCluster): News[] {
     const { id: of, startedAt, crashed, downSince } = one;
     const before = seenIn(seen, one);
     if (seen !== undefined && before === undefined) news.push({ kind: "joined", of });
-    if (downSince !== undefined && before?.downSince === undefined) news.push({ kind: "down", of, at: downSince });
+    if (downSince !== undefined && before?.downSince === undefined)
+      news.push({ kind: "down", of, at: downSince });
     if (startedAt === undefined) continue;
-    if (startedAt !== before?.startedAt) news.push({ kind: crashed === true ? "crashed" : "started", of, at: startedAt });
-    else if (before.downSince !== undefined && downSince === undefined) news.push({ kind: "back", of });
+    if (startedAt !== before?.startedAt)
+      news.push({ kind: crashed === true ? "crashed" : "started", of, at: startedAt });
+    else if (before.downSince !== undefined && downSince === undefined)
+      news.push({ kind: "back", of });
   }
-  for (const one of seen?.coordinators ?? []) if (seenIn(now, one) === undefined) news.push({ kind: "removed", of: one.id });
-  if (seen?.term !== now.term || seen.leader !== now.leader) news.push({ kind: "leads", of: now.leader, detail: String(now.term) });
+  for (const one of seen?.coordinators ?? [])
+    if (seenIn(now, one) === undefined) news.push({ kind: "removed", of: one.id });
+  if (seen?.term !== now.term || seen.leader !== now.leader)
+    news.push({ kind: "leads", of: now.leader, detail: String(now.term) });
   return news;
 }
 
@@ -62,5 +74,10 @@ export function clusterNews(state: StateSource, now: NoteCluster): News[] {
 export function noteRollout(app: Application, at: number = app.at): void {
   const rollout = app.tx.rollout();
   if (rollout !== undefined)
-    noteHistory(app, { kind: "deployed", at, of: rollout.current, detail: String(Math.floor(rollout.share * 10_000 + 0.5) / 100) });
+    noteHistory(app, {
+      kind: "deployed",
+      at,
+      of: rollout.current,
+      detail: String(Math.floor(rollout.share * 10_000 + 0.5) / 100),
+    });
 }

@@ -1,9 +1,18 @@
 /**
- * Reads the journal of a step's effects and failed attempts, and removes it together with its task. It is kept after the step has ended, so that
- * people can see what the step did. effects.ts and steps.ts write it.
+ * Reads the journal of a step's effects and failed attempts, and removes it together with its task.
+ * It is kept after the step has ended, so that people can see what the step did. effects.ts and
+ * steps.ts write it.
  */
 
-import { type DispatchBody, isSleep, type JournalEntry, limits, type OpenEffect, SEQS_APART, seqOfOthers } from "@triad/protocol";
+import {
+  type DispatchBody,
+  isSleep,
+  type JournalEntry,
+  limits,
+  type OpenEffect,
+  SEQS_APART,
+  seqOfOthers,
+} from "@triad/protocol";
 import { asksAnew } from "../../released/older-levels.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, JournalRecord, Member, OpenStep } from "../records/records.ts";
@@ -24,7 +33,11 @@ export function journalOf(tx: StateReader, { task, step, member }: Place): Journ
   return tx.journal(task, step, member) ?? EMPTY;
 }
 
-export function putJournal(app: Application, { task, step, member }: Place, journal: JournalRecord): void {
+export function putJournal(
+  app: Application,
+  { task, step, member }: Place,
+  journal: JournalRecord,
+): void {
   app.tx.put(keys.journal(task, step, member), journal);
 }
 
@@ -63,18 +76,26 @@ export function isNews({ outcome, seq = 0 }: EffectRecord, { start }: Member): b
 
 /** The number of the next result. @param from `seqOfOwn` or `seqOfOthers` of the latest start */
 export function nextSeq(tx: StateReader, { task, step, member }: Place, from: number): number {
-  const used = tx.effects(task, step, member).flatMap(({ seq = 0 }) => (seq > from && seq < from + SEQS_APART ? [seq] : []));
+  const used = tx
+    .effects(task, step, member)
+    .flatMap(({ seq = 0 }) => (seq > from && seq < from + SEQS_APART ? [seq] : []));
   return Math.max(from, ...used) + 1;
 }
 
 /** The results of earlier starts, for a new start of the step. The first start has none. */
-export function journalFor(tx: StateReader, task: string, step: number, member: Member): KnownEffects {
+export function journalFor(
+  tx: StateReader,
+  task: string,
+  step: number,
+  member: Member,
+): KnownEffects {
   if (member.start <= 1) return NOTHING_KNOWN;
   const effects: EffectRecord[] = [];
   const openEffects: OpenEffect[] = [];
   const { count, undos } = journalOf(tx, { task, step, member: member.member });
   for (const effect of tx.effects(task, step, member.member)) {
-    // No start needs these. But workers of the previous release number their effects by what they are sent.
+    // No start needs these. But workers of the previous release number their effects by what they
+    // are sent.
     if (effect.undoes === "over" && count > limits.EFFECTS_MAX) continue;
     if (effect.outcome !== null && !isNews(effect, member)) effects.push(effect);
     else {
@@ -98,7 +119,10 @@ function foundIn(effect: EffectRecord): Omit<JournalEntry, "outcome"> {
   const { n, name, inputDigest, attempt, like, after, question, doubt, round, call } = effect;
   const isAsked = question !== null && !isSleep(effect);
   return {
-    ...{ n, name, inputDigest, attempt },
+    n,
+    name,
+    inputDigest,
+    attempt,
     ...(effect.kind === undefined ? {} : { kind: effect.kind }),
     ...(like === undefined ? {} : { like }),
     ...(after === undefined ? {} : { after }),
@@ -110,8 +134,14 @@ function foundIn(effect: EffectRecord): Omit<JournalEntry, "outcome"> {
   };
 }
 
-/** A result that is news belongs to a call that is open for this start. Questions of level 1 are asked again by every start. */
-function isUnderWay(tx: StateReader, { state, question, after, outcome, call }: EffectRecord): boolean {
+/**
+ * A result that is news belongs to a call that is open for this start. Questions of level 1 are
+ * asked again by every start.
+ */
+function isUnderWay(
+  tx: StateReader,
+  { state, question, after, outcome, call }: EffectRecord,
+): boolean {
   if (call !== undefined) return outcome !== null || (tx.task(call)?.phase ?? "ended") !== "ended";
   return after !== undefined && question !== null && (outcome !== null || state === "asked");
 }
@@ -146,7 +176,8 @@ export function removeJournal(app: Application, place: Place): readonly EffectRe
     if (outcome?.kind === "returned") app.release(outcome.body);
     app.tx.remove(keys.effect(task, step, member, n));
   }
-  for (let k = 1; k <= (journal.failures ?? 0); k++) app.tx.remove(keys.failure(task, step, member, k));
+  for (let k = 1; k <= (journal.failures ?? 0); k++)
+    app.tx.remove(keys.failure(task, step, member, k));
   app.tx.remove(keys.journal(task, step, member));
   return effects;
 }

@@ -1,36 +1,67 @@
 /**
- * The outboxes of the webhooks, one for each space. Their messages say what tasks wait for, and how they end. The leader sends them (protocols/webhooks). They are
- * numbered, and each address has the number of the next one that it still needs. Nothing is kept while there is no address. Tasks that agents called are not among
- * them: their questions are told to the task that was opened from outside.
+ * The outboxes of the webhooks, one for each space. Their messages say what tasks wait for, and how
+ * they end. The leader sends them (protocols/webhooks). They are numbered, and each address has the
+ * number of the next one that it still needs. Nothing is kept while there is no address. Tasks that
+ * agents called are not among them: their questions are told to the task that was opened from
+ * outside.
  *
- * The outbox of the space "" also lists the cluster's addresses, which get the messages of all spaces, and those about stopped variants.
+ * The outbox of the space "" also lists the cluster's addresses, which get the messages of all
+ * spaces, and those about stopped variants.
  */
-import { type CommandResult, limits, type NoticesSent, type SetNoticeAddresses, type SetSpaceWebhook, spaceOf } from "@triad/protocol";
+import {
+  type CommandResult,
+  limits,
+  type NoticesSent,
+  type SetNoticeAddresses,
+  type SetSpaceWebhook,
+  spaceOf,
+} from "@triad/protocol";
 import { spaceAt } from "../accounts/spaces.ts";
 import { keys } from "../records/keys.ts";
-import { type OutboxMessageRecord, type OutboxRecord, OWN_ADDRESS } from "../records/outbox-records.ts";
+import {
+  type OutboxMessageRecord,
+  type OutboxRecord,
+  OWN_ADDRESS,
+} from "../records/outbox-records.ts";
 import type { TaskEventRecord } from "../records/records.ts";
 import { type Application, ok } from "./application.ts";
 import { questions } from "./journal.ts";
 import type { StateReader } from "./state-reader.ts";
 import type { Transaction } from "./transaction.ts";
 
-const EVENTS: ReadonlySet<TaskEventRecord["event"]> = new Set(["waiting", "completed", "failed", "cancelled", "expired"]);
+const EVENTS: ReadonlySet<TaskEventRecord["event"]> = new Set([
+  "waiting",
+  "completed",
+  "failed",
+  "cancelled",
+  "expired",
+]);
 const EMPTY: OutboxRecord = { first: 1, next: 1, addresses: {} };
 
 /** For all events of the command. */
 export function fillOutbox({ tx, events, at }: Application): void {
   for (const event of events) {
     if (event.kind === "variantStopped")
-      addToOutbox(tx, { stopped: { agent: event.agent, variant: event.variant, reason: event.reason }, at });
+      addToOutbox(tx, {
+        stopped: { agent: event.agent, variant: event.variant, reason: event.reason },
+        at,
+      });
     if (event.kind !== "taskEvent" || !EVENTS.has(event.record.event)) continue;
     const { n, event: name } = event.record;
     const task = tx.task(event.task);
-    if (task === undefined || task.parent !== undefined || !addToOutbox(tx, { task: task.id, event: n })) continue;
+    if (
+      task === undefined ||
+      task.parent !== undefined ||
+      !addToOutbox(tx, { task: task.id, event: n })
+    )
+      continue;
     // After the other events, a task stays as it is.
     if (name !== "waiting" && name !== "failed") continue;
     const open = task.step === null ? [] : questions(tx, task.id, task.step);
-    tx.put(keys.told(task.id, n), { task, asked: open.map(({ member, effect }) => [member.member, effect.n] as const) });
+    tx.put(keys.told(task.id, n), {
+      task,
+      asked: open.map(({ member, effect }) => [member.member, effect.n] as const),
+    });
   }
 }
 
@@ -40,8 +71,15 @@ function addressesOf(tx: StateReader, space: string): readonly string[] {
 }
 
 /** A new address gets what happens from now on. */
-function withAddresses({ first, next, addresses }: OutboxRecord, wanted: readonly string[]): OutboxRecord {
-  return { first, next, addresses: Object.fromEntries(wanted.map((address) => [address, addresses[address] ?? next])) };
+function withAddresses(
+  { first, next, addresses }: OutboxRecord,
+  wanted: readonly string[],
+): OutboxRecord {
+  return {
+    first,
+    next,
+    addresses: Object.fromEntries(wanted.map((address) => [address, addresses[address] ?? next])),
+  };
 }
 
 /** Returns false if nobody is to be told. */
@@ -55,19 +93,29 @@ function addToOutbox(tx: Transaction, message: OutboxMessageRecord): boolean {
   return true;
 }
 
-export function setNoticeAddresses({ tx }: Application, { addresses }: SetNoticeAddresses): CommandResult {
+export function setNoticeAddresses(
+  { tx }: Application,
+  { addresses }: SetNoticeAddresses,
+): CommandResult {
   putOutbox(tx, "", withAddresses(tx.outbox() ?? EMPTY, addresses));
   if (addresses.length === 0) tx.remove(keys.outboxOf(""));
-  for (const key of tx.list(keys.spaceOutboxes).keys()) followAddresses(tx, key.slice(keys.spaceOutboxes.length));
+  for (const key of tx.list(keys.spaceOutboxes).keys())
+    followAddresses(tx, key.slice(keys.spaceOutboxes.length));
   return ok;
 }
 
-export function setSpaceWebhook(app: Application, { space, webhook }: SetSpaceWebhook): CommandResult {
+export function setSpaceWebhook(
+  app: Application,
+  { space, webhook }: SetSpaceWebhook,
+): CommandResult {
   const { tx } = app;
   const before = tx.webhook(space);
-  if (before?.url === webhook?.url && before?.secret === webhook?.secret) return { outcome: "duplicate" };
+  if (before?.url === webhook?.url && before?.secret === webhook?.secret)
+    return { outcome: "duplicate" };
   const isRotated = before !== undefined && before.secret !== webhook?.secret;
-  const old = isRotated ? { secret: before.secret, until: app.at + limits.OLD_SECRET_MS } : before?.old;
+  const old = isRotated
+    ? { secret: before.secret, until: app.at + limits.OLD_SECRET_MS }
+    : before?.old;
   if (webhook === undefined) tx.remove(keys.webhook(space));
   else tx.put(keys.webhook(space), { ...webhook, ...(old === undefined ? {} : { old }) });
   // So that the list of spaces has it.
@@ -82,11 +130,18 @@ function followAddresses(tx: Transaction, space: string): void {
   if (outbox !== undefined) putOutbox(tx, space, withAddresses(outbox, addressesOf(tx, space)));
 }
 
-export function noticesSent({ tx }: Application, { address, next, space = "" }: NoticesSent): CommandResult {
+export function noticesSent(
+  { tx }: Application,
+  { address, next, space = "" }: NoticesSent,
+): CommandResult {
   const outbox = tx.outbox(space);
   const before = outbox?.addresses[address];
-  if (outbox === undefined || before === undefined || before >= next) return { outcome: "duplicate" };
-  putOutbox(tx, space, { ...outbox, addresses: { ...outbox.addresses, [address]: Math.min(next, outbox.next) } });
+  if (outbox === undefined || before === undefined || before >= next)
+    return { outcome: "duplicate" };
+  putOutbox(tx, space, {
+    ...outbox,
+    addresses: { ...outbox.addresses, [address]: Math.min(next, outbox.next) },
+  });
   return ok;
 }
 
@@ -96,7 +151,10 @@ function putOutbox(tx: Transaction, space: string, outbox: OutboxRecord): void {
   const first = Math.max(outbox.first, needed, outbox.next - limits.NOTICES_KEPT);
   for (let n = outbox.first; n < first; n++) {
     const message = tx.outboxMessage(n, space);
-    const told = message !== undefined && "task" in message ? keys.told(message.task, message.event) : undefined;
+    const told =
+      message !== undefined && "task" in message
+        ? keys.told(message.task, message.event)
+        : undefined;
     if (told !== undefined && tx.get(told) !== undefined) tx.remove(told);
     tx.remove(keys.outboxMessage(n, space));
   }

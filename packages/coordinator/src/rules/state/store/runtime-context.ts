@@ -1,4 +1,7 @@
-/** Keeps the encrypted `runtimeContext` of a task until the task ends. Only dispatches read it. From level 4 on. */
+/**
+ * Keeps the encrypted `runtimeContext` of a task until the task ends. Only dispatches read it. From
+ * level 4 on.
+ */
 import type { CommandResult } from "@triad/protocol";
 import type { SealedRecord } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
@@ -6,14 +9,21 @@ import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "./application.ts";
 import type { StateReader } from "./state-reader.ts";
 
-/** An answer or a retry replaces the context of its task. A message may have answered the question of an earlier one. */
+/**
+ * An answer or a retry replaces the context of its task. A message may have answered the question
+ * of an earlier one.
+ */
 export function withContext(
   { tx }: Application,
   { task, context }: { readonly task: string; readonly context?: string },
   result: CommandResult,
 ): CommandResult {
   const id = result.task ?? task;
-  if (context !== undefined && result.outcome === "ok" && (tx.task(id)?.phase ?? "ended") !== "ended")
+  if (
+    context !== undefined &&
+    result.outcome === "ok" &&
+    (tx.task(id)?.phase ?? "ended") !== "ended"
+  )
     tx.put(keys.runtimeContext(id), { sealed: context });
   return result;
 }

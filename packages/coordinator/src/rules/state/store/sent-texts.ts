@@ -1,20 +1,33 @@
-/** The instructions and the tools of requests. Each text is stored once, by its digest, and goes with the last effect that refers to it. */
+/**
+ * The instructions and the tools of requests. Each text is stored once, by its digest, and goes
+ * with the last effect that refers to it.
+ */
 import { type RecordedRequest, SENT_DIGEST_LENGTH, utf8Bytes } from "@triad/protocol";
 import type { EffectRecord, SentTextRecord, SentUsesRecord } from "../records/effect-records.ts";
 import { keys } from "../records/keys.ts";
 import type { Application } from "./application.ts";
 import type { StateReader } from "./state-reader.ts";
 
-const usesOf = (tx: StateReader, digest: string): number => (tx.get(keys.sentUses(digest)) as SentUsesRecord | undefined)?.uses ?? 0;
+const usesOf = (tx: StateReader, digest: string): number =>
+  (tx.get(keys.sentUses(digest)) as SentUsesRecord | undefined)?.uses ?? 0;
 
 export const sentText = (tx: StateReader, digest: string): string | undefined =>
   (tx.get(keys.sentText(digest)) as SentTextRecord | undefined)?.text;
 
 /** Returns the request as its effect keeps it. Nothing, if it names a text that is not stored. */
-export function retainRequest({ tx, sha256, rehearsal }: Application, request: RecordedRequest | undefined): Pick<EffectRecord, "request"> {
-  if (request === undefined || rehearsal || request.texts.some((one) => "digest" in one && usesOf(tx, one.digest) === 0)) return {};
+export function retainRequest(
+  { tx, sha256, rehearsal }: Application,
+  request: RecordedRequest | undefined,
+): Pick<EffectRecord, "request"> {
+  if (
+    request === undefined ||
+    rehearsal ||
+    request.texts.some((one) => "digest" in one && usesOf(tx, one.digest) === 0)
+  )
+    return {};
   const digests = request.texts.map((one) => {
-    const digest = "digest" in one ? one.digest : sha256(utf8Bytes(one.text)).slice(0, SENT_DIGEST_LENGTH);
+    const digest =
+      "digest" in one ? one.digest : sha256(utf8Bytes(one.text)).slice(0, SENT_DIGEST_LENGTH);
     const uses = usesOf(tx, digest);
     if (uses === 0 && "text" in one) tx.put(keys.sentText(digest), { text: one.text });
     // A record of its own, because every round changes it.
@@ -24,7 +37,10 @@ export function retainRequest({ tx, sha256, rehearsal }: Application, request: R
   return { request: [request.selection, ...digests] };
 }
 
-export function releaseRequest({ tx }: Application, { request }: Pick<EffectRecord, "request">): void {
+export function releaseRequest(
+  { tx }: Application,
+  { request }: Pick<EffectRecord, "request">,
+): void {
   for (const digest of request?.slice(1) ?? []) {
     const uses = usesOf(tx, digest) - 1;
     if (uses > 0) tx.put(keys.sentUses(digest), { uses });

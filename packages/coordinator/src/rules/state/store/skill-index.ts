@@ -1,13 +1,16 @@
 /**
- * Finds the agents that declare given skills, at the same cost for ten agents and for ten thousand. The index is derived from the team's
- * declarations, which never change under one digest.
+ * Finds the agents that declare given skills, at the same cost for ten agents and for ten thousand.
+ * The index is derived from the team's declarations, which never change under one digest.
  */
 import type { AgentManifest } from "@triad/protocol";
 import type { Transaction } from "./transaction.ts";
 
 type Declared = readonly Pick<AgentManifest, "name" | "capabilities" | "internal">[];
 
-/** Limits the cached results for combinations of skills, because clients can combine skills as they like. */
+/**
+ * Limits the cached results for combinations of skills, because clients can combine skills as they
+ * like.
+ */
 const COMBINED_MAX = 64;
 
 export class SkillIndex {
@@ -33,12 +36,16 @@ export class SkillIndex {
   }
 
   /**
-   * Returns the agents that declare all of these skills, highest declared quality first. Without skills, returns all but the routing agent and the internal ones.
-   * Returns the same array as long as it is cached.
+   * Returns the agents that declare all of these skills, highest declared quality first. Without
+   * skills, returns all but the routing agent and the internal ones. Returns the same array as long
+   * as it is cached.
    */
   ableTo(skills: readonly string[]): readonly string[] {
     if (skills.length === 0) return this.all;
-    const [kept, key] = skills.length === 1 ? [this.single, skills[0]!] : [this.combined, skills.toSorted().join("\n")];
+    const [kept, key] =
+      skills.length === 1
+        ? [this.single, skills[0]!]
+        : [this.combined, skills.toSorted().join("\n")];
     const known = kept.get(key);
     if (known !== undefined) return known;
     const able = this.find(skills);
@@ -50,11 +57,16 @@ export class SkillIndex {
   }
 
   private find(skills: readonly string[]): readonly string[] {
-    const tables = skills.map((skill) => this.bySkill.get(skill) ?? NO_TABLE).sort((a, b) => a.size - b.size);
+    const tables = skills
+      .map((skill) => this.bySkill.get(skill) ?? NO_TABLE)
+      .sort((a, b) => a.size - b.size);
     const found: { readonly name: string; readonly quality: number }[] = [];
     for (const name of tables[0]!.keys()) {
       if (!tables.every((table) => table.has(name))) continue;
-      found.push({ name, quality: tables.reduce((product, table) => product * table.get(name)!, 1) });
+      found.push({
+        name,
+        quality: tables.reduce((product, table) => product * table.get(name)!, 1),
+      });
     }
     return found.sort((a, b) => b.quality - a.quality).map(({ name }) => name);
   }
@@ -76,7 +88,9 @@ export function skillIndexOf(tx: Pick<Transaction, "team" | "agent">): SkillInde
   const before = known.get(key);
   if (before !== undefined) return before;
   const index = new SkillIndex(
-    team.agents.flatMap((name) => tx.agent(name)?.manifest ?? []).filter(({ routing }) => routing === undefined),
+    team.agents
+      .flatMap((name) => tx.agent(name)?.manifest ?? [])
+      .filter(({ routing }) => routing === undefined),
   );
   known.set(key, index);
   const oldest = known.keys().next();

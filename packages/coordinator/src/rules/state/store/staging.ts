@@ -1,22 +1,30 @@
 /**
- * Collects a team that is too large for one command. Its parts are stored here until RegisterTeam names its digest. Then the whole team is installed
- * at once, or nothing.
+ * Collects a team that is too large for one command. Its parts are stored here until RegisterTeam
+ * names its digest. Then the whole team is installed at once, or nothing.
  *
- * - Only one team is staged at a time. Another must wait until this one is complete, or has received no part for STAGED_MS of log time.
- * - Only RegisterTeam reads the staged parts. They are removed when it succeeds, or after STAGED_MS.
+ * - Only one team is staged at a time. Another must wait until this one is complete, or has
+ *   received no part for STAGED_MS of log time.
+ * - Only RegisterTeam reads the staged parts. They are removed when it succeeds, or after
+ *   STAGED_MS.
  */
 import { type CommandResult, limits, type StageTeam, type TeamManifest } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { MetaRecord } from "../records/records.ts";
 import { type Application, ok, refused } from "./application.ts";
 
-export function stageTeam(app: Application, { digest, part, parts, manifest }: StageTeam): CommandResult {
+export function stageTeam(
+  app: Application,
+  { digest, part, parts, manifest }: StageTeam,
+): CommandResult {
   const { tx } = app;
   if (tx.team()?.digest === digest) return { outcome: "duplicate" };
   const before = tx.meta().staged;
   if (before !== undefined && before.digest !== digest) {
     // Abandoned teams were removed before this command.
-    return refused("TRIAD_OVERLOADED", "another large team is being registered; this one has to wait for it");
+    return refused(
+      "TRIAD_OVERLOADED",
+      "another large team is being registered; this one has to wait for it",
+    );
   }
   if (part >= parts || (before !== undefined && before.parts !== parts)) {
     return refused("TRIAD_TEAM_INVALID", `part ${part} of ${parts} is none of this team's`);
@@ -41,7 +49,9 @@ export function stagedTeam({ tx }: Application, digest: string): TeamManifest | 
   const [first] = parts;
   if (first === undefined) return undefined;
   // Does not pass all prototypes as arguments of one call, because there may be as many as agents.
-  const prototypes = Object.fromEntries(parts.flatMap((manifest) => Object.entries(manifest.prototypes)));
+  const prototypes = Object.fromEntries(
+    parts.flatMap((manifest) => Object.entries(manifest.prototypes)),
+  );
   return { ...first, agents: parts.flatMap(({ agents }) => agents), prototypes };
 }
 

@@ -3,7 +3,11 @@
 import { limits, type TranscriptEvent } from "@triad/protocol";
 import type { AccessKeyRecord, SpaceRecord } from "../records/access-records.ts";
 import { keys } from "../records/keys.ts";
-import type { OutboxMessageRecord, OutboxRecord, WebhookRecord } from "../records/outbox-records.ts";
+import type {
+  OutboxMessageRecord,
+  OutboxRecord,
+  WebhookRecord,
+} from "../records/outbox-records.ts";
 import {
   type AgentRecord,
   type ChunkRecord,
@@ -28,22 +32,36 @@ import {
   type WorkerRecord,
 } from "../records/records.ts";
 import type { KeyRecord, RequestRecord } from "../records/request-records.ts";
-import type { ConversationTrialRecord, OutcomeRecord, VersionScoresRecord } from "../records/score-records.ts";
+import type {
+  ConversationTrialRecord,
+  OutcomeRecord,
+  VersionScoresRecord,
+} from "../records/score-records.ts";
 import { wholeEffect } from "../records/shared-texts.ts";
 import { readStep } from "../records/step-pages.ts";
 import { readTaskEvent } from "../records/task-events.ts";
-import type { RolloutRecord, VersionAgentRecord, VersionRecord } from "../records/version-records.ts";
+import type {
+  RolloutRecord,
+  VersionAgentRecord,
+  VersionRecord,
+} from "../records/version-records.ts";
 
 /** Synchronous, consistent reads of the state at one applied index. */
 export interface StateSource {
   get(key: string): StateRecord | undefined;
   /** All records under a prefix, in key order. */
   list(prefix: string): ReadonlyMap<string, StateRecord>;
-  /** The first `limit` records under a prefix, in key order. @param after only those with a greater key */
+  /**
+   * The first `limit` records under a prefix, in key order.
+   * @param after only those with a greater key
+   */
   first(prefix: string, limit: number, after?: string): ReadonlyMap<string, StateRecord>;
 }
 
-function sourceOf(sources: NonNullable<ConversationRecord["sources"]>, seq: number): readonly [string, number] | undefined {
+function sourceOf(
+  sources: NonNullable<ConversationRecord["sources"]>,
+  seq: number,
+): readonly [string, number] | undefined {
   return sources[sources.findLastIndex(([, events]) => events < seq) + 1];
 }
 
@@ -58,7 +76,9 @@ export abstract class StateReader implements StateSource {
   }
   config(): ConfigRecord {
     const record = this.get(keys.config) as ConfigRecord | undefined;
-    return record ?? { retentionMs: limits.RETENTION_MS_DEFAULT, keyTtlMs: limits.KEY_TTL_MS_DEFAULT };
+    return (
+      record ?? { retentionMs: limits.RETENTION_MS_DEFAULT, keyTtlMs: limits.KEY_TTL_MS_DEFAULT }
+    );
   }
   team(): TeamRecord | undefined {
     return this.get(keys.team) as TeamRecord | undefined;
@@ -131,9 +151,14 @@ export abstract class StateReader implements StateSource {
   effects(task: string, step: number, member: number): readonly EffectRecord[] {
     // Most steps call nothing external, so a single lookup is enough for them.
     const { count = 0 } = this.journal(task, step, member) ?? {};
-    // A list searches through all that the task has written or removed recently. It is needed only if a number was left out.
-    const numbered = Array.from({ length: count }, (_, i) => this.get(keys.effect(task, step, member, i + 1)));
-    const records = numbered.includes(undefined) ? [...this.list(keys.effects(task, step, member)).values()] : numbered;
+    // A list searches through all that the task has written or removed recently. It is needed only
+    // if a number was left out.
+    const numbered = Array.from({ length: count }, (_, i) =>
+      this.get(keys.effect(task, step, member, i + 1)),
+    );
+    const records = numbered.includes(undefined)
+      ? [...this.list(keys.effects(task, step, member)).values()]
+      : numbered;
     return records.map((record) => wholeEffect(this, record as EffectRecord));
   }
   journal(task: string, step: number, member: number): JournalRecord | undefined {
@@ -158,7 +183,9 @@ export abstract class StateReader implements StateSource {
     return this.get(keys.context(conversation, agent)) as ContextRecord | undefined;
   }
   conversationTasks(conversation: string): readonly ConversationTaskRecord[] {
-    return [...this.list(keys.conversationTasks(conversation)).values()] as ConversationTaskRecord[];
+    return [
+      ...this.list(keys.conversationTasks(conversation)).values(),
+    ] as ConversationTaskRecord[];
   }
   taskEvent(task: string, n: number): TaskEventRecord | undefined {
     return readTaskEvent(this, task, n);
@@ -169,8 +196,13 @@ export abstract class StateReader implements StateSource {
   event(conversation: string, seq: number): TranscriptEvent | undefined {
     const own = this.get(keys.event(conversation, seq));
     // A branch of a chat shares its first events.
-    const [source] = (own === undefined ? sourceOf(this.conversation(conversation)?.sources ?? [], seq) : undefined) ?? [];
-    return (source === undefined ? own : this.get(keys.event(source, seq))) as TranscriptEvent | undefined;
+    const [source] =
+      (own === undefined
+        ? sourceOf(this.conversation(conversation)?.sources ?? [], seq)
+        : undefined) ?? [];
+    return (source === undefined ? own : this.get(keys.event(source, seq))) as
+      | TranscriptEvent
+      | undefined;
   }
   /** The feature level. */
   level(): number {

@@ -1,6 +1,7 @@
 /**
- * What commands must know about all steps of a task, without reading thousands of rounds: which steps have work to undo, and which facts a called task has set.
- * A task from before level 4 gets these records when they are first needed (step-search.ts). Until then, its steps are read.
+ * What commands must know about all steps of a task, without reading thousands of rounds: which
+ * steps have work to undo, and which facts a called task has set. A task from before level 4 gets
+ * these records when they are first needed (step-search.ts). Until then, its steps are read.
  */
 import { CHECK_STEP, type FactsDelta } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
@@ -12,11 +13,14 @@ import type { Transaction } from "./transaction.ts";
 export const PAGE_STEPS = 256;
 
 const pageOf = (step: number): number => Math.floor((step - 1) / PAGE_STEPS);
-const pageAt = (tx: StateReader, key: string): UndoPage => (tx.get(key) as UndoPage | undefined) ?? { steps: [], undone: [] };
+const pageAt = (tx: StateReader, key: string): UndoPage =>
+  (tx.get(key) as UndoPage | undefined) ?? { steps: [], undone: [] };
 
-export const searchOf = (tx: StateReader, task: string): SearchRecord | undefined => tx.get(keys.search(task)) as SearchRecord | undefined;
+export const searchOf = (tx: StateReader, task: string): SearchRecord | undefined =>
+  tx.get(keys.search(task)) as SearchRecord | undefined;
 
-export const isIndexed = (tx: StateReader, task: TaskRecord): boolean => task.isIndexed === true || searchOf(tx, task.id)?.isDone === true;
+export const isIndexed = (tx: StateReader, task: TaskRecord): boolean =>
+  task.isIndexed === true || searchOf(tx, task.id)?.isDone === true;
 
 /** The step has a call with an undo. The steps that have called its task can then be undone too. */
 export function noteUndoable(tx: Transaction, task: string, step: number): void {
@@ -25,7 +29,8 @@ export function noteUndoable(tx: Transaction, task: string, step: number): void 
   if (page.steps.includes(step)) return;
   if (step !== CHECK_STEP) tx.put(key, { ...page, steps: [...page.steps, step] });
   const parent = tx.task(task)?.parent;
-  if (parent !== undefined && tx.task(parent.task) !== undefined) noteUndoable(tx, parent.task, parent.step);
+  if (parent !== undefined && tx.task(parent.task) !== undefined)
+    noteUndoable(tx, parent.task, parent.step);
 }
 
 export const isNoted = (tx: StateReader, task: string, step: number): boolean =>
@@ -36,10 +41,17 @@ export function noteSettled(tx: Transaction, task: string, step: number, isUndon
   if (step === CHECK_STEP) return;
   const key = keys.undoPage(task, pageOf(step));
   const { steps, undone } = pageAt(tx, key);
-  tx.put(key, { steps: steps.filter((n) => n !== step), undone: isUndone && !undone.includes(step) ? [...undone, step] : undone });
+  tx.put(key, {
+    steps: steps.filter((n) => n !== step),
+    undone: isUndone && !undone.includes(step) ? [...undone, step] : undone,
+  });
 }
 
-/** The steps up to `last` that may have work to undo. The open step and the check of the message always count. @param lists of each page */
+/**
+ * The steps up to `last` that may have work to undo. The open step and the check of the message
+ * always count.
+ * @param lists of each page
+ */
 export function* undoableSteps(
   tx: StateReader,
   task: TaskRecord,
@@ -56,7 +68,9 @@ export function* undoableSteps(
     const length = Math.min(PAGE_STEPS, last - first + 1);
     const record = hasPages ? pageAt(tx, keys.undoPage(task.id, page)) : undefined;
     const noted = record && new Set([...lists.flatMap((list) => record[list]), task.steps + 1]);
-    const steps = Array.from({ length }, (_, k) => first + k).filter((step) => noted?.has(step) ?? true);
+    const steps = Array.from({ length }, (_, k) => first + k).filter(
+      (step) => noted?.has(step) ?? true,
+    );
     yield* order === "oldestFirst" ? steps : steps.reverse();
   }
   if (order === "newestFirst") yield CHECK_STEP;
@@ -65,16 +79,23 @@ export function* undoableSteps(
 /** What the steps of a page have set, up to step `last`. */
 function factsOfSteps(tx: StateReader, task: string, last: number): FactsDelta {
   const facts: Record<string, FactsDelta[string]> = {};
-  for (let n = pageOf(last) * PAGE_STEPS + 1; n <= last; n++) Object.assign(facts, tx.step(task, n)?.facts);
+  for (let n = pageOf(last) * PAGE_STEPS + 1; n <= last; n++)
+    Object.assign(facts, tx.step(task, n)?.facts);
   return facts;
 }
 
-/** All that the steps of a called task have set. Only a full page counts, so a retry that goes back has no record to correct. */
+/**
+ * All that the steps of a called task have set. Only a full page counts, so a retry that goes back
+ * has no record to correct.
+ */
 export function calledFacts(tx: StateReader, { id, steps }: TaskRecord): FactsDelta {
   const facts: Record<string, FactsDelta[string]> = {};
   for (let page = 0; page <= pageOf(steps); page++) {
     const end = (page + 1) * PAGE_STEPS;
-    const full = end > steps ? undefined : (tx.get(keys.calledFacts(id, page)) as CalledFactsRecord | undefined);
+    const full =
+      end > steps
+        ? undefined
+        : (tx.get(keys.calledFacts(id, page)) as CalledFactsRecord | undefined);
     Object.assign(facts, full?.facts ?? factsOfSteps(tx, id, Math.min(end, steps)));
   }
   return facts;
@@ -82,12 +103,17 @@ export function calledFacts(tx: StateReader, { id, steps }: TaskRecord): FactsDe
 
 /** Call it once the step is stored. */
 export function noteFacts(tx: Transaction, { id, parent }: TaskRecord, step: number): void {
-  if (parent !== undefined && step % PAGE_STEPS === 0) tx.put(keys.calledFacts(id, pageOf(step)), { facts: factsOfSteps(tx, id, step) });
+  if (parent !== undefined && step % PAGE_STEPS === 0)
+    tx.put(keys.calledFacts(id, pageOf(step)), { facts: factsOfSteps(tx, id, step) });
 }
 
 /** Call it for each step of a removed task, from the last to the first. */
 export function removeIndex(tx: Transaction, task: string, step: number): void {
   if (step % PAGE_STEPS !== 1) return;
-  const own = [keys.undoPage(task, pageOf(step)), keys.calledFacts(task, pageOf(step)), ...(step === 1 ? [keys.search(task)] : [])];
+  const own = [
+    keys.undoPage(task, pageOf(step)),
+    keys.calledFacts(task, pageOf(step)),
+    ...(step === 1 ? [keys.search(task)] : []),
+  ];
   for (const key of own) if (tx.get(key) !== undefined) tx.remove(key);
 }

@@ -1,7 +1,8 @@
 /**
- * A view of the state for one command or one entry. Reads see the state below and the writes made here. Writes stay here until the caller takes them. The
- * leader plans on a transaction that it discards. The underlying reader may be a cache, lmdb or a map in a test; all give the same answers at the
- * same applied index.
+ * A view of the state for one command or one entry. Reads see the state below and the writes made
+ * here. Writes stay here until the caller takes them. The leader plans on a transaction that it
+ * discards. The underlying reader may be a cache, lmdb or a map in a test; all give the same
+ * answers at the same applied index.
  */
 
 import { compareKeys, entriesAfter } from "../records/keys.ts";
@@ -67,7 +68,10 @@ export class Transaction extends StateReader {
     return added ? new Map([...merged].sort(([a], [b]) => compareKeys(a, b))) : merged;
   }
 
-  /** All changes, in the order of first change. It is the same on every coordinator, because apply is deterministic. */
+  /**
+   * All changes, in the order of first change. It is the same on every coordinator, because apply
+   * is deterministic.
+   */
   writes(): Writes {
     return this.changed.entries;
   }

@@ -1,4 +1,7 @@
-/** Tokens and cost of a task's model calls. From level 1 on, each recorded answer contains its usage, so that failed steps count too. */
+/**
+ * Tokens and cost of a task's model calls. From level 1 on, each recorded answer contains its
+ * usage, so that failed steps count too.
+ */
 
 import type { Usage } from "@triad/protocol";
 import type { OpenStep, TaskRecord } from "../records/records.ts";
@@ -8,7 +11,11 @@ import type { StateReader } from "./state-reader.ts";
 export const NO_USAGE: Usage = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
 
 export function added(a: Usage, b: Usage): Usage {
-  return { tokensIn: a.tokensIn + b.tokensIn, tokensOut: a.tokensOut + b.tokensOut, costUsd: a.costUsd + b.costUsd };
+  return {
+    tokensIn: a.tokensIn + b.tokensIn,
+    tokensOut: a.tokensOut + b.tokensOut,
+    costUsd: a.costUsd + b.costUsd,
+  };
 }
 
 /** The usage of all members and attempts of a step, or undefined if no answer reports any. */
@@ -26,10 +33,14 @@ export function charged(task: TaskRecord, used: Usage): TaskRecord {
   if (isNothing) return task;
   const { usage = NO_USAGE, budget } = task;
   const paid = { ...task, usage: added(usage, used) };
-  return budget === undefined ? paid : { ...paid, budget: { ...budget, spentUsd: Math.max(0, budget.spentUsd + used.costUsd) } };
+  return budget === undefined
+    ? paid
+    : { ...paid, budget: { ...budget, spentUsd: Math.max(0, budget.spentUsd + used.costUsd) } };
 }
 
-/** Takes a step's usage back, because the step continues. It is counted again when the step ends. */
+/**
+ * Takes a step's usage back, because the step continues. It is counted again when the step ends.
+ */
 export function refunded(task: TaskRecord, { tokensIn, tokensOut, costUsd }: Usage): TaskRecord {
   return charged(task, { tokensIn: -tokensIn, tokensOut: -tokensOut, costUsd: -costUsd });
 }

@@ -1,16 +1,28 @@
 /**
- * Decides which version of the team runs a step. While the current version has only a share, a conversation stays with the version on which it began. A new one
- * begins on the current version if a hash of its id is below that share. Called tasks go with their callers. No record is needed for any of this.
+ * Decides which version of the team runs a step. While the current version has only a share, a
+ * conversation stays with the version on which it began. A new one begins on the current version if
+ * a hash of its id is below that share. Called tasks go with their callers. No record is needed for
+ * any of this.
  */
 
 import { type AgentManifest, limits } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
-import type { ConversationTaskRecord, Member, RolloutRecord, TaskRecord, TeamRecord, WorkerRecord } from "../records/records.ts";
+import type {
+  ConversationTaskRecord,
+  Member,
+  RolloutRecord,
+  TaskRecord,
+  TeamRecord,
+  WorkerRecord,
+} from "../records/records.ts";
 import { canCheck, isInCheck } from "./check-state.ts";
 import { contextOf } from "./runtime-context.ts";
 import type { StateReader } from "./state-reader.ts";
 
-/** The version that a worker runs. If the worker did not report it, a version with the same declarations. */
+/**
+ * The version that a worker runs. If the worker did not report it, a version with the same
+ * declarations.
+ */
 export function versionOf(tx: StateReader, { version, digest }: WorkerRecord): string {
   return version ?? versionOfDigest(tx, digest);
 }
@@ -21,7 +33,9 @@ export function versionOfDigest(tx: StateReader, digest: string): string {
   return tx.versions().find((version) => version.digest === digest)?.id ?? digest;
 }
 
-/** The same by worker id. Undefined if the worker is unknown, or no versions have been recorded yet. */
+/**
+ * The same by worker id. Undefined if the worker is unknown, or no versions have been recorded yet.
+ */
 export function versionOfWorker(tx: StateReader, id: string): string | undefined {
   const worker = tx.rollout() === undefined ? undefined : tx.worker(id);
   return worker === undefined ? undefined : versionOf(tx, worker);
@@ -35,61 +49,109 @@ export function placeOf(text: string): number {
   return ((hash ^ (hash >>> 16)) >>> 0) / 0x100000000;
 }
 
-/** The task that was opened from outside, and that has called this one directly or through others. */
+/**
+ * The task that was opened from outside, and that has called this one directly or through others.
+ */
 export function rootOf(tx: StateReader, task: TaskRecord): TaskRecord {
   const caller = task.parent === undefined ? undefined : tx.task(task.parent.task);
   return caller === undefined ? task : rootOf(tx, caller);
 }
 
 /** The version that has run the task last. Undefined if none has begun it. */
-export function versionOfTask(tx: StateReader, { id, step, failedStep, steps }: TaskRecord): string | undefined {
+export function versionOfTask(
+  tx: StateReader,
+  { id, step, failedStep, steps }: TaskRecord,
+): string | undefined {
   const begun = (step ?? failedStep)?.members.find(({ worker }) => worker !== "");
-  return (begun === undefined ? undefined : versionOfWorker(tx, begun.worker)) ?? tx.step(id, steps)?.version;
+  return (
+    (begun === undefined ? undefined : versionOfWorker(tx, begun.worker)) ??
+    tx.step(id, steps)?.version
+  );
 }
 
-/** Tasks before this one that are examined. Those that were cancelled in the queue have no version. */
+/**
+ * Tasks before this one that are examined. Those that were cancelled in the queue have no version.
+ */
 const EARLIER_TASKS = 4;
 
 /** The version that has run the task, its caller or its conversation so far. */
 function versionSoFar(tx: StateReader, task: TaskRecord): string | undefined {
   const caller = task.parent === undefined ? undefined : tx.task(task.parent.task);
-  let version = versionOfTask(tx, task) ?? (caller === undefined ? undefined : versionSoFar(tx, caller));
-  for (let place = task.place - 1; version === undefined && place > Math.max(0, task.place - 1 - EARLIER_TASKS); place--) {
-    const earlier = tx.task((tx.get(keys.conversationTask(task.conversation, place)) as ConversationTaskRecord | undefined)?.task ?? "");
+  let version =
+    versionOfTask(tx, task) ?? (caller === undefined ? undefined : versionSoFar(tx, caller));
+  for (
+    let place = task.place - 1;
+    version === undefined && place > Math.max(0, task.place - 1 - EARLIER_TASKS);
+    place--
+  ) {
+    const earlier = tx.task(
+      (
+        tx.get(keys.conversationTask(task.conversation, place)) as
+          | ConversationTaskRecord
+          | undefined
+      )?.task ?? "",
+    );
     version = earlier === undefined ? undefined : versionOfTask(tx, earlier);
   }
   return version;
 }
 
-/** `isBound`: it has begun there, so it waits for that version rather than change to the other one. */
-function sideOf(tx: StateReader, rollout: RolloutRecord, task: TaskRecord): { readonly isNew: boolean; readonly isBound: boolean } {
+/**
+ * `isBound`: it has begun there, so it waits for that version rather than change to the other one.
+ */
+function sideOf(
+  tx: StateReader,
+  rollout: RolloutRecord,
+  task: TaskRecord,
+): { readonly isNew: boolean; readonly isBound: boolean } {
   // Both versions are scored by the same code.
   if (task.scores !== undefined) return { isNew: true, isBound: true };
   if (rollout.share === 1) return { isNew: true, isBound: false };
   const soFar = versionSoFar(tx, task);
   if (soFar !== undefined) return { isNew: soFar === rollout.current, isBound: true };
-  return { isNew: placeOf(`${rollout.current} ${task.conversation}`) < rollout.share, isBound: false };
+  return {
+    isNew: placeOf(`${rollout.current} ${task.conversation}`) < rollout.share,
+    isBound: false,
+  };
 }
 
-/** The version that runs the task's open step, or is to run it. Of an ended task, the last one that ran it. */
+/**
+ * The version that runs the task's open step, or is to run it. Of an ended task, the last one that
+ * ran it.
+ */
 export function versionFor(tx: StateReader, task: TaskRecord): string | undefined {
   const rollout = tx.rollout();
   if (rollout === undefined) return undefined;
-  const isBound = task.phase === "ended" || task.step?.members.some(({ worker }) => worker !== "") === true;
-  return (isBound ? versionOfTask(tx, task) : undefined) ?? (sideOf(tx, rollout, task).isNew ? rollout.current : rollout.before);
+  const isBound =
+    task.phase === "ended" || task.step?.members.some(({ worker }) => worker !== "") === true;
+  return (
+    (isBound ? versionOfTask(tx, task) : undefined) ??
+    (sideOf(tx, rollout, task).isNew ? rollout.current : rollout.before)
+  );
 }
 
-/** What a version declares for the whole team. The current version tells for one that is no longer known. */
-export function settingsOf(tx: StateReader, version: string | undefined): Pick<TeamRecord, "entry" | "userRetentionMs" | "chats"> {
+/**
+ * What a version declares for the whole team. The current version tells for one that is no longer
+ * known.
+ */
+export function settingsOf(
+  tx: StateReader,
+  version: string | undefined,
+): Pick<TeamRecord, "entry" | "userRetentionMs" | "chats"> {
   const team = tx.team() ?? {};
-  const other = version === undefined || version === tx.rollout()?.current ? undefined : tx.version(version);
+  const other =
+    version === undefined || version === tx.rollout()?.current ? undefined : tx.version(version);
   if (other === undefined) return team;
   const entry = other.entry === undefined ? tx.team()?.entry : other.entry;
   return { ...other.team, ...(entry == null ? {} : { entry }) };
 }
 
 /** An agent as a version declares it. If that version lacks it, another one runs it. */
-export function manifestIn(tx: StateReader, version: string | undefined, agent: string): AgentManifest | undefined {
+export function manifestIn(
+  tx: StateReader,
+  version: string | undefined,
+  agent: string,
+): AgentManifest | undefined {
   const isOther = version !== undefined && version !== tx.rollout()?.current;
   return ((isOther ? tx.versionAgent(version, agent) : undefined) ?? tx.agent(agent))?.manifest;
 }
@@ -102,7 +164,9 @@ export function isVersionDue(emptyVersion: number | undefined, at: number): bool
 /** Whether workers of this version have the agent. */
 function hasAgent(tx: StateReader, version: string, name: string): boolean {
   const isCurrent = version === tx.rollout()?.current;
-  return isCurrent ? tx.team()?.extras?.includes(name) !== true : tx.versionAgent(version, name) !== undefined;
+  return isCurrent
+    ? tx.team()?.extras?.includes(name) !== true
+    : tx.versionAgent(version, name) !== undefined;
 }
 
 export interface Sides {
@@ -113,23 +177,48 @@ export interface Sides {
 }
 
 /**
- * The workers that may take a step of this agent. A change of versions never makes a step wait: if a version has no worker, the other one takes its
- * steps. A version that is being tried with a share of the tasks does not get more of them because the other version is busy.
+ * The workers that may take a step of this agent. A change of versions never makes a step wait: if
+ * a version has no worker, the other one takes its steps. A version that is being tried with a
+ * share of the tasks does not get more of them because the other version is busy.
  */
-export function sidesFor(tx: StateReader, agent: string, task: TaskRecord, member: Member | undefined): Sides {
-  // A worker of level 3 knows no checks, and can read neither a round that is stored as messages nor a `runtimeContext`.
+export function sidesFor(
+  tx: StateReader,
+  agent: string,
+  task: TaskRecord,
+  member: Member | undefined,
+): Sides {
+  // A worker of level 3 knows no checks, and can read neither a round that is stored as messages
+  // nor a `runtimeContext`.
   const isAble = (worker: WorkerRecord): boolean =>
-    canCheck(worker) || !(isInCheck(task) || tx.conversation(task.conversation)?.hasMessages || contextOf(tx, task) !== undefined);
+    canCheck(worker) ||
+    !(
+      isInCheck(task) ||
+      tx.conversation(task.conversation)?.hasMessages ||
+      contextOf(tx, task) !== undefined
+    );
   const up = tx.workers().filter((worker) => worker.state === "up" && isAble(worker));
   const rollout = tx.rollout();
-  if (rollout === undefined || up.every((worker) => versionOf(tx, worker) === rollout.current)) return { own: up, others: [] };
+  if (rollout === undefined || up.every((worker) => versionOf(tx, worker) === rollout.current))
+    return { own: up, others: [] };
   const able = up.filter((worker) => hasAgent(tx, versionOf(tx, worker), agent));
   const wanted = sideOf(tx, rollout, task);
-  const isNew = wanted.isNew && !(rollout.trial !== undefined && task.scores === undefined && failedIn(tx, rollout.current, member));
+  const isNew =
+    wanted.isNew &&
+    !(
+      rollout.trial !== undefined &&
+      task.scores === undefined &&
+      failedIn(tx, rollout.current, member)
+    );
   const side = isNew ? rollout.current : rollout.before;
   const own = able.filter((worker) => versionOf(tx, worker) === side);
   if (own.length === 0) return { own: able, others: [] };
-  return { own, others: isNew && !wanted.isBound ? able.filter((worker) => versionOf(tx, worker) === rollout.before) : [] };
+  return {
+    own,
+    others:
+      isNew && !wanted.isBound
+        ? able.filter((worker) => versionOf(tx, worker) === rollout.before)
+        : [],
+  };
 }
 
 /** While a new version is unproven, a step that it failed is repeated by the previous one. */

@@ -1,24 +1,53 @@
-/** Decides whether a request opens a task: it may be known already, not fit the team, or have to wait. */
+/**
+ * Decides whether a request opens a task: it may be known already, not fit the team, or have to
+ * wait.
+ */
 
-import { aggregationOf, type CommandResult, limits, type OpenTask, type TaskOrder, utf8Length } from "@triad/protocol";
+import {
+  aggregationOf,
+  type CommandResult,
+  limits,
+  type OpenTask,
+  type TaskOrder,
+  utf8Length,
+} from "@triad/protocol";
 import { overloadOf } from "../accounts/shares.ts";
 import { isFree } from "../conversations/conversation-order.ts";
 import { deltaBytes } from "../conversations/facts.ts";
 import { filesRefusal } from "../conversations/files.ts";
 import { USER_MISSING, userNamesIn } from "../conversations/user-facts.ts";
-import { type Asker, candidatesFor, isOnlyForInternal, ONLY_INTERNAL, unreachable } from "../learning/candidates.ts";
+import {
+  type Asker,
+  candidatesFor,
+  isOnlyForInternal,
+  ONLY_INTERNAL,
+  unreachable,
+} from "../learning/candidates.ts";
 import { unknownSkills } from "../learning/unknown-skills.ts";
 import { SCORING_PREFIX } from "../records/score-records.ts";
 import { refused } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /** The answer to a request that was seen before, by its task id or its idempotency key. */
-export function seenBefore(app: { readonly tx: StateReader }, command: OpenTask): CommandResult | undefined {
+export function seenBefore(
+  app: { readonly tx: StateReader },
+  command: OpenTask,
+): CommandResult | undefined {
   const same = app.tx.task(command.task);
   if (same !== undefined) {
     return same.requestDigest === command.requestDigest
-      ? { outcome: "duplicate", task: same.id, conversation: same.conversation, status: same.status }
-      : { outcome: "conflict", code: "TRIAD_TASK_CONFLICT", message: "the task id exists with another body", task: same.id };
+      ? {
+          outcome: "duplicate",
+          task: same.id,
+          conversation: same.conversation,
+          status: same.status,
+        }
+      : {
+          outcome: "conflict",
+          code: "TRIAD_TASK_CONFLICT",
+          message: "the task id exists with another body",
+          task: same.id,
+        };
   }
   const byKey = app.tx.idempotency(command.key ?? command.task);
   if (byKey === undefined) return undefined;
@@ -31,7 +60,12 @@ export function seenBefore(app: { readonly tx: StateReader }, command: OpenTask)
     };
   }
   const task = app.tx.task(byKey.task);
-  return { outcome: "duplicate", task: byKey.task, conversation: task?.conversation ?? "", status: task?.status ?? "completed" };
+  return {
+    outcome: "duplicate",
+    task: byKey.task,
+    conversation: task?.conversation ?? "",
+    status: task?.status ?? "completed",
+  };
 }
 
 export function requestBytes(command: TaskOrder): number {
@@ -41,7 +75,11 @@ export function requestBytes(command: TaskOrder): number {
 }
 
 /** Returns why the team can never accept this request, or undefined. */
-export function misfitOf(app: { readonly tx: StateReader }, command: TaskOrder, asker: Asker = "user"): CommandResult | undefined {
+export function misfitOf(
+  app: { readonly tx: StateReader },
+  command: TaskOrder,
+  asker: Asker = "user",
+): CommandResult | undefined {
   const team = app.tx.team();
   if (team === undefined) return refused("TRIAD_NO_TEAM", "no team is registered yet");
   const unfit = unfitJoiner(app, command, team.skills);
@@ -52,19 +90,31 @@ export function misfitOf(app: { readonly tx: StateReader }, command: TaskOrder, 
   const missing = to === undefined ? undefined : unreachable(app.tx, to, asker);
   if (missing !== undefined) return refused("TRIAD_AGENT_UNKNOWN", missing);
   const unknown = unknownSkills(command.requires, team.skills);
-  if (unknown !== undefined) return refused("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
-  if (asker === "user" && isOnlyForInternal(app, command.requires ?? {})) return refused("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
+  if (unknown !== undefined)
+    return refused("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
+  if (asker === "user" && isOnlyForInternal(app, command.requires ?? {}))
+    return refused("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
   if (command.user === undefined && userNamesIn(app.tx, undefined, command.facts).length > 0)
     return refused(USER_MISSING.code, USER_MISSING.message);
   const bytes = requestBytes(command);
   if (bytes > limits.INLINE_BODY_BYTES_MAX) {
-    return refused("TRIAD_BODY_TOO_LARGE", `${bytes} bytes of input and facts are above ${limits.INLINE_BODY_BYTES_MAX}`);
+    return refused(
+      "TRIAD_BODY_TOO_LARGE",
+      `${bytes} bytes of input and facts are above ${limits.INLINE_BODY_BYTES_MAX}`,
+    );
   }
   return undefined;
 }
 
-/** Returns why the request can't be accepted now, or undefined. The leader checks this before it appends, and apply checks it again. */
-export function refusalOf(app: { readonly tx: StateReader }, command: OpenTask, asker: Asker): CommandResult | undefined {
+/**
+ * Returns why the request can't be accepted now, or undefined. The leader checks this before it
+ * appends, and apply checks it again.
+ */
+export function refusalOf(
+  app: { readonly tx: StateReader },
+  command: OpenTask,
+  asker: Asker,
+): CommandResult | undefined {
   const misfit = misfitOf(app, command, asker) ?? filesRefusal(app.tx, command);
   if (misfit !== undefined) return misfit;
   const { whenBusy } = command;
@@ -72,11 +122,23 @@ export function refusalOf(app: { readonly tx: StateReader }, command: OpenTask, 
   if (overload !== undefined) return overload;
   const conversation = app.tx.conversation(command.conversation);
   const queue = conversation?.queue.length ?? 0;
-  if (conversation?.id.startsWith(SCORING_PREFIX) === true && app.tx.task(conversation.id)?.scores !== undefined)
-    return refused("TRIAD_BAD_REQUEST", `the conversation ${conversation.id} belongs to a score, and takes no tasks`);
-  if (whenBusy === "reject" && conversation !== undefined && (queue > 0 || !isFree(app.tx, conversation))) {
+  if (
+    conversation?.id.startsWith(SCORING_PREFIX) === true &&
+    app.tx.task(conversation.id)?.scores !== undefined
+  )
+    return refused(
+      "TRIAD_BAD_REQUEST",
+      `the conversation ${conversation.id} belongs to a score, and takes no tasks`,
+    );
+  if (
+    whenBusy === "reject" &&
+    conversation !== undefined &&
+    (queue > 0 || !isFree(app.tx, conversation))
+  ) {
     const message = `task ${conversation.busy ?? conversation.queue[0]} of this conversation has not ended`;
-    return refused("TRIAD_CONVERSATION_BUSY", message, { task: conversation.busy ?? conversation.queue[0] });
+    return refused("TRIAD_CONVERSATION_BUSY", message, {
+      task: conversation.busy ?? conversation.queue[0],
+    });
   }
   // A message that interrupts empties the queue, but only once it has passed its check.
   if (queue >= limits.CONVERSATION_QUEUE_MAX * (whenBusy === "interrupt" ? 2 : 1))
@@ -85,12 +147,20 @@ export function refusalOf(app: { readonly tx: StateReader }, command: OpenTask, 
 }
 
 /** Checks that the agent that should join an ensemble's answers exists. */
-function unfitJoiner(app: { readonly tx: StateReader }, { strategy }: TaskOrder, skills: readonly string[]): CommandResult | undefined {
+function unfitJoiner(
+  app: { readonly tx: StateReader },
+  { strategy }: TaskOrder,
+  skills: readonly string[],
+): CommandResult | undefined {
   if (strategy.kind === "single") return undefined;
   const { aggregate, by } = strategy;
-  // The HTTP API checks this too, but not other sources of commands. Once such a command were in the log, every coordinator would fail at it.
+  // The HTTP API checks this too, but not other sources of commands. Once such a command were in
+  // the log, every coordinator would fail at it.
   if ((aggregationOf(aggregate).kind === "join") !== (by !== undefined)) {
-    return refused("TRIAD_BAD_REQUEST", `aggregate ${aggregate} ${by === undefined ? "needs" : "takes no"} \`by\``);
+    return refused(
+      "TRIAD_BAD_REQUEST",
+      `aggregate ${aggregate} ${by === undefined ? "needs" : "takes no"} \`by\``,
+    );
   }
   if (by === undefined) return undefined;
   if ("to" in by) {
@@ -98,9 +168,13 @@ function unfitJoiner(app: { readonly tx: StateReader }, { strategy }: TaskOrder,
     return missing === undefined ? undefined : refused("TRIAD_AGENT_UNKNOWN", missing);
   }
   const unknown = unknownSkills(by.requires, skills);
-  if (unknown !== undefined) return refused("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
+  if (unknown !== undefined)
+    return refused("TRIAD_SKILL_UNKNOWN", unknown.message, unknown.details);
   if (isOnlyForInternal(app, by.requires)) return refused("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
   return candidatesFor(app, by.requires, "user") > 0
     ? undefined
-    : refused("TRIAD_NO_CANDIDATE", `no agent has all the skills that \`by\` requires, to ${aggregate} the answers`);
+    : refused(
+        "TRIAD_NO_CANDIDATE",
+        `no agent has all the skills that \`by\` requires, to ${aggregate} the answers`,
+      );
 }

@@ -1,4 +1,7 @@
-/** Tells those who follow a task that it asks something. They also learn what the agents ask that it called. */
+/**
+ * Tells those who follow a task that it asks something. They also learn what the agents ask that it
+ * called.
+ */
 import { limits } from "@triad/protocol";
 import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -11,7 +14,16 @@ export function announced(
   { name, n }: EffectRecord,
 ): TaskRecord {
   const { member, agent, worker, attempt } = asker;
-  const event = { event: "waiting", step: task.step.n, member, agent: agent ?? "", worker, attempt, text: name, effect: n } as const;
+  const event = {
+    event: "waiting",
+    step: task.step.n,
+    member,
+    agent: agent ?? "",
+    worker,
+    attempt,
+    text: name,
+    effect: n,
+  } as const;
   const called = { task: task.id, step: task.step.n };
   for (let at = name === limits.SLEEP ? undefined : task.parent; at !== undefined; ) {
     const caller: TaskRecord | undefined = app.tx.task(at.task);

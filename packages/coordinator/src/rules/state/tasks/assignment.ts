@@ -32,8 +32,18 @@ export function newMember(member: number, agent: string | null): Member {
 }
 
 /** Creates a step with one member, or as many as the ensemble has. */
-export function newStep(n: number, requires: Requirements | null, named: string | null, members: number): OpenStep {
-  return { n, requires, named, members: Array.from({ length: members }, (_, i) => newMember(i, named)) };
+export function newStep(
+  n: number,
+  requires: Requirements | null,
+  named: string | null,
+  members: number,
+): OpenStep {
+  return {
+    n,
+    requires,
+    named,
+    members: Array.from({ length: members }, (_, i) => newMember(i, named)),
+  };
 }
 
 /** The number of members in a step of this task. */
@@ -44,7 +54,13 @@ export function membersOf(task: TaskRecord): number {
 export function replaceMember(task: TaskRecord, changed: Member): TaskRecord {
   const step = task.step;
   if (step === null) return task;
-  return { ...task, step: { ...step, members: step.members.map((m) => (m.member === changed.member ? changed : m)) } };
+  return {
+    ...task,
+    step: {
+      ...step,
+      members: step.members.map((m) => (m.member === changed.member ? changed : m)),
+    },
+  };
 }
 
 function holds(worker: WorkerRecord | undefined, token: number): boolean {
@@ -52,10 +68,15 @@ function holds(worker: WorkerRecord | undefined, token: number): boolean {
 }
 
 /**
- * Assigns the leader's picks to the waiting members of the task's open step. A pick that no longer fits is skipped: one for another step, a worker
- * whose token is void, or an agent other than the one the member is reserved for. The member keeps waiting, and the leader assigns it again.
+ * Assigns the leader's picks to the waiting members of the task's open step. A pick that no longer
+ * fits is skipped: one for another step, a worker whose token is void, or an agent other than the
+ * one the member is reserved for. The member keeps waiting, and the leader assigns it again.
  */
-export function assignPicks(app: Application, task: TaskRecord, picks: readonly Assignment[]): TaskRecord {
+export function assignPicks(
+  app: Application,
+  task: TaskRecord,
+  picks: readonly Assignment[],
+): TaskRecord {
   let current = task;
   for (const pick of picks) {
     if (pick.task !== task.id || current.step === null || pick.step !== current.step.n) continue;
@@ -64,15 +85,30 @@ export function assignPicks(app: Application, task: TaskRecord, picks: readonly 
     if (member.agent !== null && member.agent !== pick.agent) continue;
     // The leader made the pick before the last calls were counted.
     if (waitsForMoney(app.tx, current, app.at)) break;
-    if (app.tx.agent(pick.agent) === undefined || !holds(app.tx.worker(pick.worker), pick.workerToken)) continue;
-    if (current.step.members.some((other) => other.member !== member.member && other.agent === pick.agent)) continue;
+    if (
+      app.tx.agent(pick.agent) === undefined ||
+      !holds(app.tx.worker(pick.worker), pick.workerToken)
+    )
+      continue;
+    if (
+      current.step.members.some(
+        (other) => other.member !== member.member && other.agent === pick.agent,
+      )
+    )
+      continue;
     current = assignOne(app, pinUserFacts(app, current, pick.worker), member, pick);
   }
-  if (current.step?.members.some((member) => member.state === "waiting")) app.emit({ kind: "waiting", task: current.id });
+  if (current.step?.members.some((member) => member.state === "waiting"))
+    app.emit({ kind: "waiting", task: current.id });
   return current;
 }
 
-function assignOne(app: Application, task: TaskRecord, member: Member, pick: Assignment): TaskRecord {
+function assignOne(
+  app: Application,
+  task: TaskRecord,
+  member: Member,
+  pick: Assignment,
+): TaskRecord {
   const fence = app.nextFence();
   const isCheck = isInCheck(task);
   const variant = isCheck ? undefined : variantFor(app, task, member, pick);
@@ -96,8 +132,12 @@ function assignOne(app: Application, task: TaskRecord, member: Member, pick: Ass
   };
   app.emit({ kind: "routed", pick, fence, attempt: assigned.attempt, start: assigned.start });
   // A check is no step of the agent, so neither clients nor the router's learning hear of it.
-  if (isCheck && task.check !== undefined) return replaceMember({ ...task, check: { ...task.check, agent: pick.agent, sees } }, assigned);
-  const next = replaceMember(task.firstAgent === null ? { ...task, firstAgent: pick.agent } : task, assigned);
+  if (isCheck && task.check !== undefined)
+    return replaceMember({ ...task, check: { ...task.check, agent: pick.agent, sees } }, assigned);
+  const next = replaceMember(
+    task.firstAgent === null ? { ...task, firstAgent: pick.agent } : task,
+    assigned,
+  );
   return app.tell(next, {
     event: "routed",
     step: pick.step,
@@ -114,7 +154,10 @@ const withoutVariant = ({ variant: _, ...member }: Member): Member => member;
 /** The member that waits for its next start, or the reason why the step can't start again. */
 export type Released = { readonly member: Member } | { readonly unstable: TaskError };
 
-/** Takes an assignment away because its worker or thread was lost. This does not count as an attempt. */
+/**
+ * Takes an assignment away because its worker or thread was lost. This does not count as an
+ * attempt.
+ */
 export function releaseLost(app: Application, member: Member, alone: boolean): Released {
   app.emit({ kind: "attempt", agent: member.agent ?? "", outcome: "lost", serviceMs: 0 });
   const losses = (member.losses ?? 0) + 1;
@@ -127,13 +170,22 @@ export function releaseLost(app: Application, member: Member, alone: boolean): R
     };
   }
   return {
-    member: { ...member, state: "waiting", losses, fence: 0, workerToken: 0, alone: member.alone || alone, because: "lost" },
+    member: {
+      ...member,
+      state: "waiting",
+      losses,
+      fence: 0,
+      workerToken: 0,
+      alone: member.alone || alone,
+      because: "lost",
+    },
   };
 }
 
 /** Voids all assignments of a step except one, so that their workers are told to abort. */
 export function voidOthers(app: Application, step: OpenStep, except: number): void {
   for (const member of step.members) {
-    if (member.state === "assigned" && member.member !== except) app.emit({ kind: "voided", worker: member.worker, fence: member.fence });
+    if (member.state === "assigned" && member.member !== except)
+      app.emit({ kind: "voided", worker: member.worker, fence: member.fence });
   }
 }

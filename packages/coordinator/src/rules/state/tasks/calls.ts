@@ -1,10 +1,12 @@
 /**
- * Tasks that a step calls. A call is an effect whose work is a separate task for another agent. The entry with the intent also opens the task, and
- * the entry that ends the task also writes the effect's outcome. So no crash can separate them.
+ * Tasks that a step calls. A call is an effect whose work is a separate task for another agent. The
+ * entry with the intent also opens the task, and the entry that ends the task also writes the
+ * effect's outcome. So no crash can separate them.
  *
- * C1: A called task has its own conversation. It starts with the texts and facts that its caller sees, and writes nothing there.
- * C2: A waiting step occupies no worker. It starts again when all calls have ended, or shortly after one has, because a step that only needs the
- * first answer must not wait for the others.
+ * C1: A called task has its own conversation. It starts with the texts and facts that its caller
+ * sees, and writes nothing there.
+ * C2: A waiting step occupies no worker. It starts again when all calls have ended, or shortly
+ * after one has, because a step that only needs the first answer must not wait for the others.
  * C3: When a step or its task ends, the calls that it did not wait for are cancelled.
  */
 import {
@@ -68,7 +70,13 @@ export function openCall(
     return;
   }
   const depth = (caller.parent?.depth ?? 0) + 1;
-  const parent: ParentRecord = { task: place.task, step: place.step, member: place.member, n, depth };
+  const parent: ParentRecord = {
+    task: place.task,
+    step: place.step,
+    member: place.member,
+    n,
+    depth,
+  };
   if (depth > limits.CALL_DEPTH_MAX) {
     const message = `the call is ${depth} levels deep, and ${limits.CALL_DEPTH_MAX} are allowed`;
     fail(app, place, n, { code: "TRIAD_CALLS_TOO_DEEP", message });
@@ -82,17 +90,20 @@ export function openCall(
     app,
     {
       type: "OpenTask",
-      ...{
-        task,
-        conversation,
-        input,
-        facts,
-        requestDigest: "",
-        strategy: { kind: "single" },
-        maxTransitions: TRANSITIONS_DEFAULT,
-        assign: picks,
-      },
-      observations: heardSoFar(app, view, limits.INLINE_BODY_BYTES_MAX - utf8Length(input) - deltaBytes(facts)),
+
+      task,
+      conversation,
+      input,
+      facts,
+      requestDigest: "",
+      strategy: { kind: "single" },
+      maxTransitions: TRANSITIONS_DEFAULT,
+      assign: picks,
+      observations: heardSoFar(
+        app,
+        view,
+        limits.INLINE_BODY_BYTES_MAX - utf8Length(input) - deltaBytes(facts),
+      ),
       ...(to === undefined ? {} : { to }),
       ...(requires === undefined ? {} : { requires }),
       ...boundsOf(app, caller, order),
@@ -104,7 +115,11 @@ export function openCall(
   if (result.outcome === "ok") {
     const journal = journalOf(app.tx, place);
     putJournal(app, place, { ...journal, calls: (journal.calls ?? 0) + 1 });
-  } else fail(app, place, n, { code: result.code ?? "TRIAD_CALL_FAILED", message: result.message ?? "" });
+  } else
+    fail(app, place, n, {
+      code: result.code ?? "TRIAD_CALL_FAILED",
+      message: result.message ?? "",
+    });
 }
 
 /** The called task undoes its work. Its end is the result of this effect. */
@@ -121,7 +136,11 @@ function undoCall(app: Application, place: Place, n: number, id: string): void {
     conversation !== undefined &&
     (called.phase !== "ended" ||
       (stepToUndo(app.tx, called) !== undefined &&
-        beginUndo(app, { ...revived(app, called), parent }, conversation, { status: "cancelled", error, step: null })));
+        beginUndo(app, { ...revived(app, called), parent }, conversation, {
+          status: "cancelled",
+          error,
+          step: null,
+        })));
   if (!isBegun) {
     writeResult(app, place, effect, { kind: "returned", value: "{}" });
     return;
@@ -132,8 +151,9 @@ function undoCall(app: Application, place: Place, n: number, id: string): void {
 }
 
 /**
- * The call is made again after its failure, or after its caller has ended. The called task goes on where it ended. If somebody has mended it, its result counts.
- * Returns false if it can't go on, because nothing of it is left.
+ * The call is made again after its failure, or after its caller has ended. The called task goes on
+ * where it ended. If somebody has mended it, its result counts. Returns false if it can't go on,
+ * because nothing of it is left.
  */
 export function continueCall(
   app: Application,
@@ -149,7 +169,8 @@ export function continueCall(
     if (called.failedStep !== undefined) {
       const { deadlineAt = null } = boundsOf(app, caller, order);
       // The last to await it may have been an undo.
-      const parent = called.parent === undefined ? {} : { parent: { ...called.parent, n: effect.n } };
+      const parent =
+        called.parent === undefined ? {} : { parent: { ...called.parent, n: effect.n } };
       reopen(app, { ...called, ...parent, deadlineAt }, picks);
     } else if (called.status !== "failed") return false;
   }
@@ -164,14 +185,25 @@ export function continueCall(
   return true;
 }
 
-/** A call must end before its caller's deadline, and shares what is left of the caller's budget (budget.ts). */
-function boundsOf(app: Application, caller: TaskRecord, order: CallOrder): { readonly deadlineAt?: number; readonly budgetUsd?: number } {
+/**
+ * A call must end before its caller's deadline, and shares what is left of the caller's budget
+ * (budget.ts).
+ */
+function boundsOf(
+  app: Application,
+  caller: TaskRecord,
+  order: CallOrder,
+): { readonly deadlineAt?: number; readonly budgetUsd?: number } {
   const { deadlineAt } = caller;
   const budget = tightestBudget(app.tx, caller);
-  const ends = [deadlineAt ?? undefined, order.deadlineMs === undefined ? undefined : app.at + order.deadlineMs].filter(
-    (at) => at !== undefined,
-  );
-  const left = [budget === undefined ? undefined : Math.max(0, leftOf(budget)), order.budgetUsd].filter((usd) => usd !== undefined);
+  const ends = [
+    deadlineAt ?? undefined,
+    order.deadlineMs === undefined ? undefined : app.at + order.deadlineMs,
+  ].filter((at) => at !== undefined);
+  const left = [
+    budget === undefined ? undefined : Math.max(0, leftOf(budget)),
+    order.budgetUsd,
+  ].filter((usd) => usd !== undefined);
   return {
     ...(ends.length === 0 ? {} : { deadlineAt: Math.min(...ends) }),
     ...(left.length === 0 ? {} : { budgetUsd: Math.min(...left) }),
@@ -187,15 +219,35 @@ function heardSoFar(app: Application, view: PinnedView, room: number): readonly 
     const { type, by, text, files, messages } = event;
     if ((text === "" && files === undefined) || type === "ended") continue;
     left -= utf8Length(text) + utf8Length(messages ?? "");
-    if (left < 0) return [{ by: "triad", text: `Earlier messages of the conversation ${view.conversation.id} are left out.` }, ...found];
-    found.unshift({ by, text, ...labelsOf(event), ...(files && { files }), ...(messages === undefined ? {} : { messages }) });
+    if (left < 0)
+      return [
+        {
+          by: "triad",
+          text: `Earlier messages of the conversation ${view.conversation.id} are left out.`,
+        },
+        ...found,
+      ];
+    found.unshift({
+      by,
+      text,
+      ...labelsOf(event),
+      ...(files && { files }),
+      ...(messages === undefined ? {} : { messages }),
+    });
   }
   return found;
 }
 
-function newestFirst({ tx }: Application, { conversation: { id }, sees, answered }: PinnedView): readonly TranscriptEvent[] {
+function newestFirst(
+  { tx }: Application,
+  { conversation: { id }, sees, answered }: PinnedView,
+): readonly TranscriptEvent[] {
   const events = answered.toReversed().flatMap((seq) => tx.event(id, seq) ?? []);
-  for (let seq = sees, left = EVENTS_READ_MAX; seq > Math.max(0, sees - ROUNDS_READ_MAX) && left > 0; seq--) {
+  for (
+    let seq = sees, left = EVENTS_READ_MAX;
+    seq > Math.max(0, sees - ROUNDS_READ_MAX) && left > 0;
+    seq--
+  ) {
     const event = tx.event(id, seq);
     if (event === undefined || event.type === "round") continue;
     events.push(event);
@@ -204,7 +256,12 @@ function newestFirst({ tx }: Application, { conversation: { id }, sees, answered
   return events;
 }
 
-function factsFor({ tx }: Application, caller: TaskRecord, view: PinnedView, own: FactsDelta): FactsDelta {
+function factsFor(
+  { tx }: Application,
+  caller: TaskRecord,
+  view: PinnedView,
+  own: FactsDelta,
+): FactsDelta {
   const facts: Record<string, FactsDelta[string]> = { ...own };
   let left = limits.CALL_FACT_BYTES_MAX;
   for (const [name, { value }] of Object.entries(view.facts())) {
@@ -229,7 +286,10 @@ export function parkStep(
   app: Application,
   task: Owned["task"],
   member: Member,
-  { asks, assign = [] }: { readonly asks?: readonly number[]; readonly assign?: readonly Assignment[] },
+  {
+    asks,
+    assign = [],
+  }: { readonly asks?: readonly number[]; readonly assign?: readonly Assignment[] },
 ): void {
   const place = { task: task.id, step: task.step.n, member: member.member };
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
@@ -238,7 +298,13 @@ export function parkStep(
   const ends = isAsleep ? asked.flatMap(({ until }) => until ?? []) : [];
   const awaits = isAsleep && (ends.length === 0 || (journalOf(app.tx, place).calls ?? 0) > 0);
   const why = awaits ? { awaits } : ends.length === 0 ? {} : { sleepsUntil: Math.min(...ends) };
-  const parked = replaceMember(task, { ...rest, state: "parked", fence: 0, workerToken: 0, ...why });
+  const parked = replaceMember(task, {
+    ...rest,
+    state: "parked",
+    fence: 0,
+    workerToken: 0,
+    ...why,
+  });
   app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
   const waiting: TaskRecord = { ...parked, status: openStatus(app.tx, parked) };
   app.putTask(waiting);
@@ -247,24 +313,49 @@ export function parkStep(
   goOn(app, place, assign);
 }
 
-/** Returns the open questions. Those that this start did not reach are withdrawn, because the code was edited or has taken another way after an error. */
-function questionsOf(app: Application, { task, step, member }: Place, fence: number, asks: StepWaits["asks"]): readonly EffectRecord[] {
+/**
+ * Returns the open questions. Those that this start did not reach are withdrawn, because the code
+ * was edited or has taken another way after an error.
+ */
+function questionsOf(
+  app: Application,
+  { task, step, member }: Place,
+  fence: number,
+  asks: StepWaits["asks"],
+): readonly EffectRecord[] {
   const asked = app.tx.effects(task, step, member).filter(({ state }) => state === "asked");
-  const isReached = (effect: EffectRecord): boolean => effect.fence === fence || asks?.includes(effect.n) === true;
+  const isReached = (effect: EffectRecord): boolean =>
+    effect.fence === fence || asks?.includes(effect.n) === true;
   for (const effect of asked) {
-    if (!isReached(effect)) app.tx.put(keys.effect(task, step, member, effect.n), { ...effect, state: "intended" });
+    if (!isReached(effect))
+      app.tx.put(keys.effect(task, step, member, effect.n), { ...effect, state: "intended" });
   }
   return asked.filter(isReached);
 }
 
-/** Starts the waiting step again if there is a result that it has not got. @param isReleased a person decided that a call is to be made again */
-export function goOn(app: Application, { task: id, step, member: number }: Place, picks: readonly Assignment[], isReleased = false): void {
+/**
+ * Starts the waiting step again if there is a result that it has not got.
+ * @param isReleased a person decided that a call is to be made again
+ */
+export function goOn(
+  app: Application,
+  { task: id, step, member: number }: Place,
+  picks: readonly Assignment[],
+  isReleased = false,
+): void {
   const task = app.tx.task(id);
   const member = task?.step?.n === step ? task.step.members[number] : undefined;
-  if (task === undefined || (member?.awaits !== true && member?.state !== "parked") || member.state === "assigned") return;
+  if (
+    task === undefined ||
+    (member?.awaits !== true && member?.state !== "parked") ||
+    member.state === "assigned"
+  )
+    return;
   const effects = app.tx.effects(id, step, number);
   const news = effects.filter((effect) => isNews(effect, member));
-  const isAwaiting = effects.some(({ state, call, outcome }) => state === "asked" || (call !== undefined && outcome === null));
+  const isAwaiting = effects.some(
+    ({ state, call, outcome }) => state === "asked" || (call !== undefined && outcome === null),
+  );
   if (news.length === 0 && !isReleased && isAwaiting) return;
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
   // C2
@@ -279,7 +370,10 @@ export function goOn(app: Application, { task: id, step, member: number }: Place
   resumeTask(app, replaceMember(task, next), picks);
 }
 
-/** Called after each command. Passes the outcome of an ended task to its caller, and cancels the calls that a finished step did not wait for. */
+/**
+ * Called after each command. Passes the outcome of an ended task to its caller, and cancels the
+ * calls that a finished step did not wait for.
+ */
 export function settleCalls(app: Application, picks: readonly Assignment[]): void {
   for (let i = 0; i < app.over.length; i++) {
     const { task: id, step } = app.over[i]!;
@@ -300,8 +394,12 @@ function cancelCalls(app: Application, task: TaskRecord, step: number): void {
     if ((journal?.calls ?? 0) === 0) continue;
     for (const { call, outcome } of app.tx.effects(task.id, step, member)) {
       const called = call === undefined || outcome !== null ? undefined : app.tx.task(call);
-      const conversation = called === undefined || called.phase === "ended" ? undefined : app.tx.conversation(called.conversation);
-      if (called === undefined || called.undoing !== undefined || conversation === undefined) continue;
+      const conversation =
+        called === undefined || called.phase === "ended"
+          ? undefined
+          : app.tx.conversation(called.conversation);
+      if (called === undefined || called.undoing !== undefined || conversation === undefined)
+        continue;
       const error = { code: "TRIAD_CANCELLED", message: "the step that called it is over" };
       endTask(app, called, conversation, "cancelled", { error, picks: [] });
     }
@@ -309,11 +407,22 @@ function cancelCalls(app: Application, task: TaskRecord, step: number): void {
   }
 }
 
-function answer(app: Application, called: TaskRecord, parent: ParentRecord, picks: readonly Assignment[]): void {
+function answer(
+  app: Application,
+  called: TaskRecord,
+  parent: ParentRecord,
+  picks: readonly Assignment[],
+): void {
   chargeCallers(app, called.id);
   const caller = app.tx.task(parent.task);
   const effect = app.tx.effect(parent.task, parent.step, parent.member, parent.n);
-  if (caller === undefined || caller.phase === "ended" || effect?.call !== called.id || effect.outcome !== null) return;
+  if (
+    caller === undefined ||
+    caller.phase === "ended" ||
+    effect?.call !== called.id ||
+    effect.outcome !== null
+  )
+    return;
   if (!isReadable(app, called)) return;
   const journal = journalOf(app.tx, parent);
   putJournal(app, parent, { ...journal, calls: Math.max(0, (journal.calls ?? 0) - 1) });
@@ -321,9 +430,17 @@ function answer(app: Application, called: TaskRecord, parent: ParentRecord, pick
   goOn(app, parent, picks);
 }
 
-/** The facts of a long task from before level 4 are collected first. Then a later tick answers its caller. */
+/**
+ * The facts of a long task from before level 4 are collected first. Then a later tick answers its
+ * caller.
+ */
 function isReadable(app: Application, called: TaskRecord): boolean {
-  if (called.status !== "completed" || called.steps < PAGE_STEPS || searchSteps(app.tx, called, onePiece())) return true;
+  if (
+    called.status !== "completed" ||
+    called.steps < PAGE_STEPS ||
+    searchSteps(app.tx, called, onePiece())
+  )
+    return true;
   postpone(app, called.id, {});
   return false;
 }
@@ -340,13 +457,20 @@ function resultOf(app: Application, called: TaskRecord): Result | EffectOutcome 
   if (status !== "completed" || output === null) return { kind: "threw", error: failureOf(called) };
   const facts = calledFacts(app.tx, called);
   const agent = app.tx.step(id, called.steps)?.agent ?? "";
-  const about = { task: id, agent, facts, ...(quality === undefined ? {} : { quality }), costUsd: usage?.costUsd ?? 0 };
+  const about = {
+    task: id,
+    agent,
+    facts,
+    ...(quality === undefined ? {} : { quality }),
+    costUsd: usage?.costUsd ?? 0,
+  };
   const value = JSON.stringify(about);
   // The called agent has had its user's memory, and its answer is not shown in the conversation.
   const person = personOfTask(app.tx, called);
   const isPrivate = person !== undefined && userOf(app.tx, person) !== undefined;
   const marks = { ...filesField(called.outputFiles ?? []), ...(isPrivate && { isPrivate }) };
-  if (typeof output === "string") return { whole: JSON.stringify({ ...about, output }), value, apart: output, marks };
+  if (typeof output === "string")
+    return { whole: JSON.stringify({ ...about, output }), value, apart: output, marks };
   return { kind: "returned", value, body: output, ...marks };
 }
 

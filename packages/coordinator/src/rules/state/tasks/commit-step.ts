@@ -1,6 +1,7 @@
 /**
- * Commits a step: transcript, facts, learning and the next move, all in one entry. Every hand-off happens here. An ensemble's step is
- * committed by the partial answer that decides it (ensemble.ts).
+ * Commits a step: transcript, facts, learning and the next move, all in one entry. Every hand-off
+ * happens here. An ensemble's step is committed by the partial answer that decides it
+ * (ensemble.ts).
  */
 import {
   type Assignment,
@@ -23,7 +24,15 @@ import { countHandOff } from "../learning/handoff-counts.ts";
 import { learnCommitted, termsOf } from "../learning/learning.ts";
 import { learnRouting } from "../learning/lessons.ts";
 import { keys } from "../records/keys.ts";
-import type { ConversationRecord, Member, OpenStep, PartialRecord, StepMember, StepRecord, TaskRecord } from "../records/records.ts";
+import type {
+  ConversationRecord,
+  Member,
+  OpenStep,
+  PartialRecord,
+  StepMember,
+  StepRecord,
+  TaskRecord,
+} from "../records/records.ts";
 import { shareTexts } from "../records/shared-texts.ts";
 import { someNames } from "../records/some-names.ts";
 import { addStep } from "../records/step-pages.ts";
@@ -52,7 +61,10 @@ interface Closing {
   readonly others: Usage;
   /** How several answers became one. This field and the following ones exist from level 1 on. */
   readonly verdict?: Verdict;
-  /** The winning answer's share of an ensemble's votes. Replaces the agreement of the team's contexts. */
+  /**
+   * The winning answer's share of an ensemble's votes. Replaces the agreement of the team's
+   * contexts.
+   */
   readonly share?: number;
   /** The next step joins the answers of this one. */
   readonly joins?: true;
@@ -76,13 +88,22 @@ export function commitStep(
   const { tx } = app;
   const team = tx.team();
   const before = tx.conversation(task.conversation);
-  if (team === undefined || before === undefined || member.agent === null || member.routing === null) {
-    throw new Error(`task ${task.id}: a step is committed without team, conversation or assignment`);
+  if (
+    team === undefined ||
+    before === undefined ||
+    member.agent === null ||
+    member.routing === null
+  ) {
+    throw new Error(
+      `task ${task.id}: a step is committed without team, conversation or assignment`,
+    );
   }
   const name = member.agent;
   const facts = allowedFacts(tx, task, partial.facts);
   const own = withFiles(task, closing.refusal === undefined ? partial.files : []);
-  const set = own ? setFacts(app, own, before, facts, { task: task.id, step: task.step.n, agent: name }) : { error: TOO_MANY_FILES };
+  const set = own
+    ? setFacts(app, own, before, facts, { task: task.id, step: task.step.n, agent: name })
+    : { error: TOO_MANY_FILES };
   if ("error" in set) {
     endTask(app, task, before, "failed", { error: set.error, picks: closing.picks });
     return;
@@ -93,15 +114,29 @@ export function commitStep(
   let conversation = withEvents(app, set.conversation, task, event, closing);
   const version = versionOfWorker(tx, member.worker);
   const { count = 0, serviceMs = 0, costUsd = 0 } = task.rounds ?? {};
-  const measure = { serviceMs: serviceMs + partial.serviceMs, costUsd: costUsd + partial.usage.costUsd };
+  const measure = {
+    serviceMs: serviceMs + partial.serviceMs,
+    costUsd: costUsd + partial.usage.costUsd,
+  };
   const isOwnEnd = goesOn === undefined && refusal !== "input";
-  if (!app.rehearsal && isOwnEnd) learnCommitted(app, name, member.requires, measure, partial.quality, version, [task.id, task.step.n]);
+  if (!app.rehearsal && isOwnEnd)
+    learnCommitted(app, name, member.requires, measure, partial.quality, version, [
+      task.id,
+      task.step.n,
+    ]);
   // Routing and scoring run none of the agents' code, so their steps prove nothing.
   if (member.routing.reason !== "deferred" && task.scores === undefined) prove(app, version);
-  if (task.step.members.some((one) => (tx.journal(task.id, task.step.n, one.member)?.calls ?? 0) > 0))
+  if (
+    task.step.members.some((one) => (tx.journal(task.id, task.step.n, one.member)?.calls ?? 0) > 0)
+  )
     app.over.push({ task: task.id, step: task.step.n });
   // If a judge chose an answer, that answer's agent counts as the last one.
-  if (refusal !== "input") conversation = { ...conversation, lastAgent: closing.verdict?.chosen ?? name, lastWorker: member.worker };
+  if (refusal !== "input")
+    conversation = {
+      ...conversation,
+      lastAgent: closing.verdict?.chosen ?? name,
+      lastWorker: member.worker,
+    };
   const agreement = closing.share ?? null;
   const record: StepRecord = {
     n: task.step.n,
@@ -109,7 +144,9 @@ export function commitStep(
     worker: member.worker,
     attempt: member.attempt,
     start: member.start,
-    fences: task.step.members.filter((m) => m.state === "finished" || m.member === member.member).map((m) => m.fence),
+    fences: task.step.members
+      .filter((m) => m.state === "finished" || m.member === member.member)
+      .map((m) => m.fence),
     outcome: goesOn === undefined ? next.kind : "continue",
     // Answers that will be joined are stored with their members.
     output: closing.joins === true ? "" : partial.output,
@@ -128,14 +165,25 @@ export function commitStep(
   };
   // A rehearsal has no event for the output.
   if (app.rehearsal) tx.put(keys.step(task.id, record.n), record);
-  else addStep(tx, task.id, conversation.id, { seq: conversation.events, text: shown.text }, record);
+  else
+    addStep(tx, task.id, conversation.id, { seq: conversation.events, text: shown.text }, record);
   clearStep(app, task, record.n + 1);
   noteFacts(tx, task, record.n);
   settleUndoable(tx, task, record.n);
   for (const body of bodiesOfStep(record)) app.retain(body);
   const { worker, attempt, fence } = member;
-  const told = app.tell(set.task, { event: "step", step: record.n, agent: name, worker, attempt, fence });
-  const paid = charged(told, paidInStep(tx, task.id, task.step) ?? added(partial.usage, closing.others));
+  const told = app.tell(set.task, {
+    event: "step",
+    step: record.n,
+    agent: name,
+    worker,
+    attempt,
+    fence,
+  });
+  const paid = charged(
+    told,
+    paidInStep(tx, task.id, task.step) ?? added(partial.usage, closing.others),
+  );
   const rounds = {
     count: count + Number(round !== undefined && goesOn !== "summary"),
     ...(goesOn === undefined ? { serviceMs: 0, costUsd: 0 } : measure),
@@ -149,8 +197,16 @@ export function commitStep(
     ...(goesOn === undefined ? {} : choiceAfterRound(tx, task, member)),
     ...(task.rounds === undefined && round === undefined ? {} : { rounds }),
   };
-  if (next.kind === "finish" && goesOn === undefined) finish(app, committed, conversation, partial, closing, name);
-  else if (goesOn !== undefined) nextRound(app, committed, conversation, newStep(record.n + 1, task.step.requires, name, 1), closing.picks);
+  if (next.kind === "finish" && goesOn === undefined)
+    finish(app, committed, conversation, partial, closing, name);
+  else if (goesOn !== undefined)
+    nextRound(
+      app,
+      committed,
+      conversation,
+      newStep(record.n + 1, task.step.requires, name, 1),
+      closing.picks,
+    );
   else if (next.kind === "handoff") handOff(app, committed, conversation, next, closing);
 }
 
@@ -171,9 +227,17 @@ function withEvents(
     ...eventText(round ?? ""),
     facts: goesOn === undefined ? {} : event.facts,
   } as const;
-  const withRound = (round ?? goesOn) === undefined ? withCalls(app, before, task, "") : app.append(before, rounded);
-  const conversation = goesOn === undefined ? app.append(withRound, { ...event, type: "step" }) : withRound;
-  if (!app.rehearsal && task.strategy.kind === "single" && app.tx.agent(by)?.manifest.instructed !== undefined) {
+  const withRound =
+    (round ?? goesOn) === undefined
+      ? withCalls(app, before, task, "")
+      : app.append(before, rounded);
+  const conversation =
+    goesOn === undefined ? app.append(withRound, { ...event, type: "step" }) : withRound;
+  if (
+    !app.rehearsal &&
+    task.strategy.kind === "single" &&
+    app.tx.agent(by)?.manifest.instructed !== undefined
+  ) {
     const said = app.tx.event(before.id, (round === undefined ? conversation : withRound).events);
     if (said !== undefined) shareTexts(app.tx, before.id, said, app.tx.effects(task.id, step, 0));
   }
@@ -192,7 +256,11 @@ function nextRound(
   app.putTask(assignPicks(app, withRecords(app, { ...task, step }), picks));
 }
 
-/** A newer message takes over between two rounds. The conversation has all that the agent knows, so nothing is undone. @param to the next agent */
+/**
+ * A newer message takes over between two rounds. The conversation has all that the agent knows, so
+ * nothing is undone.
+ * @param to the next agent
+ */
 function isSteered(
   app: Application,
   task: TaskRecord,
@@ -200,9 +268,12 @@ function isSteered(
   to: string,
   picks: readonly Assignment[],
 ): boolean {
-  const steering = conversation.queue.map((id) => app.tx.task(id)).find((one) => one?.steers === true && one.step === null);
+  const steering = conversation.queue
+    .map((id) => app.tx.task(id))
+    .find((one) => one?.steers === true && one.step === null);
   if (steering === undefined) return false;
-  const isOpen = steering.to === undefined && isForAnybody(steering) && app.tx.agent(to) !== undefined;
+  const isOpen =
+    steering.to === undefined && isForAnybody(steering) && app.tx.agent(to) !== undefined;
   const { outputFiles, steered = [] } = task;
   for (const { id } of outputFiles ?? []) noteFileOwner(app, conversation.id, steering.user, id);
   app.putTask({
@@ -232,7 +303,11 @@ function finish(
   }
   if (refusal === undefined) learnRouting(app, task, settledBy);
   else app.emit({ kind: "refused", agent: settledBy, refusal });
-  const ending = { output: partial.output, picks: closing.picks, ...(partial.quality === null ? {} : { quality: partial.quality }) };
+  const ending = {
+    output: partial.output,
+    picks: closing.picks,
+    ...(partial.quality === null ? {} : { quality: partial.quality }),
+  };
   // The files are a part of the answer that the guardrail has refused.
   const { outputFiles: _, ...withoutFiles } = task;
   endTask(
@@ -265,12 +340,21 @@ function handOff(
     app.putTask(assignPicks(app, withRecords(app, { ...task, step }), picks));
     return;
   }
-  countHandOff(app, conversation.lastAgent, next.to ?? picks.find((pick) => pick.task === task.id)?.agent);
+  countHandOff(
+    app,
+    conversation.lastAgent,
+    next.to ?? picks.find((pick) => pick.task === task.id)?.agent,
+  );
   const step = newStep(task.steps + 1, requires, next.to ?? null, membersOf(task));
-  app.putTask(assignPicks(app, withRecords(app, { ...task, handoffs: task.handoffs + 1, step }), picks));
+  app.putTask(
+    assignPicks(app, withRecords(app, { ...task, handoffs: task.handoffs + 1, step }), picks),
+  );
 }
 
-/** Returns why a hand-off is impossible. The step's output is committed anyway, but the task fails with this error. */
+/**
+ * Returns why a hand-off is impossible. The step's output is committed anyway, but the task fails
+ * with this error.
+ */
 function impossible(
   app: Application,
   task: TaskRecord,
@@ -278,21 +362,34 @@ function impossible(
   joins: boolean,
 ): TaskError | undefined {
   if (!joins && task.handoffs + 1 > task.maxTransitions) {
-    return { code: "TRIAD_MAX_TRANSITIONS", message: `one hand-off more than maxTransitions ${task.maxTransitions}` };
+    return {
+      code: "TRIAD_MAX_TRANSITIONS",
+      message: `one hand-off more than maxTransitions ${task.maxTransitions}`,
+    };
   }
   const budget = exhaustedBudget(app.tx, task);
   if (budget !== undefined) {
     const { limitUsd, spentUsd } = budget;
     // The budget of a called task may be that of a caller.
-    const spent = task.parent === undefined ? "its committed steps cost" : "the calls of models have cost";
+    const spent =
+      task.parent === undefined ? "its committed steps cost" : "the calls of models have cost";
     const message = `${spent} ${spentUsd} US dollars of budgetUsd ${limitUsd}; a hand-off would spend more`;
     return { code: "TRIAD_BUDGET_EXCEEDED", message, details: { budgetUsd: limitUsd, spentUsd } };
   }
   if (next.to !== undefined && app.tx.agent(next.to) === undefined) {
-    return { code: "TRIAD_HANDOFF_UNKNOWN_AGENT", message: `there is no agent "${next.to}" to hand off to` };
+    return {
+      code: "TRIAD_HANDOFF_UNKNOWN_AGENT",
+      message: `there is no agent "${next.to}" to hand off to`,
+    };
   }
-  if (next.to === undefined && candidatesFor(app, next.requires ?? {}, joins ? "user" : "agent") === 0) {
-    return { code: "TRIAD_HANDOFF_NO_CANDIDATE", message: `no agent has all of: ${someNames(Object.keys(next.requires ?? {}))}` };
+  if (
+    next.to === undefined &&
+    candidatesFor(app, next.requires ?? {}, joins ? "user" : "agent") === 0
+  ) {
+    return {
+      code: "TRIAD_HANDOFF_NO_CANDIDATE",
+      message: `no agent has all of: ${someNames(Object.keys(next.requires ?? {}))}`,
+    };
   }
   return undefined;
 }

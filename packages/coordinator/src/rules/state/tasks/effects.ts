@@ -1,10 +1,13 @@
 /**
- * The journal of a step's effects (docs/internals/state.md, Effects). Before a step makes an external call, the call is recorded in the log, and its
- * result afterwards. The journal is kept across attempts, starts and workers, and removed with its task.
+ * The journal of a step's effects (docs/internals/state.md, Effects). Before a step makes an
+ * external call, the call is recorded in the log, and its result afterwards. The journal is kept
+ * across attempts, starts and workers, and removed with its task.
  *
  * J1: One (step, member, n) never has two outcomes.
- * J2: Only the fence that holds the step may write. Repeating a command of the same fence changes nothing.
- * J3: If another fence recorded an intent without an outcome, the effect is in doubt. It is called again only as the rule recorded with it allows.
+ * J2: Only the fence that holds the step may write. Repeating a command of the same fence changes
+ * nothing.
+ * J3: If another fence recorded an intent without an outcome, the effect is in doubt. It is called
+ * again only as the rule recorded with it allows.
  */
 import {
   type CallOrder,
@@ -34,7 +37,9 @@ import { outcomeBytes, type Result, writeResult } from "./results.ts";
 import { isOwned, type Owned, owned } from "./steps.ts";
 import { undoGoesOn } from "./task-lifecycle.ts";
 
-/** Returns the member that may write here. A finished step accepts no more effects from any fence. */
+/**
+ * Returns the member that may write here. A finished step accepts no more effects from any fence.
+ */
 function writer(app: Application, command: EffectIntended | EffectDone): Owned | CommandResult {
   const found = owned(app, command);
   if (isOwned(found) || found.outcome !== "duplicate") return found;
@@ -49,21 +54,33 @@ export function effectIntended(app: Application, command: EffectIntended): Comma
   return isSpent ? { ...result, isBudgetSpent: true } : result;
 }
 
-function recordIntent(app: Application, { task, member }: Owned, command: EffectIntended): CommandResult {
+function recordIntent(
+  app: Application,
+  { task, member }: Owned,
+  command: EffectIntended,
+): CommandResult {
   const before = app.tx.effect(command.task, command.step, command.member, command.n);
   // A call that is made again may find work that its task still has.
   const isAgain = before?.call !== undefined && before.undone === true;
   if (command.undo === true || isAgain) noteUndoable(app.tx, task.id, command.step);
   if (before === undefined) return add(app, task, member, command);
   // Others have written the result since this start began. The next replay gets it.
-  if (isNews(before, member) && before.again !== true) return waitForNext(app, task, member, before, command);
-  if (before.call !== undefined && command.call !== undefined && (before.outcome === null || before.again === true)) {
+  if (isNews(before, member) && before.again !== true)
+    return waitForNext(app, task, member, before, command);
+  if (
+    before.call !== undefined &&
+    command.call !== undefined &&
+    (before.outcome === null || before.again === true)
+  ) {
     return callAgain(app, task, member, before, command, command.call);
   }
-  // A failed effect is known not to have happened, so a later attempt may do something else at this place.
+  // A failed effect is known not to have happened, so a later attempt may do something else at this
+  // place.
   const free = before.state === "failed" && before.fence !== member.fence;
-  if (!free && (before.name !== command.name || before.inputDigest !== command.inputDigest)) return mismatch(before, command);
-  if (before.fence === member.fence) return { outcome: "duplicate", task: task.id, effect: { round: before.round, parked: false } };
+  if (!free && (before.name !== command.name || before.inputDigest !== command.inputDigest))
+    return mismatch(before, command);
+  if (before.fence === member.fence)
+    return { outcome: "duplicate", task: task.id, effect: { round: before.round, parked: false } };
   if (before.undone === true) {
     // The receiver must not take it for the call that was undone.
     forget(app, command, before);
@@ -71,9 +88,11 @@ function recordIntent(app: Application, { task, member }: Owned, command: Effect
   }
   switch (before.state) {
     case "done":
-      // The step's dispatch contained this outcome, so a step that asks again must not be allowed to call again. The exception is an answer that
-      // ended its attempt: it is requested again, as a new call.
-      if (before.again !== true) return refused("TRIAD_EFFECT_MISMATCH", `effect ${before.n} of this step has an outcome`);
+      // The step's dispatch contained this outcome, so a step that asks again must not be allowed
+      // to call again. The exception is an answer that ended its attempt: it is requested again, as
+      // a new call.
+      if (before.again !== true)
+        return refused("TRIAD_EFFECT_MISMATCH", `effect ${before.n} of this step has an outcome`);
       forget(app, command, before);
       return begin(app, task, member, command, { round: before.round + 1 });
     case "failed":
@@ -88,8 +107,16 @@ function recordIntent(app: Application, { task, member }: Owned, command: Effect
   }
 }
 
-/** Starts a new effect. Undos don't count towards the limit, or a step that has reached it could not be undone. */
-function add(app: Application, task: Owned["task"], member: Member, command: EffectIntended): CommandResult {
+/**
+ * Starts a new effect. Undos don't count towards the limit, or a step that has reached it could not
+ * be undone.
+ */
+function add(
+  app: Application,
+  task: Owned["task"],
+  member: Member,
+  command: EffectIntended,
+): CommandResult {
   const journal = journalOf(app.tx, command);
   const { count, undos = 0 } = journal;
   const isUndo = task.undoing !== undefined;
@@ -97,8 +124,16 @@ function add(app: Application, task: Owned["task"], member: Member, command: Eff
     const message = `more than ${limits.EFFECTS_MAX} effects in one step: hand the rest on, to the same agent if you like`;
     return refused("TRIAD_EFFECTS_TOO_MANY", message);
   }
-  const pin = count === 0 && command.pinned === true && member.sees !== undefined ? { sees: member.sees } : {};
-  putJournal(app, command, { ...journal, ...pin, count: count + 1, ...(isUndo ? { undos: undos + 1 } : {}) });
+  const pin =
+    count === 0 && command.pinned === true && member.sees !== undefined
+      ? { sees: member.sees }
+      : {};
+  putJournal(app, command, {
+    ...journal,
+    ...pin,
+    count: count + 1,
+    ...(isUndo ? { undos: undos + 1 } : {}),
+  });
   return begin(app, task, member, command, isUndo ? { round: 0, undoes: "call" } : { round: 0 });
 }
 
@@ -114,7 +149,10 @@ function waitForNext(
   return { ...ok, task: task.id, effect: { round, parked: isParked } };
 }
 
-/** A called task continues whoever called it. If it failed, or was cancelled with its caller, it goes on where it ended. So nothing is paid twice. */
+/**
+ * A called task continues whoever called it. If it failed, or was cancelled with its caller, it
+ * goes on where it ended. So nothing is paid twice.
+ */
 function callAgain(
   app: Application,
   task: Owned["task"],
@@ -123,10 +161,16 @@ function callAgain(
   command: EffectIntended,
   order: CallOrder,
 ): CommandResult {
-  if (before.outcome === null && app.tx.task(before.call ?? "")?.phase !== "ended") return intend(app, task, before, member);
+  if (before.outcome === null && app.tx.task(before.call ?? "")?.phase !== "ended")
+    return intend(app, task, before, member);
   if (before.outcome !== null) forget(app, command, before);
   const { again: _again, endedAt: _ended, seq: _seq, undone: _undone, ...rest } = before;
-  const record: EffectRecord = { ...rest, fence: member.fence, attempt: member.attempt, outcome: null };
+  const record: EffectRecord = {
+    ...rest,
+    fence: member.fence,
+    attempt: member.attempt,
+    outcome: null,
+  };
   const begun = intend(app, task, record, member);
   const picks = command.assign ?? [];
   if (continueCall(app, task, command, record, order, picks)) return begun;
@@ -136,18 +180,38 @@ function callAgain(
 }
 
 /**
- * A person decided that the effect is called again. If the question was whether a call was made, the call is now made without asking. If the step
- * itself asked, the question is asked again.
+ * A person decided that the effect is called again. If the question was whether a call was made,
+ * the call is now made without asking. If the step itself asked, the question is asked again.
  */
-function released(app: Application, task: Owned["task"], member: Member, before: EffectRecord, command: EffectIntended): CommandResult {
+function released(
+  app: Application,
+  task: Owned["task"],
+  member: Member,
+  before: EffectRecord,
+  command: EffectIntended,
+): CommandResult {
   if (before.question === null) return intend(app, task, before, member);
   if (command.question !== undefined) return park(app, task, member, before, command);
   const { onDoubt, like } = command;
-  return intend(app, task, { ...before, question: null, onDoubt, ...(like === undefined ? {} : { like }) }, member);
+  return intend(
+    app,
+    task,
+    { ...before, question: null, onDoubt, ...(like === undefined ? {} : { like }) },
+    member,
+  );
 }
 
-/** An earlier start recorded the intent but no outcome. Its worker may have died before, during or after the call (J3). */
-function doubtful(app: Application, task: Owned["task"], member: Member, before: EffectRecord, command: EffectIntended): CommandResult {
+/**
+ * An earlier start recorded the intent but no outcome. Its worker may have died before, during or
+ * after the call (J3).
+ */
+function doubtful(
+  app: Application,
+  task: Owned["task"],
+  member: Member,
+  before: EffectRecord,
+  command: EffectIntended,
+): CommandResult {
   app.emit({ kind: "journal", task: task.id, outcome: "doubt" });
   switch (before.onDoubt) {
     case "sameKey":
@@ -199,7 +263,12 @@ function begin(
   };
   if (question !== undefined) return park(app, task, member, record, command);
   if (command.call === undefined) return intend(app, task, record, member);
-  const begun = intend(app, task, { ...record, call: command.call.undoes ?? command.call.task }, member);
+  const begun = intend(
+    app,
+    task,
+    { ...record, call: command.call.undoes ?? command.call.task },
+    member,
+  );
   openCall(app, task, command, n, command.call, command.assign ?? []);
   return begun;
 }
@@ -213,23 +282,44 @@ function forget(app: Application, place: Place, before: EffectRecord): void {
   releaseRequest(app, before);
 }
 
-function intend(app: Application, task: Owned["task"], record: EffectRecord, member: Member): CommandResult {
+function intend(
+  app: Application,
+  task: Owned["task"],
+  record: EffectRecord,
+  member: Member,
+): CommandResult {
   const { fence, attempt } = member;
-  put(app, { task: task.id, step: task.step.n, member: member.member }, { ...record, fence, attempt, state: "intended", outcome: null });
+  put(
+    app,
+    { task: task.id, step: task.step.n, member: member.member },
+    { ...record, fence, attempt, state: "intended", outcome: null },
+  );
   app.emit({ kind: "journal", task: task.id, outcome: "intended" });
   return { ...ok, task: task.id, effect: { round: record.round, parked: false } };
 }
 
 /**
- * Releases the step's worker and waits for a person. If the step has more questions or calls (`more`), it keeps its worker until it sends StepWaits.
+ * Releases the step's worker and waits for a person. If the step has more questions or calls
+ * (`more`), it keeps its worker until it sends StepWaits.
  */
-function park(app: Application, task: Owned["task"], member: Member, record: EffectRecord, command: EffectIntended): CommandResult {
+function park(
+  app: Application,
+  task: Owned["task"],
+  member: Member,
+  record: EffectRecord,
+  command: EffectIntended,
+): CommandResult {
   const { more } = command;
   const { state, round } = record;
-  put(app, { task: task.id, step: task.step.n, member: member.member }, { ...record, fence: member.fence, state: "asked" });
+  put(
+    app,
+    { task: task.id, step: task.step.n, member: member.member },
+    { ...record, fence: member.fence, state: "asked" },
+  );
   app.emit({ kind: "journal", task: task.id, outcome: "asked" });
   // A person who was already asked is not told again because another branch continued.
-  const told = state === "asked" ? task : { ...announced(app, task, member, record), step: task.step };
+  const told =
+    state === "asked" ? task : { ...announced(app, task, member, record), step: task.step };
   if (more === true) app.putTask({ ...told, status: openStatus(app.tx, told) });
   else parkStep(app, told, member, command);
   return { ...ok, task: task.id, effect: { round, parked: more !== true } };
@@ -241,7 +331,10 @@ export function effectDone(app: Application, command: EffectDone): CommandResult
   const before = app.tx.effect(command.task, command.step, command.member, command.n);
   const isAsleep = before !== undefined && isSleep(before);
   if (before === undefined || (before.fence !== command.fence && !isAsleep)) {
-    return refused("TRIAD_EFFECT_MISMATCH", `effect ${command.n} was not begun by this start of the step`);
+    return refused(
+      "TRIAD_EFFECT_MISMATCH",
+      `effect ${command.n} was not begun by this start of the step`,
+    );
   }
   const { outcome, at } = command;
   if (isAsleep && isNews(before, found.member) && command.seq !== undefined) {
@@ -249,30 +342,56 @@ export function effectDone(app: Application, command: EffectDone): CommandResult
     put(app, command, { ...before, seq: command.seq, ...(at === undefined ? {} : { at }) });
     return { ...ok, task: command.task };
   }
-  if (before.state !== "intended" && !(isAsleep && before.state === "asked")) return { outcome: "duplicate", task: command.task };
+  if (before.state !== "intended" && !(isAsleep && before.state === "asked"))
+    return { outcome: "duplicate", task: command.task };
   const seq = command.seq ?? nextSeq(app.tx, command, seqOfOwn(found.member.start));
   const { doubt, ...rest } = before;
-  // With the same key, a result is that of all tries. With new keys, a lost try may have happened too.
-  const isInDoubt = command.doubt === true || (doubt === true && (outcome.kind === "threw" || before.onDoubt === "repeat"));
-  const error = record(app, command, { ...rest, seq, ...(at === undefined ? {} : { at }), ...(isInDoubt ? { doubt: true } : {}) });
+  // With the same key, a result is that of all tries. With new keys, a lost try may have happened
+  // too.
+  const isInDoubt =
+    command.doubt === true ||
+    (doubt === true && (outcome.kind === "threw" || before.onDoubt === "repeat"));
+  const error = record(app, command, {
+    ...rest,
+    seq,
+    ...(at === undefined ? {} : { at }),
+    ...(isInDoubt ? { doubt: true } : {}),
+  });
   if (error !== undefined) return error;
   addUsageOfCall(app, found.member, before, command);
-  if (command.sessions !== undefined) noteSessions(app, command.task, found.member.worker ?? "", command.sessions);
+  if (command.sessions !== undefined)
+    noteSessions(app, command.task, found.member.worker ?? "", command.sessions);
   if (command.usage !== undefined) {
     chargeBudgets(app, command.task, command.usage.costUsd);
     const journal = journalOf(app.tx, command);
-    putJournal(app, command, { ...journal, usage: added(journal.usage ?? NO_USAGE, command.usage) });
+    putJournal(app, command, {
+      ...journal,
+      usage: added(journal.usage ?? NO_USAGE, command.usage),
+    });
   }
-  app.emit({ kind: "journal", task: command.task, outcome: command.outcome.kind === "returned" ? "done" : "failed" });
+  app.emit({
+    kind: "journal",
+    task: command.task,
+    outcome: command.outcome.kind === "returned" ? "done" : "failed",
+  });
   return { ...ok, task: command.task };
 }
 
-/** Writes an outcome if it is within the limits. Otherwise returns the refusal and changes nothing. */
-function record(app: Application, place: EffectDone, before: EffectRecord): CommandResult | undefined {
+/**
+ * Writes an outcome if it is within the limits. Otherwise returns the refusal and changes nothing.
+ */
+function record(
+  app: Application,
+  place: EffectDone,
+  before: EffectRecord,
+): CommandResult | undefined {
   const { outcome } = place;
   const size = outcomeBytes(outcome);
   if (size > limits.INLINE_BODY_BYTES_MAX) {
-    return refused("TRIAD_BODY_TOO_LARGE", `the ${size} bytes of an effect's result are above ${limits.INLINE_BODY_BYTES_MAX}`);
+    return refused(
+      "TRIAD_BODY_TOO_LARGE",
+      `the ${size} bytes of an effect's result are above ${limits.INLINE_BODY_BYTES_MAX}`,
+    );
   }
   const journal = journalOf(app.tx, place);
   const bytes = journal.bytes + size;
@@ -294,45 +413,74 @@ function record(app: Application, place: EffectDone, before: EffectRecord): Comm
   return undefined;
 }
 
-/** Handles a person's decision, or the end of the time to answer. The step continues with the given outcome, or with a new call under a new key. */
+/**
+ * Handles a person's decision, or the end of the time to answer. The step continues with the given
+ * outcome, or with a new call under a new key.
+ */
 export function effectResolved(app: Application, command: EffectResolved): CommandResult {
   const task = app.tx.task(command.task);
   if (task === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
-  if (task.resolutions.includes(command.request)) return { outcome: "duplicate", task: task.id, status: task.status };
-  const waiting = task.step === null ? [] : asked(app.tx, task.id, task.step).filter(({ effect }) => effect.n === command.n);
-  const fitting = command.member === undefined ? waiting : waiting.filter(({ member }) => member.member === command.member);
+  if (task.resolutions.includes(command.request))
+    return { outcome: "duplicate", task: task.id, status: task.status };
+  const waiting =
+    task.step === null
+      ? []
+      : asked(app.tx, task.id, task.step).filter(({ effect }) => effect.n === command.n);
+  const fitting =
+    command.member === undefined
+      ? waiting
+      : waiting.filter(({ member }) => member.member === command.member);
   const [first, ...others] = fitting;
-  if (first === undefined || task.step === null || (command.step !== undefined && command.step !== task.step.n)) {
+  if (
+    first === undefined ||
+    task.step === null ||
+    (command.step !== undefined && command.step !== task.step.n)
+  ) {
     return refused("TRIAD_EFFECT_NOT_WAITING", whyNotWaiting(app, task, command));
   }
   if (others.length > 0) {
     const members = fitting.map(({ member }) => member.member);
-    return refused("TRIAD_BAD_REQUEST", `several members wait at effect ${command.n}; name one of them`, { members });
+    return refused(
+      "TRIAD_BAD_REQUEST",
+      `several members wait at effect ${command.n}; name one of them`,
+      { members },
+    );
   }
   const place = { task: task.id, step: task.step.n, member: first.member.member };
   const { verdict, by, who } = command;
-  const effect: EffectRecord = { ...first.effect, ...(by === undefined ? {} : { by }), ...(who === undefined ? {} : { who }) };
+  const effect: EffectRecord = {
+    ...first.effect,
+    ...(by === undefined ? {} : { by }),
+    ...(who === undefined ? {} : { who }),
+  };
   if (isSleep(effect) && verdict.kind !== "late") {
     return refused("TRIAD_EFFECT_NOT_WAITING", `task ${task.id} sleeps, and asks nobody`);
   }
   if (verdict.kind === "late" && (effect.until === undefined || effect.until > app.at)) {
-    return refused("TRIAD_EFFECT_NOT_WAITING", `effect ${command.n} of task ${task.id} still waits for an answer`);
+    return refused(
+      "TRIAD_EFFECT_NOT_WAITING",
+      `effect ${command.n} of task ${task.id} still waits for an answer`,
+    );
   }
-  if (verdict.kind === "repeat") put(app, place, { ...effect, round: effect.round + 1, state: "released" });
+  if (verdict.kind === "repeat")
+    put(app, place, { ...effect, round: effect.round + 1, state: "released" });
   else if (verdict.kind === "done") writeResult(app, place, effect, resultOf(verdict.value));
   else {
     // Other questions whose time is over end with this one, in the order of their times.
     const late = asked(app.tx, task.id, task.step).filter(
       ({ member, effect: one }) => member.member === place.member && isLate(one, app.at),
     );
-    for (const { effect: one } of late.sort((a, b) => (a.effect.until ?? 0) - (b.effect.until ?? 0)))
+    for (const { effect: one } of late.sort(
+      (a, b) => (a.effect.until ?? 0) - (b.effect.until ?? 0),
+    ))
       writeResult(app, place, one, lateResult(one));
   }
   app.emit({ kind: "journal", task: task.id, outcome: "resolved" });
   const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
   app.putTask({ ...task, status: openStatus(app.tx, task), resolutions });
   noteAnswerer(app, task, effect, command);
-  if (effect.undoes === "step" && verdict.kind === "done") undoGoesOn(app, { ...task, status: "running", resolutions }, command.assign);
+  if (effect.undoes === "step" && verdict.kind === "done")
+    undoGoesOn(app, { ...task, status: "running", resolutions }, command.assign);
   else goOn(app, place, command.assign, verdict.kind === "repeat");
   return { ...ok, task: task.id, status: app.tx.task(task.id)?.status ?? task.status };
 }
@@ -340,10 +488,15 @@ export function effectResolved(app: Application, command: EffectResolved): Comma
 const isLate = ({ until }: EffectRecord, at: number): boolean => until !== undefined && until <= at;
 
 /** Explains to a second or late answer why it does not count. */
-function whyNotWaiting({ tx }: Application, task: TaskRecord, { n, member = 0 }: EffectResolved): string {
+function whyNotWaiting(
+  { tx }: Application,
+  task: TaskRecord,
+  { n, member = 0 }: EffectResolved,
+): string {
   if (task.step === null) return `task ${task.id} has ended: ${task.status}`;
   const effect = tx.effect(task.id, task.step.n, member, n);
-  if (effect?.question == null || effect.outcome === null) return `task ${task.id} waits for no word on effect ${n}`;
+  if (effect?.question == null || effect.outcome === null)
+    return `task ${task.id} waits for no word on effect ${n}`;
   if (effect.outcome.kind === "threw") return `nobody answered the question of effect ${n} in time`;
   return `the question of effect ${n} has been answered${effect.by === undefined ? "" : ` by ${effect.by}`}`;
 }
@@ -353,7 +506,10 @@ const resultOf = (value: string): Result => ({ whole: value, value: "", apart: v
 /** The result if nobody answered in time. */
 function lateResult({ answer, question }: EffectRecord): Parameters<typeof writeResult>[3] {
   if (answer?.otherwise !== undefined) return resultOf(answer.otherwise);
-  return { kind: "threw", error: { code: "TRIAD_ANSWER_LATE", message: `nobody answered in time: ${question ?? ""}` } };
+  return {
+    kind: "threw",
+    error: { code: "TRIAD_ANSWER_LATE", message: `nobody answered in time: ${question ?? ""}` },
+  };
 }
 
 function put(app: Application, { task, step, member }: Place, effect: EffectRecord): void {
@@ -361,6 +517,9 @@ function put(app: Application, { task, step, member }: Place, effect: EffectReco
 }
 
 function mismatch(before: EffectRecord, command: EffectIntended): CommandResult {
-  const what = before.name === command.name ? `"${before.name}" with another input` : `"${before.name}", not "${command.name}"`;
+  const what =
+    before.name === command.name
+      ? `"${before.name}" with another input`
+      : `"${before.name}", not "${command.name}"`;
   return refused("TRIAD_EFFECT_MISMATCH", `effect ${command.n} of this step was ${what}`);
 }

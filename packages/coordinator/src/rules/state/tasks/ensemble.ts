@@ -1,9 +1,12 @@
 /**
- * Turns the answers of an ensemble into one: by a vote, or by another agent that joins them in a separate step.
+ * Turns the answers of an ensemble into one: by a vote, or by another agent that joins them in a
+ * separate step.
  *
- * E1: The result does not depend on the speed of the members. Therefore the facts of all members that gave the winning answer count, and all members
- * are awaited. The exception: if members without facts are enough to decide, the vote ends with them, and the facts of others never count.
- * E2: The entry that commits the answers also opens the step that joins them. That step is routed, retried and continued like any other.
+ * E1: The result does not depend on the speed of the members. Therefore the facts of all members
+ * that gave the winning answer count, and all members are awaited. The exception: if members
+ * without facts are enough to decide, the vote ends with them, and the facts of others never count.
+ * E2: The entry that commits the answers also opens the step that joins them. That step is routed,
+ * retried and continued like any other.
  */
 import {
   type Assignment,
@@ -16,11 +19,23 @@ import {
   type Usage,
   type Verdict,
 } from "@triad/protocol";
-import { aggregate, type MemberVote, plainText, VOTE_WEIGHT_MAX, type Vote } from "../../aggregation/aggregate.ts";
+import {
+  aggregate,
+  type MemberVote,
+  plainText,
+  VOTE_WEIGHT_MAX,
+  type Vote,
+} from "../../aggregation/aggregate.ts";
 import { joinFacts } from "../../aggregation/join-facts.ts";
 import { filesField } from "../conversations/answer-files.ts";
 import { learnCommitted } from "../learning/learning.ts";
-import type { Member, OpenStep, PartialRecord, StepMember, TaskRecord } from "../records/records.ts";
+import type {
+  Member,
+  OpenStep,
+  PartialRecord,
+  StepMember,
+  TaskRecord,
+} from "../records/records.ts";
 import { removePartials } from "../retention/removal.ts";
 import type { Application } from "../store/application.ts";
 import { answerText, eventText } from "../store/bodies.ts";
@@ -39,26 +54,44 @@ interface Answer {
   readonly partial: PartialRecord;
 }
 
-/** Whether several agents take the task's open step. The check and the step that joins their answers have only one agent, and their work is undone one by one. */
+/**
+ * Whether several agents take the task's open step. The check and the step that joins their answers
+ * have only one agent, and their work is undone one by one.
+ */
 export function isEnsembleStep({ strategy, step, undoing }: TaskRecord): boolean {
-  return strategy.kind === "ensemble" && step?.joins !== true && step?.n !== CHECK_STEP && undoing === undefined;
+  return (
+    strategy.kind === "ensemble" &&
+    step?.joins !== true &&
+    step?.n !== CHECK_STEP &&
+    undoing === undefined
+  );
 }
 
 /**
- * Checks whether the members' results so far decide the step. `closing` decides with the results at hand. Stores the task in both cases. Returns
- * whether the step was decided.
+ * Checks whether the members' results so far decide the step. `closing` decides with the results at
+ * hand. Stores the task in both cases. Returns whether the step was decided.
  */
-export function settleEnsemble(app: Application, task: TaskRecord, picks: readonly Assignment[], closing: boolean): boolean {
+export function settleEnsemble(
+  app: Application,
+  task: TaskRecord,
+  picks: readonly Assignment[],
+  closing: boolean,
+): boolean {
   const { step, strategy } = task;
-  if (step === null || strategy.kind !== "ensemble") throw new Error(`task ${task.id} has no open ensemble step`);
+  if (step === null || strategy.kind !== "ensemble")
+    throw new Error(`task ${task.id} has no open ensemble step`);
   const open = { ...task, step };
   const answers = step.members.flatMap((member): Answer[] => {
     const partial = app.tx.partial(task.id, step.n, member.member);
-    return partial === undefined || member.agent === null ? [] : [{ member, agent: member.agent, partial }];
+    return partial === undefined || member.agent === null
+      ? []
+      : [{ member, agent: member.agent, partial }];
   });
   const { by } = strategy;
   const outcome =
-    by === undefined ? settleVote(app, open, strategy, answers, picks, closing) : settleJoin(app, open, by, answers, picks, closing);
+    by === undefined
+      ? settleVote(app, open, strategy, answers, picks, closing)
+      : settleJoin(app, open, by, answers, picks, closing);
   if (outcome === "decided") return true;
   // At a deadline without a quorum, the caller ends the task as expired.
   if (closing) return false;
@@ -96,12 +129,17 @@ function settleVote(
   if (isVote && (withFacts.length > 0 || awaitAll === true) && !closing) {
     // Follows E1.
     const others = votes.map((one) =>
-      withFacts.some(({ member }) => member === ranked[one.member]) ? ({ ...one, state: "open" } as const) : one,
+      withFacts.some(({ member }) => member === ranked[one.member])
+        ? ({ ...one, state: "open" } as const)
+        : one,
     );
-    if (awaitAll !== true && aggregate(kind, others, { quorum, moreThan }, false).decided) counting = [];
+    if (awaitAll !== true && aggregate(kind, others, { quorum, moreThan }, false).decided)
+      counting = [];
     else if (votes.some(({ state }) => state === "open")) return "open";
   }
-  const { facts, contradictions } = joinFacts(counting.map(({ agent, partial }) => ({ agent, facts: partial.facts })));
+  const { facts, contradictions } = joinFacts(
+    counting.map(({ agent, partial }) => ({ agent, facts: partial.facts })),
+  );
   const missing = vote.missing.flatMap((rank) => ranked[rank]?.member ?? []).sort((a, b) => a - b);
   commitVote(app, task, { winner, agreeing, answers, vote, facts, missing }, picks, closing, {
     aggregate: kind,
@@ -133,8 +171,13 @@ function commitVote(
   const members = task.step.members.map((member): StepMember => {
     const answer = answers.find((one) => one.member === member);
     if (member === winner.member) return memberOf(member, answer, vote.enough ? "won" : "differed");
-    if (answer === undefined) return memberOf(member, answer, member.state === "failed" ? "failed" : "voided");
-    return memberOf(member, answer, agreeing.includes(answer) && vote.enough ? "agreed" : "differed");
+    if (answer === undefined)
+      return memberOf(member, answer, member.state === "failed" ? "failed" : "voided");
+    return memberOf(
+      member,
+      answer,
+      agreeing.includes(answer) && vote.enough ? "agreed" : "differed",
+    );
   });
   const others = learnOthers(app, answers, winner);
   voidOthers(app, task.step, winner.member.member);
@@ -143,28 +186,46 @@ function commitVote(
   const next: NextMove = { kind: "finish" };
   if (!vote.enough) {
     const error = noMajority(task, voted);
-    commitStep(app, task, winner.member, { ...winner.partial, output: "", facts: {}, files: [] }, next, {
-      ...closed,
-      error,
-      share: vote.share,
-    });
+    commitStep(
+      app,
+      task,
+      winner.member,
+      { ...winner.partial, output: "", facts: {}, files: [] },
+      next,
+      {
+        ...closed,
+        error,
+        share: vote.share,
+      },
+    );
     return;
   }
   const isVote = aggregationOf(verdict.aggregate).kind === "vote";
-  // Members that agree may differ in white space. Normalise the answer, so that it does not depend on who was first.
+  // Members that agree may differ in white space. Normalise the answer, so that it does not depend
+  // on who was first.
   const text = typeof output === "string" && isVote ? plainText(output) : output;
   const share = isVote ? { share: vote.share } : {};
-  commitStep(app, task, winner.member, { ...winner.partial, output: text, facts }, next, { ...closed, ...share });
+  commitStep(app, task, winner.member, { ...winner.partial, output: text, facts }, next, {
+    ...closed,
+    ...share,
+  });
 }
 
 function noMajority({ step, strategy }: OpenTask, { vote: { votes, share } }: Voted): TaskError {
   const moreThan = strategy.kind === "ensemble" ? (strategy.moreThan ?? 0) : 0;
   const percent = (part: number): string => `${Math.round(1000 * part) / 10} %`;
   const message = `the answer with the most votes has ${percent(share)} of them, and more than ${percent(moreThan)} are demanded`;
-  return { code: "TRIAD_NO_MAJORITY", message, details: { votes, of: step.members.length, share, moreThan } };
+  return {
+    code: "TRIAD_NO_MAJORITY",
+    message,
+    details: { votes, of: step.members.length, share, moreThan },
+  };
 }
 
-/** The order that decides ties: first the better judged member, then the one that the router chose earlier. It does not depend on speed. */
+/**
+ * The order that decides ties: first the better judged member, then the one that the router chose
+ * earlier. It does not depend on speed.
+ */
 function rankedMembers({ members }: OpenStep): readonly Member[] {
   return members.toSorted((a, b) => b.voteWeight - a.voteWeight || a.member - b.member);
 }
@@ -174,13 +235,19 @@ function voteOf(member: Member, rank: number, answers: readonly Answer[]): Membe
   const state = member.state === "finished" || member.state === "failed" ? member.state : "open";
   // The vote weight of a member without an agent is not known yet, so assume the maximum.
   const weight = member.agent === null ? VOTE_WEIGHT_MAX : member.voteWeight;
-  const given = answer === undefined ? { output: "" } : { output: textOf(answer), quality: answer.partial.quality ?? undefined };
+  const given =
+    answer === undefined
+      ? { output: "" }
+      : { output: textOf(answer), quality: answer.partial.quality ?? undefined };
   return { member: rank, agent: member.agent ?? "", ...given, weight, state };
 }
 
 const textOf = ({ partial }: Answer): string => plainText(answerText(partial.output));
 
-/** Follows E2. Once all members have answered, or some have failed but a quorum remains, commits their answers and opens the step that joins them. */
+/**
+ * Follows E2. Once all members have answered, or some have failed but a quorum remains, commits
+ * their answers and opens the step that joins them.
+ */
 function settleJoin(
   app: Application,
   task: OpenTask,
@@ -192,7 +259,8 @@ function settleJoin(
   const { step, strategy } = task;
   const { aggregate: kind, agents, quorum = agents } = strategy as Ensemble;
   // At a deadline, no time is left to join them.
-  if (closing || step.members.some(({ state }) => state !== "finished" && state !== "failed")) return "open";
+  if (closing || step.members.some(({ state }) => state !== "finished" && state !== "failed"))
+    return "open";
   const last = answers.at(-1);
   if (last === undefined || answers.length < quorum) return "impossible";
   const before = app.tx.conversation(task.conversation);
@@ -215,11 +283,15 @@ function settleJoin(
   });
   // A judge's choice brings the facts and the files of the chosen answer.
   const files = kind === "merge" ? answers.flatMap(({ partial }) => partial.files ?? []) : [];
-  const all = kind === "merge" ? answers.map(({ agent, partial }) => ({ agent, facts: partial.facts })) : [];
+  const all =
+    kind === "merge" ? answers.map(({ agent, partial }) => ({ agent, facts: partial.facts })) : [];
   const { facts, contradictions } = joinFacts(all);
   const others = learnOthers(app, answers, last);
   removePartials(app, task.id);
-  const verdict: Verdict = { aggregate: kind, ...(contradictions.length === 0 ? {} : { contradictions }) };
+  const verdict: Verdict = {
+    aggregate: kind,
+    ...(contradictions.length === 0 ? {} : { contradictions }),
+  };
   commitStep(
     app,
     task,
@@ -231,27 +303,49 @@ function settleJoin(
   return "decided";
 }
 
-function failEnsemble(app: Application, task: TaskRecord, step: OpenStep, picks: readonly Assignment[]): void {
+function failEnsemble(
+  app: Application,
+  task: TaskRecord,
+  step: OpenStep,
+  picks: readonly Assignment[],
+): void {
   const conversation = app.tx.conversation(task.conversation);
   if (conversation === undefined) throw new Error(`task ${task.id} has no conversation record`);
   const failed = step.members.find((member) => member.error !== null);
-  const error = failed?.error ?? { code: "TRIAD_STEP_FAILED", message: "the members of the ensemble could not decide" };
+  const error = failed?.error ?? {
+    code: "TRIAD_STEP_FAILED",
+    message: "the members of the ensemble could not decide",
+  };
   endTask(app, task, conversation, "failed", { error, picks, failedStep: step });
 }
 
-/** Members that answered but did not win have also done their step, so it counts for `done`, latency and cost. Returns their usage. */
+/**
+ * Members that answered but did not win have also done their step, so it counts for `done`, latency
+ * and cost. Returns their usage.
+ */
 function learnOthers(app: Application, answers: readonly Answer[], winner: Answer): Usage {
   let used = NO_USAGE;
   for (const { member, agent, partial } of answers) {
     if (member === winner.member) continue;
     const measure = { serviceMs: partial.serviceMs, costUsd: partial.usage.costUsd };
-    learnCommitted(app, agent, member.requires, measure, partial.quality, versionOfWorker(app.tx, member.worker));
+    learnCommitted(
+      app,
+      agent,
+      member.requires,
+      measure,
+      partial.quality,
+      versionOfWorker(app.tx, member.worker),
+    );
     used = added(used, partial.usage);
   }
   return used;
 }
 
-function memberOf(member: Member, answer: Answer | undefined, outcome: StepMember["outcome"]): StepMember {
+function memberOf(
+  member: Member,
+  answer: Answer | undefined,
+  outcome: StepMember["outcome"],
+): StepMember {
   const facts = answer?.partial.facts ?? {};
   return {
     member: member.member,

@@ -1,9 +1,11 @@
 /**
- * Gives the step of an agent that has failed for good to the agent that is most alike (the paper's section 4.4). It stays the same step, so the other agent sees
- * the whole conversation. The check of a message goes on with the model of the other agent.
+ * Gives the step of an agent that has failed for good to the agent that is most alike (the paper's
+ * section 4.4). It stays the same step, so the other agent sees the whole conversation. The check
+ * of a message goes on with the model of the other agent.
  *
  * - R1: Only an agent that the router chose is replaced. Whoever named an agent wanted that one.
- * - R2: An agent that has done more than ask models and read since it got the task is not replaced, because the other one could do it again.
+ * - R2: An agent that has done more than ask models and read since it got the task is not replaced,
+ *   because the other one could do it again.
  * - R3: The other agent is one that the router could have chosen for a user's request.
  */
 
@@ -33,39 +35,73 @@ function isLookUp(effect: EffectRecord): boolean {
 }
 
 /** The task whose step waits for the other agent, or undefined if it must fail. */
-export function withReplacement(app: Application, task: TaskRecord, failed: Member, error: TaskError): TaskRecord | undefined {
+export function withReplacement(
+  app: Application,
+  task: TaskRecord,
+  failed: Member,
+  error: TaskError,
+): TaskRecord | undefined {
   const { tx } = app;
   const { step } = task;
   const manifest = tx.agent(failed.agent ?? "")?.manifest;
-  if (step === null || manifest?.failover !== true || task.strategy.kind !== "single" || error.code === "TRIAD_BUDGET_EXCEEDED")
+  if (
+    step === null ||
+    manifest?.failover !== true ||
+    task.strategy.kind !== "single" ||
+    error.code === "TRIAD_BUDGET_EXCEEDED"
+  )
     return undefined;
   const choice = choiceOf(tx, task, step, failed);
   if (choice === undefined || failed.routing === null) return undefined;
-  const replaces = [...(failed.routing.replaces ?? replacedBefore(tx, task, step.n)), manifest.name];
-  const agent = replaces.length > REPLACEMENTS_MAX ? undefined : mostAlike(tx, manifest, step, choice, replaces);
+  const replaces = [
+    ...(failed.routing.replaces ?? replacedBefore(tx, task, step.n)),
+    manifest.name,
+  ];
+  const agent =
+    replaces.length > REPLACEMENTS_MAX
+      ? undefined
+      : mostAlike(tx, manifest, step, choice, replaces);
   if (agent === undefined) return undefined;
   countReplaced(app, task, manifest.name);
-  // The other agent must not get this one's answers. Its tool of the same name may read something else.
+  // The other agent must not get this one's answers. Its tool of the same name may read something
+  // else.
   for (const effect of tx.effects(task.id, step.n, 0))
-    if (effect.outcome !== null && isLookUp(effect)) tx.put(keys.effect(task.id, step.n, 0, effect.n), { ...effect, again: true });
+    if (effect.outcome !== null && isLookUp(effect))
+      tx.put(keys.effect(task.id, step.n, 0, effect.n), { ...effect, again: true });
   const member: Member = {
     ...failed,
-    ...{ agent, state: "waiting", fence: 0, workerToken: 0, retryAt: 0, because: "retry", losses: 0 },
-    ...{ attempt: failed.attempt + 1, forgiven: failed.attempt, routing: { ...failed.routing, replaces } },
+    agent,
+    state: "waiting",
+    fence: 0,
+    workerToken: 0,
+    retryAt: 0,
+    because: "retry",
+    losses: 0,
+    attempt: failed.attempt + 1,
+    forgiven: failed.attempt,
+    routing: { ...failed.routing, replaces },
   };
-  return { ...task, step: { ...step, named: step.named === null ? null : agent, members: [member] } };
+  return {
+    ...task,
+    step: { ...step, named: step.named === null ? null : agent, members: [member] },
+  };
 }
 
-/** Keeps what a failure in the next round needs to know, so that it reads no earlier one. Returns it as a field for the task. */
+/**
+ * Keeps what a failure in the next round needs to know, so that it reads no earlier one. Returns it
+ * as a field for the task.
+ */
 export function choiceAfterRound(
   tx: StateReader,
   task: TaskRecord & { readonly step: OpenStep },
   member: Member,
 ): Pick<TaskRecord, "choice"> {
-  if (tx.agent(member.agent ?? "")?.manifest.failover !== true || task.strategy.kind !== "single") return {};
+  if (tx.agent(member.agent ?? "")?.manifest.failover !== true || task.strategy.kind !== "single")
+    return {};
   const { n } = task.step;
   const routing = choiceOf(tx, task, task.step, member) ?? null;
-  const replaces = member.routing?.replaces ?? (routing === null ? [] : replacedBefore(tx, task, n));
+  const replaces =
+    member.routing?.replaces ?? (routing === null ? [] : replacedBefore(tx, task, n));
   return { choice: { step: n, routing, replaces } };
 }
 
@@ -79,23 +115,42 @@ function replacedBefore(tx: StateReader, task: TaskRecord, step: number): readon
   }
 }
 
-/** The router's decision by which the agent got the task. Undefined if R1 or R2 forbids a replacement. */
-function choiceOf(tx: StateReader, task: TaskRecord, open: OpenStep, failed: Member): RoutingDecision | undefined {
+/**
+ * The router's decision by which the agent got the task. Undefined if R1 or R2 forbids a
+ * replacement.
+ */
+function choiceOf(
+  tx: StateReader,
+  task: TaskRecord,
+  open: OpenStep,
+  failed: Member,
+): RoutingDecision | undefined {
   let { routing } = failed;
   for (let n = open.n; n >= CHECK_STEP; n--) {
-    if (!tx.effects(task.id, n, 0).every((effect) => isLookUp(effect) || effectKind(effect).work === "note")) return undefined;
+    if (
+      !tx
+        .effects(task.id, n, 0)
+        .every((effect) => isLookUp(effect) || effectKind(effect).work === "note")
+    )
+      return undefined;
     if (task.choice?.step === n - 1) return task.choice.routing ?? undefined;
     const before = tx.step(task.id, n - 1);
     if (before?.outcome === "continue") routing = before.routing;
     else if (routing === null || routing.reason === "fallback") return undefined;
     else if (routing.reason !== "named") return routing;
     // The routing agent hands off by name.
-    else return before?.agent === ROUTING_AGENT ? { ...routing, candidates: before.routing.candidates } : undefined;
+    else
+      return before?.agent === ROUTING_AGENT
+        ? { ...routing, candidates: before.routing.candidates }
+        : undefined;
   }
   return undefined;
 }
 
-/** By the cosine of the declared capabilities. If the agent declares none, the router's next choice for the text. */
+/**
+ * By the cosine of the declared capabilities. If the agent declares none, the router's next choice
+ * for the text.
+ */
 function mostAlike(
   tx: StateReader,
   failed: AgentManifest,
@@ -104,11 +159,19 @@ function mostAlike(
   tried: readonly string[],
 ): string | undefined {
   const skills = neededSkills(step.requires ?? {});
-  const manifestsOf = (names: readonly string[]): readonly AgentManifest[] => names.flatMap((name) => tx.agent(name)?.manifest ?? []);
+  const manifestsOf = (names: readonly string[]): readonly AgentManifest[] =>
+    names.flatMap((name) => tx.agent(name)?.manifest ?? []);
   // R3
-  const noTexts = new Set(skills.length > 0 ? [] : withoutTexts(manifestsOf(tx.team()?.agents ?? [])).map(({ name }) => name));
-  const able = ableAgents(tx, skills, "user").filter((name) => !tried.includes(name) && !noTexts.has(name));
-  if (Object.keys(failed.capabilities).length === 0) return choice.candidates.find(({ agent }) => able.includes(agent))?.agent;
+  const noTexts = new Set(
+    skills.length > 0
+      ? []
+      : withoutTexts(manifestsOf(tx.team()?.agents ?? [])).map(({ name }) => name),
+  );
+  const able = ableAgents(tx, skills, "user").filter(
+    (name) => !tried.includes(name) && !noTexts.has(name),
+  );
+  if (Object.keys(failed.capabilities).length === 0)
+    return choice.candidates.find(({ agent }) => able.includes(agent))?.agent;
   let best: { readonly name: string; readonly likeness: number } | undefined;
   for (const { name, capabilities } of manifestsOf(able)) {
     const likeness = likenessOf(failed.capabilities, capabilities);
@@ -119,7 +182,10 @@ function mostAlike(
 }
 
 /** The square of the cosine, apart from a factor that is the same for every `other`. */
-function likenessOf(own: AgentManifest["capabilities"], other: AgentManifest["capabilities"]): number {
+function likenessOf(
+  own: AgentManifest["capabilities"],
+  other: AgentManifest["capabilities"],
+): number {
   let [dot, square] = [0, 0];
   for (const skill of Object.keys(other).sort()) {
     const quality = other[skill] ?? 0;

@@ -23,12 +23,19 @@ export function goOnPostponed(app: Application): void {
   }
 }
 
-function goOnEnding(app: Application, { undoing, ...held }: TaskRecord, undo: NonNullable<PostponedRecord["undo"]>): void {
+function goOnEnding(
+  app: Application,
+  { undoing, ...held }: TaskRecord,
+  undo: NonNullable<PostponedRecord["undo"]>,
+): void {
   if (undoing === undefined) throw new Error(`task ${held.id} undoes nothing`);
   const task = { ...held, step: undo.step, deadlineAt: undo.deadlineAt };
   const conversation = conversationOf(app, task);
   if (beginUndo(app, task, conversation, undoing, undo)) return;
   const { status, error, step } = undoing;
-  const ending = { ...(error === null ? {} : { error }), ...(step === null ? {} : { failedStep: step }) };
+  const ending = {
+    ...(error === null ? {} : { error }),
+    ...(step === null ? {} : { failedStep: step }),
+  };
   endTask(app, task, conversation, status, { ...ending, isUndone: true, picks: [] });
 }

@@ -1,4 +1,7 @@
-/** Handles the step after an ensemble's, which turns several answers into one: a judge chooses one of them, or a writer gives a new one. */
+/**
+ * Handles the step after an ensemble's, which turns several answers into one: a judge chooses one
+ * of them, or a writer gives a new one.
+ */
 
 import { choiceOf, type TaskError, type Verdict } from "@triad/protocol";
 import type { PartialRecord, StepMember, TaskRecord } from "../records/records.ts";
@@ -7,7 +10,10 @@ import { answerText } from "../store/bodies.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /** The answers that the task's open step must join, in the order of the members. */
-export function answersToJoin({ tx }: { readonly tx: StateReader }, { id, step }: TaskRecord): readonly StepMember[] {
+export function answersToJoin(
+  { tx }: { readonly tx: StateReader },
+  { id, step }: TaskRecord,
+): readonly StepMember[] {
   if (step?.joins !== true) return [];
   return (tx.step(id, step.n - 1)?.members ?? []).filter(({ outcome }) => outcome === "answered");
 }
@@ -26,6 +32,11 @@ export function joinedAnswer(
   if (typeof choice === "string") return { code: "TRIAD_CHOICE_INVALID", message: choice };
   const chosen = answers[agents.indexOf(choice.answer)];
   const files = [...(chosen?.files ?? []), ...(partial.files ?? [])];
-  const joined = { ...partial, files, output: chosen?.output ?? "", facts: { ...chosen?.facts, ...partial.facts } };
+  const joined = {
+    ...partial,
+    files,
+    output: chosen?.output ?? "",
+    facts: { ...chosen?.facts, ...partial.facts },
+  };
   return { partial: joined, verdict: { aggregate, chosen: choice.answer, why: choice.why } };
 }

@@ -1,10 +1,15 @@
 /**
- * Ends the check of a user's message. With guardrails, a task begins with this check (task-lifecycle.ts).
+ * Ends the check of a user's message. With guardrails, a task begins with this check
+ * (task-lifecycle.ts).
  *
- * - K1: Until a message has passed, it changes nothing. It adds no event, sets no fact, and neither steers nor interrupts.
- * - K2: A check does not take the conversation. Its task stays in the queue, so no later message overtakes it.
- * - K3: A check begins when its task's turn has come, so that guardrails see all that was said before. That of a message that steers or interrupts begins at once.
- * - K4: While only workers of the previous release are up, there is no check. They run the guardrails in the first step.
+ * - K1: Until a message has passed, it changes nothing. It adds no event, sets no fact, and neither
+ *   steers nor interrupts.
+ * - K2: A check does not take the conversation. Its task stays in the queue, so no later message
+ *   overtakes it.
+ * - K3: A check begins when its task's turn has come, so that guardrails see all that was said
+ *   before. That of a message that steers or interrupts begins at once.
+ * - K4: While only workers of the previous release are up, there is no check. They run the
+ *   guardrails in the first step.
  */
 import { CHECK_STEP, type StepFinished } from "@triad/protocol";
 import { addUsageOfStep } from "../accounts/usage-sums.ts";
@@ -19,9 +24,17 @@ import { versionOfWorker } from "../store/version-choice.ts";
 import { openTasks } from "../team/install-team.ts";
 import { conversationOf, endTask, interrupt, startIfFree } from "./task-lifecycle.ts";
 
-export function finishCheck(app: Application, task: TaskRecord & { readonly step: OpenStep }, member: Member, command: StepFinished): void {
+export function finishCheck(
+  app: Application,
+  task: TaskRecord & { readonly step: OpenStep },
+  member: Member,
+  command: StepFinished,
+): void {
   app.over.push({ task: task.id, step: CHECK_STEP });
-  const paid: TaskRecord = { ...charged(task, paidInStep(app.tx, task.id, task.step) ?? command.usage), step: null };
+  const paid: TaskRecord = {
+    ...charged(task, paidInStep(app.tx, task.id, task.step) ?? command.usage),
+    step: null,
+  };
   if (command.refusal !== undefined) {
     refuse(app, paid, member, command);
     return;
@@ -30,46 +43,87 @@ export function finishCheck(app: Application, task: TaskRecord & { readonly step
   if (input === undefined) throw new Error(`task ${task.id} has no input record`);
   const { dropped = [], facts, rewritten } = command;
   if (dropped.length + Object.keys(facts).length > 0 || rewritten !== undefined)
-    app.tx.put(keys.input(task.id), { ...without(input, dropped), facts: { ...input.facts, ...facts }, ...(rewritten && { rewritten }) });
+    app.tx.put(keys.input(task.id), {
+      ...without(input, dropped),
+      facts: { ...input.facts, ...facts },
+      ...(rewritten && { rewritten }),
+    });
   admit(
     app,
     task,
     {
       ...(withFiles(paid, filesOfStep(app.tx, command)) ?? paid),
-      check: { ...task.check, state: "passed", ...(member.agent === null ? {} : { passedFor: member.agent }) },
+      check: {
+        ...task.check,
+        state: "passed",
+        ...(member.agent === null ? {} : { passedFor: member.agent }),
+      },
     },
     command.assign,
   );
 }
 
-/** The refused messages of a history go, and with them their files and the answers that they got. */
+/**
+ * The refused messages of a history go, and with them their files and the answers that they got.
+ */
 function without(input: InputRecord, refused: readonly number[]): InputRecord {
   const { files = [], ...rest } = input;
   const messages = (input.history ?? []).filter(({ observation }) => refused.includes(observation));
   if (messages.length === 0) return input;
   const dropped: number[] = [];
   for (const [n, { by }] of input.observations.entries())
-    if (messages.some(({ observation }) => observation === n) || (by === "assistant" && dropped.at(-1) === n - 1)) dropped.push(n);
+    if (
+      messages.some(({ observation }) => observation === n) ||
+      (by === "assistant" && dropped.at(-1) === n - 1)
+    )
+      dropped.push(n);
   const kept = files.filter((_file, n) => !messages.some((message) => message.files.includes(n)));
   return { ...rest, dropped, ...(kept.length === 0 ? {} : { files: kept }) };
 }
 
-/** While earlier tasks are cancelled, this one still counts as being checked. So no later one starts in between. */
-function admit(app: Application, before: TaskRecord, admitted: TaskRecord, picks: StepFinished["assign"]): void {
+/**
+ * While earlier tasks are cancelled, this one still counts as being checked. So no later one starts
+ * in between.
+ */
+function admit(
+  app: Application,
+  before: TaskRecord,
+  admitted: TaskRecord,
+  picks: StepFinished["assign"],
+): void {
   if (before.check?.interrupts === true) interrupt(app, before);
   app.putTask({ ...admitted, phase: "queued", status: "queued" });
   startIfFree(app, conversationOf(app, before), picks);
 }
 
-/** Clients get the guardrail's text as the output of the task's only step. That step has no event in the conversation. */
+/**
+ * Clients get the guardrail's text as the output of the task's only step. That step has no event in
+ * the conversation.
+ */
 function refuse(app: Application, task: TaskRecord, member: Member, command: StepFinished): void {
   const { agent, worker, attempt, start, fence, requires, routing } = member;
-  if (agent === null || routing === null) throw new Error(`task ${task.id}: a check is finished without an assignment`);
+  if (agent === null || routing === null)
+    throw new Error(`task ${task.id}: a check is finished without an assignment`);
   const { output, usage, serviceMs } = command;
   const version = versionOfWorker(app.tx, worker);
   const record: StepRecord = {
-    ...{ n: 1, agent, worker, attempt, start, fences: [fence], outcome: "finish", output, facts: {}, requires, routing, usage },
-    ...{ agreement: null, view: null, members: null, startedAt: member.assignedAt, finishedAt: app.at },
+    n: 1,
+    agent,
+    worker,
+    attempt,
+    start,
+    fences: [fence],
+    outcome: "finish",
+    output,
+    facts: {},
+    requires,
+    routing,
+    usage,
+    agreement: null,
+    view: null,
+    members: null,
+    startedAt: member.assignedAt,
+    finishedAt: app.at,
     ...(version === undefined ? {} : { version }),
   };
   app.tx.put(keys.step(task.id, record.n), record);
@@ -78,7 +132,10 @@ function refuse(app: Application, task: TaskRecord, member: Member, command: Ste
   app.emit({ kind: "attempt", agent, outcome: "committed", serviceMs });
   app.emit({ kind: "refused", agent, refusal: "input" });
   const about = { step: record.n, agent, worker, attempt, fence };
-  const { outputFiles: _, ...told } = app.tell(app.tell(task, { event: "routed", ...about }), { event: "step", ...about });
+  const { outputFiles: _, ...told } = app.tell(app.tell(task, { event: "routed", ...about }), {
+    event: "step",
+    ...about,
+  });
   const refused: TaskRecord = { ...told, steps: record.n, firstAgent: agent, refusal: "input" };
   endTask(app, refused, conversationOf(app, task), "completed", { output, picks: command.assign });
 }
@@ -91,13 +148,27 @@ export function skipChecks(app: Application): void {
   if (up.length === 0 || up.some(canCheck)) return;
   // A task that is admitted may let the next one begin its check, which adds an event.
   for (const event of events) {
-    const ids = event.kind === "waiting" ? [event.task] : event.kind === "worker" ? openTasks(app).map(({ id }) => id) : [];
+    const ids =
+      event.kind === "waiting"
+        ? [event.task]
+        : event.kind === "worker"
+          ? openTasks(app).map(({ id }) => id)
+          : [];
     for (const id of ids) skipCheck(app, tx.task(id));
   }
 }
 
 function skipCheck(app: Application, task: TaskRecord | undefined): void {
-  if (task?.step?.members[0]?.state !== "waiting" || !isInCheck(task) || !isUnchecked(task) || task.undoing !== undefined) return;
-  const { check: _, ...unchecked } = charged(task, paidInStep(app.tx, task.id, task.step) ?? NO_USAGE);
+  if (
+    task?.step?.members[0]?.state !== "waiting" ||
+    !isInCheck(task) ||
+    !isUnchecked(task) ||
+    task.undoing !== undefined
+  )
+    return;
+  const { check: _, ...unchecked } = charged(
+    task,
+    paidInStep(app.tx, task.id, task.step) ?? NO_USAGE,
+  );
   admit(app, task, { ...unchecked, step: null }, []);
 }

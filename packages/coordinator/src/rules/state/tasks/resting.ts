@@ -1,9 +1,12 @@
 /**
- * Tasks that only wait for a person or a time rest. They don't count against the tasks that run, and coordinators keep them on disk.
+ * Tasks that only wait for a person or a time rest. They don't count against the tasks that run,
+ * and coordinators keep them on disk.
  *
- * R1: An unfinished task is listed either under `keys.open`, or under `keys.rest`. Then its record has `rests`.
+ * R1: An unfinished task is listed either under `keys.open`, or under `keys.rest`. Then its record
+ * has `rests`.
  * R2: A caller rests if all tasks that it waits for do.
- * R3: `rests` changes only at the end of a command. So the rules may write a task's record again and again without regard to it.
+ * R3: `rests` changes only at the end of a command. So the rules may write a task's record again
+ * and again without regard to it.
  */
 import { isSleep, spaceOf } from "@triad/protocol";
 import { addToShare } from "../accounts/shares.ts";
@@ -36,15 +39,25 @@ export function settleRest(tx: Transaction, id: string): void {
   if (resting === 0 && forPeople === 0) return;
   const bytes = -resting * (tx.input(id)?.bytes ?? 0);
   const meta = tx.meta();
-  tx.put(keys.meta, { ...meta, resting: (meta.resting ?? 0) + resting, openBytes: meta.openBytes + bytes });
+  tx.put(keys.meta, {
+    ...meta,
+    resting: (meta.resting ?? 0) + resting,
+    openBytes: meta.openBytes + bytes,
+  });
   addToShare(tx, spaceOf(id), { resting, bytes, forPeople: parent === undefined ? forPeople : 0 });
   if (parent !== undefined) settleRest(tx, parent.task); // Follows R2.
 }
 
 function restOf(tx: StateReader, task: TaskRecord): Rest | undefined {
   const { id, phase, step, startAt, deadlineAt } = task;
-  if (phase === "queued" && startAt !== undefined) return { isForPerson: false, dueAt: earlier(deadlineAt, startAt), questions: [] };
-  if (phase !== "open" || step === null || step.members.some(({ state }) => state === "waiting" || state === "assigned")) return undefined;
+  if (phase === "queued" && startAt !== undefined)
+    return { isForPerson: false, dueAt: earlier(deadlineAt, startAt), questions: [] };
+  if (
+    phase !== "open" ||
+    step === null ||
+    step.members.some(({ state }) => state === "waiting" || state === "assigned")
+  )
+    return undefined;
   let isForPerson = false;
   let dueAt = deadlineAt;
   for (const { member, state } of step.members) {
@@ -62,11 +75,24 @@ function restOf(tx: StateReader, task: TaskRecord): Rest | undefined {
   return { isForPerson, dueAt, questions: isForPerson ? listedQuestions(tx, task) : [] };
 }
 
-export function listedQuestions(tx: StateReader, { id, step, openedAt, deadlineAt }: TaskRecord): readonly ListedQuestion[] {
+export function listedQuestions(
+  tx: StateReader,
+  { id, step, openedAt, deadlineAt }: TaskRecord,
+): readonly ListedQuestion[] {
   if (step === null) return [];
-  return questions(tx, id, step).map(({ member: { member, agent }, effect: { n, until, startedAt: askedAt = openedAt } }) => {
-    return { step: step.n, member, n, agent: agent ?? "", askedAt, dueAt: earlier(deadlineAt, until) };
-  });
+  return questions(tx, id, step).map(
+    ({ member: { member, agent }, effect: { n, until, startedAt: askedAt = openedAt } }) => {
+      return {
+        step: step.n,
+        member,
+        n,
+        agent: agent ?? "",
+        askedAt,
+        dueAt: earlier(deadlineAt, until),
+      };
+    },
+  );
 }
 
-const earlier = (a: number | null, b: number | undefined): number | null => (b === undefined ? a : Math.min(a ?? b, b));
+const earlier = (a: number | null, b: number | undefined): number | null =>
+  b === undefined ? a : Math.min(a ?? b, b);

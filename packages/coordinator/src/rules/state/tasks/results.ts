@@ -1,11 +1,20 @@
 /**
- * Writes the results that do not come from the step's worker: answers of people, ends of sleeps, and results of called tasks. They can come at any time. The
- * step's code gets them in its next start (result-order.ts of the protocol).
+ * Writes the results that do not come from the step's worker: answers of people, ends of sleeps,
+ * and results of called tasks. They can come at any time. The step's code gets them in its next
+ * start (result-order.ts of the protocol).
  *
- * A dispatch carries the results of all earlier starts. A text for which it has no room is stored as a chunk, in the state itself. Workers read it like any
- * other chunk.
+ * A dispatch carries the results of all earlier starts. A text for which it has no room is stored
+ * as a chunk, in the state itself. Workers read it like any other chunk.
  */
-import { bodyHead, type EffectOutcome, encodeCanonical, limits, seqOfOthers, utf8Bytes, utf8Length } from "@triad/protocol";
+import {
+  bodyHead,
+  type EffectOutcome,
+  encodeCanonical,
+  limits,
+  seqOfOthers,
+  utf8Bytes,
+  utf8Length,
+} from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -19,11 +28,19 @@ export interface Result {
   readonly marks?: Pick<Extract<EffectOutcome, { kind: "returned" }>, "files" | "isPrivate">;
 }
 
-/** Kept free for each effect that the step may still make: a reference, and what a called task returns beside its output. */
+/**
+ * Kept free for each effect that the step may still make: a reference, and what a called task
+ * returns beside its output.
+ */
 const REFERENCE_BYTES = 640;
 const HEAD_LENGTH = 128;
 
-export function writeResult(app: Application, place: Place, effect: EffectRecord, result: Result | EffectOutcome): void {
+export function writeResult(
+  app: Application,
+  place: Place,
+  effect: EffectRecord,
+  result: Result | EffectOutcome,
+): void {
   const { task, step, member } = place;
   const journal = journalOf(app.tx, place);
   const outcome = "kind" in result ? result : fitted(app, effect, result, journal);
@@ -32,7 +49,13 @@ export function writeResult(app: Application, place: Place, effect: EffectRecord
   if (outcome.kind === "returned") app.retain(outcome.body);
   const state = outcome.kind === "returned" ? "done" : "failed";
   const seq = nextSeq(app.tx, place, seqOfOthers(start));
-  app.tx.put(keys.effect(task, step, member, effect.n), { ...effect, state, outcome, endedAt: app.at, seq });
+  app.tx.put(keys.effect(task, step, member, effect.n), {
+    ...effect,
+    state,
+    outcome,
+    endedAt: app.at,
+    seq,
+  });
 }
 
 function fitted(
@@ -42,8 +65,14 @@ function fitted(
   used: { readonly bytes: number; readonly count: number },
 ): EffectOutcome {
   const left = limits.EFFECTS_BYTES_MAX - used.bytes - jsonBytes(marks.files);
-  const room = Math.min(limits.INLINE_BODY_BYTES_MAX, left - Math.max(0, limits.EFFECTS_MAX - used.count) * REFERENCE_BYTES);
-  if (utf8Length(whole) <= Math.max(REFERENCE_BYTES, room) && (marks.files === undefined || left >= 0))
+  const room = Math.min(
+    limits.INLINE_BODY_BYTES_MAX,
+    left - Math.max(0, limits.EFFECTS_MAX - used.count) * REFERENCE_BYTES,
+  );
+  if (
+    utf8Length(whole) <= Math.max(REFERENCE_BYTES, room) &&
+    (marks.files === undefined || left >= 0)
+  )
     return { kind: "returned", value: whole, ...marks };
   const bytes = utf8Length(value);
   if (bytes > Math.min(limits.INLINE_BODY_BYTES_MAX, left)) {
@@ -67,4 +96,5 @@ export function outcomeBytes(outcome: EffectOutcome): number {
   return utf8Length(outcome.value) + jsonBytes(outcome.facts) + jsonBytes(outcome.files);
 }
 
-const jsonBytes = (value: object | undefined): number => (value === undefined ? 0 : utf8Length(JSON.stringify(value)));
+const jsonBytes = (value: object | undefined): number =>
+  value === undefined ? 0 : utf8Length(JSON.stringify(value));

@@ -1,6 +1,15 @@
-/** Continues a failed task from the step in which it failed. What the step had done is recorded and not repeated. */
+/**
+ * Continues a failed task from the step in which it failed. What the step had done is recorded and
+ * not repeated.
+ */
 
-import { type Assignment, type CommandResult, limits, type RetryTask, type TaskStatus } from "@triad/protocol";
+import {
+  type Assignment,
+  type CommandResult,
+  limits,
+  type RetryTask,
+  type TaskStatus,
+} from "@triad/protocol";
 import { overloadOf } from "../accounts/shares.ts";
 import { spaceRefusal } from "../accounts/spaces.ts";
 import { keys } from "../records/keys.ts";
@@ -18,10 +27,20 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
   const { tx } = app;
   const task = tx.task(command.task);
   if (task === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
-  if (task.resolutions.includes(command.request)) return { outcome: "duplicate", task: task.id, status: task.status };
-  if (task.phase !== "ended" || task.status !== "failed" || task.failedStep === undefined || task.endedAt === null) {
+  if (task.resolutions.includes(command.request))
+    return { outcome: "duplicate", task: task.id, status: task.status };
+  if (
+    task.phase !== "ended" ||
+    task.status !== "failed" ||
+    task.failedStep === undefined ||
+    task.endedAt === null
+  ) {
     const why =
-      task.phase !== "ended" ? "it has not ended" : task.status !== "failed" ? `it is ${task.status}` : "it did not fail in a step";
+      task.phase !== "ended"
+        ? "it has not ended"
+        : task.status !== "failed"
+          ? `it is ${task.status}`
+          : "it did not fail in a step";
     return refused("TRIAD_TASK_NOT_RETRYABLE", `task ${task.id} can't be retried: ${why}`);
   }
   if (!isAwaited(tx, task)) {
@@ -34,16 +53,26 @@ export function retryTask(app: Application, command: RetryTask): CommandResult {
   return { ...ok, task: task.id, status: reopen(app, { ...task, resolutions }, command.assign) };
 }
 
-/** Whether a retry of the caller would need the task. Always true for a task that no agent called. */
+/**
+ * Whether a retry of the caller would need the task. Always true for a task that no agent called.
+ */
 function isAwaited(tx: StateReader, { parent }: TaskRecord): boolean {
   if (parent === undefined) return true;
   const caller = tx.task(parent.task);
   const effect = tx.effect(parent.task, parent.step, parent.member, parent.n);
-  return caller?.phase === "ended" && caller.failedStep?.n === parent.step && (effect?.outcome === null || effect?.again === true);
+  return (
+    caller?.phase === "ended" &&
+    caller.failedStep?.n === parent.step &&
+    (effect?.outcome === null || effect?.again === true)
+  );
 }
 
 /** Opens an ended task again, at the step in which it ended. Returns its status. */
-export function reopen(app: Application, task: TaskRecord, picks: readonly Assignment[]): TaskStatus {
+export function reopen(
+  app: Application,
+  task: TaskRecord,
+  picks: readonly Assignment[],
+): TaskStatus {
   const { failedStep } = task;
   if (failedStep === undefined) throw new Error(`task ${task.id} has no step to go on with`);
   const open: TaskRecord = {
@@ -65,14 +94,25 @@ export function revived(app: Application, task: TaskRecord): TaskRecord {
   tx.put(keys.open(task.id), { openedAt: app.at });
   unlistEnd(app, task.id, endedAt);
   if (task.key !== null) tx.remove(keys.due("key", task.openedAt, task.key));
-  const open: TaskRecord = { ...rest, phase: "open", status: "running", endedAt: null, error: null };
+  const open: TaskRecord = {
+    ...rest,
+    phase: "open",
+    status: "running",
+    endedAt: null,
+    error: null,
+  };
   unscore(app, open);
   return open;
 }
 
 /** Gives failed members all their attempts again. Those that were interrupted go on. */
 function onceMore(step: OpenStep): OpenStep {
-  return { ...step, members: step.members.map((member) => (member.state === "failed" ? again(member) : goingOn(member))) };
+  return {
+    ...step,
+    members: step.members.map((member) =>
+      member.state === "failed" ? again(member) : goingOn(member),
+    ),
+  };
 }
 
 function goingOn(member: Member): Member {

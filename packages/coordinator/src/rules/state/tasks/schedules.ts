@@ -1,11 +1,13 @@
 /**
- * Schedules: tasks that start repeatedly, at the times of a pattern. The leader computes the times and includes them in its commands. Here they are
- * only compared.
+ * Schedules: tasks that start repeatedly, at the times of a pattern. The leader computes the times
+ * and includes them in its commands. Here they are only compared.
  *
- * S1: A slot is started by the one command that names the schedule's next slot, and that command also advances the schedule. So each slot starts
- * once, whoever leads and however often the command is proposed.
+ * S1: A slot is started by the one command that names the schedule's next slot, and that command
+ * also advances the schedule. So each slot starts once, whoever leads and however often the command
+ * is proposed.
  * S2: A slot that opened no task is counted as missed, with the reason.
- * S3: A schedule that takes another's place also takes its slot, if that has come and is not started yet. What the leader had computed for the other no longer counts.
+ * S3: A schedule that takes another's place also takes its slot, if that has come and is not
+ * started yet. What the leader had computed for the other no longer counts.
  */
 import {
   type AddSchedule,
@@ -23,7 +25,8 @@ import { type Application, ok, refused } from "../store/application.ts";
 import { misfitOf } from "./admission.ts";
 import { openTask } from "./task-lifecycle.ts";
 
-const notFound = (id: string): CommandResult => refused("TRIAD_SCHEDULE_NOT_FOUND", `no schedule ${id}`);
+const notFound = (id: string): CommandResult =>
+  refused("TRIAD_SCHEDULE_NOT_FOUND", `no schedule ${id}`);
 
 export function addSchedule(app: Application, command: AddSchedule): CommandResult {
   const { schedule: id, requestDigest, cron, zone, conversation, order, nextAt } = command;
@@ -36,17 +39,29 @@ export function addSchedule(app: Application, command: AddSchedule): CommandResu
       message: `there is another schedule ${id}; replace it, or choose another id`,
     };
   }
-  if (nextAt === undefined || nextAt <= app.at) return refused("TRIAD_BAD_REQUEST", `no time fits "${cron}" in ${zone}`);
+  if (nextAt === undefined || nextAt <= app.at)
+    return refused("TRIAD_BAD_REQUEST", `no time fits "${cron}" in ${zone}`);
   const misfit = misfitOf(app, order);
   if (misfit !== undefined) return misfit;
-  const all = before === undefined ? ([...app.tx.list(keys.schedules).values()] as ScheduleRecord[]) : [];
+  const all =
+    before === undefined ? ([...app.tx.list(keys.schedules).values()] as ScheduleRecord[]) : [];
   const own = all.filter((one) => spaceOf(one.id) === spaceOf(id)).length;
-  if (!hasShare(own, all.length, limits.SCHEDULES_MAX)) return refused("TRIAD_SCHEDULES_MAX", `there are ${own} schedules`);
+  if (!hasShare(own, all.length, limits.SCHEDULES_MAX))
+    return refused("TRIAD_SCHEDULES_MAX", `there are ${own} schedules`);
   const isDue = before?.nextAt != null && before.nextAt <= app.at; // Follows S3.
   const record: ScheduleRecord = {
-    ...{ last: null, missed: 0, lastMissed: null },
-    ...(before === undefined ? {} : { last: before.last, missed: before.missed, lastMissed: before.lastMissed }),
-    ...{ id, requestDigest, cron, zone, order, addedAt: app.at },
+    last: null,
+    missed: 0,
+    lastMissed: null,
+    ...(before === undefined
+      ? {}
+      : { last: before.last, missed: before.missed, lastMissed: before.lastMissed }),
+    id,
+    requestDigest,
+    cron,
+    zone,
+    order,
+    addedAt: app.at,
     nextAt: isDue ? before.nextAt : nextAt,
     ...(conversation === undefined ? {} : { conversation }),
   };
@@ -70,7 +85,8 @@ export function startSlot(app: Application, command: StartSlot): CommandResult {
     return refused("TRIAD_BAD_REQUEST", `schedule ${schedule.id} has no slot then`);
   }
   const error = open(app, schedule, command);
-  const passed = command.passed === undefined ? undefined : { at: command.passed.last, error: NOBODY_LED };
+  const passed =
+    command.passed === undefined ? undefined : { at: command.passed.last, error: NOBODY_LED };
   const missed = error === undefined ? passed : { at: slot, error };
   app.tx.put(keys.schedule(schedule.id), {
     ...schedule,
@@ -88,13 +104,25 @@ const NOBODY_LED: TaskError = {
 };
 
 /** Returns why no task was opened, or undefined if one was. */
-function open(app: Application, { conversation, order }: ScheduleRecord, { task, embedding, assign }: StartSlot): TaskError | undefined {
+function open(
+  app: Application,
+  { conversation, order }: ScheduleRecord,
+  { task, embedding, assign }: StartSlot,
+): TaskError | undefined {
   const { deadlineMs, ...rest } = order;
   const result = openTask(app, {
-    ...{ type: "OpenTask", task, conversation: conversation ?? `c-${task}`, requestDigest: "", ...rest, assign },
+    type: "OpenTask",
+    task,
+    conversation: conversation ?? `c-${task}`,
+    requestDigest: "",
+    ...rest,
+    assign,
     ...(deadlineMs === undefined ? {} : { deadlineAt: app.at + deadlineMs }),
     ...(embedding === undefined ? {} : { embedding }),
   });
   if (result.outcome === "ok") return undefined;
-  return { code: result.code ?? "TRIAD_TASK_CONFLICT", message: result.message ?? `there is a task ${task}` };
+  return {
+    code: result.code ?? "TRIAD_TASK_CONFLICT",
+    message: result.message ?? `there is a task ${task}`,
+  };
 }

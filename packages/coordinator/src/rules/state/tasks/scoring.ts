@@ -1,11 +1,23 @@
 /**
- * Computes the scores of a task after it has ended. Each score is a task of the scoring agent, so it has attempts, a time limit and recorded model calls like any
- * other, and one that fails takes no other with it.
+ * Computes the scores of a task after it has ended. Each score is a task of the scoring agent, so
+ * it has attempts, a time limit and recorded model calls like any other, and one that fails takes
+ * no other with it.
  *
- * - S1: Such a task sees the conversation as the scored task left it (pinned-view.ts). It has a conversation of its own, so nothing waits for it.
- * - S2: It is in no list, count or limit of tasks, and has no events. It is removed together with the scored task.
+ * - S1: Such a task sees the conversation as the scored task left it (pinned-view.ts). It has a
+ *   conversation of its own, so nothing waits for it.
+ * - S2: It is in no list, count or limit of tasks, and has no events. It is removed together with
+ *   the scored task.
  */
-import { hasShare, idIn, REASON_LENGTH_MAX, SCORING_AGENT, SCORINGS_OPEN_MAX, spaceOf, TITLE_TASK, utf8Bytes } from "@triad/protocol";
+import {
+  hasShare,
+  idIn,
+  REASON_LENGTH_MAX,
+  SCORING_AGENT,
+  SCORINGS_OPEN_MAX,
+  spaceOf,
+  TITLE_TASK,
+  utf8Bytes,
+} from "@triad/protocol";
 import { shareOf } from "../accounts/shares.ts";
 import { hasFailed, putOutcome } from "../learning/count-scores.ts";
 import type { TaskRecord } from "../records/records.ts";
@@ -16,7 +28,8 @@ import { placeOf } from "../store/version-choice.ts";
 import { beginTitle, noteTitle } from "./chat-titles.ts";
 import { addTask } from "./task-lifecycle.ts";
 
-const cut = (text: string): string => (text.length <= REASON_LENGTH_MAX ? text : `${text.slice(0, REASON_LENGTH_MAX).toWellFormed()}…`);
+const cut = (text: string): string =>
+  text.length <= REASON_LENGTH_MAX ? text : `${text.slice(0, REASON_LENGTH_MAX).toWellFormed()}…`;
 
 /** Called after each command for the tasks that it has ended. @param sees the task's last event */
 export function afterEnd(app: Application, id: string, sees: number): void {
@@ -28,13 +41,19 @@ export function afterEnd(app: Application, id: string, sees: number): void {
     else noteScore(app, task, task.scores);
     return;
   }
-  beginTitle(app, task, () => (hasRoom(app, task) ? beginScore(app, task, TITLE_TASK, sees).task : undefined));
+  beginTitle(app, task, () =>
+    hasRoom(app, task) ? beginScore(app, task, TITLE_TASK, sees).task : undefined,
+  );
   // All tasks of a conversation are scored or none, and a smaller share is a part of a larger one.
-  const declared = task.status === "cancelled" ? [] : (tx.agent(SCORING_AGENT)?.manifest.scores ?? []);
+  const declared =
+    task.status === "cancelled" ? [] : (tx.agent(SCORING_AGENT)?.manifest.scores ?? []);
   const due = declared.filter(({ share }) => placeOf(`score ${task.conversation}`) < share);
   const outcome = due.length > 0 || hasFailed(task) ? tx.outcome(id) : undefined;
   if (due.length === 0 && outcome === undefined) return;
-  putOutcome(app, task, { ...(outcome ?? NO_OUTCOME), scores: due.map(({ name }) => beginScore(app, task, name, sees)) });
+  putOutcome(app, task, {
+    ...(outcome ?? NO_OUTCOME),
+    scores: due.map(({ name }) => beginScore(app, task, name, sees)),
+  });
 }
 
 const hasRoom = ({ tx }: Application, { id }: TaskRecord): boolean =>
@@ -46,23 +65,55 @@ function beginScore(app: Application, scored: TaskRecord, name: string, sees: nu
     app.emit({ kind: "scored", task: scored.id, name, score: null, hasFailed: true });
     return { name, score: null, error: `skipped, because ${own} scores were waiting` };
   }
-  const task = idIn(spaceOf(scored.id), `${SCORING_PREFIX}${app.sha256(utf8Bytes(`${scored.id} ${name} ${app.seq}`)).slice(0, 24)}`);
-  const order = { input: name, observations: [], facts: {}, strategy: { kind: "single" }, maxTransitions: 0, to: SCORING_AGENT } as const;
+  const task = idIn(
+    spaceOf(scored.id),
+    `${SCORING_PREFIX}${app.sha256(utf8Bytes(`${scored.id} ${name} ${app.seq}`)).slice(0, 24)}`,
+  );
+  const order = {
+    input: name,
+    observations: [],
+    facts: {},
+    strategy: { kind: "single" },
+    maxTransitions: 0,
+    to: SCORING_AGENT,
+  } as const;
   const scores = { task: scored.id, name, sees };
-  addTask(app, { type: "OpenTask", task, conversation: task, requestDigest: "", ...order, assign: [] }, { scores });
+  addTask(
+    app,
+    { type: "OpenTask", task, conversation: task, requestDigest: "", ...order, assign: [] },
+    { scores },
+  );
   return { name, task };
 }
 
 /** The step's `quality` is the score, and its output the reason. */
-function noteScore(app: Application, { id, quality, output, error, status }: TaskRecord, of: NonNullable<TaskRecord["scores"]>): void {
+function noteScore(
+  app: Application,
+  { id, quality, output, error, status }: TaskRecord,
+  of: NonNullable<TaskRecord["scores"]>,
+): void {
   const scored = app.tx.task(of.task);
   const outcome = app.tx.outcome(of.task);
   if (scored === undefined || outcome === undefined) return;
   const reason = typeof output === "string" ? output : (output?.head ?? "");
-  const why = status === "completed" ? (reason === "" ? {} : { reason: cut(reason) }) : { error: cut(error?.message ?? status) };
+  const why =
+    status === "completed"
+      ? reason === ""
+        ? {}
+        : { reason: cut(reason) }
+      : { error: cut(error?.message ?? status) };
   const result: ScoreResult = { name: of.name, task: id, score: quality ?? null, ...why };
-  putOutcome(app, scored, { ...outcome, scores: outcome.scores.map((one) => (one.task === id ? result : one)) });
-  app.emit({ kind: "scored", task: of.task, name: of.name, score: quality ?? null, hasFailed: status !== "completed" });
+  putOutcome(app, scored, {
+    ...outcome,
+    scores: outcome.scores.map((one) => (one.task === id ? result : one)),
+  });
+  app.emit({
+    kind: "scored",
+    task: of.task,
+    name: of.name,
+    score: quality ?? null,
+    hasFailed: status !== "completed",
+  });
 }
 
 /** An ended task is open again. Its scores go, and its ratings stay. */

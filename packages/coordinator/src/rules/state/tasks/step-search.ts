@@ -1,4 +1,7 @@
-/** Gives a task from before level 4 the records of step-index.ts, and the tasks that it has called too. It reads their steps in pieces. */
+/**
+ * Gives a task from before level 4 the records of step-index.ts, and the tasks that it has called
+ * too. It reads their steps in pieces.
+ */
 import { CHECK_STEP } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { Budget } from "../records/long-task-records.ts";
@@ -20,7 +23,9 @@ export function searchSteps(tx: Transaction, task: TaskRecord, budget: Budget): 
 
 /** Returns false if the budget has ended in a called task. */
 function searchStep(tx: Transaction, task: TaskRecord, n: number, budget: Budget): boolean {
-  const effects = Array.from({ length: membersOf(task) }, (_, k) => tx.effects(task.id, n, k)).flat();
+  const effects = Array.from({ length: membersOf(task) }, (_, k) =>
+    tx.effects(task.id, n, k),
+  ).flat();
   for (const { call } of effects) {
     const called = call === undefined ? undefined : tx.task(call);
     if (called !== undefined && !searchSteps(tx, called, budget)) return false;

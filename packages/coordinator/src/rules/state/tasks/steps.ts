@@ -1,4 +1,7 @@
-/** Handles reports on steps: finished, failed, lost, assigned. The fence decides whether the reporting worker still owns the step. */
+/**
+ * Handles reports on steps: finished, failed, lost, assigned. The fence decides whether the
+ * reporting worker still owns the step.
+ */
 
 import {
   type Assign,
@@ -38,18 +41,31 @@ export interface Owned {
   readonly member: Member;
 }
 
-type StepReport = { readonly task: string; readonly step: number; readonly member: number; readonly fence: number };
+type StepReport = {
+  readonly task: string;
+  readonly step: number;
+  readonly member: number;
+  readonly fence: number;
+};
 
-/** Returns the open step if the report's fence still owns it. Otherwise returns the answer, and changes nothing. */
+/**
+ * Returns the open step if the report's fence still owns it. Otherwise returns the answer, and
+ * changes nothing.
+ */
 export function owned(app: Application, report: StepReport): Owned | CommandResult {
   const task = app.tx.task(report.task);
   if (task === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${report.task}`);
-  // A committed step's record contains the fences that won. The same fence again means a repeated report.
-  if (report.step <= task.steps && app.tx.step(report.task, report.step)?.fences.includes(report.fence))
+  // A committed step's record contains the fences that won. The same fence again means a repeated
+  // report.
+  if (
+    report.step <= task.steps &&
+    app.tx.step(report.task, report.step)?.fences.includes(report.fence)
+  )
     return { outcome: "duplicate", task: task.id };
   if (task.phase === "ended") return { outcome: "ended", task: task.id, status: task.status };
   const member = task.step?.n === report.step ? task.step.members[report.member] : undefined;
-  if (task.step === null || member === undefined || member.fence !== report.fence) return fenced(app, task, member);
+  if (task.step === null || member === undefined || member.fence !== report.fence)
+    return fenced(app, task, member);
   if (member.state === "finished") return { outcome: "duplicate", task: task.id };
   if (member.state !== "assigned") return fenced(app, task, member);
   return { task: task as Owned["task"], member };
@@ -64,15 +80,29 @@ export function isOwned(value: Owned | CommandResult): value is Owned {
   return "member" in value;
 }
 
-/** Checks a result again, although workers check it before sending. Only a faulty worker fails here. */
+/**
+ * Checks a result again, although workers check it before sending. Only a faulty worker fails here.
+ */
 function invalidResult(command: StepFinished, task: TaskRecord): TaskError | undefined {
-  // The size of a stored output does not count here. The schema limits it, and its reference is small.
-  const bytes = (typeof command.output === "string" ? utf8Length(command.output) : 0) + deltaBytes(command.facts);
+  // The size of a stored output does not count here. The schema limits it, and its reference is
+  // small.
+  const bytes =
+    (typeof command.output === "string" ? utf8Length(command.output) : 0) +
+    deltaBytes(command.facts);
   if (bytes > limits.INLINE_BODY_BYTES_MAX) {
-    return { code: "TRIAD_BODY_TOO_LARGE", message: `${bytes} bytes of output and facts are above ${limits.INLINE_BODY_BYTES_MAX}` };
+    return {
+      code: "TRIAD_BODY_TOO_LARGE",
+      message: `${bytes} bytes of output and facts are above ${limits.INLINE_BODY_BYTES_MAX}`,
+    };
   }
-  if (task.strategy.kind === "ensemble" && (command.next.kind !== "finish" || command.goesOn !== undefined)) {
-    return { code: "TRIAD_STEP_INVALID", message: "a member of an ensemble, and whoever joins its answers, can only finish" };
+  if (
+    task.strategy.kind === "ensemble" &&
+    (command.next.kind !== "finish" || command.goesOn !== undefined)
+  ) {
+    return {
+      code: "TRIAD_STEP_INVALID",
+      message: "a member of an ensemble, and whoever joins its answers, can only finish",
+    };
   }
   return undefined;
 }
@@ -86,7 +116,14 @@ export function stepFinished(app: Application, command: StepFinished): CommandRe
     return { ...ok, task: task.id };
   }
   const invalid = (error: TaskError): CommandResult =>
-    stepFailed(app, { ...command, type: "StepFailed", cause: "invalid", terminal: true, error, retryAt: 0 });
+    stepFailed(app, {
+      ...command,
+      type: "StepFailed",
+      cause: "invalid",
+      terminal: true,
+      error,
+      retryAt: 0,
+    });
   const error = invalidResult(command, task);
   if (error !== undefined) return invalid(error);
   if (isInCheck(task)) {
@@ -102,9 +139,17 @@ export function stepFinished(app: Application, command: StepFinished): CommandRe
     serviceMs: command.serviceMs,
     view: command.view ?? null,
   };
-  const joined = task.step.joins === true && command.refusal === undefined ? joinedAnswer(app, task, partial) : undefined;
+  const joined =
+    task.step.joins === true && command.refusal === undefined
+      ? joinedAnswer(app, task, partial)
+      : undefined;
   if (joined !== undefined && "code" in joined) return invalid(joined);
-  app.emit({ kind: "attempt", agent: member.agent ?? "", outcome: "committed", serviceMs: command.serviceMs });
+  app.emit({
+    kind: "attempt",
+    agent: member.agent ?? "",
+    outcome: "committed",
+    serviceMs: command.serviceMs,
+  });
   addUsageOfStep(app, member, command);
   chargeVariant(app, task, member, command);
   const { round, goesOn, refusal } = command;
@@ -113,7 +158,16 @@ export function stepFinished(app: Application, command: StepFinished): CommandRe
     voidOthers(app, task.step, member.member);
     if (refusal !== undefined) removePartials(app, task.id);
     const verdict = joined === undefined ? {} : { verdict: joined.verdict };
-    const closing = { picks: command.assign, missing: [], members: null, others: NO_USAGE, round, goesOn, refusal, ...verdict };
+    const closing = {
+      picks: command.assign,
+      missing: [],
+      members: null,
+      others: NO_USAGE,
+      round,
+      goesOn,
+      refusal,
+      ...verdict,
+    };
     commitStep(app, task, member, joined?.partial ?? partial, command.next, closing);
     return { ...ok, task: task.id };
   }
@@ -135,7 +189,8 @@ export function stepFailed(app: Application, command: StepFailed): CommandResult
   noteFailure(app, { task: task.id, step: task.step.n, member: member.member }, member, command);
   const attempts = app.tx.agent(name)?.manifest.retry.attempts ?? limits.RETRY_ATTEMPTS_DEFAULT;
   const isVersions = task.scores === undefined && blame(app, version, command.error);
-  // An undo makes its own tries. Another attempt would also change `turn.attempt`, by which calls may be found.
+  // An undo makes its own tries. Another attempt would also change `turn.attempt`, by which calls
+  // may be found.
   const mayRetry = !command.terminal && task.undoing === undefined;
   if (isVersions || (mayRetry && member.attempt - (member.forgiven ?? 0) < attempts)) {
     const waiting: Member = {
@@ -152,7 +207,13 @@ export function stepFailed(app: Application, command: StepFailed): CommandResult
     app.putTask(assignPicks(app, replaceMember(task, waiting), command.assign));
     return { ...ok, task: task.id };
   }
-  memberFailed(app, task, { ...member, state: "failed", fence: member.fence, error: command.error }, command.error, command.assign);
+  memberFailed(
+    app,
+    task,
+    { ...member, state: "failed", fence: member.fence, error: command.error },
+    command.error,
+    command.assign,
+  );
   return { ...ok, task: task.id };
 }
 
@@ -163,18 +224,44 @@ function noteFailure(app: Application, place: Place, member: Member, command: St
   const k = (journal.failures ?? 0) + 1;
   putJournal(app, place, { ...journal, failures: k });
   const { error, stack } = command;
-  const failure = { attempt, agent: agent ?? "", worker, startedAt: assignedAt, endedAt: app.at, error };
-  app.tx.put(keys.failure(place.task, place.step, place.member, k), stack === undefined ? failure : { ...failure, stack });
-  for (const effect of journal.count === 0 ? [] : app.tx.effects(place.task, place.step, place.member)) {
+  const failure = {
+    attempt,
+    agent: agent ?? "",
+    worker,
+    startedAt: assignedAt,
+    endedAt: app.at,
+    error,
+  };
+  app.tx.put(
+    keys.failure(place.task, place.step, place.member, k),
+    stack === undefined ? failure : { ...failure, stack },
+  );
+  for (const effect of journal.count === 0
+    ? []
+    : app.tx.effects(place.task, place.step, place.member)) {
     // The step had thrown before it could get the failures that others have recorded since.
-    const isAgain = command.again?.includes(effect.n) === true || (isNews(effect, member) && effect.outcome?.kind === "threw");
+    const isAgain =
+      command.again?.includes(effect.n) === true ||
+      (isNews(effect, member) && effect.outcome?.kind === "threw");
     if (isAgain && effect.outcome !== null)
-      app.tx.put(keys.effect(place.task, place.step, place.member, effect.n), { ...effect, again: true });
+      app.tx.put(keys.effect(place.task, place.step, place.member, effect.n), {
+        ...effect,
+        again: true,
+      });
   }
 }
 
-/** A member has failed for good. The task fails with it, unless an ensemble can continue without it, or another agent takes its step. */
-function memberFailed(app: Application, task: TaskRecord, failed: Member, error: TaskError, picks: StepFailed["assign"]): void {
+/**
+ * A member has failed for good. The task fails with it, unless an ensemble can continue without it,
+ * or another agent takes its step.
+ */
+function memberFailed(
+  app: Application,
+  task: TaskRecord,
+  failed: Member,
+  error: TaskError,
+  picks: StepFailed["assign"],
+): void {
   if (task.undoing !== undefined) {
     askToUndo(app, task, error);
     return;
@@ -191,7 +278,11 @@ function memberFailed(app: Application, task: TaskRecord, failed: Member, error:
   const conversation = app.tx.conversation(task.conversation);
   if (conversation === undefined) throw new Error(`task ${task.id} has no conversation record`);
   const failedStep = replaceMember(task, failed).step;
-  endTask(app, task, conversation, "failed", { error, picks, ...(failedStep === null ? {} : { failedStep }) });
+  endTask(app, task, conversation, "failed", {
+    error,
+    picks,
+    ...(failedStep === null ? {} : { failedStep }),
+  });
 }
 
 export function stepLost(app: Application, command: StepLost): CommandResult {
@@ -201,11 +292,26 @@ export function stepLost(app: Application, command: StepLost): CommandResult {
   return { ...ok, task: found.task.id };
 }
 
-/** The worker or thread is gone. The same attempt gets another start, and this does not count as a failure. */
-export function loseAssignment(app: Application, task: TaskRecord, member: Member, alone: boolean, picks: StepLost["assign"]): void {
+/**
+ * The worker or thread is gone. The same attempt gets another start, and this does not count as a
+ * failure.
+ */
+export function loseAssignment(
+  app: Application,
+  task: TaskRecord,
+  member: Member,
+  alone: boolean,
+  picks: StepLost["assign"],
+): void {
   const released = releaseLost(app, member, alone);
   if ("unstable" in released) {
-    memberFailed(app, task, { ...member, state: "failed", error: released.unstable }, released.unstable, picks);
+    memberFailed(
+      app,
+      task,
+      { ...member, state: "failed", error: released.unstable },
+      released.unstable,
+      picks,
+    );
     return;
   }
   app.putTask(assignPicks(app, replaceMember(task, released.member), picks));

@@ -7,7 +7,10 @@ import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 
-/** Counts a task that is opened or opened again (1), with its record before that, or one that has ended (−1), with its record after that. */
+/**
+ * Counts a task that is opened or opened again (1), with its record before that, or one that has
+ * ended (−1), with its record after that.
+ */
 export function countTask(app: Application, task: TaskRecord, change: 1 | -1): void {
   const { tx } = app;
   const { status } = task;
@@ -29,4 +32,5 @@ export function countTask(app: Application, task: TaskRecord, change: 1 | -1): v
   countInChat(app, task, change);
 }
 
-const isEnd = (status: TaskStatus): status is EndStatus => (END_STATUSES as readonly string[]).includes(status);
+const isEnd = (status: TaskStatus): status is EndStatus =>
+  (END_STATUSES as readonly string[]).includes(status);

@@ -1,4 +1,7 @@
-/** Opens, starts and ends tasks, and manages the queue of their conversation. The tasks of one conversation run one after the other, in log order. */
+/**
+ * Opens, starts and ends tasks, and manages the queue of their conversation. The tasks of one
+ * conversation run one after the other, in log order.
+ */
 
 import {
   type Assignment,
@@ -27,7 +30,13 @@ import { namedIsGone, unservable } from "../learning/candidates.ts";
 import { firstAgent } from "../learning/first-agent.ts";
 import { heardInput } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
-import type { ConversationRecord, InputRecord, OpenStep, ParentRecord, TaskRecord } from "../records/records.ts";
+import type {
+  ConversationRecord,
+  InputRecord,
+  OpenStep,
+  ParentRecord,
+  TaskRecord,
+} from "../records/records.ts";
 import { removalRefusal } from "../retention/forget.ts";
 import { removePartials } from "../retention/removal.ts";
 import { scheduleRemoval } from "../retention/retention.ts";
@@ -59,22 +68,46 @@ export function newConversation(id: string): ConversationRecord {
 }
 
 /** @param parent the effect that calls this task */
-export function openTask(app: Application, command: OpenTask, parent?: ParentRecord): CommandResult {
+export function openTask(
+  app: Application,
+  command: OpenTask,
+  parent?: ParentRecord,
+): CommandResult {
   const full = parent === undefined ? spaceRefusal(app.tx, command.task, app.at) : undefined;
   const seen =
-    seenBefore(app, command) ?? removalRefusal(app.tx, command) ?? full ?? refusalOf(app, command, parent === undefined ? "user" : "agent");
+    seenBefore(app, command) ??
+    removalRefusal(app.tx, command) ??
+    full ??
+    refusalOf(app, command, parent === undefined ? "user" : "agent");
   return (
-    seen ?? chatRefusal(app.tx, command) ?? countForUser(app, command) ?? addTask(app, command, parent === undefined ? {} : { parent })
+    seen ??
+    chatRefusal(app.tx, command) ??
+    countForUser(app, command) ??
+    addTask(app, command, parent === undefined ? {} : { parent })
   );
 }
 
 /** Opens a task without any check. */
-export function addTask(app: Application, command: OpenTask, origin: Pick<TaskRecord, "parent" | "scores">): CommandResult {
+export function addTask(
+  app: Application,
+  command: OpenTask,
+  origin: Pick<TaskRecord, "parent" | "scores">,
+): CommandResult {
   const { tx } = app;
-  const isChecked = origin.parent === undefined && origin.scores === undefined && checksMessages(tx);
+  const isChecked =
+    origin.parent === undefined && origin.scores === undefined && checksMessages(tx);
   const interrupts = command.whenBusy === "interrupt";
-  if (interrupts && !isChecked) interrupt(app, { id: command.task, conversation: command.conversation, place: Number.POSITIVE_INFINITY });
-  const before = enterChat(app, tx.conversation(command.conversation) ?? newConversation(command.conversation), command);
+  if (interrupts && !isChecked)
+    interrupt(app, {
+      id: command.task,
+      conversation: command.conversation,
+      place: Number.POSITIVE_INFINITY,
+    });
+  const before = enterChat(
+    app,
+    tx.conversation(command.conversation) ?? newConversation(command.conversation),
+    command,
+  );
   const task: TaskRecord = {
     id: command.task,
     conversation: command.conversation,
@@ -84,7 +117,9 @@ export function addTask(app: Application, command: OpenTask, origin: Pick<TaskRe
     openedAt: app.at,
     deadlineAt: command.deadlineAt ?? null,
     maxTransitions: command.maxTransitions,
-    ...(command.budgetUsd === undefined ? {} : { budget: { limitUsd: command.budgetUsd, spentUsd: 0 } }),
+    ...(command.budgetUsd === undefined
+      ? {}
+      : { budget: { limitUsd: command.budgetUsd, spentUsd: 0 } }),
     ...origin,
     ...(before.chat === undefined ? {} : { chat: before.chat }),
     ...(command.to === undefined ? {} : { to: command.to }),
@@ -93,7 +128,9 @@ export function addTask(app: Application, command: OpenTask, origin: Pick<TaskRe
     ...labelsOf(command),
     ...(command.traceparent && { traceparent: command.traceparent }),
     ...(command.hasPage && { hasPage: command.hasPage }),
-    ...(command.startAt === undefined || command.startAt <= app.at ? {} : { startAt: command.startAt }),
+    ...(command.startAt === undefined || command.startAt <= app.at
+      ? {}
+      : { startAt: command.startAt }),
     strategy: command.strategy,
     requires: command.requires ?? null,
     phase: "queued",
@@ -124,7 +161,11 @@ export function addTask(app: Application, command: OpenTask, origin: Pick<TaskRe
   tx.put(keys.input(task.id), input);
   tx.put(keys.open(task.id), { openedAt: app.at });
   if (command.key !== undefined) {
-    tx.put(keys.idempotency(command.key), { task: task.id, requestDigest: command.requestDigest, at: app.at });
+    tx.put(keys.idempotency(command.key), {
+      task: task.id,
+      requestDigest: command.requestDigest,
+      at: app.at,
+    });
   }
   tx.put(keys.conversationTask(before.id, task.place), { task: task.id });
   countTask(app, task, 1);
@@ -140,41 +181,73 @@ export function addTask(app: Application, command: OpenTask, origin: Pick<TaskRe
 }
 
 /** Starts the task now, or queues it behind earlier ones. */
-function takeTurn(app: Application, task: TaskRecord, conversation: ConversationRecord, picks: readonly Assignment[]): void {
+function takeTurn(
+  app: Application,
+  task: TaskRecord,
+  conversation: ConversationRecord,
+  picks: readonly Assignment[],
+): void {
   if (conversation.queue.length === 0 && !isUnchecked(task) && isFree(app.tx, conversation)) {
     startTask(app, task, conversation, picks);
     return;
   }
   const queued = { ...conversation, queue: [...conversation.queue, task.id] };
   app.putTask({ ...task, status: "queued" });
-  if (isUnchecked(task) && (task.steers ?? task.check?.interrupts) === true) beginCheck(app, task, queued, picks);
+  if (isUnchecked(task) && (task.steers ?? task.check?.interrupts) === true)
+    beginCheck(app, task, queued, picks);
   else startIfFree(app, queued, picks);
 }
 
 /** Opens the check of a task's message (message-check.ts). The task stays in the queue. */
-function beginCheck(app: Application, task: TaskRecord, conversation: ConversationRecord, picks: readonly Assignment[]): void {
+function beginCheck(
+  app: Application,
+  task: TaskRecord,
+  conversation: ConversationRecord,
+  picks: readonly Assignment[],
+): void {
   const error = whyNobodyTakes(app, task);
   if (error !== undefined) {
     endTask(app, task, conversation, "failed", { error, picks });
     return;
   }
   app.putConversation(conversation);
-  const step = newStep(CHECK_STEP, task.requires, task.to ?? firstAgent(app.tx, task, conversation), 1);
+  const step = newStep(
+    CHECK_STEP,
+    task.requires,
+    task.to ?? firstAgent(app.tx, task, conversation),
+    1,
+  );
   app.putTask(assignPicks(app, { ...task, phase: "open", status: "running", step }, picks));
 }
 
 /** The team may have changed while the task was queued. */
 function whyNobodyTakes(app: Application, task: TaskRecord): TaskError | undefined {
-  return task.scores === undefined ? (namedIsGone(app.tx, task) ?? unservable(app, task, task.requires)) : undefined;
+  return task.scores === undefined
+    ? (namedIsGone(app.tx, task) ?? unservable(app, task, task.requires))
+    : undefined;
 }
 
-/** The user now wants the newest task, so all earlier ones are cancelled. The queued ones come first, so that none of them starts. */
-export function interrupt(app: Application, { id, conversation, place }: Pick<TaskRecord, "id" | "conversation" | "place">): void {
+/**
+ * The user now wants the newest task, so all earlier ones are cancelled. The queued ones come
+ * first, so that none of them starts.
+ */
+export function interrupt(
+  app: Application,
+  { id, conversation, place }: Pick<TaskRecord, "id" | "conversation" | "place">,
+): void {
   const { queue = [], busy = null } = app.tx.conversation(conversation) ?? {};
-  const error = { code: "TRIAD_INTERRUPTED", message: `task ${id} of the same conversation took its place` };
+  const error = {
+    code: "TRIAD_INTERRUPTED",
+    message: `task ${id} of the same conversation took its place`,
+  };
   for (const earlier of [...queue, ...(busy === null ? [] : [busy])]) {
     const before = app.tx.task(earlier);
-    if (before !== undefined && before.place < place && before.phase !== "ended" && before.undoing === undefined)
+    if (
+      before !== undefined &&
+      before.place < place &&
+      before.phase !== "ended" &&
+      before.undoing === undefined
+    )
       endTask(app, before, conversationOf(app, before), "cancelled", { error, picks: [] });
   }
 }
@@ -191,36 +264,78 @@ export function startDue(app: Application, { task: id, assign: picks }: StartTas
   return { ...ok, task: id };
 }
 
-/** The conversation with another running task. The one that waits has calls which no event shows yet. A model that does not know of them would make them again. */
+/**
+ * The conversation with another running task. The one that waits has calls which no event shows
+ * yet. A model that does not know of them would make them again.
+ */
 function takenBy(app: Application, before: ConversationRecord, task: string): ConversationRecord {
-  const waiting = before.busy === null || before.busy === task ? undefined : app.tx.task(before.busy);
+  const waiting =
+    before.busy === null || before.busy === task ? undefined : app.tx.task(before.busy);
   const known =
-    waiting?.phase === "open" ? withCalls(app, before, waiting, "The work on the message above waits, and goes on by itself.") : before;
+    waiting?.phase === "open"
+      ? withCalls(
+          app,
+          before,
+          waiting,
+          "The work on the message above waits, and goes on by itself.",
+        )
+      : before;
   return { ...known, busy: task };
 }
 
-/** Starts the task when its turn has come: adds its request to the transcript and opens its first step. */
-export function startTask(app: Application, task: TaskRecord, before: ConversationRecord, picks: readonly Assignment[]): void {
+/**
+ * Starts the task when its turn has come: adds its request to the transcript and opens its first
+ * step.
+ */
+export function startTask(
+  app: Application,
+  task: TaskRecord,
+  before: ConversationRecord,
+  picks: readonly Assignment[],
+): void {
   const input = app.tx.input(task.id);
   if (input === undefined) throw new Error(`task ${task.id} has no input record`);
   let conversation = takenBy(app, before, task.id);
   for (const [n, heard] of input.observations.entries()) {
     if (input.dropped?.includes(n) === true) continue;
     const { text } = input.rewritten?.find(({ observation }) => observation === n) ?? heard;
-    conversation = app.append(conversation, { type: "observed", task: task.id, step: 0, ...heard, text, facts: {} });
+    conversation = app.append(conversation, {
+      type: "observed",
+      task: task.id,
+      step: 0,
+      ...heard,
+      text,
+      facts: {},
+    });
   }
   const set = setFacts(app, task, conversation, input.facts, { task: task.id, step: 0, agent: "" });
   const after = "error" in set ? { task, conversation, facts: {} } : set;
   // The user of a called task has not written its input.
   const author = task.parent === undefined ? labelsOf(task) : {};
-  const said = { ...author, text: heardInput(input), facts: after.facts, ...(input.files === undefined ? {} : { files: input.files }) };
-  conversation = app.append(after.conversation, { type: "opened", task: task.id, step: 0, by: "user", ...said });
+  const said = {
+    ...author,
+    text: heardInput(input),
+    facts: after.facts,
+    ...(input.files === undefined ? {} : { files: input.files }),
+  };
+  conversation = app.append(after.conversation, {
+    type: "opened",
+    task: task.id,
+    step: 0,
+    by: "user",
+    ...said,
+  });
   const started: TaskRecord = {
     ...after.task,
     ...(task.check === undefined ? {} : { check: { ...task.check, state: "entered" } }),
     phase: "open",
     status: "running",
-    step: newStep(1, task.requires, task.to ?? firstAgent(app.tx, task, conversation), membersOf(task)),
+    step: newStep(
+      1,
+      task.requires,
+      task.to ?? firstAgent(app.tx, task, conversation),
+      membersOf(task),
+    ),
   };
   const error = "error" in set ? set.error : whyNobodyTakes(app, task);
   if (error !== undefined) {
@@ -246,17 +361,29 @@ export interface Ending {
 }
 
 /**
- * Ends a task and starts the next one of its conversation. The caller must not have stored `before` and `conversation` itself, and must have checked
- * that the task has not ended, and does not undo its work: the first end in the log wins.
+ * Ends a task and starts the next one of its conversation. The caller must not have stored `before`
+ * and `conversation` itself, and must have checked that the task has not ended, and does not undo
+ * its work: the first end in the log wins.
  */
-export function endTask(app: Application, before: TaskRecord, earlier: ConversationRecord, status: EndStatus, ending: Ending): void {
+export function endTask(
+  app: Application,
+  before: TaskRecord,
+  earlier: ConversationRecord,
+  status: EndStatus,
+  ending: Ending,
+): void {
   const { tx } = app;
   const step = ending.failedStep ?? before.step;
-  const conversation = ending.isUndone === true || isOutside(before) ? earlier : withCalls(app, earlier, before, "");
+  const conversation =
+    ending.isUndone === true || isOutside(before) ? earlier : withCalls(app, earlier, before, "");
   const undoes = status !== "completed" && ending.keepsWork !== true;
-  if (undoes && beginUndo(app, before, conversation, { status, error: ending.error ?? null, step })) return;
+  if (undoes && beginUndo(app, before, conversation, { status, error: ending.error ?? null, step }))
+    return;
   // The usage of a committed step was counted already, and the step is no longer open.
-  const task = before.step === null ? before : charged(before, paidInStep(tx, before.id, before.step) ?? NO_USAGE);
+  const task =
+    before.step === null
+      ? before
+      : charged(before, paidInStep(tx, before.id, before.step) ?? NO_USAGE);
   if (task.step !== null) {
     voidOthers(app, task.step, -1);
     removePartials(app, task.id);
@@ -278,7 +405,9 @@ export function endTask(app: Application, before: TaskRecord, earlier: Conversat
   };
   if (isInCheck(task)) app.over.push({ task: task.id, step: CHECK_STEP });
   app.over.push({ task: task.id });
-  app.putTask(app.tell(ended, { event: status, step: task.steps, text: ending.error?.message ?? "" }));
+  app.putTask(
+    app.tell(ended, { event: status, step: task.steps, text: ending.error?.message ?? "" }),
+  );
   countTask(app, ended, -1);
   tx.remove(keys.open(task.id));
   removeContext(app, task.id);
@@ -297,10 +426,19 @@ export function endTask(app: Application, before: TaskRecord, earlier: Conversat
 }
 
 /** The task's open step is undone. An earlier step follows, or the task ends. */
-export function undoGoesOn(app: Application, before: TaskRecord, picks: readonly Assignment[]): void {
+export function undoGoesOn(
+  app: Application,
+  before: TaskRecord,
+  picks: readonly Assignment[],
+): void {
   stepUndone(app, before, (task, { status, error, step, from: first = step }) => {
     const from = first === null ? null : retriedStep(app, task, first);
-    const ending = { picks, isUndone: true as const, ...(error === null ? {} : { error }), ...(from === null ? {} : { failedStep: from }) };
+    const ending = {
+      picks,
+      isUndone: true as const,
+      ...(error === null ? {} : { error }),
+      ...(from === null ? {} : { failedStep: from }),
+    };
     endTask(app, task, conversationOf(app, task), status, ending);
   });
 }
@@ -319,7 +457,12 @@ function leaveConversation(
     startIfFree(app, { ...before, queue }, ending.picks);
     return;
   }
-  const text = task.refusal === "input" ? REFUSED : ending.error === undefined ? task.status : `${task.status}: ${ending.error.code}`;
+  const text =
+    task.refusal === "input"
+      ? REFUSED
+      : ending.error === undefined
+        ? task.status
+        : `${task.status}: ${ending.error.code}`;
   const conversation = app.append(
     { ...before, queue, lastTurn: app.tx.input(task.id)?.embedding ?? null },
     { type: "ended", task: task.id, step: 0, by: "", text, facts: {}, ...stopped },
@@ -336,16 +479,24 @@ export function conversationOf(app: Application, task: TaskRecord): Conversation
   return conversation;
 }
 
-/** Called when a task starts to wait. If it waits for a person, the next task of its conversation starts. The same holds for its callers. */
+/**
+ * Called when a task starts to wait. If it waits for a person, the next task of its conversation
+ * starts. The same holds for its callers.
+ */
 export function freeConversation(app: Application, task: TaskRecord): void {
   const caller = task.parent === undefined ? undefined : app.tx.task(task.parent.task);
   if (caller !== undefined && caller.phase !== "ended") freeConversation(app, caller);
   const conversation = conversationOf(app, task);
-  if (conversation.queue.length > 0 && isFree(app.tx, conversation)) startNext(app, conversation, []);
+  if (conversation.queue.length > 0 && isFree(app.tx, conversation))
+    startNext(app, conversation, []);
 }
 
 /** Starts the first queued task, unless another one runs. Stores the conversation in both cases. */
-export function startIfFree(app: Application, conversation: ConversationRecord, picks: readonly Assignment[]): void {
+export function startIfFree(
+  app: Application,
+  conversation: ConversationRecord,
+  picks: readonly Assignment[],
+): void {
   if (isFree(app.tx, conversation)) startNext(app, conversation, picks);
   else app.putConversation(conversation);
 }
@@ -354,36 +505,62 @@ export function startIfFree(app: Application, conversation: ConversationRecord, 
 function firstInQueue({ tx }: Application, { queue }: ConversationRecord): TaskRecord | undefined {
   for (const id of queue) {
     const task = tx.task(id);
-    if (task !== undefined && !(isOutside(task) && (task.undoing !== undefined || waitsForPeople(tx, task)))) return task;
+    if (
+      task !== undefined &&
+      !(isOutside(task) && (task.undoing !== undefined || waitsForPeople(tx, task)))
+    )
+      return task;
   }
   return undefined;
 }
 
 /** Starts the first queued task or its check, if any. Stores the conversation in both cases. */
-function startNext(app: Application, conversation: ConversationRecord, picks: readonly Assignment[]): void {
+function startNext(
+  app: Application,
+  conversation: ConversationRecord,
+  picks: readonly Assignment[],
+): void {
   const next = firstInQueue(app, conversation);
   const queue = conversation.queue.filter((id) => id !== next?.id);
-  if (next === undefined || (isUnchecked(next) && next.step !== null)) app.putConversation(conversation);
+  if (next === undefined || (isUnchecked(next) && next.step !== null))
+    app.putConversation(conversation);
   else if (isUnchecked(next)) beginCheck(app, next, conversation, picks);
   else if (next.step === null) startTask(app, next, { ...conversation, queue }, picks);
   else {
     app.putConversation(takenBy(app, { ...conversation, queue }, next.id));
-    app.putTask(assignPicks(app, { ...next, phase: "open", status: openStatus(app.tx, next) }, picks));
+    app.putTask(
+      assignPicks(app, { ...next, phase: "open", status: openStatus(app.tx, next) }, picks),
+    );
   }
 }
 
-/** Continues a task whose step may go on: now, or before all queued tasks once the running one has ended. Stores the task and returns its status. */
-export function resumeTask(app: Application, before: TaskRecord, picks: readonly Assignment[]): TaskStatus {
+/**
+ * Continues a task whose step may go on: now, or before all queued tasks once the running one has
+ * ended. Stores the task and returns its status.
+ */
+export function resumeTask(
+  app: Application,
+  before: TaskRecord,
+  picks: readonly Assignment[],
+): TaskStatus {
   const task: TaskRecord = { ...before, status: openStatus(app.tx, before) };
   const conversation = conversationOf(app, task);
   if (isOutside(task) || conversation.busy === task.id || isFree(app.tx, conversation)) {
     const { queue } = conversation;
-    if (isOutside(task)) app.putConversation({ ...conversation, queue: queue.includes(task.id) ? queue : [...queue, task.id] });
-    else if (conversation.busy !== task.id) app.putConversation(takenBy(app, conversation, task.id));
+    if (isOutside(task))
+      app.putConversation({
+        ...conversation,
+        queue: queue.includes(task.id) ? queue : [...queue, task.id],
+      });
+    else if (conversation.busy !== task.id)
+      app.putConversation(takenBy(app, conversation, task.id));
     app.putTask(assignPicks(app, task, picks));
     return task.status;
   }
-  app.putConversation({ ...conversation, queue: [task.id, ...conversation.queue.filter((id) => id !== task.id)] });
+  app.putConversation({
+    ...conversation,
+    queue: [task.id, ...conversation.queue.filter((id) => id !== task.id)],
+  });
   const status = task.status === "waiting" ? "waiting" : "queued";
   app.putTask({ ...task, phase: "queued", status });
   return status;

@@ -1,4 +1,7 @@
-/** If a step can't even start to undo its work, a person is asked to do it. Its agent may be gone, or its code may end its thread each time. */
+/**
+ * If a step can't even start to undo its work, a person is asked to do it. Its agent may be gone,
+ * or its code may end its thread each time.
+ */
 import { limits, type TaskError } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
@@ -15,7 +18,10 @@ export function askIfAgentIsGone(app: Application, id: string): void {
   const task = app.tx.task(id);
   const agent = task?.undoing === undefined ? undefined : task.step?.members.at(-1)?.agent;
   if (task === undefined || agent == null || app.tx.agent(agent) !== undefined) return;
-  askToUndo(app, task, { code: "TRIAD_AGENT_UNKNOWN", message: `agent "${agent}" is no longer in the team` });
+  askToUndo(app, task, {
+    code: "TRIAD_AGENT_UNKNOWN",
+    message: `agent "${agent}" is no longer in the team`,
+  });
 }
 
 /** The answer ends the undo of this step. `--repeat` starts it again. */
@@ -27,8 +33,14 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
   if (app.tx.get(keys.postponed(task.id)) !== undefined && member.state === "finished") return;
   const place = { task: task.id, step: step.n, member: member.member };
   const effects = app.tx.effects(task.id, step.n, member.member);
-  if (member.state === "parked" && effects.some(({ undoes, state }) => undoes === "step" && state === "asked")) return;
-  const calls = effects.filter((effect) => canUndo(app.tx, effect)).map(({ name, n }) => `"${name}" (effect ${n})`);
+  if (
+    member.state === "parked" &&
+    effects.some(({ undoes, state }) => undoes === "step" && state === "asked")
+  )
+    return;
+  const calls = effects
+    .filter((effect) => canUndo(app.tx, effect))
+    .map(({ name, n }) => `"${name}" (effect ${n})`);
   const question =
     `Step ${step.n} could not undo its work: ${why.message.slice(0, WHY_LENGTH_MAX)}. ` +
     `Undo these calls yourself, unless the task shows their undo, and then say so: ${calls.join(", ")}`;
@@ -53,7 +65,12 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
   app.emit({ kind: "journal", task: task.id, outcome: "asked" });
   voidOthers(app, step, -1);
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
-  const parked = replaceMember(announced(app, { ...task, step }, member, record), { ...rest, state: "parked", fence: 0, workerToken: 0 });
+  const parked = replaceMember(announced(app, { ...task, step }, member, record), {
+    ...rest,
+    state: "parked",
+    fence: 0,
+    workerToken: 0,
+  });
   const waiting: TaskRecord = { ...parked, status: "waiting" };
   app.putTask(waiting);
   freeConversation(app, waiting);

@@ -1,6 +1,7 @@
 /**
- * Undoes the work of a task that fails for good, is cancelled or reaches its deadline. Its steps start once more, newest first, only to undo what they did. Then the
- * task ends. The functions that undo are in the steps' code, so a worker has to run it (undo-work.ts of the worker).
+ * Undoes the work of a task that fails for good, is cancelled or reaches its deadline. Its steps
+ * start once more, newest first, only to undo what they did. Then the task ends. The functions that
+ * undo are in the steps' code, so a worker has to run it (undo-work.ts of the worker).
  */
 import { CHECK_STEP, type CommandResult, effectKind } from "@triad/protocol";
 import { losesFiles, withoutFilesFrom, withoutFilesOf } from "../conversations/answer-files.ts";
@@ -22,8 +23,8 @@ import { canUndo, lifeOf, memberOf, stepToUndo } from "./undoable.ts";
 import { withoutUndone } from "./undone-work.ts";
 
 /**
- * Starts to undo the task's work. Returns false if there is nothing to undo. If that takes too many records to find out, the task only stops, and later ticks
- * call this again.
+ * Starts to undo the task's work. Returns false if there is nothing to undo. If that takes too many
+ * records to find out, the task only stops, and later ticks call this again.
  * @param sofar what the last of those calls has stored
  */
 export function beginUndo(
@@ -37,10 +38,17 @@ export function beginUndo(
   const stop = (walks?: UndoWalks): true => {
     if (sofar === undefined && before.step !== null) voidOthers(app, before.step, -1);
     const idle: Member = { ...newMember(0, null), state: "finished" };
-    const step = { n: before.step?.n ?? before.steps + 1, requires: null, named: null, members: [idle] };
+    const step = {
+      n: before.step?.n ?? before.steps + 1,
+      requires: null,
+      named: null,
+      members: [idle],
+    };
     app.putConversation(conversation);
     app.putTask({ ...before, phase: "open", status: "running", deadlineAt: null, undoing, step });
-    postpone(app, before.id, { undo: { step: before.step, deadlineAt: before.deadlineAt, ...(walks && { walks }) } });
+    postpone(app, before.id, {
+      undo: { step: before.step, deadlineAt: before.deadlineAt, ...(walks && { walks }) },
+    });
     return true;
   };
   if (!searchSteps(app.tx, before, onePiece())) return stop();
@@ -75,7 +83,8 @@ export function stepUndone(
     if (effect.undoes !== undefined) app.tx.put(key, { ...effect, undoes: "over" });
     else if (canUndo(app.tx, effect) || effect.call !== undefined) {
       // A failure stays a failure if the step went on after it. It may have paid in another way.
-      const isMadeAgain = effect.outcome !== null && (effect.state !== "failed" || effect.call !== undefined);
+      const isMadeAgain =
+        effect.outcome !== null && (effect.state !== "failed" || effect.call !== undefined);
       app.tx.put(key, { ...effect, undone: true, ...(isMadeAgain ? { again: true } : {}) });
     }
   }
@@ -88,7 +97,12 @@ export function stepUndone(
   // A message that has passed is not checked again.
   const first = from?.n === step.n || step.n === CHECK_STEP ? from : begun(app.tx, ended, step.n);
   const sofar =
-    first === null ? undoing : { ...undoing, from: { ...first, members: first.members.map((member) => laterOf(member, step)) } };
+    first === null
+      ? undoing
+      : {
+          ...undoing,
+          from: { ...first, members: first.members.map((member) => laterOf(member, step)) },
+        };
   if (next === undefined) end({ ...rest, step: undoing.step }, sofar);
   else {
     app.putTask({ ...task, undoing: sofar, step: next });
@@ -109,39 +123,57 @@ function begun(tx: StateReader, task: TaskRecord, n: number): OpenStep {
     const { agent = null, attempt = 1, start = 1 } = memberOf(tx, task, n, k) ?? {};
     return { ...newMember(k, agent), attempt, start, state: "failed" };
   });
-  return { n, requires: null, named: members.length === 1 ? (members[0]?.agent ?? null) : null, members };
+  return {
+    n,
+    requires: null,
+    named: members.length === 1 ? (members[0]?.agent ?? null) : null,
+    members,
+  };
 }
 
 /**
- * The step that a retry begins with. Rounds of a model are not made again: the agent goes on where the task ended, reads what was undone, and decides anew.
+ * The step that a retry begins with. Rounds of a model are not made again: the agent goes on where
+ * the task ended, reads what was undone, and decides anew.
  * @param first the earliest step that was undone
  */
 export function retriedStep(app: Application, task: TaskRecord, first: OpenStep): OpenStep {
   const [member] = first.members;
-  if (member?.agent == null || first.n === CHECK_STEP || !isInRounds(app.tx, task, member.agent)) return first;
+  if (member?.agent == null || first.n === CHECK_STEP || !isInRounds(app.tx, task, member.agent))
+    return first;
   const n = task.steps + 1;
   const place = { task: task.id, step: n, member: 0 };
   seeAnew(app, task, place, true);
   const { attempt, start } = task.step?.members[0] ?? member;
-  const later = { attempt: Math.max(attempt, member.attempt), start: Math.max(start, member.start) };
-  return { n, requires: null, named: member.agent, members: [{ ...newMember(0, member.agent), ...later, state: "failed" }] };
+  const later = {
+    attempt: Math.max(attempt, member.attempt),
+    start: Math.max(start, member.start),
+  };
+  return {
+    n,
+    requires: null,
+    named: member.agent,
+    members: [{ ...newMember(0, member.agent), ...later, state: "failed" }],
+  };
 }
 
 /**
- * A step that is made again must see what the steps before it have done this time. A round sees everything, and asks its model anew: the recorded answer
- * was about results that hold no longer.
+ * A step that is made again must see what the steps before it have done this time. A round sees
+ * everything, and asks its model anew: the recorded answer was about results that hold no longer.
  */
 function seeAnew(app: Application, task: TaskRecord, place: Place, isRound: boolean): void {
   const journal = journalOf(app.tx, place);
   const redone = app.tx.conversation(task.conversation)?.events ?? 0;
-  if (journal.sees !== undefined) putJournal(app, place, { ...journal, redone, sees: isRound ? redone : journal.sees });
+  if (journal.sees !== undefined)
+    putJournal(app, place, { ...journal, redone, sees: isRound ? redone : journal.sees });
   for (const effect of isRound ? app.tx.effects(task.id, place.step, 0) : []) {
     if (effect.outcome !== null && effectKind(effect).operation === "chat")
       app.tx.put(keys.effect(task.id, place.step, 0, effect.n), { ...effect, again: true });
   }
 }
 
-/** The task goes on with step `n`, although later ones were committed. They are made again after it. */
+/**
+ * The task goes on with step `n`, although later ones were committed. They are made again after it.
+ */
 export function rewound(app: Application, task: TaskRecord, n: number): TaskRecord {
   if (task.steps < n || n === CHECK_STEP) return task;
   const stepsMax = Math.max(task.stepsMax ?? 0, task.steps);
@@ -151,20 +183,37 @@ export function rewound(app: Application, task: TaskRecord, n: number): TaskReco
 }
 
 /**
- * Removes what the task has stored of step `n` before a retry, up to the end of its page. The later pages may be thousands. They stay until the task reaches
- * them again or is removed, and `StateReader.step` hides them.
+ * Removes what the task has stored of step `n` before a retry, up to the end of its page. The later
+ * pages may be thousands. They stay until the task reaches them again or is removed, and
+ * `StateReader.step` hides them.
  */
 export function clearStep(app: Application, { id, stepsMax = 0 }: TaskRecord, n: number): void {
   if (n <= stepsMax) removeStepsFrom(app, { id, steps: Math.min(stepsMax, endOfPage(n)) }, n);
 }
 
 /** A step that is made again after an undo goes on with its records, and is charged only once. */
-export function withRecords(app: Application, task: TaskRecord & { readonly step: OpenStep }): TaskRecord {
+export function withRecords(
+  app: Application,
+  task: TaskRecord & { readonly step: OpenStep },
+): TaskRecord {
   const { step, stepsMax = 0 } = task;
   const effects = step.n > stepsMax + 1 || stepsMax === 0 ? [] : app.tx.effects(task.id, step.n, 0);
   if (effects.length === 0) return task;
-  seeAnew(app, task, { task: task.id, step: step.n, member: 0 }, isInRounds(app.tx, task, step.named ?? ""));
+  seeAnew(
+    app,
+    task,
+    { task: task.id, step: step.n, member: 0 },
+    isInRounds(app.tx, task, step.named ?? ""),
+  );
   const { attempt, start } = lifeOf(effects);
-  const members = step.members.map((member) => ({ ...member, attempt: attempt + 1, forgiven: attempt, start }));
-  return refunded({ ...task, step: { ...step, members } }, paidInStep(app.tx, task.id, step) ?? NO_USAGE);
+  const members = step.members.map((member) => ({
+    ...member,
+    attempt: attempt + 1,
+    forgiven: attempt,
+    start,
+  }));
+  return refunded(
+    { ...task, step: { ...step, members } },
+    paidInStep(app.tx, task.id, step) ?? NO_USAGE,
+  );
 }

@@ -6,15 +6,34 @@ import { isNoted, noteSettled, undoableSteps } from "../store/step-index.ts";
 import type { Transaction } from "../store/transaction.ts";
 import { membersOf, newMember } from "./assignment.ts";
 
-/** The newest step with work that can be undone. Of an ensemble, one member undoes its work at a time, and the others count as finished. */
-export function stepToUndo(tx: StateReader, task: TaskRecord, newest: number = task.steps + 1): OpenStep | undefined {
+/**
+ * The newest step with work that can be undone. Of an ensemble, one member undoes its work at a
+ * time, and the others count as finished.
+ */
+export function stepToUndo(
+  tx: StateReader,
+  task: TaskRecord,
+  newest: number = task.steps + 1,
+): OpenStep | undefined {
   const members = membersOf(task);
   for (const n of undoableSteps(tx, task, newest, "newestFirst")) {
     for (let k = members - 1; k >= 0; k--) {
-      if (tx.journal(task.id, n, k) === undefined || !tx.effects(task.id, n, k).some((effect) => canUndo(tx, effect))) continue;
+      if (
+        tx.journal(task.id, n, k) === undefined ||
+        !tx.effects(task.id, n, k).some((effect) => canUndo(tx, effect))
+      )
+        continue;
       const { agent = null, attempt = 1, start = 1 } = memberOf(tx, task, n, k) ?? {};
-      const others = Array.from({ length: k }, (_, i): Member => ({ ...newMember(i, null), state: "finished" }));
-      return { n, requires: null, named: agent, members: [...others, { ...newMember(k, agent), attempt, start }] };
+      const others = Array.from(
+        { length: k },
+        (_, i): Member => ({ ...newMember(i, null), state: "finished" }),
+      );
+      return {
+        n,
+        requires: null,
+        named: agent,
+        members: [...others, { ...newMember(k, agent), attempt, start }],
+      };
     }
   }
   return undefined;
@@ -23,15 +42,24 @@ export function stepToUndo(tx: StateReader, task: TaskRecord, newest: number = t
 /** The step is committed. If its calls with an undo have all failed, no search needs to read it. */
 export function settleUndoable(tx: Transaction, task: TaskRecord, n: number): void {
   if (!isNoted(tx, task.id, n)) return;
-  const effects = Array.from({ length: membersOf(task) }, (_, k) => tx.effects(task.id, n, k)).flat();
+  const effects = Array.from({ length: membersOf(task) }, (_, k) =>
+    tx.effects(task.id, n, k),
+  ).flat();
   // The search through a called task from before level 4 has no bound.
-  const isOld = ({ call }: EffectRecord): boolean => call !== undefined && tx.task(call)?.isIndexed !== true;
-  if (!effects.some((effect) => isOld(effect) || canUndo(tx, effect))) noteSettled(tx, task.id, n, false);
+  const isOld = ({ call }: EffectRecord): boolean =>
+    call !== undefined && tx.task(call)?.isIndexed !== true;
+  if (!effects.some((effect) => isOld(effect) || canUndo(tx, effect)))
+    noteSettled(tx, task.id, n, false);
 }
 
 type Known = Pick<Member, "agent" | "attempt" | "start">;
 
-export function memberOf(tx: StateReader, { id, step, check }: TaskRecord, n: number, k: number): Known | undefined {
+export function memberOf(
+  tx: StateReader,
+  { id, step, check }: TaskRecord,
+  n: number,
+  k: number,
+): Known | undefined {
   if (step?.n === n) return step.members[k];
   if (n === CHECK_STEP) return { agent: check?.agent ?? null, ...lifeOf(tx.effects(id, n, k)) };
   const record = tx.step(id, n);
@@ -42,11 +70,21 @@ export function memberOf(tx: StateReader, { id, step, check }: TaskRecord, n: nu
 /** The attempt and the latest start that recorded these effects. */
 export function lifeOf(effects: readonly EffectRecord[]): Pick<Member, "attempt" | "start"> {
   const starts = effects.map(({ seq = 0 }) => Math.floor(seq / (2 * SEQS_APART)));
-  return { attempt: Math.max(1, ...effects.map(({ attempt }) => attempt)), start: Math.max(1, ...starts) };
+  return {
+    attempt: Math.max(1, ...effects.map(({ attempt }) => attempt)),
+    start: Math.max(1, ...starts),
+  };
 }
 
-export function canUndo(tx: StateReader, { undo, undone, state, call, doubt, undoes }: EffectRecord): boolean {
-  if (undone === true || undoes !== undefined || (state === "failed" && doubt !== true)) return false;
+export function canUndo(
+  tx: StateReader,
+  { undo, undone, state, call, doubt, undoes }: EffectRecord,
+): boolean {
+  if (undone === true || undoes !== undefined || (state === "failed" && doubt !== true))
+    return false;
   const called = call === undefined ? undefined : tx.task(call);
-  return undo === true || (called !== undefined && (called.undoing !== undefined || stepToUndo(tx, called) !== undefined));
+  return (
+    undo === true ||
+    (called !== undefined && (called.undoing !== undefined || stepToUndo(tx, called) !== undefined))
+  );
 }

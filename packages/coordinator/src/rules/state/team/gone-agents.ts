@@ -1,8 +1,11 @@
 /**
- * Fails the tasks that a changed team can't serve. Millions of tasks may rest, so those are read in pieces.
+ * Fails the tasks that a changed team can't serve. Millions of tasks may rest, so those are read in
+ * pieces.
  *
- * - G1: The command that changes the team reads all tasks that don't rest, and the first piece. Each tick reads the next piece.
- * - G2: Until the last piece, a resting task is also checked when a command changes it. So it can't wake and be missed.
+ * - G1: The command that changes the team reads all tasks that don't rest, and the first piece.
+ *   Each tick reads the next piece.
+ * - G2: Until the last piece, a resting task is also checked when a command changes it. So it can't
+ *   wake and be missed.
  */
 
 import { unservable } from "../learning/candidates.ts";
@@ -18,10 +21,17 @@ const RECORDS_OF_END = 10;
 /** Follows G1. A resting step has its agent, so it is read only if an agent is gone. */
 export function failWhatIsGone(app: Application, gone: readonly string[]): void {
   const { tx } = app;
-  for (const key of [...tx.list(keys.opens).keys()]) failIfGone(app, key.slice(keys.opens.length), gone);
+  for (const key of [...tx.list(keys.opens).keys()])
+    failIfGone(app, key.slice(keys.opens.length), gone);
   if (gone.length === 0) return;
   const meta = tx.meta();
-  tx.put(keys.meta, { ...meta, goneAgents: { names: [...new Set([...(meta.goneAgents?.names ?? []), ...gone])], after: keys.rests } });
+  tx.put(keys.meta, {
+    ...meta,
+    goneAgents: {
+      names: [...new Set([...(meta.goneAgents?.names ?? []), ...gone])],
+      after: keys.rests,
+    },
+  });
   failSomeResting(app);
 }
 
@@ -42,7 +52,9 @@ export function failSomeResting(app: Application): void {
   tx.put(keys.meta, records > 0 ? meta : { ...meta, goneAgents: { names, after } });
 }
 
-/** Follows G2, for a task that this command has written. Its callers wake with it (resting.ts, R2). */
+/**
+ * Follows G2, for a task that this command has written. Its callers wake with it (resting.ts, R2).
+ */
 export function failIfWoken(app: Application, id: string, gone: readonly string[]): void {
   const task = app.tx.task(id);
   if (task?.rests === undefined) return;
@@ -50,14 +62,19 @@ export function failIfWoken(app: Application, id: string, gone: readonly string[
   if (task.parent !== undefined) failIfWoken(app, task.parent.task, gone);
 }
 
-/** Fails a task whose step is reserved for an agent that the new team lacks, or that nobody in the team can take. Returns whether it is such a task. */
+/**
+ * Fails a task whose step is reserved for an agent that the new team lacks, or that nobody in the
+ * team can take. Returns whether it is such a task.
+ */
 function failIfGone(app: Application, id: string, gone: readonly string[]): boolean {
   const { tx } = app;
   // Read only now, because an earlier failure may have started this task.
   const task = tx.task(id);
   if (task === undefined || task.step === null) return false;
   // A rollback may have brought the agent back.
-  const lost = task.step.members.find(({ agent }) => agent !== null && gone.includes(agent) && tx.agent(agent) === undefined);
+  const lost = task.step.members.find(
+    ({ agent }) => agent !== null && gone.includes(agent) && tx.agent(agent) === undefined,
+  );
   const open = task.step.members.some((member) => member.agent === null);
   const error =
     lost !== undefined

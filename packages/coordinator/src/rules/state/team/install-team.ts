@@ -1,6 +1,14 @@
-/** Installs a manifest as the team. What was learned about its agents is kept. Tasks that nobody can take any more are ended. */
+/**
+ * Installs a manifest as the team. What was learned about its agents is kept. Tasks that nobody can
+ * take any more are ended.
+ */
 
-import { type AgentManifest, SCORING_AGENT, type SkillStatistics, type TeamManifest } from "@triad/protocol";
+import {
+  type AgentManifest,
+  SCORING_AGENT,
+  type SkillStatistics,
+  type TeamManifest,
+} from "@triad/protocol";
 import { declaredBound, resolveAlpha } from "@triad/protocol/negotiation";
 import { initialStatistics } from "../../routing/statistics.ts";
 import { forgetVariants } from "../learning/arms.ts";
@@ -16,24 +24,37 @@ export interface Extra {
 }
 
 /** @param manifest its alpha must have been checked against the bound already */
-export function install(app: Application, manifest: TeamManifest, digest: string, extras: readonly Extra[] = []): void {
+export function install(
+  app: Application,
+  manifest: TeamManifest,
+  digest: string,
+  extras: readonly Extra[] = [],
+): void {
   const { tx } = app;
-  // The scoring agent has a record, but is not among the team's agents. Only the current version has it.
+  // The scoring agent has a record, but is not among the team's agents. Only the current version
+  // has it.
   const hadScores = tx.agent(SCORING_AGENT)?.manifest.scores !== undefined;
   const before = [...(tx.team()?.agents ?? []), ...(hadScores ? [SCORING_AGENT] : [])];
   const names = manifest.agents.flatMap(({ name, scores }) => (scores === undefined ? [name] : []));
   for (const agent of manifest.agents) {
-    const declared = Object.hasOwn(manifest.prototypes, agent.name) ? (manifest.prototypes[agent.name] ?? []) : [];
+    const declared = Object.hasOwn(manifest.prototypes, agent.name)
+      ? (manifest.prototypes[agent.name] ?? [])
+      : [];
     tx.put(keys.agent(agent.name), agentRecord(agent, declared, tx.agent(agent.name)));
   }
   for (const extra of extras) {
     const known = tx.agent(extra.manifest.name);
-    if (known === undefined) tx.put(keys.agent(extra.manifest.name), agentRecord(extra.manifest, extra.prototypes, undefined));
+    if (known === undefined)
+      tx.put(
+        keys.agent(extra.manifest.name),
+        agentRecord(extra.manifest, extra.prototypes, undefined),
+      );
   }
   const added = extras.map((extra) => extra.manifest.name);
   const { lambda, beta, experiment } = manifest.negotiation;
   const alpha = resolveAlpha(manifest.negotiation);
-  if (!alpha.ok) throw new Error(`team ${manifest.name}: alpha was not looked at before it was installed`);
+  if (!alpha.ok)
+    throw new Error(`team ${manifest.name}: alpha was not looked at before it was installed`);
   const declared = experiment !== undefined && experiment.edges.length > 0;
   const entry = manifest.agents.find(({ isEntry }) => isEntry === true)?.name;
   tx.put(keys.team, {
@@ -47,7 +68,9 @@ export function install(app: Application, manifest: TeamManifest, digest: string
     agents: [...names, ...added],
     ...(added.length === 0 ? {} : { extras: added }),
     ...(entry === undefined ? {} : { entry }),
-    ...(manifest.userRetentionMs === undefined ? {} : { userRetentionMs: manifest.userRetentionMs }),
+    ...(manifest.userRetentionMs === undefined
+      ? {}
+      : { userRetentionMs: manifest.userRetentionMs }),
     ...(manifest.chats === undefined ? {} : { chats: manifest.chats }),
   });
   const stays = new Set([...manifest.agents.map(({ name }) => name), ...added]);
@@ -80,8 +103,15 @@ function endWhatIsGone(app: Application, gone: readonly string[]): void {
 
 const FORMER_SKILLS_MAX = 64;
 
-/** Keeps what was learned, by agent and skill, also for a return to an earlier version. A new skill starts with its declared quality. */
-function agentRecord(manifest: AgentManifest, declared: readonly Uint8Array[], before: AgentRecord | undefined): AgentRecord {
+/**
+ * Keeps what was learned, by agent and skill, also for a return to an earlier version. A new skill
+ * starts with its declared quality.
+ */
+function agentRecord(
+  manifest: AgentManifest,
+  declared: readonly Uint8Array[],
+  before: AgentRecord | undefined,
+): AgentRecord {
   const skills: Record<string, SkillStatistics> = {};
   const learned = new Map(Object.entries({ ...before?.formerSkills, ...before?.skills }));
   for (const skill of Object.keys(manifest.capabilities).sort()) {
@@ -89,7 +119,9 @@ function agentRecord(manifest: AgentManifest, declared: readonly Uint8Array[], b
     learned.delete(skill);
   }
   const former = [...learned].filter(([, { samples }]) => samples > 0).slice(-FORMER_SKILLS_MAX);
-  const sameExamples = before !== undefined && JSON.stringify(before.manifest.examples) === JSON.stringify(manifest.examples);
+  const sameExamples =
+    before !== undefined &&
+    JSON.stringify(before.manifest.examples) === JSON.stringify(manifest.examples);
   return {
     manifest,
     skills,
@@ -106,5 +138,7 @@ function agentRecord(manifest: AgentManifest, declared: readonly Uint8Array[], b
 
 /** The unfinished tasks that don't rest. */
 export function openTasks({ tx }: Application): readonly TaskRecord[] {
-  return [...tx.list(keys.opens).keys()].flatMap((key) => tx.task(key.slice(keys.opens.length)) ?? []);
+  return [...tx.list(keys.opens).keys()].flatMap(
+    (key) => tx.task(key.slice(keys.opens.length)) ?? [],
+  );
 }

@@ -1,4 +1,7 @@
-/** Registers teams and workers. Each registration of a worker gets a token. When the token becomes void, so do all assignments made under it. */
+/**
+ * Registers teams and workers. Each registration of a worker gets a token. When the token becomes
+ * void, so do all assignments made under it.
+ */
 import {
   type CommandResult,
   type DrainWorker,
@@ -22,7 +25,16 @@ import { dropStaged, stagedTeam } from "../store/staging.ts";
 import { versionOf, versionOfDigest } from "../store/version-choice.ts";
 import { loseAssignment } from "../tasks/steps.ts";
 import { openTasks } from "./install-team.ts";
-import { adopt, arrive, begin, comeBack, declaredOf, direct, followWorkers, replacedBy } from "./versions.ts";
+import {
+  adopt,
+  arrive,
+  begin,
+  comeBack,
+  declaredOf,
+  direct,
+  followWorkers,
+  replacedBy,
+} from "./versions.ts";
 
 /** The digest that identifies a team: SHA-256 of the canonical manifest. */
 export function digestOf(manifest: TeamManifest, sha256: (bytes: Uint8Array) => string): string {
@@ -34,7 +46,8 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
   const { digest, share = 1 } = command;
   const version = command.version ?? versionOfDigest(tx, digest);
   const current = tx.team();
-  if (tx.rollout() === undefined && current !== undefined) begin(app, current.digest === digest ? version : current.digest);
+  if (tx.rollout() === undefined && current !== undefined)
+    begin(app, current.digest === digest ? version : current.digest);
   // If only the code changed and the declarations did not, no manifest is needed either.
   if (tx.version(version) !== undefined) {
     comeBack(app, version);
@@ -42,27 +55,43 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
   }
   const declared = command.manifest === undefined ? declaredOf(tx, digest) : undefined;
   const manifest = command.manifest ?? declared ?? stagedTeam(app, digest);
-  if (manifest === undefined) return refused("TRIAD_TEAM_INCOMPLETE", "this team is not here, or not all of its parts");
-  // The leader's rehearsal stops here. Installing thousands of agents on its copy as well would be too expensive, and apply decides anyway.
+  if (manifest === undefined)
+    return refused("TRIAD_TEAM_INCOMPLETE", "this team is not here, or not all of its parts");
+  // The leader's rehearsal stops here. Installing thousands of agents on its copy as well would be
+  // too expensive, and apply decides anyway.
   if (command.manifest === undefined && app.rehearsal) return ok;
-  if (manifest.agents.length > limits.AGENTS_MAX) return refused("TRIAD_TEAM_INVALID", `more than ${limits.AGENTS_MAX} agents`);
+  if (manifest.agents.length > limits.AGENTS_MAX)
+    return refused("TRIAD_TEAM_INVALID", `more than ${limits.AGENTS_MAX} agents`);
   if (declared === undefined && digestOf(manifest, app.sha256) !== digest)
     return refused("TRIAD_TEAM_INVALID", "the digest is not that of the manifest");
   const fallback = manifest.agents.find(({ routing }) => routing !== undefined)?.routing?.fallback;
   if (manifest.agents.some(({ name, internal }) => name === fallback && internal === true))
-    return refused("TRIAD_TEAM_INVALID", `routing.fallback: "${fallback}" is internal, so no message may go to it`);
+    return refused(
+      "TRIAD_TEAM_INVALID",
+      `routing.fallback: "${fallback}" is internal, so no message may go to it`,
+    );
   const reckless = refuseReckless(app, manifest);
   if (reckless !== undefined) return reckless;
   const alpha = resolveAlpha(manifest.negotiation);
   if (!alpha.ok) {
-    return refused("TRIAD_STEP_TOO_LARGE", `alpha ${manifest.negotiation.alpha} is above the proven bound ${alpha.alphaMax}`, {
-      alphaMax: alpha.alphaMax,
-    });
+    return refused(
+      "TRIAD_STEP_TOO_LARGE",
+      `alpha ${manifest.negotiation.alpha} is above the proven bound ${alpha.alphaMax}`,
+      {
+        alphaMax: alpha.alphaMax,
+      },
+    );
   }
   const foreign = refuseOtherTeam(app, manifest);
   if (foreign !== undefined) return foreign;
-  const warning = [sameNumber(app, manifest), retentionWarning(app, manifest)].filter(Boolean).join("; ") || undefined;
-  arrive(app, { id: version, digest, manifest, ...(warning === undefined ? {} : { warning }) }, share);
+  const warning =
+    [sameNumber(app, manifest), retentionWarning(app, manifest)].filter(Boolean).join("; ") ||
+    undefined;
+  arrive(
+    app,
+    { id: version, digest, manifest, ...(warning === undefined ? {} : { warning }) },
+    share,
+  );
   followWorkers(app);
   if (command.manifest === undefined) dropStaged(app);
   app.emit({ kind: "team" });
@@ -70,12 +99,17 @@ export function registerTeam(app: Application, command: RegisterTeam): CommandRe
 }
 
 /**
- * A new version of the same team may take over while workers run. A team with another name is probably a mistake, so it must wait until they have
- * stopped.
+ * A new version of the same team may take over while workers run. A team with another name is
+ * probably a mistake, so it must wait until they have stopped.
  */
 function refuseOtherTeam({ tx }: Application, { name }: TeamManifest): CommandResult | undefined {
   const current = tx.team();
-  if (current === undefined || current.name === name || tx.workers().every(({ state }) => state === "down")) return undefined;
+  if (
+    current === undefined ||
+    current.name === name ||
+    tx.workers().every(({ state }) => state === "down")
+  )
+    return undefined;
   const message = `the workers that are up run the team "${current.name}", and this is the team "${name}": stop them first, or give both the same name`;
   return refused("TRIAD_TEAM_VERSION", message);
 }
@@ -84,20 +118,28 @@ function refuseOtherTeam({ tx }: Application, { name }: TeamManifest): CommandRe
 function sameNumber(app: Application, manifest: TeamManifest): string | undefined {
   const changed = manifest.agents.filter(({ name, prompt }) => {
     const before = app.tx.agent(name)?.manifest.prompt;
-    return prompt.version > 0 && before?.version === prompt.version && before.template !== prompt.template;
+    return (
+      prompt.version > 0 &&
+      before?.version === prompt.version &&
+      before.template !== prompt.template
+    );
   });
   if (changed.length === 0) return undefined;
   return `the prompt has another text under the same version number: ${someNames(changed.map(({ name }) => name))}`;
 }
 
 /**
- * A team without a bound on its step size is only accepted if the log marks this cluster as an experiment. An experiment's graph needs `unsafe`,
- * because the bound does not apply to it.
+ * A team without a bound on its step size is only accepted if the log marks this cluster as an
+ * experiment. An experiment's graph needs `unsafe`, because the bound does not apply to it.
  */
-function refuseReckless(app: Application, { negotiation }: TeamManifest): CommandResult | undefined {
+function refuseReckless(
+  app: Application,
+  { negotiation }: TeamManifest,
+): CommandResult | undefined {
   const { stepPolicy, experiment, lambda, beta } = negotiation;
   if (stepPolicy === "unsafe" && app.tx.config().experiment !== true) {
-    const message = "stepPolicy unsafe is for experiments, and this cluster was not begun as one (TRIAD_EXPERIMENT=1)";
+    const message =
+      "stepPolicy unsafe is for experiments, and this cluster was not begun as one (TRIAD_EXPERIMENT=1)";
     return refused("TRIAD_STEP_TOO_LARGE", message, { alphaMax: 1 / (2 * (2 * lambda + beta)) });
   }
   if (experiment !== undefined && stepPolicy !== "unsafe") {
@@ -117,16 +159,22 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
   const { checksMessages } = command;
   const checks = checksMessages === undefined ? {} : { checksMessages };
   const isNews =
-    isSame && ((before.version === undefined && command.version !== undefined) || (!canCheck(before) && checksMessages !== undefined));
+    isSame &&
+    ((before.version === undefined && command.version !== undefined) ||
+      (!canCheck(before) && checksMessages !== undefined));
   if (isSame && !isNews) return { outcome: "duplicate", token: before.token };
   if (!adopt(app, version, digest))
-    return refused("TRIAD_TEAM_VERSION", `the cluster does not know this version of the team "${team.name}"`);
+    return refused(
+      "TRIAD_TEAM_VERSION",
+      `the cluster does not know this version of the team "${team.name}"`,
+    );
   if (isNews) {
     tx.put(keys.worker(id), { ...before, version, ...checks });
     followWorkers(app);
     return { outcome: "ok", token: before.token };
   }
-  const replaced = before === undefined || before.state === "down" ? undefined : versionOf(tx, before);
+  const replaced =
+    before === undefined || before.state === "down" ? undefined : versionOf(tx, before);
   tx.put(keys.worker(id), {
     id,
     bootId,
@@ -139,7 +187,8 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
     ...(command.version === undefined ? {} : { version }),
     ...checks,
   });
-  if (before !== undefined && before.state !== "down") noteHistory(app, { kind: "workerLost", of: id });
+  if (before !== undefined && before.state !== "down")
+    noteHistory(app, { kind: "workerLost", of: id });
   noteHistory(app, { kind: "workerUp", of: id });
   if (replaced !== undefined) replacedBy(app, replaced, version);
   followWorkers(app);
@@ -154,7 +203,13 @@ function loseAll(app: Application, worker: string, token: number): void {
     for (let i = 0; i < (seen.step?.members.length ?? 0); i++) {
       const task = app.tx.task(seen.id);
       const member = task?.step?.members[i];
-      if (task === undefined || member?.state !== "assigned" || member.worker !== worker || member.workerToken === token) continue;
+      if (
+        task === undefined ||
+        member?.state !== "assigned" ||
+        member.worker !== worker ||
+        member.workerToken === token
+      )
+        continue;
       loseAssignment(app, task, member, false, []);
     }
   }
@@ -171,7 +226,8 @@ export function drainWorker(app: Application, command: DrainWorker): CommandResu
 
 export function workerLost(app: Application, command: WorkerLost): CommandResult {
   const worker: WorkerRecord | undefined = app.tx.worker(command.worker);
-  if (worker === undefined || worker.token !== command.token || worker.state === "down") return { outcome: "duplicate" };
+  if (worker === undefined || worker.token !== command.token || worker.state === "down")
+    return { outcome: "duplicate" };
   const isLost = command.reason === "silent";
   app.tx.put(keys.worker(worker.id), { ...worker, state: "down", down: { at: app.at, isLost } });
   noteHistory(app, { kind: isLost ? "workerLost" : "workerLeft", of: worker.id });
@@ -182,14 +238,20 @@ export function workerLost(app: Application, command: WorkerLost): CommandResult
   return ok;
 }
 
-/** Workers that left for good would otherwise be listed forever. Above the limit, the oldest registrations are removed. */
+/**
+ * Workers that left for good would otherwise be listed forever. Above the limit, the oldest
+ * registrations are removed.
+ */
 function forgetOldest(app: Application): void {
   const down = app.tx.workers().filter((worker) => worker.state === "down");
   const most = down.length - limits.DOWN_WORKERS_KEPT;
   if (most <= 0) return;
-  for (const { id } of down.sort((a, b) => a.token - b.token).slice(0, most)) app.tx.remove(keys.worker(id));
+  for (const { id } of down.sort((a, b) => a.token - b.token).slice(0, most))
+    app.tx.remove(keys.worker(id));
 }
 
 export function shareVersion(app: Application, { version, share }: ShareVersion): CommandResult {
-  return direct(app, version, share) ? ok : refused("TRIAD_VERSION_NOT_FOUND", `no worker runs a version ${version} of the team`);
+  return direct(app, version, share)
+    ? ok
+    : refused("TRIAD_VERSION_NOT_FOUND", `no worker runs a version ${version} of the team`);
 }

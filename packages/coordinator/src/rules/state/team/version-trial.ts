@@ -1,6 +1,7 @@
 /**
- * Tests a new version of the team. Until one of its steps has succeeded, the previous version repeats the steps that it fails, and these failures do
- * not count for the tasks. After VERSION_TRIES failures, the previous version takes over again.
+ * Tests a new version of the team. Until one of its steps has succeeded, the previous version
+ * repeats the steps that it fails, and these failures do not count for the tasks. After
+ * VERSION_TRIES failures, the previous version takes over again.
  */
 import { limits, type TaskError } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
@@ -20,25 +21,35 @@ export function prove(app: Application, version: string | undefined): void {
 }
 
 /**
- * Call this when a step failed in this version. Returns true if the failure counts against the version, and workers of the previous one can repeat
- * the step.
+ * Call this when a step failed in this version. Returns true if the failure counts against the
+ * version, and workers of the previous one can repeat the step.
  */
-export function blame(app: Application, version: string | undefined, { code, message }: TaskError): boolean {
+export function blame(
+  app: Application,
+  version: string | undefined,
+  { code, message }: TaskError,
+): boolean {
   const { tx } = app;
   const rollout = tx.rollout();
-  if (rollout?.trial === undefined || rollout.before === undefined || rollout.current !== version) return false;
+  if (rollout?.trial === undefined || rollout.before === undefined || rollout.current !== version)
+    return false;
   const { before } = rollout;
-  if (!tx.workers().some((worker) => worker.state === "up" && versionOf(tx, worker) === before)) return false;
+  if (!tx.workers().some((worker) => worker.state === "up" && versionOf(tx, worker) === before))
+    return false;
   const failures = rollout.trial.failures + 1;
   if (failures < limits.VERSION_TRIES) {
     tx.put(keys.rollout, { ...rollout, trial: { failures } });
     return true;
   }
-  const reason = `its first ${failures} steps failed, the last one with ${code}: ${message}`.slice(0, REASON_LENGTH);
+  const reason = `its first ${failures} steps failed, the last one with ${code}: ${message}`.slice(
+    0,
+    REASON_LENGTH,
+  );
   noteHistory(app, { kind: "rolledBack", of: version });
   direct(app, before, 1);
   const after = tx.rollout();
-  if (after !== undefined) tx.put(keys.rollout, { ...after, takenBack: { version, at: app.at, reason } });
+  if (after !== undefined)
+    tx.put(keys.rollout, { ...after, takenBack: { version, at: app.at, reason } });
   app.emit({ kind: "takenBack", version, reason });
   return true;
 }

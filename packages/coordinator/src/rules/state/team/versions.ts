@@ -1,11 +1,13 @@
 /**
- * Manages versions of a team that run at the same time: which one is current, when unused ones are dropped, and when a failing one is replaced by its
- * predecessor.
+ * Manages versions of a team that run at the same time: which one is current, when unused ones are
+ * dropped, and when a failing one is replaced by its predecessor.
  *
- * V1: A version never seen before takes over as soon as a worker brings it. A known one takes over by itself only if the current version has no
- * worker left.
- * V2: Agents of other versions stay in the team while those versions have workers, and for VERSION_EMPTY_MS after that.
- * V3: The agents of the current version are stored under `agent/`, those of the others under `vagent/`.
+ * V1: A version never seen before takes over as soon as a worker brings it. A known one takes over
+ * by itself only if the current version has no worker left.
+ * V2: Agents of other versions stay in the team while those versions have workers, and for
+ * VERSION_EMPTY_MS after that.
+ * V3: The agents of the current version are stored under `agent/`, those of the others under
+ * `vagent/`.
  */
 import { limits, type TeamManifest } from "@triad/protocol";
 import { holdRetention } from "../conversations/memory-retention.ts";
@@ -26,7 +28,9 @@ export interface NewVersion {
 
 /** Versions with a worker that is running or draining. */
 function versionsWithWorkers(tx: Transaction): ReadonlySet<string> {
-  return new Set(tx.workers().flatMap((worker) => (worker.state === "down" ? [] : [versionOf(tx, worker)])));
+  return new Set(
+    tx.workers().flatMap((worker) => (worker.state === "down" ? [] : [versionOf(tx, worker)])),
+  );
 }
 
 const kept = (known: readonly string[], version: string): readonly string[] =>
@@ -36,7 +40,15 @@ function recordOf(app: Application, { id, digest, manifest, warning }: NewVersio
   const { agents, prototypes: _prototypes, ...team } = manifest;
   const names = agents.map(({ name }) => name);
   const entry = agents.find(({ isEntry }) => isEntry === true)?.name ?? null;
-  return { id, at: app.tx.version(id)?.at ?? app.at, digest, team, agents: names, entry, ...(warning === undefined ? {} : { warning }) };
+  return {
+    id,
+    at: app.tx.version(id)?.at ?? app.at,
+    digest,
+    team,
+    agents: names,
+    entry,
+    ...(warning === undefined ? {} : { warning }),
+  };
 }
 
 /** Records the existing team as version `id` when versions are used for the first time. */
@@ -45,7 +57,13 @@ export function begin(app: Application, id: string): void {
   const team = tx.team();
   if (team === undefined || tx.rollout() !== undefined) return;
   const { name, skills, negotiation, idf, digest, agents } = team;
-  tx.put(keys.version(id), { id, at: app.at, digest, team: { name, skills, negotiation, idf }, agents });
+  tx.put(keys.version(id), {
+    id,
+    at: app.at,
+    digest,
+    team: { name, skills, negotiation, idf },
+    agents,
+  });
   tx.put(keys.rollout, { current: id, share: 1, since: app.at, known: [id] });
 }
 
@@ -53,17 +71,29 @@ export function begin(app: Application, id: string): void {
 function saveAgents(app: Application, id: string, names: readonly string[]): void {
   for (const name of names) {
     const agent = app.tx.agent(name);
-    if (agent !== undefined) app.tx.put(keys.versionAgent(id, name), { manifest: agent.manifest, prototypes: agent.prototypes });
+    if (agent !== undefined)
+      app.tx.put(keys.versionAgent(id, name), {
+        manifest: agent.manifest,
+        prototypes: agent.prototypes,
+      });
   }
 }
 
 /** The manifest of a version that is not the current one, or undefined if it is no longer known. */
-function savedManifest(tx: Transaction, id: string): { readonly manifest: TeamManifest; readonly digest: string } | undefined {
+function savedManifest(
+  tx: Transaction,
+  id: string,
+): { readonly manifest: TeamManifest; readonly digest: string } | undefined {
   const version = tx.version(id);
   if (version === undefined) return undefined;
   const agents = version.agents.flatMap((name) => tx.versionAgent(id, name) ?? []);
-  const prototypes = Object.fromEntries(agents.map((agent) => [agent.manifest.name, agent.prototypes]));
-  return { digest: version.digest, manifest: { ...version.team, agents: agents.map(({ manifest }) => manifest), prototypes } };
+  const prototypes = Object.fromEntries(
+    agents.map((agent) => [agent.manifest.name, agent.prototypes]),
+  );
+  return {
+    digest: version.digest,
+    manifest: { ...version.team, agents: agents.map(({ manifest }) => manifest), prototypes },
+  };
 }
 
 /** The manifest of any version with this digest, whatever its code. */
@@ -72,11 +102,16 @@ export function declaredOf(tx: Transaction, digest: string): TeamManifest | unde
   if (like === undefined) return undefined;
   if (like.id !== tx.rollout()?.current) return savedManifest(tx, like.id)?.manifest;
   const agents = like.agents.flatMap((name) => tx.agent(name) ?? []);
-  const prototypes = Object.fromEntries(agents.map((agent) => [agent.manifest.name, agent.prototypes]));
+  const prototypes = Object.fromEntries(
+    agents.map((agent) => [agent.manifest.name, agent.prototypes]),
+  );
   return { ...like.team, agents: agents.map(({ manifest }) => manifest), prototypes };
 }
 
-/** Accepts the version of a worker that registered before the level rose, or whose version was dropped meanwhile. Returns false if it is unknown. */
+/**
+ * Accepts the version of a worker that registered before the level rose, or whose version was
+ * dropped meanwhile. Returns false if it is unknown.
+ */
 export function adopt(app: Application, id: string, digest: string): boolean {
   const { tx } = app;
   if (tx.rollout() === undefined && tx.team()?.digest === digest) begin(app, id);
@@ -88,7 +123,11 @@ export function adopt(app: Application, id: string, digest: string): boolean {
   if (like.id === rollout.current) saveAgents(app, id, like.agents);
   else for (const name of like.agents) copyAgent(tx, like.id, id, name);
   const isNamed = rollout.before === like.id && like.id === digest;
-  tx.put(keys.rollout, { ...rollout, known: kept(rollout.known, id), ...(isNamed ? { before: id } : {}) });
+  tx.put(keys.rollout, {
+    ...rollout,
+    known: kept(rollout.known, id),
+    ...(isNamed ? { before: id } : {}),
+  });
   return true;
 }
 
@@ -101,20 +140,27 @@ function copyAgent(tx: Transaction, from: string, to: string, name: string): voi
 export function arrive(app: Application, version: NewVersion, share: number): void {
   const { tx } = app;
   const rollout = tx.rollout();
-  if (rollout === undefined || !rollout.known.includes(version.id) || versionsWithWorkers(tx).size === 0) {
+  if (
+    rollout === undefined ||
+    !rollout.known.includes(version.id) ||
+    versionsWithWorkers(tx).size === 0
+  ) {
     takeOver(app, version, share);
     return;
   }
   tx.put(keys.version(version.id), recordOf(app, version));
   for (const manifest of version.manifest.agents) {
-    const prototypes = Object.hasOwn(version.manifest.prototypes, manifest.name) ? (version.manifest.prototypes[manifest.name] ?? []) : [];
+    const prototypes = Object.hasOwn(version.manifest.prototypes, manifest.name)
+      ? (version.manifest.prototypes[manifest.name] ?? [])
+      : [];
     tx.put(keys.versionAgent(version.id, manifest.name), { manifest, prototypes });
   }
 }
 
 /** Applies V1 to a version that has a record. */
 export function comeBack(app: Application, id: string): void {
-  if (app.tx.rollout()?.current !== id && versionsWithWorkers(app.tx).size === 0) direct(app, id, 1);
+  if (app.tx.rollout()?.current !== id && versionsWithWorkers(app.tx).size === 0)
+    direct(app, id, 1);
 }
 
 /** Makes a known version the current one, or changes its share. Returns false if it is unknown. */
@@ -135,10 +181,14 @@ export function direct(app: Application, id: string, share: number): boolean {
   return true;
 }
 
-/** Follows V1: a process of another version replaced the last worker of the current one. That is an update, not a crash. */
+/**
+ * Follows V1: a process of another version replaced the last worker of the current one. That is an
+ * update, not a crash.
+ */
 export function replacedBy(app: Application, replaced: string, version: string): void {
   const current = app.tx.rollout()?.current;
-  if (replaced === current && version !== current && !versionsWithWorkers(app.tx).has(replaced)) direct(app, version, 1);
+  if (replaced === current && version !== current && !versionsWithWorkers(app.tx).has(replaced))
+    direct(app, version, 1);
 }
 
 function takeOver(app: Application, version: NewVersion, share: number): void {
@@ -151,22 +201,34 @@ function takeOver(app: Application, version: NewVersion, share: number): void {
     // A record of level 3 lacks it.
     tx.put(keys.version(leaving.id), { ...leaving, entry: tx.team()?.entry ?? null });
   }
-  for (const name of tx.version(version.id)?.agents ?? []) tx.remove(keys.versionAgent(version.id, name));
+  for (const name of tx.version(version.id)?.agents ?? [])
+    tx.remove(keys.versionAgent(version.id, name));
   tx.put(keys.version(version.id), recordOf(app, version));
   const running = versionsWithWorkers(tx);
-  for (const { id, agents } of tx.versions()) if (id !== version.id && !running.has(id)) forget(tx, id, agents);
+  for (const { id, agents } of tx.versions())
+    if (id !== version.id && !running.has(id)) forget(tx, id, agents);
   // A version that was only tried with a share is not the one that the next version falls back to.
-  const proven = rollout === undefined ? undefined : rollout.share === 1 ? rollout.current : (rollout.before ?? rollout.current);
+  const proven =
+    rollout === undefined
+      ? undefined
+      : rollout.share === 1
+        ? rollout.current
+        : (rollout.before ?? rollout.current);
   // Going back to the previous version for all tasks leaves none for the version that it replaces.
   const isReturn = version.id === rollout?.before && share === 1;
-  const before = proven !== undefined && !isReturn && proven !== version.id && running.has(proven) ? proven : undefined;
+  const before =
+    proven !== undefined && !isReturn && proven !== version.id && running.has(proven)
+      ? proven
+      : undefined;
   tx.put(keys.rollout, {
     current: version.id,
     ...(before === undefined ? {} : { before, trial: { failures: 0 } }),
     share: before === undefined ? 1 : share,
     since: app.at,
     known: kept(rollout?.known ?? [], version.id),
-    ...(rollout?.takenBack === undefined || rollout.takenBack.version === version.id ? {} : { takenBack: rollout.takenBack }),
+    ...(rollout?.takenBack === undefined || rollout.takenBack.version === version.id
+      ? {}
+      : { takenBack: rollout.takenBack }),
   });
   noteRollout(app);
   install(app, version.manifest, version.digest, extrasOf(tx, version));
@@ -192,7 +254,10 @@ function forget(tx: Transaction, id: string, agents: readonly string[]): void {
   tx.remove(keys.version(id));
 }
 
-/** Applies V1 and V2. Called when workers came or went, or when a version has been without workers for long enough. */
+/**
+ * Applies V1 and V2. Called when workers came or went, or when a version has been without workers
+ * for long enough.
+ */
 export function followWorkers(app: Application): void {
   const { tx } = app;
   const current = tx.rollout()?.current;
@@ -217,7 +282,8 @@ export function followWorkers(app: Application): void {
     }
   }
   const { emptyVersion, ...meta } = tx.meta();
-  if (emptyVersion !== oldest) tx.put(keys.meta, { ...meta, ...(oldest === undefined ? {} : { emptyVersion: oldest }) });
+  if (emptyVersion !== oldest)
+    tx.put(keys.meta, { ...meta, ...(oldest === undefined ? {} : { emptyVersion: oldest }) });
 }
 
 /** The current version has no workers any more. The latest version that has some replaces it. */
