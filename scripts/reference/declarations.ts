@@ -75,6 +75,11 @@ export class SourceFile {
       .replaceAll(/\s+/g, " ")
       .replaceAll("( ", "(")
       .replaceAll(", )", ")")
+      .replaceAll(/[;,] }/g, " }")
+      .replaceAll("< ", "<")
+      .replaceAll(/,? >/g, ">")
+      .replaceAll(" )", ")")
+      .replaceAll(/(: |= |[(<])\| /g, "$1")
       .trim();
   }
 

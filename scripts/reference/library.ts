@@ -11,7 +11,7 @@ const ENTRIES = resolve(import.meta.dirname, "../../packages/triad/src");
  */
 const PUBLIC =
   /agent-worker\/src\/(?:authoring\/|testing\/(?:step-run|conversation-types)|model\.ts)|client\/src\/types|protocol\/src\/(?:parts|shown)\.ts/;
-const OF_HTTP = /protocol\/src\/api-types/;
+const OF_HTTP = /protocol\/src\/api\/api-types/;
 
 /** What a reader gets of one node. */
 interface Shown {

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { AGGREGATIONS } from "../../packages/protocol/src/team/aggregations.ts";
+import { describeDefaults } from "../../packages/protocol/src/team/defaults.ts";
 import { apiTypes } from "./api-types.ts";
 import { commandReference } from "./commands.ts";
 import { dashboardWith } from "./dashboard.ts";
@@ -17,6 +18,7 @@ const PAGES = [
   "api.md",
   "command-line.md",
   "configuration.md",
+  "defaults.md",
   "ensembles.md",
   "http-api.md",
   "metrics.md",
@@ -36,6 +38,7 @@ export async function referencePages(): Promise<readonly Page[]> {
     library: await libraryReference(),
     commands: commandReference(),
     settings: settingsReference(),
+    defaults: table(['with `"0.6"`', "without the line"], describeDefaults("0.6")),
     aggregations: table(
       ["`aggregate`", "result"],
       Object.entries(AGGREGATIONS).map(([name, { result }]) => [code(name), result]),

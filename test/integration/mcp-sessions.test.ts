@@ -174,11 +174,10 @@ test("an idle session ends", async () => {
   await eventually("the command has ended", async () => !isAlive(pid));
 });
 
-test("an agent that names no scope has a new session in each round, and gets one warning", async () => {
+test("an agent that names no scope has a new session in each round", async () => {
   const chat = testConversation(team, {
     facts: { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/mcp` },
   });
   await chat.say("do open cart", { to: "forgets" });
   expect((await chat.say("do read", { to: "forgets" })).output).toContain("about:blank");
-  expect(chat.warnings).toEqual([expect.stringContaining('scope: "conversation"')]);
 });

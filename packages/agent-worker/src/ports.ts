@@ -68,6 +68,8 @@ export type ElicitResult =
 
 /** The step that uses a server. */
 export interface McpUser {
+  /** For a server that names no scope. */
+  readonly defaultScope?: "step" | "conversation";
   /** The same object for all steps of one cluster in this thread. */
   readonly cluster: object;
   readonly dispatch: Pick<Dispatch, "conversation" | "user" | "sessions">;

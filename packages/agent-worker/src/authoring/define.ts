@@ -354,6 +354,7 @@ export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
     ...(team.cancelOnDisconnect === undefined
       ? {}
       : { cancelOnDisconnect: team.cancelOnDisconnect }),
+    ...(team.defaults === undefined ? {} : { defaults: team.defaults }),
     ...(team.memory ? { userRetentionMs: team.memory } : {}),
     ...(team.chats === undefined ? {} : { chats: team.chats }),
     ...([team, ...team.agents].some(({ guardrails = [] }) => guardrails.length > 0)

@@ -43,7 +43,10 @@ export interface AgentDefinition
 }
 
 export interface TeamDefinition
-  extends Pick<TeamManifest, "description" | "cancelOnDisconnect" | "userRetentionMs" | "chats"> {
+  extends Pick<
+    TeamManifest,
+    "description" | "cancelOnDisconnect" | "userRetentionMs" | "chats" | "defaults"
+  > {
   readonly name: string;
   readonly skills: readonly string[];
   readonly negotiation: NegotiationManifest;

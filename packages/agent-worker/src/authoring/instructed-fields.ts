@@ -5,6 +5,9 @@
 import {
   type AgentManifest,
   ASK,
+  DEFAULTS_VERSIONS,
+  type DefaultsVersion,
+  getDefaults,
   limits,
   type ModelLimits,
   TOOL_PREFIX,
@@ -56,6 +59,8 @@ export interface InstructedDefinition
       "instructed" | "handoffs" | "calls" | "isEntry" | "internal" | "holdsText"
     >,
     LoopFields {
+  /** The team's. `getDefaults(agent)` gives its settings. */
+  readonly defaults?: DefaultsVersion;
   readonly toolsOf?: (turn: Turn) => unknown;
   readonly settings?: ModelSettings;
   /** The models after the first. */
@@ -104,6 +109,7 @@ interface TeamFields
   extends Pick<AgentFields, "roundsMax" | "repeatsMax" | "settings">,
     Guardrails {
   readonly entry?: string;
+  readonly defaults?: DefaultsVersion;
 }
 type Schemas<Fields> = {
   readonly [K in keyof Fields]-?: z.ZodExactOptional<z.ZodType<NonNullable<Fields[K]>>>;
@@ -138,6 +144,12 @@ export const AGENT_FIELDS: Schemas<AgentFields> = {
 
 export const TEAM_FIELDS: Schemas<TeamFields> = {
   entry: z.exactOptional(z.string()),
+  defaults: z.exactOptional(
+    z.enum(
+      DEFAULTS_VERSIONS,
+      `is unknown; this version of Triad knows "${DEFAULTS_VERSIONS.join('", "')}"`,
+    ),
+  ),
   ...SHARED_FIELDS,
 };
 
@@ -263,6 +275,7 @@ export function defined<A extends Checked>(agent: A, team: TeamFields): Defined<
     prompt: { ...agent.prompt, template },
     roundsMax: agent.roundsMax ?? team.roundsMax ?? limits.ROUNDS_MAX_DEFAULT,
   };
+  const repeatsMax = agent.repeatsMax ?? team.repeatsMax ?? getDefaults(team).repeatsMax;
   const optional = {
     [typeof tools === "function" ? "toolsOf" : "tools"]: tools,
     fallbacks: fallbacks.length === 0 ? undefined : fallbacks,
@@ -271,7 +284,8 @@ export function defined<A extends Checked>(agent: A, team: TeamFields): Defined<
     settings: (own ?? team.settings) && { ...team.settings, ...own },
     isEntry: agent.name === team.entry || undefined,
     internal: internal || undefined,
-    repeatsMax: agent.step === oneRound ? (agent.repeatsMax ?? team.repeatsMax) : undefined,
+    repeatsMax: agent.step === oneRound ? repeatsMax : undefined,
+    defaults: team.defaults,
     holdsText:
       [team, agent].some(({ outputGuardrails = [] }) => outputGuardrails.length > 0) || undefined,
   };

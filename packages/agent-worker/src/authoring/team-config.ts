@@ -1,6 +1,12 @@
 /** What the author of a team declares. */
 
-import type { AgentName, ClientProtocol, ModelLimits, NegotiationManifest } from "@triad/protocol";
+import type {
+  AgentName,
+  ClientProtocol,
+  DefaultsVersion,
+  ModelLimits,
+  NegotiationManifest,
+} from "@triad/protocol";
 import type { ChatsConfig } from "./chat-fields.ts";
 import type { Guardrails } from "./guardrails.ts";
 import type {
@@ -100,6 +106,11 @@ export interface HandingAgentConfig extends Omit<InstructedAgentConfig, "handoff
 
 export interface TeamConfig {
   readonly name: string;
+  /**
+   * Gives the team the defaults of this release. Without it, the team behaves as in 0.5.0. An
+   * explicit option always wins.
+   */
+  readonly defaults?: DefaultsVersion;
   /** What the team is for. Clients of MCP and A2A show it to their models. */
   readonly description?: string;
   /**
@@ -192,9 +203,9 @@ export interface RewritingTeamConfig
  * both.
  */
 export interface WrappedTeamConfig extends Omit<TeamConfig, "agents"> {
-  // biome-ignore lint/suspicious/noExplicitAny: only such a signature makes a field readable that a value may lack
   readonly agents: readonly (
     | AgentConfig<Models>
+    // biome-ignore lint/suspicious/noExplicitAny: only such a signature makes a field readable that a value may lack
     | (Omit<InstructedAgentConfig, "step"> & { readonly [field: string]: any })
   )[];
 }

@@ -100,7 +100,7 @@ export class Walls implements JournalOwner {
           // A replay must not reach the session of the real conversation, or leave one open.
           const link = await sdk.mcp(
             typeof server === "string" ? server : { ...server, scope: "step" },
-            user,
+            user && { ...user, defaultScope: "step" },
           );
           // Only a live read opens the connection, but the step's end closes it.
           return { ...link, close: () => unsealed(() => link.close()) };

@@ -1,5 +1,5 @@
 /** The MCP servers that a step uses. */
-import { type Dispatch, withoutLogins } from "@triad/protocol";
+import { type Dispatch, getDefaults, withoutLogins } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { McpServer, Tool } from "../authoring/turn.ts";
 import type { EffectJournal } from "../effects/effect-journal.ts";
@@ -16,9 +16,6 @@ interface Ports {
   warn(message: string): void;
 }
 
-const NO_SCOPE =
-  'turn.mcp: no `scope` is named, so the server gets a new session in each round, and forgets what it holds. Pass `scope: "conversation"` to keep the session, or `scope: "step"`';
-
 export class TurnServers {
   readonly used: UsedServer[] = [];
   private readonly ports: Ports;
@@ -30,10 +27,11 @@ export class TurnServers {
 
   async tools(server: McpServer): Promise<Readonly<Record<string, Tool>>> {
     const { dispatch, definition, surroundings, effects, warn } = this.ports;
-    const { warned, sdk, memory } = surroundings;
+    const { sdk, memory } = surroundings;
     const isLoop =
       definition.instructed === "rounds" && !dispatch.ensemble && dispatch.check === undefined;
     const link = await sdk.mcp(server, {
+      defaultScope: getDefaults(definition).mcpScope,
       cluster: memory,
       dispatch,
       tellsOfLoss: isLoop,
@@ -42,9 +40,6 @@ export class TurnServers {
       ask: (question) => askForServer(question, effects()),
     });
     this.links.push(link);
-    const hasScope = typeof server !== "string" && server.scope !== undefined;
-    if (isLoop && !hasScope && warned.size < warned.add(`${definition.name} ${NO_SCOPE}`).size)
-      warn(NO_SCOPE);
     const effect = {
       kind: "listing",
       name: "mcp",

@@ -18,6 +18,8 @@ export const REFUSED = "refused";
 export const TRANSFER = "transfer_to_";
 /** The same for a call of another agent. */
 export const ASK = "ask_";
+/** From this feature level on, a round is stored as messages. */
+export const MESSAGES_LEVEL = 4;
 
 export interface SaidEvent {
   readonly type: "observed" | "opened" | "step" | "ended" | "round";
@@ -37,8 +39,11 @@ export interface SaidEntry extends Pick<SaidEvent, "type" | "by"> {
 }
 
 /** The text of a `round` event. */
-export function roundText(messages: readonly ConversationMessage[]): string {
-  return JSON.stringify({ messages });
+export function roundText(
+  messages: readonly ConversationMessage[],
+  level: number = MESSAGES_LEVEL,
+): string {
+  return JSON.stringify(level >= MESSAGES_LEVEL ? { messages } : releasedRound(messages));
 }
 
 /** The text of a `round` event as the API has shown it since feature level 3. */

@@ -3,6 +3,7 @@ export {
   ASK,
   CLUSTER_VOICE,
   holdsMessages,
+  MESSAGES_LEVEL,
   messagesOf,
   REFUSED,
   releasedText,

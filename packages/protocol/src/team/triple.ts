@@ -20,6 +20,7 @@ import {
   vectorOf,
   whole,
 } from "../wire/schema-parts.ts";
+import { DEFAULTS_VERSIONS } from "./defaults.ts";
 import { scoresSchema, variantsSchema } from "./scores.ts";
 
 /** Dimension of C and of the evidence that moves it. No unit, ‖E‖ ≤ 1. */
@@ -189,6 +190,8 @@ export const manifestSchema = z.object({
   userRetentionMs: optional(whole.min(1)),
   /** From feature level 4. */
   chats: optional(chatSettingsSchema),
+  /** From feature level 5. `getDefaults` gives its settings. */
+  defaults: optional(z.enum(DEFAULTS_VERSIONS)),
   skills: list(token, limits.SKILLS_MAX),
   negotiation,
   agents: list(agent, limits.AGENTS_MAX, 1),

@@ -36,7 +36,7 @@ interface Link {
 /** @throws TriadError TRIAD_STEP_INVALID */
 export function mcpLink(given: McpServer, user?: McpUser): McpLink {
   const server = typeof given === "string" ? readServer(given) : given;
-  const { scope = "step", idleMs } = server;
+  const { scope = user?.defaultScope ?? "step", idleMs } = server;
   if (scope !== "step" && scope !== "conversation")
     throw invalid('`scope` must be "step" or "conversation"');
   if (idleMs !== undefined && !(Number.isInteger(idleMs) && idleMs > 0 && idleMs <= IDLE_MS_MAX))

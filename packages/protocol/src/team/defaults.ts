@@ -1,0 +1,49 @@
+/**
+ * What `defaults: "0.6"` changes for a team. Other code reads these settings by name, and never
+ * compares versions. docs/defaults.md is made from this table. A released value never changes.
+ */
+
+/** The values that a team's `defaults` can have. */
+export const DEFAULTS_VERSIONS = ["0.6"] as const;
+export type DefaultsVersion = (typeof DEFAULTS_VERSIONS)[number];
+
+/** A setting's value and its description, for each version and for a team without the line. */
+type Row<Value> = Readonly<
+  Record<DefaultsVersion | "without", readonly [value: Value, description: string]>
+>;
+
+const defineRow = <Value>(row: Row<Value>): Row<Value> => row;
+
+const ROWS = {
+  repeatsMax: defineRow<number | undefined>({
+    "0.6": [5, "[`repeatsMax`](agents.md) is 5"],
+    without: [undefined, "it has no limit"],
+  }),
+  mcpScope: defineRow<"step" | "conversation">({
+    "0.6": ["conversation", "an [MCP session](tools.md#sessions) lasts for its conversation"],
+    without: ["step", "it lasts for a step"],
+  }),
+};
+
+export type Defaults = {
+  readonly [Name in keyof typeof ROWS]: (typeof ROWS)[Name]["without"][0];
+};
+
+function readColumn(column: DefaultsVersion | "without"): Defaults {
+  const settings = Object.entries(ROWS).map(([name, row]) => [name, row[column][0]]);
+  return Object.freeze(Object.fromEntries(settings));
+}
+
+const SETTINGS = { "0.6": readColumn("0.6"), without: readColumn("without") };
+
+/** @param source a team's manifest, or the definition of a team or of one of its agents */
+export function getDefaults(
+  source: { readonly defaults?: DefaultsVersion | undefined } | undefined,
+): Defaults {
+  return SETTINGS[source?.defaults ?? "without"];
+}
+
+/** For each setting: what a team does with this version, and what it does without the line. */
+export function describeDefaults(version: DefaultsVersion): readonly (readonly string[])[] {
+  return Object.values(ROWS).map((row) => [row[version][1], row.without[1]]);
+}
