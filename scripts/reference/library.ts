@@ -10,7 +10,7 @@ const ENTRIES = resolve(import.meta.dirname, "../../packages/triad/src");
  * answers of a cluster.
  */
 const PUBLIC =
-  /agent-worker\/src\/(?:authoring\/|testing\/(?:step-run|conversation-types)|model\.ts)|client\/src\/types|protocol\/src\/(?:parts|shown)\.ts/;
+  /agent-worker\/src\/(?:authoring\/|testing\/(?:step-run|conversation-types)|model\.ts)|client\/src\/types|protocol\/src\/(?:api\/parts|conversation\/shown)\.ts/;
 const OF_HTTP = /protocol\/src\/api\/api-types/;
 
 /** What a reader gets of one node. */

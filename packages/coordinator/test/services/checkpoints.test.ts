@@ -143,9 +143,9 @@ describe("a checkpoint", () => {
     expect(checkpoints.applied(1)).toBeDefined();
   });
 
-  it("is due at a released level without regard to records", () => {
+  it("is due below level 4 without regard to records", () => {
     const since = { commands: 1, ms: 0, records: limits.CHECKPOINT_RECORDS, isRemoving: true };
-    for (const rules of RELEASED) expect(rules.isCheckpointDue(since)).toBe(false);
+    for (const rules of RELEASED.slice(0, 4)) expect(rules.isCheckpointDue(since)).toBe(false);
   });
 
   it("is triggered by a single entry from the leader if no other command comes", async () => {

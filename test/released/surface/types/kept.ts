@@ -61,21 +61,27 @@ type LacksPart<Was, Is, Place extends string, Depth extends readonly 0[]> = Was 
 type NamesOf<T> = T extends unknown ? keyof T : never;
 type PartOf<T, Name> = T extends unknown ? (Name extends keyof T ? T[Name] : never) : never;
 
+/**
+ * Of a schema, only its values are ours. A walk through all of zod's methods would exceed the
+ * compiler's limits.
+ */
 type PartsOf<T> = T extends Plain
   ? never
-  : T extends Promise<infer Value>
-    ? { result: Value }
-    : T extends ReadonlyMap<unknown, infer Value>
-      ? { value: Value }
-      : T extends readonly unknown[]
-        ? ItemsOf<T>
-        : T extends (...parameters: infer Parameters) => infer Result
-          ? Overload<T> | { parameters: Parameters; result: Result }
-          : T extends abstract new (
-                ...parameters: infer Parameters
-              ) => unknown
-            ? { parameters: Parameters } & T
-            : T;
+  : T extends { readonly _zod: { readonly input: infer Input; readonly output: infer Output } }
+    ? { input: Input; output: Output }
+    : T extends Promise<infer Value>
+      ? { result: Value }
+      : T extends ReadonlyMap<unknown, infer Value>
+        ? { value: Value }
+        : T extends readonly unknown[]
+          ? ItemsOf<T>
+          : T extends (...parameters: infer Parameters) => infer Result
+            ? Overload<T> | { parameters: Parameters; result: Result }
+            : T extends abstract new (
+                  ...parameters: infer Parameters
+                ) => unknown
+              ? { parameters: Parameters } & T
+              : T;
 
 /**
  * The overload before the last one, which is the one that `infer` finds alone. `never` if there is
