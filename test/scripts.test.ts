@@ -4,6 +4,7 @@
  * own work (finding themselves, installing once, messages, clean stdout) without a registry.
  */
 import { spawn } from "node:child_process";
+import { hash } from "node:crypto";
 import {
   chmodSync,
   cpSync,
@@ -42,7 +43,10 @@ const TOOLS = [
   "cat",
   "chmod",
   "sleep",
-  "id",
+  "timeout",
+  "sha256sum",
+  "tar",
+  "gzip",
 ] as const;
 const PACKAGE = `node-${process.platform === "darwin" && process.arch === "arm64" ? "bin-" : ""}${process.platform}-${process.arch}`;
 
@@ -220,12 +224,11 @@ describe("scripts/triad", () => {
   });
 
   it("needs a nats-server only for `up`, and only if no address is given", async () => {
-    script(join(bin, "id"), "echo 1000"); // not root, so that nothing may be installed
     await run(triad(), ["status"]);
     const refused = await run(triad(), ["up"]);
     expect(refused).toMatchObject({ code: 1, stdout: "" });
     expect(refused.stderr).toMatch(
-      /^error TRIAD_NATS_MISSING: .*macOS: .*Debian.*containers: .*\n$/,
+      /^error TRIAD_NATS_MISSING: .*macOS: .*Debian.*containers: .*$/m,
     );
     expect((await run(triad(), ["status"])).code).toBe(0);
     expect((await run(triad(), ["up", "--nats", "nats://127.0.0.1:4222"])).code).toBe(0);
@@ -234,20 +237,48 @@ describe("scripts/triad", () => {
     script(join(bin, "nats-server"), "exit 0");
     expect((await run(triad(), ["up"])).code).toBe(0);
   });
+});
 
-  it("installs nats-server with apt if it runs as root", async () => {
-    script(join(bin, "id"), "echo 0");
+describe("without an installed nats-server", () => {
+  const downloads = (): string => join(checkout, "node_modules/.cache/nats");
+
+  it("the demo unpacks the distribution's package once, also if the system has no lists", async () => {
     script(
       join(bin, "apt-get"),
-      `echo "$*" >>"${folder}/apt"; case "$*" in *update*) : >"${folder}/updated" ;; *install*) [ -e "${folder}/updated" ] || exit 100; printf '#!/bin/sh\\n' >"${bin}/nats-server"; chmod +x "${bin}/nats-server" ;; esac`,
+      `echo "$*" >>"${folder}/apt"
+case "$*" in *Lists=*update) : >lists/index ;; *download*) [ -e lists/index ] ;; *) exit 9 ;; esac`,
     );
-    const up = await run(triad(), ["up"]);
-    expect(up).toMatchObject({ code: 0, stdout: "main.ts\nup\n.cache/node\n" });
-    expect(
-      readFileSync(join(folder, "apt"), "utf8")
-        .split("\n")
-        .map((line) => /\b(install|update)\b/.exec(line)?.[1]),
-    ).toEqual(["install", "update", "install", undefined]);
+    script(join(folder, "package/usr/sbin/nats-server"), "exit 0");
+    script(join(bin, "dpkg-deb"), `cp -r "${folder}/package" "$3"`);
+    expect((await run(join(checkout, "scripts/demo"), [])).code).toBe(0);
+    expect(await run(triad(), ["up"])).toMatchObject({ code: 0, stderr: "" });
+    expect(readdirSync(downloads())).toEqual(["nats-server"]);
+    const calls = readFileSync(join(folder, "apt"), "utf8").match(/\w+(?= nats-server$)|update$/gm);
+    expect(calls).toEqual(["download", "update", "download"]);
+  });
+
+  it("the makers' release is taken only with its checksum", async () => {
+    const getter = join(checkout, "scripts/get-nats-server");
+    const source = readFileSync(getter, "utf8");
+    const architecture = process.arch === "x64" ? "amd64" : "arm64";
+    const name = `nats-server-v${/^VERSION=(.*)/m.exec(source)?.[1]}-linux-${architecture}`;
+    script(join(folder, name, "nats-server"), "exit 0");
+    await run(join(bin, "tar"), ["-czf", "release.tar.gz", name]);
+    script(join(bin, "curl"), `cp "${folder}/release.tar.gz" .`);
+    expect(await run(triad(), ["up"])).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("did NOT match"),
+    });
+    expect(readdirSync(downloads())).toEqual([]);
+
+    const checksum = hash("sha256", readFileSync(join(folder, "release.tar.gz")));
+    writeFileSync(getter, source.replaceAll(/[0-9a-f]{64}/g, checksum));
+    expect((await run(triad(), ["up"])).code).toBe(0);
+  });
+
+  it("the demo runs although none can be had, unless it must kill processes", async () => {
+    expect((await run(join(checkout, "scripts/demo"), [])).stdout).toContain("demo.ts");
+    expect((await run(join(checkout, "scripts/demo"), ["--chaos"])).code).toBe(1);
   });
 });
 
