@@ -205,3 +205,45 @@ it("spaces take turns at a model, and so do the users of a space", () => {
     [1, 2],
   ]);
 });
+
+describe("a burst of calls", () => {
+  const waiting = Array.from({ length: 1_000 }, (_, i) => i + 1);
+  const request: GateRequest = {
+    kind: "gate",
+    worker: "w1",
+    model: "m",
+    limits: {},
+    calls: [],
+    waiting,
+    tokens: 0,
+    lately: { calls: 0, tokens: 0 },
+    pauseMs: 0,
+  };
+  const limits = { tokensPerMinute: 30_000 };
+
+  it("is back at full speed half a minute after a single refusal", () => {
+    const places = new ModelPlaces(0);
+    places.hear({ ...request, pauseMs: 1_000 }, 0);
+    const counts = [1_000, 6_000, 11_000, 31_000].map((ms) => places.begin("w1", ms).length);
+    expect(counts).toEqual([1, 2, 6, 1_000]);
+  });
+
+  it("reserves its estimated tokens, and gets back what it has not used", () => {
+    const places = new ModelPlaces(0);
+    const burst = { ...request, limits, estimates: waiting.map(() => 3_000) };
+    places.hear(burst, 0);
+    const calls = places.begin("w1", 0);
+    expect([calls.length, places.nextMs(0)]).toEqual([10, 6_000]);
+    const rest = { ...burst, waiting: waiting.slice(10) };
+    places.hear({ ...rest, calls, runningTokens: 30_000 }, 0);
+    expect([places.begin("w1", 0), places.begin("w1", 6_000)]).toEqual([[], [11]]);
+    places.hear({ ...rest, tokens: 24_000 }, 6_000);
+    expect(places.begin("w1", 6_000)).toEqual([11, 12, 13]);
+  });
+
+  it("goes on with calls that are larger than the limit", () => {
+    const places = new ModelPlaces(0);
+    places.hear({ ...request, limits, estimates: waiting.map(() => 60_000) }, 0);
+    expect([0, 119_000, 120_000].map((ms) => places.begin("w1", ms).length)).toEqual([1, 1, 2]);
+  });
+});

@@ -35,6 +35,9 @@ export const gateRequestSchema = z.object({
    */
   spaces: optional(calls),
   users: optional(calls),
+  /** With `tokensPerMinute`: the estimated tokens of each call that waits, and of all that run. */
+  estimates: optional(calls),
+  runningTokens: optional(whole),
   /** Tokens of the calls that have ended since the last answered request. */
   tokens: whole,
   /** What this worker used in the last minute. A new leader needs it. */
