@@ -273,6 +273,11 @@ export interface ModelTurns {
 /** Events from the threads to the pool. */
 export interface ThreadEvents {
   ready(thread: number): void;
+  /**
+   * The thread does not answer. `ready` or `died` follows.
+   * @param recalled the fences of the steps that it had not begun, and now never will
+   */
+  stalled(thread: number, recalled: readonly number[]): void;
   started(fence: number): void;
   /**
    * The thread lacks the state that the dispatch builds on. It has not begun the step and never
@@ -296,7 +301,10 @@ export interface ThreadEvents {
 /** Threads with the team's code. A number identifies a slot, whose thread may be replaced. */
 export interface Threads {
   readonly count: number;
+  /** Whether it takes new steps. */
   isReady(thread: number): boolean;
+  /** Whether it is not ready only because some code blocks it. */
+  isStalled(thread: number): boolean;
   run(thread: number, dispatch: DispatchItem, timeoutMs: number): void;
   /** Runs the step on the extra thread, which runs one step at a time. */
   runAlone(dispatch: DispatchItem, timeoutMs: number): void;

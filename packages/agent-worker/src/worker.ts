@@ -333,6 +333,7 @@ class Wiring implements TranscriptReader, EffectRecorder, ModelTurns {
   get events(): ThreadEvents {
     return {
       ready: (thread) => this.pool?.ready(thread),
+      stalled: (thread, recalled) => this.pool?.stalled(thread, recalled),
       started: (fence) => this.pool?.started(fence),
       lacking: (fence) => this.pool?.lacking(fence),
       delta: (fence, text, event) => this.pool?.delta(fence, text, event),
@@ -403,6 +404,7 @@ function poolOf(
   const timeoutMsOf = (agent: string): number => timeouts.get(agent) ?? limits.TIMEOUT_MS_DEFAULT;
   const fullAgents = new FullAgents(manifest, (agent, message) => log.warn({ agent }, message));
   return new AgentPool({
+    warn: (details, message) => log.warn(details, message),
     worker: options.id,
     threads,
     sink,

@@ -34,6 +34,7 @@ function bench(alone = false) {
       return run.promise;
     },
     received: (frame) => void (frame.kind === "ready" && slot.markReady()),
+    stallChanged: () => undefined,
     died: (list, reason) => {
       reasons.push(reason);
       verdicts.push(

@@ -19,6 +19,7 @@ class Bench {
   readonly reasons: string[] = [];
   readonly deltas: string[] = [];
   readonly started: number[] = [];
+  readonly recalled: number[] = [];
   readonly lacking: number[] = [];
   readonly broken: ThreadError[] = [];
   readonly threads: PiscinaThreads;
@@ -43,6 +44,7 @@ class Bench {
       broken: (error) => void this.broken.push(error),
       events: {
         ready: () => undefined,
+        stalled: (_thread, recalled) => void this.recalled.push(...recalled),
         started: (fence) => void this.started.push(fence),
         lacking: (fence) => void this.lacking.push(fence),
         delta: (_fence, text) => void this.deltas.push(text),
@@ -198,8 +200,15 @@ describe("a thread", () => {
     expect(b.outcomes.get(after)).toMatchObject({ output: "after" });
   });
 
-  test("ends alone if a step exits the process, throws outside of its promise or uses too much memory", async () => {
-    for (const agent of ["exits", "exits-later", "leaks", "hoards", "hoards-buffers"]) {
+  test("outlives an uncaught error and an unhandled rejection", async () => {
+    await b.ready();
+    const leak = run("leaks", "", 20_000);
+    await ended(leak);
+    expect(b.outcomes.get(leak)).toMatchObject({ output: "went on" });
+  });
+
+  test("ends alone if a step exits the process or uses too much memory", async () => {
+    for (const agent of ["exits", "exits-later", "hoards", "hoards-buffers"]) {
       await b.ready();
       // A long time limit, so that it does not end the step first on a slow machine.
       const exit = run(agent, "", 20_000);
@@ -222,6 +231,27 @@ describe("a thread", () => {
       "lost",
     ]);
   });
+});
+
+test("a blocked thread gives back the steps that it has not begun, and takes others once it answers", async () => {
+  const b = new Bench(2);
+  const lock = mkdtempSync(join(tmpdir(), "triad-lock-"));
+  try {
+    await b.ready();
+    b.threads.run(0, itemOf(1, "blocks", lock), 200_000);
+    b.threads.run(0, itemOf(2, "echo", "behind"), 200_000);
+    await until(() => b.recalled.includes(2), "the recall");
+    expect(b.threads.isReady(0)).toBe(false);
+    rmSync(lock, { recursive: true });
+    await b.ready();
+    b.threads.run(0, itemOf(3, "echo", "later"), 200_000);
+    const sent = [1, 2, 3];
+    await until(() => b.outcomes.has(3) || b.recalled.includes(3), "the later step");
+    expect(b.started).toEqual(sent.filter((fence) => !b.recalled.includes(fence)));
+  } finally {
+    rmSync(lock, { recursive: true, force: true });
+    await b.threads.close();
+  }
 });
 
 describe("the extra thread", () => {

@@ -73,18 +73,20 @@ export function commandOfOutcome(
 }
 
 /**
- * `killed`: the step itself caused the death of its thread. Otherwise it starts again alone, in the
+ * `killed`: the step itself caused the death of its thread. Otherwise it starts again, in the
  * same attempt.
+ * @param alone the step may be the cause, so its next start gets a thread to itself
  */
 export function commandOfDeath(
   dispatch: DispatchHead,
   outcome: "killed" | "lost" | "again",
   reason: string,
+  alone: boolean,
 ): SizedCommand {
   const { task, step, member, fence } = dispatch;
   const id = { task, step, member, fence };
   if (outcome !== "killed")
-    return { command: { type: "StepLost", ...id, alone: true, assign: [] }, bytes: COMMAND_BYTES };
+    return { command: { type: "StepLost", ...id, alone, assign: [] }, bytes: COMMAND_BYTES };
   return {
     command: { type: "StepFailed", ...id, ...killedFailure(reason), retryAt: 0, assign: [] },
     bytes: FAILED_BYTES,

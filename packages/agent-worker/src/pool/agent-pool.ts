@@ -6,12 +6,13 @@
  *   for ENDED_FENCES_MS after it ended.
  * - P2: A step is held until the leader has answered for it. So heartbeats name it as long as it
  *   may still be committed.
- * - P3: A conversation keeps its thread while that thread is up, because the thread has its history
- *   and its sessions.
+ * - P3: A conversation keeps its thread while that thread answers, because the thread has its
+ *   history and its sessions.
  * - P4: A permission for a call that comes after a long silence is asked for once more. Another
  *   worker may have made the call meanwhile.
  */
 import {
+  BoundedMap,
   CHECK_STEP,
   type CommandResult,
   type DispatchItem,
@@ -36,8 +37,20 @@ import { Actors } from "./actors.ts";
 import { deltaPieces } from "./delta-pieces.ts";
 import { EndedFences } from "./ended-fences.ts";
 import type { FullAgents } from "./full-agents.ts";
-import { allTold, type HeldStep, heldStep, liveEvent } from "./held-step.ts";
+import {
+  allTold,
+  type HeldStep,
+  heldStep,
+  liveEvent,
+  mayRunOwnCode,
+  trackCall,
+} from "./held-step.ts";
 import { ThreadChoice } from "./thread-choice.ts";
+
+/** A step that only waits runs alone too, once this many threads have died with it. */
+const DEATHS_UNTIL_ALONE = 3;
+const LOST_STEPS_KEPT = 16_384;
+const SUSPECTS_LOGGED = 20;
 
 export interface AgentPoolOptions {
   readonly worker: string;
@@ -47,6 +60,7 @@ export interface AgentPoolOptions {
   readonly clock: Clock;
   readonly fullAgents?: FullAgents;
   timeoutMsOf(agent: string): number;
+  warn(details: object, message: string): void;
   /**
    * A step was given back because its dispatch was incomplete. The leader must hear at once that it
    * is not held.
@@ -60,6 +74,8 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
   private readonly actors: Actors;
   private readonly threadChoice: ThreadChoice;
   private readonly endedFences: EndedFences;
+  /** How many threads have died with a step. */
+  private readonly deaths = new BoundedMap<number>(LOST_STEPS_KEPT);
   /** Actors that wait for a ready thread. */
   private waitingForThread: string[] = [];
   private running = 0;
@@ -128,6 +144,25 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     for (const key of waiting) this.tryThread(key);
   }
 
+  stalled(thread: number, recalled: readonly number[]): void {
+    for (const fence of recalled) this.moveStep(fence);
+    const suspects = [...this.steps.values()]
+      .filter((step) => step.thread === thread && mayRunOwnCode(step))
+      .map(({ dispatch: { agent, task }, runningCalls }) => ({
+        agent,
+        task,
+        calls: [...runningCalls.values()].map(({ name }) => name),
+      }));
+    const names = suspects.flatMap(({ agent, calls }) =>
+      calls.length === 0 ? [`the agent ${agent}`] : calls,
+    );
+    const running = [...new Set(names)].join(", ") || "code outside of a step";
+    this.options.warn(
+      { thread, steps: suspects.slice(-SUSPECTS_LOGGED) },
+      `a thread is blocked, and gets no new steps until it answers. It runs: ${running}`,
+    );
+  }
+
   started(fence: number): void {
     this.live(fence, "started", "");
   }
@@ -178,6 +213,9 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     const step = this.steps.get(fence);
     if (step === undefined || step.phase !== "running" || step.aborted)
       return { outcome: "fenced" };
+    trackCall(step, command);
+    if (command.type === "EffectDone" && command.sessions !== undefined)
+      this.threadChoice.pin(step.dispatch.conversation);
     this.options.fullAgents?.recorded(command, step, this.steps);
     const result = await this.confirmed(command, bytes, isApart);
     if (result.outcome === "fenced" || result.outcome === "ended") this.abort([fence]);
@@ -236,18 +274,30 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
       const step = this.steps.get(fence);
       if (step === undefined || step.phase !== "running") continue;
       if (outcome === "again" && !step.aborted) {
-        this.leaveThread(step);
-        step.phase = "waiting";
-        this.startStep(actorOf(step.dispatch), fence);
+        this.moveStep(fence);
         continue;
       }
       this.options.metrics.stepEnded(step.dispatch.agent, step.aborted ? "aborted" : outcome, 0);
-      this.finish(
-        fence,
-        step,
-        step.aborted ? undefined : commandOfDeath(step.dispatch, outcome, reason),
-      );
+      const isSuspect = this.countDeath(step) >= DEATHS_UNTIL_ALONE || mayRunOwnCode(step);
+      const command = commandOfDeath(step.dispatch, outcome, reason, isSuspect);
+      this.finish(fence, step, step.aborted ? undefined : command);
     }
+  }
+
+  /** Finds another thread for a step that its own has not begun. */
+  private moveStep(fence: number): void {
+    const step = this.steps.get(fence);
+    if (step?.phase !== "running") return;
+    this.leaveThread(step);
+    step.phase = "waiting";
+    this.startStep(actorOf(step.dispatch), fence);
+  }
+
+  private countDeath({ dispatch: { task, step, member } }: HeldStep): number {
+    const key = `${task} ${step} ${member}`;
+    const deaths = (this.deaths.get(key) ?? 0) + 1;
+    this.deaths.set(key, deaths, 1);
+    return deaths;
   }
 
   private seen(view: ViewReport): void {

@@ -1,4 +1,12 @@
-import { type DispatchItem, type LiveEvent, limits, SHOWN_LENGTH_MAX } from "@triad/protocol";
+import {
+  type DispatchItem,
+  type EffectDone,
+  type EffectIntended,
+  effectKind,
+  type LiveEvent,
+  limits,
+  SHOWN_LENGTH_MAX,
+} from "@triad/protocol";
 import type { LiveChannel } from "../ports.ts";
 import { deltaPieces } from "./delta-pieces.ts";
 
@@ -25,9 +33,17 @@ export interface HeldStep {
   nextLive: number;
   /** The latest effect that this start has recorded. */
   lastEffect: number;
+  /** The calls that its thread is making, by the numbers of their effects. */
+  readonly runningCalls: Map<number, RunningCall>;
   /** What its agent has emitted, for readers who come late. Undefined if it was too much. */
   told: LiveEvent[] | undefined;
   toldLength: number;
+}
+
+interface RunningCall {
+  readonly name: string;
+  /** It runs none of the author's code: it asks a model, or an MCP server for its tools. */
+  readonly onlyWaits: boolean;
 }
 
 export function heldStep(dispatch: DispatchItem): HeldStep {
@@ -38,9 +54,25 @@ export function heldStep(dispatch: DispatchItem): HeldStep {
     aborted: false,
     nextLive: 0,
     lastEffect: 0,
+    runningCalls: new Map(),
     told: [],
     toldLength: 0,
   };
+}
+
+export function trackCall({ runningCalls }: HeldStep, command: EffectIntended | EffectDone): void {
+  if (command.type === "EffectDone") {
+    runningCalls.delete(command.n);
+    return;
+  }
+  const { endedBy, work } = effectKind(command);
+  const onlyWaits = work === "model" || command.kind === "listing";
+  if (endedBy === "worker") runningCalls.set(command.n, { name: command.name, onlyWaits });
+}
+
+/** Whether the step may be in its author's code, and so be what blocks or ends its thread. */
+export function mayRunOwnCode({ runningCalls }: HeldStep): boolean {
+  return runningCalls.size === 0 || runningCalls.values().some(({ onlyWaits }) => !onlyWaits);
 }
 
 /** Builds the step's next live event, and keeps it. */

@@ -12,6 +12,8 @@ const ACTORS_KEPT = 16_384;
 export class ThreadChoice {
   private readonly threads: Threads;
   private readonly lastOf = new Map<string, number>();
+  /** Conversations with a session of an MCP server, which a move could lose. */
+  private readonly pinned = new Set<string>();
   private readonly load: number[];
 
   constructor(threads: Threads) {
@@ -19,17 +21,29 @@ export class ThreadChoice {
     this.load = new Array<number>(threads.count).fill(0);
   }
 
-  /** Undefined if no thread is ready. */
+  /** Undefined if the actor must wait until a thread is ready. */
   for(actor: string): number | undefined {
     const last = this.lastOf.get(actor);
     if (last !== undefined && this.threads.isReady(last)) return last;
+    if (last !== undefined && this.threads.isStalled(last) && this.pinned.has(actor))
+      return undefined;
     const best = this.leastLoaded();
     if (best === undefined) return undefined;
-    this.lastOf.delete(actor);
+    this.forget(actor);
     this.lastOf.set(actor, best);
     const [oldest] = this.lastOf.keys();
-    if (this.lastOf.size > ACTORS_KEPT && oldest !== undefined) this.lastOf.delete(oldest);
+    if (this.lastOf.size > ACTORS_KEPT && oldest !== undefined) this.forget(oldest);
     return best;
+  }
+
+  /** From now on, the conversation waits for its thread while that is stalled. */
+  pin(conversation: string): void {
+    if (this.lastOf.has(conversation)) this.pinned.add(conversation);
+  }
+
+  private forget(actor: string): void {
+    this.lastOf.delete(actor);
+    this.pinned.delete(actor);
   }
 
   /** Counts a step that begins on the thread (1) or leaves it (-1). */

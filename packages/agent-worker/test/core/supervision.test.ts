@@ -17,7 +17,7 @@ describe("judgeDeath", () => {
     ]);
   });
 
-  test("blames no step if several ran, and each starts again alone", () => {
+  test("blames no step if several ran, and each starts again", () => {
     expect(
       judgeDeath([begun(1), begun(2), waiting(3)], false).map(({ outcome }) => outcome),
     ).toEqual(["lost", "lost", "again"]);

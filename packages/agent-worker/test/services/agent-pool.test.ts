@@ -30,6 +30,7 @@ class FakeThreads implements Threads {
   readonly stateBytes = 0;
   readonly up: boolean[];
   readonly ran: { readonly thread: number | "alone"; readonly fence: number }[] = [];
+  readonly stalled = new Set<number>();
   readonly aborted: number[] = [];
 
   constructor(count: number) {
@@ -41,6 +42,9 @@ class FakeThreads implements Threads {
     return this.up[thread] ?? false;
   }
 
+  isStalled(thread: number): boolean {
+    return this.stalled.has(thread);
+  }
   run(thread: number, dispatch: DispatchItem): void {
     if (!this.up[thread]) throw new Error("run on a thread that is down");
     this.ran.push({ thread, fence: dispatch.fence });
@@ -93,7 +97,9 @@ function bench(count = 2) {
     record: (command: EffectCommand) =>
       new Promise<CommandResult>((answer) => void answers.push({ command, answer })),
   };
+  const warnings: string[] = [];
   const pool = new AgentPool({
+    warn: (_details, message) => void warnings.push(message),
     worker: "w1",
     threads,
     sink,
@@ -102,7 +108,18 @@ function bench(count = 2) {
     timeoutMsOf: () => 1_000,
     lacking: () => void ended.push("lacking"),
   });
-  return { pool, threads, clock, commands, abandoned, answers, live, ended, depth: () => depth };
+  return {
+    warnings,
+    pool,
+    threads,
+    clock,
+    commands,
+    abandoned,
+    answers,
+    live,
+    ended,
+    depth: () => depth,
+  };
 }
 
 const same = { conversation: "c-same" };
@@ -338,6 +355,55 @@ describe("the pool of agents", () => {
     threads.up[0] = true;
     pool.ready(0);
     expect(threads.ran.at(-1)).toEqual({ thread: 0, fence: 2 });
+  });
+
+  const intent = (fence: number, kind: "model" | "tool", name: string): EffectCommand => ({
+    type: "EffectIntended",
+    task: "t",
+    step: 1,
+    member: 0,
+    fence,
+    n: 1,
+    kind,
+    name,
+    inputDigest: "",
+    onDoubt: "sameKey",
+  });
+
+  test("lets a lost step that only waited for its model run beside others, until its third loss", () => {
+    const { pool, commands } = bench(1);
+    for (const fence of [1, 2, 3]) {
+      pool.deliver(itemOf(fence, "a", "", { task: "t" }));
+      void pool.record(intent(fence, "model", "generate"), 1);
+      pool.died(0, [{ fence, outcome: "lost" }], "gone");
+    }
+    expect(commands).toMatchObject([{ alone: false }, { alone: false }, { alone: true }]);
+  });
+
+  test("names the tools of a blocked thread, and moves all its conversations but those with sessions", () => {
+    const { pool, threads, warnings } = bench();
+    threads.up[1] = false;
+    pool.deliver(itemOf(1, "a", "", same));
+    const sessions = [{ server: "s", key: "k", id: "1" }];
+    const outcome = { kind: "returned", value: "1" } as const;
+    void pool.record(
+      { type: "EffectDone", task: "t", step: 1, member: 0, fence: 1, n: 1, outcome, sessions },
+      1,
+    );
+    pool.ended(1, DONE);
+    for (const fence of [2, 3]) pool.deliver(itemOf(fence, "a", ""));
+    void pool.record(intent(2, "tool", "tool:convert"), 1);
+
+    threads.up.reverse();
+    threads.stalled.add(0);
+    pool.stalled(0, [3]);
+    pool.deliver(itemOf(4, "a", "", same));
+    expect(warnings).toEqual([expect.stringMatching(/blocked.*It runs: tool:convert$/)]);
+    expect([threads.threadOf(3), threads.threadOf(4)]).toEqual([1, undefined]);
+
+    threads.up[0] = true;
+    pool.ready(0);
+    expect(threads.threadOf(4)).toBe(0);
   });
 
   test("runs a step that is marked as alone on the extra thread", () => {

@@ -69,6 +69,7 @@ function bench(
     record: async (): Promise<CommandResult> => ({ outcome: "fenced" }),
   };
   const pool = new AgentPool({
+    warn: () => undefined,
     worker: "w1",
     threads,
     sink,

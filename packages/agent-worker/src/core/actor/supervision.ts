@@ -11,7 +11,7 @@ export interface HeldStep {
 }
 
 /**
- * `killed`: the step caused the death and loses an attempt. `lost`: it starts again alone. `again`:
+ * `killed`: the step caused the death and loses an attempt. `lost`: it starts again. `again`:
  * it had not begun and moves to another thread.
  */
 export type Verdict = { readonly fence: number; readonly outcome: "killed" | "lost" | "again" };
