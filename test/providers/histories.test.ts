@@ -10,7 +10,7 @@ import {
   type TeamDefinition,
 } from "@triad/agent-worker";
 import { testConversation } from "@triad/agent-worker/testing";
-import { messagesOf, partsIn } from "@triad/protocol";
+import { decodeEvent, findParts } from "@triad/protocol";
 import { MockLanguageModelV4 } from "ai/test";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
@@ -117,8 +117,8 @@ describe("Claude", () => {
     const { output, task } = await chat.say("When?");
     const cluster = clusterOf(chat);
     expect([output, cluster.leader.task(task).usage?.costUsd]).toEqual(["At 9:40.", 0.02]);
-    const messages = cluster.events(cluster.leader.task(task).conversation).flatMap(messagesOf);
-    expect(partsIn(messages, "source")).toMatchObject(
+    const messages = cluster.events(cluster.leader.task(task).conversation).flatMap(decodeEvent);
+    expect(findParts(messages, "source")).toMatchObject(
       Array(2).fill({ url: "https://example.com/ferry" }),
     );
   });

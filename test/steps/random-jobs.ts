@@ -4,6 +4,8 @@
  * does not mention since its last undo, except as refused. So a job is paid twice if the history
  * ever lacks a call.
  */
+
+import type { ModelAnswer, ToolCall } from "@triad/protocol";
 import { z } from "zod";
 import {
   defineTeam,
@@ -11,7 +13,7 @@ import {
   type TeamDefinition,
   type Tool,
 } from "../../packages/agent-worker/src/index.ts";
-import type { ModelAnswer, ModelRequest, ToolCall } from "../../packages/agent-worker/src/model.ts";
+import type { ModelRequest } from "../../packages/agent-worker/src/model.ts";
 import type { Outside } from "./outside.ts";
 import { oneOf, type Random } from "./random-program.ts";
 

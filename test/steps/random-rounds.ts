@@ -2,8 +2,8 @@
  * Plays one random conversation with agents that have instructions, with faults, and checks what
  * came out.
  */
-import { TriadError } from "@triad/protocol";
-import type { Model, ModelAnswer, ModelRequest } from "../../packages/agent-worker/src/model.ts";
+import { type ModelAnswer, TriadError } from "@triad/protocol";
+import type { Model, ModelRequest } from "../../packages/agent-worker/src/model.ts";
 import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
 import { Outside } from "./outside.ts";
 import {

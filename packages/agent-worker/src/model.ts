@@ -4,9 +4,9 @@
  */
 
 import type { LanguageModelV4, LanguageModelV4CallOptions } from "@ai-sdk/provider";
-import { type FileView, type Json, TriadError } from "@triad/protocol";
+import { type Json, TriadError } from "@triad/protocol";
 import type { ModelSettings, ToolChoice } from "./authoring/instructed-agent.ts";
-import type { TokenCounts } from "./authoring/price.ts";
+import type { EarlierRounds } from "./compat/tool-round.ts";
 
 /** A tool that the model may ask for. Whoever asked the model calls it. */
 export interface ToolSpec {
@@ -21,40 +21,7 @@ export interface ToolSpec {
   readonly more?: Readonly<Record<string, unknown>>;
 }
 
-export interface ToolCall {
-  readonly id: string;
-  readonly name: string;
-  readonly input: Json;
-  /** What the model sent, if the tool's schema makes values of it that JSON can't hold. */
-  readonly sent?: Json;
-  /** Why the call can't be made: no such tool, or invalid input. */
-  readonly problem?: string;
-  /** The call was cut off, or its tool was not offered. Even a hand-off does not count then. */
-  readonly isVoid?: true;
-}
-
-/**
- * An earlier round: what the model said, which tools it asked for, and their results in the same
- * order.
- */
-export interface ToolRound {
-  readonly text: string;
-  readonly calls: readonly ToolCall[];
-  readonly results: readonly Json[];
-  /** Indexes of the results that are errors. */
-  readonly failed?: readonly number[];
-  /**
-   * Results in the form that their tools want the model to see, in the AI SDK's format. Null: use
-   * the result itself.
-   */
-  readonly outputs?: readonly Json[];
-  /** The parts of the model's answer, see ModelAnswer. */
-  readonly parts?: Json;
-  /** The message to the model after an answer that could not be used. */
-  readonly reply?: string;
-}
-
-export interface ModelRequest extends ModelSettings {
+export interface ModelRequest extends ModelSettings, EarlierRounds {
   readonly prompt: string;
   readonly system?: string;
   /** Key under which a replay model finds its recorded answer. */
@@ -80,31 +47,6 @@ export interface ModelRequest extends ModelSettings {
    * The conversation in the AI SDK's format, instead of a prompt. `prompt` is then its last text.
    */
   readonly messages?: readonly Json[];
-  /** Earlier rounds of this request, oldest first. */
-  readonly rounds?: readonly ToolRound[];
-}
-
-export interface ModelAnswer extends TokenCounts {
-  readonly text: string;
-  /** Tools that the model wants called before it continues. */
-  readonly calls?: readonly ToolCall[];
-  /**
-   * The full answer in the AI SDK's format. Set if the provider sent more than text and calls, such
-   * as reasoning or signatures, which it expects back.
-   */
-  readonly parts?: Json;
-  /** The model's exact name, if the provider has said it. */
-  readonly answeredBy?: string;
-  /** How many of `tokensOut` were thoughts. */
-  readonly tokensReasoning?: number;
-  /** The pages and documents that the model has used. */
-  readonly sources?: readonly Json[];
-  /** The provider is still at work with its own tools. It goes on when it gets this answer back. */
-  readonly isPaused?: true;
-  /** Absent if the model finished its answer. */
-  readonly cutShort?: CutShort;
-  /** Set if it calls Triad's own `read_file`: the files of its request. */
-  readonly readable?: readonly FileView[];
 }
 
 /** Why the answer is incomplete: it reached the token limit, or the provider withheld the rest. */
@@ -144,6 +86,8 @@ export interface Asked {
   readonly released?: (() => ModelRequest) | undefined;
   /** Triad has made all messages of the request, so they need no check. */
   readonly isBuilt?: true;
+  /** A member of an ensemble asks. `released` then gives its request of 0.5.0. */
+  readonly isMember?: boolean;
   /** Gets the text of the answer while it arrives. */
   readonly onText?: ((piece: string) => void) | undefined;
   /** Gets the thoughts that come before the text, while they arrive. */

@@ -18,6 +18,7 @@ import type {
   McpSession,
   Message,
   ModelLimits,
+  ModelResponse,
   NextMove,
   StepReply,
   StepRequest,
@@ -32,7 +33,7 @@ import type {
 import type { Extras } from "./authoring/results/step-result.ts";
 import type { McpServer, Tool } from "./authoring/turn.ts";
 import type { Conversion, Converted } from "./files/conversion.ts";
-import type { Asked, Model, ModelAnswer } from "./model.ts";
+import type { Asked, Model } from "./model.ts";
 import type { Shell } from "./workspace/shell.ts";
 
 /** The texts that live events continue. */
@@ -85,7 +86,7 @@ export interface McpUser {
 /** Functions that load the AI SDK. Only steps that use it call them. */
 export interface SdkPorts {
   /** @throws TriadError TRIAD_MODEL_FAILED, TRIAD_REPLAY_MISS */
-  ask(model: Model, asked: Asked, signal: AbortSignal): Promise<ModelAnswer>;
+  ask(model: Model, asked: Asked, signal: AbortSignal): Promise<ModelResponse>;
   /** @throws TriadError TRIAD_STEP_INVALID */
   mcp(server: McpServer, user?: McpUser): Promise<McpLink>;
   a2a(
@@ -129,7 +130,7 @@ export interface Clock extends Timer {
 }
 
 /** A coordinator's reply, or why there is none. */
-export type Answer =
+export type Reply =
   | { readonly kind: "reply"; readonly message: Message }
   | { readonly kind: "silent" | "noResponder" | "disconnected" };
 
@@ -138,7 +139,7 @@ export interface Bus {
   readonly connected: boolean;
   /** Messages are dropped while disconnected. Senders must repeat what matters. */
   publish(subject: string, message: Message): void;
-  request(subject: string, message: Message, timeoutMs: number): Promise<Answer>;
+  request(subject: string, message: Message, timeoutMs: number): Promise<Reply>;
   /**
    * Asks everyone who listens on a subject. Returns the replies that arrived within `waitMs`. Later
    * ones go to `late`.

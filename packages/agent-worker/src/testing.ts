@@ -116,6 +116,7 @@ async function jsonIn(file: string | URL): Promise<unknown> {
   }
 }
 
+export type { ScriptedAnswer, ScriptedModel } from "./compat/model-script.ts";
 export type {
   ReplayAction,
   ReplayChanges,
@@ -123,13 +124,6 @@ export type {
   ReplaySide,
   ReplayVerdict,
 } from "./replay/replay-types.ts";
-export type {
-  AgentRequest,
-  ConversationGiven,
-  MessageOptions,
-  Reply,
-  TestConversation,
-} from "./testing/conversation-types.ts";
 /**
  * A model whose answers are in a file (YAML) that people can read and edit. To write the file, run
  * the test once with `TRIAD_RECORD=1`. The agent's own model then answers.
@@ -137,15 +131,20 @@ export type {
  * const step = await runStep(team, "finder", { input: "a book about bees", model: recordedAnswers("test/finder.yaml") });
  * ```
  */
-export { recordedAnswers } from "./testing/recorded-answers.ts";
+export { recordedAnswers } from "./testing/compat/recorded-answers.ts";
+export type {
+  AgentRequest,
+  ConversationGiven,
+  MessageOptions,
+  Reply,
+  TestConversation,
+} from "./testing/conversation-types.ts";
 export type {
   EffectRun,
   EffectStandIn,
   ModelScript,
   RoundRun,
   SaidBefore,
-  ScriptedAnswer,
-  ScriptedModel,
   StandIns,
   StepGiven,
   StepRun,

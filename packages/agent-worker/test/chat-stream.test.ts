@@ -2,6 +2,7 @@
 import { ReadableStream as WebStream } from "node:stream/web";
 import { createOpenAICompatible } from "@ai-sdk/openai-compatible";
 import type { LanguageModelV4FinishReason, LanguageModelV4StreamPart } from "@ai-sdk/provider";
+import type { ModelAnswer } from "@triad/protocol";
 import { simulateReadableStream } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import fc from "fast-check";
@@ -9,7 +10,6 @@ import { expect, test } from "vitest";
 import { z } from "zod";
 import { objectModel } from "../src/adapters/models/ai-sdk-model.ts";
 import { mendedStream } from "../src/adapters/models/chat-stream.ts";
-import type { ModelAnswer } from "../src/model.ts";
 import { answerOf } from "./support/models.ts";
 
 const request = {

@@ -7,13 +7,14 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
+import type { ModelAnswer } from "@triad/protocol";
 import { freePorts } from "@triad/testkit";
 import { generateText, Output } from "ai";
 import { Agent, getGlobalDispatcher, setGlobalDispatcher } from "undici";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { z } from "zod";
 import { createModel } from "../src/adapters/models/create-model.ts";
-import type { Model, ModelAnswer, ModelRequest } from "../src/model.ts";
+import type { Model, ModelRequest } from "../src/model.ts";
 import { answerOf } from "./support/models.ts";
 
 interface Reply {

@@ -6,9 +6,9 @@ import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { countTokens } from "../src/index.ts";
 import type { ModelRequest } from "../src/model.ts";
-import { messagesOf } from "../src/models/round-messages.ts";
+import { toSdkMessages } from "../src/models/compat/round-messages.ts";
+import { FILE_TOKENS } from "../src/models/output-size.ts";
 import { SdkPrompts } from "../src/models/sdk-prompt.ts";
-import { FILE_TOKENS } from "../src/models/told-output.ts";
 import type { StepOutcome } from "../src/ports.ts";
 import { StepRunner } from "../src/steps/step-runner.ts";
 import { ManualClock } from "./support/manual-clock.ts";
@@ -31,7 +31,7 @@ const asPicture = () => ({
 });
 
 const textOf = ({ system, prompt, rounds = [] }: ModelRequest): string =>
-  JSON.stringify([system, prompt, rounds.flatMap(messagesOf)]);
+  JSON.stringify([system, prompt, rounds.flatMap(toSdkMessages)]);
 
 function sizeOf(request: ModelRequest): number {
   const { system, prompt, rounds = [] } = request;

@@ -4,7 +4,7 @@
  */
 
 export { teamWarnings } from "../authoring/team-warnings.ts";
-export { packageWarnings } from "./apart/package-warnings.ts";
 export { modelLacks } from "./models/declared-model.ts";
+export { packageWarnings } from "./subprocess/package-warnings.ts";
 export { loadProblem } from "./threads/load-problem.ts";
 export { CodeKeeper, type TeamCode, versionOf } from "./threads/team-code.ts";

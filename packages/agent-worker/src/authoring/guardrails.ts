@@ -23,8 +23,8 @@ export interface Guardrails {
 export type Verdict = string | Rewrite | undefined;
 
 /**
- * @param own those of the agent. If the message was checked for another one, loop/own-check.ts runs
- *   them
+ * @param own those of the agent. If the message was checked for another one,
+ *   loop/input-guardrails.ts runs them
  */
 export function guarded(step: Step, team: Guardrails, own: Guardrails): Step {
   const { guardrails = [] } = team;

@@ -13,6 +13,13 @@ export interface StepCall {
 /** One round, like a step of the AI SDK. A round that a summary covers is empty. */
 export interface LoopStep {
   readonly text: string;
+  /** Such as `tool-calls` or `length`. */
+  readonly finishReason?: string;
+  readonly usage?: {
+    readonly inputTokens: number | undefined;
+    readonly outputTokens: number | undefined;
+    readonly totalTokens: number | undefined;
+  };
   readonly toolCalls: readonly StepCall[];
   /** Of the calls that have succeeded. */
   readonly toolResults: readonly (StepCall & { readonly output: unknown })[];
@@ -66,7 +73,8 @@ export interface LoopHooks {
   readonly prepareStep?: PrepareStep;
   /**
    * Ends the task after a round, such as `hasToolCall("reply")` of the AI SDK. That call's result
-   * is the task's output.
+   * is the task's output. If no call has met the condition, as with `isStepCount(3)`, the model
+   * gives a last answer.
    */
   readonly stopWhen?: StopCondition | readonly StopCondition[];
 }

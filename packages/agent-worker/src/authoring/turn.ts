@@ -174,10 +174,11 @@ export interface ToolCallOptions {
   readonly toolCallId: string;
   readonly abortSignal: AbortSignal;
   /**
-   * Tools of the AI SDK expect these two. `generate` leaves them empty: a tool can use the
-   * variables of the step that declares it.
+   * The `ModelMessage`s that led to this call, without the instructions. The declared type fits the
+   * tools of every version of the AI SDK.
    */
   readonly messages: never[];
+  /** Empty. Tools of the AI SDK expect it. */
   readonly context: Record<string, never>;
 }
 

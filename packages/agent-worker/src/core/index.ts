@@ -15,6 +15,7 @@ export { deepFreeze } from "./deep-freeze.ts";
 export {
   EffectMatcher,
   hasSameInput,
+  isIdentified,
   likeOf,
   type RecordedEffect,
   type SoughtEffect,

@@ -12,6 +12,7 @@ import {
   type KindName,
   limits,
   type OnDoubt,
+  type RecordedModelOutput,
   type SentRequest,
   type StoredBody,
   TriadError,
@@ -74,6 +75,12 @@ export interface EffectCall {
    * For a tool: what it has changed is recorded with its result, and kept when that is delivered.
    */
   readonly facts?: { changes(): FactsDelta | undefined; keep(changes: FactsDelta): void };
+  /**
+   * For a tool with `toModelOutput`. Like `facts`, it is recorded and delivered with the result.
+   */
+  readonly modelOutput?:
+    | { record: RecordedModelOutput | undefined; restore(record: RecordedModelOutput): void }
+    | undefined;
   /** See EffectOptions. */
   readonly undo?: ((result: never, key: string) => unknown) | undefined;
   /** See EffectOptions. */

@@ -101,6 +101,11 @@ export class EffectJournal implements StepJournal {
     return this.end.standstill(thrown);
   }
 
+  /** The recorded calls of the step that this start has not reached yet. */
+  get unreached(): readonly Pick<RecordedEffect, "name" | "like">[] {
+    return this.matcher.left;
+  }
+
   /** Name of the oldest call that is still running. */
   get underWay(): string | undefined {
     const [first] = this.calls;
@@ -282,12 +287,13 @@ export class EffectJournal implements StepJournal {
     n: number,
     seq: number,
     call: EffectCall,
-    { value, facts, files, isPrivate }: Returns,
+    { value, facts, files, isPrivate, modelOutput }: Returns,
     stored?: string,
   ): unknown {
     this.end.deliversResult(n, call);
     if (facts !== undefined) call.facts?.keep(facts);
     if (files !== undefined) this.files.add(files, call.kind === "note");
+    if (modelOutput !== undefined) call.modelOutput?.restore(modelOutput);
     if (isPrivate === true) markPrivate();
     const result =
       call.order === undefined

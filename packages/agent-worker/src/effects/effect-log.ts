@@ -121,7 +121,8 @@ export class EffectLog {
     call?: EffectCall,
   ): void {
     const { task, step, member, fence } = this.dispatch;
-    const { kept, bytes, isApart } = this.room.take(outcome);
+    const modelOutput = (this.dispatch.level ?? 0) >= 5 ? call?.modelOutput?.record : undefined;
+    const { kept, bytes, isApart } = this.room.take(this.room.addModelOutput(outcome, modelOutput));
     const sent = toRecord(this.dispatch, this.recorder, call?.request?.());
     const sessions = [...this.sessions.values()].slice(-MCP_SESSIONS_MAX);
     this.sessions.clear();

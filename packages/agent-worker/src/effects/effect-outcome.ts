@@ -5,6 +5,7 @@ import {
   errorFromBody,
   type JournalEntry,
   limits,
+  type RecordedModelOutput,
   type TaskError,
   TriadError,
   type Usage,
@@ -126,26 +127,38 @@ export class JournalRoom {
     readonly bytes: number;
     readonly isApart: boolean;
   } {
-    // Keep room for a reference for each effect that may still come.
-    const left =
-      limits.EFFECTS_BYTES_MAX -
-      this.bytes -
-      Math.max(0, limits.EFFECTS_MAX - this.count) * referenceBytes(0);
     const bytes = bytesOf(outcome);
-    if (bytes <= Math.max(referenceBytes(0), Math.min(limits.INLINE_BODY_BYTES_MAX, left))) {
+    if (bytes <= Math.max(referenceBytes(0), this.available)) {
       this.add(bytes);
       return { kept: outcome, bytes, isApart: false };
     }
-    this.add(
-      referenceBytes(bytes) +
-        (outcome.kind === "returned" ? jsonBytes(outcome.facts) + jsonBytes(outcome.files) : 0),
-    );
+    this.add(referenceBytes(bytes) + (outcome.kind === "returned" ? countExtraBytes(outcome) : 0));
     if (outcome.kind === "returned") return { kept: outcome, bytes, isApart: true };
     return {
       kept: { kind: "threw", error: shortened(outcome.error) },
       bytes: referenceBytes(0),
       isApart: false,
     };
+  }
+
+  /** Adds the output only if it fits, because it can't be stored in chunks. */
+  addModelOutput(
+    outcome: EffectOutcome,
+    modelOutput: RecordedModelOutput | undefined,
+  ): EffectOutcome {
+    if (outcome.kind === "threw" || modelOutput === undefined) return outcome;
+    const extended = { ...outcome, modelOutput };
+    const leastBytes = referenceBytes(bytesOf(extended)) + countExtraBytes(extended);
+    return leastBytes <= this.available ? extended : outcome;
+  }
+
+  /**
+   * The bytes that the next outcome may have. Each effect that may still come keeps room for a
+   * reference.
+   */
+  private get available(): number {
+    const reserved = Math.max(0, limits.EFFECTS_MAX - this.count) * referenceBytes(0);
+    return Math.min(limits.INLINE_BODY_BYTES_MAX, limits.EFFECTS_BYTES_MAX - this.bytes - reserved);
   }
 
   private add(bytes: number): void {
@@ -162,14 +175,18 @@ function referenceBytes(bytes: number): number {
   );
 }
 
+/** What stays in the log even if the value is stored in chunks. */
+function countExtraBytes({
+  facts,
+  files,
+  modelOutput,
+}: Extract<EffectOutcome, { kind: "returned" }>): number {
+  return jsonBytes(facts) + jsonBytes(files) + jsonBytes(modelOutput);
+}
+
 function bytesOf(outcome: EffectOutcome): number {
   if (outcome.kind === "threw") return utf8Length(JSON.stringify(outcome.error));
-  return (
-    utf8Length(outcome.value) +
-    jsonBytes(outcome.facts) +
-    jsonBytes(outcome.files) +
-    jsonBytes(outcome.body)
-  );
+  return utf8Length(outcome.value) + countExtraBytes(outcome) + jsonBytes(outcome.body);
 }
 
 /** Keeps the note that the call was made. */

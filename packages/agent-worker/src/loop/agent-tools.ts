@@ -2,12 +2,26 @@
  * The tools of a round: the agent's own, and those with which its model hands off to another agent,
  * or calls one.
  */
-import { ASK, TRANSFER, TriadError } from "@triad/protocol";
+import {
+  ASK,
+  type Dispatch,
+  hasPrivateCalls,
+  type Json,
+  type ToolCall,
+  TRANSFER,
+  TriadError,
+} from "@triad/protocol";
+import type { ModelMessage } from "ai";
 import { z } from "zod";
-import { toolProblem } from "../authoring/tool-fields.ts";
+import type { AgentDefinition } from "../authoring/definition.ts";
+import { isOfPage, toolProblem } from "../authoring/tool-fields.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
+import { markPrivate } from "../effects/call-marks.ts";
+import type { ToolResult } from "../models/run-tools.ts";
 import { withWorkspaceTools } from "../workspace/workspace-tools.ts";
-import type { RoundPorts } from "./round-ports.ts";
+import { fitHistory } from "./fit.ts";
+import type { History } from "./history.ts";
+import type { ToolSet } from "./round-context.ts";
 
 const NOTHING = z.object({});
 const REQUEST = z.object({
@@ -16,15 +30,16 @@ const REQUEST = z.object({
 
 type Team = ReadonlyMap<string, { readonly description?: string }>;
 
-const about = (team: Team, name: string): string => team.get(name)?.description ?? "";
+const describeAgent = (team: Team, name: string): string => team.get(name)?.description ?? "";
 
-/** The round handles their calls itself. */
-export function transferTools(
-  { handoffs: names = [], handoffInputs = {} }: RoundPorts["definition"],
+/** They never run: `splitHandoffs` answers their calls. */
+export function createHandoffTools(
+  { handoffs: names = [], handoffInputs = {} }: AgentDefinition,
   team: Team,
-): Readonly<Record<string, Tool>> {
+): ToolSet {
   const tools = names.map((to) => {
-    const description = `Hands the conversation over to the agent ${to}. ${about(team, to)}`.trim();
+    const description =
+      `Hands the conversation over to the agent ${to}. ${describeAgent(team, to)}`.trim();
     const inputSchema = Object.hasOwn(handoffInputs, to) ? handoffInputs[to] : NOTHING;
     return [TRANSFER + to, { description, inputSchema, execute: () => to }] as const;
   });
@@ -32,20 +47,20 @@ export function transferTools(
 }
 
 /** @param idOf the id of a call within its step, by the model's id for it */
-export function askTools(
+export function createAgentTools(
   names: readonly string[],
   team: Team,
   turn: Turn,
-  idOf: (toolCallId: string) => string | undefined,
-): Readonly<Record<string, Tool>> {
+  getEffectId: (toolCallId: string) => string | undefined,
+): ToolSet {
   const tools = names.map((to) => {
     const tool: Tool = {
       description:
-        `Gives the agent ${to} a task, and returns its answer. ${about(team, to)}`.trim(),
+        `Gives the agent ${to} a task, and returns its answer. ${describeAgent(team, to)}`.trim(),
       inputSchema: REQUEST,
       effect: false,
       async execute({ input }: z.infer<typeof REQUEST>, { toolCallId }) {
-        const id = idOf(toolCallId);
+        const id = getEffectId(toolCallId);
         return (await turn.call(to, id === undefined ? { input } : { input, id })).output;
       },
     };
@@ -55,21 +70,71 @@ export function askTools(
 }
 
 /** The agent's tools, without those for other agents. @throws TriadError TRIAD_STEP_INVALID */
-export async function ownTools({
-  turn,
-  definition,
-}: Pick<RoundPorts, "turn" | "definition">): Promise<Readonly<Record<string, Tool>>> {
-  if (definition.toolsOf === undefined)
-    return withWorkspaceTools(definition.tools ?? {}, definition.workspace);
-  const tools = (await definition.toolsOf(turn)) as Readonly<Record<string, Tool>>;
+export async function loadOwnTools(agent: AgentDefinition, turn: Turn): Promise<ToolSet> {
+  if (agent.toolsOf === undefined) return withWorkspaceTools(agent.tools ?? {}, agent.workspace);
+  const tools = (await agent.toolsOf(turn)) as ToolSet;
   const isGroup = typeof tools === "object" && tools !== null && !Array.isArray(tools);
   const [problem] = isGroup
     ? Object.entries(tools).flatMap(([name, tool]) => toolProblem(name, tool, true) ?? [])
     : ["it must return tools by name"];
   if (problem !== undefined)
-    throw new TriadError(
-      "TRIAD_STEP_INVALID",
-      `\`tools\` of agent "${definition.name}": ${problem}`,
-    );
-  return withWorkspaceTools(tools, definition.workspace);
+    throw new TriadError("TRIAD_STEP_INVALID", `\`tools\` of agent "${agent.name}": ${problem}`);
+  return withWorkspaceTools(tools, agent.workspace);
+}
+
+/**
+ * What a tool gets as `messages`: the history as the model reads it, uncut, and without what is
+ * remembered about the user.
+ */
+export function copyMessagesForTool(
+  history: History,
+  reader: Dispatch,
+  model: string,
+): ModelMessage[] {
+  if (hasPrivateCalls(history.entries)) markPrivate();
+  const { messages } = fitHistory(
+    history,
+    { ...reader, userFacts: {} },
+    model,
+    Number.POSITIVE_INFINITY,
+  );
+  return structuredClone(messages) as ModelMessage[];
+}
+
+export function omitPageTools(tools: ToolSet): ToolSet {
+  return Object.fromEntries(Object.entries(tools).filter(([, tool]) => !isOfPage(tool)));
+}
+
+interface SplitCalls {
+  /** The first valid hand-off. */
+  handoff?: { readonly to: string; readonly input: Json | undefined };
+  readonly handoffResults: ToolResult[];
+  readonly otherCalls: ToolCall[];
+}
+
+export function splitHandoffs(
+  { handoffs = [], handoffInputs = {} }: AgentDefinition,
+  calls: readonly ToolCall[],
+): SplitCalls {
+  const split: SplitCalls = { handoffResults: [], otherCalls: [] };
+  for (const call of calls) {
+    const { id, name, input, problem, isVoid } = call;
+    // A team's own tool may be named `transfer_to_human_agents`.
+    const to = handoffs.find((agent) => name === TRANSFER + agent);
+    const hasInput = to !== undefined && Object.hasOwn(handoffInputs, to);
+    if (to === undefined || isVoid === true || (hasInput && problem !== undefined)) {
+      split.otherCalls.push(call);
+      continue;
+    }
+    const value =
+      split.handoff === undefined ? { assistant: to } : { error: "only the first transfer counts" };
+    split.handoff ??= { to, input: hasInput ? input : undefined };
+    split.handoffResults.push({
+      call: { name, input, result: value },
+      toolCallId: id,
+      value,
+      modelOutput: null,
+    });
+  }
+  return split;
 }

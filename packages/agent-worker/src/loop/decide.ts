@@ -1,72 +1,71 @@
 /**
- * Decides what follows a model's answer. Pure: it depends only on the recorded answer and the
- * agent, so every start of a round decides the same.
+ * Decides what follows a model's response. It depends only on what is recorded and on the author's
+ * code, so every start of a step decides the same.
  */
-import { TriadError } from "@triad/protocol";
-import type { AgentDefinition } from "../authoring/define.ts";
-import type { ToolCall } from "../model.ts";
-import { checkSaid, hasFile, withheld } from "../models/early-end.ts";
-import { readAnswer } from "../tools/typed-answer.ts";
-import type { Answer } from "./ask.ts";
 
-export type Next =
-  | { readonly kind: "summary"; readonly from: number }
-  | { readonly kind: "tools"; readonly calls: readonly ToolCall[] }
-  /** The provider goes on when it gets the answer back. */
-  | { readonly kind: "resume" }
-  /** The answer can't be used, and the model is told why. */
-  | { readonly kind: "again"; readonly reply: string }
+import { getCutShort, type ModelResponse, TriadError } from "@triad/protocol";
+import type { AnswerSchema } from "../authoring/turn.ts";
+import { assertHasText, createFilterError, hasFile } from "../models/early-end.ts";
+import { parseOutput } from "../tools/typed-answer.ts";
+
+export type Decision =
+  | { readonly kind: "tools" }
+  /** The model is asked again. `reply` tells it why. Without one, its provider has only paused. */
+  | { readonly kind: "again"; readonly reply?: string }
   | { readonly kind: "answer"; readonly output: unknown };
 
-const SAID_LENGTH_MAX = 500;
-
-/**
- * @param rounds how many the task has committed
- * @throws TriadError TRIAD_MODEL_FAILED if the model has had its chances
- */
-export async function decide(
-  answer: Answer,
-  { output, roundsMax, settings }: AgentDefinition,
-  rounds: number,
-): Promise<Next> {
-  const { model, text, calls, summaryUpTo, isLast, mustFit, cutShort } = answer;
-  if (summaryUpTo !== undefined) {
-    checkSaid(answer, model, settings?.outputTokensMax);
-    return { kind: "summary", from: summaryUpTo };
-  }
-  if (isLast !== true && calls !== undefined) return { kind: "tools", calls };
-  if (answer.isForged === true) return afterForgery(answer);
-  if (isLast !== true && answer.isPaused === true) return { kind: "resume" };
-  if (text.trim() === "" && !hasFile(answer)) {
-    if (answer.isStuck === true)
-      throw failed(
-        `the model's rounds made no progress, and then it gave no answer${cutShort === "length" ? "; raise `outputTokensMax`" : ""}`,
-        {
-          retryable: false,
-        },
-      );
-    if (isLast === true && cutShort === undefined)
-      throw failed(
-        `the model gave no answer in round ${roundsMax}, the last one; raise \`roundsMax\``,
-        { retryable: false, roundsMax },
-      );
-    // Some models say nothing after a tool's result. The same request would get the same silence.
-    if (rounds > 0 && mustFit !== true && cutShort === undefined)
-      return { kind: "again", reply: "Now answer the user." };
-    checkSaid(answer, model, settings?.outputTokensMax);
-  }
-  if (output === undefined) return { kind: "answer", output: text };
-  const read = await readAnswer(text, output);
-  return "value" in read
-    ? { kind: "answer", output: read.value }
-    : afterMisfit(answer, read.problem);
+export interface Policy {
+  readonly model: string | undefined;
+  /** No round may follow, so calls of tools don't count. */
+  readonly isLast?: boolean;
+  /** That is because the rounds have made no progress. */
+  readonly isStuck?: boolean;
+  /** That is because `stopWhen` was met. */
+  readonly isStopped?: boolean;
+  /** The response before this one could not be used. */
+  readonly isAgain?: boolean;
+  /** The model has been asked again often enough. */
+  readonly mustFit?: boolean;
+  /** The model wrote one of Triad's notes. */
+  readonly isForged?: boolean;
+  /** What to do with a response that has neither a text nor a file. */
+  readonly onSilence: "fail" | "ask again" | "accept";
+  readonly schema: AnswerSchema<unknown> | undefined;
+  /** Returns the author's objection to an output. */
+  check?(output: unknown): Promise<string | undefined>;
+  /** For errors, like the two limits. */
+  readonly schemaName: string;
+  readonly roundsMax: number | undefined;
+  readonly outputTokensMax: number | undefined;
 }
 
-function afterForgery({ model, isAgain, isLast }: Answer): Next {
-  if (isAgain === true || isLast === true)
-    throw failed(`${model || "the model"} wrote one of Triad's notes in place of an answer`, {
-      retryable: true,
-    });
+/** How often in a row a model is asked again after an answer that can't be used. */
+export const MISFITS_MAX = 2;
+const QUOTE_LENGTH_MAX = 500;
+
+/** @throws TriadError TRIAD_MODEL_FAILED if the model has had its chances */
+export async function decide(response: ModelResponse, policy: Policy): Promise<Decision> {
+  const { text, toolCalls, finishReason } = response;
+  const { isLast = false, schema } = policy;
+  if (!isLast && toolCalls.length > 0) return { kind: "tools" };
+  if (policy.isForged) return rejectForgery(policy);
+  if (!isLast && finishReason === "paused") return { kind: "again" };
+  const isSilent = text.trim() === "" && !hasFile(response);
+  if (isSilent && policy.onSilence !== "accept") return rejectSilence(response, policy);
+
+  const parsed = schema === undefined ? { value: text } : await parseOutput(text, schema);
+  if ("problem" in parsed) return rejectOutput(response, parsed.problem, policy);
+  const objection = await policy.check?.(parsed.value);
+  if (objection !== undefined) return rejectOutput(response, objection, policy);
+  return { kind: "answer", output: parsed.value };
+}
+
+function rejectForgery({ model, isAgain, isLast }: Policy): Decision {
+  if (isAgain || isLast)
+    throw createModelError(
+      `${model || "the model"} wrote one of Triad's notes in place of an answer`,
+      { retryable: true },
+    );
   return {
     kind: "again",
     reply:
@@ -74,19 +73,45 @@ function afterForgery({ model, isAgain, isLast }: Answer): Next {
   };
 }
 
-function afterMisfit({ model, text, mustFit, cutShort }: Answer, problem: string): Next {
-  if (mustFit !== true && cutShort === undefined)
-    return {
-      kind: "again",
-      reply: `This answer does not fit: ${problem}. Answer again, with JSON alone.`,
-    };
-  if (cutShort === "filter") throw withheld(model, text);
-  const why = cutShort === "length" ? "it was cut off; raise `outputTokensMax`" : problem;
-  throw failed(`the model's answer does not fit \`output\`: ${why}`, {
+function rejectSilence(response: ModelResponse, policy: Policy): Decision {
+  const { model, roundsMax, outputTokensMax } = policy;
+  const cutShort = getCutShort(response);
+  if (policy.isStuck) {
+    const advice = cutShort === "length" ? "; raise `outputTokensMax`" : "";
+    throw createModelError(
+      `the model's rounds made no progress, and then it gave no answer${advice}`,
+      { retryable: false },
+    );
+  }
+  if (policy.isLast && !policy.isStopped && cutShort === undefined)
+    throw createModelError(
+      `the model gave no answer in round ${roundsMax}, the last one; raise \`roundsMax\``,
+      { retryable: false, roundsMax },
+    );
+  const mayAskAgain = policy.onSilence === "ask again" && !policy.mustFit && cutShort === undefined;
+  if (!mayAskAgain) assertHasText(response, model, outputTokensMax);
+  // Some models say nothing after a tool's result. The same request would get the same silence.
+  return { kind: "again", reply: "Now answer the user." };
+}
+
+function rejectOutput(
+  response: ModelResponse,
+  problem: string,
+  { model, mustFit, schema, schemaName }: Policy,
+): Decision {
+  const cutShort = getCutShort(response);
+  if (!mustFit && cutShort === undefined) {
+    const format = schema === undefined ? "" : ", with JSON alone";
+    return { kind: "again", reply: `This answer does not fit: ${problem}. Answer again${format}.` };
+  }
+  if (cutShort === "filter") throw createFilterError(model, response.text);
+  const target = schema === undefined ? "" : ` ${schemaName}`;
+  const reason = cutShort === "length" ? "it was cut off; raise `outputTokensMax`" : problem;
+  throw createModelError(`the model's answer does not fit${target}: ${reason}`, {
     retryable: cutShort !== "length",
-    answer: text.slice(0, SAID_LENGTH_MAX),
+    answer: response.text.slice(0, QUOTE_LENGTH_MAX),
   });
 }
 
-const failed = (message: string, details: object): TriadError =>
+const createModelError = (message: string, details: object): TriadError =>
   new TriadError("TRIAD_MODEL_FAILED", message, details);

@@ -3,31 +3,31 @@
  * summary covers. Pure.
  */
 import {
+  buildPrompt,
   type Dispatch,
-  entriesFor,
+  findParts,
   isShared,
   type LeftOut,
   limits,
-  openingOf,
   type Piece,
   type PromptMessage,
-  partsIn,
-  piecesOf,
-  promptOf,
+  redactForUser,
+  renderEvents,
+  renderOpening,
   type Selection,
 } from "@triad/protocol";
 import { beginningWithin, countTokens, fits } from "../core/index.ts";
-import { tokensOf } from "../models/told-output.ts";
+import { countMessageTokens } from "../models/output-size.ts";
 import type { Entry, History } from "./history.ts";
 
 /** The largest shares of the room. The newest event and a summary always fit together. */
-const EVENT_SHARE = 0.7;
+export const EVENT_SHARE = 0.7;
 const SUMMARY_SHARE = 0.25;
 /** The share of the room that a summary leaves as it is. */
 const KEPT_SHARE = 1 / 3;
 
 /** How a request differs from the whole one, after a refusal. */
-export interface Less {
+export interface Omissions {
   readonly events: readonly LeftOut[];
   /** In place of `contextTokens`. */
   readonly tokens?: number;
@@ -35,7 +35,7 @@ export interface Less {
   readonly summary?: "short" | "none";
 }
 
-export interface Fitted {
+export interface FittedHistory {
   readonly messages: PromptMessage[];
   readonly selection: Selection;
   /** The note about the user, if the request has one. */
@@ -49,66 +49,67 @@ interface Sized {
   readonly tokens: number;
 }
 
-type Asker = Pick<Dispatch, "agent" | "task" | "called" | "user" | "userFacts">;
+type HistoryReader = Pick<Dispatch, "agent" | "task" | "called" | "user" | "userFacts">;
 
 /** @param room the tokens that the history may have */
-export function fitted(
+export function fitHistory(
   history: History,
-  asker: Asker,
+  reader: HistoryReader,
   model: string | undefined,
   room: number,
-  less?: Less,
-): Fitted {
-  const { selection, pieces, known, opening, openingTokens } = measured(
+  omitted?: Omissions,
+): FittedHistory {
+  const { selection, pieces, known, opening, openingTokens } = measureHistory(
     history,
-    asker,
+    reader,
     model,
     room,
-    less?.events,
+    omitted?.events,
   );
-  const summaryUpTo = less?.summary === "none" ? undefined : toSumUp(pieces, room, openingTokens);
+  const summaryUpTo =
+    omitted?.summary === "none" ? undefined : findSummaryEnd(pieces, room, openingTokens);
   if (summaryUpTo === undefined)
-    return { messages: promptOf(opening, pieces, {}), selection, known, keptFrom: 0 };
+    return { messages: buildPrompt(opening, pieces, {}), selection, known, keptFrom: 0 };
   // The summary of several users is for all of them, so it is made without anybody's private parts.
   const user = isShared(history.entries) ? undefined : selection.user;
-  const asked: Selection = {
+  const summarySelection: Selection = {
     ...selection,
     user,
     summaryUpTo,
-    ...(less?.summary === "short" ? { isShort: true } : {}),
+    ...(omitted?.summary === "short" ? { isShort: true } : {}),
   };
-  const entries = entriesFor(history.entries, user);
+  const entries = redactForUser(history.entries, user);
   // Without the user's facts, because the summary stays in a conversation that other people may
   // share.
-  const messages = promptOf(
-    openingOf(undefined, entries, asked),
-    user === selection.user ? pieces : piecesOf(entries, asked),
-    asked,
+  const messages = buildPrompt(
+    renderOpening(undefined, entries, summarySelection),
+    user === selection.user ? pieces : renderEvents(entries, summarySelection),
+    summarySelection,
   );
   return {
     messages,
-    selection: asked,
+    selection: summarySelection,
     known: undefined,
-    keptFrom: pieces[tooOld(pieces, room * KEPT_SHARE)]?.seq ?? summaryUpTo,
+    keptFrom: pieces[countOverflow(pieces, room * KEPT_SHARE)]?.seq ?? summaryUpTo,
   };
 }
 
 /** For a step that writes no summaries: the newest events that fit. */
-export function newest(
+export function selectNewestMessages(
   history: History,
-  asker: Asker,
+  reader: HistoryReader,
   model: string | undefined,
   room: number,
 ): PromptMessage[] {
-  const { selection, pieces, known, opening, openingTokens } = measured(
+  const { selection, pieces, known, opening, openingTokens } = measureHistory(
     history,
-    asker,
+    reader,
     model,
     room,
   );
-  const first = tooOld(pieces, room - openingTokens);
-  return promptOf(
-    first === 0 ? opening : openingOf(known, history.entries, { ...selection, isCut: true }),
+  const first = countOverflow(pieces, room - openingTokens);
+  return buildPrompt(
+    first === 0 ? opening : renderOpening(known, history.entries, { ...selection, isCut: true }),
     pieces.slice(first),
     {},
   );
@@ -118,9 +119,9 @@ export function newest(
  * The message of the running task is never cut. It counts only up to its share, or every round
  * would need a summary.
  */
-function measured(
+function measureHistory(
   { entries, summary, isCut }: History,
-  { agent, task, called, user, userFacts }: Asker,
+  { agent, task, called, user, userFacts }: HistoryReader,
   model: string | undefined,
   room: number,
   leftOut: readonly LeftOut[] = [],
@@ -135,8 +136,8 @@ function measured(
   const isSummaryCut =
     summary !== undefined && !fits(summary.text + (summary.request ?? ""), openingMax);
   const cuts = [
-    ...tooLong.map((entry) => [entry.seq, lengthOfEach(entry, tokensMax)] as const),
-    ...(isSummaryCut ? [[summary.seq, lengthWithin(summary.text, openingMax)] as const] : []),
+    ...tooLong.map((entry) => [entry.seq, findLengthPerText(entry, tokensMax)] as const),
+    ...(isSummaryCut ? [[summary.seq, findFittingLength(summary.text, openingMax)] as const] : []),
   ];
   const selection: Selection = {
     agent,
@@ -153,15 +154,15 @@ function measured(
     ...(leftOut.length === 0 ? {} : { leftOut }),
   };
   const sizes = new Map(entries.map(({ seq, tokens }) => [seq, tokens]));
-  const pieces: readonly (Piece & Sized)[] = piecesOf(entries, selection).map((piece) => ({
+  const pieces: readonly (Piece & Sized)[] = renderEvents(entries, selection).map((piece) => ({
     ...piece,
     tokens: Math.min(
       tokensMax,
-      piece.isChanged === true ? tokensOf(piece.messages) : (sizes.get(piece.seq) ?? 0),
+      piece.isChanged === true ? countMessageTokens(piece.messages) : (sizes.get(piece.seq) ?? 0),
     ),
   }));
-  const known = knownOf(userFacts, openingMax);
-  const opening = openingOf(known, entries, selection);
+  const known = describeUserFacts(userFacts, openingMax);
+  const opening = renderOpening(known, entries, selection);
   const openingTokens = opening.reduce(
     (sum, { content }) => sum + Math.min(openingMax, countTokens(content as string)),
     0,
@@ -169,20 +170,20 @@ function measured(
   return { selection, pieces, known, opening, openingTokens };
 }
 
-const missing = (count: number): string => `… [${count} more characters are not shown]`;
+const describeCut = (count: number): string => `… [${count} more characters are not shown]`;
 
-function lengthWithin(text: string, tokensMax: number): number {
+function findFittingLength(text: string, tokensMax: number): number {
   return fits(text, tokensMax)
     ? text.length
-    : beginningWithin(text, tokensMax, missing).lastIndexOf("… [");
+    : beginningWithin(text, tokensMax, describeCut).lastIndexOf("… [");
 }
 
 /** The texts of an event share its room. A short one takes nothing from the others. */
-function lengthOfEach({ messages }: Entry, tokensMax: number): number {
+function findLengthPerText({ messages }: Entry, tokensMax: number): number {
   const texts = [
-    ...[...partsIn(messages, "text"), ...partsIn(messages, "note")].map(({ text }) => text),
-    ...partsIn(messages, "tool-call").map(({ input }) => JSON.stringify(input)),
-    ...partsIn(messages, "tool-result").map(({ output }) => JSON.stringify(output.value ?? null)),
+    ...[...findParts(messages, "text"), ...findParts(messages, "note")].map(({ text }) => text),
+    ...findParts(messages, "tool-call").map(({ input }) => JSON.stringify(input)),
+    ...findParts(messages, "tool-result").map(({ output }) => JSON.stringify(output.value ?? null)),
   ];
   const long = texts.filter((text) => !fits(text, tokensMax / texts.length));
   const left = texts.reduce(
@@ -191,22 +192,25 @@ function lengthOfEach({ messages }: Entry, tokensMax: number): number {
   );
   return Math.min(
     Number.MAX_SAFE_INTEGER,
-    ...long.map((text) => lengthWithin(text, Math.floor(left / long.length))),
+    ...long.map((text) => findFittingLength(text, Math.floor(left / long.length))),
   );
 }
 
-function knownOf(userFacts: Dispatch["userFacts"] = {}, tokensMax: number): string | undefined {
+function describeUserFacts(
+  userFacts: Dispatch["userFacts"] = {},
+  tokensMax: number,
+): string | undefined {
   const names = Object.keys(userFacts).sort();
   if (names.length === 0) return undefined;
   const facts = Object.fromEntries(
     names.map((name) => [name.slice(limits.USER_FACT_PREFIX.length), userFacts[name]]),
   );
   const text = `What is remembered about this user: ${JSON.stringify(facts)}`;
-  return fits(text, tokensMax) ? text : beginningWithin(text, tokensMax, missing);
+  return fits(text, tokensMax) ? text : beginningWithin(text, tokensMax, describeCut);
 }
 
 /** How many of the oldest pieces must go so that the others fit. The newest one always stays. */
-export function tooOld(pieces: readonly Sized[], tokensMax: number): number {
+export function countOverflow(pieces: readonly Sized[], tokensMax: number): number {
   let room = tokensMax;
   const last = pieces.findLastIndex(({ tokens }) => {
     room -= tokens;
@@ -219,13 +223,13 @@ export function tooOld(pieces: readonly Sized[], tokensMax: number): number {
  * The first event that the next summary does not cover, or undefined if none is needed. An agent
  * with a small window needs several summaries for what a larger one has left.
  */
-export function toSumUp(
+export function findSummaryEnd(
   pieces: readonly Sized[],
   room: number,
   opening: number,
 ): number | undefined {
   if (pieces.reduce((sum, { tokens }) => sum + tokens, opening) <= room) return undefined;
-  const readable = pieces.length - tooOld(pieces.toReversed(), room - opening);
-  const covered = Math.min(tooOld(pieces, room * KEPT_SHARE), readable);
+  const readable = pieces.length - countOverflow(pieces.toReversed(), room - opening);
+  const covered = Math.min(countOverflow(pieces, room * KEPT_SHARE), readable);
   return covered === 0 ? undefined : pieces[covered]?.seq;
 }

@@ -8,29 +8,31 @@
  */
 import {
   BoundedMap,
+  type DecodedEvent,
   type Dispatch,
-  entriesFor,
-  messagesOf,
-  newestSummary,
-  ownForm,
-  partsIn,
-  type SaidEntry,
+  decodeEvent,
+  findNewestSummary,
+  findParts,
+  joinTextParts,
+  redactForUser,
+  renderOwnRound,
   type StoredBody,
   type TranscriptEvent,
-  textIn,
 } from "@triad/protocol";
 import { countTokens } from "../core/index.ts";
-import { tokensOfFile } from "../models/shown-files.ts";
-import { FILE_TOKENS, tokensOf } from "../models/told-output.ts";
+import { countMessageTokens, FILE_TOKENS } from "../models/output-size.ts";
+import { estimateFileTokens } from "../models/shown-files.ts";
 
 /** An event with its messages, and with its whole text. A round has no text. */
-export interface Entry extends SaidEntry, Pick<TranscriptEvent, "id" | "prev" | "text" | "files"> {
+export interface Entry
+  extends DecodedEvent,
+    Pick<TranscriptEvent, "id" | "prev" | "text" | "files"> {
   readonly tokens: number;
   readonly bytes: number;
 }
 
 export interface History {
-  readonly summary: ReturnType<typeof newestSummary>;
+  readonly summary: ReturnType<typeof findNewestSummary>;
   /** Oldest first. */
   readonly entries: readonly Entry[];
   /** There are earlier events that no summary covers. */
@@ -53,7 +55,7 @@ const ENTRY_BYTES = 400;
 const PAGE_EVENTS = 64;
 
 export class Histories {
-  private readonly kept = new BoundedMap<readonly Entry[]>(CACHE_BYTES_MAX);
+  private readonly cache = new BoundedMap<readonly Entry[]>(CACHE_BYTES_MAX);
   private readonly source: EventSource;
 
   constructor(source: EventSource) {
@@ -61,7 +63,7 @@ export class Histories {
   }
 
   get bytes(): number {
-    return this.kept.bytes;
+    return this.cache.bytes;
   }
 
   /**
@@ -72,50 +74,57 @@ export class Histories {
     { conversation, events, eventsTotal, root, user }: Dispatch,
     tokensMax: number,
   ): Promise<History> {
-    const kept = this.kept.get(conversation) ?? [];
+    const cached = this.cache.get(conversation) ?? [];
     const entries: Entry[] = [];
     let page = events;
     let summary: History["summary"];
     let [seq, id, tokens, bytes] = [eventsTotal, root, 0, 0];
     for (; seq >= (summary?.from ?? 1) && tokens <= tokensMax; seq--) {
-      let entry = at(kept, seq);
+      let entry = findBySeq(cached, seq);
       if (entry?.id !== id) {
-        if (at(page, seq)?.id !== id)
+        if (findBySeq(page, seq)?.id !== id)
           page = await this.source.readBefore(
             conversation,
             seq + 1,
             id,
             Math.min(PAGE_EVENTS, seq + 1 - (summary?.from ?? 1)),
           );
-        entry = await this.entryOf(at(page, seq) as TranscriptEvent);
+        entry = await this.loadEntry(findBySeq(page, seq) as TranscriptEvent);
       }
       entries.push(entry);
-      summary ??= newestSummary([entry]);
+      summary ??= findNewestSummary([entry]);
       id = entry.prev;
       tokens += entry.tokens;
       bytes += entry.bytes;
     }
     entries.reverse();
-    this.kept.set(conversation, entries, bytes);
-    const shown = entriesFor(entries, user);
-    return { summary: newestSummary(shown), entries: shown, isCut: seq >= (summary?.from ?? 1) };
+    this.cache.set(conversation, entries, bytes);
+    const shown = redactForUser(entries, user);
+    return {
+      summary: findNewestSummary(shown),
+      entries: shown,
+      isCut: seq >= (summary?.from ?? 1),
+    };
   }
 
-  private async entryOf(event: TranscriptEvent): Promise<Entry> {
-    return entryOf(
+  private async loadEntry(event: TranscriptEvent): Promise<Entry> {
+    return createEntry(
       event,
       event.body === undefined ? event.text : await this.source.readBody(event.body),
     );
   }
 }
 
-function at<T extends { readonly seq: number }>(list: readonly T[], seq: number): T | undefined {
+function findBySeq<T extends { readonly seq: number }>(
+  list: readonly T[],
+  seq: number,
+): T | undefined {
   return list[seq - (list[0]?.seq ?? 0)];
 }
 
-export function entryOf(event: TranscriptEvent, text: string): Entry {
+export function createEntry(event: TranscriptEvent, text: string): Entry {
   const { seq, id, prev, type, task, step, by, files } = event;
-  const messages = messagesOf({ ...event, text });
+  const messages = decodeEvent({ ...event, text });
   const head = {
     seq,
     id,
@@ -128,23 +137,25 @@ export function entryOf(event: TranscriptEvent, text: string): Entry {
     bytes: ENTRY_BYTES + 2 * (text.length + (event.messages?.length ?? 0)),
   };
   if (type === "round") {
-    const made = [
-      ...partsIn(messages, "file").flatMap(({ file }) => file ?? []),
-      ...partsIn(messages, "tool-result").flatMap((part) => part.files ?? []),
+    const generatedFiles = [
+      ...findParts(messages, "file").flatMap(({ file }) => file ?? []),
+      ...findParts(messages, "tool-result").flatMap((part) => part.files ?? []),
     ];
-    const sent = ownForm(messages);
+    const sent = renderOwnRound(messages);
     return {
       ...head,
       text: "",
-      tokens: sent.length === 0 ? 0 : tokensOf(sent) + made.length * FILE_TOKENS,
+      tokens:
+        sent.length === 0 ? 0 : countMessageTokens(sent) + generatedFiles.length * FILE_TOKENS,
     };
   }
   const stopped = messages.reduce(
-    (sum, message) => sum + (message.isStopped === true ? countTokens(textIn([message])) : 0),
+    (sum, message) =>
+      sum + (message.isStopped === true ? countTokens(joinTextParts([message])) : 0),
     0,
   );
   const tokens = (files ?? []).reduce(
-    (sum, file) => sum + tokensOfFile(file),
+    (sum, file) => sum + estimateFileTokens(file),
     countTokens(text) + stopped,
   );
   return { ...head, text, tokens, ...(files === undefined ? {} : { files }) };

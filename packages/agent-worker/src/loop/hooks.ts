@@ -4,11 +4,13 @@ import type { ModelMessage } from "ai";
 import { z } from "zod";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { settingsSchema } from "../authoring/instructed-fields.ts";
-import type { LoopStep, StepChanges } from "../authoring/loop-controls.ts";
+import type { LoopHooks, LoopStep, StepChanges } from "../authoring/loop-controls.ts";
 import { labelOf } from "../authoring/model-label.ts";
-import { jsonTextOf } from "../models/given-messages.ts";
-import { ownRounds, stepOf, stepsOf } from "./own-rounds.ts";
-import type { RoundGiven, RoundPorts } from "./round-ports.ts";
+import type { ToolResult } from "../models/run-tools.ts";
+import { stringifyWithBytes } from "../tools/json-value.ts";
+import { parseOutput } from "../tools/typed-answer.ts";
+import { findOwnRounds, type OwnRounds, toLoopStep, toLoopSteps } from "./own-rounds.ts";
+import type { RequestInput } from "./round-context.ts";
 
 export interface Changes extends Pick<StepChanges, "toolChoice" | "activeTools" | "instructions"> {
   /** Its place in the agent's list. */
@@ -36,17 +38,20 @@ const changesSchema = z.looseObject({
 });
 
 /** @throws TriadError TRIAD_STEP_INVALID, and what the hook throws */
-export async function changesOf(given: RoundGiven, messages: readonly object[]): Promise<Changes> {
-  const { definition, dispatch, history, instructions, situation, tools } = given;
-  if (definition.prepareStep === undefined) return {};
-  const rounds = ownRounds(history, dispatch);
+export async function runPrepareStep(
+  input: RequestInput,
+  messages: readonly object[],
+): Promise<Changes> {
+  const { agent, dispatch, history, instructions, situation, tools } = input;
+  if (agent.prepareStep === undefined) return {};
+  const rounds = findOwnRounds(history, dispatch);
   const copies: { steps?: readonly LoopStep[]; messages?: ModelMessage[] } = {};
-  const said = await definition.prepareStep({
+  const returned = await agent.prepareStep({
     ...situation,
     instructions,
     stepNumber: rounds.covered + rounds.entries.length,
     get steps() {
-      copies.steps ??= stepsOf(rounds);
+      copies.steps ??= toLoopSteps(rounds);
       return copies.steps;
     },
     get messages() {
@@ -54,17 +59,14 @@ export async function changesOf(given: RoundGiven, messages: readonly object[]):
       return copies.messages;
     },
   });
-  const invalid = (problem: string): TriadError =>
-    new TriadError(
-      "TRIAD_STEP_INVALID",
-      `\`prepareStep\` of agent "${definition.name}": ${problem}`,
-    );
-  const read = <T>(schema: z.ZodType<T>, value: object): T => {
+  const createError = (problem: string): TriadError =>
+    new TriadError("TRIAD_STEP_INVALID", `\`prepareStep\` of agent "${agent.name}": ${problem}`);
+  const parse = <T>(schema: z.ZodType<T>, value: object): T => {
     const parsed = schema.safeParse(
       Object.fromEntries(Object.entries(value).filter(([, field]) => field !== undefined)),
     );
     if (parsed.success) return parsed.data;
-    throw invalid(
+    throw createError(
       parsed.error.issues.map(({ path, message }) => [...path, message].join(": ")).join("; "),
     );
   };
@@ -72,76 +74,114 @@ export async function changesOf(given: RoundGiven, messages: readonly object[]):
     model,
     toolChoice,
     activeTools,
-    instructions: own,
-    messages: others,
+    instructions: newInstructions,
+    messages: newMessages,
     maxOutputTokens,
     ...rest
-  } = read(changesSchema, said ?? {});
-  const settings = read(settingsSchema, { outputTokensMax: maxOutputTokens, ...rest });
+  } = parse(changesSchema, returned ?? {});
+  const settings = parse(settingsSchema, { outputTokensMax: maxOutputTokens, ...rest });
   const unknown = activeTools?.find((name) => !Object.hasOwn(tools, name));
   if (unknown !== undefined)
-    throw invalid(
+    throw createError(
       `activeTools: there is no tool "${unknown}"; the agent has ${Object.keys(tools).join(", ")}`,
     );
   if (
     typeof toolChoice === "object" &&
     !(activeTools ?? Object.keys(tools)).includes(toolChoice.toolName)
   )
-    throw invalid(`toolChoice: "${toolChoice.toolName}" is not one of the active tools`);
-  const place = model === undefined ? undefined : placeOf(model, definition);
-  if (place === -1)
-    throw invalid(
+    throw createError(`toolChoice: "${toolChoice.toolName}" is not one of the active tools`);
+  const modelIndex = model === undefined ? undefined : findModelIndex(model, agent);
+  if (modelIndex === -1)
+    throw createError(
       `model: ${labelOf(model ?? "")} is not in the agent's list of models, which has its price and limits`,
     );
   return {
     toolChoice,
     activeTools,
-    instructions: own,
+    instructions: newInstructions,
     settings,
-    ...(place === undefined ? {} : { model: place }),
-    ...(others === undefined
+    ...(modelIndex === undefined ? {} : { model: modelIndex }),
+    ...(newMessages === undefined
       ? {}
-      : { messages: JSON.parse(jsonTextOf(others as ModelMessage[])) as readonly Json[] }),
+      : {
+          messages: JSON.parse(
+            stringifyWithBytes(newMessages as ModelMessage[]),
+          ) as readonly Json[],
+        }),
   };
 }
 
-function placeOf(wanted: NonNullable<StepChanges["model"]>, definition: AgentDefinition): number {
-  const list = [definition, ...(definition.fallbacks ?? [])];
+function findModelIndex(wanted: NonNullable<StepChanges["model"]>, agent: AgentDefinition): number {
+  const list = [agent, ...(agent.fallbacks ?? [])];
   const same = list.findIndex(({ modelObject, model }) => (modelObject ?? model) === wanted);
   return same === -1
     ? list.findIndex(({ model = "" }) => labelOf(model) === labelOf(wanted))
     : same;
 }
 
+export const hasHooks = ({ prepareStep, stopWhen }: LoopHooks): boolean =>
+  prepareStep !== undefined || stopWhen !== undefined;
+
 /**
- * The place of the call whose result ends the task, or -1 if the task ends without one. Undefined
- * if it goes on. A call that has failed stops nothing: its error is no answer.
+ * Returns the result of the call that has met a condition, or undefined if none is met. A condition
+ * that also holds without the round's calls, such as a number of steps, is met "without a call". A
+ * call that has failed meets nothing: its error is no answer.
  */
-export async function stoppingCall(
-  round: readonly ConversationMessage[],
-  ports: RoundPorts,
-): Promise<number | undefined> {
-  const { stopWhen } = ports.definition;
-  if (stopWhen === undefined) return undefined;
-  const before = stepsOf(ownRounds(await ports.history(), ports.dispatch));
-  const step = stepOf(
-    round.map((message) =>
-      message.role === "tool" ? message : { ...message, parts: message.parts.filter(isOwn) },
-    ),
+export async function runStopWhen(
+  stopWhen: NonNullable<LoopHooks["stopWhen"]>,
+  earlierRounds: OwnRounds,
+  messages: readonly ConversationMessage[],
+  toolResults: readonly ToolResult[],
+): Promise<ToolResult | "without a call" | undefined> {
+  const earlierSteps = toLoopSteps(earlierRounds);
+  const step = toLoopStep(
+    messages,
+    new Map(toolResults.map(({ toolCallId, call }) => [toolCallId, call.result])),
   );
-  const stopsWith = async (toolResults: LoopStep["toolResults"]): Promise<boolean> => {
-    const toolCalls = step.toolCalls.filter((call) =>
-      toolResults.some(({ toolCallId }) => toolCallId === call.toolCallId),
-    );
-    const steps = [...before, { ...step, toolCalls, toolResults }];
-    return (await Promise.all([stopWhen].flat().map((isMet) => isMet({ steps })))).some(Boolean);
-  };
-  if (!(await stopsWith(step.toolResults))) return undefined;
-  let last = step.toolResults.at(-1);
-  for (const result of step.toolResults.length > 1 ? step.toolResults : [])
-    if (await stopsWith([result])) last = result;
-  return step.toolCalls.findIndex(({ toolCallId }) => toolCallId === last?.toolCallId);
+  const succeeded = toolResults.filter((result) =>
+    step.toolResults.some(({ toolCallId }) => toolCallId === result.toolCallId),
+  );
+
+  let isMet = false;
+  const causes = new Set<ToolResult>();
+  for (const condition of [stopWhen].flat()) {
+    const holdsWith = (results: readonly ToolResult[]) =>
+      condition({ steps: [...earlierSteps, keepCalls(step, results)] });
+    if (!(await holdsWith(succeeded))) continue;
+    isMet = true;
+    if (await holdsWith([])) continue;
+    for (const result of succeeded) {
+      const others = succeeded.filter((other) => other !== result);
+      // The call is enough, or the others are not.
+      if ((await holdsWith([result])) || !(await holdsWith(others))) causes.add(result);
+    }
+  }
+  if (!isMet) return undefined;
+  return succeeded.findLast((result) => causes.has(result)) ?? "without a call";
 }
 
-const isOwn = (part: ConversationMessage["parts"][number]): boolean =>
-  part.type !== "tool-result" && (part.type !== "tool-call" || part.providerExecuted !== true);
+/** The step as if only these calls had succeeded. */
+function keepCalls(step: LoopStep, results: readonly ToolResult[]): LoopStep {
+  const isKept = (part: object): boolean =>
+    !("toolCallId" in part) || results.some(({ toolCallId }) => toolCallId === part.toolCallId);
+  return {
+    ...step,
+    toolCalls: step.toolCalls.filter(isKept),
+    toolResults: step.toolResults.filter(isKept),
+    content: step.content.filter((part) => part.type === "tool-error" || isKept(part)),
+  };
+}
+
+/** @throws TriadError TRIAD_STEP_INVALID */
+export async function parseStopResult(
+  { name, output }: AgentDefinition,
+  result: Json,
+): Promise<unknown> {
+  if (output === undefined) return result;
+  const parsed = await parseOutput(JSON.stringify(result), output);
+  if ("value" in parsed) return parsed.value;
+  throw new TriadError(
+    "TRIAD_STEP_INVALID",
+    `agent "${name}" stops at a tool whose result does not fit \`output\`: ${parsed.problem}`,
+  );
+}

@@ -2,7 +2,7 @@
  * The rounds of an agent since it got the running task, and the steps that the author's hooks see
  * of them.
  */
-import { type ConversationMessage, type Dispatch, partsIn, textIn } from "@triad/protocol";
+import { type ConversationMessage, type Dispatch, findParts, joinTextParts } from "@triad/protocol";
 import type { LoopStep } from "../authoring/loop-controls.ts";
 import type { Entry, History } from "./history.ts";
 
@@ -13,7 +13,7 @@ export interface OwnRounds {
   readonly entries: readonly Entry[];
 }
 
-export function ownRounds(
+export function findOwnRounds(
   { entries, summary }: History,
   { task, agent }: Pick<Dispatch, "task" | "agent">,
 ): OwnRounds {
@@ -22,19 +22,31 @@ export function ownRounds(
   );
   const before = own.findLastIndex(
     ({ type, by, messages }) =>
-      type !== "round" || by !== agent || partsIn(messages, "handoff").length > 0,
+      type !== "round" || by !== agent || findParts(messages, "handoff").length > 0,
   );
   const isOfModel = ({ messages }: Entry): boolean =>
-    partsIn(messages, "summary").length + partsIn(messages, "checked").length === 0;
+    findParts(messages, "summary").length + findParts(messages, "checked").length === 0;
   return {
     covered: before === -1 && summary?.task === task ? (summary.rounds ?? 0) : 0,
     entries: own.slice(before + 1).filter(isOfModel),
   };
 }
 
-/** Copies, because a thread keeps the history. */
-export function stepOf(messages: readonly ConversationMessage[]): LoopStep {
-  const toolCalls = partsIn(messages, "tool-call").map(
+/**
+ * Copies, because a thread keeps the history.
+ * @param liveResults by the id of a call: its tool's result, in place of the stored one
+ */
+export function toLoopStep(
+  messages: readonly ConversationMessage[],
+  liveResults: ReadonlyMap<string, unknown> = new Map(),
+): LoopStep {
+  const {
+    finishReason = "other",
+    tokensIn = 0,
+    tokensOut = 0,
+    results = {},
+  } = messages.at(-1)?.hookData ?? {};
+  const toolCalls = findParts(messages, "tool-call").map(
     ({ toolCallId, toolName, input, used = input }) => ({
       type: "tool-call",
       toolCallId,
@@ -42,35 +54,30 @@ export function stepOf(messages: readonly ConversationMessage[]): LoopStep {
       input: structuredClone(used),
     }),
   );
-  const ends = partsIn(messages, "tool-result").map(
+  const outcomes = findParts(messages, "tool-result").map(
     ({ toolCallId, toolName, output: { type, value } }) => {
-      const call = {
-        toolCallId,
-        toolName,
-        input: toolCalls.find((one) => one.toolCallId === toolCallId)?.input,
-      };
-      if (!type.startsWith("error"))
-        return { ...call, type: "tool-result", output: structuredClone(value) };
-      return {
-        ...call,
-        type: "tool-error",
-        error: (value as { readonly error?: unknown } | null)?.error ?? value,
-      };
+      const { input } = toolCalls.find((call) => call.toolCallId === toolCallId) ?? {};
+      if (type.startsWith("error")) {
+        const error = (value as { readonly error?: unknown } | null)?.error ?? value;
+        return { type: "tool-error" as const, toolCallId, toolName, input, error };
+      }
+      const stored = Object.hasOwn(results, toolCallId) ? results[toolCallId] : value;
+      const output = liveResults.get(toolCallId) ?? structuredClone(stored);
+      return { type: "tool-result" as const, toolCallId, toolName, input, output };
     },
   );
-  const text = textIn(messages);
-  const toolResults = ends.flatMap((end) =>
-    "output" in end ? [{ ...end, output: end.output }] : [],
-  );
+  const text = joinTextParts(messages);
   return {
     text,
     toolCalls,
-    toolResults,
-    content: [...(text === "" ? [] : [{ type: "text", text }]), ...toolCalls, ...ends],
+    toolResults: outcomes.filter((outcome) => outcome.type === "tool-result"),
+    content: [...(text === "" ? [] : [{ type: "text", text }]), ...toolCalls, ...outcomes],
+    finishReason,
+    usage: { inputTokens: tokensIn, outputTokens: tokensOut, totalTokens: tokensIn + tokensOut },
   };
 }
 
-export const stepsOf = ({ covered, entries }: OwnRounds): readonly LoopStep[] => [
-  ...Array.from({ length: covered }, () => stepOf([])),
-  ...entries.map(({ messages }) => stepOf(messages)),
+export const toLoopSteps = ({ covered, entries }: OwnRounds): readonly LoopStep[] => [
+  ...Array.from({ length: covered }, () => toLoopStep([])),
+  ...entries.map(({ messages }) => toLoopStep(messages)),
 ];

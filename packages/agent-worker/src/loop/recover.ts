@@ -5,9 +5,9 @@
  */
 import { type LeftOut, messageOf, TriadError } from "@triad/protocol";
 import type { ListedModel } from "../models/model-list.ts";
-import type { Less } from "./fit.ts";
+import type { BuildRequest, BuiltRequest } from "./build-request.ts";
+import type { Omissions } from "./fit.ts";
 import type { History } from "./history.ts";
-import type { Prepare, Prepared } from "./prepare.ts";
 
 interface Refusal {
   readonly why: string;
@@ -19,7 +19,7 @@ interface Refusal {
 }
 
 interface Tried extends Refusal {
-  readonly prepared: Prepared;
+  readonly prepared: BuiltRequest;
 }
 
 const REFUSED: ReadonlySet<unknown> = new Set([400, 413, 422]);
@@ -50,7 +50,7 @@ function refusalIn(error: unknown, takesAny: boolean): Refusal | undefined {
 }
 
 interface Course {
-  prepared: Prepared;
+  prepared: BuiltRequest;
   /** The keys of the refused requests. */
   readonly refused: Set<string>;
   tries?: ReturnType<typeof tries>;
@@ -60,17 +60,17 @@ interface Course {
 /** The requests of one round, for each model of a list. */
 export class Tries {
   private readonly courses = new Map<string | undefined, Course>();
-  private readonly prepare: Prepare;
+  private readonly prepare: BuildRequest;
   private readonly history: History;
   private readonly isLastAttempt: boolean;
 
-  constructor(prepare: Prepare, history: History, isLastAttempt: boolean) {
+  constructor(prepare: BuildRequest, history: History, isLastAttempt: boolean) {
     this.isLastAttempt = isLastAttempt;
     this.prepare = prepare;
     this.history = history;
   }
 
-  async next(model: string | undefined): Promise<Prepared> {
+  async next(model: string | undefined): Promise<BuiltRequest> {
     const course = this.courses.get(model) ?? {
       prepared: await this.prepare(model),
       refused: new Set(),
@@ -122,9 +122,9 @@ const SAFE_SHARE = 0.75;
 const GUESSED_TOKENS_MIN = 2_048;
 
 /** Each `yield` is a try, and returns how that try has failed. */
-function* tries(history: History, first: Tried): Generator<Less, void, Tried> {
+function* tries(history: History, first: Tried): Generator<Omissions, void, Tried> {
   let tried = first;
-  let base: Less = { events: [] };
+  let base: Omissions = { events: [] };
   for (let i = 0; tried.tooLong !== undefined && i < SHRINKS_MAX; i++) {
     const size = tried.prepared.tokens();
     const { limit = size / 2 / SAFE_SHARE } = tried.tooLong;

@@ -3,23 +3,23 @@
  * equal an earlier round's of the task.
  */
 import { hash } from "node:crypto";
-import { type ConversationMessage, type MessagePart, partsIn, summaryOf } from "@triad/protocol";
+import { type ConversationMessage, findParts, getSummary, type MessagePart } from "@triad/protocol";
 import type { History } from "./history.ts";
 
 type Repeated = Extract<MessagePart, { type: "repeated" }>;
 
-const TOLD_AFTER = 3;
+const NOTE_AFTER = 3;
 /** Such a round never helps, so it needs no option. */
 const CUTS_MAX = 5;
 
 const signatures = new WeakMap<object, string>();
 
 /** The order of parallel calls does not count. */
-function signatureOf(messages: readonly ConversationMessage[]): string {
+function hashToolCalls(messages: readonly ConversationMessage[]): string {
   const known = signatures.get(messages);
   if (known !== undefined) return known;
-  const results = partsIn(messages, "tool-result");
-  const calls = partsIn(messages, "tool-call").map(({ toolCallId, toolName, input }) =>
+  const results = findParts(messages, "tool-result");
+  const calls = findParts(messages, "tool-call").map(({ toolCallId, toolName, input }) =>
     JSON.stringify([
       toolName,
       input,
@@ -32,11 +32,11 @@ function signatureOf(messages: readonly ConversationMessage[]): string {
 }
 
 /** Says how many of the task's latest rounds have made no progress. */
-export function lastRepeats({ entries }: History, task: string): Repeated | undefined {
+export function findLastRepeats({ entries }: History, task: string): Repeated | undefined {
   const last = entries.findLast(
-    (entry) => entry.task === task && entry.type === "round" && summaryOf(entry) === undefined,
+    (entry) => entry.task === task && entry.type === "round" && getSummary(entry) === undefined,
   );
-  return partsIn(last?.messages ?? [], "repeated")[0];
+  return findParts(last?.messages ?? [], "repeated")[0];
 }
 
 export const isStuck = (
@@ -50,25 +50,27 @@ export const isStuck = (
  * A provider's tool, such as its code execution, makes the calls. A note would end that tool's run.
  */
 function isInProvidersTool(messages: readonly ConversationMessage[]): boolean {
-  const ended = new Set(partsIn(messages, "tool-result").map(({ toolCallId }) => toolCallId));
-  return partsIn(messages, "tool-call").some(
+  const ended = new Set(findParts(messages, "tool-result").map(({ toolCallId }) => toolCallId));
+  return findParts(messages, "tool-call").some(
     ({ providerExecuted, toolCallId }) => providerExecuted === true && !ended.has(toolCallId),
   );
 }
 
 /** Undefined if the round has made progress. */
-export function repeatsOf(
+export function detectRepeats(
   round: readonly ConversationMessage[],
   isCut: boolean,
   history: History,
   task: string,
 ): Repeated | undefined {
-  const signature = signatureOf(round);
+  const signature = hashToolCalls(round);
   if (
     !isCut &&
     !history.entries.some(
       (entry) =>
-        entry.task === task && entry.type === "round" && signatureOf(entry.messages) === signature,
+        entry.task === task &&
+        entry.type === "round" &&
+        hashToolCalls(entry.messages) === signature,
     )
   )
     return undefined;
@@ -79,7 +81,7 @@ export function repeatsOf(
     ])
   )
     return undefined;
-  const count = (lastRepeats(history, task)?.count ?? 0) + 1;
+  const count = (findLastRepeats(history, task)?.count ?? 0) + 1;
   const what = isCut
     ? "were cut off at the output limit, or repeated earlier ones"
     : "repeated earlier calls, with the same results";
@@ -88,6 +90,6 @@ export function repeatsOf(
     type: "repeated",
     count,
     ...(isCut ? { isCut } : {}),
-    ...(count < TOLD_AFTER ? {} : { text }),
+    ...(count < NOTE_AFTER ? {} : { text }),
   };
 }

@@ -1,307 +1,206 @@
 /**
- * One step of an agent without code of its own: one call of its model, and the tools that the model
- * asks for. So time limits, attempts and the limit of effects apply to one round.
+ * One round of an agent with instructions: build a request, call the model, decide, and run tools.
+ * A round only returns its messages. An agent commits each round as a step (agent-step.ts). A
+ * member of an ensemble keeps them in memory, and commits its answer (member-step.ts).
  *
- * - R1: Calls and results are committed in one event. So the history never has a call without its
- *   result.
- * - R2: A tool's call is known by the answer that asked for it. After an undo, the model is asked
+ * The calls of the model and of the tools are recorded. After a crash or an approval, the round
+ * runs again from its beginning, and gets the recorded results.
+ *
+ * - R1: A round's messages never have a call without its result.
+ * - R2: A tool's call is known by the response that asked for it. After an undo, the model is asked
  *   anew, and its calls are new ones.
  */
 import {
   type ConversationMessage,
-  hasPrivateCalls,
+  getCutShort,
   type Json,
   leftOutWords,
-  type MessagePart,
-  messagesOfRound,
-  roundText,
-  TRANSFER,
-  TriadError,
   textOf,
-  withMemoryOf,
 } from "@triad/protocol";
-import { refusedMessage } from "../authoring/guardrails.ts";
-import { finishResult, handoffResult, withExtras } from "../authoring/results/step-result.ts";
-import { isOfPage } from "../authoring/tool-fields.ts";
-import type { StepResult, Tool } from "../authoring/turn.ts";
-import { withoutThoughts } from "../core/index.ts";
-import type { ToolCall, ToolRound } from "../model.ts";
-import { cutShortNote } from "../models/early-end.ts";
-import { withReader } from "../models/file-reader.ts";
-import { toldRound } from "../models/tool-results.ts";
-import { roundOf, type ToolEnd, useAll, useTool } from "../models/use-tool.ts";
-import { readAnswer } from "../tools/typed-answer.ts";
-import { askTools, ownTools, transferTools } from "./agent-tools.ts";
-import { type Answer, ask, streams } from "./ask.ts";
+import type { Turn } from "../authoring/turn.ts";
+import { assertHasText, describeCutShort } from "../models/early-end.ts";
+import { addFileReader } from "../models/file-reader.ts";
+import { runTools } from "../models/run-tools.ts";
+import {
+  copyMessagesForTool,
+  createAgentTools,
+  createHandoffTools,
+  splitHandoffs,
+} from "./agent-tools.ts";
+import { type BuildRequest, createRequestBuilder, type RequestPlan } from "./build-request.ts";
 import { decide } from "./decide.ts";
-import { stoppingCall } from "./hooks.ts";
-import { ownVerdict, requestOf } from "./own-check.ts";
-import { ownRounds } from "./own-rounds.ts";
-import { learnedLimits, prepare } from "./prepare.ts";
-import { repeatsOf } from "./repeats.ts";
-import type { RoundPorts } from "./round-ports.ts";
-import { instructionsOf, lossOf } from "./server-notes.ts";
+import { parseStopResult, runStopWhen } from "./hooks.ts";
+import { callRoundModel, isStreamed, type ModelCallResult } from "./model-call.ts";
+import { findOwnRounds } from "./own-rounds.ts";
+import { detectRepeats } from "./repeats.ts";
+import type { RoundContext, ToolSet } from "./round-context.ts";
+import {
+  createAnswerMessages,
+  createLeftOutPart,
+  createRetryMessages,
+  createSummaryMessages,
+  createToolMessages,
+  createTriadMessage,
+  requireAnswer,
+} from "./round-messages.ts";
+import { joinServerInstructions } from "./server-notes.ts";
 
-/** The share of the context that the results of one round may fill. */
-const RESULTS_SHARE = 1 / 3;
+export interface RoundResult {
+  /** What the round adds to the conversation. */
+  readonly messages: readonly ConversationMessage[];
+  readonly next: /** Another round follows. A summary does not count towards `roundsMax`. */
+    | { readonly kind: "round" | "summary" }
+    | { readonly kind: "handoff"; readonly to: string; readonly input: Json | undefined }
+    | { readonly kind: "finish"; readonly output: unknown };
+}
 
-export async function round(ports: RoundPorts): Promise<StepResult> {
-  const { turn, dispatch, definition, team, generation } = ports;
-  const verdict = await ownVerdict(ports);
-  if (typeof verdict === "string") return refusedMessage(verdict);
-  if (verdict !== undefined)
-    return goOn(ports, [triadSays(ports, { type: "checked", text: verdict.text })], "summary");
-  const idOf = (toolCallId: string): string =>
-    `${answer.callsId} ${answer.calls?.findIndex(({ id }) => id === toolCallId)}`; // R2
-  const own = Object.entries(await ownTools(ports));
-  const loss = lossOf(ports.servers());
-  if (loss !== undefined)
-    return goOn(ports, [triadSays(ports, { type: "note", text: loss })], "summary");
-  const tools = {
-    ...Object.fromEntries(own.filter(([, tool]) => dispatch.hasPage === true || !isOfPage(tool))),
-    ...askTools(definition.calls ?? [], team, turn, idOf),
-    ...transferTools(definition, team),
+/** @param ownTools the agent's tools, without those for other agents */
+export async function runRound(context: RoundContext, ownTools: ToolSet): Promise<RoundResult> {
+  const { turn, dispatch, agent, team, generation, memberRound, loadHistory } = context;
+  const tools: ToolSet = {
+    ...ownTools,
+    ...createAgentTools(agent.calls ?? [], team, turn, (id) => getEffectId(modelCall, id)),
+    ...createHandoffTools(agent, team),
   };
 
-  const request = async (): ReturnType<typeof prepare> => {
-    const [instructions, history] = await Promise.all([ports.instructions(), ports.history()]);
-    const ofServers = instructionsOf(ports.servers());
-    const situation = { facts: turn.facts, user: turn.user };
-    return prepare({
+  // 1. Build the request. This runs only if no response is recorded.
+  const prepareRequest = async (): Promise<BuildRequest> => {
+    const [instructions, history] = await Promise.all([context.loadInstructions(), loadHistory()]);
+    return createRequestBuilder({
       dispatch,
-      definition,
+      agent,
       instructions,
-      ofServers,
+      serverInstructions: joinServerInstructions(context.getServers()),
       tools,
       history,
-      situation,
+      situation: { facts: turn.facts, user: turn.user },
       contextTokens: generation.contextTokens,
     });
   };
-  const answer = await ask(request, tools, ports);
-  const { cutShort } = answer;
-  if (cutShort !== undefined && answer.summaryUpTo === undefined)
-    turn.log.warn({ cutShort }, cutShortNote(cutShort));
-  for (const part of leftOutIn(answer))
-    turn.log.warn(`the model was asked with less. ${leftOutWords(part)}`);
-  const next = await decide(answer, definition, dispatch.rounds ?? 0);
 
-  switch (next.kind) {
-    case "summary":
-      return goOn(ports, await summaryOf(answer, next.from, ports), "summary");
-    case "tools":
-      return useTools(answer, next.calls, withReader(tools, answer, generation.files), idOf, ports);
-    case "resume":
-      return goOn(ports, messagesOf(answer, ports));
-    case "again":
-      return goOn(
-        ports,
-        messagesOf(answer.isForged === true ? { ...answer, text: "", parts: [] } : answer, ports, {
-          reply: next.reply,
-        }),
-      );
+  // 2. Call the model. If the history no longer fits, the request asks it for a summary instead.
+  const modelCall = await callRoundModel(
+    { turn, dispatch, agent, tools, memberRound, prepareRequest, loadHistory },
+    generation,
+  );
+  const { response, record } = modelCall;
+  warnOfLosses(turn.log, modelCall);
+  if (record.summaryUpTo !== undefined) {
+    assertHasText(response, record.model, agent.settings?.outputTokensMax);
+    const messages = createSummaryMessages(
+      modelCall,
+      record.summaryUpTo,
+      await loadHistory(),
+      dispatch,
+    );
+    return { messages, next: { kind: "summary" } };
+  }
+
+  // 3. Decide. The record says what the request allowed, such as whether it was the last one.
+  const isFirstRound = (dispatch.rounds ?? 0) === 0;
+  const decision = await decide(response, {
+    ...record,
+    onSilence: isFirstRound ? "fail" : "ask again",
+    schema: agent.output,
+    schemaName: "`output`",
+    roundsMax: agent.roundsMax,
+    outputTokensMax: agent.settings?.outputTokensMax,
+  });
+  switch (decision.kind) {
     case "answer":
-      return finish(answer, next.output, ports);
+      warnOfForcedAnswer(turn.log, record, isFirstRound);
+      return {
+        messages: createAnswerMessages(agent, modelCall),
+        next: { kind: "finish", output: decision.output },
+      };
+    case "again":
+      return {
+        messages: createRetryMessages(agent, modelCall, decision.reply),
+        next: { kind: "round" },
+      };
+    case "tools":
+      return finishWithTools(context, modelCall, tools);
   }
 }
 
-/**
- * @param more the calls that were made, with their results, or what the model is told about its
- *   answer
- */
-function messagesOf(
-  answer: Answer,
-  ports: RoundPorts,
-  more: Partial<ToolRound> = {},
-): readonly ConversationMessage[] {
-  const { model, text, parts, sources = [] } = answer;
-  const made = new Set(more.calls?.map(({ id }) => id));
-  const kept = (part: MessagePart): readonly MessagePart[] => {
-    if (part.type === "text") return [{ ...part, text: withoutThoughts(part.text) }];
-    return part.type !== "tool-call" || part.providerExecuted === true || made.has(part.toolCallId)
-      ? [part]
-      : []; // R1
-  };
-  const messages = messagesOfRound(ports.dispatch.agent, {
-    ...more,
-    model,
-    text,
-    ...(parts === undefined ? {} : { parts }),
-  }).flatMap((message) => {
-    if (message.role !== "assistant") return [message];
-    const said = [
-      ...message.parts.flatMap(kept),
-      ...(sources as unknown as readonly MessagePart[]),
-    ];
-    return said.length === 0 ? [] : [{ ...message, parts: said }];
-  });
-  return [...leftOutIn(answer).map((part) => triadSays(ports, part, model)), ...messages];
-}
+async function finishWithTools(
+  { turn, dispatch, agent, generation, loadHistory }: RoundContext,
+  modelCall: ModelCallResult,
+  tools: ToolSet,
+): Promise<RoundResult> {
+  const { response, record } = modelCall;
+  const history = await loadHistory();
 
-function leftOutIn({
-  less: { events = [], tokens } = { events: [] },
-  why = "",
-}: Answer): readonly Extract<MessagePart, { type: "left-out" }>[] {
-  return events.length === 0 && tokens === undefined
-    ? []
-    : [{ type: "left-out", events, ...(tokens === undefined ? {} : { tokens }), why }];
-}
-
-function triadSays(
-  { dispatch }: RoundPorts,
-  part: MessagePart,
-  model?: string,
-): ConversationMessage {
-  return {
-    role: "triad",
-    by: dispatch.agent,
-    ...(model === undefined ? {} : { model }),
-    parts: [part],
-  };
-}
-
-function stored(
-  { dispatch: { user, userFacts }, generation }: RoundPorts,
-  messages: readonly ConversationMessage[],
-): string {
-  const hasMemory = user !== undefined && userFacts !== undefined;
-  return roundText(
-    hasMemory ? withMemoryOf(user, messages, generation.toolFacts.privateCalls) : messages,
+  // 4. Run the tools. A hand-off is a call too, but nothing runs for it.
+  const { handoff, handoffResults, otherCalls } = splitHandoffs(agent, response.toolCalls);
+  const toolResults = await runTools(
+    otherCalls,
+    {
+      tools: addFileReader(tools, record, generation.files),
+      getEffectId: (toolCallId) => getEffectId(modelCall, toolCallId),
+      getMessages: () => copyMessagesForTool(history, dispatch, record.model),
+    },
+    generation,
   );
-}
-
-function goOn(
-  ports: RoundPorts,
-  messages: readonly ConversationMessage[],
-  goesOn: "round" | "summary" = "round",
-): StepResult {
-  return withExtras(handoffResult({ to: ports.dispatch.agent }), {
-    round: stored(ports, messages),
-    goesOn,
-  });
-}
-
-/**
- * The limits that were learned would go with the events that the summary covers, so it has them
- * again.
- */
-async function summaryOf(
-  answer: Answer,
-  from: number,
-  ports: RoundPorts,
-): Promise<readonly ConversationMessage[]> {
-  const { dispatch } = ports;
-  const history = await ports.history();
-  const { user } = dispatch;
-  const isPrivate =
-    user !== undefined && answer.isShared !== true && hasPrivateCalls(history.entries);
-  const { covered, entries } = ownRounds(history, dispatch);
-  const summary: MessagePart = {
-    type: "summary",
-    text: `A summary of the earlier conversation: ${answer.text}`,
-    from,
-    request: requestOf(history, dispatch),
-    rounds: covered + entries.filter(({ seq }) => seq < from).length,
-    ...(dispatch.files === undefined ? {} : { files: dispatch.files }),
-    ...(answer.isShared && { isShared: true }),
-  };
-  return [
-    ...[...learnedLimits(history)].map(([model, tokens]) =>
-      triadSays(ports, { type: "left-out", events: [], tokens }, model),
-    ),
-    ...leftOutIn(answer).map((part) => triadSays(ports, part, answer.model)),
-    { ...triadSays(ports, summary), ...(isPrivate && { memoryOf: user }) },
-  ];
-}
-
-function finish(answer: Answer, output: unknown, ports: RoundPorts): StepResult {
-  if (answer.isStuck === true)
-    ports.turn.log.warn(
-      "the model's rounds made no progress, so it had to answer without further tool calls",
-    );
-  else if (answer.isLast === true && (ports.dispatch.rounds ?? 0) > 0)
-    ports.turn.log.warn(
-      "the model used all its rounds and had to answer without further tool calls; to allow more, raise `roundsMax`",
-    );
-  const result = finishResult({ output });
-  // The step's own event is the whole message, if the answer is only a text of the agent's only
-  // model.
-  const messages =
-    (answer.parts ?? answer.sources ?? answer.less ?? ports.definition.fallbacks) === undefined
-      ? []
-      : messagesOf(answer, ports);
-  return messages.length === 0 ? result : withExtras(result, { round: stored(ports, messages) });
-}
-
-async function useTools(
-  answer: Answer,
-  calls: readonly ToolCall[],
-  tools: Readonly<Record<string, Tool>>,
-  idOf: (toolCallId: string) => string,
-  ports: RoundPorts,
-): Promise<StepResult> {
-  const { turn, dispatch, definition, generation } = ports;
-  // A team's own tool may be named `transfer_to_human_agents`.
-  const targetOf = ({ name, problem, isVoid }: ToolCall): string | undefined =>
-    definition.handoffs?.find(
-      (to) => name === TRANSFER + to && isVoid !== true && (problem === undefined || !hasInput(to)),
-    );
-  const hasInput = (to: string): boolean => Object.hasOwn(definition.handoffInputs ?? {}, to);
-  const transfer = calls.find((call) => targetOf(call) !== undefined);
-  const use = (call: ToolCall): ToolEnd | Promise<ToolEnd> => {
-    const { name, input, id } = call;
-    if (targetOf(call) === undefined) return useTool(call, tools, { id: idOf(id) }, generation);
-    const told =
-      call === transfer
-        ? { assistant: targetOf(call) ?? "" }
-        : { error: "only the first transfer counts" };
-    return { call: { name, input, result: told }, told, output: null };
-  };
-  const ends = await useAll(calls, tools, use);
-  const shown = toldRound(
-    { text: answer.text, calls, ...roundOf(ends) },
-    Math.floor(generation.contextTokens * RESULTS_SHARE),
+  const messages = createToolMessages(
+    agent,
+    modelCall,
+    [...toolResults, ...handoffResults],
+    generation.contextTokens,
   );
-  const made = messagesOf(answer, ports, shown);
-  const repeats = repeatsOf(
-    made,
-    answer.cutShort === "length",
-    await ports.history(),
+
+  const repeats = detectRepeats(
+    messages,
+    response.finishReason === "length",
+    history,
     dispatch.task,
   );
+  if (repeats !== undefined)
+    messages.unshift(createTriadMessage(agent.name, repeats, record.model));
   if (repeats?.text !== undefined)
     turn.log.warn(`the model makes no progress, and was told: ${repeats.text}`);
-  const messages =
-    repeats === undefined ? made : [triadSays(ports, repeats, answer.model), ...made];
-  const to = transfer && targetOf(transfer);
-  if (transfer !== undefined && to !== undefined) {
-    // A hand-written step gets the input as the text that was handed on.
-    const result = handoffResult({ to, ...(hasInput(to) ? { output: transfer.input } : {}) });
-    return withExtras(result, {
-      round: stored(ports, [...messages, triadSays(ports, { type: "handoff", to })]),
-    });
+
+  // 5. The model reads the results in the next round, unless it has handed off or `stopWhen` is
+  //    met.
+  if (handoff !== undefined) {
+    messages.push(createTriadMessage(agent.name, { type: "handoff", to: handoff.to }));
+    return { messages, next: { kind: "handoff", ...handoff } };
   }
-  const stopping = await stoppingCall(made, ports);
-  if (stopping === undefined) return goOn(ports, messages);
-  const output = await outputOf(
-    stopping === -1 ? answer.text : (ends[stopping]?.told ?? null),
-    ports,
-  );
-  if (stopping !== -1 && streams(ports) && answer.text !== "")
+  const stop =
+    agent.stopWhen &&
+    (await runStopWhen(agent.stopWhen, findOwnRounds(history, dispatch), messages, toolResults));
+  if (stop === undefined) return { messages, next: { kind: "round" } };
+  if (stop === "without a call")
+    return { messages: requireAnswer(messages), next: { kind: "round" } };
+
+  const output = await parseStopResult(agent, stop.value);
+  if (isStreamed(agent, generation) && response.text !== "")
     generation.emit(`\n\n${textOf(output as Json)}`);
-  return withExtras(finishResult({ output }), { round: stored(ports, messages) });
+  return { messages, next: { kind: "finish", output } };
 }
 
-/** @throws TriadError TRIAD_STEP_INVALID */
-async function outputOf(
-  result: Json,
-  { definition: { name, output } }: RoundPorts,
-): Promise<unknown> {
-  const read =
-    output === undefined ? { value: result } : await readAnswer(JSON.stringify(result), output);
-  if ("value" in read) return read.value;
-  throw new TriadError(
-    "TRIAD_STEP_INVALID",
-    `agent "${name}" stops at a tool whose result does not fit \`output\`: ${read.problem}`,
-  );
+/** R2 */
+function getEffectId({ response, record }: ModelCallResult, toolCallId: string): string {
+  return `${record.callsId} ${response.toolCalls.findIndex(({ id }) => id === toolCallId)}`;
+}
+
+function warnOfLosses(log: Turn["log"], { response, record }: ModelCallResult): void {
+  const cutShort = getCutShort(response);
+  if (cutShort !== undefined && record.summaryUpTo === undefined)
+    log.warn({ cutShort }, describeCutShort(cutShort));
+  const omitted = createLeftOutPart(record);
+  if (omitted !== undefined) log.warn(`the model was asked with less. ${leftOutWords(omitted)}`);
+}
+
+function warnOfForcedAnswer(
+  log: Turn["log"],
+  { isStuck, isLast, isStopped }: RequestPlan,
+  isFirstRound: boolean,
+): void {
+  if (isStuck)
+    log.warn("the model's rounds made no progress, so it had to answer without further tool calls");
+  else if (isLast && !isStopped && !isFirstRound)
+    log.warn(
+      "the model used all its rounds and had to answer without further tool calls; to allow more, raise `roundsMax`",
+    );
 }

@@ -60,12 +60,17 @@ export function checkBudget({ budgetLeftUsd: left, price, effects }: ModelPorts)
 
 const NOTHING: Spent = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
 
-/** What the adapters' answers may have of what a model wrote. */
-interface Written extends TokenCounts {
-  readonly text?: unknown;
-  readonly calls?: unknown;
-  readonly content?: unknown;
-  readonly parts?: unknown;
+/** What the cost of a response depends on. */
+export interface Billable {
+  readonly counts: TokenCounts;
+  /** What the model wrote, for an estimate. */
+  readonly written: unknown;
+  /** A provider may bill the calls of its own tools among these. */
+  readonly parts: readonly object[];
+}
+
+interface Counted<T> extends Spent {
+  readonly result: T;
 }
 
 /** What each price was found to lack. A thread says it once. */
@@ -88,13 +93,14 @@ function warnOfPrice(label: string, counts: TokenCounts, { price, warn }: ModelP
  *   with the same label.
  * @throws what `ask` throws
  */
-export async function askCounted<T extends Written>(
+export async function askCounted<T>(
   label: string,
   ask: (meter: CallMeter) => Promise<T>,
+  measure: (result: T) => Billable,
   ports: ModelPorts,
   line: string = label,
-): Promise<T & Spent> {
-  const once = async (): Promise<T & Spent> => {
+): Promise<Counted<T>> {
+  const once = async (): Promise<Counted<T>> => {
     const startedAtMs = ports.nowMs();
     const arrived = ports.waitFor(label);
     const called = (ok: boolean, spent: Spent): void =>
@@ -106,21 +112,19 @@ export async function askCounted<T extends Written>(
       });
     const meter = new CallMeter();
     try {
-      const given = await shownFiles.run(
+      const result = await shownFiles.run(
         { ...ports.files, whole: ports.wholeFile, warn: ports.warn },
         ask,
         meter,
       );
-      const isUntold = given.tokensIn + given.tokensOut === 0 && !isFree(ports.price);
-      const answer = isUntold
-        ? { ...given, ...meter.estimate([given.text, given.calls, given.content]) }
-        : given;
-      const { tokensIn, tokensOut } = answer;
-      const costUsd =
-        costOf(answer, ports.price) + feesOf(given.content ?? given.parts, ports.price);
-      warnOfPrice(label, answer, ports);
-      called(true, { tokensIn, tokensOut, costUsd });
-      return { ...answer, costUsd };
+      const { counts: reported, written, parts } = measure(result);
+      const needsEstimate = reported.tokensIn + reported.tokensOut === 0 && !isFree(ports.price);
+      const counts = needsEstimate ? { ...reported, ...meter.estimate(written) } : reported;
+      const costUsd = costOf(counts, ports.price) + feesOf(parts, ports.price);
+      const spent = { tokensIn: counts.tokensIn, tokensOut: counts.tokensOut, costUsd };
+      warnOfPrice(label, counts, ports);
+      called(true, spent);
+      return { result, ...spent };
     } catch (error) {
       const counts = !isFree(ports.price) && meter.isBilled(error) ? meter.estimate() : undefined;
       const spent =

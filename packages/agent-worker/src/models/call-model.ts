@@ -1,17 +1,29 @@
 /** One call of an agent's model, inside an effect. */
-import { type Json, thoughtsIn } from "@triad/protocol";
+import {
+  encodeModelResponse,
+  extractThoughts,
+  type Json,
+  type ModelResponse,
+  type ToolCall,
+} from "@triad/protocol";
 import type { ModelSettings } from "../authoring/instructed-agent.ts";
 import type { Tool } from "../authoring/turn.ts";
 import { NoteFilter, ThoughtFilter, withoutThoughts } from "../core/index.ts";
-import type { Asked, Model, ModelAnswer, ModelRequest, ToolCall } from "../model.ts";
+import type { Asked, Model, ModelRequest } from "../model.ts";
 import type { LiveChannel, SdkPorts } from "../ports.ts";
-import { asJson } from "../tools/tool-call.ts";
-import { recordedCall } from "../tools/tool-input.ts";
-import { askCounted } from "./ask-model.ts";
+import { asJson } from "../tools/json-value.ts";
+import { validateToolCall } from "../tools/tool-input.ts";
+import { askCounted, type Billable } from "./ask-model.ts";
 import type { CallMeter } from "./call-meter.ts";
-import { checkSaid, hasFile } from "./early-end.ts";
-import { isReader, READ_FILE, readableIn, withReader } from "./file-reader.ts";
-import { toolSpecs } from "./generate-options.ts";
+import { assertHasText, hasFile } from "./early-end.ts";
+import {
+  addFileReader,
+  findReadableFiles,
+  isReader,
+  READ_FILE,
+  type ReadableFileList,
+} from "./file-reader.ts";
+import { toToolSpecs } from "./generate-options.ts";
 import { firstAnswer, type ListPorts } from "./model-list.ts";
 import type { ShownFiles } from "./shown-files.ts";
 
@@ -36,31 +48,33 @@ export interface ModelOrder extends Omit<Asked, "onText" | "onPiece"> {
   /** The live text ends where the model writes the tag of a note. */
   readonly holdsNotes?: true;
   /** Throws if the answer can't be used. An empty one goes to the next model in any case. */
-  readonly check?: ((answer: ModelAnswer, model: string | undefined) => void) | undefined;
+  readonly check?: ((response: ModelResponse, model: string | undefined) => void) | undefined;
   /** The request lacks something, because the whole one was refused. */
   readonly isReduced?: boolean;
   /** No further round may follow, so the model can't use a tool. */
   readonly isLast?: boolean;
   /** Changes the answer before it is recorded. */
-  readonly finish?: (answer: ModelAnswer) => Promise<ModelAnswer>;
+  readonly finish?: (response: ModelResponse) => Promise<ModelResponse>;
+  /** What to record about the response as the model gave it. */
+  readonly annotate?: (response: ModelResponse) => object;
 }
 
 /**
- * Returns the answer as JSON, because people read it in the log.
+ * Returns the record of the response, which `decodeModelResponse` reads.
  * @param askedOf what to ask a model of the agent's list
  */
 export function callModel(
   own: Readonly<Record<string, Tool>>,
   given: GenerationPorts,
-  askedOf: (declared: string | undefined, model: Model) => ModelOrder | Promise<ModelOrder>,
+  buildOrder: (declared: string | undefined, model: Model) => ModelOrder | Promise<ModelOrder>,
 ): Promise<Json> {
   return firstAnswer(given, async ({ declared, load, withinMs }, ports, begun, isLast) => {
     // Includes loading the model, which the first call in a thread does.
     const arrived = ports.waitFor(declared ?? "of its agent");
     try {
       const model = await load();
-      const { order, tools, reader, readable } = offered(
-        await askedOf(declared, model),
+      const { order, tools, reader, readable } = offerFileReader(
+        await buildOrder(declared, model),
         own,
         model,
         given,
@@ -73,52 +87,45 @@ export function callModel(
       };
       // Only a stream tells when a model has begun.
       const isTimed = withinMs !== undefined && !isLast;
-      const ask = async (meter: CallMeter): Promise<ModelAnswer> => {
+      const send = async (meter: CallMeter) => {
         meter.sent(
           [request.system, request.messages ?? request.prompt, request.rounds, request.tools],
           ports.signal(),
         );
-        const answer = await (stream || isTimed
-          ? streamed(model, { ...order, onPiece: begun.wrote }, { ...ports, emit }, meter)
+        const raw = await (stream || isTimed
+          ? streamResponse(model, { ...order, onPiece: begun.wrote }, { ...ports, emit }, meter)
           : ports.ask(model, order, ports.signal()));
-        return { ...answer, text: withoutThoughts(answer.text) };
+        return { ...raw, text: withoutThoughts(raw.text) };
       };
       const modelCalled: typeof ports.modelCalled = (call) =>
         ports.modelCalled(isReduced ? { ...call, isReduced } : call);
-      const counted = await askCounted(
+      const { result, ...spent } = await askCounted(
         model.label,
-        ask,
+        send,
+        measureResponse,
         { ...ports, modelCalled, files: { ...ports.files, reader } },
         declared,
       );
+      const received: ModelResponse = { ...result, usage: { ...result.usage, ...spent } };
       try {
-        order.check?.(counted, declared);
-        if (!isLast && isEmpty(counted)) checkSaid(counted, declared, request.outputTokensMax);
+        order.check?.(received, declared);
+        if (!isLast && isEmpty(received))
+          assertHasText(received, declared, request.outputTokensMax);
       } catch (error) {
-        const { tokensIn, tokensOut, costUsd } = counted;
-        ports.paidApart(declared ?? model.label, { tokensIn, tokensOut, costUsd });
+        ports.paidApart(declared ?? model.label, spent);
         throw error;
       }
-      const { calls: asked, ...answer } = (await finish?.(counted)) ?? counted;
-      const calls = asked?.map((call, i) =>
-        judged(call, request, i === asked.length - 1 && answer.cutShort === "length"),
-      );
-      // `streamed` tells whoever reads the log later that people have seen the text.
-      const said = {
-        ...answer,
-        ...recorded,
-        ...(readable !== undefined && calls?.some(({ name }) => name === READ_FILE) === true
-          ? { readable }
-          : {}),
-        ...(stream ? { streamed: true } : {}),
-        ...(declared === given.declared ? {} : { fallback: declared }),
-      };
-      if (calls === undefined) return asJson(said);
-      const toolOf = (name: string): Tool | undefined =>
-        Object.hasOwn(tools, name) ? tools[name] : undefined;
+
+      const response = (await finish?.(received)) ?? received;
+      const toolCalls = await validateToolCalls(response, request, tools);
       return asJson({
-        ...said,
-        calls: await Promise.all(calls.map((call) => recordedCall(call, toolOf(call.name)))),
+        ...encodeModelResponse({ ...response, toolCalls }),
+        ...order.annotate?.(received),
+        ...recorded,
+        ...(toolCalls.some(({ name }) => name === READ_FILE) && { readable }),
+        // Tells whoever reads the log later that people have seen the text.
+        ...(stream && { streamed: true }),
+        ...(declared !== given.declared && { fallback: declared }),
       });
     } finally {
       arrived();
@@ -126,7 +133,29 @@ export function callModel(
   });
 }
 
-interface Offered extends Pick<ModelAnswer, "readable">, Pick<ShownFiles, "reader"> {
+function measureResponse({ usage, text, toolCalls, message }: ModelResponse): Billable {
+  return {
+    counts: usage,
+    written: [text, toolCalls.length === 0 ? undefined : toolCalls],
+    parts: message.parts,
+  };
+}
+
+function validateToolCalls(
+  { toolCalls, finishReason }: ModelResponse,
+  request: ModelRequest,
+  tools: Readonly<Record<string, Tool>>,
+): Promise<ToolCall[]> {
+  const cutOff = finishReason === "length" ? toolCalls.at(-1) : undefined;
+  return Promise.all(
+    toolCalls.map((call) => {
+      const tool = Object.hasOwn(tools, call.name) ? tools[call.name] : undefined;
+      return validateToolCall(voidUnusableCall(call, request, call === cutOff), tool);
+    }),
+  );
+}
+
+interface Offered extends ReadableFileList, Pick<ShownFiles, "reader"> {
   readonly order: ModelOrder;
   readonly tools: Readonly<Record<string, Tool>>;
 }
@@ -134,7 +163,7 @@ interface Offered extends Pick<ModelAnswer, "readable">, Pick<ShownFiles, "reade
 /**
  * Adds `read_file` to a request whose files may be cut, unless the author has a tool of that name.
  */
-function offered(
+function offerFileReader(
   order: ModelOrder,
   tools: Offered["tools"],
   { seesFiles }: Model,
@@ -146,11 +175,11 @@ function offered(
       isReader(tools[READ_FILE]) && request.tools?.some(({ name }) => name === READ_FILE) === true;
     return { order, tools, reader: isActive ? "always" : undefined };
   }
-  const readable = seesFiles === true ? readableIn(request) : [];
+  const readable = seesFiles === true ? findReadableFiles(request) : [];
   if (readable.length === 0 || (isLast === true && request.tools === undefined))
     return { order, tools };
-  const added = withReader({}, { readable }, files);
-  const more = { tools: [...(request.tools ?? []), ...toolSpecs(added)] };
+  const added = addFileReader({}, { readable }, files);
+  const more = { tools: [...(request.tools ?? []), ...toToolSpecs(added)] };
   return {
     order: { ...order, request: { ...request, ...more } },
     tools: { ...tools, ...added },
@@ -160,29 +189,29 @@ function offered(
 }
 
 /** Thoughts alone are no answer. */
-export const isEmpty = (answer: ModelAnswer): boolean =>
-  answer.text.trim() === "" &&
-  answer.calls === undefined &&
-  answer.isPaused !== true &&
-  !hasFile(answer);
+export const isEmpty = (response: ModelResponse): boolean =>
+  response.text.trim() === "" &&
+  response.toolCalls.length === 0 &&
+  response.finishReason !== "paused" &&
+  !hasFile(response);
 
 const CUT_OFF =
   "Your answer reached its output limit within this call, so the call was not made. Use shorter arguments, or several calls.";
 
 /** The SDK reads missing arguments as `{}`, so a call that was cut off may look whole. */
-function judged(call: ToolCall, { tools = [] }: ModelRequest, isCut: boolean): ToolCall {
+function voidUnusableCall(call: ToolCall, { tools = [] }: ModelRequest, isCut: boolean): ToolCall {
   if (isCut) return { ...call, problem: CUT_OFF, isVoid: true };
   return tools.some(({ name }) => name === call.name)
     ? call
     : { problem: `there is no tool "${call.name}"`, ...call, isVoid: true };
 }
 
-async function streamed(
+async function streamResponse(
   model: Model,
   order: ModelOrder & Asked,
   ports: GenerationPorts,
   meter: CallMeter,
-): Promise<ModelAnswer> {
+): Promise<ModelResponse> {
   const thoughts = new ThoughtFilter();
   const notes = order.holdsNotes === true ? new NoteFilter() : undefined;
   const say = (piece: string, isLast: boolean): void => {
@@ -191,7 +220,7 @@ async function streamed(
   };
   if ((order.request.stream ?? ports.settings?.stream) === false) {
     const whole = await ports.ask(model, order, ports.signal());
-    order.onThought?.(thoughtsIn(whole.parts).first);
+    order.onThought?.(extractThoughts(whole.message.parts).first);
     say(withoutThoughts(whole.text), true);
     return whole;
   }

@@ -3,17 +3,17 @@
  * tried again.
  */
 import type { LanguageModelV4GenerateResult } from "@ai-sdk/provider";
-import { type MessagePart, TriadError } from "@triad/protocol";
-import type { CutShort, ModelAnswer } from "../model.ts";
+import { type ModelResponse, TriadError } from "@triad/protocol";
+import type { CutShort } from "../model.ts";
 
 /** How much of an answer its error quotes. */
-const SAID_LENGTH_MAX = 500;
+const QUOTE_LENGTH_MAX = 500;
 
 /** The provider's filter stopped the model, or the model refused in its own words. */
-export function withheld(model = "the model", text = ""): TriadError {
-  const answer = text.slice(0, SAID_LENGTH_MAX);
-  const said = text.trim() === "" ? "" : `. It says: ${answer}`;
-  const message = `${model} refused to answer, or the model's provider withheld it (content filter)${said}`;
+export function createFilterError(model = "the model", text = ""): TriadError {
+  const answer = text.slice(0, QUOTE_LENGTH_MAX);
+  const quote = text.trim() === "" ? "" : `. It says: ${answer}`;
+  const message = `${model} refused to answer, or the model's provider withheld it (content filter)${quote}`;
   return new TriadError("TRIAD_MODEL_FAILED", message, {
     retryable: false,
     cutShort: "filter",
@@ -31,16 +31,16 @@ const UNREAD: ReadonlySet<unknown> = new Set([
 ]);
 
 /** The reason for an error of the AI SDK, if it is that the last answer ended early. */
-export function earlyEnd(
+export function explainEarlyEnd(
   thrown: unknown,
   model: string,
   last: LanguageModelV4GenerateResult,
 ): TriadError | undefined {
   if (!(thrown instanceof Error) || !UNREAD.has(thrown.name)) return undefined;
   const text = last.content.map((part) => (part.type === "text" ? part.text : "")).join("");
-  if (last.finishReason.unified === "content-filter") return withheld(model, text);
+  if (last.finishReason.unified === "content-filter") return createFilterError(model, text);
   if (last.finishReason.unified !== "length") return undefined;
-  const details = { retryable: false, cutShort: "length", answer: text.slice(0, SAID_LENGTH_MAX) };
+  const details = { retryable: false, cutShort: "length", answer: text.slice(0, QUOTE_LENGTH_MAX) };
   return new TriadError(
     "TRIAD_MODEL_FAILED",
     `${model}: the answer was cut off; raise \`maxOutputTokens\``,
@@ -59,8 +59,8 @@ export const PICTURES: readonly (readonly [string, string])[] = [
 ];
 
 /** An answer with a file is not empty, also if the file could not be stored. */
-export const hasFile = ({ parts = [] }: ModelAnswer): boolean =>
-  (parts as unknown as readonly MessagePart[]).some((part) => {
+export const hasFile = ({ message }: ModelResponse): boolean =>
+  message.parts.some((part) => {
     if (part.type !== "tool-result") return part.type === "file";
     return (
       part.files !== undefined ||
@@ -69,24 +69,24 @@ export const hasFile = ({ parts = [] }: ModelAnswer): boolean =>
   });
 
 /** An empty answer is an error. */
-export function checkSaid(
-  answer: ModelAnswer,
+export function assertHasText(
+  { text, usage, finishReason }: ModelResponse,
   model: string | undefined,
   outputTokensMax: number | undefined,
 ): void {
-  const { text, tokensOut, cutShort } = answer;
   if (text.trim() !== "") return;
-  if (cutShort === "filter") throw withheld(model, text);
-  const of = `${model ?? "the model"}: the answer is empty`;
-  if (cutShort !== "length") throw new TriadError("TRIAD_MODEL_FAILED", of, { retryable: true });
-  const most =
+  if (finishReason === "content-filter") throw createFilterError(model, text);
+  const problem = `${model ?? "the model"}: the answer is empty`;
+  if (finishReason !== "length")
+    throw new TriadError("TRIAD_MODEL_FAILED", problem, { retryable: true });
+  const limit =
     outputTokensMax === undefined ? "its own limit" : `\`outputTokensMax\` of ${outputTokensMax}`;
-  const message = `${of}: the model reached ${most} after ${tokensOut} tokens, before it wrote any text; raise \`outputTokensMax\``;
+  const message = `${problem}: the model reached ${limit} after ${usage.tokensOut} tokens, before it wrote any text; raise \`outputTokensMax\``;
   throw new TriadError("TRIAD_MODEL_FAILED", message, { retryable: false });
 }
 
 /** For the log, if an answer is incomplete. */
-export function cutShortNote(cutShort: CutShort | undefined): string | undefined {
+export function describeCutShort(cutShort: CutShort | undefined): string | undefined {
   if (cutShort === "length")
     return "the model's answer was cut off; raise `outputTokensMax`, up to the model's own limit";
   return cutShort && "the model's provider withheld the end of its answer";

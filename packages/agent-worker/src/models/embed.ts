@@ -49,7 +49,16 @@ export async function embed(
       meter.sent(text, ports.signal());
       return vectorsOf([text], key, ports.signal());
     };
-    const { vectors, ...spent } = await askCounted(model.label, ask, ports, label);
+    const {
+      result: { vectors },
+      ...spent
+    } = await askCounted(
+      model.label,
+      ask,
+      (counts) => ({ counts, written: "", parts: [] }),
+      ports,
+      label,
+    );
     return { vector: vectors[0], ...spent };
   })) as { readonly vector: Float32Array } & Spent;
   ports.spend(embedded);

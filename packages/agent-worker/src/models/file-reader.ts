@@ -42,7 +42,7 @@ export function readerTool(
 }
 
 /** Two pages fit into the results of a round. */
-export const pageBytesOf = ({ contextTokens }: ReadableFiles): number =>
+export const getPageBytes = ({ contextTokens }: ReadableFiles): number =>
   Math.min(TEXT_BYTES_MAX, Math.floor(contextTokens / 3));
 
 /**
@@ -56,7 +56,7 @@ export async function readPage(file: FileView, from: number, files: ReadableFile
   if (reading.kind !== "text") return { ...file };
   const { total, note } = reading;
   if (from >= total) throw new Error(`The text of ${file.name} ends at ${total}.`);
-  const { text, next } = await files.page(file.id, reading, from, pageBytesOf(files));
+  const { text, next } = await files.page(file.id, reading, from, getPageBytes(files));
   return {
     from,
     ...(next === undefined ? {} : { next }),
@@ -67,7 +67,7 @@ export async function readPage(file: FileView, from: number, files: ReadableFile
 }
 
 /** Of several files with one name, the newest counts. */
-export function readerOf(known: readonly FileView[], files: ReadableFiles): Tool {
+export function createFileReader(known: readonly FileView[], files: ReadableFiles): Tool {
   return readerTool(
     "Reads a page of a file of which you see only the beginning. The last page has no `next`.",
     async (name, from) => {
@@ -81,13 +81,20 @@ export function readerOf(known: readonly FileView[], files: ReadableFiles): Tool
   );
 }
 
+/** Recorded with a response that calls `read_file`: the files of its request. */
+export interface ReadableFileList {
+  readonly readable?: readonly FileView[];
+}
+
 /** The tools that run the calls of an answer. */
-export function withReader(
+export function addFileReader(
   tools: Readonly<Record<string, Tool>>,
-  { readable }: { readonly readable?: readonly FileView[] },
+  { readable }: ReadableFileList,
   files: ReadableFiles,
 ): Readonly<Record<string, Tool>> {
-  return readable === undefined ? tools : { [READ_FILE]: readerOf(readable, files), ...tools };
+  return readable === undefined
+    ? tools
+    : { [READ_FILE]: createFileReader(readable, files), ...tools };
 }
 
 interface Message {
@@ -97,20 +104,20 @@ interface Message {
     | readonly { readonly text?: string; readonly output?: { readonly value?: unknown } }[];
 }
 
-const filesOfText = (text: string): readonly FileView[] =>
+const findTextFiles = (text: string): readonly FileView[] =>
   splitAtFiles(text).filter((piece) => typeof piece !== "string");
 /** The messages of a history are the same objects in each round. */
 const ofMessages = new WeakMap<object, readonly FileView[]>();
 
-function filesOf(message: Message): readonly FileView[] {
+function findMessageFiles(message: Message): readonly FileView[] {
   const { role, content = [] } = message;
   if (role !== "user" && role !== "tool") return [];
   const files =
     ofMessages.get(message) ??
     (typeof content === "string"
-      ? filesOfText(content)
+      ? findTextFiles(content)
       : content.flatMap(({ text = "", output }) => [
-          ...filesOfText(text),
+          ...findTextFiles(text),
           ...filesIn(output?.value),
         ]));
   ofMessages.set(message, files);
@@ -120,13 +127,17 @@ function filesOf(message: Message): readonly FileView[] {
 const READABLE_MAX = 100;
 
 /** The files of a request, oldest first. Empty if none of them can be cut. */
-export function readableIn({ prompt, messages, rounds = [] }: ModelRequest): readonly FileView[] {
-  const said =
+export function findReadableFiles({
+  prompt,
+  messages,
+  rounds = [],
+}: ModelRequest): readonly FileView[] {
+  const attached =
     messages === undefined
-      ? filesOfText(prompt)
-      : (messages as readonly Message[]).flatMap(filesOf);
+      ? findTextFiles(prompt)
+      : (messages as readonly Message[]).flatMap(findMessageFiles);
   const all = [
-    ...said,
+    ...attached,
     ...rounds.flatMap(({ results }) => results.flatMap((result) => filesIn(result))),
   ];
   return all.every((file) => isShortText(file) || file.type.startsWith("image/"))

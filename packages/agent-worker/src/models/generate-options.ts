@@ -60,7 +60,7 @@ export function checkOptions(options: GenerateOptions): void {
   if (problem !== undefined) throw invalid(problem);
 }
 
-export function toolSpecs(tools: Readonly<Record<string, Tool>>): readonly ToolSpec[] {
+export function toToolSpecs(tools: Readonly<Record<string, Tool>>): readonly ToolSpec[] {
   return Object.entries(tools).map(([name, tool]) => {
     checkToolName(name);
     const { description, inputSchema } = tool;

@@ -4,6 +4,7 @@
  */
 import { type Json, TriadError } from "@triad/protocol";
 import type { GenerateOptions } from "../authoring/turn.ts";
+import { stringifyWithBytes } from "../tools/json-value.ts";
 
 type Messages = NonNullable<GenerateOptions["messages"]>;
 
@@ -11,33 +12,10 @@ type Messages = NonNullable<GenerateOptions["messages"]>;
  * Pictures and files become base64 text, or the text of their URL.
  * @throws TriadError TRIAD_STEP_INVALID
  */
-export function messagesAsJson(messages: Messages): readonly Json[] {
+export function serializeMessages(messages: Messages): readonly Json[] {
   checkResults(messages);
-  return JSON.parse(jsonTextOf(messages)) as readonly Json[];
+  return JSON.parse(stringifyWithBytes(messages)) as readonly Json[];
 }
-
-/** As JSON text, with bytes as base64. */
-export function jsonTextOf(value: unknown): string {
-  return JSON.stringify(
-    value,
-    function (this: Readonly<Record<string, unknown>>, name, converted: unknown) {
-      // `converted` is what `toJSON` returned. A Buffer would be a list of numbers.
-      const given = this[name];
-      if (ArrayBuffer.isView(given))
-        return Buffer.from(given.buffer, given.byteOffset, given.byteLength).toString("base64");
-      if (given instanceof ArrayBuffer) return Buffer.from(given).toString("base64");
-      return name === "data" && isUrl(given) ? String(given.url) : converted;
-    },
-  );
-}
-
-/** The SDK's other form of a URL, which it reads only with a URL object. */
-const isUrl = (value: unknown): value is { readonly url: unknown } =>
-  typeof value === "object" &&
-  value !== null &&
-  "type" in value &&
-  value.type === "url" &&
-  "url" in value;
 
 /** Providers refuse a conversation in which a tool call has no result, or a result no call. */
 function checkResults(messages: Messages): void {

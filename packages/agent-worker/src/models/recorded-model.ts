@@ -18,14 +18,14 @@ import type { TokenCounts } from "../authoring/price.ts";
 import { withoutThoughts } from "../core/index.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
 import type { Model } from "../model.ts";
+import { stringifyWithBytes } from "../tools/json-value.ts";
 import { withoutFence } from "../tools/typed-answer.ts";
-import { askCounted, type ModelPorts, type Spent } from "./ask-model.ts";
+import { askCounted, type Billable, type ModelPorts, type Spent } from "./ask-model.ts";
 import type { CallMeter } from "./call-meter.ts";
-import { jsonTextOf } from "./given-messages.ts";
+import { withinBudget } from "./compat/prompt-results.ts";
 import { firstAnswer, type ListedModel } from "./model-list.ts";
-import { withinBudget } from "./prompt-results.ts";
 import type { ReadPrompt, SdkPrompts } from "./sdk-prompt.ts";
-import { AnswerStream, collect, streamPartsOf } from "./stream-answer.ts";
+import { AnswerStream, collect, toStreamParts } from "./stream-answer.ts";
 import { shortDigest } from "./tool-size.ts";
 
 const NAME = "model";
@@ -46,9 +46,9 @@ export interface RecordedModelPorts extends ModelPorts {
 }
 
 /** The recorded form: what people read on the page, and what the SDK needs again. */
-type Answer = LanguageModelV4GenerateResult & Spent;
+type RecordedResult = LanguageModelV4GenerateResult & Spent;
 
-export function recordedModel(
+export function createRecordedModel(
   about: Pick<LanguageModelV4, "provider" | "modelId" | "supportedUrls">,
   ports: RecordedModelPorts,
 ): LanguageModelV4 {
@@ -56,7 +56,7 @@ export function recordedModel(
     specificationVersion: "v4",
     ...about,
     doGenerate: async (options) => {
-      return answered(options, ports, async (model, given) => {
+      return callRecorded(options, ports, async (model, given) => {
         const answer = await model.doGenerate(given);
         const spoken = (text: string): string =>
           isTyped(given) ? withoutFence(withoutThoughts(text)) : withoutThoughts(text);
@@ -71,13 +71,13 @@ export function recordedModel(
     doStream: async (options) => {
       const out = new AnswerStream();
       let isLive = false;
-      const answer = answered(options, ports, async (model, given, came) => {
+      const answer = callRecorded(options, ports, async (model, given, onPart) => {
         isLive = true;
         const { stream } = await model.doStream(given);
-        return collect(watched(stream, came), out, isTyped(given));
+        return collect(watchStream(stream, onPart), out, isTyped(given));
       });
       answer.then(
-        (recorded) => out.end(isLive ? [] : streamPartsOf(recorded)),
+        (recorded) => out.end(isLive ? [] : toStreamParts(recorded)),
         (error: unknown) => out.fail(error),
       );
       return { stream: out.stream };
@@ -89,38 +89,38 @@ const isTyped = ({ responseFormat }: LanguageModelV4CallOptions): boolean =>
   responseFormat?.type === "json";
 
 /** Hears of each part of a stream, with its text. */
-type Came = (text: string) => void;
+type OnPart = (text: string) => void;
 type Ask = (
   model: LanguageModelV4,
   options: LanguageModelV4CallOptions,
-  came: Came,
+  onPart: OnPart,
 ) => Promise<LanguageModelV4GenerateResult>;
 
-async function* watched(
+async function* watchStream(
   stream: ReadableStream<LanguageModelV4StreamPart>,
-  came: Came,
+  onPart: OnPart,
 ): AsyncGenerator<LanguageModelV4StreamPart> {
   for await (const part of stream) {
-    came("delta" in part ? part.delta : "");
+    onPart("delta" in part ? part.delta : "");
     yield part;
   }
 }
 
-async function answered(
+async function callRecorded(
   options: LanguageModelV4CallOptions,
   given: RecordedModelPorts,
   ask: Ask,
-): Promise<Answer> {
+): Promise<RecordedResult> {
   given.checkTools();
   const read = given.prompts.read(options, given.promptTokens);
   const { tools = [] } = options;
   // The input has only the names of the tools.
-  const setupOf = (): { readonly setup?: string } =>
+  const hashSetup = (): { readonly setup?: string } =>
     tools.length === 0 ? {} : { setup: shortDigest(tools) };
   const call: EffectCall = {
-    ...callOf(options, read, given),
+    ...describeEffect(options, read, given),
     hasProviderTools: tools.some(({ type }) => type === "provider"),
-    isAnsweredBy: ({ setup }: { readonly setup?: string }) => setup === setupOf().setup,
+    isAnsweredBy: ({ setup }: { readonly setup?: string }) => setup === hashSetup().setup,
   };
   const answer = (await given.effects.run(call, (key) =>
     firstAnswer(given, async (model, ports, begun) => {
@@ -136,7 +136,7 @@ async function answered(
         const prompt = loaded.findsByResults
           ? withinBudget(options, ports.promptTokens).prompt
           : read.fitted();
-        const came: Came = (text) => {
+        const onPart: OnPart = (text) => {
           begun.shown();
           meter.heard(text);
         };
@@ -144,17 +144,17 @@ async function answered(
         const {
           request: _request,
           response,
-          ...said
-        } = await ask(loaded.sdk, { ...options, prompt, headers, abortSignal }, came);
+          ...result
+        } = await ask(loaded.sdk, { ...options, prompt, headers, abortSignal }, onPart);
         const { headers: _headers, body: _body, ...about } = response ?? {};
-        const { inputTokens, outputTokens } = said.usage;
+        const { inputTokens, outputTokens } = result.usage;
         const {
           total: tokensIn = 0,
           cacheRead: tokensInCached = 0,
           cacheWrite: tokensInCacheWrite = 0,
         } = inputTokens;
         return {
-          ...said,
+          ...result,
           response: about,
           tokensIn,
           tokensOut: outputTokens.total ?? 0,
@@ -163,13 +163,15 @@ async function answered(
         };
       };
       const label = model.declared ?? ports.label;
+      const { result, ...spent } = await askCounted(label, once, measureResult, ports);
       return {
-        ...(await askCounted(label, once, ports)),
-        ...setupOf(),
+        ...result,
+        ...spent,
+        ...hashSetup(),
         ...(label === ports.label ? {} : { fallback: label }),
       };
     }),
-  )) as Answer;
+  )) as RecordedResult;
   given.spend(answer);
   given.answered(answer);
   return answer;
@@ -179,7 +181,7 @@ async function answered(
  * The parts of a call that identify it. Headers and signals are left out, and tools are represented
  * by their names.
  */
-function callOf(
+function describeEffect(
   options: LanguageModelV4CallOptions,
   read: ReadPrompt,
   ports: RecordedModelPorts,
@@ -193,7 +195,7 @@ function callOf(
     ...settings
   } = options;
   const names = tools === undefined ? {} : { tools: tools.map(({ name }) => name) };
-  const inputOf = (prompt: unknown): object => ({
+  const buildInput = (prompt: unknown): object => ({
     model: ports.label,
     prompt,
     ...settings,
@@ -202,17 +204,21 @@ function callOf(
   const call = {
     kind: "model",
     name: NAME,
-    sent: () => inputOf(read.fittedAsJson()),
+    sent: () => buildInput(read.fittedAsJson()),
     onDoubt: "sameKey",
   } as const;
   if (ports.identifiesByParts)
     return {
       ...call,
       input: null,
-      parts: [{ value: inputOf(null) }, ...read.parts],
+      parts: [{ value: buildInput(null) }, ...read.parts],
       messages: read.garbled,
     };
-  const text = jsonTextOf(withinBudget(options, ports.promptTokens).prompt);
+  const text = stringifyWithBytes(withinBudget(options, ports.promptTokens).prompt);
   const messages = JSON.parse(text) as unknown;
-  return { ...call, input: inputOf(messages), words: text, messages };
+  return { ...call, input: buildInput(messages), words: text, messages };
+}
+
+function measureResult(result: LanguageModelV4GenerateResult & TokenCounts): Billable {
+  return { counts: result, written: result.content, parts: result.content };
 }

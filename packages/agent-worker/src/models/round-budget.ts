@@ -10,8 +10,8 @@
  *   fit by itself.
  */
 import { beginningWithin, countTokens, fits } from "../core/index.ts";
-import { briefResults, shownResults, tokensShown } from "./shown-text.ts";
-import type { Told } from "./told-output.ts";
+import type { OutputContent } from "./output-size.ts";
+import { countResultTokens, truncateResults, truncateToMinimum } from "./shown-text.ts";
 
 /** The share of the room for the rounds that a cut leaves as they are. */
 const WHOLE_SHARE = 1 / 3;
@@ -30,7 +30,7 @@ const CALL_TOKENS = 40;
 const NOTE_TOKENS = 16;
 
 /** A part of a model's answer, in the AI SDK's format. */
-export interface SaidPart {
+export interface ResponsePart {
   readonly type: string;
   readonly text?: string;
   readonly toolName?: string;
@@ -41,7 +41,7 @@ export interface SaidPart {
 export interface SizedRound {
   /** The tokens of the model's answer. */
   readonly said: number;
-  readonly results: readonly Told[];
+  readonly results: readonly OutputContent[];
 }
 
 export interface PlacedRound {
@@ -56,14 +56,14 @@ export interface PlacedRound {
 /** What the model gets of a round. It is the same object until the round is cut. */
 export interface ShownRound {
   /** The same objects where a result is shown in full. */
-  readonly results: readonly Told[];
-  /** Set if the model's answer is too long. See `saidWithin`. */
+  readonly results: readonly OutputContent[];
+  /** Set if the model's answer is too long. See `truncateParts`. */
   readonly saidMax?: number;
   readonly tokens: number;
 }
 
 /** Returns undefined for each round that is left out. @param tokensMax for the whole request */
-export function shownRounds(
+export function fitRounds(
   placed: readonly PlacedRound[],
   tokensMax: number,
 ): readonly (ShownRound | undefined)[] {
@@ -71,8 +71,8 @@ export function shownRounds(
   let tokens = 0;
   for (const { round, fixed, resultTokens } of placed) {
     const room = Math.max(tokensMax - fixed, Math.floor(tokensMax * ROOM_SHARE_MIN)) - NOTE_TOKENS;
-    const newest = once(round, `${room} ${resultTokens}`, () =>
-      firstShown(round, room, resultTokens),
+    const newest = memoize(round, `${room} ${resultTokens}`, () =>
+      fitNewestRound(round, room, resultTokens),
     );
     shown.push(newest);
     tokens += newest.tokens;
@@ -80,7 +80,8 @@ export function shownRounds(
   }
   const first = shown.findIndex((round) => round !== undefined && round.results.length > 0);
   const missing = shown.findIndex((round) => round !== undefined);
-  if (missing > 0 && first !== -1) shown[first] = noted(shown[first] as ShownRound, missing);
+  if (missing > 0 && first !== -1)
+    shown[first] = addOmissionNote(shown[first] as ShownRound, missing);
   return shown;
 }
 
@@ -98,8 +99,8 @@ function cut(
     staysWhole &&= tokens + before.tokens <= room * WHOLE_SHARE;
     const after = staysWhole
       ? before
-      : once(round, `brief ${before.saidMax}`, () =>
-          sized(round, briefResults(round.results), before.saidMax),
+      : memoize(round, `brief ${before.saidMax}`, () =>
+          measureRound(round, truncateToMinimum(round.results), before.saidMax),
         );
     if (tokens + after.tokens > keptMax) {
       shown.fill(undefined, 0, i + 1);
@@ -111,21 +112,25 @@ function cut(
   return tokens;
 }
 
-function firstShown(round: SizedRound, room: number, resultTokens: number): ShownRound {
-  const usual = sized(round, shownResults(round.results, resultTokens));
+function fitNewestRound(round: SizedRound, room: number, resultTokens: number): ShownRound {
+  const usual = measureRound(round, truncateResults(round.results, resultTokens));
   if (usual.tokens <= room) return usual;
   const saidMax = round.said > room / 2 ? Math.floor(room / 2) : undefined; // B4
   // Each result has a beginning, even when the others have used the budget up.
-  const least = sized(round, briefResults(round.results), saidMax).tokens;
-  return sized(
+  const least = measureRound(round, truncateToMinimum(round.results), saidMax).tokens;
+  return measureRound(
     round,
-    shownResults(round.results, Math.max(0, Math.min(resultTokens, room - least))),
+    truncateResults(round.results, Math.max(0, Math.min(resultTokens, room - least))),
     saidMax,
   );
 }
 
-function sized({ said }: SizedRound, results: readonly Told[], saidMax?: number): ShownRound {
-  const tokens = results.reduce((sum, result) => sum + tokensShown(result), saidMax ?? said);
+function measureRound(
+  { said }: SizedRound,
+  results: readonly OutputContent[],
+  saidMax?: number,
+): ShownRound {
+  const tokens = results.reduce((sum, result) => sum + countResultTokens(result), saidMax ?? said);
   return { results, tokens, ...(saidMax === undefined ? {} : { saidMax }) };
 }
 
@@ -133,9 +138,12 @@ function sized({ said }: SizedRound, results: readonly Told[], saidMax?: number)
  * The note is a part of a result, because some providers refuse two messages of the same role in a
  * row.
  */
-function noted(shown: ShownRound, missing: number): ShownRound {
-  return once(shown, `after ${missing}`, () => {
-    const [{ text, files }, ...others] = shown.results as readonly [Told, ...Told[]];
+function addOmissionNote(shown: ShownRound, missing: number): ShownRound {
+  return memoize(shown, `after ${missing}`, () => {
+    const [{ text, files }, ...others] = shown.results as readonly [
+      OutputContent,
+      ...OutputContent[],
+    ];
     return {
       ...shown,
       results: [
@@ -148,37 +156,37 @@ function noted(shown: ShownRound, missing: number): ShownRound {
 
 const versions = new WeakMap<object, Map<string, ShownRound>>();
 
-function once(of: object, name: string, make: () => ShownRound): ShownRound {
+function memoize(of: object, name: string, make: () => ShownRound): ShownRound {
   const known = versions.get(of) ?? new Map<string, ShownRound>();
   const version = known.get(name) ?? make();
   versions.set(of, known.set(name, version));
   return version;
 }
 
-const textOf = ({ type, text = "", input }: SaidPart): string =>
+const getPartText = ({ type, text = "", input }: ResponsePart): string =>
   type === "tool-call" ? (JSON.stringify(input) ?? "") : text;
 
-const tokensAround = ({ type, toolName, toolCallId }: SaidPart): number =>
+const countCallOverhead = ({ type, toolName, toolCallId }: ResponsePart): number =>
   type === "tool-call" ? CALL_TOKENS + countTokens(`${toolName} ${toolCallId} ${toolCallId}`) : 0;
 
 /** The size of a text, of reasoning, or of a tool call with its arguments. */
-export const tokensSaid = (part: SaidPart): number =>
-  countTokens(textOf(part)) + tokensAround(part);
+export const countPartTokens = (part: ResponsePart): number =>
+  countTokens(getPartText(part)) + countCallOverhead(part);
 
 /**
  * Shortens the texts and arguments of an answer. Reasoning stays, because providers check it
  * against its signature.
  */
-export function saidWithin<T extends SaidPart>(parts: readonly T[], tokensMax: number): T[] {
-  const isCut = ({ type }: SaidPart): boolean => type === "text" || type === "tool-call";
+export function truncateParts<T extends ResponsePart>(parts: readonly T[], tokensMax: number): T[] {
+  const isCut = ({ type }: ResponsePart): boolean => type === "text" || type === "tool-call";
   const fixed = parts.reduce(
-    (sum, part) => sum + (isCut(part) ? tokensAround(part) : tokensSaid(part)),
+    (sum, part) => sum + (isCut(part) ? countCallOverhead(part) : countPartTokens(part)),
     0,
   );
   const each = Math.max(NOTE_TOKENS, Math.floor((tokensMax - fixed) / parts.filter(isCut).length));
   const note = (missing: number): string => `\n[${missing} more characters are no longer shown.]`;
   return parts.map((part) => {
-    const text = textOf(part);
+    const text = getPartText(part);
     if (!isCut(part) || fits(text, each)) return part;
     if (part.type === "text") return { ...part, text: beginningWithin(text, each, note) };
     // Arguments must stay an object. As a text in it, their quotes take twice the tokens.

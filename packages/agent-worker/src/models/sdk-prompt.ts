@@ -6,18 +6,24 @@
 import type { LanguageModelV4CallOptions, LanguageModelV4Message } from "@ai-sdk/provider";
 import { countTokens, garbledAt, textsIn } from "../core/index.ts";
 import type { InputPart } from "../effects/effect-call.ts";
-import { jsonTextOf } from "./given-messages.ts";
+import { stringifyWithBytes } from "../tools/json-value.ts";
+import {
+  FILE_TOKENS,
+  type Output,
+  type OutputContent,
+  readOutputContent,
+  replaceOutputContent,
+} from "./output-size.ts";
 import { copyOf, isSame } from "./plain-copy.ts";
 import {
+  countPartTokens,
+  fitRounds,
   type PlacedRound,
-  type SaidPart,
+  type ResponsePart,
   type ShownRound,
   type SizedRound,
-  saidWithin,
-  shownRounds,
-  tokensSaid,
+  truncateParts,
 } from "./round-budget.ts";
-import { FILE_TOKENS, type Output, type Told, toldOf, withTold } from "./told-output.ts";
 
 type Message = LanguageModelV4Message;
 
@@ -48,11 +54,11 @@ export class SdkPrompts {
   };
 
   read(options: LanguageModelV4CallOptions, tokensMax: number): ReadPrompt {
-    const messages = options.prompt.map((message, at) => this.recognized(message, at));
+    const messages = options.prompt.map((message, at) => this.recognizeMessage(message, at));
     let shown: readonly (KnownMessage | undefined)[] | undefined;
     const within = (): readonly (KnownMessage | undefined)[] => {
       shown ??= messages.some(({ copy }) => copy.role === "tool")
-        ? fitted(messages, this.tokensOfTools(options), tokensMax)
+        ? fitMessages(messages, this.countToolTokens(options), tokensMax)
         : messages;
       return shown;
     };
@@ -68,7 +74,7 @@ export class SdkPrompts {
     };
   }
 
-  private recognized(message: Message, at: number): KnownMessage {
+  private recognizeMessage(message: Message, at: number): KnownMessage {
     const variants = this.known[at] ?? [];
     const known =
       variants.find(({ copy }) => isSame(copy, message)) ?? new KnownMessage(copyOf(message));
@@ -80,7 +86,7 @@ export class SdkPrompts {
     return known;
   }
 
-  private tokensOfTools({ tools, responseFormat }: LanguageModelV4CallOptions): number {
+  private countToolTokens({ tools, responseFormat }: LanguageModelV4CallOptions): number {
     const given = [tools, responseFormat];
     if (!isSame(this.tools.copy, given))
       this.tools = { copy: copyOf(given), tokens: countTokens(JSON.stringify(given)) };
@@ -97,7 +103,7 @@ class KnownMessage {
   private counted: number | undefined;
 
   constructor(copy: Message) {
-    const words = jsonTextOf(copy);
+    const words = stringifyWithBytes(copy);
     const value = JSON.parse(words) as unknown;
     this.copy = copy;
     this.part = {
@@ -114,16 +120,19 @@ class KnownMessage {
     this.counted ??=
       typeof content === "string"
         ? countTokens(content)
-        : (content as readonly SaidPart[]).reduce((sum, part) => sum + tokensIn(part), 0);
+        : (content as readonly ResponsePart[]).reduce(
+            (sum, part) => sum + countPromptPart(part),
+            0,
+          );
     return this.counted;
   }
 }
 
-function tokensIn(part: SaidPart & { readonly output?: Output }): number {
+function countPromptPart(part: ResponsePart & { readonly output?: Output }): number {
   if (part.type.endsWith("file")) return FILE_TOKENS;
-  if (part.output === undefined) return tokensSaid(part);
+  if (part.output === undefined) return countPartTokens(part);
   // The result of a tool that the provider has run.
-  const { text, files } = toldOf(part.output);
+  const { text, files } = readOutputContent(part.output);
   return countTokens(text) + files * FILE_TOKENS;
 }
 
@@ -131,7 +140,7 @@ function tokensIn(part: SaidPart & { readonly output?: Output }): number {
  * For each message: itself, a shorter one, or undefined if it is left out. A round is an answer and
  * the tool messages after it.
  */
-function fitted(
+function fitMessages(
   messages: readonly KnownMessage[],
   toolTokens: number,
   tokensMax: number,
@@ -151,7 +160,7 @@ function fitted(
       rounds.push({
         from,
         own,
-        round: roundOf(own),
+        round: measureRound(own),
         fixed,
         resultTokens: Math.max(0, tokensMax - fixed),
       });
@@ -161,23 +170,25 @@ function fitted(
     from = end;
   }
   const shown: (KnownMessage | undefined)[] = [...messages];
-  for (const [i, version] of shownRounds(rounds, tokensMax).entries()) {
+  for (const [i, version] of fitRounds(rounds, tokensMax).entries()) {
     const { from, own, round } = rounds[i] as (typeof rounds)[number];
     shown.splice(
       from,
       own.length,
-      ...(version === undefined ? own.map(() => undefined) : asShown(own, round, version)),
+      ...(version === undefined ? own.map(() => undefined) : truncateRound(own, round, version)),
     );
   }
   return shown;
 }
 
-const resultsIn = ({ copy }: KnownMessage): readonly Told[] =>
+const readResults = ({ copy }: KnownMessage): readonly OutputContent[] =>
   copy.role === "tool"
-    ? copy.content.flatMap((part) => (part.type === "tool-result" ? [toldOf(part.output)] : []))
+    ? copy.content.flatMap((part) =>
+        part.type === "tool-result" ? [readOutputContent(part.output)] : [],
+      )
     : [];
 
-function roundOf(messages: readonly KnownMessage[]): SizedRound {
+function measureRound(messages: readonly KnownMessage[]): SizedRound {
   const last = messages.at(-1) as KnownMessage;
   if (
     last.ends?.messages.length !== messages.length ||
@@ -187,14 +198,14 @@ function roundOf(messages: readonly KnownMessage[]): SizedRound {
       (sum, message) => sum + (message.copy.role === "tool" ? 0 : message.tokens),
       0,
     );
-    last.ends = { messages, round: { said, results: messages.flatMap(resultsIn) } };
+    last.ends = { messages, round: { said, results: messages.flatMap(readResults) } };
   }
   return last.ends.round;
 }
 
 const shownAs = new WeakMap<ShownRound, readonly KnownMessage[]>();
 
-function asShown(
+function truncateRound(
   messages: readonly KnownMessage[],
   round: SizedRound,
   shown: ShownRound,
@@ -202,22 +213,22 @@ function asShown(
   const made = shownAs.get(shown);
   if (made !== undefined) return made;
   let at = 0;
-  const told = messages.map((known) => {
+  const truncated = messages.map((known) => {
     const { copy } = known;
     if (copy.role === "assistant" && shown.saidMax !== undefined)
-      return new KnownMessage({ ...copy, content: saidWithin(copy.content, shown.saidMax) });
+      return new KnownMessage({ ...copy, content: truncateParts(copy.content, shown.saidMax) });
     if (copy.role !== "tool") return known;
     const content = copy.content.map((part) => {
       if (part.type !== "tool-result") return part;
-      const result = shown.results[at] as Told;
+      const result = shown.results[at] as OutputContent;
       return result === round.results[at++]
         ? part
-        : { ...part, output: withTold(part.output, result) as typeof part.output };
+        : { ...part, output: replaceOutputContent(part.output, result) as typeof part.output };
     });
     return content.every((part, i) => part === copy.content[i])
       ? known
       : new KnownMessage({ ...copy, content });
   });
-  shownAs.set(shown, told);
-  return told;
+  shownAs.set(shown, truncated);
+  return truncated;
 }

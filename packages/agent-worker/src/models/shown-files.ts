@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import type { FileView } from "@triad/protocol";
 import type { Reading, TextReading } from "../files/file-readings.ts";
 import type { TextPage } from "../files/text-page.ts";
-import { FILE_TOKENS } from "./told-output.ts";
+import { FILE_TOKENS } from "./output-size.ts";
 
 export interface WholeFile {
   /** As the cluster knows it. */
@@ -44,7 +44,7 @@ export const isShortText = ({ type, bytes }: FileView): boolean =>
   type === "text/plain" && bytes <= TEXT_BYTES_MAX;
 
 /** Recorded steps have chosen their messages by this, so it must not change. */
-export const tokensOfFile = (file: FileView): number =>
+export const estimateFileTokens = (file: FileView): number =>
   isShortText(file) ? Math.ceil(file.bytes / BYTES_PER_TOKEN) : FILE_TOKENS;
 
 /** Set during a call of a model. */

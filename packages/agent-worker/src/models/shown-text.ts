@@ -7,7 +7,7 @@
  * they must never change.
  */
 import { beginningWithin, countTokens, fits } from "../core/index.ts";
-import { FILE_TOKENS, type Told } from "./told-output.ts";
+import { FILE_TOKENS, type OutputContent } from "./output-size.ts";
 
 /** Maximum share of the budget for one text. */
 const SHARE_MAX = 0.25;
@@ -19,11 +19,11 @@ const TOKENS_MIN = 64;
  * @param tokensMax budget for all of them together.
  * @returns the same object where a result is shown in full
  */
-export function shownResults(
-  results: readonly Told[],
+export function truncateResults(
+  results: readonly OutputContent[],
   tokensMax: number,
   eachMax: number = tokensMax * SHARE_MAX,
-): readonly Told[] {
+): readonly OutputContent[] {
   let room = tokensMax;
   const shown = results.toReversed().map((result, age) => {
     const { text, files } = result;
@@ -33,12 +33,12 @@ export function shownResults(
       ? text
       : `${text}\n[Pictures or files of this result (${files}) are no longer shown.]`.trimStart();
     const most = Math.max(TOKENS_MIN, Math.floor(Math.min(room, eachMax)));
-    const part = noted === text ? beginningOf(result, most) : measured(noted, most);
+    const part = noted === text ? truncateCached(result, most) : truncateAndCount(noted, most);
     room = Math.max(0, room - part.tokens);
-    const told =
+    const truncated =
       isFull && part.text === text ? result : { text: part.text, files: isFull ? files : 0 };
-    sizes.set(told, part.tokens);
-    return told;
+    sizes.set(truncated, part.tokens);
+    return truncated;
   });
   return shown.reverse();
 }
@@ -53,35 +53,35 @@ interface Beginning {
  * The last beginning of each result. Every round shows the earlier results again, and counting
  * takes long.
  */
-const beginnings = new WeakMap<Told, Beginning>();
+const beginnings = new WeakMap<OutputContent, Beginning>();
 
 /** The tokens of each result that was shown. */
-const sizes = new WeakMap<Told, number>();
+const sizes = new WeakMap<OutputContent, number>();
 
-/** The size of a result of `shownResults`, which has counted it already. */
-export const tokensShown = (result: Told): number =>
+/** The size of a result of `truncateResults`, which has counted it already. */
+export const countResultTokens = (result: OutputContent): number =>
   (sizes.get(result) ?? countTokens(result.text)) + result.files * FILE_TOKENS;
 
-function beginningOf(result: Told, tokensMax: number): Beginning {
+function truncateCached(result: OutputContent, tokensMax: number): Beginning {
   const last = beginnings.get(result);
   if (last?.tokensMax === tokensMax) return last;
-  const part = measured(result.text, tokensMax);
+  const part = truncateAndCount(result.text, tokensMax);
   beginnings.set(result, part);
   return part;
 }
 
-function measured(whole: string, tokensMax: number): Beginning {
-  const text = beginningIn(whole, tokensMax);
+function truncateAndCount(whole: string, tokensMax: number): Beginning {
+  const text = truncateText(whole, tokensMax);
   return { tokensMax, text, tokens: countTokens(text) };
 }
 
 /** As little as is shown of any result, and no files. */
-export function briefResults(results: readonly Told[]): readonly Told[] {
+export function truncateToMinimum(results: readonly OutputContent[]): readonly OutputContent[] {
   // The newest result would keep its files.
-  return shownResults([...results, { text: "", files: 0 }], 0).slice(0, -1);
+  return truncateResults([...results, { text: "", files: 0 }], 0).slice(0, -1);
 }
 
-function beginningIn(text: string, tokensMax: number): string {
+function truncateText(text: string, tokensMax: number): string {
   if (fits(text, tokensMax)) return text;
   const note = (missing: number): string =>
     `\n[The result goes on for ${missing} more characters, which are not shown. Ask for a smaller part of it.]`;

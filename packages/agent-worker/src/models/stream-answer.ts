@@ -67,7 +67,7 @@ export async function collect(
 }
 
 /** A whole answer as the parts of a stream. */
-export function streamPartsOf({
+export function toStreamParts({
   content,
   finishReason,
   usage,

@@ -21,13 +21,13 @@ const DESCRIPTIONS_KEPT = 256;
  * Of what a model gets beside the input of its call, which has only the tools' names. Undefined if
  * there is nothing.
  */
-export async function setupDigest(
+export async function hashSetup(
   tools: readonly ToolSpec[],
   settings: object = {},
 ): Promise<string | undefined> {
   if (tools.length + Object.keys(settings).length === 0) return undefined;
   // If a schema can't be described, the model's adapter says so, with the name of the tool.
-  const all = await Promise.allSettled(tools.map(describe));
+  const all = await Promise.allSettled(tools.map(describeTool));
   return shortDigest([
     settings,
     all.map((one, i) => (one.status === "fulfilled" ? one.value.digest : tools[i]?.description)),
@@ -37,7 +37,7 @@ export async function setupDigest(
 export const shortDigest = (value: unknown): string =>
   hash("sha256", JSON.stringify(value), "hex").slice(0, 16);
 
-export async function describe({
+export async function describeTool({
   name,
   description,
   inputSchema,

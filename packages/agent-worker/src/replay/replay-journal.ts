@@ -46,6 +46,10 @@ export class ReplayJournal extends EffectJournal {
     this.began = { ...ports.begin, prompts: new Map() };
   }
 
+  override get unreached(): EffectJournal["unreached"] {
+    return [...super.unreached, ...this.owner.record.findUnused(this.place)];
+  }
+
   override run(call: EffectCall, invoke: Invoke, undoing?: UndoWork | null): Promise<unknown> {
     // The leader in memory ends questions, sleeps and calls of agents. An undo calls the empty
     // function below.
@@ -63,6 +67,10 @@ export class ReplayJournal extends EffectJournal {
       if (!hasEnded(found))
         return this.owner.stop("unknown", `${shown(call.name)} has no recorded result`);
       if (found.error !== undefined) throw recordToError(found.error);
+      if (found.modelOutput !== undefined && call.modelOutput !== undefined) {
+        call.modelOutput.record = { text: found.modelOutput, needsLiveValue: true };
+        call.modelOutput.restore(call.modelOutput.record);
+      }
       return textToValue(found.value ?? "");
     };
     return super.run(

@@ -15,7 +15,7 @@ import type { ShowOptions } from "../authoring/show-options.ts";
 import type { EffectJournal } from "../effects/effect-journal.ts";
 import type { LiveChannel } from "../ports.ts";
 import { sha256 } from "../sha256.ts";
-import { asJson } from "../tools/tool-call.ts";
+import { asJson } from "../tools/json-value.ts";
 import { EmittedText } from "./emitted-text.ts";
 
 interface Ports {

@@ -1,6 +1,7 @@
 import {
   type Dispatch,
   encodeCanonical,
+  type FactsDelta,
   type Json,
   type Requirements,
   spoken,
@@ -95,6 +96,11 @@ export abstract class TurnBase {
   get facts(): Readonly<Record<string, Json>> {
     this.plainFacts ??= plainFacts(this.dispatch.facts);
     return this.plainFacts;
+  }
+
+  protected applyFacts(changes: FactsDelta): void {
+    const facts = Object.entries({ ...this.dispatch.facts, ...changes });
+    this.plainFacts = plainFacts(Object.fromEntries(facts.filter(([, value]) => value !== null)));
   }
 
   async latestFacts(): Promise<Readonly<Record<string, Json>>> {

@@ -6,19 +6,18 @@ import { type Dispatch, type TranscriptEvent, TriadError } from "@triad/protocol
 import type { ModelMessage } from "ai";
 import { z } from "zod";
 import type { AgentDefinition } from "../authoring/define.ts";
-import { refusedMessage } from "../authoring/guardrails.ts";
 import { labelOf } from "../authoring/model-label.ts";
 import type { GenerateOptions, StepResult, Turn } from "../authoring/turn.ts";
 import { countTokens } from "../core/index.ts";
-import { askTools, ownTools } from "../loop/agent-tools.ts";
-import { newest } from "../loop/fit.ts";
-import { entryOf, type History } from "../loop/history.ts";
-import { ownVerdict } from "../loop/own-check.ts";
-import { newestMessages, readerOf } from "../loop/released-messages.ts";
-import { round } from "../loop/round.ts";
-import type { RoundPorts } from "../loop/round-ports.ts";
+import { runAgentStep } from "../loop/agent-step.ts";
+import { buildStepMessages, createReader } from "../loop/compat/released-messages.ts";
+import { selectNewestMessages } from "../loop/fit.ts";
+import { createEntry, type History } from "../loop/history.ts";
+import { type MemberPorts, runMemberStep } from "../loop/member-step.ts";
+import type { RoundContext } from "../loop/round-context.ts";
 import type { GenerationPorts } from "../models/call-model.ts";
 import { withWorkspaceWords } from "../workspace/workspace-tools.ts";
+import { choiceSchema } from "./judge-choice.ts";
 import type { TurnInTeam } from "./turn-surroundings.ts";
 import { contextTokensOf } from "./turn-view.ts";
 
@@ -28,7 +27,8 @@ export interface TurnLoopPorts {
   readonly definition: AgentDefinition;
   readonly surroundings: TurnInTeam;
   generation(): GenerationPorts;
-  readonly servers: RoundPorts["servers"];
+  readonly servers: RoundContext["getServers"];
+  member(): MemberPorts;
   /** The step's own questions in the chat, and their answers. */
   answered(): readonly TranscriptEvent[];
 }
@@ -73,7 +73,10 @@ export class TurnLoop {
     const { dispatch, definition, answered } = this.ports;
     if (this.gathered === undefined) return undefined;
     const { instructions, history } = this.gathered;
-    const entries = [...history.entries, ...answered().map((event) => entryOf(event, event.text))];
+    const entries = [
+      ...history.entries,
+      ...answered().map((event) => createEntry(event, event.text)),
+    ];
     // The rest is for the tools, and for their results in this step.
     const room = Math.floor((contextTokensOf(definition) - countTokens(instructions)) / 2);
     // With a list, nobody knows yet which model will read them.
@@ -81,23 +84,23 @@ export class TurnLoop {
       definition.fallbacks === undefined && definition.model !== undefined
         ? labelOf(definition.model)
         : undefined;
-    // A member of an ensemble gets every round as that of another model. A start that an earlier
-    // release has recorded must send what it sent then.
+    // A member of an ensemble in 0.5.0 gets every round as that of another model. A start that an
+    // earlier release has recorded must send what it sent then.
     const isMember =
       definition.instructed === "rounds" &&
       [...(dispatch.effects ?? []), ...(dispatch.openEffects ?? [])].every(
         ({ kind }) => kind !== undefined,
       );
     if (isMember)
-      return newest(
+      return selectNewestMessages(
         { ...history, entries },
         dispatch,
         undefined,
         Math.max(room, 1),
       ) as ModelMessage[];
-    return newestMessages(
+    return buildStepMessages(
       { ...history, entries },
-      readerOf(dispatch, model, tools, Math.max(room, 1)),
+      createReader(dispatch, model, tools, Math.max(room, 1)),
     );
   }
 
@@ -116,45 +119,32 @@ export class TurnLoop {
     const { turn, dispatch, definition, surroundings, generation } = this.ports;
     const tokensMax = Math.max(UNSUMMED_TOKENS_MAX, 4 * contextTokensOf(definition));
     let history: Promise<History> | undefined;
-    const ports: RoundPorts = {
+    const context: RoundContext = {
       turn,
       dispatch,
-      definition,
+      agent: definition,
       team: surroundings.team,
       generation: generation(),
-      servers: this.ports.servers,
-      instructions: () => this.readInstructions(),
-      history() {
+      getServers: this.ports.servers,
+      loadInstructions: () => this.readInstructions(),
+      loadHistory() {
         history ??= surroundings.memory.histories.load(dispatch, tokensMax);
         return history;
       },
     };
-    if (!dispatch.ensemble) return round(ports);
-    const refusal = await ownVerdict(ports);
-    return typeof refusal === "string" ? refusedMessage(refusal) : this.asMember();
-  }
+    const { gathered } = this;
+    if (!dispatch.ensemble || gathered === undefined) return runAgentStep(context);
 
-  /**
-   * The members of an ensemble share one step, and must not see each other's rounds. So each makes
-   * all its rounds in that step.
-   */
-  private async asMember(): Promise<StepResult> {
-    const { turn, dispatch, definition, surroundings } = this.ports;
-    const { calls = [], roundsMax = 1 } = definition;
-    const own = Object.entries(await ownTools(this.ports)).filter(
-      ([, tool]) => typeof tool.execute === "function",
+    const { joins } = dispatch;
+    const output =
+      joins?.aggregate === "judge"
+        ? choiceSchema(CHOICE, joins.agents, () => turn.answers())
+        : undefined;
+    const agent = output === undefined ? definition : { ...definition, output };
+    return runMemberStep(
+      { ...context, agent, loadHistory: async () => gathered.history },
+      this.ports.member(),
     );
-    const tools = {
-      ...Object.fromEntries(own),
-      ...askTools(calls, surroundings.team, turn, () => undefined),
-    };
-    const schema = dispatch.joins?.aggregate === "judge" ? CHOICE : definition.output;
-    const { text, output = text } = await turn.generate({
-      tools,
-      roundsMax,
-      ...(schema === undefined ? {} : { schema }),
-    });
-    return turn.finish({ output });
   }
 
   private async readInstructions(): Promise<string> {

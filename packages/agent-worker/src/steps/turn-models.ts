@@ -23,17 +23,17 @@ import type {
 import type { StepJournal } from "../effects/effect-call.ts";
 import { recordPaid } from "../effects/paid-call.ts";
 import { isPinned } from "../effects/step-rules.ts";
+import { generate, MORE_ROUNDS } from "../loop/generate.ts";
 import type { Model, ModelRequest } from "../model.ts";
 import type { ModelPorts, Spent } from "../models/ask-model.ts";
 import { byVectorsOf } from "../models/by-vectors.ts";
 import type { GenerationPorts } from "../models/call-model.ts";
-import { cutShortNote, earlyEnd } from "../models/early-end.ts";
+import { describeCutShort, explainEarlyEnd } from "../models/early-end.ts";
 import { embed } from "../models/embed.ts";
-import { generate, MORE_ROUNDS } from "../models/generate.ts";
-import { messagesAsJson } from "../models/given-messages.ts";
+import { serializeMessages } from "../models/given-messages.ts";
 import { ModelClock } from "../models/model-clock.ts";
 import type { ListedModel } from "../models/model-list.ts";
-import { recordedModel } from "../models/recorded-model.ts";
+import { createRecordedModel } from "../models/recorded-model.ts";
 import { SdkPrompts } from "../models/sdk-prompt.ts";
 import type { ReadableFiles, ShownFiles } from "../models/shown-files.ts";
 import type {
@@ -47,9 +47,11 @@ import type {
 import { ToolRefused, withChangeNote } from "../tools/approval.ts";
 import { isExecuted } from "../tools/executed-tool.ts";
 import { foreignTool, nameInList } from "../tools/foreign-tools.ts";
-import { asJson, callTool, checkToolName, endsStep, type ToolUse } from "../tools/tool-call.ts";
+import { asJson } from "../tools/json-value.ts";
+import { ModelOutput } from "../tools/model-output.ts";
+import { callTool, checkToolName, endsStep, type ToolUse } from "../tools/tool-call.ts";
 import { ToolFacts } from "../tools/tool-facts.ts";
-import { inputOf } from "../tools/tool-input.ts";
+import { parseToolInput } from "../tools/tool-input.ts";
 import { UnrecordedTools } from "../tools/unrecorded-tools.ts";
 import { holdsText, type LiveOutput } from "./live-output.ts";
 import { contextTokensOf } from "./turn-view.ts";
@@ -105,9 +107,9 @@ export class TurnModels {
   async generate(options: GenerateOptions, prompt: () => string): Promise<Generated> {
     const { ports } = this;
     this.hasAsked = true;
-    const generated = await generate(requestOf(options, prompt), options, this.generationPorts);
+    const generated = await generate(buildRequest(options, prompt), options, this.generationPorts);
     const { cutShort, roundsSpent } = generated;
-    if (cutShort !== undefined) ports.log().warn({ cutShort }, cutShortNote(cutShort));
+    if (cutShort !== undefined) ports.log().warn({ cutShort }, describeCutShort(cutShort));
     if (roundsSpent === true)
       ports
         .log()
@@ -171,8 +173,9 @@ export class TurnModels {
   /** What really ended the step, if the AI SDK's error does not say it. */
   reasonFor(thrown: unknown): unknown {
     return (
-      (this.last === undefined ? undefined : earlyEnd(thrown, this.last.model, this.last.answer)) ??
-      thrown
+      (this.last === undefined
+        ? undefined
+        : explainEarlyEnd(thrown, this.last.model, this.last.answer)) ?? thrown
     );
   }
 
@@ -195,7 +198,7 @@ export class TurnModels {
     const load = (model: ListedModel): Promise<Model> =>
       (loaders.get(model) as () => Promise<Model>)();
     const about = isNamed ? { provider: "triad", modelId: chosen, supportedUrls: {} } : chosen;
-    return recordedModel(
+    return createRecordedModel(
       { provider: about.provider, modelId: about.modelId, supportedUrls: about.supportedUrls },
       {
         ...this.modelPorts,
@@ -233,29 +236,27 @@ export class TurnModels {
     if (foreign === undefined && !isExecuted(name, tool)) return tool;
     checkToolName(name);
     if (foreign !== undefined) return foreign;
-    const { needsApproval: _, toModelOutput: outputOf = plainOutput, ...rest } = tool;
-    /** Arguments that people have changed, by the id of the call. */
-    const changes = new Map<string, Json>();
+    const { needsApproval: _, toModelOutput: convert = plainOutput, ...rest } = tool;
+    /** By the id of the call. `changed` has the arguments that a person has changed. */
+    const calls = new Map<string, { changed?: Json; modelOutput?: ModelOutput }>();
     const execute = async (input: never, options: ToolCallOptions): Promise<unknown> => {
       const { toolCallId } = options;
-      changes.delete(toolCallId); // Some models use an id again.
-      return this.use({
-        name,
-        tool,
-        input,
-        toolCallId,
-        options,
-        onChanged: (known) => changes.set(toolCallId, known),
-      });
+      const call =
+        tool.toModelOutput === undefined ? {} : { modelOutput: new ModelOutput(tool, toolCallId) };
+      calls.set(toolCallId, call); // Some models use an id again.
+      const onChanged = (changed: Json): void => void calls.set(toolCallId, { ...call, changed });
+      return this.use({ name, tool, input, toolCallId, options, onChanged, ...call });
     };
     const toModelOutput = (end: unknown): unknown => {
       // Mastra passes the result itself.
       if (!isEndOfCall(end))
         return (tool.toModelOutput ?? ((output) => plainOutput({ output } as never)))(end as never);
-      const changed = changes.get(end.toolCallId);
-      if (changed === undefined) return outputOf(end as never);
-      return inputOf({ id: end.toolCallId, name, input: changed, sent: changed }, tool).then(
-        async (input) => withChangeNote(await outputOf({ ...end, input } as never), changed),
+      const { changed, modelOutput } = calls.get(end.toolCallId) ?? {};
+      const readOutput = (input: unknown): unknown =>
+        modelOutput?.read(input, end.output) ?? convert({ ...end, input } as never);
+      if (changed === undefined) return readOutput(end.input);
+      return parseToolInput({ id: end.toolCallId, name, input: changed, sent: changed }, tool).then(
+        async (input) => withChangeNote(await readOutput(input), changed),
       );
     };
     return { ...rest, execute, toModelOutput: toModelOutput as typeof plainOutput };
@@ -302,7 +303,7 @@ export class TurnModels {
       turn:
         turnAtModel &&
         ((line, signal, limits) =>
-          turnAtModel(line, signal, { limits, party: partyOf(dispatch, ports.stepTurn) })),
+          turnAtModel(line, signal, { limits, party: hashParty(dispatch, ports.stepTurn) })),
       paidApart: (model, usage) => recordPaid(dispatch, ports.recorder, { model, usage }),
       sleep: ports.sleep,
     };
@@ -318,12 +319,14 @@ export class TurnModels {
   }
 }
 
-const partyOf = ({ task }: Dispatch, { user = "" }: Turn): CallParty => [
+const hashParty = ({ task }: Dispatch, { user = "" }: Turn): CallParty => [
   crc32(spaceOf(task)),
   crc32(user),
 ];
 
-function isEndOfCall(end: unknown): end is { readonly toolCallId: string } {
+function isEndOfCall(
+  end: unknown,
+): end is { readonly toolCallId: string; readonly input: unknown; readonly output: unknown } {
   return (
     typeof end === "object" &&
     end !== null &&
@@ -339,22 +342,23 @@ const plainOutput = (({ output }: { readonly output: unknown }) =>
     ? { type: "text", value: output }
     : { type: "json", value: asJson(output) }) as NonNullable<Tool["toModelOutput"]>;
 
-function requestOf(options: GenerateOptions, promptOf: () => string): ModelRequest {
+function buildRequest(options: GenerateOptions, renderPrompt: () => string): ModelRequest {
   const { messages } = options;
-  const told = messages === undefined ? undefined : messagesAsJson(messages);
-  const prompt = options.prompt ?? (messages === undefined ? promptOf() : lastTextOf(messages));
-  const asked = told === undefined ? prompt : JSON.stringify(told);
+  const serialized = messages === undefined ? undefined : serializeMessages(messages);
+  const prompt =
+    options.prompt ?? (messages === undefined ? renderPrompt() : findLastUserText(messages));
+  const asked = serialized === undefined ? prompt : JSON.stringify(serialized);
   return {
     prompt,
     key: options.key ?? hash("sha256", asked, "hex"),
-    ...(told === undefined ? {} : { messages: told }),
+    ...(serialized === undefined ? {} : { messages: serialized }),
     ...(options.system === undefined ? {} : { system: options.system }),
     ...(options.temperature === undefined ? {} : { temperature: options.temperature }),
     ...(options.outputTokensMax === undefined ? {} : { outputTokensMax: options.outputTokensMax }),
   };
 }
 
-function lastTextOf(messages: NonNullable<GenerateOptions["messages"]>): string {
+function findLastUserText(messages: NonNullable<GenerateOptions["messages"]>): string {
   const { content = "" } = messages.findLast(({ role }) => role === "user") ?? {};
   if (typeof content === "string") return content;
   return content

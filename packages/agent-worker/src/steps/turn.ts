@@ -85,6 +85,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       surroundings,
       generation,
       servers: () => this.servers.used,
+      member: () => ({ journal: this.effects, applyFacts: (changes) => this.applyFacts(changes) }),
       answered: () => this.answered,
     });
   }
@@ -380,7 +381,9 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       this.loop === undefined &&
       this.dispatch.scored === undefined;
     for (const warning of this.traps.warnings(this.dispatch, { askedModel, handsOff })) {
-      if (warned.size < warned.add(`${this.agent} ${warning}`).size) this.log.warn(warning);
+      const key = `${this.agent} ${warning}`;
+      if (!warned.has(key)) this.log.warn(warning);
+      warned.add(key);
     }
   }
 

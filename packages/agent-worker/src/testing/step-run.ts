@@ -1,8 +1,9 @@
 /** Types of `runStep`: what a test passes in and what it gets back. */
 import type { JournalEntry, Json, OpenEffect, Refusal, Requirements } from "@triad/protocol";
 import type { ToolContext } from "../authoring/define-tool.ts";
-import type { ModelAnswer, ModelRequest, ToolCall } from "../model.ts";
-import type { RecordedAnswers } from "./recorded-answers.ts";
+import type { ScriptedAnswer } from "../compat/model-script.ts";
+import type { ModelRequest } from "../model.ts";
+import type { RecordedAnswers } from "./compat/recorded-answers.ts";
 
 /** A message in the conversation before the step. */
 export interface SaidBefore {
@@ -12,20 +13,6 @@ export interface SaidBefore {
   /** Facts that the message set. `null` removes one. */
   readonly facts?: Readonly<Record<string, Json>>;
 }
-
-/** A text, or an answer with tool calls. A call needs only its `name`. */
-export type ScriptedAnswer =
-  | string
-  | (Partial<Omit<ModelAnswer, "calls">> & {
-      readonly calls?: readonly (Partial<ToolCall> & Pick<ToolCall, "name">)[];
-    });
-
-/** A `ModelScript` whose list has only texts. */
-export type ScriptedModel =
-  | readonly string[]
-  | ((
-      request: ModelRequest,
-    ) => string | Partial<ModelAnswer> | Promise<string | Partial<ModelAnswer>>);
 
 /** The model's answers: a list in the order of the calls, or a function of the request. */
 export type ModelScript =

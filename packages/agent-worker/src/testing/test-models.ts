@@ -3,12 +3,18 @@ import { TriadError } from "@triad/protocol";
 import { resize } from "@triad/protocol/meaning";
 import type { AgentDefinition } from "../authoring/define.ts";
 import type { AnyModel } from "../authoring/turn.ts";
+import { getScriptRequest } from "../compat/model-script.ts";
 import { countTokens } from "../core/index.ts";
 import type { CallOptions, Embed, Model, ModelRequest } from "../model.ts";
-import { answeringModel, askedIn, inOnePiece, OWN_PROVIDER } from "../models/answering-model.ts";
+import {
+  answeringModel,
+  getModelCall,
+  inOnePiece,
+  OWN_PROVIDER,
+} from "../models/compat/answering-model.ts";
 import type { SdkPorts } from "../ports.ts";
 import { builtInVector } from "../text-vectors.ts";
-import { modelOfAnswers, type RecordedAnswers } from "./recorded-answers.ts";
+import { modelOfAnswers, type RecordedAnswers } from "./compat/recorded-answers.ts";
 import type { ModelScript } from "./step-run.ts";
 
 export type ModelOf = (agent: AgentDefinition, other?: AnyModel) => Promise<Model>;
@@ -36,7 +42,8 @@ export function modelsOf(
   return async ({ name: agent }) =>
     answeringModel(
       "scripted",
-      inOnePiece(async ({ request }) => {
+      inOnePiece(async (asked) => {
+        const request = getScriptRequest(asked);
         const n = ++calls;
         const said =
           typeof script === "function" ? await script(request, { agent }) : script[n - 1];
@@ -73,7 +80,7 @@ export function watchedModel(model: Model, asked: (request: ModelRequest) => voi
   const { sdk } = model;
   const watched = (options: CallOptions): CallOptions => {
     if (options.asked !== undefined || sdk.provider === OWN_PROVIDER)
-      asked(askedIn(options).request);
+      asked(getScriptRequest(getModelCall(options)));
     return options;
   };
   return {

@@ -18,7 +18,7 @@ import type { EffectCall } from "../effects/effect-call.ts";
 import { invalid, millisecondsOf } from "./arguments.ts";
 import { type CallPorts, RemoteCall } from "./remote-call.ts";
 import { notCalled } from "./tool-question.ts";
-import { readAnswer } from "./typed-answer.ts";
+import { parseOutput } from "./typed-answer.ts";
 
 const AT_ONCE_DEFAULT = 16;
 /** How much of an unusable answer its error quotes. */
@@ -46,7 +46,7 @@ export async function callAgent(
     options.deadline === undefined
       ? undefined
       : millisecondsOf(caller, "`deadline`", options.deadline);
-  const address = addressOf(callee, options, caller);
+  const address = parseAddress(callee, options, caller);
   const { id, headers = {} } = options;
   const called =
     address === undefined
@@ -55,11 +55,13 @@ export async function callAgent(
           notCalled,
         )) as Called)
       : await new RemoteCall({ address, input, headers, id, deadlineMs }, ports).run();
-  return schema === undefined ? called : { ...called, output: await outputOf(called, schema) };
+  return schema === undefined
+    ? called
+    : { ...called, output: await parseCalledOutput(called, schema) };
 }
 
 /** Undefined for an agent of the team. */
-function addressOf(
+function parseAddress(
   callee: Callee,
   { facts, budgetUsd }: CallOptions,
   caller: string,
@@ -106,11 +108,11 @@ function callInTeam(
 }
 
 /** The called agent is not asked again: it may have done something that must not happen twice. */
-async function outputOf(
+async function parseCalledOutput(
   { agent, task, output }: Called,
   schema: NonNullable<AnyCall["schema"]>,
 ): Promise<unknown> {
-  const read = await readAnswer(output, schema);
+  const read = await parseOutput(output, schema);
   // A schema for texts.
   const checked = "value" in read ? read : await checkBySchema(output, schema);
   if ("value" in checked) return checked.value;

@@ -15,7 +15,7 @@ import type { Tool } from "../authoring/turn.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import { beginningOf } from "../effects/effect-input.ts";
 import { askUntilFits } from "./ask-person.ts";
-import { inputSchemaText, readBy } from "./input-schema.ts";
+import { inputSchemaText, parseBySchema } from "./input-schema.ts";
 
 /** How much of the input the question shows. */
 const INPUT_LENGTH_MAX = 2_000;
@@ -72,7 +72,9 @@ async function changeable(
   if (onChanged === undefined || text.length > limits.ARGUMENTS_LENGTH_MAX) return {};
   // What is shown may have been transformed already, such as euros to cents. A schema may refuse
   // such values, or transform them again.
-  const again = await readBy(tool.inputSchema, parsedJson(text) ?? null).catch(() => undefined);
+  const again = await parseBySchema(tool.inputSchema, parsedJson(text) ?? null).catch(
+    () => undefined,
+  );
   if (!isDeepStrictEqual(again, { value: input })) return {};
   const schema = await inputSchemaText(tool.inputSchema);
   return schema === undefined || utf8Length(schema) > limits.ANSWER_SCHEMA_BYTES_MAX
@@ -89,7 +91,7 @@ async function read(given: unknown, use: WantedCall): Promise<Checked> {
     );
   const known = changedArguments(given);
   if (known === undefined) return { problem: `it must be one of ${CHOICES.join(", ")}` };
-  const checked = await readBy(use.tool.inputSchema, known);
+  const checked = await parseBySchema(use.tool.inputSchema, known);
   if ("problem" in checked) return checked;
   use.onChanged?.(known);
   return { value: { ...use, input: checked.value, known } };

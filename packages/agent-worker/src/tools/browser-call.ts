@@ -5,7 +5,7 @@
 import { TOOL_PREFIX } from "@triad/protocol";
 import type { StepJournal } from "../effects/effect-call.ts";
 import type { WantedCall } from "./approval.ts";
-import { readBy } from "./input-schema.ts";
+import { parseBySchema } from "./input-schema.ts";
 import { notCalled } from "./tool-question.ts";
 
 /**
@@ -38,7 +38,7 @@ export async function callInBrowser(
   const read =
     tool.outputSchema === undefined
       ? { value: answer.output }
-      : await readBy(tool.outputSchema, answer.output as never);
+      : await parseBySchema(tool.outputSchema, answer.output as never);
   if ("problem" in read)
     throw new Error(`The page's result does not fit the tool's \`outputSchema\`: ${read.problem}`);
   return read.value;

@@ -14,12 +14,12 @@ interface SdkSchema {
   readonly validate?: (value: unknown) => Validated | PromiseLike<Validated>;
 }
 
-export const schemaOf = (given: unknown): unknown =>
+export const resolveSchema = (given: unknown): unknown =>
   typeof given === "function" && !isSchema(given) ? given() : given;
 
 /** The values that the schema makes of the input, or why it does not fit. */
-export async function readBy(given: unknown, input: Json): Promise<Checked> {
-  const schema = schemaOf(given);
+export async function parseBySchema(given: unknown, input: Json): Promise<Checked> {
+  const schema = resolveSchema(given);
   if (isSchema(schema)) return checkBySchema(input, schema);
   const checked = await (schema as SdkSchema | undefined)?.validate?.(input);
   if (checked === undefined) return { value: input };
@@ -28,7 +28,7 @@ export async function readBy(given: unknown, input: Json): Promise<Checked> {
 
 /** Undefined if the schema can't be expressed as JSON Schema. */
 export async function inputSchemaText(given: unknown): Promise<string | undefined> {
-  const schema = schemaOf(given);
+  const schema = resolveSchema(given);
   return isSchema(schema)
     ? schemaText(schema)
     : JSON.stringify(await (schema as SdkSchema | undefined)?.jsonSchema);

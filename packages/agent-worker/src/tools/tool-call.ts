@@ -5,20 +5,15 @@
  * Errors of the journal are not errors of the tool: they end the step and are not reported to the
  * model.
  */
-import {
-  isErrorCode,
-  type Json,
-  limits,
-  type OnDoubt,
-  TOOL_PREFIX,
-  TriadError,
-} from "@triad/protocol";
+import { isErrorCode, limits, type OnDoubt, TOOL_PREFIX, TriadError } from "@triad/protocol";
+import type { ModelMessage } from "ai";
 import { DROPPED_RESULT, isResult } from "../authoring/results/step-result.ts";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
 import { callMarks, newMarks } from "../effects/call-marks.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
 import { approved, type WantedCall } from "./approval.ts";
 import { type LinePorts, placeFor } from "./call-limits.ts";
+import type { ModelOutput } from "./model-output.ts";
 import type { CallFacts, ToolFacts } from "./tool-facts.ts";
 import { type GivenAnswer, notCalled, questionIn, untilAsked } from "./tool-question.ts";
 
@@ -35,6 +30,9 @@ export interface ToolUse extends WantedCall {
   /** Options that the AI SDK passes to the tool with its input. */
   readonly options?: Partial<ToolCallOptions>;
   readonly onDoubt?: OnDoubt | undefined;
+  /** The tool's `messages`, unless `options` has them. Few tools read them. */
+  readonly getMessages?: () => ModelMessage[];
+  readonly modelOutput?: ModelOutput | undefined;
 }
 
 /**
@@ -69,15 +67,7 @@ async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
   const call = async (key: string): Promise<unknown> => {
     const abortSignal = options.abortSignal ?? ports.signal();
     const { stepTurn: turn } = ports;
-    const given = {
-      messages: [],
-      context: {},
-      ...options,
-      abortSignal,
-      key,
-      toolCallId,
-      user: turn.user,
-    };
+    const given = createToolOptions(use, { abortSignal, key, user: turn.user });
     // Not enumerable, so that a tool can still log or copy its options.
     Object.defineProperties(given, {
       facts: { get: facts.begin() },
@@ -85,15 +75,36 @@ async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
       runtimeContext: { get: () => turn.runtimeContext },
     });
     const run = (): Promise<unknown> =>
-      lastOf(execute(input as never, given), (output) => ports.progress(toolCallId, output));
+      readFinalResult(execute(input as never, given), (output) =>
+        ports.progress(toolCallId, output),
+      );
     const result = await (ports.effects.aroundTool?.(use, given, run) ?? run());
     if (isResult(result)) ports.warn(DROPPED_RESULT);
+    await use.modelOutput?.capture(input, result);
     return result;
   };
   if (tool.effect !== false) return callAsEffect(use, call, facts, ports);
   const result = await call("");
   facts.keep(facts.changes() ?? {});
   return result;
+}
+
+/** The second argument of `execute` and `needsApproval`. */
+function createToolOptions<Extra extends object>(
+  { options, toolCallId, getMessages }: ToolUse,
+  extra: Extra,
+): Extra & Pick<ToolCallOptions, "messages" | "context" | "toolCallId"> {
+  let messages: ModelMessage[] | undefined = options?.messages;
+  return {
+    context: {},
+    ...options,
+    ...extra,
+    toolCallId,
+    get messages() {
+      messages ??= getMessages?.() ?? [];
+      return messages as never[];
+    },
+  };
 }
 
 async function callAsEffect(
@@ -108,7 +119,7 @@ async function callAsEffect(
   const id = (typeof ownId === "function" ? ownId(input as never) : ownId) ?? use.id;
   const given: GivenAnswer[] = [];
   const policy = tool.onDoubt ?? onDoubt ?? "sameKey";
-  const place = placeOf(use, ports);
+  const place = createLimiter(use, ports);
   for (let firstKey: string | undefined; ; ) {
     const effect = {
       kind: "tool" as const,
@@ -119,9 +130,10 @@ async function callAsEffect(
       toolCall: toolCallId,
       certain: tool.certain,
       readOnly: tool.readOnly,
-      undo: undoOf(tool, ports.stepTurn),
+      undo: createUndo(tool, ports.stepTurn),
       facts,
       place,
+      modelOutput: use.modelOutput,
       ...(id === undefined ? {} : { id: given.length === 0 ? id : `${id} ${given.length}` }),
     };
     const returned = await ports.effects.run(effect, (key) =>
@@ -137,7 +149,7 @@ async function callAsEffect(
   }
 }
 
-function placeOf(
+function createLimiter(
   { name, tool: { limits: given }, input }: ToolUse,
   ports: ToolPorts,
 ): EffectCall["place"] {
@@ -153,7 +165,7 @@ function placeOf(
 }
 
 /** A call that only asked a person has done nothing. */
-function undoOf(tool: Tool, turn: Turn): EffectCall["undo"] {
+function createUndo(tool: Tool, turn: Turn): EffectCall["undo"] {
   const undo: ((result: never, key: string, call: object) => unknown) | undefined = tool.undo;
   const call = Object.defineProperty({}, "runtimeContext", { get: () => turn.runtimeContext });
   return (
@@ -166,10 +178,8 @@ function undoOf(tool: Tool, turn: Turn): EffectCall["undo"] {
  * A `needsApproval` function may depend on things that change. So its result is recorded and holds
  * for every start.
  */
-async function needsApproval(
-  { name, tool, input, known = input, toolCallId, options, id }: ToolUse,
-  ports: ToolPorts,
-): Promise<boolean> {
+async function needsApproval(use: ToolUse, ports: ToolPorts): Promise<boolean> {
+  const { name, tool, input, known = input, id } = use;
   const { needsApproval: wanted } = tool;
   if (typeof wanted !== "function") return wanted === true;
   const effect = {
@@ -180,12 +190,10 @@ async function needsApproval(
     ...(id === undefined ? {} : { id }),
   } as const;
   const { facts, user } = ports.stepTurn;
-  const given = { messages: [], context: {}, ...options, toolCallId, facts, user } as never;
+  const given = createToolOptions(use, { facts, user }) as never;
   return (
-    (await ports.effects.run(
-      effect,
-      async () => (await wanted(input as never, given)) === true,
-    )) === true
+    (await ports.effects.run(effect, async () => Boolean(await wanted(input as never, given)))) ===
+    true
   );
 }
 
@@ -215,26 +223,8 @@ export function endsStep(error: unknown, { effects }: ToolPorts): boolean {
   );
 }
 
-/**
- * The value as JSON, for the model. Big integers become texts, sets become lists, and maps become
- * objects, or lists of pairs if a key is not a text.
- */
-export function asJson(value: unknown): Json {
-  return JSON.parse(
-    JSON.stringify(value, (_name, item: unknown) => plainOf(item)) ?? "null",
-  ) as Json;
-}
-
-function plainOf(item: unknown): unknown {
-  if (typeof item === "bigint") return String(item);
-  if (item instanceof Set) return [...item];
-  if (!(item instanceof Map)) return item;
-  const pairs = [...item];
-  return pairs.every(([key]) => typeof key === "string") ? Object.fromEntries(pairs) : pairs;
-}
-
 /** Tools of the AI SDK may yield preliminary results. The last one counts. */
-async function lastOf(result: unknown, show: (output: unknown) => void): Promise<unknown> {
+async function readFinalResult(result: unknown, show: (output: unknown) => void): Promise<unknown> {
   if (typeof result !== "object" || result === null || !(Symbol.asyncIterator in result))
     return result;
   let last: unknown;

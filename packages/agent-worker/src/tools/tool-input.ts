@@ -3,17 +3,17 @@
  * a class. The log holds JSON, so each start of a step reads what the model had sent once more.
  */
 import { isDeepStrictEqual } from "node:util";
+import type { ToolCall } from "@triad/protocol";
 import type { Tool } from "../authoring/turn.ts";
-import type { ToolCall } from "../model.ts";
-import { readBy } from "./input-schema.ts";
-import { asJson } from "./tool-call.ts";
+import { parseBySchema } from "./input-schema.ts";
+import { asJson } from "./json-value.ts";
 
 /**
  * The call as it is recorded. What the model sent is kept if JSON can't hold the schema's values.
  */
-export async function recordedCall(call: ToolCall, tool: Tool | undefined): Promise<ToolCall> {
+export async function validateToolCall(call: ToolCall, tool: Tool | undefined): Promise<ToolCall> {
   if (tool === undefined || call.problem !== undefined) return call;
-  const read = await readBy(tool.inputSchema, call.input);
+  const read = await parseBySchema(tool.inputSchema, call.input);
   // Not every model checks its calls: a test's script and recorded answers don't.
   if ("problem" in read)
     return { ...call, problem: `Invalid input for tool ${call.name}: ${read.problem}` };
@@ -24,8 +24,8 @@ export async function recordedCall(call: ToolCall, tool: Tool | undefined): Prom
 }
 
 /** The values that the tool gets. */
-export async function inputOf({ input, sent }: ToolCall, tool: Tool): Promise<unknown> {
+export async function parseToolInput({ input, sent }: ToolCall, tool: Tool): Promise<unknown> {
   if (sent === undefined) return input;
-  const read = await readBy(tool.inputSchema, sent);
+  const read = await parseBySchema(tool.inputSchema, sent);
   return "value" in read ? read.value : input;
 }

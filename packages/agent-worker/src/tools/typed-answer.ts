@@ -8,23 +8,23 @@ import type { AnswerSchema } from "../authoring/turn.ts";
 import { withoutThoughts } from "../core/index.ts";
 
 /** The instruction that is added to the system prompt. */
-export function askedFor(schema: AnswerSchema<unknown>): string {
+export function describeOutputSchema(schema: AnswerSchema<unknown>): string {
   const text = schemaText(schema);
   return `Answer with JSON alone, without any other words${text === undefined ? "" : `. It fits this JSON Schema: ${text}`}`;
 }
 
-export async function readAnswer(text: string, schema: AnswerSchema<unknown>): Promise<Checked> {
+export async function parseOutput(text: string, schema: AnswerSchema<unknown>): Promise<Checked> {
   let problem = "";
-  for (const json of readings(text)) {
-    let said: unknown;
+  for (const json of findJsonCandidates(text)) {
+    let content: unknown;
     try {
-      said = JSON.parse(json);
+      content = JSON.parse(json);
     } catch (error) {
       problem ||= `it is not JSON: ${error instanceof Error ? error.message : String(error)}`;
       continue;
     }
-    const checked = await checkBySchema(said, schema);
-    const within = "value" in checked ? undefined : unwrapped(said);
+    const checked = await checkBySchema(content, schema);
+    const within = "value" in checked ? undefined : unwrapOutput(content);
     const inner = within === undefined ? checked : await checkBySchema(within, schema);
     return "value" in inner ? inner : checked;
   }
@@ -37,9 +37,9 @@ export async function readAnswer(text: string, schema: AnswerSchema<unknown>): P
  */
 export const WRAPPER = "answer";
 
-function unwrapped(said: unknown): unknown {
-  if (typeof said !== "object" || said === null || !(WRAPPER in said)) return undefined;
-  return Object.keys(said).length === 1 ? said[WRAPPER] : undefined;
+function unwrapOutput(content: unknown): unknown {
+  if (typeof content !== "object" || content === null || !(WRAPPER in content)) return undefined;
+  return Object.keys(content).length === 1 ? content[WRAPPER] : undefined;
 }
 
 /** The JSON of an answer that is one Markdown block. Any other text stays as it is. */
@@ -50,15 +50,15 @@ export const withoutFence = (text: string): string =>
  * Parts of the answer that may be the JSON. Many models think aloud first, use a Markdown block, or
  * add a friendly sentence.
  */
-function readings(text: string): readonly string[] {
-  const said = withoutThoughts(text);
-  const blocks = [...said.matchAll(/^\s*```\w*\s*\n([\s\S]*?)\n?\s*```\s*$/gm)].map(
+function findJsonCandidates(text: string): readonly string[] {
+  const content = withoutThoughts(text);
+  const blocks = [...content.matchAll(/^\s*```\w*\s*\n([\s\S]*?)\n?\s*```\s*$/gm)].map(
     ([, block = ""]) => block,
   );
-  const object = /[{[][\s\S]*[}\]]/.exec(said)?.[0];
+  const object = /[{[][\s\S]*[}\]]/.exec(content)?.[0];
   return [
     text,
-    said,
+    content,
     ...(blocks.length === 1 ? blocks : []),
     ...(object === undefined ? [] : [object]),
   ];

@@ -12,7 +12,7 @@ import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
 import { within } from "../effects/within.ts";
 import { encodingOf } from "../files/text-encoding.ts";
 import { pageOf } from "../files/text-page.ts";
-import { pageBytesOf, readPage } from "../models/file-reader.ts";
+import { getPageBytes, readPage } from "../models/file-reader.ts";
 import type { ReadableFiles } from "../models/shown-files.ts";
 import { sandboxShell } from "./sandbox-shell.ts";
 import type { Shell } from "./shell.ts";
@@ -115,7 +115,7 @@ export class StepWorkspace implements Workspace {
     return {
       from,
       end: content.length,
-      ...pageOf(content.subarray(from), encoding, from, pageBytesOf(readable)),
+      ...pageOf(content.subarray(from), encoding, from, getPageBytes(readable)),
     };
   }
 

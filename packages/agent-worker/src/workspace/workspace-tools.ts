@@ -5,7 +5,7 @@ import { defineTool, type ToolContext } from "../authoring/define-tool.ts";
 import type { Tool } from "../authoring/turn.ts";
 import type { WorkspaceDefinition } from "../authoring/workspace-fields.ts";
 import { READ_FILE, readerTool } from "../models/file-reader.ts";
-import { runInOrder } from "../models/use-tool.ts";
+import { runInOrder } from "../models/run-tools.ts";
 import { shortened } from "./shell.ts";
 import type { StepWorkspace } from "./step-workspace.ts";
 

@@ -7,8 +7,8 @@ import { readFileSync } from "node:fs";
 import sharp from "sharp";
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { installCommand } from "../../src/adapters/apart/optional-packages.ts";
-import { JobQueue } from "../../src/adapters/apart/run-apart.ts";
+import { installCommand } from "../../src/adapters/subprocess/optional-packages.ts";
+import { JobQueue } from "../../src/adapters/subprocess/subprocess.ts";
 import {
   defineAgent,
   defineTeam,

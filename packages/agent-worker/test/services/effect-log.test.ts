@@ -2,12 +2,11 @@
  * What a step writes to the log about its effects, and what it does with the log's answers. A call
  * is made only after its intent is in the log.
  */
-import type { CommandResult } from "@triad/protocol";
-import { limits } from "@triad/protocol";
+import { type CommandResult, limits, type ModelAnswer } from "@triad/protocol";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
 import { type AgentConfig, defineAgent, defineTeam } from "../../src/index.ts";
-import type { Model, ModelAnswer, ModelRequest } from "../../src/model.ts";
+import type { Model, ModelRequest } from "../../src/model.ts";
 import type { ModelCall, StepOutcome } from "../../src/ports.ts";
 import { ConversationMemory } from "../../src/steps/conversation-memory.ts";
 import { StepRunner } from "../../src/steps/step-runner.ts";

@@ -1,6 +1,6 @@
 /** An in-memory bus. The test decides who answers and what is lost, and can cut the connection. */
 import { encodeMessage, type Message } from "@triad/protocol";
-import type { Answer, Bus } from "../../src/ports.ts";
+import type { Bus, Reply } from "../../src/ports.ts";
 
 /** "silent" and "noResponder" mean that no answer comes. A promise is a late answer. */
 export type Responder = (message: Message) => Message | Promise<Message> | "silent" | "noResponder";
@@ -24,7 +24,7 @@ export class MemoryBus implements Bus {
     if (this.connected) this.published.push({ subject, message });
   }
 
-  async request(subject: string, message: Message): Promise<Answer> {
+  async request(subject: string, message: Message): Promise<Reply> {
     if (!this.connected) return { kind: "disconnected" };
     encodeMessage(message); // Throws if the message does not fit a frame, like the real bus.
     this.requests.push({ subject, message });

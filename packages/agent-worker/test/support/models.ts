@@ -1,7 +1,9 @@
 /** Fake models, and calls of any model as a step makes them. */
+
+import { encodeModelResponse, type ModelAnswer } from "@triad/protocol";
 import { askModel } from "../../src/adapters/models/ask-sdk.ts";
-import type { Model, ModelAnswer, ModelRequest } from "../../src/model.ts";
-import { answeringModel } from "../../src/models/answering-model.ts";
+import type { Model, ModelRequest } from "../../src/model.ts";
+import { answeringModel } from "../../src/models/compat/answering-model.ts";
 import type { SdkPorts } from "../../src/ports.ts";
 
 const unused = (): Promise<never> => Promise.reject(new Error("this test uses no other protocol"));
@@ -28,4 +30,8 @@ export const answerOf = (
   request: ModelRequest,
   signal: AbortSignal,
   onText?: OnText,
-): Promise<ModelAnswer> => askModel(model, { request, onText }, signal);
+): Promise<ModelAnswer> =>
+  askModel(model, { request, onText }, signal).then((response) => {
+    const { costUsd: _, ...answer } = encodeModelResponse(response);
+    return answer;
+  });

@@ -13,13 +13,14 @@ import type {
   CommandResult,
   Dispatch,
   JournalEntry,
+  ModelAnswer,
   OpenEffect,
   StoredBody,
 } from "@triad/protocol";
 import pino from "pino";
 import { commandOfOutcome } from "../../src/effects/step-command.ts";
 import { type AgentConfig, defineAgent, defineTeam, manifestOf } from "../../src/index.ts";
-import type { Model, ModelAnswer, ModelRequest } from "../../src/model.ts";
+import type { Model, ModelRequest } from "../../src/model.ts";
 import type { EffectCommand, EffectRecorder, SdkPorts, StepOutcome } from "../../src/ports.ts";
 import { ConversationMemory } from "../../src/steps/conversation-memory.ts";
 import { type StepStart, startStep } from "../../src/testing/step-start.ts";

@@ -1,12 +1,12 @@
 /**
  * A step whose simulated model calls a tool in each round, with `turn.generate` or with the AI SDK.
  */
-import type { Json } from "@triad/protocol";
+import type { Json, ModelAnswer } from "@triad/protocol";
 import { generateText, isStepCount, type ToolSet } from "ai";
 import { z } from "zod";
 import { LAZY_SDK } from "../../src/adapters/lazy-sdk.ts";
 import type { AgentConfig, Tool } from "../../src/index.ts";
-import type { ModelAnswer, ModelRequest } from "../../src/model.ts";
+import type { ModelRequest } from "../../src/model.ts";
 import { StepStarts } from "./step-starts.ts";
 
 export const FORMS = ["turn.generate", "turn.model"] as const;

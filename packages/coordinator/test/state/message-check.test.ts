@@ -2,7 +2,7 @@
  * The check of a message in a cluster with workers of two releases, and what it leaves in the
  * state.
  */
-import { type Command, FEATURE_LEVEL, type RegisterWorker, roundText } from "@triad/protocol";
+import { type Command, encodeRound, FEATURE_LEVEL, type RegisterWorker } from "@triad/protocol";
 import { expect, it } from "vitest";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import type { TaskRecord } from "../../src/rules/state/records/records.ts";
@@ -48,7 +48,7 @@ it("gives a conversation whose rounds are messages only to a worker that can rea
     sidesFor(state, "alice", state.task("t") as TaskRecord, undefined).own.map(({ id }) => id);
   state.one(openTask("t", { assign: [pick(state, "t", 1, "alice", "new")] }), 2_000);
   expect(able()).toEqual(["new", "old"]);
-  const round = roundText([
+  const round = encodeRound([
     { role: "assistant", by: "alice", parts: [{ type: "text", text: "Hm." }] },
   ]);
   state.one(

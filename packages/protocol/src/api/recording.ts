@@ -45,6 +45,8 @@ const call = z.object({
   value: optional(z.string()),
   error: optional(taskErrorSchema),
   facts: optional(factsDeltaSchema),
+  /** What `toModelOutput` returned, if `value` is not enough to make it again. */
+  modelOutput: optional(z.string()),
   endedAt: optional(whole),
   /** The message with which the user answered the question in the chat. */
   said: optional(z.string()),

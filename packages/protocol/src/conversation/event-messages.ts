@@ -3,9 +3,14 @@
  * earlier releases. The events themselves never change, because they are a hash chain.
  */
 import type { FileView } from "../api/api-types.ts";
+import { messagesOfRound, type ReleasedText, releasedRound } from "../compat/released-round.ts";
 import { jsonBeginning, parsedJson } from "../text/json-beginning.ts";
-import { type ConversationMessage, type MessagePart, partsIn, type TriadPart } from "./message.ts";
-import { messagesOfRound, type ReleasedText, releasedRound } from "./released-round.ts";
+import {
+  type ConversationMessage,
+  findParts,
+  type MessagePart,
+  type TriadPart,
+} from "./message.ts";
 
 /**
  * The author of what the cluster itself tells a conversation, in an `observed` event with a step.
@@ -21,7 +26,7 @@ export const ASK = "ask_";
 /** From this feature level on, a round is stored as messages. */
 export const MESSAGES_LEVEL = 4;
 
-export interface SaidEvent {
+export interface StoredEvent {
   readonly type: "observed" | "opened" | "step" | "ended" | "round";
   readonly by: string;
   readonly text: string;
@@ -31,7 +36,7 @@ export interface SaidEvent {
 }
 
 /** An event with its messages. */
-export interface SaidEntry extends Pick<SaidEvent, "type" | "by"> {
+export interface DecodedEvent extends Pick<StoredEvent, "type" | "by"> {
   readonly seq: number;
   readonly task: string;
   readonly step: number;
@@ -39,7 +44,7 @@ export interface SaidEntry extends Pick<SaidEvent, "type" | "by"> {
 }
 
 /** The text of a `round` event. */
-export function roundText(
+export function encodeRound(
   messages: readonly ConversationMessage[],
   level: number = MESSAGES_LEVEL,
 ): string {
@@ -48,21 +53,24 @@ export function roundText(
 
 /** The text of a `round` event as the API has shown it since feature level 3. */
 export const releasedText = (text: string): string =>
-  holdsMessages(text) ? JSON.stringify(releasedRound(storedMessages("", text))) : text;
+  holdsMessages(text) ? JSON.stringify(releasedRound(decodeRound("", text))) : text;
 
 /** Whether a worker of level 3 could not read this round. @param text its beginning is enough */
 export const holdsMessages = (text: string): boolean => text.startsWith('{"messages":');
 
 /** @param event if its text is only the beginning, the messages end early */
-export function messagesOf(event: SaidEvent): readonly ConversationMessage[] {
+export function decodeEvent(event: StoredEvent): readonly ConversationMessage[] {
   const { type, by, text, files = [], user } = event;
-  if (type === "round") return storedMessages(by, text);
+  if (type === "round") return decodeRound(by, text);
   const stored =
     event.messages === undefined
       ? undefined
       : (JSON.parse(event.messages) as readonly ConversationMessage[]);
   if (type === "ended")
-    return [...(stored ?? []), { role: "triad", by, parts: [{ type, how: howOf(text), text }] }];
+    return [
+      ...(stored ?? []),
+      { role: "triad", by, parts: [{ type, how: classifyEnd(text), text }] },
+    ];
   if (stored !== undefined) return stored;
   if (by === CLUSTER_VOICE) return [{ role: "triad", by, parts: [{ type: "note", text }] }];
   const parts: MessagePart[] = [
@@ -82,12 +90,12 @@ export function messagesOf(event: SaidEvent): readonly ConversationMessage[] {
       ];
 }
 
-function howOf(status: string): Extract<TriadPart, { type: "ended" }>["how"] {
+function classifyEnd(status: string): Extract<TriadPart, { type: "ended" }>["how"] {
   if (status === "completed" || status === REFUSED) return status;
   return status.endsWith(": TRIAD_INTERRUPTED") ? "interrupted" : "early";
 }
 
-function storedMessages(by: string, text: string): readonly ConversationMessage[] {
+function decodeRound(by: string, text: string): readonly ConversationMessage[] {
   const stored = (parsedJson(text) ?? jsonBeginning(text) ?? {}) as unknown as
     | ReleasedText
     | { readonly messages: Partial<ConversationMessage>[] };
@@ -101,7 +109,7 @@ function storedMessages(by: string, text: string): readonly ConversationMessage[
     ];
   const messages = messagesOfRound(by, stored);
   // Level 3 does not store a hand-off. Its tool's result names the agent.
-  const transfer = partsIn(messages, "tool-result").find(
+  const transfer = findParts(messages, "tool-result").find(
     ({ toolName, output }) =>
       toolName === TRANSFER + (output.value as { readonly assistant?: string } | null)?.assistant,
   );

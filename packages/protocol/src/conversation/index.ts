@@ -1,35 +1,56 @@
 /** A conversation as a list of messages, and what a model gets of it. */
+
 export {
-  ASK,
-  CLUSTER_VOICE,
-  holdsMessages,
-  MESSAGES_LEVEL,
-  messagesOf,
-  REFUSED,
-  releasedText,
-  roundText,
-  type SaidEntry,
-  TRANSFER,
-} from "./event-messages.ts";
-export { fileLine, filesIn, splitAtFiles, withFileLines } from "./file-lines.ts";
-export { leftOutParts } from "./left-out.ts";
-export {
-  type ConversationMessage,
-  type LeftOut,
-  type MessagePart,
-  outputOf,
-  partsIn,
-  textIn,
-} from "./message.ts";
-export { escaped, note, type PromptMessage } from "./notes.ts";
-export { entriesFor, hasPrivateCalls, withMemoryOf } from "./private-parts.ts";
-export { isShared, type Piece, piecesOf, type Reader, summaryOf } from "./prompt.ts";
+  decodeModelResponse,
+  encodeModelResponse,
+  type ModelAnswer,
+} from "../compat/recorded-response.ts";
 export {
   messagesOfRound,
   type ReleasedRound,
   type ReleasedText,
   releasedRound,
   releasedSummary,
-} from "./released-round.ts";
-export { isCompaction, ownForm } from "./round-forms.ts";
-export { newestSummary, openingOf, promptOf, type Selection, SUM_UP } from "./selection.ts";
+} from "../compat/released-round.ts";
+export {
+  ASK,
+  CLUSTER_VOICE,
+  type DecodedEvent,
+  decodeEvent,
+  encodeRound,
+  holdsMessages,
+  MESSAGES_LEVEL,
+  REFUSED,
+  releasedText,
+  TRANSFER,
+} from "./event-messages.ts";
+export { fileLine, filesIn, splitAtFiles, withFileLines } from "./file-lines.ts";
+export { findLeftOutParts } from "./left-out.ts";
+export {
+  type ConversationMessage,
+  createToolOutput,
+  findParts,
+  type HookData,
+  isPlainPart,
+  joinTextParts,
+  type LeftOut,
+  type MessagePart,
+} from "./message.ts";
+export {
+  type FinishReason,
+  getCutShort,
+  type ModelResponse,
+  type ModelUsage,
+  type ToolCall,
+} from "./model-response.ts";
+export { createNote, escapeNoteTags, type PromptMessage } from "./notes.ts";
+export { hasPrivateCalls, markPrivateParts, redactForUser } from "./private-parts.ts";
+export { getSummary, isShared, type Piece, type Reader, renderEvents } from "./prompt.ts";
+export { isCompaction, renderOwnRound } from "./round-forms.ts";
+export {
+  buildPrompt,
+  findNewestSummary,
+  renderOpening,
+  type Selection,
+  SUM_UP,
+} from "./selection.ts";

@@ -7,13 +7,13 @@
  * - L2: That also holds later for the task that made the mark, because its request was accepted
  *   with them.
  */
-import { CLUSTER_VOICE, type SaidEntry } from "./event-messages.ts";
+import { CLUSTER_VOICE, type DecodedEvent } from "./event-messages.ts";
 import { filesIn } from "./file-lines.ts";
 import {
   type ConversationMessage,
+  findParts,
   type LeftOut,
   type MessagePart,
-  partsIn,
   type ToolOutput,
 } from "./message.ts";
 
@@ -32,24 +32,24 @@ interface Mark extends LeftOut {
 }
 
 /** These parts stand first in their round. */
-export function* leftOutParts(entries: readonly SaidEntry[]): Generator<{
-  readonly entry: SaidEntry;
+export function* findLeftOutParts(entries: readonly DecodedEvent[]): Generator<{
+  readonly entry: DecodedEvent;
   readonly model: string | undefined;
   readonly part: Extract<MessagePart, { type: "left-out" }>;
 }> {
   for (const entry of entries) {
     if (entry.type !== "round" || entry.messages[0]?.role !== "triad") continue;
     for (const message of entry.messages)
-      for (const part of partsIn([message], "left-out"))
+      for (const part of findParts([message], "left-out"))
         yield { entry, model: message.model, part };
   }
 }
 
-export function marksOf(
-  entries: readonly SaidEntry[],
+export function findOmissions(
+  entries: readonly DecodedEvent[],
   { model, task, leftOut = [] }: LeftOutReader,
 ): readonly Mark[] {
-  const stored = [...leftOutParts(entries)].filter((one) => one.model === model);
+  const stored = [...findLeftOutParts(entries)].filter((one) => one.model === model);
   return [
     ...stored.flatMap(({ entry, part }) =>
       part.events.map((events) => ({ ...events, seq: entry.seq, task: entry.task })),
@@ -76,13 +76,16 @@ const NO_MESSAGES: readonly ConversationMessage[] = [
 ];
 
 /** Each entry stays the same object as long as the same is left out of it. */
-const lessened = new WeakMap<SaidEntry, { readonly level: number; readonly entry: SaidEntry }>();
+const lessened = new WeakMap<
+  DecodedEvent,
+  { readonly level: number; readonly entry: DecodedEvent }
+>();
 
-export function withoutLeftOut(
-  entries: readonly SaidEntry[],
+export function applyOmissions(
+  entries: readonly DecodedEvent[],
   marks: readonly Mark[],
   task: string | undefined,
-): readonly SaidEntry[] {
+): readonly DecodedEvent[] {
   if (marks.length === 0) return entries;
   let isHiding = false;
   return entries.flatMap((entry) => {
@@ -99,7 +102,11 @@ export function withoutLeftOut(
 }
 
 /** L1, L2 */
-function levelOf({ seq, type, task }: SaidEntry, mark: Mark, running: string | undefined): number {
+function levelOf(
+  { seq, type, task }: DecodedEvent,
+  mark: Mark,
+  running: string | undefined,
+): number {
   if (seq < mark.from || seq > mark.to) return 0;
   const level = LEVELS.indexOf(mark.what);
   if (task !== running && task !== mark.task) return level;
@@ -110,9 +117,9 @@ function levelOf({ seq, type, task }: SaidEntry, mark: Mark, running: string | u
  * A changed message has no `model`. So it is sent like that of another model, without thoughts that
  * were signed for the whole one.
  */
-function less(entry: SaidEntry, what: LeftOut["what"] | undefined): SaidEntry {
+function less(entry: DecodedEvent, what: LeftOut["what"] | undefined): DecodedEvent {
   const isHidden =
-    what === "all" || (what === "contents" && partsIn(entry.messages, "tool-call").length === 0);
+    what === "all" || (what === "contents" && findParts(entry.messages, "tool-call").length === 0);
   if (isHidden) return { ...entry, type: "observed", by: CLUSTER_VOICE, messages: NO_MESSAGES };
   const change = what === "files" ? withoutFile : withoutContent;
   if (entry.messages.every(({ parts }) => parts.every((part) => change(part)[0] === part)))

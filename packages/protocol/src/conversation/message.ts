@@ -147,6 +147,17 @@ export type MessagePart =
   | CustomPart
   | TriadPart;
 
+/** What an agent's hooks get of a round, beside its parts. No model gets it. */
+export interface HookData {
+  readonly finishReason: string;
+  readonly tokensIn: number;
+  readonly tokensOut: number;
+  /** By the id of a call: its tool's result, if the model got something else. */
+  readonly results: Readonly<Record<string, Json>>;
+  /** `stopWhen` was met, so the model must answer in the next round. */
+  readonly mustAnswer?: true;
+}
+
 export interface ConversationMessage {
   readonly role: "user" | "assistant" | "tool" | "triad";
   /** The agent, or "user". */
@@ -164,6 +175,8 @@ export interface ConversationMessage {
   readonly model?: string;
   /** The answer was stopped, and this is what its reader had seen. */
   readonly isStopped?: true;
+  /** On the last message of a round, if its agent has hooks. */
+  readonly hookData?: HookData;
   readonly parts: readonly MessagePart[];
 }
 
@@ -176,7 +189,7 @@ type PartOf<Type> = MessagePart extends infer Part
   : never;
 
 /** The parts of these messages that have this type. */
-export function partsIn<Type extends MessagePart["type"]>(
+export function findParts<Type extends MessagePart["type"]>(
   messages: readonly Pick<ConversationMessage, "parts">[],
   type: Type,
 ): readonly PartOf<Type>[] {
@@ -185,15 +198,24 @@ export function partsIn<Type extends MessagePart["type"]>(
   ) as PartOf<Type>[];
 }
 
-export const textIn = (messages: readonly Pick<ConversationMessage, "parts">[]): string =>
-  partsIn(messages, "text")
+export const joinTextParts = (messages: readonly Pick<ConversationMessage, "parts">[]): string =>
+  findParts(messages, "text")
     .map(({ text }) => text)
     .join("");
 
 /**
  * A text stays a text: as JSON, its quotes and line breaks would be escaped, which costs tokens.
  */
-export function outputOf(value: Json, hasFailed: boolean): ToolOutput {
+export function createToolOutput(value: Json, hasFailed: boolean): ToolOutput {
   const type = typeof value === "string" && value !== "" ? "text" : "json";
   return { type: hasFailed ? `error-${type}` : type, value };
+}
+
+/**
+ * A text or a call, without data of its provider. `triad` is the provider of Triad's own models.
+ */
+export function isPlainPart(part: MessagePart): boolean {
+  if (part.type !== "text" && part.type !== "tool-call") return false;
+  if (part.type === "tool-call" && part.providerExecuted === true) return false;
+  return Object.keys(part.providerOptions ?? {}).every((provider) => provider === "triad");
 }

@@ -18,20 +18,22 @@ export interface PromptPart {
 
 const TAG_BEGIN = /<(?=[\s\p{Cf}]*\/?[\s\p{Cf}]*triad)/giu;
 
-export const escaped = (text: string): string => text.replace(TAG_BEGIN, "&lt;");
+export const escapeNoteTags = (text: string): string => text.replace(TAG_BEGIN, "&lt;");
 
 /** Also in the names of fields. Returns the same value if it has no tag. */
-export function escapedJson<T>(value: T): T {
-  if (typeof value === "string") return escaped(value) as T;
+export function escapeNoteTagsInJson<T>(value: T): T {
+  if (typeof value === "string") return escapeNoteTags(value) as T;
   if (typeof value !== "object" || value === null) return value;
   const before = Object.entries(value);
-  const after = before.map(([name, field]) => [escaped(name), escapedJson(field)] as const);
+  const after = before.map(
+    ([name, field]) => [escapeNoteTags(name), escapeNoteTagsInJson(field)] as const,
+  );
   if (after.every(([name, field], i) => name === before[i]?.[0] && field === before[i]?.[1]))
     return value;
   return (Array.isArray(value) ? after.map(([, item]) => item) : Object.fromEntries(after)) as T;
 }
 
-export const note = (text: string): PromptMessage => ({
+export const createNote = (text: string): PromptMessage => ({
   role: "user",
-  content: `<triad>${escaped(text)}</triad>`,
+  content: `<triad>${escapeNoteTags(text)}</triad>`,
 });

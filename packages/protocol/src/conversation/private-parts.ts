@@ -6,8 +6,8 @@
  * - the thoughts of a model that had it,
  * - a summary of such calls.
  */
-import type { SaidEntry } from "./event-messages.ts";
-import { type ConversationMessage, type MessagePart, partsIn } from "./message.ts";
+import type { DecodedEvent } from "./event-messages.ts";
+import { type ConversationMessage, findParts, type MessagePart } from "./message.ts";
 
 const PRIVATE_RESULT = "[This call was made for another user, and is private.]";
 const NO_SUMMARY = "Earlier messages are not shown.";
@@ -16,7 +16,7 @@ const NO_SUMMARY = "Earlier messages are not shown.";
  * Marks the messages that have something to keep from others.
  * @param calls the ids of the private calls
  */
-export function withMemoryOf(
+export function markPrivateParts(
   user: string,
   messages: readonly ConversationMessage[],
   calls: ReadonlySet<string>,
@@ -37,35 +37,35 @@ const isThought = ({ type }: MessagePart): boolean =>
   type === "reasoning" || type === "reasoning-file";
 
 /** Whether a summary of these events could have something of a user's memory. */
-export const hasPrivateCalls = (entries: readonly SaidEntry[]): boolean =>
+export const hasPrivateCalls = (entries: readonly DecodedEvent[]): boolean =>
   entries.some(({ messages }) =>
     messages.some(({ memoryOf, role }) => memoryOf !== undefined && role !== "assistant"),
   );
 
 /** An entry is the same object for all other users, so that its forms stay cached. */
-const forOthers = new WeakMap<SaidEntry, SaidEntry>();
+const forOthers = new WeakMap<DecodedEvent, DecodedEvent>();
 
 /** The events as a task of this user gets them. */
-export function entriesFor<E extends SaidEntry>(
+export function redactForUser<E extends DecodedEvent>(
   entries: readonly E[],
   user: string | undefined,
 ): readonly E[] {
   return entries.map((entry) => {
     if (entry.messages.every(({ memoryOf = user }) => memoryOf === user)) return entry;
     if (!forOthers.has(entry))
-      forOthers.set(entry, { ...entry, messages: withoutPrivate(entry.messages) });
+      forOthers.set(entry, { ...entry, messages: redactMessages(entry.messages) });
     return forOthers.get(entry) as E;
   });
 }
 
 /** A changed answer has no `model`, so it is sent like that of another model. */
-function withoutPrivate(messages: readonly ConversationMessage[]): readonly ConversationMessage[] {
+function redactMessages(messages: readonly ConversationMessage[]): readonly ConversationMessage[] {
   const calls = new Set(
-    partsIn(messages, "tool-result").flatMap(({ toolCallId, isPrivate }) =>
+    findParts(messages, "tool-result").flatMap(({ toolCallId, isPrivate }) =>
       isPrivate === true ? [toolCallId] : [],
     ),
   );
-  const shown = (part: MessagePart): readonly MessagePart[] => {
+  const redactPart = (part: MessagePart): readonly MessagePart[] => {
     if (part.type === "summary") return [{ ...part, text: NO_SUMMARY }];
     if ((part.type !== "tool-call" && part.type !== "tool-result") || !calls.has(part.toolCallId))
       return isThought(part) ? [] : [part];
@@ -76,8 +76,8 @@ function withoutPrivate(messages: readonly ConversationMessage[]): readonly Conv
         : { type: part.type, ...call, output: { type: "text", value: PRIVATE_RESULT } },
     ];
   };
-  return messages.map(({ memoryOf: _, model, parts, ...message }) => {
+  return messages.map(({ memoryOf: _, hookData: _hookData, model, parts, ...message }) => {
     const isLimit = parts.some(({ type }) => type === "left-out") && model !== undefined;
-    return { ...message, ...(isLimit && { model }), parts: parts.flatMap(shown) };
+    return { ...message, ...(isLimit && { model }), parts: parts.flatMap(redactPart) };
   });
 }

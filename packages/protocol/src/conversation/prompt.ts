@@ -8,18 +8,18 @@
  *   what only that provider can read.
  * - M3: Nobody but Triad can write the tag of a note.
  */
-import { CLUSTER_VOICE, type SaidEntry } from "./event-messages.ts";
+import { CLUSTER_VOICE, type DecodedEvent } from "./event-messages.ts";
 import { withFileLines } from "./file-lines.ts";
-import { type LeftOutReader, marksOf, withoutLeftOut } from "./left-out.ts";
+import { applyOmissions, findOmissions, type LeftOutReader } from "./left-out.ts";
 import {
   type ConversationMessage,
-  partsIn,
+  findParts,
+  joinTextParts,
   type SummaryPart,
   type TriadPart,
-  textIn,
 } from "./message.ts";
-import { escaped, note, type PromptMessage } from "./notes.ts";
-import { foreignForm, ownForm } from "./round-forms.ts";
+import { createNote, escapeNoteTags, type PromptMessage } from "./notes.ts";
+import { renderForeignRound, renderOwnRound } from "./round-forms.ts";
 
 export interface Reader extends LeftOutReader {
   readonly agent: string;
@@ -37,25 +37,31 @@ export interface Piece {
   readonly isChanged?: boolean;
 }
 
-const GOES_ON = note("The work on an earlier message goes on.");
+const GOES_ON = createNote("The work on an earlier message goes on.");
 
 /** @param entries oldest first, from the first one that the newest summary does not cover */
-export function piecesOf(all: readonly SaidEntry[], reader: Reader): readonly Piece[] {
-  const refused = new Set(all.flatMap((entry) => (endOf(entry) === "refused" ? [entry.task] : [])));
-  // Tools may have run before an agent's own guardrails refused the message.
-  const heard = all.filter(
-    (entry) =>
-      (!refused.has(entry.task) || entry.type === "round") && summaryOf(entry) === undefined,
+export function renderEvents(all: readonly DecodedEvent[], reader: Reader): readonly Piece[] {
+  const refused = new Set(
+    all.flatMap((entry) => (getEnding(entry) === "refused" ? [entry.task] : [])),
   );
-  const entries = withoutLeftOut(asChecked(heard, reader), marksOf(all, reader), reader.task);
-  const stored = entries === heard ? undefined : new Set(heard);
+  // Tools may have run before an agent's own guardrails refused the message.
+  const accepted = all.filter(
+    (entry) =>
+      (!refused.has(entry.task) || entry.type === "round") && getSummary(entry) === undefined,
+  );
+  const entries = applyOmissions(
+    applyRewrites(accepted, reader),
+    findOmissions(all, reader),
+    reader.task,
+  );
+  const stored = entries === accepted ? undefined : new Set(accepted);
   const whole = {
     isShared: isShared(all),
     reasons:
       /deepseek/i.test(reader.model ?? "") || entries.some((entry) => reasonsInText(entry, reader)),
   };
   const pieces = entries.flatMap((entry, i) => {
-    const messages = shownOf(entry, entries[i - 1], entries[i + 1], reader, whole);
+    const messages = renderEvent(entry, entries[i - 1], entries[i + 1], reader, whole);
     return messages.length === 0
       ? []
       : [{ seq: entry.seq, messages, isChanged: stored?.has(entry) === false }];
@@ -67,10 +73,13 @@ export function piecesOf(all: readonly SaidEntry[], reader: Reader): readonly Pi
 }
 
 /** With the messages as this agent's own guardrails have rewritten them. */
-function asChecked(entries: readonly SaidEntry[], { agent }: Reader): readonly SaidEntry[] {
+function applyRewrites(
+  entries: readonly DecodedEvent[],
+  { agent }: Reader,
+): readonly DecodedEvent[] {
   const texts = new Map<string, string>();
   for (const entry of entries) {
-    const part = lastPart(entry);
+    const part = getLastPart(entry);
     if (part?.type === "checked" && part.text !== undefined && entry.by === agent)
       texts.set(entry.task, part.text);
   }
@@ -80,33 +89,34 @@ function asChecked(entries: readonly SaidEntry[], { agent }: Reader): readonly S
     if (text === undefined) return entry;
     const messages = entry.messages.map((one) => ({
       ...one,
-      parts: [{ type: "text", text } as const, ...partsIn([one], "file")],
+      parts: [{ type: "text", text } as const, ...findParts([one], "file")],
     }));
     return { ...entry, messages };
   });
 }
 
-const lastPart = ({ messages }: SaidEntry): ConversationMessage["parts"][number] | undefined =>
-  messages.at(-1)?.parts.at(-1);
+const getLastPart = ({
+  messages,
+}: DecodedEvent): ConversationMessage["parts"][number] | undefined => messages.at(-1)?.parts.at(-1);
 
-function endOf(
-  entry: SaidEntry | undefined,
+function getEnding(
+  entry: DecodedEvent | undefined,
 ): Extract<TriadPart, { type: "ended" }>["how"] | undefined {
-  const part = entry && lastPart(entry);
+  const part = entry && getLastPart(entry);
   return part?.type === "ended" ? part.how : undefined;
 }
 
-export function summaryOf(entry: SaidEntry): SummaryPart | undefined {
-  const part = lastPart(entry);
+export function getSummary(entry: DecodedEvent): SummaryPart | undefined {
+  const part = getLastPart(entry);
   return part?.type === "summary" ? part : undefined;
 }
 
 /** Whether several users have written. */
-export function isShared(entries: readonly SaidEntry[]): boolean {
+export function isShared(entries: readonly DecodedEvent[]): boolean {
   const users = new Set<string>();
   for (const entry of entries) {
     const user = entry.messages[0]?.user;
-    if (summaryOf(entry)?.isShared === true || (user !== undefined && users.add(user).size > 1))
+    if (getSummary(entry)?.isShared === true || (user !== undefined && users.add(user).size > 1))
       return true;
   }
   return false;
@@ -116,19 +126,21 @@ export function isShared(entries: readonly SaidEntry[]): boolean {
  * DeepSeek and others send their reasoning as a plain text, and then want that field in every
  * earlier answer.
  */
-function reasonsInText({ messages }: SaidEntry, { model }: Reader): boolean {
-  const said = messages.find(({ role }) => role === "assistant");
+function reasonsInText({ messages }: DecodedEvent, { model }: Reader): boolean {
+  const spokenMessage = messages.find(({ role }) => role === "assistant");
   return (
-    said?.model !== undefined &&
-    said.model === model &&
-    said.parts.some((part) => part.type === "reasoning" && part.providerOptions === undefined)
+    spokenMessage?.model !== undefined &&
+    spokenMessage.model === model &&
+    spokenMessage.parts.some(
+      (part) => part.type === "reasoning" && part.providerOptions === undefined,
+    )
   );
 }
 
-const isOwn = ({ type, by, messages }: SaidEntry, { agent, model }: Reader): boolean =>
+const isOwn = ({ type, by, messages }: DecodedEvent, { agent, model }: Reader): boolean =>
   type === "round" && by === agent && model !== undefined && messages[0]?.model === model;
 
-const isSameStep = (round: SaidEntry | undefined, output: SaidEntry | undefined): boolean =>
+const isSameStep = (round: DecodedEvent | undefined, output: DecodedEvent | undefined): boolean =>
   round?.type === "round" &&
   output?.type === "step" &&
   round.task === output.task &&
@@ -136,26 +148,26 @@ const isSameStep = (round: SaidEntry | undefined, output: SaidEntry | undefined)
 
 /** M1: each form of an event is made once. So its digest and its size can be cached too. */
 const forms = new WeakMap<
-  SaidEntry,
+  DecodedEvent,
   { readonly key: string; readonly messages: readonly PromptMessage[] }
 >();
 
-function shownOf(
-  entry: SaidEntry,
-  before: SaidEntry | undefined,
-  next: SaidEntry | undefined,
+function renderEvent(
+  entry: DecodedEvent,
+  before: DecodedEvent | undefined,
+  next: DecodedEvent | undefined,
   reader: Reader,
   whole: { readonly isShared: boolean; readonly reasons: boolean },
 ): readonly PromptMessage[] {
   const lengthMax = reader.cuts?.[entry.seq];
-  const key = `${reader.agent} ${reader.model} ${reader.called} ${lengthMax} ${whole.isShared} ${whole.reasons} ${before?.seq} ${before && isOwn(before, reader)} ${isSameStep(entry, next)} ${endOf(next)}`;
+  const key = `${reader.agent} ${reader.model} ${reader.called} ${lengthMax} ${whole.isShared} ${whole.reasons} ${before?.seq} ${before && isOwn(before, reader)} ${isSameStep(entry, next)} ${getEnding(next)}`;
   const known = forms.get(entry);
   if (known?.key === key) return known.messages;
-  const cut = (text: string): string => within(text, lengthMax);
+  const cut = (text: string): string => truncateText(text, lengthMax);
   let messages =
     entry.type === "round"
-      ? ofRound(entry, before, next, reader, cut)
-      : ofOthers(entry, before, next, reader, whole.isShared, cut);
+      ? renderRound(entry, before, next, reader, cut)
+      : renderPlainEvent(entry, before, next, reader, whole.isShared, cut);
   // An answer without a round is a plain text of its agent's only model.
   const isPlain =
     entry.type === "step" &&
@@ -165,12 +177,12 @@ function shownOf(
   if (whole.reasons && !isOwn(entry, reader) && !isPlain)
     messages = messages.map(withEmptyReasoning);
   const notes = [
-    ...partsIn(entry.messages, "repeated"),
-    ...(entry.type === "round" ? partsIn(entry.messages, "note") : []),
+    ...findParts(entry.messages, "repeated"),
+    ...(entry.type === "round" ? findParts(entry.messages, "note") : []),
   ];
   messages = [
     ...messages,
-    ...notes.flatMap(({ text }) => (text === undefined ? [] : [note(text)])),
+    ...notes.flatMap(({ text }) => (text === undefined ? [] : [createNote(text)])),
   ];
   if (
     messages.length > 0 &&
@@ -183,7 +195,7 @@ function shownOf(
   return messages;
 }
 
-export function within(text: string, lengthMax: number = Number.POSITIVE_INFINITY): string {
+export function truncateText(text: string, lengthMax: number = Number.POSITIVE_INFINITY): string {
   return text.length <= lengthMax
     ? text
     : `${text.slice(0, lengthMax).toWellFormed()}… [${text.length - lengthMax} more characters are not shown]`;
@@ -197,21 +209,21 @@ const withEmptyReasoning = (message: PromptMessage): PromptMessage =>
 type Cut = (text: string) => string;
 
 /** M2 */
-function ofRound(
-  entry: SaidEntry,
-  before: SaidEntry | undefined,
-  next: SaidEntry | undefined,
+function renderRound(
+  entry: DecodedEvent,
+  before: DecodedEvent | undefined,
+  next: DecodedEvent | undefined,
   reader: Reader,
   cut: Cut,
 ): readonly PromptMessage[] {
   const { seq, messages } = entry;
-  if (isOwn(entry, reader)) return ownForm(messages);
-  const last = lastPart(entry);
+  if (isOwn(entry, reader)) return renderOwnRound(messages);
+  const last = getLastPart(entry);
   const isAnswer = isSameStep(entry, next) && last?.type !== "handoff";
-  const open = partsIn(before?.messages ?? [], "tool-call").filter(
+  const open = findParts(before?.messages ?? [], "tool-call").filter(
     ({ providerExecuted }) => providerExecuted === true,
   );
-  const shown = foreignForm(messages, {
+  const shown = renderForeignRound(messages, {
     seq,
     hasWords: last?.type !== "again" && !isAnswer,
     open,
@@ -219,15 +231,15 @@ function ofRound(
   });
   // A model does not know its agent's name.
   if (last?.type === "handoff" && last.to === reader.agent)
-    return [...shown, note(`You are ${reader.agent}. Go on with the user's message above.`)];
+    return [...shown, createNote(`You are ${reader.agent}. Go on with the user's message above.`)];
   // Another model's turn was paused. A history must not end with an answer.
-  return shown.at(-1)?.role === "assistant" && !isAnswer ? [...shown, note("Go on.")] : shown;
+  return shown.at(-1)?.role === "assistant" && !isAnswer ? [...shown, createNote("Go on.")] : shown;
 }
 
-function ofOthers(
-  entry: SaidEntry,
-  before: SaidEntry | undefined,
-  next: SaidEntry | undefined,
+function renderPlainEvent(
+  entry: DecodedEvent,
+  before: DecodedEvent | undefined,
+  next: DecodedEvent | undefined,
   reader: Reader,
   hasSpeakers: boolean,
   cut: Cut,
@@ -237,29 +249,37 @@ function ofOthers(
     const notes = messages
       .flatMap(({ parts }) => parts)
       .flatMap((part) =>
-        part.type === "note" ? [cut(part.text)] : part.type === "ended" ? endNote(part) : [],
+        part.type === "note" ? [cut(part.text)] : part.type === "ended" ? describeEnding(part) : [],
       );
     const stopped = messages.some(({ isStopped }) => isStopped)
       ? ["The answer above was stopped at this point."]
       : [];
     return [
-      ...foreignForm(messages, { seq, hasWords: true, open: [], cut }),
-      ...[...stopped, ...notes].map(note),
+      ...renderForeignRound(messages, { seq, hasWords: true, open: [], cut }),
+      ...[...stopped, ...notes].map(createNote),
     ];
   }
   const [message] = messages;
   if (message === undefined) return [];
-  const text = cut(textIn(messages));
+  const text = cut(joinTextParts(messages));
   if (message.role === "user") {
-    const files = partsIn(messages, "file").flatMap(({ file }) => file ?? []);
-    const said: PromptMessage = { role: "user", content: withFileLines(escaped(text), files) };
+    const files = findParts(messages, "file").flatMap(({ file }) => file ?? []);
+    const spokenMessage: PromptMessage = {
+      role: "user",
+      content: withFileLines(escapeNoteTags(text), files),
+    };
     if (type === "opened" && task === reader.called)
-      return [note("Another agent gives you the next message, and gets your answer."), said];
+      return [
+        createNote("Another agent gives you the next message, and gets your answer."),
+        spokenMessage,
+      ];
     const speaker =
       message.user === undefined ? "a user without a name" : JSON.stringify(message.user);
-    return hasSpeakers ? [note(`The next message is from ${speaker}.`), said] : [said];
+    return hasSpeakers
+      ? [createNote(`The next message is from ${speaker}.`), spokenMessage]
+      : [spokenMessage];
   }
-  const isAnswer = type === "step" && endOf(next) === "completed";
+  const isAnswer = type === "step" && getEnding(next) === "completed";
   const isInRound =
     before !== undefined &&
     isSameStep(before, entry) &&
@@ -269,10 +289,10 @@ function ofOthers(
   // An answer to the user, a question in the chat, or an answer in the history that a chat client
   // has sent.
   if (isAnswer || (type === "observed" && (step > 0 || by === "assistant")))
-    return [{ role: "assistant", content: escaped(text) }];
-  return [note(`${by} said: ${JSON.stringify(text)}`)];
+    return [{ role: "assistant", content: escapeNoteTags(text) }];
+  return [createNote(`${by} said: ${JSON.stringify(text)}`)];
 }
 
 /** After an interruption, the newer message speaks for itself. */
-const endNote = ({ how, text }: Extract<TriadPart, { type: "ended" }>): readonly string[] =>
+const describeEnding = ({ how, text }: Extract<TriadPart, { type: "ended" }>): readonly string[] =>
   how === "early" ? [`The work on a message above ended early (${text}).`] : [];

@@ -7,12 +7,18 @@ import { withFileLines } from "./file-lines.ts";
 import {
   type CallPart,
   type ConversationMessage,
+  findParts,
   type MessagePart,
-  partsIn,
   type ResultPart,
   type ToolOutput,
 } from "./message.ts";
-import { escaped, escapedJson, note, type PromptMessage, type PromptPart } from "./notes.ts";
+import {
+  createNote,
+  escapeNoteTags,
+  escapeNoteTagsInJson,
+  type PromptMessage,
+  type PromptPart,
+} from "./notes.ts";
 
 /** Sources are for people, and a part of a later version may mean anything. */
 const SENT: ReadonlySet<string> = new Set([
@@ -26,23 +32,23 @@ const SENT: ReadonlySet<string> = new Set([
 ]);
 
 /** All parts, with their provider data. Only the tag of a note is escaped. */
-export function ownForm(messages: readonly ConversationMessage[]): readonly PromptMessage[] {
-  const calls = partsIn(messages, "tool-call");
+export function renderOwnRound(messages: readonly ConversationMessage[]): readonly PromptMessage[] {
+  const calls = findParts(messages, "tool-call");
   return messages.flatMap(({ role, parts }): readonly PromptMessage[] => {
     if (role === "triad")
-      return partsIn([{ parts }], "again").map(({ text }) => ({
+      return findParts([{ parts }], "again").map(({ text }) => ({
         role: "user",
-        content: escaped(text),
+        content: escapeNoteTags(text),
       }));
     const content = parts
       .filter(({ type }) => SENT.has(type))
-      .map((part) => ownPart(part, role === "tool" ? calls : []));
+      .map((part) => renderOwnPart(part, role === "tool" ? calls : []));
     return content.length === 0 ? [] : [{ role: role === "tool" ? role : "assistant", content }];
   });
 }
 
-function ownPart(part: MessagePart, calls: readonly CallPart[]): PromptPart {
-  if (part.type === "text") return { ...part, text: escaped(part.text) } as PromptPart;
+function renderOwnPart(part: MessagePart, calls: readonly CallPart[]): PromptPart {
+  if (part.type === "text") return { ...part, text: escapeNoteTags(part.text) } as PromptPart;
   if (part.type === "tool-call") {
     const { used: _, ...call } = part;
     return call;
@@ -53,7 +59,7 @@ function ownPart(part: MessagePart, calls: readonly CallPart[]): PromptPart {
   const { providerOptions } = calls.find(({ toolCallId }) => toolCallId === part.toolCallId) ?? {};
   return {
     ...result,
-    output: escapedJson(part.output),
+    output: escapeNoteTagsInJson(part.output),
     ...(providerOptions && { providerOptions }),
   } as PromptPart;
 }
@@ -71,59 +77,65 @@ export interface Foreign {
 /**
  * Texts, files, and calls with their results. A tool that a provider ran becomes an ordinary one.
  */
-export function foreignForm(
+export function renderForeignRound(
   messages: readonly ConversationMessage[],
   { seq, hasWords, open, cut }: Foreign,
 ): readonly PromptMessage[] {
-  const calls = [...partsIn(messages, "tool-call"), ...open];
+  const calls = [...findParts(messages, "tool-call"), ...open];
   const shown: PromptMessage[] = [];
-  let said: PromptPart[] = [];
+  let assistantParts: PromptPart[] = [];
   let count = 0;
-  const answered = (results: readonly ResultPart[], isOfProvider: boolean): void => {
-    const told = results.flatMap(({ toolCallId: id, output }) => {
+  const flushResults = (results: readonly ResultPart[], isOfProvider: boolean): void => {
+    const resultParts = results.flatMap(({ toolCallId: id, output }) => {
       const call = calls.find(({ toolCallId }) => toolCallId === id);
       if (call === undefined) return [];
       const about = {
-        toolCallId: portableId(seq, count++),
+        toolCallId: createPortableId(seq, count++),
         toolName: call.toolName.replace(/[^\w.-]/g, "_").slice(0, 64) || "tool",
       };
-      said.push({
+      assistantParts.push({
         type: "tool-call",
         ...about,
-        input: inputWithin(escapedJson(call.input), cut),
+        input: truncateInput(escapeNoteTagsInJson(call.input), cut),
       } as PromptPart);
       return [
         {
           type: "tool-result",
           ...about,
-          output: outputWithin(escapedJson(isOfProvider ? readable(output) : output), cut),
+          output: truncateOutput(
+            escapeNoteTagsInJson(isOfProvider ? omitEncryptedFields(output) : output),
+            cut,
+          ),
         },
       ];
     });
-    if (said.length > 0) shown.push({ role: "assistant", content: said });
-    if (told.length > 0) shown.push({ role: "tool", content: told });
-    said = [];
+    if (assistantParts.length > 0) shown.push({ role: "assistant", content: assistantParts });
+    if (resultParts.length > 0) shown.push({ role: "tool", content: resultParts });
+    assistantParts = [];
   };
   for (const { role, parts } of messages) {
-    if (role === "tool") answered(partsIn([{ parts }], "tool-result"), false);
+    if (role === "tool") flushResults(findParts([{ parts }], "tool-result"), false);
     for (const part of role === "assistant" ? parts : []) {
-      if (part.type === "tool-result") answered([part], true);
+      if (part.type === "tool-result") flushResults([part], true);
       else if (
         part.type === "text" &&
         hasWords &&
         part.text.trim() !== "" &&
         !isCompaction(part.providerOptions)
       )
-        said.push({ type: "text", text: escaped(cut(part.text)) } as PromptPart);
+        assistantParts.push({ type: "text", text: escapeNoteTags(cut(part.text)) } as PromptPart);
     }
   }
-  answered([], false);
+  flushResults([], false);
   // Most providers take files only from a user.
-  const files = partsIn(messages, "file").flatMap(({ file }) => file ?? []);
+  const files = findParts(messages, "file").flatMap(({ file }) => file ?? []);
   if (files.length > 0)
     shown.push({
       role: "user",
-      content: withFileLines(note("The assistant has made these files.").content as string, files),
+      content: withFileLines(
+        createNote("The assistant has made these files.").content as string,
+        files,
+      ),
     });
   return shown;
 }
@@ -136,18 +148,18 @@ export const isCompaction = (
 /**
  * Nine letters and digits, and unique in the conversation. No other form is taken by all providers.
  */
-const portableId = (seq: number, n: number): string =>
+const createPortableId = (seq: number, n: number): string =>
   `c${seq.toString(36).padStart(5, "0")}${n.toString(36).padStart(3, "0")}`;
 
 /** Arguments must be an object. */
-function inputWithin(input: Json, cut: Foreign["cut"]): Json {
+function truncateInput(input: Json, cut: Foreign["cut"]): Json {
   const whole = JSON.stringify(input);
   const text = cut(whole);
   if (text !== whole) return { beginning: text };
   return typeof input === "object" && input !== null && !Array.isArray(input) ? input : { input };
 }
 
-function outputWithin({ type, value = null }: ToolOutput, cut: Foreign["cut"]): ToolOutput {
+function truncateOutput({ type, value = null }: ToolOutput, cut: Foreign["cut"]): ToolOutput {
   if (type === "content" && Array.isArray(value)) {
     const parts = (value as readonly Readonly<Record<string, Json>>[]).filter(
       (part) => part["type"] !== "custom",
@@ -167,7 +179,7 @@ function outputWithin({ type, value = null }: ToolOutput, cut: Foreign["cut"]): 
 }
 
 /** Without the fields that only the provider can read. */
-function readable(output: ToolOutput): ToolOutput {
+function omitEncryptedFields(output: ToolOutput): ToolOutput {
   return JSON.parse(
     JSON.stringify(output, (name, field: unknown) =>
       /^encrypted|signature$/i.test(name) ? undefined : field,

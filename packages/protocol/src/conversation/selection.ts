@@ -2,12 +2,12 @@
  * Joins the pieces of a history to the messages of one request. A worker selects what fits, and
  * records that selection. So the request can be shown later.
  */
-import type { SaidEntry } from "./event-messages.ts";
+import type { DecodedEvent } from "./event-messages.ts";
 import { withFileLines } from "./file-lines.ts";
-import { marksOf } from "./left-out.ts";
+import { findOmissions } from "./left-out.ts";
 import type { SummaryPart } from "./message.ts";
-import { escaped, note, type PromptMessage } from "./notes.ts";
-import { type Piece, type Reader, summaryOf, within } from "./prompt.ts";
+import { createNote, escapeNoteTags, type PromptMessage } from "./notes.ts";
+import { getSummary, type Piece, type Reader, truncateText } from "./prompt.ts";
 
 /** What a request has of a conversation. */
 export interface Selection extends Reader {
@@ -32,29 +32,29 @@ export const SUM_UP: string =
 const SHORTER = " Use at most 200 words, and call no tool.";
 
 /** The newest summary, with its event. */
-export function newestSummary(
-  entries: readonly SaidEntry[],
-): (SummaryPart & Pick<SaidEntry, "seq" | "task">) | undefined {
-  const entry = entries.findLast((one) => summaryOf(one) !== undefined);
-  const part = entry && summaryOf(entry);
+export function findNewestSummary(
+  entries: readonly DecodedEvent[],
+): (SummaryPart & Pick<DecodedEvent, "seq" | "task">) | undefined {
+  const entry = entries.findLast((one) => getSummary(one) !== undefined);
+  const part = entry && getSummary(entry);
   return part && { ...part, seq: entry.seq, task: entry.task };
 }
 
 /** What stands before the events. @param known what is remembered about the user, in words */
-export function openingOf(
+export function renderOpening(
   known: string | undefined,
-  entries: readonly SaidEntry[],
+  entries: readonly DecodedEvent[],
   selection: Selection,
 ): readonly PromptMessage[] {
-  const summary = newestSummary(entries);
-  const isLeftOut = marksOf(entries, selection).some(
+  const summary = findNewestSummary(entries);
+  const isLeftOut = findOmissions(entries, selection).some(
     ({ from, seq }) => from === 0 && seq > (summary?.seq ?? 0),
   );
   const lengthMax = summary && selection.cuts?.[summary.seq];
   const notes = isLeftOut
     ? []
-    : [known, summary && within(summary.text, lengthMax), selection.isCut && NOT_SHOWN];
-  const opening = notes.filter((text) => text !== undefined).map(note);
+    : [known, summary && truncateText(summary.text, lengthMax), selection.isCut && NOT_SHOWN];
+  const opening = notes.filter((text) => text !== undefined).map(createNote);
   if (
     summary?.request === undefined ||
     entries.some(({ type, task }) => type === "opened" && task === summary.task)
@@ -63,28 +63,30 @@ export function openingOf(
   if (summary.task !== selection.task && (isLeftOut || lengthMax !== undefined)) return opening;
   return [
     ...opening,
-    { role: "user", content: withFileLines(escaped(summary.request), summary.files) },
+    { role: "user", content: withFileLines(escapeNoteTags(summary.request), summary.files) },
   ];
 }
 
 /** A summary's request is the beginning of the last one, so the provider has cached it. */
-export function promptOf(
+export function buildPrompt(
   opening: readonly PromptMessage[],
   pieces: readonly Piece[],
   { summaryUpTo, isShort }: Pick<Selection, "summaryUpTo" | "isShort">,
 ): PromptMessage[] {
-  const order = { messages: [note(isShort === true ? SUM_UP + SHORTER : SUM_UP)] };
+  const order = { messages: [createNote(isShort === true ? SUM_UP + SHORTER : SUM_UP)] };
   const shown =
     summaryUpTo === undefined ? pieces : [...pieces.filter(({ seq }) => seq < summaryUpTo), order];
-  return joined(withWholeCalls([...opening, ...shown.flatMap(({ messages }) => messages)]));
+  return mergeUserMessages(
+    dropUnmatchedCalls([...opening, ...shown.flatMap(({ messages }) => messages)]),
+  );
 }
 
 /** Some providers refuse two user messages in a row, or a history that the user does not begin. */
-function joined(messages: readonly PromptMessage[]): PromptMessage[] {
+function mergeUserMessages(messages: readonly PromptMessage[]): PromptMessage[] {
   const all: PromptMessage[] = [];
   for (const message of messages) {
     const last = all.at(-1);
-    if (last === undefined && message.role !== "user") all.push(note(NOT_SHOWN));
+    if (last === undefined && message.role !== "user") all.push(createNote(NOT_SHOWN));
     if (last?.role === "user" && message.role === "user")
       all[all.length - 1] = { role: "user", content: `${last.content}\n\n${message.content}` };
     else all.push(message);
@@ -96,7 +98,7 @@ function joined(messages: readonly PromptMessage[]): PromptMessage[] {
  * A call of a provider's tool may lack its result only while its turn goes on, and a result needs
  * its call. Steering, a cancellation or a summary may come between the two.
  */
-function withWholeCalls(messages: readonly PromptMessage[]): readonly PromptMessage[] {
+function dropUnmatchedCalls(messages: readonly PromptMessage[]): readonly PromptMessage[] {
   const open = new Map<string | undefined, object>();
   const answered = new Set<string | undefined>();
   const unmatched = new Set<object>();

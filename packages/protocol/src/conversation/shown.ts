@@ -28,16 +28,19 @@ export type LivePart =
 export const THOUGHT_GAP = "\n\n";
 
 /** The thoughts in the parts of a model's answer: those before its text, and all of them. */
-export function thoughtsIn(given: unknown): { readonly first: string; readonly all: string } {
+export function extractThoughts(given: unknown): { readonly first: string; readonly all: string } {
   const parts = (Array.isArray(given) ? given : []) as readonly {
     readonly type: string;
     readonly text?: string;
   }[];
-  const said = parts.filter(
+  const written = parts.filter(
     ({ type, text = "" }) => (type === "reasoning" || type === "text") && text !== "",
   );
-  const joined = (some: typeof said): string =>
+  const joinThoughts = (some: typeof written): string =>
     some.flatMap(({ type, text }) => (type === "reasoning" ? text : [])).join(THOUGHT_GAP);
-  const textAt = said.findIndex(({ type }) => type === "text");
-  return { first: joined(textAt === -1 ? said : said.slice(0, textAt)), all: joined(said) };
+  const textAt = written.findIndex(({ type }) => type === "text");
+  return {
+    first: joinThoughts(textAt === -1 ? written : written.slice(0, textAt)),
+    all: joinThoughts(written),
+  };
 }

@@ -1,14 +1,14 @@
 /** Describes the rounds of a model for people. The page and the terminal use the same words. */
 import type { StepView } from "../api/api-types.ts";
 import {
+  decodeEvent,
+  findParts,
   holdsMessages,
+  joinTextParts,
   type MessagePart,
-  messagesOf,
-  partsIn,
   releasedRound,
-  textIn,
 } from "../conversation/index.ts";
-import { thoughtsIn } from "../conversation/shown.ts";
+import { extractThoughts } from "../conversation/shown.ts";
 import { textOf } from "../tasks/effect-kinds.ts";
 import type { Json } from "../text/json.ts";
 import { parsedJson } from "../text/json-beginning.ts";
@@ -46,16 +46,16 @@ const BESIDE: readonly string[] = ["source", "left-out", "checked", "repeated", 
  */
 export function shownRoundText(text: string): string {
   if (!holdsMessages(text)) return text;
-  const messages = messagesOf({ type: "round", by: "", text });
+  const messages = decodeEvent({ type: "round", by: "", text });
   const beside = messages.flatMap(({ parts }) => parts.filter(({ type }) => BESIDE.includes(type)));
   return JSON.stringify({ ...releasedRound(messages), ...(beside.length === 0 ? {} : { beside }) });
 }
 
 /** @param json the text of a `round` event, or its beginning */
 export function roundWords(json: string): RoundWords {
-  const messages = messagesOf({ type: "round", by: "", text: json });
-  const results = partsIn(messages, "tool-result");
-  const calls = partsIn(messages, "tool-call").map(
+  const messages = decodeEvent({ type: "round", by: "", text: json });
+  const results = findParts(messages, "tool-result");
+  const calls = findParts(messages, "tool-call").map(
     ({ toolCallId, toolName = "", input = {}, used = input }): CallWords => {
       const { type = "", value } =
         results.find((result) => result.toolCallId === toolCallId)?.output ?? {};
@@ -71,11 +71,11 @@ export function roundWords(json: string): RoundWords {
       };
     },
   );
-  const [summary] = partsIn(messages, "summary");
+  const [summary] = findParts(messages, "summary");
   const { beside = [] } = (parsedJson(json) ?? {}) as { readonly beside?: readonly MessagePart[] };
   const parts = [...messages.flatMap((message) => message.parts), ...beside];
   const remarks = parts.flatMap(remarkOn);
-  const { all: thoughts } = thoughtsIn(parts);
+  const { all: thoughts } = extractThoughts(parts);
   const sources = parts.filter(({ type }) => type === "source") as NonNullable<
     RoundWords["sources"]
   >;
@@ -85,13 +85,13 @@ export function roundWords(json: string): RoundWords {
   };
   const said = {
     isSummary: summary !== undefined,
-    text: summary?.text ?? textIn(messages),
+    text: summary?.text ?? joinTextParts(messages),
     calls,
     ...more,
   };
   return {
     ...said,
-    reply: partsIn(messages, "again")[0]?.text,
+    reply: findParts(messages, "again")[0]?.text,
     ...(remarks.length === 0 ? {} : { remarks }),
   };
 }

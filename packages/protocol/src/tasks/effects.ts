@@ -41,6 +41,15 @@ export const onDoubtSchema = z.enum([
  */
 export type OnDoubt = Shape<typeof onDoubtSchema>;
 
+export const modelOutputSchema = z.object({
+  /** In the format of an outcome's value. */
+  text: inline,
+  /** The stored result differs from the live one, so the output can't be made again. */
+  needsLiveValue: optional(z.literal(true)),
+});
+/** What a tool's `toModelOutput` has returned. */
+export interface RecordedModelOutput extends Shape<typeof modelOutputSchema> {}
+
 export const outcomeSchema = z.discriminatedUnion("kind", [
   z.object({
     kind: z.literal("returned"),
@@ -65,6 +74,8 @@ export const outcomeSchema = z.discriminatedUnion("kind", [
      * The call has used the memory of the task's user. So the tasks of other users don't get it.
      */
     isPrivate: optional(z.literal(true)),
+    /** From feature level 5. */
+    modelOutput: optional(modelOutputSchema),
   }),
   z.object({ kind: z.literal("threw"), error: taskErrorSchema }),
 ]);

@@ -15,6 +15,16 @@ type Row<Value> = Readonly<
 const defineRow = <Value>(row: Row<Value>): Row<Value> => row;
 
 const ROWS = {
+  memberHooks: defineRow<boolean>({
+    "0.6": [
+      true,
+      "members of an [ensemble](ensembles.md) run their hooks, and each of their rounds sees the facts that their tools have set",
+    ],
+    without: [
+      false,
+      "they run without hooks, and the log warns. Their instructions and tools follow the facts of the step's beginning",
+    ],
+  }),
   repeatsMax: defineRow<number | undefined>({
     "0.6": [5, "[`repeatsMax`](agents.md) is 5"],
     without: [undefined, "it has no limit"],

@@ -7,12 +7,18 @@ import type {
   LanguageModelV4GenerateResult,
   LanguageModelV4Message,
 } from "@ai-sdk/provider";
-import type { Json } from "@triad/protocol";
-import { AISDKError, type FinishReason, generateText, type ModelMessage } from "ai";
-import type { Asked, CallOptions, CutShort, Model, ModelAnswer, ToolCall } from "../../model.ts";
-import { OWN_PROVIDER } from "../../models/answering-model.ts";
+import type {
+  FinishReason,
+  MessagePart,
+  ModelResponse,
+  ModelUsage,
+  ToolCall,
+} from "@triad/protocol";
+import { AISDKError, generateText, type ModelMessage } from "ai";
+import type { Asked, CallOptions, Model } from "../../model.ts";
+import { OWN_PROVIDER } from "../../models/compat/answering-model.ts";
 import { asModelError } from "./sdk-error.ts";
-import { optionsOf } from "./sdk-options.ts";
+import { toSdkOptions } from "./sdk-options.ts";
 import { spokenText } from "./spoken-text.ts";
 
 /** @throws TriadError TRIAD_MODEL_FAILED, and what the model throws */
@@ -20,10 +26,10 @@ export async function askModel(
   { label, sdk }: Model,
   asked: Asked,
   abortSignal: AbortSignal,
-): Promise<ModelAnswer> {
+): Promise<ModelResponse> {
   // The SDK would discard an answer that has a forbidden call. Its caller decides about that.
-  const { messages, toolChoice, ...options } = optionsOf(asked.request);
-  const ready = asked.isBuilt === true ? readyMessages(messages) : [];
+  const { messages, toolChoice, ...options } = toSdkOptions(asked.request);
+  const ready = asked.isBuilt === true ? takeReadyMessages(messages) : [];
   let result: LanguageModelV4GenerateResult | undefined;
   const model: LanguageModelV4 = {
     ...sdk,
@@ -49,7 +55,11 @@ export async function askModel(
       abortSignal,
       maxRetries: 0,
     });
-    return answerOf(result as LanguageModelV4GenerateResult, read.toolCalls, read.responseMessages);
+    return toModelResponse(
+      result as LanguageModelV4GenerateResult,
+      read.toolCalls,
+      read.responseMessages,
+    );
   } catch (error) {
     const isOfSdk =
       AISDKError.isInstance(error) || (result !== undefined && sdk.provider !== OWN_PROVIDER);
@@ -64,7 +74,7 @@ export async function askModel(
  * long task. The loop's own messages need no check. So those at the beginning that hold no file go
  * to the model as they are.
  */
-function readyMessages(messages: readonly ModelMessage[]): readonly LanguageModelV4Message[] {
+function takeReadyMessages(messages: readonly ModelMessage[]): readonly LanguageModelV4Message[] {
   const firstOther = messages.findIndex((message) => !isReady(message));
   // The SDK needs a message, and a result's call.
   const end = messages.findLastIndex(
@@ -101,7 +111,7 @@ interface ReadCall {
   readonly error?: unknown;
 }
 
-function callOf({
+function toToolCall({
   toolCallId: id,
   toolName: name,
   input,
@@ -117,59 +127,52 @@ function callOf({
     : { ...call, problem: problem instanceof Error ? problem.message : String(problem) };
 }
 
-const CUT_SHORT: Readonly<Partial<Record<FinishReason, CutShort>>> = {
-  length: "length",
-  "content-filter": "filter",
-};
+function toFinishReason(
+  { unified, raw }: LanguageModelV4GenerateResult["finishReason"],
+  hasToolCalls: boolean,
+): FinishReason {
+  if (unified === "length" || unified === "content-filter") return unified;
+  // The SDK reports this reason of Anthropic as `stop`.
+  if (raw === "pause_turn") return "paused";
+  return hasToolCalls ? "tool-calls" : "stop";
+}
 
-function answerOf(
-  result: LanguageModelV4GenerateResult,
-  all: readonly ReadCall[],
-  messages: readonly ModelMessage[],
-): ModelAnswer {
-  const { content, finishReason, usage, response } = result;
-  const { reasoning: tokensReasoning = 0 } = usage.outputTokens;
-  const calls = all.filter(({ providerExecuted }) => providerExecuted !== true);
-  const cutShort = CUT_SHORT[finishReason.unified];
-  const { total: tokensIn = 0, cacheRead = 0, cacheWrite = 0 } = usage.inputTokens;
-  const sources = content.filter(({ type }) => type === "source");
+/** The cost is added by the caller, who knows the price. */
+function toUsage({
+  inputTokens,
+  outputTokens,
+}: LanguageModelV4GenerateResult["usage"]): ModelUsage {
+  const { total: tokensIn = 0, cacheRead = 0, cacheWrite = 0 } = inputTokens;
+  const { total: tokensOut = 0, reasoning = 0 } = outputTokens;
   return {
-    text: spokenText(content),
     tokensIn,
-    tokensOut: usage.outputTokens.total ?? 0,
-    ...(cacheRead === 0 ? {} : { tokensInCached: cacheRead }),
-    ...(cacheWrite === 0 ? {} : { tokensInCacheWrite: cacheWrite }),
-    ...(tokensReasoning === 0 ? {} : { tokensReasoning }),
-    ...(response?.modelId ? { answeredBy: response.modelId } : {}),
-    ...(calls.length === 0 ? {} : { calls: calls.map(callOf) }),
-    ...(cutShort === undefined ? {} : { cutShort }),
-    // The SDK reports this reason of Anthropic as `stop`.
-    ...(finishReason.raw === "pause_turn" ? { isPaused: true } : {}),
-    ...partsOf(messages),
-    ...(sources.length === 0
-      ? {}
-      : {
-          sources: plain(
-            sources.map(({ providerMetadata: _, ...source }) => source),
-          ) as readonly Json[],
-        }),
+    tokensOut,
+    ...(cacheRead > 0 && { tokensInCached: cacheRead }),
+    ...(cacheWrite > 0 && { tokensInCacheWrite: cacheWrite }),
+    ...(reasoning > 0 && { tokensReasoning: reasoning }),
+    costUsd: 0,
   };
 }
 
-/**
- * The full answer, if the provider sent more than text and calls. It expects reasoning, signatures
- * and similar parts back with the next request.
- */
-function partsOf(messages: readonly ModelMessage[]): { readonly parts?: Json } {
-  const content = messages.find(({ role }) => role === "assistant")?.content;
-  if (!Array.isArray(content)) return {};
-  const isMore = content.some(
-    (part) =>
-      (part.type !== "text" && part.type !== "tool-call") ||
-      (part.type === "tool-call" && part.providerExecuted === true) ||
-      Object.keys(part.providerOptions ?? {}).some((provider) => provider !== OWN_PROVIDER),
-  );
-  return isMore ? { parts: plain(content) } : {};
+function toModelResponse(
+  { content, finishReason, usage, response }: LanguageModelV4GenerateResult,
+  calls: readonly ReadCall[],
+  responseMessages: readonly ModelMessage[],
+): ModelResponse {
+  const toolCalls = calls
+    .filter(({ providerExecuted }) => providerExecuted !== true)
+    .map(toToolCall);
+  const written = responseMessages.find(({ role }) => role === "assistant")?.content;
+  const sources = content
+    .filter(({ type }) => type === "source")
+    .map(({ providerMetadata: _, ...source }) => source);
+  const parts = [...(Array.isArray(written) ? written : []), ...sources];
+  return {
+    message: { role: "assistant", parts: JSON.parse(JSON.stringify(parts)) as MessagePart[] },
+    text: spokenText(content),
+    toolCalls,
+    finishReason: toFinishReason(finishReason, toolCalls.length > 0),
+    usage: toUsage(usage),
+    modelId: response?.modelId,
+  };
 }
-
-const plain = (value: unknown): Json => JSON.parse(JSON.stringify(value)) as Json;

@@ -16,8 +16,8 @@ import {
   type TextReading,
 } from "../../files/file-readings.ts";
 import { READ_FILE } from "../../models/file-reader.ts";
+import { FILE_TOKENS } from "../../models/output-size.ts";
 import { BYTES_PER_TOKEN, type ShownFiles, TEXT_BYTES_MAX } from "../../models/shown-files.ts";
-import { FILE_TOKENS } from "../../models/told-output.ts";
 import { type Part, type Place, textPart } from "./file-places.ts";
 
 /** After a refusal. `less`: the text of a PDF, or a short beginning of a text. */

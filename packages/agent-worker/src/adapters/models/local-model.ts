@@ -15,8 +15,9 @@ import { availableParallelism } from "node:os";
 import { basename, extname } from "node:path";
 import { locks } from "node:worker_threads";
 import { messageOf, TriadError } from "@triad/protocol";
-import type { Model, ModelAnswer, ModelRequest } from "../../model.ts";
-import { answeringModel } from "../../models/answering-model.ts";
+import type { Model, ModelRequest } from "../../model.ts";
+import { type AnswerRequest, answeringModel } from "../../models/compat/answering-model.ts";
+import { historyOf } from "./compat/local-history.ts";
 import {
   type Llama,
   type LlamaChat,
@@ -25,7 +26,6 @@ import {
   loadLlamaPackage,
   notInstalled,
 } from "./llama-package.ts";
-import { historyOf } from "./local-history.ts";
 import { callsOf, functionsOf } from "./local-tools.ts";
 
 /** For prompt and answer together. Less if the model was trained with less. */
@@ -121,7 +121,7 @@ async function answer(
   request: ModelRequest,
   signal: AbortSignal,
   piece: ((text: string) => void) | undefined,
-): Promise<ModelAnswer> {
+): ReturnType<AnswerRequest> {
   signal.throwIfAborted();
   const { rounds = [], messages, toolsOver = false } = request;
   const tools = toolsOver ? [] : (request.tools ?? []);
@@ -168,7 +168,7 @@ async function answer(
     };
     return functionCalls.length === 0
       ? answered
-      : { ...answered, calls: await callsOf(functionCalls, tools, rounds) };
+      : { ...answered, calls: await callsOf(functionCalls, tools, rounds.length + 1) };
   } catch (error) {
     if (signal.aborted) throw signal.reason;
     throw failed(`${label}: ${messageOf(error)}`, true, error);

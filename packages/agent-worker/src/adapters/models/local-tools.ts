@@ -8,10 +8,9 @@
  * - T2: The grammar makes the model write every property. An optional one may be null there, and is
  *   then removed from the tool's input.
  */
-import { type Json, TriadError } from "@triad/protocol";
-import type { ToolCall, ToolRound, ToolSpec } from "../../model.ts";
-import { type Output, toldOf } from "../../models/told-output.ts";
-import type { LlamaFunctionCall, LlamaFunctions, LlamaHistoryCall } from "./llama-package.ts";
+import { type Json, type ToolCall, TriadError } from "@triad/protocol";
+import type { ToolSpec } from "../../model.ts";
+import type { LlamaFunctionCall, LlamaFunctions } from "./llama-package.ts";
 import { toolSchema } from "./tool-schema.ts";
 
 /** Deeper schemas count as endless. */
@@ -88,11 +87,11 @@ function grammarOf(
 export async function callsOf(
   asked: readonly LlamaFunctionCall[],
   tools: readonly ToolSpec[],
-  rounds: readonly ToolRound[],
+  round: number,
 ): Promise<readonly ToolCall[]> {
   return Promise.all(
     asked.map(async ({ functionName: name, params }, i): Promise<ToolCall> => {
-      const id = `call-${rounds.length + 1}-${i + 1}`;
+      const id = `call-${round}-${i + 1}`;
       const tool = tools.find((one) => one.name === name);
       if (tool === undefined)
         return { id, name, input: (params ?? {}) as Json, problem: `there is no tool "${name}"` };
@@ -132,33 +131,4 @@ function mayBeNull(schema: JsonSchema | boolean): boolean {
     schema.enum?.includes(null) === true ||
     choices.some(mayBeNull)
   );
-}
-
-/** What the model said and called before, as the beginning of the answer that it continues. */
-export function saidBefore(
-  rounds: readonly ToolRound[],
-  functions: LlamaFunctions,
-): readonly (string | LlamaHistoryCall)[] {
-  return rounds.flatMap(({ text, calls, results, outputs }) => [
-    ...(text === "" ? [] : [text]),
-    ...calls.map(
-      ({ name, input, sent = input }, i): LlamaHistoryCall => ({
-        type: "functionCall",
-        name,
-        description: functions[name]?.description ?? "",
-        params: sent,
-        result: readable(outputs?.[i]) ?? results[i] ?? null,
-        startsNewChunk: i === 0,
-      }),
-    ),
-  ]);
-}
-
-/** A tool's own version for the model, if it has one. Local models see no files. */
-function readable(output: Json | undefined): Json | undefined {
-  if (output === undefined || output === null) return undefined;
-  const { text, files } = toldOf(output as unknown as Output);
-  return files === 0
-    ? text
-    : `${text}\n[Pictures or files (${files}), which you can't see]`.trimStart();
 }

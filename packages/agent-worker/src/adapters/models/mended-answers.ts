@@ -15,7 +15,7 @@ import type {
   LanguageModelV4Usage,
 } from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
-import { checkEnd } from "./good-ends.ts";
+import { checkEnd } from "./finish-reason.ts";
 
 /** Makes the ids of one answer unique. The first call with an id keeps it. */
 class Ids {

@@ -6,8 +6,14 @@
 import { readFileSync } from "node:fs";
 import { TriadError } from "@triad/protocol";
 import { z } from "zod";
-import type { Model, ModelAnswer } from "../../model.ts";
-import { answeringModel } from "../../models/answering-model.ts";
+import type { Model } from "../../model.ts";
+import { answeringModel } from "../../models/compat/answering-model.ts";
+
+interface RecordedText {
+  readonly text: string;
+  readonly tokensIn: number;
+  readonly tokensOut: number;
+}
 
 const count = z.number().int().min(0);
 const lineSchema = z.object({
@@ -53,9 +59,9 @@ function textIn(file: URL): string {
   }
 }
 
-function readAnswers(file: URL): ReadonlyMap<string, ModelAnswer> {
+function readAnswers(file: URL): ReadonlyMap<string, RecordedText> {
   const text = textIn(file);
-  const answers = new Map<string, ModelAnswer>();
+  const answers = new Map<string, RecordedText>();
   for (const [index, line] of text.split("\n").entries()) {
     if (line.trim() === "") continue;
     const parsed = lineSchema.safeParse(jsonOf(line));

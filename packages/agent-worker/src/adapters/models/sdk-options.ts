@@ -1,10 +1,10 @@
 /** Converts a request to the options of the AI SDK. */
 import type { JSONObject, JSONSchema7 } from "@ai-sdk/provider";
-import { type ModelMessage, Output, type ToolSet } from "ai";
-import { closedSchema, isSchema } from "../../authoring/answer-schema.ts";
+import { asSchema, type FlexibleSchema, type ModelMessage, Output, type ToolSet } from "ai";
+import { closedSchema, isSchema, isZod } from "../../authoring/answer-schema.ts";
 import type { ToolChoice } from "../../authoring/instructed-agent.ts";
 import type { ModelRequest, ToolSpec } from "../../model.ts";
-import { messagesOf } from "../../models/round-messages.ts";
+import { toSdkMessages } from "../../models/compat/round-messages.ts";
 import { WRAPPER } from "../../tools/typed-answer.ts";
 import { toolSchema } from "./tool-schema.ts";
 
@@ -23,21 +23,22 @@ interface CallOptions {
   readonly headers?: Record<string, string>;
 }
 
-export function optionsOf(request: ModelRequest): CallOptions {
+export function toSdkOptions(request: ModelRequest): CallOptions {
   const { messages = [{ role: "user", content: request.prompt }], rounds = [] } = request;
+  const { system, schema } = describeZod3Output(request);
   const toolChoice = request.toolsOver === true ? "none" : request.toolChoice;
   return {
-    messages: [...(messages as unknown as ModelMessage[]), ...rounds.flatMap(messagesOf)],
+    messages: [...(messages as unknown as ModelMessage[]), ...rounds.flatMap(toSdkMessages)],
     allowSystemInMessages: true,
-    ...(request.tools === undefined ? {} : { tools: toolSetOf(request.tools) }),
+    ...(request.tools === undefined ? {} : { tools: toToolSet(request.tools) }),
     // The tools stay declared, because some providers reject a history with calls of undeclared
     // tools.
     ...(toolChoice === undefined ? {} : { toolChoice }),
-    ...outputOf(request.schema),
+    ...toSdkOutput(schema),
     ...(request.idempotencyKey === undefined
       ? {}
       : { headers: { "idempotency-key": request.idempotencyKey } }),
-    ...(request.system === undefined ? {} : { instructions: request.system }),
+    ...(system === undefined ? {} : { instructions: system }),
     ...(request.temperature === undefined ? {} : { temperature: request.temperature }),
     ...(request.topP === undefined ? {} : { topP: request.topP }),
     ...(request.reasoning === undefined ? {} : { reasoning: request.reasoning }),
@@ -53,19 +54,19 @@ export function optionsOf(request: ModelRequest): CallOptions {
  * typed-answer.ts can read or ask for again. A schema that can't be expressed is only described in
  * the instructions.
  */
-function outputOf(schema: unknown): Pick<CallOptions, "output"> {
+function toSdkOutput(schema: unknown): Pick<CallOptions, "output"> {
   const closed = isSchema(schema) ? closedSchema(schema) : undefined;
   if (closed === undefined) return {};
   return {
     output: {
       ...Output.text(),
-      responseFormat: Promise.resolve({ type: "json", schema: inObject(closed) }),
+      responseFormat: Promise.resolve({ type: "json", schema: wrapInObject(closed) }),
     },
   };
 }
 
 /** Providers accept only objects. readAnswer takes the answer out again. */
-function inObject({ $defs, definitions, ...schema }: JSONSchema7): JSONSchema7 {
+function wrapInObject({ $defs, definitions, ...schema }: JSONSchema7): JSONSchema7 {
   const shared = {
     ...($defs === undefined ? {} : { $defs }),
     ...(definitions === undefined ? {} : { definitions }),
@@ -81,7 +82,7 @@ function inObject({ $defs, definitions, ...schema }: JSONSchema7): JSONSchema7 {
 }
 
 /** Without `execute`, so that the SDK only reports the calls. The step makes them as effects. */
-function toolSetOf(tools: readonly ToolSpec[]): ToolSet {
+function toToolSet(tools: readonly ToolSpec[]): ToolSet {
   const declared = tools.map(
     (tool) =>
       [
@@ -92,4 +93,21 @@ function toolSetOf(tools: readonly ToolSpec[]): ToolSet {
       ] as const,
   );
   return Object.fromEntries(declared) as ToolSet;
+}
+
+/**
+ * Only the SDK can describe a schema of zod 3. That happens here, after the request has got its
+ * identity, so recorded calls are still found.
+ */
+function describeZod3Output({ system, schema }: ModelRequest): {
+  readonly system: string | undefined;
+  readonly schema: unknown;
+} {
+  if (!isSchema(schema) || schema["~standard"].vendor !== "zod" || isZod(schema))
+    return { system, schema };
+  const { jsonSchema } = asSchema(schema as FlexibleSchema);
+  return {
+    system: `${system}. It fits this JSON Schema: ${JSON.stringify(jsonSchema)}`,
+    schema: { "~standard": { ...schema["~standard"], jsonSchema: { input: () => jsonSchema } } },
+  };
 }

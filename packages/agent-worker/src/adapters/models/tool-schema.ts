@@ -5,7 +5,7 @@ import { asSchema, type FlexibleSchema, jsonSchema, type Schema } from "ai";
 import type { ZodType } from "zod";
 import { isZod, zodAsJson } from "../../authoring/answer-schema.ts";
 import type { ToolSpec } from "../../model.ts";
-import { schemaOf } from "../../tools/input-schema.ts";
+import { resolveSchema } from "../../tools/input-schema.ts";
 
 /** By the tool's own schema, which is the same object in every round. */
 const converted = new WeakMap<object, Schema<unknown>>();
@@ -24,7 +24,7 @@ export function toolSchema(tool: ToolSpec): Schema<unknown> {
  * into the history.
  */
 function convert({ name, inputSchema }: ToolSpec): Schema<unknown> {
-  const given = schemaOf(inputSchema);
+  const given = resolveSchema(inputSchema);
   const schema = asSchema(given as FlexibleSchema<unknown>);
   const describe = async (): Promise<JSONSchema7> => {
     try {

@@ -15,7 +15,7 @@ import {
 } from "@triad/protocol";
 import { newInbox, type ServerSearch } from "@triad/protocol/nats";
 import type { Logger } from "pino";
-import type { Answer, Bus } from "../../ports.ts";
+import type { Bus, Reply } from "../../ports.ts";
 
 export interface NatsBusOptions {
   readonly connection: NatsConnection;
@@ -75,7 +75,7 @@ export class NatsBus implements Bus {
       );
   }
 
-  async request(subject: string, message: Message, timeoutMs: number): Promise<Answer> {
+  async request(subject: string, message: Message, timeoutMs: number): Promise<Reply> {
     if (!this.connected) return { kind: "disconnected" };
     const bytes = frameFor(this.connection, message);
     try {

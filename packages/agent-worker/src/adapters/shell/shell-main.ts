@@ -8,8 +8,8 @@ import {
   type ShellFile,
   type ShellOrder,
 } from "../../workspace/shell.ts";
-import { type JobPorts, serveJob } from "../apart/serve-job.ts";
 import { whyUnreadable } from "../converters/document-text.ts";
+import { type JobPorts, serveJob } from "../subprocess/serve-job.ts";
 import { toText } from "./to-text.ts";
 
 /**

@@ -4,8 +4,8 @@
  */
 import { TriadError } from "@triad/protocol";
 import type { Shell, ShellEnd } from "../../workspace/shell.ts";
-import { installCommand, placesOf } from "../apart/optional-packages.ts";
-import { beside, JobQueue } from "../apart/run-apart.ts";
+import { installCommand, placesOf } from "../subprocess/optional-packages.ts";
+import { beside, JobQueue } from "../subprocess/subprocess.ts";
 
 const LIMITS = { timeMs: 60_000, memoryMib: 1_024 };
 /** As after SIGKILL. */

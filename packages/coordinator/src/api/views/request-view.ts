@@ -1,15 +1,15 @@
 /** Builds the request of a round again, with the function that made it. */
 import {
-  entriesFor,
+  buildPrompt,
+  type DecodedEvent,
+  decodeEvent,
   type Json,
   jsonBeginning,
-  messagesOf,
-  openingOf,
   parsedJson,
-  piecesOf,
-  promptOf,
   type RequestView,
-  type SaidEntry,
+  redactForUser,
+  renderEvents,
+  renderOpening,
   type Selection,
   type StoredBody,
 } from "@triad/protocol";
@@ -36,19 +36,19 @@ export async function requestView(
   } = (parsedJson(setup) ?? jsonBeginning(setup) ?? {}) as Partial<RequestView>;
   // Those of `prepareStep` don't follow from the transcript.
   if (own !== undefined) return { instructions, tools, settings, messages: own };
-  const entries: SaidEntry[] = [];
+  const entries: DecodedEvent[] = [];
   const pace = new Pace();
   for (let seq = selection.from; seq <= selection.to; seq++) {
     const event = state.event(conversation, seq);
     if (event === undefined) return undefined;
     const text = event.body === undefined ? event.text : await readBody(event.body);
-    entries.push({ ...event, messages: messagesOf({ ...event, text }) });
+    entries.push({ ...event, messages: decodeEvent({ ...event, text }) });
     if (pace.took(text.length)) await pace.rest();
   }
-  const shown = entriesFor(entries, selection.user);
-  const messages = promptOf(
-    openingOf(known, shown, selection),
-    piecesOf(shown, selection),
+  const shown = redactForUser(entries, selection.user);
+  const messages = buildPrompt(
+    renderOpening(known, shown, selection),
+    renderEvents(shown, selection),
     selection,
   );
   return { instructions, tools, settings, messages: messages as unknown as Json[] };

@@ -9,15 +9,15 @@ import {
   CLUSTER_VOICE,
   type ConversationMessage,
   calledName,
+  createToolOutput,
   type FactsDelta,
   type Json,
   jsonBeginning,
   kindOf,
   limits,
-  outputOf,
+  markPrivateParts,
   parsedJson,
   utf8Length,
-  withMemoryOf,
 } from "@triad/protocol";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -98,7 +98,7 @@ export function withCalls(
     heading,
     calls,
     facts: {},
-    messages: withMemoryOf(user ?? "", messages, ids),
+    messages: markPrivateParts(user ?? "", messages, ids),
   });
 }
 
@@ -134,17 +134,17 @@ export function callOf(
   };
 }
 
-function resultOf(effect: EffectRecord, lengthMax: number): ReturnType<typeof outputOf> {
+function resultOf(effect: EffectRecord, lengthMax: number): ReturnType<typeof createToolOutput> {
   const { question, outcome, doubt } = effect;
-  if (question !== null) return outputOf(`A person was asked. ${answerOf(effect)}`, false);
+  if (question !== null) return createToolOutput(`A person was asked. ${answerOf(effect)}`, false);
   if (outcome?.kind === "returned")
-    return outputOf(
+    return createToolOutput(
       outcome.body === undefined
         ? valueIn(outcome.value, lengthMax)
         : cut(`${outcome.body.head}…`, lengthMax),
       false,
     );
-  return outputOf(
+  return createToolOutput(
     outcome === null || doubt === true
       ? "It has no result, and may have happened."
       : cut(outcome.error.message, lengthMax),

@@ -93,7 +93,12 @@ function fitted(
 
 export function outcomeBytes(outcome: EffectOutcome): number {
   if (outcome.kind === "threw") return encodeCanonical(outcome.error as never).length;
-  return utf8Length(outcome.value) + jsonBytes(outcome.facts) + jsonBytes(outcome.files);
+  return (
+    utf8Length(outcome.value) +
+    jsonBytes(outcome.facts) +
+    jsonBytes(outcome.files) +
+    jsonBytes(outcome.modelOutput)
+  );
 }
 
 const jsonBytes = (value: object | undefined): number =>

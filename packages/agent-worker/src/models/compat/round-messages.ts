@@ -1,23 +1,27 @@
 import type { Json } from "@triad/protocol";
 import type { ModelMessage } from "ai";
-import type { ToolRound } from "../model.ts";
+import type { ToolRound } from "../../compat/tool-round.ts";
 
 /**
  * A round of `turn.generate` as messages in the AI SDK's format. Each result is JSON, as it has
  * been since the first release.
  */
-export const messagesOf = (round: ToolRound): ModelMessage[] => messagesWith(round, () => "json");
+export const toSdkMessages = (round: ToolRound): ModelMessage[] =>
+  convertRound(round, () => "json");
 
 /**
  * A round of an agent with instructions. A text stays a text: as JSON, its quotes and line breaks
  * would be escaped, which costs tokens.
  */
-export const loopMessagesOf = (round: ToolRound): ModelMessage[] =>
-  messagesWith(round, (result) => (typeof result === "string" && result !== "" ? "text" : "json"));
+export const toLoopMessages = (round: ToolRound): ModelMessage[] =>
+  convertRound(round, (result) => (typeof result === "string" && result !== "" ? "text" : "json"));
 
-function messagesWith(round: ToolRound, typeOf: (result: Json) => "json" | "text"): ModelMessage[] {
+function convertRound(
+  round: ToolRound,
+  getOutputType: (result: Json) => "json" | "text",
+): ModelMessage[] {
   const { text, calls, results, failed = [], outputs = [], parts, reply } = round;
-  const said = [
+  const responseParts = [
     ...(text === "" ? [] : [{ type: "text", text }]),
     ...calls.map(({ id, name, input, sent = input }) => ({
       type: "tool-call",
@@ -26,14 +30,17 @@ function messagesWith(round: ToolRound, typeOf: (result: Json) => "json" | "text
       input: sent,
     })),
   ];
-  const told = calls.map(({ id, name }, i) => {
+  const resultParts = calls.map(({ id, name }, i) => {
     const value = results[i] ?? null;
-    const plain = { type: failed.includes(i) ? `error-${typeOf(value)}` : typeOf(value), value };
+    const plain = {
+      type: failed.includes(i) ? `error-${getOutputType(value)}` : getOutputType(value),
+      value,
+    };
     return { type: "tool-result", toolCallId: id, toolName: name, output: outputs[i] ?? plain };
   });
   const messages = [
-    { role: "assistant", content: parts ?? said },
-    { role: "tool", content: told },
+    { role: "assistant", content: parts ?? responseParts },
+    { role: "tool", content: resultParts },
     { role: "user", content: reply ?? [] },
   ];
   return messages.filter(

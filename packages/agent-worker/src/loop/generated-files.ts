@@ -8,18 +8,18 @@ import {
   type Json,
   limits,
   type MessagePart,
+  type ModelResponse,
   messageOf,
   TriadError,
 } from "@triad/protocol";
-import type { ModelAnswer } from "../model.ts";
+import type { Turn } from "../authoring/turn.ts";
 import type { ModelPorts } from "../models/ask-model.ts";
 import { PICTURES } from "../models/early-end.ts";
-import type { RoundPorts } from "./round-ports.ts";
 
 const isBase64 = (text: string): boolean => Buffer.from(text, "base64").toString("base64") === text;
 
 /** Replaces the texts and the references in a value, for which `change` has something. */
-async function changed(
+async function replaceLeaves(
   value: Json,
   change: (leaf: string | FileView) => Promise<Json | undefined>,
 ): Promise<Json> {
@@ -27,16 +27,16 @@ async function changed(
   if (typeof value !== "object" || value === null) return value;
   const fields: [string, Json][] = [];
   for (const [name, field] of Object.entries(value))
-    fields.push([name, await changed(field, change)]);
+    fields.push([name, await replaceLeaves(field, change)]);
   return Array.isArray(value) ? fields.map(([, item]) => item) : Object.fromEntries(fields);
 }
 
 /** The files are attached to the task's answer, except those of the model's thoughts. */
-export async function withStoredFiles<A extends ModelAnswer>(
-  answer: A,
-  { turn, dispatch }: RoundPorts,
-): Promise<A> {
-  if (!Array.isArray(answer.parts)) return answer;
+export async function storeGeneratedFiles(
+  response: ModelResponse,
+  baseName: string,
+  turn: Pick<Turn, "file" | "log">,
+): Promise<ModelResponse> {
   let count = 0;
   const store = async (
     base64: string,
@@ -44,11 +44,9 @@ export async function withStoredFiles<A extends ModelAnswer>(
     attach: boolean,
   ): Promise<FileView | undefined> => {
     try {
-      return await turn.file(
-        Buffer.from(base64, "base64"),
-        `answer-${dispatch.step}-${++count}.${extension}`,
-        { attach },
-      );
+      return await turn.file(Buffer.from(base64, "base64"), `${baseName}-${++count}.${extension}`, {
+        attach,
+      });
     } catch (error) {
       if (!(error instanceof TriadError)) throw error;
       // The answer is paid for, so it must not be lost.
@@ -59,10 +57,10 @@ export async function withStoredFiles<A extends ModelAnswer>(
     }
   };
   const parts: MessagePart[] = [];
-  for (const part of answer.parts as unknown as readonly MessagePart[]) {
+  for (const part of response.message.parts) {
     if (part.type === "tool-result") {
       const files: FileView[] = [];
-      const output = await changed(part.output, async (leaf) => {
+      const output = await replaceLeaves(part.output, async (leaf) => {
         const [, extension] =
           PICTURES.find(
             ([beginning]) =>
@@ -89,7 +87,7 @@ export async function withStoredFiles<A extends ModelAnswer>(
       parts.push(file === undefined ? part : { ...rest, file });
     } else parts.push(part);
   }
-  return { ...answer, parts: parts as unknown as Json };
+  return { ...response, message: { ...response.message, parts } };
 }
 
 const hasReference = (part: object): boolean => "file" in part || "files" in part;
@@ -98,30 +96,32 @@ const hasReference = (part: object): boolean => "file" in part || "files" in par
  * Returns the same messages where they refer to no file of a model.
  * @throws TriadError if a file can't be read now
  */
-export async function withFileBytes(
+export async function loadGeneratedFiles(
   messages: readonly Json[],
   { wholeFile }: Pick<ModelPorts, "wholeFile">,
 ): Promise<readonly Json[]> {
-  const bytesOf = ({ id }: FileView): Promise<string | undefined> =>
+  const readBase64 = ({ id }: FileView): Promise<string | undefined> =>
     wholeFile(id, limits.FILE_BYTES_MAX).then(
       (file) => file?.base64,
       // A deleted file must not end the conversation.
       (error: unknown) =>
         error instanceof TriadError && !error.retryable ? undefined : Promise.reject(error),
     );
-  const whole = async (part: MessagePart): Promise<readonly object[]> => {
+  const loadPart = async (part: MessagePart): Promise<readonly object[]> => {
     if (part.type === "tool-result") {
       const { files, ...rest } = part;
-      const restored = async (leaf: string | FileView): Promise<string | undefined> =>
-        typeof leaf === "string" ? undefined : ((await bytesOf(leaf)) ?? "");
+      const restoreLeaf = async (leaf: string | FileView): Promise<string | undefined> =>
+        typeof leaf === "string" ? undefined : ((await readBase64(leaf)) ?? "");
       return [
-        files === undefined ? part : { ...rest, output: await changed(part.output, restored) },
+        files === undefined
+          ? part
+          : { ...rest, output: await replaceLeaves(part.output, restoreLeaf) },
       ];
     }
     if ((part.type !== "file" && part.type !== "reasoning-file") || part.file === undefined)
       return [part];
     const { file, ...rest } = part;
-    const data = await bytesOf(file);
+    const data = await readBase64(file);
     return data === undefined ? [] : [{ ...rest, data }];
   };
   const all = [...messages];
@@ -130,7 +130,7 @@ export async function withFileBytes(
   ).entries()) {
     const { content } = message;
     if (typeof content === "string" || !content.some(hasReference)) continue;
-    const parts = (await Promise.all(content.map(whole))).flat();
+    const parts = (await Promise.all(content.map(loadPart))).flat();
     all[i] = {
       ...message,
       content: parts.length === 0 ? "(a file that is no longer stored)" : parts,

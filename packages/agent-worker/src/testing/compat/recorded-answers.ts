@@ -8,11 +8,18 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Json, parsedJson, TriadError } from "@triad/protocol";
+import {
+  encodeModelResponse,
+  type Json,
+  type ModelAnswer,
+  type ModelResponse,
+  parsedJson,
+  TriadError,
+} from "@triad/protocol";
 import { parse, stringify } from "yaml";
 import { z } from "zod";
-import type { Asked, Model, ModelAnswer, ModelRequest } from "../model.ts";
-import { answeringModel, inOnePiece } from "../models/answering-model.ts";
+import type { Asked, Model, ModelRequest } from "../../model.ts";
+import { answeringModel, inOnePiece } from "../../models/compat/answering-model.ts";
 
 const RECORD = "TRIAD_RECORD";
 const HEAD = `# Recorded answers of a model, for tests. You may edit them. To record missing answers, run the tests with ${RECORD}=1.\n`;
@@ -44,7 +51,7 @@ export function recordedAnswers(file: string | URL): RecordedAnswers {
 /** @param real asks the agent's own model, only for recording */
 export function modelOfAnswers(
   { answersFile }: RecordedAnswers,
-  real: (asked: Asked, signal: AbortSignal) => Promise<ModelAnswer>,
+  real: (asked: Asked, signal: AbortSignal) => Promise<ModelResponse>,
 ): Model {
   const answerTo = async (
     { request, released }: Asked,
@@ -58,7 +65,7 @@ export function modelOfAnswers(
     const found = entryFor(question) ?? (released && entryFor(questionOf(released())));
     if (found !== undefined) return answerOf(found);
     if (!process.env[RECORD]) throw missing(answersFile, question);
-    const answer = await real({ request }, signal);
+    const answer = encodeModelResponse(await real({ request }, signal));
     // Read again, because other calls may have been recorded in the meantime.
     write(answersFile, [...readEntries(answersFile), { ...question, ...entryOf(answer) }]);
     return answer;

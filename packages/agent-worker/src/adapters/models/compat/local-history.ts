@@ -1,8 +1,9 @@
 /** A request as the history that node-llama-cpp takes. */
 import type { Json } from "@triad/protocol";
-import type { ModelRequest, ToolRound } from "../../model.ts";
-import type { LlamaFunctions, LlamaHistoryItem } from "./llama-package.ts";
-import { saidBefore } from "./local-tools.ts";
+import type { ToolRound } from "../../../compat/tool-round.ts";
+import type { ModelRequest } from "../../../model.ts";
+import { type Output, readOutputContent } from "../../../models/output-size.ts";
+import type { LlamaFunctions, LlamaHistoryCall, LlamaHistoryItem } from "../llama-package.ts";
 
 /** A message of the AI SDK. Files are left out. */
 interface Message {
@@ -68,4 +69,33 @@ function roundOf(message: Message, next: Message | undefined): ToolRound {
     ({ id }) => partsOf(next).find(({ toolCallId }) => toolCallId === id)?.output ?? null,
   );
   return { text: textOf(message), calls, results: [], outputs };
+}
+
+/** What the model said and called before, as the beginning of the answer that it continues. */
+function saidBefore(
+  rounds: readonly ToolRound[],
+  functions: LlamaFunctions,
+): readonly (string | LlamaHistoryCall)[] {
+  return rounds.flatMap(({ text, calls, results, outputs }) => [
+    ...(text === "" ? [] : [text]),
+    ...calls.map(
+      ({ name, input, sent = input }, i): LlamaHistoryCall => ({
+        type: "functionCall",
+        name,
+        description: functions[name]?.description ?? "",
+        params: sent,
+        result: readable(outputs?.[i]) ?? results[i] ?? null,
+        startsNewChunk: i === 0,
+      }),
+    ),
+  ]);
+}
+
+/** A tool's own version for the model, if it has one. Local models see no files. */
+function readable(output: Json | undefined): Json | undefined {
+  if (output === undefined || output === null) return undefined;
+  const { text, files } = readOutputContent(output as unknown as Output);
+  return files === 0
+    ? text
+    : `${text}\n[Pictures or files (${files}), which you can't see]`.trimStart();
 }

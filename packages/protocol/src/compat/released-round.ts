@@ -2,18 +2,20 @@
  * The form in which feature level 3 stores a round, and its conversion from and to messages. A
  * model's recorded answer and the rounds of `turn.generate` have the same lists.
  */
-import type { Json } from "../text/json.ts";
+
 import {
   type CallPart,
   type ConversationMessage,
+  createToolOutput,
+  findParts,
+  isPlainPart,
+  joinTextParts,
   type MessagePart,
-  outputOf,
-  partsIn,
   type ResultPart,
   type SummaryPart,
   type ToolOutput,
-  textIn,
-} from "./message.ts";
+} from "../conversation/message.ts";
+import type { Json } from "../text/json.ts";
 
 interface ReleasedCall {
   readonly id: string;
@@ -49,19 +51,19 @@ export function messagesOfRound(
   round: Partial<ReleasedRound>,
 ): readonly ConversationMessage[] {
   const { model = "", calls = [], results = [], failed = [], outputs = [], reply } = round;
-  const told = calls
+  const resultParts = calls
     .slice(0, Math.max(results.length, outputs.length))
     .map(({ id, name }, i): ResultPart => {
       const own = outputs[i] as ToolOutput | null | undefined;
       const output =
         own == null
-          ? { output: outputOf(results[i] ?? null, failed.includes(i)) }
+          ? { output: createToolOutput(results[i] ?? null, failed.includes(i)) }
           : { output: own, isConverted: true as const };
       return { type: "tool-result", toolCallId: id, toolName: name, ...output };
     });
   const messages: ConversationMessage[] = [
-    { role: "assistant", by, model, parts: partsSaid(round) },
-    { role: "tool", by, parts: told },
+    { role: "assistant", by, model, parts: restoreParts(round) },
+    { role: "tool", by, parts: resultParts },
     {
       role: "triad",
       by,
@@ -72,7 +74,8 @@ export function messagesOfRound(
   return messages.filter(({ parts }) => parts.length > 0);
 }
 
-function partsSaid({
+/** The parts of what the model wrote. */
+export function restoreParts({
   text = "",
   calls = [],
   parts,
@@ -99,10 +102,6 @@ function partsSaid({
   });
 }
 
-const isPlain = (part: MessagePart): boolean =>
-  (part.type === "text" || (part.type === "tool-call" && part.providerExecuted !== true)) &&
-  Object.keys(part.providerOptions ?? {}).length === 0;
-
 const QUOTED_LENGTH_MAX = 4_000;
 
 /** Level 3 quotes the beginning of the task's message in a summary's text. */
@@ -116,37 +115,43 @@ export function releasedSummary({ text, request }: SummaryPart): string {
  * it.
  */
 export function releasedRound(messages: readonly ConversationMessage[]): ReleasedText {
-  const [summary] = partsIn(messages, "summary");
+  const [summary] = findParts(messages, "summary");
   if (summary !== undefined) return { from: summary.from, summary: releasedSummary(summary) };
-  const said = messages.filter(({ role }) => role === "assistant");
-  const told = partsIn(
+  const responses = messages.filter(({ role }) => role === "assistant");
+  const resultParts = findParts(
     messages.filter(({ role }) => role === "tool"),
     "tool-result",
   );
-  const calls = partsIn(said, "tool-call").filter(({ toolCallId }) =>
-    told.some((result) => result.toolCallId === toolCallId),
+  const calls = findParts(responses, "tool-call").filter(({ toolCallId }) =>
+    resultParts.some((result) => result.toolCallId === toolCallId),
   );
-  const parts = said.flatMap((message) => message.parts).filter(({ type }) => type !== "source");
-  const failed = told.flatMap(({ output, isConverted }, i) =>
+  const parts = responses
+    .flatMap((message) => message.parts)
+    .filter(({ type }) => type !== "source");
+  const failed = resultParts.flatMap(({ output, isConverted }, i) =>
     isConverted !== true && output.type.startsWith("error") ? [i] : [],
   );
-  const [again] = partsIn(messages, "again");
+  const [again] = findParts(messages, "again");
   return {
     model: messages[0]?.model ?? "",
-    text: textIn(said),
+    text: joinTextParts(responses),
     calls: calls.map(({ toolCallId: id, toolName: name, input, used }) => ({
       id,
       name,
       ...(used === undefined ? { input } : { input: used, sent: input }),
     })),
-    results: told.map(({ output, isConverted }) =>
+    results: resultParts.map(({ output, isConverted }) =>
       isConverted === true ? null : (output.value ?? null),
     ),
     ...(failed.length === 0 ? {} : { failed }),
-    ...(told.some(({ isConverted }) => isConverted)
-      ? { outputs: told.map(({ output, isConverted }) => (isConverted === true ? output : null)) }
+    ...(resultParts.some(({ isConverted }) => isConverted)
+      ? {
+          outputs: resultParts.map(({ output, isConverted }) =>
+            isConverted === true ? output : null,
+          ),
+        }
       : {}),
-    ...(parts.every(isPlain)
+    ...(parts.every(isPlainPart)
       ? {}
       : { parts: parts.map((part) => ({ ...part, used: undefined })) as unknown as Json }),
     ...(again === undefined ? {} : { reply: again.text }),

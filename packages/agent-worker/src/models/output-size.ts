@@ -16,13 +16,13 @@ export interface Output {
 type Part = { readonly type: string; readonly text?: string };
 
 /** The parts of a result as the budget sees them. */
-export interface Told {
+export interface OutputContent {
   readonly text: string;
   /** The number of files. */
   readonly files: number;
 }
 
-export function toldOf({ type, value }: Output): Told {
+export function readOutputContent({ type, value }: Output): OutputContent {
   if (typeof value === "string") return { text: value, files: 0 };
   if (type !== "content" || !Array.isArray(value))
     return { text: value === undefined ? "" : JSON.stringify(value), files: 0 };
@@ -34,7 +34,7 @@ export function toldOf({ type, value }: Output): Told {
 }
 
 /** The output with another text, and with or without its files. */
-export function withTold(output: Output, { text, files }: Told): Output {
+export function replaceOutputContent(output: Output, { text, files }: OutputContent): Output {
   if (files === 0)
     return { type: output.type.startsWith("error") ? "error-text" : "text", value: text };
   const kept = (output.value as readonly Part[]).filter(({ type }) => type !== "text");
@@ -42,7 +42,7 @@ export function withTold(output: Output, { text, files }: Told): Output {
 }
 
 /** The size of messages. Files don't count by their bytes. */
-export function tokensOf(messages: unknown): number {
+export function countMessageTokens(messages: unknown): number {
   let files = 0;
   const text = JSON.stringify(messages, (_name, value: unknown) => {
     if (!isFile(value)) return value;

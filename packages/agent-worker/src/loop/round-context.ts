@@ -12,26 +12,31 @@ export interface UsedServer extends ServerNews {
   readonly tools: readonly string[];
 }
 
-export interface RoundPorts {
+export type ToolSet = Readonly<Record<string, Tool>>;
+
+/** Only the functions that run a whole round get this. Each part of it gets what it needs. */
+export interface RoundContext {
   readonly turn: Turn;
   readonly dispatch: Dispatch;
-  readonly definition: AgentDefinition;
+  readonly agent: AgentDefinition;
   readonly team: ReadonlyMap<string, AgentDefinition>;
   readonly generation: GenerationPorts;
-  instructions(): Promise<string>;
-  history(): Promise<History>;
+  /** Set for a member of an ensemble: how many rounds and summaries it has made in this step. */
+  readonly memberRound?: number;
+  loadInstructions(): Promise<string>;
+  loadHistory(): Promise<History>;
   /** Those whose tools the step has listed so far. */
-  servers(): readonly UsedServer[];
+  getServers(): readonly UsedServer[];
 }
 
 /** What a request is made of. */
-export interface RoundGiven {
+export interface RequestInput {
   readonly dispatch: Dispatch;
-  readonly definition: AgentDefinition;
+  readonly agent: AgentDefinition;
   readonly instructions: string;
   /** What MCP servers add to the instructions. */
-  readonly ofServers: string;
-  readonly tools: Readonly<Record<string, Tool>>;
+  readonly serverInstructions: string;
+  readonly tools: ToolSet;
   readonly history: History;
   readonly contextTokens: number;
   readonly situation: Situation;

@@ -9,19 +9,20 @@ import type {
   LanguageModelV4Prompt,
   SharedV4ProviderMetadata,
 } from "@ai-sdk/provider";
-import type { Json } from "@triad/protocol";
-import type { Asked, CallOptions, Model, ModelAnswer, ModelRequest, ToolRound } from "../model.ts";
-import { jsonTextOf } from "./given-messages.ts";
-import { streamPartsOf } from "./stream-answer.ts";
+import type { Json, ModelAnswer } from "@triad/protocol";
+import type { ToolRound } from "../../compat/tool-round.ts";
+import type { Asked, CallOptions, Model, ModelRequest } from "../../model.ts";
+import { stringifyWithBytes } from "../../tools/json-value.ts";
+import { toStreamParts } from "../stream-answer.ts";
 
 export const OWN_PROVIDER = "triad";
 
-type Answer = (asked: Asked, signal: AbortSignal) => Promise<ModelAnswer>;
+export type AnswerRequest = (asked: Asked, signal: AbortSignal) => Promise<ModelAnswer>;
 
-export function answeringModel(label: string, answer: Answer): Model {
+export function answeringModel(label: string, answer: AnswerRequest): Model {
   const doGenerate = async (options: CallOptions): Promise<LanguageModelV4GenerateResult> =>
-    resultOf(
-      await answer(askedIn(options), options.abortSignal ?? new AbortController().signal),
+    toSdkResult(
+      await answer(getModelCall(options), options.abortSignal ?? new AbortController().signal),
       options,
     );
   return {
@@ -34,14 +35,14 @@ export function answeringModel(label: string, answer: Answer): Model {
       // So the SDK downloads no file for it.
       supportedUrls: { "*": [/^/] },
       doStream: async (options) => ({
-        stream: ReadableStream.from(streamPartsOf(await doGenerate(options))),
+        stream: ReadableStream.from(toStreamParts(await doGenerate(options))),
       }),
     },
   };
 }
 
 /** For an answer that is whole at once. */
-export function inOnePiece(answer: Answer): Answer {
+export function inOnePiece(answer: AnswerRequest): AnswerRequest {
   return async (asked, signal) => {
     const given = await answer(asked, signal);
     asked.onText?.(given.text);
@@ -49,11 +50,11 @@ export function inOnePiece(answer: Answer): Answer {
   };
 }
 
-export const askedIn = (options: CallOptions): Asked =>
-  options.asked?.() ?? { request: requestOf(options) };
+export const getModelCall = (options: CallOptions): Asked =>
+  options.asked?.() ?? { request: toModelRequest(options) };
 
 /** What `jsonSchema(…)` of the AI SDK returns. This file must not load the SDK. */
-const schemaOf = (jsonSchema: object): object => ({
+const wrapJsonSchema = (jsonSchema: object): object => ({
   [Symbol.for("vercel.ai.schema")]: true,
   jsonSchema,
   validate: undefined,
@@ -63,14 +64,14 @@ const schemaOf = (jsonSchema: object): object => ({
  * The user's last message is the prompt. What the model said and called after it becomes the
  * rounds.
  */
-function requestOf(options: LanguageModelV4CallOptions): ModelRequest {
+function toModelRequest(options: LanguageModelV4CallOptions): ModelRequest {
   const { prompt, tools = [], toolChoice, responseFormat, temperature, maxOutputTokens } = options;
   const last = prompt.findLastIndex(({ role }) => role === "user");
   const schema =
     responseFormat?.type === "json"
       ? `Answer with JSON alone, by this JSON Schema: ${JSON.stringify(responseFormat.schema ?? {})}`
       : "";
-  const system = [...prompt.filter(({ role }) => role === "system").map(textOf), schema]
+  const system = [...prompt.filter(({ role }) => role === "system").map(getMessageText), schema]
     .filter((text) => text !== "")
     .join("\n\n");
   const said = prompt.slice(0, last + 1).filter(({ role }) => role !== "system");
@@ -80,31 +81,33 @@ function requestOf(options: LanguageModelV4CallOptions): ModelRequest {
           {
             name: tool.name,
             description: tool.description ?? "",
-            inputSchema: schemaOf(tool.inputSchema),
+            inputSchema: wrapJsonSchema(tool.inputSchema),
           },
         ]
       : [],
   );
-  const text = last === -1 ? "" : textOf(prompt[last] as LanguageModelV4Prompt[number]);
+  const text = last === -1 ? "" : getMessageText(prompt[last] as LanguageModelV4Prompt[number]);
   return {
     prompt: text,
     key: text,
-    ...(said.length > 1 ? { messages: JSON.parse(jsonTextOf(said)) as readonly Json[] } : {}),
+    ...(said.length > 1
+      ? { messages: JSON.parse(stringifyWithBytes(said)) as readonly Json[] }
+      : {}),
     ...(system === "" ? {} : { system }),
-    ...(specs.length === 0 ? {} : { tools: specs, rounds: roundsOf(prompt.slice(last + 1)) }),
+    ...(specs.length === 0 ? {} : { tools: specs, rounds: toToolRounds(prompt.slice(last + 1)) }),
     ...(toolChoice?.type === "none" ? { toolsOver: true } : {}),
     ...(temperature === undefined ? {} : { temperature }),
     ...(maxOutputTokens === undefined ? {} : { outputTokensMax: maxOutputTokens }),
   };
 }
 
-function textOf({ content }: LanguageModelV4Prompt[number]): string {
+function getMessageText({ content }: LanguageModelV4Prompt[number]): string {
   return typeof content === "string"
     ? content
     : content.map((part) => ("text" in part ? part.text : "")).join("");
 }
 
-function roundsOf(messages: LanguageModelV4Prompt): readonly ToolRound[] {
+function toToolRounds(messages: LanguageModelV4Prompt): readonly ToolRound[] {
   const results = new Map<string, Json>();
   for (const message of messages) {
     if (message.role !== "tool") continue;
@@ -121,19 +124,23 @@ function roundsOf(messages: LanguageModelV4Prompt): readonly ToolRound[] {
         : [],
     );
     return [
-      { text: textOf(message), calls, results: calls.map(({ id }) => results.get(id) ?? null) },
+      {
+        text: getMessageText(message),
+        calls,
+        results: calls.map(({ id }) => results.get(id) ?? null),
+      },
     ];
   });
 }
 
 const FINISH = { length: "length", filter: "content-filter" } as const;
 
-function resultOf(answer: ModelAnswer, options: CallOptions): LanguageModelV4GenerateResult {
+function toSdkResult(answer: ModelAnswer, options: CallOptions): LanguageModelV4GenerateResult {
   const { calls = [], tokensIn, tokensOut, tokensInCached, tokensInCacheWrite, cutShort } = answer;
   const unified =
     cutShort === undefined ? (calls.length === 0 ? "stop" : "tool-calls") : FINISH[cutShort];
   return {
-    content: contentOf(answer, options),
+    content: toSdkContent(answer, options),
     finishReason: { unified, raw: undefined },
     usage: {
       inputTokens: {
@@ -149,7 +156,7 @@ function resultOf(answer: ModelAnswer, options: CallOptions): LanguageModelV4Gen
 }
 
 /** Of a script's `parts`, the reasoning counts. Its text and its calls have their own fields. */
-function contentOf(
+function toSdkContent(
   { text, calls = [], parts }: ModelAnswer,
   { tools = [], asked }: CallOptions,
 ): LanguageModelV4Content[] {

@@ -17,11 +17,11 @@ import {
   withFileLines,
 } from "@triad/protocol";
 import type { ModelMessage } from "ai";
-import { beginningWithin, countTokens, fits, withoutThoughts } from "../core/index.ts";
-import { loopMessagesOf } from "../models/round-messages.ts";
-import { type Output, tokensOf, toldOf } from "../models/told-output.ts";
-import { tooOld, toSumUp } from "./fit.ts";
-import type { History, Entry as NewEntry } from "./history.ts";
+import { beginningWithin, countTokens, fits, withoutThoughts } from "../../core/index.ts";
+import { toLoopMessages } from "../../models/compat/round-messages.ts";
+import { countMessageTokens, type Output, readOutputContent } from "../../models/output-size.ts";
+import { countOverflow, findSummaryEnd } from "../fit.ts";
+import type { History, Entry as NewEntry } from "../history.ts";
 
 interface Entry extends Omit<NewEntry, "messages"> {
   readonly round?: Round;
@@ -43,11 +43,11 @@ function asReleased(entry: NewEntry): readonly Entry[] {
     (stored.reply !== undefined ||
       said.some(({ parts }) => parts.some(({ type }) => type === "tool-call")));
   const round = isKept ? { ...stored, text: withoutThoughts(stored.text) } : undefined;
-  const messages = round && loopMessagesOf(round);
+  const messages = round && toLoopMessages(round);
   const made =
     round === undefined || messages === undefined
       ? []
-      : [{ ...rest, round, messages, tokens: tokensOf(messages) }];
+      : [{ ...rest, round, messages, tokens: countMessageTokens(messages) }];
   converted.set(entry, made);
   return made;
 }
@@ -63,7 +63,7 @@ interface Reader {
   readonly userFacts: Dispatch["userFacts"];
 }
 
-export function readerOf(
+export function createReader(
   { agent, task, called, userFacts }: Dispatch,
   model: Reader["model"],
   tools: Reader["tools"],
@@ -102,7 +102,7 @@ const within = (text: string, tokensMax: number): string =>
  * What stands before the events: what is known about the user, the summary, and a word about what
  * is missing.
  */
-function openingOf({ summary, isCut }: History, { room, userFacts = {} }: Reader): Part {
+function renderOpening({ summary, isCut }: History, { room, userFacts = {} }: Reader): Part {
   const known = Object.keys(userFacts)
     .sort()
     .map((name) => [name.slice(limits.USER_FACT_PREFIX.length), userFacts[name]]);
@@ -123,7 +123,7 @@ function openingOf({ summary, isCut }: History, { room, userFacts = {} }: Reader
   return { seq: 0, messages: texts.map(note), tokens: countTokens(texts.join()) };
 }
 
-function partsOf({ entries: all }: History, reader: Reader): readonly Part[] {
+function renderEntries({ entries: all }: History, reader: Reader): readonly Part[] {
   const refused = new Set(
     all.flatMap(({ type, task, text }) => (type === "ended" && text === REFUSED ? [task] : [])),
   );
@@ -133,7 +133,7 @@ function partsOf({ entries: all }: History, reader: Reader): readonly Part[] {
     const cut = (text: string): string =>
       entry.tokens > tokensMax ? within(text, tokensMax) : text;
     const before = entries[i - 1];
-    const said = messagesOfEntry(entry, before, entries[i + 1], reader, cut);
+    const said = renderEntry(entry, before, entries[i + 1], reader, cut);
     if (said.length === 0) return [];
     const goesOn = before?.type === "ended" && entry.step > 0 && entry.by !== CLUSTER_VOICE;
     const messages = goesOn ? [note(GOES_ON), ...said] : said;
@@ -147,7 +147,7 @@ function partsOf({ entries: all }: History, reader: Reader): readonly Part[] {
     : parts;
 }
 
-function messagesOfEntry(
+function renderEntry(
   entry: Entry,
   before: Entry | undefined,
   next: Entry | undefined,
@@ -160,7 +160,7 @@ function messagesOfEntry(
     // An answer that was asked for again, or one that the next event has too.
     return round.calls.length === 0
       ? []
-      : [note(cut(callsOf(by, round)) + handedTo(reader, round))];
+      : [note(cut(describeCalls(by, round)) + describeHandoff(reader, round))];
   }
   if (text === "") return [];
   if (type === "ended") {
@@ -204,7 +204,7 @@ function isOwn({ by, round }: Entry, { agent, model, tools }: Reader): boolean {
 }
 
 /** A model does not know its agent's name. */
-function handedTo({ agent }: Reader, { calls }: Round): string {
+function describeHandoff({ agent }: Reader, { calls }: Round): string {
   const transfer = calls.find(({ name }) => name.startsWith(TRANSFER));
   return transfer?.name === TRANSFER + agent
     ? `\nYou are ${agent}. Go on with the user's message above.`
@@ -212,10 +212,14 @@ function handedTo({ agent }: Reader, { calls }: Round): string {
 }
 
 /** Texts are quoted, so that none can pass for another line. */
-function callsOf(by: string, { text, calls, results, outputs = [], failed = [] }: Round): string {
+function describeCalls(
+  by: string,
+  { text, calls, results, outputs = [], failed = [] }: Round,
+): string {
   const lines = calls.map(({ name, input }, i) => {
     const output = (outputs[i] ?? undefined) as Output | undefined;
-    const result: Json = output === undefined ? (results[i] ?? null) : toldOf(output).text;
+    const result: Json =
+      output === undefined ? (results[i] ?? null) : readOutputContent(output).text;
     return `${by} called ${name}(${JSON.stringify(input)}). ${failed.includes(i) ? "It failed" : "Result"}: ${JSON.stringify(result)}`;
   });
   return [...(text === "" ? [] : [`${by} said: ${JSON.stringify(text)}`]), ...lines].join("\n");
@@ -225,7 +229,7 @@ function callsOf(by: string, { text, calls, results, outputs = [], failed = [] }
  * The messages of these parts. Some providers refuse two user messages in a row, or a history that
  * the user does not begin.
  */
-function messagesIn(parts: readonly Pick<Part, "messages">[]): ModelMessage[] {
+function joinMessages(parts: readonly Pick<Part, "messages">[]): ModelMessage[] {
   const all: ModelMessage[] = [];
   for (const message of parts.flatMap(({ messages }) => messages)) {
     const last = all.at(-1);
@@ -239,28 +243,28 @@ function messagesIn(parts: readonly Pick<Part, "messages">[]): ModelMessage[] {
 }
 
 /** For a step that writes no summaries: the newest events that fit. */
-export function newestMessages(history: History, reader: Reader): ModelMessage[] {
-  const parts = partsOf(history, reader);
-  const first = tooOld(parts, reader.room - openingOf(history, reader).tokens);
-  return messagesIn([
-    openingOf(first === 0 ? history : { ...history, isCut: true }, reader),
+export function buildStepMessages(history: History, reader: Reader): ModelMessage[] {
+  const parts = renderEntries(history, reader);
+  const first = countOverflow(parts, reader.room - renderOpening(history, reader).tokens);
+  return joinMessages([
+    renderOpening(first === 0 ? history : { ...history, isCut: true }, reader),
     ...parts.slice(first),
   ]);
 }
 
 /** For a round: its messages, and whether they ask for a summary. */
-export function releasedMessages(
+export function buildReleasedMessages(
   history: History,
   reader: Reader,
 ): readonly [ModelMessage[], boolean] {
-  const opening = openingOf(history, reader);
-  const parts = partsOf(history, reader);
-  const upTo = toSumUp(parts, reader.room, opening.tokens);
-  if (upTo === undefined) return [messagesIn([opening, ...parts]), false];
+  const opening = renderOpening(history, reader);
+  const parts = renderEntries(history, reader);
+  const upTo = findSummaryEnd(parts, reader.room, opening.tokens);
+  if (upTo === undefined) return [joinMessages([opening, ...parts]), false];
   const covered = parts.filter(({ seq }) => seq < upTo);
   return [
-    messagesIn([
-      openingOf(history, { ...reader, userFacts: {} }),
+    joinMessages([
+      renderOpening(history, { ...reader, userFacts: {} }),
       ...covered,
       { messages: [note(SUM_UP)] },
     ]),

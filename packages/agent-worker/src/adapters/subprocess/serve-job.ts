@@ -2,7 +2,7 @@
 import { registerHooks } from "node:module";
 import { Worker } from "node:worker_threads";
 import type { OptionalPackage, PackagePlaces } from "./optional-packages.ts";
-import type { FromJob, JobLimits, ToJob } from "./run-apart.ts";
+import type { FromJob, JobLimits, ToJob } from "./subprocess.ts";
 
 export interface JobPorts {
   readonly packages: PackagePlaces;

@@ -4,9 +4,14 @@
  * makes what a provider gets.
  */
 import type { LanguageModelV4CallOptions, LanguageModelV4ToolResultPart } from "@ai-sdk/provider";
-import { countTokens } from "../core/index.ts";
-import { shownResults } from "./shown-text.ts";
-import { FILE_TOKENS, type Told, toldOf, withTold } from "./told-output.ts";
+import { countTokens } from "../../core/index.ts";
+import {
+  FILE_TOKENS,
+  type OutputContent,
+  readOutputContent,
+  replaceOutputContent,
+} from "../output-size.ts";
+import { truncateResults } from "../shown-text.ts";
 
 type Prompt = LanguageModelV4CallOptions["prompt"];
 
@@ -16,14 +21,16 @@ export function withinBudget(
 ): LanguageModelV4CallOptions {
   const results = options.prompt.flatMap(resultsOf);
   if (results.length === 0) return options;
-  const told = results.map(({ output }) => toldOf(output));
+  const told = results.map(({ output }) => readOutputContent(output));
   const others = options.prompt.flatMap(({ content }) =>
     typeof content === "string" ? [countTokens(content)] : content.map(tokensIn),
   );
   const room = Math.max(0, tokensMax - others.reduce((sum, tokens) => sum + tokens, 0));
-  const shown = shownResults(told, room);
+  const shown = truncateResults(told, room);
   const cut = new Map(
-    results.flatMap((part, i) => (shown[i] === told[i] ? [] : [[part, shown[i] as Told] as const])),
+    results.flatMap((part, i) =>
+      shown[i] === told[i] ? [] : [[part, shown[i] as OutputContent] as const],
+    ),
   );
   if (cut.size === 0) return options;
   const prompt = options.prompt.map((message) => {
@@ -32,7 +39,7 @@ export function withinBudget(
       const less = part.type === "tool-result" ? cut.get(part) : undefined;
       return less === undefined || part.type !== "tool-result"
         ? part
-        : { ...part, output: withTold(part.output, less) };
+        : { ...part, output: replaceOutputContent(part.output, less) };
     });
     return { ...message, content };
   });

@@ -2,24 +2,28 @@
  * The requests of one `turn.generate`: what the model gets in each round, and by what the log
  * identifies the call.
  */
-import type { Json } from "@triad/protocol";
-import type { GenerateOptions } from "../authoring/turn.ts";
-import { countTokens } from "../core/index.ts";
-import type { EffectCall, InputPart } from "../effects/effect-call.ts";
-import type { Model, ModelRequest, ToolRound, ToolSpec } from "../model.ts";
-import type { GenerationPorts } from "./call-model.ts";
-import { toolSpecs } from "./generate-options.ts";
+import { encodeModelResponse, type Json, type ModelResponse } from "@triad/protocol";
+import type { ModelMessage } from "ai";
+import type { GenerateOptions } from "../../authoring/turn.ts";
+import type { ToolRound } from "../../compat/tool-round.ts";
+import { countTokens } from "../../core/index.ts";
+import type { EffectCall, InputPart } from "../../effects/effect-call.ts";
+import type { Model, ModelRequest, ToolSpec } from "../../model.ts";
+import type { GenerationPorts } from "../call-model.ts";
+import { toToolSpecs } from "../generate-options.ts";
+import { countMessageTokens } from "../output-size.ts";
 import {
+  countPartTokens,
+  fitRounds,
   type PlacedRound,
-  type SaidPart,
+  type ResponsePart,
   type ShownRound,
-  saidWithin,
-  shownRounds,
-  tokensSaid,
-} from "./round-budget.ts";
-import { tokensOf } from "./told-output.ts";
-import { identifyingRounds, toldIn, toldRounds, withResults } from "./tool-results.ts";
-import { describe } from "./tool-size.ts";
+  truncateParts,
+} from "../round-budget.ts";
+import type { ToolResult } from "../run-tools.ts";
+import { describeTool } from "../tool-size.ts";
+import { toSdkMessages } from "./round-messages.ts";
+import { identifyingRounds, readResults, truncateRounds, withResults } from "./tool-results.ts";
 
 export interface RoundRequest {
   readonly call: EffectCall;
@@ -39,7 +43,7 @@ export class RoundRequests {
   /** The request without its rounds, and then each round. */
   private readonly parts: [InputPart, ...InputPart[]];
   private readonly placed: PlacedRound[] = [];
-  private readonly told = new WeakMap<ShownRound, ToolRound>();
+  private readonly truncated = new WeakMap<ShownRound, ToolRound>();
   /** Counted with the first round. Most calls have none. */
   private budget: Budget | undefined;
   private identifyingTokens: number | undefined;
@@ -48,19 +52,47 @@ export class RoundRequests {
     this.asked = asked;
     this.options = options;
     this.ports = ports;
-    this.specs = toolSpecs(options.tools ?? {});
+    this.specs = toToolSpecs(options.tools ?? {});
     this.tokensMax = options.promptTokens ?? ports.contextTokens;
-    const value = this.inputOf([], false);
-    this.parts = [{ value, lasting: this.lastingOf(value), words: this.words }];
+    const value = this.buildInput([], false);
+    this.parts = [{ value, lasting: this.omitDefaultKey(value), words: this.words }];
   }
 
-  async add(round: ToolRound): Promise<void> {
+  addToolResults(response: ModelResponse, toolResults: readonly ToolResult[]): Promise<void> {
+    const { text, calls = [], parts } = encodeModelResponse(response);
+    const failed = toolResults.flatMap(({ call }, i) => (call.error === undefined ? [] : [i]));
+    const outputs = toolResults.map(({ modelOutput }) => modelOutput);
+    return this.add({
+      text,
+      calls,
+      results: toolResults.map(({ value }) => value),
+      ...(failed.length > 0 && { failed }),
+      ...(outputs.some((output) => output !== null) && { outputs }),
+      ...(parts !== undefined && { parts }),
+    });
+  }
+
+  /** Tells the model why its answer can't be used. */
+  addReply({ text }: ModelResponse, reply: string): Promise<void> {
+    return this.add({ text, calls: [], results: [], reply });
+  }
+
+  /** A copy of the conversation so far, with whole results. */
+  getMessages(): ModelMessage[] {
+    const { prompt, messages = [{ role: "user", content: prompt }] } = this.asked;
+    return structuredClone([
+      ...(messages as ModelMessage[]),
+      ...this.rounds.flatMap(toSdkMessages),
+    ]);
+  }
+
+  private async add(round: ToolRound): Promise<void> {
     const { tools = {} } = this.options;
     const isRecorded =
       round.reply === undefined && round.calls.every(({ name }) => tools[name]?.effect !== false);
     this.rounds.push(round);
     this.parts.push({ value: recorded(round), isExact: isRecorded });
-    this.budget ??= await this.counted();
+    this.budget ??= await this.countBudget();
   }
 
   next(toolsOver: boolean): RoundRequest {
@@ -69,16 +101,16 @@ export class RoundRequests {
       kind: "model" as const,
       name: "generate",
       ...(this.ports.identifiesByParts ? this.byParts(toolsOver) : this.asWhole(toolsOver)),
-      sent: () => this.inputOf(this.fitted(), toolsOver),
+      sent: () => this.buildInput(this.fitRounds(), toolsOver),
       // Each round is an effect of its own.
       ...(options.id === undefined ? {} : { id: `${options.id} ${rounds.length}` }),
       onDoubt: options.onDoubt ?? "sameKey",
     };
     const requestFor = ({ findsByResults }: Model): ModelRequest => {
-      const told = findsByResults
-        ? toldRounds(rounds, this.budget?.resultTokens ?? 0)
-        : this.fitted();
-      return { ...asked, ...this.moreOf(this.specs, told, toolsOver) };
+      const truncated = findsByResults
+        ? truncateRounds(rounds, this.budget?.resultTokens ?? 0)
+        : this.fitRounds();
+      return { ...asked, ...this.buildToolFields(this.specs, truncated, toolsOver) };
     };
     return { call, requestFor };
   }
@@ -99,10 +131,13 @@ export class RoundRequests {
       0,
       this.tokensMax - countTokens(messages === undefined ? prompt : JSON.stringify(messages)),
     );
-    const input = this.inputOf(identifyingRounds(this.rounds, this.identifyingTokens), toolsOver);
+    const input = this.buildInput(
+      identifyingRounds(this.rounds, this.identifyingTokens),
+      toolsOver,
+    );
     return {
       input,
-      lasting: this.lastingOf(input),
+      lasting: this.omitDefaultKey(input),
       words: this.words,
       ...(messages === undefined ? {} : { messages: [system, messages] }),
     };
@@ -113,23 +148,23 @@ export class RoundRequests {
   }
 
   /** Left out: schemas, which are code. A tool is identified by its name. */
-  private inputOf(rounds: readonly ToolRound[], toolsOver: boolean): { readonly key: string } {
+  private buildInput(rounds: readonly ToolRound[], toolsOver: boolean): { readonly key: string } {
     const { schema: _, ...asked } = this.asked;
     const names = this.specs.map(({ name }) => name);
     const input = {
       model: this.ports.declared,
       ...asked,
-      ...this.moreOf(names, rounds.map(recorded), toolsOver),
+      ...this.buildToolFields(names, rounds.map(recorded), toolsOver),
     };
     return input;
   }
 
   /** The default key is a hash of the prompt, and changes with every time or date in it. */
-  private lastingOf({ key, ...lasting }: { readonly key: string }): object {
+  private omitDefaultKey({ key, ...lasting }: { readonly key: string }): object {
     return this.options.key === undefined ? lasting : { ...lasting, key };
   }
 
-  private moreOf<T>(
+  private buildToolFields<T>(
     tools: readonly T[],
     rounds: readonly ToolRound[],
     toolsOver: boolean,
@@ -139,28 +174,28 @@ export class RoundRequests {
   }
 
   /** A replay counts and cuts nothing until it makes a new call. */
-  private fitted(): readonly ToolRound[] {
+  private fitRounds(): readonly ToolRound[] {
     const { rounds, placed, budget } = this;
     if (budget === undefined) return [];
     for (const round of rounds.slice(placed.length)) {
-      const said = saidIn(round).reduce(
-        (sum, part) => sum + tokensSaid(part),
+      const said = getResponseParts(round).reduce(
+        (sum, part) => sum + countPartTokens(part),
         countTokens(round.reply ?? ""),
       );
-      placed.push({ ...budget, round: { said, results: toldIn(round) } });
+      placed.push({ ...budget, round: { said, results: readResults(round) } });
     }
-    return shownRounds(placed, this.tokensMax).flatMap((shown, i) => {
+    return fitRounds(placed, this.tokensMax).flatMap((shown, i) => {
       if (shown === undefined) return [];
-      const told = this.told.get(shown) ?? asShown(rounds[i] as ToolRound, shown);
-      this.told.set(shown, told);
-      return [told];
+      const truncated = this.truncated.get(shown) ?? truncateRound(rounds[i] as ToolRound, shown);
+      this.truncated.set(shown, truncated);
+      return [truncated];
     });
   }
 
-  private async counted(): Promise<Budget> {
+  private async countBudget(): Promise<Budget> {
     const { system = "", prompt, messages } = this.asked;
-    const own = messages === undefined ? countTokens(prompt) : tokensOf(messages);
-    const tools = await Promise.all(this.specs.map(describe));
+    const own = messages === undefined ? countTokens(prompt) : countMessageTokens(messages);
+    const tools = await Promise.all(this.specs.map(describeTool));
     const fixed = tools.reduce((sum, { tokens }) => sum + tokens, own + countTokens(system));
     return { fixed, resultTokens: Math.max(0, this.tokensMax - own) };
   }
@@ -174,7 +209,7 @@ const recorded = ({
   ...round
 }: ToolRound): ToolRound => round;
 
-function plainParts({ text, calls }: ToolRound): readonly SaidPart[] {
+function plainParts({ text, calls }: ToolRound): readonly ResponsePart[] {
   const called = calls.map(({ id, name, input, sent = input }) => ({
     type: "tool-call",
     toolCallId: id,
@@ -184,15 +219,15 @@ function plainParts({ text, calls }: ToolRound): readonly SaidPart[] {
   return [{ type: "text", text }, ...called];
 }
 
-const saidIn = (round: ToolRound): readonly SaidPart[] =>
-  (round.parts as readonly SaidPart[] | undefined) ?? plainParts(round);
+const getResponseParts = (round: ToolRound): readonly ResponsePart[] =>
+  (round.parts as readonly ResponsePart[] | undefined) ?? plainParts(round);
 
-function asShown(round: ToolRound, { results, saidMax }: ShownRound): ToolRound {
-  const told = withResults(round, results);
-  if (saidMax === undefined) return told;
-  const [said, ...called] = saidWithin(plainParts(round), saidMax);
+function truncateRound(round: ToolRound, { results, saidMax }: ShownRound): ToolRound {
+  const truncated = withResults(round, results);
+  if (saidMax === undefined) return truncated;
+  const [said, ...called] = truncateParts(plainParts(round), saidMax);
   return {
-    ...told,
+    ...truncated,
     text: said?.text ?? "",
     calls: round.calls.map(({ sent: _, ...call }, i) => ({
       ...call,
@@ -200,6 +235,6 @@ function asShown(round: ToolRound, { results, saidMax }: ShownRound): ToolRound 
     })),
     ...(round.parts === undefined
       ? {}
-      : { parts: saidWithin(saidIn(round), saidMax) as unknown as Json }),
+      : { parts: truncateParts(getResponseParts(round), saidMax) as unknown as Json }),
   };
 }

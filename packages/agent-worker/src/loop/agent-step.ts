@@ -1,0 +1,57 @@
+/**
+ * A step of an agent with instructions is one round. So time limits, attempts and the limit of
+ * effects apply to one round. The agent goes on by handing off to itself.
+ */
+
+import { type Dispatch, encodeRound, type MessagePart, markPrivateParts } from "@triad/protocol";
+import { refusedMessage } from "../authoring/guardrails.ts";
+import type { LoopTurn } from "../authoring/loop-turn.ts";
+import { finishResult, handoffResult, withExtras } from "../authoring/results/step-result.ts";
+import type { StepResult } from "../authoring/turn.ts";
+import { loadOwnTools, omitPageTools } from "./agent-tools.ts";
+import { runInputGuardrails } from "./input-guardrails.ts";
+import { type RoundResult, runRound } from "./round.ts";
+import type { RoundContext } from "./round-context.ts";
+import { createTriadMessage } from "./round-messages.ts";
+import { describeLostMcpSessions } from "./server-notes.ts";
+
+export async function runAgentStep(context: RoundContext): Promise<StepResult> {
+  const { turn, dispatch, agent, generation } = context;
+  const commit = (round: RoundResult): StepResult =>
+    toStepResult(round, dispatch, generation.toolFacts.privateCalls);
+  // Like a summary, a note takes a step, and does not count as a round.
+  const commitNote = (part: MessagePart): StepResult =>
+    commit({ messages: [createTriadMessage(agent.name, part)], next: { kind: "summary" } });
+
+  const verdict = await runInputGuardrails(agent, turn as LoopTurn, dispatch, context.loadHistory);
+  if (typeof verdict === "string") return refusedMessage(verdict);
+  if (verdict !== undefined) return commitNote({ type: "checked", text: verdict.text });
+
+  const tools = await loadOwnTools(agent, turn);
+  const lostSessions = describeLostMcpSessions(context.getServers());
+  if (lostSessions !== undefined) return commitNote({ type: "note", text: lostSessions });
+
+  return commit(await runRound(context, dispatch.hasPage === true ? tools : omitPageTools(tools)));
+}
+
+/** @param privateCalls the ids of the calls that have used the user's memory */
+function toStepResult(
+  { messages, next }: RoundResult,
+  { agent, user, userFacts }: Dispatch,
+  privateCalls: ReadonlySet<string>,
+): StepResult {
+  const hasMemory = user !== undefined && userFacts !== undefined;
+  const round = encodeRound(hasMemory ? markPrivateParts(user, messages, privateCalls) : messages);
+  switch (next.kind) {
+    case "round":
+    case "summary":
+      return withExtras(handoffResult({ to: agent }), { round, goesOn: next.kind });
+    case "handoff":
+      // A hand-written step gets the input as the text that was handed on.
+      return withExtras(handoffResult({ to: next.to, output: next.input }), { round });
+    case "finish": {
+      const result = finishResult({ output: next.output });
+      return messages.length === 0 ? result : withExtras(result, { round });
+    }
+  }
+}

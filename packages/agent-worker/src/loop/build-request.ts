@@ -1,0 +1,280 @@
+/**
+ * Builds what a round asks its model: the next move, or a summary if the history no longer fits.
+ */
+import { hash } from "node:crypto";
+import {
+  findLeftOutParts,
+  findParts,
+  isShared,
+  type Json,
+  joinTextParts,
+  limits,
+  type SentRequest,
+} from "@triad/protocol";
+import type { AgentDefinition } from "../authoring/define.ts";
+import { countTokens } from "../core/index.ts";
+import { shortenedPrompt } from "../effects/shortened-prompt.ts";
+import type { ModelRequest, ToolSpec } from "../model.ts";
+import { toToolSpecs } from "../models/generate-options.ts";
+import { countMessageTokens } from "../models/output-size.ts";
+import { type Described, describeTool } from "../models/tool-size.ts";
+import { describeOutputSchema } from "../tools/typed-answer.ts";
+import { buildReleasedMemberFields } from "./compat/released-member.ts";
+import { buildReleasedMessages, createReader } from "./compat/released-messages.ts";
+import { MISFITS_MAX } from "./decide.ts";
+import { fitHistory, type Omissions } from "./fit.ts";
+import type { History } from "./history.ts";
+import { type Changes, runPrepareStep } from "./hooks.ts";
+import { findOwnRounds } from "./own-rounds.ts";
+import { findLastRepeats, isStuck } from "./repeats.ts";
+import type { RequestInput } from "./round-context.ts";
+
+/** What is recorded with the answer, so that a replay needs no history. */
+export interface RequestPlan {
+  /** SHA-256 of the request, with the tools' descriptions and schemas. */
+  readonly request: string;
+  /** Set if the answer is a summary: the first event that it does not cover. */
+  readonly summaryUpTo?: number;
+  /** The summary covers the messages of several users. */
+  readonly isShared?: true;
+  /** The model had to answer without tools. */
+  readonly isLast?: true;
+  /** That is because its rounds have made no progress. */
+  readonly isStuck?: true;
+  /** That is because `stopWhen` was met. */
+  readonly isStopped?: true;
+  /** How the request differs from one that was refused. */
+  readonly less?: Omissions;
+  /** The model's last answer could not be used. */
+  readonly isAgain?: true;
+  /** The model has been asked to answer again often enough. */
+  readonly mustFit?: true;
+}
+
+export interface BuiltRequest {
+  readonly request: ModelRequest;
+  readonly plan: RequestPlan;
+  /** What is recorded to show the request. */
+  readonly sent: SentRequest;
+  /** The place in the agent's list of the model that is to be asked first. */
+  readonly first: number;
+  /** The author has written its messages. */
+  readonly isAuthors: boolean;
+  /** See FittedHistory. */
+  readonly keptFrom: number;
+  /** The estimated size of the request. */
+  tokens(): number;
+  /** The request as feature level 3 made it. Only its recordings need it. */
+  released(): ModelRequest;
+}
+
+/** The least room for the history, however long instructions and tools are. */
+const ROOM_SHARE_MIN = 1 / 4;
+
+export type BuildRequest = (
+  model: string | undefined,
+  omitted?: Omissions,
+) => Promise<BuiltRequest>;
+
+/** The sizes that models of the conversation have been found to take. */
+export function findLearnedLimits({ entries }: History): ReadonlyMap<string | undefined, number> {
+  return new Map(
+    [...findLeftOutParts(entries)].flatMap(({ model, part: { tokens } }) =>
+      tokens === undefined ? [] : [[model, tokens]],
+    ),
+  );
+}
+
+type Flags = Record<"isLast" | "isStuck" | "isStopped" | "isAgain" | "mustFit", boolean>;
+
+function computeFlags({ dispatch, agent, history }: RequestInput): Flags {
+  const { entries } = history;
+  const hasNoProgress = isStuck(findLastRepeats(history, dispatch.task), agent.repeatsMax);
+  const isStopped =
+    agent.stopWhen !== undefined &&
+    findOwnRounds(history, dispatch).entries.some(
+      ({ messages }) => messages.at(-1)?.hookData?.mustAnswer,
+    );
+  const isLast = hasNoProgress || isStopped || (dispatch.rounds ?? 0) + 1 >= (agent.roundsMax ?? 1);
+  const lastUsable = entries.findLastIndex(
+    ({ messages }) => findParts(messages, "again").length === 0,
+  );
+  const misfits = entries.length - 1 - lastUsable;
+  return {
+    isLast,
+    isStuck: hasNoProgress,
+    isStopped,
+    isAgain: misfits > 0,
+    mustFit: isLast || misfits >= MISFITS_MAX,
+  };
+}
+
+interface OfferedTool extends Described {
+  readonly spec: ToolSpec;
+}
+
+/** What differs between the requests of one round. */
+interface Draft {
+  readonly messages: readonly object[];
+  readonly isSummary: boolean;
+  readonly changes: Changes;
+  readonly settings: object | undefined;
+}
+
+/** Returns a function that builds the request for a model of the agent's list. */
+export async function createRequestBuilder(input: RequestInput): Promise<BuildRequest> {
+  const { dispatch, agent, history, contextTokens } = input;
+  const flags = computeFlags(input);
+  const tools = await Promise.all(
+    toToolSpecs(input.tools).map(async (spec) => ({ spec, ...(await describeTool(spec)) })),
+  );
+  const fixedTokens = tools.reduce(
+    (sum, { tokens }) => sum + tokens,
+    countSystemTokens(agent, buildSystem(input, {})),
+  );
+  const getHistoryRoom = (tokens: number): number =>
+    Math.max(tokens - fixedTokens, Math.floor(tokens * ROOM_SHARE_MIN));
+
+  let hookResult: Changes | undefined;
+  const getChanges = async (messages: readonly object[]): Promise<Changes> => {
+    // The hook is asked again only if it returns messages, because each model and each try has
+    // others.
+    if (hookResult === undefined || hookResult.messages !== undefined)
+      hookResult = await runPrepareStep(input, messages);
+    return hookResult;
+  };
+
+  const buildReleasedRequest = (model: string | undefined, changes: Changes): ModelRequest => {
+    const reader = createReader(dispatch, model, input.tools, getHistoryRoom(contextTokens));
+    const [messages, isSummary] = buildReleasedMessages(history, reader);
+    const draft = { messages, isSummary, changes, settings: agent.settings };
+    const { request } = assembleRequest({ ...input, serverInstructions: "" }, tools, flags, draft);
+    return dispatch.ensemble ? { ...request, ...buildReleasedMemberFields(input) } : request;
+  };
+
+  return async (model, omitted) => {
+    const modelLimit =
+      omitted?.tokens ?? findLearnedLimits(history).get(model ?? "") ?? contextTokens;
+    const room = getHistoryRoom(Math.min(contextTokens, modelLimit));
+    const { messages, selection, known, keptFrom } = fitHistory(
+      history,
+      dispatch,
+      model ?? "",
+      room,
+      omitted,
+    );
+    const { summaryUpTo } = selection;
+    const isSummary = summaryUpTo !== undefined;
+    const changes = isSummary ? {} : await getChanges(messages);
+    // The limit for answers would cut a summary off.
+    const { outputTokensMax: _, ...unlimited } = agent.settings ?? {};
+    const settings = isSummary ? unlimited : agent.settings;
+    const { request, texts } = assembleRequest(input, tools, flags, {
+      messages,
+      isSummary,
+      changes,
+      settings,
+    });
+    const planFields = Object.entries(
+      isSummary ? { summaryUpTo, isShared: isShared(history.entries) } : flags,
+    );
+    return {
+      request,
+      keptFrom,
+      first: changes.model ?? 0,
+      isAuthors: changes.messages !== undefined,
+      plan: {
+        request: request.key,
+        ...Object.fromEntries(planFields.filter(([, value]) => value !== false)),
+        ...(omitted && { less: omitted }),
+      },
+      sent: {
+        selection: JSON.stringify(selection),
+        texts: known === undefined ? texts : [...texts, known],
+      },
+      tokens: () => fixedTokens + countMessageTokens(request.messages),
+      released: () => buildReleasedRequest(model, changes),
+    };
+  };
+}
+
+function buildSystem(
+  { agent, instructions, serverInstructions }: RequestInput,
+  changes: Changes,
+): string {
+  const text = (changes.instructions ?? instructions) + serverInstructions;
+  return agent.output === undefined ? text : `${text}\n\n${describeOutputSchema(agent.output)}`;
+}
+
+/** `texts` are recorded to show the request: its instructions, and its setup as JSON. */
+function assembleRequest(
+  input: RequestInput,
+  allTools: readonly OfferedTool[],
+  flags: Flags,
+  { messages, isSummary, changes, settings }: Draft,
+): { readonly request: ModelRequest; readonly texts: readonly string[] } {
+  const { agent, dispatch, history } = input;
+  const { toolChoice, activeTools } = changes;
+  const tools = allTools.filter(({ spec }) => activeTools?.includes(spec.name) !== false);
+  const choice = isSummary || flags.isLast ? { toolsOver: true } : toolChoice && { toolChoice };
+  const options = { ...settings, ...changes.settings, ...(tools.length > 0 && choice) };
+  const system = buildSystem(input, changes);
+  const body = { system, messages: (changes.messages ?? messages) as Json[], ...options };
+
+  const identity = [
+    { ...body, messages: body.messages.map(hashMessage) },
+    tools.map(({ digest }) => digest),
+    ...(changes.model ? [changes.model] : []),
+  ];
+  const schema = isSummary ? undefined : agent.output;
+  const answeredInWords =
+    flags.isAgain && !/[{[]/.test(joinTextParts(history.entries.at(-1)?.messages ?? []));
+  const request: ModelRequest = {
+    cache: true,
+    ...body,
+    key: hash("sha256", JSON.stringify(identity), "hex"),
+    prompt: dispatch.input,
+    ...(tools.length > 0 && { tools: tools.map(({ spec }) => spec) }),
+    ...(schema && { schema }),
+    ...(schema && answeredInWords && { isAskedAgain: true }),
+  };
+
+  const shownSettings = {
+    ...options,
+    toolsOver: undefined,
+    ...(request.toolsOver === true && { toolChoice: "none" }),
+  };
+  const setup = [
+    `"settings":${JSON.stringify(shownSettings)}`,
+    `"tools":[${tools.map(({ json }) => json).join()}]`,
+  ];
+  // The messages of a member and those of `prepareStep` don't follow from the transcript.
+  if (dispatch.ensemble)
+    setup.push(`"messages":${shortenedPrompt(body.messages, limits.INPUT_SHOWN_BYTES_MAX)}`);
+  else if (changes.messages !== undefined)
+    setup.push(`"messages":${JSON.stringify(changes.messages)}`);
+  return { request, texts: [system, `{${setup.join()}}`] };
+}
+
+/** The last instructions of each agent. Most agents have the same ones in every round. */
+const systemSizes = new WeakMap<
+  AgentDefinition,
+  { readonly system: string; readonly tokens: number }
+>();
+
+function countSystemTokens(definition: AgentDefinition, system: string): number {
+  const last = systemSizes.get(definition);
+  if (last?.system === system) return last.tokens;
+  const tokens = countTokens(system);
+  systemSizes.set(definition, { system, tokens });
+  return tokens;
+}
+
+const digests = new WeakMap<object, string>();
+
+function hashMessage(message: Json): string {
+  const digest =
+    digests.get(message as object) ?? hash("sha256", JSON.stringify(message), "base64");
+  digests.set(message as object, digest);
+  return digest;
+}

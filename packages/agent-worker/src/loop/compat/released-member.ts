@@ -1,0 +1,62 @@
+/**
+ * In 0.5.0, a member of an ensemble made its rounds with `turn.generate`. A step that began so must
+ * end so, or it would not find its recorded calls.
+ */
+import { hash } from "node:crypto";
+import { type Dispatch, type Json, type ReleasedRound, releasedRound } from "@triad/protocol";
+import type { AgentDefinition } from "../../authoring/definition.ts";
+import type { StepResult, Turn } from "../../authoring/turn.ts";
+import { countTokens, isIdentified } from "../../core/index.ts";
+import type { EffectJournal } from "../../effects/effect-journal.ts";
+import type { ModelRequest } from "../../model.ts";
+import { createAgentTools } from "../agent-tools.ts";
+import { selectNewestMessages } from "../fit.ts";
+import { findOwnRounds } from "../own-rounds.ts";
+import type { RequestInput, RoundContext, ToolSet } from "../round-context.ts";
+
+/** Call this after the guardrails, which may use `turn.generate` too. A round's call has an id. */
+export function isReleasedMemberStep(
+  { level = 0 }: Dispatch,
+  unreached: EffectJournal["unreached"],
+): boolean {
+  const modelCall = unreached.find(({ name }) => name === "generate");
+  return modelCall === undefined ? level < 5 : !isIdentified(modelCall.like);
+}
+
+export async function runReleasedMemberStep(
+  turn: Turn,
+  { calls = [], roundsMax = 1, output: schema }: AgentDefinition,
+  team: RoundContext["team"],
+  ownTools: ToolSet,
+): Promise<StepResult> {
+  const executable = Object.entries(ownTools).filter(
+    ([, tool]) => typeof tool.execute === "function",
+  );
+  const tools = {
+    ...Object.fromEntries(executable),
+    ...createAgentTools(calls, team, turn, () => undefined),
+  };
+  const { text, output = text } = await turn.generate({
+    tools,
+    roundsMax,
+    ...(schema && { schema }),
+  });
+  return turn.finish({ output });
+}
+
+/**
+ * The fields of such a request by which files of recorded answers and the scripts of tests know it.
+ */
+export function buildReleasedMemberFields({
+  history,
+  dispatch,
+  instructions,
+  contextTokens,
+}: RequestInput): Pick<ModelRequest, "key" | "messages" | "rounds"> {
+  const own = findOwnRounds(history, dispatch).entries;
+  const before = { ...history, entries: history.entries.filter((entry) => !own.includes(entry)) };
+  const room = Math.max(1, Math.floor((contextTokens - countTokens(instructions)) / 2));
+  const messages = selectNewestMessages(before, dispatch, undefined, room) as Json[];
+  const rounds = own.map((entry) => releasedRound(entry.messages) as ReleasedRound);
+  return { key: hash("sha256", JSON.stringify(messages), "hex"), messages, rounds };
+}

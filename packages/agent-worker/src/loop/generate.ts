@@ -1,0 +1,184 @@
+/**
+ * Runs `turn.generate`: asks the model, calls the tools that it asks for, and repeats. Each model
+ * call and each tool call is an effect of its own, so a recorded answer is never paid again and a
+ * recorded tool call never repeated.
+ *
+ * - It calls the model, decides and runs tools with the same functions as round.ts. Its requests
+ *   keep their released form, because recorded calls are found by them.
+ * - What a round asks the model depends only on recorded values, so it is the same in every start.
+ */
+import { decodeModelResponse, getCutShort, type ModelResponse, TriadError } from "@triad/protocol";
+import type { ModelMessage } from "ai";
+import type { Generated, GeneratedToolCall, GenerateOptions } from "../authoring/turn.ts";
+import { failureOf } from "../effects/step-failure.ts";
+import { mayHaveHappened } from "../effects/uncertain-outcome.ts";
+import type { ModelRequest } from "../model.ts";
+import { callModel, type GenerationPorts } from "../models/call-model.ts";
+import { type RoundRequest, RoundRequests } from "../models/compat/round-requests.ts";
+import { assertHasText } from "../models/early-end.ts";
+import { addFileReader, type ReadableFileList } from "../models/file-reader.ts";
+import { checkOptions, toToolSpecs } from "../models/generate-options.ts";
+import { beginningAt } from "../models/model-list.ts";
+import { runTools } from "../models/run-tools.ts";
+import { hashSetup } from "../models/tool-size.ts";
+import { describeOutputSchema } from "../tools/typed-answer.ts";
+import { decide, MISFITS_MAX } from "./decide.ts";
+
+const ROUNDS_DEFAULT = 8;
+export const MORE_ROUNDS: string =
+  "raise `roundsMax`. For long tasks, give the agent `instructions` instead of a `step`: it then has 100 rounds, or as many as you allow (docs/agents.md)";
+
+export async function generate(
+  request: ModelRequest,
+  options: GenerateOptions,
+  ports: GenerationPorts,
+): Promise<Generated> {
+  checkOptions(options);
+  const { schema, roundsMax = ROUNDS_DEFAULT, onDoubt } = options;
+  const outputTokensMax = options.outputTokensMax ?? ports.settings?.outputTokensMax;
+  const requests = new RoundRequests(addOutputSchema(request, schema), options, ports);
+  const toolCalls: GeneratedToolCall[] = [];
+  const spent = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
+  let roundsLeft = roundsMax;
+  let misfits = 0;
+
+  for (;;) {
+    const isLast = roundsLeft <= 1;
+    const toolsOver = isLast && toolCalls.length > 0;
+    const { response, record } = await requestResponse(
+      requests.next(toolsOver),
+      isLast,
+      options,
+      ports,
+    );
+    spent.tokensIn += response.usage.tokensIn;
+    spent.tokensOut += response.usage.tokensOut;
+    spent.costUsd += response.usage.costUsd;
+
+    const wantsTools = response.toolCalls.length > 0;
+    const roundsSpent = toolsOver || (isLast && wantsTools);
+    const text = roundsSpent
+      ? findLastText([...requests.rounds, response], roundsMax)
+      : response.text;
+    const cutShort = getCutShort(response);
+    const createResult = (output: unknown): Generated => ({
+      text,
+      toolCalls,
+      ...spent,
+      ...(cutShort && { cutShort }),
+      ...(roundsSpent && { roundsSpent }),
+      ...(schema && { output }),
+    });
+    // After a tool has run, the step's own code judges an empty text.
+    const needsText = schema === undefined && toolCalls.length === 0 && (isLast || !wantsTools);
+    if (needsText) assertHasText(response, ports.declared, outputTokensMax);
+    const decision = await decide(
+      { ...response, text },
+      {
+        model: ports.declared,
+        isLast: isLast || !wantsTools,
+        mustFit: misfits >= MISFITS_MAX,
+        onSilence: "accept",
+        schema,
+        check: (output) => runCheck(createResult(output), options),
+        schemaName: "the schema",
+        roundsMax,
+        outputTokensMax,
+      },
+    );
+
+    switch (decision.kind) {
+      case "answer":
+        return createResult(decision.output);
+      case "again":
+        misfits++;
+        await requests.addReply(response, decision.reply ?? "");
+        break;
+      case "tools": {
+        roundsLeft--;
+        const tools = addFileReader(options.tools ?? {}, record, ports.files);
+        const getMessages = (): ModelMessage[] => requests.getMessages();
+        const toolResults = await runTools(
+          response.toolCalls,
+          { tools, onDoubt, getMessages },
+          ports,
+        );
+        toolCalls.push(...toolResults.map(({ call }) => call));
+        await requests.addToolResults(response, toolResults);
+      }
+    }
+  }
+}
+
+function addOutputSchema(request: ModelRequest, schema: GenerateOptions["schema"]): ModelRequest {
+  if (schema === undefined) return request;
+  const instructions = [request.system, describeOutputSchema(schema)].filter(
+    (text) => text !== undefined,
+  );
+  return { ...request, system: instructions.join("\n\n"), schema };
+}
+
+/** The text to return if the model still asks for tools in its last round. */
+function findLastText(rounds: readonly { readonly text: string }[], roundsMax: number): string {
+  const last = rounds.findLast(({ text }) => text !== "");
+  if (last !== undefined) return last.text;
+  const message = `the model still called tools in round ${roundsMax}, the last one; ${MORE_ROUNDS}`;
+  throw new TriadError("TRIAD_MODEL_FAILED", message, { retryable: false, roundsMax });
+}
+
+/** What the author's `check` says against the answer. */
+async function runCheck(
+  generated: Generated,
+  { check }: GenerateOptions,
+): Promise<string | undefined> {
+  try {
+    return (await check?.(generated)) ?? undefined;
+  } catch (error) {
+    return failureOf(error).error.message;
+  }
+}
+
+async function requestResponse(
+  { call, requestFor }: RoundRequest,
+  isLast: boolean,
+  options: GenerateOptions,
+  ports: GenerationPorts,
+): Promise<{ readonly response: ModelResponse; readonly record: ReadableFileList }> {
+  const stream = options.stream === true && !ports.holdsText;
+  let isCalled = false;
+  const hashTools = (): Promise<string | undefined> =>
+    hashSetup(toToolSpecs(options.tools ?? {}), ports.settings);
+  const isAnsweredBy = async ({ setup }: { readonly setup?: string }): Promise<boolean> =>
+    setup === (await hashTools());
+  let { models } = ports;
+  // A stream that breaks after its first text ends the attempt.
+  const onRepeat = (): void => {
+    if (stream) models = beginningAt(ports.models, ports.attempt - 1);
+  };
+  const record = (await ports.effects.run(
+    { ...call, isAnsweredBy, onRepeat },
+    async (idempotencyKey) => {
+      isCalled = true;
+      const setup = await hashTools();
+      // With another policy, the journal decides about a call that may have happened.
+      const mayRepeat = (error: unknown): boolean =>
+        call.onDoubt === "sameKey" || !mayHaveHappened(error);
+      return callModel(
+        options.tools ?? {},
+        { ...ports, models, mayRepeat },
+        (_declared, model) => ({
+          request: { ...ports.settings, ...requestFor(model), idempotencyKey },
+          stream,
+          isLast,
+          recorded: { setup },
+        }),
+      );
+    },
+  )) as ReadableFileList;
+  const response = decodeModelResponse(record);
+  // Counts for this step even if an earlier start paid for it.
+  ports.spend(response.usage);
+  // A new call has already emitted its pieces. A recorded answer is emitted as a whole.
+  if (!isCalled && stream) ports.emit(response.text);
+  return { response, record };
+}

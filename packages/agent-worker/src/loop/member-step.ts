@@ -1,0 +1,121 @@
+/**
+ * The members of an ensemble share one step, and must not see each other's rounds. So each makes
+ * all its rounds in that step, keeps their messages in memory, and commits only its answer.
+ */
+import { isDeepStrictEqual } from "node:util";
+import {
+  type ConversationMessage,
+  type Dispatch,
+  encodeRound,
+  type FactsDelta,
+  findNewestSummary,
+  getDefaults,
+} from "@triad/protocol";
+import type { AgentDefinition } from "../authoring/definition.ts";
+import { refusedMessage } from "../authoring/guardrails.ts";
+import type { LoopTurn } from "../authoring/loop-turn.ts";
+import type { StepResult, Turn } from "../authoring/turn.ts";
+import type { EffectJournal } from "../effects/effect-journal.ts";
+import { loadOwnTools, omitPageTools } from "./agent-tools.ts";
+import { isReleasedMemberStep, runReleasedMemberStep } from "./compat/released-member.ts";
+import { countOverflow, EVENT_SHARE } from "./fit.ts";
+import { createEntry, type History } from "./history.ts";
+import { hasHooks } from "./hooks.ts";
+import { runInputGuardrails } from "./input-guardrails.ts";
+import { runRound } from "./round.ts";
+import type { RoundContext } from "./round-context.ts";
+
+export interface MemberPorts {
+  readonly journal: Pick<EffectJournal, "unreached">;
+  /** Lets `turn.facts` show these changes, as a commit would. */
+  applyFacts(changes: FactsDelta): void;
+}
+
+export async function runMemberStep(
+  context: RoundContext,
+  ports: MemberPorts,
+): Promise<StepResult> {
+  const { turn, dispatch, generation } = context;
+  const refusal = await runInputGuardrails(
+    context.agent,
+    turn as LoopTurn,
+    dispatch,
+    context.loadHistory,
+  );
+  if (typeof refusal === "string") return refusedMessage(refusal);
+
+  const agent = toMember(context.agent, turn.log);
+  let tools = await loadOwnTools(agent, turn);
+  if (isReleasedMemberStep(dispatch, ports.journal.unreached))
+    return runReleasedMemberStep(turn, agent, context.team, tools);
+
+  // A summary of the conversation could not be committed, so each message would pay for a new one.
+  let history = keepNewestEntries(await context.loadHistory(), generation.contextTokens / 2);
+  let changedFacts: FactsDelta = {};
+  let rounds = 0;
+  for (let memberRound = 0; ; memberRound++) {
+    const roundContext: RoundContext = {
+      ...context,
+      agent,
+      memberRound,
+      dispatch: { ...dispatch, rounds },
+      generation: { ...generation, holdsText: true },
+      loadHistory: async () => history,
+    };
+    const { messages, next } = await runRound(roundContext, omitPageTools(tools));
+    if (next.kind === "finish") return turn.finish({ output: next.output });
+    if (next.kind === "round") rounds++;
+    history = appendRound(history, messages, dispatch);
+
+    const { changed } = generation.toolFacts;
+    if (getDefaults(agent).memberHooks && !isDeepStrictEqual(changed, changedFacts)) {
+      changedFacts = changed;
+      ports.applyFacts(changed);
+      tools = await loadOwnTools(agent, turn);
+    }
+  }
+}
+
+/** A member can't hand off. */
+function toMember(agent: AgentDefinition, log: Turn["log"]): AgentDefinition {
+  const member = { ...agent, handoffs: [] };
+  if (!hasHooks(agent) || getDefaults(agent).memberHooks) return member;
+  log.warn(
+    'in an ensemble, this agent runs without `prepareStep` and `stopWhen`; to run them, give the team `defaults: "0.6"`',
+  );
+  const { prepareStep: _prepareStep, stopWhen: _stopWhen, ...withoutHooks } = member;
+  return withoutHooks;
+}
+
+/** The summary stays in any case. */
+function keepNewestEntries(history: History, tokensMax: number): History {
+  const dropped = countOverflow(
+    history.entries.map(({ seq, tokens }) => ({
+      seq,
+      tokens: Math.min(tokens, tokensMax * EVENT_SHARE),
+    })),
+    tokensMax,
+  );
+  const entries = history.entries.filter(
+    ({ seq }, i) => i >= dropped || seq === history.summary?.seq,
+  );
+  return { ...history, entries, isCut: history.isCut || dropped > 0 };
+}
+
+/** The history as it would be loaded after a commit of this round. */
+function appendRound(
+  history: History,
+  messages: readonly ConversationMessage[],
+  { task, step, agent }: Dispatch,
+): History {
+  const seq = (history.entries.at(-1)?.seq ?? 0) + 1;
+  const text = encodeRound(messages);
+  const entry = createEntry(
+    { type: "round", seq, id: "", prev: "", at: 0, task, step, by: agent, text, facts: {} },
+    text,
+  );
+  const entries = [...history.entries, entry];
+  const summary = findNewestSummary([entry]);
+  if (summary === undefined) return { ...history, entries };
+  return { summary, entries: entries.filter((kept) => kept.seq >= summary.from), isCut: false };
+}

@@ -1,0 +1,189 @@
+/**
+ * Asks the model of a round, as a recorded call. The call is known by its place, and its request is
+ * prepared inside the effect. So a replay reads no history, and neither newer events nor edited
+ * instructions can change a call that a person has approved.
+ */
+import {
+  decodeModelResponse,
+  getCutShort,
+  type ModelResponse,
+  type SentRequest,
+  TriadError,
+} from "@triad/protocol";
+import type { AgentDefinition } from "../authoring/definition.ts";
+import type { Turn } from "../authoring/turn.ts";
+import { beforeNote } from "../core/index.ts";
+import type { EffectCall } from "../effects/effect-call.ts";
+import { callModel, type GenerationPorts, isEmpty, type ModelOrder } from "../models/call-model.ts";
+import { createFilterError } from "../models/early-end.ts";
+import type { ReadableFileList } from "../models/file-reader.ts";
+import { beginningAt, type ListedModel } from "../models/model-list.ts";
+import type { BuildRequest, BuiltRequest, RequestPlan } from "./build-request.ts";
+import { loadGeneratedFiles, storeGeneratedFiles } from "./generated-files.ts";
+import { Tries } from "./recover.ts";
+import type { RoundContext, ToolSet } from "./round-context.ts";
+
+/** What is recorded beside the response. The names of the fields are stored. */
+export interface CallRecord extends RequestPlan, ReadableFileList {
+  readonly model: string;
+  /** The same in every replay, and another one if the model is asked anew. */
+  readonly callsId: string;
+  /** The model wrote one of Triad's notes. The answer ends before it. */
+  readonly isForged?: true;
+  /** Why the request has `less`. */
+  readonly why?: string;
+}
+
+export interface ModelCallResult {
+  readonly response: ModelResponse;
+  readonly record: CallRecord;
+}
+
+interface RoundCall extends Pick<RoundContext, "dispatch" | "agent" | "loadHistory"> {
+  readonly turn: Pick<Turn, "file" | "log">;
+  readonly tools: ToolSet;
+  readonly memberRound: number | undefined;
+  /** Called at most once, and not at all if the response is recorded. */
+  prepareRequest(): Promise<BuildRequest>;
+}
+
+export async function callRoundModel(
+  round: RoundCall,
+  generation: GenerationPorts,
+): Promise<ModelCallResult> {
+  const { dispatch, agent, tools, memberRound, prepareRequest, loadHistory } = round;
+  const input = {
+    model: generation.declared,
+    prompt: `(round ${(dispatch.rounds ?? 0) + 1}: the instructions, and the conversation so far)`,
+  };
+  let preparing: Promise<BuildRequest> | undefined;
+  let sent: SentRequest | undefined;
+  let skipped = 0;
+  const call: EffectCall = {
+    kind: "model",
+    name: "generate",
+    id: memberRound === undefined ? "round" : `round ${memberRound}`,
+    input,
+    lasting: null,
+    onDoubt: "sameKey",
+    hasProviderTools: Object.values(tools).some(({ type }) => type === "provider"),
+    request: () => sent,
+    // A stream that breaks after its first text ends the attempt.
+    onRepeat() {
+      if (isStreamed(agent, generation)) skipped = dispatch.attempt - 1;
+    },
+    async isAnsweredBy({ model, request, less }: Partial<CallRecord>) {
+      preparing ??= prepareRequest();
+      const buildRequest = await preparing;
+      if (!generation.models.some(({ declared = "" }) => declared === model)) return false;
+      const { plan, released } = await buildRequest(model || undefined, less);
+      return plan.request === request || released().key === request;
+    },
+  };
+  const record = (await generation.effects.run(call, async (key) => {
+    const tries = new Tries(
+      await (preparing ?? prepareRequest()),
+      await loadHistory(),
+      dispatch.attempt >= agent.retry.attempts,
+    );
+    const { first } = await tries.next(generation.declared);
+    const buildOrder = async (model: string | undefined): Promise<ModelOrder> => {
+      const prepared = await tries.next(model);
+      sent = prepared.sent;
+      return createOrder(
+        prepared,
+        { model: model ?? "", callsId: key.slice(0, 12), ...tries.whyOf(model) },
+        key,
+        round,
+        generation,
+      );
+    };
+    for (let models = beginningAt(generation.models, first + skipped); ; ) {
+      const failures: (readonly [ListedModel, unknown])[] = [];
+      try {
+        return await callModel(
+          tools,
+          { ...generation, models, failed: (...failure) => failures.push(failure) },
+          buildOrder,
+        );
+      } catch (error) {
+        if (failures.at(-1)?.[1] !== error) throw error;
+        models = await tries.after(failures);
+        if (models.length === 0) throw error;
+      }
+    }
+  })) as CallRecord;
+  const response = decodeModelResponse(record);
+  generation.spend(response.usage);
+  if (sent === undefined && isStreamed(agent, generation) && record.summaryUpTo === undefined)
+    generation.emit(response.text);
+  return { response, record };
+}
+
+/** A typed answer is no text for people. */
+export function isStreamed({ output }: AgentDefinition, { holdsText }: GenerationPorts): boolean {
+  return output === undefined && !holdsText;
+}
+
+async function createOrder(
+  { request, plan, released, isAuthors }: BuiltRequest,
+  about: object,
+  key: string,
+  { turn, dispatch, agent, memberRound }: RoundCall,
+  generation: GenerationPorts,
+): Promise<ModelOrder> {
+  const fileName =
+    memberRound === undefined
+      ? `answer-${dispatch.step}`
+      : `answer-${dispatch.step}-${agent.name}-${memberRound + 1}`;
+  const isSummary = plan.summaryUpTo !== undefined;
+  // The record says what was shown, so that a later version of the agent changes no earlier answer.
+  const show = isSummary || generation.holdsText ? undefined : agent.show;
+  // Another request must not have the key of the refused one.
+  const idempotencyKey = plan.less === undefined ? key : `${key}-${plan.request.slice(0, 8)}`;
+  return {
+    request: {
+      ...request,
+      messages: await loadGeneratedFiles(request.messages ?? [], generation),
+      idempotencyKey,
+    },
+    released,
+    isMember: dispatch.ensemble,
+    holdsNotes: true,
+    ...(isAuthors ? {} : { isBuilt: true }),
+    stream: isStreamed(agent, generation) && !isSummary,
+    isReduced: (plan.less?.events.length ?? 0) > 0,
+    isLast: isSummary || plan.isLast === true,
+    onThought: show?.reasoning === true ? (piece) => generation.emit(piece, "thoughts") : undefined,
+    recorded: { ...plan, ...about, ...(show && { show }) },
+    check: isSummary ? checkSummary : checkAnswer,
+    annotate: ({ text }) => (isSummary || beforeNote(text) === text ? {} : { isForged: true }),
+    finish: (response) =>
+      storeGeneratedFiles(isSummary ? response : cutForgedNote(response), fileName, turn),
+  };
+}
+
+/** A summary replaces its events for good, so half of one must not count. */
+function checkSummary(response: ModelResponse): void {
+  const { text, toolCalls } = response;
+  const cutShort = getCutShort(response);
+  if (text.trim() !== "" && cutShort === undefined && toolCalls.length === 0) return;
+  const what = cutShort === undefined ? "wrote no summary" : "could not finish its summary";
+  throw new TriadError("TRIAD_MODEL_FAILED", `the model ${what} of the conversation`, {
+    retryable: true,
+    isBadSummary: true,
+  });
+}
+
+/** Some providers report a prompt that their filter refuses as an empty answer. */
+function checkAnswer(response: ModelResponse, model: string | undefined): void {
+  if (response.finishReason === "content-filter" && isEmpty(response))
+    throw createFilterError(model);
+}
+
+function cutForgedNote(response: ModelResponse): ModelResponse {
+  const text = beforeNote(response.text);
+  if (text === response.text) return response;
+  const parts = response.message.parts.filter(({ type }) => type !== "text");
+  return { ...response, text, message: { ...response.message, parts } };
+}

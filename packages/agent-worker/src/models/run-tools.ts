@@ -1,0 +1,125 @@
+/**
+ * Runs the tools that a model has called. The model reads what goes wrong, unless that must end the
+ * step.
+ */
+
+import type { Json, ToolCall } from "@triad/protocol";
+import type { ModelMessage } from "ai";
+import { isOfPage } from "../authoring/tool-fields.ts";
+import type { GeneratedToolCall, Tool } from "../authoring/turn.ts";
+import { failureOf } from "../effects/step-failure.ts";
+import { changeNote, ToolRefused, withChangeNote } from "../tools/approval.ts";
+import { callInBrowser } from "../tools/browser-call.ts";
+import { asJson, toJsonWithBytes } from "../tools/json-value.ts";
+import { ModelOutput } from "../tools/model-output.ts";
+import { callTool, endsStep, type ToolPorts, type ToolUse } from "../tools/tool-call.ts";
+import { parseToolInput } from "../tools/tool-input.ts";
+
+export interface ToolResult {
+  /** The call as a step's code gets it, with the tool's own result. */
+  readonly call: GeneratedToolCall;
+  readonly toolCallId: string;
+  /** The result or the error as JSON. The model reads this, unless there is a `modelOutput`. */
+  readonly value: Json;
+  /** What the tool's `toModelOutput` has returned, or null. */
+  readonly modelOutput: Json;
+}
+
+interface RunOptions extends Pick<ToolUse, "onDoubt"> {
+  readonly tools: Readonly<Record<string, Tool>>;
+  getMessages(): ModelMessage[];
+  /** Without it, the log finds a call by its input. */
+  getEffectId?(toolCallId: string): string;
+}
+
+const ordered = new WeakSet<Tool>();
+
+/** The calls of such tools build on each other. So each begins when the one before it has ended. */
+export function runInOrder(tool: Tool): void {
+  ordered.add(tool);
+}
+
+/** Runs the calls of one response together. The results have the order of the calls. */
+export function runTools(
+  calls: readonly ToolCall[],
+  options: RunOptions,
+  ports: ToolPorts,
+): Promise<ToolResult[]> {
+  let previous: Promise<unknown> = Promise.resolve();
+  return Promise.all(
+    calls.map((call) => {
+      if (!ordered.has(options.tools[call.name] as Tool)) return runTool(call, options, ports);
+      const result = previous.then(() => runTool(call, options, ports));
+      previous = result;
+      return result;
+    }),
+  );
+}
+
+async function runTool(
+  call: ToolCall,
+  { tools, onDoubt, getMessages, getEffectId }: RunOptions,
+  ports: ToolPorts,
+): Promise<ToolResult> {
+  const { id: toolCallId, name, input, sent = input, problem } = call;
+  const tool = Object.hasOwn(tools, name) ? tools[name] : undefined;
+  const isCallable = tool !== undefined && (typeof tool.execute === "function" || isOfPage(tool));
+  if (!isCallable || problem !== undefined)
+    return createErrorResult(call, problem ?? `there is no tool "${name}"`);
+
+  let changedInput: Json | undefined;
+  let hasRun = false;
+  try {
+    const use: ToolUse = {
+      name,
+      tool,
+      toolCallId,
+      input: await parseToolInput(call, tool),
+      known: sent,
+      onDoubt,
+      getMessages,
+      modelOutput: tool.toModelOutput && new ModelOutput(tool, toolCallId),
+      onChanged(changed) {
+        changedInput = changed;
+      },
+      ...(getEffectId && { id: getEffectId(toolCallId) }),
+    };
+    const running = isOfPage(tool) ? callInBrowser(use, ports.effects) : callTool(use, ports);
+    const result = (await running) ?? null;
+    hasRun = true;
+
+    const usedInput =
+      changedInput === undefined
+        ? use.input
+        : await parseToolInput({ ...call, sent: changedInput }, tool);
+    const modelOutput = await use.modelOutput?.read(usedInput, result);
+    return {
+      call: { name, input: changedInput ?? input, result },
+      toolCallId,
+      value: asJson(
+        changedInput === undefined ? result : { note: changeNote(changedInput), result },
+      ),
+      modelOutput: toJsonWithBytes(withChangeNote(modelOutput, changedInput)),
+    };
+  } catch (error) {
+    const isForModel =
+      error instanceof ToolRefused || (tool.onError !== "fail" && !endsStep(error, ports));
+    if (!isForModel) throw error;
+    // In the form in which the journal keeps the error, so that a replay tells the model the same.
+    const { message } = failureOf(error).error;
+    // A model that takes the call for failed would make it again.
+    return createErrorResult(
+      call,
+      hasRun ? `the tool has run, but its result can't be shown: ${message}` : message,
+    );
+  }
+}
+
+function createErrorResult({ id, name, input }: ToolCall, error: string): ToolResult {
+  return {
+    call: { name, input, result: { error }, error },
+    toolCallId: id,
+    value: { error },
+    modelOutput: null,
+  };
+}

@@ -1,0 +1,57 @@
+/** Converts what tools and steps give a model to JSON. */
+import type { Json } from "@triad/protocol";
+
+/**
+ * The value as JSON, for the model. Big integers become texts, sets become lists, and maps become
+ * objects, or lists of pairs if a key is not a text.
+ */
+export function asJson(value: unknown): Json {
+  return JSON.parse(
+    JSON.stringify(value, (_name, item: unknown) => toPlainValue(item)) ?? "null",
+  ) as Json;
+}
+
+function toPlainValue(item: unknown): unknown {
+  if (typeof item === "bigint") return String(item);
+  if (item instanceof Set) return [...item];
+  if (!(item instanceof Map)) return item;
+  const pairs = [...item];
+  return pairs.every(([key]) => typeof key === "string") ? Object.fromEntries(pairs) : pairs;
+}
+
+/** As JSON text, with bytes as base64. */
+export function stringifyWithBytes(value: unknown): string {
+  return JSON.stringify(
+    value,
+    function (this: Readonly<Record<string, unknown>>, name, converted: unknown) {
+      // `converted` is what `toJSON` returned. A Buffer would be a list of numbers.
+      const given = this[name];
+      return name === "data" && isUrl(given) ? String(given.url) : (toBase64(given) ?? converted);
+    },
+  );
+}
+
+/** The SDK's other form of a URL, which it reads only with a URL object. */
+const isUrl = (value: unknown): value is { readonly url: unknown } =>
+  typeof value === "object" &&
+  value !== null &&
+  "type" in value &&
+  value.type === "url" &&
+  "url" in value;
+
+/** Like `asJson`, with bytes as base64. A file's URL keeps its form. */
+export function toJsonWithBytes(value: unknown): Json {
+  const text = JSON.stringify(
+    value,
+    function (this: Readonly<Record<string, unknown>>, name, converted: unknown) {
+      return toBase64(this[name]) ?? toPlainValue(converted);
+    },
+  );
+  return JSON.parse(text ?? "null") as Json;
+}
+
+function toBase64(value: unknown): string | undefined {
+  if (ArrayBuffer.isView(value))
+    return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("base64");
+  return value instanceof ArrayBuffer ? Buffer.from(value).toString("base64") : undefined;
+}

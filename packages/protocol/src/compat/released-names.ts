@@ -1,0 +1,25 @@
+/** The names under which releases have exported these functions and types. */
+export {
+  type DecodedEvent as SaidEntry,
+  decodeEvent as messagesOf,
+  encodeRound as roundText,
+} from "../conversation/event-messages.ts";
+export { findLeftOutParts as leftOutParts } from "../conversation/left-out.ts";
+export {
+  createToolOutput as outputOf,
+  findParts as partsIn,
+  joinTextParts as textIn,
+} from "../conversation/message.ts";
+export { createNote as note, escapeNoteTags as escaped } from "../conversation/notes.ts";
+export {
+  markPrivateParts as withMemoryOf,
+  redactForUser as entriesFor,
+} from "../conversation/private-parts.ts";
+export { getSummary as summaryOf, renderEvents as piecesOf } from "../conversation/prompt.ts";
+export { renderOwnRound as ownForm } from "../conversation/round-forms.ts";
+export {
+  buildPrompt as promptOf,
+  findNewestSummary as newestSummary,
+  renderOpening as openingOf,
+} from "../conversation/selection.ts";
+export { extractThoughts as thoughtsIn } from "../conversation/shown.ts";

@@ -1,0 +1,49 @@
+/** What one call of a model has returned: a message, why it ends, and what it has used. */
+import type { Json } from "../text/json.ts";
+import type { ConversationMessage } from "./message.ts";
+
+/** `paused`: the provider's own tools are at work. It goes on when it gets the message back. */
+export type FinishReason = "stop" | "tool-calls" | "length" | "content-filter" | "paused";
+
+export interface ToolCall {
+  readonly id: string;
+  readonly name: string;
+  readonly input: Json;
+  /** What the model sent, if the tool's schema makes values of it that JSON can't hold. */
+  readonly sent?: Json;
+  /** Why the call can't be made: no such tool, or invalid input. */
+  readonly problem?: string;
+  /** The call was cut off, or its tool was not offered. Even a hand-off does not count then. */
+  readonly isVoid?: true;
+}
+
+export interface ModelUsage {
+  readonly tokensIn: number;
+  readonly tokensOut: number;
+  /** How many of `tokensIn` the provider read from its cache. */
+  readonly tokensInCached?: number;
+  /** How many of `tokensIn` the provider wrote to its cache. */
+  readonly tokensInCacheWrite?: number;
+  /** How many of `tokensOut` were thoughts. */
+  readonly tokensReasoning?: number;
+  readonly costUsd: number;
+}
+
+export interface ModelResponse {
+  /** With all that the provider expects back, such as signed thoughts, and with the sources. */
+  readonly message: Pick<ConversationMessage, "role" | "parts">;
+  /** The message for its reader: without thoughts, and without what a provider says aside. */
+  readonly text: string;
+  /** The message's calls that Triad is to run, checked by their tools' schemas. */
+  readonly toolCalls: readonly ToolCall[];
+  readonly finishReason: FinishReason;
+  readonly usage: ModelUsage;
+  /** The model's exact name, if the provider has said it. */
+  readonly modelId?: string | undefined;
+}
+
+/** Why a response is incomplete, as the API names it. Undefined if it is complete. */
+export function getCutShort({ finishReason }: ModelResponse): "length" | "filter" | undefined {
+  if (finishReason === "content-filter") return "filter";
+  return finishReason === "length" ? finishReason : undefined;
+}
