@@ -72,7 +72,7 @@ export function trackCall({ runningCalls }: HeldStep, command: EffectIntended | 
 
 /** Whether the step may be in its author's code, and so be what blocks or ends its thread. */
 export function mayRunOwnCode({ runningCalls }: HeldStep): boolean {
-  return runningCalls.size === 0 || runningCalls.values().some(({ onlyWaits }) => !onlyWaits);
+  return runningCalls.size === 0 || [...runningCalls.values()].some(({ onlyWaits }) => !onlyWaits);
 }
 
 /** Builds the step's next live event, and keeps it. */
