@@ -182,7 +182,8 @@ test("HEAD answers with the status and content type of GET, without the body", a
 describe("a page of another site", () => {
   const question = {
     "access-control-request-method": "POST",
-    "access-control-request-headers": "content-type,idempotency-key",
+    "access-control-request-headers":
+      "content-type,idempotency-key,triad-runtime-context,x-stainless-lang",
   };
   test("may send requests and read the answers if its origin is trusted", async () => {
     const before = await h.server.inject({
@@ -193,7 +194,7 @@ describe("a page of another site", () => {
     expect([before.statusCode, before.headers["access-control-allow-origin"]]).toEqual([204, APP]);
     expect(before.headers["access-control-allow-methods"]).toContain("POST");
     for (const name of question["access-control-request-headers"].split(","))
-      expect(String(before.headers["access-control-allow-headers"]).split(", ")).toContain(name);
+      expect(String(before.headers["access-control-allow-headers"]).split(/, ?/)).toContain(name);
     const answer = await submit('{"input":"x"}', { origin: APP });
     expect([answer.statusCode, answer.headers["access-control-allow-origin"]]).toEqual([202, APP]);
   });

@@ -6,8 +6,9 @@
  * An origin is allowed only if its whole text (scheme, host, port) is in that list. There is no
  * wildcard.
  */
+import cors, { type FastifyCorsOptions } from "@fastify/cors";
 import { TriadError } from "@triad/protocol";
-import type { FastifyInstance } from "fastify";
+import type { FastifyInstance, FastifyRequest } from "fastify";
 import { ADVICE } from "./origin-check.ts";
 import { quoted } from "./problems.ts";
 
@@ -38,33 +39,41 @@ export function originsOf(addresses: readonly string[]): readonly string[] {
  * from elsewhere gets an error message that its developer finds in the browser's network log.
  */
 export function allowOrigins(server: FastifyInstance, origins: () => readonly string[]): void {
-  server.addHook("onRequest", async (request, reply) => {
-    const { origin } = request.headers;
-    if (origin === undefined) return;
-    const isQuestion =
-      request.method === "OPTIONS" &&
-      request.headers["access-control-request-method"] !== undefined;
-    if (!origins().includes(origin)) {
-      if (!isQuestion) return;
-      const message = `A page from ${quoted(origin)} must not send requests here. ${ADVICE}`;
-      throw new TriadError("TRIAD_ORIGIN_REFUSED", message);
-    }
-    const headers = {
-      "access-control-allow-origin": origin,
-      vary: "Origin",
-      "access-control-expose-headers": EXPOSED,
-    };
-    reply.headers(headers);
-    // An event stream writes its headers without fastify.
-    for (const [name, value] of Object.entries(headers)) reply.raw.setHeader(name, value);
-    if (!isQuestion) return;
-    reply.headers({
-      "access-control-allow-methods": "GET, POST, PATCH, DELETE",
-      "access-control-allow-headers":
-        "authorization, content-encoding, content-type, idempotency-key, last-event-id, triad-chat, triad-history, triad-user, triad-purpose, " +
-        "a2a-version, mcp-method, mcp-name, mcp-protocol-version, mcp-session-id, traceparent, tracestate",
-      "access-control-max-age": String(PREFLIGHT_SECONDS),
-    });
-    return reply.code(204).send();
+  // A browser sends no key with a preflight request.
+  server.addHook("onRoute", (route) => {
+    if (route.method === "OPTIONS") route.config = { ...route.config, open: true };
   });
+  server.register(cors, {
+    delegator: async (request: FastifyRequest) => chooseOptions(request, origins),
+  });
+  // An event stream writes its headers without fastify.
+  server.addHook("onRequest", async (request, reply) => {
+    if (request.headers.origin === undefined) return;
+    for (const [name, value] of Object.entries(reply.getHeaders()))
+      if (value !== undefined) reply.raw.setHeader(name, value);
+  });
+}
+
+/** An allowed page may send any header. @throws TriadError TRIAD_ORIGIN_REFUSED */
+function chooseOptions(
+  { method, headers }: FastifyRequest,
+  origins: () => readonly string[],
+): FastifyCorsOptions {
+  const { origin } = headers;
+  if (origin === undefined) return { origin: false };
+  const isPreflight =
+    method === "OPTIONS" && headers["access-control-request-method"] !== undefined;
+  const isAllowed = origins().includes(origin);
+  if (isPreflight && !isAllowed)
+    throw new TriadError(
+      "TRIAD_ORIGIN_REFUSED",
+      `A page from ${quoted(origin)} must not send requests here. ${ADVICE}`,
+    );
+  return {
+    origin: isAllowed,
+    preflight: isPreflight,
+    methods: "GET, POST, PATCH, DELETE",
+    exposedHeaders: EXPOSED,
+    maxAge: PREFLIGHT_SECONDS,
+  };
 }
