@@ -83,18 +83,6 @@ export class TaskRecord {
     return [...free.filter(isHere), ...again, ...free.filter((call) => !isHere(call))];
   }
 
-  /** The calls of an agent's step that have not answered yet. */
-  findUnused({
-    task,
-    step,
-    agent,
-  }: Pick<Dispatch, "task" | "step" | "agent">): readonly RecordedCall[] {
-    return this.past.calls.filter(
-      (call) =>
-        call.task === task && call.step === step && call.agent === agent && !this.used.has(call),
-    );
-  }
-
   use(call: RecordedCall, place: Place): RecordedCall {
     this.used.set(call, place);
     return call;

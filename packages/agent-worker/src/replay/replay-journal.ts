@@ -46,10 +46,6 @@ export class ReplayJournal extends EffectJournal {
     this.began = { ...ports.begin, prompts: new Map() };
   }
 
-  override get unreached(): EffectJournal["unreached"] {
-    return [...super.unreached, ...this.owner.record.findUnused(this.place)];
-  }
-
   override run(call: EffectCall, invoke: Invoke, undoing?: UndoWork | null): Promise<unknown> {
     // The leader in memory ends questions, sleeps and calls of agents. An undo calls the empty
     // function below.

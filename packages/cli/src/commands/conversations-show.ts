@@ -4,8 +4,9 @@
  */
 import {
   CLUSTER_VOICE,
+  describeRound,
+  getRoundMessages,
   roundLine,
-  roundWords,
   type TranscriptEvent,
   TriadError,
 } from "@triad/protocol/words";
@@ -18,10 +19,11 @@ import { parseWhole } from "../values.ts";
 const HASH_SHOWN = 12;
 const LAST_MAX = 1_000_000;
 
-function eventCells({ type, by, text }: TranscriptEvent): readonly string[] {
+function eventCells(event: TranscriptEvent): readonly string[] {
+  const { type, by, text } = event;
   if (type !== "round")
     return [type === "observed" && by === CLUSTER_VOICE ? "note" : type, by, text];
-  const round = roundWords(text);
+  const round = describeRound(getRoundMessages(event));
   return [round.isSummary ? "summary" : type, by, roundLine(round)];
 }
 

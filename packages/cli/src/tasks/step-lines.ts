@@ -13,11 +13,11 @@ import type {
 import {
   answererOf,
   costWords,
+  decodeModelCall,
   duration,
   effectKind,
   effectWords,
-  messageText,
-  modelCallWords,
+  formatMessage,
   usd,
   verdictWords,
   whole,
@@ -111,7 +111,8 @@ function effectLines(effect: EffectView, room: number): readonly string[] {
   const { startedAt, endedAt, usage, error, outputBytes, state, call, request } = effect;
   const { title, input, output } = effectWords(effect);
   const { endedBy, operation } = effectKind(effect);
-  const { sent = [] } = (operation === "chat" ? modelCallWords(effect) : undefined) ?? {};
+  const { messages: sent = [] } =
+    (operation === "chat" ? decodeModelCall(effect) : undefined) ?? {};
   const took =
     startedAt === undefined || endedAt === undefined
       ? ""
@@ -146,7 +147,7 @@ function effectLines(effect: EffectView, room: number): readonly string[] {
       ? sent
           .slice(request === undefined ? 0 : 1)
           .slice(-MESSAGES_SHOWN)
-          .flatMap((one) => line(`${one.role || "note"}:`, messageText(one)))
+          .flatMap((one) => line(`${one.role || "note"}:`, formatMessage(one)))
       : line(isQuestion ? "asked:" : "with:", input)),
     ...line(`${isQuestion ? "answered" : "gave"}${by}${size}:`, output),
     ...(effect.facts === undefined ? [] : line("changed facts:", JSON.stringify(effect.facts))),

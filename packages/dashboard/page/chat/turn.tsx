@@ -2,8 +2,9 @@
  * One task as a turn of a chat: what was asked, what each agent said, and the questions in between.
  */
 import {
+  describeRound,
+  getRoundMessages,
   type QuestionList,
-  roundWords,
   type StepView,
   type TaskTimelineView,
   type TaskView,
@@ -59,8 +60,9 @@ function Said({
  * What a model thought, said and called in one round. The text of a round without calls is the
  * answer, which follows.
  */
-function Called({ event: { by, text, seq } }: { readonly event: TranscriptEvent }) {
-  const round = useMemo(() => roundWords(text), [text]);
+function Called({ event }: { readonly event: TranscriptEvent }) {
+  const { by, text, seq } = event;
+  const round = useMemo(() => describeRound(getRoundMessages(event)), [text]);
   if (round.calls.length === 0 && (round.thoughts ?? round.sources ?? round.remarks) === undefined)
     return null;
   return (

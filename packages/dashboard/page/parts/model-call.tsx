@@ -3,10 +3,13 @@
  * are folded.
  */
 import {
+  type CallMessage,
+  type DecodedModelCall,
+  describeEarlyEnd,
+  describeParts,
+  formatMessage,
   type Json,
-  type ModelCallWords,
-  type ModelMessage,
-  messageText,
+  type PartWords,
   parsedJson,
 } from "@triad/protocol/words";
 import { plural } from "../format.ts";
@@ -29,7 +32,7 @@ function Part({
   part: { kind, text, tool },
 }: {
   readonly role: string;
-  readonly part: ModelMessage["parts"][number];
+  readonly part: PartWords;
 }) {
   const value = kind === "call" ? parsedJson(text) : undefined;
   const body =
@@ -64,7 +67,7 @@ function Messages({
   of: messages,
   label,
 }: {
-  readonly of: readonly ModelMessage[];
+  readonly of: readonly CallMessage[];
   readonly label: string;
 }) {
   return (
@@ -73,7 +76,7 @@ function Messages({
         <li key={i} data-role={role}>
           <span class="role">{role}</span>
           <div>
-            {parts.map((part, n) => (
+            {describeParts({ role, parts }).map((part, n) => (
               <Part key={n} role={role} part={part} />
             ))}
           </div>
@@ -88,12 +91,13 @@ export function ModelCall({
   call,
   before,
 }: {
-  readonly call: ModelCallWords;
-  readonly before: ModelCallWords | undefined;
+  readonly call: DecodedModelCall;
+  readonly before: DecodedModelCall | undefined;
 }) {
-  const { sent, answer, settings, cutShort } = call;
-  const known = [before?.sent ?? [], before?.answer ?? []].flat().map(messageText);
-  const firstNew = sent.findIndex((one, i) => messageText(one) !== known[i]);
+  const { messages: sent, response, settings } = call;
+  const cutShort = response && describeEarlyEnd(response);
+  const known = [before?.messages ?? [], before?.response?.message ?? []].flat().map(formatMessage);
+  const firstNew = sent.findIndex((one, i) => formatMessage(one) !== known[i]);
   const folded = Math.max(
     0,
     firstNew < 0 ? sent.length - 1 : firstNew,
@@ -108,9 +112,9 @@ export function ModelCall({
         </details>
       )}
       <Messages of={sent.slice(folded)} label="Sent to the model" />
-      {answer === undefined ? null : (
+      {response === undefined ? null : (
         <div class="model-answer">
-          <Messages of={[answer]} label="Model's answer" />
+          <Messages of={[response.message]} label="Model's answer" />
         </div>
       )}
       {cutShort === undefined ? null : <p class="tone-warn">{cutShort}</p>}

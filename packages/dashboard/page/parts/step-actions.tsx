@@ -2,10 +2,10 @@
 import {
   type AttemptView,
   type CalledView,
+  decodeModelCall,
   type EffectView,
   effectKind,
   effectWords,
-  modelCallWords,
 } from "@triad/protocol/words";
 import { answererWords } from "../answerer.ts";
 import { bytes, costWords, duration, shortId, usd, whole } from "../format.ts";
@@ -62,7 +62,7 @@ function Called({ call: { task, conversation, status, costUsd } }: { readonly ca
 const isChat = (effect: EffectView): boolean => effectKind(effect).operation === "chat";
 
 function EffectText({ effect, times }: { readonly effect: EffectView; readonly times: StepTimes }) {
-  const chat = isChat(effect) ? modelCallWords(effect) : undefined;
+  const chat = isChat(effect) ? decodeModelCall(effect) : undefined;
   const effects =
     chat === undefined ? [] : times.actions.flatMap((one) => ("effect" in one ? [one.effect] : []));
   const before = effects.findLast(
@@ -76,7 +76,7 @@ function EffectText({ effect, times }: { readonly effect: EffectView; readonly t
     <>
       {call === undefined ? null : <Called call={call} />}
       {chat === undefined ? null : (
-        <ModelCall call={chat} before={before && modelCallWords(before)} />
+        <ModelCall call={chat} before={before && decodeModelCall(before)} />
       )}
       {input === "" ? null : <LongText text={input} label={labels.input} isSmall />}
       {output === "" ? null : (

@@ -2,8 +2,9 @@
 import {
   CLUSTER_VOICE,
   type ConversationView,
+  describeRound,
+  getRoundMessages,
   type RoundWords,
-  roundWords,
   type TranscriptEvent,
 } from "@triad/protocol/words";
 import { useMemo, useState } from "preact/hooks";
@@ -94,7 +95,10 @@ interface EventProps {
 
 export function Event({ event, id, isChosen, next }: EventProps) {
   const { seq, type, task, step, by, text, at, facts, files, user } = event;
-  const round = useMemo(() => (type === "round" ? roundWords(text) : undefined), [text]);
+  const round = useMemo(
+    () => (type === "round" ? describeRound(getRoundMessages(event)) : undefined),
+    [text],
+  );
   const label = `Event ${seq}`;
   return (
     <li

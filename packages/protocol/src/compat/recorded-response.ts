@@ -50,9 +50,10 @@ type SdkPart = MessagePart & { readonly result?: Json; readonly isError?: boolea
 /** A view may have only the beginning of a record, so any field may be missing. */
 interface RecordedResponse extends Partial<ModelAnswer> {
   readonly costUsd?: number;
-  /** Of `turn.model`, like the next two. */
+  /** Of `turn.model`, like the next three. */
   readonly content?: readonly SdkPart[];
   readonly finishReason?: { readonly unified?: string };
+  readonly usage?: { readonly outputTokens?: { readonly reasoning?: number } };
   readonly response?: { readonly modelId?: string };
 }
 
@@ -64,7 +65,11 @@ export function decodeModelResponse(stored: unknown): ModelResponse {
   const toolCalls =
     sdkParts === undefined ? toList<ToolCall>(record.calls) : findToolCalls(sdkParts);
   const { tokensIn = 0, tokensOut = 0, costUsd = 0 } = record;
-  const { tokensInCached, tokensInCacheWrite, tokensReasoning } = record;
+  const {
+    tokensInCached,
+    tokensInCacheWrite,
+    tokensReasoning = record.usage?.outputTokens?.reasoning,
+  } = record;
   return {
     message: { role: "assistant", parts },
     text: typeof record.text === "string" ? record.text : joinTextParts([{ parts }]),
@@ -138,7 +143,7 @@ function decodeFinishReason(
   toolCalls: readonly ToolCall[],
 ): FinishReason {
   const reason = record.cutShort ?? record.finishReason?.unified;
-  if (reason === "length") return reason;
+  if (reason === "length" || reason === "error" || reason === "other") return reason;
   if (reason === "filter" || reason === "content-filter") return "content-filter";
   if (record.isPaused === true) return "paused";
   return toolCalls.length > 0 ? "tool-calls" : "stop";

@@ -1,8 +1,9 @@
 /** The names under which releases have exported these functions and types. */
+
+export { encodeRound as roundText } from "../compat/stored-round.ts";
 export {
   type DecodedEvent as SaidEntry,
   decodeEvent as messagesOf,
-  encodeRound as roundText,
 } from "../conversation/event-messages.ts";
 export { findLeftOutParts as leftOutParts } from "../conversation/left-out.ts";
 export {

@@ -12,21 +12,17 @@ export {
   releasedRound,
   releasedSummary,
 } from "../compat/released-round.ts";
+export { encodeRound, holdsMessages, MESSAGES_LEVEL } from "../compat/stored-round.ts";
 export {
-  ASK,
   CLUSTER_VOICE,
   type DecodedEvent,
   decodeEvent,
-  encodeRound,
-  holdsMessages,
-  MESSAGES_LEVEL,
   REFUSED,
-  releasedText,
-  TRANSFER,
 } from "./event-messages.ts";
 export { fileLine, filesIn, splitAtFiles, withFileLines } from "./file-lines.ts";
 export { findLeftOutParts } from "./left-out.ts";
 export {
+  ASK,
   type ConversationMessage,
   createToolOutput,
   findParts,
@@ -35,8 +31,11 @@ export {
   joinTextParts,
   type LeftOut,
   type MessagePart,
+  TRANSFER,
 } from "./message.ts";
 export {
+  type CallMessage,
+  type DecodedModelCall,
   type FinishReason,
   getCutShort,
   type ModelResponse,

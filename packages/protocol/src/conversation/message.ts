@@ -4,8 +4,15 @@
  * follow later versions of it. A reader keeps the parts whose type it does not know, and passes
  * over them.
  */
-import type { FileView } from "../api/api-types.ts";
 import type { Json } from "../text/json.ts";
+
+/** A stored file, as the API names it. */
+interface FileReference {
+  readonly id: string;
+  readonly name: string;
+  readonly type: string;
+  readonly bytes: number;
+}
 
 interface FromProvider {
   /** By provider: signatures, ids of items, citations. Only the model that sent it gets it back. */
@@ -27,7 +34,7 @@ export interface SourcePart extends FromProvider {
 export interface FilePart extends FromProvider {
   readonly type: "file" | "reasoning-file";
   readonly mediaType: string;
-  readonly file?: FileView;
+  readonly file?: FileReference;
   /** Base64, in place of `file`, if a model's file could not be stored. */
   readonly data?: string;
 }
@@ -62,7 +69,7 @@ export interface ResultPart extends FromProvider {
    * The pictures that a provider's tool has made. The output has these references where it had
    * their bytes.
    */
-  readonly files?: readonly FileView[];
+  readonly files?: readonly FileReference[];
 }
 
 /** Data that only its provider understands, such as a compacted history. */
@@ -94,7 +101,7 @@ export interface SummaryPart {
    * summary covers them.
    */
   readonly request?: string;
-  readonly files?: readonly FileView[];
+  readonly files?: readonly FileReference[];
   /** How many of the agent's rounds in that task it covers. */
   readonly rounds?: number;
 }
@@ -219,3 +226,8 @@ export function isPlainPart(part: MessagePart): boolean {
   if (part.type === "tool-call" && part.providerExecuted === true) return false;
   return Object.keys(part.providerOptions ?? {}).every((provider) => provider === "triad");
 }
+
+/** The model hands off with a tool of this name, followed by the agent's. */
+export const TRANSFER = "transfer_to_";
+/** The same for a call of another agent. */
+export const ASK = "ask_";

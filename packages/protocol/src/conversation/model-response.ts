@@ -1,9 +1,16 @@
 /** What one call of a model has returned: a message, why it ends, and what it has used. */
 import type { Json } from "../text/json.ts";
-import type { ConversationMessage } from "./message.ts";
+import type { ConversationMessage, MessagePart } from "./message.ts";
 
 /** `paused`: the provider's own tools are at work. It goes on when it gets the message back. */
-export type FinishReason = "stop" | "tool-calls" | "length" | "content-filter" | "paused";
+export type FinishReason =
+  | "stop"
+  | "tool-calls"
+  | "length"
+  | "content-filter"
+  | "paused"
+  | "error"
+  | "other";
 
 export interface ToolCall {
   readonly id: string;
@@ -46,4 +53,22 @@ export interface ModelResponse {
 export function getCutShort({ finishReason }: ModelResponse): "length" | "filter" | undefined {
   if (finishReason === "content-filter") return "filter";
   return finishReason === "length" ? finishReason : undefined;
+}
+
+/** A message of a request, or a response. */
+export interface CallMessage {
+  /**
+   * system, user, assistant or tool. Empty for a note about messages that the log does not have.
+   */
+  readonly role: string;
+  readonly parts: readonly MessagePart[];
+}
+
+/** A recorded call of a model. */
+export interface DecodedModelCall {
+  readonly messages: readonly CallMessage[];
+  /** Tools, temperature and the like. */
+  readonly settings: Readonly<Record<string, Json | undefined>>;
+  /** Undefined while the call runs, and if it has failed. */
+  readonly response: ModelResponse | undefined;
 }

@@ -1,17 +1,10 @@
 /** Describes the rounds of a model for people. The page and the terminal use the same words. */
 import type { StepView } from "../api/api-types.ts";
-import {
-  decodeEvent,
-  findParts,
-  holdsMessages,
-  joinTextParts,
-  type MessagePart,
-  releasedRound,
-} from "../conversation/index.ts";
+import { findParts, joinTextParts, type MessagePart } from "../conversation/index.ts";
+import type { ConversationMessage } from "../conversation/message.ts";
 import { extractThoughts } from "../conversation/shown.ts";
 import { textOf } from "../tasks/effect-kinds.ts";
 import type { Json } from "../text/json.ts";
-import { parsedJson } from "../text/json-beginning.ts";
 
 export interface CallWords {
   readonly tool: string;
@@ -37,23 +30,7 @@ export interface RoundWords {
   readonly sources?: readonly { readonly url?: string; readonly title?: string }[];
 }
 
-/** The released form of a round has no place for these parts. */
-const BESIDE: readonly string[] = ["source", "left-out", "checked", "repeated", "note"];
-
-/**
- * The text of a `round` event in the API: its released form, with the parts that this lacks in
- * `beside`.
- */
-export function shownRoundText(text: string): string {
-  if (!holdsMessages(text)) return text;
-  const messages = decodeEvent({ type: "round", by: "", text });
-  const beside = messages.flatMap(({ parts }) => parts.filter(({ type }) => BESIDE.includes(type)));
-  return JSON.stringify({ ...releasedRound(messages), ...(beside.length === 0 ? {} : { beside }) });
-}
-
-/** @param json the text of a `round` event, or its beginning */
-export function roundWords(json: string): RoundWords {
-  const messages = decodeEvent({ type: "round", by: "", text: json });
+export function describeRound(messages: readonly ConversationMessage[]): RoundWords {
   const results = findParts(messages, "tool-result");
   const calls = findParts(messages, "tool-call").map(
     ({ toolCallId, toolName = "", input = {}, used = input }): CallWords => {
@@ -72,25 +49,18 @@ export function roundWords(json: string): RoundWords {
     },
   );
   const [summary] = findParts(messages, "summary");
-  const { beside = [] } = (parsedJson(json) ?? {}) as { readonly beside?: readonly MessagePart[] };
-  const parts = [...messages.flatMap((message) => message.parts), ...beside];
+  const parts = messages.flatMap((message) => message.parts);
   const remarks = parts.flatMap(remarkOn);
   const { all: thoughts } = extractThoughts(parts);
   const sources = parts.filter(({ type }) => type === "source") as NonNullable<
     RoundWords["sources"]
   >;
-  const more = {
-    ...(thoughts === "" ? {} : { thoughts }),
-    ...(sources.length === 0 ? {} : { sources }),
-  };
-  const said = {
+  return {
     isSummary: summary !== undefined,
     text: summary?.text ?? joinTextParts(messages),
     calls,
-    ...more,
-  };
-  return {
-    ...said,
+    ...(thoughts !== "" && { thoughts }),
+    ...(sources.length > 0 && { sources }),
     reply: findParts(messages, "again")[0]?.text,
     ...(remarks.length === 0 ? {} : { remarks }),
   };

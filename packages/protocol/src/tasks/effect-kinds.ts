@@ -4,7 +4,8 @@
  * `kindOf` guesses it, for the records of earlier releases.
  */
 import type { EffectView } from "../api/api-types.ts";
-import { answerText, messageText, modelCallWords } from "../conversation/model-messages.ts";
+import { decodeModelCall } from "../compat/recorded-call.ts";
+import { formatMessage, formatRecordedResponse } from "../display/message-words.ts";
 import { SLEEP } from "../limits.ts";
 import type { Json } from "../text/json.ts";
 
@@ -118,7 +119,7 @@ const DECLARED: Readonly<Record<KindName, Declared>> = {
         : `${title}, ${withoutServer(fallback)} in place of ${modelName(input) ?? "the first"}`;
     },
     input: promptOf,
-    output: answerText,
+    output: formatRecordedResponse,
   },
   tool: {
     endedBy: "worker",
@@ -288,7 +289,7 @@ function fieldOf(input: string, name: string): string {
 }
 
 function promptOf(input: string): string {
-  return modelCallWords({ input })?.sent.map(messageText).join("\n\n") ?? input;
+  return decodeModelCall({ input })?.messages.map(formatMessage).join("\n\n") ?? input;
 }
 
 /**

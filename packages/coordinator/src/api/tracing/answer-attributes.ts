@@ -1,49 +1,28 @@
-/**
- * What a model's recorded answer says about itself. The answers of `turn.model` are in the AI SDK's
- * format, and all others in Triad's.
- */
-import type { Json } from "@triad/protocol";
+/** What a model's response says about itself, by OpenTelemetry's conventions. */
+import { decodeModelResponse, type FinishReason, type Json } from "@triad/protocol";
 
 export type Attributes = Readonly<Record<string, string | number | string[]>>;
-type Value = Json | undefined;
 
-const fieldsOf = (value: Value): Readonly<Record<string, Value>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
-    ? (value as Readonly<Record<string, Json>>)
-    : {};
+export const FINISH_REASONS: Readonly<Record<FinishReason, string>> = {
+  stop: "stop",
+  paused: "stop",
+  length: "length",
+  "content-filter": "content_filter",
+  "tool-calls": "tool_call",
+  error: "error",
+  other: "other",
+};
 
-const REASONS: ReadonlyMap<Value, string> = new Map([
-  ["filter", "content_filter"],
-  ["content-filter", "content_filter"],
-  ["tool-calls", "tool_call"],
-]);
-
-export function finishReasonOf(answer: Value): string {
-  const { cutShort, finishReason, calls } = fieldsOf(answer);
-  const reason =
-    cutShort ?? fieldsOf(finishReason)["unified"] ?? (calls === undefined ? "stop" : "tool-calls");
-  return REASONS.get(reason) ?? String(reason);
-}
-
-/** Empty if there is no answer, or only its beginning. */
-export function answerAttributes(answer: Value): Attributes {
-  if (typeof answer !== "object" || answer === null) return {};
-  const { answeredBy, response, tokensInCached, tokensInCacheWrite, tokensReasoning, usage } =
-    fieldsOf(answer);
-  const model = answeredBy ?? fieldsOf(response)["modelId"];
-  const counts = Object.entries({
-    "gen_ai.usage.cache_read.input_tokens": tokensInCached,
-    "gen_ai.usage.cache_creation.input_tokens": tokensInCacheWrite,
-    "gen_ai.usage.reasoning.output_tokens":
-      tokensReasoning ?? fieldsOf(fieldsOf(usage)["outputTokens"])["reasoning"],
+/** Empty if there is no record, or only its beginning. */
+export function answerAttributes(record: Json | undefined): Attributes {
+  if (typeof record !== "object" || record === null) return {};
+  const { finishReason, modelId, usage } = decodeModelResponse(record);
+  const attributes = Object.entries({
+    "gen_ai.response.finish_reasons": [FINISH_REASONS[finishReason]],
+    "gen_ai.response.model": modelId,
+    "gen_ai.usage.cache_read.input_tokens": usage.tokensInCached,
+    "gen_ai.usage.cache_creation.input_tokens": usage.tokensInCacheWrite,
+    "gen_ai.usage.reasoning.output_tokens": usage.tokensReasoning,
   });
-  return {
-    "gen_ai.response.finish_reasons": [finishReasonOf(answer)],
-    ...(typeof model === "string" && { "gen_ai.response.model": model }),
-    ...Object.fromEntries(
-      counts.flatMap(([name, count]) =>
-        typeof count === "number" && count > 0 ? [[name, count]] : [],
-      ),
-    ),
-  };
+  return Object.fromEntries(attributes.filter(([, value]) => value !== undefined)) as Attributes;
 }

@@ -3,15 +3,17 @@
  * are sent only if the operator turns that on.
  */
 import {
+  type CallMessage,
+  decodeModelCall,
+  describeParts,
   type EffectView,
   effectKind,
   type Json,
-  type ModelMessage,
-  modelCallWords,
+  type PartWords,
   parsedJson,
   textOf,
 } from "@triad/protocol";
-import { finishReasonOf } from "./answer-attributes.ts";
+import { FINISH_REASONS } from "./answer-attributes.ts";
 
 type Attributes = Readonly<Record<string, string>>;
 
@@ -25,7 +27,7 @@ const cut = (text: string): string =>
     ? text
     : `${text.slice(0, TEXT_MAX).toWellFormed()}… [${text.length - TEXT_MAX} more characters]`;
 
-function partOf({ kind, text: whole, tool }: ModelMessage["parts"][number]): Json {
+function partOf({ kind, text: whole, tool }: PartWords): Json {
   const text = cut(whole);
   if (kind === "call")
     return { type: "tool_call", name: tool ?? "", arguments: parsedJson(text) ?? text };
@@ -37,11 +39,14 @@ function partOf({ kind, text: whole, tool }: ModelMessage["parts"][number]): Jso
 }
 
 /** The newest that fit, and at least one. */
-function newest(messages: readonly ModelMessage[]): string {
+function newest(messages: readonly CallMessage[]): string {
   const kept: string[] = [];
   let room = MESSAGES_MAX;
   for (const { role, parts } of messages.toReversed()) {
-    const text = JSON.stringify({ role: role || "system", parts: parts.map(partOf) });
+    const text = JSON.stringify({
+      role: role || "system",
+      parts: describeParts({ role, parts }).map(partOf),
+    });
     room -= text.length;
     if (room < 0 && kept.length > 0) break;
     kept.unshift(text);
@@ -49,12 +54,14 @@ function newest(messages: readonly ModelMessage[]): string {
   return `[${kept.join()}]`;
 }
 
-const said = (role: string, text: string): ModelMessage => ({
+const said = (role: string, text: string): CallMessage => ({
   role,
-  parts: [{ kind: "text", text }],
+  parts: [{ type: "text", text }],
 });
-const answered = ({ role, parts }: ModelMessage, reason: string): string =>
-  JSON.stringify([{ role, parts: parts.map(partOf), finish_reason: reason }]);
+const answered = ({ role, parts }: CallMessage, reason: string): string =>
+  JSON.stringify([
+    { role, parts: describeParts({ role, parts }).map(partOf), finish_reason: reason },
+  ]);
 
 /** Counts what one trace has. */
 export class SpanContent {
@@ -83,13 +90,17 @@ export class SpanContent {
 }
 
 function ofModel(effect: EffectView): Attributes {
-  const { sent = [], answer } = modelCallWords(effect) ?? {};
+  const { messages: sent = [], response } = decodeModelCall(effect) ?? {};
   const [first, ...others] = sent;
   const hasSystem = first?.role === "system";
   return {
-    ...(hasSystem && { "gen_ai.system_instructions": JSON.stringify(first.parts.map(partOf)) }),
+    ...(hasSystem && {
+      "gen_ai.system_instructions": JSON.stringify(describeParts(first).map(partOf)),
+    }),
     "gen_ai.input.messages": newest(hasSystem ? others : sent),
-    ...(answer && { "gen_ai.output.messages": answered(answer, finishReasonOf(effect.output)) }),
+    ...(response && {
+      "gen_ai.output.messages": answered(response.message, FINISH_REASONS[response.finishReason]),
+    }),
   };
 }
 

@@ -1,6 +1,6 @@
 /** The shapes of answers about the team, its conversations and the cluster. See tasks.ts. */
 
-import { ALL_EVENT_TYPES } from "@triad/protocol";
+import { ALL_EVENT_TYPES, type ConversationMessage } from "@triad/protocol";
 import { z } from "zod";
 import { fileView } from "./files.ts";
 import { facts, optional, time, whole } from "./parts.ts";
@@ -13,6 +13,12 @@ import {
   routeRule,
   taskStatus,
 } from "./tasks.ts";
+
+export const messageSchema = z.looseObject({
+  role: z.string(),
+  by: z.string(),
+  parts: z.array(z.looseObject({ type: z.string() })),
+}) as unknown as z.ZodType<ConversationMessage>;
 
 export const transcriptEvent = z.object({
   seq: whole.describe("From 1, without gaps."),
@@ -46,6 +52,9 @@ export const transcriptEvent = z.object({
   ),
   messages: optional(z.string()).describe(
     "JSON: what models get in place of a note's text, or before the end of a task, such as an answer that was stopped.",
+  ),
+  content: optional(z.array(messageSchema)).describe(
+    "Of a `round`: its messages. Each has a `role` and typed `parts`, such as `text`, `reasoning`, `tool-call` and `tool-result`. Pass over parts of other types.",
   ),
 });
 

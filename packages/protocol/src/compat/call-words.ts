@@ -1,0 +1,48 @@
+/** The form in which releases have described a call of a model. */
+
+import type { CallMessage } from "../conversation/model-response.ts";
+import {
+  describeEarlyEnd,
+  describeParts,
+  formatParts,
+  type PartWords,
+} from "../display/message-words.ts";
+import type { Json } from "../text/json.ts";
+import { decodeModelCall } from "./recorded-call.ts";
+
+export interface ModelMessage {
+  /**
+   * system, user, assistant or tool. Empty for a note about messages that the log does not have.
+   */
+  readonly role: string;
+  readonly parts: readonly PartWords[];
+}
+
+export interface ModelCallWords {
+  readonly sent: readonly ModelMessage[];
+  readonly answer: ModelMessage | undefined;
+  /** Tools, temperature and the like. */
+  readonly settings: Readonly<Record<string, Json | undefined>>;
+  /** Why the answer is incomplete. */
+  readonly cutShort: string | undefined;
+}
+
+export function modelCallWords(
+  effect: Parameters<typeof decodeModelCall>[0],
+): ModelCallWords | undefined {
+  const call = decodeModelCall(effect);
+  if (call === undefined) return undefined;
+  const { messages, response, settings } = call;
+  const toWords = (message: CallMessage): ModelMessage => ({
+    role: message.role,
+    parts: describeParts(message),
+  });
+  return {
+    sent: messages.map(toWords),
+    answer: response && toWords(response.message),
+    settings,
+    cutShort: response && describeEarlyEnd(response),
+  };
+}
+
+export const messageText = ({ parts }: ModelMessage): string => formatParts(parts);

@@ -1,0 +1,44 @@
+/** The `text` of a round in the API, which keeps the form of feature level 3. */
+import type { TranscriptEvent } from "../api/api-types.ts";
+import { decodeEvent } from "../conversation/event-messages.ts";
+import type { ConversationMessage, MessagePart } from "../conversation/message.ts";
+import { describeRound, type RoundWords } from "../display/round-words.ts";
+import { parsedJson } from "../text/json-beginning.ts";
+import { releasedRound } from "./released-round.ts";
+import { holdsMessages } from "./stored-round.ts";
+
+/** The text of a `round` event as the API has shown it since feature level 3. */
+export const releasedText = (text: string): string =>
+  holdsMessages(text)
+    ? JSON.stringify(releasedRound(decodeEvent({ type: "round", by: "", text })))
+    : text;
+
+/** The released form of a round has no place for these parts. */
+const BESIDE: readonly string[] = ["source", "left-out", "checked", "repeated", "note"];
+
+/**
+ * The text of a `round` event in the API: its released form, with the parts that this lacks in
+ * `beside`.
+ */
+export function shownRoundText(text: string): string {
+  if (!holdsMessages(text)) return text;
+  const messages = decodeEvent({ type: "round", by: "", text });
+  const beside = messages.flatMap(({ parts }) => parts.filter(({ type }) => BESIDE.includes(type)));
+  return JSON.stringify({ ...releasedRound(messages), ...(beside.length === 0 ? {} : { beside }) });
+}
+
+/** The messages of a round in the API. A coordinator of 0.5.0 sends only its text. */
+export function getRoundMessages({
+  by,
+  text,
+  content,
+}: Pick<TranscriptEvent, "by" | "text" | "content">): readonly ConversationMessage[] {
+  if (content !== undefined) return content;
+  const { beside = [] } = (parsedJson(text) ?? {}) as { readonly beside?: readonly MessagePart[] };
+  return [...decodeEvent({ type: "round", by, text }), { role: "triad", by, parts: beside }];
+}
+
+/** @param json the text of a `round` event, or its beginning */
+export function roundWords(json: string): RoundWords {
+  return describeRound(getRoundMessages({ by: "", text: json }));
+}

@@ -1,0 +1,47 @@
+/** The text of a `round` event: messages, or the form of feature level 3. */
+import { type ConversationMessage, findParts, TRANSFER } from "../conversation/message.ts";
+import { jsonBeginning, parsedJson } from "../text/json-beginning.ts";
+import { messagesOfRound, type ReleasedText, releasedRound } from "./released-round.ts";
+
+/** From this feature level on, a round is stored as messages. */
+export const MESSAGES_LEVEL = 4;
+
+/** The text of a `round` event. */
+export function encodeRound(
+  messages: readonly ConversationMessage[],
+  level: number = MESSAGES_LEVEL,
+): string {
+  return JSON.stringify(level >= MESSAGES_LEVEL ? { messages } : releasedRound(messages));
+}
+
+/** Whether a worker of level 3 could not read this round. @param text its beginning is enough */
+export const holdsMessages = (text: string): boolean => text.startsWith('{"messages":');
+
+export function decodeRound(by: string, text: string): readonly ConversationMessage[] {
+  const stored = (parsedJson(text) ?? jsonBeginning(text) ?? {}) as unknown as
+    | ReleasedText
+    | { readonly messages: Partial<ConversationMessage>[] };
+  if ("messages" in stored)
+    return stored.messages.filter(
+      (message): message is ConversationMessage => message.parts !== undefined,
+    );
+  if ("summary" in stored)
+    return [
+      { role: "triad", by, parts: [{ type: "summary", text: stored.summary, from: stored.from }] },
+    ];
+  const messages = messagesOfRound(by, stored);
+  // Level 3 does not store a hand-off. Its tool's result names the agent.
+  const transfer = findParts(messages, "tool-result").find(
+    ({ toolName, output }) =>
+      toolName === TRANSFER + (output.value as { readonly assistant?: string } | null)?.assistant,
+  );
+  if (transfer === undefined) return messages;
+  return [
+    ...messages,
+    {
+      role: "triad",
+      by,
+      parts: [{ type: "handoff", to: transfer.toolName.slice(TRANSFER.length) }],
+    },
+  ];
+}
