@@ -61,11 +61,13 @@ const operations = () =>
 /** The page's files are not part of the API, because their names change with every build. */
 const FILES = new Set(["get /openapi.json", "get /assets/{name}", "get /experiments/{name}"]);
 
-test("/openapi.json lists every route except itself and the page's files", () => {
+test("/openapi.json lists every route except itself, preflight requests and the page's files", () => {
   expect(document.openapi).toMatch(/^3\.1\.\d+$/);
   expect([document.info.title, document.info.version]).toEqual(["Triad", "1.0.0"]);
   const documented = operations().map(({ path, method }) => `${method} ${path}`);
-  expect(documented.sort()).toEqual([...registered].filter((route) => !FILES.has(route)).sort());
+  expect(documented.sort()).toEqual(
+    [...registered].filter((route) => route !== "options *" && !FILES.has(route)).sort(),
+  );
 });
 
 test("every reference in /openapi.json resolves, and every schema is used", () => {
