@@ -63,6 +63,9 @@ catalogs:
     '@seriousme/openapi-schema-validator':
       specifier: 2.11.0
       version: 2.11.0
+    '@swc/wasm':
+      specifier: 1.16.32
+      version: 1.16.32
     '@types/json-schema':
       specifier: 7.0.15
       version: 7.0.15
@@ -90,6 +93,9 @@ catalogs:
     chardet:
       specifier: 2.2.0
       version: 2.2.0
+    cjs-module-lexer:
+      specifier: 2.3.0
+      version: 2.3.0
     commander:
       specifier: 15.1.0
       version: 15.1.0
@@ -126,6 +132,9 @@ catalogs:
     file-type:
       specifier: 22.4.0
       version: 22.4.0
+    get-tsconfig:
+      specifier: 4.14.3
+      version: 4.14.3
     heic-decode:
       specifier: 2.1.0
       version: 2.1.0
@@ -165,6 +174,9 @@ catalogs:
     oxc-parser:
       specifier: 0.156.0
       version: 0.156.0
+    oxc-resolver:
+      specifier: 11.24.2
+      version: 11.24.2
     pino:
       specifier: 10.4.0
       version: 10.4.0
@@ -263,6 +275,9 @@ importers:
       '@opentelemetry/sdk-trace':
         specifier: 3.1.2
         version: 3.1.2(@opentelemetry/api@1.10.0)
+      '@swc/wasm':
+        specifier: 1.16.32
+        version: 1.16.32
       '@types/json-schema':
         specifier: 7.0.15
         version: 7.0.15
@@ -278,6 +293,9 @@ importers:
       chardet:
         specifier: 2.2.0
         version: 2.2.0
+      cjs-module-lexer:
+        specifier: 2.3.0
+        version: 2.3.0
       commander:
         specifier: 15.1.0
         version: 15.1.0
@@ -305,6 +323,9 @@ importers:
       file-type:
         specifier: 22.4.0
         version: 22.4.0
+      get-tsconfig:
+        specifier: 4.14.3
+        version: 4.14.3
       image-meta:
         specifier: 0.3.1
         version: 0.3.1
@@ -323,6 +344,12 @@ importers:
       msgpackr:
         specifier: 2.1.4
         version: 2.1.4
+      oxc-parser:
+        specifier: 0.156.0
+        version: 0.156.0
+      oxc-resolver:
+        specifier: 11.24.2
+        version: 11.24.2
       pino:
         specifier: 10.4.0
         version: 10.4.0
@@ -393,6 +420,9 @@ importers:
       '@nats-io/transport-node':
         specifier: 'catalog:'
         version: 3.4.0
+      '@swc/wasm':
+        specifier: 'catalog:'
+        version: 1.16.32
       '@triad/coordinator':
         specifier: workspace:*
         version: link:../coordinator
@@ -408,6 +438,9 @@ importers:
       chardet:
         specifier: 'catalog:'
         version: 2.2.0
+      cjs-module-lexer:
+        specifier: 'catalog:'
+        version: 2.3.0
       csv-stringify:
         specifier: 'catalog:'
         version: 6.9.0
@@ -417,9 +450,18 @@ importers:
       eventsource-parser:
         specifier: 'catalog:'
         version: 3.1.1
+      get-tsconfig:
+        specifier: 'catalog:'
+        version: 4.14.3
       image-meta:
         specifier: 'catalog:'
         version: 0.3.1
+      oxc-parser:
+        specifier: 'catalog:'
+        version: 0.156.0
+      oxc-resolver:
+        specifier: 'catalog:'
+        version: 11.24.2
       pino:
         specifier: 'catalog:'
         version: 10.4.0
@@ -1992,6 +2034,9 @@ packages:
   '@standard-schema/spec@1.1.0':
     resolution: {integrity: sha512-l2aFy5jALhniG5HgqrD6jXLi/rUWrKvqN/qJx6yoJsgKhblVd+iqqU4RCXavm/jPityDo5TCvKMnpjKnOriy0w==}
 
+  '@swc/wasm@1.16.32':
+    resolution: {integrity: sha512-9K3Q5SmBcolimHIl/bNt5Fh56/rBHkZ5xseP+Cjzt4hT76YhIS2NiuJZzvlndlAH+vrsxhKszx3xAxGXzFd+WQ==}
+
   '@tokenizer/inflate@0.4.1':
     resolution: {integrity: sha512-2mAv+8pkG6GIZiF1kNg1jAjh27IDxEPKwdGul3snfztFerfPGI1LjDezZp3i7BElXompqEtPmoPx6c2wgtWsOA==}
     engines: {node: '>=18'}
@@ -2337,6 +2382,9 @@ packages:
 
   chownr@1.1.4:
     resolution: {integrity: sha512-jJ0bqzaylmJtVnNgzTeSOs8DPavpbYgEr/b0YL8/2GO3xJEhInFmhKMUnEJQjZumK7KXGFhUy89PrsJWlakBVg==}
+
+  cjs-module-lexer@2.3.0:
+    resolution: {integrity: sha512-lmNyBzi6iYiqyrExTctfmjd8tInx+dHu9PBomTfH5RXS53c27JMFJgzNv5TyAnm3PgGf+MLy0+Ws41/HlVxdKQ==}
 
   cli-cursor@5.0.0:
     resolution: {integrity: sha512-aCj4O5wKyszjMmDT4tZj93kxyydN/K5zPWSCe6/0AV/AA1pqe5ZBIw0a2ZfPQV7lL5/yb5HsUreJ6UFAF1tEQw==}
@@ -4730,6 +4778,8 @@ snapshots:
 
   '@standard-schema/spec@1.1.0': {}
 
+  '@swc/wasm@1.16.32': {}
+
   '@tokenizer/inflate@0.4.1':
     dependencies:
       debug: 4.4.3
@@ -5035,6 +5085,8 @@ snapshots:
 
   chownr@1.1.4:
     optional: true
+
+  cjs-module-lexer@2.3.0: {}
 
   cli-cursor@5.0.0:
     dependencies:

@@ -4,9 +4,10 @@
  * Each command brings its own table of settings.
  */
 import { existsSync, readFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { messageOf, TriadError } from "@triad/protocol/words";
+import { readJson } from "./durable-file.ts";
 import { type Parsed, parseToken } from "./values.ts";
 
 export interface Setting<T, F = T> {
@@ -121,7 +122,7 @@ export async function readConfigFile(folder: string): Promise<Readonly<Record<st
   if (!existsSync(file)) return {};
   let loaded: { default?: unknown };
   try {
-    loaded = (await import(pathToFileURL(file).href)) as { default?: unknown };
+    loaded = await importConfig(file);
   } catch (cause) {
     const { loadProblem } = await import("@triad/agent-worker/team-file");
     throw new TriadError(
@@ -152,6 +153,19 @@ export async function readConfigFile(folder: string): Promise<Readonly<Record<st
       undefined,
       { cause },
     );
+  }
+}
+
+/** Every command reads this file, so the loader is left out where Node needs no help. */
+async function importConfig(file: string): Promise<{ default?: unknown }> {
+  const url = pathToFileURL(file).href;
+  const isModule = Object(readJson(join(dirname(file), "package.json"))).type === "module";
+  if (isModule && !readFileSync(file, "utf8").includes("import")) return import(url);
+  const loader = new (await import("@triad/agent-worker/loader")).ProjectLoader();
+  try {
+    return await import(url);
+  } finally {
+    loader.close();
   }
 }
 

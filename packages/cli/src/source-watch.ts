@@ -99,9 +99,9 @@ export class SourceWatch implements Disposable {
   }
 
   private note(file: string): void {
-    const counts = CODE.test(file)
-      ? this.code.size === 0 || this.code.has(file)
-      : TEXT.test(file) && !this.isWrittenByPrograms(file);
+    const counts = TEXT.test(file)
+      ? !this.isWrittenByPrograms(file)
+      : this.code.has(file) || (this.code.size === 0 && CODE.test(file));
     if (!counts) return;
     this.pending.add(file);
     this.timer ??= setTimeout(() => this.settle(), SETTLE_MS);

@@ -60,8 +60,7 @@ it("check-team reports the place and the cause of an error in a team file, with 
     return join(folder, name);
   };
   try {
-    const manifest = write("package.json", '{"type":"module"}');
-    write("books.ts", "export const books = [];");
+    write("package.json", '{"type":"module"}');
     const cases = [
       [write("comma.ts", "export default {\n  a: 1 b: 2\n};"), [`${join(folder, "comma.ts")}:2`]],
       [
@@ -76,18 +75,6 @@ it("check-team reports the place and the cause of an error in a team file, with 
         write("throws.ts", '\n\nthrow new Error("no DATABASE_URL");'),
         ["no DATABASE_URL", `${join(folder, "throws.ts")}:3`],
       ],
-      [
-        write("enum.ts", 'enum Skill { Find = "find" }\nexport default Skill;'),
-        ["enum.ts:1", "erasableSyntaxOnly"],
-      ],
-      [
-        write("bundler.ts", 'import { books } from "./books";\nexport default books;'),
-        [`the file is ${join(folder, "books.ts")}; `],
-      ],
-      [
-        write("emitted.ts", 'import { books } from "./books.js";\nexport default books;'),
-        [`the file is ${join(folder, "books.ts")}; `],
-      ],
     ] as const;
     const check = async (file: string, words: readonly string[]): Promise<void> => {
       const { code, err } = await runTriad(["check-team", file]);
@@ -96,12 +83,6 @@ it("check-team reports the place and the cause of an error in a team file, with 
       for (const word of words) expect(line).toContain(word);
     };
     await Promise.all(cases.map(([file, words]) => check(file, words)));
-    // `npm init` writes this type.
-    writeFileSync(manifest, '{"type":"commonjs"}');
-    await check(write("team.ts", 'import { books } from "./books.ts";\nexport default books;'), [
-      "rename the file to team.mts",
-      manifest,
-    ]);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

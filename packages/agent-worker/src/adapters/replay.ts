@@ -3,6 +3,7 @@ import type { TeamDefinition } from "../authoring/define.ts";
 import { watchTransientValues } from "../effects/guesses/transient-values.ts";
 import type { ReplaySetup } from "../replay/allowance.ts";
 import { LAZY_SDK } from "./lazy-sdk.ts";
+import { ProjectLoader } from "./loading/project-loader.ts";
 import { TeamModels } from "./models/team-models.ts";
 import { loadTeam } from "./threads/load-team.ts";
 
@@ -22,6 +23,7 @@ export async function loadForReplay(
   teamUrl: string,
 ): Promise<{ readonly team: TeamDefinition } & Pick<ReplaySetup, "models" | "sdk">> {
   watchTransientValues();
+  new ProjectLoader();
   const models = new TeamModels({ teamUrl, env: process.env });
   return {
     team: await loadTeam(teamUrl),

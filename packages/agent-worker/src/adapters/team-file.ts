@@ -7,4 +7,5 @@ export { teamWarnings } from "../authoring/team-warnings.ts";
 export { modelLacks } from "./models/declared-model.ts";
 export { packageWarnings } from "./subprocess/package-warnings.ts";
 export { loadProblem } from "./threads/load-problem.ts";
+export { findTeam } from "./threads/load-team.ts";
 export { CodeKeeper, type TeamCode, versionOf } from "./threads/team-code.ts";

@@ -24,18 +24,17 @@ export async function runCheckTeam(word: string): Promise<number> {
     throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${file}`);
   resolveTriadFromHere();
   const [
-    { isTeam, manifestOf, digestOf },
-    { CodeKeeper, packageWarnings, teamWarnings, versionOf },
+    { manifestOf, digestOf },
+    { CodeKeeper, findTeam, packageWarnings, teamWarnings, versionOf },
   ] = await Promise.all([import("@triad/agent-worker"), import("@triad/agent-worker/team-file")]);
   const keeper = new CodeKeeper(undefined);
-  let team: unknown;
+  let team: TeamDefinition | undefined;
   try {
-    team = ((await import(pathToFileURL(file).href)) as { default?: unknown }).default;
+    team = findTeam(await import(pathToFileURL(file).href));
   } catch (cause) {
     throw await unloadable(file, cause);
   }
-  // A single agent, or another export of a module, is an object too.
-  if (!isTeam(team))
+  if (team === undefined)
     throw new TriadError("TRIAD_TEAM_INVALID", `${file} must \`export default defineTeam({…})\``);
   const code = keeper.stop();
   let digest: string;

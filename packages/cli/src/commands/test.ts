@@ -8,6 +8,7 @@ import { TriadError } from "@triad/protocol/words";
 import { EXIT } from "../exit-code.ts";
 
 const TESTS = "**/*.test.{ts,mts,cts,js,mjs,cjs}";
+const LOADER = import.meta.url.replace(/commands\/test(?=\.[jt]s$)/, "register-loader");
 
 export async function runTest(named: readonly string[]): Promise<number> {
   const files =
@@ -18,7 +19,9 @@ export async function runTest(named: readonly string[]): Promise<number> {
       "TRIAD_USAGE",
       "there is no test in this folder: tests are files such as team.test.ts",
     );
-  const child = spawn(process.execPath, ["--test", ...files], { stdio: "inherit" });
+  const child = spawn(process.execPath, ["--import", LOADER, "--test", ...files], {
+    stdio: "inherit",
+  });
   return new Promise((resolve, reject) => {
     child.once("error", reject);
     child.once("exit", (code) => resolve(code ?? EXIT.failed));

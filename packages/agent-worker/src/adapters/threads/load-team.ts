@@ -29,12 +29,18 @@ export async function loadTeam(teamUrl: string, isKept = false): Promise<TeamDef
       { cause },
     );
   }
-  const team = module["default"] ?? module["team"];
-  if (isTeam(team)) return team;
+  const team = findTeam(module);
+  if (team !== undefined) return team;
   throw new TriadError(
     "TRIAD_TEAM_INVALID",
     `the team file ${path} must \`export default defineTeam({…})\``,
   );
+}
+
+/** In a file that was compiled to CommonJS, the exports are fields of the default export. */
+export function findTeam(module: Readonly<Record<string, unknown>>): TeamDefinition | undefined {
+  const exported = module["default"] ?? module["team"];
+  return [exported, Object(exported).default].find(isTeam);
 }
 
 /** Checks name and code instead of the class: a team may use its own copy of this package. */

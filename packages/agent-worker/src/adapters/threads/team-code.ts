@@ -13,13 +13,8 @@ import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Canonical, encodeCanonical } from "@triad/protocol";
 import { type KeptFile, keepFoldersWith } from "../../authoring/kept-folders.ts";
-import { NEIGHBOURS } from "./neighbours.ts";
-
-export interface CodeFile {
-  readonly url: string;
-  readonly format: string;
-  readonly source: string;
-}
+import { isAuthors, isPackaged } from "../loading/file-kinds.ts";
+import { type CodeFile, ProjectLoader } from "../loading/project-loader.ts";
 
 export interface TeamCode {
   readonly files: readonly CodeFile[];
@@ -36,10 +31,13 @@ const VERSION_LENGTH = 12;
 /** Depends on the team's declaration and code. The same in every folder and on every machine. */
 export function versionOf(digest: string, { files, packages }: TeamCode, teamUrl: string): string {
   const folder = fileURLToPath(new URL(".", teamUrl));
-  const sources = files.map(({ url, source }) => [
-    relative(folder, fileURLToPath(url)).replaceAll("\\", "/"),
-    source,
-  ]);
+  const toPath = (url: string): string =>
+    relative(folder, fileURLToPath(url)).replaceAll("\\", "/");
+  const sources = files.map(({ url, source, compiled, imports = {} }) => {
+    // An alias can lead to another file while all sources stay the same.
+    const targets = Object.entries(imports).map(([name, target]) => `${name} ${toPath(target)}`);
+    return [toPath(url), source, ...(compiled === undefined ? [] : targets.sort())];
+  });
   const all = [digest, sources.sort(([a = ""], [b = ""]) => (a < b ? -1 : 1)), packages];
   return hash("sha256", encodeCanonical(all as unknown as Canonical), "hex").slice(
     0,
@@ -47,41 +45,27 @@ export function versionOf(digest: string, { files, packages }: TeamCode, teamUrl
   );
 }
 
-const isPackaged = (url: string): boolean => url.includes("/node_modules/");
 /** Matches the folder and the name of a package. */
 const PACKAGE = /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/;
-const isOwn = (url: string): boolean =>
-  url.startsWith(NEIGHBOURS) && /^[^/]+\/(?:src|dist)\//.test(url.slice(NEIGHBOURS.length));
-const isAuthors = (url: string): boolean =>
-  url.startsWith("file:") && !isPackaged(url) && !isOwn(url);
 
 /**
  * With `code`, loads its files from there. Without it, records what is loaded, until `stop`.
  * Applies to this thread. Files of `code` are served for good.
  */
 export class CodeKeeper {
-  private readonly given: ReadonlyMap<string, CodeFile> | undefined;
-  private readonly loaded = new Map<string, CodeFile>();
+  private readonly loader: ProjectLoader;
+  private readonly dataFiles = new Map<string, CodeFile>();
   private readonly packages = new Set<string>();
   private readonly code: TeamCode | undefined;
   private isOver = false;
 
   constructor(code: TeamCode | undefined) {
     this.code = code;
-    this.given =
-      code === undefined
-        ? undefined
-        : new Map(code.files.flatMap((file) => (file.format === DATA ? [] : [[file.url, file]])));
+    this.loader = new ProjectLoader(code?.files);
     keepFoldersWith((folder, read) => this.keepFolder(folder, read));
     registerHooks({
       resolve: (specifier, context, next) => {
         const { parentURL } = context;
-        const wanted =
-          parentURL === undefined
-            ? specifier
-            : URL.parse(specifier, /^[./]/.test(specifier) ? parentURL : undefined)?.href;
-        if (wanted !== undefined && this.given?.has(wanted) === true)
-          return { url: wanted, shortCircuit: true };
         const found = next(specifier, context);
         if (
           !this.isOver &&
@@ -92,15 +76,6 @@ export class CodeKeeper {
           this.note(specifier, found.url);
         return found;
       },
-      load: (url, context, next) => {
-        const kept = this.given?.get(url);
-        if (kept !== undefined)
-          return { format: kept.format, source: kept.source, shortCircuit: true };
-        const result = next(url, context);
-        if (!this.isOver && isAuthors(url))
-          this.keep(url, result.format ?? "module", result.source);
-        return result;
-      },
     });
   }
 
@@ -109,14 +84,8 @@ export class CodeKeeper {
     if (this.code !== undefined)
       return this.code.files.filter(({ url, format }) => format === DATA && url.startsWith(folder));
     const files = read();
-    for (const file of files) this.loaded.set(`${DATA} ${file.url}`, { ...file, format: DATA });
+    for (const file of files) this.dataFiles.set(file.url, { ...file, format: DATA });
     return files;
-  }
-
-  /** Binary modules are not saved. */
-  private keep(url: string, format: string, source: unknown): void {
-    if (/^(?:module|commonjs|json)/.test(format))
-      this.loaded.set(url, { url, format, source: textOf(url, source) });
   }
 
   private note(specifier: string, url: string): void {
@@ -130,17 +99,13 @@ export class CodeKeeper {
     this.packages.add(`${name}@${version}`);
   }
 
-  /** The team is loaded. What it imports later does not belong to its version. */
+  /**
+   * The team is loaded. What it imports later by a computed name does not belong to its version.
+   */
   stop(): TeamCode {
     this.isOver = true;
-    return this.code ?? { files: [...this.loaded.values()], packages: [...this.packages].sort() };
+    if (this.code !== undefined) return this.code;
+    const files = [...this.loader.collectFiles(), ...this.dataFiles.values()];
+    return { files, packages: [...this.packages].sort() };
   }
-}
-
-/** The loaded source. For some CommonJS files Node returns none, so the file is read. */
-function textOf(url: string, source: unknown): string {
-  if (typeof source === "string") return source;
-  if (source instanceof Uint8Array || source instanceof ArrayBuffer)
-    return new TextDecoder().decode(source);
-  return readFileSync(fileURLToPath(url), "utf8");
 }

@@ -1,0 +1,86 @@
+/**
+ * Rewrites those imports of a compiled file that bundlers accept and Node refuses: names from
+ * CommonJS or JSON, and types that the compiler has kept because it sees one file at a time. Each
+ * statement stays in its line, so the source map stays valid.
+ */
+import { isBuiltin } from "node:module";
+import { detectFormat, hasExport } from "./module-exports.ts";
+import { type Binding, type ImportStatement, ModuleSyntax } from "./module-syntax.ts";
+import { hasBuiltinExport } from "./runs-as-written.ts";
+
+export interface LinkOptions {
+  /** Returns the URL of an import. */
+  readonly resolve: (specifier: string) => string | undefined;
+  /** The names that the source uses as values. */
+  readonly values: ReadonlySet<string>;
+  /** A default import of CommonJS is always `module.exports`, as in Node. */
+  readonly hasNodeInterop: boolean;
+}
+
+const quote = JSON.stringify;
+
+export function linkImports(code: string, options: LinkOptions): string {
+  let linked = code;
+  for (const statement of new ModuleSyntax("compiled.mjs", code).imports.toReversed()) {
+    const rewritten = rewriteStatement(statement, code, options);
+    if (rewritten !== undefined)
+      linked = linked.slice(0, statement.start) + rewritten + linked.slice(statement.end);
+  }
+  return linked;
+}
+
+function rewriteStatement(
+  statement: ImportStatement,
+  code: string,
+  options: LinkOptions,
+): string | undefined {
+  const { specifier, bindings, start } = statement;
+  if (bindings.length === 0) return undefined;
+  if (isBuiltin(specifier))
+    return replaceTypes(statement, options, (name) => hasBuiltinExport(specifier, name));
+  const target = options.resolve(specifier);
+  if (target === undefined) return undefined;
+  const format = detectFormat(target);
+  if (format === "module" || format === "other")
+    return replaceTypes(statement, options, (name) => hasExport(target, name));
+
+  const whole = `__module${start}`;
+  const readValue = ({ imported, local }: Binding): string => {
+    if (imported === "*")
+      return `Object.setPrototypeOf({ default: ${whole}, ...${whole} }, Object(${whole}))`;
+    if (imported !== "default") return `${whole}[${quote(imported)}]`;
+    if (options.hasNodeInterop || code.includes(`${local}.default`)) return whole;
+    return `${whole}?.__esModule && "default" in ${whole} ? ${whole}.default : ${whole}`;
+  };
+  const attributes = format === "json" ? ' with { type: "json" }' : "";
+  return [
+    `import ${whole} from ${quote(specifier)}${attributes};`,
+    ...bindings.map((binding) => declareBinding(statement, binding, readValue(binding))),
+  ].join(" ");
+}
+
+/** A name is a type if the other module lacks it, and this one never uses it as a value. */
+function replaceTypes(
+  statement: ImportStatement,
+  { values }: LinkOptions,
+  isExported: (name: string) => boolean,
+): string | undefined {
+  const { specifier, bindings, isExport } = statement;
+  const types = bindings.filter(
+    ({ imported, local }) => !values.has(local) && !isExported(imported),
+  );
+  if (types.length === 0) return undefined;
+  const statements = bindings.map((binding) => {
+    if (types.includes(binding)) return declareBinding(statement, binding, "undefined");
+    const { imported, local } = binding;
+    const names = imported === "*" ? `* as ${local}` : `{ ${quote(imported)} as ${local} }`;
+    return `${isExport ? "export" : "import"} ${names} from ${quote(specifier)};`;
+  });
+  return statements.join(" ");
+}
+
+function declareBinding(statement: ImportStatement, binding: Binding, value: string): string {
+  if (!statement.isExport) return `const ${binding.local} = ${value};`;
+  const variable = `__export${statement.start}_${statement.bindings.indexOf(binding)}`;
+  return `const ${variable} = ${value}; export { ${variable} as ${quote(binding.local)} };`;
+}

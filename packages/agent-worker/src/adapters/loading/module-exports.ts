@@ -1,0 +1,77 @@
+/** Tells which format a module has and which names Node finds in it, without running it. */
+import { fileURLToPath } from "node:url";
+import {
+  isPackaged,
+  isScript,
+  isTypeScript,
+  readDeclaredFormat,
+  readSource,
+} from "./file-kinds.ts";
+import { loadCommonJsLexer } from "./libraries.ts";
+import { ModuleSyntax } from "./module-syntax.ts";
+import { REQUIRE_CONDITIONS, resolveLikeBundler, resolveLikeNode } from "./resolve-import.ts";
+
+const parsed = new Map<string, { readonly source: string; readonly syntax: ModuleSyntax }>();
+
+export function readSyntax(path: string, source: string = readSource(path)): ModuleSyntax {
+  const known = parsed.get(path);
+  if (known?.source === source) return known.syntax;
+  const syntax = new ModuleSyntax(path, source);
+  parsed.set(path, { source, syntax });
+  return syntax;
+}
+
+/**
+ * A project's file with `import` or `export` is an ES module, whatever package.json says. With one
+ * format for all of them, no package is loaded twice, and they can import each other in a circle.
+ */
+export function detectFormat(url: string): "module" | "commonjs" | "json" | "other" {
+  const path = fileURLToPath(url);
+  if (url.endsWith("?raw")) return "other";
+  if (!isScript(path)) return path.endsWith(".json") ? "json" : "other";
+  const declared = readDeclaredFormat(path);
+  if (declared === "module") return declared;
+  if (isPackaged(url) && !isTypeScript(path)) return declared ?? lexPackagedFormat(path);
+  const { hasModuleSyntax, assignsExports, exports } = readSyntax(path);
+  return !hasModuleSyntax || (assignsExports && exports.size === 0) ? "commonjs" : "module";
+}
+
+/** Files of packages can be large, so they are not parsed. The lexer refuses ES modules. */
+function lexPackagedFormat(path: string): "module" | "commonjs" {
+  try {
+    loadCommonJsLexer().parse(readSource(path));
+    return "commonjs";
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "ERR_LEXER_ESM_SYNTAX" ? "module" : "commonjs";
+  }
+}
+
+/** Whether Node can link an import of this name. True if that is unknown. */
+export function hasExport(url: string, name: string, seen: Set<string> = new Set()): boolean {
+  if (seen.has(url)) return false;
+  seen.add(url);
+  const format = detectFormat(url);
+  if (name === "*" || format === "other") return true;
+  if (name === "default" && format !== "module") return true;
+  if (format === "json") return false;
+  const path = fileURLToPath(url);
+  const isIn = (other: string | undefined): boolean =>
+    other === undefined || hasExport(other, name, seen);
+  if (format === "module") {
+    const { exports, starExports } = readSyntax(path);
+    return (
+      exports.has(name) ||
+      starExports.some((from) =>
+        isIn(resolveLikeNode(from, path) ?? resolveLikeBundler(from, [path])),
+      )
+    );
+  }
+  if (isTypeScript(path) || (!isPackaged(url) && readSyntax(path).hasModuleSyntax)) return false;
+  const { exports, reexports } = loadCommonJsLexer().parse(readSource(path));
+  return (
+    exports.includes(name) ||
+    reexports
+      .flatMap((from) => resolveLikeNode(from, path, REQUIRE_CONDITIONS) ?? [])
+      .some((other) => detectFormat(other) === "commonjs" && isIn(other))
+  );
+}
