@@ -85,7 +85,7 @@ beforeAll(async () => {
     threads: 1,
     trustedOrigins: [],
     token: TOKEN,
-    signIn,
+    coordinator: { signIn },
     log: pino({ level: "silent" }),
     onFatal: (error) => {
       throw error;

@@ -86,6 +86,8 @@ export interface WorkerOptions {
   readonly log: Logger | Level | "silent";
   /** Write what steps log as plain text for a terminal instead of JSON. */
   readonly readableLog?: boolean;
+  /** The environment of the team's threads. Default: that of the process. */
+  readonly env?: NodeJS.ProcessEnv;
 }
 
 export interface RunningWorker {
@@ -352,6 +354,7 @@ function threadsOf(options: WorkerOptions, log: Logger, wiring: Wiring): Piscina
     ...(options.code === undefined ? {} : { code: options.code }),
     worker: options.id,
     logLevel: log.level,
+    env: options.env,
     ...(options.readableLog === undefined ? {} : { readableLog: options.readableLog }),
     reader: wiring,
     recorder: wiring,

@@ -1,10 +1,10 @@
 /**
- * Reads `.env` for `triad dev`. The file holds the team's variables, such as the keys of models. It
- * never changes how Triad itself runs.
+ * Reads files of variables. `.env` is read without being named, so it gives only the team's
+ * variables, such as the keys of models. A file of `--env-file` may also have Triad's settings.
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { parseEnv } from "node:util";
-import { messageOf } from "@triad/protocol/words";
+import { messageOf, TriadError } from "@triad/protocol/words";
 import { utf8Of } from "./run/text-bytes.ts";
 
 /**
@@ -17,11 +17,7 @@ const NAME = /^[A-Za-z_][\w.-]*$/;
 /** What a command that does not read the file tells the user about it. */
 export function unreadEnvFile(file: string): readonly string[] {
   const isThere = existsSync(file) && statSync(file).isFile();
-  return isThere
-    ? [
-        `${file} is not read, because only \`triad dev\` reads it; set its variables in the environment`,
-      ]
-    : [];
+  return isThere ? [`${file} is not read, unless you add --env-file ${file}`] : [];
 }
 
 /**
@@ -39,7 +35,7 @@ export function loadEnvFile(
     // Python's virtual environments are often folders of this name.
     if (found === undefined || found.isDirectory()) return [];
     if (!found.isFile()) return [`${file} is not read: it is not a regular file`];
-    variables = parseEnv(new TextDecoder().decode(utf8Of(file, readFileSync(file))));
+    variables = readVariables(file);
   } catch (error) {
     return [`${file} is not read: ${messageOf(error)}`];
   }
@@ -59,3 +55,24 @@ export function loadEnvFile(
       : []),
   ];
 }
+
+/** The environment wins, then the later file. @throws TriadError TRIAD_CONFIG_INVALID */
+export function loadNamedEnvFiles(
+  files: readonly string[],
+  env: Record<string, string | undefined>,
+): void {
+  for (const file of files.toReversed()) {
+    try {
+      for (const [name, value] of Object.entries(readVariables(file))) {
+        if (!NAME.test(name)) throw new Error("write each line as NAME=value");
+        env[name] ??= value;
+      }
+    } catch (cause) {
+      const message = `--env-file ${file} can't be read: ${messageOf(cause)}`;
+      throw new TriadError("TRIAD_CONFIG_INVALID", message, undefined, { cause });
+    }
+  }
+}
+
+const readVariables = (file: string): Readonly<Record<string, string | undefined>> =>
+  parseEnv(new TextDecoder().decode(utf8Of(file, readFileSync(file))));

@@ -7,6 +7,10 @@ import type { Command } from "commander";
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   init: ["triad init library", "triad init library --from ../tarballs --json"],
   dev: ["triad dev team.ts", "triad dev team.ts --http 8080 --threads 4"],
+  start: [
+    "triad start team.ts",
+    "triad start team.ts --host 0.0.0.0 --drain 5m --env-file .env.production",
+  ],
   test: ["triad test", "triad test team.test.ts"],
   replay: [
     "triad replay next.ts --last 300",

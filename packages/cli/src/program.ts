@@ -83,7 +83,7 @@ export function buildProgram(done: Done): Command {
       "after",
       "\nExit codes: 0 done, 1 the work failed, 2 wrong usage, 3 cluster not reachable.",
     );
-  addDevCommand(program, done);
+  addOneProcessCommands(program, done);
   addTestCommand(program, done);
   addClusterCommands(program, done);
   addWorkCommands(program, done);
@@ -92,6 +92,7 @@ export function buildProgram(done: Done): Command {
   addMachineCommands(program, done);
   addBackupCommands(program, done);
   addAccessCommands(program, client, done);
+  addEnvFileOptions(program);
   addExamples(program);
   return program;
 }
@@ -112,18 +113,15 @@ function client(command: Command): Command {
     .option("--json", "print JSON");
 }
 
-function addDevCommand(program: Command, done: Done): void {
-  program
-    .command("dev")
-    .description(
-      "run a team in one process, without a nats-server, and reload it when you save one of its files",
-    )
+/** Adds what `dev` and `start` share. */
+function oneProcess(command: Command, defaultPort: string): Command {
+  return command
     .argument("[team]", "team file (default: team.ts)")
     .option(
       "--host <address>",
       "address to listen on; TRIAD_API_TOKEN is required beyond loopback (default: 127.0.0.1)",
     )
-    .option("--http <port>", "port to listen on (default: the first free one from 7070 on)")
+    .option("--http <port>", `port to listen on (default: ${defaultPort})`)
     .option(
       "--data-dir <dir>",
       "folder for the data; `triad up --from` can start a cluster from it (default: .triad)",
@@ -134,9 +132,56 @@ function addDevCommand(program: Command, done: Done): void {
       "how long a task is kept after its end, such as 10m (default: 7d)",
     )
     .option("--key-ttl <time>", "how long an idempotency key is kept (default: 24h)")
+    .option(
+      "--drain <time>",
+      "time that running steps get to finish when the process is stopped, such as 5m (default: 10s)",
+    )
+    .option(
+      "--queue-wait <time>",
+      "answer 429 to new tasks while the oldest waiting one has waited longer, such as 5m (default: no limit)",
+    );
+}
+
+function addOneProcessCommands(program: Command, done: Done): void {
+  oneProcess(program.command("dev"), "the first free one from 7070 on")
+    .description(
+      "run a team in one process, without a nats-server, and reload it when you save one of its files",
+    )
     .action(async (team: string | undefined, options) => {
       done(await (await import("./commands/dev.ts")).runDev(team, options));
     });
+  oneProcess(program.command("start"), "7070")
+    .description("run a team in one process in production, with JSON logs and without reloading")
+    .option(
+      "--hold-level",
+      "don't raise the feature level, so that you can still return to the previous version",
+    )
+    .addOption(
+      new Option("--log-level <level>", "lowest level that is logged (default: info)").choices(
+        LOG_LEVELS,
+      ),
+    )
+    .action(async (team: string | undefined, options) => {
+      done(await (await import("./commands/start.ts")).runStart(team, options));
+    });
+}
+
+/** The commands that run a team's code. */
+const READS_ENV_FILES = ["dev", "start", "test", "replay", "up", "deploy", "worker"];
+
+function addEnvFileOptions(program: Command): void {
+  for (const command of program.commands.filter((one) => READS_ENV_FILES.includes(one.name())))
+    command
+      .option(
+        "--env-file <file>",
+        "read variables from this file, such as .env.local; may be repeated, and the last one wins",
+        collect,
+      )
+      .hook("preAction", async () => {
+        const { envFile } = command.opts<{ envFile?: readonly string[] }>();
+        if (envFile !== undefined)
+          (await import("./env-file.ts")).loadNamedEnvFiles(envFile, process.env);
+      });
 }
 
 function addTestCommand(program: Command, done: Done): void {
@@ -183,7 +228,7 @@ function addClusterCommands(program: Command, done: Done): void {
     .option("--data-dir <dir>", "folder for the cluster's data (default: .triad)")
     .option(
       "--from <dir>",
-      "continue with the data that `triad dev` or `startTriad` kept in this folder, with three coordinators",
+      "continue with the data that `triad dev`, `triad start` or `startTriad` kept in this folder, with three coordinators",
     )
     .option("--nats <url>", "address of a running nats-server to use (default: start one)")
     .option(

@@ -11,8 +11,8 @@ import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { SubmitOptions, SubmitRequest, Task, TriadClient } from "@triad/client";
 import { TriadError } from "@triad/protocol/words";
-import type { OneProcess } from "./cluster/one-process.ts";
-import { parseAgeMs, parseOrigins } from "./values.ts";
+import type { OneProcess, OneProcessOptions } from "./cluster/one-process.ts";
+import { type Parsed, parseAgeMs, parseOrigins, parseToken } from "./values.ts";
 
 const LOG_LEVELS = ["silent", "fatal", "error", "warn", "info", "debug", "trace"] as const;
 
@@ -24,7 +24,22 @@ export interface StartOptions {
   readonly team: string | URL;
   /** The folder for all data; created if missing. Only one process can use a folder at a time. */
   readonly folder: string | URL;
-  /** Port of the HTTP API and the dashboard on 127.0.0.1. Default: any free port. */
+  /** The address to listen on. Beyond loopback, it needs `token`. Default: "127.0.0.1". */
+  readonly host?: string | undefined;
+  /** The bearer token of the HTTP API. TRIAD_API_TOKEN is not read. Default: none. */
+  readonly token?: string | undefined;
+  /** The time that running steps get in `close` and `reload`. Default: TRIAD_DRAIN, or "10s". */
+  readonly drain?: string;
+  /**
+   * New tasks are refused while the oldest has waited longer. Default: TRIAD_QUEUE_WAIT, or no
+   * limit.
+   */
+  readonly queueWait?: string;
+  /** Keeps the data at its feature level, so that the previous release can still open it. */
+  readonly holdLevel?: boolean;
+  /** Port of the worker's `/metrics` on `host`. It needs no token. Default: they are not served. */
+  readonly workerPort?: number;
+  /** Port of the HTTP API and the dashboard. Default: any free port. */
   readonly port?: number;
   /**
    * Origins of web pages that may use the API, such as `["http://localhost:5173"]`. The dashboard
@@ -77,7 +92,9 @@ export class Triad implements AsyncDisposable {
     return this.#running.reload();
   }
 
-  /** Gives running steps 10 s to finish. Unfinished ones continue at the next start. */
+  /**
+   * Gives running steps the time of `drain` to finish. Unfinished ones continue at the next start.
+   */
   async close(): Promise<void> {
     await this.client.close();
     await this.#running.close();
@@ -113,6 +130,7 @@ export async function startTriad(options: StartOptions): Promise<Triad> {
       import("@triad/client"),
       import("pino"),
     ]);
+  const server = await readServerOptions(options);
   let failure: Error | undefined;
   let started: OneProcess | undefined;
   const running = await startOneProcess({
@@ -121,8 +139,7 @@ export async function startTriad(options: StartOptions): Promise<Triad> {
     port,
     threads,
     trustedOrigins: origins,
-    token: undefined,
-    host: "127.0.0.1",
+    ...server,
     ...kept,
     log: pino({ level: log }, pino.destination({ dest: 2, sync: true })),
     onFatal: (error) => {
@@ -132,7 +149,14 @@ export async function startTriad(options: StartOptions): Promise<Triad> {
   });
   started = running;
   try {
-    return new Triad(running, await Client.connect({ url: running.url }), () => failure);
+    return new Triad(
+      running,
+      await Client.connect({
+        url: running.url,
+        ...(server.token === undefined ? {} : { token: server.token }),
+      }),
+      () => failure,
+    );
   } catch (error) {
     await running.close();
     throw error;
@@ -148,7 +172,7 @@ function refuseSurroundings(): void {
   if (isBundled)
     throw new TriadError(
       "TRIAD_NOT_AVAILABLE",
-      'startTriad can\'t run inside a bundle, because it starts threads from its own files. Keep the package `triad` out of it. In next.config: serverExternalPackages: ["triad"]',
+      'startTriad can\'t run inside a bundle, because it starts threads from its own files. Run the team beside your server with `triad start`, or keep the package `triad` out of the bundle. In next.config: serverExternalPackages: ["triad"]',
     );
   if ("registerHooks" in nodeModule) return;
   const way =
@@ -159,7 +183,7 @@ function refuseSurroundings(): void {
   );
 }
 
-type Checked = Required<Omit<StartOptions, "retention" | "keyTtl">> & {
+type Checked = Required<Pick<StartOptions, "port" | "origins" | "threads" | "log">> & {
   readonly team: string;
   readonly folder: string;
 };
@@ -170,8 +194,12 @@ function checked(options: StartOptions): Checked {
   const folder = pathOf("folder", options.folder);
   if (!existsSync(team))
     throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${team}`);
-  if (!Number.isInteger(port) || port < 0 || port > 65_535)
-    throw refused("port", "a whole number up to 65535", port);
+  for (const [name, value = 0] of [
+    ["port", port],
+    ["workerPort", options.workerPort],
+  ] as const)
+    if (!Number.isInteger(value) || value < 0 || value > 65_535)
+      throw refused(name, "a whole number up to 65535", value);
   const parsed =
     Array.isArray(origins) && origins.length === 0 ? { ok: true } : parseOrigins(String(origins));
   if (!parsed.ok)
@@ -180,6 +208,50 @@ function checked(options: StartOptions): Checked {
     throw refused("threads", "a whole number from 1 to 256", threads);
   if (!LOG_LEVELS.includes(log)) throw refused("log", `one of ${LOG_LEVELS.join(", ")}`, log);
   return { team, folder, port, origins, threads, log };
+}
+
+type ServerOptions = Pick<
+  OneProcessOptions,
+  "host" | "token" | "drainMs" | "workerHttp" | "coordinator"
+>;
+
+/** The host and the token never come from the environment, where they may be another cluster's. */
+async function readServerOptions(options: StartOptions): Promise<ServerOptions> {
+  const [settings, { resolveSettings }, { readCoordinatorSettings }, { signInOptions }] =
+    await Promise.all([
+      import("./settings.ts"),
+      import("./configuration.ts"),
+      import("./coordinator-settings.ts"),
+      import("./sign-in-settings.ts"),
+    ]);
+  const { host = "127.0.0.1", token, drain, queueWait, workerPort, holdLevel = false } = options;
+  checkText("host", host, settings.host.parse);
+  checkText("token", token, parseToken);
+  checkText("drain", drain, settings.drain.parse);
+  checkText("queueWait", queueWait, settings.queueWait.parse);
+  if (typeof holdLevel !== "boolean") throw refused("holdLevel", "true or false", holdLevel);
+  if (!settings.isLoopback(host) && token === undefined)
+    throw new TriadError(
+      "TRIAD_TOKEN_REQUIRED",
+      `startTriad: listening on ${host} requires \`token\``,
+    );
+  const layers = { flags: { drain, queueWait }, env: process.env, file: {} };
+  const signIn = token === undefined ? undefined : signInOptions(token);
+  return {
+    host,
+    token,
+    drainMs: resolveSettings({ drain: settings.drain }, layers).drain,
+    workerHttp: workerPort === undefined ? undefined : { host, port: workerPort },
+    coordinator: { ...readCoordinatorSettings(layers), signIn, holdLevel },
+  };
+}
+
+function checkText(name: string, given: unknown, parse: (text: string) => Parsed<unknown>): void {
+  if (given === undefined) return;
+  const parsed = typeof given === "string" && given !== "" ? parse(given) : undefined;
+  if (parsed?.ok) return;
+  const problem = parsed?.problem ?? "must be a text that is not empty";
+  throw new TriadError("TRIAD_BAD_REQUEST", `startTriad: \`${name}\` ${problem}`);
 }
 
 function ageOf(name: string, given: unknown): number | undefined {

@@ -97,6 +97,9 @@ it("startTriad refuses invalid options, and the folder can be used afterwards", 
     { retention: 7 },
     { keyTtl: "forever" },
     { log: "all" },
+    { token: "" },
+    { drain: 5 },
+    { host: "a b" },
   ])
     expect([wrong, await code({ team, folder: at("three"), ...wrong })]).toEqual([
       wrong,

@@ -101,7 +101,7 @@ export class House {
       trustedOrigins: [],
       token: TOKEN,
       log: pino({ level: "silent" }),
-      ...settings,
+      coordinator: settings,
       onFatal: (error) => {
         throw error;
       },

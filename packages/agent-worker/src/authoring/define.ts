@@ -245,6 +245,7 @@ const teamSchema = z.strictObject({
   variants: z.exactOptional(variantsSchema),
   variantLimits: z.exactOptional(variantLimitsSchema),
   failover: z.exactOptional(z.boolean()),
+  onClose: z.exactOptional(aFunction<() => unknown>()),
   agents: z.array(agentSchema).min(1).max(limits.AGENTS_MAX),
 });
 
@@ -355,6 +356,7 @@ export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
       ? {}
       : { cancelOnDisconnect: team.cancelOnDisconnect }),
     ...(team.defaults === undefined ? {} : { defaults: team.defaults }),
+    ...(team.onClose === undefined ? {} : { onClose: team.onClose }),
     ...(team.memory ? { userRetentionMs: team.memory } : {}),
     ...(team.chats === undefined ? {} : { chats: team.chats }),
     ...([team, ...team.agents].some(({ guardrails = [] }) => guardrails.length > 0)

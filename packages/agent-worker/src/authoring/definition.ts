@@ -57,6 +57,7 @@ export interface TeamDefinition
   readonly scorer?: AgentDefinition;
   /** Set if it has `guardrails`. */
   readonly checksMessages?: true;
+  readonly onClose?: () => unknown;
 }
 
 /** What a variant replaces in the definition of its agent. */

@@ -174,6 +174,11 @@ export interface TeamConfig {
    * If an agent that the router chose fails for good, the one that is most alike takes its step.
    */
   readonly failover?: boolean;
+  /**
+   * Closes pools and flushes logs. It runs in each thread when its worker stops or reloads, after
+   * the drain, for at most 5 s. It does not run after a crash.
+   */
+  readonly onClose?: () => unknown;
   readonly agents: readonly AgentConfig<AnyModel>[];
 }
 

@@ -6,9 +6,9 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 
-/** Sets it for this process and for those that it starts. */
-export function provideContextKey(dataDir: string): void {
-  if (process.env.TRIAD_CONTEXT_KEY || process.env.TRIAD_CONTEXT_KEY_FILE) return;
+/** Returns its file. Undefined if the environment has a key. */
+export function makeContextKey(dataDir: string): string | undefined {
+  if (process.env.TRIAD_CONTEXT_KEY || process.env.TRIAD_CONTEXT_KEY_FILE) return undefined;
   const file = resolve(join(dataDir, "context.key"));
   if (!existsSync(file)) {
     mkdirSync(dataDir, { recursive: true });
@@ -18,5 +18,11 @@ export function provideContextKey(dataDir: string): void {
     });
     renameSync(`${file}.new`, file);
   }
-  process.env.TRIAD_CONTEXT_KEY_FILE = file;
+  return file;
+}
+
+/** Sets it for this process and for those that it starts. */
+export function provideContextKey(dataDir: string): void {
+  const file = makeContextKey(dataDir);
+  if (file !== undefined) process.env.TRIAD_CONTEXT_KEY_FILE = file;
 }

@@ -5,18 +5,16 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { messageOf, TriadError } from "@triad/protocol/words";
-import { chatRules } from "../chat-settings.ts";
 import { isSupervised } from "../cluster/cluster-children.ts";
 import { ClusterFiles, readIdentityFile } from "../cluster/cluster-files.ts";
 import { readCoordinatorFolder } from "../cluster/coordinator-folder.ts";
 import { apiToken, readConfigFile, resolveSettings, type Setting } from "../configuration.ts";
+import { readCoordinatorSettings } from "../coordinator-settings.ts";
 import { withFinalExit } from "../exit-code.ts";
 import { httpOrigins } from "../http-origins.ts";
 import { makeFolder } from "../make-folder.ts";
-import { mcpModelApproves, mcpStrict } from "../mcp-settings.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
 import {
-  diskReserveBytes,
   holdLevel,
   host,
   isLoopback,
@@ -26,7 +24,6 @@ import {
   PORT_MAX,
   parseSwitch,
   portOf,
-  queueWait,
   retention,
 } from "../settings.ts";
 import { signInOptions } from "../sign-in-settings.ts";
@@ -51,37 +48,6 @@ export interface CoordinatorFlags {
 }
 
 const httpHost: Setting<string> = { ...host, flag: "--http-host" };
-/** One day: unreferenced chunks are of no use after that. */
-const CHUNK_GRACE_MS_MAX = 86_400_000;
-/** Set through the environment only, for operators and for tests that must not wait. */
-const chunkGraceMs: Setting<number, undefined> = {
-  flag: "TRIAD_CHUNK_GRACE_MS",
-  env: "TRIAD_CHUNK_GRACE_MS",
-  key: "chunkGraceMs",
-  fallback: undefined,
-  parse: (word) => parseWhole(word, 1_000, CHUNK_GRACE_MS_MAX),
-};
-const onlyEnv = (
-  env: string,
-  key: string,
-  low: number,
-  high: number,
-): Setting<number, undefined> => ({
-  flag: env,
-  env,
-  key,
-  fallback: undefined,
-  parse: (word) => parseWhole(word, low, high),
-});
-const GIB = 1024 ** 3;
-/**
- * The size of a log segment on disk, and how much of the log is kept beyond what is needed
- * (docs/operations.md).
- */
-const logSegmentBytes = onlyEnv("TRIAD_LOG_SEGMENT_BYTES", "logSegmentBytes", 4_096, GIB);
-const logTailEntries = onlyEnv("TRIAD_LOG_TAIL_ENTRIES", "logTailEntries", 0, 1e9);
-const logTailBytes = onlyEnv("TRIAD_LOG_TAIL_BYTES", "logTailBytes", 0, 1024 * GIB);
-const logBytesMax = onlyEnv("TRIAD_LOG_BYTES_MAX", "logBytesMax", 4_096, 1024 * GIB);
 /**
  * Marks the cluster as an experiment's, which accepts teams with stepPolicy `unsafe`. It is set
  * when the cluster is created, and its log keeps it for good.
@@ -117,15 +83,6 @@ const SETTINGS = {
   keyTtl,
   experiment,
   holdLevel,
-  queueWait,
-  mcpModelApproves,
-  mcpStrict,
-  chunkGraceMs,
-  diskReserveBytes,
-  logSegmentBytes,
-  logTailEntries,
-  logTailBytes,
-  logBytesMax,
 };
 
 export function runCoordinator(flags: CoordinatorFlags): Promise<number> {
@@ -166,6 +123,7 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
     file: await readConfigFile(process.cwd()),
   };
   const settings = resolveSettings(SETTINGS, layers);
+  const shared = readCoordinatorSettings(layers);
   if (settings.nats === undefined)
     throw new TriadError(
       "TRIAD_USAGE",
@@ -207,25 +165,12 @@ async function coordinate(flags: CoordinatorFlags): Promise<number> {
     checkStore: flags.checkStore === true,
     ...(token === undefined ? {} : { token }),
     signIn,
-    chat: chatRules(),
-    mcpModelApproves: settings.mcpModelApproves,
-    mcpStrict: settings.mcpStrict,
+    ...shared,
     trustedOrigins: settings.httpOrigins,
     logLevel: settings.logLevel,
-    ...(settings.logSegmentBytes === undefined
-      ? {}
-      : { logSegmentBytes: settings.logSegmentBytes }),
-    logRetention: {
-      ...(settings.logTailEntries === undefined ? {} : { tailEntries: settings.logTailEntries }),
-      ...(settings.logTailBytes === undefined ? {} : { tailBytes: settings.logTailBytes }),
-      ...(settings.logBytesMax === undefined ? {} : { logBytesMax: settings.logBytesMax }),
-    },
     ...(settings.retention === undefined ? {} : { retentionMs: settings.retention }),
     ...(settings.keyTtl === undefined ? {} : { keyTtlMs: settings.keyTtl }),
     holdLevel: settings.holdLevel,
-    diskReserveBytes: settings.diskReserveBytes,
-    ...(settings.queueWait === undefined ? {} : { queueWaitMs: settings.queueWait }),
     ...(settings.experiment ? { experiment: true } : {}),
-    ...(settings.chunkGraceMs === undefined ? {} : { chunkGraceMs: settings.chunkGraceMs }),
   });
 }

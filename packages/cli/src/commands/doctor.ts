@@ -25,6 +25,7 @@ import { withOwnCredentials } from "../nats/own-credentials.ts";
 import { data, json, type Style, styled } from "../output.ts";
 import { coordinators, dataDir, host, http, nats, portOf, url } from "../settings.ts";
 import { readState } from "../supervisor/state-file.ts";
+import { isLockHeld } from "../processes/process-lock.ts";
 
 export interface DoctorFlags {
   readonly nats?: string;
@@ -51,7 +52,7 @@ export async function runDoctor(flags: DoctorFlags): Promise<number> {
         : [checkBinary()],
     checkClock(),
     checkCluster(seen, files),
-    seen.running
+    seen.running || isLockHeld(files.lockFile)
       ? ok("ports", "the running cluster uses its ports")
       : checkPorts(settings.host, portsOf(settings, seen)),
   ]);

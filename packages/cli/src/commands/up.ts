@@ -30,6 +30,7 @@ import * as settings from "../settings.ts";
 import { readState, type SupervisorState } from "../supervisor/state-file.ts";
 
 export interface UpFlags {
+  readonly envFile?: readonly string[];
   readonly team?: string;
   readonly host?: string;
   readonly coordinators?: string;
@@ -65,7 +66,7 @@ async function assertHoldable(files: ClusterFiles): Promise<void> {
 
 export async function runUp(flags: UpFlags): Promise<number> {
   const { files, token, grown, ...wanted } = await settingsOf(flags);
-  for (const line of unreadEnvFile(".env")) note(line);
+  if (flags.envFile === undefined) for (const line of unreadEnvFile(".env")) note(line);
   if (wanted.holdLevel) await assertHoldable(files);
   const { kept, ...checked } = await preflight({ ...wanted, token }, files);
   let { plan } = checked;

@@ -6,20 +6,12 @@ import { randomBytes } from "node:crypto";
 import { isToken, TriadError } from "@triad/protocol/words";
 import { CODE_FILE, isSupervised } from "../cluster/cluster-children.ts";
 import { readKept } from "../cluster/kept-versions.ts";
-import { readConfigFile, resolveSettings, type Setting } from "../configuration.ts";
+import { readConfigFile, resolveSettings } from "../configuration.ts";
 import { supervisedExitCodeOf, withFinalExit } from "../exit-code.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
-import {
-  defaultTeamFile,
-  drain,
-  host,
-  logLevel,
-  nats,
-  PORT_MAX,
-  team,
-  threads,
-} from "../settings.ts";
-import { parsePart, parseWhole } from "../values.ts";
+import { defaultTeamFile, drain, logLevel, nats, team, threads } from "../settings.ts";
+import { parsePart } from "../values.ts";
+import { workerHost, workerPort } from "../worker-settings.ts";
 
 export interface WorkerFlags {
   readonly nats?: string;
@@ -34,20 +26,6 @@ export interface WorkerFlags {
   readonly drain?: string;
 }
 
-const httpHost: Setting<string> = {
-  ...host,
-  flag: "--http-host",
-  env: "TRIAD_WORKER_HOST",
-  key: "workerHost",
-};
-const httpPort: Setting<number> = {
-  flag: "--http-port",
-  env: "TRIAD_WORKER_PORT",
-  key: "workerPort",
-  fallback: 0,
-  parse: (word) => parseWhole(word, 0, PORT_MAX),
-};
-
 export function runWorker(flags: WorkerFlags): Promise<number> {
   return withFinalExit(isSupervised("worker"), () => work(flags));
 }
@@ -59,7 +37,7 @@ async function work(flags: WorkerFlags): Promise<number> {
     file: await readConfigFile(process.cwd()),
   };
   const settings = resolveSettings(
-    { nats, team, threads, httpHost, httpPort, drain, logLevel },
+    { nats, team, threads, httpHost: workerHost, httpPort: workerPort, drain, logLevel },
     layers,
   );
   if (settings.nats === undefined)

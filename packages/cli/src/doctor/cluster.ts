@@ -4,6 +4,7 @@
  */
 import type { ClusterView } from "@triad/client";
 import { type ClusterFault, clusterFaults, messageOf } from "@triad/protocol/words";
+import { suggestDefaults } from "../defaults-hint.ts";
 import { type Finding, fail, ok, warn } from "./finding.ts";
 
 const LOOK_MS = 3_000;
@@ -103,6 +104,8 @@ export function judgeCluster(looks: readonly CoordinatorLook[]): Finding[] {
     judgeMishap(first, "copy"),
     judgeMishap(first, "crashed"),
     judgeWorkers(first),
+    judgeDefaults(first),
+    ...judgeRefusals(looks),
     judgeVersions(looks),
     judgeClocks(looks),
   ].filter((finding) => finding !== undefined);
@@ -285,6 +288,20 @@ function judgeWorkers({ workers }: ClusterView): Finding {
     versions.length < 2 ? "" : `; several versions of the team are running: ${versions.join(", ")}`;
   const words = `${up.length} up${draining.length > 0 ? `, ${draining.length} draining` : ""}${down.length > 0 ? `, down: ${down.join(", ")}` : ""}${side}`;
   return ok("workers", words, values);
+}
+
+function judgeDefaults(view: ClusterView): Finding | undefined {
+  const hint = suggestDefaults(view);
+  return hint === undefined ? undefined : ok("defaults", hint);
+}
+
+function judgeRefusals(looks: readonly CoordinatorLook[]): readonly Finding[] {
+  const refusals = looks.flatMap(({ http, view }) =>
+    (view?.refuses ?? []).map((refusal) => ({ ...refusal, http })),
+  );
+  return [...Map.groupBy(refusals, ({ feature }) => feature)].map(([feature, all]) =>
+    warn(feature, `refused by ${all.map(({ http }) => http).join(", ")}`, all[0]?.reason ?? ""),
+  );
 }
 
 function judgeVersions(looks: readonly CoordinatorLook[]): Finding | undefined {

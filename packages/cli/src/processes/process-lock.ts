@@ -52,6 +52,11 @@ export function takeProcessLock(
   throw busy(undefined);
 }
 
+export function isLockHeld(path: string): boolean {
+  const holder = holderOf(path);
+  return holder !== undefined && isAlive(holder);
+}
+
 const besides = (path: string): string =>
   `${path}.${process.pid}-${randomBytes(4).toString("hex")}`;
 const remove = (path: string): void => rmSync(path, { recursive: true, force: true });

@@ -2,7 +2,7 @@
  * Describes a supervised process: how to start it, and how long it may take to end. Contains
  * nothing specific to Triad's code.
  */
-import { DRAIN_MS } from "@triad/protocol/words";
+import { CLOSE_MS, DRAIN_MS } from "@triad/protocol/words";
 
 /** The order in which kinds are stopped is STOP_ORDER. */
 export type ChildKind = "worker" | "coordinator" | "nats";
@@ -58,7 +58,7 @@ export interface ChildSpec {
  * messages and for busy machines.
  */
 export const STOP_MS: Readonly<Record<ChildKind, number>> = {
-  worker: DRAIN_MS + 3_000,
+  worker: DRAIN_MS + CLOSE_MS + 3_000,
   coordinator: 6_000,
   nats: 4_000,
 };

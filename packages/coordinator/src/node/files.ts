@@ -16,21 +16,22 @@ const PASS_MS = 1_000;
 /**
  * Without a named store, the folder of the cluster serves while all coordinators share its machine.
  */
+export function chooseStore({ options, objects }: Parts, directory: MemberDirectory): ObjectStore {
+  if (objects !== undefined) return objects;
+  const hosts = new Set(directory.members.map(({ http }) => URL.parse(http)?.hostname));
+  if (options.filesFolder !== undefined && hosts.size <= 1) return folderStore(options.filesFolder);
+  const why =
+    "These coordinators share no folder for files. Start each with TRIAD_FILES=s3://BUCKET, or with a folder that all of them mount.";
+  throw new TriadError("TRIAD_NOT_AVAILABLE", why);
+}
+
 export function createFileKeeper(
-  { options, store, objects, disk }: Parts,
+  parts: Parts,
   directory: MemberDirectory,
   commands: Commands,
   knowledge: ClusterKnowledge,
 ): FileKeeper {
-  const chosen = (): ObjectStore => {
-    if (objects !== undefined) return objects;
-    const hosts = new Set(directory.members.map(({ http }) => URL.parse(http)?.hostname));
-    if (options.filesFolder !== undefined && hosts.size <= 1)
-      return folderStore(options.filesFolder);
-    const why =
-      "These coordinators share no folder for files. Start each with TRIAD_FILES=s3://BUCKET, or with a folder that all of them mount.";
-    throw new TriadError("TRIAD_NOT_AVAILABLE", why);
-  };
+  const { options, store, objects, disk } = parts;
   // The folder of the cluster lies on this coordinator's disk, which one upload could fill between
   // two heartbeats.
   const isDiskFull = (): boolean =>
@@ -40,7 +41,7 @@ export function createFileKeeper(
     isDiskFull,
     self: options.id,
     state: store.history,
-    store: chosen,
+    store: () => chooseStore(parts, directory),
     write: (command) => commands.write(command),
   });
 }

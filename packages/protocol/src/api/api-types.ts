@@ -209,6 +209,13 @@ export interface ClusterView {
   readonly cluster: string;
   /** The name of its team. */
   readonly team?: string;
+  /** The team's `defaults`. */
+  readonly defaults?: string;
+  /** What this coordinator refuses because a setting is missing: `uploads` or `runtimeContext`. */
+  readonly refuses?: readonly {
+    readonly feature: string;
+    readonly reason: string;
+  }[];
   /** The feature level: the release whose rules the cluster follows. */
   readonly level?: number;
   readonly leader: string | null;

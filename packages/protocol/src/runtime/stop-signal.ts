@@ -52,6 +52,8 @@ export function untilStopped(
 
 /** By default, the running steps of a worker that is stopped get this time to end. */
 export const DRAIN_MS = 10_000;
+/** After the drain, a team's `onClose` gets this time. */
+export const CLOSE_MS = 5_000;
 /**
  * Ends a worker's drain now. Unlike a second SIGTERM, it lets the worker tell the cluster what it
  * has cut.

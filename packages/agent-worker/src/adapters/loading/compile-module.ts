@@ -25,6 +25,9 @@ const COMMONJS_VALUES: Readonly<Record<CommonJsName, string | undefined>> = {
   exports: undefined,
 };
 
+/** In Node 22, the `require` of an imported file looks for files without asking the hooks. */
+const FULL_REQUIRE = 'require = process.getBuiltinModule("node:module").createRequire(__filename);';
+
 /**
  * The metadata of decorators name classes. If two files import each other, one class is not
  * initialised yet. The output of tsc has no class there, while an ES module would throw.
@@ -53,7 +56,10 @@ export function translateOptions(options: Tsconfig["options"]): object {
 export function compileModule(job: CompileJob): string {
   const { url, syntax, format, options, resolve } = job;
   const { code, map = "{}" } = runCompiler(job);
-  if (format === "commonjs") return addSourceMap("", code, map);
+  if (format === "commonjs") {
+    const [directive = ""] = /^["']use strict["'];/m.exec(code) ?? [];
+    return addSourceMap(directive + FULL_REQUIRE, code, map);
+  }
   const guarded = options.emitDecoratorMetadata ? code.replace(METADATA_TYPE, GUARDED_TYPE) : code;
   const hasNodeInterop =
     readDeclaredFormat(fileURLToPath(url)) === "module" && /^node/i.test(options.module ?? "");

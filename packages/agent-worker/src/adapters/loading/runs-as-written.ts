@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { readDeclaredFormat } from "./file-kinds.ts";
 import { detectFormat, hasExport } from "./module-exports.ts";
 import type { ImportStatement, ModuleSyntax } from "./module-syntax.ts";
-import { resolveLikeNode } from "./resolve-import.ts";
+import { resolveLikeNode, REQUIRE_CONDITIONS, resolveLikeBundler } from "./resolve-import.ts";
 
 /** Triad's own packages are found without being installed. URLs need no search. */
 const ALWAYS_FOUND = /^(?:@triad\/|triad(?:\/|$)|[a-z]+:)/;
@@ -12,9 +12,19 @@ const ALWAYS_FOUND = /^(?:@triad\/|triad(?:\/|$)|[a-z]+:)/;
 export function runsAsWritten(url: string, syntax: ModuleSyntax): boolean {
   const path = fileURLToPath(url);
   if (syntax.needsCompiler || /\.[jt]sx$/.test(path)) return false;
-  if (detectFormat(url) === "commonjs") return !syntax.hasModuleSyntax;
+  if (detectFormat(url) === "commonjs")
+    return !syntax.hasModuleSyntax && !syntax.calledImports.some((name) => needsSearch(name, path));
   if (readDeclaredFormat(path) === "commonjs" || syntax.commonJsNames.length > 0) return false;
   return syntax.imports.every((statement) => canLink(statement, path, syntax));
+}
+
+function needsSearch(specifier: string, path: string): boolean {
+  const isPathOrAlias = /^[.@~#]/.test(specifier) && !ALWAYS_FOUND.test(specifier);
+  return (
+    isPathOrAlias &&
+    resolveLikeNode(specifier, path, REQUIRE_CONDITIONS) === undefined &&
+    resolveLikeBundler(specifier, [path], REQUIRE_CONDITIONS) !== undefined
+  );
 }
 
 function canLink(statement: ImportStatement, path: string, { values }: ModuleSyntax): boolean {

@@ -179,11 +179,12 @@ export class ClusterKnowledge {
       newest.find((status) => status.role === "leader")?.id ??
       newest.find((status) => status.leader !== "")?.leader ??
       "";
-    const team = this.ports.state.team()?.name;
+    const { name: team, defaults } = this.ports.state.team() ?? {};
     const { models = [] } = newest.find((status) => status.id === leader) ?? {};
     return {
       cluster: this.ports.cluster,
       ...(team === undefined ? {} : { team }),
+      ...(defaults === undefined ? {} : { defaults }),
       level: this.ports.level(),
       leader: leader === "" ? null : leader,
       ...(leader === ""

@@ -251,6 +251,12 @@ export const clusterView = z
   .object({
     cluster: z.string(),
     team: optional(z.string()).describe("The name of its team."),
+    defaults: optional(z.string()).describe("The team's `defaults`."),
+    refuses: optional(
+      z.array(z.object({ feature: z.string(), reason: z.string() })).readonly(),
+    ).describe(
+      "What this coordinator refuses because a setting is missing: `uploads` or `runtimeContext`.",
+    ),
     level: optional(whole).describe(
       "The feature level: the release whose rules the cluster follows.",
     ),

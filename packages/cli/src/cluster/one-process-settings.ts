@@ -1,0 +1,66 @@
+/** Reads the settings that `triad dev` and `triad start` share. */
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { TriadError } from "@triad/protocol/words";
+import { apiToken, type Layers, resolveSettings } from "../configuration.ts";
+import { readCoordinatorSettings } from "../coordinator-settings.ts";
+import { httpOrigins } from "../http-origins.ts";
+import {
+  dataDir,
+  defaultTeamFile,
+  drain,
+  host,
+  http,
+  isLoopback,
+  keyTtl,
+  retention,
+  team,
+  threads,
+} from "../settings.ts";
+import { signInOptions } from "../sign-in-settings.ts";
+import { ClusterFiles } from "./cluster-files.ts";
+import type { OneProcessOptions } from "./one-process.ts";
+
+export interface OneProcessFlags {
+  readonly host?: string;
+  readonly http?: string;
+  readonly dataDir?: string;
+  readonly threads?: string;
+  readonly retention?: string;
+  readonly keyTtl?: string;
+  readonly drain?: string;
+  readonly queueWait?: string;
+}
+
+const SETTINGS = { team, host, http, httpOrigins, dataDir, threads, retention, keyTtl, drain };
+
+export function readOneProcessSettings(
+  command: "dev" | "start",
+  layers: Layers,
+): Omit<OneProcessOptions, "log" | "onFatal"> {
+  const settings = resolveSettings(SETTINGS, layers);
+  const own = resolve("team.ts");
+  const file = settings.team ?? (existsSync(own) ? own : defaultTeamFile());
+  if (file === undefined)
+    throw new TriadError("TRIAD_USAGE", `no team file given; run \`triad ${command} team.ts\``);
+  const token = apiToken();
+  if (!isLoopback(settings.host) && token === undefined)
+    throw new TriadError(
+      "TRIAD_TOKEN_REQUIRED",
+      `--host ${settings.host} listens beyond loopback, which requires a bearer token in TRIAD_API_TOKEN`,
+    );
+  return {
+    files: new ClusterFiles(settings.dataDir),
+    team: file,
+    host: settings.host,
+    port: settings.http,
+    threads: settings.threads ?? 1,
+    retentionMs: settings.retention,
+    keyTtlMs: settings.keyTtl,
+    drainMs: settings.drain,
+    trustedOrigins: settings.httpOrigins,
+    token,
+    coordinator: { ...readCoordinatorSettings(layers), signIn: signInOptions(token) },
+    mayBlock: true,
+  };
+}
