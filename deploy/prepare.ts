@@ -1,118 +1,14 @@
 /**
- * Creates the secrets of a cluster in containers: its identity, its API token and its NATS
- * passwords.
+ * Creates the secrets for the files of this folder. In a project, `triad generate` does that.
  *
  *     scripts/triad --version && node_modules/.bin/node deploy/prepare.ts compose
  *     node_modules/.bin/node deploy/prepare.ts kubernetes [--namespace triad]
- *
- * P1: existing values are never overwritten, because the names of a cluster and its coordinators
- * are permanent. Files of variables only get the missing ones.
- * P2: no secret is printed.
  */
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { mintIdentity } from "../packages/cli/src/cluster/cluster-files.ts";
-import { mintSecret as secret } from "../packages/cli/src/nats/nats-access.ts";
+import { prepareCompose, prepareKubernetes } from "../packages/cli/src/deployment/secrets.ts";
 
-const COORDINATORS = 3;
-const FIRST_PORT = 7070;
 const EXIT_USAGE = 2;
-
-const numbers = Array.from({ length: COORDINATORS }, (_, i) => i);
-
-/** For files that a container reads as another user: readable for all, but in a private folder. */
-const MOUNTED_MODE = 0o644;
-const PRIVATE_MODE = 0o600;
-const FOLDER_MODE = 0o700;
-
-function writeOnce(
-  folder: string,
-  name: string,
-  text: () => string,
-  mode: number = PRIVATE_MODE,
-): void {
-  const file = join(folder, name);
-  if (existsSync(file)) {
-    process.stdout.write(`${file}: kept\n`);
-    return;
-  }
-  mkdirSync(folder, { recursive: true, mode: FOLDER_MODE });
-  writeFileSync(file, text(), { mode, flag: "wx" });
-  process.stdout.write(`${file}: written\n`);
-}
-
-const identity = (urls: readonly string[]): string =>
-  `${JSON.stringify(mintIdentity(urls), undefined, 1)}\n`;
-
-/**
- * Adds the missing variables to a file with one variable per line, so that a file of an earlier
- * version still works.
- */
-function completeVariables(
-  folder: string,
-  name: string,
-  missing: (known: ReadonlyMap<string, string>) => Readonly<Record<string, string>>,
-): void {
-  const file = join(folder, name);
-  const before = existsSync(file) ? readFileSync(file, "utf8") : "";
-  const known = new Map(
-    [...before.matchAll(/^(\S+?)=(.*)$/gm)].map(([, key = "", value = ""]) => [key, value]),
-  );
-  const added = Object.entries(missing(known)).filter(([key]) => !known.has(key));
-  if (added.length === 0) {
-    process.stdout.write(`${file}: kept\n`);
-    return;
-  }
-  mkdirSync(folder, { recursive: true, mode: FOLDER_MODE });
-  const end = before === "" || before.endsWith("\n") ? "" : "\n";
-  const text = `${before}${end}${added.map(([key, value]) => `${key}=${value}\n`).join("")}`;
-  writeFileSync(`${file}.new`, text, { mode: PRIVATE_MODE });
-  renameSync(`${file}.new`, file);
-  process.stdout.write(
-    `${file}: ${before === "" ? "written" : `added ${added.map(([key]) => key).join(", ")}`}\n`,
-  );
-}
-
-/**
- * The addresses are those that the host publishes, so that the page in a browser can switch to
- * another coordinator.
- */
-function prepareCompose(folder: string): void {
-  const secrets = join(folder, "secrets");
-  writeOnce(
-    secrets,
-    "cluster.json",
-    () => identity(numbers.map((i) => `http://127.0.0.1:${FIRST_PORT + i}`)),
-    MOUNTED_MODE,
-  );
-  writeOnce(secrets, "api-token", secret, MOUNTED_MODE);
-  // Without a flag, Compose reads variables only from .env.
-  completeVariables(folder, ".env", () => ({
-    TRIAD_NATS_PASSWORD: secret(),
-    TRIAD_NATS_WORKER_PASSWORD: secret(),
-  }));
-}
-
-function prepareKubernetes(folder: string, namespace: string): void {
-  const pod = (i: number): string =>
-    `http://triad-coordinator-${i}.triad-coordinators.${namespace}.svc:${FIRST_PORT}`;
-  writeOnce(folder, "cluster.json", () => identity(numbers.map(pod)));
-  writeOnce(folder, "api-token", secret);
-  completeVariables(folder, "nats.env", (known) => {
-    const password = known.get("password") ?? secret();
-    const workerPassword = known.get("worker-password") ?? secret();
-    const url = (user: string, of: string): string =>
-      `nats://${user}:${of}@triad-nats.${namespace}.svc:4222`;
-    return {
-      password,
-      url: url("triad", password),
-      "worker-password": workerPassword,
-      "worker-url": url("worker", workerPassword),
-      "route-password": secret(),
-    };
-  });
-}
 
 function main(args: readonly string[]): number {
   const { positionals, values } = parseArgs({

@@ -566,7 +566,8 @@ describe("the manifests for Kubernetes", () => {
         spec: { scaleTargetRef: { kind: "Deployment", name: "triad-worker" } },
       });
       const kinds = built("cluster").map(({ kind }) => kind);
-      expect(kinds.length).toBe(
+      expect(kinds).toContain("PersistentVolumeClaim");
+      expect(kinds.length - 1).toBe(
         resources.length +
           kustomization.configMapGenerator.length +
           kustomization.secretGenerator.length,
@@ -607,7 +608,16 @@ describe("Grafana", () => {
 });
 
 it("the folder deploy/ contains only what these tests check", () => {
-  const known = ["compose", "docker", "grafana", "kubernetes", "nats", "prepare.ts", "prometheus"];
+  const known = [
+    "compose",
+    "docker",
+    "grafana",
+    "kubernetes",
+    "nats",
+    "prepare.ts",
+    "prometheus",
+    "systemd",
+  ];
   expect(globSync("*", { cwd: deploy }).sort()).toEqual(known);
   expect(dirname(deploy)).toBe(root);
 });

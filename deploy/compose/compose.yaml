@@ -1,4 +1,4 @@
-# A whole cluster on one machine: three coordinators, workers, NATS, Prometheus and Grafana. Run in the checkout:
+# A whole cluster on one machine: three coordinators, workers, NATS, Prometheus and Grafana.
 #
 #   scripts/bootstrap && node_modules/.bin/node deploy/prepare.ts compose       # identity, token, password; once
 #   cd deploy/compose
@@ -7,7 +7,7 @@
 #   docker compose up --detach --scale worker=6
 #
 # To replace a coordinator that lost its volume:
-#   docker compose exec c1 node packages/cli/src/main.ts coordinators remove c2 --url http://127.0.0.1:7070 && docker compose up --detach c2
+#   docker compose exec c1 triad coordinators remove c2 --url http://127.0.0.1:7070 && docker compose up --detach c2
 # If its store is damaged, delete that first: docker compose rm --stop --force c2 && docker volume rm triad_c2
 #
 # The API: http://127.0.0.1:7070 (7071, 7072), with the token in secrets/api-token. Prometheus: 9090. Grafana: 3000. All on loopback only.
@@ -29,12 +29,15 @@ x-coordinator: &coordinator
   command: [coordinator]
   # Time to hand over leadership and to answer running requests.
   stop_grace_period: 10s
-  secrets: [api-token]
+  secrets: [api-token, context-key]
   configs: [{ source: cluster, target: /etc/triad/cluster.json }]
 
 x-coordinator-environment: &coordinator-environment
   TRIAD_NATS_URL: nats://triad:${TRIAD_NATS_PASSWORD:?run deploy/prepare.ts compose first}@nats:4222
   TRIAD_API_TOKEN_FILE: /run/secrets/api-token
+  TRIAD_CONTEXT_KEY_FILE: /run/secrets/context-key
+  # Uploads. All coordinators mount this volume.
+  TRIAD_FILES: /var/lib/triad-files
   TRIAD_BOOTSTRAP: ${TRIAD_BOOTSTRAP:-0}
   # Ignored at the first start. Later, an empty store joins as a new member, once the old member was removed.
   TRIAD_JOIN: "1"
@@ -60,24 +63,27 @@ services:
     <<: *coordinator
     environment: { <<: *coordinator-environment, TRIAD_COORDINATOR_ID: c1, TRIAD_HTTP_PORT: "7070" }
     ports: ["127.0.0.1:7070:7070"]
-    volumes: ["c1:/var/lib/triad"]
+    volumes: ["c1:/var/lib/triad", "files:/var/lib/triad-files"]
   c2:
     <<: *coordinator
     environment: { <<: *coordinator-environment, TRIAD_COORDINATOR_ID: c2, TRIAD_HTTP_PORT: "7071" }
     ports: ["127.0.0.1:7071:7071"]
-    volumes: ["c2:/var/lib/triad"]
+    volumes: ["c2:/var/lib/triad", "files:/var/lib/triad-files"]
   c3:
     <<: *coordinator
     environment: { <<: *coordinator-environment, TRIAD_COORDINATOR_ID: c3, TRIAD_HTTP_PORT: "7072" }
     ports: ["127.0.0.1:7072:7072"]
-    volumes: ["c3:/var/lib/triad"]
+    volumes: ["c3:/var/lib/triad", "files:/var/lib/triad-files"]
 
   worker:
     <<: *triad
     command: [worker]
     # A stopped worker drains for up to TRIAD_DRAIN: it finishes its running steps and takes no new ones.
     stop_grace_period: 310s
+    secrets: [context-key]
+    env_file: ./secrets/team.env
     environment:
+      TRIAD_CONTEXT_KEY_FILE: /run/secrets/context-key
       TRIAD_DRAIN: 300s
       TRIAD_NATS_URL: nats://worker:${TRIAD_NATS_WORKER_PASSWORD:?run deploy/prepare.ts compose again}@nats:4222
       TRIAD_WORKER_PORT: "7170"
@@ -128,9 +134,11 @@ configs:
 
 secrets:
   api-token: { file: ./secrets/api-token }
+  context-key: { file: ./secrets/context-key }
 
 volumes:
   c1:
   c2:
   c3:
+  files:
   prometheus:

@@ -1,10 +1,9 @@
 # syntax=docker/dockerfile:1
-# The image for coordinators and workers, built from a checkout:
+# The image for coordinators and workers, and for `triad start`:
 #
 #   docker build -f deploy/docker/Dockerfile -t triad:local .
-#
-# The Node of the first stage's image only runs npm. Triad itself runs on the Node that pnpm-lock.yaml pins, which is installed like any other dependency.
 
+# The Node of the first stage's image only runs npm. Triad itself runs on the Node that pnpm-lock.yaml pins, which is installed like any other dependency.
 FROM node:22-bookworm-slim AS build
 WORKDIR /triad
 COPY . .
@@ -14,14 +13,14 @@ RUN scripts/bootstrap && CI=true scripts/pnpm install --prod --frozen-lockfile &
 
 # Must be the same Debian release as above, because the binaries of lmdb and Node were chosen for it.
 FROM debian:bookworm-slim
-# The pinned Node links to libatomic1 and libstdc++6. tini is PID 1: it forwards signals and reaps zombies, which node does not.
+# Node links to libatomic1 and libstdc++6. tini is PID 1: it forwards signals and reaps zombies, which node does not.
 # The versions are not pinned: Debian replaces packages when it fixes them, and a pinned old version can no longer be installed then.
 # hadolint ignore=DL3008
 RUN apt-get update \
   && apt-get install -y --no-install-recommends ca-certificates libatomic1 libstdc++6 tini \
   && rm -rf /var/lib/apt/lists/* \
   && useradd --uid 10001 --user-group --no-create-home --shell /usr/sbin/nologin triad \
-  && install -d -o triad -g triad /var/lib/triad
+  && install -d -o triad -g triad /var/lib/triad /var/lib/triad-files
 COPY --from=build /triad /triad
 # The root file system may be read-only, so the compile cache is in /tmp. Only later starts of the same container use it.
 ENV NODE_COMPILE_CACHE=/tmp/.triad-compile-cache \

@@ -78,6 +78,7 @@ spec:
               }
             - { name: TRIAD_NATS_URL, valueFrom: { secretKeyRef: { name: triad-nats, key: url } } }
             - { name: TRIAD_API_TOKEN_FILE, value: /run/secrets/triad/token }
+            - { name: TRIAD_CONTEXT_KEY_FILE, value: /run/secrets/triad-context/key }
             - { name: TRIAD_HTTP_PORT, value: "7070" }
           ports: [{ name: http, containerPort: 7070 }]
           # The coordinator reads its log before it listens, which takes a while for a large log.
@@ -106,10 +107,12 @@ spec:
             - { name: store, mountPath: /var/lib/triad }
             - { name: cluster, mountPath: /etc/triad, readOnly: true }
             - { name: api, mountPath: /run/secrets/triad, readOnly: true }
+            - { name: context, mountPath: /run/secrets/triad-context, readOnly: true }
             - { name: tmp, mountPath: /tmp }
       volumes:
         - { name: cluster, configMap: { name: triad-cluster } }
         - { name: api, secret: { secretName: triad-api } }
+        - { name: context, secret: { secretName: triad-context } }
         - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata: { name: store }

@@ -45,6 +45,7 @@ spec:
         - name: worker
           image: triad
           args: [worker]
+          envFrom: [{ secretRef: { name: triad-team } }]
           env:
             # The worker's id in the cluster.
             - { name: HOSTNAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
@@ -52,6 +53,7 @@ spec:
                 name: TRIAD_NATS_URL,
                 valueFrom: { secretKeyRef: { name: triad-nats, key: worker-url } },
               }
+            - { name: TRIAD_CONTEXT_KEY_FILE, value: /run/secrets/triad-context/key }
             - { name: TRIAD_WORKER_PORT, value: "7170" }
             - { name: TRIAD_DRAIN, value: 1h }
             # Each thread needs about 200 MiB of the memory below. By default there is one per core of the node, or as many as fit.
@@ -80,5 +82,9 @@ spec:
               readOnlyRootFilesystem: true,
               capabilities: { drop: [ALL] },
             }
-          volumeMounts: [{ name: tmp, mountPath: /tmp }]
-      volumes: [{ name: tmp, emptyDir: {} }]
+          volumeMounts:
+            - { name: context, mountPath: /run/secrets/triad-context, readOnly: true }
+            - { name: tmp, mountPath: /tmp }
+      volumes:
+        - { name: context, secret: { secretName: triad-context } }
+        - { name: tmp, emptyDir: {} }

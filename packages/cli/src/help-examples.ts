@@ -6,6 +6,7 @@ import type { Command } from "commander";
 
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   init: ["triad init library", "triad init library --from ../tarballs --json"],
+  generate: ["triad generate compose", "triad generate systemd src/team.ts --out ops"],
   dev: ["triad dev team.ts", "triad dev team.ts --http 8080 --threads 4"],
   start: [
     "triad start team.ts",

@@ -197,7 +197,7 @@ function addTestCommand(program: Command, done: Done): void {
 function addClusterCommands(program: Command, done: Done): void {
   program
     .command("init")
-    .description("create a project: a team of two agents, with a test")
+    .description("create a project with a team and a test, or add both to an existing project")
     .argument("[dir]", "folder for the project (default: the current one)")
     .option(
       "--from <dir>",
@@ -206,6 +206,24 @@ function addClusterCommands(program: Command, done: Done): void {
     .option("--json", "print JSON")
     .action(async (dir: string | undefined, options) =>
       done(await (await import("./commands/init.ts")).runInit(dir, options)),
+    );
+  program
+    .command("generate")
+    .description(
+      "write the files that deploy this project's team, with their secrets, alerts and dashboard",
+    )
+    .addArgument(
+      new Argument("<target>", "docker and systemd run one process, the others a cluster").choices([
+        "docker",
+        "compose",
+        "kubernetes",
+        "systemd",
+      ]),
+    )
+    .argument("[team]", "team file (default: the one of `triad init`)")
+    .option("--out <name>", "folder in the project for the files (default: deploy)")
+    .action(async (target, team: string | undefined, options) =>
+      done(await (await import("./commands/generate.ts")).runGenerate(target, team, options)),
     );
   program
     .command("up")

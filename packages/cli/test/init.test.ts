@@ -10,6 +10,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,6 +25,8 @@ import { originOf } from "../src/init/packages-origin.ts";
 import { packageName, publishedPackage } from "../src/init/project-files.ts";
 import { packageVersion } from "../src/version.ts";
 import shop from "../template/team.ts";
+import added from "../template-existing/team.ts";
+import { runTriad } from "./run-triad.ts";
 
 const ROOT = resolve(import.meta.dirname, "..", "..", "..");
 const FILES = [
@@ -223,6 +226,35 @@ describe("triad init", () => {
       /several tarballs: triad-1\.2\.3\.tgz, triad-1\.2\.4\.tgz; leave only one of them/,
     );
     expect(existsSync(join(folder, "twice"))).toBe(false);
+  });
+
+  it("adds a team and a test that passes to an existing project, and keeps what it has", async () => {
+    const app = join(folder, "app");
+    mkdirSync(join(app, "src"), { recursive: true });
+    mkdirSync(join(app, "node_modules"));
+    symlinkSync(ROOT, join(app, "node_modules/triad"));
+    const own = {
+      name: "@acme/web.app",
+      type: "commonjs",
+      scripts: { "triad:start": "mine" },
+      dependencies: { zod: "3" },
+    };
+    writeFileSync(join(app, "package.json"), JSON.stringify(own, undefined, "\t"));
+    for (const name of [".gitignore", ".env.local", "yarn.lock"])
+      writeFileSync(join(app, name), "# mine");
+    expect(JSON.parse((await init("app")).out).next).toContain("yarn run triad:dev");
+    expect(manifestOf("app")).toMatchObject(own);
+    const { scripts, dependencies } = manifestOf("app");
+    expect(Object.keys(dependencies)).toEqual(["zod", "triad"]);
+    expect(scripts["triad:dev"]).toBe("triad dev src/agents/team.ts --env-file .env.local");
+    const read = (name: string): string => readFileSync(join(app, name), "utf8");
+    expect(read("package.json")).toContain('\n\t"name"');
+    expect(read(".gitignore")).toBe("# mine\n.triad/\n");
+    expect(read("src/agents/team.ts")).toMatch(/name: "web-app",\s+defaults: "0.6"/);
+    const ran = await runTriad(scripts["triad:test"].split(" ").slice(1), { cwd: app });
+    expect(ran.code, ran.out + ran.err).toBe(0);
+    expect(await refusal("app")).toContain("does not overwrite");
+    expect((await testConversation(added, {}).say("Hello")).output).toMatch(/^I am a simulated/);
   });
 
   it("creates a valid package name", () => {

@@ -1,4 +1,4 @@
-# The Prometheus of deploy/compose.
+# The Prometheus of deploy/compose and deploy/kubernetes/monitoring. Elsewhere, correct its address.
 apiVersion: 1
 datasources:
   - {

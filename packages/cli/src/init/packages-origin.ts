@@ -20,14 +20,14 @@ export type Origin =
  * `packageFolder`: the folder of the command-line package, anywhere within an installed package.
  */
 export function originOf(packageFolder: string): Origin {
-  const modules = parentsOf(packageFolder).find((folder) => basename(folder) === "node_modules");
+  const modules = listParents(packageFolder).find((folder) => basename(folder) === "node_modules");
   if (modules === undefined) {
     const root = checkoutRoot();
     return root === undefined ? { kind: "unknown" } : { kind: "checkout", root };
   }
   // The project that depends on the package. Some package managers keep the files elsewhere, so it
   // may only be above the working directory.
-  for (const folder of [...parentsOf(dirname(modules)), ...parentsOf(process.cwd())]) {
+  for (const folder of [...listParents(dirname(modules)), ...listParents(process.cwd())]) {
     const wanted = dependencyOf(readJson(join(folder, "package.json")));
     if (wanted !== undefined) return originFrom(wanted, folder, commitOf(packageFolder));
   }
@@ -39,8 +39,8 @@ export function originOf(packageFolder: string): Origin {
 }
 
 /** The folder and all folders around it. */
-function parentsOf(folder: string): readonly string[] {
-  return folder === dirname(folder) ? [folder] : [folder, ...parentsOf(dirname(folder))];
+export function listParents(folder: string): readonly string[] {
+  return folder === dirname(folder) ? [folder] : [folder, ...listParents(dirname(folder))];
 }
 
 const OWN_NAMES = ["triad", "@triad/cli"];
@@ -76,7 +76,7 @@ function globalInstallation(lockfile: unknown): string | undefined {
  * the manifest.
  */
 function commitOf(packageFolder: string): string | undefined {
-  const commit = parentsOf(packageFolder)
+  const commit = listParents(packageFolder)
     .map((folder) => field(readJson(join(folder, "package.json")), "gitHead"))
     .find((found) => found !== undefined);
   return typeof commit === "string" ? commit : undefined;

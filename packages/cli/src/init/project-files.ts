@@ -46,7 +46,12 @@ function manifestOf(name: string, triad: string): string {
     version: "0.0.0",
     private: true,
     type: "module",
-    scripts: { dev: "triad dev team.ts", test: "triad test", types: "tsc" },
+    scripts: {
+      dev: "triad dev team.ts",
+      start: "triad start team.ts",
+      test: "triad test",
+      types: "tsc",
+    },
     dependencies: { [PACKAGE]: triad, ...LIBRARIES },
     devDependencies: TYPES,
   };

@@ -1,0 +1,86 @@
+/** The parts of an image that depend on the project: its files, and how they are installed. */
+import { existsSync } from "node:fs";
+import { basename, join, relative, resolve } from "node:path";
+import { TriadError } from "@triad/protocol/words";
+import { listDependencies, type UserProject } from "../init/user-project.ts";
+import type { DeploymentPlan } from "./deployment-plan.ts";
+
+const BASE_IMAGE = "node:24-bookworm-slim";
+
+/** Where a path of the project lies in the image. */
+export const toImagePath = ({ root, folder }: UserProject, path: string): string =>
+  join("/triad", relative(root, resolve(folder, path)));
+
+function chooseInstallCommand({ manager, root }: UserProject): string {
+  switch (manager) {
+    case "npm":
+      return "npm ci";
+    case "pnpm":
+      return "corepack pnpm install --frozen-lockfile";
+    case "yarn":
+      return existsSync(join(root, ".yarnrc.yml"))
+        ? "YARN_NODE_LINKER=node-modules corepack yarn install --immutable"
+        : "yarn install --frozen-lockfile";
+    case "bun":
+      return "npx --yes bun install --frozen-lockfile";
+    case undefined:
+      return "npm install";
+  }
+}
+
+/**
+ * The dependencies on tarballs outside the project, which a build can't reach. They are copied
+ * beside the Dockerfile.
+ * @throws TriadError TRIAD_USAGE for other dependencies outside the project
+ */
+export function listOutsideTarballs(project: UserProject): readonly string[] {
+  return Object.entries(listDependencies(project)).flatMap(([name, wanted]) => {
+    const [, path] = /^(?:file:|link:|git\+file:|(?=\.*\/))(.*)/.exec(wanted) ?? [];
+    if (path === undefined) return [];
+    const file = resolve(project.folder, path);
+    if (!relative(project.root, file).startsWith("..")) return [];
+    if (file.endsWith(".tgz") && existsSync(file)) return [path];
+    const message = `an image can't install ${name} from ${wanted}; pack it, and install the tarball`;
+    throw new TriadError("TRIAD_USAGE", message);
+  });
+}
+
+/** The first stage, up to the `FROM` of the second. */
+export function renderBuildStage({ project, out }: DeploymentPlan): string {
+  const copies = listOutsideTarballs(project).flatMap((path) => {
+    const copy = relative(project.root, join(project.folder, out, "docker", basename(path)));
+    // Lockfiles have a relative path, also if package.json has an absolute one.
+    const places = new Set([toImagePath(project, path), resolve(toImagePath(project, "."), path)]);
+    return [...places].map((place) => `COPY ${JSON.stringify([copy, place])}`);
+  });
+  return [
+    `FROM ${BASE_IMAGE} AS build`,
+    "WORKDIR /triad",
+    "COPY . .",
+    ...copies,
+    "# With the development dependencies, because tsconfig.json and generators of code may need them. An .npmrc may have a token.",
+    `RUN ${chooseInstallCommand(project)} && rm -f .npmrc`,
+    "# If the team imports code that must be built or generated, add that command here.",
+    "",
+    `FROM ${BASE_IMAGE}`,
+  ].join("\n");
+}
+
+export function renderDockerignore({ out }: DeploymentPlan): string {
+  const everywhere = [
+    "node_modules",
+    ".next",
+    ".turbo",
+    ".triad",
+    "*.log",
+    ".env",
+    ".env.*",
+    `${out}/**/secrets`,
+  ];
+  const lines = [
+    "# Secrets, data, and what the build installs itself.",
+    ".git",
+    ...everywhere.map((name) => `**/${name}`),
+  ];
+  return `${lines.join("\n")}\n`;
+}
