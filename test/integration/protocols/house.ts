@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
+import type { CoordinatorOptions } from "@triad/coordinator/main";
 import { pino } from "pino";
 import { afterAll, beforeAll } from "vitest";
 import { ClusterFiles } from "../../../packages/cli/src/cluster/cluster-files.ts";
@@ -21,8 +22,8 @@ const KEYS = {
 interface Settings {
   readonly mcpModelApproves?: boolean;
   readonly mcpStrict?: boolean;
-  readonly signIn?: NonNullable<Parameters<typeof startOneProcess>[0]["signIn"]>;
-  readonly chat?: Parameters<typeof startOneProcess>[0]["chat"];
+  readonly signIn?: NonNullable<CoordinatorOptions["signIn"]>;
+  readonly chat?: CoordinatorOptions["chat"];
   /** A file in teams/. */
   readonly team?: string;
 }

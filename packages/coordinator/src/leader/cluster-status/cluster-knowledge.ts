@@ -179,7 +179,9 @@ export class ClusterKnowledge {
       newest.find((status) => status.role === "leader")?.id ??
       newest.find((status) => status.leader !== "")?.leader ??
       "";
-    const { name: team, defaults } = this.ports.state.team() ?? {};
+    const { state } = this.ports;
+    const team = state.team()?.name;
+    const defaults = state.version(state.rollout()?.current ?? "")?.team.defaults;
     const { models = [] } = newest.find((status) => status.id === leader) ?? {};
     return {
       cluster: this.ports.cluster,
