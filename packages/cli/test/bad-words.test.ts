@@ -83,6 +83,7 @@ const ENUMS = ["", "x", "Single", " single", "__proto__", "constructor"];
  * flag is not available in this version.
  */
 const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
+  "--env-file": ["", ".", "missing.env"],
   "--active-tasks": NUMBERS,
   "--agent": "any",
   "--agents": NUMBERS,
