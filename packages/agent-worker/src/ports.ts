@@ -20,6 +20,7 @@ import type {
   ModelLimits,
   ModelResponse,
   NextMove,
+  Outage,
   StepReply,
   StepRequest,
   StoredBody,
@@ -76,6 +77,8 @@ export interface McpUser {
   readonly dispatch: Pick<Dispatch, "conversation" | "user" | "sessions">;
   /** It tells its model of `isLost`. Otherwise the first call after a loss fails. */
   readonly tellsOfLoss: boolean;
+  /** Pauses before a server is tried again. Default: a timer. */
+  readonly sleep?: Sleep | undefined;
   /** Records this with the outcome of the running call. */
   note(session: McpSession): void;
   /** Stays pending if the step must wait for the person. */
@@ -218,8 +221,16 @@ export type StepOutcome =
     }
   /** Start again without using an attempt: a person must be asked whether a call was made. */
   | { readonly kind: "again"; readonly serviceMs: number }
-  /** Nothing to do until a called task has ended, a person has answered or a time has come. */
-  | { readonly kind: "waits"; readonly serviceMs: number; readonly asks?: readonly number[] }
+  /**
+   * Nothing to do until a called task has ended, a person has answered, a time has come or a
+   * service is back.
+   */
+  | {
+      readonly kind: "waits";
+      readonly serviceMs: number;
+      readonly asks?: readonly number[];
+      readonly outage?: Outage;
+    }
   /** The leader ended the step, or it waits for a person. There is nothing to commit. */
   | { readonly kind: "aborted"; readonly serviceMs: number };
 

@@ -61,6 +61,7 @@ export interface InstructedDefinition
     LoopFields {
   /** The team's. `getDefaults(agent)` gives its settings. */
   readonly defaults?: DefaultsVersion;
+  readonly outageWaitMs?: number;
   readonly toolsOf?: (turn: Turn) => unknown;
   readonly settings?: ModelSettings;
   /** The models after the first. */
@@ -96,17 +97,19 @@ const SHARED_FIELDS = {
   outputGuardrails: z.exactOptional(z.array(aFunction<RewritingOutput>())),
   roundsMax: rounds,
   repeatsMax: rounds,
+  outageWaitMs: z.exactOptional(z.number().int().min(0).max(limits.OUTAGE_WAIT_MS_MAX)),
   settings: z.exactOptional(settingsSchema),
 };
 
 interface AgentFields extends LoopFields {
+  readonly outageWaitMs?: number;
   readonly handoffs?: readonly string[];
   readonly calls?: readonly string[];
   readonly internal?: boolean;
   readonly settings?: ModelSettings;
 }
 interface TeamFields
-  extends Pick<AgentFields, "roundsMax" | "repeatsMax" | "settings">,
+  extends Pick<AgentFields, "roundsMax" | "repeatsMax" | "settings" | "outageWaitMs">,
     Guardrails {
   readonly entry?: string;
   readonly defaults?: DefaultsVersion;
@@ -286,6 +289,7 @@ export function defined<A extends Checked>(agent: A, team: TeamFields): Defined<
     internal: internal || undefined,
     repeatsMax: agent.step === oneRound ? repeatsMax : undefined,
     defaults: team.defaults,
+    outageWaitMs: agent.outageWaitMs ?? team.outageWaitMs,
     holdsText:
       [team, agent].some(({ outputGuardrails = [] }) => outputGuardrails.length > 0) || undefined,
   };

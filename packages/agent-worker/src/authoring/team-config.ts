@@ -65,6 +65,8 @@ export interface AgentConfig<M extends Models = string> {
   readonly price?: Price;
   readonly timeoutMs?: number;
   readonly retry?: { readonly attempts?: number; readonly backoffMs?: number };
+  /** Replaces the team's `outageWaitMs`. */
+  readonly outageWaitMs?: number;
   /** Maximum number of conversations that one worker serves at the same time with this agent. */
   readonly concurrency?: number;
   /**
@@ -111,6 +113,11 @@ export interface TeamConfig {
    * explicit option always wins.
    */
   readonly defaults?: DefaultsVersion;
+  /**
+   * How long a task waits for a model, an MCP server or the file store that is away. At most a day.
+   * Default: an hour with `defaults: "0.6"`, else 0.
+   */
+  readonly outageWaitMs?: number;
   /** What the team is for. Clients of MCP and A2A show it to their models. */
   readonly description?: string;
   /**

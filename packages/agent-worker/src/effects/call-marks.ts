@@ -12,6 +12,8 @@ export interface CallMarks {
   isPrivate: boolean;
   /** The facts that name the workspace, if it has changed that. */
   facts?: FactsDelta | undefined;
+  /** The service that has answered it. */
+  reached?: string;
 }
 
 /** Those of the call that is running here. */

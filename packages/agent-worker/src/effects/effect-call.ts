@@ -12,6 +12,7 @@ import {
   type KindName,
   limits,
   type OnDoubt,
+  type Outage,
   type RecordedModelOutput,
   type SentRequest,
   type StoredBody,
@@ -21,6 +22,7 @@ import type { Tool, ToolCallOptions } from "../authoring/turn.ts";
 import type { EffectRecorder } from "../ports.ts";
 import { sha256 } from "../sha256.ts";
 import type { StepBegin } from "./guesses/transient-values.ts";
+import type { OutageWaits } from "./outages.ts";
 import { within } from "./within.ts";
 
 /**
@@ -94,6 +96,8 @@ export interface EffectCall {
   readonly isAnsweredBy?: (answer: object) => boolean | Promise<boolean>;
   /** Called before the call is made, if an earlier start has made it too. */
   readonly onRepeat?: () => void;
+  /** It does nothing but call an MCP server, so it can be made again when that is back. */
+  readonly isServerCall?: boolean;
   /** The model gets tools that its provider defines. */
   readonly hasProviderTools?: boolean;
   /**
@@ -106,7 +110,7 @@ export interface EffectCall {
 /**
  * Why this start can't continue. None of the agent's code runs on. `parked`: the step waits for a
  * person. `again`: it starts anew, because a person must be asked first. `waits`: it starts anew
- * when a called task has ended, a person has answered or a time has come.
+ * when a called task has ended, a person has answered, a time has come or a service may be back.
  */
 export type Halt = "parked" | "again" | "waits";
 
@@ -135,8 +139,10 @@ export interface JournalPorts {
   readonly begin: StepBegin;
   nowMs(): number;
   readBody(body: StoredBody): Promise<string>;
-  /** @param asks see StepWaits */
-  halt(how: Halt, asks?: readonly number[]): void;
+  /** Absent if the step waits for no service. */
+  readonly outages?: OutageWaits;
+  /** @param asks see StepWaits, like `outage` */
+  halt(how: Halt, asks?: readonly number[], outage?: Outage): void;
   /** Writes to the worker's log. */
   warn(message: string): void;
 }

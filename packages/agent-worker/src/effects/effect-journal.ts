@@ -12,8 +12,16 @@
  *   outcomes. When the step has nothing else to do, it is suspended. The replay gets the outcomes.
  * - J5: All results are delivered one at a time, recorded or new (result-queue.ts). The log has the
  *   order.
+ * - J6: If a call's service is away, the code does not get that failure. The step is suspended as
+ *   in J4, and the replay makes the call again.
  */
-import { type Dispatch, type EffectOutcome, type StoredBody, TriadError } from "@triad/protocol";
+import {
+  type Dispatch,
+  type EffectOutcome,
+  type Outage,
+  type StoredBody,
+  TriadError,
+} from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
 import { EffectMatcher, type RecordedEffect, type SoughtEffect } from "../core/index.ts";
 import { AttachedFiles } from "./attached-files.ts";
@@ -363,21 +371,41 @@ export class EffectJournal implements StepJournal {
         `"${call.name}" ended after the step had returned, so the code after it did not run; await every call`,
       );
     await this.queue.wait(place.n, true);
-    return "error" in ended
+    if (!("error" in ended)) return this.succeeded(place.n, ended, call);
+    const outage = canWaitForService(call, ended)
+      ? this.ports.outages?.findOutage(ended.lastError ?? ended.error)
+      : undefined;
+    return outage === undefined
       ? this.failed(place.n, ended, call)
-      : this.succeeded(place.n, ended, call);
+      : this.waitForService(place.n, ended, call, outage);
+  }
+
+  /** Follows J6. */
+  private async waitForService(
+    n: number,
+    { error, serviceMs, isInDoubt }: Threw,
+    call: EffectCall,
+    outage: Outage,
+  ): Promise<never> {
+    // Only a record in doubt is found again if the next start's prompt has another time in it.
+    const doubt = isInDoubt || kindOf(call).work === "model" ? { doubt: true as const } : {};
+    const fields = { ...this.delivered.next(), ...doubt, again: true as const };
+    this.log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, fields, call);
+    await this.activity.wait("outage");
+    return this.giveWorkerBack(outage);
   }
 
   private succeeded(n: number, { value, marks, serviceMs }: Returned, call: EffectCall): unknown {
     const outcome = outcomeOf(call, value, marks);
     const delivery = this.nextDelivery(call);
     const usage = kindOf(call).work === "model" ? usageOf(value) : {};
+    const reached = this.ports.outages?.waitMs && marks?.reached ? { reached: marks.reached } : {};
     // A result that can't be stored is recorded as a failure, but the call was made.
     this.log.record(
       n,
       outcome,
       serviceMs,
-      { ...usage, ...delivery, ...(outcome.kind === "threw" ? { doubt: true } : {}) },
+      { ...usage, ...delivery, ...reached, ...(outcome.kind === "threw" ? { doubt: true } : {}) },
       call,
     );
     if (this.phase.isOver) return never();
@@ -415,11 +443,15 @@ export class EffectJournal implements StepJournal {
       await this.queue.wait(place.n, true);
       return this.succeeded(place.n, { value: undefined, serviceMs: 0 }, call);
     }
+    return this.giveWorkerBack();
+  }
+
+  private async giveWorkerBack(outage?: Outage): Promise<never> {
     if (this.phase.isOver) return never();
     this.phase.end("suspended");
     this.held.record();
     await Promise.all(this.log.unrecorded);
-    this.ports.halt("waits", this.asks);
+    this.ports.halt("waits", this.asks, outage);
     return never();
   }
 
@@ -549,4 +581,10 @@ export class EffectJournal implements StepJournal {
   private suspend(): undefined {
     this.phase.end("suspended");
   }
+}
+
+/** Whether the failed call can be made again without doing anything twice. */
+function canWaitForService(call: EffectCall, { isInDoubt }: Threw): boolean {
+  if (isInDoubt && call.onDoubt !== "sameKey") return false;
+  return kindOf(call).work === "model" || call.readOnly === true || call.isServerCall === true;
 }

@@ -15,6 +15,8 @@ export interface Returned {
 
 export interface Threw {
   readonly error: unknown;
+  /** The error of the second try, if there was one. */
+  readonly lastError?: unknown;
   readonly serviceMs: number;
   /** One of its tries may have happened. */
   readonly isInDoubt: boolean;
@@ -59,6 +61,11 @@ export async function invocation(
     return first;
   const second = await once();
   return "error" in second
-    ? { ...second, error: neverArrived(second.error) ? first.error : second.error, isInDoubt: true }
+    ? {
+        ...second,
+        error: neverArrived(second.error) ? first.error : second.error,
+        lastError: second.error,
+        isInDoubt: true,
+      }
     : second;
 }

@@ -5,8 +5,8 @@
  */
 
 /** In the order of release: what needs no person comes first. */
-export type Rank = "decide" | "doubt" | "ask" | "await";
-const RANKS: readonly Rank[] = ["decide", "doubt", "ask", "await"];
+export type Rank = "decide" | "outage" | "doubt" | "ask" | "await";
+const RANKS: readonly Rank[] = ["decide", "outage", "doubt", "ask", "await"];
 /**
  * Iterations of the event loop without a call. By then, pending promises and pipes have done their
  * work.

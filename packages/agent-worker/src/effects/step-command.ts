@@ -33,9 +33,10 @@ export function commandOfOutcome(
           type: "StepWaits",
           ...id,
           ...(outcome.asks === undefined ? {} : { asks: outcome.asks }),
+          ...(outcome.outage && { outage: outcome.outage }),
           assign: [],
         },
-        bytes: COMMAND_BYTES,
+        bytes: outcome.outage === undefined ? COMMAND_BYTES : FAILED_BYTES,
       };
     case "again":
       return {

@@ -117,6 +117,7 @@ export class Walls implements JournalOwner {
         allowance.spentUsd += costUsd;
       },
       sleep: (ms, signal) => pause(ms, undefined, { signal }),
+      waitsForServices: false,
       journalOf: (ports) => new ReplayJournal(dispatch, ports, this),
     };
   }

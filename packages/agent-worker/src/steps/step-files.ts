@@ -26,12 +26,17 @@ const CACHE_BYTES_MAX = 48 * 1024 * 1024;
 type Asker = Pick<Dispatch, "task" | "conversation">;
 type Attaching = Pick<WriteFile, "attach" | "atCommit">;
 
+/** Makes one access to the store, perhaps several times. */
+type Retry = <T>(access: () => Promise<T>) => Promise<T>;
+
 export class StepFiles {
+  private readonly retry: Retry;
   private readonly reader: TranscriptReader;
   private readonly kept = new BoundedMap<WholeFile>(CACHE_BYTES_MAX);
   private readonly readings = new FileReadings();
 
-  constructor(reader: TranscriptReader) {
+  constructor(reader: TranscriptReader, retry: Retry = (access) => access()) {
+    this.retry = retry;
     this.reader = reader;
   }
 
@@ -42,12 +47,14 @@ export class StepFiles {
   private async part({ task }: Asker, id: string, from: number) {
     if (!isFileId(id))
       throw new TriadError("TRIAD_FILE_NOT_FOUND", `"${id.slice(0, 80)}" is not the id of a file`);
-    const reply = await this.reader.ask({
-      kind: "readFile",
-      task,
-      file: idIn(spaceOf(task), nameIn(id)),
-      from,
-    });
+    const reply = await this.retry(() =>
+      this.reader.ask({
+        kind: "readFile",
+        task,
+        file: idIn(spaceOf(task), nameIn(id)),
+        from,
+      }),
+    );
     if (reply.kind !== "filePart")
       throw new TriadError("TRIAD_FRAME_INVALID", "a coordinator sent no part of the file");
     return reply;
@@ -132,12 +139,16 @@ export class StepFiles {
       );
     const blob = content instanceof Blob ? content : new Blob([content as Uint8Array<ArrayBuffer>]);
     if (blob.size > limits.FILE_BYTES_MAX) throw new TriadError("TRIAD_FILE_TOO_LARGE");
+    return this.retry(() => this.upload({ task, name: fileNameOf(name), ...how }, blob));
+  }
+
+  private async upload(
+    about: Pick<WriteFile, "task" | "name"> & Attaching,
+    blob: Blob,
+  ): Promise<FileView> {
     for (let tries = 1; ; tries++) {
       try {
-        return await this.send(
-          { task, upload: randomUUID(), name: fileNameOf(name), ...how },
-          blob,
-        );
+        return await this.send({ ...about, upload: randomUUID() }, blob);
       } catch (error) {
         if (tries === TRIES || !(error instanceof TriadError && error.retryable)) throw error;
       }

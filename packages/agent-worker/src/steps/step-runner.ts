@@ -9,7 +9,7 @@
  * - S3: A step that threw ends only when its pending calls have ended, so that the next attempt
  *   knows their results. The time limit still applies.
  */
-import { type Dispatch, limits, quantiseScaled, TriadError } from "@triad/protocol";
+import { type Dispatch, limits, type Outage, quantiseScaled, TriadError } from "@triad/protocol";
 import { evidenceOf } from "@triad/protocol/negotiation";
 import type { AgentDefinition, TeamDefinition } from "../authoring/define.ts";
 import { checkResult } from "../authoring/results/step-result.ts";
@@ -103,7 +103,7 @@ export class StepRunner {
       agent,
       tripleOf(agent, dispatch),
       this.surroundings,
-      (how, asks) => this.halt(fence, how, asks),
+      (how, asks, outage) => this.halt(fence, how, asks, outage),
     );
     const startedAtMs = this.clock.monotonicMs();
     // Each call of an undo has the time limit for itself.
@@ -187,12 +187,17 @@ export class StepRunner {
   }
 
   /** The journal can't continue. The step ends, and none of its code runs on. */
-  private halt(fence: number, how: Halt, asks?: readonly number[]): void {
+  private halt(fence: number, how: Halt, asks?: readonly number[], outage?: Outage): void {
     const held = this.running.get(fence);
     if (held === undefined || held.ending !== undefined) return;
     const serviceMs = this.serviceMs(held);
     if (how === "waits")
-      this.close(fence, { kind: how, serviceMs, ...(asks === undefined ? {} : { asks }) });
+      this.close(fence, {
+        kind: how,
+        serviceMs,
+        ...(asks === undefined ? {} : { asks }),
+        ...(outage && { outage }),
+      });
     else this.close(fence, { kind: how === "parked" ? "aborted" : how, serviceMs });
   }
 

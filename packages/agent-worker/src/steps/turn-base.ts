@@ -2,6 +2,7 @@ import {
   type Dispatch,
   encodeCanonical,
   type FactsDelta,
+  getDefaults,
   type Json,
   type Requirements,
   spoken,
@@ -16,6 +17,7 @@ import type { JournalPorts } from "../effects/effect-call.ts";
 import { EffectJournal } from "../effects/effect-journal.ts";
 import { drawnSoFar } from "../effects/guesses/randomness.ts";
 import type { StepBegin } from "../effects/guesses/transient-values.ts";
+import { OutageWaits } from "../effects/outages.ts";
 import { sha256 } from "../sha256.ts";
 import { askPerson } from "../tools/ask-person.ts";
 import { type LinePorts, placeFor } from "../tools/call-limits.ts";
@@ -189,6 +191,14 @@ export abstract class TurnBase {
     return this.journal;
   }
 
+  protected get outages(): OutageWaits {
+    const { dispatch, definition, surroundings } = this;
+    const { outageWaitMs = getDefaults(definition).outageWaitMs } = definition;
+    // Without its model, the routing agent still has a choice.
+    const mayWait = definition.routing === undefined && surroundings.waitsForServices !== false;
+    return new OutageWaits(dispatch, mayWait ? outageWaitMs : 0);
+  }
+
   private newJournal(): EffectJournal {
     const { dispatch, surroundings, halt, begin } = this;
     const { journalOf = (ports: JournalPorts) => new EffectJournal(dispatch, ports) } =
@@ -197,6 +207,7 @@ export abstract class TurnBase {
       recorder: surroundings.effects,
       begin,
       halt,
+      outages: this.outages,
       nowMs: () => surroundings.nowMs(),
       readBody: (body) => surroundings.memory.readBody(body),
       warn: (message) => this.log.warn(message),

@@ -34,6 +34,7 @@ export class TurnServers {
       defaultScope: getDefaults(definition).mcpScope,
       cluster: memory,
       dispatch,
+      sleep: surroundings.sleep,
       tellsOfLoss: isLoop,
       warn,
       note: (session) => effects().log.sessions.set(session.key, session),

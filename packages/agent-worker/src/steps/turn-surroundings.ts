@@ -32,8 +32,10 @@ export interface TurnSurroundings {
   readonly openContext?: (sealed: string) => RuntimeContext;
   /** Absent without a cluster. */
   readonly turnAtModel?: TurnAtModel;
-  /** Pauses before a model is asked again. Default: a timer. */
+  /** Pauses before a service is asked again. Default: a timer. */
   readonly sleep?: Sleep;
+  /** False for a single step of a test, and for a replay. They end with the failure instead. */
+  readonly waitsForServices?: boolean;
   /** Makes the journal of a step. Tests set it, for their stand-ins. */
   readonly journalOf?: (ports: JournalPorts) => EffectJournal;
   /** Version of the team's code. */

@@ -3,9 +3,11 @@ import type { Dispatch, TranscriptEvent } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { sentIn } from "../workspace/sent-files.ts";
 import { StepWorkspace, type StepWorkspacePorts } from "../workspace/step-workspace.ts";
+import type { StepFiles } from "./step-files.ts";
 import type { TurnSurroundings } from "./turn-surroundings.ts";
 
 interface OfTurn extends Pick<StepWorkspacePorts, "turn" | "readable" | "effects"> {
+  readonly files: StepFiles;
   /** The step's own questions in the chat, and their answers. */
   answered(): readonly TranscriptEvent[];
 }
@@ -14,7 +16,7 @@ export function workspaceOfTurn(
   dispatch: Dispatch,
   { workspace }: AgentDefinition,
   { memory, sdk }: TurnSurroundings,
-  own: OfTurn,
+  { files, ...own }: OfTurn,
 ): StepWorkspace {
   return new StepWorkspace({
     ...own,
@@ -23,8 +25,8 @@ export function workspaceOfTurn(
     skills: workspace?.skills,
     simulatedShell: sdk.shell,
     uploads: async () => [...(await memory.sentFiles.of(dispatch)), ...sentIn(own.answered())],
-    read: (id) => memory.files.all(dispatch, id),
-    store: (content, name) => memory.files.write(dispatch, content, name, { attach: false }),
+    read: (id) => files.all(dispatch, id),
+    store: (content, name) => files.write(dispatch, content, name, { attach: false }),
     warn: (message) => own.turn.log.warn(message),
   });
 }

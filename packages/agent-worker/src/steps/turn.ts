@@ -55,6 +55,8 @@ import { fileInOrder } from "./event-order.ts";
 import { answersOf } from "./joined-answers.ts";
 import { choiceSchema } from "./judge-choice.ts";
 import { LiveOutput } from "./live-output.ts";
+import { StepFiles } from "./step-files.ts";
+import { waitForStore } from "./store-wait.ts";
 import { TurnBase } from "./turn-base.ts";
 import { makeFile } from "./turn-file.ts";
 import { TurnLoop } from "./turn-loop.ts";
@@ -154,6 +156,16 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   protected get linePorts(): LinePorts {
     return this.models.modelPorts;
+  }
+
+  /** The files as the author's code reads and writes them. */
+  private get storedFiles(): StepFiles {
+    const { memory } = this.surroundings;
+    const { waitMs } = this.outages;
+    if (waitMs === 0) return memory.files;
+    return new StepFiles(memory.reader, (access) =>
+      waitForStore(access, waitMs, this.models.modelPorts),
+    );
   }
 
   private get readableFiles(): ReadableFiles {
@@ -265,7 +277,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   ): Promise<FileView> {
     return makeFile(content, name, attach, {
       dispatch: this.dispatch,
-      files: this.surroundings.memory.files,
+      files: this.storedFiles,
       effects: this.callEffects("file"),
     });
   }
@@ -279,6 +291,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     this.workspaceMade ??= workspaceOfTurn(this.dispatch, this.definition, this.surroundings, {
       ...own,
       readable: this.readableFiles,
+      files: this.storedFiles,
     });
     return this.workspaceMade;
   }
@@ -319,7 +332,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     const { memory } = this.surroundings;
     // The type follows from the argument.
     if (typeof what !== "string" && "text" in what) return (await memory.textOf(what)) as never;
-    return (await memory.files.stream(
+    return (await this.storedFiles.stream(
       this.dispatch,
       typeof what === "string" ? what : what.id,
     )) as never;

@@ -86,6 +86,15 @@ export async function runStatus(
     );
     if (down.length > 0) data(`down: ${down.map(({ id }) => id).join(", ")}`);
   }
+  if (view.outages !== undefined) {
+    const rows = view.outages.map(({ services, tasks, since, reason }) => [
+      services.join(", "),
+      tasks,
+      since,
+      reason,
+    ]);
+    data(`\n${table(["SERVICE AWAY", "TASKS WAITING", "SINCE", "LAST FAILURE"], rows)}`);
+  }
   if (view.models !== undefined) {
     const rows = view.models.map(({ model, calls, waiting }) => [model, calls, waiting]);
     data(`\n${table(["MODEL", "CALLS RUNNING", "CALLS WAITING"], rows)}`);

@@ -5,6 +5,7 @@
 import type { TaskFilter, TaskRow, TaskStatus, TriadClient } from "@triad/client";
 import {
   costWords,
+  describeOutage,
   duration,
   type Labels,
   labelsOf,
@@ -104,9 +105,10 @@ function cellsOf(row: TaskRow): readonly (string | number)[] {
 }
 
 /** For a delayed or sleeping task, adds the time at which it continues. */
-function statusOf({ status, startAt, sleepsUntil, refusal, steeredBy }: TaskRow): string {
+function statusOf({ status, startAt, sleepsUntil, refusal, steeredBy, outage }: TaskRow): string {
   if (refusal !== undefined) return `${status}, refused`;
   if (steeredBy !== undefined) return `${status}, steered`;
+  if (outage !== undefined) return describeOutage(outage);
   if (sleepsUntil !== undefined) return `sleeps until ${minuteOf(sleepsUntil)}`;
   return startAt === undefined ? status : `${status} until ${minuteOf(startAt)}`;
 }

@@ -1,15 +1,17 @@
 /** Explains to a waiting user why a task does not continue, and what to do. */
 import type { ClusterView, TaskRow, TaskView, TriadClient, WaitingView } from "@triad/client";
-import { questionWords, shellWord } from "@triad/protocol/words";
+import { describeOutage, questionWords, shellWord } from "@triad/protocol/words";
 import { hint } from "../hints.ts";
 import { answerShape } from "./answer-shape.ts";
 
 /** Undefined if nothing is known to hold the task up. Questions are shown by `questionLines`. */
 export function standstillOf(
-  { status, queuedBehind, startAt, sleepsUntil, undoing }: TaskView,
+  { status, queuedBehind, startAt, sleepsUntil, undoing, outage }: TaskView,
   { workers, leader }: ClusterView,
 ): string | undefined {
   if (sleepsUntil !== undefined) return `the task sleeps until ${sleepsUntil}`;
+  if (outage !== undefined)
+    return `the task ${describeOutage(outage)}, until ${outage.until} at most`;
   if (startAt !== undefined) return `the task begins at ${startAt}`;
   if (status === "queued") {
     return `the task is queued${queuedBehind === undefined ? "" : ` behind ${queuedBehind}, an earlier task of its conversation`}`;

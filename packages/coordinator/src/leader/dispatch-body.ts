@@ -87,6 +87,7 @@ export function dispatchOf(
     level: tx.level(),
     ...(task.undoing === undefined ? {} : { undoes: true as const }),
     ...(undos === undefined ? {} : { undos }),
+    ...describePastWaits(member),
     ...joinsOf(tx, task),
     ...choiceOf(member.routing),
     ...(member.variant === undefined ? {} : { variant: member.variant }),
@@ -106,6 +107,12 @@ export function dispatchOf(
     },
     body,
   };
+}
+
+function describePastWaits({ outage, endedWaits = [] }: Member): Pick<DispatchBody, "pastWaits"> {
+  if (outage === undefined && endedWaits.length === 0) return {};
+  const broken = outage?.brokenModel === undefined ? {} : { brokenModel: outage.brokenModel };
+  return { pastWaits: { isProbe: outage !== undefined, ended: [...endedWaits], ...broken } };
 }
 
 function checkOf(

@@ -11,8 +11,10 @@ import type { StateReader } from "../rules/state/store/state-reader.ts";
 export function dueTimes(tx: StateReader, task: TaskRecord): readonly number[] {
   const times = task.startAt === undefined ? [] : [task.startAt];
   if (task.step === null) return times;
-  for (const { state, retryAt } of task.step.members)
+  for (const { state, retryAt, outage } of task.step.members) {
     if (state === "waiting" && retryAt > 0) times.push(retryAt);
+    if (state === "waiting" && outage !== undefined) times.push(outage.until);
+  }
   for (const { effect } of asked(tx, task.id, task.step))
     if (effect.until !== undefined) times.push(effect.until);
   return times;

@@ -53,8 +53,9 @@ export class TaskAssigner {
     if (this.ports.waiting.hasUntried) this.schedule();
   }
 
-  /** Call this several times a second. */
-  pass(): void {
+  /** Call this several times a second, with the log time. */
+  pass(at: number): void {
+    if (this.ports.index.outages.hasOpened(at)) this.applied(true);
     if (this.isRefused) this.schedule();
     if (this.ports.newTasks.hasCaughtUp()) this.applied(true);
   }

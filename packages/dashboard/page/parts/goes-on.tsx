@@ -1,8 +1,17 @@
-/** Shows when a delayed or sleeping task continues. Renders nothing for other tasks. */
-import type { GoesOnView } from "@triad/protocol/words";
+/**
+ * Shows when a delayed or sleeping task continues, or which service it waits for. Renders nothing
+ * for other tasks.
+ */
+import { describeOutage, type GoesOnView } from "@triad/protocol/words";
 import { dateTime } from "../format.ts";
 
-export function GoesOn({ of: { startAt, sleepsUntil } }: { readonly of: GoesOnView }) {
+export function GoesOn({ of: { startAt, sleepsUntil, outage } }: { readonly of: GoesOnView }) {
+  if (outage !== undefined)
+    return (
+      <span class="quiet goes-on" title={outage.reason}>
+        {describeOutage(outage)} since <time dateTime={outage.since}>{dateTime(outage.since)}</time>
+      </span>
+    );
   const at = sleepsUntil ?? startAt;
   if (at === undefined) return null;
   return (

@@ -231,6 +231,14 @@ export interface ClusterView {
     readonly cancelled?: number;
     readonly expired?: number;
   };
+  /** Services that are away, and how many tasks wait for each. */
+  readonly outages?: readonly {
+    readonly kind: string;
+    readonly services: readonly string[];
+    readonly reason: string;
+    readonly since: string;
+    readonly tasks: number;
+  }[];
   /** Models whose limits make calls wait. Waiting uses no attempt. */
   readonly models?: readonly ModelLineView[];
 }
@@ -404,6 +412,8 @@ export interface GoesOnView {
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
   readonly sleepsUntil?: string;
+  /** The task waits for a service that is away. Its status stays `running`. */
+  readonly outage?: OutageView;
   /** The task undoes its work. Then it ends with this status. */
   readonly undoing?: TaskStatus;
 }
@@ -564,9 +574,24 @@ export interface OpenStepView {
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
   readonly sleepsUntil?: string;
+  /** The task waits for a service that is away. Its status stays `running`. */
+  readonly outage?: OutageView;
   /** The task undoes its work. Then it ends with this status. */
   readonly undoing?: TaskStatus;
   readonly error?: TaskError;
+}
+
+export interface OutageView {
+  /** `model`, `mcp` or `files`. */
+  readonly kind: string;
+  /** Any of them will do. The right `chat` shows neither this nor `reason`. */
+  readonly services?: readonly string[];
+  /** The latest failure. */
+  readonly reason?: string;
+  /** ISO 8601, by the leader's clock. */
+  readonly since: string;
+  /** The task waits no longer than this. */
+  readonly until: string;
 }
 
 export interface OverviewView {
@@ -1186,6 +1211,8 @@ export interface TaskRow {
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
   readonly sleepsUntil?: string;
+  /** The task waits for a service that is away. Its status stays `running`. */
+  readonly outage?: OutageView;
   /** The task undoes its work. Then it ends with this status. */
   readonly undoing?: TaskStatus;
   /** The person for whom the task is done. */
@@ -1235,6 +1262,8 @@ export interface TaskTimelineView {
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
   readonly sleepsUntil?: string;
+  /** The task waits for a service that is away. Its status stays `running`. */
+  readonly outage?: OutageView;
   /** The task undoes its work. Then it ends with this status. */
   readonly undoing?: TaskStatus;
   /** The person for whom the task is done. */
@@ -1283,6 +1312,8 @@ export interface TaskView {
   readonly startAt?: string;
   /** While the status is `waiting`: the task sleeps until this time and asks nobody. */
   readonly sleepsUntil?: string;
+  /** The task waits for a service that is away. Its status stays `running`. */
+  readonly outage?: OutageView;
   /** The task undoes its work. Then it ends with this status. */
   readonly undoing?: TaskStatus;
   /** The person for whom the task is done. */

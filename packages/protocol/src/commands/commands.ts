@@ -66,6 +66,7 @@ import {
 } from "./files.ts";
 import { noteCluster } from "./history.ts";
 import { mcpSessionsSchema } from "./mcp-sessions.ts";
+import { outageSchema, serviceSchema } from "./outages.ts";
 import { noticesSent, setNoticeAddresses, setSpaceWebhook } from "./outbox.ts";
 import { noteRequest, sender } from "./requests.ts";
 import { forgetConversation, setConfig, tick } from "./retention-commands.ts";
@@ -235,10 +236,16 @@ export interface StepFailed extends Shape<typeof stepFailed> {}
  * From feature level 2.
  */
 const asks = optional(list(place, limits.EFFECTS_SENT_MAX));
-const stepWaits = z.object({ type: z.literal("StepWaits"), ...step, asks, assign });
+const stepWaits = z.object({
+  type: z.literal("StepWaits"),
+  ...step,
+  asks,
+  outage: optional(outageSchema),
+  assign,
+});
 /**
- * A step has nothing to do until others have acted: tasks that it called, people, or a time. It
- * gives its worker back and starts again then. From feature level 1.
+ * A step has nothing to do until others have acted: tasks that it called, people, a time, or a
+ * service that is away. It gives its worker back and starts again then. From feature level 1.
  */
 export interface StepWaits extends Shape<typeof stepWaits> {}
 
@@ -342,6 +349,13 @@ const effectDone = z.object({
   request: optional(sentRequestSchema),
   /** The sessions that have begun, moved to this worker or ended with the call. */
   sessions: optional(mcpSessionsSchema),
+  /** The service that has answered, if the agent waits out outages. From feature level 5. */
+  reached: optional(serviceSchema),
+  /**
+   * A service was away. The step's code has not got this failure, and its next start makes the call
+   * again. From feature level 5.
+   */
+  again: optional(z.literal(true)),
 });
 /** The outcome of a call. It is not made again. */
 export interface EffectDone extends Shape<typeof effectDone> {}

@@ -29,6 +29,17 @@ const ROWS = {
     "0.6": [5, "[`repeatsMax`](agents.md) is 5"],
     without: [undefined, "it has no limit"],
   }),
+  outageWaitMs: defineRow<number>({
+    "0.6": [3_600_000, "a task [waits up to an hour](failures.md) for a service that is away"],
+    without: [0, "it fails after its attempts"],
+  }),
+  limitsPausesInText: defineRow<boolean>({
+    "0.6": [
+      true,
+      "[`withinMs`](models.md#a-list-of-models) also limits a pause within a model's text",
+    ],
+    without: [false, "it limits only the wait for the beginning"],
+  }),
   mcpScope: defineRow<"step" | "conversation">({
     "0.6": ["conversation", "an [MCP session](tools.md#sessions) lasts for its conversation"],
     without: ["step", "it lasts for a step"],

@@ -16,6 +16,7 @@ import {
   writeFile,
 } from "../commands/files.ts";
 import { mcpSessionsSchema } from "../commands/mcp-sessions.ts";
+import { pastWaitsSchema } from "../commands/outages.ts";
 import { memoryPage, type ReadMemory, readMemory } from "../commands/user-memory.ts";
 import { checkSchema } from "../conversation/message-check.ts";
 import { eventSchema } from "../conversation/transcript.ts";
@@ -44,7 +45,13 @@ import {
 const inline = text(limits.INLINE_BODY_BYTES_MAX);
 const name = text(limits.NAME_LENGTH_MAX);
 const step = { task: id, step: whole, member: whole.max(limits.ENSEMBLE_MAX), fence: whole };
-const refused = z.object({ kind: z.literal("refused"), code: text(64), message: text(8192) });
+const refused = z.object({
+  kind: z.literal("refused"),
+  code: text(64),
+  message: text(8192),
+  /** The file store has worked before, and may come back. */
+  details: optional(z.object({ isOutage: z.literal(true) })),
+});
 
 const propose = z.object({
   kind: z.literal("propose"),
@@ -195,6 +202,7 @@ export const dispatchBodySchema = z.object({
   level: optional(whole),
   /** The step starts only to undo what it did. From feature level 2. */
   undoes: optional(z.literal(true)),
+  pastWaits: optional(pastWaitsSchema),
   /**
    * For the routing agent: the router's best candidates, best first. `bonus` is the rest of the
    * score, in units of affinity. From feature level 2.

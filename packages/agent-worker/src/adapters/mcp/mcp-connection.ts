@@ -11,7 +11,6 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { setTimeout as pause } from "node:timers/promises";
 import {
   createMCPClient,
   ElicitationRequestSchema,
@@ -20,7 +19,9 @@ import {
   MCPClientError,
 } from "@ai-sdk/mcp";
 import { loginOf, parsedJson, withoutLogins } from "@triad/protocol";
-import { neverArrived } from "../../effects/uncertain-outcome.ts";
+import { markOutage, markReached, nameService } from "../../effects/outages.ts";
+import { mayHaveHappened, neverArrived } from "../../effects/uncertain-outcome.ts";
+import type { Sleep } from "../../ports.ts";
 import { CommandTransport, type ServerCommand } from "./command-transport.ts";
 import { mcpFetch, NO_ANSWER } from "./mcp-fetch.ts";
 import { SessionOver } from "./not-taken.ts";
@@ -33,6 +34,8 @@ export interface ServerUrl {
 
 /** Pauses between attempts to reach a server that has worked before. */
 const PAUSES_MS = [250, 500, 1_000, 2_000, 4_000] as const;
+
+const AWAY_STATUSES: ReadonlySet<number> = new Set([429, 500, 502, 503, 504]);
 
 export interface Session {
   readonly client: MCPClient;
@@ -77,15 +80,20 @@ export class McpConnection {
   }
 
   /**
-   * @param isKnown the server has worked before, so it is worth waiting for.
+   * @param sleep given if the server has worked before, so that it is worth waiting for
    * @throws the server's own errors, and errors by which the journal judges the call
    */
-  async request<T>(ask: (session: Session) => Promise<T>, isKnown: boolean): Promise<T> {
+  async request<T>(ask: (session: Session) => Promise<T>, sleep?: Sleep): Promise<T> {
     for (let isSecond = false; ; isSecond = true) {
-      const open = await this.connected(isKnown);
+      const open = await this.connected(sleep);
       try {
-        return await ask(await open.session);
+        const result = await ask(await open.session);
+        if (this.service !== undefined) markReached(this.service);
+        return result;
       } catch (error) {
+        // After the status 500, a tool may have done half of its work.
+        if (isFromServer(error) && readStatus(error) !== 500)
+          this.markIfAway(error as Error, error);
         if (error instanceof NotAsked || isFromServer(error) || this.closing.signal.aborted)
           throw error;
         if (!neverArrived(error)) throw this.problem("the answer was lost", error, "ECONNRESET");
@@ -107,7 +115,7 @@ export class McpConnection {
     );
   }
 
-  private async connected(isKnown: boolean): Promise<Open> {
+  private async connected(sleep: Sleep | undefined): Promise<Open> {
     const { signal } = this.closing;
     for (let i = 0; ; i++) {
       if (this.open?.isOver() !== false) {
@@ -121,11 +129,11 @@ export class McpConnection {
       } catch (error) {
         if (this.open === open) this.open = undefined;
         this.all.delete(open);
-        const afterMs = isKnown && neverArrived(error) ? PAUSES_MS[i] : undefined;
+        const afterMs = sleep && neverArrived(error) ? PAUSES_MS[i] : undefined;
         // Nothing was asked yet, whatever has become of the connection.
         if (afterMs === undefined || signal.aborted)
           throw this.problem("there is no connection", error, "ECONNREFUSED");
-        await pause(afterMs, undefined, { signal });
+        await sleep?.(afterMs, signal);
       }
     }
   }
@@ -200,11 +208,40 @@ export class McpConnection {
 
   /** Says the innermost reason, which the client's and `fetch`'s own messages leave out. */
   private problem(what: string, error: unknown, code: "ECONNRESET" | "ECONNREFUSED"): Error {
-    return Object.assign(
+    const problem = Object.assign(
       new Error(`MCP server ${this.label}: ${what}: ${withoutLogins(reasonOf(error))}`),
-      { code },
+      { code, isDenied: isDenied(error) },
     );
+    this.markIfAway(problem, error);
+    return problem;
   }
+
+  /** A command that fails does not come back by itself, so it is no service. */
+  private get service(): string | undefined {
+    return "url" in this.server ? nameService(new URL(this.server.url).origin) : undefined;
+  }
+
+  private markIfAway(error: Error, cause: unknown): void {
+    const { service } = this;
+    if (service !== undefined && isAway(cause))
+      markOutage(error, { kind: "mcp", services: [service] });
+  }
+}
+
+const readStatus = (error: unknown): number | undefined =>
+  MCPClientError.isInstance(error) ? error.statusCode : undefined;
+
+/** Whether the server has refused the credentials. */
+export function isDenied(error: unknown): boolean {
+  return Object(error).isDenied === true || readStatus(error) === 401 || readStatus(error) === 403;
+}
+
+function isAway(error: unknown): boolean {
+  const status = readStatus(error) ?? 0;
+  if (status >= 400) return AWAY_STATUSES.has(status);
+  if (error instanceof SessionOver) return false;
+  const isUnanswered = MCPClientError.isInstance(error) && error.code === NO_ANSWER;
+  return isUnanswered || neverArrived(error) || mayHaveHappened(error);
 }
 
 /** Whether the server, or a gateway before it, has answered the request. */

@@ -6,7 +6,10 @@ import type { ListToolsResult } from "@ai-sdk/mcp";
 import { shownAddress, TriadError, withoutLogins } from "@triad/protocol";
 import { jsonSchema } from "ai";
 import type { McpServer, Tool, ToolCallOptions } from "../../authoring/turn.ts";
+import { markServerCall } from "../../effects/outages.ts";
+import { sleepOnTimer } from "../../effects/pause-step.ts";
 import type { McpLink, McpUser, ServerNews } from "../../ports.ts";
+import { listOrUseLast, type ToolList } from "./last-lists.ts";
 import { McpConnection, NotAsked, type Session } from "./mcp-connection.ts";
 import { type Called, outputOf, textOf } from "./mcp-output.ts";
 import { StepSession } from "./step-session.ts";
@@ -59,7 +62,7 @@ export function mcpLink(given: McpServer, user?: McpUser): McpLink {
     definitions as readonly Definition[];
   return {
     label,
-    definitions: () => definitionsOf(link),
+    definitions: () => definitionsOf(server, link),
     tools: (definitions) =>
       Object.fromEntries(
         listed(definitions).map((definition) => [definition.name, toolOf(definition, link)]),
@@ -69,17 +72,18 @@ export function mcpLink(given: McpServer, user?: McpUser): McpLink {
   };
 }
 
-async function definitionsOf(link: Link): Promise<readonly Definition[]> {
+async function definitionsOf(server: object, link: Link): Promise<readonly Definition[]> {
   const { lasting, user } = link;
-  const { tools, session } = await toolsOf(link);
+  const list = (): Promise<ToolList> => toolsOf(link);
+  const listed = await (user === undefined ? list() : listOrUseLast(server, user, list));
+  const { tools, sessionId } = listed;
   const [first, ...others] = tools;
   if (first === undefined) return [];
-  const instructions = session.client.instructions
-    ?.trim()
-    .slice(0, INSTRUCTIONS_LENGTH_MAX)
-    .toWellFormed();
+  const instructions = listed.instructions?.trim().slice(0, INSTRUCTIONS_LENGTH_MAX).toWellFormed();
   const isLost =
-    user?.tellsOfLoss === true && lasting?.takeLoss(lasting.known, session.id) === true;
+    user?.tellsOfLoss === true &&
+    sessionId !== undefined &&
+    lasting?.takeLoss(lasting.known, sessionId) === true;
   const news: ServerNews = { ...(instructions && { instructions }), ...(isLost && { isLost }) };
   // A server can't write this field itself.
   if (Object.keys(news).length === 0 && first._meta?.[NEWS] === undefined) return tools;
@@ -112,21 +116,22 @@ function readServer(text: string): Exclude<McpServer, string> {
  * All pages of the list. Some servers name a next page after their last one: an empty one, or the
  * same again.
  */
-async function toolsOf({
-  connection,
-  label,
-}: Link): Promise<{ readonly tools: readonly Definition[]; readonly session: Session }> {
+async function toolsOf({ connection, label }: Link): Promise<ToolList> {
   const tools = new Map<string, Definition>();
   let cursor: string | undefined;
   for (let page = 0; page < PAGES_MAX; page++) {
     const params = cursor === undefined ? {} : { params: { cursor } };
     const list = async (session: Session) =>
       [session, await session.client.listTools(params)] as const;
-    const [session, { tools: more, nextCursor }] = await connection.request(list, false);
+    const [session, { tools: more, nextCursor }] = await connection.request(list);
     const isRepeated = more.length > 0 && more.every(({ name }) => tools.has(name));
     for (const definition of more) tools.set(definition.name, definition);
     if (isRepeated || nextCursor === undefined || nextCursor === "" || nextCursor === cursor)
-      return { tools: [...tools.values()], session };
+      return {
+        tools: [...tools.values()],
+        instructions: session.client.instructions,
+        sessionId: session.id,
+      };
     cursor = nextCursor;
   }
   throw new TriadError(
@@ -150,29 +155,31 @@ function toolOf(definition: Definition, { connection, lasting, user }: Link): To
     } as Parameters<typeof jsonSchema>[0]),
     onDoubt: isHarmless ? "sameKey" : "ask",
     ...(annotations?.readOnlyHint === true ? { readOnly: true } : {}),
-    execute: async (input: never, { abortSignal: signal, toolCallId, key }: ToolCallOptions) => {
-      // Taken now, so that all calls of one round fail if the session is lost.
-      const believed = lasting?.known;
-      const result = await connection.request(({ client, id, calls }) => {
-        if (lasting?.takeLoss(believed, id) === true) throw new NotAsked(LOST);
-        lasting?.use(id);
-        const tool = client.toolsFromDefinitions({ tools: [definition] })[name];
-        return calls.run({
-          key: `${key} ${toolCallId}`,
-          signal,
-          begin: async (abortSignal) =>
-            (await tool?.execute(input, {
-              abortSignal,
-              toolCallId,
-              messages: [],
-              context: {},
-            })) as Called,
-          ask: async (question) => user?.ask(question) ?? { action: "cancel" },
-        });
-      }, true);
-      if (result.isError === true) throw new Error(textOf(result) || `the tool "${name}" failed`);
-      return result;
-    },
+    execute: markServerCall(
+      async (input: never, { abortSignal: signal, toolCallId, key }: ToolCallOptions) => {
+        // Taken now, so that all calls of one round fail if the session is lost.
+        const believed = lasting?.known;
+        const result = await connection.request(({ client, id, calls }) => {
+          if (lasting?.takeLoss(believed, id) === true) throw new NotAsked(LOST);
+          lasting?.use(id);
+          const tool = client.toolsFromDefinitions({ tools: [definition] })[name];
+          return calls.run({
+            key: `${key} ${toolCallId}`,
+            signal,
+            begin: async (abortSignal) =>
+              (await tool?.execute(input, {
+                abortSignal,
+                toolCallId,
+                messages: [],
+                context: {},
+              })) as Called,
+            ask: async (question) => user?.ask(question) ?? { action: "cancel" },
+          });
+        }, user?.sleep ?? sleepOnTimer);
+        if (result.isError === true) throw new Error(textOf(result) || `the tool "${name}" failed`);
+        return result;
+      },
+    ),
     toModelOutput: ({ output }: { readonly output: Called }) => outputOf(output),
   };
 }

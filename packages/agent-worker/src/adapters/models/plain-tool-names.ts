@@ -1,11 +1,13 @@
 /**
  * Providers take only letters, digits, `_` and `-` in the name of a tool, and refuse the whole
  * request otherwise. MCP servers also use dots. So such a tool gets another name for the provider,
- * and the model's calls get the tool's own name back.
+ * and the model's calls get the tool's own name back. The same holds for the history, which may
+ * have the tools of other agents, and names that a model has invented.
  */
 import type { LanguageModelV4CallOptions, LanguageModelV4StreamPart } from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
 
+const LENGTH_MAX = 64;
 const NOT_PLAIN = /[^\w-]/g;
 
 export const plainToolNames: LanguageModelMiddleware = {
@@ -32,14 +34,25 @@ export const plainToolNames: LanguageModelMiddleware = {
 type Names = ReadonlyMap<string, string>;
 
 /** Only the names that must change. */
-function plainNamesOf({ tools = [] }: LanguageModelV4CallOptions): Names {
+function plainNamesOf({ tools = [], prompt }: LanguageModelV4CallOptions): Names {
   const taken = new Set(tools.map(({ name }) => name));
+  const ofProvider = new Set(
+    tools.filter(({ type }) => type !== "function").map(({ name }) => name),
+  );
+  for (const { role, content } of prompt) {
+    for (const part of role === "assistant" ? content : []) {
+      if (part.type !== "tool-call") continue;
+      taken.add(part.toolName);
+      if (part.providerExecuted === true) ofProvider.add(part.toolName);
+    }
+  }
   const names = new Map<string, string>();
-  for (const { type, name } of tools) {
-    const plain = name.replace(NOT_PLAIN, "_");
-    if (type !== "function" || plain === name) continue;
+  for (const name of [...taken]) {
+    const plain = name.replace(NOT_PLAIN, "_").slice(0, LENGTH_MAX) || "_";
+    if (ofProvider.has(name) || plain === name) continue;
     let free = plain;
-    for (let n = 2; taken.has(free); n++) free = `${plain}_${n}`;
+    for (let n = 2; taken.has(free); n++)
+      free = `${plain.slice(0, LENGTH_MAX - `_${n}`.length)}_${n}`;
     taken.add(free);
     names.set(name, free);
   }
@@ -49,10 +62,12 @@ function plainNamesOf({ tools = [] }: LanguageModelV4CallOptions): Names {
 const ownNamesOf = (names: Names): Names => new Map([...names].map(([own, plain]) => [plain, own]));
 
 function renamed(params: LanguageModelV4CallOptions, names: Names): LanguageModelV4CallOptions {
-  const { tools = [], toolChoice, prompt } = params;
+  const { tools, toolChoice, prompt } = params;
   return {
     ...params,
-    tools: tools.map((tool) => ({ ...tool, name: names.get(tool.name) ?? tool.name })),
+    ...(tools && {
+      tools: tools.map((tool) => ({ ...tool, name: names.get(tool.name) ?? tool.name })),
+    }),
     ...(toolChoice === undefined ? {} : { toolChoice: withName(toolChoice, names) }),
     prompt: prompt.map((message) =>
       typeof message.content === "string"

@@ -4,6 +4,7 @@
  */
 import { type TaskView, TriadError } from "@triad/protocol";
 import type { SubmitRequest } from "../requests/api.ts";
+import { hideServices } from "../views/outage-view.ts";
 import type { Caller } from "./guard.ts";
 
 /** A field that is not listed is refused. */
@@ -89,5 +90,6 @@ export function shownTo({ user }: Caller, task: TaskView): TaskView {
   if (user === undefined) return task;
   const shown = Object.fromEntries(Object.entries(task).filter(([name]) => SHOWN.has(name)));
   const error = task.error && { error: { code: task.error.code, message: task.error.message } };
-  return { ...shown, ...error, steps: [], facts: {} } as unknown as TaskView;
+  const outage = task.outage && { outage: hideServices(task.outage) };
+  return { ...shown, ...error, ...outage, steps: [], facts: {} } as unknown as TaskView;
 }

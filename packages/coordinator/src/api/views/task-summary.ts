@@ -17,6 +17,7 @@ import { sleepsUntil } from "../../rules/state/conversations/conversation-order.
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { questions } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { showOwnOutage } from "./outage-view.ts";
 import { type OutcomeView, outcomeView } from "./score-view.ts";
 
 interface TaskSummary extends GoesOnView, Labels, OutcomeView {
@@ -71,7 +72,9 @@ export function endingOf({
 
 export function goesOnView(task: TaskRecord): GoesOnView {
   const until = sleepsUntil(task);
+  const outage = showOwnOutage(task);
   return {
+    ...(outage && { outage }),
     ...(task.startAt === undefined || task.phase !== "queued"
       ? {}
       : { startAt: iso(task.startAt) }),

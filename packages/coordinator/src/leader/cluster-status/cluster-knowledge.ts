@@ -3,13 +3,14 @@
  * the workers and tasks in its own state. It never asks the leader, so it also answers while there
  * is none. It also compares state hashes: a coordinator whose hash is not the majority's must stop.
  */
-import type {
-  ClusterView,
-  CoordinatorStatus,
-  CoordinatorView,
-  HealthView,
-  Heartbeat,
-  LevelStatus,
+import {
+  type ClusterView,
+  type CoordinatorStatus,
+  type CoordinatorView,
+  type HealthView,
+  type Heartbeat,
+  type LevelStatus,
+  limits,
 } from "@triad/protocol";
 import { isDiskFull } from "@triad/protocol/words";
 import { iso } from "../../iso-time.ts";
@@ -182,6 +183,9 @@ export class ClusterKnowledge {
     const { state } = this.ports;
     const team = state.team()?.name;
     const defaults = state.version(state.rollout()?.current ?? "")?.team.defaults;
+    const outages = this.ports.index.outages.summaries
+      .slice(0, limits.MODEL_LINES_SHOWN)
+      .map((line) => ({ ...line, since: new Date(line.since).toISOString() }));
     const { models = [] } = newest.find((status) => status.id === leader) ?? {};
     return {
       cluster: this.ports.cluster,
@@ -203,6 +207,7 @@ export class ClusterKnowledge {
       workers: this.workers(),
       tasks: this.tasks(),
       ...(models.length === 0 ? {} : { models }),
+      ...(outages.length === 0 ? {} : { outages }),
     };
   }
 

@@ -181,6 +181,16 @@ export const waitingView = z.object({
   ),
 });
 
+export const outageView = z.object({
+  kind: z.string().describe("`model`, `mcp` or `files`."),
+  services: optional(z.array(z.string())).describe(
+    "Any of them will do. The right `chat` shows neither this nor `reason`.",
+  ),
+  reason: optional(z.string()).describe("The latest failure."),
+  since: time,
+  until: time.describe("The task waits no longer than this."),
+});
+
 /** When a task continues or ends by itself. */
 export const goesOnView = z.object({
   startAt: optional(time).describe(
@@ -188,6 +198,9 @@ export const goesOnView = z.object({
   ),
   sleepsUntil: optional(time).describe(
     "While the status is `waiting`: the task sleeps until this time and asks nobody.",
+  ),
+  outage: optional(outageView).describe(
+    "The task waits for a service that is away. Its status stays `running`.",
   ),
   undoing: optional(taskStatus).describe(
     "The task undoes its work. Then it ends with this status.",

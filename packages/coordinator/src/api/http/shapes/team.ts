@@ -274,6 +274,17 @@ export const clusterView = z
       cancelled: optional(whole),
       expired: optional(whole),
     }),
+    outages: optional(
+      z.array(
+        z.object({
+          kind: z.string(),
+          services: z.array(z.string()),
+          reason: z.string(),
+          since: z.string(),
+          tasks: whole,
+        }),
+      ),
+    ).describe("Services that are away, and how many tasks wait for each."),
     models: optional(z.array(modelLineView)).describe(
       "Models whose limits make calls wait. Waiting uses no attempt.",
     ),

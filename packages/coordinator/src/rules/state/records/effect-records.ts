@@ -44,7 +44,9 @@ export interface EffectRecord {
   readonly by?: string;
   /** Who sent the answer, as checked. From level 2 on. */
   readonly who?: string;
-  /** The result ended the attempt. The next attempt calls the effect again. */
+  /**
+   * The result ended the attempt, or its service was away. The next start calls the effect again.
+   */
   readonly again?: true;
   /** The task that this call opened for another agent. */
   readonly call?: string;

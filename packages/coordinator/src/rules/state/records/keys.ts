@@ -57,6 +57,7 @@ export const keys = {
   /** The cluster's members. Absent until the first change. */
   members: "members",
   team: "team",
+  services: "services",
   agent: kept((id) => `agent/${id}`) as ById,
   agents: "agent/",
   /** The texts that an agent has learned. Apart from its record, which every step rewrites. */

@@ -7,6 +7,7 @@ import type {
   AgentManifest,
   Body,
   ChatSettings,
+  EndedWait,
   EndStatus,
   Fact,
   FactsDelta,
@@ -47,6 +48,7 @@ import type { LessonsRecord } from "./lesson-records.ts";
 import type { LongTaskRecords, Postponed } from "./long-task-records.ts";
 import type { MembersRecord } from "./members.ts";
 import type { MetaRecord } from "./meta-record.ts";
+import type { OutageWait, ServicesRecord } from "./outage-records.ts";
 import type { OutboxRecords, ToldRecord } from "./outbox-records.ts";
 import type { ReportRecords } from "./report-records.ts";
 import type { KeyRecord, RequestRecord } from "./request-records.ts";
@@ -174,6 +176,9 @@ export interface Member {
   readonly awaits?: true;
   /** From level 1 on: it sleeps until this log time. */
   readonly sleepsUntil?: number;
+  /** From level 5 on, like the next field. See outages.ts. */
+  readonly outage?: OutageWait;
+  readonly endedWaits?: readonly EndedWait[];
   /** From level 3 on: the last event of the conversation at its first start. See pinned-view.ts. */
   readonly sees?: number;
   /** From level 3 on: the variant of its latest start. */
@@ -425,6 +430,7 @@ export type StateRecord =
   | ConfigRecord
   | LevelRecord
   | MembersRecord
+  | ServicesRecord
   | TeamRecord
   | TeamManifest
   | AgentRecord

@@ -37,6 +37,9 @@ export type StateEvent =
       readonly fence: number;
     }
   | { readonly kind: "waiting"; readonly task: string }
+  /** The task, or one that it has called, begins or ends to wait for a service. */
+  | { readonly kind: "outage"; readonly task: string }
+  | { readonly kind: "reached"; readonly service: string }
   | { readonly kind: "taskEvent"; readonly task: string; readonly record: TaskEventRecord }
   | { readonly kind: "taskEnded"; readonly task: string; readonly status: EndStatus }
   | {

@@ -149,6 +149,11 @@ function assignOne(
   });
 }
 
+export const withoutOutage = ({ outage: _, ...member }: Member): Member => member;
+
+/** The member may wait for any service again, for the whole time. */
+export const withoutWaits = ({ endedWaits: _, ...member }: Member): Member => withoutOutage(member);
+
 const withoutVariant = ({ variant: _, ...member }: Member): Member => member;
 
 /** The member that waits for its next start, or the reason why the step can't start again. */

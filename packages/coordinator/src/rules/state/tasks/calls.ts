@@ -39,7 +39,8 @@ import { type Application, ok } from "../store/application.ts";
 import { isNews, journalOf, type Place, putJournal } from "../store/journal.ts";
 import { onePiece, postpone } from "../store/postponed.ts";
 import { calledFacts, PAGE_STEPS } from "../store/step-index.ts";
-import { replaceMember } from "./assignment.ts";
+import { replaceMember, withoutWaits } from "./assignment.ts";
+import { waitForService } from "./outages.ts";
 import { type Result, writeResult } from "./results.ts";
 import { reopen, revived } from "./retry.ts";
 import { searchSteps } from "./step-search.ts";
@@ -273,11 +274,15 @@ function factsFor(
   return facts;
 }
 
-/** The step has nothing to do until a called task ends, a person answers, or a time comes. */
+/**
+ * The step has nothing to do until a called task ends, a person answers, a time comes, or a service
+ * is back.
+ */
 export function stepWaits(app: Application, command: StepWaits): CommandResult {
   const found = owned(app, command);
   if (!isOwned(found)) return found;
-  parkStep(app, found.task, found.member, command);
+  if (command.outage === undefined) parkStep(app, found.task, found.member, command);
+  else waitForService(app, found, command.outage, command.assign);
   return { ...ok, task: found.task.id };
 }
 
@@ -292,7 +297,7 @@ export function parkStep(
   }: { readonly asks?: readonly number[]; readonly assign?: readonly Assignment[] },
 ): void {
   const place = { task: task.id, step: task.step.n, member: member.member };
-  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;
+  const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = withoutWaits(member);
   const asked = questionsOf(app, place, member.fence, asks);
   const isAsleep = asked.every(isSleep);
   const ends = isAsleep ? asked.flatMap(({ until }) => until ?? []) : [];

@@ -15,6 +15,7 @@ import {
   type EffectDone,
   type EffectIntended,
   type EffectResolved,
+  effectKind,
   isSleep,
   limits,
   seqOfOwn,
@@ -33,6 +34,7 @@ import { noteUndoable } from "../store/step-index.ts";
 import { added, NO_USAGE } from "../store/usage.ts";
 import { announced } from "./announce-question.ts";
 import { continueCall, goOn, openCall, parkStep } from "./calls.ts";
+import { noteCallEnded } from "./outages.ts";
 import { outcomeBytes, type Result, writeResult } from "./results.ts";
 import { isOwned, type Owned, owned } from "./steps.ts";
 import { undoGoesOn } from "./task-lifecycle.ts";
@@ -356,8 +358,12 @@ export function effectDone(app: Application, command: EffectDone): CommandResult
     seq,
     ...(at === undefined ? {} : { at }),
     ...(isInDoubt ? { doubt: true } : {}),
+    ...(command.again && { again: true }),
   });
   if (error !== undefined) return error;
+  // A step may make a new note at each start, which is no progress.
+  if (command.reached !== undefined || effectKind(before).work !== "note")
+    noteCallEnded(app, found, command);
   addUsageOfCall(app, found.member, before, command);
   if (command.sessions !== undefined)
     noteSessions(app, command.task, found.member.worker ?? "", command.sessions);

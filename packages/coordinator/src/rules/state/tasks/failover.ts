@@ -24,6 +24,7 @@ import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
+import { withoutWaits } from "./assignment.ts";
 
 /** If so many fail at one step, the task is the cause. */
 const REPLACEMENTS_MAX = 2;
@@ -32,6 +33,27 @@ const REPLACEMENTS_MAX = 2;
 function isLookUp(effect: EffectRecord): boolean {
   const { work } = effectKind(effect);
   return work === "model" || (work === "deed" && effect.readOnly === true && effect.undo !== true);
+}
+
+/** The agent that would take the member's step, and the routing that says whom it replaces. */
+export function findReplacement(
+  tx: StateReader,
+  task: TaskRecord,
+  failed: Member,
+): { readonly agent: string; readonly routing: RoutingDecision } | undefined {
+  const { step } = task;
+  const manifest = tx.agent(failed.agent ?? "")?.manifest;
+  if (step === null || manifest?.failover !== true || task.strategy.kind !== "single")
+    return undefined;
+  const choice = choiceOf(tx, task, step, failed);
+  if (choice === undefined || failed.routing === null) return undefined;
+  const replaces = [
+    ...(failed.routing.replaces ?? replacedBefore(tx, task, step.n)),
+    manifest.name,
+  ];
+  if (replaces.length > REPLACEMENTS_MAX) return undefined;
+  const agent = mostAlike(tx, manifest, step, choice, replaces);
+  return agent === undefined ? undefined : { agent, routing: { ...failed.routing, replaces } };
 }
 
 /** The task whose step waits for the other agent, or undefined if it must fail. */
@@ -43,33 +65,18 @@ export function withReplacement(
 ): TaskRecord | undefined {
   const { tx } = app;
   const { step } = task;
-  const manifest = tx.agent(failed.agent ?? "")?.manifest;
-  if (
-    step === null ||
-    manifest?.failover !== true ||
-    task.strategy.kind !== "single" ||
-    error.code === "TRIAD_BUDGET_EXCEEDED"
-  )
-    return undefined;
-  const choice = choiceOf(tx, task, step, failed);
-  if (choice === undefined || failed.routing === null) return undefined;
-  const replaces = [
-    ...(failed.routing.replaces ?? replacedBefore(tx, task, step.n)),
-    manifest.name,
-  ];
-  const agent =
-    replaces.length > REPLACEMENTS_MAX
-      ? undefined
-      : mostAlike(tx, manifest, step, choice, replaces);
-  if (agent === undefined) return undefined;
-  countReplaced(app, task, manifest.name);
+  if (step === null || error.code === "TRIAD_BUDGET_EXCEEDED") return undefined;
+  const replacement = findReplacement(tx, task, failed);
+  if (replacement === undefined) return undefined;
+  const { agent, routing } = replacement;
+  countReplaced(app, task, failed.agent ?? "");
   // The other agent must not get this one's answers. Its tool of the same name may read something
   // else.
   for (const effect of tx.effects(task.id, step.n, 0))
     if (effect.outcome !== null && isLookUp(effect))
       tx.put(keys.effect(task.id, step.n, 0, effect.n), { ...effect, again: true });
   const member: Member = {
-    ...failed,
+    ...withoutWaits(failed),
     agent,
     state: "waiting",
     fence: 0,
@@ -79,7 +86,7 @@ export function withReplacement(
     losses: 0,
     attempt: failed.attempt + 1,
     forgiven: failed.attempt,
-    routing: { ...failed.routing, replaces },
+    routing,
   };
   return {
     ...task,

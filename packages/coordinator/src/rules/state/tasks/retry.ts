@@ -18,6 +18,7 @@ import { type Application, ok, refused } from "../store/application.ts";
 import { unlistEnd } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { NO_USAGE, paidInStep, refunded } from "../store/usage.ts";
+import { withoutWaits } from "./assignment.ts";
 import { unscore } from "./scoring.ts";
 import { countTask } from "./task-counts.ts";
 import { resumeTask } from "./task-lifecycle.ts";
@@ -109,9 +110,9 @@ export function revived(app: Application, task: TaskRecord): TaskRecord {
 function onceMore(step: OpenStep): OpenStep {
   return {
     ...step,
-    members: step.members.map((member) =>
-      member.state === "failed" ? again(member) : goingOn(member),
-    ),
+    members: step.members
+      .map(withoutWaits)
+      .map((member) => (member.state === "failed" ? again(member) : goingOn(member))),
   };
 }
 

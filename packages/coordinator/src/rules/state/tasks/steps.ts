@@ -27,7 +27,13 @@ import { isNews, journalOf, type Place, putJournal } from "../store/journal.ts";
 import { NO_USAGE } from "../store/usage.ts";
 import { versionOfWorker } from "../store/version-choice.ts";
 import { blame } from "../team/version-trial.ts";
-import { assignPicks, releaseLost, replaceMember, voidOthers } from "./assignment.ts";
+import {
+  assignPicks,
+  releaseLost,
+  replaceMember,
+  voidOthers,
+  withoutOutage,
+} from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
 import { isEnsembleStep, settleEnsemble } from "./ensemble.ts";
 import { withReplacement } from "./failover.ts";
@@ -194,7 +200,7 @@ export function stepFailed(app: Application, command: StepFailed): CommandResult
   const mayRetry = !command.terminal && task.undoing === undefined;
   if (isVersions || (mayRetry && member.attempt - (member.forgiven ?? 0) < attempts)) {
     const waiting: Member = {
-      ...member,
+      ...withoutOutage(member),
       ...(isVersions ? { forgiven: (member.forgiven ?? 0) + 1 } : {}),
       state: "waiting",
       fence: 0,

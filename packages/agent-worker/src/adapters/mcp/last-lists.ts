@@ -1,0 +1,55 @@
+/**
+ * The tools that each server has last listed in this thread. Every round lists them, so without
+ * these a server's fault would stop tasks that never call it.
+ */
+import { hash } from "node:crypto";
+import type { ListToolsResult } from "@ai-sdk/mcp";
+import { BoundedMap, messageOf } from "@triad/protocol";
+import type { McpUser } from "../../ports.ts";
+import { isDenied } from "./mcp-connection.ts";
+
+export interface ToolList {
+  readonly tools: readonly ListToolsResult["tools"][number][];
+  readonly instructions: string | undefined;
+  /** The session in which the server has listed them. Absent for an earlier list. */
+  readonly sessionId?: string;
+}
+
+const TOOLS_KEPT = 16_384;
+/** A silent server holds up a round for this long. */
+const LIST_WITHIN_MS = 10_000;
+
+const listsByCluster = new WeakMap<object, BoundedMap<ToolList>>();
+
+/** @param server with its credentials, because another user may get other tools */
+export async function listOrUseLast(
+  server: object,
+  user: McpUser,
+  list: () => Promise<ToolList>,
+): Promise<ToolList> {
+  const lists = listsByCluster.get(user.cluster) ?? new BoundedMap<ToolList>(TOOLS_KEPT);
+  listsByCluster.set(user.cluster, lists);
+  const key = hash("sha256", JSON.stringify(server));
+  const last = lists.get(key);
+  const listing = list().then((listed) => {
+    const { tools, instructions } = listed;
+    lists.set(key, { tools, instructions }, tools.length + 1);
+    return listed;
+  });
+  if (last === undefined) return listing;
+
+  const late = Promise.withResolvers<never>();
+  const timer = setTimeout(
+    () => late.reject(new Error(`no answer within ${LIST_WITHIN_MS} ms`)),
+    LIST_WITHIN_MS,
+  );
+  try {
+    return await Promise.race([listing, late.promise]);
+  } catch (error) {
+    if (isDenied(error)) throw error;
+    user.warn(`the last list of an MCP server's tools is used: ${messageOf(error)}`);
+    return last;
+  } finally {
+    clearTimeout(timer);
+  }
+}

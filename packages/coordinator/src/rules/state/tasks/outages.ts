@@ -1,0 +1,109 @@
+/**
+ * Lets a step wait for a service that is away. It has no worker meanwhile and keeps its attempt.
+ * Its task stays `running`, so the conversation stays busy and the deadline holds.
+ *
+ * If the step may not wait, it starts again at once and is told so. Its code then gets the failure.
+ */
+import {
+  type EffectDone,
+  type EndedWait,
+  limits,
+  type Outage,
+  type StepWaits,
+} from "@triad/protocol";
+import { keys } from "../records/keys.ts";
+import type { OutageWait, ServicesRecord } from "../records/outage-records.ts";
+import type { Member, TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import { assignPicks, replaceMember, withoutOutage } from "./assignment.ts";
+import { findReplacement } from "./failover.ts";
+import type { Owned } from "./steps.ts";
+
+/** The last one repeats. It bounds how long a task still waits after the service's return. */
+const PAUSES_MS = [1_000, 2_000, 4_000, 8_000, 15_000, 20_000] as const;
+
+export function waitForService(
+  app: Application,
+  { task, member }: Owned,
+  outage: Outage,
+  picks: StepWaits["assign"],
+): void {
+  const { kind, reason, waitMs, retryAfterMs = 0, brokenModel } = outage;
+  for (const service of outage.reached ?? []) rememberService(app, service);
+  const reached = readReachedServices(app);
+  const services = outage.services.filter((service) => reached.includes(service));
+  const { since = app.at, tries = 0 } = member.outage ?? {};
+  const until = since + waitMs;
+  const released: Member = {
+    ...member,
+    state: "waiting",
+    fence: 0,
+    workerToken: 0,
+    because: "lost",
+  };
+
+  let next: Member;
+  if (services.length === 0 || findReplacement(app.tx, task, member) !== undefined) {
+    next = endWait(released, outage, "declined");
+  } else if (app.at >= until) {
+    next = endWait(released, outage, "expired");
+  } else {
+    const pauseMs = Math.max(retryAfterMs, PAUSES_MS[Math.min(tries, PAUSES_MS.length - 1)] ?? 0);
+    const wait: OutageWait = {
+      kind,
+      services,
+      reason,
+      since,
+      until,
+      tries: tries + 1,
+      ...(brokenModel === undefined ? {} : { brokenModel }),
+    };
+    next = { ...released, outage: wait, retryAt: Math.min(until, app.at + pauseMs) };
+  }
+  app.emit({ kind: "voided", task: task.id, worker: member.worker, fence: member.fence });
+  app.putTask(assignPicks(app, replaceMember(task, next), picks));
+  if (member.outage === undefined || next.outage === undefined) announceOutage(app, task);
+}
+
+/** A call of the step has an outcome. That ends its wait, unless a service is still away. */
+export function noteCallEnded(
+  app: Application,
+  { task, member }: Owned,
+  { reached, again }: EffectDone,
+): void {
+  if (reached !== undefined) {
+    rememberService(app, reached);
+    app.emit({ kind: "reached", service: reached });
+  }
+  if (member.outage === undefined || again === true) return;
+  app.putTask(replaceMember(task, withoutOutage(member)));
+  announceOutage(app, task);
+}
+
+/** What the task's own step waits for. */
+export function findOutage({ step }: TaskRecord): OutageWait | undefined {
+  return step?.members.find(
+    ({ state, outage }) => outage !== undefined && (state === "waiting" || state === "assigned"),
+  )?.outage;
+}
+
+function endWait(member: Member, { services }: Outage, why: EndedWait["why"]): Member {
+  const ended = [...(member.endedWaits ?? []), ...services.map((service) => ({ service, why }))];
+  return { ...withoutOutage(member), endedWaits: ended.slice(-limits.SERVICES_MAX) };
+}
+
+function readReachedServices({ tx }: Application): readonly string[] {
+  return (tx.get(keys.services) as ServicesRecord | undefined)?.reached ?? [];
+}
+
+function rememberService(app: Application, service: string): void {
+  const reached = readReachedServices(app);
+  if (!reached.includes(service))
+    app.tx.put(keys.services, { reached: [...reached, service].slice(-limits.SERVICES_MAX) });
+}
+
+function announceOutage(app: Application, { id, parent }: TaskRecord): void {
+  app.emit({ kind: "outage", task: id });
+  const caller = parent && app.tx.task(parent.task);
+  if (caller !== undefined) announceOutage(app, caller);
+}

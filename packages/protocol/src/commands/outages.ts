@@ -1,0 +1,52 @@
+/**
+ * What a step and its cluster tell each other about a service that is away. From feature level 5.
+ */
+import { z } from "zod";
+import { TriadError } from "../errors.ts";
+import {
+  OUTAGE_REASON_LENGTH_MAX,
+  OUTAGE_WAIT_MS_MAX,
+  SERVICE_LENGTH_MAX,
+  SERVICES_MAX,
+} from "../limits.ts";
+import { list, optional, type Shape, text, whole } from "../wire/schema-parts.ts";
+
+/** A model's name, the origin of an MCP server, or "file store". */
+export const serviceSchema = text(SERVICE_LENGTH_MAX);
+
+export const outageSchema = z.object({
+  kind: z.enum(["model", "mcp", "files"]),
+  /** The step can go on when any of them is back. */
+  services: list(serviceSchema, SERVICES_MAX, 1),
+  /** Those of them whose failure proves that their address is right. */
+  reached: optional(list(serviceSchema, SERVICES_MAX)),
+  reason: text(OUTAGE_REASON_LENGTH_MAX),
+  /** How long the agent waits in all. */
+  waitMs: whole.max(OUTAGE_WAIT_MS_MAX),
+  /** The pause that the service has asked for. */
+  retryAfterMs: optional(whole),
+  /** The stream of this model broke after its first text. The next start begins with another. */
+  brokenModel: optional(serviceSchema),
+});
+/** Why a step gives its worker back. */
+export interface Outage extends Shape<typeof outageSchema> {}
+
+const endedWait = z.object({ service: serviceSchema, why: z.enum(["declined", "expired"]) });
+/**
+ * A service for which the step does not wait any more. `declined`: it has never been reached, or
+ * another agent can take the step. `expired`: the agent's time for waiting is over.
+ */
+export interface EndedWait extends Shape<typeof endedWait> {}
+
+/** What a dispatch says about the step's earlier waits. */
+export const pastWaitsSchema = z.object({
+  /** This start tries whether a service is back. */
+  isProbe: z.boolean(),
+  brokenModel: optional(serviceSchema),
+  ended: list(endedWait, SERVICES_MAX),
+});
+
+/** Whether a coordinator has said that its file store is away, and may come back. */
+export function isStoreOutage(error: unknown): error is TriadError {
+  return error instanceof TriadError && Object(error.details).isOutage === true;
+}
