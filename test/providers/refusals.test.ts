@@ -147,7 +147,8 @@ test("a refused picture is left out for good, the rest stays, and people are tol
   );
   for (const input of ["I am Ada.", "Look.", "Thanks."])
     expect((await chat.say(input)).output).toBe("Fine.");
-  expect(all.filter((sent) => sent.includes("image/png"))).toHaveLength(1);
+  // Twice before the request without it, and once afterwards.
+  expect(all.filter((sent) => sent.includes("image/png"))).toHaveLength(3);
   expect(all.at(-1)).toMatch(/I am Ada.*shot.*could not be sent/);
   const remarks = clusterOf(chat)
     .events(clusterOf(chat).leader.task("task-1").conversation)

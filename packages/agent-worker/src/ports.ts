@@ -248,6 +248,7 @@ export interface ModelCall {
 
 /** How a model call ended, for the model's limits. */
 export interface CallEnd {
+  /** 0 if the provider does not say. Then the estimate counts. */
   readonly tokens?: number;
   /** The endpoint refused the call and wants no other one for this long. */
   readonly pauseMs?: number;
@@ -256,15 +257,21 @@ export interface CallEnd {
 /** Whose call it is: a number for the space, and one for the user. 0 stands for none. */
 export type CallParty = readonly [space: number, user: number];
 
+export interface PlaceWish {
+  /** For a line that is no model's. */
+  readonly limits?: ModelLimits;
+  /** Called only if the model has `tokensPerMinute`. */
+  estimateTokens?(): number;
+}
+
 /**
  * Waits until a model may be called. The returned function reports how the call ended. @throws the
  * reason of the signal
- * @param about `limits` is for a line that is no model's
  */
 export type TurnAtModel = (
   model: string,
   signal: AbortSignal,
-  about?: { readonly party: CallParty; readonly limits?: ModelLimits | undefined },
+  about?: PlaceWish & { readonly party: CallParty },
 ) => Promise<(end: CallEnd) => void>;
 
 /** Waits for a time, or until the signal fires. @throws if the signal fires */
@@ -277,6 +284,7 @@ export interface ModelTurns {
     model: string,
     limits: ModelLimits,
     party?: CallParty,
+    estimatedTokens?: number,
   ): { readonly call: number; readonly begun: Promise<void> };
   /** Reports that a call has ended, or was given up before it began. */
   leave(model: string, call: number, end: CallEnd): void;

@@ -15,6 +15,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test,
 import { z } from "zod";
 import { createModel } from "../src/adapters/models/create-model.ts";
 import type { Model, ModelRequest } from "../src/model.ts";
+import { askByPolicy } from "./support/ask-by-policy.ts";
 import { answerOf } from "./support/models.ts";
 
 interface Reply {
@@ -120,7 +121,13 @@ describe("the schema of an answer", () => {
   const modelOf = (name: string): Promise<Model> =>
     createModel(`openai-compatible:${base}#${name}`, { teamUrl: import.meta.url, env: {} });
   const typed = async (name: string, more: Partial<ModelRequest> = {}): Promise<string> =>
-    (await answerOf(await modelOf(name), { ...request, schema, ...more }, never)).text;
+    (
+      await askByPolicy(async () =>
+        answerOf(await modelOf(name), { ...request, schema, ...more }, never),
+      )
+    ).text;
+  /** The whole request twice, the reduced one, and the whole one again. */
+  const refusedForGood = ["json_schema", "json_schema", undefined, "json_schema"];
   const answer: Reply = { text: said({ content: '{"ok":true}' }) };
   const failure = (status: number, message: string): Reply => ({
     status,
@@ -149,29 +156,37 @@ describe("the schema of an answer", () => {
       '{"ok":true}',
       '{"ok":true}',
     ]);
-    expect(formats()).toEqual(["json_schema", undefined, undefined]);
+    expect(formats()).toEqual([...refusedForGood, undefined]);
   });
 
   test("is left out of a stream that was refused", async () => {
     reply = refusing(failure(422, "no"), streamed({ content: "{}" }));
     const pieces: string[] = [];
-    await answerOf(await modelOf("stream"), { ...request, schema }, never, (piece) =>
-      pieces.push(piece),
+    const model = await modelOf("stream");
+    await askByPolicy(() =>
+      answerOf(model, { ...request, schema }, never, (piece) => pieces.push(piece)),
     );
-    expect([pieces, formats()]).toEqual([["{}"], ["json_schema", undefined]]);
+    expect([pieces, formats()]).toEqual([["{}"], refusedForGood]);
   });
 
   test("is still sent after other failures, and after the refusal of a single schema", async () => {
     for (const status of [429, 503, 400]) {
       reply = () => failure(status, "not now");
       await expect(typed("schema-model")).rejects.toMatchObject({ details: { status } });
+      expect(formats().includes(undefined)).toBe(status === 400);
     }
-    expect(formats()).toEqual(["json_schema", "json_schema", "json_schema", undefined]);
     for (const next of [() => answer, refusing(failure(400, "unknown keyword")), () => answer]) {
       reply = next;
       await typed("schema-model");
     }
-    expect(formats()).toEqual(["json_schema", "json_schema", undefined, "json_schema"]);
+    expect(formats()).toEqual(["json_schema", ...refusedForGood, "json_schema"]);
+  });
+
+  test("is still sent after two refusals by chance", async () => {
+    reply = () => (bodies.length <= 2 ? failure(400, "not now") : answer);
+    await typed("chance");
+    await typed("chance");
+    expect(formats().slice(2)).toEqual([undefined, "json_schema", "json_schema"]);
   });
 
   test("is sent beside tools only when the model is done with them", async () => {
@@ -194,21 +209,26 @@ describe("the schema of an answer", () => {
     reply = (body) =>
       formatOf(body) !== undefined && "tools" in body ? failure(400, "not with tools") : answer;
     for (const more of [{ tools, toolsOver: true }, {}]) await typed("apart", more);
-    expect(formats()).toEqual(["json_schema", undefined, "json_schema"]);
+    expect(formats()).toEqual([...refusedForGood, "json_schema"]);
   });
 
   test("is sent for the AI SDK's own functions, which ask for any object after a refusal", async () => {
     reply = refusing(failure(400, "no"));
-    const { output } = await generateText({
-      model: (await modelOf("sdk")).sdk,
-      prompt: "hello",
-      output: Output.object({ schema }),
-    });
-    expect(bodies[1]?.messages[0]).toEqual({
+    const { output } = await askByPolicy(async () =>
+      generateText({
+        model: (await modelOf("sdk")).sdk,
+        prompt: "hello",
+        output: Output.object({ schema }),
+      }),
+    );
+    expect(bodies[2]?.messages[0]).toEqual({
       role: "system",
       content: expect.stringContaining('"required":["ok"]'),
     });
-    expect([output, formats()]).toEqual([{ ok: true }, ["json_schema", "json_object"]]);
+    expect([output, formats()]).toEqual([
+      { ok: true },
+      refusedForGood.map((format) => format ?? "json_object"),
+    ]);
   });
 });
 

@@ -62,7 +62,7 @@ test("a file that the model refuses gets a word, and the chat goes on", async ()
   expect((await chat.say("Look.", { files: { "a.png": PNG, "b.pdf": PDF } })).output).toBe(
     "seen: a.png",
   );
-  expect(prompts.at(-1)).toContain("your model can't read it");
+  expect(prompts.at(-2)).toContain("your model can't read it");
   const before = prompts.length;
   expect(
     (

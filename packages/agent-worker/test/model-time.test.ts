@@ -5,8 +5,8 @@
 import { TriadError } from "@triad/protocol";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { defineAgent, defineTeam } from "../src/index.ts";
-import { type OverloadPorts, waitOutOverload } from "../src/models/overload-wait.ts";
 import { runStep, type ScriptedModel } from "../src/testing.ts";
+import { askByPolicy } from "./support/ask-by-policy.ts";
 
 const refused = (details: object): TriadError =>
   new TriadError("TRIAD_MODEL_FAILED", "status 429", { status: 429, retryable: true, ...details });
@@ -51,21 +51,14 @@ test("a step that times out in a model call names the model and the setting, and
   });
 });
 
-const ports = (random: number): OverloadPorts => ({
-  signal: () => new AbortController().signal,
-  random: () => random,
-  pause: () => () => undefined,
-  log: () => undefined,
-  turn: undefined,
-});
-
-/** The pauses of a call that is refused for ever. */
+/** The pauses of a call that is refused for ever, in a team that waits out no outage. */
 async function pausesAfter(details: object, random = 0): Promise<readonly number[]> {
   const pauses: number[] = [];
   const error = new TriadError("TRIAD_MODEL_FAILED", "no", { retryable: true, ...details });
   const sleep = async (ms: number): Promise<void> => void pauses.push(ms);
-  const asked = waitOutOverload("m", () => Promise.reject(error), { ...ports(random), sleep });
-  await expect(asked).rejects.toBe(error);
+  await expect(
+    askByPolicy(() => Promise.reject(error), { random: () => random, sleep }),
+  ).rejects.toBe(error);
   return pauses;
 }
 
@@ -104,21 +97,17 @@ test("model calls that were refused together are repeated at different times", a
 test.each([
   [
     "an error that is not retryable",
-    new TriadError("TRIAD_MODEL_FAILED", "no", { status: 400, retryable: false }),
+    new TriadError("TRIAD_MODEL_FAILED", "no", { status: 401, retryable: false }),
   ],
   ["a pause that is too long", refused({ retryAfterMs: 900_000 })],
   ["an answer of which a part was passed on", refused({ isPartial: true })],
   ["an error of another kind", new Error("no")],
 ])("a model call fails at once, without a repetition, after %s", async (_what, error) => {
   let calls = 0;
-  const asked = waitOutOverload(
-    "m",
-    async () => {
-      calls++;
-      throw error;
-    },
-    ports(0),
-  );
+  const asked = askByPolicy(async () => {
+    calls++;
+    throw error;
+  });
   await expect(asked).rejects.toBe(error);
   expect(calls).toBe(1);
 });

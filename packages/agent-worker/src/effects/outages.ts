@@ -57,9 +57,16 @@ export class OutageWaits {
   readonly past: Dispatch["pastWaits"];
 
   /** @param waitMs the agent's `outageWaitMs` */
-  constructor({ level = 0, undoes, pastWaits }: Dispatch, waitMs: number) {
+  constructor(
+    { level = 0, undoes, pastWaits }: Pick<Dispatch, "level" | "undoes" | "pastWaits">,
+    waitMs: number,
+  ) {
     this.waitMs = level >= 5 && undoes !== true ? waitMs : 0;
     this.past = pastWaits;
+  }
+
+  get hasExpired(): boolean {
+    return this.past?.ended.some(({ why }) => why === "expired") === true;
   }
 
   /** Whether the cluster would let the step wait for this service. */

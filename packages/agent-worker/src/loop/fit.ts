@@ -153,8 +153,9 @@ function measureHistory(
     ...(isCut ? { isCut } : {}),
     ...(leftOut.length === 0 ? {} : { leftOut }),
   };
-  const sizes = new Map(entries.map(({ seq, tokens }) => [seq, tokens]));
-  const pieces: readonly (Piece & Sized)[] = renderEvents(entries, selection).map((piece) => ({
+  const rendered = renderEvents(entries, selection);
+  const sizes = measureEvents(entries, rendered, agent);
+  const pieces: readonly (Piece & Sized)[] = rendered.map((piece) => ({
     ...piece,
     tokens: Math.min(
       tokensMax,
@@ -232,4 +233,24 @@ export function findSummaryEnd(
   const readable = pieces.length - countOverflow(pieces.toReversed(), room - opening);
   const covered = Math.min(countOverflow(pieces, room * KEPT_SHARE), readable);
   return covered === 0 ? undefined : pieces[covered]?.seq;
+}
+
+/**
+ * A model gets its own answer as a round, and that of its spare as the step's text. Both count as
+ * the round, so that a summary comes at the same place whichever of them has answered.
+ */
+function measureEvents(
+  entries: readonly Entry[],
+  rendered: readonly Piece[],
+  agent: string,
+): ReadonlyMap<number, number> {
+  const shown = new Set(rendered.map(({ seq }) => seq));
+  return new Map(
+    entries.map(({ seq, type, by, tokens }, i) => {
+      const round = entries[i - 1];
+      const replacesRound =
+        type === "step" && by === agent && round?.type === "round" && !shown.has(round.seq);
+      return [seq, replacesRound ? Math.max(tokens, round.tokens) : tokens];
+    }),
+  );
 }

@@ -12,13 +12,14 @@ import type { ModelMessage } from "ai";
 import type { Generated, GeneratedToolCall, GenerateOptions } from "../authoring/turn.ts";
 import { failureOf } from "../effects/step-failure.ts";
 import { mayHaveHappened } from "../effects/uncertain-outcome.ts";
-import type { ModelRequest } from "../model.ts";
-import { callModel, type GenerationPorts } from "../models/call-model.ts";
+import type { Model, ModelRequest } from "../model.ts";
+import { callModel, type GenerationPorts, type ModelOrder } from "../models/call-model.ts";
 import { type RoundRequest, RoundRequests } from "../models/compat/round-requests.ts";
 import { assertHasText } from "../models/early-end.ts";
 import { addFileReader, type ReadableFileList } from "../models/file-reader.ts";
 import { checkOptions, toToolSpecs } from "../models/generate-options.ts";
 import { beginningAt } from "../models/model-list.ts";
+import type { ModelTry } from "../models/model-tries.ts";
 import { runTools } from "../models/run-tools.ts";
 import { hashSetup } from "../models/tool-size.ts";
 import { describeOutputSchema } from "../tools/typed-answer.ts";
@@ -163,16 +164,17 @@ async function requestResponse(
       // With another policy, the journal decides about a call that may have happened.
       const mayRepeat = (error: unknown): boolean =>
         call.onDoubt === "sameKey" || !mayHaveHappened(error);
-      return callModel(
-        options.tools ?? {},
-        { ...ports, models, mayRepeat },
-        (_declared, model) => ({
-          request: { ...ports.settings, ...requestFor(model), idempotencyKey },
-          stream,
-          isLast,
-          recorded: { setup },
-        }),
-      );
+      const buildOrder = ({ keySuffix }: ModelTry, model: Model): ModelOrder => ({
+        request: {
+          ...ports.settings,
+          ...requestFor(model),
+          idempotencyKey: idempotencyKey + keySuffix,
+        },
+        stream,
+        isLast,
+        recorded: { setup },
+      });
+      return callModel({ models, tools: options.tools ?? {}, mayRepeat, buildOrder }, ports);
     },
   )) as ReadableFileList;
   const response = decodeModelResponse(record);

@@ -17,11 +17,12 @@ import type { EffectCall } from "../effects/effect-call.ts";
 import { callModel, type GenerationPorts, isEmpty, type ModelOrder } from "../models/call-model.ts";
 import { createFilterError } from "../models/early-end.ts";
 import type { ReadableFileList } from "../models/file-reader.ts";
-import { beginningAt, type ListedModel } from "../models/model-list.ts";
+import { beginningAt } from "../models/model-list.ts";
+import type { ModelTry } from "../models/model-tries.ts";
 import type { BuildRequest, BuiltRequest, RequestPlan } from "./build-request.ts";
 import { loadGeneratedFiles, storeGeneratedFiles } from "./generated-files.ts";
-import { Tries } from "./recover.ts";
 import type { RoundContext, ToolSet } from "./round-context.ts";
+import { SmallerRequests } from "./smaller-requests.ts";
 
 /** What is recorded beside the response. The names of the fields are stored. */
 export interface CallRecord extends RequestPlan, ReadableFileList {
@@ -81,37 +82,37 @@ export async function callRoundModel(
     },
   };
   const record = (await generation.effects.run(call, async (key) => {
-    const tries = new Tries(
+    const isLastChance = dispatch.attempt >= agent.retry.attempts || generation.outages.hasExpired;
+    const requests = new SmallerRequests(
       await (preparing ?? prepareRequest()),
       await loadHistory(),
-      dispatch.attempt >= agent.retry.attempts,
+      isLastChance,
     );
-    const { first } = await tries.next(generation.declared);
-    const buildOrder = async (model: string | undefined): Promise<ModelOrder> => {
-      const prepared = await tries.next(model);
-      sent = prepared.sent;
-      return createOrder(
-        prepared,
-        { model: model ?? "", callsId: key.slice(0, 12), ...tries.whyOf(model) },
-        key,
-        round,
-        generation,
-      );
+    const buildOrder = async ({
+      model,
+      cut,
+      why,
+      keySuffix,
+    }: ModelTry<BuiltRequest>): Promise<ModelOrder> => {
+      const built = cut ?? (await requests.buildWhole(model.declared));
+      const about = { model: model.declared ?? "", callsId: key.slice(0, 12), ...(cut && { why }) };
+      const order = await createOrder(built, about, key + keySuffix, round, generation);
+      sent = built.sent;
+      return {
+        ...order,
+        finish(response) {
+          // The request whose answer counts need not be the last one.
+          sent = built.sent;
+          return order.finish(response);
+        },
+      };
     };
-    for (let models = beginningAt(generation.models, first + skipped); ; ) {
-      const failures: (readonly [ListedModel, unknown])[] = [];
-      try {
-        return await callModel(
-          tools,
-          { ...generation, models, failed: (...failure) => failures.push(failure) },
-          buildOrder,
-        );
-      } catch (error) {
-        if (failures.at(-1)?.[1] !== error) throw error;
-        models = await tries.after(failures);
-        if (models.length === 0) throw error;
-      }
-    }
+    const { first } = await requests.buildWhole(generation.declared);
+    const models = beginningAt(generation.models, first + skipped);
+    return callModel(
+      { models, tools, buildOrder, createCutter: (model) => requests.createCutter(model) },
+      generation,
+    );
   })) as CallRecord;
   const response = decodeModelResponse(record);
   generation.spend(response.usage);
@@ -131,7 +132,7 @@ async function createOrder(
   key: string,
   { turn, dispatch, agent, memberRound }: RoundCall,
   generation: GenerationPorts,
-): Promise<ModelOrder> {
+): Promise<ModelOrder & Required<Pick<ModelOrder, "finish">>> {
   const fileName =
     memberRound === undefined
       ? `answer-${dispatch.step}`

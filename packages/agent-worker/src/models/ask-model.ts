@@ -1,7 +1,7 @@
 /**
- * Makes one counted call of a model: checks the budget, adds up the cost, and waits while the
- * endpoint refuses calls for their rate. Runs inside an effect, so a recorded answer is never paid
- * again. generate.ts and recorded-model.ts decide what to ask.
+ * Sends one counted request to a model: waits for a place within its limits, and adds up the cost.
+ * Runs inside an effect, so a recorded answer is never paid again. generate.ts and
+ * recorded-model.ts decide what to ask.
  */
 import { TriadError } from "@triad/protocol";
 import {
@@ -12,10 +12,12 @@ import {
   type Price,
   type TokenCounts,
 } from "../authoring/price.ts";
-import type { ModelCall } from "../ports.ts";
+import type { OutageWaits } from "../effects/outages.ts";
+import type { PausePorts } from "../effects/pause-step.ts";
+import type { CallEnd, ModelCall } from "../ports.ts";
 import type { ToolPorts } from "../tools/tool-call.ts";
-import { CallMeter } from "./call-meter.ts";
-import { type OverloadPorts, waitOutOverload } from "./overload-wait.ts";
+import { CallMeter, estimateTokens } from "./call-meter.ts";
+import type { ModelClock } from "./model-clock.ts";
 import { type ReadableFiles, type ShownFiles, shownFiles } from "./shown-files.ts";
 
 export interface Spent {
@@ -24,7 +26,15 @@ export interface Spent {
   readonly costUsd: number;
 }
 
-export interface ModelPorts extends OverloadPorts, ToolPorts {
+export interface ModelPorts extends PausePorts, ToolPorts {
+  readonly clock: ModelClock;
+  readonly outages: OutageWaits;
+  /** See SilenceLimits. */
+  readonly limitsPausesInText: boolean;
+  /** The pause that all calls of the model make after this error. Default: none. */
+  sharePause?(error: unknown): number;
+  random(): number;
+  log(message: string): void;
   readonly price: Price;
   readonly wholeFile: ShownFiles["whole"];
   readonly files: ReadableFiles & Pick<ShownFiles, "reader">;
@@ -41,8 +51,6 @@ export interface ModelPorts extends OverloadPorts, ToolPorts {
   spend(spent: Spent): void;
   /** Counts a call that has no answer to record. */
   paidApart(model: string, spent: Spent): void;
-  /** Marks the step as waiting for this model until the returned function is called. */
-  waitFor(label: string): () => void;
 }
 
 /**
@@ -86,55 +94,82 @@ function warnOfPrice(label: string, counts: TokenCounts, { price, warn }: ModelP
   );
 }
 
+export interface CountedRequest<T> {
+  readonly label: string;
+  /** The queue in which calls wait for this model. Two endpoints may have models with one label. */
+  readonly line: string;
+  /** What the model reads, for estimates. */
+  readonly content: unknown;
+  readonly outputTokensMax: number | undefined;
+  readonly signal: AbortSignal;
+  send(meter: CallMeter): Promise<T>;
+  measure(result: T): Billable;
+}
+
+/** What is reserved of `tokensPerMinute` for an answer without a limit. */
+const OUTPUT_TOKENS_GUESS = 256;
+
 /**
- * Asks until there is an answer, and adds its cost. If a model has a price and its provider sends
- * no usage, the tokens are estimated.
- * @param line name of the queue in which calls wait for this model. Two endpoints may have models
- *   with the same label.
- * @throws what `ask` throws
+ * If a model has a price and its provider sends no usage, the tokens are estimated.
+ * @throws what `send` throws
  */
 export async function askCounted<T>(
-  label: string,
-  ask: (meter: CallMeter) => Promise<T>,
-  measure: (result: T) => Billable,
+  request: CountedRequest<T>,
   ports: ModelPorts,
-  line: string = label,
 ): Promise<Counted<T>> {
-  const once = async (): Promise<Counted<T>> => {
-    const startedAtMs = ports.nowMs();
-    const arrived = ports.waitFor(label);
-    const called = (ok: boolean, spent: Spent): void =>
-      ports.modelCalled({
-        model: label,
-        ok,
-        ...spent,
-        seconds: (ports.nowMs() - startedAtMs) / 1000,
-      });
-    const meter = new CallMeter();
-    try {
-      const result = await shownFiles.run(
-        { ...ports.files, whole: ports.wholeFile, warn: ports.warn },
-        ask,
-        meter,
-      );
-      const { counts: reported, written, parts } = measure(result);
-      const needsEstimate = reported.tokensIn + reported.tokensOut === 0 && !isFree(ports.price);
-      const counts = needsEstimate ? { ...reported, ...meter.estimate(written) } : reported;
-      const costUsd = costOf(counts, ports.price) + feesOf(parts, ports.price);
-      const spent = { tokensIn: counts.tokensIn, tokensOut: counts.tokensOut, costUsd };
-      warnOfPrice(label, counts, ports);
-      called(true, spent);
-      return { result, ...spent };
-    } catch (error) {
-      const counts = !isFree(ports.price) && meter.isBilled(error) ? meter.estimate() : undefined;
-      const spent =
-        counts === undefined ? NOTHING : { ...counts, costUsd: costOf(counts, ports.price) };
-      if (counts !== undefined) ports.paidApart(line, spent);
-      called(false, spent);
-      throw error;
-    } finally {
-      arrived();
-    }
-  };
-  return waitOutOverload(line, once, ports);
+  const { label, line, send, measure } = request;
+  const freePlace = await waitForPlace(request, ports);
+  const startedAtMs = ports.nowMs();
+  const arrived = ports.clock.waitFor(label);
+  const called = (ok: boolean, spent: Spent): void =>
+    ports.modelCalled({
+      model: label,
+      ok,
+      ...spent,
+      seconds: (ports.nowMs() - startedAtMs) / 1000,
+    });
+  const meter = new CallMeter();
+  meter.sent(request.content, request.signal);
+  try {
+    const result = await shownFiles.run(
+      { ...ports.files, whole: ports.wholeFile, warn: ports.warn },
+      send,
+      meter,
+    );
+    const { counts: reported, written, parts } = measure(result);
+    const needsEstimate = reported.tokensIn + reported.tokensOut === 0 && !isFree(ports.price);
+    const counts = needsEstimate ? { ...reported, ...meter.estimate(written) } : reported;
+    const costUsd = costOf(counts, ports.price) + feesOf(parts, ports.price);
+    const spent = { tokensIn: counts.tokensIn, tokensOut: counts.tokensOut, costUsd };
+    warnOfPrice(label, counts, ports);
+    called(true, spent);
+    freePlace?.({ tokens: spent.tokensIn + spent.tokensOut });
+    return { result, ...spent };
+  } catch (error) {
+    const counts = !isFree(ports.price) && meter.isBilled(error) ? meter.estimate() : undefined;
+    const spent =
+      counts === undefined ? NOTHING : { ...counts, costUsd: costOf(counts, ports.price) };
+    if (counts !== undefined) ports.paidApart(line, spent);
+    called(false, spent);
+    freePlace?.({ pauseMs: ports.sharePause?.(error) ?? 0 });
+    throw error;
+  } finally {
+    arrived();
+  }
+}
+
+/** The step's clock stands still meanwhile. Returns undefined without a cluster. */
+async function waitForPlace<T>(
+  { line, content, outputTokensMax = OUTPUT_TOKENS_GUESS }: CountedRequest<T>,
+  ports: ModelPorts,
+): Promise<((end: CallEnd) => void) | undefined> {
+  if (ports.turn === undefined) return undefined;
+  const resumeClock = ports.pause();
+  try {
+    return await ports.turn(line, ports.signal(), {
+      estimateTokens: () => estimateTokens(content) + outputTokensMax,
+    });
+  } finally {
+    resumeClock();
+  }
 }

@@ -42,17 +42,17 @@ export class CallMeter {
 
   /** @param answer the whole answer, if there is one */
   estimate(answer: unknown = this.text): TokenCounts {
-    return { tokensIn: tokensIn(this.call?.request, 0), tokensOut: tokensIn(answer, 0) };
+    return { tokensIn: estimateTokens(this.call?.request), tokensOut: estimateTokens(answer) };
   }
 }
 
-function tokensIn(value: unknown, depth: number): number {
+export function estimateTokens(value: unknown, depth = 0): number {
   if (typeof value === "string") return countTokens(value);
   if (typeof value === "number") return 1;
   if (typeof value !== "object" || value === null || depth > DEPTH_MAX) return 0;
   if (!Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype) return 0;
   return Object.entries(value).reduce(
-    (sum, [name, part]) => sum + (UNREAD.has(name) ? 0 : tokensIn(part, depth + 1)),
+    (sum, [name, part]) => sum + (UNREAD.has(name) ? 0 : estimateTokens(part, depth + 1)),
     0,
   );
 }

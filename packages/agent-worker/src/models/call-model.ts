@@ -13,7 +13,13 @@ import type { Asked, Model, ModelRequest } from "../model.ts";
 import type { LiveChannel, SdkPorts } from "../ports.ts";
 import { asJson } from "../tools/json-value.ts";
 import { validateToolCall } from "../tools/tool-input.ts";
-import { askCounted, type Billable } from "./ask-model.ts";
+import {
+  askCounted,
+  type Billable,
+  type CountedRequest,
+  type ModelPorts,
+  type Spent,
+} from "./ask-model.ts";
 import type { CallMeter } from "./call-meter.ts";
 import { assertHasText, hasFile } from "./early-end.ts";
 import {
@@ -24,10 +30,12 @@ import {
   type ReadableFileList,
 } from "./file-reader.ts";
 import { toToolSpecs } from "./generate-options.ts";
-import { firstAnswer, type ListPorts } from "./model-list.ts";
+import { askModels } from "./model-list.ts";
+import type { Candidate, ListCall, ListedModel, ModelTry } from "./model-tries.ts";
 import type { ShownFiles } from "./shown-files.ts";
 
-export interface GenerationPorts extends ListPorts {
+export interface GenerationPorts extends ModelPorts {
+  readonly models: readonly ListedModel[];
   /** The first of `models`. */
   readonly declared: string | undefined;
   readonly settings: ModelSettings | undefined;
@@ -53,83 +61,104 @@ export interface ModelOrder extends Omit<Asked, "onText" | "onPiece"> {
   readonly isReduced?: boolean;
   /** No further round may follow, so the model can't use a tool. */
   readonly isLast?: boolean;
-  /** Changes the answer before it is recorded. */
+  /** Changes the answer that counts, before it is recorded. */
   readonly finish?: (response: ModelResponse) => Promise<ModelResponse>;
   /** What to record about the response as the model gave it. */
   readonly annotate?: (response: ModelResponse) => object;
 }
 
-/**
- * Returns the record of the response, which `decodeModelResponse` reads.
- * @param askedOf what to ask a model of the agent's list
- */
-export function callModel(
-  own: Readonly<Record<string, Tool>>,
-  given: GenerationPorts,
-  buildOrder: (declared: string | undefined, model: Model) => ModelOrder | Promise<ModelOrder>,
+interface ModelCall<Cut> extends Omit<ListCall<Json, Cut>, "send"> {
+  readonly tools: Readonly<Record<string, Tool>>;
+  /** What to ask a model of the list. */
+  buildOrder(request: ModelTry<Cut>, model: Model): ModelOrder | Promise<ModelOrder>;
+}
+
+/** Returns the record of the response, which `decodeModelResponse` reads. */
+export function callModel<Cut = never>(
+  call: ModelCall<Cut>,
+  generation: GenerationPorts,
 ): Promise<Json> {
-  return firstAnswer(given, async ({ declared, load, withinMs }, ports, begun, isLast) => {
+  const send = async (current: ModelTry<Cut>): Promise<Candidate<Json>> => {
+    const { declared, load } = current.model;
     // Includes loading the model, which the first call in a thread does.
-    const arrived = ports.waitFor(declared ?? "of its agent");
+    const arrived = generation.clock.waitFor(declared ?? "of its agent");
     try {
       const model = await load();
-      const { order, tools, reader, readable } = offerFileReader(
-        await buildOrder(declared, model),
-        own,
+      const offered = offerFileReader(
+        await call.buildOrder(current, model),
+        call.tools,
         model,
-        given,
+        generation,
       );
-      const { request, stream, recorded, finish, isReduced = false } = order;
-      const emit = (text: string): void => {
-        if (!stream) return;
-        begun.shown();
-        ports.emit(text);
-      };
-      // Only a stream tells when a model has begun.
-      const isTimed = withinMs !== undefined && !isLast;
-      const send = async (meter: CallMeter) => {
-        meter.sent(
-          [request.system, request.messages ?? request.prompt, request.rounds, request.tools],
-          ports.signal(),
-        );
-        const raw = await (stream || isTimed
-          ? streamResponse(model, { ...order, onPiece: begun.wrote }, { ...ports, emit }, meter)
-          : ports.ask(model, order, ports.signal()));
-        return { ...raw, text: withoutThoughts(raw.text) };
-      };
-      const modelCalled: typeof ports.modelCalled = (call) =>
-        ports.modelCalled(isReduced ? { ...call, isReduced } : call);
-      const { result, ...spent } = await askCounted(
-        model.label,
-        send,
-        measureResponse,
-        { ...ports, modelCalled, files: { ...ports.files, reader } },
-        declared,
-      );
-      const received: ModelResponse = { ...result, usage: { ...result.usage, ...spent } };
-      try {
-        order.check?.(received, declared);
-        if (!isLast && isEmpty(received))
-          assertHasText(received, declared, request.outputTokensMax);
-      } catch (error) {
-        ports.paidApart(declared ?? model.label, spent);
-        throw error;
-      }
-
-      const response = (await finish?.(received)) ?? received;
-      const toolCalls = await validateToolCalls(response, request, tools);
-      return asJson({
-        ...encodeModelResponse({ ...response, toolCalls }),
-        ...order.annotate?.(received),
-        ...recorded,
-        ...(toolCalls.some(({ name }) => name === READ_FILE) && { readable }),
-        // Tells whoever reads the log later that people have seen the text.
-        ...(stream && { streamed: true }),
-        ...(declared !== given.declared && { fallback: declared }),
-      });
+      const { response, spent } = await requestResponse(model, offered, current, generation);
+      const fallback = declared === generation.declared ? undefined : declared;
+      return { spent, accept: () => recordResponse(response, offered, fallback) };
     } finally {
       arrived();
     }
+  };
+  return askModels({ ...call, send }, generation);
+}
+
+async function requestResponse(
+  model: Model,
+  { order, reader }: Offered,
+  current: ModelTry<unknown>,
+  generation: GenerationPorts,
+): Promise<{ readonly response: ModelResponse; readonly spent: Spent }> {
+  const {
+    ports,
+    model: { declared },
+  } = current;
+  const { request, isReduced = false } = order;
+  const line = declared ?? model.label;
+  const counted: CountedRequest<ModelResponse> = {
+    label: model.label,
+    line,
+    content: [request.system, request.messages ?? request.prompt, request.rounds, request.tools],
+    outputTokensMax: request.outputTokensMax,
+    signal: ports.signal(),
+    measure: measureResponse,
+    async send(meter) {
+      const raw = await (order.stream || current.isTimed
+        ? streamResponse(model, order, current, generation, meter)
+        : generation.ask(model, order, ports.signal()));
+      return { ...raw, text: withoutThoughts(raw.text) };
+    },
+  };
+  const { result, ...spent } = await askCounted(counted, {
+    ...ports,
+    modelCalled: (call) => ports.modelCalled(isReduced ? { ...call, isReduced } : call),
+    files: { ...ports.files, reader },
+  });
+  const response: ModelResponse = { ...result, usage: { ...result.usage, ...spent } };
+  try {
+    order.check?.(response, declared);
+    if (current.hasSpare && isEmpty(response))
+      assertHasText(response, declared, request.outputTokensMax);
+  } catch (error) {
+    ports.paidApart(line, spent);
+    throw error;
+  }
+  return { response, spent };
+}
+
+/** @param fallback the model that has answered, if it is not the agent's first */
+async function recordResponse(
+  received: ModelResponse,
+  { order, tools, readable }: Offered,
+  fallback: string | undefined,
+): Promise<Json> {
+  const response = (await order.finish?.(received)) ?? received;
+  const toolCalls = await validateToolCalls(response, order.request, tools);
+  return asJson({
+    ...encodeModelResponse({ ...response, toolCalls }),
+    ...order.annotate?.(received),
+    ...order.recorded,
+    ...(toolCalls.some(({ name }) => name === READ_FILE) && { readable }),
+    // Tells whoever reads the log later that people have seen the text.
+    ...(order.stream && { streamed: true }),
+    fallback,
   });
 }
 
@@ -208,28 +237,32 @@ function voidUnusableCall(call: ToolCall, { tools = [] }: ModelRequest, isCut: b
 
 async function streamResponse(
   model: Model,
-  order: ModelOrder & Asked,
-  ports: GenerationPorts,
+  order: ModelOrder,
+  { ports, hear, show }: ModelTry<unknown>,
+  { ask, emit, settings }: GenerationPorts,
   meter: CallMeter,
 ): Promise<ModelResponse> {
   const thoughts = new ThoughtFilter();
   const notes = order.holdsNotes === true ? new NoteFilter() : undefined;
   const say = (piece: string, isLast: boolean): void => {
     const text = notes?.pass(piece, isLast) ?? piece;
-    if (text !== "") ports.emit(text);
+    if (order.stream && text !== "") show("answer", () => emit(text));
   };
-  if ((order.request.stream ?? ports.settings?.stream) === false) {
-    const whole = await ports.ask(model, order, ports.signal());
-    order.onThought?.(extractThoughts(whole.message.parts).first);
+  const onThought =
+    order.onThought && ((piece: string) => show("thought", () => order.onThought?.(piece)));
+  if ((order.request.stream ?? settings?.stream) === false) {
+    const whole = await ask(model, order, ports.signal());
+    onThought?.(extractThoughts(whole.message.parts).first);
     say(withoutThoughts(whole.text), true);
     return whole;
   }
   const onText = (piece: string): void => {
-    if (piece !== "") order.onPiece?.();
+    if (piece !== "") hear(true);
     meter.heard(piece);
     say(thoughts.pass(piece), false);
   };
-  const answer = await ports.ask(model, { ...order, onText }, ports.signal());
+  const onPiece = (): void => hear(false);
+  const answer = await ask(model, { ...order, onText, onThought, onPiece }, ports.signal());
   say(thoughts.end(), true);
   return answer;
 }

@@ -8,8 +8,9 @@ import { labelOf } from "../authoring/model-label.ts";
 import type { AnyEmbeddingModel } from "../authoring/turn.ts";
 import { wholeCharacters } from "../core/index.ts";
 import type { Embed, Model } from "../model.ts";
-import { askCounted, checkBudget, type ModelPorts, type Spent } from "./ask-model.ts";
-import type { CallMeter } from "./call-meter.ts";
+import { askCounted, type CountedRequest, type ModelPorts, type Spent } from "./ask-model.ts";
+import { askModels } from "./model-list.ts";
+import type { Candidate, ModelTry } from "./model-tries.ts";
 
 export function embedOf({ label, embed: ask }: Model): Embed {
   if (ask !== undefined) return ask;
@@ -22,7 +23,7 @@ export async function embed(
   given: string,
   embedding: AgentDefinition["embedding"],
   load: (model: AnyEmbeddingModel) => Promise<Model>,
-  among: ModelPorts,
+  ports: ModelPorts,
 ): Promise<Float32Array> {
   if (typeof given !== "string" || given.trim() === "")
     throw new TriadError("TRIAD_STEP_INVALID", "turn.embed: the text is empty");
@@ -33,7 +34,6 @@ export async function embed(
   }
   const text = wholeCharacters(given);
   const label = labelOf(embedding.model);
-  const ports = { ...among, price: embedding.price };
   const call = {
     kind: "embedding",
     name: "turn.embed",
@@ -41,26 +41,31 @@ export async function embed(
     words: text,
     onDoubt: "sameKey",
   } as const;
-  const embedded = (await ports.effects.run(call, async (key) => {
-    checkBudget(ports);
-    const model = await load(embedding.model);
-    const vectorsOf = embedOf(model);
-    const ask = (meter: CallMeter): ReturnType<Embed> => {
-      meter.sent(text, ports.signal());
-      return vectorsOf([text], key, ports.signal());
-    };
-    const {
-      result: { vectors },
-      ...spent
-    } = await askCounted(
-      model.label,
-      ask,
-      (counts) => ({ counts, written: "", parts: [] }),
-      ports,
-      label,
-    );
-    return { vector: vectors[0], ...spent };
-  })) as { readonly vector: Float32Array } & Spent;
+  const models = [{ declared: label, price: embedding.price, load: () => load(embedding.model) }];
+  const embedded = (await ports.effects.run(call, (key) =>
+    askModels({ models, send: (current) => requestVector(text, key, current) }, ports),
+  )) as { readonly vector: Float32Array } & Spent;
   ports.spend(embedded);
   return embedded.vector;
+}
+
+async function requestVector(
+  text: string,
+  key: string,
+  { model, ports, keySuffix }: ModelTry,
+): Promise<Candidate<object>> {
+  const loaded = await model.load();
+  const embedTexts = embedOf(loaded);
+  const signal = ports.signal();
+  const request: CountedRequest<Awaited<ReturnType<Embed>>> = {
+    label: loaded.label,
+    line: model.declared ?? loaded.label,
+    content: text,
+    outputTokensMax: 0,
+    signal,
+    send: () => embedTexts([text], key + keySuffix, signal),
+    measure: (counts) => ({ counts, written: "", parts: [] }),
+  };
+  const { result, ...spent } = await askCounted(request, ports);
+  return { spent, accept: () => ({ vector: result.vectors[0], ...spent }) };
 }

@@ -6,7 +6,20 @@
 /** If a call took this share of the step's time, another attempt is not expected to be faster. */
 const NEARLY_ALL = 0.8;
 
+/**
+ * At the end of its step's time, a model is silent after this time, or after half of the step's.
+ */
+const SILENT_MS = 60_000;
+
+export interface WatchedRequest {
+  /** The `ownMs` at which it was sent, or at which the last piece of its answer came. */
+  readonly heardAtMs: number;
+  /** Returns false if the request is to end with its step instead. */
+  cutAtTimeout(): boolean;
+}
+
 export class ModelClock {
+  readonly requests: Set<WatchedRequest> = new Set();
   private readonly nowMs: () => number;
   private readonly open = new Map<symbol, { readonly label: string; readonly sinceMs: number }>();
   private pauses = 0;
@@ -34,12 +47,27 @@ export class ModelClock {
     };
   }
 
+  /**
+   * Call this when the step's time is over. It cuts off the requests of silent models, and gives
+   * the step their time back. Returns whether there were any.
+   */
+  cutSilentRequests(timeoutMs: number): boolean {
+    let lostMs = 0;
+    for (const request of this.requests) {
+      const silentMs = this.ownMs - request.heardAtMs;
+      if (silentMs >= Math.min(SILENT_MS, timeoutMs / 2) && request.cutAtTimeout())
+        lostMs = Math.max(lostMs, silentMs);
+    }
+    this.pausedForMs += lostMs;
+    return lostMs > 0;
+  }
+
   get pausedMs(): number {
     return this.pausedForMs + (this.pauses === 0 ? 0 : this.nowMs() - this.pausedAtMs);
   }
 
   /** The time without pauses. */
-  private get ownMs(): number {
+  get ownMs(): number {
     return this.nowMs() - this.pausedMs;
   }
 

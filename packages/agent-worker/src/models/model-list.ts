@@ -1,84 +1,95 @@
 /**
- * Asks the models of a list in turn, until one answers. Only the last one is waited for while it is
- * overloaded.
+ * Asks the models of a list until an answer counts. Every kind of request goes through this loop.
+ * It only carries out what core/failures/policy.ts decides.
  */
 import { TriadError } from "@triad/protocol";
-import type { Price } from "../authoring/price.ts";
-import type { Model } from "../model.ts";
-import { checkBudget, type ModelPorts } from "./ask-model.ts";
+import { decideNext, getLastFailure } from "../core/failures/policy.ts";
+import { markOutage } from "../effects/outages.ts";
+import { pauseStep } from "../effects/pause-step.ts";
+import type { ModelPorts } from "./ask-model.ts";
+import { type ListCall, ModelTries } from "./model-tries.ts";
 
-export interface ListedModel {
-  /** As declared by the agent. The model itself is loaded on the first call. */
-  readonly declared: string | undefined;
-  readonly price: Price;
-  readonly withinMs?: number | undefined;
-  load(): Promise<Model>;
-}
-
-export interface Begun {
-  /** The model has written something, so `withinMs` is over. */
-  wrote(): void;
-  /** People have seen some of its text. From then on, no other model is asked in this attempt. */
-  shown(): void;
-}
-
-export interface ListPorts extends ModelPorts {
-  readonly models: readonly ListedModel[];
-  /** Gets each failure of a model of which nobody has seen any text. */
-  failed?(model: ListedModel, error: unknown): void;
-}
+/**
+ * A pause is longer by up to this share, so that calls that failed together don't collide again.
+ */
+const SPREAD = 0.5;
 
 /** The same list, which begins with the model at this place. */
-export const beginningAt = (
-  models: readonly ListedModel[],
-  place: number,
-): readonly ListedModel[] => [
-  ...models.slice(place % models.length),
-  ...models.slice(0, place % models.length),
-];
+export function beginningAt<M>(models: readonly M[], place: number): readonly M[] {
+  return [...models.slice(place % models.length), ...models.slice(0, place % models.length)];
+}
 
-export async function firstAnswer<P extends ListPorts, T>(
-  ports: P,
-  ask: (model: ListedModel, ports: P, begun: Begun, isLast: boolean) => Promise<T>,
+/** @throws the error of a model. If the step is to wait, the journal gets it marked as an outage */
+export async function askModels<T, Cut = never>(
+  call: ListCall<T, Cut>,
+  ports: ModelPorts,
 ): Promise<T> {
-  const { models } = ports;
-  for (const [i, model] of models.entries()) {
-    const priced = { ...ports, price: model.price };
-    checkBudget(priced);
-    const isLast = i === models.length - 1;
-    const late = new AbortController();
-    const { withinMs } = model;
-    const timer =
-      withinMs === undefined || isLast ? undefined : setTimeout(() => late.abort(), withinMs);
-    let isShown = false;
-    const begun = {
-      wrote: () => clearTimeout(timer),
-      shown() {
-        isShown = true;
-        clearTimeout(timer);
-      },
-    };
-    const hurried = {
-      mayRepeat: () => false,
-      signal: () => AbortSignal.any([ports.signal(), late.signal]),
-    };
-    try {
-      return await ask(model, isLast ? priced : { ...priced, ...hurried }, begun, isLast);
-    } catch (error) {
-      const isOfModel =
-        late.signal.aborted ||
-        (error instanceof TriadError && error.code.startsWith("TRIAD_MODEL_"));
-      if (isShown || !isOfModel || ports.signal().aborted || ports.mayRepeat?.(error) === false)
-        throw error;
-      ports.failed?.(model, error);
-      if (isLast) throw error;
-      const why = late.signal.aborted
-        ? `${model.declared} did not answer within ${withinMs} ms`
-        : (error as Error).message;
-      ports.warn(`the next model is asked: ${why}`);
-    } finally {
-      clearTimeout(timer);
+  const { isProbe = false, brokenModel } = ports.outages.past ?? {};
+  const models = call.models.map((model) => new ModelTries(model, call, ports));
+  const first = models.findIndex(({ service }) => service === brokenModel) + 1;
+  const last = models.at(first - 1);
+  const beganAtMs = ports.nowMs();
+  let pauses = 0;
+  let waitedMs = 0;
+  let previous: ModelTries<T, Cut> | undefined;
+  try {
+    for (;;) {
+      const state = { first, pauses, waitedMs, isProbe, elapsedMs: ports.nowMs() - beganAtMs };
+      const decision = decideNext(models, state);
+      const { model } = decision;
+      switch (decision.action) {
+        case "ask":
+          if (previous !== undefined && model.error === undefined)
+            ports.warn(`the next model is asked: ${previous.error?.message}`);
+          if (decision.afterMs > 0) await pauseStep(decision.afterMs, ports);
+          await model.ask(decision.form, model !== last, state);
+          previous = model;
+          break;
+        case "shorten":
+          model.shorten();
+          break;
+        case "pause": {
+          if (pauses++ === 0) ports.log(`waiting for the model: ${model.error?.message}`);
+          waitedMs += decision.ms;
+          // After a limit of the account, the leader's line spreads the calls.
+          const isInLine = getLastFailure(model)?.isOfAccount === true && ports.turn !== undefined;
+          await pauseStep(
+            Math.round(decision.ms * (isInLine ? 1 : 1 + SPREAD * ports.random())),
+            ports,
+          );
+          break;
+        }
+        case "accept":
+          return await model.accept(decision.form);
+        case "suspend":
+          throw createOutageError(model, decision.awaited);
+        case "fail":
+          throw setRetryable(model.error as TriadError, decision.retryable);
+      }
     }
+  } finally {
+    for (const model of models) model.discardAnswers();
   }
-  throw new TriadError("TRIAD_MODEL_UNKNOWN", "the list of models is empty");
+}
+
+function createOutageError<T, Cut>(
+  model: ModelTries<T, Cut>,
+  awaited: readonly ModelTries<T, Cut>[],
+): TriadError {
+  const reached = awaited.filter((one) => getLastFailure(one)?.provesAddress === true);
+  const askedPausesMs = awaited.map((one) => getLastFailure(one)?.retryAfterMs ?? 0);
+  return markOutage(model.error as TriadError, {
+    kind: "model",
+    services: awaited.map(({ service }) => service),
+    reached: reached.map(({ service }) => service),
+    retryAfterMs: Math.ceil(Math.min(...askedPausesMs)),
+    ...(model.tries.at(-1)?.isShown === true && { brokenModel: model.service }),
+  });
+}
+
+function setRetryable(error: TriadError, retryable: boolean | undefined): TriadError {
+  const { code, message, details, cause } = error;
+  const isSame = retryable === undefined || retryable === Object(details).retryable;
+  if (isSame || code !== "TRIAD_MODEL_FAILED") return error;
+  return new TriadError(code, message, { ...(details as object), retryable }, { cause });
 }

@@ -36,6 +36,8 @@ interface Line {
   readonly calls: Set<number>;
   /** In order. `begin` lets the call begin. */
   readonly waiting: Map<number, { readonly begin: () => void; readonly party: CallParty }>;
+  /** The estimated tokens of the calls that wait or run, if the model has a limit for them. */
+  readonly estimates: Map<number, number>;
   tokens: number;
   pauseMs: number;
   readonly lately: { readonly atMs: number; readonly tokens: number }[];
@@ -68,18 +70,22 @@ export class ModelQueue implements ModelTurns {
     model: string,
     modelLimits: ModelLimits,
     party: CallParty = [0, 0],
+    estimatedTokens?: number,
   ): { readonly call: number; readonly begun: Promise<void> } {
     const line = this.lineOf(model);
     line.limits = modelLimits;
     const call = ++this.last;
+    if (estimatedTokens !== undefined) line.estimates.set(call, Math.ceil(estimatedTokens));
     const begun = new Promise<void>((begin) => line.waiting.set(call, { begin, party }));
     if (this.isOpen(line)) this.begin(line, [call]);
     else this.tellSoon(line);
     return { call, begun };
   }
 
-  leave(model: string, call: number, { tokens = 0, pauseMs = 0 }: CallEnd): void {
+  leave(model: string, call: number, { tokens: reported, pauseMs = 0 }: CallEnd): void {
     const line = this.lineOf(model);
+    const tokens = (reported === 0 ? line.estimates.get(call) : reported) ?? 0;
+    line.estimates.delete(call);
     line.calls.delete(call);
     line.waiting.delete(call);
     line.tokens += tokens;
@@ -101,7 +107,15 @@ export class ModelQueue implements ModelTurns {
     if (line === undefined) {
       this.sweep();
       const counts = { tokens: 0, pauseMs: 0, watchedUntilMs: 0, asked: 0, isDue: false };
-      line = { model, limits: {}, calls: new Set(), waiting: new Map(), lately: [], ...counts };
+      line = {
+        model,
+        limits: {},
+        calls: new Set(),
+        waiting: new Map(),
+        estimates: new Map(),
+        lately: [],
+        ...counts,
+      };
       this.lines.set(model, line);
     }
     return line;
@@ -201,6 +215,8 @@ export class ModelQueue implements ModelTurns {
   private requestOf(line: Line): GateRequest {
     const { model, limits: modelLimits, calls, waiting, tokens, pauseMs, lately } = line;
     this.forgetOld(line);
+    const waitingCalls = [...waiting.keys()].slice(0, limits.GATE_CALLS_MAX);
+    const getEstimate = (call: number): number => line.estimates.get(call) ?? 0;
     const parties = [...waiting.values()].slice(0, limits.GATE_CALLS_MAX).map(({ party }) => party);
     return {
       kind: "gate",
@@ -210,7 +226,11 @@ export class ModelQueue implements ModelTurns {
       tokens,
       pauseMs,
       calls: [...calls].slice(0, limits.GATE_CALLS_MAX),
-      waiting: [...waiting.keys()].slice(0, limits.GATE_CALLS_MAX),
+      waiting: waitingCalls,
+      ...(line.estimates.size > 0 && {
+        estimates: waitingCalls.map(getEstimate),
+        runningTokens: [...calls].reduce((sum, call) => sum + getEstimate(call), 0),
+      }),
       ...(parties.some(([space]) => space !== 0)
         ? { spaces: parties.map(([space]) => space) }
         : {}),

@@ -20,10 +20,16 @@ import type { EffectCall } from "../effects/effect-call.ts";
 import type { Model } from "../model.ts";
 import { stringifyWithBytes } from "../tools/json-value.ts";
 import { withoutFence } from "../tools/typed-answer.ts";
-import { askCounted, type Billable, type ModelPorts, type Spent } from "./ask-model.ts";
-import type { CallMeter } from "./call-meter.ts";
+import {
+  askCounted,
+  type Billable,
+  type CountedRequest,
+  type ModelPorts,
+  type Spent,
+} from "./ask-model.ts";
 import { withinBudget } from "./compat/prompt-results.ts";
-import { firstAnswer, type ListedModel } from "./model-list.ts";
+import { askModels } from "./model-list.ts";
+import type { Candidate, ListedModel, ModelTry } from "./model-tries.ts";
 import type { ReadPrompt, SdkPrompts } from "./sdk-prompt.ts";
 import { AnswerStream, collect, toStreamParts } from "./stream-answer.ts";
 import { shortDigest } from "./tool-size.ts";
@@ -71,10 +77,12 @@ export function createRecordedModel(
     doStream: async (options) => {
       const out = new AnswerStream();
       let isLive = false;
-      const answer = callRecorded(options, ports, async (model, given, onPart) => {
+      const answer = callRecorded(options, ports, async (model, given, onPart, show) => {
         isLive = true;
         const { stream } = await model.doStream(given);
-        return collect(watchStream(stream, onPart), out, isTyped(given));
+        const pass = (part: LanguageModelV4StreamPart): void =>
+          show("answer", () => out.pass(part));
+        return collect(watchStream(stream, onPart), { pass }, isTyped(given));
       });
       answer.then(
         (recorded) => out.end(isLive ? [] : toStreamParts(recorded)),
@@ -88,12 +96,12 @@ export function createRecordedModel(
 const isTyped = ({ responseFormat }: LanguageModelV4CallOptions): boolean =>
   responseFormat?.type === "json";
 
-/** Hears of each part of a stream, with its text. */
-type OnPart = (text: string) => void;
+type OnPart = (part: LanguageModelV4StreamPart) => void;
 type Ask = (
   model: LanguageModelV4,
   options: LanguageModelV4CallOptions,
   onPart: OnPart,
+  show: ModelTry["show"],
 ) => Promise<LanguageModelV4GenerateResult>;
 
 async function* watchStream(
@@ -101,7 +109,7 @@ async function* watchStream(
   onPart: OnPart,
 ): AsyncGenerator<LanguageModelV4StreamPart> {
   for await (const part of stream) {
-    onPart("delta" in part ? part.delta : "");
+    onPart(part);
     yield part;
   }
 }
@@ -122,59 +130,62 @@ async function callRecorded(
     hasProviderTools: tools.some(({ type }) => type === "provider"),
     isAnsweredBy: ({ setup }: { readonly setup?: string }) => setup === hashSetup().setup,
   };
+  const send = async (current: ModelTry, key: string): Promise<Candidate<RecordedResult>> => {
+    const { model, ports, keySuffix } = current;
+    const label = model.declared ?? given.label;
+    const { sdk, findsByResults } = await given.load(model);
+    const prompt = findsByResults
+      ? withinBudget(options, given.promptTokens).prompt
+      : read.fitted();
+    const headers = { ...options.headers, "idempotency-key": key + keySuffix };
+    const abortSignal = AbortSignal.any([
+      ports.signal(),
+      ...(options.abortSignal === undefined ? [] : [options.abortSignal]),
+    ]);
+    const request: CountedRequest<LanguageModelV4GenerateResult & TokenCounts> = {
+      label,
+      line: label,
+      content: [prompt, options.tools],
+      outputTokensMax: options.maxOutputTokens,
+      signal: abortSignal,
+      measure: measureResult,
+      async send(meter) {
+        const onPart: OnPart = (part) => {
+          current.hear(part.type === "text-delta");
+          if ("delta" in part) meter.heard(part.delta);
+        };
+        return toRecordedForm(
+          await ask(sdk, { ...options, prompt, headers, abortSignal }, onPart, current.show),
+        );
+      },
+    };
+    const { result, ...spent } = await askCounted(request, ports);
+    const fallback = label === given.label ? {} : { fallback: label };
+    return { spent, accept: () => ({ ...result, ...spent, ...hashSetup(), ...fallback }) };
+  };
   const answer = (await given.effects.run(call, (key) =>
-    firstAnswer(given, async (model, ports, begun) => {
-      const headers = { ...options.headers, "idempotency-key": key };
-      const abortSignal = AbortSignal.any([
-        ports.signal(),
-        ...(options.abortSignal === undefined ? [] : [options.abortSignal]),
-      ]);
-      const once = async (
-        meter: CallMeter,
-      ): Promise<LanguageModelV4GenerateResult & TokenCounts> => {
-        const loaded = await ports.load(model);
-        const prompt = loaded.findsByResults
-          ? withinBudget(options, ports.promptTokens).prompt
-          : read.fitted();
-        const onPart: OnPart = (text) => {
-          begun.shown();
-          meter.heard(text);
-        };
-        meter.sent([prompt, options.tools], abortSignal);
-        const {
-          request: _request,
-          response,
-          ...result
-        } = await ask(loaded.sdk, { ...options, prompt, headers, abortSignal }, onPart);
-        const { headers: _headers, body: _body, ...about } = response ?? {};
-        const { inputTokens, outputTokens } = result.usage;
-        const {
-          total: tokensIn = 0,
-          cacheRead: tokensInCached = 0,
-          cacheWrite: tokensInCacheWrite = 0,
-        } = inputTokens;
-        return {
-          ...result,
-          response: about,
-          tokensIn,
-          tokensOut: outputTokens.total ?? 0,
-          tokensInCached,
-          tokensInCacheWrite,
-        };
-      };
-      const label = model.declared ?? ports.label;
-      const { result, ...spent } = await askCounted(label, once, measureResult, ports);
-      return {
-        ...result,
-        ...spent,
-        ...hashSetup(),
-        ...(label === ports.label ? {} : { fallback: label }),
-      };
-    }),
+    askModels({ models: given.models, send: (current) => send(current, key) }, given),
   )) as RecordedResult;
   given.spend(answer);
   given.answered(answer);
   return answer;
+}
+
+/** Without the bytes of the request and the response, and with the counts that prices need. */
+function toRecordedForm(
+  generated: LanguageModelV4GenerateResult,
+): LanguageModelV4GenerateResult & TokenCounts {
+  const { request: _request, response, ...result } = generated;
+  const { headers: _headers, body: _body, ...about } = response ?? {};
+  const { inputTokens, outputTokens } = result.usage;
+  return {
+    ...result,
+    response: about,
+    tokensIn: inputTokens.total ?? 0,
+    tokensOut: outputTokens.total ?? 0,
+    tokensInCached: inputTokens.cacheRead ?? 0,
+    tokensInCacheWrite: inputTokens.cacheWrite ?? 0,
+  };
 }
 
 /**

@@ -54,7 +54,7 @@ export class AnswerStream {
 /** @throws an error that the model's provider reports within the stream */
 export async function collect(
   stream: AsyncIterable<Part>,
-  out: AnswerStream,
+  out: Pick<AnswerStream, "pass">,
   isJson: boolean,
 ): Promise<LanguageModelV4GenerateResult> {
   const answer = new CollectedAnswer();

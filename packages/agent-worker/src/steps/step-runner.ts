@@ -311,6 +311,7 @@ export class StepRunner {
         if (nowMs >= held.ending.giveUpAtMs) this.close(fence, this.forcedOutcome(held));
       } else if (nowMs >= deadlineOf(held)) {
         const timeoutMs = Math.round(held.timeoutAtMs - held.startedAtMs);
+        if (held.turn.modelsSoFar?.clock.cutSilentRequests(timeoutMs) === true) continue;
         const awaited = held.turn.modelsSoFar?.clock.awaited(timeoutMs);
         const journal = held.turn.effectsSoFar;
         const isByHand = this.surroundings.team.get(held.dispatch.agent)?.instructed !== "rounds";

@@ -5,7 +5,7 @@
 import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import type { LanguageModelV4, LanguageModelV4GenerateResult } from "@ai-sdk/provider";
-import { type Dispatch, type Json, spaceOf, TriadError } from "@triad/protocol";
+import { type Dispatch, getDefaults, type Json, spaceOf, TriadError } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { labelOf } from "../authoring/model-label.ts";
@@ -21,6 +21,7 @@ import type {
   Turn,
 } from "../authoring/turn.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
+import type { OutageWaits } from "../effects/outages.ts";
 import { recordPaid } from "../effects/paid-call.ts";
 import { isPinned } from "../effects/step-rules.ts";
 import { generate, MORE_ROUNDS } from "../loop/generate.ts";
@@ -32,7 +33,7 @@ import { describeCutShort, explainEarlyEnd } from "../models/early-end.ts";
 import { embed } from "../models/embed.ts";
 import { serializeMessages } from "../models/given-messages.ts";
 import { ModelClock } from "../models/model-clock.ts";
-import type { ListedModel } from "../models/model-list.ts";
+import type { ListedModel } from "../models/model-tries.ts";
 import { createRecordedModel } from "../models/recorded-model.ts";
 import { SdkPrompts } from "../models/sdk-prompt.ts";
 import type { ReadableFiles, ShownFiles } from "../models/shown-files.ts";
@@ -61,6 +62,7 @@ export interface TurnModelsPorts {
   readonly dispatch: Dispatch;
   readonly definition: AgentDefinition;
   readonly stepTurn: Turn;
+  readonly outages: OutageWaits;
   readonly recorder: EffectRecorder;
   readonly wholeFile: ShownFiles["whole"];
   readonly files: ReadableFiles;
@@ -298,12 +300,14 @@ export class TurnModels {
       log: (message) => ports.log().info(message),
       modelCalled: (call) => ports.modelCalled(call),
       spend: (spent) => this.spend(spent),
-      waitFor: (label) => clock.waitFor(label),
+      clock,
+      outages: ports.outages,
+      limitsPausesInText: getDefaults(definition).limitsPausesInText,
       pause: () => clock.pause(),
       turn:
         turnAtModel &&
-        ((line, signal, limits) =>
-          turnAtModel(line, signal, { limits, party: hashParty(dispatch, ports.stepTurn) })),
+        ((line, signal, wish) =>
+          turnAtModel(line, signal, { ...wish, party: hashParty(dispatch, ports.stepTurn) })),
       paidApart: (model, usage) => recordPaid(dispatch, ports.recorder, { model, usage }),
       sleep: ports.sleep,
     };

@@ -184,6 +184,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       dispatch,
       definition,
       stepTurn: this,
+      outages: this.outages,
       recorder: surroundings.effects,
       wholeFile: (id, bytesMax) => surroundings.memory.files.whole(dispatch, id, bytesMax),
       files: this.readableFiles,

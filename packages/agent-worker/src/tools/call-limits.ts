@@ -4,7 +4,7 @@
  */
 import { type ModelLimits, TriadError } from "@triad/protocol";
 import type { EffectCall } from "../effects/effect-call.ts";
-import type { CallEnd } from "../ports.ts";
+import type { CallEnd, PlaceWish } from "../ports.ts";
 
 export interface LinePorts {
   signal(): AbortSignal;
@@ -12,7 +12,7 @@ export interface LinePorts {
   pause(): () => void;
   /** Undefined without a cluster. Then no call waits. */
   readonly turn:
-    | ((line: string, signal: AbortSignal, limits?: ModelLimits) => Promise<(end: CallEnd) => void>)
+    | ((line: string, signal: AbortSignal, wish: PlaceWish) => Promise<(end: CallEnd) => void>)
     | undefined;
 }
 
@@ -30,7 +30,7 @@ export function placeFor(name: string, given: unknown, ports: LinePorts): Effect
   return async (over) => {
     const goOn = ports.pause();
     try {
-      const end = await turn(`key ${key}`, AbortSignal.any([ports.signal(), over]), limits);
+      const end = await turn(`key ${key}`, AbortSignal.any([ports.signal(), over]), { limits });
       return () => end({});
     } finally {
       goOn();

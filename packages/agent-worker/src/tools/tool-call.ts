@@ -11,6 +11,7 @@ import { DROPPED_RESULT, isResult } from "../authoring/results/step-result.ts";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
 import { callMarks, newMarks } from "../effects/call-marks.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
+import { isServerCall } from "../effects/outages.ts";
 import { approved, type WantedCall } from "./approval.ts";
 import { type LinePorts, placeFor } from "./call-limits.ts";
 import type { ModelOutput } from "./model-output.ts";
@@ -130,6 +131,7 @@ async function callAsEffect(
       toolCall: toolCallId,
       certain: tool.certain,
       readOnly: tool.readOnly,
+      isServerCall: isServerCall(tool.execute),
       undo: createUndo(tool, ports.stepTurn),
       facts,
       place,

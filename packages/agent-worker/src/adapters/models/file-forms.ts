@@ -17,11 +17,9 @@ import {
 } from "../../files/file-readings.ts";
 import { READ_FILE } from "../../models/file-reader.ts";
 import { FILE_TOKENS } from "../../models/output-size.ts";
+import type { Lowered } from "../../models/reductions.ts";
 import { BYTES_PER_TOKEN, type ShownFiles, TEXT_BYTES_MAX } from "../../models/shown-files.ts";
 import { type Part, type Place, textPart } from "./file-places.ts";
-
-/** After a refusal. `less`: the text of a PDF, or a short beginning of a text. */
-export type Lowered = ReadonlyMap<string, "less" | "none">;
 
 /** A file of which the model gets more than a note. */
 export interface Sent extends Place {

@@ -1,7 +1,7 @@
 /**
  * Adds the files to a request, after the lines and the tool results that name them. If the provider
- * refuses the request, it is asked again with less. So one bad file ends no chat, and hides no
- * other.
+ * refuses the request, this says which files could be left out. So one bad file ends no chat, and
+ * hides no other.
  */
 import {
   APICallError,
@@ -10,21 +10,19 @@ import {
 } from "@ai-sdk/provider";
 import { BoundedMap, messageOf } from "@triad/protocol";
 import type { LanguageModelMiddleware } from "ai";
-import { TOO_LONG } from "../../loop/recover.ts";
 import { READ_FILE } from "../../models/file-reader.ts";
+import {
+  type AdapterTry,
+  adapterTry,
+  type Lowered,
+  type Reduction,
+} from "../../models/reductions.ts";
 import { type ShownFiles, shownFiles } from "../../models/shown-files.ts";
-import { type Forms, formsOf, type Lowered, type Sent } from "./file-forms.ts";
+import { type Forms, formsOf, type Sent } from "./file-forms.ts";
 import { type Places, placesIn } from "./file-places.ts";
-import { triesOf } from "./file-tries.ts";
-import { withoutKey } from "./history-remedies.ts";
+import { shortenDocuments, triesOf } from "./file-tries.ts";
 
 type Options = LanguageModelV4CallOptions;
-
-interface Try {
-  readonly lowered: Lowered;
-  /** Some models take no tools at all. */
-  readonly lacksReader?: true;
-}
 
 const LESSONS_KEPT = 16_384;
 /** The cause may have been another one, which has passed. */
@@ -89,7 +87,7 @@ function requestOf(
   params: Options,
   { build }: Places,
   forms: Forms,
-  { lacksReader }: Try,
+  { lacksReader }: Reduction,
   { reader }: ShownFiles,
 ): Options {
   const { tools = [], toolChoice, ...rest } = params;
@@ -107,60 +105,62 @@ function requestOf(
   return others.length === 0 ? { ...rest, prompt } : { ...params, tools: others, prompt };
 }
 
-function triesAfter(
+/** @param suspects the files that the model has not taken before */
+function listReductions(
   error: unknown,
   { sent, isCut }: Forms,
-  lessons: Lessons,
+  suspects: readonly Sent[],
   { reader }: ShownFiles,
-): readonly Try[] {
-  const why = messageOf(error);
-  // A server's error may pass, so the same request comes once more. A server that is down must not
-  // get a request for each file.
-  const mayPass = APICallError.isInstance(error) && error.statusCode === 500;
-  const suspects = mayPass ? [] : sent.filter((one) => lessons.isSuspect(one));
+): readonly Reduction[] {
+  const isServerError = APICallError.isInstance(error) && error.statusCode === 500;
+  if (!mayBeTheFiles(error) || (isServerError && suspects.length === 0)) return [];
+  const mayBeTheReader = reader === "ifCut" && isCut && /tool|function/i.test(messageOf(error));
   return [
-    ...(mayPass && sent.length > 0 ? [{ lowered: NOTHING }] : []),
-    ...(reader === "ifCut" && isCut && /tool|function/i.test(why)
-      ? [{ lowered: NOTHING, lacksReader: true as const }]
-      : []),
-    ...triesOf(sent, suspects, TOO_LONG.test(why)).map((lowered) => ({ lowered })),
+    ...(mayBeTheReader ? [{ lacksReader: true as const }] : []),
+    ...triesOf(sent, suspects).map((files) => ({ files })),
   ];
+}
+
+function warnOfLosses(
+  { places }: Places,
+  { sent }: Forms,
+  { reduction, why }: AdapterTry,
+  files: ShownFiles,
+): void {
+  for (const id of reduction.files?.keys() ?? []) {
+    const name = places.find(({ file }) => file.id === id)?.file.name ?? id;
+    const loss = sent.some(({ file }) => file.id === id) ? "gets less of" : "does not see";
+    files.warn(
+      `the model ${loss} the file ${JSON.stringify(name)}, because it refused the request: ${why}`,
+    );
+  }
 }
 
 /** @param label names the model */
 export function fileParts(label: string): LanguageModelMiddleware {
   const ask = async <T>(params: Options, call: (params: Options) => PromiseLike<T>): Promise<T> => {
     const files = shownFiles.getStore();
+    const current = adapterTry.getStore();
+    if (files === undefined || current === undefined) return call(params);
     const places = placesIn(params.prompt);
-    if (files === undefined || (places.places.length === 0 && files.reader !== "ifCut"))
-      return call(params);
+    if (places.places.length === 0 && files.reader !== "ifCut") return call(params);
     const lessons = new Lessons(label, files, places);
-    const { lowered: known } = lessons;
-    const tries: Try[] = [{ lowered: NOTHING }];
-    let first: { readonly error: unknown; readonly sent: readonly Sent[] } | undefined;
-    for (const one of tries) {
-      const forms = await formsOf(places.places, new Map([...known, ...one.lowered]), files);
-      try {
-        const answer = await call(
-          requestOf(first === undefined ? params : withoutKey(params), places, forms, one, files),
-        );
-        lessons.learn(forms.sent, one.lowered);
-        for (const { file } of first?.sent.filter((sent) => one.lowered.has(sent.file.id)) ?? []) {
-          const loss = forms.sent.some((sent) => sent.file.id === file.id)
-            ? "gets less of"
-            : "does not see";
-          files.warn(
-            `the model ${loss} the file ${JSON.stringify(file.name)}, because it refused the request: ${messageOf(first?.error)}`,
-          );
-        }
-        return answer;
-      } catch (error) {
-        if (!mayBeTheFiles(error)) throw error;
-        if (first === undefined) tries.push(...triesAfter(error, forms, lessons, files));
-        first ??= { error, sent: forms.sent };
-      }
+    const { reduction } = current;
+    const { files: lowered = NOTHING } = reduction;
+    const forms = await formsOf(places.places, new Map([...lessons.lowered, ...lowered]), files);
+    current.onAccepted.push(() => {
+      lessons.learn(forms.sent, lowered);
+      warnOfLosses(places, forms, current, files);
+    });
+    try {
+      return await call(requestOf(params, places, forms, reduction, files));
+    } catch (error) {
+      const suspects = forms.sent.filter((one) => lessons.isSuspect(one));
+      current.offered = listReductions(error, forms, suspects, files);
+      if (shortenDocuments(suspects).size > 0)
+        current.shortened = { files: shortenDocuments(forms.sent) };
+      throw error;
     }
-    throw first?.error;
   };
   return {
     specificationVersion: "v4",

@@ -3,7 +3,8 @@
  * works counts, so the smallest loss comes first. Pure.
  */
 import { limits } from "@triad/protocol";
-import type { Lowered, Sent } from "./file-forms.ts";
+import type { Lowered } from "../../models/reductions.ts";
+import type { Sent } from "./file-forms.ts";
 
 /** Above this number, there are too many pairs. */
 const PAIRED_MAX = 5;
@@ -17,13 +18,8 @@ const without = (files: readonly Sent[]): Lowered =>
 /**
  * @param suspects the files that may be the only cause. A file that the model has taken before is
  *   none
- * @param isTooLong the provider says that the request has too many tokens
  */
-export function triesOf(
-  sent: readonly Sent[],
-  suspects: readonly Sent[],
-  isTooLong: boolean,
-): readonly Lowered[] {
+export function triesOf(sent: readonly Sent[], suspects: readonly Sent[]): readonly Lowered[] {
   const isText = ({ form }: Sent): boolean => form === "text";
   const binary = bySize(sent.filter((one) => !isText(one)));
   const likely = binary.filter((one) => suspects.includes(one)).slice(0, limits.FILES_MAX);
@@ -32,9 +28,6 @@ export function triesOf(
       ? []
       : likely.flatMap((one, i) => likely.slice(i + 1).map((other) => [one, other]));
   const newest = Math.max(...binary.map(({ message }) => message));
-  const shorter: Lowered = new Map(
-    sent.flatMap(({ file, form }) => (form === "picture" ? [] : [[file.id, "less"]])),
-  );
   const groups = [
     ...likely.map((one) => [one]),
     binary.filter(({ form }) => form === "pdf"),
@@ -49,8 +42,13 @@ export function triesOf(
     ...bySize(suspects.filter(isText)).map((one) => [one]),
   ];
   const nothing: Lowered = new Map(sent.map(({ file }) => [file.id, "none"]));
-  const tries = [...(isTooLong ? [shorter] : []), ...groups.map(without), nothing];
-  return [...new Map(tries.map((one) => [[...one].sort().join(), one])).values()].filter(
-    ({ size }) => size > 0,
-  );
+  const describe = (lowered: Lowered): string => [...lowered].sort().join();
+  const distinct = new Map(groups.map(without).map((one) => [describe(one), one]));
+  distinct.delete(describe(nothing));
+  return [...distinct.values(), nothing].filter(({ size }) => size > 0);
+}
+
+/** For a request with too many tokens: the text of each PDF, and the beginning of each text. */
+export function shortenDocuments(sent: readonly Sent[]): Lowered {
+  return new Map(sent.flatMap(({ file, form }) => (form === "picture" ? [] : [[file.id, "less"]])));
 }

@@ -117,7 +117,7 @@ const REFUSED: ReadonlySet<number | undefined> = new Set([400, 422, 500]);
 const needed = new BoundedMap<readonly Remedy[]>(MODELS_KEPT);
 
 /** Another request must not have the key of the refused one. */
-export function withoutKey(params: Options): Options {
+function withoutKey(params: Options): Options {
   const { "idempotency-key": _, ...headers } = params.headers ?? {};
   return { ...params, headers };
 }

@@ -2,9 +2,9 @@
  * Sends the schema of a typed answer as `response_format` to an endpoint that may not know this
  * option. Small models write fitting JSON only if their server holds them to the schema.
  *
- * - S1: If the endpoint refuses the request, it gets the same one without the schema. Its prompt
- *   describes the schema.
- * - S2: If that succeeds, the schema was the cause, and this thread sends the endpoint no more
+ * - S1: If the endpoint refuses the request, its first reduction is the same one without the
+ *   schema. Its prompt describes the schema.
+ * - S2: If that answer counts, the schema was the cause, and this thread sends the endpoint no more
  *   schemas. If the endpoint has taken one before, only this schema was the cause, and nothing is
  *   remembered.
  * - S3: While the model may call tools, it gets no schema, because many servers then let it write
@@ -15,6 +15,7 @@ import type { LanguageModelV4, LanguageModelV4Prompt } from "@ai-sdk/provider";
 import { TriadError } from "@triad/protocol";
 import { wrapLanguageModel } from "ai";
 import type { CallOptions, ModelRequest } from "../../model.ts";
+import { adapterTry, type Reduction } from "../../models/reductions.ts";
 
 /**
  * Whether an endpoint takes schemas, by its address, its model, and whether the request declares
@@ -22,6 +23,7 @@ import type { CallOptions, ModelRequest } from "../../model.ts";
  */
 const takesSchemas = new Map<string, boolean>();
 
+const NO_SCHEMA: Reduction = { lacksSchema: true };
 const REFUSING: ReadonlySet<unknown> = new Set([400, 422, 501]);
 /** Some servers refuse with another status, or within an answer that has the status 200. */
 const ABOUT_SCHEMA = /response.?format|schema|grammar|structured/i;
@@ -40,7 +42,7 @@ export function withSchemaFallback(
     send: (model: LanguageModelV4, sent: CallOptions) => PromiseLike<T>,
   ): Promise<T> => {
     const { responseFormat, ...inWords } = params;
-    const { tools = [], toolChoice, headers, prompt, asked } = params;
+    const { tools = [], toolChoice, prompt, asked } = params;
     if (responseFormat?.type !== "json" || responseFormat.schema === undefined)
       return send(plain, params);
     // Triad's own requests describe the schema already. For those of `turn.model`, the SDK asks for
@@ -52,17 +54,11 @@ export function withSchemaFallback(
       !(isOwn && hasAnsweredInWords(asked().request))
     )
       return send(plain, isOwn ? inWords : params);
-    const key = headers?.["idempotency-key"];
-    const keyed =
-      key === undefined ? {} : { headers: { ...headers, "idempotency-key": secondKey(key) } };
-    return firstTaken(
+    const { schema } = responseFormat;
+    return sendWithOrWithout(
       `${endpoint} ${tools.length > 0}`,
       () => send(held, params),
-      () =>
-        send(plain, {
-          ...(isOwn ? inWords : { ...params, prompt: describing(responseFormat.schema, prompt) }),
-          ...keyed,
-        }),
+      () => send(plain, isOwn ? inWords : { ...params, prompt: describing(schema, prompt) }),
     );
   };
   return wrapLanguageModel({
@@ -90,26 +86,29 @@ function describing(schema: unknown, prompt: LanguageModelV4Prompt): LanguageMod
     : [{ role: "system", content: words }, ...prompt];
 }
 
-/** A gateway would answer the first key with the stored refusal. */
-const secondKey = (key: string): string => `${key}-2`;
-
 /** Follows S1 and S2. */
-async function firstTaken<T>(
+async function sendWithOrWithout<T>(
   kind: string,
   withSchema: () => PromiseLike<T>,
   without: () => PromiseLike<T>,
 ): Promise<T> {
   if (takesSchemas.get(kind) === false) return without();
+  const current = adapterTry.getStore();
+  if (current?.reduction.lacksSchema === true) {
+    current.onAccepted.push(() => takesSchemas.set(kind, takesSchemas.get(kind) ?? false));
+    return without();
+  }
   try {
     const answer = await withSchema();
     takesSchemas.set(kind, true);
     return answer;
   } catch (error) {
-    if (!mayRefuseSchema(error)) throw error;
+    if (current !== undefined && mayRefuseSchema(error)) {
+      const both = current.offered.map((other) => ({ ...other, ...NO_SCHEMA }));
+      current.offered = [NO_SCHEMA, ...current.offered, ...both];
+    }
+    throw error;
   }
-  const answer = await without();
-  if (!takesSchemas.has(kind)) takesSchemas.set(kind, false);
-  return answer;
 }
 
 function mayRefuseSchema(error: unknown): boolean {

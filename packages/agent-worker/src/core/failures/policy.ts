@@ -1,0 +1,219 @@
+/**
+ * Decides what a call does next, from what the models of its list have said so far. Pure.
+ * docs/failures.md shows the same as a table.
+ *
+ * - F1: Each model is asked before any is asked again.
+ * - F2: A request that is too long is shortened, which begins with a summary.
+ * - F3: A refused request is repeated, and then reduced, the smallest loss first.
+ * - F4: The answer to a reduced request counts only if the whole one is refused again afterwards.
+ * - F5: If the smallest request is refused too, no other reduction is tried.
+ * - F6: While any model may come back, the call waits. It accepts no loss for a spare's sake then.
+ */
+import { computePauseMs } from "./backoff.ts";
+import type { Failure } from "./classify.ts";
+
+/** The whole request, or the index of one of its reductions. */
+export type RequestForm = "whole" | number;
+
+export interface Try {
+  readonly form: RequestForm;
+  /** Absent if the model has answered. */
+  readonly failure?: Failure;
+  /** Whatever its kind, the failure may be a refusal. Some servers answer a picture with 500. */
+  readonly mayBeRefusal?: boolean;
+  /** People have seen some of its text. Only a new start of the step can take that back. */
+  readonly isShown?: boolean;
+  /** The call's `waitedMs` at that time. */
+  readonly waitedMs: number;
+}
+
+export interface ModelState {
+  /** Oldest first, since the request was last shortened. */
+  readonly tries: readonly Try[];
+  readonly reductionCount: number;
+  readonly canShorten: boolean;
+  /** Whether the cluster would let the step wait for this model, without a worker. */
+  readonly waiting: "allowed" | "declined" | "expired";
+}
+
+export interface CallState {
+  /** The index of the model that is asked first. */
+  readonly first: number;
+  /** The number and the sum of its pauses for models that were away. */
+  readonly pauses: number;
+  readonly waitedMs: number;
+  readonly elapsedMs: number;
+  /** The step has waited, and only tries whether a model is back. */
+  readonly isProbe: boolean;
+}
+
+export type Decision<M> =
+  | {
+      readonly action: "ask";
+      readonly model: M;
+      readonly form: RequestForm;
+      readonly afterMs: number;
+    }
+  | { readonly action: "accept"; readonly model: M; readonly form: RequestForm }
+  | { readonly action: "shorten"; readonly model: M }
+  /** The step keeps its worker. */
+  | { readonly action: "pause"; readonly model: M; readonly ms: number }
+  /** The step gives its worker back until one of `awaited` may be back. */
+  | { readonly action: "suspend"; readonly model: M; readonly awaited: readonly M[] }
+  /** `retryable` overrides what the model's error says about another attempt. */
+  | { readonly action: "fail"; readonly model: M; readonly retryable?: boolean };
+
+/** Before the second, third and fourth request, so that a moment of refusals passes. */
+const REFUSAL_PAUSES_MS = [250, 750, 2_000];
+/** A step that may be suspended keeps its worker only for so many pauses, within this time. */
+const QUICK_PAUSES_MAX = 2;
+const QUICK_MS_MAX = 3_000;
+/** Any other step pauses for this long, depending on whether the service says when to come back. */
+const TOLD_WAIT_MS_MAX = 3_600_000;
+const UNTOLD_WAIT_MS_MAX = 25_000;
+/** Gateways round down, and then send a time that says nothing. */
+const TOLD_MS_MIN = 1_000;
+/** No step keeps its worker through a longer pause. */
+const RETRY_AFTER_MS_MAX = 300_000;
+
+/** @param models the preferred one first, at least one */
+export function decideNext<M extends ModelState>(
+  models: readonly M[],
+  call: CallState,
+): Decision<M> {
+  const broken = models.find(({ tries }) => tries.at(-1)?.isShown === true);
+  if (broken !== undefined) return decideAfterShownText(broken, models);
+
+  const unasked = [...models.slice(call.first), ...models].find(({ tries }) => tries.length === 0);
+  const moves = models.flatMap((model) => findMove(model, call) ?? []);
+  const firstAwaited = models.findIndex(isAwaited);
+  const mayLose = (model: M): boolean => firstAwaited < 0 || models.indexOf(model) <= firstAwaited;
+  const move =
+    moves.find(({ action }) => action === "accept") ??
+    (unasked && ask(unasked, "whole")) ?? // F1
+    moves.find((one) => one.action !== "ask" || one.form === "whole") ??
+    moves.find(({ model }) => mayLose(model)); // F6
+  return move ?? decideToWait(models, call) ?? decideToFail(models);
+}
+
+/** The pause that all calls of the cluster make after this failure, or 0. */
+export function computeSharedPauseMs(
+  { isOfAccount, retryAfterMs = 0 }: Failure,
+  pauses: number,
+): number {
+  if (isOfAccount !== true || retryAfterMs > RETRY_AFTER_MS_MAX) return 0;
+  return Math.max(retryAfterMs, computePauseMs(pauses));
+}
+
+export function isRefusal({ failure, mayBeRefusal }: Try): boolean {
+  return failure?.kind === "refused" || failure?.kind === "tooLong" || mayBeRefusal === true;
+}
+
+export const getLastFailure = ({ tries }: ModelState): Failure | undefined => tries.at(-1)?.failure;
+
+function mayComeBack(model: ModelState): boolean {
+  const kind = getLastFailure(model)?.kind;
+  return kind === "away" || kind === "interrupted" || kind === "late";
+}
+
+const isAwaited = (model: ModelState): boolean => model.waiting === "allowed" && mayComeBack(model);
+
+const ask = <M>(model: M, form: RequestForm, afterMs = 0): Decision<M> => ({
+  action: "ask",
+  model,
+  form,
+  afterMs,
+});
+
+/** What one model can do without waiting. */
+function findMove<M extends ModelState>(model: M, call: CallState): Decision<M> | undefined {
+  const last = model.tries.at(-1);
+  if (last === undefined) return ask(model, "whole");
+  const { form, failure } = last;
+  if (failure === undefined && form === "whole") return { action: "accept", model, form };
+  if (failure?.kind === "tooLong" && model.canShorten) return { action: "shorten", model }; // F2
+  const move = failure === undefined || isRefusal(last) ? findMoveAfterRefusal(model) : undefined;
+  const isDue =
+    failure?.kind === "away" &&
+    call.waitedMs > last.waitedMs &&
+    computeRestOfPause(model, call) === 0;
+  return move ?? (isDue ? ask(model, "whole") : undefined);
+}
+
+function findMoveAfterRefusal<M extends ModelState>(model: M): Decision<M> | undefined {
+  const { tries, reductionCount } = model;
+  const refusals = tries.filter(isRefusal);
+  const isRefused = (form: number): boolean => refusals.some((one) => one.form === form);
+  const isAnswered = (form: number): boolean =>
+    tries.some((one) => one.form === form && one.failure === undefined);
+  const smallest = reductionCount - 1;
+  let best = 0;
+  while (isRefused(best)) best++;
+
+  if (isAnswered(best)) {
+    const isConfirmed = tries.at(-1)?.form === "whole"; // F4
+    return isConfirmed ? { action: "accept", model, form: best } : ask(model, "whole");
+  }
+  if (isAnswered(smallest)) return ask(model, best);
+
+  const mayBeChance = refusals[0]?.failure?.isCertain !== true;
+  const afterMs = mayBeChance ? REFUSAL_PAUSES_MS[refusals.length - 1] : undefined;
+  const hasReduction = reductionCount > 0 && !isRefused(smallest); // F5
+  const mustRepeat = afterMs !== undefined && (refusals.length === 1 || !hasReduction); // F3
+  if (mustRepeat) return ask(model, "whole", afterMs);
+  // The first reduction mostly works. So it saves paying for an answer to the smallest.
+  return hasReduction ? ask(model, best === 0 ? 0 : smallest, afterMs) : undefined;
+}
+
+/** Follows F6. */
+function decideToWait<M extends ModelState>(
+  models: readonly M[],
+  call: CallState,
+): Decision<M> | undefined {
+  const returning = models.filter(mayComeBack);
+  // `withinMs` is for the sake of a spare. Without one, the model gets all the time.
+  const late = returning.filter((model) => getLastFailure(model)?.kind === "late");
+  if (late[0] !== undefined && late.length === returning.length) return ask(late[0], "whole");
+
+  const [soonest] = returning
+    .filter((model) => isWorthPause(model, call))
+    .sort((a, b) => computeRestOfPause(a, call) - computeRestOfPause(b, call));
+  if (soonest !== undefined) {
+    const ms = Math.max(computeRestOfPause(soonest, call), computePauseMs(call.pauses));
+    return { action: "pause", model: soonest, ms };
+  }
+  const awaited = returning.filter(isAwaited);
+  return awaited[0] && { action: "suspend", model: awaited[0], awaited };
+}
+
+/** What is left of the pause that the model has asked for. */
+function computeRestOfPause({ tries }: ModelState, call: CallState): number {
+  const { waitedMs = 0, failure } = tries.at(-1) ?? {};
+  return Math.max(0, waitedMs + (failure?.retryAfterMs ?? 0) - call.waitedMs);
+}
+
+function isWorthPause(model: ModelState, call: CallState): boolean {
+  const { kind, retryAfterMs = 0 } = getLastFailure(model) ?? {};
+  if (kind !== "away" || retryAfterMs > RETRY_AFTER_MS_MAX) return false;
+  if (model.waiting === "declined")
+    return call.waitedMs < (retryAfterMs >= TOLD_MS_MIN ? TOLD_WAIT_MS_MAX : UNTOLD_WAIT_MS_MAX);
+  const isQuick = call.pauses < QUICK_PAUSES_MAX && call.elapsedMs + retryAfterMs <= QUICK_MS_MAX;
+  return model.waiting === "allowed" && !call.isProbe && isQuick;
+}
+
+/** One model's lasting failure takes no attempt from the others. */
+function decideToFail<M extends ModelState>(models: readonly M[]): Decision<M> {
+  const mayPass = (one: M): boolean => mayComeBack(one) || getLastFailure(one)?.kind === "unknown";
+  const model = models.findLast(mayPass) ?? (models.at(-1) as M);
+  const kind = getLastFailure(model)?.kind;
+  const isFinal =
+    kind === "tooLong" || kind === "lasting" || (model.waiting === "expired" && mayComeBack(model));
+  return { action: "fail", model, ...(isFinal && { retryable: false }) };
+}
+
+/** The next start begins with the next model. */
+function decideAfterShownText<M extends ModelState>(model: M, models: readonly M[]): Decision<M> {
+  if (isAwaited(model)) return { action: "suspend", model, awaited: models };
+  const hasSpare = models.some(({ tries }) => tries.length === 0);
+  return hasSpare ? { action: "fail", model, retryable: true } : decideToFail([model]);
+}

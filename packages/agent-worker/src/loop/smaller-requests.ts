@@ -1,0 +1,135 @@
+/**
+ * Builds the requests of a round with less of its history, for a model that has refused the whole
+ * one. The policy for failures decides which is sent. The one whose answer counts is remembered
+ * with its round, because the request of every later message would be refused too.
+ */
+import type { LeftOut } from "@triad/protocol";
+import type { HistoryCutter } from "../models/request-forms.ts";
+import type { BuildRequest, BuiltRequest } from "./build-request.ts";
+import type { Omissions } from "./fit.ts";
+import type { History } from "./history.ts";
+
+/** Tokens are only estimated, and the answer needs room too. */
+const SAFE_SHARE = 0.75;
+/** A wrong guess must not make every later round need a summary. */
+const GUESSED_TOKENS_MIN = 2_048;
+
+type ModelName = string | undefined;
+
+export class SmallerRequests {
+  private readonly wholeRequests = new Map<ModelName, Promise<BuiltRequest>>();
+  private readonly build: BuildRequest;
+  private readonly history: History;
+  private readonly isLastChance: boolean;
+
+  /** @param isLastChance if the call fails, so does the task */
+  constructor(build: BuildRequest, history: History, isLastChance: boolean) {
+    this.build = build;
+    this.history = history;
+    this.isLastChance = isLastChance;
+  }
+
+  buildWhole(model: ModelName): Promise<BuiltRequest> {
+    const request = this.wholeRequests.get(model) ?? this.build(model);
+    this.wholeRequests.set(model, request);
+    return request;
+  }
+
+  createCutter(model: ModelName): HistoryCutter<BuiltRequest> {
+    const orWhole = async (cut?: BuiltRequest): Promise<BuiltRequest> =>
+      cut ?? this.buildWhole(model);
+    return {
+      shorten: async (cut, tokensMax) => this.shorten(model, await orWhole(cut), tokensMax),
+      reduce: async (cut) => this.reduce(model, await orWhole(cut)),
+      // If the provider is down, the request without the summary fails too, and nothing is lost.
+      isDispensable: async (cut) =>
+        this.isLastChance && (await orWhole(cut)).plan.summaryUpTo !== undefined,
+    };
+  }
+
+  private async shorten(
+    model: ModelName,
+    refused: BuiltRequest,
+    tokensMax: number | undefined,
+  ): Promise<BuiltRequest | undefined> {
+    const size = refused.tokens();
+    const tokens = tokensMax === undefined ? size / 2 : Math.min(tokensMax, size) * SAFE_SHARE;
+    const shorter = await this.build(model, { events: [], tokens: Math.floor(tokens) });
+    return shorter.plan.request === refused.plan.request ? undefined : shorter;
+  }
+
+  private async reduce(model: ModelName, refused: BuiltRequest): Promise<readonly BuiltRequest[]> {
+    const seen = new Set([refused.plan.request]);
+    const requests: BuiltRequest[] = [];
+    const omissions = listOmissions(this.history, refused);
+    for (const omitted of omissions) {
+      const request = await this.build(model, omitted);
+      const key = request.plan.request;
+      // The smallest request must be the last one, even if it equals an earlier one.
+      const isSmallest =
+        omitted === omissions.at(-1) && key !== (requests.at(-1) ?? refused).plan.request;
+      if (!seen.has(key) || isSmallest) requests.push(request);
+      seen.add(key);
+    }
+    return requests;
+  }
+}
+
+/** The smallest loss comes first. */
+function listOmissions(history: History, refused: BuiltRequest): readonly Omissions[] {
+  const { less = { events: [] }, summaryUpTo } = refused.plan;
+  const isSummary = summaryUpTo !== undefined;
+  // The earlier summary stays.
+  const unsummed: readonly LeftOut[] = isSummary
+    ? [{ from: 1, to: refused.keptFrom - 1, what: "all" }]
+    : [];
+  const withoutSummary: Omissions = { ...less, events: unsummed, summary: "none" };
+  const tokens =
+    less.tokens ?? Math.max(GUESSED_TOKENS_MIN, Math.floor(refused.tokens() * SAFE_SHARE));
+  const withoutSuspects = listSuspects(history).map(({ events, isOfSize }) => ({
+    ...withoutSummary,
+    ...(isOfSize && { tokens }),
+    events: [...unsummed, ...events],
+  }));
+  return isSummary
+    ? [{ ...less, summary: "short" }, withoutSummary, ...withoutSuspects]
+    : withoutSuspects;
+}
+
+/** The smallest loss comes first. */
+function listSuspects({
+  entries,
+}: History): readonly { readonly events: readonly LeftOut[]; readonly isOfSize?: true }[] {
+  const [first, to] = [entries[0]?.seq ?? 1, entries.at(-1)?.seq ?? 0];
+  // No model has read what came after the last answer, nor the results of the last round.
+  const last = entries.findLast(
+    ({ type, messages }) =>
+      type === "step" || (type === "round" && messages.some(({ role }) => role === "assistant")),
+  );
+  const answered = last?.seq ?? first;
+  const ended = entries.find(({ seq }) => seq === answered + 1)?.type === "ended" ? 1 : 0;
+  const unread = last?.type === "step" ? answered + 1 + ended : answered;
+  const allFiles: LeftOut = { from: first, to, what: "files" };
+  const olderHalf: LeftOut = {
+    from: first,
+    to: Math.floor((first + answered - 1) / 2),
+    what: "contents",
+  };
+  const newest: LeftOut = {
+    from: last?.type === "step" ? answered - 1 : answered,
+    to,
+    what: "contents",
+  };
+  return [
+    { events: [{ from: unread, to, what: "files" }] },
+    // A model has taken these before. So if this works, the cause was the size.
+    { events: [olderHalf], isOfSize: true },
+    { events: [{ from: unread, to, what: "contents" }] },
+    { events: [allFiles] },
+    { events: [allFiles, newest] },
+    // A call itself may be what the provider refuses.
+    { events: [{ ...newest, what: "all" }] },
+    { events: [allFiles, newest, olderHalf] },
+    { events: [{ from: 0, to, what: "all" }] },
+  ];
+}

@@ -1,0 +1,31 @@
+/**
+ * Lets the adapters of a model take part in the policy for failures. They know what a request has,
+ * so they say what could be left out of it. They send no reduced request by themselves.
+ */
+import { AsyncLocalStorage } from "node:async_hooks";
+
+/** By the file's id. `less`: the text of a PDF, or a short beginning of a text. */
+export type Lowered = ReadonlyMap<string, "less" | "none">;
+
+/** What the adapters leave out of a request. */
+export interface Reduction {
+  readonly files?: Lowered;
+  /** Some models take no tools at all, so they don't get `read_file`. */
+  readonly lacksReader?: true;
+  readonly lacksSchema?: true;
+}
+
+export interface AdapterTry {
+  readonly reduction: Reduction;
+  /** The provider's words, if it has refused an earlier try. */
+  readonly why: string | undefined;
+  /** Set if the failure may be about such a part. The smallest loss first, and all of them last. */
+  offered: readonly Reduction[];
+  /** Set if new documents may be what makes the request too long. */
+  shortened?: Reduction;
+  /** These run if the answer counts. Nothing may be remembered before. */
+  readonly onAccepted: (() => void)[];
+}
+
+/** Set during a request to a model. */
+export const adapterTry: AsyncLocalStorage<AdapterTry> = new AsyncLocalStorage();

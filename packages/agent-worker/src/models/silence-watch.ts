@@ -1,0 +1,86 @@
+/**
+ * Cuts off a request whose model is silent: after the `withinMs` of its list, or when the step's
+ * time is over. There is no other limit, because a model may think for minutes without a word.
+ */
+import { TriadError } from "@triad/protocol";
+import type { Failure } from "../core/failures/classify.ts";
+import type { ModelClock, WatchedRequest } from "./model-clock.ts";
+
+export interface SilenceLimits {
+  readonly withinMs: number | undefined;
+  /** `withinMs` also holds after each piece of text. */
+  readonly limitsPausesInText: boolean;
+  /** If not, a model that has written no text counts as slow, and its step ends with a time-out. */
+  readonly mayWait: boolean;
+}
+
+export class SilenceWatch implements WatchedRequest {
+  heardAtMs: number;
+  /** Set once the request is cut off. */
+  failure: Failure | undefined;
+  private readonly label: string;
+  private readonly limits: SilenceLimits;
+  private readonly clock: ModelClock;
+  private readonly controller = new AbortController();
+  private readonly cutOff = Promise.withResolvers<never>();
+  private timer: NodeJS.Timeout | undefined;
+  private hasText = false;
+
+  constructor(label: string, limits: SilenceLimits, clock: ModelClock) {
+    this.label = label;
+    this.limits = limits;
+    this.clock = clock;
+    this.heardAtMs = clock.ownMs;
+  }
+
+  get signal(): AbortSignal {
+    return this.controller.signal;
+  }
+
+  /** Does not rely on the model to heed the signal. @throws TriadError TRIAD_MODEL_FAILED */
+  async run<T>(send: () => Promise<T>): Promise<T> {
+    this.clock.requests.add(this);
+    this.setTimer("did not answer");
+    try {
+      return await Promise.race([send(), this.cutOff.promise]);
+    } finally {
+      clearTimeout(this.timer);
+      this.clock.requests.delete(this);
+    }
+  }
+
+  /** A piece of the answer has come. After a thought or a call, a model may well be silent. */
+  hear(isText: boolean): void {
+    this.heardAtMs = this.clock.ownMs;
+    this.hasText ||= isText;
+    clearTimeout(this.timer);
+    if (isText && this.limits.limitsPausesInText) this.setTimer("did not go on");
+  }
+
+  cutAtTimeout(): boolean {
+    if (!this.hasText && !this.limits.mayWait) return false;
+    this.cut(
+      { kind: "interrupted" },
+      "was silent until the step's time was over; if it only thinks for long, raise the agent's `timeoutMs`",
+    );
+    return true;
+  }
+
+  private setTimer(what: string): void {
+    const { withinMs } = this.limits;
+    if (withinMs === undefined || this.failure !== undefined) return;
+    this.timer = setTimeout(
+      () => this.cut({ kind: "late" }, `${what} within ${withinMs} ms`),
+      withinMs,
+    );
+  }
+
+  private cut(failure: Failure, what: string): void {
+    const error = new TriadError("TRIAD_MODEL_FAILED", `${this.label} ${what}`, {
+      retryable: true,
+    });
+    this.failure = failure;
+    this.cutOff.reject(error);
+    this.controller.abort(error);
+  }
+}

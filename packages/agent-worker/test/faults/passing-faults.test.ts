@@ -1,0 +1,61 @@
+/**
+ * A passing fault costs only time. `mutants.test.ts` shows that this fails without each rule.
+ * `RUNS=500 SEED=7` tries more cases.
+ */
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { virtualTime } from "../support/virtual-time.ts";
+import { type Disturbance, playConversation, type Script, SETUPS, WISHES } from "./hotel.ts";
+
+/** Longer than any step waits with its worker. */
+const OUTAGE_REQUESTS_MAX = 25;
+
+const disturbance = (
+  faults: readonly Disturbance["fault"][],
+  countMax: number,
+  fromMax: number,
+): fc.Arbitrary<Disturbance> =>
+  fc.record({
+    fault: fc.constantFrom(...faults),
+    from: fc.nat(fromMax),
+    count: fc.integer({ min: 1, max: countMax }),
+  });
+
+const modelFaults = fc.tuple(
+  // A fourth refusal in a row is no chance any more.
+  disturbance([400, 422], 3, 20),
+  disturbance(["silent", "stalls", "breaks", "crash"], 2, 20),
+  disturbance([429, 500, 502, 529, "unreachable"], OUTAGE_REQUESTS_MAX, 20),
+);
+
+const schedules = fc.record({
+  first: modelFaults,
+  spare: modelFaults,
+  mcp: fc.tuple(
+    disturbance(["no list"], 3, 10),
+    disturbance([429, 503, "unreachable"], OUTAGE_REQUESTS_MAX, 10),
+  ),
+  files: fc.tuple(disturbance(["unreachable"], OUTAGE_REQUESTS_MAX, 2)),
+});
+
+const EVERYTHING = [...WISHES, "story", "story"] as const;
+const scripts: fc.Arbitrary<Script> = fc.record({
+  setup: fc.constantFrom(...SETUPS),
+  wishes: fc.shuffledSubarray([...EVERYTHING], { minLength: 6 }),
+});
+
+test("passing faults change no answer, no payment and no request", async () => {
+  // This also loads all modules, which virtual time can't wait for.
+  const sample = await playConversation({ setup: "alone", wishes: EVERYTHING }, {});
+
+  using _time = virtualTime();
+  const isUnchanged = fc.asyncProperty(scripts, schedules, async (script, schedule) => {
+    const undisturbed = await playConversation(script, {});
+    expect(undisturbed.replies.filter(({ status }) => status !== "completed")).toEqual([]);
+    expect(await playConversation(script, schedule)).toEqual(undisturbed);
+  });
+  const numRuns = Number(process.env["RUNS"] ?? 20);
+  await fc.assert(isUnchanged, { numRuns, unbiased: true, endOnFailure: true });
+  expect(sample.deeds).toEqual(["hold", "note", "hold", "pay"]);
+  expect(JSON.stringify(sample.lastRequest)).toContain("Summary");
+});

@@ -1,0 +1,32 @@
+import { FREE } from "../../src/authoring/price.ts";
+import { OutageWaits } from "../../src/effects/outages.ts";
+import type { ModelPorts } from "../../src/models/ask-model.ts";
+import { ModelClock } from "../../src/models/model-clock.ts";
+import { askModels } from "../../src/models/model-list.ts";
+
+/** Sends a request to one model as often as the policy for failures says, without a step. */
+export function askByPolicy<T>(
+  request: () => Promise<T>,
+  given: Partial<ModelPorts> = {},
+): Promise<T> {
+  const ports: Partial<ModelPorts> = {
+    clock: new ModelClock(() => 0),
+    outages: new OutageWaits({}, 0),
+    effects: { run: async () => undefined, broken: undefined },
+    budgetLeftUsd: () => undefined,
+    signal: () => new AbortController().signal,
+    nowMs: () => 0,
+    random: () => 0,
+    pause: () => () => undefined,
+    sleep: async () => undefined,
+    log: () => undefined,
+    paidApart: () => undefined,
+    ...given,
+  };
+  const model = { declared: "m", price: FREE, load: () => Promise.reject(new Error("not needed")) };
+  const send = async () => {
+    const answer = await request();
+    return { spent: { tokensIn: 0, tokensOut: 0, costUsd: 0 }, accept: () => answer };
+  };
+  return askModels({ models: [model], send }, ports as ModelPorts);
+}
