@@ -232,6 +232,7 @@ const isKnownRequest = (value: unknown): boolean =>
 
 const DONE_OPTIONAL: Checks = [
   ["request", isKnownRequest],
+  ["reached", (service) => isText(service, limits.SERVICE_LENGTH_MAX)],
   ["serviceMs", (ms) => isWithin(ms, 1e12)],
   ["usage", isUsage],
   ["seq", (seq) => isWhole(seq)],
