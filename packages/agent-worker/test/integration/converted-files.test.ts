@@ -24,17 +24,23 @@ function viewer(
   more: Partial<InstructedAgentConfig> = {},
 ) {
   const requests: Seen[] = [];
+  const refused = new Set<Seen>();
   const agent = {
     name: "desk",
     instructions: "Look.",
-    model: seeingModel(requests, decide),
+    model: seeingModel(requests, (seen) => {
+      const move = decide(seen);
+      if (typeof move === "object" && "refuse" in move) refused.add(seen);
+      return move;
+    }),
     settings: { stream: false },
     ...more,
   };
   const chat = testConversation(defineTeam({ name: "t", agents: [defineAgent(agent)] }));
   const send = async (files: Record<string, Uint8Array | string> = {}): Promise<Seen> => {
     expect(await chat.say("Look.", { files })).toMatchObject({ status: "completed" });
-    return requests.at(-1) as Seen;
+    // After a reduced request, the whole one is refused once more.
+    return requests.findLast((seen) => !refused.has(seen)) as Seen;
   };
   return { chat, requests, send };
 }

@@ -57,6 +57,7 @@ function bench(
     count: 1,
     stateBytes: 0,
     isReady: () => true,
+    isStalled: () => false,
     run: () => undefined,
     runAlone: () => undefined,
     abort: () => undefined,
