@@ -182,6 +182,10 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
       "--effect <n>",
       "the number of the question, if the task waits for several; `tasks show` lists them",
     )
+    .option(
+      "--question <id>",
+      "the `questionId` that `tasks show` prints; refuses the answer if that question is over",
+    )
     .option("--member <m>", "the number of the ensemble's member, if several ask")
     .action(async (id: string, answer: string, options) =>
       done(await (await import("./commands/tasks-change.ts")).runTasksAnswer(id, answer, options)),
@@ -214,6 +218,10 @@ function addChanges(tasks: Command, client: ClientFlags, done: Done): void {
   )
     .option("--done <value>", "the call happened and returned this value: JSON, or else text")
     .option("--repeat", "make the call again, with a new idempotency key")
+    .option(
+      "--question <id>",
+      "the `questionId` that `tasks show` prints; refuses the answer if that question is over",
+    )
     .option("--member <m>", "the number of the ensemble's member, if several wait")
     .option("--by <name>", "who decides; stored with the decision")
     .action(async (id: string, n: string, options) =>

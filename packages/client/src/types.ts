@@ -123,6 +123,11 @@ export type EffectWord = (
 export interface AnswerOptions {
   readonly n?: number;
   readonly member?: number;
+  /** With it, the answer is refused if that question is over. */
+  readonly questionId?: string | undefined;
+  /** The step that asks. A question's part has it in `asked`, which wins. */
+  readonly step?: number;
+  readonly asked?: number;
   readonly by?: string;
   /** Replaces the `runtimeContext` of the task. */
   readonly runtimeContext?: Readonly<Record<string, unknown>>;

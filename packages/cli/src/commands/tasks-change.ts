@@ -30,6 +30,7 @@ type Flags = ClusterFlags & { readonly json?: boolean };
 export interface AnswerFlags extends Flags {
   readonly reason?: string;
   readonly effect?: string;
+  readonly question?: string;
   readonly member?: string;
   readonly by?: string;
 }
@@ -43,6 +44,7 @@ export async function runTasksAnswer(
   const member = wholeOf("--member", flags.member, 0);
   const by = flags.by ?? userName();
   const options = {
+    questionId: flags.question,
     ...(n === undefined ? {} : { n }),
     ...(member === undefined ? {} : { member }),
     ...(by === undefined ? {} : { by }),

@@ -13,6 +13,7 @@ export interface ResolveFlags extends ClusterFlags {
   readonly done?: string;
   readonly repeat?: boolean;
   readonly member?: string;
+  readonly question?: string;
   readonly by?: string;
 }
 
@@ -39,6 +40,7 @@ export async function runTasksResolve(
     flags.done === undefined ? ({ repeat: true } as const) : { done: saidValue(flags.done) };
   const client = await connectCluster(flags);
   const about = {
+    ...(flags.question === undefined ? {} : { questionId: flags.question }),
     ...(member === undefined ? {} : { member }),
     ...(flags.by === undefined ? {} : { by: flags.by }),
   };

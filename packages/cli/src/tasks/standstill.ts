@@ -70,7 +70,8 @@ export function questionLines(
 ): readonly string[] {
   const { n, name, agent, question, choices = [], until, input, schema } = waiting;
   const shape = choices.length === 0 ? answerShape(schema) : choices.map(shellWord).join(" or ");
-  const effect = isOnly ? "" : ` --effect ${n}`;
+  const named = waiting.questionId === undefined ? "" : ` --question ${waiting.questionId}`;
+  const effect = (isOnly ? "" : ` --effect ${n}`) + named;
   const isJson = choices.length === 0 && shape !== undefined && /^[{[]/.test(shape);
   const answer = isJson ? "'JSON'" : shellWord(choices[0] ?? "ANSWER");
   const how =
@@ -78,10 +79,13 @@ export function questionLines(
       ? [
           ...(input === undefined ? [] : [`it was called with ${input}`]),
           `to give its result: ${hint(`tasks answer ${task} VALUE${effect}`)}`,
-          `to call it again: ${hint(`tasks resolve ${task} ${n} --repeat`)}`,
+          `to call it again: ${hint(`tasks resolve ${task} ${n} --repeat${named}`)}`,
         ]
       : [
           ...(shape === undefined ? [] : [`the answer must be: ${shape}`]),
+          ...(waiting.answeredBy === "user"
+            ? ["only the task's user may answer; name them with --by"]
+            : []),
           `answer with: ${hint(`tasks answer ${task} ${answer}${effect}`)}`,
         ];
   return [

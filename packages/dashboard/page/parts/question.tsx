@@ -158,6 +158,7 @@ export function Question(props: QuestionProps) {
           ).
         </p>
       )}
+      {waiting.answeredBy === "user" ? <p class="quiet">Only the task’s user may answer.</p> : null}
       <div class="decision">
         {mayAnswer ? (
           <AnswerControls {...{ name, waiting, isOpen }} send={answer} onMissed={miss} />

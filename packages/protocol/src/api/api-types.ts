@@ -1623,6 +1623,8 @@ export interface WaitingView {
   };
   /** It is the approval of a tool. The answer `{ "no": "…" }` refuses with a reason, which the model gets. */
   readonly approval?: true;
+  /** Set if only the task's user or only the staff may answer. */
+  readonly answeredBy?: "user" | "staff";
   /** After this time, the step goes on without an answer. */
   readonly until?: string;
   /** For a call whose outcome is unknown: the beginning of its input, as JSON text. */

@@ -131,6 +131,8 @@ export interface QuestionPart extends InStep {
   readonly member: number;
   readonly n: number;
   readonly questionId: string;
+  /** Set if only the task's user or only the staff may answer. */
+  readonly answeredBy?: "user" | "staff";
 }
 
 /** A question is over: somebody has answered, or nobody in time (then there is no `answer`). */
@@ -155,6 +157,8 @@ export interface StepEnds extends InStep {
 /** Nothing goes on until a person answers. More parts follow then. */
 export interface WaitsPart {
   readonly type: "waits";
+  /** A question for the staff is open, which this reader does not get. */
+  readonly forStaff?: true;
   readonly usage: Usage;
 }
 

@@ -371,6 +371,8 @@ const effectResolved = z.object({
   step: optional(whole),
   /** Needed only if several members of an ensemble wait with the same number. */
   member: optional(member),
+  /** The question that was answered. From feature level 5. */
+  questionId: optional(name),
   verdict: verdictSchema,
   context: sealedContext,
   request,

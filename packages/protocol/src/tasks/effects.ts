@@ -150,6 +150,8 @@ export const answerRulesSchema = z.object({
   inChat: optional(z.literal(true)),
   /** Only a message of the task's own user is. From feature level 4. */
   onlyUser: optional(z.literal(true)),
+  /** Nobody else may answer. From feature level 5. */
+  answeredBy: optional(z.enum(["user", "staff"])),
   /** How long the question waits. */
   withinMs: optional(whole.min(1)),
   /**

@@ -91,5 +91,13 @@ export function shownTo({ user }: Caller, task: TaskView): TaskView {
   const shown = Object.fromEntries(Object.entries(task).filter(([name]) => SHOWN.has(name)));
   const error = task.error && { error: { code: task.error.code, message: task.error.message } };
   const outage = task.outage && { outage: hideServices(task.outage) };
-  return { ...shown, ...error, ...outage, steps: [], facts: {} } as unknown as TaskView;
+  const waitingFor = task.waitingFor?.filter(({ answeredBy }) => answeredBy !== "staff");
+  return {
+    ...shown,
+    ...error,
+    ...outage,
+    ...(waitingFor && { waitingFor }),
+    steps: [],
+    facts: {},
+  } as unknown as TaskView;
 }

@@ -1,24 +1,21 @@
 /** What clients ask for, once the HTTP server has parsed it. */
 import type { EffectVerdict, ScheduleFields, Strategy, SubmitFields } from "@triad/protocol";
+import type { Answerer } from "../access/answer-rights.ts";
 
 /** `startAt`: see the protocol's `parseStart`. */
 export type SubmitRequest = SubmitFields<Strategy, string>;
 export type ScheduleRequest = ScheduleFields<Strategy>;
 
 /** The effect that a person answers. */
-export interface AskedEffect {
+export interface AskedEffect extends Answerer {
   readonly n: number;
   /** The step that asked. A later step may ask something else at the same place. */
   readonly step?: number;
   readonly member?: number;
   /** The question that was read. A retried step may ask again at the same place. */
   readonly questionId?: string;
-  /** The person who answers. */
-  readonly by?: string;
   /** See EffectResolved. */
   readonly isUser?: true;
-  /** The sender may answer only a question with `inChat`. */
-  readonly onlyInChat?: boolean;
 }
 
 /** A person's answer: a verdict, or a text that is converted to a value the question allows. */

@@ -1,14 +1,8 @@
 /** Builds the view of what a task waits for a person to decide. */
 import { approvedCall, type Json, type WaitingView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
+import { questionId } from "../../rules/state/records/question-id.ts";
 import type { EffectRecord, Member } from "../../rules/state/records/records.ts";
-
-/**
- * Differs for each time that a step asks at the same place: after a failed attempt, or after a call
- * that was repeated and is in doubt again.
- */
-export const questionId = ({ startedAt = 0, round }: EffectRecord): string =>
-  `${startedAt}-${round}`;
 
 /** Whether the question is the approval of a tool, and not one that the tool itself asks. */
 export const approvesTool = (effect: EffectRecord): boolean => approvedCall(effect) !== undefined;
@@ -41,6 +35,7 @@ export function waitingView(
           },
         }),
     ...(approvesTool(effect) ? { approval: true } : {}),
+    ...(answer?.answeredBy && { answeredBy: answer.answeredBy }),
     ...(until === undefined ? {} : { until: iso(until) }),
     // The input of a question is the question itself.
     ...(question !== null || input === undefined ? {} : { input }),

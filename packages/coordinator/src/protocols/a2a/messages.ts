@@ -165,7 +165,10 @@ async function answer(
     throw new RpcError(RPC.params, "message.contextId: the task belongs to another context.");
   const shared = session.sharedDigest("a2a", message.messageId, task.id);
   if (answersTo(state, task).some((id) => id === shared || id === key)) return { task: task.id };
-  const [question] = openQuestions(state, task);
+  const questionId = message.metadata?.["questionId"];
+  const question = openQuestions(state, task).find(({ id }) => (questionId ?? id) === id);
+  if (question === undefined && questionId != null)
+    throw new RpcError(RPC.params, "message.metadata.questionId: this question is not open.");
   if (question === undefined)
     throw new RpcError(
       A2A.unsupported,

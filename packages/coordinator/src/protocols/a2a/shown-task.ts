@@ -10,7 +10,8 @@ import { nameOfConversation } from "../../api/access/owners.ts";
 import { iso } from "../../iso-time.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { questionText } from "../parts/questions.ts";
+import { questionText, waitsForStaff } from "../parts/questions.ts";
+import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
 import { partsOf } from "../parts/task-parts.ts";
 import type { Session, Standing } from "../session/session.ts";
 
@@ -195,23 +196,37 @@ export class ShownTask {
         (choices ?? schema) === undefined ? [] : [this.part("data", { choices, schema })];
       const messageId = complaint === undefined ? question.id : crypto.randomUUID();
       return {
-        ...this.status(stateOf(standing), messageId, [
-          this.part("text", questionText(question, complaint)),
-          ...rules,
-        ]),
+        ...this.status(
+          stateOf(standing),
+          messageId,
+          [this.part("text", questionText(question, complaint)), ...rules],
+          { questionId: question.id },
+        ),
         timestamp,
       };
     }
+    if (waitsForStaff(this.session.ports.state, standing.task))
+      return {
+        ...this.status("working", `${id}-staff`, [this.part("text", WAITS_FOR_STAFF)]),
+        timestamp,
+      };
     const why = error === null ? refusal && standing.output : `${error.code}: ${error.message}`;
     const reason = why === undefined ? [] : [this.part("text", why)];
     return { ...this.status(stateOf(standing), `${id}-end`, reason), timestamp };
   }
 
-  private status(state: string, messageId?: string, parts: readonly object[] = []): object {
+  private status(
+    state: string,
+    messageId?: string,
+    parts: readonly object[] = [],
+    metadata?: object,
+  ): object {
     const by = this.isOlder ? { kind: "message", role: "agent" } : { role: "ROLE_AGENT" };
     return {
       state: this.isOlder ? state : stateName(state),
-      ...(parts.length === 0 ? {} : { message: { messageId, ...by, ...this.ids, parts } }),
+      ...(parts.length === 0
+        ? {}
+        : { message: { messageId, ...by, ...this.ids, parts, ...(metadata && { metadata }) } }),
     };
   }
 

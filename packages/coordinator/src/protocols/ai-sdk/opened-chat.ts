@@ -12,6 +12,7 @@ import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { NO_USAGE } from "../../rules/state/store/usage.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { noticeParts } from "../chats/chat-parts.ts";
+import { hideStaffQuestions } from "../parts/staff-questions.ts";
 import { partsSoFar } from "../parts/task-parts.ts";
 import { earlierMessages, messageFrom, userMessageId, userMessageOf } from "./message-form.ts";
 import { answerId, messageChunks, type PageMessage, withAddress } from "./page-message.ts";
@@ -108,7 +109,10 @@ function historyOf({ state }: AdapterPorts, { id: task }: TaskRecord): readonly 
 /** The user's message and the answer. Each typed answer to a question adds two more. */
 async function exchangeOf(ports: AdapterPorts, { id }: TaskRecord, files: string): Promise<Joined> {
   const { notice, replies = [] } = chatMessageOf(ports.state, id);
-  const parts = [...noticeParts(notice), ...(await listed(partsSoFar(id, ports))).map(asAsked)];
+  const parts = [
+    ...noticeParts(notice),
+    ...(await listed(hideStaffQuestions(partsSoFar(id, ports)))).map(asAsked),
+  ];
   const addressed = (message: UIMessage): UIMessage => ({
     ...message,
     parts: message.parts.map((part) => withAddress(part, files)),

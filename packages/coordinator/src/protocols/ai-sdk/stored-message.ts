@@ -19,7 +19,7 @@ import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { type AskedBefore, questionsOf } from "../chats/asked-before.ts";
 import type { ChatRequest, Said } from "../chats/chat-request.ts";
-import { ChatMessage, type ChatTask, inputOf } from "../chats/chats.ts";
+import { ChatMessage, type ChatTask, inputOf, OVERTAKEN } from "../chats/chats.ts";
 import { tasksOf } from "../chats/earlier-task.ts";
 import { systemMessages, unheardWith, wasTold } from "../chats/history.ts";
 import { regenerated } from "../chats/regenerated.ts";
@@ -292,7 +292,7 @@ class StoredMessage {
     if (task === undefined || task.phase === "ended" || !this.chat.shows(task)) return undefined;
     const session = new Session(this.ports, this.caller);
     return [...questionsOf(this.ports.state, task)].find(
-      ([question]) => question.isOpen && session.mayAnswer(question),
+      ([question]) => question.isOpen && session.mayAnswer(question, this.chat.user),
     )?.[0];
   }
 
@@ -304,6 +304,10 @@ class StoredMessage {
   /** The log has the message first. So a repetition finds it, and never opens a task. */
   private async reply(task: TaskRecord, question: AskedBefore): Promise<Taken> {
     const reply = this.replyTo(question);
+    const { asks } = this.asked.said.findLast(({ by }) => by === "assistant") ?? {};
+    // The page still shows an earlier question, which somebody else has answered.
+    if (asks?.includes(question.id) === false)
+      return this.noteReply(task.id, { ...reply, complaint: OVERTAKEN });
     const taken = await this.noteReply(task.id, reply);
     const { complaint } = await this.request().answer(task, question);
     return complaint === undefined ? taken : this.noteReply(task.id, { ...reply, complaint });

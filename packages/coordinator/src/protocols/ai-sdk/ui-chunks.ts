@@ -230,6 +230,8 @@ export class UiChunks {
     yield* this.endText();
     for (const file of part.type === "end" ? (part.files ?? []) : [])
       yield { type: "data-file", id: file.id, data: file };
+    if (part.type === "waits" && part.forStaff === true)
+      yield { type: "data-waitsForStaff", data: {}, transient: true };
     yield { type: "finish-step" };
     if (part.type === "waits") yield { type: "finish", finishReason: "tool-calls" };
     else if (part.refusal !== undefined) yield { type: "finish", finishReason: "content-filter" };

@@ -6,6 +6,7 @@ import { spokenValue } from "../../leader/questions/answer-check.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { type Question, questionOf } from "../parts/questions.ts";
+import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
 import type { Said } from "./chat-request.ts";
 
 export interface AskedBefore extends Question {
@@ -52,8 +53,12 @@ export function* questionsOf(
     if (event?.event !== "waiting" || event.effect === undefined) continue;
     const asker = { task: id, step: event.step, ...event.called, member: event.member };
     const effect = state.effect(asker.task, asker.step, asker.member, event.effect);
-    if (effect !== undefined)
-      yield [{ ...questionOf(asker, effect), isOpen: effect.state === "asked" }, effect];
+    if (effect === undefined) continue;
+    const question = questionOf(asker, effect);
+    // A chat has only the notice of a question for the staff, and can't answer it.
+    if (question.answeredBy === "staff")
+      yield [{ ...question, text: WAITS_FOR_STAFF, isOpen: false }, effect];
+    else yield [{ ...question, isOpen: effect.state === "asked" }, effect];
   }
 }
 
@@ -71,10 +76,15 @@ export function questionIn(
   for (const [found, effect] of questionsOf(state, task)) {
     if (
       (message?.asks?.includes(found.id) ??
-        shown?.includes(squeezed(effect.question ?? effect.name))) === false
+        shown?.includes(
+          squeezed(
+            effect.question === null && found.answeredBy !== "staff" ? effect.name : found.text,
+          ),
+        )) === false
     )
       continue;
     if (found.isOpen) return found;
+    if (message === undefined && found.answeredBy === "staff") continue;
     over ??= found;
   }
   return over;

@@ -1,6 +1,7 @@
 /** The parts of a task as one request of a chat gets them. */
 import type { AnyPart } from "@triad/protocol";
 import { NO_USAGE } from "../../rules/state/store/usage.ts";
+import { hideStaffQuestions } from "../parts/staff-questions.ts";
 import { type PartPorts, partsOf } from "../parts/task-parts.ts";
 import type { Said } from "./chat-request.ts";
 import type { ChatTask } from "./chats.ts";
@@ -22,7 +23,7 @@ export async function* chatParts(
 ): AsyncGenerator<AnyPart, void> {
   const { task, answered, notice } = taken;
   yield* noticeParts(notice);
-  const parts = partsOf(task, ports, signal);
+  const parts = hideStaffQuestions(partsOf(task, ports, signal));
   yield* answered === undefined
     ? parts
     : withoutRepetition(parts, answered, seenIn(said, ports.state.input(task)?.input));

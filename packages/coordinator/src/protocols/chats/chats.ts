@@ -57,7 +57,7 @@ const FROM_CHAT = "chat ";
 /** The id of an answer has this many digits of two digests. */
 const DIGITS = 32;
 const WORDS_ONLY = "Answer this question in words, and send your file again afterwards:";
-const OVERTAKEN = "Your message answers a question that is over. This one is open now:";
+export const OVERTAKEN = "Your message answers a question that is over. This one is open now:";
 
 /** @throws TriadError if the request is refused */
 export async function takeChat(ports: AdapterPorts, request: ChatRequest): Promise<ChatTask> {
@@ -156,6 +156,7 @@ export class ChatMessage {
   private isAnswer({ task, question }: Earlier): boolean {
     return (
       question !== undefined &&
+      question.answeredBy !== "staff" &&
       (question.isOpen ||
         this.hasAnswered(task) ||
         gotAnswer(this.ports.state, question, this.answerText()))
@@ -167,6 +168,7 @@ export class ChatMessage {
     const { state } = this.ports;
     const { task, question } = earlier;
     if (this.isAnswer(earlier)) return this.answer(task, question);
+    if (question.answeredBy === "staff") return this.open(task);
     // Follows C3. If the chat gave another answer, this one is an edit, and takes that answer back.
     const isEdit = answersTo(state, task).some((id) => id.startsWith(FROM_CHAT));
     // Follows C4.

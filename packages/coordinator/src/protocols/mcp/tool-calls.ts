@@ -197,8 +197,8 @@ async function resultOf(
 const hasFailed = (task: TaskRecord): boolean =>
   task.error !== null && endingOf(task).steeredBy === undefined;
 
-const showsForm = (session: Session, question: Question, { hasForms }: Client): boolean =>
-  hasForms && session.mayAnswer(question) && session.may("read");
+const showsForm = (session: Session, question: Question, { hasForms, user }: Client): boolean =>
+  hasForms && session.mayAnswer(question, user) && session.may("read");
 
 async function* progress(
   session: Session,

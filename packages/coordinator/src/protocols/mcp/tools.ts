@@ -1,7 +1,8 @@
 /** The four tools, and their results. A model reads these texts, so each says what to do next. */
 import { z } from "zod";
 import { endingOf } from "../../api/views/task-summary.ts";
-import { isApproval, type Question, questionText } from "../parts/questions.ts";
+import { isApproval, type Question, questionText, waitsForStaff } from "../parts/questions.ts";
+import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
 import type { Session, ShownAgent, Standing } from "../session/session.ts";
 
 const task = z.string().describe("`task` of an earlier result.");
@@ -124,6 +125,8 @@ function textOf(
     return `${question.text}\n\n${FOR_A_PERSON}`;
   if (question !== undefined)
     return `${questionText(question, complaint)}\n\nAsk the user this, and then call the tool \`answer\`.`;
+  if (waitsForStaff(session.ports.state, task))
+    return `${WAITS_FOR_STAFF} Tell the user so, and call the tool \`get\` when they ask again.`;
   const { error } = task;
   if (endingOf(task).steeredBy !== undefined)
     return "A newer message has taken over. Call the tool `get` with the task in `steeredBy` for the answer.";

@@ -11,9 +11,12 @@ import type {
   WaitsPart,
 } from "@triad/protocol";
 import { added, NO_USAGE } from "../../rules/state/store/usage.ts";
+import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
 import { TaskFailed } from "./errors.ts";
 
-export type AnswerEnd = (WaitsPart & { readonly questions: readonly QuestionPart[] }) | TaskEnds;
+export type AnswerEnd =
+  | (WaitsPart & { readonly questions: readonly Pick<QuestionPart, "text" | "choices">[] })
+  | TaskEnds;
 export type AnswerParts = AsyncGenerator<AnyPart, AnswerEnd | undefined>;
 
 /**
@@ -37,9 +40,10 @@ export async function* answerParts(parts: AsyncIterable<AnyPart>, answered?: str
       return { ...part, usage: without(part.usage, before) };
     }
     if (part.type === "waits") {
+      const questions = [...(part.forStaff ? [{ text: WAITS_FOR_STAFF }] : []), ...open.values()];
       // The answer may not have fitted the question.
       if (isOurs || open.has(answered ?? ""))
-        return { ...part, usage: without(part.usage, before), questions: [...open.values()] };
+        return { ...part, usage: without(part.usage, before), questions };
     } else if (isOurs) yield part;
     else if (part.type === "stepEnd") before = added(before, part.usage);
     else if (part.type === "answer" && part.id === answered) {

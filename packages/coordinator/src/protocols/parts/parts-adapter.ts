@@ -6,6 +6,7 @@ import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protoco
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
+import { hideStaffQuestions } from "./staff-questions.ts";
 import { partsOf } from "./task-parts.ts";
 
 export function partsAdapter(ports: AdapterPorts): ProtocolAdapter {
@@ -13,7 +14,9 @@ export function partsAdapter(ports: AdapterPorts): ProtocolAdapter {
     const { caller, params, query } = call.request;
     const { id } = await new Session(ports, caller).find((params as { readonly id: string }).id);
     const { all } = query as { readonly all?: unknown };
-    await sendEvents(call, named(partsOf(id, ports, call.signal), all === "true"));
+    const parts = partsOf(id, ports, call.signal);
+    const visible = caller.user === undefined ? parts : hideStaffQuestions(parts);
+    await sendEvents(call, named(visible, all === "true"));
   };
   return { operations: { streamTaskParts }, sendError };
 }

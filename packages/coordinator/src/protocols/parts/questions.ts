@@ -1,6 +1,7 @@
 /** The questions of a task, and of the tasks that it has called. */
 import { kindOf, type QuestionPart } from "@triad/protocol";
-import { questionId, schemaOf } from "../../leader/questions/waiting-view.ts";
+import { schemaOf } from "../../leader/questions/waiting-view.ts";
+import { questionId } from "../../rules/state/records/question-id.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import { questions } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -25,6 +26,7 @@ export function questionOf({ task, step, member }: Asker, effect: EffectRecord):
     member,
     n,
     questionId: own,
+    ...(answer.answeredBy && { answeredBy: answer.answeredBy }),
     text: question ?? `Nobody knows whether "${name}" happened. What did it return?`,
     ...(answer.choices === undefined ? {} : { choices: answer.choices }),
     ...(schema === undefined ? {} : { schema }),
@@ -43,7 +45,16 @@ export function answersTo(state: StateReader, task: TaskRecord): readonly string
   return askersOf(state, task).flatMap(({ resolutions }) => resolutions);
 }
 
+/** Those that the user's side may read. */
 export function openQuestions(state: StateReader, task: TaskRecord): readonly Question[] {
+  return listOpenQuestions(state, task).filter(({ answeredBy }) => answeredBy !== "staff");
+}
+
+export function waitsForStaff(state: StateReader, task: TaskRecord): boolean {
+  return listOpenQuestions(state, task).some(({ answeredBy }) => answeredBy === "staff");
+}
+
+function listOpenQuestions(state: StateReader, task: TaskRecord): readonly Question[] {
   if (task.phase === "ended") return [];
   return askersOf(state, task).flatMap(({ id, step }) =>
     step === null

@@ -14,6 +14,7 @@ import {
   type TeamManifest,
   TriadError,
 } from "@triad/protocol";
+import { type Answerer, refuseAnswerer } from "../../api/access/answer-rights.ts";
 import { mayAsk, requestOf } from "../../api/access/chat-rules.ts";
 import { allows, type Caller } from "../../api/access/guard.ts";
 import { idOf, reached, reaches } from "../../api/access/owners.ts";
@@ -229,15 +230,15 @@ export class Session {
     }
   }
 
-  /**
-   * Who may only submit can answer what an agent asks in the chat, and nothing else, such as an
-   * approval.
-   */
-  mayAnswer({ task, asked, member, n }: Question): boolean {
-    return (
-      allows(this.caller, "answer") ||
-      this.ports.state.effect(task, asked, member, n)?.answer?.inChat === true
-    );
+  /** @param by the user whom the request names */
+  mayAnswer({ task, asked, member, n }: Question, by: string | undefined): boolean {
+    const { state } = this.ports;
+    const rules = state.effect(task, asked, member, n)?.answer ?? {};
+    return refuseAnswerer(rules, state.task(task)?.user, this.describeAnswerer(by)) === undefined;
+  }
+
+  private describeAnswerer(by: string | undefined = this.caller.name): Answerer {
+    return { by, fromChat: true, onlyInChat: !allows(this.caller, "answer") };
   }
 
   /**
@@ -251,17 +252,13 @@ export class Session {
     by?: string,
   ): Promise<string | undefined> {
     const { task, n, asked, member, questionId } = question;
-    const { state } = this.ports;
-    const isOthers =
-      state.effect(task, asked, member, n)?.answer?.onlyUser === true &&
-      by !== state.task(task)?.user;
-    if (!this.mayAnswer(question) || isOthers) this.needs("answer", "Answering this question");
     const place = {
       n,
       step: asked,
       member,
       questionId,
-      ...(by === undefined ? {} : { by, isUser: true as const }),
+      ...this.describeAnswerer(by),
+      ...(by === undefined ? {} : { isUser: true as const }),
     };
     const given = effectBodySchema.safeParse(
       typeof value === "string" ? { answer: value } : { done: value },

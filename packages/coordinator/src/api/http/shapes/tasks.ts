@@ -175,6 +175,9 @@ export const waitingView = z.object({
         'It is the approval of a tool. The answer `{ "no": "…" }` refuses with a reason, which the model gets.',
       ),
   ),
+  answeredBy: optional(z.enum(["user", "staff"])).describe(
+    "Set if only the task's user or only the staff may answer.",
+  ),
   until: optional(time).describe("After this time, the step goes on without an answer."),
   input: optional(z.string()).describe(
     "For a call whose outcome is unknown: the beginning of its input, as JSON text.",

@@ -2,7 +2,7 @@
  * Keeps the encrypted `runtimeContext` of a task until the task ends. Only dispatches read it. From
  * level 4 on.
  */
-import type { CommandResult } from "@triad/protocol";
+import type { CommandResult, EffectResolved, OpenTask, RetryTask } from "@triad/protocol";
 import type { SealedRecord } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
@@ -11,21 +11,28 @@ import type { StateReader } from "./state-reader.ts";
 
 /**
  * An answer or a retry replaces the context of its task. A message may have answered the question
- * of an earlier one.
+ * of an earlier one. What another user sends replaces nothing, or the task would act with their
+ * token.
  */
 export function withContext(
   { tx }: Application,
-  { task, context }: { readonly task: string; readonly context?: string },
+  command: OpenTask | EffectResolved | RetryTask,
   result: CommandResult,
 ): CommandResult {
-  const id = result.task ?? task;
-  if (
-    context !== undefined &&
-    result.outcome === "ok" &&
-    (tx.task(id)?.phase ?? "ended") !== "ended"
-  )
-    tx.put(keys.runtimeContext(id), { sealed: context });
+  const { context } = command;
+  if (context === undefined || result.outcome !== "ok") return result;
+  const task = tx.task(result.task ?? command.task);
+  if (task !== undefined && task.phase !== "ended" && !isFromOtherUser(command, task))
+    tx.put(keys.runtimeContext(task.id), { sealed: context });
   return result;
+}
+
+function isFromOtherUser(
+  command: OpenTask | EffectResolved | RetryTask,
+  { user }: TaskRecord,
+): boolean {
+  if (command.type === "OpenTask") return command.user !== user;
+  return command.type === "EffectResolved" && command.isUser === true && command.by !== user;
 }
 
 export function removeContext({ tx }: Application, task: string): void {

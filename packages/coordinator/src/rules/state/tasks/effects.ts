@@ -26,6 +26,7 @@ import { openStatus } from "../conversations/conversation-order.ts";
 import { noteSessions } from "../conversations/mcp-sessions.ts";
 import { noteAnswerer } from "../conversations/user-facts.ts";
 import { keys } from "../records/keys.ts";
+import { questionId } from "../records/question-id.ts";
 import type { EffectRecord, Member, TaskRecord } from "../records/records.ts";
 import { type Application, ok, refused } from "../store/application.ts";
 import { asked, isNews, journalOf, nextSeq, type Place, putJournal } from "../store/journal.ts";
@@ -452,6 +453,8 @@ export function effectResolved(app: Application, command: EffectResolved): Comma
       { members },
     );
   }
+  if (command.questionId !== undefined && command.questionId !== questionId(first.effect))
+    return refused("TRIAD_EFFECT_NOT_WAITING", "the step now asks another question at this place");
   const place = { task: task.id, step: task.step.n, member: first.member.member };
   const { verdict, by, who } = command;
   const effect: EffectRecord = {
@@ -512,9 +515,11 @@ const resultOf = (value: string): Result => ({ whole: value, value: "", apart: v
 /** The result if nobody answered in time. */
 function lateResult({ answer, question }: EffectRecord): Parameters<typeof writeResult>[3] {
   if (answer?.otherwise !== undefined) return resultOf(answer.otherwise);
+  // The error may reach the model and the user.
+  const subject = answer?.answeredBy === "staff" ? "a question for the staff" : (question ?? "");
   return {
     kind: "threw",
-    error: { code: "TRIAD_ANSWER_LATE", message: `nobody answered in time: ${question ?? ""}` },
+    error: { code: "TRIAD_ANSWER_LATE", message: `nobody answered in time: ${subject}` },
   };
 }
 

@@ -75,12 +75,16 @@ function restOf(tx: StateReader, task: TaskRecord): Rest | undefined {
   return { isForPerson, dueAt, questions: isForPerson ? listedQuestions(tx, task) : [] };
 }
 
+/** For the inbox, which is the staff's. So it lacks those that only the user may answer. */
 export function listedQuestions(
   tx: StateReader,
   { id, step, openedAt, deadlineAt }: TaskRecord,
 ): readonly ListedQuestion[] {
   if (step === null) return [];
-  return questions(tx, id, step).map(
+  const listed = questions(tx, id, step).filter(
+    ({ effect }) => effect.answer?.answeredBy !== "user",
+  );
+  return listed.map(
     ({ member: { member, agent }, effect: { n, until, startedAt: askedAt = openedAt } }) => {
       return {
         step: step.n,

@@ -1,0 +1,36 @@
+/** Who may answer a question. Every route and every protocol asks here. */
+import { type AnswerRules, TriadError } from "@triad/protocol";
+
+export interface Answerer {
+  /** The person who answers, if the request names one. */
+  readonly by?: string | undefined;
+  /** The answer comes from the user's side: through a chat protocol, or with the right `chat`. */
+  readonly fromChat?: boolean | undefined;
+  /** The sender lacks the right `answer`. */
+  readonly onlyInChat?: boolean | undefined;
+}
+
+/**
+ * Returns the error for somebody who may not answer.
+ * @param user the user of the task that asks
+ */
+export function refuseAnswerer(
+  { answeredBy, inChat, onlyUser }: AnswerRules,
+  user: string | undefined,
+  { by, fromChat, onlyInChat }: Answerer,
+): TriadError | undefined {
+  if (answeredBy === "staff" && fromChat === true)
+    return new TriadError("TRIAD_FORBIDDEN", "Only the staff can answer this question.");
+  if (answeredBy === "user") {
+    if (user === undefined || by === user) return undefined;
+    return new TriadError(
+      "TRIAD_FORBIDDEN",
+      "Only the task's user can answer this question. A server that passes their answer on names them in `by`.",
+    );
+  }
+  const isOpenToChat = inChat === true && (onlyUser !== true || by === user);
+  return onlyInChat === true && !isOpenToChat ? lacksAnswerRight() : undefined;
+}
+
+export const lacksAnswerRight = (): TriadError =>
+  new TriadError("TRIAD_FORBIDDEN", 'This question needs the right "answer".', { right: "answer" });
