@@ -94,10 +94,11 @@ function addDataCommands(program: Command, client: ClientFlags, done: Done): voi
     async (options) =>
       done(await (await import("./commands/personal-data.ts")).runDataExport(options)),
   );
-  whose(personal.command("delete").description("remove it now; tasks must have ended")).action(
-    async (options) =>
+  whose(personal.command("delete").description("remove it now; tasks must have ended"))
+    .option("--cancel", "first cancel the tasks that have not ended, and wait for their undo")
+    .action(async (options) =>
       done(await (await import("./commands/personal-data.ts")).runDataDelete(options)),
-  );
+    );
   const files = program.command("files").description("read the files of tasks");
   client(
     files

@@ -1,5 +1,5 @@
 /** `client.files`: stores files for tasks, and reads them. */
-import { FILE_BYTES_MAX, TriadError } from "@triad/protocol/words";
+import { FILE_BYTES_MAX, type FileList, type ListedFile, TriadError } from "@triad/protocol/words";
 import { pathPart, queryOf } from "./path-part.ts";
 import type { RequestSender } from "./request-sender.ts";
 import type { FileView } from "./types.ts";
@@ -7,6 +7,8 @@ import type { FileView } from "./types.ts";
 export interface UploadOptions {
   /** The space of the task that will have the file. A key of a space always has its own. */
   readonly space?: string;
+  /** The person whose file it is. It counts for their limit, and is deleted with them. */
+  readonly user?: string;
   readonly signal?: AbortSignal;
 }
 
@@ -24,7 +26,7 @@ export class Files {
   async upload(
     content: Blob | Uint8Array | string,
     name: string,
-    { space, ...call }: UploadOptions = {},
+    { space, user, ...call }: UploadOptions = {},
   ): Promise<FileView> {
     const body = content instanceof Blob ? content : new Blob([content as Uint8Array<ArrayBuffer>]);
     if (body.size > FILE_BYTES_MAX)
@@ -33,11 +35,40 @@ export class Files {
         `${name} has more than ${FILE_BYTES_MAX / 2 ** 20} MiB.`,
       );
     const heldMs = Math.ceil(body.size / BYTES_PER_MS);
-    return this.#requests.json("POST", `/v1/files${queryOf({ name, space })}`, ["id", "type"], {
-      body,
-      heldMs,
-      ...call,
-    });
+    return this.#requests.json(
+      "POST",
+      `/v1/files${queryOf({ name, space, user })}`,
+      ["id", "type"],
+      {
+        body,
+        heldMs,
+        ...call,
+      },
+    );
+  }
+
+  /** The files of a user or of a conversation. A user without `space`: in all spaces. */
+  async *list(
+    holder:
+      | { readonly user: string; readonly space?: string | undefined }
+      | { readonly conversation: string },
+    options: { readonly signal?: AbortSignal } = {},
+  ): AsyncGenerator<ListedFile, void> {
+    let after: string | undefined;
+    do {
+      const path = `/v1/files${queryOf({ ...holder, after })}`;
+      const page = await this.#requests.json<FileList>("GET", path, ["files"], options);
+      yield* page.files;
+      after = page.next;
+    } while (after !== undefined);
+  }
+
+  /** Removes the user's uploads that no task has taken. */
+  async removeUploads(
+    user: string,
+    { space, ...call }: Omit<UploadOptions, "user"> = {},
+  ): Promise<{ readonly removed: number }> {
+    return this.#requests.json("DELETE", `/v1/files${queryOf({ user, space })}`, ["removed"], call);
   }
 
   /** The response has the bytes as its body, which is not read yet. */

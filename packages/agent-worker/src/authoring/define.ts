@@ -213,6 +213,7 @@ const teamSchema = z.strictObject({
     z.array(z.enum(CLIENT_PROTOCOLS)).max(CLIENT_PROTOCOLS.length),
   ),
   memory: z.exactOptional(memorySchema),
+  userFileMib: z.exactOptional(z.number().min(0).max(1e9)),
   chats: z.exactOptional(chatsSchema),
   model: models.optional(),
   price: z.exactOptional(price),
@@ -357,6 +358,7 @@ export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
       : { cancelOnDisconnect: team.cancelOnDisconnect }),
     ...(team.defaults === undefined ? {} : { defaults: team.defaults }),
     ...(team.onClose === undefined ? {} : { onClose: team.onClose }),
+    ...(team.userFileMib === undefined ? {} : { userFileMib: team.userFileMib }),
     ...(team.memory ? { userRetentionMs: team.memory } : {}),
     ...(team.chats === undefined ? {} : { chats: team.chats }),
     ...([team, ...team.agents].some(({ guardrails = [] }) => guardrails.length > 0)

@@ -45,7 +45,7 @@ export interface AgentDefinition
 export interface TeamDefinition
   extends Pick<
     TeamManifest,
-    "description" | "cancelOnDisconnect" | "userRetentionMs" | "chats" | "defaults"
+    "description" | "cancelOnDisconnect" | "userRetentionMs" | "chats" | "defaults" | "userFileMib"
   > {
   readonly name: string;
   readonly skills: readonly string[];

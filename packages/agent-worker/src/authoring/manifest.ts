@@ -54,6 +54,7 @@ export function manifestOf(team: TeamDefinition): TeamManifest {
       : { cancelOnDisconnect: team.cancelOnDisconnect }),
     ...(team.chats === undefined ? {} : { chats: team.chats }),
     ...(team.defaults === undefined ? {} : { defaults: team.defaults }),
+    ...(team.userFileMib === undefined ? {} : { userFileMib: team.userFileMib }),
     skills: team.skills,
     negotiation: team.negotiation,
     agents: [...team.agents, ...(team.scorer === undefined ? [] : [team.scorer])].map(

@@ -131,6 +131,8 @@ export interface TeamConfig {
    * if your server sets `user`, and not the user's own browser.
    */
   readonly memory?: boolean | { readonly retention: number | string };
+  /** The limit for all files of one user, in MiB. Default: a quarter of the space's limit. */
+  readonly userFileMib?: number;
   /** Settings of the chats that Triad stores for pages. */
   readonly chats?: ChatsConfig;
   /** For agents that name no model, like `price` and `limits`. */

@@ -47,6 +47,10 @@ export class StepWorkspace implements Workspace {
     return this.files.facts;
   }
 
+  get warning(): string | undefined {
+    return this.files.warning;
+  }
+
   private async recorded<T>(
     name: string,
     input: object,
@@ -85,7 +89,7 @@ export class StepWorkspace implements Workspace {
     if (file !== undefined) return file;
     throw new TriadError(
       "TRIAD_FILE_NOT_FOUND",
-      `the workspace has no file ${path}. It has: ${paths?.join(", ") || "nothing"}`,
+      `the workspace has no file ${path}. It has: ${paths?.join(", ") || "nothing"}${this.warning === undefined ? "" : `. ${this.warning}`}`,
     );
   }
 

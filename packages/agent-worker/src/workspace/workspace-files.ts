@@ -9,12 +9,12 @@ import {
   type FileView,
   limits,
   nameIn,
-  parsedJson,
   TriadError,
 } from "@triad/protocol";
 import { type AgentSkills, SKILLS_FOLDER, type SkillFile } from "../authoring/agent-skills.ts";
 import type { CommandRun } from "../authoring/workspace-types.ts";
 import { callMarks } from "../effects/call-marks.ts";
+import { loadWorkspace } from "./load-workspace.ts";
 import type { Shell, ShellFile } from "./shell.ts";
 import { factsOfHead, type Head, headsOf, recordedHead } from "./workspace-head.ts";
 import {
@@ -24,9 +24,7 @@ import {
   FULL,
   foldersOf,
   isPath,
-  mapOf,
   mapText,
-  merged,
   REMOVED,
   type StoredFile,
   type WorkspaceMap,
@@ -68,6 +66,8 @@ export class WorkspaceFiles {
   /** The latest map that this step has stored, in any start. */
   private head: Head | undefined;
   private map: WorkspaceMap | undefined;
+  /** The ids of the maps that the store lacks. */
+  private missing: readonly string[] = [];
   private queue: Promise<unknown> = Promise.resolve();
 
   constructor(ports: WorkspacePorts) {
@@ -86,7 +86,7 @@ export class WorkspaceFiles {
 
   private alone<T>(work: (map: WorkspaceMap) => T | Promise<T>): Promise<T> {
     const done = this.queue.then(async () => {
-      this.map ??= merged((await Promise.all(this.heads.map((head) => this.load(head)))).flat());
+      this.map ??= await this.load();
       return work(withUploads(this.map, await this.ports.uploads()));
     });
     // The caller gets the error.
@@ -94,18 +94,20 @@ export class WorkspaceFiles {
     return done;
   }
 
-  /** A map that is lost for good must not end the conversation. */
-  private async load({ map: id }: Head): Promise<readonly WorkspaceMap[]> {
-    const stored = await this.ports.read(id).catch((error: unknown) => {
-      if (!(error instanceof TriadError) || error.code !== "TRIAD_FILE_NOT_FOUND") throw error;
-      return "";
-    });
-    const map = mapOf(parsedJson(stored.toString()));
-    if (map === undefined)
+  private async load(): Promise<WorkspaceMap> {
+    const map = await loadWorkspace(this.heads, (id) => this.ports.read(id));
+    this.missing = map.missing;
+    for (const id of map.missing)
       this.ports.warn(
-        `the workspace goes on without its earlier files, because the conversation no longer has their map ${id}`,
+        `the workspace goes on without its earlier files until the store has their map ${id} again`,
       );
-    return map === undefined ? [] : [map];
+    return map;
+  }
+
+  /** For the model, once the workspace has been read. */
+  get warning(): string | undefined {
+    if (this.missing.length === 0) return undefined;
+    return "Earlier files of the workspace can't be read, and may be lost. Tell the user if they are needed.";
   }
 
   private isOfSkills(path: string): boolean {
@@ -257,7 +259,10 @@ export class WorkspaceFiles {
       await Promise.all(unstored.slice(i, i + STORED_AT_ONCE).map(store));
     const version = Math.max(0, ...this.heads.map((head) => head.version)) + 1;
     const next = withChanges(map, changes, version);
-    const { id } = await this.ports.store(Buffer.from(mapText(next)), "workspace.json");
+    const { id } = await this.ports.store(
+      Buffer.from(mapText(next, this.missing)),
+      "workspace.json",
+    );
     [this.map, this.head] = [next, { map: id, version }];
     const marks = callMarks.getStore();
     if (marks !== undefined) marks.facts = this.facts;

@@ -23,13 +23,13 @@ function isHead(value: Json | undefined): value is Head {
 const ownName = ({ task, step, member }: Dispatch): string =>
   PREFIX + hash("sha256", `${task} ${step} ${member}`, "hex").slice(0, 12);
 
-const namesIn = ({ facts }: Dispatch): readonly string[] =>
+const namesIn = ({ facts }: Pick<Dispatch, "facts">): readonly string[] =>
   Object.keys(facts)
     .filter((name) => name.startsWith(PREFIX))
     .sort();
 
 /** Those that the step began with. */
-export const headsOf = (dispatch: Dispatch): readonly Head[] =>
+export const headsOf = (dispatch: Pick<Dispatch, "facts">): readonly Head[] =>
   namesIn(dispatch)
     .map((name) => dispatch.facts[name])
     .filter(isHead);

@@ -37,6 +37,7 @@ const entrySchema = z.object({ content: contentSchema, version: count, upload: c
 const storedSchema = z.object({
   entries: z.array(z.tuple([z.string().refine(isPath), entrySchema])),
   taken: z.array(z.tuple([z.string(), count])),
+  missing: z.array(z.string()).default([]),
 });
 
 export interface StoredFile {
@@ -63,13 +64,27 @@ export interface WorkspaceMap {
 
 export const REMOVED: Content = { kind: "removed" };
 
-export const mapText = ({ entries, taken }: WorkspaceMap): string =>
-  JSON.stringify({ entries: [...entries], taken: [...taken] });
+export interface StoredMap extends WorkspaceMap {
+  /** The ids of earlier maps that the store lacked when this one was written. */
+  readonly missing: readonly string[];
+}
+
+export const mapText = (
+  { entries, taken }: WorkspaceMap,
+  missing: readonly string[] = [],
+): string =>
+  JSON.stringify({
+    entries: [...entries],
+    taken: [...taken],
+    ...(missing.length > 0 && { missing }),
+  });
 
 /** Undefined if this is no map. Any request can set a fact, so its paths are checked too. */
-export function mapOf(json: unknown): WorkspaceMap | undefined {
+export function mapOf(json: unknown): StoredMap | undefined {
   const { data } = storedSchema.safeParse(json);
-  return data && { entries: new Map(data.entries), taken: new Map(data.taken) };
+  return (
+    data && { entries: new Map(data.entries), taken: new Map(data.taken), missing: data.missing }
+  );
 }
 
 /** M1 */

@@ -1,4 +1,6 @@
 /** What a model gets of a workspace: its tools, and the words about them in its instructions. */
+
+import type { Json } from "@triad/protocol";
 import { z } from "zod";
 import { SKILLS_FOLDER } from "../authoring/agent-skills.ts";
 import { defineTool, type ToolContext } from "../authoring/define-tool.ts";
@@ -15,12 +17,17 @@ const SHOWN_LENGTH_MAX = 16_000;
 const PATHS_SHOWN = 100;
 const name = z.string().min(1).max(1_024).describe("The file's relative path in the workspace");
 
+function addWarning({ workspace }: ToolContext["turn"], result: Json): Json {
+  const { warning } = workspace as StepWorkspace;
+  return warning === undefined ? result : { warning, result };
+}
+
 const FILE_TOOLS: Tools = {
   [READ_FILE]: readerTool(
     "Reads a page of a file of the workspace: a text, a document or a picture. The last page has no `next`. The name . lists all files.",
     async (path, from, { turn }: ToolContext) =>
       /^\.\/?$/.test(path)
-        ? turn.workspace.list()
+        ? addWarning(turn, await turn.workspace.list())
         : (turn.workspace as StepWorkspace).page(path, from),
   ),
   write_file: defineTool({
@@ -28,7 +35,7 @@ const FILE_TOOLS: Tools = {
     inputSchema: z.object({ name, content: z.string() }),
     async execute(input, { turn }) {
       await turn.workspace.write(input.name, input.content);
-      return `Wrote ${input.name}.`;
+      return addWarning(turn, `Wrote ${input.name}.`);
     },
   }),
   attach: defineTool({
@@ -65,12 +72,12 @@ const bashOf = (description: string): Tool =>
         stdout: shortened(stdout, SHOWN_LENGTH_MAX),
         stderr: shortened(stderr, SHOWN_LENGTH_MAX / 4),
       };
-      return {
+      return addWarning(turn, {
         exitCode,
         ...Object.fromEntries(paths),
         ...(notKept === undefined ? {} : { notKept }),
         ...output,
-      };
+      });
     },
   });
 const [SIMULATED_BASH, REAL_BASH] = [bashOf(`${RUNS} ${SIMULATED}`), bashOf(RUNS)];

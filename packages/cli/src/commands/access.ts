@@ -199,6 +199,7 @@ const DEEDS: Readonly<Record<string, string>> = {
   SetSpaceWebhook: "changed the webhook of a space",
   ForgetConversation: "deleted a conversation",
   SetUserFacts: "corrected the facts of a user",
+  ForgetUploads: "deleted the uploads of a user",
   ForgetUser: "deleted the memory of a user",
   NoteBackup: "downloaded a backup",
 };

@@ -19,6 +19,10 @@ export function addBackupCommands(program: Command, done: (code: number) => void
       "--files <dir>",
       "also copy the uploaded files into this folder; those that it has already are skipped",
     )
+    .option(
+      "--context-key <file>",
+      "also write the key that open tasks need for their `runtimeContext` into this file",
+    )
     .option("--json", "print JSON")
     .action(async (file: string, options) =>
       done(await (await import("./backup.ts")).runBackup(file, options)),
@@ -32,6 +36,10 @@ export function addBackupCommands(program: Command, done: (code: number) => void
     .option(
       "--files <dir>",
       "the folder of `triad backup --files`; its files go to TRIAD_FILES, or else into the data directory",
+    )
+    .option(
+      "--context-key <file>",
+      "the file of `triad backup --context-key`, or the old cluster's context.key",
     )
     .option("--json", "print JSON")
     .action(async (file: string, options) =>

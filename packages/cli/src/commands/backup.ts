@@ -7,12 +7,15 @@ import { dirname, join, resolve } from "node:path";
 import type { BackupContents, BackupProgress, CopiedFiles } from "@triad/coordinator/backup";
 import { messageOf, TriadError } from "@triad/protocol/words";
 import { ask, filesOfCluster, pauseRetention } from "../backups/cluster-source.ts";
+import { findKey, writeKeyFile } from "../backups/context-key-copy.ts";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { refuseRunning } from "../cluster/preflight.ts";
+import { readConfigFile, resolveSettings } from "../configuration.ts";
 import { clusterUrls } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json, note } from "../output.ts";
 import { withProgress } from "../progress.ts";
+import { dataDir } from "../settings.ts";
 import { parsePath } from "../values.ts";
 
 export interface BackupFlags {
@@ -20,6 +23,7 @@ export interface BackupFlags {
   readonly dataDir?: string;
   readonly from?: string;
   readonly files?: string;
+  readonly contextKey?: string;
   readonly json?: boolean;
 }
 
@@ -29,6 +33,8 @@ type Origin = { readonly urls: readonly string[] } | { readonly from: string };
 export async function runBackup(word: string, flags: BackupFlags): Promise<number> {
   const file = pathOf("FILE", word);
   const folder = flags.files === undefined ? undefined : pathOf("--files", flags.files);
+  const keyFile =
+    flags.contextKey === undefined ? undefined : pathOf("--context-key", flags.contextKey);
   const origin = await originOf(flags);
   using _pause =
     folder !== undefined && "urls" in origin ? await pauseRetention(origin.urls) : undefined;
@@ -41,8 +47,40 @@ export async function runBackup(word: string, flags: BackupFlags): Promise<numbe
     folder === undefined
       ? undefined
       : await withProgress(`copying files to ${folder}`, () => takeFiles(file, origin, folder));
+  if (keyFile !== undefined) await copyKey(file, keyFile, flags);
+  else if (flags.json !== true) note(WITHOUT_KEY);
   report(file, contents, copied, flags.json === true);
   return EXIT.done;
+}
+
+const WITHOUT_KEY =
+  "a backup lacks context.key; if open tasks have a `runtimeContext`, keep that key too, or add --context-key FILE";
+
+/** No route gives the key away, so it must be on this machine. */
+async function copyKey(backup: string, keyFile: string, flags: BackupFlags): Promise<void> {
+  const { countLockedTasks, readStateOfBackup } = await import("@triad/coordinator/backup");
+  const layers = {
+    flags: { dataDir: flags.dataDir },
+    env: process.env,
+    file: await readConfigFile(process.cwd()),
+  };
+  const key = findKey(
+    flags.from === undefined
+      ? [resolveSettings({ dataDir }, layers).dataDir]
+      : [flags.from, dirname(resolve(flags.from))],
+  );
+  if (key === undefined)
+    throw new TriadError(
+      "TRIAD_CONTEXT_KEY",
+      `${backup} is written, but no context.key was found; name the cluster's --data-dir, or set TRIAD_CONTEXT_KEY_FILE`,
+    );
+  writeKeyFile(keyFile, key);
+  const locked = await readStateOfBackup(backup, (state) => countLockedTasks(state, key));
+  note(
+    locked === 0
+      ? `${keyFile} has the cluster's context.key; keep it apart from the backup`
+      : `warning: the key in ${keyFile} does not open the \`runtimeContext\` of all open tasks (${locked} stay locked); is it this cluster's context.key?`,
+  );
 }
 
 async function originOf(flags: BackupFlags): Promise<Origin> {

@@ -4,8 +4,10 @@
  */
 import type { FileView, TaskView, TriadClient, UserView } from "@triad/client";
 import {
+  type ConversationView,
   idIn,
   isSpace,
+  type ListedFile,
   plural,
   type ScheduleView,
   spaceOf,
@@ -14,6 +16,7 @@ import {
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json, jsonLine, note } from "../output.ts";
+import { cancelAndRemove, cancelOpenTasks, findOpenTasks, isGone } from "../tasks/open-tasks.ts";
 import { eachTask } from "./tasks-list.ts";
 
 export interface WhoseFlags extends ClusterFlags {
@@ -22,12 +25,15 @@ export interface WhoseFlags extends ClusterFlags {
   /** False: what is in no space. */
   readonly space?: string | false;
   readonly json?: boolean;
+  readonly cancel?: boolean;
 }
 
 interface Found {
   readonly client: TriadClient;
   readonly conversations: Set<string>;
   readonly schedules: readonly ScheduleView[];
+  /** The user's, with the uploads that no conversation has. */
+  readonly files: readonly ListedFile[];
   /** Set if the team remembers the user. */
   readonly remembered?: UserView | undefined;
 }
@@ -53,6 +59,7 @@ async function find(flags: WhoseFlags): Promise<Found> {
       space === undefined || spaceOf(name) === space ? name : idIn(space, name),
     ]),
     schedules: [],
+    files: [],
   };
 }
 
@@ -81,7 +88,8 @@ async function ofUser(
   const people = (await client.users.find(user).catch(ofEarlierRelease)).filter(
     (one) => space === undefined || one.space === space,
   );
-  const ids = [...conversations, ...schedules.map(({ id }) => id)];
+  const files = (await listFiles(client, { user, space })).filter(({ id }) => isWanted(id));
+  const ids = [...conversations, ...[...schedules, ...files].map(({ id }) => id)];
   const spaces = [...new Set([...ids.map(spaceOf), ...people.map((one) => one.space)])].sort();
   if (spaces.length > 1) {
     const choices = spaces
@@ -93,13 +101,46 @@ async function ofUser(
       { spaces },
     );
   }
-  return { conversations, schedules, remembered: people[0] };
+  return { conversations, schedules, files, remembered: people[0] };
 }
 
 /** Such a cluster has no such list. */
 function ofEarlierRelease(error: unknown): readonly never[] {
-  if (error instanceof TriadError && error.code === "TRIAD_ROUTE_NOT_FOUND") return [];
+  if (
+    error instanceof TriadError &&
+    ["TRIAD_ROUTE_NOT_FOUND", "TRIAD_METHOD_NOT_ALLOWED"].includes(error.code)
+  )
+    return [];
   throw error;
+}
+
+async function listFiles(
+  client: TriadClient,
+  holder: Parameters<TriadClient["files"]["list"]>[0],
+): Promise<readonly ListedFile[]> {
+  const files: ListedFile[] = [];
+  try {
+    for await (const file of client.files.list(holder)) files.push(file);
+  } catch (error) {
+    ofEarlierRelease(error);
+    if ("user" in holder)
+      note("warning: the cluster is too old to list a user's uploads, so these are left out");
+  }
+  return files;
+}
+
+/** Prints the paths of the conversation's workspace, if it has one. */
+async function exportWorkspace(
+  client: TriadClient,
+  { conversation, facts }: ConversationView,
+): Promise<void> {
+  const { listWorkspace } = await import("@triad/agent-worker/workspace");
+  const read = async (id: string): Promise<Buffer> =>
+    Buffer.from(await (await client.files.download(id)).arrayBuffer());
+  const { files, isComplete } = await listWorkspace(facts, read);
+  if (files.length > 0) jsonLine({ workspace: { conversation, files } });
+  if (!isComplete)
+    note(`warning: the store lacks the paths of some files in the workspace of ${conversation}`);
 }
 
 async function exportMemory(client: TriadClient, { user, space, facts }: UserView): Promise<void> {
@@ -114,14 +155,17 @@ async function exportMemory(client: TriadClient, { user, space, facts }: UserVie
 
 /** Prints one JSON object a line: conversations, their tasks, and what each step did. */
 export async function runDataExport(flags: WhoseFlags): Promise<number> {
-  const { client, conversations, schedules, remembered } = await find(flags);
-  const files = new Map<string, FileView>();
+  const { client, conversations, schedules, remembered, files: own } = await find(flags);
+  const files = new Map<string, FileView>(own.map((file) => [file.id, file]));
   for (const schedule of schedules) jsonLine({ schedule });
   if (remembered !== undefined) await exportMemory(client, remembered);
   // A set may grow while it is iterated. The conversations of called tasks are added.
   for (const id of conversations) {
     const conversation = await client.conversation(id);
     jsonLine({ conversation });
+    await exportWorkspace(client, conversation);
+    for (const file of await listFiles(client, { conversation: id }))
+      if (!files.has(file.id)) files.set(file.id, file);
     for (const file of conversation.events.flatMap((event) => event.files ?? []))
       files.set(file.id, file);
     for (const { task: taskId } of conversation.tasks) {
@@ -160,59 +204,55 @@ async function stepsOf(
   }
 }
 
-const OPEN: readonly string[] = ["queued", "running", "waiting"];
-
-const isGone = (error: unknown): boolean =>
-  error instanceof TriadError && error.code === "TRIAD_CONVERSATION_NOT_FOUND";
-
 /** Before anything is deleted. The cluster checks each conversation again. */
 async function refuseIfBusy(
   client: TriadClient,
-  { user }: WhoseFlags,
   conversations: ReadonlySet<string>,
 ): Promise<void> {
-  if (user === undefined) return;
   // The open task of a shared conversation may be somebody else's.
-  for (const id of conversations) {
-    const found = await client
-      .conversation(id, { last: 1 })
-      .catch((error: unknown) => (isGone(error) ? undefined : Promise.reject(error)));
-    const { task } = found?.tasks.find(({ status }) => OPEN.includes(status)) ?? {};
-    if (task !== undefined)
-      throw new TriadError(
-        "TRIAD_CONVERSATION_BUSY",
-        `task ${task} has not ended; cancel it first. Nothing was deleted`,
-        { task },
-      );
-  }
+  const [task] = await findOpenTasks(client, conversations);
+  if (task === undefined) return;
+  throw new TriadError(
+    "TRIAD_CONVERSATION_BUSY",
+    `task ${task} has not ended; cancel it first, or add --cancel. Nothing was deleted`,
+    { task },
+  );
 }
 
 export async function runDataDelete(flags: WhoseFlags): Promise<number> {
-  const { client, conversations, schedules, remembered } = await find(flags);
-  await refuseIfBusy(client, flags, conversations);
+  const { client, conversations, schedules, remembered, files } = await find(flags);
+  if (flags.cancel !== true && flags.user !== undefined) await refuseIfBusy(client, conversations);
   // First, so that they open no more tasks.
   for (const { id } of schedules) await client.removeSchedule(id);
+  if (flags.cancel === true) await cancelOpenTasks(client, conversations);
   for (const id of conversations) {
     try {
-      await client.removeConversation(id);
+      await (flags.cancel === true ? cancelAndRemove(client, id) : client.removeConversation(id));
     } catch (error) {
       // It was removed with the conversation that had called it.
       if (!isGone(error) || flags.user === undefined) throw error;
     }
   }
-  // Last, because a task that ends adds to it.
+  // After the conversations, because a task that ends adds to it.
   if (remembered !== undefined)
     await client.users.forget(remembered.user, { space: remembered.space });
+  const upload = files.find((file) => file.conversation === undefined);
+  const { removed: uploads } =
+    upload === undefined || flags.user === undefined
+      ? { removed: 0 }
+      : await client.files.removeUploads(flags.user, { space: spaceOf(upload.id) });
+  const uploadWords = uploads === 0 ? "" : `, ${plural(uploads, "upload")}`;
   const memory = remembered === undefined ? "" : ", and what the team remembered of the user";
   if (flags.json === true)
     json({
       conversations: [...conversations],
       schedules: schedules.map(({ id }) => id),
+      ...(uploads > 0 && { uploads }),
       ...(remembered && { memory: true }),
     });
   else
     data(
-      `deleted ${plural(conversations.size, "conversation")} and ${plural(schedules.length, "schedule")}${memory}`,
+      `deleted ${plural(conversations.size, "conversation")}${uploadWords} and ${plural(schedules.length, "schedule")}${memory}`,
     );
   return EXIT.done;
 }

@@ -5,6 +5,7 @@
 import { statSync } from "node:fs";
 import type { CopiedFiles } from "@triad/coordinator/backup";
 import { messageOf, TriadError } from "@triad/protocol/words";
+import { findKey, getKeyFile, readKeyFile, writeKeyFile } from "../backups/context-key-copy.ts";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { assertEmpty, restoreCluster } from "../cluster/restored-cluster.ts";
 import { readConfigFile, resolveSettings } from "../configuration.ts";
@@ -18,11 +19,14 @@ export interface RestoreFlags {
   readonly dataDir?: string;
   readonly coordinators?: string;
   readonly files?: string;
+  readonly contextKey?: string;
   readonly json?: boolean;
 }
 
 export async function runRestore(word: string, flags: RestoreFlags): Promise<number> {
-  const { json: asJson, files: named, ...given } = flags;
+  const { json: asJson, files: named, contextKey, ...given } = flags;
+  const key =
+    contextKey === undefined ? undefined : readKeyFile(pathOf("--context-key", contextKey));
   const file = pathOf("FILE", word);
   const folder = named === undefined ? undefined : pathOf("--files", named);
   if (folder !== undefined && statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
@@ -61,6 +65,8 @@ export async function runRestore(word: string, flags: RestoreFlags): Promise<num
     cluster,
     coordinators: [first],
   } = identity;
+  if (key !== undefined) writeKeyFile(getKeyFile(files.dataDir), key);
+  await checkContextKey(files, first?.id ?? "");
   const copied = await restoreFiles(files, first?.id ?? "", folder);
   if (copied !== undefined && copied.missingFiles > 0)
     note(
@@ -81,6 +87,20 @@ export async function runRestore(word: string, flags: RestoreFlags): Promise<num
       `cluster ${cluster} is in ${files.dataDir}, with the data of ${contents.cluster} from ${takenAt}; start it with \`triad up --data-dir ${files.dataDir}\``,
     );
   return EXIT.done;
+}
+
+/** With another key, a task that has a `runtimeContext` can neither go on nor undo its work. */
+async function checkContextKey(files: ClusterFiles, coordinator: string): Promise<void> {
+  const { countLockedTasks, stateFolder } = await import("@triad/coordinator/backup");
+  const key = findKey([files.dataDir]);
+  const locked = countLockedTasks(stateFolder(files.storeFolder(coordinator)), key);
+  if (locked === 0) return;
+  const tasks = locked === 1 ? "1 open task needs" : `${locked} open tasks need`;
+  const problem = key === undefined ? "a backup lacks it" : "the given key is another one";
+  note(
+    `warning: ${tasks} the old cluster's context.key for the \`runtimeContext\`, and ${problem}; ` +
+      `before you start the cluster, copy it to ${getKeyFile(files.dataDir)} or set TRIAD_CONTEXT_KEY`,
+  );
 }
 
 const placeOfFiles = (files: ClusterFiles): string =>

@@ -44,8 +44,11 @@ export function filesIn(folder: string): readonly NamedFile[] {
   });
 }
 
+export const filesOfBackup = (file: string): Promise<readonly NamedFile[]> =>
+  readStateOfBackup(file, filesIn);
+
 /** Unpacks the backup's state beside it for a moment. */
-export async function filesOfBackup(file: string): Promise<readonly NamedFile[]> {
+export async function readStateOfBackup<T>(file: string, read: (folder: string) => T): Promise<T> {
   const work = `${file}.work`;
   mkdirSync(work, { recursive: true, mode: 0o700 });
   try {
@@ -54,7 +57,7 @@ export async function filesOfBackup(file: string): Promise<readonly NamedFile[]>
         take: async (part, piece) => (part === "state" ? state.writeFile(piece) : undefined),
       }),
     );
-    return filesIn(work);
+    return read(work);
   } finally {
     rmSync(work, { recursive: true, force: true });
   }

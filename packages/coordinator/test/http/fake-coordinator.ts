@@ -143,6 +143,17 @@ export class FakeCoordinator implements ReadApi, CommandApi {
     return { conversations: [] };
   }
 
+  listFiles(): ReturnType<ReadApi["listFiles"]> {
+    return { files: [] };
+  }
+
+  async forgetUploads(
+    ...given: Parameters<CommandApi["forgetUploads"]>
+  ): Promise<readonly string[]> {
+    this.#called("forgetUploads", ...given);
+    return [];
+  }
+
   usersNamed(): readonly never[] {
     return [];
   }

@@ -398,6 +398,13 @@ export interface FeedbackRequest {
   readonly step?: number;
 }
 
+export interface FileList {
+  /** A file is listed once for each conversation that has it. */
+  readonly files: readonly ListedFile[];
+  /** Pass it as `after` for the next page. Absent on the last one. */
+  readonly next?: string;
+}
+
 export interface FileView {
   /** SHA-256 of its bytes, in its space. */
   readonly id: string;
@@ -471,6 +478,17 @@ export interface KeyRequest {
   readonly space?: string;
   /** The key expires after this time, and at the latest with the key or the sign-in that makes it. */
   readonly lifetimeMs?: number;
+}
+
+export interface ListedFile {
+  /** SHA-256 of its bytes, in its space. */
+  readonly id: string;
+  readonly name: string;
+  /** Its media type, known by its content. Each text is `text/plain`. */
+  readonly type: string;
+  readonly bytes: number;
+  /** The conversation that has it. Absent for an upload that no task has taken. */
+  readonly conversation?: string;
 }
 
 export type LiveEventView = {

@@ -78,7 +78,7 @@ import {
   stageTeam,
   workerLost,
 } from "./team-commands.ts";
-import { forgetUser, setUserFacts } from "./user-memory.ts";
+import { forgetUploads, forgetUser, setUserFacts } from "./user-memory.ts";
 
 const inline = text(limits.INLINE_BODY_BYTES_MAX);
 const name = text(limits.NAME_LENGTH_MAX);
@@ -507,6 +507,7 @@ export const commandSchema = z.discriminatedUnion("type", [
   dropObjects,
   setUserFacts,
   forgetUser,
+  forgetUploads,
   setNoticeAddresses,
   noticesSent,
   setSpaceWebhook,

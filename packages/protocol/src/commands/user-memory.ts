@@ -27,6 +27,14 @@ export const forgetUser = z.object({ type: z.literal("ForgetUser"), ...person })
 /** Removes a user's facts and remembered messages. */
 export interface ForgetUser extends Shape<typeof forgetUser> {}
 
+export const forgetUploads = z.object({
+  type: z.literal("ForgetUploads"),
+  ...person,
+  files: list(id, limits.FILE_PAGE_MAX),
+});
+/** Removes uploads of a user that no task has taken. From feature level 5. */
+export interface ForgetUploads extends Shape<typeof forgetUploads> {}
+
 const said = text(limits.REMEMBERED_LENGTH_MAX);
 /** `n` counts from 1 for each user. */
 const exchange = z.object({

@@ -40,6 +40,10 @@ const ROWS = {
     ],
     without: [false, "it limits only the wait for the beginning"],
   }),
+  userFileShare: defineRow<number | undefined>({
+    "0.6": [0.25, "[one user's files](files.md#limits) may take a quarter of the space's limit"],
+    without: [undefined, "they may take all of it"],
+  }),
   mcpScope: defineRow<"step" | "conversation">({
     "0.6": ["conversation", "an [MCP session](tools.md#sessions) lasts for its conversation"],
     without: ["step", "it lasts for a step"],

@@ -192,6 +192,8 @@ export const manifestSchema = z.object({
   chats: optional(chatSettingsSchema),
   /** From feature level 5. `getDefaults` gives its settings. */
   defaults: optional(z.enum(DEFAULTS_VERSIONS)),
+  /** The limit for all files of one user. From feature level 5. */
+  userFileMib: optional(z.number().min(0)),
   skills: list(token, limits.SKILLS_MAX),
   negotiation,
   agents: list(agent, limits.AGENTS_MAX, 1),

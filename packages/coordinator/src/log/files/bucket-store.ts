@@ -137,7 +137,9 @@ class BucketStore implements ObjectStore {
         await this.s3.getObject({ ...this.placeOf(object), Range: `bytes=${from}-${to - 1}` })
       ).Body as AsyncIterable<Uint8Array>;
     } catch (error) {
-      throw statusOf(error) === 404 ? new MissingObject(object, error) : error;
+      // A missing bucket or a proxy answers 404 too, which says nothing about the object.
+      const isMissing = error instanceof S3ServiceException && error.name === "NoSuchKey";
+      throw isMissing ? new MissingObject(object, error) : error;
     }
   }
 

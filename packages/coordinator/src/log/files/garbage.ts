@@ -104,10 +104,22 @@ export class Garbage {
     );
     const objects = new Set([...ids].map((id) => fileOf(state, id)?.object));
     await removal();
+    await this.removeBytes(ids, objects);
+  }
+
+  /**
+   * Resolves when the store has none of these files that have become garbage.
+   * @throws TriadError
+   */
+  async removeBytes(
+    ids: ReadonlySet<string>,
+    objects?: ReadonlySet<string | undefined>,
+  ): Promise<void> {
+    const { state } = this.ports;
     if (ids.size === 0) return;
     const own = [...state.list(keys.allGarbage)].flatMap(([key, record]) => {
       const object = key.slice(keys.allGarbage.length);
-      return objects.has(object) || ids.has((record as GarbageRecord).file ?? "") ? [object] : [];
+      return objects?.has(object) || ids.has((record as GarbageRecord).file ?? "") ? [object] : [];
     });
     await settled(Array.from({ length: AT_ONCE }, () => this.removeAll(own))).catch(
       (error: unknown) => {

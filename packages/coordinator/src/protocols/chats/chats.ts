@@ -297,7 +297,7 @@ export class ChatMessage {
     const input = inputOf(said);
     const last = said.at(-1)?.files ?? [];
     const earlier = history.flatMap(({ by, files = [] }) => (by === "user" ? files : []));
-    const files = await storeFiles(this.ports, caller, last, earlier);
+    const files = await storeFiles(this.ports, caller, caller.user ?? user, last, earlier);
     const attached = [...earlier, ...last].filter((file) => files.has(file));
     const observations = observed(history, utf8Length(input), attached);
     const order = {

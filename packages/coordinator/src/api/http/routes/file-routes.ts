@@ -1,20 +1,24 @@
 /** /v1/files: uploads and downloads. Both are streams, so a file is never in memory as a whole. */
 import { Readable } from "node:stream";
-import { isFileId, isSpace, limits, TriadError } from "@triad/protocol";
+import { isFileId, isId, isSpace, limits, TriadError } from "@triad/protocol";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import type { ZodTypeProvider } from "fastify-type-provider-zod";
 import { z } from "zod";
 import { type FileKeeper, fileTooLarge } from "../../../log/files/file-keeper.ts";
 import type { FileRecord } from "../../../rules/state/records/file-records.ts";
+import { idOf } from "../../access/owners.ts";
 import type { ReadApi } from "../../reads/reads.ts";
+import type { CommandApi } from "../../requests/commands.ts";
 import { spaceFor } from "../access-check.ts";
 import { errorAnswers, jsonAnswer, textAnswer } from "../error-schema.ts";
-import { fileView } from "../shapes/files.ts";
+import { userIn } from "../name-headers.ts";
+import { fileList, fileView } from "../shapes/files.ts";
 import { idParamsSchema } from "../shapes/requests.ts";
 import { allowSlowBody } from "../slow-bodies.ts";
 
 export type FileApi = Pick<FileKeeper, "add" | "read" | "garbage">;
 
+const userQuery = z.string().min(1).max(limits.NAME_LENGTH_MAX);
 const tags = ["files"];
 const ERRORS = ["TRIAD_FILE_UNAVAILABLE", "TRIAD_NOT_AVAILABLE"] as const;
 export const spaceQuery: z.ZodExactOptional<z.ZodString> = z
@@ -76,6 +80,7 @@ export function registerFileRoutes(
   server: FastifyInstance,
   files: FileApi | undefined,
   reads: ReadApi,
+  commands: CommandApi,
 ): void {
   server.register(async (scope) => {
     scope.removeAllContentTypeParsers();
@@ -89,6 +94,9 @@ export function registerFileRoutes(
           "Store a file for `files` of a task. The body is its bytes. It is removed after 24 hours if no task takes it.",
         querystring: z.strictObject({
           name: z.exactOptional(z.string().max(4_096)).describe("Such as `parcel.jpg`."),
+          user: z
+            .exactOptional(userQuery)
+            .describe("The person whose file it is. Default: the header `Triad-User`."),
           space: spaceQuery,
         }),
         response: {
@@ -113,7 +121,7 @@ export function registerFileRoutes(
           return reply.code(201).send(
             await needed(files).add({
               space: spaceFor(caller, query),
-              user: caller.user,
+              user: caller.user ?? query.user ?? userIn(request.headers),
               name: query.name ?? "",
               bytes,
             }),
@@ -126,6 +134,58 @@ export function registerFileRoutes(
       },
     });
   });
+  server.withTypeProvider<ZodTypeProvider>().get("/v1/files", {
+    config: { right: "read", inSpaces: true },
+    schema: {
+      tags,
+      operationId: "listFiles",
+      summary: "The files of a user or of a conversation: uploads, answers and workspaces.",
+      description:
+        "With `user` and without `space`, a key of the whole cluster gets those of all spaces.",
+      querystring: z.strictObject({
+        user: z.exactOptional(userQuery).describe("Name this or `conversation`."),
+        conversation: z.exactOptional(z.string().refine(isId, "must be the id of a conversation")),
+        space: spaceQuery,
+        after: z
+          .exactOptional(z.string().regex(/^[ -~]{1,512}$/, "must be the `next` of a page"))
+          .describe("`next` of the page before."),
+      }),
+      response: { 200: jsonAnswer("A page of them.", fileList), ...errorAnswers() },
+    },
+    handler: async ({ query: { user, conversation, space, after }, caller }) => {
+      const current = await reads.current();
+      if (user !== undefined && conversation === undefined)
+        return current.listFiles({ user, space: caller.space || space }, after);
+      if (conversation !== undefined && user === undefined)
+        return current.listFiles(
+          { conversation: idOf({ space: spaceFor(caller, { space: space ?? "" }) }, conversation) },
+          after,
+        );
+      throw new TriadError("TRIAD_BAD_REQUEST", "Name either a `user` or a `conversation`.");
+    },
+  });
+
+  server.withTypeProvider<ZodTypeProvider>().delete("/v1/files", {
+    config: { right: "operate", inSpaces: true },
+    schema: {
+      tags,
+      operationId: "removeUploads",
+      summary:
+        "Remove a user's uploads that no task has taken. Other files go with their conversations.",
+      querystring: z.strictObject({ user: userQuery, space: spaceQuery }),
+      response: {
+        200: jsonAnswer("The number of removed uploads.", z.object({ removed: z.number().int() })),
+        ...errorAnswers(...ERRORS, "TRIAD_UNKNOWN_OUTCOME"),
+      },
+    },
+    handler: async ({ query, caller }) => {
+      const person = { space: spaceFor(caller, query), user: query.user, who: caller.who };
+      const removed = await commands.forgetUploads(person);
+      await files?.garbage.removeBytes(new Set(removed));
+      return { removed: removed.length };
+    },
+  });
+
   server.withTypeProvider<ZodTypeProvider>().get("/v1/files/:id", {
     config: { right: "read", inSpaces: true, forUsers: true },
     exposeHeadRoute: false,

@@ -53,3 +53,16 @@ export const userConversations = z.object({
     "Pass it as `after` for the next page. Absent on the last one.",
   ),
 });
+
+export const listedFile = fileView.extend({
+  conversation: optional(z.string()).describe(
+    "The conversation that has it. Absent for an upload that no task has taken.",
+  ),
+});
+
+export const fileList = z.object({
+  files: z.array(listedFile).describe("A file is listed once for each conversation that has it."),
+  next: optional(z.string()).describe(
+    "Pass it as `after` for the next page. Absent on the last one.",
+  ),
+});

@@ -1,25 +1,33 @@
 /**
  * Two lists for each person: the conversations in which they have written, and the files that they
  * have. An entry lasts as long as its conversation, so it outlives the person's tasks. The entry of
- * an upload lasts until the person's next task takes the file, or the upload expires.
+ * an upload lasts until the person's next task takes the file, or the upload expires. A person's
+ * quota, export and deletion all use this list of files.
  */
-import { spaceOf } from "@triad/protocol";
+import { type FileView, spaceOf } from "@triad/protocol";
+import type { StoredRecord } from "../records/file-records.ts";
 import { keys } from "../records/keys.ts";
-import type { ListingRecord, OwnedRecord } from "../records/user-records.ts";
+import type { CountedFileRecord, ListingRecord, OwnedRecord } from "../records/user-records.ts";
 import type { Application } from "../store/application.ts";
 import { listExpiry, unlistExpiry } from "../store/expiries.ts";
 import type { StateReader } from "../store/state-reader.ts";
+import type { Transaction } from "../store/transaction.ts";
 import { nameKey, personOf } from "./person.ts";
 
 /** No conversation has this id. */
-const UPLOAD = "-";
+export const UPLOAD = "-";
 
 const fileList = (user: string, file: string): string =>
   keys.ownedFile(personOf(spaceOf(file), user), file);
 
-function addTo({ tx, rehearsal }: Application, list: string, conversation: string): void {
+function addTo(
+  { tx, rehearsal }: Application,
+  list: string,
+  conversation: string,
+  name?: string,
+): void {
   if (rehearsal || tx.get(list + conversation) !== undefined) return;
-  tx.put(list + conversation, { until: null });
+  tx.put(list + conversation, { until: null, ...(name !== undefined && { name }) });
   tx.put(keys.listing(conversation, list), { list });
 }
 
@@ -38,25 +46,62 @@ export function noteFileOwner(
   app: Application,
   conversation: string,
   user: string | undefined,
-  file: string,
+  file: FileView,
 ): void {
   if (user === undefined) return;
-  removeUpload(app, fileList(user, file) + UPLOAD);
-  addTo(app, fileList(user, file), conversation);
+  addTo(app, fileList(user, file.id), conversation, file.name);
+  removeUpload(app, user, file.id);
+  countFile(app.tx, user, file);
 }
 
-export function noteUploader(app: Application, user: string, file: string, until: number): void {
-  const key = fileList(user, file) + UPLOAD;
-  removeUpload(app, key);
-  app.tx.put(key, { until });
+export function noteUploader(app: Application, user: string, file: FileView, until: number): void {
+  const key = fileList(user, file.id) + UPLOAD;
+  removeUpload(app, user, file.id);
+  app.tx.put(key, { until, name: file.name });
   listExpiry(app, "record", key, until);
+  countFile(app.tx, user, file);
 }
 
-function removeUpload(app: Application, key: string): void {
+export const hasUploaded = (tx: StateReader, user: string, file: string): boolean =>
+  tx.get(fileList(user, file) + UPLOAD) !== undefined;
+
+export function removeUpload(app: Application, user: string, file: string): void {
+  const key = fileList(user, file) + UPLOAD;
   const upload = app.tx.get(key) as OwnedRecord | undefined;
   if (upload === undefined) return;
-  app.tx.remove(key);
   unlistExpiry(app, "record", key, upload.until ?? undefined);
+  expireRecord(app, key);
+}
+
+/** Removes a record whose time is over. That of an upload frees its part of the person's quota. */
+export function expireRecord({ tx }: Application, key: string): void {
+  tx.remove(key);
+  if (key.endsWith(`/${UPLOAD}`)) uncountIfUnowned(tx, key.slice(0, -UPLOAD.length));
+}
+
+export const getPersonBytes = (tx: StateReader, person: string): number =>
+  (tx.get(keys.personBytes(person)) as StoredRecord | undefined)?.storedBytes ?? 0;
+
+function addPersonBytes(tx: Transaction, person: string, bytes: number): void {
+  const storedBytes = getPersonBytes(tx, person) + bytes;
+  if (storedBytes === 0) tx.remove(keys.personBytes(person));
+  else tx.put(keys.personBytes(person), { storedBytes });
+}
+
+/** A file counts once. One from before level 5 counts from its next use on. */
+function countFile(tx: Transaction, user: string, { id, bytes }: FileView): void {
+  const key = keys.countedFile(fileList(user, id));
+  if (tx.get(key) !== undefined) return;
+  const person = personOf(spaceOf(id), user);
+  tx.put(key, { person, bytes });
+  addPersonBytes(tx, person, bytes);
+}
+
+function uncountIfUnowned(tx: Transaction, list: string): void {
+  const counted = tx.get(keys.countedFile(list)) as CountedFileRecord | undefined;
+  if (counted === undefined || tx.first(list, 1).size > 0) return;
+  tx.remove(keys.countedFile(list));
+  addPersonBytes(tx, counted.person, -counted.bytes);
 }
 
 /** To know a file's hash is not enough. */
@@ -71,8 +116,10 @@ export function unlistConversation(
 ): number {
   const listings = tx.first(keys.listings(conversation), most);
   for (const [key, record] of listings) {
-    tx.remove((record as ListingRecord).list + conversation);
+    const { list } = record as ListingRecord;
+    tx.remove(list + conversation);
     tx.remove(key);
+    uncountIfUnowned(tx, list);
   }
   return listings.size;
 }

@@ -9,11 +9,21 @@ import {
   type CommandResult,
   type DropObjects,
   type FileView,
+  type ForgetUploads,
+  getDefaults,
   limits,
   type OpenTask,
   spaceOf,
 } from "@triad/protocol";
-import { noteFileOwner, noteUploader, ownsFile } from "../accounts/owners.ts";
+import {
+  getPersonBytes,
+  hasUploaded,
+  noteFileOwner,
+  noteUploader,
+  ownsFile,
+  removeUpload,
+} from "../accounts/owners.ts";
+import { personOf } from "../accounts/person.ts";
 import type { FileRecord, StoredRecord, UploadRecord } from "../records/file-records.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
@@ -53,9 +63,36 @@ function count({ tx }: Application, space: string, bytes: number): void {
   else tx.put(keys.stored(space), { storedBytes });
 }
 
-function quotaRefusal(tx: StateReader, space: string, bytes: number): CommandResult | undefined {
+function getSpaceLimit(tx: StateReader, space: string): number {
   const { fileMib } = tx.space(space)?.limits ?? {};
-  const bytesMax = fileMib === undefined ? limits.SPACE_FILE_BYTES_DEFAULT : fileMib * MIB;
+  return fileMib === undefined ? limits.SPACE_FILE_BYTES_DEFAULT : fileMib * MIB;
+}
+
+function getUserLimit(tx: StateReader, space: string): number {
+  const team = tx.team();
+  if (team?.userFileMib !== undefined) return team.userFileMib * MIB;
+  const { userFileShare } = getDefaults(team);
+  return userFileShare === undefined
+    ? Number.POSITIVE_INFINITY
+    : userFileShare * getSpaceLimit(tx, space);
+}
+
+function checkUserQuota(
+  tx: StateReader,
+  user: string | undefined,
+  { id, bytes }: FileView,
+): CommandResult | undefined {
+  if (user === undefined) return undefined;
+  const bytesMax = getUserLimit(tx, spaceOf(id));
+  const fits = getPersonBytes(tx, personOf(spaceOf(id), user)) + bytes <= bytesMax;
+  if (fits || ownsFile(tx, user, id)) return undefined;
+  return refused("TRIAD_FILES_FULL", `one user may have ${bytesMax / MIB} MiB of files`, {
+    bytesMax,
+  });
+}
+
+function quotaRefusal(tx: StateReader, space: string, bytes: number): CommandResult | undefined {
+  const bytesMax = getSpaceLimit(tx, space);
   if (space === "" || storedBytesOf(tx, space) + bytes <= bytesMax) return undefined;
   return refused("TRIAD_FILES_FULL", `space ${space} may have ${bytesMax / MIB} MiB of files`, {
     bytesMax,
@@ -99,20 +136,23 @@ export function addFile(
   const maker = made === undefined ? undefined : tx.task(made.task);
   const refusal =
     (known === undefined ? quotaRefusal(tx, spaceOf(file.id), file.bytes) : undefined) ??
+    checkUserQuota(tx, user ?? maker?.user, file) ??
     (made && makerRefusal(tx, maker, file, made.attach));
   if (refusal !== undefined) return refusal;
   endUpload(app, object);
   const isKept = known !== undefined && known.object !== replaces;
   if (known === undefined) count(app, spaceOf(file.id), file.bytes);
   else tx.put(keys.garbage(isKept ? object : known.object), { at: app.at, file: file.id });
-  const record: FileRecord = isKept
+  const { isShared: wasShared, ...record }: FileRecord = isKept
     ? known
     : { ...(known ?? { type: file.type, bytes: file.bytes, uses: 0 }), object };
   const until = app.at + limits.UNUSED_FILE_MS;
   unlistExpiry(app, "file", file.id, record.until);
   listExpiry(app, "file", file.id, until);
-  tx.put(keys.file(file.id), { ...record, until });
-  if (user !== undefined) noteUploader(app, user, file.id, until);
+  const isOwnAgain = wasShared !== true && user !== undefined && hasUploaded(tx, user, file.id);
+  const isShared = record.until !== undefined && !isOwnAgain;
+  tx.put(keys.file(file.id), { ...record, until, ...(isShared && { isShared }) });
+  if (user !== undefined) noteUploader(app, user, file, until);
   // A called agent makes its files for its callers too.
   for (const task of maker === undefined ? [] : withCallers(tx, maker)) {
     holdFiles(app, task, [file]);
@@ -190,13 +230,14 @@ function holdFiles(
   files: readonly FileView[],
 ): void {
   const { tx } = app;
-  for (const { id } of files) {
+  for (const view of files) {
+    const { id, name } = view;
     const { until, ...file } = fileOf(tx, id) as FileRecord;
     const isNew = tx.get(keys.heldFile(conversation, id)) === undefined;
     unlistExpiry(app, "file", id, until);
-    if (isNew) tx.put(keys.heldFile(conversation, id), { at: app.at });
+    if (isNew) tx.put(keys.heldFile(conversation, id), { at: app.at, name });
     tx.put(keys.file(id), { ...file, uses: file.uses + Number(isNew) });
-    noteFileOwner(app, conversation, user, id);
+    noteFileOwner(app, conversation, user, view);
   }
 }
 
@@ -223,6 +264,19 @@ export function releaseFiles(
     keepIfUsed(app, id, { ...(goesNow ? rest : file), uses: file.uses - 1 });
   }
   return held.length;
+}
+
+/** A file stays if a conversation has it, or if somebody else has uploaded the same bytes. */
+export function forgetUploads(app: Application, { user, files }: ForgetUploads): CommandResult {
+  for (const id of files) {
+    if (!hasUploaded(app.tx, user, id)) continue;
+    removeUpload(app, user, id);
+    const file = fileOf(app.tx, id);
+    if (file === undefined || file.isShared === true) continue;
+    unlistExpiry(app, "file", id, file.until);
+    expireFile(app, id);
+  }
+  return ok;
 }
 
 /** No task has taken the latest upload of the file. */

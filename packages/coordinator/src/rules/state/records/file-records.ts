@@ -12,6 +12,8 @@ export interface FileRecord {
   readonly uses: number;
   /** The latest upload waits for a task until this time. Absent once a task has taken it. */
   readonly until?: number;
+  /** Uploads of several senders wait. From level 5 on. */
+  readonly isShared?: true;
 }
 
 /** An object that is being written. */
@@ -29,6 +31,8 @@ export interface GarbageRecord {
 
 /** A file that a conversation has. */
 export interface FileMark {
+  /** From level 5 on. */
+  readonly name?: string;
   readonly at: number;
 }
 

@@ -192,6 +192,13 @@ export const keys = {
     `wrote/${name}/${space === undefined ? "" : `${space}/`}`,
   /** The conversations through which a person has a file. */
   ownedFile: (person: string, file: string): string => `owns/${person} ${file}/`,
+  /** The files of all people with this name, or of the one in this space. */
+  ownedFiles: (name: string, space?: string): string =>
+    `owns/${name} ${space === undefined ? "" : `${space} `}`,
+  /** The sum of a person's files. */
+  personBytes: (person: string): string => `quota/${person}`,
+  /** Marks a file as counted in that sum. @param list its `ownedFile` */
+  countedFile: (list: string): string => `counted/${list.replaceAll("/", " ")}`,
   /** Leads from a conversation to its record in one of these two lists. */
   listing: (conversation: string, list: string): string =>
     `listed/${conversation}/${list.replaceAll("/", " ")}`,

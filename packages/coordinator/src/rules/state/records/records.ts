@@ -8,6 +8,7 @@ import type {
   Body,
   ChatSettings,
   EndedWait,
+  DefaultsVersion,
   EndStatus,
   Fact,
   FactsDelta,
@@ -112,6 +113,9 @@ export interface TeamRecord {
   /** Set if the team remembers its users. */
   readonly userRetentionMs?: number;
   readonly chats?: ChatSettings;
+  /** From level 5 on, like `userFileMib`. */
+  readonly defaults?: DefaultsVersion;
+  readonly userFileMib?: number;
 }
 
 export interface AgentRecord {

@@ -69,6 +69,14 @@ export interface HolderRecord {
  */
 export interface OwnedRecord {
   readonly until: number | null;
+  /** Of a file, from level 5 on. */
+  readonly name?: string;
+}
+
+/** A file that counts for a person's limit. From level 5 on. */
+export interface CountedFileRecord {
+  readonly person: string;
+  readonly bytes: number;
 }
 
 /** The list that has an entry for a conversation. */
@@ -89,5 +97,6 @@ export type UserRecords =
   | KnownRecord
   | HolderRecord
   | OwnedRecord
+  | CountedFileRecord
   | ListingRecord
   | MinuteRecord;

@@ -6,6 +6,7 @@
  */
 
 import { type CommandResult, limits } from "@triad/protocol";
+import { expireRecord } from "../accounts/owners.ts";
 import { expireChat, isKeptByChat } from "../conversations/chat-retention.ts";
 import { expireFile, expireUpload } from "../conversations/files.ts";
 import { expireUser } from "../conversations/user-memory.ts";
@@ -97,7 +98,7 @@ export function removeDue(app: Application, most: number): void {
       file: expireFile,
       user: expireUser,
       chat: expireChat,
-      record: ({ tx }, key) => tx.remove(key),
+      record: expireRecord,
     });
 }
 

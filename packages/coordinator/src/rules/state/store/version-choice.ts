@@ -137,7 +137,7 @@ export function versionFor(tx: StateReader, task: TaskRecord): string | undefine
 export function settingsOf(
   tx: StateReader,
   version: string | undefined,
-): Pick<TeamRecord, "entry" | "userRetentionMs" | "chats"> {
+): Pick<TeamRecord, "entry" | "userRetentionMs" | "chats" | "defaults"> {
   const team = tx.team() ?? {};
   const other =
     version === undefined || version === tx.rollout()?.current ? undefined : tx.version(version);

@@ -72,6 +72,8 @@ export function install(
       ? {}
       : { userRetentionMs: manifest.userRetentionMs }),
     ...(manifest.chats === undefined ? {} : { chats: manifest.chats }),
+    ...(manifest.defaults === undefined ? {} : { defaults: manifest.defaults }),
+    ...(manifest.userFileMib === undefined ? {} : { userFileMib: manifest.userFileMib }),
   });
   const stays = new Set([...manifest.agents.map(({ name }) => name), ...added]);
   endWhatIsGone(

@@ -1,0 +1,50 @@
+/**
+ * Reads the maps of a workspace. A map that the store lacks must not end the conversation, but it
+ * may only be away. So the next map names it, and its files return when it does.
+ */
+import { type Dispatch, parsedJson, TriadError } from "@triad/protocol";
+import { type Head, headsOf } from "./workspace-head.ts";
+import { contentsOf, mapOf, merged, type StoredMap } from "./workspace-map.ts";
+
+type ReadFile = (id: string) => Promise<Buffer>;
+
+export async function loadWorkspace(heads: readonly Head[], read: ReadFile): Promise<StoredMap> {
+  const maps: StoredMap[] = [];
+  const missing: string[] = [];
+  // The set grows while it is iterated.
+  const ids = new Set(heads.map((head) => head.map));
+  for (const id of ids) {
+    const map = await readMap(id, read);
+    if (map === undefined) missing.push(id);
+    else maps.push(map);
+    for (const earlier of map?.missing ?? []) ids.add(earlier);
+  }
+  return { ...merged(maps), missing };
+}
+
+async function readMap(id: string, read: ReadFile): Promise<StoredMap | undefined> {
+  try {
+    return mapOf(parsedJson((await read(id)).toString()));
+  } catch (error) {
+    if (error instanceof TriadError && error.code === "TRIAD_FILE_NOT_FOUND") return undefined;
+    throw error;
+  }
+}
+
+export interface WorkspaceListing {
+  /** An empty file has an empty `id`. */
+  readonly files: readonly { readonly path: string; readonly id: string; readonly bytes: number }[];
+  readonly isComplete: boolean;
+}
+
+/** The files of the workspace that a conversation's facts name, for an export. */
+export async function listWorkspace(
+  facts: Dispatch["facts"],
+  read: ReadFile,
+): Promise<WorkspaceListing> {
+  const map = await loadWorkspace(headsOf({ facts }), read);
+  const files = [...contentsOf(map)].flatMap(([path, content]) =>
+    content.kind === "file" ? { path, id: content.id, bytes: content.bytes } : [],
+  );
+  return { files, isComplete: map.missing.length === 0 };
+}

@@ -1,0 +1,29 @@
+/** Checks a key against the encrypted `runtimeContext` of the open tasks in a stored state. */
+import { createDecipheriv, hash } from "node:crypto";
+import { CONTEXT_CIPHER } from "@triad/protocol";
+import { readRecords } from "../log/disk/state-store.ts";
+import type { SealedRecord } from "../rules/state/records/input-records.ts";
+import { keys } from "../rules/state/records/keys.ts";
+
+/** The number of tasks whose context this secret can't open. */
+export function countLockedTasks(stateFolder: string, secret: string | undefined): number {
+  let count = 0;
+  for (const [, record] of readRecords(stateFolder, keys.runtimeContext("")))
+    if (secret === undefined || !canOpen((record as SealedRecord).sealed, secret)) count++;
+  return count;
+}
+
+function canOpen(sealed: string, secret: string): boolean {
+  const { name, nonceBytes, tagBytes } = CONTEXT_CIPHER;
+  const bytes = Buffer.from(sealed, "base64");
+  const key = hash("sha256", secret, "buffer");
+  const cipher = createDecipheriv(name, key, bytes.subarray(0, nonceBytes));
+  cipher.setAuthTag(bytes.subarray(nonceBytes, nonceBytes + tagBytes));
+  cipher.update(bytes.subarray(nonceBytes + tagBytes));
+  try {
+    cipher.final();
+    return true;
+  } catch {
+    return false; // The tag does not fit this key.
+  }
+}
