@@ -20,7 +20,7 @@ export const HTTP_EXAMPLES: Readonly<Record<string, string>> = {
     quality: 0.9,
     idempotencyKey: "rating 4",
   }),
-  "POST /v1/tasks/{id}/effects/{n}": json("/v1/tasks/ID/effects/1", { done: true, by: "Ann" }),
+  "POST /v1/tasks/{id}/effects/{n}": json("/v1/tasks/ID/effects/1", { answer: "yes", by: "Ann" }),
   "POST /v1/tasks/{id}/retry": json("/v1/tasks/ID/retry", { idempotencyKey: "again 1" }),
   "GET /v1/tasks/{id}/events": `-N ${AT}/v1/tasks/ID/events`,
   "GET /v1/tasks/{id}/steps/{n}": `${AT}/v1/tasks/ID/steps/1`,

@@ -1,4 +1,6 @@
 /** Checks the fields of a tool. */
+
+import { limits } from "@triad/protocol";
 import type { Tool } from "./turn.ts";
 
 /** Tool options that are passed on to the provider unchanged. */
@@ -24,6 +26,9 @@ const USED = [
   "effect",
   "undo",
   "readOnly",
+  "answeredBy",
+  "once",
+  "timeoutMs",
 ];
 const TOOL_OPTIONS: ReadonlySet<string> = new Set([...TOLD, ...USED, "type", "metadata", "_meta"]);
 
@@ -41,7 +46,7 @@ export const isOfPage = (tool: Tool): boolean =>
 export function toolProblem(name: string, tool: Tool, isLoop: boolean): string | undefined {
   if (isLoop && isOfProvider(tool)) return undefined;
   if (isLoop && isOfPage(tool)) {
-    const option = (["needsApproval", "undo", "limits"] as const).find(
+    const option = (["needsApproval", "undo", "limits", "once", "timeoutMs"] as const).find(
       (field) => tool[field] !== undefined && tool[field] !== false,
     );
     if (option !== undefined)
@@ -55,5 +60,26 @@ export function toolProblem(name: string, tool: Tool, isLoop: boolean): string |
   const unknown = Object.entries(tool).find(
     ([option, value]) => value !== undefined && !TOOL_OPTIONS.has(option),
   );
-  return unknown && `the tool "${name}" has \`${unknown[0]}\`, which is not supported here`;
+  if (unknown === undefined) return checkToolOptions(name, tool);
+  return `the tool "${name}" has \`${unknown[0]}\`, which is not supported here`;
+}
+
+/** Returns what is wrong with `answeredBy`, `once` or `timeoutMs`. */
+export function checkToolOptions(name: string, tool: Tool): string | undefined {
+  const { answeredBy, needsApproval, once, timeoutMs, effect } = tool;
+  const has = `the tool "${name}" has`;
+  if (answeredBy !== undefined && answeredBy !== "user" && answeredBy !== "staff")
+    return `${has} an unknown \`answeredBy\`; it must be "user" or "staff"`;
+  if (answeredBy !== undefined && needsApproval === undefined)
+    return `${has} \`answeredBy\`, but no \`needsApproval\`; for its own questions, pass \`answeredBy\` to turn.ask`;
+  if (once !== undefined && typeof once !== "boolean")
+    return `${has} a \`once\` that is neither true nor false`;
+  if (
+    timeoutMs !== undefined &&
+    !(Number.isInteger(timeoutMs) && timeoutMs > 0 && timeoutMs <= limits.TIMEOUT_MS_MAX)
+  )
+    return `${has} a \`timeoutMs\` that is no whole number from 1 to ${limits.TIMEOUT_MS_MAX}`;
+  if (effect === false && (once === true || timeoutMs !== undefined))
+    return `${has} \`${once ? "once" : "timeoutMs"}\`, but with \`effect: false\` its calls are not recorded; remove one of them`;
+  return undefined;
 }

@@ -131,6 +131,15 @@ export interface Tool {
     | boolean
     | ((input: never, options: never) => boolean | PromiseLike<boolean>)
     | undefined;
+  /** Who answers its approval. See {@link AskOptions.answeredBy}. */
+  readonly answeredBy?: "user" | "staff" | undefined;
+  /**
+   * A call with the same input as an earlier one of its task is not made. It gets the earlier
+   * result. Failed, refused and undone calls don't count.
+   */
+  readonly once?: boolean | undefined;
+  /** After this time, its `abortSignal` fires, and the model reads that the outcome is unknown. */
+  readonly timeoutMs?: number | undefined;
   /**
    * When `execute` throws: `tell` reports the error to the model, `fail` fails the step. Default:
    * `tell`.
@@ -344,6 +353,11 @@ export interface AskOptions {
    */
   readonly inChat?: boolean | "user";
   /**
+   * `"user"`: only the task's user answers, and needs no right for it. `"staff"`: a user neither
+   * reads nor answers the question. Default: whoever has the right `answer`.
+   */
+  readonly answeredBy?: "user" | "staff";
+  /**
    * How long the question waits: milliseconds, or a text such as "30m", "12h" or "2d". Default: as
    * long as the task may run.
    */
@@ -389,6 +403,8 @@ export interface Called<T = string> {
   readonly agent: string;
   readonly task: string;
   readonly costUsd: number;
+  /** A sentence for a model: the names and states of the calls that the agent has made. */
+  readonly callReport?: string;
 }
 
 export interface FanOutCall extends CallOptions {

@@ -7,7 +7,7 @@ import {
   type EffectIntended,
   type EffectKind,
   effectKind,
-  encodeCanonical,
+  encodeEffectKey,
   type FactsDelta,
   type KindName,
   limits,
@@ -70,6 +70,9 @@ export interface EffectCall {
   readonly sent?: () => unknown;
   /** For the model of a round: what it was sent last. */
   readonly request?: () => SentRequest | undefined;
+  readonly equality?: EffectIntended["equality"];
+  /** If it gets no answer, Triad does not make it again: neither at once, nor for its undo. */
+  readonly isSingleTry?: boolean;
   readonly approves?: EffectIntended["approves"];
   /** The model's id for the tool call that this effect runs, or asks about. */
   readonly toolCall?: string;
@@ -196,10 +199,8 @@ export function checkCall(journal: StepJournal, { name, onDoubt, id, question }:
 }
 
 /** Stable over attempts, starts and workers. A repetition (`round`) has its own key. */
-export function effectKey({ task, step, member }: Dispatch, n: number, round: number): string {
-  return sha256(
-    encodeCanonical(round === 0 ? { task, step, member, n } : { task, step, member, n, round }),
-  );
+export function effectKey(dispatch: Dispatch, n: number, round: number): string {
+  return sha256(encodeEffectKey(dispatch, n, round));
 }
 
 /** For code that must not run on. */

@@ -16,6 +16,7 @@
  *   in J4, and the replay makes the call again.
  */
 import {
+  type CommandResult,
   type Dispatch,
   type EffectOutcome,
   type Outage,
@@ -49,6 +50,7 @@ import { Phase } from "./phase.ts";
 import { ResultQueue } from "./result-queue.ts";
 import { endOfSleep } from "./sleep-end.ts";
 import { StepActivity } from "./step-activity.ts";
+import { needLevel5 } from "./step-rules.ts";
 import { errorToRecord, recordToError } from "./thrown-error.ts";
 import { judged } from "./uncertain-outcome.ts";
 import { UndoWork } from "./undo-work.ts";
@@ -140,6 +142,7 @@ export class EffectJournal implements StepJournal {
     undoing: UndoWork | null = this.undoing ?? null,
   ): Promise<unknown> {
     checkCall(this, call);
+    if (call.answer?.answeredBy !== undefined) needLevel5(this.dispatch, "answeredBy");
     const input = readInput(call, this.ports.begin);
     if (this.phase.isOver) return never();
     this.end.wentOn(call);
@@ -355,12 +358,12 @@ export class EffectJournal implements StepJournal {
     let ended: Ended | undefined;
     this.activity.enter();
     try {
-      const round = asks
+      const intent = asks
         ? await this.intendAlone(place, call, input)
         : await this.intend(place, call, input);
       if (found !== undefined) call.onRepeat?.();
-      if (round !== undefined)
-        ended = await this.invoke(call, () => invoke(effectKey(this.dispatch, place.n, round)));
+      if (intent !== undefined)
+        ended = await this.invoke(call, () => invoke(this.chooseKey(place.n, intent)));
     } finally {
       free();
       this.activity.leave();
@@ -393,6 +396,13 @@ export class EffectJournal implements StepJournal {
     this.log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, fields, call);
     await this.activity.wait("outage");
     return this.giveWorkerBack(outage);
+  }
+
+  /** @throws Error, as the call's failure, if `once` forbids it */
+  private chooseKey(n: number, { effect, equalCall }: CommandResult): string {
+    if (equalCall?.isDuplicate === true)
+      throw new Error("The same call has already begun in this task, so it was not made again.");
+    return equalCall?.key ?? effectKey(this.dispatch, n, effect?.round ?? 0);
   }
 
   private succeeded(n: number, { value, marks, serviceMs }: Returned, call: EffectCall): unknown {
@@ -532,7 +542,7 @@ export class EffectJournal implements StepJournal {
     place: Place,
     call: EffectCall,
     input: ReadInput,
-  ): Promise<number | undefined> {
+  ): Promise<CommandResult | undefined> {
     return this.phase.asking(async () => {
       await this.phase.unlessAborted(Promise.all(this.log.unrecorded));
       return this.intend(place, call, input);
@@ -540,7 +550,7 @@ export class EffectJournal implements StepJournal {
   }
 
   /**
-   * Records the intent (J1). Returns how many repetitions have given the effect a new key, or
+   * Records the intent (J1). Returns the cluster's reply, or
    * undefined if the step waits for a person.
    */
   private async intend(
@@ -548,7 +558,7 @@ export class EffectJournal implements StepJournal {
     call: EffectCall,
     input: ReadInput,
     more: boolean = false,
-  ): Promise<number | undefined> {
+  ): Promise<CommandResult | undefined> {
     this.phase.throwIfAborted();
     if (this.log.broken !== undefined) throw this.log.broken;
     checkCount(place.n, this.dispatch, this.delivered);
@@ -575,7 +585,7 @@ export class EffectJournal implements StepJournal {
         "the cluster ended the step before an effect was called",
       );
     }
-    return result.effect?.round ?? 0;
+    return result;
   }
 
   private suspend(): undefined {

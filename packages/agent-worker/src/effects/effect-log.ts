@@ -21,6 +21,7 @@ import type { EffectRecorder } from "../ports.ts";
 import type { EffectCall } from "./effect-call.ts";
 import type { ReadInput } from "./effect-input.ts";
 import { type JournalRoom, refusalOf } from "./effect-outcome.ts";
+import { describeEnclosingTool } from "./enclosing-tool.ts";
 import { recordPaid } from "./paid-call.ts";
 import { toRecord } from "./recorded-request.ts";
 import { COMMAND_BYTES } from "./step-command.ts";
@@ -68,12 +69,17 @@ export class EffectLog {
   ): Promise<CommandResult> {
     const { task, step, member, fence } = this.dispatch;
     const { kind, approves, onDoubt, question, answer, input: given, order, toolCall } = call;
+    const { equality } = call;
+    const inTool = describeEnclosingTool(call);
+    const isLevel5 = (this.dispatch.level ?? 0) >= 5;
     const asks = {
       // For a question, the input would only repeat it.
       ...(question === undefined || given !== call.words ? { input: shown() } : {}),
       ...(question === undefined ? {} : { question }),
       ...(answer === undefined ? {} : { answer }),
       ...(approves === undefined ? {} : { approves }),
+      ...(isLevel5 && equality && { equality }),
+      ...(isLevel5 && inTool && { inTool }),
       ...more,
       ...(n === 1 && isPinned(this.dispatch) ? { pinned: true as const } : {}),
       ...(call.readOnly === true && isPinned(this.dispatch) ? { readOnly: true as const } : {}),

@@ -56,6 +56,7 @@ export async function invocation(
     !("error" in first) ||
     !first.isInDoubt ||
     call.onDoubt !== "sameKey" ||
+    call.isSingleTry === true ||
     kindOf(call).work === "model"
   )
     return first;

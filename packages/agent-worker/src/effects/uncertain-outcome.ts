@@ -57,7 +57,7 @@ const CERTAIN_MESSAGE = /^connection terminated due to connection timeout$/i;
 const DEPTH_MAX = 8;
 
 /** The author's `certain` decides. Without it, the error does. */
-export function isUncertain({ certain }: EffectCall, error: unknown): boolean {
+export function isUncertain({ certain }: Pick<EffectCall, "certain">, error: unknown): boolean {
   return !(certain?.(error) ?? !mayHaveHappened(error));
 }
 

@@ -138,11 +138,12 @@ export class UndoWork {
     if (record.outcome !== undefined && wasMade(record.outcome))
       return "it has happened, but its result could not be stored";
     // Follows U2.
-    if (delivered === undefined && call.onDoubt !== "sameKey")
+    const isUnanswered = call.isSingleTry === true && record.outcome !== undefined;
+    if (delivered === undefined && (call.onDoubt !== "sameKey" || isUnanswered))
       return "it may have happened, and has no result";
     const resultOf = (): unknown =>
       delivered === undefined
-        ? invoke(effectKey(this.dispatch, record.n, record.round ?? 0))
+        ? invoke(record.key ?? effectKey(this.dispatch, record.n, record.round ?? 0))
         : delivered.result;
     const undoOnce = async (key: string): Promise<null> => {
       const result = await tried(resultOf, timeoutMs);

@@ -5,6 +5,7 @@
 import {
   ASK,
   type Dispatch,
+  getDefaults,
   hasPrivateCalls,
   type Json,
   type ToolCall,
@@ -18,6 +19,7 @@ import { isOfPage, toolProblem } from "../authoring/tool-fields.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
 import { markPrivate } from "../effects/call-marks.ts";
 import type { ToolResult } from "../models/run-tools.ts";
+import { addNote } from "../tools/result-notes.ts";
 import { withWorkspaceTools } from "../workspace/workspace-tools.ts";
 import { fitHistory } from "./fit.ts";
 import type { History } from "./history.ts";
@@ -48,20 +50,36 @@ export function createHandoffTools(
 
 /** @param idOf the id of a call within its step, by the model's id for it */
 export function createAgentTools(
-  names: readonly string[],
+  agent: Pick<AgentDefinition, "calls" | "defaults">,
   team: Team,
   turn: Turn,
   getEffectId: (toolCallId: string) => string | undefined,
 ): ToolSet {
-  const tools = names.map((to) => {
+  const callReports = new Map<string, string | undefined>();
+  // Only the model gets the report, because the result may become the task's answer.
+  const toModelOutput = ({
+    toolCallId,
+    output,
+  }: {
+    toolCallId: string;
+    output: unknown;
+  }): unknown =>
+    addNote(
+      { type: typeof output === "string" ? "text" : "json", value: output },
+      callReports.get(toolCallId),
+    );
+  const tools = (agent.calls ?? []).map((to) => {
     const tool: Tool = {
       description:
         `Gives the agent ${to} a task, and returns its answer. ${describeAgent(team, to)}`.trim(),
       inputSchema: REQUEST,
       effect: false,
+      ...(getDefaults(agent).reportsAllCalls && { toModelOutput }),
       async execute({ input }: z.infer<typeof REQUEST>, { toolCallId }) {
         const id = getEffectId(toolCallId);
-        return (await turn.call(to, id === undefined ? { input } : { input, id })).output;
+        const called = await turn.call(to, id === undefined ? { input } : { input, id });
+        callReports.set(toolCallId, called.callReport);
+        return called.output;
       },
     };
     return [ASK + to, tool] as const;

@@ -59,7 +59,7 @@ export async function runRound(context: RoundContext, ownTools: ToolSet): Promis
   const { turn, dispatch, agent, team, generation, memberRound, loadHistory } = context;
   const tools: ToolSet = {
     ...ownTools,
-    ...createAgentTools(agent.calls ?? [], team, turn, (id) => getEffectId(modelCall, id)),
+    ...createAgentTools(agent, team, turn, (id) => getEffectId(modelCall, id)),
     ...createHandoffTools(agent, team),
   };
 

@@ -8,10 +8,11 @@ import type { ModelMessage } from "ai";
 import { isOfPage } from "../authoring/tool-fields.ts";
 import type { GeneratedToolCall, Tool } from "../authoring/turn.ts";
 import { failureOf } from "../effects/step-failure.ts";
-import { changeNote, ToolRefused, withChangeNote } from "../tools/approval.ts";
+import { ToolRefused } from "../tools/approval.ts";
 import { callInBrowser } from "../tools/browser-call.ts";
 import { asJson, toJsonWithBytes } from "../tools/json-value.ts";
 import { ModelOutput } from "../tools/model-output.ts";
+import { addNote, type CallChanges, describeChanges } from "../tools/result-notes.ts";
 import { callTool, endsStep, type ToolPorts, type ToolUse } from "../tools/tool-call.ts";
 import { parseToolInput } from "../tools/tool-input.ts";
 
@@ -67,7 +68,7 @@ async function runTool(
   if (!isCallable || problem !== undefined)
     return createErrorResult(call, problem ?? `there is no tool "${name}"`);
 
-  let changedInput: Json | undefined;
+  const changes: CallChanges = {};
   let hasRun = false;
   try {
     const use: ToolUse = {
@@ -80,13 +81,18 @@ async function runTool(
       getMessages,
       modelOutput: tool.toModelOutput && new ModelOutput(tool, toolCallId),
       onChanged(changed) {
-        changedInput = changed;
+        changes.changedInput = changed;
+      },
+      onReused() {
+        changes.isReused = true;
       },
       ...(getEffectId && { id: getEffectId(toolCallId) }),
     };
     const running = isOfPage(tool) ? callInBrowser(use, ports.effects) : callTool(use, ports);
     const result = (await running) ?? null;
     hasRun = true;
+    const { changedInput } = changes;
+    const note = describeChanges(changes);
 
     const usedInput =
       changedInput === undefined
@@ -96,10 +102,8 @@ async function runTool(
     return {
       call: { name, input: changedInput ?? input, result },
       toolCallId,
-      value: asJson(
-        changedInput === undefined ? result : { note: changeNote(changedInput), result },
-      ),
-      modelOutput: toJsonWithBytes(withChangeNote(modelOutput, changedInput)),
+      value: asJson(note === undefined ? result : { note, result }),
+      modelOutput: toJsonWithBytes(addNote(modelOutput, note)),
     };
   } catch (error) {
     const isForModel =

@@ -16,6 +16,7 @@ const ASK: Names<AskOptions> = {
   deadline: true,
   otherwise: true,
   inChat: true,
+  answeredBy: true,
   id: true,
 };
 type Method = "finish" | "handoff" | "ask";

@@ -43,13 +43,16 @@ import type {
   ModelCall,
   SdkPorts,
   Sleep,
+  TranscriptReader,
   TurnAtModel,
 } from "../ports.ts";
-import { ToolRefused, withChangeNote } from "../tools/approval.ts";
+import { ToolRefused } from "../tools/approval.ts";
+import { EqualCalls } from "../tools/equal-calls.ts";
 import { isExecuted } from "../tools/executed-tool.ts";
 import { foreignTool, nameInList } from "../tools/foreign-tools.ts";
 import { asJson } from "../tools/json-value.ts";
 import { ModelOutput } from "../tools/model-output.ts";
+import { addNote, type CallChanges, describeChanges } from "../tools/result-notes.ts";
 import { callTool, checkToolName, endsStep, type ToolUse } from "../tools/tool-call.ts";
 import { ToolFacts } from "../tools/tool-facts.ts";
 import { parseToolInput } from "../tools/tool-input.ts";
@@ -64,6 +67,7 @@ export interface TurnModelsPorts {
   readonly stepTurn: Turn;
   readonly outages: OutageWaits;
   readonly recorder: EffectRecorder;
+  readonly reader: TranscriptReader;
   readonly wholeFile: ShownFiles["whole"];
   readonly files: ReadableFiles;
   effects(): StepJournal;
@@ -82,6 +86,7 @@ export interface TurnModelsPorts {
 export class TurnModels {
   readonly clock: ModelClock;
   readonly toolFacts: ToolFacts;
+  private readonly equalCalls: EqualCalls;
   /** Whether the step has asked a model for an answer. */
   hasAsked = false;
   private readonly ports: TurnModelsPorts;
@@ -98,6 +103,7 @@ export class TurnModels {
   constructor(ports: TurnModelsPorts) {
     this.ports = ports;
     this.clock = new ModelClock(() => ports.nowMs());
+    this.equalCalls = new EqualCalls(ports.dispatch, ports.reader);
     this.toolFacts = new ToolFacts(() => ports.stepTurn.facts);
   }
 
@@ -239,27 +245,36 @@ export class TurnModels {
     checkToolName(name);
     if (foreign !== undefined) return foreign;
     const { needsApproval: _, toModelOutput: convert = plainOutput, ...rest } = tool;
-    /** By the id of the call. `changed` has the arguments that a person has changed. */
-    const calls = new Map<string, { changed?: Json; modelOutput?: ModelOutput }>();
+    /** By the id of the call. */
+    const calls = new Map<string, CallChanges & { modelOutput?: ModelOutput }>();
     const execute = async (input: never, options: ToolCallOptions): Promise<unknown> => {
       const { toolCallId } = options;
-      const call =
+      const call: CallChanges & { modelOutput?: ModelOutput } =
         tool.toModelOutput === undefined ? {} : { modelOutput: new ModelOutput(tool, toolCallId) };
       calls.set(toolCallId, call); // Some models use an id again.
-      const onChanged = (changed: Json): void => void calls.set(toolCallId, { ...call, changed });
-      return this.use({ name, tool, input, toolCallId, options, onChanged, ...call });
+      const onChanged = (changed: Json): void => {
+        call.changedInput = changed;
+      };
+      const onReused = (): void => {
+        call.isReused = true;
+      };
+      return this.use({ name, tool, input, toolCallId, options, onChanged, onReused, ...call });
     };
     const toModelOutput = (end: unknown): unknown => {
       // Mastra passes the result itself.
       if (!isEndOfCall(end))
         return (tool.toModelOutput ?? ((output) => plainOutput({ output } as never)))(end as never);
-      const { changed, modelOutput } = calls.get(end.toolCallId) ?? {};
+      const call = calls.get(end.toolCallId) ?? {};
+      const { changedInput: changed, modelOutput } = call;
+      const note = describeChanges(call);
       const readOutput = (input: unknown): unknown =>
         modelOutput?.read(input, end.output) ?? convert({ ...end, input } as never);
-      if (changed === undefined) return readOutput(end.input);
-      return parseToolInput({ id: end.toolCallId, name, input: changed, sent: changed }, tool).then(
-        async (input) => withChangeNote(await readOutput(input), changed),
-      );
+      if (note === undefined) return readOutput(end.input);
+      const usedInput =
+        changed === undefined
+          ? Promise.resolve(end.input)
+          : parseToolInput({ id: end.toolCallId, name, input: changed, sent: changed }, tool);
+      return usedInput.then(async (input) => addNote(await readOutput(input), note));
     };
     return { ...rest, execute, toModelOutput: toModelOutput as typeof plainOutput };
   }
@@ -282,6 +297,8 @@ export class TurnModels {
     return {
       effects: ports.effects(),
       toolFacts: this.toolFacts,
+      equalCalls: this.equalCalls,
+      retriesUnansweredTool: getDefaults(definition).retriesUnansweredTool,
       stepTurn: ports.stepTurn,
       wholeFile: ports.wholeFile,
       files: ports.files,

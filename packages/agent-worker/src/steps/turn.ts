@@ -185,6 +185,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       definition,
       stepTurn: this,
       outages: this.outages,
+      reader: surroundings.memory.reader,
       recorder: surroundings.effects,
       wholeFile: (id, bytesMax) => surroundings.memory.files.whole(dispatch, id, bytesMax),
       files: this.readableFiles,

@@ -98,7 +98,10 @@ export class MemoryCluster {
       read: async (conversation: string, from: number, to: number) =>
         this.events(conversation, from, to),
       readBody: async (body: StoredBody) => this.textOf(body),
-      ask: (request: StepRequest) => owner.ask?.(request) ?? this.leader.steps.answer(request),
+      // The equal calls of a task are in this leader, also in a replay.
+      ask: (request: StepRequest) =>
+        ("equalCall" in request ? undefined : owner.ask?.(request)) ??
+        this.leader.steps.answer(request),
     };
     this.memory = new ConversationMemory(reader, sha256);
     this.sink = stepSettler({

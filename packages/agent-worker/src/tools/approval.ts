@@ -15,6 +15,7 @@ import type { Tool } from "../authoring/turn.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import { beginningOf } from "../effects/effect-input.ts";
 import { askUntilFits } from "./ask-person.ts";
+import { digestCall } from "./equal-calls.ts";
 import { inputSchemaText, parseBySchema } from "./input-schema.ts";
 
 /** How much of the input the question shows. */
@@ -45,6 +46,7 @@ export class ToolRefused extends Error {
 /** Returns the call as the person allowed it. @throws ToolRefused */
 export async function approved<T extends WantedCall>(use: T, effects: StepJournal): Promise<T> {
   const { name, input, known = input, toolCallId, id } = use;
+  const { answeredBy } = use.tool;
   const text = JSON.stringify(known) ?? "";
   const shown =
     text.length <= INPUT_LENGTH_MAX
@@ -55,7 +57,12 @@ export async function approved<T extends WantedCall>(use: T, effects: StepJourna
     kind: "approval" as const,
     approves: { name, arguments: beginningOf(text, limits.INPUT_SHOWN_BYTES_MAX) },
     toolCall: toolCallId,
-    answer: { choices: CHOICES, ...(await changeable(use, text)) },
+    equality: { digest: digestCall(name, known) },
+    answer: {
+      choices: CHOICES,
+      ...(answeredBy && { answeredBy }),
+      ...(await changeable(use, text)),
+    },
   };
   const question = `May the tool "${name}" be called with ${shown}?`;
   return (await askUntilFits(question, about, (given) => read(given, use), effects)) as T;
@@ -95,27 +102,4 @@ async function read(given: unknown, use: WantedCall): Promise<Checked> {
   if ("problem" in checked) return checked;
   use.onChanged?.(known);
   return { value: { ...use, input: checked.value, known } };
-}
-
-/** A model that does not learn of the change reports what it had asked for. */
-export const changeNote = (changed: Json): string =>
-  `A person changed the arguments. The tool was called with ${JSON.stringify(changed)}.`;
-
-/** Adds the note to a result in the form that `toModelOutput` returns. */
-export function withChangeNote(output: unknown, changed: Json | undefined): unknown {
-  if (
-    changed === undefined ||
-    typeof output !== "object" ||
-    output === null ||
-    !("type" in output && "value" in output)
-  )
-    return output;
-  const { type, value } = output;
-  const note = changeNote(changed);
-  if (type === "content" && Array.isArray(value))
-    return { ...output, value: [{ type: "text", text: note }, ...value] };
-  return {
-    ...output,
-    value: typeof value === "string" ? `${note}\n${value}` : { note, result: value },
-  };
 }

@@ -30,7 +30,10 @@ export async function askPerson(
 /** Returns the value that `read` makes of the first answer that it accepts. */
 export async function askUntilFits(
   text: string,
-  about: Pick<EffectCall, "kind" | "id" | "answer" | "toolCall" | "approves" | "isExact">,
+  about: Pick<
+    EffectCall,
+    "kind" | "id" | "answer" | "toolCall" | "approves" | "equality" | "isExact"
+  >,
   read: (given: unknown) => Promise<Checked>,
   journal: StepJournal,
 ): Promise<unknown> {
@@ -59,12 +62,18 @@ function rulesOf({
   deadline,
   otherwise,
   inChat,
+  answeredBy,
 }: AskOptions): AnswerRules | undefined {
+  if (answeredBy !== undefined && answeredBy !== "user" && answeredBy !== "staff")
+    throw invalid('`answeredBy` must be "user" or "staff"');
+  if (answeredBy === "staff" && inChat)
+    throw invalid("a question for the staff can't have `inChat`");
   const rules = {
     ...(choices === undefined ? {} : { choices: checkedChoices(choices) }),
     ...(schema === undefined ? {} : jsonSchemaOf(schema)),
     ...(inChat === true || inChat === "user" ? { inChat: true as const } : {}),
-    ...(inChat === "user" ? { onlyUser: true as const } : {}),
+    ...(inChat === "user" || answeredBy === "user" ? { onlyUser: true as const } : {}),
+    ...(answeredBy && { answeredBy }),
     ...(deadline === undefined ? {} : { withinMs: millisecondsOf(deadline) }),
     ...(otherwise === undefined ? {} : { otherwise: valueToText(otherwise, "otherwise") }),
   };

@@ -68,12 +68,13 @@ export function foreignTool(
       Object.assign(context, { key });
       return run();
     };
-    // Triad's own options count, such as `onDoubt`. But Mastra's `id` names the tool, not a call.
+    // Triad's own options count, such as `onDoubt`. But Mastra's `id` names the tool, not a call,
+    // and the OpenAI Agents SDK keeps its `timeoutMs` itself.
     return use({
       name,
       input,
       toolCallId: id,
-      tool: { ...(tool as Tool), id: undefined, needsApproval, execute },
+      tool: { ...(tool as Tool), id: undefined, timeoutMs: undefined, needsApproval, execute },
     });
   };
   const has = (method: string): boolean => typeof (tool as Fields)[method] === "function";

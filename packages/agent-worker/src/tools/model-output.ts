@@ -33,8 +33,9 @@ export class ModelOutput {
     else if (text.length <= REDUNDANT_LENGTH_MAX) this.record = { text };
   }
 
-  restore({ text }: RecordedModelOutput): void {
-    this.conversion = Promise.resolve(textToValue(text));
+  restore(record: RecordedModelOutput): void {
+    this.record = record;
+    this.conversion = Promise.resolve(textToValue(record.text));
   }
 
   /** The captured or recorded output. Without one, the stored result is converted. */

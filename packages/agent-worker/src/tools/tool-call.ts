@@ -8,19 +8,27 @@
 import { isErrorCode, limits, type OnDoubt, TOOL_PREFIX, TriadError } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { DROPPED_RESULT, isResult } from "../authoring/results/step-result.ts";
+import { checkToolOptions } from "../authoring/tool-fields.ts";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
 import { callMarks, newMarks } from "../effects/call-marks.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
+import { enclosingTool } from "../effects/enclosing-tool.ts";
 import { isServerCall } from "../effects/outages.ts";
 import { approved, type WantedCall } from "./approval.ts";
 import { type LinePorts, placeFor } from "./call-limits.ts";
+import { digestCall, type EqualCalls } from "./equal-calls.ts";
+import { asJson } from "./json-value.ts";
 import type { ModelOutput } from "./model-output.ts";
 import type { CallFacts, ToolFacts } from "./tool-facts.ts";
 import { type GivenAnswer, notCalled, questionIn, untilAsked } from "./tool-question.ts";
+import { explainUnknownOutcome, judgeError, runWithin } from "./tool-timeout.ts";
 
 export interface ToolPorts extends LinePorts {
   readonly effects: StepJournal;
   readonly toolFacts: ToolFacts;
+  readonly equalCalls: EqualCalls;
+  /** The team's default. */
+  readonly retriesUnansweredTool: boolean;
   readonly stepTurn: Turn;
   warn(message: string): void;
   /** @param toolCall the model's id for the call that has yielded this value */
@@ -34,6 +42,8 @@ export interface ToolUse extends WantedCall {
   /** The tool's `messages`, unless `options` has them. Few tools read them. */
   readonly getMessages?: () => ModelMessage[];
   readonly modelOutput?: ModelOutput | undefined;
+  /** Called if the result is that of an earlier call, to tell the model. */
+  readonly onReused?: () => void;
 }
 
 /**
@@ -49,8 +59,9 @@ export async function callTool(wanted: ToolUse, ports: ToolPorts): Promise<unkno
 
 async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
   const { name, tool } = wanted;
-  const { execute } = tool;
-  if (execute === undefined)
+  const problem = checkToolOptions(name, tool);
+  if (problem !== undefined) throw new TriadError("TRIAD_STEP_INVALID", problem);
+  if (tool.execute === undefined)
     throw new TriadError(
       "TRIAD_STEP_INVALID",
       `the tool "${name}" has no \`execute\`, so it can't be called`,
@@ -63,10 +74,51 @@ async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
     );
   // Taken now, so that the tool gets the same facts after an approval.
   const facts = ports.toolFacts.next();
-  const use = (await needsApproval(wanted, ports)) ? await approved(wanted, ports.effects) : wanted;
-  const { input, options = {}, toolCallId } = use;
+  if (tool.once === true) return callOnce(wanted, facts, ports);
+  return makeCall(await approveIfNeeded(wanted, ports), facts, ports);
+}
+
+async function approveIfNeeded(wanted: ToolUse, ports: ToolPorts): Promise<ToolUse> {
+  return (await needsApproval(wanted, ports)) ? approved(wanted, ports.effects) : wanted;
+}
+
+const digestUse = ({ name, input, known = input }: ToolUse): string => digestCall(name, known);
+
+/**
+ * Looks for an earlier result before the approval, so that nobody is asked in vain, and again after
+ * it. Meanwhile a person may have changed the input, or another agent may have made the call.
+ */
+function callOnce(wanted: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<unknown> {
+  const { equalCalls, effects } = ports;
+  const reuseOr = (stage: string, use: ToolUse, work: () => Promise<unknown>): Promise<unknown> =>
+    equalCalls.enqueue(`${stage} ${digestUse(use)}`, async () => {
+      const earlier = await equalCalls.find(use.name, digestUse(use), effects);
+      if (earlier === undefined) return work();
+      if (earlier.modelOutput !== undefined) use.modelOutput?.restore(earlier.modelOutput);
+      use.onReused?.();
+      return earlier.result;
+    });
+  const call = (use: ToolUse): Promise<unknown> =>
+    reuseOr("call", use, async () => {
+      const result = await makeCall(use, facts, ports);
+      equalCalls.keep(digestUse(use), result, use.modelOutput?.record);
+      return result;
+    });
+  if (!wanted.tool.needsApproval) return call(wanted);
+  return reuseOr("approval", wanted, async () => call(await approveIfNeeded(wanted, ports)));
+}
+
+async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<unknown> {
+  const { name, tool, input, known = input, options = {}, toolCallId } = use;
+  const { execute } = tool;
   const call = async (key: string): Promise<unknown> => {
-    const abortSignal = options.abortSignal ?? ports.signal();
+    const stepSignal = options.abortSignal ?? ports.signal();
+    const result = await runWithin(tool.timeoutMs, stepSignal, (signal) => runExecute(key, signal));
+    if (isResult(result)) ports.warn(DROPPED_RESULT);
+    await use.modelOutput?.capture(input, result);
+    return result;
+  };
+  const runExecute = async (key: string, abortSignal: AbortSignal): Promise<unknown> => {
     const { stepTurn: turn } = ports;
     const given = createToolOptions(use, { abortSignal, key, user: turn.user });
     // Not enumerable, so that a tool can still log or copy its options.
@@ -79,13 +131,16 @@ async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
       readFinalResult(execute(input as never, given), (output) =>
         ports.progress(toolCallId, output),
       );
-    const result = await (ports.effects.aroundTool?.(use, given, run) ?? run());
-    if (isResult(result)) ports.warn(DROPPED_RESULT);
-    await use.modelOutput?.capture(input, result);
-    return result;
+    return ports.effects.aroundTool?.(use, given, run) ?? run();
   };
   if (tool.effect !== false) return callAsEffect(use, call, facts, ports);
-  const result = await call("");
+  const enclosing = {
+    name,
+    input: asJson(known),
+    toolCallId,
+    digest: tool.needsApproval ? digestUse(use) : undefined,
+  };
+  const result = await enclosingTool.run(enclosingTool.getStore() ?? enclosing, () => call(""));
   facts.keep(facts.changes() ?? {});
   return result;
 }
@@ -121,6 +176,15 @@ async function callAsEffect(
   const given: GivenAnswer[] = [];
   const policy = tool.onDoubt ?? onDoubt ?? "sameKey";
   const place = createLimiter(use, ports);
+  // Most tools were written before Triad, and don't pass their key on.
+  const isDefault = !ports.retriesUnansweredTool && !isServerCall(tool.execute);
+  const reportsDoubt =
+    tool.readOnly !== true && (isDefault || tool.timeoutMs !== undefined || tool.once === true);
+  const isSingleTry = reportsDoubt && (tool.onDoubt ?? onDoubt) === undefined;
+  const sharesKey = reportsDoubt && policy === "sameKey";
+  const rule = tool.once === true ? "once" : sharesKey ? "sameKey" : undefined;
+  const equality: EffectCall["equality"] =
+    rule || tool.needsApproval ? { digest: digestUse(use), ...(rule && { rule }) } : undefined;
   for (let firstKey: string | undefined; ; ) {
     const effect = {
       kind: "tool" as const,
@@ -129,7 +193,11 @@ async function callAsEffect(
         given.length === 0 ? known : { input: known, answers: given.map(({ value }) => value) },
       onDoubt: policy,
       toolCall: toolCallId,
-      certain: tool.certain,
+      certain: (error: unknown) => judgeError(tool, error),
+      isSingleTry,
+      equality,
+      // For the question whether a call in doubt has happened.
+      ...(tool.answeredBy !== undefined && { answer: { answeredBy: "staff" as const } }),
       readOnly: tool.readOnly,
       isServerCall: isServerCall(tool.execute),
       undo: createUndo(tool, ports.stepTurn),
@@ -139,7 +207,13 @@ async function callAsEffect(
       ...(id === undefined ? {} : { id: given.length === 0 ? id : `${id} ${given.length}` }),
     };
     const returned = await ports.effects.run(effect, (key) =>
-      untilAsked(given, policy === "repeat" ? key : (firstKey ?? key), call),
+      untilAsked(given, policy === "repeat" ? key : (firstKey ?? key), call).catch(
+        (error: unknown) => {
+          throw reportsDoubt && !ports.signal().aborted && !endsStep(error, ports)
+            ? explainUnknownOutcome(tool, error)
+            : error;
+        },
+      ),
     );
     const asked = questionIn(returned);
     if (asked === undefined) return returned;

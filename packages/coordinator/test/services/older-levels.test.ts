@@ -1,7 +1,8 @@
 /** What a cluster does not allow while a coordinator of the previous release may lead. */
 import { FEATURE_LEVEL } from "@triad/protocol";
 import { expect, it } from "vitest";
-import { needsLevel } from "../../src/rules/released/older-levels.ts";
+import { needsLevel, tooEarly } from "../../src/rules/released/older-levels.ts";
+import { manifest, registerTeam } from "../state/memory-state.ts";
 
 it("a feature is refused below its level, and says when it can be used", () => {
   const use = (level: number) => (): void => needsLevel(FEATURE_LEVEL, level, "`x` can be used");
@@ -12,4 +13,10 @@ it("a feature is refused below its level, and says when it can be used", () => {
     }),
   );
   expect(use(FEATURE_LEVEL)).not.toThrow();
+});
+
+it("a cluster of level 4 refuses a team with `defaults`", () => {
+  const team = registerTeam(manifest({ defaults: "0.6" }));
+  expect(tooEarly(team, 4)?.code).toBe("TRIAD_NOT_AVAILABLE");
+  expect([tooEarly(team, 5), tooEarly(registerTeam(), 4)]).toEqual([undefined, undefined]);
 });

@@ -17,9 +17,11 @@ import type { AdapterPorts } from "../../src/protocols/adapter-ports.ts";
 import { branchPoint } from "../../src/protocols/ai-sdk/branch-point.ts";
 import { chatsAdapter } from "../../src/protocols/ai-sdk/chats-adapter.ts";
 import { StoredChat } from "../../src/protocols/ai-sdk/stored-chat.ts";
+import { personOf } from "../../src/rules/state/accounts/person.ts";
 import { chatMessageOf, chatOfTask } from "../../src/rules/state/conversations/chat-store.ts";
 import { factsOf } from "../../src/rules/state/conversations/facts.ts";
 import { fileFor } from "../../src/rules/state/conversations/files.ts";
+import { exchangesOf } from "../../src/rules/state/conversations/user-memory.ts";
 import type { StateRecord, TaskRecord } from "../../src/rules/state/records/records.ts";
 import { anythingDue } from "../../src/rules/state/retention/retention.ts";
 import {
@@ -41,9 +43,9 @@ class Chats extends MemoryState {
   at = Date.UTC(2026, 0);
   reads = 0;
 
-  constructor(chats?: TeamManifest["chats"]) {
+  constructor(chats?: TeamManifest["chats"], more: Partial<TeamManifest> = {}) {
     super();
-    const team = manifest(chats === undefined ? {} : { chats });
+    const team = manifest(chats === undefined ? more : { chats, ...more });
     this.apply([registerTeam(team), registerWorker("w1", "b1", team)], this.at);
   }
 
@@ -147,6 +149,44 @@ const valuesOf = (state: Chats, conversation: string): object =>
   Object.fromEntries(
     Object.entries(factsOf(state, conversation)).map(([name, { value }]) => [name, value]),
   );
+
+it.each([
+  [{ inChat: true }, { defaults: "0.6" }, true],
+  [{ answeredBy: "user" }, { defaults: "0.6" }, true],
+  [{ answeredBy: "staff" }, { defaults: "0.6" }, false],
+  [{ inChat: true }, {}, false],
+] as const)("a wait with %j in a team with %j ends with its chat: %s", (answer, team, ends) => {
+  const state = new Chats({ retentionMs: 10 * DAY_MS }, team);
+  state.begin("t1");
+  state.pass(5 * DAY_MS);
+  const step = { task: "t1", step: 1, member: 0, fence: fenceOf(state, "t1"), n: 1 };
+  state.run({
+    type: "EffectIntended",
+    ...step,
+    name: "ask",
+    inputDigest: "x",
+    onDoubt: "ask",
+    question: "Where?",
+    answer,
+  });
+  // The user has the whole retention from the question on.
+  state.pass(9 * DAY_MS);
+  expect(state.task("t1")?.status).toBe("waiting");
+  state.pass(2 * DAY_MS);
+  expect(state.left().length === 0).toBe(ends);
+});
+
+it("a message that was edited away is not remembered beyond its chat", async () => {
+  const state = new Chats({ retentionMs: DAY_MS }, { userRetentionMs: 90 * DAY_MS });
+  for (const task of ["t1", "t2"]) state.say(task);
+  await state.branch("u2", "t1");
+  state.pass(8 * DAY_MS);
+  const remembered = [...exchangesOf(state, personOf("", "ada"), Number.POSITIVE_INFINITY)];
+  expect([state.chat().record(), remembered.map(({ task }) => task)]).toEqual([
+    undefined,
+    ["u2", "t1"],
+  ]);
+});
 
 describe("a branch", () => {
   it("has the facts, the events and the files of its time, also as a branch of a branch", async () => {

@@ -1641,6 +1641,15 @@ export interface WaitingView {
   };
   /** It is the approval of a tool. The answer `{ "no": "…" }` refuses with a reason, which the model gets. */
   readonly approval?: true;
+  /** For an approval: this user's last five equal calls in the conversation. `question` names them too. */
+  readonly earlierCalls?: readonly ({
+    readonly task: string;
+    /** ISO 8601, by the leader's clock. */
+    readonly at: string;
+    readonly state: "done" | "waiting" | "unknown";
+    /** Its beginning, as JSON text. */
+    readonly result?: string;
+  })[];
   /** Set if only the task's user or only the staff may answer. */
   readonly answeredBy?: "user" | "staff";
   /** After this time, the step goes on without an answer. */

@@ -131,6 +131,8 @@ export interface QuestionPart extends InStep {
   readonly member: number;
   readonly n: number;
   readonly questionId: string;
+  /** For an approval: says that equal calls have run. `text` ends with it. */
+  readonly warning?: string;
   /** Set if only the task's user or only the staff may answer. */
   readonly answeredBy?: "user" | "staff";
 }

@@ -23,6 +23,13 @@ export const resultSchema = z.object({
    * level 4.
    */
   isBudgetSpent: optional(z.literal(true)),
+  /**
+   * For EffectIntended. `key`: the call must use this idempotency key. `isDuplicate`: its tool has
+   * `once`, and an equal call came first. From feature level 5.
+   */
+  equalCall: optional(
+    z.object({ key: optional(text(64)), isDuplicate: optional(z.literal(true)) }),
+  ),
   /** Index of the log entry on which the result is based. */
   index: optional(whole),
 });

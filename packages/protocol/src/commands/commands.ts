@@ -19,6 +19,8 @@ import {
   chatAnswer,
   effectKindSchema,
   effectName,
+  enclosingToolSchema,
+  equalitySchema,
   onDoubtSchema,
   outcomeSchema,
   place,
@@ -279,6 +281,8 @@ const effectIntended = z.object({
   /** From feature level 4, like `approves`. */
   kind: optional(effectKindSchema),
   approves: optional(approvesSchema),
+  equality: optional(equalitySchema),
+  inTool: optional(enclosingToolSchema),
   /** Digest of the canonical input. */
   inputDigest: digest,
   onDoubt: onDoubtSchema,

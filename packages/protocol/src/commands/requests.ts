@@ -1,7 +1,7 @@
 /** Requests whose senders name no idempotency key, as in most protocols for chats. */
 import { z } from "zod";
-import { SHOWN_LENGTH_MAX } from "../limits.ts";
-import { id, optional, type Shape, text } from "../wire/schema-parts.ts";
+import { OTHER_VERSIONS_MAX, SHOWN_LENGTH_MAX } from "../limits.ts";
+import { id, list, optional, type Shape, text } from "../wire/schema-parts.ts";
 import { chatPlaceSchema } from "./chats.ts";
 
 /** SHA-256 in hex. */
@@ -26,6 +26,15 @@ export const sender = z.object({
   follows: optional(id),
   /** The task is a message of a stored chat. From feature level 4. */
   place: optional(chatPlaceSchema),
+  /** Tasks of other versions of the chat. From feature level 5. */
+  otherVersions: optional(
+    z.object({
+      /** The message replaces these. They are cancelled in this order. */
+      replaced: list(id, OTHER_VERSIONS_MAX),
+      /** The model is told of the calls of these. The newest comes first. */
+      reported: list(id, OTHER_VERSIONS_MAX),
+    }),
+  ),
 });
 /**
  * A request without an idempotency key. If an equal one lost its connection before the answer was

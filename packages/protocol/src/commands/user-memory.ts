@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
+import { outcomeSchema } from "../tasks/effects.ts";
 import {
   factsDeltaSchema,
   id,
@@ -55,6 +56,8 @@ export const readMemory = z.object({
   task: id,
   before: whole,
   most: whole,
+  /** In place of exchanges: the result of an equal call outside this step. From feature level 5. */
+  equalCall: optional(z.object({ digest: text(64), step: whole, member: whole })),
 });
 export interface ReadMemory extends Shape<typeof readMemory> {}
 
@@ -67,4 +70,6 @@ export const memoryPage = z.object({
    * conversation, which retention has removed.
    */
   begunAt: optional(whole),
+  /** For `equalCall`, if such a call is done. */
+  outcome: optional(outcomeSchema),
 });

@@ -27,6 +27,25 @@ export const approvesSchema = z.object({
   arguments: text(limits.INPUT_SHOWN_BYTES_MAX),
 });
 
+/** How the cluster finds the calls of the same tool with the same input. From feature level 5. */
+export const equalitySchema = z.object({
+  digest: text(64),
+  /**
+   * `sameKey`: the call gets the key of an equal one of its task whose outcome is unknown. `once`:
+   * the same, and it is not made if an equal one is done or under way.
+   */
+  rule: optional(z.enum(["sameKey", "once"])),
+});
+
+/**
+ * The call of a tool with `effect: false`, which has no record of its own. From feature level 5.
+ */
+export const enclosingToolSchema = approvesSchema.extend({
+  toolCall: text(limits.KEY_LENGTH_MAX),
+  /** As in `equalitySchema`, if the tool may need an approval. */
+  digest: optional(text(64)),
+});
+
 export const onDoubtSchema = z.enum([
   /** Call again with the same key, so that the receiver can recognize the repetition. */
   "sameKey",
@@ -102,6 +121,8 @@ const found = {
   doubt: optional(z.literal(true)),
   /** How often the call has got a new key. Absent if never. */
   round: optional(whole),
+  /** The idempotency key, if it is that of an earlier call. From feature level 5. */
+  key: optional(text(64)),
   /** The task that the effect opened for another agent. */
   call: optional(id),
 };

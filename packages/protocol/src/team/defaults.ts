@@ -44,6 +44,34 @@ const ROWS = {
     "0.6": [0.25, "[one user's files](files.md#limits) may take a quarter of the space's limit"],
     without: [undefined, "they may take all of it"],
   }),
+  editReplacesTasks: defineRow({
+    "0.6": [
+      true,
+      "an [edit](stored-chats.md#send-edit-and-regenerate) cancels the open tasks of the messages that it replaces, and the model is told which calls stay done",
+    ],
+    without: [false, "they go on, and the model knows nothing of them"],
+  }),
+  userWaitsExpire: defineRow({
+    "0.6": [
+      true,
+      "a wait for a chat's user or page ends with the chat's [retention](stored-chats.md#titles-and-retention)",
+    ],
+    without: [false, "it keeps the chat"],
+  }),
+  retriesUnansweredTool: defineRow({
+    "0.6": [
+      false,
+      "a [tool that gets no answer](tools.md#time-outs) is not called again by Triad, unless it has `onDoubt` or `readOnly`. The model reads that the outcome is unknown, and its repeat has the same `key`",
+    ],
+    without: [true, "it is called again at once"],
+  }),
+  reportsAllCalls: defineRow({
+    "0.6": [
+      true,
+      "a model [learns of the calls](tools.md#what-a-model-knows-of-earlier-calls) of ensembles, and of called agents that have completed",
+    ],
+    without: [false, "it gets only their answers"],
+  }),
   mcpScope: defineRow<"step" | "conversation">({
     "0.6": ["conversation", "an [MCP session](tools.md#sessions) lasts for its conversation"],
     without: ["step", "it lasts for a step"],

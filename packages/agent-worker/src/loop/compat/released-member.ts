@@ -34,7 +34,7 @@ export async function runReleasedMemberStep(
   );
   const tools = {
     ...Object.fromEntries(executable),
-    ...createAgentTools(calls, team, turn, () => undefined),
+    ...createAgentTools({ calls }, team, turn, () => undefined),
   };
   const { text, output = text } = await turn.generate({
     tools,

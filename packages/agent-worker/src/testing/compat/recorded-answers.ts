@@ -104,6 +104,8 @@ function plain(question: Question): Question {
     function (this: { readonly type?: string }, name, field: unknown) {
       if (UNKEPT.has(name) && /^(text|tool-call|tool-result)$/.test(this.type ?? ""))
         return undefined;
+      // An answer with thoughts is a list of parts, and the same one without them is a text.
+      if (name === "content" && typeof field === "string") return [{ type: "text", text: field }];
       return name === "content" && Array.isArray(field)
         ? field.filter((part: typeof this | null) => part?.type !== "reasoning")
         : field;

@@ -3,9 +3,23 @@ import { approvedCall, type Json, type WaitingView } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import { questionId } from "../../rules/state/records/question-id.ts";
 import type { EffectRecord, Member } from "../../rules/state/records/records.ts";
+import { describeState } from "../../rules/state/tasks/call-states.ts";
 
 /** Whether the question is the approval of a tool, and not one that the tool itself asks. */
 export const approvesTool = (effect: EffectRecord): boolean => approvedCall(effect) !== undefined;
+
+/** For an approval whose call has run before. Whoever approves it must read this. */
+export function warnOfEarlierCalls({ earlierCalls }: EffectRecord): string | undefined {
+  if (earlierCalls === undefined) return undefined;
+  const lines = earlierCalls.map(({ at, state, result }) => {
+    const line = `- ${iso(at)}: ${describeState(state)}`;
+    return result !== undefined ? `${line}, with the result ${result}` : line;
+  });
+  return ["The same call has already run in this conversation:", ...lines].join("\n");
+}
+
+export const addWarning = (question: string, warning: string | undefined): string =>
+  warning === undefined ? question : `${question}\n\n${warning}`;
 
 export function waitingView(
   step: number,
@@ -22,7 +36,10 @@ export function waitingView(
     step,
     member,
     agent: agent ?? "",
-    ...(question === null ? {} : { question }),
+    ...(question === null ? {} : { question: addWarning(question, warnOfEarlierCalls(effect)) }),
+    ...(effect.earlierCalls && {
+      earlierCalls: effect.earlierCalls.map((call) => ({ ...call, at: iso(call.at) })),
+    }),
     ...(answer?.choices === undefined ? {} : { choices: answer.choices }),
     ...(schema === undefined ? {} : { schema }),
     ...(tool === undefined

@@ -35,7 +35,7 @@ export const STATE_KEYS = {
   },
 } as const;
 
-/** A key that sorts after every key with this prefix. The prefix must end in a slash. */
+/** A key that sorts after every key with this prefix. The prefix must end in a slash or a space. */
 export function endOfPrefix(prefix: string): string {
-  return `${prefix.slice(0, -1)}0`;
+  return prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
 }

@@ -5,6 +5,7 @@
 import { type ChatReply, chatTitleOf, encodeCanonical, TriadError } from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
 import { reaches } from "../../api/access/owners.ts";
+import { listOtherVersions } from "../../rules/state/conversations/chat-branches.ts";
 import {
   chatAt,
   chatMessageOf,
@@ -128,6 +129,22 @@ export class StoredChat {
   /** Staff may have put another user's task into one of its conversations. */
   shows(task: TaskRecord): boolean {
     return reaches(this.caller, { task });
+  }
+
+  /** The tasks that are not on the way to this one, the newest first. */
+  *otherVersions(last: TaskRecord | undefined): Generator<TaskRecord> {
+    const record = this.record();
+    if (record === undefined) return;
+    for (const task of listOtherVersions(this.ports.state, record, last))
+      if (this.shows(task)) yield task;
+  }
+
+  /** Those of them that have not ended. */
+  openElsewhere(last: TaskRecord | undefined): readonly string[] {
+    if (this.record()?.open === 0) return [];
+    return [...this.otherVersions(last)]
+      .filter(({ phase }) => phase !== "ended")
+      .map(({ id }) => id);
   }
 
   /** The tasks of all branches, the newest first. */

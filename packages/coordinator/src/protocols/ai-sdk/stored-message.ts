@@ -12,7 +12,7 @@
  * - S5: A chat that is not stored yet keeps the conversation that Triad has of it. Without one, it
  *   takes the sent history, once.
  */
-import { type ChatPlace, type ChatReply, TriadError } from "@triad/protocol";
+import { type ChatPlace, type ChatReply, getDefaults, TriadError } from "@triad/protocol";
 import { checkSpeakers } from "../../api/access/chat-rules.ts";
 import { chatMessageOf } from "../../rules/state/conversations/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
@@ -27,6 +27,7 @@ import { isInstructed } from "../chats/unfinished-task.ts";
 import { Session } from "../session/session.ts";
 import { branchPoint } from "./branch-point.ts";
 import { type EarlierSaid, earlierMessages, formOf, userMessageOf } from "./message-form.ts";
+import { chooseOtherVersions } from "./other-versions.ts";
 import { PageChat } from "./page-chat.ts";
 import { type PageMessage, taskOfAnswer } from "./page-message.ts";
 import { type FoundMessage, pageMessageOf, type StoredChat } from "./stored-chat.ts";
@@ -151,7 +152,7 @@ class StoredMessage {
     if (asked.again && named !== undefined && named.earlier === undefined)
       return this.regenerate(named.task, known);
     const same = known.at(-1);
-    if (same !== undefined) return this.repeat(same); // Follows S4.
+    if (same !== undefined) return this.repeat(same, known); // Follows S4.
     const position = this.position();
     const question =
       named === undefined && position.after?.id === head?.id ? this.questionOf(head) : undefined;
@@ -161,7 +162,11 @@ class StoredMessage {
   }
 
   /** @param earlier the try that this one replaces */
-  private request(earlier = "", place?: ChatPlace): ChatMessage {
+  private request(
+    earlier = "",
+    place?: ChatPlace,
+    otherVersions?: ChatRequest["otherVersions"],
+  ): ChatMessage {
     const { caller, chat, said, asked } = this;
     const body = [said.text, said.files?.map(({ hash }) => hash), earlier];
     const names = { inBody: {}, inHeaders: { chat: chat.id, user: chat.user } };
@@ -175,6 +180,7 @@ class StoredMessage {
       repeats: true,
       hasPage: true,
       place,
+      otherVersions,
     });
   }
 
@@ -210,10 +216,19 @@ class StoredMessage {
     };
   }
 
-  /** After an edit back to an earlier text, the page shows that branch again. */
-  private async repeat(task: TaskRecord): Promise<Taken> {
+  /**
+   * After an edit back to an earlier text, the page shows that branch again. If the first edit has
+   * cancelled its task, a new one runs.
+   */
+  private async repeat(task: TaskRecord, known: readonly TaskRecord[]): Promise<Taken> {
     const { notice } = chatMessageOf(this.ports.state, task.id);
     const isEdit = this.named !== undefined && this.head?.id !== task.id;
+    if (isEdit && getDefaults(this.ports.state.team()).editReplacesTasks) {
+      if (task.status === "cancelled" || task.undoing !== undefined)
+        return this.open(this.position(), known.map(({ id }) => id).join());
+      for (const id of this.chat.openElsewhere(task))
+        await this.ports.commands.cancel(id, this.caller.who);
+    }
     return isEdit
       ? this.showAgain(task.id, notice)
       : { task: task.id, mark: "", notice, left: nothingLeft };
@@ -264,7 +279,13 @@ class StoredMessage {
     const asking = new Map(
       (chat.record()?.open === 0 ? [] : chat.latest()).map((one) => [one.id, this.questionOf(one)]),
     );
-    const task = await this.request(earlier, place).submit(
+    // A message that has entered the branch was told of all that had ended before it.
+    const toldAt = goesOn && after.steps > 0 && after.refusal !== "input" ? after.openedAt : 0;
+    const otherVersions = await chooseOtherVersions(state, chat.otherVersions(after), {
+      isReplaced: ({ phase }) => !goesOn && phase !== "ended",
+      isKnown: ({ endedAt }) => endedAt !== null && endedAt <= toldAt,
+    });
+    const task = await this.request(earlier, place, otherVersions).submit(
       where,
       after === undefined ? history : this.toldAfter(after),
       goesOn ? after.id : undefined,

@@ -135,10 +135,23 @@ export class UiChunks {
     }
   }
 
-  private *ask({ id, call, text, choices, schema, tool }: QuestionPart): Generator<UIMessageChunk> {
+  private *ask({
+    id,
+    call,
+    text,
+    choices,
+    schema,
+    tool,
+    warning,
+  }: QuestionPart): Generator<UIMessageChunk> {
     this.open.add(id);
     if (call !== undefined) {
-      yield { type: "tool-approval-request", approvalId: id, toolCallId: call };
+      yield {
+        type: "tool-approval-request",
+        approvalId: id,
+        toolCallId: call,
+        ...(warning !== undefined && { reason: warning }),
+      };
       return;
     }
     this.asked.add(id);

@@ -6,7 +6,7 @@
  * - N2: The chats of somebody who has signed in belong to that person.
  */
 import type { IncomingHttpHeaders } from "node:http";
-import { type ChatPlace, encodeCanonical, limits } from "@triad/protocol";
+import { type ChatPlace, encodeCanonical, limits, type RequestSender } from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
 import { headerName, userIn } from "../../api/http/name-headers.ts";
 import type { Sha256 } from "../../ports.ts";
@@ -56,6 +56,7 @@ export interface ChatRequest {
   readonly after?: { readonly task: string; readonly answers: number | undefined } | undefined;
   /** Where its task stands, if the chat is stored. */
   readonly place?: ChatPlace | undefined;
+  readonly otherVersions?: RequestSender["otherVersions"];
 }
 
 /** Whether a chat ends as a request must: with words or files of the user. */

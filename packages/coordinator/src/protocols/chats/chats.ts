@@ -308,11 +308,12 @@ export class ChatMessage {
       ...(agent === undefined || !namesAgent ? {} : { to: agent }),
       ...(user === undefined ? {} : { user }),
     };
-    const { place } = this.request;
+    const { place, otherVersions } = this.request;
     const sender = {
       ...this.sender,
       ...(follows === undefined ? {} : { follows }),
       ...(place === undefined ? {} : { place }),
+      ...(otherVersions && { otherVersions }),
     };
     const task = await this.session.open(
       order,

@@ -1,6 +1,6 @@
 /** The questions of a task, and of the tasks that it has called. */
 import { kindOf, type QuestionPart } from "@triad/protocol";
-import { schemaOf } from "../../leader/questions/waiting-view.ts";
+import { addWarning, schemaOf, warnOfEarlierCalls } from "../../leader/questions/waiting-view.ts";
 import { questionId } from "../../rules/state/records/question-id.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import { questions } from "../../rules/state/store/journal.ts";
@@ -18,6 +18,7 @@ export type Question = Omit<QuestionPart, "type" | "step" | "call">;
 export function questionOf({ task, step, member }: Asker, effect: EffectRecord): Question {
   const { n, name, question, answer = {} } = effect;
   const schema = answer.schema === undefined ? undefined : schemaOf(answer.schema);
+  const warning = warnOfEarlierCalls(effect);
   const own = questionId(effect);
   return {
     id: `question-${task}-${step}-${member}-${n}-${own}`,
@@ -27,7 +28,11 @@ export function questionOf({ task, step, member }: Asker, effect: EffectRecord):
     n,
     questionId: own,
     ...(answer.answeredBy && { answeredBy: answer.answeredBy }),
-    text: question ?? `Nobody knows whether "${name}" happened. What did it return?`,
+    text: addWarning(
+      question ?? `Nobody knows whether "${name}" happened. What did it return?`,
+      warning,
+    ),
+    ...(warning !== undefined && { warning }),
     ...(answer.choices === undefined ? {} : { choices: answer.choices }),
     ...(schema === undefined ? {} : { schema }),
   };

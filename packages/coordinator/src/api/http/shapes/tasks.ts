@@ -175,6 +175,18 @@ export const waitingView = z.object({
         'It is the approval of a tool. The answer `{ "no": "…" }` refuses with a reason, which the model gets.',
       ),
   ),
+  earlierCalls: optional(
+    z.array(
+      z.object({
+        task: z.string(),
+        at: time,
+        state: z.enum(["done", "waiting", "unknown"]),
+        result: optional(z.string()).describe("Its beginning, as JSON text."),
+      }),
+    ),
+  ).describe(
+    "For an approval: this user's last five equal calls in the conversation. `question` names them too.",
+  ),
   answeredBy: optional(z.enum(["user", "staff"])).describe(
     "Set if only the task's user or only the staff may answer.",
   ),

@@ -11,6 +11,8 @@ import {
   calledName,
   createToolOutput,
   type FactsDelta,
+  getDefaults,
+  hasOnlyAsked,
   type Json,
   jsonBeginning,
   kindOf,
@@ -22,83 +24,187 @@ import {
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
+import { settingsOf, versionFor } from "../store/version-choice.ts";
+import { CallSearch, isContinued } from "../tasks/call-states.ts";
 import { userNamesIn } from "./user-facts.ts";
+import { personOfTask } from "./user-memory.ts";
 
 export const CALLS_SHOWN = 32;
 const INPUT_LENGTH_MAX = 500;
 /** For all results of a note. With the inputs, it fits an event in any script. */
 const RESULTS_LENGTH_MAX = 20_000;
 
-const cut = (text: string, lengthMax: number): string =>
+export const cut = (text: string, lengthMax: number): string =>
   text.length <= lengthMax ? text : `${text.slice(0, lengthMax).toWellFormed()}…`;
 
 /** Such as `rooms called hold({"room":12})`. */
 export function callText(agent: string, effect: EffectRecord): string {
-  return `${agent} called ${calledName(effect)}(${cut(effect.input ?? "", INPUT_LENGTH_MAX)})`;
+  const { name = calledName(effect), arguments: input = effect.input ?? "" } = effect.inTool ?? {};
+  return `${agent} called ${name}(${cut(input, INPUT_LENGTH_MAX)})`;
+}
+
+/** What has become of a step whose calls are noted. */
+type StepEnd = "waits" | "committed" | "stopped";
+
+const WAITS = "The work on the message above waits, and goes on by itself.";
+const NO_RESULT = "It has no result, and may have happened.";
+/** For a tool that has begun, and has no recorded result. */
+const UNFINISHED: Readonly<Record<StepEnd, string>> = {
+  waits: "It has begun, and waits.",
+  committed: "It has run. Its result is not recorded.",
+  stopped: NO_RESULT,
+};
+
+interface NotedCall {
+  readonly toolName: string;
+  readonly input: Json;
+  readonly output: ReturnType<typeof createToolOutput>;
+  /** The same as text. */
+  readonly line: string;
 }
 
 /**
  * Notes the calls of the task's open step, if its agent has instructions. A round of a model has
  * its calls in its own event. But a step that was written by hand, that has failed or that waits
- * has none, although its tools may have paid.
+ * has none, although its tools may have paid. Nor has a member of an ensemble.
  */
 export function withCalls(
   app: Application,
-  conversation: ConversationRecord,
-  { id, step, strategy, user }: TaskRecord,
-  heading: string,
+  before: ConversationRecord,
+  task: TaskRecord,
+  end: StepEnd,
 ): ConversationRecord {
-  const agent = step?.members[0]?.agent;
-  if (app.rehearsal || step === null || agent == null || strategy.kind !== "single")
-    return conversation;
-  if (app.tx.agent(agent)?.manifest.instructed === undefined) return conversation;
-  const effects = app.tx
-    .effects(id, step.n, 0)
-    .filter(
-      (effect, i, all) =>
-        isShown(effect, all.slice(i + 1)) && effect.undone !== true && effect.undoes === undefined,
-    );
-  const lengthMax = Math.floor(RESULTS_LENGTH_MAX / Math.min(CALLS_SHOWN, effects.length));
-  const isPrivate = ({ outcome }: EffectRecord): boolean =>
-    user !== undefined &&
-    outcome?.kind === "returned" &&
-    (outcome.isPrivate === true ||
-      userNamesIn(app.tx, app.tx.task(id), outcome.facts ?? {}).length > 0);
-  // Everybody in the conversation gets the text.
-  const calls = effects.map((effect) =>
-    isPrivate(effect)
-      ? `${agent} called ${calledName(effect)}, which used the user's memory.`
-      : lineOf(agent, effect, lengthMax),
-  );
-  if (calls.length === 0) return conversation;
-  const made = effects.slice(-CALLS_SHOWN).map((effect, i) => ({
-    toolCallId: String(i),
-    ...callOf(app.tx, effect),
-    output: resultOf(effect, lengthMax),
+  const { tx } = app;
+  const { step, strategy } = task;
+  if (app.rehearsal || step === null) return before;
+  if (strategy.kind !== "single" && !reportsAllCalls(tx, task)) return before;
+  let conversation = before;
+  for (const { member, agent } of step.members) {
+    if (agent === null || tx.agent(agent)?.manifest.instructed === undefined) continue;
+    const effects = tx
+      .effects(task.id, step.n, member)
+      .filter(({ readOnly }) => strategy.kind === "single" || readOnly !== true);
+    if (selectCalls(effects).length > 0)
+      conversation = withNote(app, conversation, {
+        task: task.id,
+        step: step.n,
+        facts: {},
+        ...describeCalls(tx, task, agent, effects, end),
+      });
+  }
+  return conversation;
+}
+
+export const reportsAllCalls = (tx: StateReader, task: TaskRecord): boolean =>
+  getDefaults(settingsOf(tx, versionFor(tx, task))).reportsAllCalls;
+
+export function usesMemory(tx: StateReader, task: TaskRecord, { outcome }: EffectRecord): boolean {
+  if (task.user === undefined || outcome?.kind !== "returned") return false;
+  return outcome.isPrivate === true || userNamesIn(tx, task, outcome.facts ?? {}).length > 0;
+}
+
+function describeCalls(
+  tx: StateReader,
+  task: TaskRecord,
+  agent: string,
+  effects: readonly EffectRecord[],
+  end: StepEnd,
+): Pick<CallNote, "heading" | "calls" | "messages"> {
+  const selected = selectCalls(effects);
+  const lengthMax = Math.floor(RESULTS_LENGTH_MAX / Math.min(CALLS_SHOWN, selected.length));
+  // What a tool without a record has read is not known, so its call is private if it could be.
+  const isPrivate = (effect: EffectRecord): boolean =>
+    effect.inTool === undefined
+      ? usesMemory(tx, task, effect)
+      : personOfTask(tx, task) !== undefined;
+  const all = selected.map((effect) => ({
+    ...describeCall(tx, agent, effect, end, lengthMax),
+    isPrivate: isPrivate(effect),
   }));
+  const shown = all.slice(-CALLS_SHOWN).map((call, i) => ({ ...call, toolCallId: String(i) }));
+  const omitted = new Set(all.slice(0, -CALLS_SHOWN).map(({ toolName }) => toolName));
+  const search = new CallSearch(tx);
+  const ofCalledAgents = effects.flatMap(({ call, outcome, inTool }) =>
+    call !== undefined && (outcome === null || inTool !== undefined)
+      ? search.find(call, end !== "waits")
+      : [],
+  );
+  const heading = [
+    omitted.size > 0
+      ? `Earlier calls of these tools are not shown: ${[...omitted].join(", ")}.`
+      : "",
+    search.reportToCaller(ofCalledAgents),
+    end === "waits" ? WAITS : "",
+  ]
+    .filter((sentence) => sentence !== "")
+    .join(" ");
   const messages: ConversationMessage[] = [
     {
       role: "assistant",
       by: agent,
-      parts: made.map(({ output: _, ...call }) => ({ type: "tool-call", ...call })),
+      parts: shown.map(({ toolCallId, toolName, input }) => ({
+        type: "tool-call",
+        toolCallId,
+        toolName,
+        input,
+      })),
     },
     {
       role: "tool",
       by: agent,
-      parts: made.map(({ input: _, ...result }) => ({ type: "tool-result", ...result })),
+      parts: shown.map(({ toolCallId, toolName, output }) => ({
+        type: "tool-result",
+        toolCallId,
+        toolName,
+        output,
+      })),
     },
     ...(heading === "" ? [] : [noteOf(heading)]),
   ];
-  const ids = new Set(
-    effects.slice(-CALLS_SHOWN).flatMap((effect, i) => (isPrivate(effect) ? [String(i)] : [])),
-  );
-  return withNote(app, conversation, {
-    task: id,
-    step: step.n,
+  const privateIds = new Set(shown.filter((call) => call.isPrivate).map((call) => call.toolCallId));
+  return {
     heading,
-    calls,
-    facts: {},
-    messages: markPrivateParts(user ?? "", messages, ids),
+    // Everybody in the conversation gets the text.
+    calls: all.map((call) =>
+      call.isPrivate
+        ? `${agent} called ${call.toolName}, which used the user's memory.`
+        : call.line,
+    ),
+    messages: markPrivateParts(task.user ?? "", messages, privateIds),
+  };
+}
+
+function describeCall(
+  tx: StateReader,
+  agent: string,
+  effect: EffectRecord,
+  end: StepEnd,
+  lengthMax: number,
+): NotedCall {
+  const { inTool, outcome } = effect;
+  const call = callOf(tx, effect);
+  const hasAsked = outcome?.kind === "returned" && hasOnlyAsked(outcome.value);
+  if (inTool === undefined && !hasAsked)
+    return { ...call, output: resultOf(effect, lengthMax), line: lineOf(agent, effect, lengthMax) };
+  // What the tool has done or asked inside stays hidden.
+  return {
+    ...call,
+    output: createToolOutput(UNFINISHED[end], end === "stopped"),
+    line: `${callText(agent, effect)}. ${UNFINISHED[end]}`,
+  };
+}
+
+/**
+ * One effect for each call. The first effect inside a tool without a record stands for that tool.
+ */
+function selectCalls(effects: readonly EffectRecord[]): readonly EffectRecord[] {
+  const standing = effects.filter(({ undone, undoes }) => undone !== true && undoes === undefined);
+  return standing.filter((effect) => {
+    const { n, inTool } = effect;
+    const later = effects.filter((other) => other.n > n);
+    if (inTool !== undefined)
+      return standing.find((one) => one.inTool?.toolCall === inTool.toolCall) === effect;
+    return isShown(effect, later) && !isContinued(effect, effects);
   });
 }
 
@@ -118,8 +224,9 @@ export function callOf(
   effect: EffectRecord,
 ): { readonly toolName: string; readonly input: Json } {
   const { name = calledName(effect), arguments: json = effect.input ?? "{}" } =
-    approvedCall(effect) ?? {};
+    effect.inTool ?? approvedCall(effect) ?? {};
   const input = jsonBeginning(json.slice(0, INPUT_LENGTH_MAX).toWellFormed()) ?? {};
+  if (effect.inTool !== undefined) return { toolName: name, input };
   if (effect.call === undefined)
     return {
       toolName: kindOf(effect) === "question" ? "ask_person" : name,
@@ -145,9 +252,7 @@ function resultOf(effect: EffectRecord, lengthMax: number): ReturnType<typeof cr
       false,
     );
   return createToolOutput(
-    outcome === null || doubt === true
-      ? "It has no result, and may have happened."
-      : cut(outcome.error.message, lengthMax),
+    outcome === null || doubt === true ? NO_RESULT : cut(outcome.error.message, lengthMax),
     true,
   );
 }
@@ -156,7 +261,7 @@ function resultOf(effect: EffectRecord, lengthMax: number): ReturnType<typeof cr
 function isShown(effect: EffectRecord, later: readonly EffectRecord[]): boolean {
   const { call, toolCall, question } = effect;
   if (toolCall !== undefined && question !== null)
-    return !later.some((other) => other.toolCall === toolCall);
+    return !later.some((other) => (other.inTool ?? other).toolCall === toolCall);
   return kindOf(effect) === "tool" || call !== undefined;
 }
 
@@ -168,8 +273,7 @@ function lineOf(agent: string, effect: EffectRecord, lengthMax: number): string 
   const call = callText(agent, effect);
   if (outcome?.kind === "returned")
     return `${call}. Result: ${cut(outcome.body === undefined ? outcome.value : `${outcome.body.head}…`, lengthMax)}`;
-  if (outcome === null || doubt === true)
-    return `${call}. It has no result, and may have happened.`;
+  if (outcome === null || doubt === true) return `${call}. ${NO_RESULT}`;
   return `${call}. It failed: ${JSON.stringify(cut(outcome.error.message, lengthMax))}`;
 }
 

@@ -17,7 +17,9 @@ import type { Application } from "../store/application.ts";
 import { listEnd, unlistEnd } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { rootOf, settingsOf } from "../store/version-choice.ts";
+import { isEditedAway } from "./chat-branches.ts";
 import { chatAt, chatOfTask, dropChat, putChat } from "./chat-store.ts";
+import { forgetExchanges } from "./user-memory.ts";
 
 /**
  * As the end of a task, it makes the task due. Those that were deleted on request have 0
@@ -36,12 +38,12 @@ function retentionOf(tx: StateReader): number {
   );
 }
 
-const after = (tx: StateReader, at: number): number =>
+export const addRetention = (tx: StateReader, at: number): number =>
   Math.min(at + retentionOf(tx), Number.MAX_SAFE_INTEGER);
 
 /** Follows R2. */
 export function dueAfterUse({ tx, at }: Application, { dueAt }: ChatRecord): number {
-  return Math.max(after(tx, at), Math.min(dueAt, at + limits.EARLIER_RETENTION_MS));
+  return Math.max(addRetention(tx, at), Math.min(dueAt, at + limits.EARLIER_RETENTION_MS));
 }
 
 /** Follows R1. */
@@ -50,13 +52,19 @@ export const isKeptByChat = (tx: StateReader, task: TaskRecord): boolean =>
 
 export function expireChat(app: Application, key: string): void {
   const chat = chatAt(app.tx, key);
-  // The end of its last open task lists it again.
-  if (chat === undefined || chat.open > 0) return;
-  const dueAt = after(app.tx, chat.updatedAt);
+  if (chat === undefined) return;
+  const dueAt = addRetention(app.tx, chat.updatedAt);
   if (dueAt > app.at) {
     putChat(app, { ...chat, dueAt }); // Follows R2.
     return;
   }
+  if (chat.open > 0) {
+    app.overdueChats.push(key);
+    return;
+  }
+  // The memory outlives the chat, and could no longer tell which version was shown.
+  for (const { conversation } of chat.branches.length > 1 ? chat.branches : [])
+    forgetExchanges(app, conversation, (exchange) => isEditedAway(app.tx, exchange));
   dropChat(app, chat);
   for (const { conversation } of chat.branches) expireFirst(app, conversation);
 }

@@ -159,12 +159,11 @@ export function countInChat(app: Application, task: TaskRecord, change: 1 | -1):
   const chat = task.chat === undefined ? undefined : chatAt(app.tx, task.chat);
   if (chat?.branches.some(({ conversation }) => conversation === task.conversation) !== true)
     return;
-  putChat(app, {
-    ...chat,
-    open: chat.open + change,
-    updatedAt: app.at,
-    dueAt: dueAfterUse(app, chat),
-  });
+  const isAbandoned = change === -1 && task.error?.code === "TRIAD_CHAT_EXPIRED";
+  const times = isAbandoned
+    ? { dueAt: app.at }
+    : { updatedAt: app.at, dueAt: dueAfterUse(app, chat) };
+  putChat(app, { ...chat, open: chat.open + change, ...times });
 }
 
 export function adoptChat(app: Application, command: AdoptChat): CommandResult {

@@ -234,6 +234,21 @@ export function forgetItems(
   putUser(app, person, names.length === 0 ? user : withFacts(app, person, user, names));
 }
 
+/** Forgets some of the messages that are remembered of a conversation. */
+export function forgetExchanges(
+  app: Application,
+  conversation: string,
+  isUnwanted: (exchange: Exchange) => boolean,
+): void {
+  for (const record of [
+    ...app.tx.first(keys.traces(conversation), limits.EXCHANGES_MAX).values(),
+  ]) {
+    const { person, item } = record as TraceRecord;
+    const exchange = typeof item === "number" ? exchangeOf(app.tx, person, item) : undefined;
+    if (exchange !== undefined && isUnwanted(exchange)) forgetItems(app, person, [item]);
+  }
+}
+
 export const hasTraces = (tx: StateReader, conversation: string): boolean =>
   tx.first(keys.traces(conversation), 1).size > 0 || hasHolders(tx, { conversation });
 

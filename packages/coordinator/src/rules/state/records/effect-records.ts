@@ -80,6 +80,28 @@ export interface EffectRecord {
   readonly approves?: NonNullable<EffectIntended["approves"]>;
   /** For the model of a round: what it was sent (sent-texts.ts). */
   readonly request?: readonly [selection: string, ...digests: string[]];
+  /** From level 5 on, like the fields below. See tasks/equal-calls.ts. */
+  readonly equality?: NonNullable<EffectIntended["equality"]>;
+  readonly inTool?: NonNullable<EffectIntended["inTool"]>;
+  /** The idempotency key that it has taken over from an equal call. It holds while `round` is 0. */
+  readonly key?: string;
+  /** A later call has taken over its key, and stands for both. */
+  readonly isSuperseded?: true;
+  /** For an approval: the equal calls that had run when it was asked. */
+  readonly earlierCalls?: readonly EarlierCall[];
+}
+
+export interface EarlierCall {
+  readonly task: string;
+  readonly at: number;
+  readonly state: "done" | "waiting" | "unknown";
+  /** Its beginning, as JSON text. */
+  readonly result?: string;
+}
+
+/** The latest equal calls of one user in a conversation, the oldest first. From level 5 on. */
+export interface EqualCallsRecord {
+  readonly calls: readonly (readonly [task: string, step: number, member: number, n: number])[];
 }
 
 /** Each piece is a text, or the place of one in an event. */
@@ -142,4 +164,11 @@ export interface JournalRecord {
    * level 3 on.
    */
   readonly reported?: readonly string[];
+}
+
+/**
+ * The latest called tasks of one agent and user that have acted and not completed. From level 5 on.
+ */
+export interface ActingTasksRecord {
+  readonly acting: readonly string[];
 }

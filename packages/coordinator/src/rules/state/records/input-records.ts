@@ -27,6 +27,8 @@ export interface InputRecord {
    * originals.
    */
   readonly rewritten?: Rewritten;
+  /** The tasks of other versions of its chat, whose calls its model is told. From level 5 on. */
+  readonly otherVersions?: readonly string[];
 }
 
 /** The task's message as agents get it. */

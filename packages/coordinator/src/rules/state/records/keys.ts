@@ -199,7 +199,11 @@ export const keys = {
   personBytes: (person: string): string => `quota/${person}`,
   /** Marks a file as counted in that sum. @param list its `ownedFile` */
   countedFile: (list: string): string => `counted/${list.replaceAll("/", " ")}`,
-  /** Leads from a conversation to its record in one of these two lists. */
+  /** The conversations in which a user has made a certain call. */
+  equalCalls: (name: string, digest: string): string => `equal/${name} ${digest}/`,
+  /** The conversations in which a called agent has acted for a user. */
+  actingTasks: (name: string, agent: string): string => `acted/${name} ${agent}/`,
+  /** Leads from a conversation to its record in one of these lists. */
   listing: (conversation: string, list: string): string =>
     `listed/${conversation}/${list.replaceAll("/", " ")}`,
   listings: (conversation: string): string => `listed/${conversation}/`,

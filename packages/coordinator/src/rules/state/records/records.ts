@@ -7,8 +7,8 @@ import type {
   AgentManifest,
   Body,
   ChatSettings,
-  EndedWait,
   DefaultsVersion,
+  EndedWait,
   EndStatus,
   Fact,
   FactsDelta,
@@ -36,7 +36,9 @@ import type {
 } from "./access-records.ts";
 import type { ChatRecords } from "./chat-records.ts";
 import type {
+  ActingTasksRecord,
   EffectRecord,
+  EqualCallsRecord,
   FailureRecord,
   JournalRecord,
   SentTextRecord,
@@ -448,6 +450,8 @@ export type StateRecord =
   | PartialRecord
   | EffectRecord
   | JournalRecord
+  | EqualCallsRecord
+  | ActingTasksRecord
   | FailureRecord
   | StepRecord
   | StepPage

@@ -110,6 +110,8 @@ export class Application {
    * gone.
    */
   readonly undoing: string[] = [];
+  /** The keys of stored chats that only their open tasks keep (abandoned-chats.ts). */
+  readonly overdueChats: string[] = [];
   /** Ended tasks with their last events. After the command, they are scored. */
   readonly ended: { readonly task: string; readonly sees: number }[] = [];
   /** The tasks that were written and may rest now, or no longer. See resting.ts. */

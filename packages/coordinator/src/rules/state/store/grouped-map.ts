@@ -1,7 +1,7 @@
 /**
  * A map of keys of the state that also finds all keys under a prefix without scanning the whole
  * map. Keys are grouped by their text up to the second slash (`fact/<conversation>/`), or up to the
- * first if there is only one (`worker/`). Every prefix used for listing is such a group or lies
+ * first if there is only one (`worker/`). Every prefix that ends in a slash is such a group or lies
  * within one.
  *
  * Most maps are never searched by prefix, so keys are grouped only when that first happens, and
@@ -47,8 +47,12 @@ export class GroupedMap<V> {
     this.values.set(key, value);
   }
 
-  /** The entries whose keys begin with the prefix, unordered. The prefix must end in a slash. */
+  /**
+   * The entries whose keys begin with the prefix, unordered. A prefix that ends in no slash may
+   * span groups, so all keys are scanned for it.
+   */
   under(prefix: string): readonly (readonly [string, V])[] {
+    if (!prefix.endsWith("/")) return [...this.values].filter(([key]) => key.startsWith(prefix));
     const found: [string, V][] = [];
     if (this.groups === undefined && this.values.size <= SCANNED_MAX) {
       const group = groupOf(prefix);

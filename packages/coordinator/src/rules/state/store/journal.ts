@@ -129,6 +129,7 @@ function foundIn(effect: EffectRecord): Omit<JournalEntry, "outcome"> {
     ...(effect.undo === true && effect.undone !== true ? { undo: true } : {}),
     ...(doubt === undefined || effect.undone === true ? {} : { doubt }),
     ...(round === 0 ? {} : { round }),
+    ...(round === 0 && effect.key !== undefined && { key: effect.key }),
     ...(call === undefined ? {} : { call }),
     ...(isAsked ? { question: question.slice(0, limits.QUESTION_COMPARED_LENGTH) } : {}),
   };

@@ -28,6 +28,7 @@ import {
 import { leftOf, tightestBudget } from "../accounts/budget.ts";
 import { chargeCallers } from "../accounts/paid-calls.ts";
 import { filesField } from "../conversations/answer-files.ts";
+import { reportsAllCalls } from "../conversations/call-notes.ts";
 import { openStatus } from "../conversations/conversation-order.ts";
 import { deltaBytes, factBytes } from "../conversations/facts.ts";
 import { type PinnedView, viewOf } from "../conversations/pinned-view.ts";
@@ -38,8 +39,10 @@ import type { EffectRecord, Member, ParentRecord, TaskRecord } from "../records/
 import { type Application, ok } from "../store/application.ts";
 import { isNews, journalOf, type Place, putJournal } from "../store/journal.ts";
 import { onePiece, postpone } from "../store/postponed.ts";
+import type { StateReader } from "../store/state-reader.ts";
 import { calledFacts, PAGE_STEPS } from "../store/step-index.ts";
 import { replaceMember, withoutWaits } from "./assignment.ts";
+import { CallSearch } from "./call-states.ts";
 import { waitForService } from "./outages.ts";
 import { type Result, writeResult } from "./results.ts";
 import { reopen, revived } from "./retry.ts";
@@ -459,15 +462,18 @@ function fail(app: Application, place: Place, n: number, error: TaskError): void
 /** The result for the caller: JSON text, or the output apart from the rest. */
 function resultOf(app: Application, called: TaskRecord): Result | EffectOutcome {
   const { id, status, output, quality, usage } = called;
-  if (status !== "completed" || output === null) return { kind: "threw", error: failureOf(called) };
+  if (status !== "completed" || output === null)
+    return { kind: "threw", error: failureOf(called, reportCalls(app.tx, called)) };
   const facts = calledFacts(app.tx, called);
   const agent = app.tx.step(id, called.steps)?.agent ?? "";
+  const callReport = reportsAllCalls(app.tx, called) ? reportCalls(app.tx, called) : "";
   const about = {
     task: id,
     agent,
     facts,
     ...(quality === undefined ? {} : { quality }),
     costUsd: usage?.costUsd ?? 0,
+    ...(callReport !== "" && { callReport }),
   };
   const value = JSON.stringify(about);
   // The called agent has had its user's memory, and its answer is not shown in the conversation.
@@ -479,11 +485,16 @@ function resultOf(app: Application, called: TaskRecord): Result | EffectOutcome 
   return { kind: "returned", value, body: output, ...marks };
 }
 
-function failureOf({ id, status, error }: TaskRecord): TaskError {
+function reportCalls(tx: StateReader, called: TaskRecord): string {
+  const search = new CallSearch(tx);
+  return search.reportToCaller(search.find(called.id));
+}
+
+function failureOf({ id, status, error }: TaskRecord, callReport: string): TaskError {
   const why = error === null ? "" : `: ${error.code}: ${error.message}`;
   return {
     code: "TRIAD_CALL_FAILED",
-    message: `the called task ${id} is ${status}${why}`,
+    message: `the called task ${id} is ${status}${why}${callReport === "" ? "" : `\n${callReport}`}`,
     details: { task: id, status, ...(error === null ? {} : { code: error.code }) },
   };
 }

@@ -229,7 +229,7 @@ function withEvents(
   } as const;
   const withRound =
     (round ?? goesOn) === undefined
-      ? withCalls(app, before, task, "")
+      ? withCalls(app, before, task, "committed")
       : app.append(before, rounded);
   const conversation =
     goesOn === undefined ? app.append(withRound, { ...event, type: "step" }) : withRound;
@@ -275,7 +275,7 @@ function isSteered(
   const isOpen =
     steering.to === undefined && isForAnybody(steering) && app.tx.agent(to) !== undefined;
   const { outputFiles, steered = [] } = task;
-  for (const { id } of outputFiles ?? []) noteFileOwner(app, conversation.id, steering.user, id);
+  for (const file of outputFiles ?? []) noteFileOwner(app, conversation.id, steering.user, file);
   app.putTask({
     ...steering,
     ...(isOpen ? { to } : {}),

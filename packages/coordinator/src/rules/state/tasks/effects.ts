@@ -16,12 +16,14 @@ import {
   type EffectIntended,
   type EffectResolved,
   effectKind,
+  isAgentsDeed,
   isSleep,
   limits,
   seqOfOwn,
 } from "@triad/protocol";
 import { chargeBudgets, exhaustedBudget } from "../accounts/budget.ts";
 import { addUsageOfCall } from "../accounts/usage-sums.ts";
+import { noteActingTask } from "../conversations/call-reports.ts";
 import { openStatus } from "../conversations/conversation-order.ts";
 import { noteSessions } from "../conversations/mcp-sessions.ts";
 import { noteAnswerer } from "../conversations/user-facts.ts";
@@ -35,6 +37,7 @@ import { noteUndoable } from "../store/step-index.ts";
 import { added, NO_USAGE } from "../store/usage.ts";
 import { announced } from "./announce-question.ts";
 import { continueCall, goOn, openCall, parkStep } from "./calls.ts";
+import { checkEqualCalls, compareWithEqualCalls } from "./equal-calls.ts";
 import { noteCallEnded } from "./outages.ts";
 import { outcomeBytes, type Result, writeResult } from "./results.ts";
 import { isOwned, type Owned, owned } from "./steps.ts";
@@ -52,7 +55,10 @@ function writer(app: Application, command: EffectIntended | EffectDone): Owned |
 export function effectIntended(app: Application, command: EffectIntended): CommandResult {
   const found = writer(app, command);
   if (!isOwned(found)) return found;
-  const result = recordIntent(app, found, command);
+  const recorded = recordIntent(app, found, command);
+  const equalCall =
+    command.equality && recorded.effect && checkEqualCalls(app.tx, found.task, command, command.n);
+  const result = equalCall === undefined ? recorded : { ...recorded, equalCall };
   const isSpent = result.effect !== undefined && exhaustedBudget(app.tx, found.task) !== undefined;
   return isSpent ? { ...result, isBudgetSpent: true } : result;
 }
@@ -227,7 +233,7 @@ function doubtful(
 }
 
 /** What an effect keeps from one try to the next. */
-type Lasting = Pick<EffectRecord, "round" | "doubt" | "undoes">;
+type Lasting = Pick<EffectRecord, "round" | "doubt" | "undoes" | "key" | "equality">;
 
 /** Starts an effect that is new, or whose earlier try has failed. */
 function begin(
@@ -235,11 +241,11 @@ function begin(
   task: Owned["task"],
   member: Member,
   command: EffectIntended,
-  { round, doubt, undoes }: Lasting,
+  { round, doubt, undoes, key, equality }: Lasting,
 ): CommandResult {
   const { n, name, inputDigest, onDoubt, question, like, input, answer, after } = command;
   const { fence, attempt } = member;
-  const record: EffectRecord = {
+  const fresh: EffectRecord = {
     n,
     name,
     inputDigest,
@@ -263,7 +269,13 @@ function begin(
     ...(command.readOnly === undefined ? {} : { readOnly: command.readOnly }),
     ...(command.toolCall === undefined ? {} : { toolCall: command.toolCall }),
     ...(answer?.withinMs === undefined ? {} : { until: app.at + answer.withinMs }),
+    ...(command.equality && { equality: command.equality }),
+    ...(command.inTool && { inTool: command.inTool }),
+    ...(key !== undefined && equality?.digest === command.equality?.digest && { key }),
   };
+  if (fresh.readOnly !== true && (isAgentsDeed(fresh) || (command.call ?? question) !== undefined))
+    noteActingTask(app, task);
+  const record = compareWithEqualCalls(app, task, command, fresh);
   if (question !== undefined) return park(app, task, member, record, command);
   if (command.call === undefined) return intend(app, task, record, member);
   const begun = intend(

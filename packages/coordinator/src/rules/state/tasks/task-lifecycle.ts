@@ -20,12 +20,13 @@ import { noteWriter } from "../accounts/owners.ts";
 import { spaceRefusal } from "../accounts/spaces.ts";
 import { countForUser } from "../accounts/user-limit.ts";
 import { withCalls } from "../conversations/call-notes.ts";
+import { reportCallsElsewhere } from "../conversations/call-reports.ts";
 import { chatRefusal, enterChat } from "../conversations/chats.ts";
 import { isFree, openStatus, waitsForPeople } from "../conversations/conversation-order.ts";
 import { takeFiles } from "../conversations/files.ts";
 import { stoppedAnswer } from "../conversations/stopped-answer.ts";
 import { setFacts } from "../conversations/user-facts.ts";
-import { rememberExchange } from "../conversations/user-memory.ts";
+import { forgetExchanges, rememberExchange } from "../conversations/user-memory.ts";
 import { namedIsGone, unservable } from "../learning/candidates.ts";
 import { firstAgent } from "../learning/first-agent.ts";
 import { heardInput } from "../records/input-records.ts";
@@ -103,6 +104,8 @@ export function addTask(
       conversation: command.conversation,
       place: Number.POSITIVE_INFINITY,
     });
+  const { replaced = [], reported = [] } = command.sender?.otherVersions ?? {};
+  cancelReplaced(app, replaced);
   const before = enterChat(
     app,
     tx.conversation(command.conversation) ?? newConversation(command.conversation),
@@ -156,6 +159,7 @@ export function addTask(
     ...takeFiles(app, command),
     embedding: command.embedding ?? null,
     bytes: requestBytes(command),
+    ...(reported.length > 0 && { otherVersions: reported }),
     ...(isChecked && command.history !== undefined ? { history: command.history } : {}),
   };
   tx.put(keys.input(task.id), input);
@@ -252,6 +256,25 @@ export function interrupt(
   }
 }
 
+/**
+ * An edit has taken these messages back. A stored chat may show them again, so it keeps their
+ * memory.
+ */
+function cancelReplaced(app: Application, ids: readonly string[]): void {
+  const error = { code: "TRIAD_CANCELLED", message: "the user has edited the message" };
+  const unstored = new Set<string>();
+  for (const id of ids) {
+    const task = app.tx.task(id);
+    if (task === undefined) continue;
+    const conversation = conversationOf(app, task);
+    if (conversation.chat === undefined) unstored.add(conversation.id);
+    if (task.phase !== "ended" && task.undoing === undefined)
+      endTask(app, task, conversation, "cancelled", { error, picks: [] });
+  }
+  for (const conversation of unstored)
+    forgetExchanges(app, conversation, ({ task }) => ids.includes(task));
+}
+
 /** Starts a task whose start time has come. */
 export function startDue(app: Application, { task: id, assign: picks }: StartTask): CommandResult {
   const task = app.tx.task(id);
@@ -271,15 +294,7 @@ export function startDue(app: Application, { task: id, assign: picks }: StartTas
 function takenBy(app: Application, before: ConversationRecord, task: string): ConversationRecord {
   const waiting =
     before.busy === null || before.busy === task ? undefined : app.tx.task(before.busy);
-  const known =
-    waiting?.phase === "open"
-      ? withCalls(
-          app,
-          before,
-          waiting,
-          "The work on the message above waits, and goes on by itself.",
-        )
-      : before;
+  const known = waiting?.phase === "open" ? withCalls(app, before, waiting, "waits") : before;
   return { ...known, busy: task };
 }
 
@@ -308,6 +323,7 @@ export function startTask(
       facts: {},
     });
   }
+  conversation = reportCallsElsewhere(app, conversation, task);
   const set = setFacts(app, task, conversation, input.facts, { task: task.id, step: 0, agent: "" });
   const after = "error" in set ? { task, conversation, facts: {} } : set;
   // The user of a called task has not written its input.
@@ -375,7 +391,9 @@ export function endTask(
   const { tx } = app;
   const step = ending.failedStep ?? before.step;
   const conversation =
-    ending.isUndone === true || isOutside(before) ? earlier : withCalls(app, earlier, before, "");
+    ending.isUndone === true || isOutside(before)
+      ? earlier
+      : withCalls(app, earlier, before, status === "completed" ? "committed" : "stopped");
   const undoes = status !== "completed" && ending.keepsWork !== true;
   if (undoes && beginUndo(app, before, conversation, { status, error: ending.error ?? null, step }))
     return;

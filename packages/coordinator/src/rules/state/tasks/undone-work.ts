@@ -28,6 +28,7 @@ import { onePiece } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { undoableSteps } from "../store/step-index.ts";
 import { membersOf } from "./assignment.ts";
+import { CallSearch } from "./call-states.ts";
 import { canUndo, memberOf } from "./undoable.ts";
 
 const STEPS_READ_MAX = 64;
@@ -40,6 +41,8 @@ interface UndoneStep {
   readonly calls: readonly string[];
   /** The same for a model, in words that are no example of a call. */
   readonly told: readonly string[];
+  /** The tasks that these calls have opened. */
+  readonly called: readonly string[];
   /** The facts that only tools without `undo` have set. */
   readonly lasting: readonly string[];
 }
@@ -99,7 +102,12 @@ export function withoutUndone(
       ? { heading, calls }
       : { heading: `${heading} ${ONLY_LAST}`, calls: calls.slice(-CALLS_SHOWN) };
   };
-  const messages = [noteOf(listed(listOf("told")))];
+  // A called agent undoes only the calls that have an undo.
+  const search = new CallSearch(app.tx);
+  const remaining = search.reportToCaller(
+    newest.flatMap(({ called }) => called.flatMap((id) => search.find(id, true))),
+  );
+  const messages = [listed(listOf("told")), remaining].filter((text) => text !== "").map(noteOf);
   const latest = Array.from({ length: STEPS_READ_MAX }, (_, i) => task.steps + 1 - i).find(
     (n) => stepAt(n) !== undefined,
   );
@@ -137,7 +145,7 @@ function undoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneStep | 
   const undone = members.flatMap(({ k, effects }) => {
     const sees = tx.journal(task.id, n, k)?.sees;
     return effects.flatMap((effect) =>
-      sees !== undefined && canUndo(tx, effect) ? [{ k, sees, effect }] : [],
+      sees !== undefined && canUndo(tx, effect) ? [{ k, sees, effect: withoutTool(effect) }] : [],
     );
   });
   if (undone.length === 0 && all.some(isOutside)) return undefined;
@@ -157,9 +165,13 @@ function undoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneStep | 
     sees: undone[0]?.sees,
     calls,
     told,
+    called: undone.flatMap(({ effect }) => effect.call ?? []),
     lasting: all.flatMap(factNames).filter((name) => !taken.has(name)),
   };
 }
+
+/** The note names the effect itself, because the rest of its tool may stay done. */
+const withoutTool = ({ inTool: _, ...effect }: EffectRecord): EffectRecord => effect;
 
 const isOutside = (effect: EffectRecord): boolean =>
   effectKind(effect).work === "deed" || effect.call !== undefined;

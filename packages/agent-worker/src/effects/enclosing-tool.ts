@@ -1,0 +1,41 @@
+/**
+ * A tool with `effect: false` has no record. So each effect inside it names the tool's call, and
+ * the cluster can tell a model that this call has begun.
+ */
+import { AsyncLocalStorage } from "node:async_hooks";
+import { ASK, type EffectIntended, type Json, type KindName, limits } from "@triad/protocol";
+import type { EffectCall } from "./effect-call.ts";
+
+interface EnclosingTool {
+  readonly name: string;
+  readonly input: Json;
+  readonly toolCallId: string;
+  readonly digest: string | undefined;
+}
+
+export const enclosingTool: AsyncLocalStorage<EnclosingTool> = new AsyncLocalStorage();
+
+/** These stand for a call of their own, or do nothing. */
+const UNMARKED: ReadonlySet<KindName | undefined> = new Set<KindName>([
+  "tool",
+  "approval",
+  "browser",
+  "note",
+  "data",
+]);
+/** No note shows more. */
+const INPUT_LENGTH_MAX = 512;
+
+export function describeEnclosingTool({ kind, order }: EffectCall): EffectIntended["inTool"] {
+  const tool = enclosingTool.getStore();
+  if (tool === undefined || UNMARKED.has(kind)) return undefined;
+  const { name, input, toolCallId, digest } = tool;
+  // The tools for an agent's `calls` are known by the call of that agent.
+  if (order !== undefined && name === ASK + order.to) return undefined;
+  return {
+    name,
+    arguments: JSON.stringify(input).slice(0, INPUT_LENGTH_MAX).toWellFormed(),
+    toolCall: toolCallId.slice(0, limits.KEY_LENGTH_MAX),
+    ...(digest !== undefined && { digest }),
+  };
+}

@@ -1,0 +1,88 @@
+/**
+ * `once`: finds the result of an equal call in the same task. This start knows its step's own
+ * calls, and the cluster knows all others (rules/state/tasks/equal-calls.ts).
+ */
+import { hash } from "node:crypto";
+import { type Dispatch, encodeCanonical } from "@triad/protocol";
+import { textToValue } from "../authoring/results/stored-value.ts";
+import { callMarks, markPrivate } from "../effects/call-marks.ts";
+import type { StepJournal } from "../effects/effect-call.ts";
+import { needLevel5 } from "../effects/step-rules.ts";
+import type { TranscriptReader } from "../ports.ts";
+import { asJson } from "./json-value.ts";
+import type { ModelOutput } from "./model-output.ts";
+
+/** The order of an input's fields does not count. */
+export function digestCall(name: string, input: unknown): string {
+  return hash("sha256", encodeCanonical([name, asJson(input)]), "hex").slice(0, 32);
+}
+
+export interface EarlierResult {
+  readonly result: unknown;
+  readonly modelOutput?: ModelOutput["record"];
+  readonly isPrivate: boolean;
+}
+
+export class EqualCalls {
+  private readonly dispatch: Dispatch;
+  private readonly reader: TranscriptReader;
+  /** By digest: the results of this step's calls. */
+  private readonly results = new Map<string, EarlierResult>();
+  private readonly queues = new Map<string, Promise<unknown>>();
+
+  constructor(dispatch: Dispatch, reader: TranscriptReader) {
+    this.dispatch = dispatch;
+    this.reader = reader;
+  }
+
+  /** Begins the work when all earlier work of this queue has ended. */
+  enqueue<T>(queue: string, work: () => Promise<T>): Promise<T> {
+    const running = Promise.allSettled([this.queues.get(queue)]).then(work);
+    this.queues.set(queue, running);
+    return running;
+  }
+
+  keep(digest: string, result: unknown, modelOutput: ModelOutput["record"]): void {
+    this.results.set(digest, {
+      result,
+      modelOutput,
+      isPrivate: callMarks.getStore()?.isPrivate === true,
+    });
+  }
+
+  /** The cluster's reply is recorded, so that each replay goes the same way. */
+  async find(
+    name: string,
+    digest: string,
+    effects: StepJournal,
+  ): Promise<EarlierResult | undefined> {
+    needLevel5(this.dispatch, "once");
+    const lookup = {
+      kind: "note",
+      name: "once",
+      id: digest,
+      input: { tool: name },
+      onDoubt: "sameKey",
+    } as const;
+    const earlier =
+      this.results.get(digest) ??
+      ((await effects.run(lookup, () => this.askCluster(digest))) as EarlierResult | undefined);
+    if (earlier?.isPrivate) markPrivate();
+    return earlier;
+  }
+
+  private async askCluster(digest: string): Promise<EarlierResult | undefined> {
+    const { task, step, member } = this.dispatch;
+    const reply = await this.reader.ask({
+      kind: "readMemory",
+      task,
+      before: 0,
+      most: 0,
+      equalCall: { digest, step, member },
+    });
+    if (reply.kind !== "memory" || reply.outcome?.kind !== "returned") return undefined;
+    const { value, body, modelOutput, isPrivate = false } = reply.outcome;
+    const result = textToValue(body === undefined ? value : await this.reader.readBody(body));
+    return { result, isPrivate, ...(modelOutput && { modelOutput }) };
+  }
+}

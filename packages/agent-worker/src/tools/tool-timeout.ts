@@ -1,0 +1,48 @@
+/** A tool's own time limit, and the error of a call that got no answer. */
+import type { Tool } from "../authoring/turn.ts";
+import { isUncertain } from "../effects/uncertain-outcome.ts";
+
+class ToolTimeout extends Error {
+  override readonly name = "TimeoutError";
+}
+
+class OutcomeUnknown extends Error {
+  override readonly name = "OutcomeUnknown";
+}
+
+/** The tool may ignore its signal and go on. Its late result or error then counts for nothing. */
+export async function runWithin(
+  timeoutMs: number | undefined,
+  stepSignal: AbortSignal,
+  run: (signal: AbortSignal) => Promise<unknown>,
+): Promise<unknown> {
+  if (timeoutMs === undefined) return run(stepSignal);
+  const limit = new AbortController();
+  const late = Promise.withResolvers<never>();
+  const timer = setTimeout(() => {
+    const error = new ToolTimeout(`the tool did not end within ${timeoutMs} ms`);
+    late.reject(error);
+    limit.abort(error);
+  }, timeoutMs);
+  try {
+    return await Promise.race([late.promise, run(AbortSignal.any([stepSignal, limit.signal]))]);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** As the tool's `certain`, which knows nothing of the errors of this file. */
+export function judgeError(tool: Tool, error: unknown): boolean | undefined {
+  return error instanceof ToolTimeout || error instanceof OutcomeUnknown
+    ? false
+    : tool.certain?.(error);
+}
+
+/** A model that takes the call for failed would make it again. */
+export function explainUnknownOutcome(tool: Tool, error: unknown): unknown {
+  if (!isUncertain({ certain: (thrown) => judgeError(tool, thrown) }, error)) return error;
+  return new OutcomeUnknown(
+    "The outcome is unknown. The call got no answer, and may have happened",
+    { cause: error },
+  );
+}
