@@ -14,6 +14,7 @@ export const analyst = defineAgent({
 
 export default defineTeam({
   name: "analysts",
+  defaults: "0.6",
   model: process.env["ANALYST_MODEL"] ?? simulatedModel(nextMove),
   agents: [analyst],
 });

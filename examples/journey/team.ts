@@ -78,6 +78,7 @@ const planner = defineAgent({
 
 const team: TeamDefinition = defineTeam({
   name: "journey",
+  defaults: "0.6",
   agents: [planner, seller("flights"), seller("hotels")],
 });
 export default team;

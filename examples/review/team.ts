@@ -23,5 +23,6 @@ const editor = defineAgent({
 
 export default defineTeam({
   name: "review",
+  defaults: "0.6",
   agents: [critic("logic", "reasoning"), critic("style", "wording"), editor],
 });

@@ -68,6 +68,7 @@ const simulated = wrapLanguageModel({
 
 export default defineTeam({
   name: "shop",
+  defaults: "0.6",
   model: process.env["TRIAD_SHOP_MODEL"] || simulated,
   agents: [
     defineAgent({
