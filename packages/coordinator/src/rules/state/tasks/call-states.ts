@@ -19,7 +19,7 @@ export interface StandingCall {
 }
 
 /** The steps and effects that one search reads. */
-const READS_MAX = 2_048;
+const READS_MAX = 512;
 /** The pairs of a name and a state in one summary. */
 const KINDS_LISTED = 24;
 
