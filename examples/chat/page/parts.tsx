@@ -138,6 +138,7 @@ function Tool({
           <ShieldQuestion /> {wordsOf(toolName)} needs your approval
         </p>
         <Fields of={args} />
+        {approval.prompt && <p role="alert">{approval.prompt}</p>}
         <div className="choices">
           <button
             type="button"
