@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { chatHandler, TriadClient } from "@triad/client";
 import { TestCluster } from "@triad/testkit";
 import { expect, it } from "vitest";
+import { Page } from "./protocols/page.ts";
 import { digestOf, RECIPES, TOKEN } from "./teams/controls.ts";
 
 it("the recipes survive kill -9, and nothing has the user's token in clear", async () => {
@@ -46,6 +47,39 @@ it("the recipes survive kill -9, and nothing has the user's token in clear", asy
       await handler(new Request("http://127.0.0.1/api/chat", { method: "POST", headers, body }))
     ).text(),
   ).toContain(digestOf(TOKEN));
+
+  // The approval of a called agent is an approval for the page, which gets no result of its tool.
+  for (const approved of [true, false]) {
+    const page = new Page(
+      { url, keys: { full: "" }, fetchWith: () => fetch },
+      `called-${approved}`,
+      "delegates",
+    );
+    await page.type("Go.");
+    expect(page.tool()).toMatchObject({
+      type: "tool-callApi",
+      state: "approval-requested",
+      input: {},
+    });
+    await page.addToolApprovalResponse({ id: page.tool()?.approval?.id ?? "", approved });
+    await page.shows("ask_caller");
+    expect(page.tool()).toMatchObject(
+      approved ? { state: "output-available", output: null } : { state: "output-denied" },
+    );
+  }
+
+  // The simulated model says all that it has read.
+  const again = await client.submit({
+    input: "Go.",
+    to: "forced",
+    fromStep: { task: tasks[0] ?? "", step: 3 },
+  });
+  expect((await cluster.outcome(again.task)).output).toBe(RECIPES[0]?.[2]);
+  const { events, verified } = await client.conversation(again.conversation, { verify: true });
+  expect([verified, events[1]?.content?.map(({ role }) => role)]).toEqual([
+    true,
+    ["assistant", "tool"],
+  ]);
 
   const views = await Promise.all(
     tasks.flatMap((task) =>

@@ -50,10 +50,9 @@ test("a step is tried again with what was known before it", () => {
     event("b", 1, { gone: null }),
     event("b", 2, { n: 2 }),
   ];
-  const observations = ["a0", "b1"].map((text) => ({ by: "x", text }));
   expect(readOrder(orderBefore(events, "b", 2, "ann")).fields).toEqual({
     to: "ann",
     facts: { n: "1" },
-    observations,
+    fromStep: { task: "b", step: 2 },
   });
 });

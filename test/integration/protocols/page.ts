@@ -14,7 +14,7 @@ import type { House } from "./house.ts";
 /** What `useChat` has, without React. */
 export class Page extends AbstractChat<UIMessage> {
   constructor(
-    house: House,
+    house: Pick<House, "url" | "fetchWith"> & { readonly keys: { readonly full: string } },
     id: string,
     model: string,
     key = house.keys.full,

@@ -81,7 +81,7 @@ const callApi = defineTool({
 export default defineTeam({
   name: "controls",
   model: cheap,
-  repeatsMax: 5,
+  defaults: "0.6",
   agents: [
     defineAgent({
       name: "forced",

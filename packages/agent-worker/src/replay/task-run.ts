@@ -182,6 +182,10 @@ export class TaskRun {
       { name, input, inputDigest, ...(like && { like }) },
       { task, step, attempt: 0 },
     );
+    if (then?.opened !== undefined && then.recalled !== undefined) {
+      const past = { conversation: then.opened.conversation, history: then.recalled };
+      placeHistory(this.cluster.leader, past, (text) => this.cluster.store(text));
+    }
     return { ...command, call: { ...command.call, ...then?.opened } };
   }
 }

@@ -12,7 +12,7 @@ import type { MemoryLeader } from "./memory-leader.ts";
  */
 export function placeHistory(
   leader: MemoryLeader,
-  past: Recording,
+  past: Pick<Recording, "conversation" | "history" | "lastAgent">,
   store: (text: string) => StoredBody,
 ): void {
   leader.edit((app) => {

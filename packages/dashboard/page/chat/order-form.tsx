@@ -3,7 +3,6 @@
  * Names are suggested to readers who may list the agents.
  */
 import type { AgentList } from "@triad/protocol/words";
-import { plural } from "../format.ts";
 import { useAnswer } from "../parts/use-answer.ts";
 import { useSeesAll } from "../reader.ts";
 import { withQuery } from "../route.ts";
@@ -79,10 +78,10 @@ export function OrderForm({ order, change, sent }: OrderFormProps) {
         multiple
         onChange={(event) => change({ ...order, files: [...(event.currentTarget.files ?? [])] })}
       />
-      {order.observations.length === 0 ? null : (
+      {order.fromStep === undefined ? null : (
         <p class="quiet">
-          {plural(order.observations.length, "earlier message")} of the original{" "}
-          <button type="button" onClick={() => change({ ...order, observations: [] })}>
+          With the history of the original{" "}
+          <button type="button" onClick={() => change({ ...order, fromStep: undefined })}>
             Leave out
           </button>
         </p>

@@ -1,17 +1,14 @@
 /**
  * What the reader chooses for a message besides its text, as it is typed and as it is sent. Pure.
  */
-import {
-  type FactsDelta,
-  type Json,
-  limits,
-  type Observation,
-  type Requirements,
-  roundLine,
-  roundWords,
-  type TranscriptEvent,
-} from "@triad/protocol/words";
+import type { FactsDelta, Json, Requirements, TranscriptEvent } from "@triad/protocol/words";
 import { typedValue } from "../form-fields.ts";
+
+/** The step whose history the new conversation begins with. */
+interface FromStep {
+  readonly task: string;
+  readonly step: number;
+}
 
 export interface Order {
   readonly to: string;
@@ -21,7 +18,7 @@ export interface Order {
   readonly skills: string;
   /** A line for each fact: `nights = 2` */
   readonly facts: string;
-  readonly observations: readonly Observation[];
+  readonly fromStep: FromStep | undefined;
 }
 
 export const NO_ORDER: Order = {
@@ -30,17 +27,15 @@ export const NO_ORDER: Order = {
   files: [],
   skills: "",
   facts: "",
-  observations: [],
+  fromStep: undefined,
 };
-/** All earlier messages together must fit one request. */
-const OBSERVATION_LENGTH = 2_000;
 
 interface OrderFields {
   readonly to?: string;
   readonly user?: string;
   readonly requires?: Requirements;
   readonly facts?: FactsDelta;
-  readonly observations?: readonly Observation[];
+  readonly fromStep?: FromStep;
 }
 
 function pairsOf(
@@ -54,7 +49,7 @@ function pairsOf(
   });
 }
 
-export function readOrder({ to, user, skills, facts, observations }: Order): {
+export function readOrder({ to, user, skills, facts, fromStep }: Order): {
   readonly fields: OrderFields;
   readonly problem?: string;
 } {
@@ -77,13 +72,13 @@ export function readOrder({ to, user, skills, facts, observations }: Order): {
       : {
           facts: Object.fromEntries(values.map(([name, value = ""]) => [name, typedValue(value)])),
         }),
-    ...(observations.length === 0 ? {} : { observations }),
+    ...(fromStep && { fromStep }),
   };
   return { fields };
 }
 
 /**
- * The facts and the last messages that a step found, so that a new conversation can begin with
+ * The facts and the history that a step found, so that a new conversation can begin with
  * them.
  */
 export function orderBefore(
@@ -97,21 +92,14 @@ export function orderBefore(
   );
   const before = events.slice(0, last < 0 ? undefined : last + 1);
   const facts = new Map<string, Json>(before.flatMap((one) => Object.entries(one.facts)));
-  const said = before.filter(
-    (one) =>
-      one.text !== "" && one.type !== "ended" && !(one.task === task && one.type === "opened"),
-  );
+  const { user = "" } = events.find((one) => one.task === task && one.type === "opened") ?? {};
   return {
     ...NO_ORDER,
     to: agent,
     facts: [...facts]
       .flatMap(([name, value]) => (value === null ? [] : [`${name} = ${JSON.stringify(value)}`]))
       .join("\n"),
-    observations: said.slice(-limits.OBSERVATIONS_MAX).map(({ type, by, text }) => ({
-      by,
-      text: (type === "round" ? roundLine(roundWords(text)) : text)
-        .slice(0, OBSERVATION_LENGTH)
-        .replace(/[\uD800-\uDBFF]$/, ""),
-    })),
+    user,
+    fromStep: { task, step },
   };
 }

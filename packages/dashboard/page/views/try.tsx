@@ -211,7 +211,7 @@ function useMessage({ conversation, task, step }: TryProps) {
     setAccepted((before) => [...before, { ...made, input, status: "running" }]);
     setInput((typed) => (typed.startsWith(input) ? typed.slice(input.length) : typed));
     // The conversation has them now. Sent again, they would undo what agents have changed.
-    setOrder((before) => ({ ...before, facts: "", files: [], observations: [] }));
+    setOrder((before) => ({ ...before, facts: "", files: [], fromStep: undefined }));
     if (location.hash === hash) location.replace(hrefs.try(made.conversation, task, step));
   };
   const submit = (event: Event): void => {

@@ -1039,6 +1039,11 @@ export interface SubmitFields<How, Start> {
   /** The person for whom the task is done. */
   readonly user?: string;
   readonly runtimeContext?: RuntimeContext;
+  /** Tries a step again. The new conversation begins with a copy of the events that this step saw, and `input` replaces the message of its task. Needs the right `read`. Not with `conversation`, `observations` or `startAt`. */
+  readonly fromStep?: {
+    readonly task: string;
+    readonly step: number;
+  };
   /** Files that come with the input, as `POST /v1/files` has returned them. */
   readonly files?: readonly {
     readonly id: string;

@@ -54,6 +54,8 @@ const call = z.object({
   approves: optional(z.object({ name: z.string(), input: z.string() })),
   /** What a call of an agent has opened. */
   opened: optional(z.object({ task: id, conversation: id })),
+  /** What that agent remembered of its earlier calls. */
+  recalled: optional(z.array(event)),
 });
 export interface RecordedCall extends Shape<typeof call> {}
 

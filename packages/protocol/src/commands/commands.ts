@@ -130,6 +130,8 @@ const openTask = z.object({
    * level 4.
    */
   hasPage: optional(z.literal(true)),
+  /** The new conversation begins with what this step saw. From feature level 5. */
+  fromStep: optional(z.object({ task: id, step: whole })),
   /** The request's header of W3C Trace Context. From feature level 4. */
   traceparent: optional(text(55)),
   task: id,

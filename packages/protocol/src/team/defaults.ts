@@ -25,6 +25,20 @@ const ROWS = {
       "they run without hooks, and the log warns. Their instructions and tools follow the facts of the step's beginning",
     ],
   }),
+  calledAgentsRemember: defineRow<boolean>({
+    "0.6": [
+      true,
+      "a [called agent](calls.md#what-a-called-agent-remembers) sees its own earlier rounds, for this user and this branch",
+    ],
+    without: [false, "it begins anew"],
+  }),
+  showsCalledApprovals: defineRow<boolean>({
+    "0.6": [
+      true,
+      "a called agent's approval reaches [`useChat`](chat-pages.md) as `approval-requested`",
+    ],
+    without: [false, "it comes as the tool `ask`"],
+  }),
   repeatsMax: defineRow<number | undefined>({
     "0.6": [5, "[`repeatsMax`](agents.md) is 5"],
     without: [undefined, "it has no limit"],

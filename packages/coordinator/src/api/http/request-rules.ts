@@ -62,7 +62,12 @@ export const ONE_AGENT_RULE: Rule = {
 /** A task with `startAt` can only queue. */
 export const SUBMIT_RULE: Rule = {
   ...ONE_AGENT_RULE,
-  dependentSchemas: { startAt: { properties: { whenBusy: { const: "queue" } } } },
+  dependentSchemas: {
+    startAt: { properties: { whenBusy: { const: "queue" } } },
+    fromStep: {
+      properties: { conversation: { not: {} }, observations: { not: {} }, startAt: { not: {} } },
+    },
+  },
 };
 /** parseStart */
 export const START_RULE: Rule = {

@@ -224,7 +224,7 @@ export function takeFiles(
   return found.length === 0 ? {} : { files: found };
 }
 
-function holdFiles(
+export function holdFiles(
   app: Application,
   { conversation, user }: Pick<TaskRecord, "conversation" | "user">,
   files: readonly FileView[],

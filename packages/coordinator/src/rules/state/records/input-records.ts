@@ -2,7 +2,14 @@
  * Record types for the request of a task, and for its check. The other record types are in
  * records.ts.
  */
-import type { EarlierMessage, FactsDelta, FileView, Heard, Rewritten } from "@triad/protocol";
+import type {
+  EarlierMessage,
+  FactsDelta,
+  FileView,
+  Heard,
+  OpenTask,
+  Rewritten,
+} from "@triad/protocol";
 
 /**
  * The contents of the request. Separate from the task, because the task record is rewritten by
@@ -15,6 +22,8 @@ export interface InputRecord {
   readonly files?: readonly FileView[];
   readonly embedding: Uint8Array | null;
   readonly bytes: number;
+  /** From level 5 on. See copied-events.ts. */
+  readonly fromStep?: NonNullable<OpenTask["fromStep"]>;
   /** The user's messages in a chat client's history. From level 4 on, like `dropped`. */
   readonly history?: readonly EarlierMessage[];
   /**

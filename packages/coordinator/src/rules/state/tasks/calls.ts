@@ -43,6 +43,7 @@ import type { StateReader } from "../store/state-reader.ts";
 import { calledFacts, PAGE_STEPS } from "../store/step-index.ts";
 import { replaceMember, withoutWaits } from "./assignment.ts";
 import { CallSearch } from "./call-states.ts";
+import { findEarlierCalls, recallFacts } from "./earlier-calls.ts";
 import { waitForService } from "./outages.ts";
 import { type Result, writeResult } from "./results.ts";
 import { reopen, revived } from "./retry.ts";
@@ -87,7 +88,8 @@ export function openCall(
     return;
   }
   const view = viewOf(app.tx, caller, place.member);
-  const facts = factsFor(app, caller, view, order.facts);
+  const earlierCalls = findEarlierCalls(app.tx, caller, place, view, order.to);
+  const facts = factsFor(app, caller, view, order.facts, recallFacts(app.tx, earlierCalls));
   const { task, conversation, input, to, requires } = order;
   const { files } = app.tx.input(caller.id) ?? {};
   const result = openTask(
@@ -105,6 +107,7 @@ export function openCall(
       assign: picks,
       observations: heardSoFar(
         app,
+        caller,
         view,
         limits.INLINE_BODY_BYTES_MAX - utf8Length(input) - deltaBytes(facts),
       ),
@@ -115,6 +118,7 @@ export function openCall(
       ...(files === undefined ? {} : { files }),
     },
     parent,
+    earlierCalls,
   );
   if (result.outcome === "ok") {
     const journal = journalOf(app.tx, place);
@@ -215,11 +219,18 @@ function boundsOf(
 }
 
 /** The newest texts of the caller's conversation (C1), with a note if there are more. */
-function heardSoFar(app: Application, view: PinnedView, room: number): readonly Heard[] {
+function heardSoFar(
+  app: Application,
+  caller: TaskRecord,
+  view: PinnedView,
+  room: number,
+): readonly Heard[] {
   const found: Heard[] = [];
   let left = Math.min(room, limits.CALL_TEXT_BYTES_MAX);
   for (const event of spoken(newestFirst(app, view))) {
     if (found.length >= limits.OBSERVATIONS_MAX - 1) break;
+    // What a called agent remembers is its own (earlier-calls.ts).
+    if (caller.parent !== undefined && event.task !== caller.id) break;
     const { type, by, text, files, messages } = event;
     if ((text === "" && files === undefined) || type === "ended") continue;
     left -= utf8Length(text) + utf8Length(messages ?? "");
@@ -265,10 +276,16 @@ function factsFor(
   caller: TaskRecord,
   view: PinnedView,
   own: FactsDelta,
+  recalled: FactsDelta,
 ): FactsDelta {
   const facts: Record<string, FactsDelta[string]> = { ...own };
   let left = limits.CALL_FACT_BYTES_MAX;
-  for (const [name, { value }] of Object.entries(view.facts())) {
+  const seen = view.facts();
+  const candidates = [
+    ...Object.entries(seen).map(([name, { value }]) => [name, value] as const),
+    ...Object.entries(recalled).filter(([name]) => !Object.hasOwn(seen, name)),
+  ];
+  for (const [name, value] of candidates) {
     // As a fact of a request, one from a time without memory would move to the user.
     if (Object.hasOwn(own, name) || userNamesIn(tx, caller, { [name]: value }).length > 0) continue;
     left -= factBytes(name, value);

@@ -23,6 +23,12 @@ import { withCalls } from "../conversations/call-notes.ts";
 import { reportCallsElsewhere } from "../conversations/call-reports.ts";
 import { chatRefusal, enterChat } from "../conversations/chats.ts";
 import { isFree, openStatus, waitsForPeople } from "../conversations/conversation-order.ts";
+import {
+  appendCopies,
+  checkFromStep,
+  readSeenEvents,
+  shareOriginals,
+} from "../conversations/copied-events.ts";
 import { takeFiles } from "../conversations/files.ts";
 import { stoppedAnswer } from "../conversations/stopped-answer.ts";
 import { setFacts } from "../conversations/user-facts.ts";
@@ -47,6 +53,7 @@ import { removeContext } from "../store/runtime-context.ts";
 import { charged, NO_USAGE, paidInStep } from "../store/usage.ts";
 import { refusalOf, requestBytes, seenBefore } from "./admission.ts";
 import { assignPicks, membersOf, newStep, voidOthers } from "./assignment.ts";
+import { recallEvents } from "./earlier-calls.ts";
 import { countTask } from "./task-counts.ts";
 import { beginUndo, retriedStep, stepUndone } from "./undo.ts";
 
@@ -68,11 +75,15 @@ export function newConversation(id: string): ConversationRecord {
   };
 }
 
-/** @param parent the effect that calls this task */
+/**
+ * @param parent the effect that calls this task
+ * @param earlierCalls those that the called agent remembers
+ */
 export function openTask(
   app: Application,
   command: OpenTask,
   parent?: ParentRecord,
+  earlierCalls: readonly TaskRecord[] = [],
 ): CommandResult {
   const full = parent === undefined ? spaceRefusal(app.tx, command.task, app.at) : undefined;
   const seen =
@@ -83,8 +94,9 @@ export function openTask(
   return (
     seen ??
     chatRefusal(app.tx, command) ??
+    checkFromStep(app.tx, command) ??
     countForUser(app, command) ??
-    addTask(app, command, parent === undefined ? {} : { parent })
+    addTask(app, command, parent === undefined ? {} : { parent }, earlierCalls)
   );
 }
 
@@ -93,6 +105,7 @@ export function addTask(
   app: Application,
   command: OpenTask,
   origin: Pick<TaskRecord, "parent" | "scores">,
+  earlierCalls: readonly TaskRecord[] = [],
 ): CommandResult {
   const { tx } = app;
   const isChecked =
@@ -108,7 +121,8 @@ export function addTask(
   cancelReplaced(app, replaced);
   const before = enterChat(
     app,
-    tx.conversation(command.conversation) ?? newConversation(command.conversation),
+    tx.conversation(command.conversation) ??
+      recallEvents(app, newConversation(command.conversation), earlierCalls),
     command,
   );
   const task: TaskRecord = {
@@ -160,6 +174,7 @@ export function addTask(
     embedding: command.embedding ?? null,
     bytes: requestBytes(command),
     ...(reported.length > 0 && { otherVersions: reported }),
+    ...(command.fromStep && { fromStep: command.fromStep }),
     ...(isChecked && command.history !== undefined ? { history: command.history } : {}),
   };
   tx.put(keys.input(task.id), input);
@@ -311,6 +326,16 @@ export function startTask(
   const input = app.tx.input(task.id);
   if (input === undefined) throw new Error(`task ${task.id} has no input record`);
   let conversation = takenBy(app, before, task.id);
+  const seen = input.fromStep && readSeenEvents(app.tx, task.id, input.fromStep);
+  // The original may have been removed while this task's message was checked.
+  if (seen !== undefined && "code" in seen) {
+    endTask(app, task, before, "failed", { error: seen, picks });
+    return;
+  }
+  if (seen !== undefined) {
+    shareOriginals(app, task, seen);
+    conversation = appendCopies(app, conversation, seen.before);
+  }
   for (const [n, heard] of input.observations.entries()) {
     if (input.dropped?.includes(n) === true) continue;
     const { text } = input.rewritten?.find(({ observation }) => observation === n) ?? heard;
@@ -328,11 +353,12 @@ export function startTask(
   const after = "error" in set ? { task, conversation, facts: {} } : set;
   // The user of a called task has not written its input.
   const author = task.parent === undefined ? labelsOf(task) : {};
+  const files = input.files ?? seen?.opened.files;
   const said = {
     ...author,
     text: heardInput(input),
     facts: after.facts,
-    ...(input.files === undefined ? {} : { files: input.files }),
+    ...(files === undefined ? {} : { files }),
   };
   conversation = app.append(after.conversation, {
     type: "opened",
@@ -341,6 +367,7 @@ export function startTask(
     by: "user",
     ...said,
   });
+  if (seen !== undefined) conversation = appendCopies(app, conversation, seen.after);
   const started: TaskRecord = {
     ...after.task,
     ...(task.check === undefined ? {} : { check: { ...task.check, state: "entered" } }),

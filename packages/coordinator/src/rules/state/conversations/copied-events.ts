@@ -1,0 +1,128 @@
+/**
+ * Begins a conversation with copies of another one's events. With `fromStep`, a task gets all that
+ * a step of another task saw. The copies keep their numbers, so its model gets the same messages.
+ */
+import {
+  type CommandResult,
+  decodeEvent,
+  filesIn,
+  limits,
+  type OpenTask,
+  spaceOf,
+  type TaskError,
+  type TranscriptEvent,
+  utf8Length,
+} from "@triad/protocol";
+import { noteWriter } from "../accounts/owners.ts";
+import type { ConversationRecord, TaskRecord } from "../records/records.ts";
+import { type Application, refused } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { fileFor, holdFiles } from "./files.ts";
+
+export type CopiedEvent = Omit<TranscriptEvent, "seq" | "prev" | "id" | "at" | "facts">;
+type FromStep = NonNullable<OpenTask["fromStep"]>;
+
+export const countEventBytes = ({ text, messages = "" }: TranscriptEvent): number =>
+  utf8Length(text) + utf8Length(messages);
+
+/** The copies set no facts. */
+export function appendCopies(
+  app: Application,
+  before: ConversationRecord,
+  events: readonly CopiedEvent[],
+): ConversationRecord {
+  let conversation = before;
+  for (const { type, task, step, by, text, body, files, user, messages } of events) {
+    conversation = app.append(conversation, {
+      type,
+      task,
+      step,
+      by,
+      text,
+      facts: {},
+      ...(body && { body }),
+      ...(files && { files }),
+      ...(user && { user }),
+      ...(messages && { messages }),
+    });
+  }
+  return events.some(({ type }) => type === "round")
+    ? { ...conversation, hasMessages: true }
+    : conversation;
+}
+
+/** The events that a step saw, split at the message of its task. */
+export interface SeenEvents {
+  readonly source: TaskRecord;
+  readonly before: readonly TranscriptEvent[];
+  readonly opened: TranscriptEvent;
+  readonly after: readonly TranscriptEvent[];
+}
+
+/** @param reader the id of the task that is to get them. It takes the place of the original */
+export function readSeenEvents(
+  tx: StateReader,
+  reader: string,
+  { task, step }: FromStep,
+): SeenEvents | TaskError {
+  const source = spaceOf(task) === spaceOf(reader) ? tx.task(task) : undefined;
+  const missing = {
+    code: "TRIAD_TASK_NOT_FOUND",
+    message: `fromStep: there is no step ${step} of task ${task}`,
+  };
+  // A task whose deletion has begun has ended at 0.
+  if (source === undefined || source.endedAt === 0) return missing;
+  if (step > source.steps && step !== (source.step ?? source.failedStep)?.n) return missing;
+
+  const journal = tx.journal(task, step, 0);
+  const pinned = journal?.redone ?? journal?.sees;
+  const events: TranscriptEvent[] = [];
+  let bytes = 0;
+  for (let seq = 1; seq <= (pinned ?? Number.POSITIVE_INFINITY); seq++) {
+    const event = tx.event(source.conversation, seq);
+    if (event === undefined) break;
+    const isOver =
+      event.task === task &&
+      (event.step >= step || (event.type === "ended" && event.at === source.endedAt));
+    if (pinned === undefined && isOver) break;
+    bytes += countEventBytes(event);
+    events.push(event.task === task ? { ...event, task: reader } : event);
+    if (events.length > limits.COPIED_EVENTS_MAX || bytes > limits.COPIED_BYTES_MAX) {
+      const message = `fromStep: the conversation before this step has more than ${limits.COPIED_EVENTS_MAX} events or ${limits.COPIED_BYTES_MAX} bytes`;
+      return { code: "TRIAD_BODY_TOO_LARGE", message };
+    }
+  }
+  const at = events.findIndex((event) => event.task === reader && event.type === "opened");
+  const opened = events[at];
+  return opened === undefined
+    ? missing
+    : { source, before: events.slice(0, at), opened, after: events.slice(at + 1) };
+}
+
+/** Returns why the task can't begin like the step that it names. */
+export function checkFromStep(
+  tx: StateReader,
+  { task, fromStep }: OpenTask,
+): CommandResult | undefined {
+  const seen = fromStep && readSeenEvents(tx, task, fromStep);
+  return seen !== undefined && "code" in seen ? refused(seen.code, seen.message) : undefined;
+}
+
+/** The new conversation gets the files of the events, and a deletion of their authors finds it. */
+export function shareOriginals(
+  app: Application,
+  task: TaskRecord,
+  { source, before, opened, after }: SeenEvents,
+): void {
+  for (const event of [...before, opened, ...after]) {
+    const { conversation } = task;
+    const { user } = event;
+    if (user !== undefined) noteWriter(app, conversation, user);
+    const parts = decodeEvent(event).flatMap((message) => message.parts);
+    const named = parts.flatMap((part) =>
+      part.type === "tool-result" ? filesIn(part.output.value) : filesIn(part),
+    );
+    const files = named.filter(({ id }) => fileFor(app.tx, source, id) !== undefined);
+    holdFiles(app, { conversation, ...(user && { user }) }, files);
+  }
+}
