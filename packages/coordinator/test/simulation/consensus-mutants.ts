@@ -168,7 +168,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: "damaged frames accepted (46)",
     file: `${DRIVER}/frame.ts`,
-    find: 'if (view.getUint32(CRC_OFFSET, true) !== frameCrc(frame)) return { ok: false, reason: "checksum" };',
+    find: 'if (view.getUint32(CRC_OFFSET, true) !== frameCrc(frame))\n    return { ok: false, reason: "checksum" };',
     replace: "",
   },
   {

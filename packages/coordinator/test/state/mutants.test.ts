@@ -13,7 +13,7 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: "fence not compared",
     file: `${STATE}/tasks/steps.ts`,
-    find: "if (task.step === null || member === undefined || member.fence !== report.fence) return fenced(app, task, member);",
+    find: "if (task.step === null || member === undefined || member.fence !== report.fence)\n    return fenced(app, task, member);",
     replace: "if (task.step === null || member === undefined) return fenced(app, task, member);",
   },
   {
@@ -56,7 +56,7 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: "second outcome of an effect accepted",
     file: `${STATE}/tasks/effects.ts`,
-    find: 'if (before.state !== "intended" && !(isAsleep && before.state === "asked")) return { outcome: "duplicate", task: command.task };',
+    find: 'if (before.state !== "intended" && !(isAsleep && before.state === "asked"))\n    return { outcome: "duplicate", task: command.task };',
     replace: "",
   },
   {
@@ -68,7 +68,7 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: "effect with a result called again",
     file: `${STATE}/tasks/effects.ts`,
-    find: "if (before.again !== true) return refused(",
+    find: "if (before.again !== true)\n        return refused(",
     replace: "if (before.again !== true) return intend(app, task, before, member) ?? refused(",
   },
   {
