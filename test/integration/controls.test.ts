@@ -74,7 +74,7 @@ it("the recipes survive kill -9, and nothing has the user's token in clear", asy
     to: "forced",
     fromStep: { task: tasks[0] ?? "", step: 3 },
   });
-  expect((await cluster.outcome(again.task)).output).toBe(RECIPES[0]?.[2]);
+  expect((await cluster.outcome(again.id)).output).toBe(RECIPES[0]?.[2]);
   const { events, verified } = await client.conversation(again.conversation, { verify: true });
   expect([verified, events[1]?.content?.map(({ role }) => role)]).toEqual([
     true,

@@ -77,6 +77,31 @@ describe("a called agent", () => {
     expect(readLastRequest().match(/the kettle R-1|work ends here/g)).toHaveLength(2);
   });
 
+  it("remembers only the calls before the point where its chat has branched", async () => {
+    const { chat, readLastRequest } = start([ASK, "Before.", "Done.", ...FINDS, ...ASKS]);
+    const cluster = clusterOf(chat);
+    const send = (task: string, conversation: string, position: object): Promise<unknown> => {
+      const place = {
+        key: "k",
+        list: "l",
+        id: "chat",
+        title: "",
+        message: task,
+        form: "{}",
+        ...position,
+      };
+      const request = { conversation, input: "Go.", sender: { digest: task, chat: task, place } };
+      cluster.leader.submit(task, request);
+      return cluster.quiet();
+    };
+    await send("first", "trunk", {});
+    const { events } = cluster.leader.state.conversation("trunk") ?? {};
+    await send("second", "trunk", { head: "first" });
+    await send("edit", "branch", { head: "second", after: { task: "first", events } });
+    expect(readLastRequest()).toContain("Before.");
+    expect(readLastRequest()).not.toContain("R-1");
+  });
+
   it("learns that its work was undone", async () => {
     const { chat, readLastRequest } = start([...FINDS.slice(0, -1), call("sell"), ...ASKS]);
     await chat.say("Find.");
