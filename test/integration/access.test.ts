@@ -341,6 +341,9 @@ describe("a space", () => {
       "yes",
     );
     await foreign.result();
+    const again = { input: "count me", to: "caller", fromStep: { task: foreign.id, step: 1 } };
+    expect((await send("web@acme", "POST", "/v1/tasks", again)).status).toBe(404);
+    expect((await send("form@acme", "POST", "/v1/tasks", again)).status).toBe(403);
     expect((await owner.usage({ space: "beta", agent: "caller" })).total.steps).toBe(1);
     expect((await read("/v1/usage?space=beta&agent=caller")).total.steps).toBe(0);
     const open = await owner.submit({ input: "end me", to: "asker" });

@@ -62,7 +62,7 @@ export const eventSchema = z.object({
   user: optional(text(NAME_LENGTH_MAX)),
   /**
    * What the cluster tells models in place of `text`, as JSON: calls that no round has, and an
-   * answer that was stopped. Read it with `messagesOf`.
+   * answer that was stopped. Read it with `decodeEvent`.
    */
   messages: optional(text(INLINE_BODY_BYTES_MAX)),
 });

@@ -1,4 +1,4 @@
-/** The other side of run-apart.ts: takes one job, and sends its result. */
+/** The other side of subprocess.ts: takes one job, and sends its result. */
 import { registerHooks } from "node:module";
 import { Worker } from "node:worker_threads";
 import type { OptionalPackage, PackagePlaces } from "./optional-packages.ts";

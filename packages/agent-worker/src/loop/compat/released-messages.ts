@@ -1,7 +1,7 @@
 /**
  * The messages that feature level 3 made of a history, with the calls of others as notes. They must
  * never change: the recorded calls of hand-written steps are found by them, and so are the answers
- * in the recordings of that release. The loop itself uses `piecesOf` of the protocol.
+ * in the recordings of that release. The loop itself uses `renderEvents` of the protocol.
  */
 import {
   CLUSTER_VOICE,
