@@ -48,7 +48,8 @@ import { joinServerInstructions } from "./server-notes.ts";
 export interface RoundResult {
   /** What the round adds to the conversation. */
   readonly messages: readonly ConversationMessage[];
-  readonly next: /** Another round follows. A summary does not count towards `roundsMax`. */
+  /** Another round follows a `round` and a `summary`. Only the first counts towards `roundsMax`. */
+  readonly next:
     | { readonly kind: "round" | "summary" }
     | { readonly kind: "handoff"; readonly to: string; readonly input: Json | undefined }
     | { readonly kind: "finish"; readonly output: unknown };

@@ -4,6 +4,7 @@ import {
   type FactsDelta,
   getDefaults,
   type Json,
+  limits,
   type Requirements,
   spoken,
   type TranscriptEvent,
@@ -43,6 +44,11 @@ export abstract class TurnBase {
   private controller: AbortController | undefined;
   protected abortReason: unknown;
   private plainFacts: Readonly<Record<string, Json>> | undefined;
+  /**
+   * What the earlier rounds of an ensemble's member have changed. The agents that it calls get these
+   * too.
+   */
+  protected memberFacts: FactsDelta = {};
   private wanted: Requirements | undefined;
   private events: readonly TranscriptEvent[] | undefined;
   private contextVector: Float32Array | undefined;
@@ -101,6 +107,10 @@ export abstract class TurnBase {
   }
 
   protected applyFacts(changes: FactsDelta): void {
+    const ofConversation = Object.entries(changes).filter(
+      ([name]) => !name.startsWith(limits.USER_FACT_PREFIX),
+    );
+    this.memberFacts = Object.fromEntries(ofConversation);
     const facts = Object.entries({ ...this.dispatch.facts, ...changes });
     this.plainFacts = plainFacts(Object.fromEntries(facts.filter(([, value]) => value !== null)));
   }

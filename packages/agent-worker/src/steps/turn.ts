@@ -429,7 +429,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   private callPorts(what: string): CallPorts {
     return {
       journal: this.callEffects(what),
-      facts: () => this.workspaceFacts,
+      facts: () => ({ ...this.memberFacts, ...this.workspaceFacts }),
       remote: (address, headers) => this.surroundings.sdk.a2a(address, headers, this.signal),
       signal: () => this.signal,
       pauseClock: () => this.models.clock.pause(),

@@ -27,6 +27,7 @@ function start(model: readonly ScriptedAnswer[], fields: object = { defaults: "0
     agents: [
       defineAgent({
         name: "lead",
+        capabilities: { lead: 1 },
         instructions: "Help.",
         tools: { find, sell },
         calls: ["records", "middle"],
@@ -100,6 +101,15 @@ describe("a called agent", () => {
     await send("edit", "branch", { head: "second", after: { task: "first", events } });
     expect(readLastRequest()).toContain("Before.");
     expect(readLastRequest()).not.toContain("R-1");
+  });
+
+  it("gets the facts and the calls of the earlier rounds of an ensemble's member", async () => {
+    const { chat, readLastRequest } = start([call("find"), ASK, "At first.", ...ASKS]);
+    await chat.say("Find.", {
+      requires: { lead: 1 },
+      strategy: { kind: "ensemble", agents: 1, aggregate: "majority" },
+    });
+    expect(readLastRequest()).toMatch(/Open: R-1.*At first/);
   });
 
   it("learns that its work was undone", async () => {
