@@ -16,7 +16,7 @@ import { pathToFileURL } from "node:url";
 import { messageOf, TriadError } from "@triad/protocol";
 import { LAZY_SDK } from "./adapters/lazy-sdk.ts";
 import type { TeamDefinition } from "./authoring/define.ts";
-import { labelOf } from "./authoring/model-label.ts";
+import { getModelLabel } from "./authoring/model-label.ts";
 import type { ReplayChanges, Replayed } from "./replay/replay-types.ts";
 import { Conversation } from "./testing/conversation.ts";
 import type { ConversationGiven, TestConversation } from "./testing/conversation-types.ts";
@@ -31,7 +31,10 @@ import { modelsOf, type TestAdapters } from "./testing/test-models.ts";
 const ADAPTERS: TestAdapters = {
   of: async ({ name, modelObject }, other = modelObject) => {
     if (typeof other === "object")
-      return (await import("./adapters/models/ai-sdk-model.ts")).objectModel(labelOf(other), other);
+      return (await import("./adapters/models/ai-sdk-model.ts")).wrapModelObject(
+        getModelLabel(other),
+        other,
+      );
     throw new TriadError(
       "TRIAD_MODEL_UNKNOWN",
       `agent "${name}" calls a model; pass \`model\` to runStep or testConversation`,

@@ -35,7 +35,7 @@ import { transcriptSource } from "./cluster/transcript-source.ts";
 import { ModelQueue } from "./models/model-queue.ts";
 import { AgentPool } from "./pool/agent-pool.ts";
 import { FullAgents } from "./pool/full-agents.ts";
-import { stepSettler } from "./pool/step-settler.ts";
+import { createStepSettler } from "./pool/step-settler.ts";
 import { WorkerSession } from "./pool/worker-session.ts";
 import type {
   CallEnd,
@@ -178,7 +178,7 @@ async function start(
   });
   closers.push(() => link.close());
   const uploader = new NatsBodyUploader({ bus, clock: PROCESS_CLOCK, directory, log });
-  const sink = stepSettler({
+  const sink = createStepSettler({
     bus,
     link,
     uploader,

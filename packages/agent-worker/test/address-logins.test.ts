@@ -9,7 +9,7 @@ import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { mcpLink } from "../src/adapters/mcp/mcp-tools.ts";
 import { createModel } from "../src/adapters/models/create-model.ts";
 import { manifestOf } from "../src/authoring/manifest.ts";
-import { labelOf } from "../src/authoring/model-label.ts";
+import { getModelLabel } from "../src/authoring/model-label.ts";
 import { defineAgent, defineTeam, type Turn } from "../src/index.ts";
 import { answerOf } from "./support/models.ts";
 
@@ -55,7 +55,7 @@ test("a model gets the password, and the cluster does not", async () => {
     name: "t",
     agents: [defineAgent({ name: "a", model, prompt: { template: "{{input:text}}" }, step })],
   });
-  expect(JSON.stringify([labelOf(model), manifestOf(team)])).not.toContain("hunter2");
+  expect(JSON.stringify([getModelLabel(model), manifestOf(team)])).not.toContain("hunter2");
 });
 
 test("an address that can't be used is not quoted with its password", async () => {

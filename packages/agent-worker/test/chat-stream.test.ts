@@ -8,8 +8,8 @@ import { MockLanguageModelV4 } from "ai/test";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { objectModel } from "../src/adapters/models/ai-sdk-model.ts";
-import { mendedStream } from "../src/adapters/models/chat-stream.ts";
+import { wrapModelObject } from "../src/adapters/models/ai-sdk-model.ts";
+import { repairStream } from "../src/adapters/models/chat-stream.ts";
 import { answerOf } from "./support/models.ts";
 
 const request = {
@@ -24,7 +24,7 @@ async function answerTo(
 ): Promise<{ readonly answer: ModelAnswer; readonly pieces: readonly string[] }> {
   const fetch = async (): Promise<Response> =>
     new Response(body, { headers: { "content-type": "text/event-stream" } });
-  const model = objectModel(
+  const model = wrapModelObject(
     "m",
     createOpenAICompatible({ name: "m", baseURL: "http://127.0.0.1/v1", fetch })("m"),
   );
@@ -79,7 +79,7 @@ test("the answer is the same, wherever the bytes are split", async () => {
     );
     const [plain, joined] = [
       await answerTo(streamOf([bytes])),
-      await answerTo(mendedStream(streamOf(split).getReader())),
+      await answerTo(repairStream(streamOf(split).getReader())),
     ];
     expect([joined.answer, joined.pieces.join("")]).toEqual([plain.answer, said]);
   });
@@ -88,7 +88,7 @@ test("the answer is the same, wherever the bytes are split", async () => {
 
 test("pieces that arrive together are passed on as one", async () => {
   const { pieces } = await answerTo(
-    mendedStream(streamOf([eventsOf("", "Good morning", [], "\n")]).getReader()),
+    repairStream(streamOf([eventsOf("", "Good morning", [], "\n")]).getReader()),
   );
   expect(pieces).toEqual(["Good morning"]);
 });
@@ -102,7 +102,7 @@ test("a model that can't stream gives its text in one piece", async () => {
   };
   const pieces: string[] = [];
   await answerOf(
-    objectModel("m", new MockLanguageModelV4({ doGenerate })),
+    wrapModelObject("m", new MockLanguageModelV4({ doGenerate })),
     request,
     signal,
     (piece) => pieces.push(piece),
@@ -131,7 +131,7 @@ test.each<[LanguageModelV4FinishReason | undefined, boolean]>([
       ? []
       : [{ type: "finish", finishReason, usage: USAGE } as const]),
   ];
-  const model = objectModel(
+  const model = wrapModelObject(
     "m",
     new MockLanguageModelV4({
       doStream: async () => ({ stream: simulateReadableStream({ chunks }) }),

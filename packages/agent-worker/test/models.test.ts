@@ -9,7 +9,7 @@ import { inspect } from "node:util";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { createModel } from "../src/adapters/models/create-model.ts";
-import { retryAfterOf } from "../src/adapters/models/sdk-error.ts";
+import { readRetryAfter } from "../src/adapters/models/sdk-error.ts";
 import type { Model } from "../src/model.ts";
 import { answerOf } from "./support/models.ts";
 import { freePort } from "./support/nats-server.ts";
@@ -342,8 +342,10 @@ describe("an openai-compatible model", () => {
 
   test("understands a retry-after header with a date", () => {
     const nowMs = Date.parse("2026-01-02T03:04:05Z");
-    expect(retryAfterOf({ "retry-after": "Fri, 02 Jan 2026 03:04:15 GMT" }, nowMs)).toBe(10_000);
-    expect(retryAfterOf({ "retry-after": "Fri, 02 Jan 2026 03:04:00 GMT" }, nowMs)).toBeUndefined();
+    expect(readRetryAfter({ "retry-after": "Fri, 02 Jan 2026 03:04:15 GMT" }, nowMs)).toBe(10_000);
+    expect(
+      readRetryAfter({ "retry-after": "Fri, 02 Jan 2026 03:04:00 GMT" }, nowMs),
+    ).toBeUndefined();
   });
 
   test("names the variable for the API key if the endpoint refuses the request", async () => {

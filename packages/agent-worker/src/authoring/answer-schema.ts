@@ -15,7 +15,7 @@ export const isZod = (schema: unknown): schema is ZodType =>
   isSchema(schema) && schema["~standard"].vendor === "zod" && "_zod" in schema;
 
 /** Undefined if the schema can't be expressed as JSON Schema. */
-export function schemaText(schema: AnswerSchema<unknown>): string | undefined {
+export function stringifySchema(schema: AnswerSchema<unknown>): string | undefined {
   const standard = schema["~standard"];
   const target = "draft-2020-12";
   try {
@@ -33,8 +33,8 @@ export function schemaText(schema: AnswerSchema<unknown>): string | undefined {
  * schema can't be expressed as JSON Schema. The draft is not named, because some providers refuse a
  * newer one than they know.
  */
-export function closedSchema(schema: AnswerSchema<unknown>): JSONSchema7 | undefined {
-  const text = schemaText(schema);
+export function toClosedSchema(schema: AnswerSchema<unknown>): JSONSchema7 | undefined {
+  const text = stringifySchema(schema);
   if (text === undefined) return undefined;
   const { $schema: _, ...closed } = JSON.parse(text, (_name, value) => {
     if (value?.type !== "object") return value;

@@ -20,7 +20,7 @@ import { z } from "zod";
 import { parseTemplate, type Template } from "../core/index.ts";
 import { chatProblems, chatsSchema, titlesOf } from "./chat-fields.ts";
 import { type AgentDefinition, declaredModels, type TeamDefinition } from "./definition.ts";
-import { guarded } from "./guardrails.ts";
+import { addGuardrails } from "./guardrails.ts";
 import type { AgentTools, Models } from "./instructed-agent.ts";
 import {
   AGENT_FIELDS,
@@ -32,7 +32,7 @@ import {
   withDefaults,
 } from "./instructed-fields.ts";
 import { modelLimits, modelSchema, models, price, usd } from "./model-fields.ts";
-import { labelOf } from "./model-label.ts";
+import { getModelLabel } from "./model-label.ts";
 import { FREE } from "./price.ts";
 import { ROUTING_FIELDS, routingAgentOf, toolTextsOf } from "./routing-agent.ts";
 import { scoreProblems, scoresOf, scoresSchema, scoringAgentOf } from "./score-fields.ts";
@@ -314,7 +314,7 @@ export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
         ...defined(agent, team),
         ...more,
         template: template ?? parseTemplate(""),
-        step: guarded(agent.step, team, agent),
+        step: addGuardrails(agent.step, team, agent),
       };
       if ("routing" in agent) return Object.freeze(asWritten);
       // A template's mistake is reported once, not for each variant too.
@@ -435,7 +435,7 @@ function modelsOfTwoLimits(team: TeamDefinition): readonly string[] {
   const all = declaredModels(team).flatMap(({ model, limits: own }) =>
     model === undefined || own === undefined
       ? []
-      : [`${labelOf(model)}\n${own.concurrency} ${own.perMinute} ${own.tokensPerMinute}`],
+      : [`${getModelLabel(model)}\n${own.concurrency} ${own.perMinute} ${own.tokensPerMinute}`],
   );
   return duplicates([...new Set(all)].map((one) => one.slice(0, one.indexOf("\n"))));
 }

@@ -6,7 +6,7 @@
 import { type MessageCheck, TriadError } from "@triad/protocol";
 import type { Rewrite, Rewriting, RewritingOutput } from "./instructed-agent.ts";
 import type { LoopTurn } from "./loop-turn.ts";
-import { finishResult, isResult, withExtras } from "./results/step-result.ts";
+import { createFinishResult, isResult, withExtras } from "./results/step-result.ts";
 import type { StepResult, Turn } from "./turn.ts";
 
 type Step = (turn: Turn) => StepResult | Promise<StepResult>;
@@ -26,28 +26,28 @@ export type Verdict = string | Rewrite | undefined;
  * @param own those of the agent. If the message was checked for another one,
  *   loop/input-guardrails.ts runs them
  */
-export function guarded(step: Step, team: Guardrails, own: Guardrails): Step {
+export function addGuardrails(step: Step, team: Guardrails, own: Guardrails): Step {
   const { guardrails = [] } = team;
   const outputGuardrails = [...(own.outputGuardrails ?? []), ...(team.outputGuardrails ?? [])];
   const guardedStep = async (turn: LoopTurn): Promise<StepResult> => {
     // Below feature level 4, and in `runStep`, no check comes before the first step.
     const isDue = turn.step === 1 && turn.admission.checked !== true;
-    const verdict = await verdictOf(isDue ? guardrails : [], turn.input, (check, input) =>
+    const verdict = await runGuardrails(isDue ? guardrails : [], turn.input, (check, input) =>
       check(turn.forGuardrails({ input, files: turn.files })),
     );
-    const refusal = refusalOnly(verdict, "`runStep`");
-    if (refusal !== undefined) return refusedMessage(refusal);
+    const refusal = forbidRewrite(verdict, "`runStep`");
+    if (refusal !== undefined) return createRefusalResult(refusal);
     const result = await step(turn);
     // The answers that a judge chooses from have been checked.
     if (!isResult(result) || result.kind !== "finish" || turn.isJudge) return result;
-    const instead = await verdictOf(outputGuardrails, result.output, (check, answer) =>
+    const instead = await runGuardrails(outputGuardrails, result.output, (check, answer) =>
       check(turn.forGuardrails(), answer),
     );
     if (instead === undefined) return result;
     // The round of the answer goes too, because it has the original.
     if (typeof instead === "object")
-      return finishResult({ output: instead.text, facts: result.facts });
-    return withExtras(finishResult({ output: instead, facts: result.facts }), {
+      return createFinishResult({ output: instead.text, facts: result.facts });
+    return withExtras(createFinishResult({ output: instead, facts: result.facts }), {
       refusal: "output",
     });
   };
@@ -63,11 +63,11 @@ export function guarded(step: Step, team: Guardrails, own: Guardrails): Step {
   };
 }
 
-export const refusedMessage = (output: string): StepResult =>
-  withExtras(finishResult({ output }), { refusal: "input" });
+export const createRefusalResult = (output: string): StepResult =>
+  withExtras(createFinishResult({ output }), { refusal: "input" });
 
 /** For a place where the original would reach a model. @throws TriadError TRIAD_STEP_INVALID */
-export function refusalOnly(verdict: Verdict, place: string): string | undefined {
+export function forbidRewrite(verdict: Verdict, place: string): string | undefined {
   if (typeof verdict !== "object") return verdict;
   throw new TriadError(
     "TRIAD_STEP_INVALID",
@@ -85,11 +85,11 @@ async function checkMessages(
   guardrails: readonly Rewriting[],
 ): Promise<StepResult> {
   const verdictOn = (text: string, hasFile: (n: number) => boolean): Promise<Verdict> =>
-    verdictOf(guardrails, text, (check, input) =>
+    runGuardrails(guardrails, text, (check, input) =>
       check(turn.forGuardrails({ input, files: turn.files.filter((_file, n) => hasFile(n)) })),
     );
   const own = await verdictOn(turn.input, (n) => !history.some(({ files }) => files.includes(n)));
-  if (typeof own === "string") return refusedMessage(own);
+  if (typeof own === "string") return createRefusalResult(own);
   const verdicts = await Promise.all(
     history.map(async ({ observation, files }) => ({
       observation,
@@ -103,7 +103,7 @@ async function checkMessages(
     typeof verdict === "object" ? [{ observation, ...verdict }] : [],
   );
   const rewritten = own === undefined ? earlier : [own, ...earlier];
-  return withExtras(finishResult({}), {
+  return withExtras(createFinishResult({}), {
     ...(dropped.length === 0 ? {} : { dropped }),
     ...(rewritten.length === 0 ? {} : { rewritten }),
   });
@@ -113,7 +113,7 @@ async function checkMessages(
  * All run at the same time, and the first of the list that refuses counts. Those after one that
  * rewrites get the new text: at once if it has returned no promise, and else in a second run.
  */
-export async function verdictOf<Check>(
+export async function runGuardrails<Check>(
   checks: readonly Check[],
   given: string,
   run: (check: Check, text: string) => unknown,

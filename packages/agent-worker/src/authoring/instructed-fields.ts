@@ -26,9 +26,9 @@ import type {
 } from "./instructed-agent.ts";
 import type { Handoff, LoopHooks, PrepareStep, StopCondition } from "./loop-controls.ts";
 import type { LoopTurn } from "./loop-turn.ts";
-import { labelOf } from "./model-label.ts";
+import { getModelLabel } from "./model-label.ts";
 import { FREE, type Price } from "./price.ts";
-import { toolProblem } from "./tool-fields.ts";
+import { findToolProblem } from "./tool-fields.ts";
 import type { AnswerSchema, AnyModel, StepResult, Tool, Turn } from "./turn.ts";
 
 /** A model of an agent, as its steps use it. */
@@ -242,7 +242,7 @@ export function modelsOf({
     const named =
       typeof choice.model === "string"
         ? { model: choice.model }
-        : { model: labelOf(choice.model), modelObject: choice.model };
+        : { model: getModelLabel(choice.model), modelObject: choice.model };
     return { ...beside, ...choice, ...named };
   });
 }
@@ -378,7 +378,7 @@ function agentProblems(agent: Checked, team: ReadonlyMap<string, Checked>): read
   if (isLoop && typeof tools !== "function")
     problems.push(
       ...Object.entries(tools)
-        .flatMap(([name, tool]) => toolProblem(name, tool as Tool, true) ?? [])
+        .flatMap(([name, tool]) => findToolProblem(name, tool as Tool, true) ?? [])
         .map((problem) => `: ${problem}`),
     );
   return problems;

@@ -5,6 +5,6 @@ import type { AnyEmbeddingModel, AnyModel } from "./turn.ts";
  * The model's name for people: the name that the agent declares, without a password, or the
  * provider and the model id.
  */
-export function labelOf(model: AnyModel | AnyEmbeddingModel): string {
+export function getModelLabel(model: AnyModel | AnyEmbeddingModel): string {
   return typeof model === "string" ? withoutLogins(model) : `${model.provider}:${model.modelId}`;
 }

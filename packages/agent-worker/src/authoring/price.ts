@@ -27,7 +27,7 @@ export interface TokenCounts {
   readonly tokensInCacheWrite?: number;
 }
 
-export function costOf(
+export function computeTokenCost(
   { tokensIn, tokensOut, tokensInCached = 0, tokensInCacheWrite = 0 }: TokenCounts,
   price: Price,
 ): number {
@@ -47,7 +47,7 @@ export function costOf(
 }
 
 /** @param parts those of an answer, in either format of the AI SDK */
-export function feesOf(parts: unknown, { usdPerCall }: Price): number {
+export function computeToolFees(parts: unknown, { usdPerCall }: Price): number {
   if (usdPerCall === undefined || !Array.isArray(parts)) return 0;
   const names = (
     parts as readonly {
@@ -72,7 +72,7 @@ export const isFree = ({
   [inputUsdPerMillion, outputUsdPerMillion, ...Object.values(usdPerCall)].every((usd) => usd === 0);
 
 /** Names the price that these counts need, if it is missing. */
-export function missingPrice(
+export function findMissingPrice(
   { tokensInCached = 0, tokensInCacheWrite = 0 }: TokenCounts,
   price: Price,
 ): keyof Price | undefined {

@@ -4,7 +4,7 @@ import { limits } from "@triad/protocol";
 import type { Tool } from "./turn.ts";
 
 /** Tool options that are passed on to the provider unchanged. */
-export const TOLD = [
+export const PROVIDER_OPTIONS = [
   "title",
   "strict",
   "inputExamples",
@@ -30,22 +30,28 @@ const USED = [
   "once",
   "timeoutMs",
 ];
-const TOOL_OPTIONS: ReadonlySet<string> = new Set([...TOLD, ...USED, "type", "metadata", "_meta"]);
+const TOOL_OPTIONS: ReadonlySet<string> = new Set([
+  ...PROVIDER_OPTIONS,
+  ...USED,
+  "type",
+  "metadata",
+  "_meta",
+]);
 
 /** Such as `openai.tools.webSearch()`. Without `execute`, the provider also runs it. */
-export const isOfProvider = (tool: Tool): boolean => tool.type === "provider" && "args" in tool;
+export const isProviderTool = (tool: Tool): boolean => tool.type === "provider" && "args" in tool;
 
 /** A chat page runs it, as in the AI SDK. */
-export const isOfPage = (tool: Tool): boolean =>
-  tool.execute === undefined && tool.inputSchema !== undefined && !isOfProvider(tool);
+export const isPageTool = (tool: Tool): boolean =>
+  tool.execute === undefined && tool.inputSchema !== undefined && !isProviderTool(tool);
 
 /**
  * @param isLoop the tool is for an agent with instructions, which may have tools of its provider
  *   and of the page
  */
-export function toolProblem(name: string, tool: Tool, isLoop: boolean): string | undefined {
-  if (isLoop && isOfProvider(tool)) return undefined;
-  if (isLoop && isOfPage(tool)) {
+export function findToolProblem(name: string, tool: Tool, isLoop: boolean): string | undefined {
+  if (isLoop && isProviderTool(tool)) return undefined;
+  if (isLoop && isPageTool(tool)) {
     const option = (["needsApproval", "undo", "limits", "once", "timeoutMs"] as const).find(
       (field) => tool[field] !== undefined && tool[field] !== false,
     );

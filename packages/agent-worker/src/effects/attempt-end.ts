@@ -14,7 +14,7 @@
 
 import type { RecordedEffect } from "../core/index.ts";
 import { KEPT_ANSWER_NOTE, standstillNote } from "./doubt-question.ts";
-import { type EffectCall, kindOf } from "./effect-call.ts";
+import { type EffectCall, getCallKind } from "./effect-call.ts";
 
 /** Maximum depth of nested causes. */
 const DEPTH_MAX = 16;
@@ -49,7 +49,7 @@ export class AttemptEnd {
   wentOn(call: EffectCall): void {
     this.failedLast.clear();
     this.answeredLast.clear();
-    const action = actionOf(call);
+    const action = identifyAction(call);
     if (action === undefined) {
       if (this.lastFailure !== undefined) this.afterFailure.set(call, this.lastFailure);
       return;
@@ -79,7 +79,7 @@ export class AttemptEnd {
   }
 
   failed(n: number, error: unknown, call: EffectCall): void {
-    this.failedActions.set(n, actionOf(call));
+    this.failedActions.set(n, identifyAction(call));
     this.failures.set(error, n);
     this.failedLast.add(n);
   }
@@ -95,9 +95,9 @@ export class AttemptEnd {
 
   /** The step's code is about to get a result. */
   deliversResult(n: number, call: EffectCall): void {
-    const { work } = kindOf(call);
+    const { work } = getCallKind(call);
     this.lastFailure = this.afterFailure.get(call);
-    this.hasDone ||= actionOf(call) !== undefined;
+    this.hasDone ||= identifyAction(call) !== undefined;
     if (work !== "model") return;
     this.hasAnswers = true;
     this.answeredLast.add(n);
@@ -136,11 +136,11 @@ export class AttemptEnd {
  * What a call does outside: the name of an effect, or the called agent. Undefined if it changes
  * nothing.
  */
-function actionOf(call: EffectCall): string | undefined {
+function identifyAction(call: EffectCall): string | undefined {
   const { order, name } = call;
   if (order !== undefined)
     return AGENT + (order.to ?? `for ${Object.keys(order.requires ?? {}).sort()}`);
-  return kindOf(call).work === "deed" ? name : undefined;
+  return getCallKind(call).work === "deed" ? name : undefined;
 }
 
 /**

@@ -19,7 +19,7 @@ export interface CallMarks {
 /** Those of the call that is running here. */
 export const callMarks: AsyncLocalStorage<CallMarks> = new AsyncLocalStorage();
 
-export const newMarks = (): CallMarks => ({ files: [], isPrivate: false });
+export const createMarks = (): CallMarks => ({ files: [], isPrivate: false });
 
 export function markPrivate(): void {
   const marks = callMarks.getStore();
@@ -27,7 +27,7 @@ export function markPrivate(): void {
 }
 
 /** For code that reads all facts on behalf of a call. */
-export const unmarked = <T>(run: () => T): T => callMarks.run(newMarks(), run);
+export const unmarked = <T>(run: () => T): T => callMarks.run(createMarks(), run);
 
 /** The same code has made the file again, so the later one counts. */
 export const withLatest = (files: readonly FileView[], file: FileView): readonly FileView[] => [

@@ -3,8 +3,8 @@
  * (result-order.ts of the protocol).
  */
 import { type Dispatch, type EffectDone, seqOfOwn } from "@triad/protocol";
-import { type EffectCall, kindOf } from "./effect-call.ts";
-import { timeRuleOf } from "./step-rules.ts";
+import { type EffectCall, getCallKind } from "./effect-call.ts";
+import { getTimeRule } from "./step-rules.ts";
 
 export type Delivery = Pick<EffectDone, "seq" | "at">;
 
@@ -23,11 +23,11 @@ export class DeliveredResults {
   /** Whether a result is new in this start. */
   hasNew = false;
   private seq: number;
-  private readonly timeRule: ReturnType<typeof timeRuleOf>;
+  private readonly timeRule: ReturnType<typeof getTimeRule>;
 
   constructor(dispatch: Dispatch) {
     this.seq = seqOfOwn(dispatch.start);
-    this.timeRule = timeRuleOf(dispatch);
+    this.timeRule = getTimeRule(dispatch);
   }
 
   /** The time of `turn.now()`, if a result has moved it. */
@@ -43,7 +43,7 @@ export class DeliveredResults {
   /** The code gets a result. */
   deliver({ seq = 0, at = 0 }: Delivery, call: EffectCall): void {
     this.lastSeq = Math.max(this.lastSeq, seq);
-    const { operation, endedBy } = kindOf(call);
+    const { operation, endedBy } = getCallKind(call);
     if (operation === "chat") this.answers++;
     if (operation === "execute_tool") this.toolResults++;
     if (at === 0) return;

@@ -150,7 +150,7 @@ export interface JournalPorts {
   warn(message: string): void;
 }
 
-export function kindOf({ kind, name, question, order }: EffectCall): EffectKind {
+export function getCallKind({ kind, name, question, order }: EffectCall): EffectKind {
   return effectKind({ kind, name, question, call: order });
 }
 
@@ -199,7 +199,7 @@ export function checkCall(journal: StepJournal, { name, onDoubt, id, question }:
 }
 
 /** Stable over attempts, starts and workers. A repetition (`round`) has its own key. */
-export function effectKey(dispatch: Dispatch, n: number, round: number): string {
+export function createEffectKey(dispatch: Dispatch, n: number, round: number): string {
   return sha256(encodeEffectKey(dispatch, n, round));
 }
 

@@ -4,11 +4,11 @@
  */
 import { limits, utf8Length } from "@triad/protocol";
 import { type SoughtEffect, settledLike } from "../core/index.ts";
-import { type EffectCall, kindOf } from "./effect-call.ts";
+import { type EffectCall, getCallKind } from "./effect-call.ts";
 import { likenessOf } from "./guesses/likeness.ts";
 import type { StepBegin } from "./guesses/transient-values.ts";
-import { digestOf, digestOfAll, jsonOf, partDigest } from "./input-digest.ts";
-import { shortenedPrompt } from "./shortened-prompt.ts";
+import { combineDigests, hashInputPart, hashJson, serializeInput } from "./input-digest.ts";
+import { shortenPrompt } from "./shortened-prompt.ts";
 
 export interface ReadInput {
   readonly sought: SoughtEffect;
@@ -18,15 +18,15 @@ export interface ReadInput {
 
 export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
   const { name, input, parts, id, words, question } = call;
-  const { text, value } = jsonOf(name, input);
+  const { text, value } = serializeInput(name, input);
   const inputDigest =
     parts === undefined
-      ? digestOf(value)
-      : digestOfAll(parts.map((part) => partDigest(name, part)));
+      ? hashJson(value)
+      : combineDigests(parts.map((part) => hashInputPart(name, part)));
   const digests =
     id === undefined
       ? { inputDigest }
-      : { inputDigest: digestOf({ id }), plainDigest: inputDigest };
+      : { inputDigest: hashJson({ id }), plainDigest: inputDigest };
   const asks =
     question === undefined ? {} : { question: question.slice(0, limits.QUESTION_COMPARED_LENGTH) };
   const bytesMax = limits.INPUT_SHOWN_BYTES_MAX;
@@ -39,9 +39,9 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
       ...asks,
     },
     shown: () =>
-      beginningOf(
-        kindOf(call).operation === "chat"
-          ? shortenedPrompt(call.sent?.() ?? value, bytesMax)
+      truncateToBytes(
+        getCallKind(call).operation === "chat"
+          ? shortenPrompt(call.sent?.() ?? value, bytesMax)
           : text,
         bytesMax,
       ),
@@ -49,12 +49,12 @@ export function readInput(call: EffectCall, begin: StepBegin): ReadInput {
 }
 
 /** For a call that may be a recorded one with another input. */
-export function settled(input: ReadInput): ReadInput {
+export function markSettled(input: ReadInput): ReadInput {
   return { ...input, sought: { ...input.sought, like: settledLike(input.sought.like) } };
 }
 
 /** Cuts a text to a number of bytes, without splitting a character. */
-export function beginningOf(text: string, bytesMax: number): string {
+export function truncateToBytes(text: string, bytesMax: number): string {
   if (text.length * 3 <= bytesMax || utf8Length(text) <= bytesMax) return text;
   const bytes = new Uint8Array(bytesMax);
   const { read } = new TextEncoder().encodeInto(text, bytes);

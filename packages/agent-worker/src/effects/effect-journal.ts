@@ -32,27 +32,33 @@ import { DeliveredResults, type Delivery } from "./delivered-results.ts";
 import { doubtQuestion, finalNote, leftOutNote } from "./doubt-question.ts";
 import {
   checkCall,
+  createEffectKey,
   type EffectCall,
-  effectKey,
+  getCallKind,
   type JournalPorts,
-  kindOf,
   never,
   type StepJournal,
 } from "./effect-call.ts";
 import { checkCount } from "./effect-count.ts";
-import { type ReadInput, readInput, settled } from "./effect-input.ts";
+import { markSettled, type ReadInput, readInput } from "./effect-input.ts";
 import { EffectLog, type Place } from "./effect-log.ts";
-import { JournalRoom, outcomeOf, refusalOf, usageOf, wasMade } from "./effect-outcome.ts";
+import {
+  createOutcome,
+  JournalRoom,
+  readUsage,
+  toRefusalError,
+  wasMade,
+} from "./effect-outcome.ts";
 import { checkWords } from "./garbled-words.ts";
 import { HeldFailures } from "./held-failures.ts";
-import { type Ended, invocation, type Returned, type Threw } from "./invocation.ts";
+import { type Ended, invokeCall, type Returned, type Threw } from "./invocation.ts";
 import { Phase } from "./phase.ts";
 import { ResultQueue } from "./result-queue.ts";
 import { endOfSleep } from "./sleep-end.ts";
 import { StepActivity } from "./step-activity.ts";
 import { needLevel5 } from "./step-rules.ts";
 import { errorToRecord, recordToError } from "./thrown-error.ts";
-import { judged } from "./uncertain-outcome.ts";
+import { classifyRecord } from "./uncertain-outcome.ts";
 import { UndoWork } from "./undo-work.ts";
 
 type Invoke = (key: string) => unknown;
@@ -90,7 +96,9 @@ export class EffectJournal implements StepJournal {
     this.ports = ports;
     if (dispatch.undoes === true) this.undoing = new UndoWork(dispatch);
     const records = [
-      ...effects.map(this.undoing === undefined ? judged : ({ again: _, ...entry }) => entry),
+      ...effects.map(
+        this.undoing === undefined ? classifyRecord : ({ again: _, ...entry }) => entry,
+      ),
       ...openEffects,
     ];
     this.matcher = new EffectMatcher(records);
@@ -162,7 +170,7 @@ export class EffectJournal implements StepJournal {
       // It does no harm to read twice, so nobody is asked.
       if (call.readOnly === true) return this.begin(call, input, invoke);
       if (!sought.isWorded) return this.askWhetherDone(call, input, this.matcher.left);
-      return this.begin(call, settled(input), invoke);
+      return this.begin(call, markSettled(input), invoke);
     }
     if (found !== "new") this.queue.made(found.n);
     if (found === "new") {
@@ -215,7 +223,7 @@ export class EffectJournal implements StepJournal {
     const value = make(this.delivered.lastSeq);
     // The next call waits for both records (J1).
     void this.log.propose(place, call, input);
-    this.log.record(place.n, outcomeOf({ name }, value), 0);
+    this.log.record(place.n, createOutcome({ name }, value), 0);
     return value;
   }
 
@@ -343,7 +351,7 @@ export class EffectJournal implements StepJournal {
     invoke: Invoke,
     found?: RecordedEffect,
   ): Promise<unknown> {
-    if (kindOf(call).endedBy !== "worker")
+    if (getCallKind(call).endedBy !== "worker")
       return this.leave(found ?? this.newPlace(input.sought), call, input, found);
     const asks = found !== undefined && found.outcome === undefined && call.onDoubt === "ask";
     if (asks) await this.activity.wait("doubt");
@@ -391,7 +399,7 @@ export class EffectJournal implements StepJournal {
     outage: Outage,
   ): Promise<never> {
     // Only a record in doubt is found again if the next start's prompt has another time in it.
-    const doubt = isInDoubt || kindOf(call).work === "model" ? { doubt: true as const } : {};
+    const doubt = isInDoubt || getCallKind(call).work === "model" ? { doubt: true as const } : {};
     const fields = { ...this.delivered.next(), ...doubt, again: true as const };
     this.log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, fields, call);
     await this.activity.wait("outage");
@@ -402,13 +410,13 @@ export class EffectJournal implements StepJournal {
   private chooseKey(n: number, { effect, equalCall }: CommandResult): string {
     if (equalCall?.isDuplicate === true)
       throw new Error("The same call has already begun in this task, so it was not made again.");
-    return equalCall?.key ?? effectKey(this.dispatch, n, effect?.round ?? 0);
+    return equalCall?.key ?? createEffectKey(this.dispatch, n, effect?.round ?? 0);
   }
 
   private succeeded(n: number, { value, marks, serviceMs }: Returned, call: EffectCall): unknown {
-    const outcome = outcomeOf(call, value, marks);
+    const outcome = createOutcome(call, value, marks);
     const delivery = this.nextDelivery(call);
-    const usage = kindOf(call).work === "model" ? usageOf(value) : {};
+    const usage = getCallKind(call).work === "model" ? readUsage(value) : {};
     const reached = this.ports.outages?.waitMs && marks?.reached ? { reached: marks.reached } : {};
     // A result that can't be stored is recorded as a failure, but the call was made.
     this.log.record(
@@ -437,7 +445,7 @@ export class EffectJournal implements StepJournal {
     input: ReadInput,
     found: RecordedEffect | undefined,
   ): Promise<unknown> {
-    const isTask = kindOf(call).endedBy === "task";
+    const isTask = getCallKind(call).endedBy === "task";
     if (found?.isOpen !== true) {
       this.activity.enter();
       try {
@@ -469,7 +477,7 @@ export class EffectJournal implements StepJournal {
     this.calls.add(call);
     this.end.hasCalled = true;
     try {
-      return await invocation(call, invoke, {
+      return await invokeCall(call, invoke, {
         journal: this,
         nowMs: () => this.ports.nowMs(),
         isAborted: () => this.phase.isAborted,
@@ -529,7 +537,7 @@ export class EffectJournal implements StepJournal {
     this.ports.warn(
       `a person is asked whether "${call.name}" was already called, because its input has changed; to avoid this, give the call an \`id\``,
     );
-    return this.begin({ ...call, onDoubt: "ask", question }, settled(input), () => {
+    return this.begin({ ...call, onDoubt: "ask", question }, markSettled(input), () => {
       throw new Error("a question was run as a call");
     });
   }
@@ -571,7 +579,7 @@ export class EffectJournal implements StepJournal {
     const [result] = await this.phase.unlessAborted(Promise.all([intent, ...this.log.unrecorded]));
     if (this.log.broken !== undefined) throw this.log.broken;
     this.log.isBudgetSpent ||= result.isBudgetSpent === true;
-    if (result.outcome === "refused") throw this.log.break(refusalOf(result));
+    if (result.outcome === "refused") throw this.log.break(toRefusalError(result));
     if (result.effect?.parked === true) {
       this.ports.halt("parked");
       return this.suspend();
@@ -596,5 +604,5 @@ export class EffectJournal implements StepJournal {
 /** Whether the failed call can be made again without doing anything twice. */
 function canWaitForService(call: EffectCall, { isInDoubt }: Threw): boolean {
   if (isInDoubt && call.onDoubt !== "sameKey") return false;
-  return kindOf(call).work === "model" || call.readOnly === true || call.isServerCall === true;
+  return getCallKind(call).work === "model" || call.readOnly === true || call.isServerCall === true;
 }

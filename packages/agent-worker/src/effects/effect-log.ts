@@ -20,7 +20,7 @@ import {
 import type { EffectRecorder } from "../ports.ts";
 import type { EffectCall } from "./effect-call.ts";
 import type { ReadInput } from "./effect-input.ts";
-import { type JournalRoom, refusalOf } from "./effect-outcome.ts";
+import { type JournalRoom, toRefusalError } from "./effect-outcome.ts";
 import { describeEnclosingTool } from "./enclosing-tool.ts";
 import { recordPaid } from "./paid-call.ts";
 import { toRecord } from "./recorded-request.ts";
@@ -145,7 +145,7 @@ export class EffectLog {
       )
       .then((result) => {
         if (result.outcome === "ok") sent?.stored();
-        if (result.outcome === "refused") this.broken ??= refusalOf(result);
+        if (result.outcome === "refused") this.broken ??= toRefusalError(result);
         const { usage, fallback: model } = more;
         if (usage !== undefined && result.outcome !== "ok" && result.outcome !== "duplicate")
           recordPaid(this.dispatch, this.recorder, { usage, model, effect: n });

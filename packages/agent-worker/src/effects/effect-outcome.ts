@@ -27,7 +27,7 @@ const SHORT_LENGTH = 100;
  * If the result can't be stored, the call is still not made again. Its author gets an error that
  * says what to return instead.
  */
-export function outcomeOf(
+export function createOutcome(
   { name, facts: own }: Pick<EffectCall, "name" | "facts">,
   returned: unknown,
   marks?: CallMarks,
@@ -38,7 +38,7 @@ export function outcomeOf(
     const bytes = utf8Length(value);
     const facts =
       marks?.facts === undefined ? own?.changes() : { ...own?.changes(), ...marks.facts };
-    if (jsonBytes(facts) > limits.TOOL_FACT_BYTES_MAX)
+    if (countJsonBytes(facts) > limits.TOOL_FACT_BYTES_MAX)
       throw new TriadError(
         "TRIAD_BODY_TOO_LARGE",
         `it changed more than ${limits.TOOL_FACT_BYTES_MAX} bytes of facts`,
@@ -48,7 +48,7 @@ export function outcomeOf(
         kind: "returned",
         value,
         ...(facts === undefined ? {} : { facts }),
-        ...fieldsOf(marks),
+        ...toMarkFields(marks),
       };
     const message = `${happened}: it has ${bytes} bytes, and at most ${limits.BODY_BYTES_MAX} are allowed. Return only what the step needs`;
     return {
@@ -69,16 +69,16 @@ export function outcomeOf(
   }
 }
 
-const jsonBytes = (value: object | undefined): number =>
+const countJsonBytes = (value: object | undefined): number =>
   value === undefined ? 0 : utf8Length(JSON.stringify(value));
 
-const fieldsOf = ({ files = [], isPrivate = false }: Partial<CallMarks> = {}) => ({
+const toMarkFields = ({ files = [], isPrivate = false }: Partial<CallMarks> = {}) => ({
   ...(files.length > 0 && { files }),
   ...(isPrivate && { isPrivate }),
 });
 
 /** Tokens and cost of a model's answer, as reported by the code that asked the model. */
-export function usageOf(answer: unknown): { readonly usage?: Usage; readonly fallback?: string } {
+export function readUsage(answer: unknown): { readonly usage?: Usage; readonly fallback?: string } {
   const { tokensIn, tokensOut, costUsd, fallback } = answer as Partial<Usage> & {
     readonly fallback?: string;
   };
@@ -101,7 +101,7 @@ export function wasMade(outcome: EffectOutcome): boolean {
   );
 }
 
-export function refusalOf(result: CommandResult): TriadError {
+export function toRefusalError(result: CommandResult): TriadError {
   return errorFromBody({
     code: result.code ?? "TRIAD_INTERNAL",
     message: result.message ?? "the cluster refused the effect",
@@ -116,7 +116,7 @@ export class JournalRoom {
   private count = 0;
 
   constructor(entries: readonly JournalEntry[]) {
-    for (const { outcome } of entries) this.add(bytesOf(outcome));
+    for (const { outcome } of entries) this.add(countOutcomeBytes(outcome));
   }
 
   /**
@@ -127,16 +127,18 @@ export class JournalRoom {
     readonly bytes: number;
     readonly isApart: boolean;
   } {
-    const bytes = bytesOf(outcome);
-    if (bytes <= Math.max(referenceBytes(0), this.available)) {
+    const bytes = countOutcomeBytes(outcome);
+    if (bytes <= Math.max(countReferenceBytes(0), this.available)) {
       this.add(bytes);
       return { kept: outcome, bytes, isApart: false };
     }
-    this.add(referenceBytes(bytes) + (outcome.kind === "returned" ? countExtraBytes(outcome) : 0));
+    this.add(
+      countReferenceBytes(bytes) + (outcome.kind === "returned" ? countExtraBytes(outcome) : 0),
+    );
     if (outcome.kind === "returned") return { kept: outcome, bytes, isApart: true };
     return {
-      kept: { kind: "threw", error: shortened(outcome.error) },
-      bytes: referenceBytes(0),
+      kept: { kind: "threw", error: shortenError(outcome.error) },
+      bytes: countReferenceBytes(0),
       isApart: false,
     };
   }
@@ -148,7 +150,7 @@ export class JournalRoom {
   ): EffectOutcome {
     if (outcome.kind === "threw" || modelOutput === undefined) return outcome;
     const extended = { ...outcome, modelOutput };
-    const leastBytes = referenceBytes(bytesOf(extended)) + countExtraBytes(extended);
+    const leastBytes = countReferenceBytes(countOutcomeBytes(extended)) + countExtraBytes(extended);
     return leastBytes <= this.available ? extended : outcome;
   }
 
@@ -157,7 +159,7 @@ export class JournalRoom {
    * reference.
    */
   private get available(): number {
-    const reserved = Math.max(0, limits.EFFECTS_MAX - this.count) * referenceBytes(0);
+    const reserved = Math.max(0, limits.EFFECTS_MAX - this.count) * countReferenceBytes(0);
     return Math.min(limits.INLINE_BODY_BYTES_MAX, limits.EFFECTS_BYTES_MAX - this.bytes - reserved);
   }
 
@@ -167,7 +169,7 @@ export class JournalRoom {
   }
 }
 
-function referenceBytes(bytes: number): number {
+function countReferenceBytes(bytes: number): number {
   return (
     REFERENCE_BYTES +
     BEGINNING_BYTES_MAX +
@@ -181,16 +183,16 @@ function countExtraBytes({
   files,
   modelOutput,
 }: Extract<EffectOutcome, { kind: "returned" }>): number {
-  return jsonBytes(facts) + jsonBytes(files) + jsonBytes(modelOutput);
+  return countJsonBytes(facts) + countJsonBytes(files) + countJsonBytes(modelOutput);
 }
 
-function bytesOf(outcome: EffectOutcome): number {
+function countOutcomeBytes(outcome: EffectOutcome): number {
   if (outcome.kind === "threw") return utf8Length(JSON.stringify(outcome.error));
-  return utf8Length(outcome.value) + countExtraBytes(outcome) + jsonBytes(outcome.body);
+  return utf8Length(outcome.value) + countExtraBytes(outcome) + countJsonBytes(outcome.body);
 }
 
 /** Keeps the note that the call was made. */
-function shortened({ code, message, details }: TaskError): TaskError {
+function shortenError({ code, message, details }: TaskError): TaskError {
   const isDone = typeof details === "object" && details !== null && "isDone" in details;
   return {
     code,

@@ -6,16 +6,16 @@ import { sha256 } from "../sha256.ts";
 import type { InputPart } from "./effect-call.ts";
 
 /** The order of an object's fields does not count. */
-export const digestOf = (value: Json): string => sha256(encodeCanonical(value as Canonical));
+export const hashJson = (value: Json): string => sha256(encodeCanonical(value as Canonical));
 
-export const digestOfAll = (digests: readonly string[]): string =>
+export const combineDigests = (digests: readonly string[]): string =>
   hash("sha256", digests.join(""), "hex");
 
 const ofParts = new WeakMap<InputPart, string>();
 
 /** Reads a part only once. */
-export function partDigest(name: string, part: InputPart): string {
-  const digest = ofParts.get(part) ?? digestOf(jsonOf(name, part.value).value);
+export function hashInputPart(name: string, part: InputPart): string {
+  const digest = ofParts.get(part) ?? hashJson(serializeInput(name, part.value).value);
   ofParts.set(part, digest);
   return digest;
 }
@@ -24,7 +24,7 @@ export function partDigest(name: string, part: InputPart): string {
  * Uses JSON, by which the first release compared inputs. Inputs that JSON can't tell apart, such as
  * two maps, use the format of stored-value.ts.
  */
-export function jsonOf(
+export function serializeInput(
   name: string,
   input: unknown,
 ): { readonly text: string; readonly value: Json } {

@@ -1,6 +1,6 @@
 /** Makes one call for a step. */
-import { type CallMarks, callMarks, newMarks } from "./call-marks.ts";
-import { type EffectCall, kindOf, type StepJournal } from "./effect-call.ts";
+import { type CallMarks, callMarks, createMarks } from "./call-marks.ts";
+import { type EffectCall, getCallKind, type StepJournal } from "./effect-call.ts";
 import { isUncertain, neverArrived } from "./uncertain-outcome.ts";
 import { within } from "./within.ts";
 
@@ -30,7 +30,7 @@ interface Around {
 }
 
 /** @throws what `invoke` threw, if the step was ended from outside meanwhile */
-export async function invocation(
+export async function invokeCall(
   call: EffectCall,
   invoke: () => unknown,
   { journal, nowMs, isAborted }: Around,
@@ -38,7 +38,7 @@ export async function invocation(
   const startedAtMs = nowMs();
   const serviceMs = (): number => Math.max(0, Math.round(nowMs() - startedAtMs));
   const once = async (): Promise<Ended> => {
-    const marks = newMarks();
+    const marks = createMarks();
     try {
       return {
         value: await within.run(journal, () => callMarks.run(marks, invoke)),
@@ -57,7 +57,7 @@ export async function invocation(
     !first.isInDoubt ||
     call.onDoubt !== "sameKey" ||
     call.isSingleTry === true ||
-    kindOf(call).work === "model"
+    getCallKind(call).work === "model"
   )
     return first;
   const second = await once();

@@ -11,7 +11,7 @@ const LENGTH_PER_ITEM = 16;
 /** The share of the length that is left in the next smaller one. */
 const SHRINK = 0.7;
 
-function shortened(item: unknown, length: number): unknown {
+function shortenItem(item: unknown, length: number): unknown {
   if (typeof item === "string" && item.length > length + TEXT_LENGTH_MIN) {
     const half = Math.floor(length / 2);
     const [begin, end] = [
@@ -29,9 +29,9 @@ function shortened(item: unknown, length: number): unknown {
  * @param input plain JSON. The result is longer than `bytesMax` only if the input has very many
  *   fields. Then its end is incomplete.
  */
-export function shortenedPrompt(input: unknown, bytesMax: number): string {
+export function shortenPrompt(input: unknown, bytesMax: number): string {
   const fits = (text: string): boolean => text.length <= bytesMax && utf8Length(text) <= bytesMax;
-  const whole = textOf(input, Number.POSITIVE_INFINITY, bytesMax);
+  const whole = stringifyWithin(input, Number.POSITIVE_INFINITY, bytesMax);
   if (fits(whole)) return whole;
   const lengths: number[] = [];
   for (let length = bytesMax - 512; length >= TEXT_LENGTH_MIN; length *= SHRINK)
@@ -41,7 +41,7 @@ export function shortenedPrompt(input: unknown, bytesMax: number): string {
   let last = whole;
   for (let [low, high] = [0, lengths.length]; low < high; ) {
     const middle = (low + high) >> 1;
-    last = textOf(input, lengths[middle] as number, bytesMax);
+    last = stringifyWithin(input, lengths[middle] as number, bytesMax);
     if (fits(last)) [best, high] = [last, middle];
     else low = middle + 1;
   }
@@ -49,11 +49,11 @@ export function shortenedPrompt(input: unknown, bytesMax: number): string {
 }
 
 /** Stops as soon as the text is too long, so that a long prompt costs no more than a short one. */
-function textOf(input: unknown, length: number, bytesMax: number): string {
+function stringifyWithin(input: unknown, length: number, bytesMax: number): string {
   let written = 0;
   return JSON.stringify(input, (name, item: unknown) => {
     if (written > bytesMax) return undefined;
-    const short = shortened(item, length);
+    const short = shortenItem(item, length);
     if (short !== undefined) written += Number.isNaN(Number(name)) ? name.length : 1;
     if (typeof short !== "string") return short;
     written += short.length;

@@ -3,7 +3,7 @@
  * learns of it in its next start. But a sleep that limits a call must end before the call does. So
  * the worker ends it too, and the log takes the order in which the code got.
  */
-import { type EffectCall, kindOf, never } from "./effect-call.ts";
+import { type EffectCall, getCallKind, never } from "./effect-call.ts";
 
 /** Timers can't be longer. No start of a step lasts that long. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
@@ -14,7 +14,7 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
  */
 export function endOfSleep(call: EffectCall, until?: number): Promise<"over"> {
   const leftMs = until === undefined ? call.answer?.withinMs : until - Date.now();
-  if (kindOf(call).endedBy !== "time" || leftMs === undefined || leftMs > TIMER_MS_MAX)
+  if (getCallKind(call).endedBy !== "time" || leftMs === undefined || leftMs > TIMER_MS_MAX)
     return never();
   return new Promise((resolve) => setTimeout(() => resolve("over"), Math.max(0, leftMs)).unref());
 }

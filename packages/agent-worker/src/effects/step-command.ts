@@ -4,7 +4,7 @@
  */
 import type { Command, DispatchHead } from "@triad/protocol";
 import type { StepOutcome } from "../ports.ts";
-import { killedFailure } from "./step-failure.ts";
+import { createKilledFailure } from "./step-failure.ts";
 
 export interface SizedCommand {
   readonly command: Command;
@@ -18,7 +18,7 @@ export const COMMAND_BYTES = 768;
 const FAILED_BYTES = 24_576;
 
 /** Undefined if there is nothing to commit. */
-export function commandOfOutcome(
+export function createOutcomeCommand(
   dispatch: DispatchHead,
   outcome: StepOutcome,
 ): SizedCommand | undefined {
@@ -78,7 +78,7 @@ export function commandOfOutcome(
  * same attempt.
  * @param alone the step may be the cause, so its next start gets a thread to itself
  */
-export function commandOfDeath(
+export function createDeathCommand(
   dispatch: DispatchHead,
   outcome: "killed" | "lost" | "again",
   reason: string,
@@ -89,7 +89,7 @@ export function commandOfDeath(
   if (outcome !== "killed")
     return { command: { type: "StepLost", ...id, alone, assign: [] }, bytes: COMMAND_BYTES };
   return {
-    command: { type: "StepFailed", ...id, ...killedFailure(reason), retryAt: 0, assign: [] },
+    command: { type: "StepFailed", ...id, ...createKilledFailure(reason), retryAt: 0, assign: [] },
     bytes: FAILED_BYTES,
   };
 }

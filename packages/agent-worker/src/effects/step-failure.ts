@@ -57,7 +57,7 @@ const INVALID: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   "TRIAD_CHOICE_INVALID",
 ]);
 
-export function failureOf(thrown: unknown): StepFailure {
+export function toStepFailure(thrown: unknown): StepFailure {
   try {
     return readFailure(thrown);
   } catch {
@@ -73,8 +73,8 @@ export function failureOf(thrown: unknown): StepFailure {
 }
 
 function readFailure(thrown: unknown): StepFailure {
-  const code = codeOf(thrown);
-  const message = messageOf(thrown);
+  const code = readErrorCode(thrown);
+  const message = readErrorMessage(thrown);
   if (code === undefined) {
     const error = {
       code: "TRIAD_STEP_FAILED",
@@ -83,7 +83,7 @@ function readFailure(thrown: unknown): StepFailure {
     };
     return { cause: "threw", terminal: false, error };
   }
-  const details = detailsOf(thrown);
+  const details = readErrorDetails(thrown);
   const terminal =
     TERMINAL.has(code) || (code === "TRIAD_MODEL_FAILED" && saysNotRetryable(details));
   const error: TaskError = details === undefined ? { code, message } : { code, message, details };
@@ -94,9 +94,9 @@ function readFailure(thrown: unknown): StepFailure {
  * The stack of an agent's error with its causes, for the worker's log. Undefined if there is no
  * stack, and for Triad's own errors, whose messages say what to do.
  */
-export function stackOf(thrown: unknown): string | undefined {
+export function readStack(thrown: unknown): string | undefined {
   try {
-    if (codeOf(thrown) !== undefined) return undefined;
+    if (readErrorCode(thrown) !== undefined) return undefined;
     const stacks: string[] = [];
     for (
       let error = thrown;
@@ -140,7 +140,7 @@ const LOOP_AT_WORK =
  *   another attempt would only pay for the same wait.
  * @param call the effect that had not ended
  */
-export function timeoutFailure(
+export function createTimeoutFailure(
   timeoutMs: number,
   awaited?: { readonly label: string; readonly isHopeless: boolean },
   call?: string,
@@ -157,18 +157,18 @@ export function timeoutFailure(
   };
 }
 
-export function killedFailure(reason: string): StepFailure {
+export function createKilledFailure(reason: string): StepFailure {
   const message = `the step ended or blocked its thread (${reason})`.slice(0, MESSAGE_LENGTH_MAX);
   return { cause: "killed", terminal: false, error: { code: "TRIAD_STEP_KILLED", message } };
 }
 
 /** By its code, not its class: a team file may use its own copy of this package. */
-function codeOf(thrown: unknown): ErrorCode | undefined {
+function readErrorCode(thrown: unknown): ErrorCode | undefined {
   if (typeof thrown !== "object" || thrown === null || !("code" in thrown)) return undefined;
   return isErrorCode(thrown.code) ? thrown.code : undefined;
 }
 
-function messageOf(thrown: unknown): string {
+function readErrorMessage(thrown: unknown): string {
   const text = thrown instanceof Error ? String(thrown.message) : describe(thrown);
   return (text === "" ? "the step threw an error without a message" : text).slice(
     0,
@@ -186,7 +186,7 @@ function withCauses(message: string, thrown: unknown): string {
   ) {
     const within = error instanceof AggregateError ? error.errors : [error.cause];
     for (const one of within.slice(0, CAUSES_MAX)) {
-      const said = one instanceof Error || typeof one === "string" ? messageOf(one) : "";
+      const said = one instanceof Error || typeof one === "string" ? readErrorMessage(one) : "";
       if (said !== "" && !parts.some((part) => part.includes(said))) parts.push(said);
     }
   }
@@ -205,7 +205,7 @@ function describe(thrown: unknown): string {
   return `the step threw ${typeof thrown === "object" ? "an object" : `a value of type ${typeof thrown}`}`;
 }
 
-function detailsOf(thrown: unknown): Json | undefined {
+function readErrorDetails(thrown: unknown): Json | undefined {
   if (typeof thrown !== "object" || thrown === null || !("details" in thrown)) return undefined;
   const { details } = thrown;
   if (!isJson(details)) return undefined;

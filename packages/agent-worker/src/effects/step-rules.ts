@@ -13,7 +13,7 @@ export function isPinned({ unpinned }: Dispatch): boolean {
 }
 
 /** After which results `turn.now()` moves on. */
-export function timeRuleOf(dispatch: Dispatch): "waits" | "all" | "none" {
+export function getTimeRule(dispatch: Dispatch): "waits" | "all" | "none" {
   if (isPinned(dispatch)) return "waits";
   const { effects = [], openEffects = [] } = dispatch;
   // Calls of levels 0 and 1 have no `after`. Notes never have one.

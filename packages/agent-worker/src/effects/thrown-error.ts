@@ -4,7 +4,7 @@
  * take another path.
  */
 import { errorFromBody, isErrorCode, isJson, type Json, type TaskError } from "@triad/protocol";
-import { failureOf } from "./step-failure.ts";
+import { toStepFailure } from "./step-failure.ts";
 
 /** For the error's own fields as JSON. Further fields are left out. */
 const FIELDS_LENGTH_MAX = 2048;
@@ -29,10 +29,10 @@ interface KeptError {
 }
 
 export function errorToRecord(thrown: unknown): TaskError {
-  const { error } = failureOf(thrown);
+  const { error } = toStepFailure(thrown);
   if (error.code !== PLAIN_CODE) return error;
   try {
-    return { ...error, details: { ...(error.details as object), ...partsOf(thrown) } };
+    return { ...error, details: { ...(error.details as object), ...readErrorFields(thrown) } };
   } catch {
     // A getter threw. The message is enough.
     return error;
@@ -59,7 +59,7 @@ export function recordToError(error: TaskError): unknown {
   return Object.assign(thrown, kept.fields);
 }
 
-function partsOf(thrown: unknown): Partial<KeptError> & { readonly [name: string]: Json } {
+function readErrorFields(thrown: unknown): Partial<KeptError> & { readonly [name: string]: Json } {
   if (!(thrown instanceof Error))
     return isJson(thrown) && JSON.stringify(thrown).length <= FIELDS_LENGTH_MAX
       ? { value: thrown }

@@ -62,7 +62,7 @@ export function isUncertain({ certain }: Pick<EffectCall, "certain">, error: unk
 }
 
 /** Marks a record whose failure proves that the call did not happen. */
-export function judged(entry: JournalEntry): RecordedEffect {
+export function classifyRecord(entry: JournalEntry): RecordedEffect {
   const { again, outcome, doubt } = entry;
   // Records before level 3 don't store their doubt.
   const isVoid =

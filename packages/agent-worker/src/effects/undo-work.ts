@@ -12,9 +12,9 @@
  */
 import { type Dispatch, limits, TriadError } from "@triad/protocol";
 import type { RecordedEffect } from "../core/index.ts";
-import { type EffectCall, effectKey, type StepJournal } from "./effect-call.ts";
+import { createEffectKey, type EffectCall, type StepJournal } from "./effect-call.ts";
 import { wasMade } from "./effect-outcome.ts";
-import { failureOf } from "./step-failure.ts";
+import { toStepFailure } from "./step-failure.ts";
 import { recordToError } from "./thrown-error.ts";
 import { isUncertain } from "./uncertain-outcome.ts";
 
@@ -143,7 +143,7 @@ export class UndoWork {
       return "it may have happened, and has no result";
     const resultOf = (): unknown =>
       delivered === undefined
-        ? invoke(record.key ?? effectKey(this.dispatch, record.n, record.round ?? 0))
+        ? invoke(record.key ?? createEffectKey(this.dispatch, record.n, record.round ?? 0))
         : delivered.result;
     const undoOnce = async (key: string): Promise<null> => {
       const result = await tried(resultOf, timeoutMs);
@@ -217,7 +217,7 @@ async function problemOf(undone: Promise<unknown>, isTask: boolean): Promise<str
     // The called task has ended, and has undone its work before.
     if (isTask && error instanceof TriadError && error.code === "TRIAD_CALL_FAILED")
       return undefined;
-    return failureOf(error).error.message;
+    return toStepFailure(error).error.message;
   }
 }
 

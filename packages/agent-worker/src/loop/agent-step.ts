@@ -4,9 +4,13 @@
  */
 
 import { type Dispatch, encodeRound, type MessagePart, markPrivateParts } from "@triad/protocol";
-import { refusedMessage } from "../authoring/guardrails.ts";
+import { createRefusalResult } from "../authoring/guardrails.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
-import { finishResult, handoffResult, withExtras } from "../authoring/results/step-result.ts";
+import {
+  createFinishResult,
+  createHandoffResult,
+  withExtras,
+} from "../authoring/results/step-result.ts";
 import type { StepResult } from "../authoring/turn.ts";
 import { loadOwnTools, omitPageTools } from "./agent-tools.ts";
 import { runInputGuardrails } from "./input-guardrails.ts";
@@ -24,7 +28,7 @@ export async function runAgentStep(context: RoundContext): Promise<StepResult> {
     commit({ messages: [createTriadMessage(agent.name, part)], next: { kind: "summary" } });
 
   const verdict = await runInputGuardrails(agent, turn as LoopTurn, dispatch, context.loadHistory);
-  if (typeof verdict === "string") return refusedMessage(verdict);
+  if (typeof verdict === "string") return createRefusalResult(verdict);
   if (verdict !== undefined) return commitNote({ type: "checked", text: verdict.text });
 
   const tools = await loadOwnTools(agent, turn);
@@ -45,12 +49,12 @@ function toStepResult(
   switch (next.kind) {
     case "round":
     case "summary":
-      return withExtras(handoffResult({ to: agent }), { round, goesOn: next.kind });
+      return withExtras(createHandoffResult({ to: agent }), { round, goesOn: next.kind });
     case "handoff":
       // A hand-written step gets the input as the text that was handed on.
-      return withExtras(handoffResult({ to: next.to, output: next.input }), { round });
+      return withExtras(createHandoffResult({ to: next.to, output: next.input }), { round });
     case "finish": {
-      const result = finishResult({ output: next.output });
+      const result = createFinishResult({ output: next.output });
       return messages.length === 0 ? result : withExtras(result, { round });
     }
   }

@@ -13,7 +13,7 @@ import {
 } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { countTokens } from "../core/index.ts";
-import { shortenedPrompt } from "../effects/shortened-prompt.ts";
+import { shortenPrompt } from "../effects/shortened-prompt.ts";
 import type { ModelRequest, ToolSpec } from "../model.ts";
 import { toToolSpecs } from "../models/generate-options.ts";
 import { countMessageTokens } from "../models/output-size.ts";
@@ -250,7 +250,7 @@ function assembleRequest(
   ];
   // The messages of a member and those of `prepareStep` don't follow from the transcript.
   if (dispatch.ensemble)
-    setup.push(`"messages":${shortenedPrompt(body.messages, limits.INPUT_SHOWN_BYTES_MAX)}`);
+    setup.push(`"messages":${shortenPrompt(body.messages, limits.INPUT_SHOWN_BYTES_MAX)}`);
   else if (changes.messages !== undefined)
     setup.push(`"messages":${JSON.stringify(changes.messages)}`);
   return { request, texts: [system, `{${setup.join()}}`] };

@@ -10,7 +10,7 @@
 import { decodeModelResponse, getCutShort, type ModelResponse, TriadError } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import type { Generated, GeneratedToolCall, GenerateOptions } from "../authoring/turn.ts";
-import { failureOf } from "../effects/step-failure.ts";
+import { toStepFailure } from "../effects/step-failure.ts";
 import { mayHaveHappened } from "../effects/uncertain-outcome.ts";
 import type { Model, ModelRequest } from "../model.ts";
 import { callModel, type GenerationPorts, type ModelOrder } from "../models/call-model.ts";
@@ -18,7 +18,7 @@ import { type RoundRequest, RoundRequests } from "../models/compat/round-request
 import { assertHasText } from "../models/early-end.ts";
 import { addFileReader, type ReadableFileList } from "../models/file-reader.ts";
 import { checkOptions, toToolSpecs } from "../models/generate-options.ts";
-import { beginningAt } from "../models/model-list.ts";
+import { rotateModels } from "../models/model-list.ts";
 import type { ModelTry } from "../models/model-tries.ts";
 import { runTools } from "../models/run-tools.ts";
 import { hashSetup } from "../models/tool-size.ts";
@@ -135,7 +135,7 @@ async function runCheck(
   try {
     return (await check?.(generated)) ?? undefined;
   } catch (error) {
-    return failureOf(error).error.message;
+    return toStepFailure(error).error.message;
   }
 }
 
@@ -154,7 +154,7 @@ async function requestResponse(
   let { models } = ports;
   // A stream that breaks after its first text ends the attempt.
   const onRepeat = (): void => {
-    if (stream) models = beginningAt(ports.models, ports.attempt - 1);
+    if (stream) models = rotateModels(ports.models, ports.attempt - 1);
   };
   const record = (await ports.effects.run(
     { ...call, isAnsweredBy, onRepeat },

@@ -5,7 +5,7 @@ import { z } from "zod";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { settingsSchema } from "../authoring/instructed-fields.ts";
 import type { LoopHooks, LoopStep, StepChanges } from "../authoring/loop-controls.ts";
-import { labelOf } from "../authoring/model-label.ts";
+import { getModelLabel } from "../authoring/model-label.ts";
 import type { ToolResult } from "../models/run-tools.ts";
 import { stringifyWithBytes } from "../tools/json-value.ts";
 import { parseOutput } from "../tools/typed-answer.ts";
@@ -93,7 +93,7 @@ export async function runPrepareStep(
   const modelIndex = model === undefined ? undefined : findModelIndex(model, agent);
   if (modelIndex === -1)
     throw createError(
-      `model: ${labelOf(model ?? "")} is not in the agent's list of models, which has its price and limits`,
+      `model: ${getModelLabel(model ?? "")} is not in the agent's list of models, which has its price and limits`,
     );
   return {
     toolChoice,
@@ -115,7 +115,7 @@ function findModelIndex(wanted: NonNullable<StepChanges["model"]>, agent: AgentD
   const list = [agent, ...(agent.fallbacks ?? [])];
   const same = list.findIndex(({ modelObject, model }) => (modelObject ?? model) === wanted);
   return same === -1
-    ? list.findIndex(({ model = "" }) => labelOf(model) === labelOf(wanted))
+    ? list.findIndex(({ model = "" }) => getModelLabel(model) === getModelLabel(wanted))
     : same;
 }
 

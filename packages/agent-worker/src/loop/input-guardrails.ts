@@ -3,7 +3,7 @@
  */
 import { type Dispatch, findParts } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/definition.ts";
-import { refusalOnly, type Verdict, verdictOf } from "../authoring/guardrails.ts";
+import { forbidRewrite, runGuardrails, type Verdict } from "../authoring/guardrails.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
 import type { History } from "./history.ts";
 import { findOwnRounds } from "./own-rounds.ts";
@@ -38,9 +38,9 @@ export async function runInputGuardrails(
   const { covered, entries } = findOwnRounds(history, dispatch);
   if (covered + entries.length > 0 || findRewrittenInput(history, dispatch) !== undefined)
     return undefined;
-  const verdict = await verdictOf(guardrails, turn.input, (check, input) =>
+  const verdict = await runGuardrails(guardrails, turn.input, (check, input) =>
     check(turn.forGuardrails({ input, files: turn.files })),
   );
   // A member can't store the new text.
-  return dispatch.ensemble ? refusalOnly(verdict, "a member of an ensemble") : verdict;
+  return dispatch.ensemble ? forbidRewrite(verdict, "a member of an ensemble") : verdict;
 }

@@ -12,7 +12,7 @@ import {
   getDefaults,
 } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/definition.ts";
-import { refusedMessage } from "../authoring/guardrails.ts";
+import { createRefusalResult } from "../authoring/guardrails.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
 import type { StepResult, Turn } from "../authoring/turn.ts";
 import type { EffectJournal } from "../effects/effect-journal.ts";
@@ -42,7 +42,7 @@ export async function runMemberStep(
     dispatch,
     context.loadHistory,
   );
-  if (typeof refusal === "string") return refusedMessage(refusal);
+  if (typeof refusal === "string") return createRefusalResult(refusal);
 
   const agent = toMember(context.agent, turn.log);
   let tools = await loadOwnTools(agent, turn);

@@ -17,7 +17,7 @@ import type { EffectCall } from "../effects/effect-call.ts";
 import { callModel, type GenerationPorts, isEmpty, type ModelOrder } from "../models/call-model.ts";
 import { createFilterError } from "../models/early-end.ts";
 import type { ReadableFileList } from "../models/file-reader.ts";
-import { beginningAt } from "../models/model-list.ts";
+import { rotateModels } from "../models/model-list.ts";
 import type { ModelTry } from "../models/model-tries.ts";
 import type { BuildRequest, BuiltRequest, RequestPlan } from "./build-request.ts";
 import { loadGeneratedFiles, storeGeneratedFiles } from "./generated-files.ts";
@@ -108,7 +108,7 @@ export async function callRoundModel(
       };
     };
     const { first } = await requests.buildWhole(generation.declared);
-    const models = beginningAt(generation.models, first + skipped);
+    const models = rotateModels(generation.models, first + skipped);
     return callModel(
       { models, tools, buildOrder, createCutter: (model) => requests.createCutter(model) },
       generation,

@@ -5,10 +5,10 @@
  */
 import { TriadError } from "@triad/protocol";
 import {
-  costOf,
-  feesOf,
+  computeTokenCost,
+  computeToolFees,
+  findMissingPrice,
   isFree,
-  missingPrice,
   type Price,
   type TokenCounts,
 } from "../authoring/price.ts";
@@ -85,7 +85,7 @@ interface Counted<T> extends Spent {
 const warned = new WeakMap<Price, Set<string>>();
 
 function warnOfPrice(label: string, counts: TokenCounts, { price, warn }: ModelPorts): void {
-  const missing = missingPrice(counts, price);
+  const missing = findMissingPrice(counts, price);
   const known = warned.get(price) ?? new Set();
   if (missing === undefined || known.has(missing)) return;
   warned.set(price, known.add(missing));
@@ -139,7 +139,7 @@ export async function askCounted<T>(
     const { counts: reported, written, parts } = measure(result);
     const needsEstimate = reported.tokensIn + reported.tokensOut === 0 && !isFree(ports.price);
     const counts = needsEstimate ? { ...reported, ...meter.estimate(written) } : reported;
-    const costUsd = costOf(counts, ports.price) + feesOf(parts, ports.price);
+    const costUsd = computeTokenCost(counts, ports.price) + computeToolFees(parts, ports.price);
     const spent = { tokensIn: counts.tokensIn, tokensOut: counts.tokensOut, costUsd };
     warnOfPrice(label, counts, ports);
     called(true, spent);
@@ -148,7 +148,9 @@ export async function askCounted<T>(
   } catch (error) {
     const counts = !isFree(ports.price) && meter.isBilled(error) ? meter.estimate() : undefined;
     const spent =
-      counts === undefined ? NOTHING : { ...counts, costUsd: costOf(counts, ports.price) };
+      counts === undefined
+        ? NOTHING
+        : { ...counts, costUsd: computeTokenCost(counts, ports.price) };
     if (counts !== undefined) ports.paidApart(line, spent);
     called(false, spent);
     freePlace?.({ pauseMs: ports.sharePause?.(error) ?? 0 });

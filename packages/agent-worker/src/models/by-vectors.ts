@@ -5,14 +5,14 @@
 import { messageOf, quantiseScaled } from "@triad/protocol";
 import { gistOf } from "@triad/protocol/meaning";
 import type { AgentDefinition } from "../authoring/define.ts";
-import { labelOf } from "../authoring/model-label.ts";
-import { costOf } from "../authoring/price.ts";
+import { getModelLabel } from "../authoring/model-label.ts";
+import { computeTokenCost } from "../authoring/price.ts";
 import type { ByVectors, VectorOf } from "../authoring/routing/vector-types.ts";
 import { wholeCharacters } from "../core/index.ts";
 import { within } from "../effects/within.ts";
 import type { Embed, Model } from "../model.ts";
 import { checkBudget, type ModelPorts, type Spent } from "./ask-model.ts";
-import { embedOf } from "./embed.ts";
+import { requireEmbedder } from "./embed.ts";
 import { inTime, TeamVectors } from "./team-vectors.ts";
 
 type Embedding = NonNullable<AgentDefinition["embedding"]>;
@@ -23,17 +23,17 @@ type Compared<T> =
 
 const vectorsOfTeams = new WeakMap<Embedding, TeamVectors>();
 
-export function byVectorsOf(
+export function createVectorComparer(
   embedding: Embedding,
   load: () => Promise<Model>,
   ports: ModelPorts,
   warn: (message: string) => void,
 ): ByVectors {
   const { price, withinMs } = embedding;
-  const model = labelOf(embedding.model);
+  const model = getModelLabel(embedding.model);
   const vectors = vectorsOfTeams.get(embedding) ?? new TeamVectors();
   vectorsOfTeams.set(embedding, vectors);
-  const embed: Embed = async (...request) => embedOf(await load())(...request);
+  const embed: Embed = async (...request) => requireEmbedder(await load())(...request);
   return async <T>(
     query: string,
     texts: readonly string[],
@@ -56,7 +56,7 @@ export function byVectorsOf(
       if ("problem" in compared)
         warn(`the built-in vectors are used in place of those of ${model}: ${compared.problem}`);
       const tokens = { tokensIn: vectors.takeTokens(), tokensOut: 0 };
-      const spent = { ...tokens, costUsd: costOf(tokens, price) };
+      const spent = { ...tokens, costUsd: computeTokenCost(tokens, price) };
       ports.modelCalled({
         model,
         ok: "result" in compared,

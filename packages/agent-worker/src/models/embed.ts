@@ -4,7 +4,7 @@
  */
 import { TriadError } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
-import { labelOf } from "../authoring/model-label.ts";
+import { getModelLabel } from "../authoring/model-label.ts";
 import type { AnyEmbeddingModel } from "../authoring/turn.ts";
 import { wholeCharacters } from "../core/index.ts";
 import type { Embed, Model } from "../model.ts";
@@ -12,7 +12,7 @@ import { askCounted, type CountedRequest, type ModelPorts, type Spent } from "./
 import { askModels } from "./model-list.ts";
 import type { Candidate, ModelTry } from "./model-tries.ts";
 
-export function embedOf({ label, embed: ask }: Model): Embed {
+export function requireEmbedder({ label, embed: ask }: Model): Embed {
   if (ask !== undefined) return ask;
   throw new TriadError("TRIAD_MODEL_FAILED", `${label} has no vectors; name an embedding model`, {
     retryable: false,
@@ -33,7 +33,7 @@ export async function embed(
     throw new TriadError("TRIAD_MODEL_UNKNOWN", message);
   }
   const text = wholeCharacters(given);
-  const label = labelOf(embedding.model);
+  const label = getModelLabel(embedding.model);
   const call = {
     kind: "embedding",
     name: "turn.embed",
@@ -55,7 +55,7 @@ async function requestVector(
   { model, ports, keySuffix }: ModelTry,
 ): Promise<Candidate<object>> {
   const loaded = await model.load();
-  const embedTexts = embedOf(loaded);
+  const embedTexts = requireEmbedder(loaded);
   const signal = ports.signal();
   const request: CountedRequest<Awaited<ReturnType<Embed>>> = {
     label: loaded.label,

@@ -30,7 +30,7 @@ export const isReader = (tool: Tool | undefined): boolean =>
   tool !== undefined && readers.has(tool);
 
 /** @param read gets a name and a place */
-export function readerTool(
+export function defineReaderTool(
   description: string,
   read: (name: string, from: number, call: never) => Promise<unknown>,
 ): Tool {
@@ -68,7 +68,7 @@ export async function readPage(file: FileView, from: number, files: ReadableFile
 
 /** Of several files with one name, the newest counts. */
 export function createFileReader(known: readonly FileView[], files: ReadableFiles): Tool {
-  return readerTool(
+  return defineReaderTool(
     "Reads a page of a file of which you see only the beginning. The last page has no `next`.",
     async (name, from) => {
       const file = known.findLast((one) => one.name === name || one.id === name);

@@ -2,7 +2,7 @@
 
 import { TriadError } from "@triad/protocol";
 import { isSchema } from "../authoring/answer-schema.ts";
-import { isOfProvider, TOLD, toolProblem } from "../authoring/tool-fields.ts";
+import { findToolProblem, isProviderTool, PROVIDER_OPTIONS } from "../authoring/tool-fields.ts";
 import type { GenerateOptions, Tool } from "../authoring/turn.ts";
 import type { ToolSpec } from "../model.ts";
 import { checkToolName } from "../tools/tool-call.ts";
@@ -55,7 +55,7 @@ export function checkOptions(options: GenerateOptions): void {
   if (options.check !== undefined && typeof options.check !== "function")
     throw invalid("`check` must be a function");
   const [problem] = Object.entries(options.tools ?? {}).flatMap(
-    ([name, tool]) => toolProblem(name, tool, false) ?? [],
+    ([name, tool]) => findToolProblem(name, tool, false) ?? [],
   );
   if (problem !== undefined) throw invalid(problem);
 }
@@ -64,12 +64,12 @@ export function toToolSpecs(tools: Readonly<Record<string, Tool>>): readonly Too
   return Object.entries(tools).map(([name, tool]) => {
     checkToolName(name);
     const { description, inputSchema } = tool;
-    if (isOfProvider(tool)) {
+    if (isProviderTool(tool)) {
       const { execute: _execute, needsApproval: _needsApproval, ...more } = tool;
       return { name, description: "", inputSchema, more };
     }
     const more = Object.fromEntries(
-      TOLD.flatMap((key) => (tool[key] === undefined ? [] : [[key, tool[key]]])),
+      PROVIDER_OPTIONS.flatMap((key) => (tool[key] === undefined ? [] : [[key, tool[key]]])),
     );
     return {
       name,

@@ -15,7 +15,7 @@ import { type ListCall, ModelTries } from "./model-tries.ts";
 const SPREAD = 0.5;
 
 /** The same list, which begins with the model at this place. */
-export function beginningAt<M>(models: readonly M[], place: number): readonly M[] {
+export function rotateModels<M>(models: readonly M[], place: number): readonly M[] {
   return [...models.slice(place % models.length), ...models.slice(0, place % models.length)];
 }
 

@@ -12,11 +12,13 @@ function isPlain(value: unknown): value is Fields {
   return prototype === Object.prototype || prototype === null;
 }
 
-export function copyOf<T>(value: T): T {
-  if (Array.isArray(value)) return value.map(copyOf) as T;
+export function copyPlainValue<T>(value: T): T {
+  if (Array.isArray(value)) return value.map(copyPlainValue) as T;
   if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value) as T;
   return isPlain(value)
-    ? (Object.fromEntries(Object.entries(value).map(([name, item]) => [name, copyOf(item)])) as T)
+    ? (Object.fromEntries(
+        Object.entries(value).map(([name, item]) => [name, copyPlainValue(item)]),
+      ) as T)
     : value;
 }
 

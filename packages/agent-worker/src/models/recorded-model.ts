@@ -32,7 +32,7 @@ import { askModels } from "./model-list.ts";
 import type { Candidate, ListedModel, ModelTry } from "./model-tries.ts";
 import type { ReadPrompt, SdkPrompts } from "./sdk-prompt.ts";
 import { AnswerStream, collect, toStreamParts } from "./stream-answer.ts";
-import { shortDigest } from "./tool-size.ts";
+import { hashBriefly } from "./tool-size.ts";
 
 const NAME = "model";
 
@@ -124,7 +124,7 @@ async function callRecorded(
   const { tools = [] } = options;
   // The input has only the names of the tools.
   const hashSetup = (): { readonly setup?: string } =>
-    tools.length === 0 ? {} : { setup: shortDigest(tools) };
+    tools.length === 0 ? {} : { setup: hashBriefly(tools) };
   const call: EffectCall = {
     ...describeEffect(options, read, given),
     hasProviderTools: tools.some(({ type }) => type === "provider"),

@@ -5,9 +5,9 @@
 
 import type { Json, ToolCall } from "@triad/protocol";
 import type { ModelMessage } from "ai";
-import { isOfPage } from "../authoring/tool-fields.ts";
+import { isPageTool } from "../authoring/tool-fields.ts";
 import type { GeneratedToolCall, Tool } from "../authoring/turn.ts";
-import { failureOf } from "../effects/step-failure.ts";
+import { toStepFailure } from "../effects/step-failure.ts";
 import { ToolRefused } from "../tools/approval.ts";
 import { callInBrowser } from "../tools/browser-call.ts";
 import { asJson, toJsonWithBytes } from "../tools/json-value.ts";
@@ -64,7 +64,7 @@ async function runTool(
 ): Promise<ToolResult> {
   const { id: toolCallId, name, input, sent = input, problem } = call;
   const tool = Object.hasOwn(tools, name) ? tools[name] : undefined;
-  const isCallable = tool !== undefined && (typeof tool.execute === "function" || isOfPage(tool));
+  const isCallable = tool !== undefined && (typeof tool.execute === "function" || isPageTool(tool));
   if (!isCallable || problem !== undefined)
     return createErrorResult(call, problem ?? `there is no tool "${name}"`);
 
@@ -88,7 +88,7 @@ async function runTool(
       },
       ...(getEffectId && { id: getEffectId(toolCallId) }),
     };
-    const running = isOfPage(tool) ? callInBrowser(use, ports.effects) : callTool(use, ports);
+    const running = isPageTool(tool) ? callInBrowser(use, ports.effects) : callTool(use, ports);
     const result = (await running) ?? null;
     hasRun = true;
     const { changedInput } = changes;
@@ -110,7 +110,7 @@ async function runTool(
       error instanceof ToolRefused || (tool.onError !== "fail" && !endsStep(error, ports));
     if (!isForModel) throw error;
     // In the form in which the journal keeps the error, so that a replay tells the model the same.
-    const { message } = failureOf(error).error;
+    const { message } = toStepFailure(error).error;
     // A model that takes the call for failed would make it again.
     return createErrorResult(
       call,

@@ -14,7 +14,7 @@ import {
   readOutputContent,
   replaceOutputContent,
 } from "./output-size.ts";
-import { copyOf, isSame } from "./plain-copy.ts";
+import { copyPlainValue, isSame } from "./plain-copy.ts";
 import {
   countPartTokens,
   fitRounds,
@@ -68,7 +68,8 @@ export class SdkPrompts {
       // A model may change what it gets, so it never gets the copies.
       fitted: () =>
         within().flatMap(
-          (known, at) => (known === messages[at] ? options.prompt[at] : copyOf(known?.copy)) ?? [],
+          (known, at) =>
+            (known === messages[at] ? options.prompt[at] : copyPlainValue(known?.copy)) ?? [],
         ),
       fittedAsJson: () => within().flatMap((known) => known?.part.value ?? []),
     };
@@ -77,7 +78,8 @@ export class SdkPrompts {
   private recognizeMessage(message: Message, at: number): KnownMessage {
     const variants = this.known[at] ?? [];
     const known =
-      variants.find(({ copy }) => isSame(copy, message)) ?? new KnownMessage(copyOf(message));
+      variants.find(({ copy }) => isSame(copy, message)) ??
+      new KnownMessage(copyPlainValue(message));
     if (variants[0] !== known)
       this.known[at] = [known, ...variants.filter((other) => other !== known)].slice(
         0,
@@ -89,7 +91,7 @@ export class SdkPrompts {
   private countToolTokens({ tools, responseFormat }: LanguageModelV4CallOptions): number {
     const given = [tools, responseFormat];
     if (!isSame(this.tools.copy, given))
-      this.tools = { copy: copyOf(given), tokens: countTokens(JSON.stringify(given)) };
+      this.tools = { copy: copyPlainValue(given), tokens: countTokens(JSON.stringify(given)) };
     return this.tools.tokens;
   }
 }
@@ -194,11 +196,14 @@ function measureRound(messages: readonly KnownMessage[]): SizedRound {
     last.ends?.messages.length !== messages.length ||
     last.ends.messages.some((message, i) => message !== messages[i])
   ) {
-    const said = messages.reduce(
+    const responseTokens = messages.reduce(
       (sum, message) => sum + (message.copy.role === "tool" ? 0 : message.tokens),
       0,
     );
-    last.ends = { messages, round: { said, results: messages.flatMap(readResults) } };
+    last.ends = {
+      messages,
+      round: { said: responseTokens, results: messages.flatMap(readResults) },
+    };
   }
   return last.ends.round;
 }
@@ -210,8 +215,8 @@ function truncateRound(
   round: SizedRound,
   shown: ShownRound,
 ): readonly KnownMessage[] {
-  const made = shownAs.get(shown);
-  if (made !== undefined) return made;
+  const cached = shownAs.get(shown);
+  if (cached !== undefined) return cached;
   let at = 0;
   const truncated = messages.map((known) => {
     const { copy } = known;

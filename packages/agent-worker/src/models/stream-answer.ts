@@ -58,7 +58,7 @@ export async function collect(
   isJson: boolean,
 ): Promise<LanguageModelV4GenerateResult> {
   const answer = new CollectedAnswer();
-  for await (const part of spoken(stream, isJson)) {
+  for await (const part of filterSpokenParts(stream, isJson)) {
     if (part.type === "error") throw part.error;
     answer.add(part);
     out.pass(part);
@@ -75,7 +75,7 @@ export function toStreamParts({
   response,
   warnings,
 }: LanguageModelV4GenerateResult): readonly Part[] {
-  const said = content.flatMap((part, i): readonly Part[] => {
+  const contentParts = content.flatMap((part, i): readonly Part[] => {
     if (part.type !== "text" && part.type !== "reasoning") return [part];
     const { type, text, ...more } = part;
     const id = String(i);
@@ -92,13 +92,16 @@ export function toStreamParts({
   return [
     { type: "stream-start", warnings },
     { type: "response-metadata", ...response },
-    ...said,
+    ...contentParts,
     { type: "finish", finishReason, usage, ...(providerMetadata && { providerMetadata }) },
   ];
 }
 
 /** The parts without the thoughts that the model wrote into its text. */
-async function* spoken(stream: AsyncIterable<Part>, isJson: boolean): AsyncGenerator<Part> {
+async function* filterSpokenParts(
+  stream: AsyncIterable<Part>,
+  isJson: boolean,
+): AsyncGenerator<Part> {
   const thoughts = new Map<string, ThoughtFilter>();
   for await (const part of stream) {
     if (part.type === "text-start") thoughts.set(part.id, new ThoughtFilter(isJson));

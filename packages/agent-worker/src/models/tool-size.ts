@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import { parsedJson } from "@triad/protocol";
 import { countTokens } from "../core/index.ts";
 import type { ToolSpec } from "../model.ts";
-import { inputSchemaText } from "../tools/input-schema.ts";
+import { stringifyInputSchema } from "../tools/input-schema.ts";
 
 export interface Described {
   readonly digest: string;
@@ -28,13 +28,13 @@ export async function hashSetup(
   if (tools.length + Object.keys(settings).length === 0) return undefined;
   // If a schema can't be described, the model's adapter says so, with the name of the tool.
   const all = await Promise.allSettled(tools.map(describeTool));
-  return shortDigest([
+  return hashBriefly([
     settings,
     all.map((one, i) => (one.status === "fulfilled" ? one.value.digest : tools[i]?.description)),
   ]);
 }
 
-export const shortDigest = (value: unknown): string =>
+export const hashBriefly = (value: unknown): string =>
   hash("sha256", JSON.stringify(value), "hex").slice(0, 16);
 
 export async function describeTool({
@@ -48,7 +48,7 @@ export async function describeTool({
   const words = JSON.stringify([name, description, more?.["id"], more?.["args"]]);
   let known = byWords.get(words);
   if (known === undefined) {
-    const input = await inputSchemaText(inputSchema);
+    const input = await stringifyInputSchema(inputSchema);
     const text = `${words} ${input ?? ""}`;
     const about =
       more?.["type"] === "provider"

@@ -20,7 +20,7 @@ import {
   type ViewReport,
 } from "@triad/protocol";
 import type { ActorInput, ActorOutput } from "../core/index.ts";
-import { commandOfDeath, commandOfOutcome } from "../effects/step-command.ts";
+import { createDeathCommand, createOutcomeCommand } from "../effects/step-command.ts";
 import type {
   Clock,
   EffectCommand,
@@ -34,14 +34,14 @@ import type {
   WorkerMetrics,
 } from "../ports.ts";
 import { Actors } from "./actors.ts";
-import { deltaPieces } from "./delta-pieces.ts";
+import { splitDelta } from "./delta-pieces.ts";
 import { EndedFences } from "./ended-fences.ts";
 import type { FullAgents } from "./full-agents.ts";
 import {
-  allTold,
+  createHeldStep,
+  createLiveEvent,
   type HeldStep,
-  heldStep,
-  liveEvent,
+  listSentEvents,
   mayRunOwnCode,
   trackCall,
 } from "./held-step.ts";
@@ -107,8 +107,8 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
   deliver(dispatch: DispatchItem): void {
     const { fence } = dispatch;
     if (this.steps.has(fence) || this.endedFences.has(fence)) return; // P1
-    this.steps.set(fence, heldStep(dispatch));
-    this.feed(actorOf(dispatch), { type: "deliver", fence });
+    this.steps.set(fence, createHeldStep(dispatch));
+    this.feed(getActorKey(dispatch), { type: "deliver", fence });
   }
 
   /** The leader has voided these steps. */
@@ -180,12 +180,12 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     }
     this.leaveThread(step);
     this.steps.delete(fence);
-    this.feed(actorOf(step.dispatch), { type: "settled", fence });
+    this.feed(getActorKey(step.dispatch), { type: "settled", fence });
     this.options.lacking();
   }
 
   delta(fence: number, text: string, event: LiveChannel = "delta"): void {
-    for (const piece of deltaPieces(text)) this.live(fence, event, piece);
+    for (const piece of splitDelta(text)) this.live(fence, event, piece);
   }
 
   /** Repeats what a running step has emitted, for readers who came late. */
@@ -194,7 +194,7 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     if (step === undefined || step.aborted) return;
     for (const event of to === undefined
       ? (step.told ?? [])
-      : allTold(step, this.options.worker, to))
+      : listSentEvents(step, this.options.worker, to))
       this.options.sink.live(event);
   }
 
@@ -258,11 +258,15 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     if (step === undefined || step.phase !== "running") return;
     this.options.metrics.stepEnded(
       step.dispatch.agent,
-      labelOf(step.aborted ? { kind: "aborted", serviceMs: 0 } : outcome),
+      getLabel(step.aborted ? { kind: "aborted", serviceMs: 0 } : outcome),
       outcome.serviceMs / 1000,
     );
     if (outcome.kind === "finished" && outcome.view !== undefined) this.seen(outcome.view);
-    this.finish(fence, step, step.aborted ? undefined : commandOfOutcome(step.dispatch, outcome));
+    this.finish(
+      fence,
+      step,
+      step.aborted ? undefined : createOutcomeCommand(step.dispatch, outcome),
+    );
   }
 
   died(
@@ -279,7 +283,7 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
       }
       this.options.metrics.stepEnded(step.dispatch.agent, step.aborted ? "aborted" : outcome, 0);
       const isSuspect = this.countDeath(step) >= DEATHS_UNTIL_ALONE || mayRunOwnCode(step);
-      const command = commandOfDeath(step.dispatch, outcome, reason, isSuspect);
+      const command = createDeathCommand(step.dispatch, outcome, reason, isSuspect);
       this.finish(fence, step, step.aborted ? undefined : command);
     }
   }
@@ -290,7 +294,7 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
     if (step?.phase !== "running") return;
     this.leaveThread(step);
     step.phase = "waiting";
-    this.startStep(actorOf(step.dispatch), fence);
+    this.startStep(getActorKey(step.dispatch), fence);
   }
 
   private countDeath({ dispatch: { task, step, member } }: HeldStep): number {
@@ -313,15 +317,15 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
       return;
     }
     step.aborted = true;
-    this.feed(actorOf(step.dispatch), { type: "abort", fence });
+    this.feed(getActorKey(step.dispatch), { type: "abort", fence });
   }
 
   private finish(
     fence: number,
     step: HeldStep,
-    command: ReturnType<typeof commandOfOutcome>,
+    command: ReturnType<typeof createOutcomeCommand>,
   ): void {
-    const key = actorOf(step.dispatch);
+    const key = getActorKey(step.dispatch);
     this.leaveThread(step);
     if (command === undefined) {
       this.steps.delete(fence);
@@ -426,7 +430,7 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
       step.dispatch.step === CHECK_STEP
     )
       return;
-    this.options.sink.live(liveEvent(step, this.options.worker, event, text));
+    this.options.sink.live(createLiveEvent(step, this.options.worker, event, text));
   }
 }
 
@@ -434,10 +438,10 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
  * Names hold no line breaks, so the key is unique. A check must not wait for the step that its
  * message wants to steer or interrupt.
  */
-function actorOf({ agent, conversation, task, step }: DispatchItem): string {
+function getActorKey({ agent, conversation, task, step }: DispatchItem): string {
   return step === CHECK_STEP ? task : `${agent}\n${conversation}`;
 }
 
-function labelOf(outcome: StepOutcome): string {
+function getLabel(outcome: StepOutcome): string {
   return outcome.kind === "failed" ? outcome.cause : outcome.kind;
 }

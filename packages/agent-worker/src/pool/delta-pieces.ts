@@ -4,7 +4,7 @@ import { limits } from "@triad/protocol";
 /** One UTF-16 unit takes at most three bytes in UTF-8. */
 const LENGTH_MAX = Math.floor(limits.DELTA_BYTES_MAX / 3);
 
-export function* deltaPieces(text: string): Generator<string> {
+export function* splitDelta(text: string): Generator<string> {
   for (let at = 0; at < text.length; ) {
     let end = Math.min(text.length, at + LENGTH_MAX);
     // Do not split a surrogate pair.

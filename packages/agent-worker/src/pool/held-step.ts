@@ -8,7 +8,7 @@ import {
   SHOWN_LENGTH_MAX,
 } from "@triad/protocol";
 import type { LiveChannel } from "../ports.ts";
-import { deltaPieces } from "./delta-pieces.ts";
+import { splitDelta } from "./delta-pieces.ts";
 
 /**
  * Nothing is kept of a step that has emitted more, in UTF-16 units. Who comes late then sees its
@@ -46,7 +46,7 @@ interface RunningCall {
   readonly onlyWaits: boolean;
 }
 
-export function heldStep(dispatch: DispatchItem): HeldStep {
+export function createHeldStep(dispatch: DispatchItem): HeldStep {
   return {
     dispatch,
     phase: "waiting",
@@ -76,7 +76,7 @@ export function mayRunOwnCode({ runningCalls }: HeldStep): boolean {
 }
 
 /** Builds the step's next live event, and keeps it. */
-export function liveEvent(
+export function createLiveEvent(
   held: HeldStep,
   worker: string,
   channel: "started" | LiveChannel,
@@ -108,7 +108,7 @@ export function liveEvent(
  * The text so far, for a coordinator that is about to stop the task.
  * @param to the id under which it listens
  */
-export function allTold(
+export function listSentEvents(
   { dispatch, told = [] }: HeldStep,
   worker: string,
   to: string,
@@ -116,7 +116,7 @@ export function allTold(
   const { fence, step, member, attempt, start, agent } = dispatch;
   const whole = told.map(({ text }) => text).join("");
   const pieces =
-    whole === "" ? [""] : [...deltaPieces(whole.slice(0, SHOWN_LENGTH_MAX).toWellFormed())];
+    whole === "" ? [""] : [...splitDelta(whole.slice(0, SHOWN_LENGTH_MAX).toWellFormed())];
   const about = {
     kind: "live",
     task: to,

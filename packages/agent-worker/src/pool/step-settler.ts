@@ -15,7 +15,7 @@ import {
 } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { BodyUploader } from "../cluster/body-uploader.ts";
-import { beginningOf } from "../effects/effect-input.ts";
+import { truncateToBytes } from "../effects/effect-input.ts";
 import { BEGINNING_BYTES_MAX } from "../effects/effect-outcome.ts";
 import { COMMAND_BYTES, type SizedCommand } from "../effects/step-command.ts";
 import type { Bus, EffectCommand, Proposer, StepSink, WorkerMetrics } from "../ports.ts";
@@ -36,7 +36,7 @@ export interface StepSettlerOptions {
 
 type StepCommand = Exclude<Extract<Command, { fence: number }>, EffectCommand>;
 
-export function stepSettler(options: StepSettlerOptions): StepSink {
+export function createStepSettler(options: StepSettlerOptions): StepSink {
   const { bus, link, uploader, metrics, log } = options;
   const subjects = subjectsOf(options.cluster);
   /** Unanswered commands of effects, by the fence of their step. */
@@ -82,7 +82,7 @@ export function stepSettler(options: StepSettlerOptions): StepSink {
     const { value } = command.outcome;
     const stored = await upload(command.fence, value);
     if (stored === undefined) return { outcome: "fenced" };
-    const body = { ...stored, head: beginningOf(stored.head, BEGINNING_BYTES_MAX) };
+    const body = { ...stored, head: truncateToBytes(stored.head, BEGINNING_BYTES_MAX) };
     const outcome = { ...command.outcome, value: "", body };
     return link.propose(
       { ...command, outcome },

@@ -4,7 +4,7 @@
  */
 import { type Dispatch, modelOf, type RecordedCall, TOOL_PREFIX } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
-import { type EffectCall, type JournalPorts, kindOf } from "../effects/effect-call.ts";
+import { type EffectCall, getCallKind, type JournalPorts } from "../effects/effect-call.ts";
 import { readInput } from "../effects/effect-input.ts";
 import { EffectJournal } from "../effects/effect-journal.ts";
 import type { StepBegin } from "../effects/guesses/transient-values.ts";
@@ -49,7 +49,7 @@ export class ReplayJournal extends EffectJournal {
   override run(call: EffectCall, invoke: Invoke, undoing?: UndoWork | null): Promise<unknown> {
     // The leader in memory ends questions, sleeps and calls of agents. An undo calls the empty
     // function below.
-    if (undoing === null || kindOf(call).endedBy !== "worker")
+    if (undoing === null || getCallKind(call).endedBy !== "worker")
       return super.run(call, invoke, undoing);
     let found: RecordedCall | undefined;
     const { facts: own, undo } = call;
@@ -93,7 +93,7 @@ export class ReplayJournal extends EffectJournal {
       this.began,
     );
     const sought = { ...input.sought, input: input.shown() };
-    if (kindOf(call).work === "model") return this.findAnswer(call, sought);
+    if (getCallKind(call).work === "model") return this.findAnswer(call, sought);
     if (call.readOnly !== true) return record.take(sought, this.place);
     record.reads.add(call.name);
     return record.takeRead(sought, this.place);
@@ -127,7 +127,7 @@ export class ReplayJournal extends EffectJournal {
   private async unrecorded(call: EffectCall, invoke: () => unknown): Promise<unknown> {
     const { owner } = this;
     const { name, readOnly, hasProviderTools } = call;
-    const { work } = kindOf(call);
+    const { work } = getCallKind(call);
     if (work === "model") {
       if (hasProviderTools === true)
         return owner.stop(

@@ -1,7 +1,7 @@
 /** Puts steps behind both walls of a replay: the journal, and the seal. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { TeamDefinition } from "../authoring/define.ts";
-import { labelOf } from "../authoring/model-label.ts";
+import { getModelLabel } from "../authoring/model-label.ts";
 import type { AnyModel } from "../authoring/turn.ts";
 import { never } from "../effects/effect-call.ts";
 import {
@@ -109,7 +109,7 @@ export class Walls implements JournalOwner {
       model: async (agent, other) => {
         const wanted = other ?? agent.modelObject ?? agent.model;
         // Within the seal, a model is loaded only to stream a recorded answer.
-        if (!isSealed() && wanted !== undefined) await this.mayAsk(labelOf(wanted));
+        if (!isSealed() && wanted !== undefined) await this.mayAsk(getModelLabel(wanted));
         return unsealed(() => models(agent, other as AnyModel));
       },
       modelCalled: ({ costUsd }) => {

@@ -82,14 +82,14 @@ export class ConversationMemory {
   ): Promise<readonly TranscriptEvent[]> {
     let events = this.atHand(dispatch);
     verifyEvents(dispatch.events, dispatch.root, this.sha256);
-    let bytes = bytesOf(events);
+    let bytes = countBytes(events);
     while (bytes < RECALL_BYTES_MAX && spoken(events).length < eventsMax) {
-      const from = firstOf(events, dispatch.eventsTotal + 1);
+      const from = getFirstSeq(events, dispatch.eventsTotal + 1);
       if (from <= 1) break;
       const next = events[0]?.prev ?? dispatch.root;
       const page = await this.readBefore(dispatch.conversation, from, next);
       events = [...page, ...events];
-      bytes += bytesOf(page);
+      bytes += countBytes(page);
     }
     this.keep(dispatch.conversation, events, bytes);
     return events;
@@ -258,13 +258,13 @@ export class ConversationMemory {
 /** Events per request. A page may hold fewer. */
 const PAGE_EVENTS = 512;
 
-function firstOf(events: readonly TranscriptEvent[], otherwise: number): number {
+function getFirstSeq(events: readonly TranscriptEvent[], otherwise: number): number {
   return events[0]?.seq ?? otherwise;
 }
 
 const EVENT_BYTES = 300;
 
-function bytesOf(events: readonly TranscriptEvent[]): number {
+function countBytes(events: readonly TranscriptEvent[]): number {
   return events.reduce(
     (sum, event) =>
       sum + EVENT_BYTES + utf8Length(event.text) + utf8Length(JSON.stringify(event.facts)),
@@ -273,9 +273,9 @@ function bytesOf(events: readonly TranscriptEvent[]): number {
 }
 
 const textOf = (event: TranscriptEvent): string =>
-  [event.text, factText(event), ...(event.files ?? []).map(({ name }) => name)].join(" ").trim();
+  [event.text, formatFact(event), ...(event.files ?? []).map(({ name }) => name)].join(" ").trim();
 
-function factText(event: TranscriptEvent): string {
+function formatFact(event: TranscriptEvent): string {
   return Object.entries(event.facts)
     .map(([name, value]) => `${name} ${typeof value === "string" ? value : JSON.stringify(value)}`)
     .join(" ");

@@ -4,7 +4,7 @@ import type { FileView, TranscriptEvent } from "@triad/protocol";
  * Puts the fields in a fixed order. Events from a coordinator's memory and from its disk then
  * serialize the same in every start.
  */
-export function inOrder({
+export function orderEventFields({
   seq,
   prev,
   id,
@@ -28,13 +28,13 @@ export function inOrder({
     text,
     facts,
     ...(body === undefined ? {} : { body }),
-    ...(files === undefined ? {} : { files: files.map(fileInOrder) }),
+    ...(files === undefined ? {} : { files: files.map(orderFileFields) }),
     id,
     prev,
   };
 }
 
-export const fileInOrder = ({ id, name, type, bytes }: FileView): FileView => ({
+export const orderFileFields = ({ id, name, type, bytes }: FileView): FileView => ({
   id,
   name,
   type,

@@ -7,7 +7,7 @@ import type { Answer } from "../authoring/turn.ts";
 import type { ConversationMemory } from "./conversation-memory.ts";
 
 /** In the order of the members. Empty for any other step. */
-export async function answersOf(
+export async function loadMemberAnswers(
   dispatch: Dispatch,
   memory: ConversationMemory,
 ): Promise<readonly Answer[]> {

@@ -4,7 +4,7 @@
  * with more text after it, or the text of the answer.
  */
 import { choiceOf, type Dispatch } from "@triad/protocol";
-import { schemaText } from "../authoring/answer-schema.ts";
+import { stringifySchema } from "../authoring/answer-schema.ts";
 import type { Answer, AnswerSchema } from "../authoring/turn.ts";
 
 interface ChoiceFields {
@@ -18,12 +18,12 @@ interface ChoiceFields {
  * @param answers what the judge chooses from. Returns the same schema if it is not one for
  *   `{ answer, why }`.
  */
-export function choiceSchema(
+export function createChoiceSchema(
   schema: AnswerSchema<unknown>,
   names: readonly string[],
   answers: () => Promise<readonly Answer[]>,
 ): AnswerSchema<unknown> {
-  const described = JSON.parse(schemaText(schema) ?? "{}") as ChoiceFields;
+  const described = JSON.parse(stringifySchema(schema) ?? "{}") as ChoiceFields;
   const { answer, why } = described.properties ?? {};
   if (why === undefined || answer?.type !== "string" || answer.enum !== undefined) return schema;
   const json = {
@@ -41,7 +41,7 @@ export function choiceSchema(
             ? given.answer
             : undefined;
         const name =
-          typeof said === "string" ? memberMeant(said, names, await answers()) : undefined;
+          typeof said === "string" ? findChosenMember(said, names, await answers()) : undefined;
         const checked = await validate(
           name === undefined ? given : { ...(given as object), answer: name },
         );
@@ -61,17 +61,17 @@ export function choiceSchema(
  * The output with the exact name, for a judge that asked no model with a schema. Any other output
  * stays as it is.
  */
-export function exactChoice(output: string, { joins }: Dispatch): string {
+export function normalizeChoice(output: string, { joins }: Dispatch): string {
   if (joins?.aggregate !== "judge" || typeof choiceOf(output, joins.agents) !== "string")
     return output;
   const said = parsed(output);
   const name =
-    typeof said?.answer === "string" ? memberMeant(said.answer, joins.agents, []) : undefined;
+    typeof said?.answer === "string" ? findChosenMember(said.answer, joins.agents, []) : undefined;
   return name === undefined ? output : JSON.stringify({ ...said, answer: name });
 }
 
 /** Undefined if the text may mean several members, or none. */
-function memberMeant(
+function findChosenMember(
   said: string,
   names: readonly string[],
   answers: readonly Answer[],

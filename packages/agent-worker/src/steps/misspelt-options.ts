@@ -26,7 +26,7 @@ const KNOWN: Readonly<Record<Method, Readonly<Record<string, true>>>> = {
   ask: ASK,
 };
 
-export function misspeltOptions(method: Method, options: unknown): readonly string[] {
+export function findMisspeltOptions(method: Method, options: unknown): readonly string[] {
   if (typeof options !== "object" || options === null) return [];
   const known = Object.keys(KNOWN[method]);
   return Object.keys(options).flatMap((name) => {

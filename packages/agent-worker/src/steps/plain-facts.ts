@@ -3,7 +3,7 @@ import { deepFreeze } from "../core/index.ts";
 import { watchUserFacts } from "../effects/call-marks.ts";
 
 /** The facts as a step's code gets them. */
-export function plainFacts(given: Readonly<Record<string, Json>>): Readonly<Record<string, Json>> {
+export function freezeFacts(given: Readonly<Record<string, Json>>): Readonly<Record<string, Json>> {
   // No prototype: a fact that was not set must be undefined, even if its name is that of an Object
   // method.
   const facts = Object.create(null) as Record<string, Json>;

@@ -15,11 +15,16 @@ import type { AgentDefinition, TeamDefinition } from "../authoring/define.ts";
 import { checkResult } from "../authoring/results/step-result.ts";
 import type { AgentTriple } from "../core/index.ts";
 import type { Halt } from "../effects/effect-call.ts";
-import { failureOf, type StepFailure, stackOf, timeoutFailure } from "../effects/step-failure.ts";
+import {
+  createTimeoutFailure,
+  readStack,
+  type StepFailure,
+  toStepFailure,
+} from "../effects/step-failure.ts";
 import type { Clock, StepOutcome } from "../ports.ts";
 import { withCheckedMessage } from "./checked-message.ts";
 import { checkChoice } from "./joined-answers.ts";
-import { exactChoice } from "./judge-choice.ts";
+import { normalizeChoice } from "./judge-choice.ts";
 import { StepTurn } from "./turn.ts";
 import type { TurnInTeam, TurnSurroundings } from "./turn-surroundings.ts";
 
@@ -89,7 +94,7 @@ export class StepRunner {
     const { fence } = dispatch;
     const agent = this.agentOf(dispatch);
     if (agent === undefined) {
-      const failure = failureOf(
+      const failure = toStepFailure(
         new TriadError(
           "TRIAD_AGENT_UNKNOWN",
           `this worker's team has no agent "${dispatch.agent}"`,
@@ -101,7 +106,7 @@ export class StepRunner {
     const turn = new StepTurn(
       dispatch,
       agent,
-      tripleOf(agent, dispatch),
+      getTriple(agent, dispatch),
       this.surroundings,
       (how, asks, outage) => this.halt(fence, how, asks, outage),
     );
@@ -228,8 +233,8 @@ export class StepRunner {
   }
 
   private failed(held: Running, thrown: unknown): StepOutcome {
-    const failure = failureOf(held.turn.modelsSoFar?.reasonFor(thrown) ?? thrown);
-    const stack = stackOf(thrown);
+    const failure = toStepFailure(held.turn.modelsSoFar?.reasonFor(thrown) ?? thrown);
+    const stack = readStack(thrown);
     logFailure(held.turn, failure, stack);
     const outcome = { kind: "failed", ...failure, serviceMs: this.serviceMs(held) } as const;
     const journal = held.turn.effectsSoFar;
@@ -265,7 +270,7 @@ export class StepRunner {
         ...turn.workspaceFacts,
       });
       if (dispatch.check === undefined) turn.warnOfTraps(next.kind === "handoff");
-      const output = exactChoice(said, dispatch);
+      const output = normalizeChoice(said, dispatch);
       checkChoice(output, dispatch);
       const { tokensIn, tokensOut, costUsd } = turn.modelsSoFar?.usage ?? NOTHING_SPENT;
       const files =
@@ -309,13 +314,13 @@ export class StepRunner {
     for (const [fence, held] of this.running) {
       if (held.ending !== undefined) {
         if (nowMs >= held.ending.giveUpAtMs) this.close(fence, this.forcedOutcome(held));
-      } else if (nowMs >= deadlineOf(held)) {
+      } else if (nowMs >= computeDeadline(held)) {
         const timeoutMs = Math.round(held.timeoutAtMs - held.startedAtMs);
         if (held.turn.modelsSoFar?.clock.cutSilentRequests(timeoutMs) === true) continue;
         const awaited = held.turn.modelsSoFar?.clock.awaited(timeoutMs);
         const journal = held.turn.effectsSoFar;
         const isByHand = this.surroundings.team.get(held.dispatch.agent)?.instructed !== "rounds";
-        const failure = timeoutFailure(
+        const failure = createTimeoutFailure(
           timeoutMs,
           awaited,
           journal?.underWay,
@@ -324,19 +329,19 @@ export class StepRunner {
         this.end(held, failure, new TriadError("TRIAD_STEP_TIMEOUT", failure.error.message));
       }
     }
-    for (const held of this.running.values()) this.tickBy(deadlineOf(held));
+    for (const held of this.running.values()) this.tickBy(computeDeadline(held));
   }
 }
 
 /** It only moves to a later time, unless the step is ended. */
-const deadlineOf = ({ ending, timeoutAtMs, turn }: Running): number =>
+const computeDeadline = ({ ending, timeoutAtMs, turn }: Running): number =>
   ending?.giveUpAtMs ?? timeoutAtMs + (turn.modelsSoFar?.clock.pausedMs ?? 0);
 
 /**
  * Each step changes the conversation, and with it the context. So a triple is not kept for the next
  * one.
  */
-function tripleOf(
+function getTriple(
   { template, prompt, capabilities }: AgentDefinition,
   { context }: Dispatch,
 ): AgentTriple {

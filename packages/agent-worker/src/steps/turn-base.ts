@@ -21,13 +21,13 @@ import type { StepBegin } from "../effects/guesses/transient-values.ts";
 import { OutageWaits } from "../effects/outages.ts";
 import { sha256 } from "../sha256.ts";
 import { askPerson } from "../tools/ask-person.ts";
-import { type LinePorts, placeFor } from "../tools/call-limits.ts";
+import { createCallLimiter, type LinePorts } from "../tools/call-limits.ts";
 import { sleep } from "../tools/sleep.ts";
-import { inOrder } from "./event-order.ts";
-import { misspeltOptions } from "./misspelt-options.ts";
-import { plainFacts } from "./plain-facts.ts";
+import { orderEventFields } from "./event-order.ts";
+import { findMisspeltOptions } from "./misspelt-options.ts";
+import { freezeFacts } from "./plain-facts.ts";
 import { StepTraps } from "./step-traps.ts";
-import { contextOf } from "./turn-context.ts";
+import { getContextVector } from "./turn-context.ts";
 import type { TurnInTeam } from "./turn-surroundings.ts";
 
 export abstract class TurnBase {
@@ -102,7 +102,7 @@ export abstract class TurnBase {
   }
 
   get facts(): Readonly<Record<string, Json>> {
-    this.plainFacts ??= plainFacts(this.dispatch.facts);
+    this.plainFacts ??= freezeFacts(this.dispatch.facts);
     return this.plainFacts;
   }
 
@@ -112,7 +112,7 @@ export abstract class TurnBase {
     );
     this.memberFacts = Object.fromEntries(ofConversation);
     const facts = Object.entries({ ...this.dispatch.facts, ...changes });
-    this.plainFacts = plainFacts(Object.fromEntries(facts.filter(([, value]) => value !== null)));
+    this.plainFacts = freezeFacts(Object.fromEntries(facts.filter(([, value]) => value !== null)));
   }
 
   async latestFacts(): Promise<Readonly<Record<string, Json>>> {
@@ -125,7 +125,7 @@ export abstract class TurnBase {
     const facts = await this.callEffects("latestFacts").run(call, () =>
       this.surroundings.memory.latestFacts(this.dispatch),
     );
-    return plainFacts(facts as Readonly<Record<string, Json>>);
+    return freezeFacts(facts as Readonly<Record<string, Json>>);
   }
 
   /** Sorted by name, like the facts. */
@@ -138,9 +138,11 @@ export abstract class TurnBase {
 
   get transcript(): readonly TranscriptEvent[] {
     this.traps.read("both");
-    this.events ??= spoken(this.dispatch.events).map(inOrder);
+    this.events ??= spoken(this.dispatch.events).map(orderEventFields);
     const { answered } = this;
-    return answered.length === 0 ? this.events : [...this.events, ...answered.map(inOrder)];
+    return answered.length === 0
+      ? this.events
+      : [...this.events, ...answered.map(orderEventFields)];
   }
 
   /**
@@ -152,7 +154,7 @@ export abstract class TurnBase {
   }
 
   get context(): Float32Array {
-    this.contextVector ??= contextOf(this.dispatch, this.triple.context);
+    this.contextVector ??= getContextVector(this.dispatch, this.triple.context);
     return this.contextVector;
   }
 
@@ -229,8 +231,8 @@ export abstract class TurnBase {
     return this.derived;
   }
 
-  protected checkNames(method: Parameters<typeof misspeltOptions>[0], options: unknown): void {
-    for (const problem of misspeltOptions(method, options)) this.log.warn(problem);
+  protected checkNames(method: Parameters<typeof findMisspeltOptions>[0], options: unknown): void {
+    for (const problem of findMisspeltOptions(method, options)) this.log.warn(problem);
   }
 
   async sleep(time: number | string | Date): Promise<void> {
@@ -259,7 +261,8 @@ export abstract class TurnBase {
   ): Promise<T> {
     this.randomness.turnOff(name);
     const { onDoubt = "sameKey", id, certain, undo, limits, readOnly } = options;
-    const place = limits === undefined ? undefined : placeFor(name, limits, this.linePorts);
+    const place =
+      limits === undefined ? undefined : createCallLimiter(name, limits, this.linePorts);
     return (await this.effects.run(
       {
         kind: "effect",

@@ -5,7 +5,7 @@ import { contextAfter } from "@triad/protocol/negotiation";
  * C of the step's agent, as a vector that the step may change.
  * @param sent C as the leader sent it. It counts only if the dispatch has no terms.
  */
-export function contextOf(
+export function getContextVector(
   { terms, trust, events, agent }: Dispatch,
   sent: Uint8Array,
 ): Float32Array {

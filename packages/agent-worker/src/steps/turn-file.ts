@@ -8,7 +8,7 @@ import type { FileContent } from "../authoring/file-types.ts";
 import { callMarks, withLatest } from "../effects/call-marks.ts";
 import type { EffectJournal } from "../effects/effect-journal.ts";
 import { within } from "../effects/within.ts";
-import { fileInOrder } from "./event-order.ts";
+import { orderFileFields } from "./event-order.ts";
 import type { StepFiles } from "./step-files.ts";
 
 const NAME = "turn.file";
@@ -31,7 +31,7 @@ export async function makeFile(
   if (within.getStore() === effects) return write();
   const note = { kind: "note", onDoubt: "sameKey" } as const;
   const file = (await effects.run({ ...note, name: NAME, input: { name } }, write)) as FileView;
-  if (!isOfFailedAttempt(dispatch, file) || nameIn(file.id) === (await hashOf(content)))
+  if (!isOfFailedAttempt(dispatch, file) || nameIn(file.id) === (await hashContent(content)))
     return file;
   // Within one attempt, the recorded file counts although a new one would differ, for example by a
   // time in it.
@@ -49,11 +49,13 @@ async function stored(
 ): Promise<FileView> {
   const marks = attach ? callMarks.getStore() : undefined;
   if (marks === undefined)
-    return fileInOrder(await files.write(dispatch, content, name, { attach }));
+    return orderFileFields(await files.write(dispatch, content, name, { attach }));
   const check = (): unknown =>
     effects.files.checked([...marks.files.map((file) => file.name), fileNameOf(String(name))]);
   check();
-  const file = fileInOrder(await files.write(dispatch, content, name, { attach, atCommit: true }));
+  const file = orderFileFields(
+    await files.write(dispatch, content, name, { attach, atCommit: true }),
+  );
   // The call may have made other files meanwhile.
   check();
   marks.files = withLatest(marks.files, file);
@@ -70,7 +72,7 @@ function isOfFailedAttempt({ effects = [], attempt }: Dispatch, { id }: FileView
   );
 }
 
-async function hashOf(content: FileContent): Promise<string> {
+async function hashContent(content: FileContent): Promise<string> {
   const hash = createHash("sha256");
   for await (const piece of content instanceof Blob ? content.stream() : [content])
     hash.update(piece);

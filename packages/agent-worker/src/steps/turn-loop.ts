@@ -6,7 +6,7 @@ import { type Dispatch, type TranscriptEvent, TriadError } from "@triad/protocol
 import type { ModelMessage } from "ai";
 import { z } from "zod";
 import type { AgentDefinition } from "../authoring/define.ts";
-import { labelOf } from "../authoring/model-label.ts";
+import { getModelLabel } from "../authoring/model-label.ts";
 import type { GenerateOptions, StepResult, Turn } from "../authoring/turn.ts";
 import { countTokens } from "../core/index.ts";
 import { runAgentStep } from "../loop/agent-step.ts";
@@ -17,9 +17,9 @@ import { type MemberPorts, runMemberStep } from "../loop/member-step.ts";
 import type { RoundContext } from "../loop/round-context.ts";
 import type { GenerationPorts } from "../models/call-model.ts";
 import { withWorkspaceWords } from "../workspace/workspace-tools.ts";
-import { choiceSchema } from "./judge-choice.ts";
+import { createChoiceSchema } from "./judge-choice.ts";
 import type { TurnInTeam } from "./turn-surroundings.ts";
-import { contextTokensOf } from "./turn-view.ts";
+import { getContextTokens } from "./turn-view.ts";
 
 export interface TurnLoopPorts {
   readonly turn: Turn;
@@ -59,7 +59,7 @@ export class TurnLoop {
     if (definition.instructed === "rounds" && !dispatch.ensemble) return undefined;
     const loading = Promise.all([
       this.readInstructions(),
-      surroundings.memory.histories.load(dispatch, contextTokensOf(definition)),
+      surroundings.memory.histories.load(dispatch, getContextTokens(definition)),
     ]);
     return loading.then(([instructions, history]) => {
       this.gathered = { instructions, history };
@@ -78,11 +78,11 @@ export class TurnLoop {
       ...answered().map((event) => createEntry(event, event.text)),
     ];
     // The rest is for the tools, and for their results in this step.
-    const room = Math.floor((contextTokensOf(definition) - countTokens(instructions)) / 2);
+    const room = Math.floor((getContextTokens(definition) - countTokens(instructions)) / 2);
     // With a list, nobody knows yet which model will read them.
     const model =
       definition.fallbacks === undefined && definition.model !== undefined
-        ? labelOf(definition.model)
+        ? getModelLabel(definition.model)
         : undefined;
     // A member of an ensemble in 0.5.0 gets every round as that of another model. A start that an
     // earlier release has recorded must send what it sent then.
@@ -117,7 +117,7 @@ export class TurnLoop {
 
   async round(): Promise<StepResult> {
     const { turn, dispatch, definition, surroundings, generation } = this.ports;
-    const tokensMax = Math.max(UNSUMMED_TOKENS_MAX, 4 * contextTokensOf(definition));
+    const tokensMax = Math.max(UNSUMMED_TOKENS_MAX, 4 * getContextTokens(definition));
     let history: Promise<History> | undefined;
     const context: RoundContext = {
       turn,
@@ -138,7 +138,7 @@ export class TurnLoop {
     const { joins } = dispatch;
     const output =
       joins?.aggregate === "judge"
-        ? choiceSchema(CHOICE, joins.agents, () => turn.answers())
+        ? createChoiceSchema(CHOICE, joins.agents, () => turn.answers())
         : undefined;
     const agent = output === undefined ? definition : { ...definition, output };
     return runMemberStep(

@@ -8,7 +8,7 @@ import type { LanguageModelV4, LanguageModelV4GenerateResult } from "@ai-sdk/pro
 import { type Dispatch, getDefaults, type Json, spaceOf, TriadError } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
-import { labelOf } from "../authoring/model-label.ts";
+import { getModelLabel } from "../authoring/model-label.ts";
 import type { ByVectors } from "../authoring/routing/vector-types.ts";
 import type {
   AnyEmbeddingModel,
@@ -27,7 +27,7 @@ import { isPinned } from "../effects/step-rules.ts";
 import { generate, MORE_ROUNDS } from "../loop/generate.ts";
 import type { Model, ModelRequest } from "../model.ts";
 import type { ModelPorts, Spent } from "../models/ask-model.ts";
-import { byVectorsOf } from "../models/by-vectors.ts";
+import { createVectorComparer } from "../models/by-vectors.ts";
 import type { GenerationPorts } from "../models/call-model.ts";
 import { describeCutShort, explainEarlyEnd } from "../models/early-end.ts";
 import { embed } from "../models/embed.ts";
@@ -49,7 +49,7 @@ import type {
 import { ToolRefused } from "../tools/approval.ts";
 import { EqualCalls } from "../tools/equal-calls.ts";
 import { isExecuted } from "../tools/executed-tool.ts";
-import { foreignTool, nameInList } from "../tools/foreign-tools.ts";
+import { readToolName, wrapForeignTool } from "../tools/foreign-tools.ts";
 import { asJson } from "../tools/json-value.ts";
 import { ModelOutput } from "../tools/model-output.ts";
 import { addNote, type CallChanges, describeChanges } from "../tools/result-notes.ts";
@@ -58,7 +58,7 @@ import { ToolFacts } from "../tools/tool-facts.ts";
 import { parseToolInput } from "../tools/tool-input.ts";
 import { UnrecordedTools } from "../tools/unrecorded-tools.ts";
 import { holdsText, type LiveOutput } from "./live-output.ts";
-import { contextTokensOf } from "./turn-view.ts";
+import { getContextTokens } from "./turn-view.ts";
 
 /** What TurnModels needs from the turn and its thread. */
 export interface TurnModelsPorts {
@@ -135,7 +135,7 @@ export class TurnModels {
       models,
       declared: models[0]?.declared,
       settings: definition.settings,
-      contextTokens: contextTokensOf(definition),
+      contextTokens: getContextTokens(definition),
       holdsText: holdsText(definition, dispatch),
       attempt: dispatch.attempt,
       ask: this.ports.sdk.ask,
@@ -150,7 +150,7 @@ export class TurnModels {
     return [definition, ...(definition.fallbacks ?? [])].map((one) => {
       const { model, price, withinMs } = one;
       return {
-        declared: model && labelOf(model),
+        declared: model && getModelLabel(model),
         price,
         withinMs,
         load: () => load(one === definition ? definition : { ...agent, ...one }),
@@ -165,7 +165,7 @@ export class TurnModels {
 
   byVectors(embedding: NonNullable<AgentDefinition["embedding"]>): ByVectors {
     const { definition, model, log } = this.ports;
-    return byVectorsOf(
+    return createVectorComparer(
       embedding,
       () => model(definition, embedding.model),
       this.modelPorts,
@@ -201,7 +201,13 @@ export class TurnModels {
     const models =
       other === undefined
         ? this.listed
-        : [{ declared: labelOf(other), price, load: () => ports.model(ports.definition, other) }];
+        : [
+            {
+              declared: getModelLabel(other),
+              price,
+              load: () => ports.model(ports.definition, other),
+            },
+          ];
     const loaders = new Map(models.map((model) => [model, once(() => model.load())]));
     const load = (model: ListedModel): Promise<Model> =>
       (loaders.get(model) as () => Promise<Model>)();
@@ -210,8 +216,8 @@ export class TurnModels {
       { provider: about.provider, modelId: about.modelId, supportedUrls: about.supportedUrls },
       {
         ...this.modelPorts,
-        label: labelOf(chosen),
-        promptTokens: contextTokensOf(ports.definition),
+        label: getModelLabel(chosen),
+        promptTokens: getContextTokens(ports.definition),
         prompts: this.prompts,
         models,
         load,
@@ -219,7 +225,7 @@ export class TurnModels {
           this.hasAsked = true;
           for (const warning of this.unrecorded.warnings(this.last?.answer))
             ports.log().warn(warning);
-          this.last = { model: labelOf(chosen), answer };
+          this.last = { model: getModelLabel(chosen), answer };
         },
         checkTools: () => this.checkTools(),
       },
@@ -232,7 +238,7 @@ export class TurnModels {
    */
   tools<T extends ToolGroup>(tools: T): T {
     if (Array.isArray(tools))
-      return tools.map((tool) => this.tool(nameInList(tool), tool)) as unknown as T;
+      return tools.map((tool) => this.tool(readToolName(tool), tool)) as unknown as T;
     return Object.fromEntries(
       Object.entries(tools).map(([name, tool]) => [name, this.tool(name, tool as Tool)]),
     ) as T;
@@ -240,11 +246,11 @@ export class TurnModels {
 
   private tool(name: string, tool: Tool): object {
     this.unrecorded.exempt(name);
-    const foreign = foreignTool(name, tool, (use) => this.use(use));
+    const foreign = wrapForeignTool(name, tool, (use) => this.use(use));
     if (foreign === undefined && !isExecuted(name, tool)) return tool;
     checkToolName(name);
     if (foreign !== undefined) return foreign;
-    const { needsApproval: _, toModelOutput: convert = plainOutput, ...rest } = tool;
+    const { needsApproval: _, toModelOutput: convert = toDefaultModelOutput, ...rest } = tool;
     /** By the id of the call. */
     const calls = new Map<string, CallChanges & { modelOutput?: ModelOutput }>();
     const execute = async (input: never, options: ToolCallOptions): Promise<unknown> => {
@@ -263,7 +269,9 @@ export class TurnModels {
     const toModelOutput = (end: unknown): unknown => {
       // Mastra passes the result itself.
       if (!isEndOfCall(end))
-        return (tool.toModelOutput ?? ((output) => plainOutput({ output } as never)))(end as never);
+        return (tool.toModelOutput ?? ((output) => toDefaultModelOutput({ output } as never)))(
+          end as never,
+        );
       const call = calls.get(end.toolCallId) ?? {};
       const { changedInput: changed, modelOutput } = call;
       const note = describeChanges(call);
@@ -276,7 +284,7 @@ export class TurnModels {
           : parseToolInput({ id: end.toolCallId, name, input: changed, sent: changed }, tool);
       return usedInput.then(async (input) => addNote(await readOutput(input), note));
     };
-    return { ...rest, execute, toModelOutput: toModelOutput as typeof plainOutput };
+    return { ...rest, execute, toModelOutput: toModelOutput as typeof toDefaultModelOutput };
   }
 
   private async use(use: ToolUse): Promise<unknown> {
@@ -358,7 +366,7 @@ function isEndOfCall(
 }
 
 /** The SDK's own output for the model, but also for maps, sets and big integers. */
-const plainOutput = (({ output }: { readonly output: unknown }) =>
+const toDefaultModelOutput = (({ output }: { readonly output: unknown }) =>
   typeof output === "string"
     ? { type: "text", value: output }
     : { type: "json", value: asJson(output) }) as NonNullable<Tool["toModelOutput"]>;

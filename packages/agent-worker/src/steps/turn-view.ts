@@ -50,7 +50,7 @@ const LOCAL_CONTEXT_TOKENS = 3_000;
 /** Replaces the transcript in a prompt that follows the conversation as separate messages. */
 const ABOVE = "(the messages above)";
 
-export function contextTokensOf({ contextTokens, model }: AgentDefinition): number {
+export function getContextTokens({ contextTokens, model }: AgentDefinition): number {
   return (
     contextTokens ??
     (model?.startsWith("local:") === true ? LOCAL_CONTEXT_TOKENS : PROMPT_TOKENS_DEFAULT)
@@ -129,7 +129,7 @@ export class TurnView {
     );
     const handedOn = this.handedOnWithin(options);
     const { shown, leftOut, note } = chooseNewest(
-      events.map(viewEventOf),
+      events.map(toViewEvent),
       this.elsewhere,
       Math.max(0, room),
       handedOn,
@@ -161,7 +161,7 @@ export class TurnView {
       const textTokens = shown.reduce((sum, { text }) => sum + countTokens(text), 0);
       this.report = { ...report, textTokens, eventsShown: shown.length, eventsLeftOut: leftOut };
     }
-    return merged([...first, ...said, { role: "user", content: prompt }]);
+    return mergeMessages([...first, ...said, { role: "user", content: prompt }]);
   }
 
   private view(options: PromptOptions): View {
@@ -170,7 +170,7 @@ export class TurnView {
     const input = {
       facts: this.facts,
       events: this.talk
-        .map(viewEventOf)
+        .map(toViewEvent)
         .map((event) => ({ ...event, text: this.afterName(event.text) })),
       eventsElsewhere: this.elsewhere,
       query: dispatch.input,
@@ -224,7 +224,7 @@ export class TurnView {
   }
 
   private promptTokens({ promptTokens }: PromptOptions): number {
-    return promptTokens ?? contextTokensOf(this.ports.definition);
+    return promptTokens ?? getContextTokens(this.ports.definition);
   }
 
   private budget(options: PromptOptions): {
@@ -305,13 +305,13 @@ function withText({ body: _, ...event }: TranscriptEvent, text: string): Transcr
   return { ...event, text };
 }
 
-function viewEventOf({ seq, by, text, body, facts, files }: TranscriptEvent): ViewEvent {
+function toViewEvent({ seq, by, text, body, facts, files }: TranscriptEvent): ViewEvent {
   const more = body === undefined ? 0 : body.bytes - utf8Length(text);
   return { seq, by, text: withFileLines(text, files), facts, ...(more <= 0 ? {} : { more }) };
 }
 
 /** Some providers reject two consecutive messages of the same role. */
-function merged(messages: readonly ModelMessage[]): ModelMessage[] {
+function mergeMessages(messages: readonly ModelMessage[]): ModelMessage[] {
   const all: ModelMessage[] = [];
   for (const message of messages) {
     const last = all.at(-1);

@@ -12,7 +12,7 @@ interface OfTurn extends Pick<StepWorkspacePorts, "turn" | "readable" | "effects
   answered(): readonly TranscriptEvent[];
 }
 
-export function workspaceOfTurn(
+export function createStepWorkspace(
   dispatch: Dispatch,
   { workspace }: AgentDefinition,
   { memory, sdk }: TurnSurroundings,

@@ -18,7 +18,7 @@ import type { ModelMessage } from "ai";
 import { isSchema } from "../authoring/answer-schema.ts";
 import type { FileContent, FileOptions, RecallOptions } from "../authoring/file-types.ts";
 import type { LoopTurn, MemoryTurn, Message } from "../authoring/loop-turn.ts";
-import { finishResult, handoffResult } from "../authoring/results/step-result.ts";
+import { createFinishResult, createHandoffResult } from "../authoring/results/step-result.ts";
 import type { RoutingTurn } from "../authoring/routing/routing-step.ts";
 import type { ScoringTurn } from "../authoring/scores/scoring-step.ts";
 import type { ShowOptions } from "../authoring/show-options.ts";
@@ -51,9 +51,9 @@ import type { CallPorts } from "../tools/remote-call.ts";
 import type { StepWorkspace } from "../workspace/step-workspace.ts";
 import { factsOfHead, recordedHead } from "../workspace/workspace-head.ts";
 import { withWorkspaceTools } from "../workspace/workspace-tools.ts";
-import { fileInOrder } from "./event-order.ts";
-import { answersOf } from "./joined-answers.ts";
-import { choiceSchema } from "./judge-choice.ts";
+import { orderFileFields } from "./event-order.ts";
+import { loadMemberAnswers } from "./joined-answers.ts";
+import { createChoiceSchema } from "./judge-choice.ts";
 import { LiveOutput } from "./live-output.ts";
 import { StepFiles } from "./step-files.ts";
 import { waitForStore } from "./store-wait.ts";
@@ -63,8 +63,8 @@ import { TurnLoop } from "./turn-loop.ts";
 import { TurnModels } from "./turn-models.ts";
 import { recall } from "./turn-recall.ts";
 import { TurnServers } from "./turn-servers.ts";
-import { contextTokensOf, TurnView } from "./turn-view.ts";
-import { workspaceOfTurn } from "./turn-workspace.ts";
+import { getContextTokens, TurnView } from "./turn-view.ts";
+import { createStepWorkspace } from "./turn-workspace.ts";
 import { needsToRemember } from "./user-recall.ts";
 
 export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingTurn, ScoringTurn {
@@ -174,7 +174,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       convert: surroundings.sdk.convert,
       warn: (message: string) => this.log.warn(message),
     };
-    return surroundings.memory.files.readable(dispatch, contextTokensOf(definition), ports);
+    return surroundings.memory.files.readable(dispatch, getContextTokens(definition), ports);
   }
 
   private get models(): TurnModels {
@@ -269,7 +269,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   get files(): readonly FileView[] {
-    return (this.dispatch.files ?? []).map(fileInOrder);
+    return (this.dispatch.files ?? []).map(orderFileFields);
   }
 
   async file(
@@ -290,7 +290,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       effects: () => this.callEffects("workspace"),
       answered: () => this.answered,
     };
-    this.workspaceMade ??= workspaceOfTurn(this.dispatch, this.definition, this.surroundings, {
+    this.workspaceMade ??= createStepWorkspace(this.dispatch, this.definition, this.surroundings, {
       ...own,
       readable: this.readableFiles,
       files: this.storedFiles,
@@ -327,7 +327,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   async answers(): Promise<readonly Answer[]> {
-    return answersOf(this.dispatch, this.surroundings.memory);
+    return loadMemberAnswers(this.dispatch, this.surroundings.memory);
   }
 
   async read(what: TranscriptEvent | FileView | string): Promise<never> {
@@ -364,7 +364,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
     const { joins } = this.dispatch;
     const { schema } = options;
     if (joins?.aggregate !== "judge" || schema === undefined || !isSchema(schema)) return options;
-    return { ...options, schema: choiceSchema(schema, joins.agents, () => this.answers()) };
+    return { ...options, schema: createChoiceSchema(schema, joins.agents, () => this.answers()) };
   }
 
   model(model?: AnyModel): LanguageModelV4 {
@@ -405,12 +405,12 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   handoff(options: HandoffOptions): HandoffResult {
     this.traps.madeHandoff();
     this.checkNames("handoff", options);
-    return handoffResult(options);
+    return createHandoffResult(options);
   }
 
   finish(options: ResultOptions = {}): FinishResult {
     this.checkNames("finish", options);
-    return finishResult(options);
+    return createFinishResult(options);
   }
 
   async call(callee: Callee, options: CallOptions & Typed<unknown>): Promise<never> {

@@ -22,8 +22,8 @@ import {
 import pino from "pino";
 import type { TeamDefinition } from "../authoring/define.ts";
 import { manifestOf } from "../authoring/manifest.ts";
-import { commandOfOutcome } from "../effects/step-command.ts";
-import { stepSettler } from "../pool/step-settler.ts";
+import { createOutcomeCommand } from "../effects/step-command.ts";
+import { createStepSettler } from "../pool/step-settler.ts";
 import type { EffectRecorder, StepOutcome, StepSink } from "../ports.ts";
 import { sha256 } from "../sha256.ts";
 import { ConversationMemory } from "../steps/conversation-memory.ts";
@@ -104,7 +104,7 @@ export class MemoryCluster {
         this.leader.steps.answer(request),
     };
     this.memory = new ConversationMemory(reader, sha256);
-    this.sink = stepSettler({
+    this.sink = createStepSettler({
       link: { propose: (command) => this.propose(command) },
       uploader: { upload: async (text) => this.store(text.toWellFormed()) },
       bus: { publish: () => undefined },
@@ -214,7 +214,7 @@ export class MemoryCluster {
     const end =
       this.owner.ended?.(dispatch, outcome) === false
         ? undefined
-        : commandOfOutcome(dispatch, outcome);
+        : createOutcomeCommand(dispatch, outcome);
     if (end === undefined) this.release(fence);
     else this.sink.settle(end.command, end.bytes);
   }

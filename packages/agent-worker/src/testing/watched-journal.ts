@@ -7,14 +7,14 @@ import { type Dispatch, TOOL_PREFIX } from "@triad/protocol";
 import type { ToolContext } from "../authoring/define-tool.ts";
 import {
   type EffectCall,
+  getCallKind,
   type JournalPorts,
-  kindOf,
   never,
   type StepJournal,
 } from "../effects/effect-call.ts";
 import { EffectJournal } from "../effects/effect-journal.ts";
 import type { UndoWork } from "../effects/undo-work.ts";
-import { questionIn } from "../tools/tool-question.ts";
+import { findToolQuestion } from "../tools/tool-question.ts";
 import { type StandIns, UNDO } from "./stand-ins.ts";
 import type { EffectRun, ToolRun } from "./step-run.ts";
 
@@ -48,7 +48,7 @@ export class WatchedJournal extends EffectJournal {
 
   override run(call: EffectCall, invoke: Invoke, undoing?: UndoWork | null): Promise<unknown> {
     const { name, input } = call;
-    const kind = kindOf(call);
+    const kind = getCallKind(call);
     // The effects of an undo call the functions that were replaced when the step's code reached
     // them.
     if (
@@ -127,7 +127,7 @@ export class WatchedJournal extends EffectJournal {
   ): EffectCall["undo"] {
     const { standIns } = this.watch;
     return (result, key) => {
-      if (questionIn(result) !== undefined) return undefined;
+      if (findToolQuestion(result) !== undefined) return undefined;
       const standIn = standIns.named(UNDO + name);
       if (standIn !== undefined) return standIn(result, key);
       return isReplaced

@@ -15,7 +15,7 @@ import type {
 } from "../authoring/turn.ts";
 import { wholeCharacters } from "../core/index.ts";
 import type { EffectCall } from "../effects/effect-call.ts";
-import { invalid, millisecondsOf } from "./arguments.ts";
+import { invalid, parseDuration } from "./arguments.ts";
 import { type CallPorts, RemoteCall } from "./remote-call.ts";
 import { notCalled } from "./tool-question.ts";
 import { parseOutput } from "./typed-answer.ts";
@@ -45,7 +45,7 @@ export async function callAgent(
   const deadlineMs =
     options.deadline === undefined
       ? undefined
-      : millisecondsOf(caller, "`deadline`", options.deadline);
+      : parseDuration(caller, "`deadline`", options.deadline);
   const address = parseAddress(callee, options, caller);
   const { id, headers = {} } = options;
   const called =

@@ -13,10 +13,10 @@ import {
 import type { Checked } from "../authoring/answer-schema.ts";
 import type { Tool } from "../authoring/turn.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
-import { beginningOf } from "../effects/effect-input.ts";
+import { truncateToBytes } from "../effects/effect-input.ts";
 import { askUntilFits } from "./ask-person.ts";
 import { digestCall } from "./equal-calls.ts";
-import { inputSchemaText, parseBySchema } from "./input-schema.ts";
+import { parseBySchema, stringifyInputSchema } from "./input-schema.ts";
 
 /** How much of the input the question shows. */
 const INPUT_LENGTH_MAX = 2_000;
@@ -44,7 +44,10 @@ export class ToolRefused extends Error {
 }
 
 /** Returns the call as the person allowed it. @throws ToolRefused */
-export async function approved<T extends WantedCall>(use: T, effects: StepJournal): Promise<T> {
+export async function requestApproval<T extends WantedCall>(
+  use: T,
+  effects: StepJournal,
+): Promise<T> {
   const { name, input, known = input, toolCallId, id } = use;
   const { answeredBy } = use.tool;
   const text = JSON.stringify(known) ?? "";
@@ -55,13 +58,13 @@ export async function approved<T extends WantedCall>(use: T, effects: StepJourna
   const about = {
     ...(id === undefined ? {} : { id }),
     kind: "approval" as const,
-    approves: { name, arguments: beginningOf(text, limits.INPUT_SHOWN_BYTES_MAX) },
+    approves: { name, arguments: truncateToBytes(text, limits.INPUT_SHOWN_BYTES_MAX) },
     toolCall: toolCallId,
     equality: { digest: digestCall(name, known) },
     answer: {
       choices: CHOICES,
       ...(answeredBy && { answeredBy }),
-      ...(await changeable(use, text)),
+      ...(await describeEditableInput(use, text)),
     },
   };
   const question = `May the tool "${name}" be called with ${shown}?`;
@@ -72,7 +75,7 @@ export async function approved<T extends WantedCall>(use: T, effects: StepJourna
  * Arguments can be changed only if the cluster can check them, and if the schema leaves alone those
  * that the person does not touch.
  */
-async function changeable(
+async function describeEditableInput(
   { name, tool, input, onChanged }: WantedCall,
   text: string,
 ): Promise<Pick<AnswerRules, "tool">> {
@@ -83,7 +86,7 @@ async function changeable(
     () => undefined,
   );
   if (!isDeepStrictEqual(again, { value: input })) return {};
-  const schema = await inputSchemaText(tool.inputSchema);
+  const schema = await stringifyInputSchema(tool.inputSchema);
   return schema === undefined || utf8Length(schema) > limits.ANSWER_SCHEMA_BYTES_MAX
     ? {}
     : { tool: { name, arguments: text, schema } };

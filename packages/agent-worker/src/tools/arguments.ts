@@ -1,7 +1,7 @@
 /** Checks of what a step passes to `turn`. `caller` is the name of the function, for the error. */
 import { durationMs, TriadError } from "@triad/protocol";
 
-export function millisecondsOf(caller: string, what: string, duration: number | string): number {
+export function parseDuration(caller: string, what: string, duration: number | string): number {
   const ms = durationMs(duration);
   if (ms !== undefined) return ms;
   const expected = 'a number of milliseconds or a text such as "30m", "12h" or "2 days"';

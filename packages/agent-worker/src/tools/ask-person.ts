@@ -3,12 +3,17 @@
  * the author's own schema can check is checked here, and the person is asked again if it fails.
  */
 import { type AnswerRules, durationMs, limits, TriadError } from "@triad/protocol";
-import { type Checked, checkBySchema, isSchema, schemaText } from "../authoring/answer-schema.ts";
+import {
+  type Checked,
+  checkBySchema,
+  isSchema,
+  stringifySchema,
+} from "../authoring/answer-schema.ts";
 import { valueToText } from "../authoring/results/stored-value.ts";
 import type { AnswerSchema, AskOptions } from "../authoring/turn.ts";
 import { wholeCharacters } from "../core/index.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
-import { askedByTool, notCalled } from "./tool-question.ts";
+import { askFromTool, notCalled } from "./tool-question.ts";
 
 export async function askPerson(
   text: string,
@@ -17,7 +22,7 @@ export async function askPerson(
   kind: "question" | "approval" = "question",
 ): Promise<unknown> {
   if (typeof text !== "string") throw invalid("the question must be a text");
-  const answer = rulesOf(options);
+  const answer = buildAnswerRules(options);
   const { id } = options;
   const about = {
     kind,
@@ -47,7 +52,7 @@ export async function askUntilFits(
       ...about,
       question: question + complaint,
     };
-    const checked = await read((await (askedByTool(call) ?? journal.run(call, notCalled))) ?? null);
+    const checked = await read((await (askFromTool(call) ?? journal.run(call, notCalled))) ?? null);
     if ("value" in checked) return checked.value;
     complaint = `\n\nThe last answer did not fit: ${checked.problem}`.slice(
       0,
@@ -56,7 +61,7 @@ export async function askUntilFits(
   }
 }
 
-function rulesOf({
+function buildAnswerRules({
   schema,
   choices,
   deadline,
@@ -69,12 +74,12 @@ function rulesOf({
   if (answeredBy === "staff" && inChat)
     throw invalid("a question for the staff can't have `inChat`");
   const rules = {
-    ...(choices === undefined ? {} : { choices: checkedChoices(choices) }),
-    ...(schema === undefined ? {} : jsonSchemaOf(schema)),
+    ...(choices === undefined ? {} : { choices: validateChoices(choices) }),
+    ...(schema === undefined ? {} : describeAnswerSchema(schema)),
     ...(inChat === true || inChat === "user" ? { inChat: true as const } : {}),
     ...(inChat === "user" || answeredBy === "user" ? { onlyUser: true as const } : {}),
     ...(answeredBy && { answeredBy }),
-    ...(deadline === undefined ? {} : { withinMs: millisecondsOf(deadline) }),
+    ...(deadline === undefined ? {} : { withinMs: parseWaitTime(deadline) }),
     ...(otherwise === undefined ? {} : { otherwise: valueToText(otherwise, "otherwise") }),
   };
   if (otherwise !== undefined && deadline === undefined)
@@ -82,7 +87,7 @@ function rulesOf({
   return Object.keys(rules).length === 0 ? undefined : rules;
 }
 
-function checkedChoices(choices: readonly string[]): readonly string[] {
+function validateChoices(choices: readonly string[]): readonly string[] {
   const fits = (choice: unknown): boolean =>
     typeof choice === "string" && choice !== "" && choice.length <= limits.CHOICE_LENGTH_MAX;
   if (
@@ -99,7 +104,7 @@ function checkedChoices(choices: readonly string[]): readonly string[] {
 }
 
 /** Accepts milliseconds, or a number with a unit: "30m", "2d". */
-function millisecondsOf(deadline: number | string): number {
+function parseWaitTime(deadline: number | string): number {
   const ms = durationMs(deadline);
   if (ms !== undefined) return ms;
   throw invalid(
@@ -111,9 +116,9 @@ function millisecondsOf(deadline: number | string): number {
  * Empty if the schema can't be expressed as JSON Schema, or is too long. Then only this worker
  * checks the answer.
  */
-function jsonSchemaOf(schema: AnswerSchema<unknown>): { readonly schema?: string } {
+function describeAnswerSchema(schema: AnswerSchema<unknown>): { readonly schema?: string } {
   if (!isSchema(schema)) throw invalid("`schema` must be a zod schema or another Standard Schema");
-  const text = schemaText(schema);
+  const text = stringifySchema(schema);
   return text === undefined || text.length * 3 > limits.ANSWER_SCHEMA_BYTES_MAX
     ? {}
     : { schema: text };

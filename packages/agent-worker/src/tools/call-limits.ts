@@ -23,7 +23,11 @@ const KEY_LENGTH_MAX = 200;
  * @param given a `CallLimits` from code whose types were perhaps not checked
  * @throws TriadError TRIAD_STEP_INVALID
  */
-export function placeFor(name: string, given: unknown, ports: LinePorts): EffectCall["place"] {
+export function createCallLimiter(
+  name: string,
+  given: unknown,
+  ports: LinePorts,
+): EffectCall["place"] {
   const { key, ...limits } = checked(name, given);
   const { turn } = ports;
   if (turn === undefined) return undefined;

@@ -57,7 +57,7 @@ interface LangChainTool {
 }
 
 /** Undefined if the tool is of none of these frameworks. */
-export function foreignTool(
+export function wrapForeignTool(
   name: string,
   tool: unknown,
   use: (use: ToolUse) => Promise<unknown>,
@@ -81,15 +81,15 @@ export function foreignTool(
   const copy = (changes: object): object =>
     Object.assign(Object.create(Object.getPrototypeOf(tool)), tool, changes);
   if (has("invoke") && (tool as Fields)["type"] === "function")
-    return copy(ofOpenAi(tool as OpenAiTool, record));
+    return copy(wrapOpenAiTool(tool as OpenAiTool, record));
   if (has("execute") && Symbol.for("mastra.core.tool.Tool") in tool)
-    return copy(ofMastra(name, tool as MastraTool, record));
+    return copy(wrapMastraTool(name, tool as MastraTool, record));
   return has("invoke") && has("_call")
-    ? copy(ofLangChain(name, tool as LangChainTool, record))
+    ? copy(wrapLangChainTool(name, tool as LangChainTool, record))
     : undefined;
 }
 
-export function nameInList(tool: Fields | null | undefined): string {
+export function readToolName(tool: Fields | null | undefined): string {
   if (typeof tool?.["name"] === "string") return tool["name"];
   throw new TriadError(
     "TRIAD_STEP_INVALID",
@@ -97,7 +97,7 @@ export function nameInList(tool: Fields | null | undefined): string {
   );
 }
 
-function ofOpenAi(tool: OpenAiTool, record: Recorder): OpenAiTool {
+function wrapOpenAiTool(tool: OpenAiTool, record: Recorder): OpenAiTool {
   return {
     needsApproval: async () => false,
     async invoke(run, text, context = {}) {
@@ -107,7 +107,7 @@ function ofOpenAi(tool: OpenAiTool, record: Recorder): OpenAiTool {
           input,
           id,
           context,
-          needsApproval: bound(tool.needsApproval, run, input, id),
+          needsApproval: bindApproval(tool.needsApproval, run, input, id),
           run: () => tool.invoke(run, text, context),
         });
       } catch (error) {
@@ -119,7 +119,7 @@ function ofOpenAi(tool: OpenAiTool, record: Recorder): OpenAiTool {
   };
 }
 
-function ofMastra(name: string, tool: MastraTool, record: Recorder): MastraTool {
+function wrapMastraTool(name: string, tool: MastraTool, record: Recorder): MastraTool {
   if (tool.suspendSchema !== undefined)
     throw refused(name, "suspends its run", "Use `requireApproval`, or call `turn.ask` in it");
   return {
@@ -131,7 +131,7 @@ function ofMastra(name: string, tool: MastraTool, record: Recorder): MastraTool 
         ...context,
         requestContext: Object.fromEntries(context.requestContext?.entries() ?? []),
       };
-      const needsApproval = bound(
+      const needsApproval = bindApproval(
         tool.needsApproval ?? tool.needsApprovalFn ?? tool.requireApproval,
         input,
         about,
@@ -147,7 +147,7 @@ function ofMastra(name: string, tool: MastraTool, record: Recorder): MastraTool 
   };
 }
 
-function ofLangChain(name: string, tool: LangChainTool, record: Recorder): LangChainTool {
+function wrapLangChainTool(name: string, tool: LangChainTool, record: Recorder): LangChainTool {
   /** A record could give these back only as plain data, which the graph would not understand. */
   const plain = async (call: () => unknown): Promise<unknown> => {
     const advice = "Set `effect: false` on it, and call `turn.effect` in it";
@@ -177,7 +177,7 @@ function ofLangChain(name: string, tool: LangChainTool, record: Recorder): LangC
 }
 
 /** The frameworks take any true value as a yes. */
-function bound<Args extends readonly unknown[]>(
+function bindApproval<Args extends readonly unknown[]>(
   approval: Approval<Args>,
   ...args: Args
 ): Tool["needsApproval"] {

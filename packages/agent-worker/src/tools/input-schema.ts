@@ -3,7 +3,12 @@
  * function that returns one.
  */
 import { type Json, messageOf } from "@triad/protocol";
-import { type Checked, checkBySchema, isSchema, schemaText } from "../authoring/answer-schema.ts";
+import {
+  type Checked,
+  checkBySchema,
+  isSchema,
+  stringifySchema,
+} from "../authoring/answer-schema.ts";
 
 type Validated =
   | { readonly success: true; readonly value: unknown }
@@ -27,9 +32,9 @@ export async function parseBySchema(given: unknown, input: Json): Promise<Checke
 }
 
 /** Undefined if the schema can't be expressed as JSON Schema. */
-export async function inputSchemaText(given: unknown): Promise<string | undefined> {
+export async function stringifyInputSchema(given: unknown): Promise<string | undefined> {
   const schema = resolveSchema(given);
   return isSchema(schema)
-    ? schemaText(schema)
+    ? stringifySchema(schema)
     : JSON.stringify(await (schema as SdkSchema | undefined)?.jsonSchema);
 }

@@ -2,18 +2,18 @@
 import { limits, parseStart } from "@triad/protocol";
 import { valueToText } from "../authoring/results/stored-value.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
-import { invalid, millisecondsOf } from "./arguments.ts";
+import { invalid, parseDuration } from "./arguments.ts";
 import { notCalled } from "./tool-question.ts";
 
 /** A sleep is a question that nobody sees. It ends at its deadline. */
 export async function sleep(time: number | string | Date, journal: StepJournal): Promise<void> {
   if (time instanceof Date && Number.isNaN(time.getTime()))
     throw invalid("turn.sleep", "the date is invalid");
-  const until = untilOf(time);
+  const until = parseWakeTime(time);
   // A time in the past ends the sleep at once, also when the step starts again after it.
   const withinMs =
     until === undefined
-      ? millisecondsOf("turn.sleep", "the time", time as number | string)
+      ? parseDuration("turn.sleep", "the time", time as number | string)
       : Math.max(1, until.at - Date.now());
   const words =
     until === undefined
@@ -38,7 +38,7 @@ export async function sleep(time: number | string | Date, journal: StepJournal):
 }
 
 /** Undefined if the sleep has a length instead of an end. */
-function untilOf(
+function parseWakeTime(
   time: number | string | Date,
 ): { readonly at: number; readonly text: string } | undefined {
   if (time instanceof Date) return { at: time.getTime(), text: time.toISOString() };

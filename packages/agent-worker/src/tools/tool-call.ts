@@ -10,17 +10,22 @@ import type { ModelMessage } from "ai";
 import { DROPPED_RESULT, isResult } from "../authoring/results/step-result.ts";
 import { checkToolOptions } from "../authoring/tool-fields.ts";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
-import { callMarks, newMarks } from "../effects/call-marks.ts";
+import { callMarks, createMarks } from "../effects/call-marks.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
 import { enclosingTool } from "../effects/enclosing-tool.ts";
 import { isServerCall } from "../effects/outages.ts";
-import { approved, type WantedCall } from "./approval.ts";
-import { type LinePorts, placeFor } from "./call-limits.ts";
+import { requestApproval, type WantedCall } from "./approval.ts";
+import { createCallLimiter, type LinePorts } from "./call-limits.ts";
 import { digestCall, type EqualCalls } from "./equal-calls.ts";
 import { asJson } from "./json-value.ts";
 import type { ModelOutput } from "./model-output.ts";
 import type { CallFacts, ToolFacts } from "./tool-facts.ts";
-import { type GivenAnswer, notCalled, questionIn, untilAsked } from "./tool-question.ts";
+import {
+  findToolQuestion,
+  type GivenAnswer,
+  notCalled,
+  runUntilQuestion,
+} from "./tool-question.ts";
 import { explainUnknownOutcome, judgeError, runWithin } from "./tool-timeout.ts";
 
 export interface ToolPorts extends LinePorts {
@@ -51,7 +56,7 @@ export interface ToolUse extends WantedCall {
  * @throws ToolRefused, what the tool threw, and the journal's own errors
  */
 export async function callTool(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
-  const marks = newMarks();
+  const marks = createMarks();
   const result = await callMarks.run(marks, () => callMarked(wanted, ports));
   if (marks.isPrivate) ports.toolFacts.privateCalls.add(wanted.toolCallId);
   return result;
@@ -79,7 +84,7 @@ async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
 }
 
 async function approveIfNeeded(wanted: ToolUse, ports: ToolPorts): Promise<ToolUse> {
-  return (await needsApproval(wanted, ports)) ? approved(wanted, ports.effects) : wanted;
+  return (await needsApproval(wanted, ports)) ? requestApproval(wanted, ports.effects) : wanted;
 }
 
 const digestUse = ({ name, input, known = input }: ToolUse): string => digestCall(name, known);
@@ -207,7 +212,7 @@ async function callAsEffect(
       ...(id === undefined ? {} : { id: given.length === 0 ? id : `${id} ${given.length}` }),
     };
     const returned = await ports.effects.run(effect, (key) =>
-      untilAsked(given, policy === "repeat" ? key : (firstKey ?? key), call).catch(
+      runUntilQuestion(given, policy === "repeat" ? key : (firstKey ?? key), call).catch(
         (error: unknown) => {
           throw reportsDoubt && !ports.signal().aborted && !endsStep(error, ports)
             ? explainUnknownOutcome(tool, error)
@@ -215,7 +220,7 @@ async function callAsEffect(
         },
       ),
     );
-    const asked = questionIn(returned);
+    const asked = findToolQuestion(returned);
     if (asked === undefined) return returned;
     firstKey = asked.key;
     given.push({
@@ -231,7 +236,7 @@ function createLimiter(
 ): EffectCall["place"] {
   if (given === undefined) return undefined;
   const { facts, user } = ports.stepTurn;
-  return placeFor(
+  return createCallLimiter(
     name,
     typeof given?.key === "function"
       ? { ...given, key: given.key(input as never, { facts, user } as never) ?? "" }
@@ -246,7 +251,8 @@ function createUndo(tool: Tool, turn: Turn): EffectCall["undo"] {
   const call = Object.defineProperty({}, "runtimeContext", { get: () => turn.runtimeContext });
   return (
     undo &&
-    ((result, key) => (questionIn(result) === undefined ? undo(result, key, call) : undefined))
+    ((result, key) =>
+      findToolQuestion(result) === undefined ? undo(result, key, call) : undefined)
   );
 }
 

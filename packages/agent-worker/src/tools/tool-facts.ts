@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { type FactsDelta, type Json, limits } from "@triad/protocol";
-import { factsOf } from "../authoring/results/step-result.ts";
+import { validateFacts } from "../authoring/results/step-result.ts";
 import { markPrivate, unmarked, watchUserFacts } from "../effects/call-marks.ts";
 
 type Facts = Readonly<Record<string, Json>>;
@@ -60,7 +60,7 @@ export class ToolFacts {
           return own.copy;
         };
       },
-      changes: () => unmarked(() => latest.copy && differences(before(), latest.copy)),
+      changes: () => unmarked(() => latest.copy && diffFacts(before(), latest.copy)),
       keep: (changes) => {
         this.kept[place] = changes;
         if (Object.keys(changes).some((name) => name.startsWith(limits.USER_FACT_PREFIX)))
@@ -70,7 +70,7 @@ export class ToolFacts {
   }
 }
 
-function differences(before: Facts, after: Facts): FactsDelta | undefined {
+function diffFacts(before: Facts, after: Facts): FactsDelta | undefined {
   const valueIn = (facts: Facts, name: string): Json =>
     Object.hasOwn(facts, name) ? (facts[name] ?? null) : null;
   const names = Object.keys({ ...before, ...after }).filter(
@@ -78,5 +78,5 @@ function differences(before: Facts, after: Facts): FactsDelta | undefined {
   );
   return names.length === 0
     ? undefined
-    : factsOf(Object.fromEntries(names.map((name) => [name, valueIn(after, name)])));
+    : validateFacts(Object.fromEntries(names.map((name) => [name, valueIn(after, name)])));
 }

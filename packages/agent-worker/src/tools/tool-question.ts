@@ -24,14 +24,14 @@ type Answerer = (question: EffectCall) => Promise<unknown>;
 const answerers = new AsyncLocalStorage<Answerer>();
 
 /** Undefined if the caller is not a tool. */
-export const askedByTool = (question: EffectCall): Promise<unknown> | undefined =>
+export const askFromTool = (question: EffectCall): Promise<unknown> | undefined =>
   answerers.getStore()?.(question);
 
 /**
  * Returns the tool's result, or its first question that has no answer in `given`.
  * @param key idempotency key for the tool
  */
-export function untilAsked(
+export function runUntilQuestion(
   given: readonly GivenAnswer[],
   key: string,
   call: (key: string) => unknown,
@@ -52,7 +52,7 @@ export function untilAsked(
   return Promise.race([asked.promise, answerers.run(answer, async () => call(key))]);
 }
 
-export function questionIn(
+export function findToolQuestion(
   returned: unknown,
 ): { readonly question: EffectCall; readonly key: string } | undefined {
   if (typeof returned !== "object" || returned === null || !(ASKED in returned)) return undefined;

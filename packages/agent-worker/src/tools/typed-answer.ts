@@ -3,13 +3,13 @@
  * that do not support schemas.
  */
 
-import { type Checked, checkBySchema, schemaText } from "../authoring/answer-schema.ts";
+import { type Checked, checkBySchema, stringifySchema } from "../authoring/answer-schema.ts";
 import type { AnswerSchema } from "../authoring/turn.ts";
 import { withoutThoughts } from "../core/index.ts";
 
 /** The instruction that is added to the system prompt. */
 export function describeOutputSchema(schema: AnswerSchema<unknown>): string {
-  const text = schemaText(schema);
+  const text = stringifySchema(schema);
   return `Answer with JSON alone, without any other words${text === undefined ? "" : `. It fits this JSON Schema: ${text}`}`;
 }
 

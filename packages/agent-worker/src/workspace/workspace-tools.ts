@@ -6,7 +6,7 @@ import { SKILLS_FOLDER } from "../authoring/agent-skills.ts";
 import { defineTool, type ToolContext } from "../authoring/define-tool.ts";
 import type { Tool } from "../authoring/turn.ts";
 import type { WorkspaceDefinition } from "../authoring/workspace-fields.ts";
-import { READ_FILE, readerTool } from "../models/file-reader.ts";
+import { defineReaderTool, READ_FILE } from "../models/file-reader.ts";
 import { runInOrder } from "../models/run-tools.ts";
 import { shortened } from "./shell.ts";
 import type { StepWorkspace } from "./step-workspace.ts";
@@ -23,7 +23,7 @@ function addWarning({ workspace }: ToolContext["turn"], result: Json): Json {
 }
 
 const FILE_TOOLS: Tools = {
-  [READ_FILE]: readerTool(
+  [READ_FILE]: defineReaderTool(
     "Reads a page of a file of the workspace: a text, a document or a picture. The last page has no `next`. The name . lists all files.",
     async (path, from, { turn }: ToolContext) =>
       /^\.\/?$/.test(path)

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { defineAgent, defineTeam, manifestOf } from "../../src/index.ts";
 import { FullAgents } from "../../src/pool/full-agents.ts";
-import { type HeldStep, heldStep } from "../../src/pool/held-step.ts";
+import { createHeldStep, type HeldStep } from "../../src/pool/held-step.ts";
 import type { EffectCommand } from "../../src/ports.ts";
 import { itemOf } from "../support/make.ts";
 
@@ -28,7 +28,7 @@ test.each([
     );
     const held = new Map<number, HeldStep>();
     for (let fence = 1; fence <= steps; fence++) {
-      const step = heldStep(itemOf(fence, "clerk", "hello"));
+      const step = createHeldStep(itemOf(fence, "clerk", "hello"));
       full.recorded(
         { type: "EffectIntended", n: 1, name } as EffectCommand,
         step,

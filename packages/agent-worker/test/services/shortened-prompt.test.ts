@@ -1,7 +1,7 @@
 /** A prompt that is too long for the log keeps its first and its last words. */
 import { limits, messageText, modelCallWords, utf8Length } from "@triad/protocol";
 import { expect, test } from "vitest";
-import { shortenedPrompt } from "../../src/effects/shortened-prompt.ts";
+import { shortenPrompt } from "../../src/effects/shortened-prompt.ts";
 
 test.each([
   [0, 30_000],
@@ -21,7 +21,7 @@ test.each([
       { role: "user", content: `${text} last` },
     ],
   };
-  const input = shortenedPrompt(given, limits.INPUT_SHOWN_BYTES_MAX);
+  const input = shortenPrompt(given, limits.INPUT_SHOWN_BYTES_MAX);
   expect(utf8Length(input)).toBeLessThanOrEqual(limits.INPUT_SHOWN_BYTES_MAX);
   const shown = modelCallWords({ input })?.sent.map(messageText).join() ?? "";
   expect(shown).toMatch(/^first .*not recorded.* last$/s);

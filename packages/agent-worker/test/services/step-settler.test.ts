@@ -6,8 +6,8 @@ import { type BodyRef, type Command, type CommandResult, limits } from "@triad/p
 import pino from "pino";
 import { describe, expect, test } from "vitest";
 import type { BodyUploader } from "../../src/cluster/body-uploader.ts";
-import { commandOfOutcome } from "../../src/effects/step-command.ts";
-import { stepSettler } from "../../src/pool/step-settler.ts";
+import { createOutcomeCommand } from "../../src/effects/step-command.ts";
+import { createStepSettler } from "../../src/pool/step-settler.ts";
 import type { WorkerMetrics } from "../../src/ports.ts";
 import { dispatchOf } from "../support/make.ts";
 import { settle } from "../support/manual-clock.ts";
@@ -32,7 +32,7 @@ function bench(judge: (command: Command) => CommandResult, output = "o", upload 
     },
   };
   const bus = new MemoryBus();
-  const sink = stepSettler({
+  const sink = createStepSettler({
     bus,
     link,
     uploader: { upload: (text, signal) => upload(text, signal) },
@@ -51,7 +51,7 @@ function bench(judge: (command: Command) => CommandResult, output = "o", upload 
     next: { kind: "finish" },
     bytes: output.length,
   } as const;
-  const sized = commandOfOutcome(dispatchOf(7, "a", ""), outcome);
+  const sized = createOutcomeCommand(dispatchOf(7, "a", ""), outcome);
   if (sized === undefined) throw new Error("no command");
   sink.settle(sized.command, sized.bytes);
   return { proposed, settled, sink, bus, fenced: () => fenced };
@@ -92,7 +92,7 @@ describe("the failure of a step", () => {
     const metrics = { fencedWrites: () => undefined } as unknown as WorkerMetrics;
     const settled: number[] = [];
     const log = pino({ level: "silent" });
-    const sink = stepSettler({
+    const sink = createStepSettler({
       bus: new MemoryBus(),
       link,
       uploader: { upload: nothingToUpload },

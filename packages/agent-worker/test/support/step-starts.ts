@@ -18,7 +18,7 @@ import type {
   StoredBody,
 } from "@triad/protocol";
 import pino from "pino";
-import { commandOfOutcome } from "../../src/effects/step-command.ts";
+import { createOutcomeCommand } from "../../src/effects/step-command.ts";
 import { type AgentConfig, defineAgent, defineTeam, manifestOf } from "../../src/index.ts";
 import type { Model, ModelRequest } from "../../src/model.ts";
 import type { EffectCommand, EffectRecorder, SdkPorts, StepOutcome } from "../../src/ports.ts";
@@ -173,7 +173,7 @@ export class StepStarts {
    */
   settle(outcome: StepOutcome): void {
     if (this.last === undefined || outcome.kind === "finished") return;
-    const end = commandOfOutcome(
+    const end = createOutcomeCommand(
       this.last,
       outcome.kind === "failed" ? { ...outcome, terminal: false } : outcome,
     );

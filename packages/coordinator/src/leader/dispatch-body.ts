@@ -8,7 +8,7 @@ import {
   type TranscriptEvent,
 } from "@triad/protocol";
 import { leftOf, tightestBudget } from "../rules/state/accounts/budget.ts";
-import { type PinnedView, viewOf } from "../rules/state/conversations/pinned-view.ts";
+import { getPinnedView, type PinnedView } from "../rules/state/conversations/pinned-view.ts";
 import { hasOthersAnswer, userFactsAt } from "../rules/state/conversations/user-facts.ts";
 import { heardInput } from "../rules/state/records/input-records.ts";
 import type { InputRecord, Member, OpenStep, TaskRecord } from "../rules/state/records/records.ts";
@@ -18,7 +18,7 @@ import { contextOf } from "../rules/state/store/runtime-context.ts";
 import type { StateReader } from "../rules/state/store/state-reader.ts";
 import { paidInStep } from "../rules/state/store/usage.ts";
 import { answersToJoin } from "../rules/state/tasks/joined-answer.ts";
-import { contextFor } from "./dispatched-context.ts";
+import { buildContextFields } from "./dispatched-context.ts";
 import { endOfView } from "./end-of-view.ts";
 import { factsByAge } from "./facts-by-age.ts";
 import { choiceOf } from "./router/doubt.ts";
@@ -27,14 +27,14 @@ import { scoredOf } from "./scored-dispatch.ts";
 export type SentTranscript = Pick<DispatchBody, "since" | "facts" | "events">;
 
 /** For a worker that has nothing of the conversation. */
-export function wholeTranscript(
+export function readWholeTranscript(
   tx: StateReader,
   { conversation, sees, facts }: PinnedView,
 ): SentTranscript {
   return {
     since: 0,
     facts: factsByAge(tx, facts()),
-    events: lastEvents(tx, conversation.id, sees, limits.DISPATCH_EVENTS_MAX),
+    events: readLastEvents(tx, conversation.id, sees, limits.DISPATCH_EVENTS_MAX),
   };
 }
 
@@ -42,12 +42,12 @@ export function wholeTranscript(
  * Undefined if the task has no such open step any more.
  * @param transcriptOf may leave out what the worker has already
  */
-export function dispatchOf(
+export function buildDispatch(
   tx: StateReader,
   id: string,
   k: number,
   transcriptOf: (member: Member, view: PinnedView) => SentTranscript = (_member, view) =>
-    wholeTranscript(tx, view),
+    readWholeTranscript(tx, view),
 ): { readonly head: Omit<DispatchHead, "no">; readonly body: DispatchBody } | undefined {
   const task = tx.task(id);
   const member = task?.step?.members[k];
@@ -55,7 +55,7 @@ export function dispatchOf(
   if (task?.step == null || member === undefined || input === undefined) return undefined;
   const { fence, attempt, start, alone } = member;
   const [step, agent] = [task.step.n, member.agent ?? ""];
-  const view = viewOf(tx, task, k);
+  const view = getPinnedView(tx, task, k);
   const { conversation } = view;
   const { effects, openEffects, undos } = journalFor(tx, id, step, member);
   const userFacts = userFactsAt(tx, task, step);
@@ -65,9 +65,9 @@ export function dispatchOf(
     requires: member.requires,
     ...transcriptOf(member, view),
     ...endOfView(tx, view),
-    ...contextFor(tx, {
+    ...buildContextFields(tx, {
       agent,
-      transcript: () => lastEvents(tx, conversation.id, view.sees, limits.DISPATCH_EVENTS_MAX),
+      transcript: () => readLastEvents(tx, conversation.id, view.sees, limits.DISPATCH_EVENTS_MAX),
     }),
     ...(task.user === undefined ? {} : { user: task.user }),
     ...(runtimeContext === undefined ? {} : { runtimeContext }),
@@ -79,16 +79,16 @@ export function dispatchOf(
     ...(task.hasPage && { hasPage: task.hasPage }),
     ...(task.rounds === undefined ? {} : { rounds: task.rounds.count }),
     ...(task.deadlineAt === null ? {} : { deadlineAt: task.deadlineAt }),
-    ...budgetOf(tx, task, task.step),
+    ...buildBudgetFields(tx, task, task.step),
     ensemble: task.strategy.kind === "ensemble" && !isInCheck(task),
-    ...checkOf(task, input),
+    ...buildCheckFields(task, input),
     ...(effects.length === 0 ? {} : { effects }),
     ...(openEffects.length === 0 ? {} : { openEffects }),
     level: tx.level(),
     ...(task.undoing === undefined ? {} : { undoes: true as const }),
     ...(undos === undefined ? {} : { undos }),
     ...describePastWaits(member),
-    ...joinsOf(tx, task),
+    ...buildJoinFields(tx, task),
     ...choiceOf(member.routing),
     ...(member.variant === undefined ? {} : { variant: member.variant }),
     ...(task.scores === undefined ? {} : scoredOf(tx, task)),
@@ -115,7 +115,7 @@ function describePastWaits({ outage, endedWaits = [] }: Member): Pick<DispatchBo
   return { pastWaits: { isProbe: outage !== undefined, ended: [...endedWaits], ...broken } };
 }
 
-function checkOf(
+function buildCheckFields(
   task: TaskRecord,
   { observations, facts, history = [] }: InputRecord,
 ): Pick<DispatchBody, "check" | "checked" | "checkedFor"> {
@@ -130,7 +130,7 @@ function checkOf(
 }
 
 /** For a step that joins answers: the agents that gave them. The texts are in the transcript. */
-function joinsOf(tx: StateReader, task: TaskRecord): Pick<DispatchBody, "joins"> {
+function buildJoinFields(tx: StateReader, task: TaskRecord): Pick<DispatchBody, "joins"> {
   const { strategy } = task;
   if (task.step?.joins !== true || strategy.kind !== "ensemble") return {};
   return {
@@ -145,7 +145,7 @@ function joinsOf(tx: StateReader, task: TaskRecord): Pick<DispatchBody, "joins">
  * Each member of a step gets an equal share. The step's own answers are not taken off here, because
  * the worker does that as it replays them.
  */
-function budgetOf(
+function buildBudgetFields(
   tx: StateReader,
   task: TaskRecord,
   step: OpenStep,
@@ -157,7 +157,7 @@ function budgetOf(
 }
 
 /** The last events of a conversation, oldest first, limited in number and bytes. */
-export function lastEvents(
+export function readLastEvents(
   tx: StateReader,
   conversation: string,
   total: number,

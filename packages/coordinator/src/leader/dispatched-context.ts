@@ -14,7 +14,7 @@ export interface Receiver {
   readonly transcript: () => readonly TranscriptEvent[];
 }
 
-export function contextFor(
+export function buildContextFields(
   state: StateReader,
   receiver: Receiver,
 ): Pick<DispatchBody, "context" | "terms" | "trust"> {

@@ -3,7 +3,7 @@ import type { Recording, StoredBody } from "@triad/protocol";
 import { factsAfter } from "../api/views/recording.ts";
 import { mergeFacts } from "../rules/state/conversations/facts.ts";
 import { Application } from "../rules/state/store/application.ts";
-import { newConversation } from "../rules/state/tasks/task-lifecycle.ts";
+import { createConversation } from "../rules/state/tasks/task-lifecycle.ts";
 import type { MemoryLeader } from "./memory-leader.ts";
 
 /**
@@ -16,7 +16,10 @@ export function placeHistory(
   store: (text: string) => StoredBody,
 ): void {
   leader.edit((app) => {
-    let conversation = { ...newConversation(past.conversation), lastAgent: past.lastAgent ?? null };
+    let conversation = {
+      ...createConversation(past.conversation),
+      lastAgent: past.lastAgent ?? null,
+    };
     // The steps keep the order of the facts.
     for (const [step, [name, value]] of Object.entries(factsAfter(past.history)).entries())
       conversation =

@@ -24,7 +24,7 @@ import {
   type Subjects,
   TriadError,
 } from "@triad/protocol";
-import { answerOf } from "../api/http/error-answers.ts";
+import { toHttpResponse } from "../api/http/error-answers.ts";
 import { HELD_REQUESTS_MAX, STALLED_READER_MS } from "../api/http/http-limits.ts";
 import { type ApiHead, OutgoingAnswer } from "./api-answer.ts";
 import type { NatsLink } from "./nats-link.ts";
@@ -126,7 +126,7 @@ export class NatsApiServer {
     if (this.open.has(request.stream)) return; // A duplicate.
     const asked = this.admit(request);
     if (asked instanceof TriadError) {
-      const { status, headers, body } = answerOf(asked);
+      const { status, headers, body } = toHttpResponse(asked);
       const head = {
         status,
         contentType: headers["content-type"] ?? "",

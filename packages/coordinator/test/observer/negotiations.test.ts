@@ -14,7 +14,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Negotiations } from "../../src/api/views/negotiations.ts";
 import { stepsOf } from "../../src/api/views/task-view.ts";
-import { contextFor } from "../../src/leader/dispatched-context.ts";
+import { buildContextFields } from "../../src/leader/dispatched-context.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
   finished,
@@ -93,7 +93,7 @@ function dispatched(state: MemoryState, agent: string): Float32Array {
     { length: state.conversation("c")!.events },
     (_, i) => state.event("c", i + 1)!,
   );
-  const { terms, trust } = contextFor(state, { agent, transcript: () => events });
+  const { terms, trust } = buildContextFields(state, { agent, transcript: () => events });
   return contextAfter(events, agent, terms!, trust);
 }
 

@@ -6,7 +6,7 @@ import {
   type ChatNames,
   type ChatRequest,
 } from "../../src/protocols/chats/chat-request.ts";
-import { earlierTask } from "../../src/protocols/chats/earlier-task.ts";
+import { findEarlierTask } from "../../src/protocols/chats/earlier-task.ts";
 import {
   finished,
   type MemoryState,
@@ -51,7 +51,7 @@ function found(state: MemoryState, system: string, inHeaders: ChatNames = {}): s
     inHeaders,
     repeats: false,
   };
-  return earlierTask(
+  return findEarlierTask(
     {
       state: state.tx,
       request,

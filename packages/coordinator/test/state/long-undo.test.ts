@@ -8,7 +8,7 @@ import { FEATURE_LEVEL, type FileView, type StepFinished } from "@triad/protocol
 import { describe, expect, it } from "vitest";
 import { personOf } from "../../src/rules/state/accounts/person.ts";
 import { factsAt, factsOf } from "../../src/rules/state/conversations/facts.ts";
-import { viewOf } from "../../src/rules/state/conversations/pinned-view.ts";
+import { getPinnedView } from "../../src/rules/state/conversations/pinned-view.ts";
 import { userOf } from "../../src/rules/state/conversations/user-memory.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
@@ -200,7 +200,7 @@ describe("an undo before 10,000 rounds that each set facts", () => {
     ticks(state);
     assign(state, "t");
     const task = state.task("t");
-    expect(task && valuesOf(viewOf(state, task, 0).facts())).toEqual({
+    expect(task && valuesOf(getPinnedView(state, task, 0).facts())).toEqual({
       round: "kept",
       other: "kept",
     });

@@ -13,13 +13,14 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: "fence not compared",
     file: `${STATE}/tasks/steps.ts`,
-    find: "if (task.step === null || member === undefined || member.fence !== report.fence)\n    return fenced(app, task, member);",
-    replace: "if (task.step === null || member === undefined) return fenced(app, task, member);",
+    find: "if (task.step === null || member === undefined || member.fence !== report.fence)\n    return rejectFenced(app, task, member);",
+    replace:
+      "if (task.step === null || member === undefined) return rejectFenced(app, task, member);",
   },
   {
     name: "duplicate StepFinished applied",
     file: `${STATE}/tasks/steps.ts`,
-    find: 'if (member.state === "finished") return { outcome: "duplicate", task: task.id };\n  if (member.state !== "assigned") return fenced(app, task, member);',
+    find: 'if (member.state === "finished") return { outcome: "duplicate", task: task.id };\n  if (member.state !== "assigned") return rejectFenced(app, task, member);',
     replace: "",
   },
   {

@@ -19,7 +19,7 @@ import type { Asked, CallOptions, Model } from "../../model.ts";
 import { OWN_PROVIDER } from "../../models/compat/answering-model.ts";
 import { asModelError } from "./sdk-error.ts";
 import { toSdkOptions } from "./sdk-options.ts";
-import { spokenText } from "./spoken-text.ts";
+import { extractSpokenText } from "./spoken-text.ts";
 
 /** @throws TriadError TRIAD_MODEL_FAILED, and what the model throws */
 export async function askModel(
@@ -169,7 +169,7 @@ function toModelResponse(
   const parts = [...(Array.isArray(written) ? written : []), ...sources];
   return {
     message: { role: "assistant", parts: JSON.parse(JSON.stringify(parts)) as MessagePart[] },
-    text: spokenText(content),
+    text: extractSpokenText(content),
     toolCalls,
     finishReason: toFinishReason(finishReason, toolCalls.length > 0),
     usage: toUsage(usage),

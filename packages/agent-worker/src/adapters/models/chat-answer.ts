@@ -15,18 +15,18 @@ export function mendAnswer(answer: unknown): void {
   // The last piece of a stream may hold only the usage.
   if (answer["choices"] === null || (answer["choices"] === undefined && isFields(answer["usage"])))
     answer["choices"] = [];
-  for (const usage of fieldsIn([answer["usage"]])) {
+  for (const usage of listObjects([answer["usage"]])) {
     // DeepSeek's name for it.
     const { prompt_cache_hit_tokens: cached } = usage;
     if (cached !== undefined) usage["prompt_tokens_details"] ??= { cached_tokens: cached };
   }
-  for (const choice of fieldsIn(answer["choices"])) {
-    choice["finish_reason"] = reasonOf(choice["finish_reason"]);
-    for (const said of fieldsIn([choice["message"], choice["delta"]])) {
+  for (const choice of listObjects(answer["choices"])) {
+    choice["finish_reason"] = readFinishReason(choice["finish_reason"]);
+    for (const said of listObjects([choice["message"], choice["delta"]])) {
       // Nobody reads it, but some servers use other names than the API allows.
       delete said["role"];
       if (isFields(said["tool_calls"])) said["tool_calls"] = [said["tool_calls"]];
-      for (const call of fieldsIn(said["tool_calls"])) mendCall(call);
+      for (const call of listObjects(said["tool_calls"])) mendCall(call);
     }
   }
 }
@@ -37,7 +37,7 @@ const OTHER_REASONS: readonly (readonly [RegExp, string])[] = [
   [/^max_tokens$/i, "length"],
 ];
 
-function reasonOf(given: unknown): string | null {
+function readFinishReason(given: unknown): string | null {
   const said = asText(given) ?? null;
   return said === null ? null : (OTHER_REASONS.find(([name]) => name.test(said))?.[1] ?? said);
 }
@@ -63,5 +63,5 @@ function asText(value: unknown): string | null | undefined {
 export const isFields = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-export const fieldsIn = (value: unknown): readonly Fields[] =>
+export const listObjects = (value: unknown): readonly Fields[] =>
   Array.isArray(value) ? value.filter(isFields) : [];

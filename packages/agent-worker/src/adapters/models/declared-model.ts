@@ -26,7 +26,7 @@ export const MODEL_KINDS =
   "openai:NAME, openai-compatible:http://HOST/v1#NAME, local:FILE.gguf or replay:FILE";
 
 /** Undefined if the text does not name a model. */
-export function declaredModel(text: string): DeclaredModel | undefined {
+export function parseModelName(text: string): DeclaredModel | undefined {
   const colon = text.indexOf(":");
   const kind = text.slice(0, Math.max(0, colon));
   const rest = text.slice(colon + 1);
@@ -49,7 +49,7 @@ export const setKey = (variable: string): string =>
  * A phrase that follows the model's name in a message. Undefined if nothing seems to be missing.
  */
 export function modelLacks(text: string, { teamUrl, env }: ModelSurroundings): string | undefined {
-  const model = declaredModel(text);
+  const model = parseModelName(text);
   if (model === undefined) return `is not a model name; use ${MODEL_KINDS}`;
   if (model.kind === "openai")
     return env["OPENAI_API_KEY"] ? undefined : `has no key; ${setKey("OPENAI_API_KEY")}`;

@@ -30,17 +30,17 @@ const OUT_OF_MONEY =
 export const isOutOfMoney = (body: string): boolean => OUT_OF_MONEY.test(body);
 
 /** Undefined if the text is an answer or can't be read. */
-export function errorInAnswer(text: string): Problem | undefined {
-  const { error, choices, detail } = fieldsOf(parsed(text));
+export function findResponseError(text: string): Problem | undefined {
+  const { error, choices, detail } = toFields(parsed(text));
   if (choices !== undefined && choices !== null) return undefined;
-  return problemIn(error) ?? problemIn(detail);
+  return findProblem(error) ?? findProblem(detail);
 }
 
 /** Undefined if the value says nothing. */
-export function problemIn(error: unknown): Problem | undefined {
-  const words = wordsOf(error);
+export function findProblem(error: unknown): Problem | undefined {
+  const words = readErrorText(error);
   if (words === undefined) return undefined;
-  const status = statusOf(fieldsOf(error));
+  const status = readStatus(toFields(error));
   const isPassing = status === undefined || status >= 500 || PASSING.has(status);
   return {
     message: `the endpoint returned an error: ${words}`,
@@ -49,7 +49,7 @@ export function problemIn(error: unknown): Problem | undefined {
   };
 }
 
-function statusOf({
+function readStatus({
   code,
   status,
   statusCode,
@@ -62,9 +62,9 @@ function statusOf({
   return STATUS_OF.find(([pattern]) => pattern.test(words))?.[1];
 }
 
-function wordsOf(error: unknown): string | undefined {
+function readErrorText(error: unknown): string | undefined {
   if (typeof error === "string" && error !== "") return error;
-  const { message } = fieldsOf(error);
+  const { message } = toFields(error);
   if (typeof message === "string" && message !== "") return message;
   return typeof error === "object" && error !== null
     ? JSON.stringify(error).slice(0, 500)
@@ -80,7 +80,7 @@ function parsed(text: string): unknown {
   }
 }
 
-function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
+function toFields(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value)
     ? (value as Readonly<Record<string, unknown>>)
     : {};

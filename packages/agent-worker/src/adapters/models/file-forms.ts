@@ -19,7 +19,7 @@ import { READ_FILE } from "../../models/file-reader.ts";
 import { FILE_TOKENS } from "../../models/output-size.ts";
 import type { Lowered } from "../../models/reductions.ts";
 import { BYTES_PER_TOKEN, type ShownFiles, TEXT_BYTES_MAX } from "../../models/shown-files.ts";
-import { type Part, type Place, textPart } from "./file-places.ts";
+import { createTextPart, type Part, type Place } from "./file-places.ts";
 
 /** A file of which the model gets more than a note. */
 export interface Sent extends Place {
@@ -44,7 +44,7 @@ const SMALL_BYTES = REQUEST_BYTES_MAX / (2 * limits.FILES_MAX);
 const CANT_READ = "your model can't read it";
 
 const escaped = (text: string): string => text.replaceAll("<", "\\u003c");
-const note = (words: string): Part => textPart(`<triad>${escaped(words)}</triad>`);
+const note = (words: string): Part => createTextPart(`<triad>${escaped(words)}</triad>`);
 const notShown = (why: string): Part =>
   note(`You can't see this file, because ${why}. Say so if the user needs its content.`);
 const none = (why: string): Reading => ({ kind: "none", why });
@@ -54,7 +54,7 @@ interface Chosen extends Place {
   reading: Reading;
 }
 
-export async function formsOf(
+export async function chooseFileForms(
   places: readonly Place[],
   lowered: Lowered,
   files: ShownFiles,
@@ -67,11 +67,11 @@ export async function formsOf(
   const chosen = await Promise.all(
     firsts.map(async (place) => ({
       ...place,
-      reading: await readingOf(place.file, lowered, files),
+      reading: await loadReading(place.file, lowered, files),
     })),
   );
   await fitBytes(chosen, files);
-  const lengths = lengthsOf(chosen, lowered, files);
+  const lengths = allotLengths(chosen, lowered, files);
   const made = new Map<Place, (canRead: boolean) => readonly Part[]>();
   const sent: Sent[] = [];
   let isCut = false;
@@ -89,17 +89,17 @@ export async function formsOf(
         files.reader === "ifCut" &&
         places.findLast((other) => other.file.name === file.name)?.file.id === file.id;
       made.set(place, (canRead) =>
-        textParts(text, next, reading, canRead ? (isNamed ? file.name : file.id) : undefined),
+        createTextParts(text, next, reading, canRead ? (isNamed ? file.name : file.id) : undefined),
       );
       sent.push({ file, message, form: "text", bytes: text.length });
       isCut ||= next !== undefined;
       continue;
     }
-    const parts = await otherParts(file, reading, files);
+    const parts = await createBinaryParts(file, reading, files);
     made.set(place, () => parts);
     const form = reading.kind === "asItIs" && reading.type === PDF ? "pdf" : "picture";
     if (parts.some(({ type }) => type === "file"))
-      sent.push({ file, message, form, bytes: bytesOf(reading) });
+      sent.push({ file, message, form, bytes: countBytes(reading) });
   }
   const partsOf: Forms["partsOf"] = (place, canRead) => {
     const first = firsts.find(({ file }) => file.id === place.file.id);
@@ -134,7 +134,7 @@ async function unlessGone<T>(
 
 const GONE = "it is no longer stored";
 
-async function readingOf(file: FileView, lowered: Lowered, files: ShownFiles): Promise<Reading> {
+async function loadReading(file: FileView, lowered: Lowered, files: ShownFiles): Promise<Reading> {
   const level = lowered.get(file.id);
   if (level === "none") return none(CANT_READ);
   const reading =
@@ -144,7 +144,7 @@ async function readingOf(file: FileView, lowered: Lowered, files: ShownFiles): P
     : reading;
 }
 
-function bytesOf(reading: Reading): number {
+function countBytes(reading: Reading): number {
   if (reading.kind === "asItIs") return reading.total;
   return reading.kind === "pictures"
     ? reading.pictures.reduce((sum, { base64 }) => sum + base64.length * 0.75, 0)
@@ -153,11 +153,11 @@ function bytesOf(reading: Reading): number {
 
 /** F3: small files come first, and then the newest. A PDF without room gives its text. */
 async function fitBytes(chosen: readonly Chosen[], files: ShownFiles): Promise<void> {
-  const isLarge = ({ reading }: Chosen): number => Number(bytesOf(reading) > SMALL_BYTES);
+  const isLarge = ({ reading }: Chosen): number => Number(countBytes(reading) > SMALL_BYTES);
   const noRoom = `the files of a request may have only ${REQUEST_BYTES_MAX / MIB} MiB`;
   let room = REQUEST_BYTES_MAX;
   for (const one of chosen.toReversed().sort((a, b) => isLarge(a) - isLarge(b))) {
-    if (bytesOf(one.reading) <= room) room -= bytesOf(one.reading);
+    if (countBytes(one.reading) <= room) room -= countBytes(one.reading);
     else {
       const reading =
         (await unlessGone(one.file, files, files.reading(one.file.id, true))) ?? none(GONE);
@@ -170,7 +170,7 @@ async function fitBytes(chosen: readonly Chosen[], files: ShownFiles): Promise<v
 }
 
 /** F3: how many bytes the model gets of each text that the history has not counted whole. */
-function lengthsOf(
+function allotLengths(
   chosen: readonly Chosen[],
   lowered: Lowered,
   { contextTokens }: ShownFiles,
@@ -194,7 +194,7 @@ function lengthsOf(
 }
 
 /** @param name by which the model can read the rest */
-function textParts(
+function createTextParts(
   text: string,
   next: number | undefined,
   reading: TextReading,
@@ -211,12 +211,12 @@ function textParts(
       : `This is only the beginning: ${next} of ${reading.total} bytes. ${rest}`,
   ];
   return [
-    textPart(`Its text, as JSON: ${escaped(JSON.stringify(text))}`),
+    createTextPart(`Its text, as JSON: ${escaped(JSON.stringify(text))}`),
     ...notes.flatMap((words) => (words ? [note(words)] : [])),
   ];
 }
 
-async function otherParts(
+async function createBinaryParts(
   file: FileView,
   reading: Exclude<Reading, TextReading>,
   files: ShownFiles,

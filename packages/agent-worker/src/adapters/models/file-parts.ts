@@ -18,9 +18,9 @@ import {
   type Reduction,
 } from "../../models/reductions.ts";
 import { type ShownFiles, shownFiles } from "../../models/shown-files.ts";
-import { type Forms, formsOf, type Sent } from "./file-forms.ts";
-import { type Places, placesIn } from "./file-places.ts";
-import { shortenDocuments, triesOf } from "./file-tries.ts";
+import { chooseFileForms, type Forms, type Sent } from "./file-forms.ts";
+import { locateFiles, type Places } from "./file-places.ts";
+import { listTries, shortenDocuments } from "./file-tries.ts";
 
 type Options = LanguageModelV4CallOptions;
 
@@ -117,7 +117,7 @@ function listReductions(
   const mayBeTheReader = reader === "ifCut" && isCut && /tool|function/i.test(messageOf(error));
   return [
     ...(mayBeTheReader ? [{ lacksReader: true as const }] : []),
-    ...triesOf(sent, suspects).map((files) => ({ files })),
+    ...listTries(sent, suspects).map((files) => ({ files })),
   ];
 }
 
@@ -137,17 +137,21 @@ function warnOfLosses(
 }
 
 /** @param label names the model */
-export function fileParts(label: string): LanguageModelMiddleware {
+export function createFileMiddleware(label: string): LanguageModelMiddleware {
   const ask = async <T>(params: Options, call: (params: Options) => PromiseLike<T>): Promise<T> => {
     const files = shownFiles.getStore();
     const current = adapterTry.getStore();
     if (files === undefined || current === undefined) return call(params);
-    const places = placesIn(params.prompt);
+    const places = locateFiles(params.prompt);
     if (places.places.length === 0 && files.reader !== "ifCut") return call(params);
     const lessons = new Lessons(label, files, places);
     const { reduction } = current;
     const { files: lowered = NOTHING } = reduction;
-    const forms = await formsOf(places.places, new Map([...lessons.lowered, ...lowered]), files);
+    const forms = await chooseFileForms(
+      places.places,
+      new Map([...lessons.lowered, ...lowered]),
+      files,
+    );
     current.onAccepted.push(() => {
       lessons.learn(forms.sent, lowered);
       warnOfLosses(places, forms, current, files);

@@ -22,12 +22,12 @@ export interface Places {
   build(partsOf: (place: Place) => readonly Part[]): LanguageModelV4Prompt;
 }
 
-export const textPart = (text: string): Part => ({ type: "text", text });
+export const createTextPart = (text: string): Part => ({ type: "text", text });
 
 /** The messages of a history are the same objects in each round. */
 const inResults = new WeakMap<object, readonly FileView[]>();
 
-function filesOfResults({ role, content }: Message): readonly FileView[] {
+function findResultFiles({ role, content }: Message): readonly FileView[] {
   if (role !== "tool") return [];
   return content.flatMap((part) => {
     const value: unknown =
@@ -39,7 +39,7 @@ function filesOfResults({ role, content }: Message): readonly FileView[] {
   });
 }
 
-export function placesIn(prompt: LanguageModelV4Prompt): Places {
+export function locateFiles(prompt: LanguageModelV4Prompt): Places {
   const places: Place[] = [];
   const pieces = prompt.map((message, i): readonly (Part | Place)[] | undefined => {
     const place = (file: FileView): Place => places[places.push({ file, message: i }) - 1] as Place;
@@ -49,13 +49,13 @@ export function placesIn(prompt: LanguageModelV4Prompt): Places {
         ? message.content.flatMap((part): readonly Piece[] =>
             part.type === "text" ? splitAtFiles(part.text) : [part],
           )
-        : filesOfResults(message).flatMap((file) => [fileLine(file), file]);
+        : findResultFiles(message).flatMap((file) => [fileLine(file), file]);
     const own = all.flatMap((one): (Part | Place)[] =>
       typeof one !== "string"
         ? ["id" in one ? place(one) : one]
         : one.trim() === ""
           ? []
-          : [textPart(one)],
+          : [createTextPart(one)],
     );
     return places.length === before ? undefined : own;
   });

@@ -9,7 +9,7 @@ import type { Sent } from "./file-forms.ts";
 /** Above this number, there are too many pairs. */
 const PAIRED_MAX = 5;
 
-const bySize = (files: readonly Sent[]): readonly Sent[] =>
+const sortBySize = (files: readonly Sent[]): readonly Sent[] =>
   files.toSorted((a, b) => b.bytes - a.bytes);
 /** A PDF still has its text. */
 const without = (files: readonly Sent[]): Lowered =>
@@ -19,9 +19,9 @@ const without = (files: readonly Sent[]): Lowered =>
  * @param suspects the files that may be the only cause. A file that the model has taken before is
  *   none
  */
-export function triesOf(sent: readonly Sent[], suspects: readonly Sent[]): readonly Lowered[] {
+export function listTries(sent: readonly Sent[], suspects: readonly Sent[]): readonly Lowered[] {
   const isText = ({ form }: Sent): boolean => form === "text";
-  const binary = bySize(sent.filter((one) => !isText(one)));
+  const binary = sortBySize(sent.filter((one) => !isText(one)));
   const likely = binary.filter((one) => suspects.includes(one)).slice(0, limits.FILES_MAX);
   const pairs =
     likely.length > PAIRED_MAX
@@ -39,7 +39,7 @@ export function triesOf(sent: readonly Sent[], suspects: readonly Sent[]): reado
     binary.filter(({ message }) => message !== newest),
     binary.filter(({ form }) => form === "picture"),
     binary,
-    ...bySize(suspects.filter(isText)).map((one) => [one]),
+    ...sortBySize(suspects.filter(isText)).map((one) => [one]),
   ];
   const nothing: Lowered = new Map(sent.map(({ file }) => [file.id, "none"]));
   const describe = (lowered: Lowered): string => [...lowered].sort().join();

@@ -13,10 +13,13 @@ type Message = LanguageModelV4Prompt[number];
 
 export const filesBesideResults: LanguageModelMiddleware = {
   specificationVersion: "v4",
-  transformParams: async ({ params }) => ({ ...params, prompt: params.prompt.flatMap(apart) }),
+  transformParams: async ({ params }) => ({
+    ...params,
+    prompt: params.prompt.flatMap(separateFiles),
+  }),
 };
 
-function apart(message: Message): readonly Message[] {
+function separateFiles(message: Message): readonly Message[] {
   if (message.role !== "tool") return [message];
   const files: LanguageModelV4FilePart[] = [];
   const content = message.content.map((part) =>

@@ -18,10 +18,10 @@ const GAVE_UP = /abort|cancel|error|fail|incomplete|insufficient|interrupt|time.
  */
 export function checkEnd({ unified, raw }: LanguageModelV4FinishReason, isStream: boolean): void {
   if (GOOD.has(unified) || (unified === "other" && (raw ? !GAVE_UP.test(raw) : !isStream))) return;
-  throw incomplete(raw || (unified === "error" ? unified : undefined));
+  throw createIncompleteError(raw || (unified === "error" ? unified : undefined));
 }
 
-function incomplete(reason?: string): Error {
+function createIncompleteError(reason?: string): Error {
   const how =
     reason === undefined
       ? "the stream without a finish reason"
@@ -30,7 +30,7 @@ function incomplete(reason?: string): Error {
 }
 
 /** @throws the stream's own error, or that its end is not good */
-export async function* untilGoodEnd(
+export async function* requireFinishReason(
   stream: AsyncIterable<LanguageModelV4StreamPart>,
 ): AsyncGenerator<LanguageModelV4StreamPart> {
   let hasEnded = false;
@@ -40,5 +40,5 @@ export async function* untilGoodEnd(
     hasEnded ||= part.type === "finish";
     yield part;
   }
-  if (!hasEnded) throw incomplete();
+  if (!hasEnded) throw createIncompleteError();
 }

@@ -10,7 +10,7 @@ import {
 } from "@ai-sdk/provider";
 import { BoundedMap } from "@triad/protocol";
 import type { LanguageModelMiddleware } from "ai";
-import { thoughtIn, withoutThinking } from "./signed-thinking.ts";
+import { findThought, withoutThinking } from "./signed-thinking.ts";
 
 type Options = LanguageModelV4CallOptions;
 type Said = Extract<LanguageModelV4Message, { role: "assistant" }>;
@@ -44,7 +44,7 @@ const REMEDIES: readonly Remedy[] = [
   {
     says: /signature|thinking/i,
     isOnce: true,
-    mend: (params) => (params.prompt.some(thoughtIn) ? withoutThinking(params) : params),
+    mend: (params) => (params.prompt.some(findThought) ? withoutThinking(params) : params),
   },
   // Some endpoints send reasoning, but don't take it back.
   {

@@ -26,7 +26,7 @@ import {
   loadLlamaPackage,
   notInstalled,
 } from "./llama-package.ts";
-import { callsOf, functionsOf } from "./local-tools.ts";
+import { toLlamaFunctions, toToolCalls } from "./local-tools.ts";
 
 /** For prompt and answer together. Less if the model was trained with less. */
 const CONTEXT_TOKENS_MAX = 4_096;
@@ -55,7 +55,7 @@ interface Loaded {
 }
 
 /** @throws TriadError TRIAD_MODEL_NOT_INSTALLED, TRIAD_MODEL_FAILED */
-export async function localModel({
+export async function createLocalModel({
   file,
   teamFile,
   threads = threadsDefault(),
@@ -125,7 +125,7 @@ async function answer(
   signal.throwIfAborted();
   const { rounds = [], messages, toolsOver = false } = request;
   const tools = toolsOver ? [] : (request.tools ?? []);
-  const functions = await functionsOf(tools);
+  const functions = await toLlamaFunctions(tools);
   // The template words them in its own way, which is about as long as their JSON.
   const beside =
     tools.length === 0 && rounds.length === 0 ? "" : JSON.stringify([functions, rounds]);
@@ -168,7 +168,7 @@ async function answer(
     };
     return functionCalls.length === 0
       ? answered
-      : { ...answered, calls: await callsOf(functionCalls, tools, rounds.length + 1) };
+      : { ...answered, calls: await toToolCalls(functionCalls, tools, rounds.length + 1) };
   } catch (error) {
     if (signal.aborted) throw signal.reason;
     throw failed(`${label}: ${messageOf(error)}`, true, error);

@@ -11,7 +11,7 @@
 import { type Json, type ToolCall, TriadError } from "@triad/protocol";
 import type { ToolSpec } from "../../model.ts";
 import type { LlamaFunctionCall, LlamaFunctions } from "./llama-package.ts";
-import { toolSchema } from "./tool-schema.ts";
+import { toSdkToolSchema } from "./tool-schema.ts";
 
 /** Deeper schemas count as endless. */
 const DEPTH_MAX = 16;
@@ -35,23 +35,23 @@ const ANYTHING = { type: ["string", "number", "boolean", "null"] } as const;
 const NULL = { type: "null" } as const;
 
 /** @throws TriadError TRIAD_STEP_INVALID if a schema can't be expressed as a grammar */
-export async function functionsOf(tools: readonly ToolSpec[]): Promise<LlamaFunctions> {
+export async function toLlamaFunctions(tools: readonly ToolSpec[]): Promise<LlamaFunctions> {
   const entries = tools.map(async (tool) => {
     const { name, description } = tool;
-    const schema = await jsonSchemaOf(tool);
+    const schema = await readJsonSchema(tool);
     const takesNothing = Object.keys(schema.properties ?? {}).length === 0;
     return [
       name,
-      { description, ...(takesNothing ? {} : { params: grammarOf(schema, name, 0) }) },
+      { description, ...(takesNothing ? {} : { params: toGrammar(schema, name, 0) }) },
     ] as const;
   });
   return Object.fromEntries(await Promise.all(entries));
 }
 
-const jsonSchemaOf = async (tool: ToolSpec): Promise<JsonSchema> =>
-  (await toolSchema(tool).jsonSchema) as JsonSchema;
+const readJsonSchema = async (tool: ToolSpec): Promise<JsonSchema> =>
+  (await toSdkToolSchema(tool).jsonSchema) as JsonSchema;
 
-function grammarOf(
+function toGrammar(
   schema: JsonSchema | boolean,
   tool: string,
   depth: number,
@@ -63,7 +63,7 @@ function grammarOf(
   }
   const described = schema.description === undefined ? {} : { description: schema.description };
   const within = (part: JsonSchema | boolean): Readonly<Record<string, unknown>> =>
-    grammarOf(part, tool, depth + 1);
+    toGrammar(part, tool, depth + 1);
   if (schema.const !== undefined) return { const: schema.const, ...described };
   if (schema.enum !== undefined) return { enum: schema.enum, ...described };
   const choices = schema.oneOf ?? schema.anyOf;
@@ -84,7 +84,7 @@ function grammarOf(
 }
 
 /** The model's calls, each checked by the schema of its tool (T1). */
-export async function callsOf(
+export async function toToolCalls(
   asked: readonly LlamaFunctionCall[],
   tools: readonly ToolSpec[],
   round: number,
@@ -95,8 +95,8 @@ export async function callsOf(
       const tool = tools.find((one) => one.name === name);
       if (tool === undefined)
         return { id, name, input: (params ?? {}) as Json, problem: `there is no tool "${name}"` };
-      const input = withoutUnsaid(params ?? {}, await jsonSchemaOf(tool));
-      const checked = await toolSchema(tool).validate?.(input);
+      const input = withoutUnsaid(params ?? {}, await readJsonSchema(tool));
+      const checked = await toSdkToolSchema(tool).validate?.(input);
       if (checked === undefined || checked.success) return { id, name, input: input as Json };
       return { id, name, input: input as Json, problem: checked.error.message };
     }),

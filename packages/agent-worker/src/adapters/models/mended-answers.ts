@@ -37,10 +37,10 @@ export const mendedAnswers: LanguageModelMiddleware = {
     const ids = new Ids();
     return {
       ...answer,
-      usage: billed(answer.usage),
+      usage: repairUsage(answer.usage),
       content: answer.content
         .filter((part) => isAllowed(part, params))
-        .map((part) => mendedCall(part, ids)),
+        .map((part) => repairToolCall(part, ids)),
     };
   },
   wrapStream: async ({ doStream, params }) => {
@@ -48,15 +48,15 @@ export const mendedAnswers: LanguageModelMiddleware = {
     const ids = new Ids();
     const named = new TransformStream<LanguageModelV4StreamPart, LanguageModelV4StreamPart>({
       transform: (part, controller) => {
-        if (part.type === "finish") controller.enqueue({ ...part, usage: billed(part.usage) });
-        else if (isAllowed(part, params)) controller.enqueue(mendedCall(part, ids));
+        if (part.type === "finish") controller.enqueue({ ...part, usage: repairUsage(part.usage) });
+        else if (isAllowed(part, params)) controller.enqueue(repairToolCall(part, ids));
       },
     });
     return { ...rest, stream: stream.pipeThrough(named) };
   },
 };
 
-function billed(usage: LanguageModelV4Usage): LanguageModelV4Usage {
+function repairUsage(usage: LanguageModelV4Usage): LanguageModelV4Usage {
   const { total_tokens: total } = usage.raw ?? {};
   if (typeof total !== "number") return usage;
   const { total: input, cacheRead = 0 } = usage.inputTokens;
@@ -73,15 +73,19 @@ const isAllowed = (
 ): boolean => toolChoice?.type !== "none" || !/^tool-(call|input)/.test(type);
 
 /** A call that the provider made itself already has its result next to it, with the same id. */
-function mendedCall<T extends LanguageModelV4Content | LanguageModelV4StreamPart>(
+function repairToolCall<T extends LanguageModelV4Content | LanguageModelV4StreamPart>(
   part: T,
   ids: Ids,
 ): T {
   if (part.type !== "tool-call" || part.providerExecuted === true) return part;
-  return { ...part, toolCallId: ids.ofCall(part.toolCallId), input: encodedOnce(part.input) };
+  return {
+    ...part,
+    toolCallId: ids.ofCall(part.toolCallId),
+    input: undoDoubleEncoding(part.input),
+  };
 }
 
-function encodedOnce(input: string): string {
+function undoDoubleEncoding(input: string): string {
   const inner = /^\s*"\s*\{/.test(input) ? parsed(input) : undefined;
   return typeof inner === "string" ? inner : input;
 }

@@ -14,7 +14,7 @@ import type { LanguageModelV4CallOptions } from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
 import type { CallOptions } from "../../model.ts";
 import { fitsStrictMode } from "./strict-schema.ts";
-import { plainObject } from "./tool-schema.ts";
+import { toObjectSchema } from "./tool-schema.ts";
 
 type ToolOfRequest = NonNullable<LanguageModelV4CallOptions["tools"]>[number];
 
@@ -56,4 +56,4 @@ const mayCache = ({ asked, tools = [] }: CallOptions, provider: string): boolean
   );
 
 const withPlainInput = (tool: ToolOfRequest): ToolOfRequest =>
-  tool.type === "function" ? { ...tool, inputSchema: plainObject(tool.inputSchema) } : tool;
+  tool.type === "function" ? { ...tool, inputSchema: toObjectSchema(tool.inputSchema) } : tool;

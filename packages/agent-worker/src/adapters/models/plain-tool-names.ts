@@ -13,17 +13,17 @@ const NOT_PLAIN = /[^\w-]/g;
 export const plainToolNames: LanguageModelMiddleware = {
   specificationVersion: "v4",
   wrapGenerate: async ({ doGenerate, model, params }) => {
-    const names = plainNamesOf(params);
+    const names = mapToPlainNames(params);
     if (names.size === 0) return doGenerate();
-    const answer = await model.doGenerate(renamed(params, names));
-    const own = ownNamesOf(names);
+    const answer = await model.doGenerate(renameTools(params, names));
+    const own = mapToOwnNames(names);
     return { ...answer, content: answer.content.map((part) => withName(part, own)) };
   },
   wrapStream: async ({ doStream, model, params }) => {
-    const names = plainNamesOf(params);
+    const names = mapToPlainNames(params);
     if (names.size === 0) return doStream();
-    const { stream, ...rest } = await model.doStream(renamed(params, names));
-    const own = ownNamesOf(names);
+    const { stream, ...rest } = await model.doStream(renameTools(params, names));
+    const own = mapToOwnNames(names);
     const back = new TransformStream<LanguageModelV4StreamPart, LanguageModelV4StreamPart>({
       transform: (part, controller) => controller.enqueue(withName(part, own)),
     });
@@ -34,7 +34,7 @@ export const plainToolNames: LanguageModelMiddleware = {
 type Names = ReadonlyMap<string, string>;
 
 /** Only the names that must change. */
-function plainNamesOf({ tools = [], prompt }: LanguageModelV4CallOptions): Names {
+function mapToPlainNames({ tools = [], prompt }: LanguageModelV4CallOptions): Names {
   const taken = new Set(tools.map(({ name }) => name));
   const ofProvider = new Set(
     tools.filter(({ type }) => type !== "function").map(({ name }) => name),
@@ -59,9 +59,10 @@ function plainNamesOf({ tools = [], prompt }: LanguageModelV4CallOptions): Names
   return names;
 }
 
-const ownNamesOf = (names: Names): Names => new Map([...names].map(([own, plain]) => [plain, own]));
+const mapToOwnNames = (names: Names): Names =>
+  new Map([...names].map(([own, plain]) => [plain, own]));
 
-function renamed(params: LanguageModelV4CallOptions, names: Names): LanguageModelV4CallOptions {
+function renameTools(params: LanguageModelV4CallOptions, names: Names): LanguageModelV4CallOptions {
   const { tools, toolChoice, prompt } = params;
   return {
     ...params,

@@ -39,7 +39,7 @@ export function replayModel(file: URL): Model {
 }
 
 /** Invalid UTF-8 is refused, because its characters would change. A byte-order mark is dropped. */
-function textIn(file: URL): string {
+function readUtf8File(file: URL): string {
   let bytes: Buffer;
   try {
     bytes = readFileSync(file);
@@ -60,11 +60,11 @@ function textIn(file: URL): string {
 }
 
 function readAnswers(file: URL): ReadonlyMap<string, RecordedText> {
-  const text = textIn(file);
+  const text = readUtf8File(file);
   const answers = new Map<string, RecordedText>();
   for (const [index, line] of text.split("\n").entries()) {
     if (line.trim() === "") continue;
-    const parsed = lineSchema.safeParse(jsonOf(line));
+    const parsed = lineSchema.safeParse(parseLine(line));
     if (!parsed.success)
       throw new TriadError(
         "TRIAD_MODEL_UNKNOWN",
@@ -80,7 +80,7 @@ function readAnswers(file: URL): ReadonlyMap<string, RecordedText> {
   return answers;
 }
 
-function jsonOf(line: string): unknown {
+function parseLine(line: string): unknown {
   try {
     return JSON.parse(line);
   } catch {

@@ -8,7 +8,7 @@ import { mayHaveHappened } from "../../effects/uncertain-outcome.ts";
 import type { CutShort } from "../../model.ts";
 import { setKey } from "./declared-model.ts";
 import { EndpointRefusal } from "./endpoint-fetch.ts";
-import { errorInAnswer, isOutOfMoney, problemIn } from "./error-in-answer.ts";
+import { findProblem, findResponseError, isOutOfMoney } from "./error-in-answer.ts";
 
 export interface Endpoint {
   readonly label: string;
@@ -43,13 +43,13 @@ export function asModelError(
   const hasKey = (apiKey !== undefined && apiKey !== "") || keyVariable === undefined;
   const cause = hasKey ? undefined : error;
   const words = APICallError.isInstance(error)
-    ? wordsOf(error, endpoint)
-    : messageOf(innerError(error));
-  const message = `${label}: ${keysOf(endpoint).reduce((text, key) => text.replaceAll(key, "[key]"), withoutLogins(words))}`;
+    ? readErrorText(error, endpoint)
+    : describeError(innerError(error));
+  const message = `${label}: ${listKeys(endpoint).reduce((text, key) => text.replaceAll(key, "[key]"), withoutLogins(words))}`;
   const partial = isPartial ? { isPartial } : {};
   const isRefusal = error instanceof EndpointRefusal;
   if (!isRefusal && !APICallError.isInstance(error)) {
-    const problem = problemIn(sentBy(error));
+    const problem = findProblem(sentBy(error));
     const status =
       problem?.status === undefined
         ? mayHaveHappened(error)
@@ -60,7 +60,7 @@ export function asModelError(
     const unsupported = UnsupportedFunctionalityError.isInstance(error)
       ? { isUnsupported: true }
       : {};
-    return modelFailed(
+    return createModelError(
       message,
       { ...status, ...unsupported, retryable: problem?.retryable ?? true, ...partial },
       cause,
@@ -68,7 +68,7 @@ export function asModelError(
   }
   const headers = error.responseHeaders ?? {};
   const body = isRefusal ? "" : (error.responseBody ?? "");
-  const retryAfterMs = retryAfterOf(headers, Date.now(), body);
+  const retryAfterMs = readRetryAfter(headers, Date.now(), body);
   // The connection was lost, although the answer had a status.
   const isLost = !isRefusal && isGood(error) && mayHaveHappened(error);
   const status = isLost ? null : (error.statusCode ?? null);
@@ -82,7 +82,7 @@ export function asModelError(
     ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
     ...(FILTERED.test(body) ? { cutShort: "filter" as const } : {}),
   };
-  return modelFailed(message, { status, retryable, ...more, ...partial }, cause);
+  return createModelError(message, { status, retryable, ...more, ...partial }, cause);
 }
 
 /** The provider's filter refused the prompt. */
@@ -105,7 +105,7 @@ function innerError(event: unknown): unknown {
 }
 
 /** Providers of model objects read their keys from environment variables with these endings. */
-function keysOf({ apiKey, keyVariable }: Endpoint): readonly string[] {
+function listKeys({ apiKey, keyVariable }: Endpoint): readonly string[] {
   if (keyVariable !== undefined) return apiKey === undefined || apiKey === "" ? [] : [apiKey];
   return Object.entries(process.env).flatMap(([name, value = ""]) =>
     /_(KEY|TOKEN|SECRET)$/.test(name) && value.length >= KEY_LENGTH_MIN ? [value] : [],
@@ -114,16 +114,16 @@ function keysOf({ apiKey, keyVariable }: Endpoint): readonly string[] {
 
 /** The error if a required key is missing. */
 export function keyMissing(label: string, variable: string): TriadError {
-  return modelFailed(`${label}: there is no key; ${setKey(variable)}`, { retryable: false });
+  return createModelError(`${label}: there is no key; ${setKey(variable)}`, { retryable: false });
 }
 
-function wordsOf(error: APICallError, { apiKey, keyVariable }: Endpoint): string {
+function readErrorText(error: APICallError, { apiKey, keyVariable }: Endpoint): string {
   const { statusCode: status, message } = error;
   if (status === undefined) return message;
   if (isGood(error))
     return (
-      errorInAnswer(error.responseBody ?? "")?.message ??
-      `the answer broke off or cannot be read: ${deepestOf(error)}`
+      findResponseError(error.responseBody ?? "")?.message ??
+      `the answer broke off or cannot be read: ${readRootCause(error)}`
     );
   const refused = status === 401 || status === 403;
   const advice =
@@ -137,11 +137,11 @@ function wordsOf(error: APICallError, { apiKey, keyVariable }: Endpoint): string
 
 const isGood = ({ statusCode = 0 }: APICallError): boolean => statusCode >= 200 && statusCode < 300;
 
-function deepestOf(error: Error): string {
+function readRootCause(error: Error): string {
   let deepest: unknown = error;
   for (let i = 0; i < CAUSES_MAX && deepest instanceof Error && deepest.cause instanceof Error; i++)
     deepest = deepest.cause;
-  return messageOf(deepest);
+  return describeError(deepest);
 }
 
 /** Google's APIs name the pause in the error itself. */
@@ -151,7 +151,7 @@ const RETRY_DELAY = /"retryDelay"\s*:\s*"([\d.]+)s"/;
  * Reads `retry-after-ms` (OpenAI), or `Retry-After` in seconds or as a date, or the body. Undefined
  * if none can be read.
  */
-export function retryAfterOf(
+export function readRetryAfter(
   headers: Readonly<Record<string, string>>,
   nowMs: number,
   body = "",
@@ -168,7 +168,7 @@ export function retryAfterOf(
 const NO_END = /ended without a finish reason/;
 
 /** Errors within a stream may be plain objects. */
-function messageOf(error: unknown): string {
+function describeError(error: unknown): string {
   const { message } = (typeof error === "object" && error !== null ? error : {}) as {
     readonly message?: unknown;
   };
@@ -188,6 +188,6 @@ interface FailureDetails {
   readonly cutShort?: CutShort;
 }
 
-function modelFailed(message: string, details: FailureDetails, cause?: unknown): TriadError {
+function createModelError(message: string, details: FailureDetails, cause?: unknown): TriadError {
   return new TriadError("TRIAD_MODEL_FAILED", message, { ...details }, { cause });
 }

@@ -1,12 +1,12 @@
 /** Converts a request to the options of the AI SDK. */
 import type { JSONObject, JSONSchema7 } from "@ai-sdk/provider";
 import { asSchema, type FlexibleSchema, type ModelMessage, Output, type ToolSet } from "ai";
-import { closedSchema, isSchema, isZod } from "../../authoring/answer-schema.ts";
+import { isSchema, isZod, toClosedSchema } from "../../authoring/answer-schema.ts";
 import type { ToolChoice } from "../../authoring/instructed-agent.ts";
 import type { ModelRequest, ToolSpec } from "../../model.ts";
 import { toSdkMessages } from "../../models/compat/round-messages.ts";
 import { WRAPPER } from "../../tools/typed-answer.ts";
-import { toolSchema } from "./tool-schema.ts";
+import { toSdkToolSchema } from "./tool-schema.ts";
 
 interface CallOptions {
   readonly messages: ModelMessage[];
@@ -55,7 +55,7 @@ export function toSdkOptions(request: ModelRequest): CallOptions {
  * the instructions.
  */
 function toSdkOutput(schema: unknown): Pick<CallOptions, "output"> {
-  const closed = isSchema(schema) ? closedSchema(schema) : undefined;
+  const closed = isSchema(schema) ? toClosedSchema(schema) : undefined;
   if (closed === undefined) return {};
   return {
     output: {
@@ -89,7 +89,7 @@ function toToolSet(tools: readonly ToolSpec[]): ToolSet {
         tool.name,
         tool.more?.["type"] === "provider"
           ? tool.more
-          : { ...tool.more, description: tool.description, inputSchema: toolSchema(tool) },
+          : { ...tool.more, description: tool.description, inputSchema: toSdkToolSchema(tool) },
       ] as const,
   );
   return Object.fromEntries(declared) as ToolSet;

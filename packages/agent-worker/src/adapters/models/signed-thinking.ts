@@ -26,7 +26,7 @@ const isSigned = (data: ProviderData): boolean =>
 const isThought = (part: Part): boolean =>
   part.type === "reasoning" && isSigned(part.providerOptions);
 
-export const thoughtIn = ({ role, content }: LanguageModelV4Message): Part | undefined =>
+export const findThought = ({ role, content }: LanguageModelV4Message): Part | undefined =>
   role === "assistant" ? content.find(isThought) : undefined;
 
 /** Without the signed thoughts of the messages before `end`. */
@@ -35,7 +35,7 @@ export function withoutThinking(
   end: number = params.prompt.length,
 ): LanguageModelV4CallOptions {
   const prompt = params.prompt.flatMap((message, i) => {
-    if (i >= end || message.role !== "assistant" || thoughtIn(message) === undefined)
+    if (i >= end || message.role !== "assistant" || findThought(message) === undefined)
       return [message];
     const content = message.content.filter((part) => !isThought(part));
     return content.length === 0 ? [] : [{ ...message, content }];
@@ -44,7 +44,7 @@ export function withoutThinking(
 }
 
 /** Marks for the cache may move, so provider data does not count. */
-const textOf = (value: unknown): string =>
+const toComparedText = (value: unknown): string =>
   JSON.stringify(value, (name, field: unknown) => {
     if (name === "providerOptions") return undefined;
     return field instanceof Uint8Array ? Buffer.from(field).toString("base64") : field;
@@ -53,8 +53,8 @@ const textOf = (value: unknown): string =>
 /** The loop sends the same lists of parts in each round. */
 const digests = new WeakMap<object, string>();
 
-function digestOf({ role, content }: LanguageModelV4Message, isKept: boolean): string {
-  if (typeof content === "string") return textOf(content);
+function computeDigest({ role, content }: LanguageModelV4Message, isKept: boolean): string {
+  if (typeof content === "string") return toComparedText(content);
   const known = isKept ? digests.get(content) : undefined;
   if (known !== undefined) return known;
   const parts = (content as readonly Part[]).filter((part) => !isThought(part));
@@ -69,13 +69,13 @@ function digestOf({ role, content }: LanguageModelV4Message, isKept: boolean): s
     parts.length === 0
       ? ""
       : createHash("sha256")
-          .update(textOf([role, fields]))
+          .update(toComparedText([role, fields]))
           .digest("base64");
   digests.set(content, digest);
   return digest;
 }
 
-const prefixOf = (hash: Hash): string => hash.copy().digest("base64url").slice(0, 16);
+const identifyPrefix = (hash: Hash): string => hash.copy().digest("base64url").slice(0, 16);
 
 /** Returns the digest of the whole request, and the first message whose thoughts may stay. */
 function judge(params: LanguageModelV4CallOptions): {
@@ -85,19 +85,19 @@ function judge(params: LanguageModelV4CallOptions): {
   const { prompt, tools, toolChoice, responseFormat } = params;
   // Without a choice, Anthropic gets no tools.
   const hash = createHash("sha256").update(
-    textOf([toolChoice?.type === "none" ? [] : tools, responseFormat]),
+    toComparedText([toolChoice?.type === "none" ? [] : tools, responseFormat]),
   );
   let first = 0;
   for (const [i, message] of prompt.entries()) {
     // A thought of an earlier release has no digest. If it is refused, history-remedies.ts leaves
     // it out.
-    const { prefix, isFirst } = thoughtIn(message)?.providerOptions?.[OWN_PROVIDER] ?? {};
-    if (prefix !== undefined && prefix !== prefixOf(hash))
+    const { prefix, isFirst } = findThought(message)?.providerOptions?.[OWN_PROVIDER] ?? {};
+    if (prefix !== undefined && prefix !== identifyPrefix(hash))
       first = i + 1; // T1
     else if (isFirst === true) first = i; // T2
-    hash.update(digestOf(message, "asked" in params));
+    hash.update(computeDigest(message, "asked" in params));
   }
-  return { prefix: prefixOf(hash), first };
+  return { prefix: identifyPrefix(hash), first };
 }
 
 /** Most models sign nothing, and their requests are never hashed. */
@@ -105,7 +105,7 @@ function checked(params: LanguageModelV4CallOptions): {
   readonly sent: LanguageModelV4CallOptions;
   stamp<T extends object>(part: T): T;
 } {
-  let judged = params.prompt.some(thoughtIn) ? judge(params) : undefined;
+  let judged = params.prompt.some(findThought) ? judge(params) : undefined;
   const sent =
     judged === undefined || judged.first === 0 ? params : withoutThinking(params, judged.first);
   return {
@@ -119,7 +119,7 @@ function checked(params: LanguageModelV4CallOptions): {
       judged ??= judge(params);
       const own = {
         prefix: judged.prefix,
-        ...(sent.prompt.some(thoughtIn) ? {} : { isFirst: true }),
+        ...(sent.prompt.some(findThought) ? {} : { isFirst: true }),
       };
       return { ...part, providerMetadata: { ...providerMetadata, [OWN_PROVIDER]: own } };
     },

@@ -42,7 +42,7 @@ export class SpokenText {
   }
 }
 
-export function spokenText(content: readonly LanguageModelV4Content[]): string {
+export function extractSpokenText(content: readonly LanguageModelV4Content[]): string {
   const spoken = new SpokenText();
   return content.map((part) => spoken.next(part)).join("");
 }

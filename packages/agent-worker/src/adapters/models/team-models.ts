@@ -1,7 +1,7 @@
 /** The models of a thread. Each is loaded on first use and kept. */
 import { TriadError } from "@triad/protocol";
 import type { AgentDefinition } from "../../authoring/define.ts";
-import { labelOf } from "../../authoring/model-label.ts";
+import { getModelLabel } from "../../authoring/model-label.ts";
 import type { AnyEmbeddingModel, AnyModel } from "../../authoring/turn.ts";
 import type { Model } from "../../model.ts";
 import { createModel } from "./create-model.ts";
@@ -40,5 +40,5 @@ async function load(
   surroundings: ModelSurroundings,
 ): Promise<Model> {
   if (typeof model === "string") return createModel(model, surroundings);
-  return (await import("./ai-sdk-model.ts")).objectModel(labelOf(model), model);
+  return (await import("./ai-sdk-model.ts")).wrapModelObject(getModelLabel(model), model);
 }

@@ -10,7 +10,7 @@ import { resolveSchema } from "../../tools/input-schema.ts";
 /** By the tool's own schema, which is the same object in every round. */
 const converted = new WeakMap<object, Schema<unknown>>();
 
-export function toolSchema(tool: ToolSpec): Schema<unknown> {
+export function toSdkToolSchema(tool: ToolSpec): Schema<unknown> {
   const { inputSchema: given } = tool;
   // Other schemas may change.
   if (typeof given !== "object" || given === null || !isZod(given)) return convert(tool);
@@ -62,29 +62,32 @@ function describedLikeAnswers(schema: ZodType): Schema<unknown> {
  * tool has a union. So a union becomes one object, in which each field has any of its forms. The
  * tool's own schema still checks the input, and the model is told what is wrong.
  */
-export function plainObject(schema: JSONSchema7): JSONSchema7 {
+export function toObjectSchema(schema: JSONSchema7): JSONSchema7 {
   const { anyOf = [], oneOf = [], allOf = [], ...own } = schema;
-  const choices = [...anyOf, ...oneOf].map((part) => resolved(part, schema));
-  const all = [{ type: "object" as const, ...own }, ...allOf.map((part) => resolved(part, schema))];
+  const choices = [...anyOf, ...oneOf].map((part) => resolveReference(part, schema));
+  const all = [
+    { type: "object" as const, ...own },
+    ...allOf.map((part) => resolveReference(part, schema)),
+  ];
   if (choices.length + all.length === 1) return schema;
   const [first, ...others] = choices.map(({ required = [] }) => required);
   const common = (first ?? []).filter((name) => others.every((names) => names.includes(name)));
   return {
     ...all[0],
-    properties: joined([...all, ...choices]),
+    properties: mergeProperties([...all, ...choices]),
     required: [...new Set([...all.flatMap(({ required = [] }) => required), ...common])],
   };
 }
 
 /** A part that is a union itself is flattened too. */
-function resolved(part: JSONSchema7Definition, root: JSONSchema7): JSONSchema7 {
+function resolveReference(part: JSONSchema7Definition, root: JSONSchema7): JSONSchema7 {
   if (typeof part === "boolean") return {};
   const name = /^#\/(?:\$defs|definitions)\/(.+)$/.exec(part.$ref ?? "")?.[1];
   const named = name === undefined ? part : { ...root.definitions, ...root.$defs }[name];
-  return typeof named === "object" ? plainObject(named) : {};
+  return typeof named === "object" ? toObjectSchema(named) : {};
 }
 
-function joined(objects: readonly JSONSchema7[]): Record<string, JSONSchema7Definition> {
+function mergeProperties(objects: readonly JSONSchema7[]): Record<string, JSONSchema7Definition> {
   const forms = new Map<string, Map<string, JSONSchema7Definition>>();
   for (const [name, form] of objects.flatMap(({ properties = {} }) => Object.entries(properties))) {
     forms.set(name, (forms.get(name) ?? new Map()).set(JSON.stringify(form), form));

@@ -14,11 +14,11 @@ const ADVICE: Readonly<Record<string, string>> = {
 };
 
 /** Copies a value without its undefined fields. @throws TriadError TRIAD_BODY_INVALID */
-export function plainJson(value: unknown, place: string, depthMax: number): Json {
-  return copyOf(value, place, depthMax, []);
+export function toPlainJson(value: unknown, place: string, depthMax: number): Json {
+  return copyValue(value, place, depthMax, []);
 }
 
-function copyOf(
+function copyValue(
   value: unknown,
   place: string,
   depthMax: number,
@@ -35,7 +35,7 @@ function copyOf(
   // other items.
   if (Array.isArray(value))
     return Array.from(value, (item: unknown, i) =>
-      copyOf(item, placeOf(place, i), depthMax, within),
+      copyValue(item, placeOf(place, i), depthMax, within),
     );
   const prototype = Object.getPrototypeOf(value) as unknown;
   if (prototype !== Object.prototype && prototype !== null) throw refused(place, value);
@@ -44,7 +44,7 @@ function copyOf(
     if (item === undefined) continue;
     if (!isFactName(name, Number.POSITIVE_INFINITY) && name !== "")
       throw invalid(`${placeOf(place, name)}: no field may have the name "${name}"`);
-    copy[name] = copyOf(item, placeOf(place, name), depthMax, within);
+    copy[name] = copyValue(item, placeOf(place, name), depthMax, within);
   }
   return copy;
 }

@@ -26,7 +26,7 @@ import type {
   ResultOptions,
   StepResult,
 } from "../turn.ts";
-import { plainJson } from "./plain-json.ts";
+import { toPlainJson } from "./plain-json.ts";
 
 const RESULT: unique symbol = Symbol.for("triad.step-result") as never;
 
@@ -46,15 +46,15 @@ export interface CheckedResult {
   readonly bytes: number;
 }
 
-export function finishResult(options: ResultOptions): FinishResult {
-  return brand({ kind: "finish", ...partsOf(options) });
+export function createFinishResult(options: ResultOptions): FinishResult {
+  return brand({ kind: "finish", ...readResultOptions(options) });
 }
 
-export function handoffResult(options: HandoffOptions): HandoffResult {
+export function createHandoffResult(options: HandoffOptions): HandoffResult {
   const { to, requires } = options;
   return brand({
     kind: "handoff",
-    ...partsOf(options),
+    ...readResultOptions(options),
     ...(to === undefined ? {} : { to }),
     ...(requires === undefined ? {} : { requires: { ...requires } }),
   });
@@ -68,26 +68,30 @@ function brand<T extends StepResult>(result: T): T {
   return Object.freeze(Object.defineProperty(result, RESULT, { value: true }));
 }
 
-function partsOf(options: ResultOptions): { output: string; facts: FactsDelta; quality?: number } {
+function readResultOptions(options: ResultOptions): {
+  output: string;
+  facts: FactsDelta;
+  quality?: number;
+} {
   if (typeof options !== "object" || options === null)
     throw invalid("pass an object to turn.handoff and turn.finish");
-  const parts = { output: outputOf(options.output), facts: factsOf(options.facts) };
+  const parts = { output: serializeOutput(options.output), facts: validateFacts(options.facts) };
   if (options.quality === undefined) return parts;
   if (!(typeof options.quality === "number" && options.quality >= 0 && options.quality <= 1))
     throw invalid("quality must be in [0, 1]");
   return { ...parts, quality: options.quality };
 }
 
-function outputOf(output: unknown): string {
+function serializeOutput(output: unknown): string {
   if (output === undefined || output === null) return "";
   if (typeof output === "string") return wholeCharacters(output);
   return JSON.stringify(
-    wholeTexts(isJson(output) ? output : plainJson(output, "output", limits.JSON_DEPTH_MAX)),
+    repairTexts(isJson(output) ? output : toPlainJson(output, "output", limits.JSON_DEPTH_MAX)),
   );
 }
 
 /** @throws TriadError TRIAD_BODY_INVALID, TRIAD_BODY_TOO_LARGE */
-export function factsOf(facts: unknown): FactsDelta {
+export function validateFacts(facts: unknown): FactsDelta {
   if (facts === undefined || facts === null) return {};
   if (typeof facts !== "object" || Array.isArray(facts))
     throw new TriadError("TRIAD_BODY_INVALID", "facts must be an object of name → value");
@@ -108,18 +112,18 @@ export function factsOf(facts: unknown): FactsDelta {
     }
     // As in JSON, a field without a value is absent. `null` removes a fact.
     if (value === undefined) continue;
-    kept[name] = isFactValue(value) ? value : plainJson(value, name, limits.FACT_DEPTH_MAX);
+    kept[name] = isFactValue(value) ? value : toPlainJson(value, name, limits.FACT_DEPTH_MAX);
   }
   // A plain copy. Getters, proxies and later changes by the step can't affect it.
   const copy = canonicalFacts(kept as FactsDelta);
   // The copy has U+FFFD for half a character. It is rare, so most facts are read only once.
   return JSON.stringify(copy).includes("\ufffd")
-    ? canonicalFacts(wholeTexts(kept as FactsDelta))
+    ? canonicalFacts(repairTexts(kept as FactsDelta))
     : copy;
 }
 
 /** The same without halves of characters in its texts. */
-function wholeTexts<T>(value: T): T {
+function repairTexts<T>(value: T): T {
   const text = JSON.stringify(value);
   if (!/\\ud[89a-f]/i.test(text)) return value;
   return JSON.parse(text, (_name, item: unknown) =>
@@ -148,7 +152,7 @@ export function checkResult(
     throw invalid("a member of an ensemble can't hand off; return turn.finish(…)");
   const outputBytes = utf8Length(returned.output);
   const facts = ofTools === undefined ? returned.facts : { ...ofTools, ...returned.facts };
-  const factBytes = bytesOfFacts(facts, outputBytes);
+  const factBytes = countFactBytes(facts, outputBytes);
   checkBytes("the step's output is", outputBytes, limits.BODY_BYTES_MAX);
   checkBytes("the step's facts are", factBytes, limits.INLINE_BODY_BYTES_MAX);
   const {
@@ -163,7 +167,7 @@ export function checkResult(
     facts,
     quality,
     extras,
-    next: nextOf(returned),
+    next: getNextMove(returned),
     bytes: outputBytes + factBytes + roundBytes,
   };
 }
@@ -175,7 +179,7 @@ const GROWTH_MAX = 9 / 4;
  * The size as the cluster will count it, if that could exceed the limit. Else the size as JSON,
  * which is cheaper to compute.
  */
-function bytesOfFacts(facts: FactsDelta, outputBytes: number): number {
+function countFactBytes(facts: FactsDelta, outputBytes: number): number {
   const asJson = utf8Length(JSON.stringify(facts));
   if (
     asJson * GROWTH_MAX + Math.min(outputBytes, limits.INLINE_BODY_BYTES_MAX) <=
@@ -200,7 +204,7 @@ export function isResult(value: unknown): value is StepResult {
   return typeof value === "object" && value !== null && RESULT in value;
 }
 
-function nextOf(result: StepResult): NextMove {
+function getNextMove(result: StepResult): NextMove {
   if (result.kind === "finish") return { kind: "finish" };
   const { to, requires } = result;
   if (to === undefined && requires === undefined) throw invalid("handoff needs `to` or `requires`");

@@ -6,7 +6,7 @@
 import type { Json } from "@triad/protocol";
 import { likeOf, particularsOf, sketchOf } from "../../core/index.ts";
 import type { EffectCall, InputPart } from "../effect-call.ts";
-import { digestOf, digestOfAll, jsonOf, partDigest } from "../input-digest.ts";
+import { combineDigests, hashInputPart, hashJson, serializeInput } from "../input-digest.ts";
 import { type StepBegin, withoutTransient } from "./transient-values.ts";
 
 /** A sketch uses no more of a text's beginning, and of its end. */
@@ -28,7 +28,7 @@ export function likenessOf(call: EffectCall, input: Json, begin: StepBegin): str
     parts === undefined
       ? guessed(
           call,
-          lasting === undefined ? input : jsonOf(name, lasting).value,
+          lasting === undefined ? input : serializeInput(name, lasting).value,
           call.words,
           begin,
         )
@@ -49,12 +49,12 @@ function guessed(
   words: string | undefined,
   begin: StepBegin,
 ): Guessed {
-  const digest = digestOf(withoutTransient(lasting, begin));
+  const digest = hashJson(withoutTransient(lasting, begin));
   if (words === undefined) return { digest };
   const text = withoutTransient(words, begin) as string;
   return {
     digest,
-    words: { text, particulars: digestOf(particularsOf(text, question !== undefined)) },
+    words: { text, particulars: hashJson(particularsOf(text, question !== undefined)) },
   };
 }
 
@@ -62,10 +62,10 @@ function guessed(
 const ofParts = new WeakMap<InputPart, Guessed>();
 
 function guessedOnce(call: EffectCall, part: InputPart, begin: StepBegin): Guessed {
-  if (part.isExact === true) return { digest: partDigest(call.name, part) };
+  if (part.isExact === true) return { digest: hashInputPart(call.name, part) };
   const known =
     ofParts.get(part) ??
-    guessed(call, jsonOf(call.name, part.lasting ?? part.value).value, part.words, begin);
+    guessed(call, serializeInput(call.name, part.lasting ?? part.value).value, part.words, begin);
   ofParts.set(part, known);
   return known;
 }
@@ -77,9 +77,9 @@ function joined(parts: readonly Guessed[]): Guessed {
   const last = taken(texts.slice(first.length).reverse()).reverse();
   const words = {
     text: [...first, ...last].join("\n"),
-    particulars: digestOfAll(worded.map(({ particulars }) => particulars)),
+    particulars: combineDigests(worded.map(({ particulars }) => particulars)),
   };
-  return { digest: digestOfAll(parts.map(({ digest }) => digest)), words };
+  return { digest: combineDigests(parts.map(({ digest }) => digest)), words };
 }
 
 /** The first texts, as many as a sketch needs. */

@@ -19,36 +19,36 @@ export function withinBudget(
   options: LanguageModelV4CallOptions,
   tokensMax: number,
 ): LanguageModelV4CallOptions {
-  const results = options.prompt.flatMap(resultsOf);
+  const results = options.prompt.flatMap(findResults);
   if (results.length === 0) return options;
-  const told = results.map(({ output }) => readOutputContent(output));
+  const contents = results.map(({ output }) => readOutputContent(output));
   const others = options.prompt.flatMap(({ content }) =>
-    typeof content === "string" ? [countTokens(content)] : content.map(tokensIn),
+    typeof content === "string" ? [countTokens(content)] : content.map(countPart),
   );
   const room = Math.max(0, tokensMax - others.reduce((sum, tokens) => sum + tokens, 0));
-  const shown = truncateResults(told, room);
+  const shown = truncateResults(contents, room);
   const cut = new Map(
     results.flatMap((part, i) =>
-      shown[i] === told[i] ? [] : [[part, shown[i] as OutputContent] as const],
+      shown[i] === contents[i] ? [] : [[part, shown[i] as OutputContent] as const],
     ),
   );
   if (cut.size === 0) return options;
   const prompt = options.prompt.map((message) => {
     if (message.role !== "tool") return message;
     const content = message.content.map((part) => {
-      const less = part.type === "tool-result" ? cut.get(part) : undefined;
-      return less === undefined || part.type !== "tool-result"
+      const truncated = part.type === "tool-result" ? cut.get(part) : undefined;
+      return truncated === undefined || part.type !== "tool-result"
         ? part
-        : { ...part, output: replaceOutputContent(part.output, less) };
+        : { ...part, output: replaceOutputContent(part.output, truncated) };
     });
     return { ...message, content };
   });
   return { ...options, prompt: prompt as Prompt };
 }
 
-const resultsOf = (message: Prompt[number]): readonly LanguageModelV4ToolResultPart[] =>
+const findResults = (message: Prompt[number]): readonly LanguageModelV4ToolResultPart[] =>
   message.role === "tool" ? message.content.filter((part) => part.type === "tool-result") : [];
 
-function tokensIn(part: { readonly type: string; readonly text?: string }): number {
+function countPart(part: { readonly type: string; readonly text?: string }): number {
   return part.type === "file" ? FILE_TOKENS : countTokens(part.text ?? "");
 }

@@ -86,7 +86,7 @@ const SHOWN: ReadonlySet<string> = new Set<keyof TaskView>([
 /**
  * A person sees their message, its answer and its questions. Steps, facts and costs are the team's.
  */
-export function shownTo({ user }: Caller, task: TaskView): TaskView {
+export function redactTaskView({ user }: Caller, task: TaskView): TaskView {
   if (user === undefined) return task;
   const shown = Object.fromEntries(Object.entries(task).filter(([name]) => SHOWN.has(name)));
   const error = task.error && { error: { code: task.error.code, message: task.error.message } };

@@ -4,7 +4,7 @@
  */
 import type { Socket } from "node:net";
 import { TriadError } from "@triad/protocol";
-import { answerOf } from "./error-answers.ts";
+import { toHttpResponse } from "./error-answers.ts";
 import { isUploading } from "./slow-bodies.ts";
 
 function reasonOf(code: string | undefined): string {
@@ -25,7 +25,7 @@ export function answerClientError(error: NodeJS.ErrnoException, socket: Socket):
     return;
   }
   if (error.code === "ERR_HTTP_REQUEST_TIMEOUT" && isUploading(socket)) return;
-  const answer = answerOf(new TriadError("TRIAD_BAD_REQUEST", reasonOf(error.code)));
+  const answer = toHttpResponse(new TriadError("TRIAD_BAD_REQUEST", reasonOf(error.code)));
   const head = {
     ...answer.headers,
     "content-length": String(Buffer.byteLength(answer.body)),

@@ -14,7 +14,7 @@ import type { FastifyError, FastifyReply, FastifyRequest } from "fastify";
 import { BODY_ENCODINGS, bodyTooLarge } from "./body-bytes.ts";
 import { LINGER_BYTES_MAX, LINGER_MS, RETRY_AFTER_SECONDS } from "./http-limits.ts";
 
-interface HttpAnswer {
+interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
@@ -82,7 +82,7 @@ function secondsToWait({ code, details }: TriadError): number {
   return Math.max(RETRY_AFTER_SECONDS, Math.ceil((retryAt - Date.now()) / 1_000));
 }
 
-export function answerOf(error: TriadError): HttpAnswer {
+export function toHttpResponse(error: TriadError): HttpResponse {
   const headers: Record<string, string> = { "content-type": "application/json; charset=utf-8" };
   if (error.status === 429 || error.status === 503)
     headers["retry-after"] = String(secondsToWait(error));
@@ -96,7 +96,7 @@ export function answerOf(error: TriadError): HttpAnswer {
 }
 
 /** What the client is told. Anything unexpected is logged. */
-export function toldOf(error: unknown, request: FastifyRequest): TriadError {
+export function toPublicError(error: unknown, request: FastifyRequest): TriadError {
   const shown = expected(error, request);
   if (shown === undefined)
     request.log.error(
@@ -108,8 +108,8 @@ export function toldOf(error: unknown, request: FastifyRequest): TriadError {
 
 /** Fastify's error handler. */
 export function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply): void {
-  const told = withoutOtherSpace(toldOf(error, request), request);
-  const answer = answerOf(told);
+  const told = withoutOtherSpace(toPublicError(error, request), request);
+  const answer = toHttpResponse(told);
   if (told.code === "TRIAD_BODY_TOO_LARGE" && !request.raw.readableEnded)
     refuseUpload(request, reply, answer);
   else void reply.code(answer.status).headers(answer.headers).send(answer.body);
@@ -132,7 +132,7 @@ function withoutOtherSpace(error: TriadError, { params }: FastifyRequest): Triad
  * the client might see the reset before the answer. So the rest of the upload is read and dropped,
  * up to a limit of time and bytes, and then the connection is closed.
  */
-function refuseUpload(request: FastifyRequest, reply: FastifyReply, answer: HttpAnswer): void {
+function refuseUpload(request: FastifyRequest, reply: FastifyReply, answer: HttpResponse): void {
   reply.hijack();
   const length = Buffer.byteLength(answer.body);
   reply.raw.writeHead(answer.status, {

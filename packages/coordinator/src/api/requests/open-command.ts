@@ -35,13 +35,13 @@ export function orderOf(
     ...(files.length === 0
       ? {}
       : { files: files.map(({ id, name = "" }) => ({ id, name: fileNameOf(name) })) }),
-    ...startOf(startAt),
+    ...readStartTime(startAt),
     // "queue" is the default, also at level 0, so it need not be sent.
     ...(whenBusy === undefined || whenBusy === "queue" ? {} : { whenBusy }),
   };
 }
 
-function startOf(startAt: string | undefined): Pick<OpenTask, "startAt" | "startInMs"> {
+function readStartTime(startAt: string | undefined): Pick<OpenTask, "startAt" | "startInMs"> {
   if (startAt === undefined) return {};
   const start = parseStart(startAt);
   if (start === undefined)

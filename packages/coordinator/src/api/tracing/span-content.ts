@@ -27,7 +27,7 @@ const cut = (text: string): string =>
     ? text
     : `${text.slice(0, TEXT_MAX).toWellFormed()}… [${text.length - TEXT_MAX} more characters]`;
 
-function partOf({ kind, text: whole, tool }: PartWords): Json {
+function toSpanPart({ kind, text: whole, tool }: PartWords): Json {
   const text = cut(whole);
   if (kind === "call")
     return { type: "tool_call", name: tool ?? "", arguments: parsedJson(text) ?? text };
@@ -39,13 +39,13 @@ function partOf({ kind, text: whole, tool }: PartWords): Json {
 }
 
 /** The newest that fit, and at least one. */
-function newest(messages: readonly CallMessage[]): string {
+function encodeNewestMessages(messages: readonly CallMessage[]): string {
   const kept: string[] = [];
   let room = MESSAGES_MAX;
   for (const { role, parts } of messages.toReversed()) {
     const text = JSON.stringify({
       role: role || "system",
-      parts: describeParts({ role, parts }).map(partOf),
+      parts: describeParts({ role, parts }).map(toSpanPart),
     });
     room -= text.length;
     if (room < 0 && kept.length > 0) break;
@@ -58,9 +58,9 @@ const said = (role: string, text: string): CallMessage => ({
   role,
   parts: [{ type: "text", text }],
 });
-const answered = ({ role, parts }: CallMessage, reason: string): string =>
+const encodeOutputMessage = ({ role, parts }: CallMessage, reason: string): string =>
   JSON.stringify([
-    { role, parts: describeParts({ role, parts }).map(partOf), finish_reason: reason },
+    { role, parts: describeParts({ role, parts }).map(toSpanPart), finish_reason: reason },
   ]);
 
 /** Counts what one trace has. */
@@ -75,36 +75,43 @@ export class SpanContent {
     const answer =
       output === undefined
         ? {}
-        : { "gen_ai.output.messages": answered(said("assistant", output), "stop") };
-    return { "gen_ai.input.messages": newest([said("user", input)]), ...answer };
+        : { "gen_ai.output.messages": encodeOutputMessage(said("assistant", output), "stop") };
+    return { "gen_ai.input.messages": encodeNewestMessages([said("user", input)]), ...answer };
   }
 
   ofEffect(effect: EffectView): Attributes {
     if (!this.hasRoom) return { "triad.content": "left out, because the trace is too large" };
     const { operation } = effectKind(effect);
     const attributes =
-      operation === "chat" ? ofModel(effect) : operation === "execute_tool" ? ofTool(effect) : {};
+      operation === "chat"
+        ? describeModelCall(effect)
+        : operation === "execute_tool"
+          ? describeToolCall(effect)
+          : {};
     for (const text of Object.values(attributes)) this.room -= text.length;
     return attributes;
   }
 }
 
-function ofModel(effect: EffectView): Attributes {
+function describeModelCall(effect: EffectView): Attributes {
   const { messages: sent = [], response } = decodeModelCall(effect) ?? {};
   const [first, ...others] = sent;
   const hasSystem = first?.role === "system";
   return {
     ...(hasSystem && {
-      "gen_ai.system_instructions": JSON.stringify(describeParts(first).map(partOf)),
+      "gen_ai.system_instructions": JSON.stringify(describeParts(first).map(toSpanPart)),
     }),
-    "gen_ai.input.messages": newest(hasSystem ? others : sent),
+    "gen_ai.input.messages": encodeNewestMessages(hasSystem ? others : sent),
     ...(response && {
-      "gen_ai.output.messages": answered(response.message, FINISH_REASONS[response.finishReason]),
+      "gen_ai.output.messages": encodeOutputMessage(
+        response.message,
+        FINISH_REASONS[response.finishReason],
+      ),
     }),
   };
 }
 
-const ofTool = ({ input, output }: EffectView): Attributes => ({
+const describeToolCall = ({ input, output }: EffectView): Attributes => ({
   ...(input !== undefined && { "gen_ai.tool.call.arguments": cut(input) }),
   ...(output !== undefined && { "gen_ai.tool.call.result": cut(textOf(output)) }),
 });

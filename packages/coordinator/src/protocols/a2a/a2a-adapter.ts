@@ -8,14 +8,14 @@ import type { AdapterPorts } from "../adapter-ports.ts";
 import { namesIn } from "../chats/chat-request.ts";
 import { baseOf } from "../session/base-address.ts";
 import {
+  createResult,
   noMethod,
   RpcError,
   readParams,
   readRpc,
-  resultOf,
   rpcErrors,
 } from "../session/json-rpc.ts";
-import { dataLine, sendEvents } from "../session/send-events.ts";
+import { formatDataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
 import { agentOf, cardOf, sendCard } from "./card.ts";
 import { A2A, errorInfo, noPush } from "./errors.ts";
@@ -54,9 +54,9 @@ export function a2aAdapter(ports: AdapterPorts): ProtocolAdapter {
       rpc.method,
       rpc.params,
     );
-    if (!(Symbol.asyncIterator in result)) return resultOf(rpc, result);
+    if (!(Symbol.asyncIterator in result)) return createResult(rpc, result);
     const lines = async function* (): AsyncGenerator<string> {
-      for await (const event of result) yield dataLine(resultOf(rpc, event));
+      for await (const event of result) yield formatDataLine(createResult(rpc, event));
     };
     return sendEvents(call, lines());
   };

@@ -10,8 +10,8 @@ import { conversationOf, idOf, reaches } from "../../api/access/owners.ts";
 import { isUnchecked } from "../../rules/state/store/check-state.ts";
 import type { Said } from "../chats/chat-request.ts";
 import { tasksOf } from "../chats/earlier-task.ts";
-import { observed } from "../chats/history.ts";
-import { answersTo, openQuestions } from "../parts/questions.ts";
+import { toObservations } from "../chats/history.ts";
+import { listAnswerIds, listOpenQuestions } from "../parts/questions.ts";
 import { RPC, RpcError, readParams } from "../session/json-rpc.ts";
 import type { Session } from "../session/session.ts";
 import { A2A, noPush } from "./errors.ts";
@@ -95,7 +95,7 @@ export async function takeMessage(
   // A person sets no facts, but may say who they are.
   const isFact = (name: string): boolean => name !== "user" || session.caller.user === undefined;
   const facts = Object.keys(given).some(isFact) ? { metadata: given } : {};
-  const observations = observed(
+  const observations = toObservations(
     referenced(session, message),
     utf8Length(order.input) + utf8Length(JSON.stringify(facts)),
   );
@@ -116,7 +116,7 @@ function asksInChat({ ports: { state }, caller }: Session, context: string): boo
   const tasks = state
     .conversationTasks(conversationOf(caller, context))
     .flatMap(({ task }) => state.task(task) ?? []);
-  const open = tasks.flatMap((task) => openQuestions(state, task));
+  const open = tasks.flatMap((task) => listOpenQuestions(state, task));
   return open.some(
     ({ task, asked, member, n }) => state.effect(task, asked, member, n)?.answer?.inChat === true,
   );
@@ -164,9 +164,10 @@ async function answer(
   )
     throw new RpcError(RPC.params, "message.contextId: the task belongs to another context.");
   const shared = session.sharedDigest("a2a", message.messageId, task.id);
-  if (answersTo(state, task).some((id) => id === shared || id === key)) return { task: task.id };
+  if (listAnswerIds(state, task).some((id) => id === shared || id === key))
+    return { task: task.id };
   const questionId = message.metadata?.["questionId"];
-  const question = openQuestions(state, task).find(({ id }) => (questionId ?? id) === id);
+  const question = listOpenQuestions(state, task).find(({ id }) => (questionId ?? id) === id);
   if (question === undefined && questionId != null)
     throw new RpcError(RPC.params, "message.metadata.questionId: this question is not open.");
   if (question === undefined)

@@ -10,9 +10,9 @@ import { nameOfConversation } from "../../api/access/owners.ts";
 import { iso } from "../../iso-time.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { questionText, waitsForStaff } from "../parts/questions.ts";
+import { formatQuestion, waitsForStaff } from "../parts/questions.ts";
 import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
-import { partsOf } from "../parts/task-parts.ts";
+import { followTaskParts } from "../parts/task-parts.ts";
 import type { Session, Standing } from "../session/session.ts";
 
 /** A task that waits without a question sleeps. */
@@ -118,7 +118,7 @@ export class ShownTask {
     const begun = await this.session.standing(taskId);
     yield this.event("task", this.whole(begun));
     let asked = begun.question?.id;
-    for await (const part of partsOf(taskId, this.session.ports, signal)) {
+    for await (const part of followTaskParts(taskId, this.session.ports, signal)) {
       if (part.type === "end" || (part.type === "waits" && this.isOlder)) break;
       yield* this.texts(part);
       if (begun.task.phase === "ended") continue;
@@ -199,7 +199,7 @@ export class ShownTask {
         ...this.status(
           stateOf(standing),
           messageId,
-          [this.part("text", questionText(question, complaint)), ...rules],
+          [this.part("text", formatQuestion(question, complaint)), ...rules],
           { questionId: question.id },
         ),
         timestamp,

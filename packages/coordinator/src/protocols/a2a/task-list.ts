@@ -10,7 +10,7 @@ import { z } from "zod";
 import { conversationOf, reaches } from "../../api/access/owners.ts";
 import { taskFilter } from "../../api/http/shapes/task-filter.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { openQuestions } from "../parts/questions.ts";
+import { listOpenQuestions } from "../parts/questions.ts";
 import { readParams } from "../session/json-rpc.ts";
 import type { Session } from "../session/session.ts";
 import { ShownTask, stateName, stateOf, updatedAt } from "./shown-task.ts";
@@ -67,7 +67,7 @@ export async function listTasks(session: Session, params: unknown, base: string)
   const all = found
     .map((task) => ({
       task,
-      question: openQuestions(state, task)[0],
+      question: listOpenQuestions(state, task)[0],
       output: undefined,
       at: updatedAt(state, task),
     }))

@@ -88,7 +88,7 @@ function read<T>(schema: z.ZodType<T>, given: unknown, whole: string): T {
 }
 
 /** A server sets the header, and a page may have written the query. */
-const userOf = ({ headers }: FastifyRequest, inQuery: string | undefined): string | undefined =>
+const readUser = ({ headers }: FastifyRequest, inQuery: string | undefined): string | undefined =>
   namesIn(headers).user ?? inQuery;
 
 function chatOf(
@@ -99,12 +99,12 @@ function chatOf(
   return new StoredChat(
     ports,
     request.caller,
-    userOf(request, user),
+    readUser(request, user),
     (request.params as { readonly chat: string }).chat,
   );
 }
 
-function viewOf({
+function toChatView({
   id,
   title,
   titledBy,
@@ -128,7 +128,7 @@ function viewOf({
 
 async function listChats(ports: AdapterPorts, { request }: AdapterCall): Promise<object> {
   const query = read(listQuery, request.query, "query");
-  const user = userOf(request, query.user);
+  const user = readUser(request, query.user);
   if (user === undefined && request.caller.subject === undefined)
     throw new TriadError(
       "TRIAD_BAD_REQUEST",
@@ -145,7 +145,7 @@ async function listChats(ports: AdapterPorts, { request }: AdapterCall): Promise
   const page = listed.slice(0, query.limit);
   const chats = page
     .flatMap(([, one]) => chatAt(ports.state, (one as ListedChat).key) ?? [])
-    .map(viewOf);
+    .map(toChatView);
   return {
     chats,
     ...(listed.length > page.length ? { next: page.at(-1)?.[0].slice(prefix.length) } : {}),
@@ -155,7 +155,7 @@ async function listChats(ports: AdapterPorts, { request }: AdapterCall): Promise
 async function getChat(ports: AdapterPorts, { request, signal }: AdapterCall): Promise<object> {
   const query = read(openQuery, request.query, "query");
   const chat = chatOf(ports, request, query);
-  if (chat.found().version === query.since) await changed(ports, chat, query.since, signal);
+  if (chat.found().version === query.since) await waitForChange(ports, chat, query.since, signal);
   const record = chat.found();
   const page = await messagesOf(ports, chat, record, {
     ...query,
@@ -164,11 +164,11 @@ async function getChat(ports: AdapterPorts, { request, signal }: AdapterCall): P
     chat.found(); // It may have been deleted meanwhile.
     throw error;
   });
-  return { ...viewOf(record), ...page };
+  return { ...toChatView(record), ...page };
 }
 
 /** Resolves when the chat has another version, or after FOLLOW_MS. */
-async function changed(
+async function waitForChange(
   { onApplied, clock }: AdapterPorts,
   chat: StoredChat,
   version: number,
@@ -196,7 +196,7 @@ async function changeChat(ports: AdapterPorts, { request }: AdapterCall): Promis
     ([, value]) => value !== undefined,
   );
   await ports.commands.write({ type: "ChangeChat", chat: chat.key, ...Object.fromEntries(given) });
-  return viewOf(chat.found());
+  return toChatView(chat.found());
 }
 
 async function removeChat(ports: AdapterPorts, { request }: AdapterCall): Promise<object> {

@@ -11,7 +11,7 @@ import type { ChatRecord } from "../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { NO_USAGE } from "../../rules/state/store/usage.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { noticeParts } from "../chats/chat-parts.ts";
+import { createNoticeParts } from "../chats/chat-parts.ts";
 import { hideStaffQuestions } from "../parts/staff-questions.ts";
 import { partsSoFar } from "../parts/task-parts.ts";
 import { earlierMessages, messageFrom, userMessageId, userMessageOf } from "./message-form.ts";
@@ -66,12 +66,12 @@ export async function messagesOf(
   const more: { next?: string; error?: string } = {};
   let [tasks, length] = [0, 0];
   for (const task of chat.path(
-    query.before === undefined ? head : taskBefore(chat, query.before),
+    query.before === undefined ? head : findPreviousTask(chat, query.before),
   )) {
     if (!chat.shows(task)) continue;
     const { messages: own, error } = await exchangeOf(ports, task, query.files);
     const isFirst = chat.parentOf(task) === undefined;
-    messages.unshift(...(isFirst ? historyOf(ports, task) : []), ...own);
+    messages.unshift(...(isFirst ? readImportedHistory(ports, task) : []), ...own);
     if (task.id === head?.id && error !== undefined) more.error = error;
     const leaves = chat.versionsOf(task, record);
     const heads = leaves.map(({ id }) => answerId({ task: id, mark: "" }));
@@ -88,14 +88,17 @@ export async function messagesOf(
   return { messages, versions, running, ...more };
 }
 
-function taskBefore(chat: StoredChat, message: string): TaskRecord | undefined {
+function findPreviousTask(chat: StoredChat, message: string): TaskRecord | undefined {
   const found = chat.find(message);
   if (found === undefined)
     throw new TriadError("TRIAD_BAD_REQUEST", "`before` is no message of this chat.");
   return chat.parentOf(found.task);
 }
 
-function historyOf({ state }: AdapterPorts, { id: task }: TaskRecord): readonly UIMessage[] {
+function readImportedHistory(
+  { state }: AdapterPorts,
+  { id: task }: TaskRecord,
+): readonly UIMessage[] {
   const spoken = earlierMessages(state, task).filter(
     ({ by }) => by === "user" || by === "assistant",
   );
@@ -110,8 +113,8 @@ function historyOf({ state }: AdapterPorts, { id: task }: TaskRecord): readonly 
 async function exchangeOf(ports: AdapterPorts, { id }: TaskRecord, files: string): Promise<Joined> {
   const { notice, replies = [] } = chatMessageOf(ports.state, id);
   const parts = [
-    ...noticeParts(notice),
-    ...(await listed(hideStaffQuestions(partsSoFar(id, ports)))).map(asAsked),
+    ...createNoticeParts(notice),
+    ...(await collectItems(hideStaffQuestions(partsSoFar(id, ports)))).map(asAsked),
   ];
   const addressed = (message: UIMessage): UIMessage => ({
     ...message,
@@ -127,9 +130,9 @@ async function exchangeOf(ports: AdapterPorts, { id }: TaskRecord, files: string
           : messageFrom(reply.message, reply.form, reply.text),
       ),
     );
-    const own = partsUntil(parts, replies[n]);
-    const answer = await joined(
-      messageChunks(own, { ...askedAgain(pageMessageOf(ports, id, reply), own), files }),
+    const own = takePartsUntil(parts, replies[n]);
+    const answer = await joinChunks(
+      messageChunks(own, { ...repeatOpenQuestion(pageMessageOf(ports, id, reply), own), files }),
     );
     messages.push(...answer.messages);
     error = answer.error;
@@ -147,7 +150,10 @@ function asAsked(part: AnyPart): AnyPart {
 }
 
 /** What the page had when the person typed this. */
-function partsUntil(parts: readonly AnyPart[], next: ChatReply | undefined): readonly AnyPart[] {
+function takePartsUntil(
+  parts: readonly AnyPart[],
+  next: ChatReply | undefined,
+): readonly AnyPart[] {
   if (next === undefined) return parts;
   const end = parts.findIndex(
     ({ type, ...part }) =>
@@ -159,14 +165,14 @@ function partsUntil(parts: readonly AnyPart[], next: ChatReply | undefined): rea
 }
 
 /** If a typed answer has not reached its question, the message after it has the question again. */
-function askedAgain(message: PageMessage, parts: readonly AnyPart[]): PageMessage {
+function repeatOpenQuestion(message: PageMessage, parts: readonly AnyPart[]): PageMessage {
   const isOpen =
     message.answered !== undefined &&
     !parts.some((part) => part.type === "answer" && part.id === message.answered);
   return isOpen ? { ...message, complaint: message.complaint ?? "" } : message;
 }
 
-async function listed<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
+async function collectItems<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
   const all: T[] = [];
   for await (const item of items) all.push(item);
   return all;
@@ -177,8 +183,8 @@ interface Joined {
   readonly error: string | undefined;
 }
 
-async function joined(chunks: AsyncIterable<UIMessageChunk>): Promise<Joined> {
-  const all = await listed(chunks);
+async function joinChunks(chunks: AsyncIterable<UIMessageChunk>): Promise<Joined> {
+  const all = await collectItems(chunks);
   let messages: readonly UIMessage[] = [];
   const stream = createUIMessageStream({
     execute: ({ writer }) => {

@@ -13,7 +13,7 @@ import type { Caller } from "../../api/access/guard.ts";
 import { reaches } from "../../api/access/owners.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { ownerOf } from "../chats/chat-request.ts";
+import { identifyOwner } from "../chats/chat-request.ts";
 import { tasksOf } from "../chats/earlier-task.ts";
 
 type Ports = Pick<AdapterPorts, "state" | "sha256">;
@@ -44,8 +44,8 @@ export class PageChat {
       tasksOf(this.ports.state, digest),
     );
     const own = tasksOf(this.ports.state, this.own(user));
-    if (user === undefined) return [own, ...lists].reduce(merged);
-    const all = [...lists, own].reduce(merged);
+    if (user === undefined) return [own, ...lists].reduce(mergeTaskLists);
+    const all = [...lists, own].reduce(mergeTaskLists);
     const theirs = all.filter((task) => task.user === user);
     return theirs.length > 0
       ? theirs
@@ -53,15 +53,15 @@ export class PageChat {
   }
 
   private own(user = ""): string {
-    return this.digest(["useChat of a user", ownerOf(this.caller), user, this.id]);
+    return this.digest(["useChat of a user", identifyOwner(this.caller), user, this.id]);
   }
 
   private shared(): string {
-    return this.digest(["useChat of all users", ownerOf(this.caller), this.id]);
+    return this.digest(["useChat of all users", identifyOwner(this.caller), this.id]);
   }
 
   private ofLevel3(): string {
-    return this.digest(["useChat", ownerOf(this.caller), this.id]);
+    return this.digest(["useChat", identifyOwner(this.caller), this.id]);
   }
 
   private digest(content: readonly (string | readonly string[])[]): string {
@@ -73,7 +73,7 @@ export class PageChat {
  * The second list decides the order. But a coordinator of feature level 3 may have added the latest
  * task, to the first one alone.
  */
-function merged(
+function mergeTaskLists(
   first: readonly TaskRecord[],
   second: readonly TaskRecord[],
 ): readonly TaskRecord[] {

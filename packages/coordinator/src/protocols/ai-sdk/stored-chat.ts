@@ -15,7 +15,7 @@ import {
 import type { ChatRecord } from "../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { ownerOf } from "../chats/chat-request.ts";
+import { identifyOwner } from "../chats/chat-request.ts";
 import { earlierMessages, userMessageId } from "./message-form.ts";
 import { answerId, markFrom, type PageMessage, taskOfAnswer } from "./page-message.ts";
 
@@ -41,7 +41,7 @@ export function listOf(
   caller: Caller,
   user: string | undefined = caller.name,
 ): string {
-  const owner = user !== undefined && user === caller.name ? [caller.space] : ownerOf(caller);
+  const owner = user !== undefined && user === caller.name ? [caller.space] : identifyOwner(caller);
   return sha256(encodeCanonical(["chats", owner, user?.toWellFormed() ?? ""]));
 }
 

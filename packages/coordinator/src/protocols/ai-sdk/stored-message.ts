@@ -17,12 +17,12 @@ import { checkSpeakers } from "../../api/access/chat-rules.ts";
 import { chatMessageOf } from "../../rules/state/conversations/chat-store.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { type AskedBefore, questionsOf } from "../chats/asked-before.ts";
+import { type AskedBefore, listQuestions } from "../chats/asked-before.ts";
 import type { ChatRequest, Said } from "../chats/chat-request.ts";
 import { ChatMessage, type ChatTask, inputOf, OVERTAKEN } from "../chats/chats.ts";
 import { tasksOf } from "../chats/earlier-task.ts";
 import { systemMessages, unheardWith, wasTold } from "../chats/history.ts";
-import { regenerated } from "../chats/regenerated.ts";
+import { planRegeneration } from "../chats/regenerated.ts";
 import { isInstructed } from "../chats/unfinished-task.ts";
 import { Session } from "../session/session.ts";
 import { branchPoint } from "./branch-point.ts";
@@ -237,7 +237,7 @@ class StoredMessage {
   private async regenerate(task: TaskRecord, known: readonly TaskRecord[]): Promise<Taken> {
     const { state } = this.ports;
     const tries = [...known.filter(({ id }) => id !== task.id), task];
-    const { task: same, notice } = regenerated(state, tries);
+    const { task: same, notice } = planRegeneration(state, tries);
     if (same !== undefined)
       return this.showAgain(same, notice ?? chatMessageOf(state, same).notice);
     return this.open(this.before({ task }), tries.map(({ id }) => id).join(), notice);
@@ -312,7 +312,7 @@ class StoredMessage {
   private questionOf(task: TaskRecord | undefined): AskedBefore | undefined {
     if (task === undefined || task.phase === "ended" || !this.chat.shows(task)) return undefined;
     const session = new Session(this.ports, this.caller);
-    return [...questionsOf(this.ports.state, task)].find(
+    return [...listQuestions(this.ports.state, task)].find(
       ([question]) => question.isOpen && session.mayAnswer(question, this.chat.user),
     )?.[0];
   }
@@ -344,7 +344,7 @@ class StoredMessage {
     if (this.named !== undefined)
       await this.ports.commands.write({ type: "ChangeChat", chat: this.chat.key, head: task.id });
     const [question] =
-      [...questionsOf(state, task)].find(([{ id, isOpen }]) => id === reply.question && isOpen) ??
+      [...listQuestions(state, task)].find(([{ id, isOpen }]) => id === reply.question && isOpen) ??
       [];
     if (question !== undefined && reply.complaint === undefined) return this.reply(task, question);
     return { ...pageMessageOf(this.ports, task.id, reply), left: nothingLeft };

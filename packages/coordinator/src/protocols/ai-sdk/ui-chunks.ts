@@ -56,13 +56,13 @@ export class UiChunks {
         this.thoughts = "";
         return;
       case "text":
-        return yield* this.say(part.text);
+        return yield* this.writeText(part.text);
       case "void":
         return yield* this.reset(part.kept.slice(this.before.length));
       case "reasoning":
         return yield* this.reason(part);
       case "source":
-        return yield* this.add(sourceChunk(part));
+        return yield* this.add(toSourceChunk(part));
       case "data": {
         const chunk = {
           type: `data-${part.name}`,
@@ -122,7 +122,7 @@ export class UiChunks {
         // An approval ends with the result of its tool.
         if (!this.asked.has(part.id)) return;
         yield this.inPage.has(part.id)
-          ? pageResult(part)
+          ? toPageResultChunk(part)
           : { type: "tool-output-available", toolCallId: part.id, output: part.answer ?? null };
         return yield* this.nextStep();
       case "stepEnd":
@@ -188,17 +188,17 @@ export class UiChunks {
     this.now = "";
     yield { type: "reset-step" };
     yield* this.kept;
-    yield* this.think(this.thoughts);
-    yield* this.say(text);
+    yield* this.writeReasoning(this.thoughts);
+    yield* this.writeText(text);
   }
 
   private *reason({ at, text }: ReasoningPart): Generator<UIMessageChunk> {
     const goesOn = at === this.thoughts.length;
     this.thoughts = this.thoughts.slice(0, at) + text;
-    yield* goesOn ? this.think(text) : this.reset(this.now);
+    yield* goesOn ? this.writeReasoning(text) : this.reset(this.now);
   }
 
-  private *think(text: string): Generator<UIMessageChunk> {
+  private *writeReasoning(text: string): Generator<UIMessageChunk> {
     if (text === "") return;
     if (this.thought === undefined) {
       yield* this.endText();
@@ -208,7 +208,7 @@ export class UiChunks {
     yield { type: "reasoning-delta", id: this.thought, delta: text };
   }
 
-  private *say(text: string): Generator<UIMessageChunk> {
+  private *writeText(text: string): Generator<UIMessageChunk> {
     if (text === "") return;
     if (this.text === undefined) {
       yield* this.endText();
@@ -261,7 +261,7 @@ export class UiChunks {
   }
 }
 
-function sourceChunk({
+function toSourceChunk({
   id: sourceId,
   url,
   title,
@@ -279,7 +279,7 @@ function sourceChunk({
   };
 }
 
-function pageResult({ id: toolCallId, answer }: AnswerPart): UIMessageChunk {
+function toPageResultChunk({ id: toolCallId, answer }: AnswerPart): UIMessageChunk {
   const given = typeof answer === "object" && answer !== null ? answer : {};
   if ("output" in given)
     return { type: "tool-output-available", toolCallId, output: given["output"] };

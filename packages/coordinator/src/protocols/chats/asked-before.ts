@@ -5,7 +5,7 @@ import { bodyHead, TriadError } from "@triad/protocol";
 import { spokenValue } from "../../leader/questions/answer-check.ts";
 import type { EffectRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { type Question, questionOf } from "../parts/questions.ts";
+import { type Question, toQuestion } from "../parts/questions.ts";
 import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
 import type { Said } from "./chat-request.ts";
 
@@ -17,13 +17,15 @@ export interface AskedBefore extends Question {
 const COMPARED_LENGTH = 1_000;
 
 /** Clients trim messages, and streams show more than the output. */
-const squeezed = (text: string): string => text.replaceAll(/\s+/g, " ").trim();
+const normalizeText = (text: string): string => text.replaceAll(/\s+/g, " ").trim();
 
 /** Whether the message ends with the task's output, or has the beginning of a long one. */
 export function isAnsweredWith({ phase, output }: TaskRecord, message: string): boolean {
   if (phase !== "ended" || output === null) return false;
-  if (typeof output === "string") return squeezed(message).endsWith(squeezed(output));
-  return squeezed(message).includes(squeezed(bodyHead(output.head)).slice(0, COMPARED_LENGTH));
+  if (typeof output === "string") return normalizeText(message).endsWith(normalizeText(output));
+  return normalizeText(message).includes(
+    normalizeText(bodyHead(output.head)).slice(0, COMPARED_LENGTH),
+  );
 }
 
 /** Whether the question was answered with what this text means. */
@@ -44,7 +46,7 @@ export function gotAnswer(
 }
 
 /** The questions of the task, and of those that it called. The latest comes first. */
-export function* questionsOf(
+export function* listQuestions(
   state: StateReader,
   { id, events }: TaskRecord,
 ): Generator<[AskedBefore, EffectRecord]> {
@@ -54,7 +56,7 @@ export function* questionsOf(
     const asker = { task: id, step: event.step, ...event.called, member: event.member };
     const effect = state.effect(asker.task, asker.step, asker.member, event.effect);
     if (effect === undefined) continue;
-    const question = questionOf(asker, effect);
+    const question = toQuestion(asker, effect);
     // A chat has only the notice of a question for the staff, and can't answer it.
     if (question.answeredBy === "staff")
       yield [{ ...question, text: WAITS_FOR_STAFF, isOpen: false }, effect];
@@ -66,18 +68,18 @@ export function* questionsOf(
  * The latest question of the task, or of one that it called. An open one comes first.
  * @param message names the question by its id, or contains its text. If absent, any question counts
  */
-export function questionIn(
+export function findQuestion(
   state: StateReader,
   task: TaskRecord,
   message?: Said,
 ): AskedBefore | undefined {
-  const shown = message === undefined ? undefined : squeezed(message.text);
+  const shown = message === undefined ? undefined : normalizeText(message.text);
   let over: AskedBefore | undefined;
-  for (const [found, effect] of questionsOf(state, task)) {
+  for (const [found, effect] of listQuestions(state, task)) {
     if (
       (message?.asks?.includes(found.id) ??
         shown?.includes(
-          squeezed(
+          normalizeText(
             effect.question === null && found.answeredBy !== "staff" ? effect.name : found.text,
           ),
         )) === false

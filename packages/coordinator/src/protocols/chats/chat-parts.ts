@@ -2,13 +2,13 @@
 import type { AnyPart } from "@triad/protocol";
 import { NO_USAGE } from "../../rules/state/store/usage.ts";
 import { hideStaffQuestions } from "../parts/staff-questions.ts";
-import { type PartPorts, partsOf } from "../parts/task-parts.ts";
+import { followTaskParts, type PartPorts } from "../parts/task-parts.ts";
 import type { Said } from "./chat-request.ts";
 import type { ChatTask } from "./chats.ts";
-import { seenIn, withoutRepetition } from "./without-repetition.ts";
+import { listSeenTexts, withoutRepetition } from "./without-repetition.ts";
 
 /** A notice is a step of its own before the first, so that no failed attempt takes it back. */
-export function* noticeParts(notice: string | undefined): Generator<AnyPart> {
+export function* createNoticeParts(notice: string | undefined): Generator<AnyPart> {
   if (notice === undefined) return;
   yield { type: "text", step: 0, text: `${notice}\n\n` };
   yield { type: "stepEnd", step: 0, outcome: "handoff", usage: NO_USAGE };
@@ -22,9 +22,9 @@ export async function* chatParts(
   signal: AbortSignal,
 ): AsyncGenerator<AnyPart, void> {
   const { task, answered, notice } = taken;
-  yield* noticeParts(notice);
-  const parts = hideStaffQuestions(partsOf(task, ports, signal));
+  yield* createNoticeParts(notice);
+  const parts = hideStaffQuestions(followTaskParts(task, ports, signal));
   yield* answered === undefined
     ? parts
-    : withoutRepetition(parts, answered, seenIn(said, ports.state.input(task)?.input));
+    : withoutRepetition(parts, answered, listSeenTexts(said, ports.state.input(task)?.input));
 }

@@ -65,7 +65,7 @@ export function endsWithUser(said: readonly Said[]): boolean {
   return last?.by === "user" && (last.text.trim() !== "" || last.files !== undefined);
 }
 
-export const namesOf = ({ inBody, inHeaders }: ChatRequest): ChatNames => ({
+export const resolveChatNames = ({ inBody, inHeaders }: ChatRequest): ChatNames => ({
   chat: inHeaders.chat ?? inBody.chat,
   user: inHeaders.user ?? inBody.user,
 });
@@ -81,7 +81,7 @@ export function namesIn(headers: IncomingHttpHeaders): ChatNames {
 }
 
 /** Who owns what has a name of its own. Follows N1 and N2. */
-export const ownerOf = ({ space, subject }: Caller): readonly string[] =>
+export const identifyOwner = ({ space, subject }: Caller): readonly string[] =>
   subject === undefined ? [space] : [space, subject];
 
 /** Whether it is known which person writes. */
@@ -97,7 +97,7 @@ export class ChatDigests {
   constructor(request: ChatRequest, sha256: Sha256) {
     this.request = request;
     this.sha256 = sha256;
-    this.names = namesOf(request);
+    this.names = resolveChatNames(request);
     this.isNamed = this.names.chat !== undefined || isPersonal(request.caller, this.names);
   }
 
@@ -116,12 +116,12 @@ export class ChatDigests {
    * those count only if nothing else names the person.
    */
   chat(said: readonly Said[], after?: ChatRequest["after"]): string {
-    const counted = this.isNamed ? spoken(said) : said;
+    const counted = this.isNamed ? filterSpoken(said) : said;
     const hashes = counted.flatMap(({ by, files = [] }, at) =>
       by === "user" ? files.map(({ hash }) => [at, hash]) : [],
     );
     return this.owned("chat", [
-      trimmed(counted),
+      trimMessages(counted),
       counted.map(({ name }) => name),
       after,
       ...hashes,
@@ -130,14 +130,14 @@ export class ChatDigests {
 
   /** Of the user's messages alone. */
   asked(said: readonly Said[]): string {
-    return this.owned("asked", trimmed(said.filter(({ by }) => by === "user")));
+    return this.owned("asked", trimMessages(said.filter(({ by }) => by === "user")));
   }
 
   /**
    * `chat` in the form of feature level 2, which knows no headers and leaves system messages out.
    */
   chatByKey(said: readonly Said[]): string {
-    return this.byKey(this.request.inBody, trimmed(spoken(said)));
+    return this.byKey(this.request.inBody, trimMessages(filterSpoken(said)));
   }
 
   private content(): unknown {
@@ -151,7 +151,7 @@ export class ChatDigests {
     return this.sha256(
       encodeCanonical([
         kind,
-        ownerOf(caller),
+        identifyOwner(caller),
         this.isNamed ? "" : caller.who,
         agent,
         user,
@@ -169,6 +169,7 @@ export class ChatDigests {
   }
 }
 
-const spoken = (said: readonly Said[]): readonly Said[] => said.filter(({ by }) => by !== "system");
-const trimmed = (said: readonly Said[]): readonly (readonly string[])[] =>
+const filterSpoken = (said: readonly Said[]): readonly Said[] =>
+  said.filter(({ by }) => by !== "system");
+const trimMessages = (said: readonly Said[]): readonly (readonly string[])[] =>
   said.map(({ by, text }) => [by, text.trim()]);

@@ -19,23 +19,23 @@ import { checkSpeakers } from "../../api/access/chat-rules.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { answersTo } from "../parts/questions.ts";
+import { listAnswerIds } from "../parts/questions.ts";
 import { Session } from "../session/session.ts";
-import { type AskedBefore, gotAnswer, questionIn } from "./asked-before.ts";
+import { type AskedBefore, findQuestion, gotAnswer } from "./asked-before.ts";
 import { storeFiles } from "./chat-files.ts";
-import { ChatDigests, type ChatRequest, namesOf, type Said } from "./chat-request.ts";
-import { type Earlier, earlierTask, tasksOf } from "./earlier-task.ts";
+import { ChatDigests, type ChatRequest, resolveChatNames, type Said } from "./chat-request.ts";
+import { type Earlier, findEarlierTask, tasksOf } from "./earlier-task.ts";
 import {
-  historyOf,
-  observed,
+  readHistory,
   systemMessages,
+  toObservations,
   unheardWith,
   usersMessages,
   wasTold,
 } from "./history.ts";
 import { isOwnTask, noteOpener } from "./own-task.ts";
-import { regenerated } from "./regenerated.ts";
-import { isInstructed, unfinishedTask } from "./unfinished-task.ts";
+import { planRegeneration } from "./regenerated.ts";
+import { findUnfinishedTask, isInstructed } from "./unfinished-task.ts";
 
 export interface ChatTask {
   readonly task: string;
@@ -102,7 +102,7 @@ export class ChatMessage {
 
   async take(): Promise<ChatTask> {
     const { state } = this.ports;
-    const { task, notice } = regenerated(state, this.earlierTries());
+    const { task, notice } = planRegeneration(state, this.earlierTries());
     if (task === undefined) return { ...(await this.takeNew()), notice };
     // A client that lost its connection has not seen the answer yet.
     const isBack =
@@ -117,7 +117,11 @@ export class ChatMessage {
   private earlierTries(): readonly TaskRecord[] {
     const { ports, request, sender } = this;
     const isRetry = request.repeats && ports.state.request(sender.digest) !== undefined;
-    if (namesOf(request).chat === undefined || request.idempotencyKey !== undefined || isRetry)
+    if (
+      resolveChatNames(request).chat === undefined ||
+      request.idempotencyKey !== undefined ||
+      isRetry
+    )
       return [];
     // The digest also leads to a task whose question this message has answered.
     const isOwn = (task: TaskRecord): boolean =>
@@ -130,8 +134,8 @@ export class ChatMessage {
     const { state } = ports;
     if (request.after !== undefined) return this.follow(request.after);
     const isRepeatedIn = (task: TaskRecord): boolean =>
-      sender.repeats === true && answersTo(state, task).includes(answerId.whole);
-    const earlier = earlierTask({ state, request, digests, isRepeatedIn }, this.lastAnswer);
+      sender.repeats === true && listAnswerIds(state, task).includes(answerId.whole);
+    const earlier = findEarlierTask({ state, request, digests, isRepeatedIn }, this.lastAnswer);
     return (await this.takeUnfinished(earlier)) ?? this.takeAfter(earlier);
   }
 
@@ -144,9 +148,9 @@ export class ChatMessage {
     const previous = request.said.slice(0, -1).findLastIndex(({ by }) => by === "user");
     if (earlier !== undefined && (previous < this.lastAnswer || this.isAnswer(earlier)))
       return undefined;
-    const unfinished = await unfinishedTask(ports, request, digests, previous);
+    const unfinished = await findUnfinishedTask(ports, request, digests, previous);
     if (unfinished === undefined) return undefined;
-    const question = questionIn(ports.state, unfinished);
+    const question = findQuestion(ports.state, unfinished);
     const task = await this.continued(unfinished, Math.max(previous, this.lastAnswer));
     // The conversation has taken the message as the answer to a question with `inChat`.
     if (task === unfinished.id && question !== undefined) return shownAfter(unfinished, question);
@@ -170,9 +174,9 @@ export class ChatMessage {
     if (this.isAnswer(earlier)) return this.answer(task, question);
     if (question.answeredBy === "staff") return this.open(task);
     // Follows C3. If the chat gave another answer, this one is an edit, and takes that answer back.
-    const isEdit = answersTo(state, task).some((id) => id.startsWith(FROM_CHAT));
+    const isEdit = listAnswerIds(state, task).some((id) => id.startsWith(FROM_CHAT));
     // Follows C4.
-    const steers = namesOf(this.request).chat !== undefined && isInstructed(state, task);
+    const steers = resolveChatNames(this.request).chat !== undefined && isInstructed(state, task);
     return this.open((task.phase === "ended" || steers) && !isEdit ? task : undefined);
   }
 
@@ -184,20 +188,23 @@ export class ChatMessage {
     const { state } = this.ports;
     const { request } = this;
     const task = state.task(id);
-    if (task === undefined || !isOwnTask(this.ports, request.caller, namesOf(request).user, task))
+    if (
+      task === undefined ||
+      !isOwnTask(this.ports, request.caller, resolveChatNames(request).user, task)
+    )
       throw new TriadError("TRIAD_TASK_NOT_FOUND", `no task ${id}`);
-    const question = questionIn(state, task);
+    const question = findQuestion(state, task);
     if (question !== undefined && this.hasAnswered(task)) return this.answer(task, question);
-    if (question?.isOpen !== true) return this.open(task, () => historyOf(state, task));
+    if (question?.isOpen !== true) return this.open(task, () => readHistory(state, task));
     // A "yes" to an earlier question must not approve this one.
-    const isOvertaken = answers !== undefined && answers < answersTo(state, task).length;
+    const isOvertaken = answers !== undefined && answers < listAnswerIds(state, task).length;
     return isOvertaken
       ? { ...shownAfter(task, question), complaint: OVERTAKEN }
       : this.answer(task, question);
   }
 
   private hasAnswered(task: TaskRecord): boolean {
-    return answersTo(this.ports.state, task).some((id) => id.startsWith(this.answerId.ofChat));
+    return listAnswerIds(this.ports.state, task).some((id) => id.startsWith(this.answerId.ofChat));
   }
 
   /**
@@ -222,7 +229,7 @@ export class ChatMessage {
       question,
       this.answerText(),
       this.answerId.whole,
-      namesOf(this.request).user,
+      resolveChatNames(this.request).user,
     );
     return { ...shownAfter(task, question), complaint };
   }
@@ -293,13 +300,13 @@ export class ChatMessage {
     namesAgent = true,
   ): Promise<string> {
     const { said, agent, caller } = this.request;
-    const { user = caller.name } = namesOf(this.request);
+    const { user = caller.name } = resolveChatNames(this.request);
     const input = inputOf(said);
     const last = said.at(-1)?.files ?? [];
     const earlier = history.flatMap(({ by, files = [] }) => (by === "user" ? files : []));
     const files = await storeFiles(this.ports, caller, caller.user ?? user, last, earlier);
     const attached = [...earlier, ...last].filter((file) => files.has(file));
-    const observations = observed(history, utf8Length(input), attached);
+    const observations = toObservations(history, utf8Length(input), attached);
     const order = {
       input,
       ...where,

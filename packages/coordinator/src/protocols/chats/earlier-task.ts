@@ -12,13 +12,13 @@
 import { reaches } from "../../api/access/owners.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { type AskedBefore, isAnsweredWith, questionIn } from "./asked-before.ts";
+import { type AskedBefore, findQuestion, isAnsweredWith } from "./asked-before.ts";
 import {
   type ChatDigests,
   type ChatNames,
   type ChatRequest,
   isPersonal,
-  namesOf,
+  resolveChatNames,
   type Said,
 } from "./chat-request.ts";
 import { wasTold } from "./history.ts";
@@ -37,7 +37,7 @@ export interface Search {
   readonly isRepeatedIn: (task: TaskRecord) => boolean;
 }
 
-export function earlierTask(search: Search, lastAnswer: number): Earlier | undefined {
+export function findEarlierTask(search: Search, lastAnswer: number): Earlier | undefined {
   const { state, request, digests } = search;
   const { said, caller, inBody, inHeaders } = request;
   const message = said[lastAnswer];
@@ -48,9 +48,9 @@ export function earlierTask(search: Search, lastAnswer: number): Earlier | undef
     said.findLastIndex(({ by }, at) => at < lastAnswer && by !== "assistant") + 1,
   );
   const choose = (tasks: readonly TaskRecord[], names: ChatNames): Earlier | undefined =>
-    chosen(
+    chooseTask(
       search,
-      fitting(
+      filterMatching(
         state,
         tasks.filter((task) => reaches(caller, { task })),
         message,
@@ -60,7 +60,7 @@ export function earlierTask(search: Search, lastAnswer: number): Earlier | undef
     );
   const own = tasksOf(state, digests.chat(before));
   const isNamedAnew = inHeaders.chat !== undefined || inHeaders.user !== undefined;
-  if (isNamedAnew && own.length > 0) return choose(own, namesOf(request));
+  if (isNamedAnew && own.length > 0) return choose(own, resolveChatNames(request));
   // These digests say nothing of system messages, and nothing of headers.
   const needsSameSystem = inBody.chat === undefined && !isPersonal(caller, inBody);
   const byKey = tasksOf(state, digests.chatByKey(before)).filter(
@@ -78,19 +78,19 @@ export function tasksOf(state: StateReader, digest: string): readonly TaskRecord
 }
 
 /** Follows E1. */
-function fitting(
+function filterMatching(
   state: StateReader,
   tasks: readonly TaskRecord[],
   message: Said,
 ): readonly Earlier[] {
   return tasks.flatMap((task) => {
     if (isAnsweredWith(task, message.text)) return [{ task }];
-    const question = questionIn(state, task, message);
+    const question = findQuestion(state, task, message);
     return question === undefined ? [] : [{ task, question }];
   });
 }
 
-function chosen(
+function chooseTask(
   { state, request, isRepeatedIn }: Search,
   all: readonly Earlier[],
   names: ChatNames,
@@ -101,12 +101,12 @@ function chosen(
   const repeated = all.findLast(({ task }) => isRepeatedIn(task));
   if (repeated !== undefined) return repeated;
   // Follows E3.
-  const alike = preferring(all, ({ task }) => wasTold(state, task, before));
-  const left = preferring(alike, ({ question }) => question?.isOpen === true);
+  const alike = preferTasks(all, ({ task }) => wasTold(state, task, before));
+  const left = preferTasks(alike, ({ question }) => question?.isOpen === true);
   return left.length === 1 ? left[0] : undefined;
 }
 
-function preferring(
+function preferTasks(
   all: readonly Earlier[],
   isBetter: (one: Earlier) => boolean,
 ): readonly Earlier[] {

@@ -12,7 +12,7 @@ const saidOf = ({ by, text }: Observation): Said => ({ by, text });
  * What was said in a conversation up to the end of this task. Messages that no agent has heard are
  * left out.
  */
-export function historyOf(state: StateReader, last: TaskRecord): readonly Said[] {
+export function readHistory(state: StateReader, last: TaskRecord): readonly Said[] {
   return state.conversationTasks(last.conversation).flatMap(({ task: id }) => {
     const task = state.task(id);
     if (task === undefined || task.place > last.place || isUnheard(task)) return [];
@@ -41,7 +41,7 @@ export const systemMessages = (said: readonly Said[]): readonly Said[] =>
 /** Whether the system messages of this chat are the latest ones that the task was told. */
 export function wasTold(state: StateReader, task: TaskRecord, said: readonly Said[]): boolean {
   const wanted = systemMessages(said);
-  const told = systemMessages(historyOf(state, task));
+  const told = systemMessages(readHistory(state, task));
   if (wanted.length === 0) return told.length === 0;
   return wanted.every(({ text }, at) => told.at(at - wanted.length)?.text.trim() === text.trim());
 }
@@ -66,7 +66,7 @@ function withFiles(
  * does not get.
  * @param attached the files that the new task has
  */
-export function observed(
+export function toObservations(
   history: readonly Said[],
   inputBytes: number,
   attached: readonly ChatFile[] = [],

@@ -7,27 +7,27 @@ import type { Caller } from "../../api/access/guard.ts";
 import { reaches } from "../../api/access/owners.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { ownerOf } from "./chat-request.ts";
+import { identifyOwner } from "./chat-request.ts";
 
-const digestOf = ({ sha256 }: AdapterPorts, task: string): string =>
+const computeDigest = ({ sha256 }: AdapterPorts, task: string): string =>
   sha256(encodeCanonical(["signed in", task]));
-const markOf = ({ sha256 }: AdapterPorts, caller: Caller): string =>
-  sha256(encodeCanonical(ownerOf(caller)));
-const openerOf = (ports: AdapterPorts, task: string): string | undefined =>
-  ports.state.request(digestOf(ports, task))?.tasks.at(-1)?.shown;
+const createMark = ({ sha256 }: AdapterPorts, caller: Caller): string =>
+  sha256(encodeCanonical(identifyOwner(caller)));
+const findOpener = (ports: AdapterPorts, task: string): string | undefined =>
+  ports.state.request(computeDigest(ports, task))?.tasks.at(-1)?.shown;
 
 /**
  * A task does not say who had signed in to open it. So the log gets a note, before the client
  * learns the task's id.
  */
 export async function noteOpener(ports: AdapterPorts, caller: Caller, task: string): Promise<void> {
-  if (caller.subject === undefined || openerOf(ports, task) !== undefined) return;
+  if (caller.subject === undefined || findOpener(ports, task) !== undefined) return;
   await ports.commands.write({
     type: "NoteRequest",
-    digest: digestOf(ports, task),
+    digest: computeDigest(ports, task),
     task,
     isLeft: false,
-    shown: markOf(ports, caller),
+    shown: createMark(ports, caller),
   });
 }
 
@@ -47,6 +47,6 @@ export function isOwnTask(
     return false;
   if (caller.space !== "" && !task.id.endsWith(`@${caller.space}`)) return false;
   if (user !== undefined && (task.user ?? user) !== user) return false;
-  const opener = caller.subject === undefined ? undefined : openerOf(ports, task.id);
-  return opener === undefined || opener === markOf(ports, caller);
+  const opener = caller.subject === undefined ? undefined : findOpener(ports, task.id);
+  return opener === undefined || opener === createMark(ports, caller);
 }

@@ -13,8 +13,8 @@
 import { lastAgent } from "../../api/views/last-agent.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import { type PartPorts, partsOf } from "../parts/task-parts.ts";
-import { type ChatDigests, type ChatRequest, namesOf } from "./chat-request.ts";
+import { followTaskParts, type PartPorts } from "../parts/task-parts.ts";
+import { type ChatDigests, type ChatRequest, resolveChatNames } from "./chat-request.ts";
 import { tasksOf } from "./earlier-task.ts";
 
 /** Whether an agent with instructions works on the task, or did. */
@@ -24,14 +24,14 @@ export function isInstructed(state: StateReader, task: TaskRecord): boolean {
 }
 
 /** @param previous the place of the user's previous message */
-export async function unfinishedTask(
+export async function findUnfinishedTask(
   ports: PartPorts,
   request: ChatRequest,
   digests: ChatDigests,
   previous: number,
 ): Promise<TaskRecord | undefined> {
   const { state } = ports;
-  if (previous < 0 || namesOf(request).chat === undefined) return undefined; // Follows F1.
+  if (previous < 0 || resolveChatNames(request).chat === undefined) return undefined; // Follows F1.
   const before = request.said.slice(0, previous + 1);
   const own = tasksOf(state, digests.chat(before)).at(-1);
   if (own === undefined) return tasksOf(state, digests.asked(before)).at(-1); // Follows F2.
@@ -41,15 +41,15 @@ export async function unfinishedTask(
     .slice(previous + 1)
     .flatMap(({ by, text }) => (by === "assistant" ? [text] : []));
   // Follows F3.
-  return dense(await textOf(ports, own)).startsWith(dense(shown.join(""))) ? own : undefined;
+  return dense(await readTaskText(ports, own)).startsWith(dense(shown.join(""))) ? own : undefined;
 }
 
 const dense = (text: string): string => text.replaceAll(/\s+/g, "");
 
 /** Of a task that has ended. */
-async function textOf(ports: PartPorts, { id }: TaskRecord): Promise<string> {
+async function readTaskText(ports: PartPorts, { id }: TaskRecord): Promise<string> {
   let text = "";
-  for await (const part of partsOf(id, ports, new AbortController().signal))
+  for await (const part of followTaskParts(id, ports, new AbortController().signal))
     if (part.type === "text") text += part.text;
   return text;
 }

@@ -8,7 +8,7 @@ import { ShownStep } from "../parts/shown-text.ts";
 import type { Said } from "./chat-request.ts";
 
 /** The paragraphs that a chat shows of the task with this input. */
-export function seenIn(said: readonly Said[], input: string | undefined): readonly string[] {
+export function listSeenTexts(said: readonly Said[], input: string | undefined): readonly string[] {
   const opening = said
     .slice(0, -1)
     .findLastIndex(({ by, text }) => by === "user" && text === input);
@@ -38,7 +38,7 @@ export async function* withoutRepetition(
       asker !== undefined &&
       (isText || part.type === "stepEnd" || part.type === "waits" || part.type === "end")
     ) {
-      const { length, mayGoOn } = repeatedIn(text, unused);
+      const { length, mayGoOn } = findRepetition(text, unused);
       const isHeld = isText && mayGoOn;
       const from = Math.max(length, text.startsWith(asker.before) ? asker.before.length : 0);
       if (!isHeld)
@@ -48,7 +48,7 @@ export async function* withoutRepetition(
     if (part.type === "question")
       unused = unused.filter((paragraph) => !part.text.split("\n\n").includes(paragraph));
     if (part.type === "stepEnd")
-      [unused, text, asker] = [repeatedIn(text, unused).left, "", undefined];
+      [unused, text, asker] = [findRepetition(text, unused).left, "", undefined];
     if (part.type === "answer" && part.id === answered)
       asker = { before: text, shown: new ShownStep(part.step, text) };
   }
@@ -63,7 +63,7 @@ interface Repeated {
   readonly mayGoOn: boolean;
 }
 
-function repeatedIn(text: string, paragraphs: readonly string[]): Repeated {
+function findRepetition(text: string, paragraphs: readonly string[]): Repeated {
   let rest = text;
   let used = 0;
   for (const [at, paragraph] of paragraphs.entries()) {

@@ -21,7 +21,7 @@ import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protoco
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { namesIn } from "../chats/chat-request.ts";
 import { RpcError, type RpcRequest, readRpc, rpcErrors } from "../session/json-rpc.ts";
-import { dataLine, sendEvents } from "../session/send-events.ts";
+import { formatDataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
 import { callDigest, cancelCall, SESSION_HEADER } from "./cancellation.ts";
 import { sdkRequest } from "./sdk-request.ts";
@@ -183,6 +183,6 @@ async function* lines(
   others: AsyncIterable<object>,
 ): AsyncGenerator<string, void> {
   const { done, value } = await first;
-  if (done !== true) yield dataLine(value);
-  for await (const message of others) yield dataLine(message);
+  if (done !== true) yield formatDataLine(value);
+  for await (const message of others) yield formatDataLine(message);
 }

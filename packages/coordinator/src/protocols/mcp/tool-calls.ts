@@ -10,7 +10,7 @@ import { endingOf } from "../../api/views/task-summary.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { tasksOf } from "../chats/earlier-task.ts";
 import { hasActed, RUNS_AGAIN } from "../chats/regenerated.ts";
-import { openQuestions, type Question } from "../parts/questions.ts";
+import { listOpenQuestions, type Question } from "../parts/questions.ts";
 import { RPC, RpcError, readParams } from "../session/json-rpc.ts";
 import type { Session } from "../session/session.ts";
 import { answerIn, type FilledForm, filledForm, formOf } from "./forms.ts";
@@ -96,7 +96,9 @@ const TOOLS: Readonly<
     const { task: name, questionId, answer } = readParams(answerInput, input);
     const task = await session.find(name);
     // A repeated call must not answer the next question.
-    const question = openQuestions(session.ports.state, task).find(({ id }) => id === questionId);
+    const question = listOpenQuestions(session.ports.state, task).find(
+      ({ id }) => id === questionId,
+    );
     if (
       question !== undefined &&
       needsPerson(session, question) &&
@@ -160,7 +162,7 @@ async function takeForm(
   user?: string,
 ): Promise<Begun> {
   const task = await session.find(name);
-  for (const question of openQuestions(session.ports.state, task)) {
+  for (const question of listOpenQuestions(session.ports.state, task)) {
     const form = forms[question.id];
     if (form === undefined) continue;
     const value = answerIn(form, question);

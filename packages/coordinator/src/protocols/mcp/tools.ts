@@ -1,7 +1,7 @@
 /** The four tools, and their results. A model reads these texts, so each says what to do next. */
 import { z } from "zod";
 import { endingOf } from "../../api/views/task-summary.ts";
-import { isApproval, type Question, questionText, waitsForStaff } from "../parts/questions.ts";
+import { formatQuestion, isApproval, type Question, waitsForStaff } from "../parts/questions.ts";
 import { WAITS_FOR_STAFF } from "../parts/staff-questions.ts";
 import type { Session, ShownAgent, Standing } from "../session/session.ts";
 
@@ -124,7 +124,7 @@ function textOf(
   if (question !== undefined && needsPerson(session, question))
     return `${question.text}\n\n${FOR_A_PERSON}`;
   if (question !== undefined)
-    return `${questionText(question, complaint)}\n\nAsk the user this, and then call the tool \`answer\`.`;
+    return `${formatQuestion(question, complaint)}\n\nAsk the user this, and then call the tool \`answer\`.`;
   if (waitsForStaff(session.ports.state, task))
     return `${WAITS_FOR_STAFF} Tell the user so, and call the tool \`get\` when they ask again.`;
   const { error } = task;

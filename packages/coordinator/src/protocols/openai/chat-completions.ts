@@ -4,14 +4,14 @@
  * an answer, and the next message of the chat answers it.
  */
 import type { AnyPart, SourcePart, Usage } from "@triad/protocol";
-import { questionText } from "../parts/questions.ts";
+import { formatQuestion } from "../parts/questions.ts";
 import {
   type AnswerEnd,
   type AnswerParts,
   Appended,
-  citationOf,
   cutBy,
   endsText,
+  toCitations,
 } from "./shown-answer.ts";
 
 export interface About {
@@ -21,21 +21,21 @@ export interface About {
   readonly created: number;
 }
 
-const usageOf = ({ tokensIn, tokensOut }: Usage): object => ({
+const toUsage = ({ tokensIn, tokensOut }: Usage): object => ({
   prompt_tokens: tokensIn,
   completion_tokens: tokensOut,
   total_tokens: tokensIn + tokensOut,
 });
 const REASONS = { guardrail: "content_filter", length: "length", nothing: "stop" } as const;
-const reasonOf = (end: AnswerEnd): string => REASONS[cutBy(end) ?? "nothing"];
+const toFinishReason = (end: AnswerEnd): string => REASONS[cutBy(end) ?? "nothing"];
 /** The text is also the content, because most chat programs show nothing else. */
-const refusalOf = (end: AnswerEnd): string | null =>
+const getRefusal = (end: AnswerEnd): string | null =>
   end.type === "end" && end.refusal !== undefined ? end.output : null;
-const questionsOf = (end: AnswerEnd): readonly string[] =>
-  end.type === "waits" ? end.questions.map((one) => questionText(one)) : [];
+const formatQuestions = (end: AnswerEnd): readonly string[] =>
+  end.type === "waits" ? end.questions.map((one) => formatQuestion(one)) : [];
 
 /** The whole answer. Undefined if the client has gone. */
-export async function completion(
+export async function createCompletion(
   parts: AnswerParts,
   { id, model, created }: About,
   notice?: string,
@@ -46,31 +46,31 @@ export async function completion(
   let next = await parts.next();
   for (; next.done !== true; next = await parts.next()) {
     if (next.value.type === "source") sources.push(next.value);
-    thought += thoughtBy(next.value, thoughts);
+    thought += getReasoningDelta(next.value, thoughts);
   }
   const end = next.value;
   if (end === undefined) return undefined;
   const content = [
     ...(notice === undefined ? [] : [notice]),
-    ...(end.type === "end" ? [end.output] : questionsOf(end)),
+    ...(end.type === "end" ? [end.output] : formatQuestions(end)),
   ].join("\n\n");
   const more = {
-    ...annotationsOf(sources, content.length),
+    ...toAnnotations(sources, content.length),
     ...(thought === "" ? {} : { reasoning_content: thought }),
   };
-  const message = { role: "assistant", content, refusal: refusalOf(end), ...more };
+  const message = { role: "assistant", content, refusal: getRefusal(end), ...more };
   return {
     id,
     object: "chat.completion",
     created,
     model,
-    choices: [{ index: 0, message, logprobs: null, finish_reason: reasonOf(end) }],
-    usage: usageOf(end.usage),
+    choices: [{ index: 0, message, logprobs: null, finish_reason: toFinishReason(end) }],
+    usage: toUsage(end.usage),
   };
 }
 
 /** The answer as it is written: one JSON object after the other. */
-export async function* completionChunks(
+export async function* streamCompletion(
   parts: AnswerParts,
   { id, model, created }: About,
   withUsage: boolean,
@@ -90,22 +90,22 @@ export async function* completionChunks(
     yield delta({ role: "assistant", content: "" });
     let next = await parts.next();
     for (; next.done !== true; next = await parts.next()) {
-      const text = appendedBy(next.value, shown);
+      const text = getTextDelta(next.value, shown);
       if (text !== "") yield delta({ content: text });
-      const thought = thoughtBy(next.value, thoughts);
+      const thought = getReasoningDelta(next.value, thoughts);
       if (thought !== "") yield delta({ reasoning_content: thought });
       if (next.value.type === "source" && next.value.url !== undefined)
-        yield delta(annotationsOf([next.value], shown.length));
+        yield delta(toAnnotations([next.value], shown.length));
     }
     const end = next.value;
     if (end === undefined) return;
-    for (const question of questionsOf(end)) {
+    for (const question of formatQuestions(end)) {
       shown.breakHere();
       yield delta({ content: shown.add(question) });
     }
-    const refusal = refusalOf(end);
-    yield delta(refusal === null ? {} : { refusal }, reasonOf(end));
-    if (withUsage) yield chunk([], usageOf(end.usage));
+    const refusal = getRefusal(end);
+    yield delta(refusal === null ? {} : { refusal }, toFinishReason(end));
+    if (withUsage) yield chunk([], toUsage(end.usage));
   } finally {
     await parts.return(undefined);
   }
@@ -115,21 +115,21 @@ export async function* completionChunks(
  * Text that has become void stays on the screen. What counts instead follows as a paragraph of its
  * own.
  */
-function appendedBy(part: AnyPart, shown: Appended): string {
+function getTextDelta(part: AnyPart, shown: Appended): string {
   if (part.type === "text") return shown.add(part.text);
   if (endsText(part)) shown.breakHere();
   return part.type === "void" && part.kept !== "" ? shown.add(part.kept) : "";
 }
 
-function thoughtBy(part: AnyPart, shown: Appended): string {
+function getReasoningDelta(part: AnyPart, shown: Appended): string {
   if (part.type !== "reasoning" || part.text === "") return "";
   if (part.at === 0) shown.breakHere();
   return shown.add(part.text);
 }
 
-function annotationsOf(sources: readonly SourcePart[], at: number): object {
+function toAnnotations(sources: readonly SourcePart[], at: number): object {
   const annotations = sources
-    .flatMap((source) => citationOf(source, at))
+    .flatMap((source) => toCitations(source, at))
     .map((one) => ({ type: "url_citation", url_citation: one }));
   return annotations.length === 0 ? {} : { annotations };
 }

@@ -6,10 +6,10 @@
 import { encodeCanonical, limits } from "@triad/protocol";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import type { Said } from "../chats/chat-request.ts";
-import { answersTo } from "../parts/questions.ts";
+import { listAnswerIds } from "../parts/questions.ts";
 
 /** @param answers how many answers the task had before the response */
-const digestOf = ({ sha256 }: AdapterPorts, task: string, answers: number): string =>
+const computeDigest = ({ sha256 }: AdapterPorts, task: string, answers: number): string =>
   sha256(encodeCanonical(["response", task, answers]));
 
 /**
@@ -26,7 +26,7 @@ export async function keepResponse(
   if (shown === "") return;
   await ports.commands.write({
     type: "NoteRequest",
-    digest: digestOf(ports, task, answers),
+    digest: computeDigest(ports, task, answers),
     task,
     isLeft: false,
     shown,
@@ -34,12 +34,12 @@ export async function keepResponse(
 }
 
 /** The task's message and its responses so far, as a history would have them. */
-export function earlierResponses(ports: AdapterPorts, task: string): readonly Said[] {
+export function readEarlierResponses(ports: AdapterPorts, task: string): readonly Said[] {
   const { state, reads } = ports;
-  const length = answersTo(state, reads.found(task)).length + 1;
+  const length = listAnswerIds(state, reads.found(task)).length + 1;
   const texts = Array.from(
     { length },
-    (_, answers) => state.request(digestOf(ports, task, answers))?.tasks.at(-1)?.shown ?? "",
+    (_, answers) => state.request(computeDigest(ports, task, answers))?.tasks.at(-1)?.shown ?? "",
   );
   return [
     { by: "user", text: state.input(task)?.input ?? "" },

@@ -1,7 +1,7 @@
 /** Errors in OpenAI's form. */
 import { type TaskError, TriadError } from "@triad/protocol";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { answerOf, toldOf } from "../../api/http/error-answers.ts";
+import { toHttpResponse, toPublicError } from "../../api/http/error-answers.ts";
 
 interface OpenAiError {
   readonly error: {
@@ -17,7 +17,7 @@ const TYPES: Readonly<Record<number, string>> = {
   403: "permission_error",
   429: "rate_limit_error",
 };
-const typeOf = (status: number): string =>
+const getErrorType = (status: number): string =>
   TYPES[status] ?? (status >= 500 ? "server_error" : "invalid_request_error");
 
 /**
@@ -44,7 +44,7 @@ export function bodyOf(error: TriadError): OpenAiError {
   const param = Array.isArray(details)
     ? String((details[0] as { readonly path?: unknown } | undefined)?.path ?? "")
     : "";
-  return { error: { message, type: typeOf(status), param: param || null, code } };
+  return { error: { message, type: getErrorType(status), param: param || null, code } };
 }
 
 export function sendOpenAiError(
@@ -56,8 +56,8 @@ export function sendOpenAiError(
     void reply.code(TASK_FAILED).header("x-should-retry", "false").send(error.body);
     return;
   }
-  const told = toldOf(error, request);
-  const { status, headers } = answerOf(told);
+  const told = toPublicError(error, request);
+  const { status, headers } = toHttpResponse(told);
   void reply
     .code(status)
     .headers({ ...headers, "x-should-retry": String(told.retryable) })

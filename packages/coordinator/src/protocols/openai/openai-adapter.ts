@@ -10,18 +10,18 @@ import type { AdapterPorts } from "../adapter-ports.ts";
 import { chatParts } from "../chats/chat-parts.ts";
 import { type ChatRequest, namesIn, type Said } from "../chats/chat-request.ts";
 import { type ChatTask, takeChat } from "../chats/chats.ts";
-import { answersTo } from "../parts/questions.ts";
-import { dataLine, sendEvents } from "../session/send-events.ts";
+import { listAnswerIds } from "../parts/questions.ts";
+import { formatDataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
-import { type About, completion, completionChunks } from "./chat-completions.ts";
-import { earlierResponses, keepResponse } from "./earlier-responses.ts";
+import { type About, createCompletion, streamCompletion } from "./chat-completions.ts";
+import { keepResponse, readEarlierResponses } from "./earlier-responses.ts";
 import { bodyOf, sendOpenAiError, TaskFailed, unfit } from "./errors.ts";
 import {
   type Asked,
-  askedIn,
   isFields,
-  messageIn,
   readBody,
+  readMessage,
+  readRequestOptions,
   refuseSideRequest,
 } from "./requests.ts";
 import { Response, type ResponseEvent } from "./responses.ts";
@@ -69,13 +69,13 @@ class OpenAiAdapter {
     const body = readBody(call.request.body);
     const { messages, stream_options: options } = body;
     if (!Array.isArray(messages)) throw unfit("messages", "a list of messages is missing");
-    const said = messages.map((message, at) => messageIn(message, `messages.${at}`));
-    const asked = askedIn(body, said, "messages");
+    const said = messages.map((message, at) => readMessage(message, `messages.${at}`));
+    const asked = readRequestOptions(body, said, "messages");
     const withUsage = isFields(options) && options["include_usage"] === true;
     return this.answer(call, asked, undefined, (parts, { task, notice }) => {
       const about = this.about(`chatcmpl-${task}`, asked);
-      if (!asked.stream) return completion(parts, about, notice);
-      return chunksAsEvents(completionChunks(parts, about, withUsage));
+      if (!asked.stream) return createCompletion(parts, about, notice);
+      return chunksAsEvents(streamCompletion(parts, about, withUsage));
     });
   }
 
@@ -84,19 +84,19 @@ class OpenAiAdapter {
     const { input, instructions, previous_response_id: previous } = body;
     const said = [
       ...(typeof instructions === "string" ? [{ by: "system", text: instructions }] : []),
-      ...messagesIn(input),
+      ...readMessages(input),
     ];
-    const asked = askedIn(body, said, "input");
+    const asked = readRequestOptions(body, said, "input");
     return this.answer(
       call,
       asked,
-      typeof previous === "string" ? responseNamed(previous) : undefined,
+      typeof previous === "string" ? findResponse(previous) : undefined,
       (parts, { task, answered }) => {
         // A task has a response for each question, and one for its end.
         const answers =
           answered === undefined
             ? 0
-            : answersTo(this.ports.state, this.ports.reads.found(task)).length;
+            : listAnswerIds(this.ports.state, this.ports.reads.found(task)).length;
         const id = `resp_${task}${answers === 0 ? "" : `~${answers}`}`;
         const about = {
           ...this.about(id, asked),
@@ -106,7 +106,7 @@ class OpenAiAdapter {
         const events = response.events(parts, (texts) =>
           keepResponse(this.ports, task, answers, texts),
         );
-        return asked.stream ? numbered(events) : lastResponse(events);
+        return asked.stream ? numberEvents(events) : awaitLastResponse(events);
       },
     );
   }
@@ -156,7 +156,7 @@ class OpenAiAdapter {
     const shown =
       after === undefined || task.answered === undefined
         ? said
-        : [...earlierResponses(this.ports, task.task), ...said];
+        : [...readEarlierResponses(this.ports, task.task), ...said];
     const answer = write(answerParts(this.partsOf(task, shown, signal), task.answered), task);
     const sent = await (answer instanceof Promise ? answer : sendEvents(call, answer));
     if (sent) return sent;
@@ -181,7 +181,7 @@ class OpenAiAdapter {
 }
 
 /** Ids with `~0` come from feature level 2, which does not count the answers to called agents. */
-function responseNamed(id: string): ChatRequest["after"] {
+function findResponse(id: string): ChatRequest["after"] {
   const [, task = "", answers] = RESPONSE_ID.exec(id) ?? [];
   if (!isId(task))
     throw new TriadError("TRIAD_TASK_NOT_FOUND", `There is no response ${id}.`, [
@@ -190,35 +190,39 @@ function responseNamed(id: string): ChatRequest["after"] {
   return { task, answers: answers === "0" ? undefined : Number(answers ?? 0) };
 }
 
-function messagesIn(input: unknown): readonly Said[] {
+function readMessages(input: unknown): readonly Said[] {
   if (typeof input === "string") return [{ by: "user", text: input }];
   if (!Array.isArray(input)) throw unfit("input", "it must be a text or a list of messages");
   // Clients send back the other items of earlier responses.
   return input.flatMap((item, at) =>
     isFields(item) && (item["type"] ?? "message") !== "message"
       ? []
-      : [messageIn(item, `input.${at}`)],
+      : [readMessage(item, `input.${at}`)],
   );
 }
 
 /** Chat Completions has events without names, and a last one that is no JSON. */
 async function* chunksAsEvents(chunks: AsyncIterable<object>): AsyncGenerator<string, void> {
   try {
-    for await (const chunk of chunks) yield dataLine(chunk);
+    for await (const chunk of chunks) yield formatDataLine(chunk);
   } catch (error) {
     if (!(error instanceof TaskFailed) && !(error instanceof TriadError)) throw error;
-    yield dataLine(error instanceof TaskFailed ? error.body : bodyOf(error));
+    yield formatDataLine(error instanceof TaskFailed ? error.body : bodyOf(error));
   }
   yield "data: [DONE]\n\n";
 }
 
-async function* numbered(events: AsyncIterable<ResponseEvent>): AsyncGenerator<StreamEvent, void> {
+async function* numberEvents(
+  events: AsyncIterable<ResponseEvent>,
+): AsyncGenerator<StreamEvent, void> {
   let n = 0;
   for await (const event of events)
     yield { event: event.type, data: { ...event, sequence_number: n++ } };
 }
 
-async function lastResponse(events: AsyncIterable<ResponseEvent>): Promise<object | undefined> {
+async function awaitLastResponse(
+  events: AsyncIterable<ResponseEvent>,
+): Promise<object | undefined> {
   let last: ResponseEvent | undefined;
   for await (const event of events) last = event;
   const isWhole = last !== undefined && /^response\.(completed|incomplete|failed)$/.test(last.type);

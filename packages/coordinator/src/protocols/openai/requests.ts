@@ -81,7 +81,7 @@ export function refuseSideRequest(headers: IncomingHttpHeaders): void {
   throw new TriadError("TRIAD_BAD_REQUEST", message);
 }
 
-export function askedIn(body: Fields, said: readonly Said[], param: string): Asked {
+export function readRequestOptions(body: Fields, said: readonly Said[], param: string): Asked {
   const { model, stream, user, safety_identifier: safe } = body;
   if (typeof model !== "string")
     throw unfit("model", "a name is missing, such as `triad` or `triad/AGENT`");
@@ -121,14 +121,14 @@ const SPEAKERS: Readonly<Record<string, string>> = {
 };
 
 /** @param param the field that has the message, for errors */
-export function messageIn(message: unknown, param: string): Said {
+export function readMessage(message: unknown, param: string): Said {
   if (!isFields(message)) throw unfit(param, "it must be an object with `role` and `content`");
   const by = SPEAKERS[String(message["role"])];
   if (by === undefined)
     throw unfit(`${param}.role`, `it must be one of ${Object.keys(SPEAKERS).join(", ")}`);
   const { content, name, tool_calls: calls } = message;
-  const text = textIn(content, `${param}.content`);
-  const files = Array.isArray(content) ? content.filter(isFile).map(fileIn) : [];
+  const text = readText(content, `${param}.content`);
+  const files = Array.isArray(content) ? content.filter(isFile).map(readFilePart) : [];
   return {
     by,
     text: text === "" && Array.isArray(calls) ? JSON.stringify(calls) : text,
@@ -151,7 +151,7 @@ function isFile(part: unknown): boolean {
  * Chat Completions wraps the fields of a part in an object that is named after its type. Responses
  * does not.
  */
-function fileIn(part: Fields): ChatFile {
+function readFilePart(part: Fields): ChatFile {
   const wrapped = part[String(part["type"])];
   const {
     url,
@@ -170,7 +170,7 @@ function fileIn(part: Fields): ChatFile {
   );
 }
 
-function textIn(content: unknown, param: string): string {
+function readText(content: unknown, param: string): string {
   if (content === undefined || content === null) return "";
   if (typeof content === "string") return content;
   if (!Array.isArray(content)) throw unfit(param, "it must be a text, or a list of texts");

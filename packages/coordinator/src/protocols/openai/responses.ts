@@ -12,10 +12,10 @@ import type {
   SourcePart,
   Usage,
 } from "@triad/protocol";
-import { questionText } from "../parts/questions.ts";
+import { formatQuestion } from "../parts/questions.ts";
 import type { About } from "./chat-completions.ts";
 import { TaskFailed } from "./errors.ts";
-import { type AnswerEnd, type AnswerParts, citationOf, cutBy, endsText } from "./shown-answer.ts";
+import { type AnswerEnd, type AnswerParts, cutBy, endsText, toCitations } from "./shown-answer.ts";
 
 interface TextContent {
   readonly type: "output_text";
@@ -53,20 +53,20 @@ export interface ResponseEvent {
   readonly [field: string]: unknown;
 }
 
-const usageOf = ({ tokensIn, tokensOut }: Usage): object => ({
+const toUsage = ({ tokensIn, tokensOut }: Usage): object => ({
   input_tokens: tokensIn,
   input_tokens_details: { cached_tokens: 0 },
   output_tokens: tokensOut,
   output_tokens_details: { reasoning_tokens: 0 },
   total_tokens: tokensIn + tokensOut,
 });
-const contentOf = (text: string, annotations: readonly object[] = []): TextContent => ({
+const toTextContent = (text: string, annotations: readonly object[] = []): TextContent => ({
   type: "output_text",
   text,
   annotations,
   logprobs: [],
 });
-const textOf = (value: Json | undefined): string =>
+const getText = (value: Json | undefined): string =>
   typeof value === "string" ? value : JSON.stringify(value ?? null);
 
 export class Response {
@@ -128,14 +128,14 @@ export class Response {
   private *finish(end: AnswerEnd): Generator<ResponseEvent> {
     for (const question of end.type === "waits" ? end.questions : []) {
       yield* this.close();
-      yield* this.write(questionText(question));
+      yield* this.write(formatQuestion(question));
     }
     yield* this.close();
     const cut = cutBy(end);
     const status = cut === undefined ? "completed" : "incomplete";
     const response = {
       ...this.whole(status),
-      usage: usageOf(end.usage),
+      usage: toUsage(end.usage),
       ...(cut === undefined
         ? {}
         : {
@@ -231,7 +231,7 @@ export class Response {
       const item = this.messageItem("in_progress", []);
       this.items.push(item);
       yield { type: "response.output_item.added", output_index: index, item };
-      yield { type: "response.content_part.added", ...this.place, part: contentOf("") };
+      yield { type: "response.content_part.added", ...this.place, part: toTextContent("") };
     }
     this.message.text += text;
     yield { type: "response.output_text.delta", ...this.place, delta: text, logprobs: [] };
@@ -252,7 +252,7 @@ export class Response {
     const annotations = this.sources
       .splice(0)
       .flatMap((source) =>
-        citationOf(source, text.length).map((one) => ({ type: "url_citation", ...one })),
+        toCitations(source, text.length).map((one) => ({ type: "url_citation", ...one })),
       );
     for (const [at, annotation] of annotations.entries())
       yield {
@@ -261,7 +261,7 @@ export class Response {
         annotation_index: at,
         annotation,
       };
-    const part = contentOf(text, annotations);
+    const part = toTextContent(text, annotations);
     const item = this.messageItem(status, [part]);
     this.items[index] = item;
     yield { type: "response.output_text.done", ...this.place, text, logprobs: [] };
@@ -276,7 +276,7 @@ export class Response {
       id: `mcp_${id}`,
       server_label: "triad",
       name: tool,
-      arguments: textOf(input),
+      arguments: getText(input),
       status: "in_progress",
       output: null,
       error: null,
@@ -299,7 +299,7 @@ export class Response {
     const item: CallItem = {
       ...begun,
       status,
-      output: problem === null ? textOf(output) : null,
+      output: problem === null ? getText(output) : null,
       error: problem,
     };
     this.items[index] = item;

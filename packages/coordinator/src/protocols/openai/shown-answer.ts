@@ -74,7 +74,7 @@ export const endsText = ({ type }: AnyPart): boolean =>
  * OpenAI has a form only for pages. Which words they support is not known, so a citation stands at
  * the end of the text.
  */
-export const citationOf = ({ url, title = "" }: SourcePart, at: number): readonly object[] =>
+export const toCitations = ({ url, title = "" }: SourcePart, at: number): readonly object[] =>
   url === undefined ? [] : [{ url, title, start_index: at, end_index: at }];
 
 /** Joins texts for clients that can only append. Paragraphs are kept apart. */

@@ -3,7 +3,7 @@ import type { Emitted } from "./live-text.ts";
 import type { Recorded } from "./recorded-step.ts";
 import { type Happening, type Scene, withLive } from "./shown-text.ts";
 
-export function liveScene(
+export function buildLiveScene(
   { scene: recorded, callIds }: Recorded,
   step: number,
   live: Emitted | undefined,

@@ -7,14 +7,14 @@ import type { AdapterPorts } from "../adapter-ports.ts";
 import { sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
 import { hideStaffQuestions } from "./staff-questions.ts";
-import { partsOf } from "./task-parts.ts";
+import { followTaskParts } from "./task-parts.ts";
 
 export function partsAdapter(ports: AdapterPorts): ProtocolAdapter {
   const streamTaskParts = async (call: AdapterCall): Promise<void> => {
     const { caller, params, query } = call.request;
     const { id } = await new Session(ports, caller).find((params as { readonly id: string }).id);
     const { all } = query as { readonly all?: unknown };
-    const parts = partsOf(id, ports, call.signal);
+    const parts = followTaskParts(id, ports, call.signal);
     const visible = caller.user === undefined ? parts : hideStaffQuestions(parts);
     await sendEvents(call, named(visible, all === "true"));
   };

@@ -15,7 +15,7 @@ export interface Asker {
 
 export type Question = Omit<QuestionPart, "type" | "step" | "call">;
 
-export function questionOf({ task, step, member }: Asker, effect: EffectRecord): Question {
+export function toQuestion({ task, step, member }: Asker, effect: EffectRecord): Question {
   const { n, name, question, answer = {} } = effect;
   const schema = answer.schema === undefined ? undefined : schemaOf(answer.schema);
   const warning = warnOfEarlierCalls(effect);
@@ -39,33 +39,36 @@ export function questionOf({ task, step, member }: Asker, effect: EffectRecord):
 }
 
 /** The task, and the called ones that have asked something. */
-export function askersOf(state: StateReader, { id, events }: TaskRecord): readonly TaskRecord[] {
+export function findAskingTasks(
+  state: StateReader,
+  { id, events }: TaskRecord,
+): readonly TaskRecord[] {
   const ids = new Set([id]);
   for (let n = 1; n <= events; n++) ids.add(state.taskEvent(id, n)?.called?.task ?? id);
   return [...ids].flatMap((one) => state.task(one) ?? []);
 }
 
 /** The ids of the answers that the task and the called ones have got. */
-export function answersTo(state: StateReader, task: TaskRecord): readonly string[] {
-  return askersOf(state, task).flatMap(({ resolutions }) => resolutions);
+export function listAnswerIds(state: StateReader, task: TaskRecord): readonly string[] {
+  return findAskingTasks(state, task).flatMap(({ resolutions }) => resolutions);
 }
 
 /** Those that the user's side may read. */
-export function openQuestions(state: StateReader, task: TaskRecord): readonly Question[] {
-  return listOpenQuestions(state, task).filter(({ answeredBy }) => answeredBy !== "staff");
+export function listOpenQuestions(state: StateReader, task: TaskRecord): readonly Question[] {
+  return listAllOpenQuestions(state, task).filter(({ answeredBy }) => answeredBy !== "staff");
 }
 
 export function waitsForStaff(state: StateReader, task: TaskRecord): boolean {
-  return listOpenQuestions(state, task).some(({ answeredBy }) => answeredBy === "staff");
+  return listAllOpenQuestions(state, task).some(({ answeredBy }) => answeredBy === "staff");
 }
 
-function listOpenQuestions(state: StateReader, task: TaskRecord): readonly Question[] {
+function listAllOpenQuestions(state: StateReader, task: TaskRecord): readonly Question[] {
   if (task.phase === "ended") return [];
-  return askersOf(state, task).flatMap(({ id, step }) =>
+  return findAskingTasks(state, task).flatMap(({ id, step }) =>
     step === null
       ? []
       : questions(state, id, step).map(({ member, effect }) =>
-          questionOf({ task: id, step: step.n, member: member.member }, effect),
+          toQuestion({ task: id, step: step.n, member: member.member }, effect),
         ),
   );
 }
@@ -77,7 +80,7 @@ export function isApproval(state: StateReader, { task, asked, member, n }: Quest
 }
 
 /** For protocols that show a question as text. @param complaint why the last answer was refused */
-export function questionText(
+export function formatQuestion(
   { text, choices }: Pick<Question, "text" | "choices">,
   complaint?: string,
 ): string {

@@ -34,13 +34,13 @@ export function withLive(recorded: Scene, live: string): Scene {
     at = found === -1 ? live.length : found + item.length;
     if (found !== -1) return live.slice(from, at);
     const rest = live.slice(from);
-    return rest + item.slice(overlap(rest, item));
+    return rest + item.slice(measureOverlap(rest, item));
   });
   return at < live.length ? [...scene, live.slice(at)] : scene;
 }
 
 /** How many characters at the end of `text` are the beginning of `next`. */
-function overlap(text: string, next: string): number {
+function measureOverlap(text: string, next: string): number {
   for (let length = Math.min(text.length, next.length); length > 0; length--)
     if (next.startsWith(text.slice(-length))) return length;
   return 0;
@@ -97,14 +97,14 @@ export class ShownStep {
   }
 
   private *think({ text, isWhole }: Thoughts): Generator<AnyPart> {
-    const at = sameLength(this.thoughts, 0, text);
+    const at = measureCommonPrefix(this.thoughts, 0, text);
     if (at === text.length && !(isWhole && at < this.thoughts.length)) return;
     this.thoughts = text;
     yield { type: "reasoning", step: this.step, at, text: text.slice(at) };
   }
 
   private *say(text: string, at: number): Generator<AnyPart> {
-    const same = sameLength(this.text, at, text);
+    const same = measureCommonPrefix(this.text, at, text);
     if (same === text.length) return;
     if (at + same < this.text.length) yield this.takeBack(at + same);
     this.text += text.slice(same);
@@ -121,7 +121,7 @@ export class ShownStep {
  * How many units of `text` the reader has from `at` on. A difference never begins within a
  * character of two units.
  */
-function sameLength(shown: string, at: number, text: string): number {
+function measureCommonPrefix(shown: string, at: number, text: string): number {
   // Mostly one continues the other, and whole texts are compared much faster than units.
   const both = shown.slice(at, at + text.length);
   if (both === text.slice(0, both.length)) return both.length;

@@ -2,7 +2,7 @@
 import type { ErrorCode } from "@triad/protocol";
 import type { FastifyRequest } from "fastify";
 import { z } from "zod";
-import { answerOf, toldOf } from "../../api/http/error-answers.ts";
+import { toHttpResponse, toPublicError } from "../../api/http/error-answers.ts";
 import { quoted } from "../../api/http/problems.ts";
 import type { ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
 
@@ -48,7 +48,7 @@ export function readRpc(body: unknown): RpcRequest {
   if (error !== undefined)
     throw new RpcError(
       RPC.request,
-      `The body must be one request of JSON-RPC 2.0. ${problemIn(error, "body")}`,
+      `The body must be one request of JSON-RPC 2.0. ${findProblem(error, "body")}`,
       400,
     );
   return data;
@@ -56,14 +56,14 @@ export function readRpc(body: unknown): RpcRequest {
 
 export function readParams<T>(schema: z.ZodType<T>, params: unknown): T {
   const parsed = schema.safeParse(params ?? {});
-  if (!parsed.success) throw new RpcError(RPC.params, problemIn(parsed.error, "params"));
+  if (!parsed.success) throw new RpcError(RPC.params, findProblem(parsed.error, "params"));
   return parsed.data;
 }
 
-const problemIn = ({ issues: [issue] }: z.ZodError, whole: string): string =>
+const findProblem = ({ issues: [issue] }: z.ZodError, whole: string): string =>
   `${issue?.path.join(".") || whole}: ${issue?.message}.`;
 
-export const resultOf = ({ id }: RpcRequest, result: object): object => ({
+export const createResult = ({ id }: RpcRequest, result: object): object => ({
   jsonrpc: "2.0",
   id: id ?? null,
   result,
@@ -103,8 +103,8 @@ export function rpcErrors({
       void reply.code(status).type("application/json").send(JSON.stringify(body));
     };
     if (error instanceof RpcError) return send(error);
-    const told = toldOf(error, request);
-    const { status, headers } = answerOf(told);
+    const told = toPublicError(error, request);
+    const { status, headers } = toHttpResponse(told);
     const message = `${told.code}: ${told.message}`;
     void reply.headers(headers);
     if (status === 401 && challenge !== undefined)

@@ -18,4 +18,4 @@ export async function sendEvents(
 }
 
 /** An event without a name. */
-export const dataLine = (data: unknown): string => `data: ${JSON.stringify(data)}\n\n`;
+export const formatDataLine = (data: unknown): string => `data: ${JSON.stringify(data)}\n\n`;

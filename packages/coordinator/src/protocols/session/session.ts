@@ -30,9 +30,9 @@ import { ableAgents } from "../../rules/state/learning/candidates.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { versionFor } from "../../rules/state/store/version-choice.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { ownerOf } from "../chats/chat-request.ts";
-import { openQuestions, type Question } from "../parts/questions.ts";
-import { partsOf } from "../parts/task-parts.ts";
+import { identifyOwner } from "../chats/chat-request.ts";
+import { listOpenQuestions, type Question } from "../parts/questions.ts";
+import { followTaskParts } from "../parts/task-parts.ts";
 
 /** A task at this moment. */
 export interface Standing {
@@ -81,7 +81,7 @@ export class Session {
    */
   sharedDigest(...content: readonly unknown[]): string {
     return this.ports.sha256(
-      encodeCanonical([ownerOf(this.caller), ...this.person(), JSON.stringify(content)]),
+      encodeCanonical([identifyOwner(this.caller), ...this.person(), JSON.stringify(content)]),
     );
   }
 
@@ -217,14 +217,14 @@ export class Session {
   async standing(id: string): Promise<Standing> {
     const { reads, state, readBody } = this.ports;
     const task = reads.found(id);
-    const [question] = openQuestions(state, task);
+    const [question] = listOpenQuestions(state, task);
     const output = task.status === "completed" ? (task.output ?? "") : undefined;
     return { task, question, output: typeof output === "object" ? await readBody(output) : output };
   }
 
   /** The parts until the task ends or waits for a person. */
   async *follow(id: string, signal: AbortSignal): AsyncGenerator<AnyPart, void> {
-    for await (const part of partsOf(id, this.ports, signal)) {
+    for await (const part of followTaskParts(id, this.ports, signal)) {
       if (part.type === "waits" || part.type === "end") return;
       yield part;
     }

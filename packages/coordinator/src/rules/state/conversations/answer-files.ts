@@ -8,7 +8,7 @@
 import { type FileView, kindOf, limits, type StepFinished, type TaskError } from "@triad/protocol";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { membersOf } from "../tasks/assignment.ts";
+import { countMembers } from "../tasks/assignment.ts";
 
 export const TOO_MANY_FILES: TaskError = {
   code: "TRIAD_STEP_INVALID",
@@ -79,7 +79,7 @@ export function withoutFilesFrom(tx: StateReader, task: TaskRecord, first: numbe
   const isUnknown = (): boolean =>
     task.isIndexed !== true && left.outputFiles?.some(({ name }) => !steps.has(name)) === true;
   for (let step = task.steps; step >= first && isUnknown(); step--)
-    for (let k = 0; k < membersOf(task); k++)
+    for (let k = 0; k < countMembers(task); k++)
       left = withoutFilesOf(left, tx.effects(task.id, step, k));
   return left;
 }

@@ -7,8 +7,8 @@ import { type CommandResult, labelsOf, limits, type OpenTask } from "@triad/prot
 import { keys } from "../records/keys.ts";
 import { scheduleKeyRemoval } from "../retention/retention.ts";
 import { type Application, ok } from "../store/application.ts";
-import { seenBefore } from "../tasks/admission.ts";
-import { effectResolved } from "../tasks/effects.ts";
+import { findDuplicate } from "../tasks/admission.ts";
+import { applyEffectResolved } from "../tasks/effects.ts";
 import { openTask } from "../tasks/task-lifecycle.ts";
 import { filesRefusal, takeFiles } from "./files.ts";
 
@@ -18,12 +18,12 @@ const ANSWERS_KEPT = limits.DISPATCH_EVENTS_MAX / 2;
 export function openOrAnswer(app: Application, command: OpenTask): CommandResult {
   const { answers, assign, input, requestDigest } = command;
   if (answers === undefined) return openTask(app, command);
-  const seen = seenBefore(app, command) ?? filesRefusal(app.tx, command);
+  const seen = findDuplicate(app, command) ?? filesRefusal(app.tx, command);
   if (seen !== undefined) return seen;
   const { value, ...place } = answers;
   const request = `chat ${command.task}`;
   const by = command.user === undefined ? {} : { by: command.user };
-  const result = effectResolved(app, {
+  const result = applyEffectResolved(app, {
     type: "EffectResolved",
     ...place,
     ...by,

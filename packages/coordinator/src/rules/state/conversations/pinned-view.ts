@@ -32,7 +32,7 @@ export interface PinnedView {
 /**
  * The view of a member of the task's open step. A score sees the conversation of the scored task.
  */
-export function viewOf(tx: StateReader, task: TaskRecord, member: number): PinnedView {
+export function getPinnedView(tx: StateReader, task: TaskRecord, member: number): PinnedView {
   const scored = task.scores === undefined ? undefined : tx.task(task.scores.task);
   const conversation = tx.conversation((scored ?? task).conversation);
   const own = task.step?.members[member];
@@ -75,7 +75,10 @@ export function viewOf(tx: StateReader, task: TaskRecord, member: number): Pinne
 export const isInRounds = (tx: StateReader, { strategy }: TaskRecord, agent: string): boolean =>
   strategy.kind === "single" && tx.agent(agent)?.manifest.instructed === "rounds";
 
-function lastModelCall(tx: StateReader, { task, step, member }: Place): EffectRecord | undefined {
+function findLastModelCall(
+  tx: StateReader,
+  { task, step, member }: Place,
+): EffectRecord | undefined {
   return tx
     .effects(task, step, member)
     .findLast((effect) => effectKind(effect).operation === "chat");
@@ -96,7 +99,7 @@ export function pinStart(
     return sees ?? newest;
   if (isInCheck(task) || !isInRounds(app.tx, task, agent)) return sees ?? newest;
   const place = { task: task.id, step: task.step.n, member };
-  const call = lastModelCall(app.tx, place);
+  const call = findLastModelCall(app.tx, place);
   if (call?.outcome?.kind === "returned" && call.again !== true) return sees ?? newest;
   const { redone: _, ...journal } = journalOf(app.tx, place);
   if (journal.sees !== undefined) putJournal(app, place, { ...journal, sees: newest });

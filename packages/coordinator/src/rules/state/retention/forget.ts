@@ -25,7 +25,7 @@ import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../
 import { type Application, ok, refused } from "../store/application.ts";
 import { listEnd, unlistEnd } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { membersOf } from "../tasks/assignment.ts";
+import { countMembers } from "../tasks/assignment.ts";
 
 /** The tasks and steps that the command itself looks at, and the records that it changes. */
 const AT_ONCE = 256;
@@ -93,7 +93,7 @@ export function* refusalsAround(
 /** For each step. */
 function* calledBy(tx: StateReader, task: TaskRecord): Generator<readonly TaskRecord[]> {
   for (let step = Math.max(task.steps, task.stepsMax ?? 0) + 1; step >= CHECK_STEP; step--) {
-    const effects = Array.from({ length: membersOf(task) }, (_, member) =>
+    const effects = Array.from({ length: countMembers(task) }, (_, member) =>
       tx.effects(task.id, step, member),
     ).flat();
     yield effects.flatMap(({ call }) => (call === undefined ? [] : (tx.task(call) ?? [])));

@@ -33,7 +33,7 @@ import { unlistEnd } from "../store/ended-tasks.ts";
 import { removeJournal } from "../store/journal.ts";
 import { forgetTold } from "../store/outbox.ts";
 import { removeIndex } from "../store/step-index.ts";
-import { membersOf, voidOthers } from "../tasks/assignment.ts";
+import { countMembers, voidOthers } from "../tasks/assignment.ts";
 import { countTask } from "../tasks/task-counts.ts";
 import { forgetCalled } from "./forget.ts";
 
@@ -122,7 +122,7 @@ export function beginRemoval(app: Application, task: TaskRecord): RemovalRecord 
     if (task.endedAt !== 0) expireFirst(app, task.conversation);
   }
   return {
-    task: { id, members: membersOf(task), steps, journals, events, ...notes },
+    task: { id, members: countMembers(task), steps, journals, events, ...notes },
     ...(conversation === undefined ? {} : { conversation }),
     isForgotten: task.endedAt === 0,
     ...(isInChat || task.endedAt === EXPIRED ? { isOfChat: true } : {}),

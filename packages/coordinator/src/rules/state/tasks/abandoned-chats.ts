@@ -10,7 +10,7 @@ import type { ChatRecord } from "../records/chat-records.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { conversationOf, endTask } from "./task-lifecycle.ts";
+import { endTask, getConversation } from "./task-lifecycle.ts";
 
 const EXPIRED = {
   code: "TRIAD_CHAT_EXPIRED",
@@ -34,7 +34,7 @@ export function endAbandonedTasks(app: Application, key: string): void {
   for (const { id, endsAt } of waits) {
     const task = tx.task(id);
     if (endsAt < app.at && task !== undefined && task.phase !== "ended")
-      endTask(app, task, conversationOf(app, task), "expired", { error: EXPIRED, picks: [] });
+      endTask(app, task, getConversation(app, task), "expired", { error: EXPIRED, picks: [] });
   }
 }
 

@@ -29,7 +29,7 @@ import { refused } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 
 /** The answer to a request that was seen before, by its task id or its idempotency key. */
-export function seenBefore(
+export function findDuplicate(
   app: { readonly tx: StateReader },
   command: OpenTask,
 ): CommandResult | undefined {
@@ -75,14 +75,14 @@ export function requestBytes(command: TaskOrder): number {
 }
 
 /** Returns why the team can never accept this request, or undefined. */
-export function misfitOf(
+export function findMisfit(
   app: { readonly tx: StateReader },
   command: TaskOrder,
   asker: Asker = "user",
 ): CommandResult | undefined {
   const team = app.tx.team();
   if (team === undefined) return refused("TRIAD_NO_TEAM", "no team is registered yet");
-  const unfit = unfitJoiner(app, command, team.skills);
+  const unfit = checkJoiner(app, command, team.skills);
   if (unfit !== undefined) return unfit;
   const { strategy, to } = command;
   if (to !== undefined && strategy.kind === "ensemble")
@@ -110,12 +110,12 @@ export function misfitOf(
  * Returns why the request can't be accepted now, or undefined. The leader checks this before it
  * appends, and apply checks it again.
  */
-export function refusalOf(
+export function checkAdmission(
   app: { readonly tx: StateReader },
   command: OpenTask,
   asker: Asker,
 ): CommandResult | undefined {
-  const misfit = misfitOf(app, command, asker) ?? filesRefusal(app.tx, command);
+  const misfit = findMisfit(app, command, asker) ?? filesRefusal(app.tx, command);
   if (misfit !== undefined) return misfit;
   const { whenBusy } = command;
   const overload = overloadOf(app.tx, command.task, requestBytes(command));
@@ -147,7 +147,7 @@ export function refusalOf(
 }
 
 /** Checks that the agent that should join an ensemble's answers exists. */
-function unfitJoiner(
+function checkJoiner(
   app: { readonly tx: StateReader },
   { strategy }: TaskOrder,
   skills: readonly string[],

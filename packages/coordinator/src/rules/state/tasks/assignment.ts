@@ -10,7 +10,7 @@ import type { Application } from "../store/application.ts";
 import { isInCheck } from "../store/check-state.ts";
 
 /** A member that waits for its first assignment. */
-export function newMember(member: number, agent: string | null): Member {
+export function createMember(member: number, agent: string | null): Member {
   return {
     member,
     agent,
@@ -32,7 +32,7 @@ export function newMember(member: number, agent: string | null): Member {
 }
 
 /** Creates a step with one member, or as many as the ensemble has. */
-export function newStep(
+export function createStep(
   n: number,
   requires: Requirements | null,
   named: string | null,
@@ -42,12 +42,12 @@ export function newStep(
     n,
     requires,
     named,
-    members: Array.from({ length: members }, (_, i) => newMember(i, named)),
+    members: Array.from({ length: members }, (_, i) => createMember(i, named)),
   };
 }
 
 /** The number of members in a step of this task. */
-export function membersOf(task: TaskRecord): number {
+export function countMembers(task: TaskRecord): number {
   return task.strategy.kind === "ensemble" ? task.strategy.agents : 1;
 }
 

@@ -31,7 +31,7 @@ import { filesField } from "../conversations/answer-files.ts";
 import { reportsAllCalls } from "../conversations/call-notes.ts";
 import { openStatus } from "../conversations/conversation-order.ts";
 import { deltaBytes, factBytes } from "../conversations/facts.ts";
-import { type PinnedView, viewOf } from "../conversations/pinned-view.ts";
+import { getPinnedView, type PinnedView } from "../conversations/pinned-view.ts";
 import { userNamesIn } from "../conversations/user-facts.ts";
 import { personOfTask, userOf } from "../conversations/user-memory.ts";
 import { keys } from "../records/keys.ts";
@@ -48,7 +48,7 @@ import { waitForService } from "./outages.ts";
 import { type Result, writeResult } from "./results.ts";
 import { reopen, revived } from "./retry.ts";
 import { searchSteps } from "./step-search.ts";
-import { isOwned, type Owned, owned } from "./steps.ts";
+import { findOwnedStep, isOwned, type Owned } from "./steps.ts";
 import { endTask, freeConversation, openTask, resumeTask } from "./task-lifecycle.ts";
 import { beginUndo } from "./undo.ts";
 import { stepToUndo } from "./undoable.ts";
@@ -87,9 +87,9 @@ export function openCall(
     fail(app, place, n, { code: "TRIAD_CALLS_TOO_DEEP", message });
     return;
   }
-  const view = viewOf(app.tx, caller, place.member);
+  const view = getPinnedView(app.tx, caller, place.member);
   const earlierCalls = findEarlierCalls(app.tx, caller, place, view, order.to);
-  const facts = factsFor(app, caller, view, order.facts, recallFacts(app.tx, earlierCalls));
+  const facts = collectCallFacts(app, caller, view, order.facts, recallFacts(app.tx, earlierCalls));
   const { task, conversation, input, to, requires } = order;
   const { files } = app.tx.input(caller.id) ?? {};
   const result = openTask(
@@ -105,7 +105,7 @@ export function openCall(
       strategy: { kind: "single" },
       maxTransitions: TRANSITIONS_DEFAULT,
       assign: picks,
-      observations: heardSoFar(
+      observations: collectCallerMessages(
         app,
         caller,
         view,
@@ -113,7 +113,7 @@ export function openCall(
       ),
       ...(to === undefined ? {} : { to }),
       ...(requires === undefined ? {} : { requires }),
-      ...boundsOf(app, caller, order),
+      ...computeCallLimits(app, caller, order),
       ...labelsOf(caller),
       ...(files === undefined ? {} : { files }),
     },
@@ -175,7 +175,7 @@ export function continueCall(
   if (called === undefined) return false;
   if (called.phase === "ended" && called.status !== "completed") {
     if (called.failedStep !== undefined) {
-      const { deadlineAt = null } = boundsOf(app, caller, order);
+      const { deadlineAt = null } = computeCallLimits(app, caller, order);
       // The last to await it may have been an undo.
       const parent =
         called.parent === undefined ? {} : { parent: { ...called.parent, n: effect.n } };
@@ -185,7 +185,7 @@ export function continueCall(
   const now = app.tx.task(called.id);
   if (now?.phase === "ended" && isReadable(app, now)) {
     chargeCallers(app, now.id);
-    writeResult(app, place, effect, resultOf(app, now));
+    writeResult(app, place, effect, createCallResult(app, now));
   } else {
     const journal = journalOf(app.tx, place);
     putJournal(app, place, { ...journal, calls: (journal.calls ?? 0) + 1 });
@@ -197,7 +197,7 @@ export function continueCall(
  * A call must end before its caller's deadline, and shares what is left of the caller's budget
  * (budget.ts).
  */
-function boundsOf(
+function computeCallLimits(
   app: Application,
   caller: TaskRecord,
   order: CallOrder,
@@ -219,7 +219,7 @@ function boundsOf(
 }
 
 /** The newest texts of the caller's conversation (C1), with a note if there are more. */
-function heardSoFar(
+function collectCallerMessages(
   app: Application,
   caller: TaskRecord,
   view: PinnedView,
@@ -227,7 +227,7 @@ function heardSoFar(
 ): readonly Heard[] {
   const found: Heard[] = [];
   let left = Math.min(room, limits.CALL_TEXT_BYTES_MAX);
-  for (const event of spoken(newestFirst(app, view))) {
+  for (const event of spoken(readNewestEvents(app, view))) {
     if (found.length >= limits.OBSERVATIONS_MAX - 1) break;
     // What a called agent remembers is its own (earlier-calls.ts).
     if (caller.parent !== undefined && event.task !== caller.id) break;
@@ -253,7 +253,7 @@ function heardSoFar(
   return found;
 }
 
-function newestFirst(
+function readNewestEvents(
   { tx }: Application,
   { conversation: { id }, sees, answered }: PinnedView,
 ): readonly TranscriptEvent[] {
@@ -271,7 +271,7 @@ function newestFirst(
   return events;
 }
 
-function factsFor(
+function collectCallFacts(
   { tx }: Application,
   caller: TaskRecord,
   view: PinnedView,
@@ -298,8 +298,8 @@ function factsFor(
  * The step has nothing to do until a called task ends, a person answers, a time comes, or a service
  * is back.
  */
-export function stepWaits(app: Application, command: StepWaits): CommandResult {
-  const found = owned(app, command);
+export function applyStepWaits(app: Application, command: StepWaits): CommandResult {
+  const found = findOwnedStep(app, command);
   if (!isOwned(found)) return found;
   if (command.outage === undefined) parkStep(app, found.task, found.member, command);
   else waitForService(app, found, command.outage, command.assign);
@@ -318,7 +318,7 @@ export function parkStep(
 ): void {
   const place = { task: task.id, step: task.step.n, member: member.member };
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = withoutWaits(member);
-  const asked = questionsOf(app, place, member.fence, asks);
+  const asked = keepReachedQuestions(app, place, member.fence, asks);
   const isAsleep = asked.every(isSleep);
   const ends = isAsleep ? asked.flatMap(({ until }) => until ?? []) : [];
   const awaits = isAsleep && (ends.length === 0 || (journalOf(app.tx, place).calls ?? 0) > 0);
@@ -335,14 +335,14 @@ export function parkStep(
   app.putTask(waiting);
   // A task that waits for a person does not block its conversation.
   freeConversation(app, waiting);
-  goOn(app, place, assign);
+  resumeStep(app, place, assign);
 }
 
 /**
  * Returns the open questions. Those that this start did not reach are withdrawn, because the code
  * was edited or has taken another way after an error.
  */
-function questionsOf(
+function keepReachedQuestions(
   app: Application,
   { task, step, member }: Place,
   fence: number,
@@ -362,7 +362,7 @@ function questionsOf(
  * Starts the waiting step again if there is a result that it has not got.
  * @param isReleased a person decided that a call is to be made again
  */
-export function goOn(
+export function resumeStep(
   app: Application,
   { task: id, step, member: number }: Place,
   picks: readonly Assignment[],
@@ -451,8 +451,8 @@ function answer(
   if (!isReadable(app, called)) return;
   const journal = journalOf(app.tx, parent);
   putJournal(app, parent, { ...journal, calls: Math.max(0, (journal.calls ?? 0) - 1) });
-  writeResult(app, parent, effect, resultOf(app, called));
-  goOn(app, parent, picks);
+  writeResult(app, parent, effect, createCallResult(app, called));
+  resumeStep(app, parent, picks);
 }
 
 /**
@@ -477,10 +477,10 @@ function fail(app: Application, place: Place, n: number, error: TaskError): void
 }
 
 /** The result for the caller: JSON text, or the output apart from the rest. */
-function resultOf(app: Application, called: TaskRecord): Result | EffectOutcome {
+function createCallResult(app: Application, called: TaskRecord): Result | EffectOutcome {
   const { id, status, output, quality, usage } = called;
   if (status !== "completed" || output === null)
-    return { kind: "threw", error: failureOf(called, reportCalls(app.tx, called)) };
+    return { kind: "threw", error: createCallError(called, reportCalls(app.tx, called)) };
   const facts = calledFacts(app.tx, called);
   const agent = app.tx.step(id, called.steps)?.agent ?? "";
   const callReport = reportsAllCalls(app.tx, called) ? reportCalls(app.tx, called) : "";
@@ -507,7 +507,7 @@ function reportCalls(tx: StateReader, called: TaskRecord): string {
   return search.reportToCaller(search.find(called.id));
 }
 
-function failureOf({ id, status, error }: TaskRecord, callReport: string): TaskError {
+function createCallError({ id, status, error }: TaskRecord, callReport: string): TaskError {
   const why = error === null ? "" : `: ${error.code}: ${error.message}`;
   return {
     code: "TRIAD_CALL_FAILED",

@@ -43,7 +43,7 @@ import { noteFacts } from "../store/step-index.ts";
 import { added, charged, paidInStep } from "../store/usage.ts";
 import { versionOfWorker } from "../store/version-choice.ts";
 import { prove } from "../team/version-trial.ts";
-import { assignPicks, membersOf, newStep } from "./assignment.ts";
+import { assignPicks, countMembers, createStep } from "./assignment.ts";
 import { choiceAfterRound } from "./failover.ts";
 import { endTask } from "./task-lifecycle.ts";
 import { clearStep, withRecords } from "./undo.ts";
@@ -172,7 +172,7 @@ export function commitStep(
   settleUndoable(tx, task, record.n);
   for (const body of bodiesOfStep(record)) app.retain(body);
   const { worker, attempt, fence } = member;
-  const told = app.tell(set.task, {
+  const announced = app.tell(set.task, {
     event: "step",
     step: record.n,
     agent: name,
@@ -181,7 +181,7 @@ export function commitStep(
     fence,
   });
   const paid = charged(
-    told,
+    announced,
     paidInStep(tx, task.id, task.step) ?? added(partial.usage, closing.others),
   );
   const rounds = {
@@ -200,11 +200,11 @@ export function commitStep(
   if (next.kind === "finish" && goesOn === undefined)
     finish(app, committed, conversation, partial, closing, name);
   else if (goesOn !== undefined)
-    nextRound(
+    openNextRound(
       app,
       committed,
       conversation,
-      newStep(record.n + 1, task.step.requires, name, 1),
+      createStep(record.n + 1, task.step.requires, name, 1),
       closing.picks,
     );
   else if (next.kind === "handoff") handOff(app, committed, conversation, next, closing);
@@ -238,13 +238,17 @@ function withEvents(
     task.strategy.kind === "single" &&
     app.tx.agent(by)?.manifest.instructed !== undefined
   ) {
-    const said = app.tx.event(before.id, (round === undefined ? conversation : withRound).events);
-    if (said !== undefined) shareTexts(app.tx, before.id, said, app.tx.effects(task.id, step, 0));
+    const sharedEvent = app.tx.event(
+      before.id,
+      (round === undefined ? conversation : withRound).events,
+    );
+    if (sharedEvent !== undefined)
+      shareTexts(app.tx, before.id, sharedEvent, app.tx.effects(task.id, step, 0));
   }
   return holdsMessages(rounded.text) ? { ...conversation, hasMessages: true } : conversation;
 }
 
-function nextRound(
+function openNextRound(
   app: Application,
   task: TaskRecord,
   conversation: ConversationRecord,
@@ -327,7 +331,7 @@ function handOff(
   { picks, joins, round }: Closing,
 ): void {
   if (round !== undefined && isSteered(app, task, conversation, next.to ?? "", picks)) return;
-  const error = impossible(app, task, next, joins === true);
+  const error = checkHandoff(app, task, next, joins === true);
   if (error !== undefined) {
     endTask(app, task, conversation, "failed", { error, picks });
     return;
@@ -336,7 +340,7 @@ function handOff(
   app.putConversation(conversation);
   const requires = next.to === undefined ? (next.requires ?? null) : null;
   if (joins === true) {
-    const step: OpenStep = { ...newStep(task.steps + 1, requires, next.to ?? null, 1), joins };
+    const step: OpenStep = { ...createStep(task.steps + 1, requires, next.to ?? null, 1), joins };
     app.putTask(assignPicks(app, withRecords(app, { ...task, step }), picks));
     return;
   }
@@ -345,7 +349,7 @@ function handOff(
     conversation.lastAgent,
     next.to ?? picks.find((pick) => pick.task === task.id)?.agent,
   );
-  const step = newStep(task.steps + 1, requires, next.to ?? null, membersOf(task));
+  const step = createStep(task.steps + 1, requires, next.to ?? null, countMembers(task));
   app.putTask(
     assignPicks(app, withRecords(app, { ...task, handoffs: task.handoffs + 1, step }), picks),
   );
@@ -355,7 +359,7 @@ function handOff(
  * Returns why a hand-off is impossible. The step's output is committed anyway, but the task fails
  * with this error.
  */
-function impossible(
+function checkHandoff(
   app: Application,
   task: TaskRecord,
   next: Extract<NextMove, { kind: "handoff" }>,

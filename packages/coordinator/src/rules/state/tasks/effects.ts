@@ -36,24 +36,27 @@ import { releaseRequest, retainRequest } from "../store/sent-texts.ts";
 import { noteUndoable } from "../store/step-index.ts";
 import { added, NO_USAGE } from "../store/usage.ts";
 import { announced } from "./announce-question.ts";
-import { continueCall, goOn, openCall, parkStep } from "./calls.ts";
+import { continueCall, openCall, parkStep, resumeStep } from "./calls.ts";
 import { checkEqualCalls, compareWithEqualCalls } from "./equal-calls.ts";
 import { noteCallEnded } from "./outages.ts";
-import { outcomeBytes, type Result, writeResult } from "./results.ts";
-import { isOwned, type Owned, owned } from "./steps.ts";
+import { countOutcomeBytes, type Result, writeResult } from "./results.ts";
+import { findOwnedStep, isOwned, type Owned } from "./steps.ts";
 import { undoGoesOn } from "./task-lifecycle.ts";
 
 /**
  * Returns the member that may write here. A finished step accepts no more effects from any fence.
  */
-function writer(app: Application, command: EffectIntended | EffectDone): Owned | CommandResult {
-  const found = owned(app, command);
+function checkWriter(
+  app: Application,
+  command: EffectIntended | EffectDone,
+): Owned | CommandResult {
+  const found = findOwnedStep(app, command);
   if (isOwned(found) || found.outcome !== "duplicate") return found;
   return { outcome: "ended", task: command.task };
 }
 
-export function effectIntended(app: Application, command: EffectIntended): CommandResult {
-  const found = writer(app, command);
+export function applyEffectIntended(app: Application, command: EffectIntended): CommandResult {
+  const found = checkWriter(app, command);
   if (!isOwned(found)) return found;
   const recorded = recordIntent(app, found, command);
   const equalCall =
@@ -108,11 +111,11 @@ function recordIntent(
       forget(app, command, before);
       return begin(app, task, member, command, before);
     case "released":
-      return released(app, task, member, before, command);
+      return handleReleased(app, task, member, before, command);
     case "asked":
       return park(app, task, member, before, command);
     case "intended":
-      return doubtful(app, task, member, before, command);
+      return handleDoubt(app, task, member, before, command);
   }
 }
 
@@ -192,7 +195,7 @@ function callAgain(
  * A person decided that the effect is called again. If the question was whether a call was made,
  * the call is now made without asking. If the step itself asked, the question is asked again.
  */
-function released(
+function handleReleased(
   app: Application,
   task: Owned["task"],
   member: Member,
@@ -214,7 +217,7 @@ function released(
  * An earlier start recorded the intent but no outcome. Its worker may have died before, during or
  * after the call (J3).
  */
-function doubtful(
+function handleDoubt(
   app: Application,
   task: Owned["task"],
   member: Member,
@@ -291,7 +294,7 @@ function begin(
 /** Removes a replaced outcome from the totals. */
 function forget(app: Application, place: Place, before: EffectRecord): void {
   const journal = journalOf(app.tx, place);
-  const bytes = journal.bytes - (before.outcome === null ? 0 : outcomeBytes(before.outcome));
+  const bytes = journal.bytes - (before.outcome === null ? 0 : countOutcomeBytes(before.outcome));
   putJournal(app, place, { ...journal, bytes });
   if (before.outcome?.kind === "returned") app.release(before.outcome.body);
   releaseRequest(app, before);
@@ -340,8 +343,8 @@ function park(
   return { ...ok, task: task.id, effect: { round, parked: more !== true } };
 }
 
-export function effectDone(app: Application, command: EffectDone): CommandResult {
-  const found = writer(app, command);
+export function applyEffectDone(app: Application, command: EffectDone): CommandResult {
+  const found = checkWriter(app, command);
   if (!isOwned(found)) return found;
   const before = app.tx.effect(command.task, command.step, command.member, command.n);
   const isAsleep = before !== undefined && isSleep(before);
@@ -405,7 +408,7 @@ function record(
   before: EffectRecord,
 ): CommandResult | undefined {
   const { outcome } = place;
-  const size = outcomeBytes(outcome);
+  const size = countOutcomeBytes(outcome);
   if (size > limits.INLINE_BODY_BYTES_MAX) {
     return refused(
       "TRIAD_BODY_TOO_LARGE",
@@ -436,7 +439,7 @@ function record(
  * Handles a person's decision, or the end of the time to answer. The step continues with the given
  * outcome, or with a new call under a new key.
  */
-export function effectResolved(app: Application, command: EffectResolved): CommandResult {
+export function applyEffectResolved(app: Application, command: EffectResolved): CommandResult {
   const task = app.tx.task(command.task);
   if (task === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${command.task}`);
   if (task.resolutions.includes(command.request))
@@ -485,7 +488,7 @@ export function effectResolved(app: Application, command: EffectResolved): Comma
   }
   if (verdict.kind === "repeat")
     put(app, place, { ...effect, round: effect.round + 1, state: "released" });
-  else if (verdict.kind === "done") writeResult(app, place, effect, resultOf(verdict.value));
+  else if (verdict.kind === "done") writeResult(app, place, effect, createResult(verdict.value));
   else {
     // Other questions whose time is over end with this one, in the order of their times.
     const late = asked(app.tx, task.id, task.step).filter(
@@ -502,7 +505,7 @@ export function effectResolved(app: Application, command: EffectResolved): Comma
   noteAnswerer(app, task, effect, command);
   if (effect.undoes === "step" && verdict.kind === "done")
     undoGoesOn(app, { ...task, status: "running", resolutions }, command.assign);
-  else goOn(app, place, command.assign, verdict.kind === "repeat");
+  else resumeStep(app, place, command.assign, verdict.kind === "repeat");
   return { ...ok, task: task.id, status: app.tx.task(task.id)?.status ?? task.status };
 }
 
@@ -522,11 +525,11 @@ function whyNotWaiting(
   return `the question of effect ${n} has been answered${effect.by === undefined ? "" : ` by ${effect.by}`}`;
 }
 
-const resultOf = (value: string): Result => ({ whole: value, value: "", apart: value });
+const createResult = (value: string): Result => ({ whole: value, value: "", apart: value });
 
 /** The result if nobody answered in time. */
 function lateResult({ answer, question }: EffectRecord): Parameters<typeof writeResult>[3] {
-  if (answer?.otherwise !== undefined) return resultOf(answer.otherwise);
+  if (answer?.otherwise !== undefined) return createResult(answer.otherwise);
   // The error may reach the model and the user.
   const subject = answer?.answeredBy === "staff" ? "a question for the staff" : (question ?? "");
   return {

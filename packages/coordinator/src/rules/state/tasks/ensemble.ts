@@ -116,14 +116,16 @@ function settleVote(
   const { step } = task;
   const { aggregate: kind, agents, quorum = agents, moreThan, awaitAll } = strategy;
   const isVote = aggregationOf(kind).kind === "vote";
-  const ranked = rankedMembers(step);
-  const votes = ranked.map((member, rank) => voteOf(member, rank, answers));
+  const ranked = rankMembers(step);
+  const votes = ranked.map((member, rank) => toVote(member, rank, answers));
   const vote = aggregate(kind, votes, { quorum, moreThan }, closing);
   if (!vote.decided) return vote.impossible ? "impossible" : "open";
   const winner = answers.find(({ member }) => member === ranked[vote.winner]);
   if (winner === undefined) throw new Error(`task ${task.id}: the winner of a vote has no answer`);
-  const text = textOf(winner);
-  const agreeing = !isVote ? [winner] : answers.filter((answer) => textOf(answer) === text);
+  const text = getComparedText(winner);
+  const agreeing = !isVote
+    ? [winner]
+    : answers.filter((answer) => getComparedText(answer) === text);
   const withFacts = agreeing.filter(({ partial }) => Object.keys(partial.facts).length > 0);
   let counting = withFacts;
   if (isVote && (withFacts.length > 0 || awaitAll === true) && !closing) {
@@ -170,10 +172,11 @@ function commitVote(
   const { output } = winner.partial;
   const members = task.step.members.map((member): StepMember => {
     const answer = answers.find((one) => one.member === member);
-    if (member === winner.member) return memberOf(member, answer, vote.enough ? "won" : "differed");
+    if (member === winner.member)
+      return toStepMember(member, answer, vote.enough ? "won" : "differed");
     if (answer === undefined)
-      return memberOf(member, answer, member.state === "failed" ? "failed" : "voided");
-    return memberOf(
+      return toStepMember(member, answer, member.state === "failed" ? "failed" : "voided");
+    return toStepMember(
       member,
       answer,
       agreeing.includes(answer) && vote.enough ? "agreed" : "differed",
@@ -226,11 +229,11 @@ function noMajority({ step, strategy }: OpenTask, { vote: { votes, share } }: Vo
  * The order that decides ties: first the better judged member, then the one that the router chose
  * earlier. It does not depend on speed.
  */
-function rankedMembers({ members }: OpenStep): readonly Member[] {
+function rankMembers({ members }: OpenStep): readonly Member[] {
   return members.toSorted((a, b) => b.voteWeight - a.voteWeight || a.member - b.member);
 }
 
-function voteOf(member: Member, rank: number, answers: readonly Answer[]): MemberVote {
+function toVote(member: Member, rank: number, answers: readonly Answer[]): MemberVote {
   const answer = answers.find((one) => one.member === member);
   const state = member.state === "finished" || member.state === "failed" ? member.state : "open";
   // The vote weight of a member without an agent is not known yet, so assume the maximum.
@@ -238,11 +241,11 @@ function voteOf(member: Member, rank: number, answers: readonly Answer[]): Membe
   const given =
     answer === undefined
       ? { output: "" }
-      : { output: textOf(answer), quality: answer.partial.quality ?? undefined };
+      : { output: getComparedText(answer), quality: answer.partial.quality ?? undefined };
   return { member: rank, agent: member.agent ?? "", ...given, weight, state };
 }
 
-const textOf = ({ partial }: Answer): string => plainText(answerText(partial.output));
+const getComparedText = ({ partial }: Answer): string => plainText(answerText(partial.output));
 
 /**
  * Follows E2. Once all members have answered, or some have failed but a quorum remains, commits
@@ -279,7 +282,7 @@ function settleJoin(
   app.putConversation(conversation);
   const members = step.members.map((member) => {
     const answer = answers.find((one) => one.member === member);
-    return memberOf(member, answer, answer === undefined ? "failed" : "answered");
+    return toStepMember(member, answer, answer === undefined ? "failed" : "answered");
   });
   // A judge's choice brings the facts and the files of the chosen answer.
   const files = kind === "merge" ? answers.flatMap(({ partial }) => partial.files ?? []) : [];
@@ -341,7 +344,7 @@ function learnOthers(app: Application, answers: readonly Answer[], winner: Answe
   return used;
 }
 
-function memberOf(
+function toStepMember(
   member: Member,
   answer: Answer | undefined,
   outcome: StepMember["outcome"],

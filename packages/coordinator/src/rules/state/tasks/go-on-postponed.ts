@@ -4,7 +4,7 @@ import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { PostponedRecord } from "../store/postponed.ts";
-import { conversationOf, endTask } from "./task-lifecycle.ts";
+import { endTask, getConversation } from "./task-lifecycle.ts";
 import { beginUndo } from "./undo.ts";
 
 export function goOnPostponed(app: Application): void {
@@ -30,7 +30,7 @@ function goOnEnding(
 ): void {
   if (undoing === undefined) throw new Error(`task ${held.id} undoes nothing`);
   const task = { ...held, step: undo.step, deadlineAt: undo.deadlineAt };
-  const conversation = conversationOf(app, task);
+  const conversation = getConversation(app, task);
   if (beginUndo(app, task, conversation, undoing, undo)) return;
   const { status, error, step } = undoing;
   const ending = {

@@ -22,7 +22,7 @@ import { canCheck, isInCheck, isUnchecked } from "../store/check-state.ts";
 import { charged, NO_USAGE, paidInStep } from "../store/usage.ts";
 import { versionOfWorker } from "../store/version-choice.ts";
 import { openTasks } from "../team/install-team.ts";
-import { conversationOf, endTask, interrupt, startIfFree } from "./task-lifecycle.ts";
+import { endTask, getConversation, interrupt, startIfFree } from "./task-lifecycle.ts";
 
 export function finishCheck(
   app: Application,
@@ -93,7 +93,7 @@ function admit(
 ): void {
   if (before.check?.interrupts === true) interrupt(app, before);
   app.putTask({ ...admitted, phase: "queued", status: "queued" });
-  startIfFree(app, conversationOf(app, before), picks);
+  startIfFree(app, getConversation(app, before), picks);
 }
 
 /**
@@ -137,7 +137,7 @@ function refuse(app: Application, task: TaskRecord, member: Member, command: Ste
     ...about,
   });
   const refused: TaskRecord = { ...told, steps: record.n, firstAgent: agent, refusal: "input" };
-  endTask(app, refused, conversationOf(app, task), "completed", { output, picks: command.assign });
+  endTask(app, refused, getConversation(app, task), "completed", { output, picks: command.assign });
 }
 
 /** Follows K4. Called after each command. */

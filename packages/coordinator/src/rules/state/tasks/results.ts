@@ -43,9 +43,9 @@ export function writeResult(
 ): void {
   const { task, step, member } = place;
   const journal = journalOf(app.tx, place);
-  const outcome = "kind" in result ? result : fitted(app, effect, result, journal);
+  const outcome = "kind" in result ? result : fitOutcome(app, effect, result, journal);
   const start = app.tx.task(task)?.step?.members[member]?.start ?? 0;
-  putJournal(app, place, { ...journal, bytes: journal.bytes + outcomeBytes(outcome) });
+  putJournal(app, place, { ...journal, bytes: journal.bytes + countOutcomeBytes(outcome) });
   if (outcome.kind === "returned") app.retain(outcome.body);
   const state = outcome.kind === "returned" ? "done" : "failed";
   const seq = nextSeq(app.tx, place, seqOfOthers(start));
@@ -58,13 +58,13 @@ export function writeResult(
   });
 }
 
-function fitted(
+function fitOutcome(
   app: Application,
   { name, n }: EffectRecord,
   { whole, value, apart, marks = {} }: Result,
   used: { readonly bytes: number; readonly count: number },
 ): EffectOutcome {
-  const left = limits.EFFECTS_BYTES_MAX - used.bytes - jsonBytes(marks.files);
+  const left = limits.EFFECTS_BYTES_MAX - used.bytes - countJsonBytes(marks.files);
   const room = Math.min(
     limits.INLINE_BODY_BYTES_MAX,
     left - Math.max(0, limits.EFFECTS_MAX - used.count) * REFERENCE_BYTES,
@@ -91,15 +91,15 @@ function fitted(
   };
 }
 
-export function outcomeBytes(outcome: EffectOutcome): number {
+export function countOutcomeBytes(outcome: EffectOutcome): number {
   if (outcome.kind === "threw") return encodeCanonical(outcome.error as never).length;
   return (
     utf8Length(outcome.value) +
-    jsonBytes(outcome.facts) +
-    jsonBytes(outcome.files) +
-    jsonBytes(outcome.modelOutput)
+    countJsonBytes(outcome.facts) +
+    countJsonBytes(outcome.files) +
+    countJsonBytes(outcome.modelOutput)
   );
 }
 
-const jsonBytes = (value: object | undefined): number =>
+const countJsonBytes = (value: object | undefined): number =>
   value === undefined ? 0 : utf8Length(JSON.stringify(value));

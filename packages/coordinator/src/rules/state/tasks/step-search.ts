@@ -8,7 +8,7 @@ import type { Budget } from "../records/long-task-records.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { isIndexed, noteFacts, noteSettled, noteUndoable, searchOf } from "../store/step-index.ts";
 import type { Transaction } from "../store/transaction.ts";
-import { membersOf } from "./assignment.ts";
+import { countMembers } from "./assignment.ts";
 import { canUndo } from "./undoable.ts";
 
 /** Returns whether the task has all its records now. */
@@ -23,14 +23,14 @@ export function searchSteps(tx: Transaction, task: TaskRecord, budget: Budget): 
 
 /** Returns false if the budget has ended in a called task. */
 function searchStep(tx: Transaction, task: TaskRecord, n: number, budget: Budget): boolean {
-  const effects = Array.from({ length: membersOf(task) }, (_, k) =>
+  const effects = Array.from({ length: countMembers(task) }, (_, k) =>
     tx.effects(task.id, n, k),
   ).flat();
   for (const { call } of effects) {
     const called = call === undefined ? undefined : tx.task(call);
     if (called !== undefined && !searchSteps(tx, called, budget)) return false;
   }
-  budget.records -= membersOf(task) + effects.length;
+  budget.records -= countMembers(task) + effects.length;
   if (effects.some(({ undone }) => undone === true)) noteSettled(tx, task.id, n, true);
   if (effects.some((effect) => canUndo(tx, effect))) noteUndoable(tx, task.id, n);
   if (n !== CHECK_STEP && n <= task.steps) noteFacts(tx, task, n);

@@ -58,7 +58,7 @@ type StepReport = {
  * Returns the open step if the report's fence still owns it. Otherwise returns the answer, and
  * changes nothing.
  */
-export function owned(app: Application, report: StepReport): Owned | CommandResult {
+export function findOwnedStep(app: Application, report: StepReport): Owned | CommandResult {
   const task = app.tx.task(report.task);
   if (task === undefined) return refused("TRIAD_TASK_NOT_FOUND", `no task ${report.task}`);
   // A committed step's record contains the fences that won. The same fence again means a repeated
@@ -71,13 +71,17 @@ export function owned(app: Application, report: StepReport): Owned | CommandResu
   if (task.phase === "ended") return { outcome: "ended", task: task.id, status: task.status };
   const member = task.step?.n === report.step ? task.step.members[report.member] : undefined;
   if (task.step === null || member === undefined || member.fence !== report.fence)
-    return fenced(app, task, member);
+    return rejectFenced(app, task, member);
   if (member.state === "finished") return { outcome: "duplicate", task: task.id };
-  if (member.state !== "assigned") return fenced(app, task, member);
+  if (member.state !== "assigned") return rejectFenced(app, task, member);
   return { task: task as Owned["task"], member };
 }
 
-function fenced(app: Application, task: TaskRecord, member: Member | undefined): CommandResult {
+function rejectFenced(
+  app: Application,
+  task: TaskRecord,
+  member: Member | undefined,
+): CommandResult {
   app.emit({ kind: "attempt", agent: member?.agent ?? "", outcome: "fenced", serviceMs: 0 });
   return { outcome: "fenced", task: task.id };
 }
@@ -89,7 +93,7 @@ export function isOwned(value: Owned | CommandResult): value is Owned {
 /**
  * Checks a result again, although workers check it before sending. Only a faulty worker fails here.
  */
-function invalidResult(command: StepFinished, task: TaskRecord): TaskError | undefined {
+function checkResult(command: StepFinished, task: TaskRecord): TaskError | undefined {
   // The size of a stored output does not count here. The schema limits it, and its reference is
   // small.
   const bytes =
@@ -113,8 +117,8 @@ function invalidResult(command: StepFinished, task: TaskRecord): TaskError | und
   return undefined;
 }
 
-export function stepFinished(app: Application, command: StepFinished): CommandResult {
-  const found = owned(app, command);
+export function applyStepFinished(app: Application, command: StepFinished): CommandResult {
+  const found = findOwnedStep(app, command);
   if (!isOwned(found)) return found;
   const { task, member } = found;
   if (task.undoing !== undefined) {
@@ -122,7 +126,7 @@ export function stepFinished(app: Application, command: StepFinished): CommandRe
     return { ...ok, task: task.id };
   }
   const invalid = (error: TaskError): CommandResult =>
-    stepFailed(app, {
+    applyStepFailed(app, {
       ...command,
       type: "StepFailed",
       cause: "invalid",
@@ -130,7 +134,7 @@ export function stepFinished(app: Application, command: StepFinished): CommandRe
       error,
       retryAt: 0,
     });
-  const error = invalidResult(command, task);
+  const error = checkResult(command, task);
   if (error !== undefined) return invalid(error);
   if (isInCheck(task)) {
     finishCheck(app, task, member, command);
@@ -183,8 +187,8 @@ export function stepFinished(app: Application, command: StepFinished): CommandRe
   return { ...ok, task: task.id };
 }
 
-export function stepFailed(app: Application, command: StepFailed): CommandResult {
-  const found = owned(app, command);
+export function applyStepFailed(app: Application, command: StepFailed): CommandResult {
+  const found = findOwnedStep(app, command);
   if (!isOwned(found)) return found;
   const { task, member } = found;
   const name = member.agent ?? "";
@@ -213,7 +217,7 @@ export function stepFailed(app: Application, command: StepFailed): CommandResult
     app.putTask(assignPicks(app, replaceMember(task, waiting), command.assign));
     return { ...ok, task: task.id };
   }
-  memberFailed(
+  failMember(
     app,
     task,
     { ...member, state: "failed", fence: member.fence, error: command.error },
@@ -261,7 +265,7 @@ function noteFailure(app: Application, place: Place, member: Member, command: St
  * A member has failed for good. The task fails with it, unless an ensemble can continue without it,
  * or another agent takes its step.
  */
-function memberFailed(
+function failMember(
   app: Application,
   task: TaskRecord,
   failed: Member,
@@ -291,8 +295,8 @@ function memberFailed(
   });
 }
 
-export function stepLost(app: Application, command: StepLost): CommandResult {
-  const found = owned(app, command);
+export function applyStepLost(app: Application, command: StepLost): CommandResult {
+  const found = findOwnedStep(app, command);
   if (!isOwned(found)) return found;
   loseAssignment(app, found.task, found.member, command.alone, command.assign);
   return { ...ok, task: found.task.id };
@@ -311,7 +315,7 @@ export function loseAssignment(
 ): void {
   const released = releaseLost(app, member, alone);
   if ("unstable" in released) {
-    memberFailed(
+    failMember(
       app,
       task,
       { ...member, state: "failed", error: released.unstable },

@@ -51,13 +51,13 @@ import { type Application, ok, refused } from "../store/application.ts";
 import { checksMessages, isInCheck, isOutside, isUnchecked } from "../store/check-state.ts";
 import { removeContext } from "../store/runtime-context.ts";
 import { charged, NO_USAGE, paidInStep } from "../store/usage.ts";
-import { refusalOf, requestBytes, seenBefore } from "./admission.ts";
-import { assignPicks, membersOf, newStep, voidOthers } from "./assignment.ts";
+import { checkAdmission, findDuplicate, requestBytes } from "./admission.ts";
+import { assignPicks, countMembers, createStep, voidOthers } from "./assignment.ts";
 import { recallEvents } from "./earlier-calls.ts";
 import { countTask } from "./task-counts.ts";
 import { beginUndo, retriedStep, stepUndone } from "./undo.ts";
 
-export function newConversation(id: string): ConversationRecord {
+export function createConversation(id: string): ConversationRecord {
   return {
     id,
     root: "",
@@ -87,10 +87,10 @@ export function openTask(
 ): CommandResult {
   const full = parent === undefined ? spaceRefusal(app.tx, command.task, app.at) : undefined;
   const seen =
-    seenBefore(app, command) ??
+    findDuplicate(app, command) ??
     removalRefusal(app.tx, command) ??
     full ??
-    refusalOf(app, command, parent === undefined ? "user" : "agent");
+    checkAdmission(app, command, parent === undefined ? "user" : "agent");
   return (
     seen ??
     chatRefusal(app.tx, command) ??
@@ -122,7 +122,7 @@ export function addTask(
   const before = enterChat(
     app,
     tx.conversation(command.conversation) ??
-      recallEvents(app, newConversation(command.conversation), earlierCalls),
+      recallEvents(app, createConversation(command.conversation), earlierCalls),
     command,
   );
   const task: TaskRecord = {
@@ -190,10 +190,10 @@ export function addTask(
   countTask(app, task, 1);
   if (task.parent === undefined) noteWriter(app, before.id, task.user);
   const conversation = { ...before, opened: before.opened + 1, tasks: before.tasks + 1 };
-  const told = app.tell(task, { event: "accepted" });
-  if (task.startAt === undefined) takeTurn(app, told, conversation, command.assign);
+  const announced = app.tell(task, { event: "accepted" });
+  if (task.startAt === undefined) takeTurn(app, announced, conversation, command.assign);
   else {
-    app.putTask({ ...told, status: "queued" });
+    app.putTask({ ...announced, status: "queued" });
     app.putConversation(conversation);
   }
   return { ...ok, task: task.id, conversation: conversation.id, status: "running" };
@@ -224,13 +224,13 @@ function beginCheck(
   conversation: ConversationRecord,
   picks: readonly Assignment[],
 ): void {
-  const error = whyNobodyTakes(app, task);
+  const error = checkServable(app, task);
   if (error !== undefined) {
     endTask(app, task, conversation, "failed", { error, picks });
     return;
   }
   app.putConversation(conversation);
-  const step = newStep(
+  const step = createStep(
     CHECK_STEP,
     task.requires,
     task.to ?? firstAgent(app.tx, task, conversation),
@@ -240,7 +240,7 @@ function beginCheck(
 }
 
 /** The team may have changed while the task was queued. */
-function whyNobodyTakes(app: Application, task: TaskRecord): TaskError | undefined {
+function checkServable(app: Application, task: TaskRecord): TaskError | undefined {
   return task.scores === undefined
     ? (namedIsGone(app.tx, task) ?? unservable(app, task, task.requires))
     : undefined;
@@ -267,7 +267,7 @@ export function interrupt(
       before.phase !== "ended" &&
       before.undoing === undefined
     )
-      endTask(app, before, conversationOf(app, before), "cancelled", { error, picks: [] });
+      endTask(app, before, getConversation(app, before), "cancelled", { error, picks: [] });
   }
 }
 
@@ -281,7 +281,7 @@ function cancelReplaced(app: Application, ids: readonly string[]): void {
   for (const id of ids) {
     const task = app.tx.task(id);
     if (task === undefined) continue;
-    const conversation = conversationOf(app, task);
+    const conversation = getConversation(app, task);
     if (conversation.chat === undefined) unstored.add(conversation.id);
     if (task.phase !== "ended" && task.undoing === undefined)
       endTask(app, task, conversation, "cancelled", { error, picks: [] });
@@ -298,7 +298,7 @@ export function startDue(app: Application, { task: id, assign: picks }: StartTas
   const { startAt, ...due } = task;
   if (startAt === undefined) return { outcome: "duplicate", task: id, status: task.status };
   if (startAt > app.at) return refused("TRIAD_BAD_REQUEST", `task ${id} does not begin yet`);
-  takeTurn(app, due, conversationOf(app, task), picks);
+  takeTurn(app, due, getConversation(app, task), picks);
   return { ...ok, task: id };
 }
 
@@ -354,7 +354,7 @@ export function startTask(
   // The user of a called task has not written its input.
   const author = task.parent === undefined ? labelsOf(task) : {};
   const files = input.files ?? seen?.opened.files;
-  const said = {
+  const message = {
     ...author,
     text: heardInput(input),
     facts: after.facts,
@@ -365,7 +365,7 @@ export function startTask(
     task: task.id,
     step: 0,
     by: "user",
-    ...said,
+    ...message,
   });
   if (seen !== undefined) conversation = appendCopies(app, conversation, seen.after);
   const started: TaskRecord = {
@@ -373,14 +373,14 @@ export function startTask(
     ...(task.check === undefined ? {} : { check: { ...task.check, state: "entered" } }),
     phase: "open",
     status: "running",
-    step: newStep(
+    step: createStep(
       1,
       task.requires,
       task.to ?? firstAgent(app.tx, task, conversation),
-      membersOf(task),
+      countMembers(task),
     ),
   };
-  const error = "error" in set ? set.error : whyNobodyTakes(app, task);
+  const error = "error" in set ? set.error : checkServable(app, task);
   if (error !== undefined) {
     endTask(app, started, conversation, "failed", { error, picks });
     return;
@@ -484,7 +484,7 @@ export function undoGoesOn(
       ...(error === null ? {} : { error }),
       ...(from === null ? {} : { failedStep: from }),
     };
-    endTask(app, task, conversationOf(app, task), status, ending);
+    endTask(app, task, getConversation(app, task), status, ending);
   });
 }
 
@@ -518,7 +518,7 @@ function leaveConversation(
   else startNext(app, { ...conversation, busy: null }, ending.picks);
 }
 
-export function conversationOf(app: Application, task: TaskRecord): ConversationRecord {
+export function getConversation(app: Application, task: TaskRecord): ConversationRecord {
   const conversation = app.tx.conversation(task.conversation);
   if (conversation === undefined) throw new Error(`task ${task.id} has no conversation record`);
   return conversation;
@@ -531,7 +531,7 @@ export function conversationOf(app: Application, task: TaskRecord): Conversation
 export function freeConversation(app: Application, task: TaskRecord): void {
   const caller = task.parent === undefined ? undefined : app.tx.task(task.parent.task);
   if (caller !== undefined && caller.phase !== "ended") freeConversation(app, caller);
-  const conversation = conversationOf(app, task);
+  const conversation = getConversation(app, task);
   if (conversation.queue.length > 0 && isFree(app.tx, conversation))
     startNext(app, conversation, []);
 }
@@ -547,7 +547,7 @@ export function startIfFree(
 }
 
 /** A check that waits for a person, or that is being undone, holds nobody back. */
-function firstInQueue({ tx }: Application, { queue }: ConversationRecord): TaskRecord | undefined {
+function findNextTask({ tx }: Application, { queue }: ConversationRecord): TaskRecord | undefined {
   for (const id of queue) {
     const task = tx.task(id);
     if (
@@ -565,7 +565,7 @@ function startNext(
   conversation: ConversationRecord,
   picks: readonly Assignment[],
 ): void {
-  const next = firstInQueue(app, conversation);
+  const next = findNextTask(app, conversation);
   const queue = conversation.queue.filter((id) => id !== next?.id);
   if (next === undefined || (isUnchecked(next) && next.step !== null))
     app.putConversation(conversation);
@@ -589,7 +589,7 @@ export function resumeTask(
   picks: readonly Assignment[],
 ): TaskStatus {
   const task: TaskRecord = { ...before, status: openStatus(app.tx, before) };
-  const conversation = conversationOf(app, task);
+  const conversation = getConversation(app, task);
   if (isOutside(task) || conversation.busy === task.id || isFree(app.tx, conversation)) {
     const { queue } = conversation;
     if (isOutside(task))

@@ -17,7 +17,7 @@ import { onePiece, type PostponedRecord, postpone } from "../store/postponed.ts"
 import type { StateReader } from "../store/state-reader.ts";
 import { noteSettled } from "../store/step-index.ts";
 import { NO_USAGE, paidInStep, refunded } from "../store/usage.ts";
-import { membersOf, newMember, voidOthers } from "./assignment.ts";
+import { countMembers, createMember, voidOthers } from "./assignment.ts";
 import { searchSteps } from "./step-search.ts";
 import { canUndo, lifeOf, memberOf, stepToUndo } from "./undoable.ts";
 import { withoutUndone } from "./undone-work.ts";
@@ -37,7 +37,7 @@ export function beginUndo(
   if (before.undoing !== undefined || undoing.status === "completed") return false;
   const stop = (walks?: UndoWalks): true => {
     if (sofar === undefined && before.step !== null) voidOthers(app, before.step, -1);
-    const idle: Member = { ...newMember(0, null), state: "finished" };
+    const idle: Member = { ...createMember(0, null), state: "finished" };
     const step = {
       n: before.step?.n ?? before.steps + 1,
       requires: null,
@@ -119,9 +119,9 @@ function laterOf(member: Member, { members }: OpenStep): Member {
 
 /** An earlier step, as a retry finds it. All its members get all attempts again. */
 function begun(tx: StateReader, task: TaskRecord, n: number): OpenStep {
-  const members = Array.from({ length: membersOf(task) }, (_, k): Member => {
+  const members = Array.from({ length: countMembers(task) }, (_, k): Member => {
     const { agent = null, attempt = 1, start = 1 } = memberOf(tx, task, n, k) ?? {};
-    return { ...newMember(k, agent), attempt, start, state: "failed" };
+    return { ...createMember(k, agent), attempt, start, state: "failed" };
   });
   return {
     n,
@@ -152,7 +152,7 @@ export function retriedStep(app: Application, task: TaskRecord, first: OpenStep)
     n,
     requires: null,
     named: member.agent,
-    members: [{ ...newMember(0, member.agent), ...later, state: "failed" }],
+    members: [{ ...createMember(0, member.agent), ...later, state: "failed" }],
   };
 }
 

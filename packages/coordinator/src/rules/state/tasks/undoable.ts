@@ -4,7 +4,7 @@ import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/reco
 import type { StateReader } from "../store/state-reader.ts";
 import { isNoted, noteSettled, undoableSteps } from "../store/step-index.ts";
 import type { Transaction } from "../store/transaction.ts";
-import { membersOf, newMember } from "./assignment.ts";
+import { countMembers, createMember } from "./assignment.ts";
 
 /**
  * The newest step with work that can be undone. Of an ensemble, one member undoes its work at a
@@ -15,7 +15,7 @@ export function stepToUndo(
   task: TaskRecord,
   newest: number = task.steps + 1,
 ): OpenStep | undefined {
-  const members = membersOf(task);
+  const members = countMembers(task);
   for (const n of undoableSteps(tx, task, newest, "newestFirst")) {
     for (let k = members - 1; k >= 0; k--) {
       if (
@@ -26,13 +26,13 @@ export function stepToUndo(
       const { agent = null, attempt = 1, start = 1 } = memberOf(tx, task, n, k) ?? {};
       const others = Array.from(
         { length: k },
-        (_, i): Member => ({ ...newMember(i, null), state: "finished" }),
+        (_, i): Member => ({ ...createMember(i, null), state: "finished" }),
       );
       return {
         n,
         requires: null,
         named: agent,
-        members: [...others, { ...newMember(k, agent), attempt, start }],
+        members: [...others, { ...createMember(k, agent), attempt, start }],
       };
     }
   }
@@ -42,7 +42,7 @@ export function stepToUndo(
 /** The step is committed. If its calls with an undo have all failed, no search needs to read it. */
 export function settleUndoable(tx: Transaction, task: TaskRecord, n: number): void {
   if (!isNoted(tx, task.id, n)) return;
-  const effects = Array.from({ length: membersOf(task) }, (_, k) =>
+  const effects = Array.from({ length: countMembers(task) }, (_, k) =>
     tx.effects(task.id, n, k),
   ).flat();
   // The search through a called task from before level 4 has no bound.

@@ -27,7 +27,7 @@ import type { Application } from "../store/application.ts";
 import { onePiece } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { undoableSteps } from "../store/step-index.ts";
-import { membersOf } from "./assignment.ts";
+import { countMembers } from "./assignment.ts";
 import { CallSearch } from "./call-states.ts";
 import { canUndo, memberOf } from "./undoable.ts";
 
@@ -137,7 +137,7 @@ function* stepsWithUndo(
  * nothing has kept the values that it replaced.
  */
 function undoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneStep | undefined {
-  const members = Array.from({ length: membersOf(task) }, (_, k) => ({
+  const members = Array.from({ length: countMembers(task) }, (_, k) => ({
     k,
     effects: tx.effects(task.id, n, k),
   }));
