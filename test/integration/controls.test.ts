@@ -48,13 +48,13 @@ it("the recipes survive kill -9, and nothing has the user's token in clear", asy
     ).text(),
   ).toContain(digestOf(TOKEN));
 
+  const house = { url, keys: { full: "" }, fetchWith: () => fetch };
+  const customer = new Page(house, "for-staff", "defers");
+  expect([await customer.type("Go."), customer.tool()]).toEqual(["", undefined]);
+
   // The approval of a called agent is an approval for the page, which gets no result of its tool.
   for (const approved of [true, false]) {
-    const page = new Page(
-      { url, keys: { full: "" }, fetchWith: () => fetch },
-      `called-${approved}`,
-      "delegates",
-    );
+    const page = new Page(house, `called-${approved}`, "delegates");
     await page.type("Go.");
     expect(page.tool()).toMatchObject({
       type: "tool-callApi",

@@ -11,6 +11,7 @@ import { z } from "zod";
 
 const INPUTS: Readonly<Record<string, object>> = {
   transfer_to_billing: { reason: "charged twice" },
+  ask_manager: { input: "Pay." },
   ask_caller: { input: "Call." },
 };
 
@@ -125,6 +126,12 @@ export default defineTeam({
       guardrails: [(turn) => ({ text: turn.input.replace(/\b\d(?:[ -]?\d){12,18}\b/g, "[card]") })],
     }),
     defineAgent({ name: "caller", instructions: "Call the API.", tools: { callApi } }),
+    defineAgent({
+      name: "manager",
+      instructions: "Refund.",
+      tools: { refund: { ...refund, answeredBy: "staff" } },
+    }),
+    defineAgent({ name: "defers", instructions: "Ask.", calls: ["manager"] }),
     defineAgent({ name: "delegates", instructions: "Ask.", calls: ["caller"] }),
     defineAgent({
       name: "plain",
