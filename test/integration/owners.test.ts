@@ -387,3 +387,33 @@ it("export and deletion find somebody who has only answered in another's ticket"
     (await house.owner.users.get("staff", { space: "acme" })).exchanges.map(({ output }) => output),
   ).not.toContain("Heard 12 Quince Lane");
 });
+
+describe("a page without a server", () => {
+  it("can't set facts, while a server's key can", async () => {
+    const message = { id: "m1", role: "user", parts: [{ type: "text", text: "Hello" }] };
+    const send = (who: Person, facts: object): Promise<Answer> =>
+      who.send("POST", "/v1/server-chat", { page: { id: "facts", message }, facts });
+    const [page, server] = [await signedIn("fay"), byKey("fay")];
+    const answers = [send(page, { a: 1 }), send(server, { "user:a": 1 }), send(server, { a: 1 })];
+    expect(await statuses(answers)).toEqual([403, 403, 200]);
+  });
+
+  it("gets addresses that open one file without a token, as long as the chat exists", async () => {
+    const who = await signedIn("gus");
+    const files = ["one", "two"].map((text) => ({
+      type: "file",
+      mediaType: "text/plain",
+      url: `data:text/plain;base64,${btoa(text)}`,
+    }));
+    await who.page("album", "Look", {}, files);
+    const [, one, two] = (await who.send("GET", "/v1/chat/album")).json.messages[0].parts;
+    expect(await (await fetch(one.url)).text()).toBe("one");
+    const [plain, grant] = one.url.split("?");
+    const prolonged = `${plain}?${grant.replace(".", ".9")}`;
+    for (const url of [plain, `${plain}?grant=`, prolonged, `${two.url.split("?")[0]}?${grant}`])
+      expect((await fetch(url)).status, url).toBe(401);
+    expect((await who.page("album", "Look again", { messageId: "m1" }, [one])).status).toBe(200);
+    await who.send("DELETE", "/v1/chat/album");
+    expect((await fetch(one.url)).status).toBe(404);
+  });
+});

@@ -2,6 +2,7 @@
 import { TriadClient } from "@triad/client";
 import { describe, expect, it, vi } from "vitest";
 import { House } from "./protocols/house.ts";
+import { testMovedRoute } from "./protocols/moved-route.ts";
 import { openedEqualsLive } from "./protocols/opened-chats.ts";
 import { BODIES, Site, StoredPage, WAIT_MS } from "./protocols/stored-page.ts";
 
@@ -264,3 +265,5 @@ it.each(SENDS)("an opened chat equals what a page saw live that sends %s", (send
     "forbidden",
   ]),
 );
+
+testMovedRoute(house);

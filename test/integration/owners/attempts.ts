@@ -118,6 +118,14 @@ export const ATTEMPTS: Readonly<Record<string, Attempt>> = {
   removeChat: (who) => [who.send("DELETE", "/v1/chat/stored")],
   getChatFile: (who, { files }) =>
     files.map((id) => who.send("GET", `/v1/chat/stored/files/${id}`)),
+  sendServerMessage: (who) =>
+    [{}, { user: "ada" }].map((named) => {
+      const message = { id: "m1", role: "user", parts: [{ type: "text", text: "Hello" }] };
+      return who.send("POST", "/v1/server-chat", {
+        page: { id: "served", message, ...named },
+        facts: { city: "Oslo" },
+      });
+    }),
   stopChat: (who) => [who.send("POST", "/v1/chat/support/stop", {})],
   sendChatMessage: (who, { pageQuestion: toolCallId, files }) => [
     who.page("support", "", {

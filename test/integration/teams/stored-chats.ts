@@ -12,8 +12,17 @@ const notes = defineAgent({
   },
 });
 
+/** Fails with an error that no page should read. */
+const broken = defineAgent({
+  name: "broken",
+  retry: { attempts: 1 },
+  step() {
+    throw new Error("select fraud_score");
+  },
+});
+
 export default defineTeam({
   ...airline,
-  agents: [...airline.agents, notes],
+  agents: [...airline.agents, notes, broken],
   chats: { retention: "365d", title: true },
 });

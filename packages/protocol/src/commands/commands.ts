@@ -5,6 +5,7 @@
 
 import { z } from "zod";
 import { addKey, limitSpace, noteBackup, removeKey, who } from "../api/access.ts";
+import { importedMessageSchema } from "../conversation/imported-message.ts";
 import {
   droppedSchema,
   earlierMessagesSchema,
@@ -160,6 +161,8 @@ const openTask = z.object({
   files: optional(namedFiles),
   /** Guardrails check these too. From feature level 4. */
   history: optional(earlierMessagesSchema),
+  /** They come before the observations. From feature level 5. */
+  imported: optional(list(importedMessageSchema, limits.CHAT_IMPORT_EVENTS_MAX)),
   /**
    * Its sender acts for its `user` alone, with the right `chat`. So it may name only that person's
    * files. From feature level 4.

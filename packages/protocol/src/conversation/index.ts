@@ -44,7 +44,14 @@ export {
 } from "./model-response.ts";
 export { createNote, escapeNoteTags, type PromptMessage } from "./notes.ts";
 export { hasPrivateCalls, markPrivateParts, redactForUser } from "./private-parts.ts";
-export { getSummary, isShared, type Piece, type Reader, renderEvents } from "./prompt.ts";
+export {
+  getSummary,
+  isShared,
+  type Piece,
+  type Reader,
+  renderEvents,
+  truncateText,
+} from "./prompt.ts";
 export { isCompaction, renderOwnRound } from "./round-forms.ts";
 export {
   buildPrompt,

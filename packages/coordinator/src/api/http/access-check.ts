@@ -23,6 +23,8 @@ declare module "fastify" {
   interface FastifyContextConfig {
     /** Needs no key. */
     open?: boolean;
+    /** A signed `grant` in the query can replace the key. The route must verify it. */
+    takesGrant?: boolean;
     /** The right that a key needs (A1). */
     right?: Right;
     /**
@@ -68,7 +70,7 @@ export function needsOf({
  */
 export async function checkAccess(request: FastifyRequest, guard: Guard): Promise<void> {
   const { config, url } = request.routeOptions;
-  if (config.open === true) return;
+  if (config.open === true || hasOnlyGrant(request)) return;
   // The sender chooses the Host header, so it can't say for which server a token must be.
   const local =
     url === "/mcp"
@@ -108,6 +110,14 @@ function hasOnlyChat(caller: Caller, right: Right): boolean {
   return (
     caller.mayChat === true &&
     !(allows(caller, right) && (allows(caller, "read") || allows(caller, "submit")))
+  );
+}
+
+export function hasOnlyGrant({ routeOptions, headers, query }: FastifyRequest): boolean {
+  return (
+    routeOptions.config.takesGrant === true &&
+    headers.authorization === undefined &&
+    "grant" in Object(query)
   );
 }
 

@@ -68,8 +68,18 @@ function chatQuestion(
 }
 
 /** Whether the message is only a text, without any other request. */
-function isPlain({ to, startAt, startInMs, whenBusy, facts, observations }: OpenTask): boolean {
+function isPlain({
+  to,
+  startAt,
+  startInMs,
+  whenBusy,
+  facts,
+  observations,
+  hasPage,
+}: OpenTask): boolean {
   const isAddressed =
     [to, startAt, startInMs].some((field) => field !== undefined) || whenBusy === "interrupt";
-  return !isAddressed && Object.keys(facts).length === 0 && observations.length === 0;
+  // A chat's server sends facts with each message, because it can't tell which is an answer.
+  const setsFacts = Object.keys(facts).length > 0 && hasPage !== true;
+  return !isAddressed && !setsFacts && observations.length === 0;
 }

@@ -11,6 +11,7 @@ import {
 } from "@triad/protocol";
 import type { FastifyRequest } from "fastify";
 import { z } from "zod";
+import { hasOnlyGrant } from "../../api/http/access-check.ts";
 import { sendError } from "../../api/http/error-answers.ts";
 import { sendFile } from "../../api/http/routes/file-routes.ts";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
@@ -22,8 +23,8 @@ import type { ChatRecord, ListedChat } from "../../rules/state/records/chat-reco
 import { keys } from "../../rules/state/records/keys.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { namesIn } from "../chats/chat-request.ts";
+import { addressFiles, verifyGrant } from "./file-address.ts";
 import { messagesOf } from "./opened-chat.ts";
-import { filesAddress } from "./page-message.ts";
 import { listOf, StoredChat } from "./stored-chat.ts";
 
 export function chatsAdapter(ports: AdapterPorts): ProtocolAdapter {
@@ -63,6 +64,7 @@ const openQuery = whose.extend({
   before: z.string().optional(),
   since: z.coerce.number().int().min(0).optional(),
 });
+const fileQuery = whose.extend({ grant: z.string().optional() });
 const changes = z.strictObject({
   title: z.string().trim().min(1).max(limits.CHAT_TITLE_LENGTH_MAX).optional(),
   archived: z.boolean().optional(),
@@ -159,7 +161,7 @@ async function getChat(ports: AdapterPorts, { request, signal }: AdapterCall): P
   const record = chat.found();
   const page = await messagesOf(ports, chat, record, {
     ...query,
-    files: filesAddress(request, chat.id),
+    files: addressFiles(ports, request, chat),
   }).catch((error: unknown) => {
     chat.found(); // It may have been deleted meanwhile.
     throw error;
@@ -216,8 +218,12 @@ async function removeChat(ports: AdapterPorts, { request }: AdapterCall): Promis
 
 async function getChatFile(ports: AdapterPorts, { request, reply }: AdapterCall): Promise<unknown> {
   const { state } = ports;
-  const { branches, head } = chatOf(ports, request).found();
   const { file: name } = request.params as { readonly file: string };
+  const { grant = "", ...query } = read(fileQuery, request.query, "query");
+  const chat = hasOnlyGrant(request)
+    ? chatAt(state, verifyGrant(ports, grant, name))
+    : chatOf(ports, request, query).found();
+  const { branches = [], head = "" } = chat ?? {};
   const id = idIn(spaceOf(head), nameIn(name));
   const isOwn =
     isFileId(name) &&

@@ -7,6 +7,7 @@ import type { UIMessage } from "ai";
 import { chatMessageOf } from "../../rules/state/conversations/chat-store.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { Said } from "../chats/chat-request.ts";
+import { wrapImported } from "../chats/history.ts";
 
 interface FormPart {
   readonly type: string;
@@ -89,12 +90,13 @@ export function userMessageOf(state: StateReader, task: string): UIMessage {
 
 /** The history that came with the task, as its agent has got it. */
 export function earlierMessages(state: StateReader, task: string): readonly EarlierSaid[] {
-  const { observations = [] } = state.input(task) ?? {};
-  if (observations.length === 0) return [];
+  const { observations = [], imported = [] } = state.input(task) ?? {};
+  if (observations.length + imported.length === 0) return [];
   const { earlier = [] } = JSON.parse(chatMessageOf(state, task).form ?? "{}") as Partial<Form>;
-  return observations.map(({ by, text }, n) => ({
+  const observed = observations.map(({ by, text }, n) => ({
     by,
     text,
     id: earlier[n + earlier.length - observations.length] ?? `earlier-${n}`,
   }));
+  return [...imported.map(wrapImported), ...observed];
 }

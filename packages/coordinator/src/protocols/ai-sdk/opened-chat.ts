@@ -14,8 +14,9 @@ import type { AdapterPorts } from "../adapter-ports.ts";
 import { createNoticeParts } from "../chats/chat-parts.ts";
 import { hideStaffQuestions } from "../parts/staff-questions.ts";
 import { partsSoFar } from "../parts/task-parts.ts";
+import { type FileAddress, withAddress } from "./file-address.ts";
 import { earlierMessages, messageFrom, userMessageId, userMessageOf } from "./message-form.ts";
-import { answerId, messageChunks, type PageMessage, withAddress } from "./page-message.ts";
+import { answerId, messageChunks, type PageMessage } from "./page-message.ts";
 import { pageMessageOf, type StoredChat } from "./stored-chat.ts";
 
 export interface MessagePage {
@@ -43,7 +44,7 @@ export interface PageQuery {
   /** Of tasks. Each has a message of the user and an answer. */
   readonly limit: number;
   /** Where the page gets the chat's files. */
-  readonly files: string;
+  readonly files: FileAddress;
 }
 
 /** A page ends early once its messages have this much JSON. */
@@ -102,15 +103,23 @@ function readImportedHistory(
   const spoken = earlierMessages(state, task).filter(
     ({ by }) => by === "user" || by === "assistant",
   );
-  return spoken.map(({ id, by, text }) => ({
-    id,
-    role: by as UIMessage["role"],
-    parts: [{ type: "text", text }],
-  }));
+  return spoken.map(({ id, by, text, imported }) =>
+    imported === undefined
+      ? {
+          id,
+          role: by as UIMessage["role"],
+          parts: [{ type: "text", text }],
+        }
+      : JSON.parse(imported.shown),
+  );
 }
 
 /** The user's message and the answer. Each typed answer to a question adds two more. */
-async function exchangeOf(ports: AdapterPorts, { id }: TaskRecord, files: string): Promise<Joined> {
+async function exchangeOf(
+  ports: AdapterPorts,
+  { id }: TaskRecord,
+  files: FileAddress,
+): Promise<Joined> {
   const { notice, replies = [] } = chatMessageOf(ports.state, id);
   const parts = [
     ...createNoticeParts(notice),

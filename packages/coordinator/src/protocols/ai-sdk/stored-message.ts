@@ -21,11 +21,12 @@ import { type AskedBefore, listQuestions } from "../chats/asked-before.ts";
 import type { ChatRequest, Said } from "../chats/chat-request.ts";
 import { ChatMessage, type ChatTask, inputOf, OVERTAKEN } from "../chats/chats.ts";
 import { tasksOf } from "../chats/earlier-task.ts";
-import { systemMessages, unheardWith, wasTold } from "../chats/history.ts";
 import { planRegeneration } from "../chats/regenerated.ts";
+import { systemMessages, unheardWith, wasTold, wrapImported } from "../chats/history.ts";
 import { isInstructed } from "../chats/unfinished-task.ts";
 import { Session } from "../session/session.ts";
 import { branchPoint } from "./branch-point.ts";
+import { importMessages } from "./imported-chat.ts";
 import { type EarlierSaid, earlierMessages, formOf, userMessageOf } from "./message-form.ts";
 import { chooseOtherVersions } from "./other-versions.ts";
 import { PageChat } from "./page-chat.ts";
@@ -175,6 +176,7 @@ class StoredMessage {
       body,
       said: [said],
       agent: asked.agent,
+      facts: asked.facts,
       ...names,
       idempotencyKey: said.name,
       repeats: true,
@@ -187,12 +189,8 @@ class StoredMessage {
   /** Follows S1. A parent that is not known was refused, so the page has it alone. */
   private position(): Position {
     const { named, head, chat } = this;
-    const { messages, parentId } = this.asked;
-    if (head === undefined)
-      return {
-        after: undefined,
-        history: messages.slice(0, -1).map((one) => ({ ...saidOf(one), id: one.id })),
-      };
+    const { parentId } = this.asked;
+    if (head === undefined) return { after: undefined, history: this.readFirstHistory() };
     if (named !== undefined) return this.before(named);
     if (parentId === null) return { after: undefined, history: [] };
     const parent = parentId === undefined ? undefined : chat.find(parentId);
@@ -205,6 +203,24 @@ class StoredMessage {
     )
       throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);
     return { after: parent.task, history: [] };
+  }
+
+  /** Follows S5. If the server has the old messages, those of the page don't count. */
+  private readFirstHistory(): readonly EarlierSaid[] {
+    const { messages, oldMessages, messageId, parentId } = this.asked;
+    const sent = messages.slice(0, -1).map((one) => ({ ...saidOf(one), id: one.id }));
+    if (oldMessages === undefined) return sent;
+    // The first request may already be an edit or a regenerate.
+    const end = oldMessages.findIndex(
+      ({ id }, at) =>
+        id === this.sent.id || id === messageId || (oldMessages[at - 1]?.id ?? null) === parentId,
+    );
+    const kept = end < 0 ? oldMessages : oldMessages.slice(0, end);
+    checkSpeakers(
+      this.caller,
+      kept.map(({ role }) => ({ by: role })),
+    );
+    return [...importMessages(kept).map(wrapImported), ...sent.filter(({ by }) => by === "system")];
   }
 
   private before({ task, earlier }: FoundMessage): Position {
@@ -264,8 +280,9 @@ class StoredMessage {
     const { chat, head, sent, said } = this;
     const goesOn =
       after !== undefined && state.conversation(after.conversation)?.opened === after.place;
+    const first = history.find(({ by }) => by === "user") ?? said;
     const place: ChatPlace = {
-      ...chat.names(inputOf([history.find(({ by }) => by === "user") ?? said])),
+      ...chat.names(inputOf([first.imported?.events[0] ?? first])),
       message: sent.id,
       form: formOf(sent, said, history),
       ...(head === undefined ? {} : { head: head.id }),

@@ -6,9 +6,16 @@
  * - N2: The chats of somebody who has signed in belong to that person.
  */
 import type { IncomingHttpHeaders } from "node:http";
-import { type ChatPlace, encodeCanonical, limits, type RequestSender } from "@triad/protocol";
+import {
+  type ChatPlace,
+  encodeCanonical,
+  type ImportedMessage,
+  limits,
+  type RequestSender,
+} from "@triad/protocol";
 import type { Caller } from "../../api/access/guard.ts";
 import { headerName, userIn } from "../../api/http/name-headers.ts";
+import type { SubmitRequest } from "../../api/requests/api.ts";
 import type { Sha256 } from "../../ports.ts";
 import type { ChatFile } from "./chat-files.ts";
 
@@ -22,6 +29,8 @@ export interface Said {
   readonly files?: readonly ChatFile[];
   /** The ids of the questions that it shows without an answer, if the protocol has such ids. */
   readonly asks?: readonly string[];
+  /** Set if a server has imported it. This replaces its text. */
+  readonly imported?: ImportedMessage;
 }
 
 /** Which chat it is, and whose. */
@@ -38,6 +47,8 @@ export interface ChatRequest {
   readonly said: readonly Said[];
   /** The agent that answers. If absent, the router chooses. */
   readonly agent?: string | undefined;
+  /** What the chat's server sets for a new task. */
+  readonly facts?: SubmitRequest["facts"];
   readonly inBody: ChatNames;
   /**
    * They come before those in the body, because a server sets them, and a page may have written the

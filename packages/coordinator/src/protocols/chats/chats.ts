@@ -322,12 +322,12 @@ export class ChatMessage {
       ...(place === undefined ? {} : { place }),
       ...(otherVersions && { otherVersions }),
     };
-    const task = await this.session.open(
-      order,
-      sender,
-      usersMessages(history, observations, attached),
-      this.request.hasPage,
-    );
+    const task = await this.session.open(order, sender, {
+      history: usersMessages(history, observations, attached),
+      hasPage: this.request.hasPage === true,
+      imported: history.flatMap(({ imported }) => imported ?? []),
+      serverFacts: this.request.facts,
+    });
     if (task !== follows) await noteOpener(this.ports, caller, task);
     return task;
   }

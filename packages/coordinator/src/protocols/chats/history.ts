@@ -1,5 +1,11 @@
 /** What a conversation knows of its chat, and what a new task is told of it. */
-import { type EarlierMessage, limits, type Observation, utf8Length } from "@triad/protocol";
+import {
+  type EarlierMessage,
+  type ImportedMessage,
+  limits,
+  type Observation,
+  utf8Length,
+} from "@triad/protocol";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { isUnheard } from "../../rules/state/store/check-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
@@ -30,9 +36,18 @@ export function readHistory(state: StateReader, last: TaskRecord): readonly Said
  * The earlier messages that came with one that no agent has heard. The conversation lacks them too.
  */
 export function unheardWith(state: StateReader, task: TaskRecord): readonly Said[] {
-  return isUnheard(task)
-    ? (state.input(task.id)?.observations ?? []).map(saidOf).filter(({ by }) => by !== "system")
-    : [];
+  if (!isUnheard(task)) return [];
+  const { observations = [], imported = [] } = state.input(task.id) ?? {};
+  return [
+    ...imported.map(wrapImported),
+    ...observations.map(saidOf).filter(({ by }) => by !== "system"),
+  ];
+}
+
+/** It has no text, so it does not become an observation too. */
+export function wrapImported(imported: ImportedMessage): Said & { readonly id: string } {
+  const { id, role } = JSON.parse(imported.shown) as { id: string; role: string };
+  return { id, by: role, text: "", imported };
 }
 
 export const systemMessages = (said: readonly Said[]): readonly Said[] =>

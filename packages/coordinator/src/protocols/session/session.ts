@@ -5,7 +5,6 @@
 import {
   type AnyPart,
   type ClientProtocol,
-  type EarlierMessage,
   encodeCanonical,
   isId,
   type Json,
@@ -26,6 +25,7 @@ import type { AdapterCall } from "../../api/http/routes/protocol-routes.ts";
 import { effectBodySchema } from "../../api/http/shapes/requests.ts";
 import { submitRefusal } from "../../api/http/submit-check.ts";
 import type { SubmitRequest } from "../../api/requests/api.ts";
+import type { SubmitOptions } from "../../api/requests/commands.ts";
 import { ableAgents } from "../../rules/state/learning/candidates.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import { versionFor } from "../../rules/state/store/version-choice.ts";
@@ -41,6 +41,12 @@ export interface Standing {
   readonly question: Question | undefined;
   /** Only of a completed task. */
   readonly output: string | undefined;
+}
+
+/** What a chat adds to the request of a task. */
+interface ChatExtras extends Pick<SubmitOptions, "history" | "hasPage" | "imported"> {
+  /** Unlike the facts of a request, they are allowed with the right `chat`. */
+  readonly serverFacts?: SubmitRequest["facts"];
 }
 
 export interface ShownAgent {
@@ -142,16 +148,17 @@ export class Session {
   async open(
     order: SubmitRequest,
     sender?: RequestSender,
-    history: readonly EarlierMessage[] = [],
-    hasPage = false,
+    { serverFacts, ...fromChat }: ChatExtras = {},
   ): Promise<string> {
     const { commands, reads, state } = this.ports;
-    const refusal = submitRefusal(order);
+    const facts = serverFacts === undefined ? {} : { facts: serverFacts };
+    const refusal = submitRefusal({ ...order, ...facts });
     if (refusal !== undefined) throw refusal;
     const { caller } = this;
     const { observations, ...asked } = order;
     const allowed = {
       ...requestOf(caller, asked),
+      ...facts,
       ...(observations === undefined ? {} : { observations }),
     };
     // A chat that began with another key goes on in its conversation, although that has no owner.
@@ -166,8 +173,7 @@ export class Session {
     const from = {
       space: caller.space,
       chat: caller.chat,
-      history,
-      hasPage,
+      ...fromChat,
       traceparent: caller.traceparent,
       ...(sender === undefined ? {} : { sender }),
     };

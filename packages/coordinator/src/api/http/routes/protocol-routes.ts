@@ -44,6 +44,7 @@ interface AdapterRoute {
   readonly right?: Right;
   /** See access-check.ts. */
   readonly forUsers?: true;
+  readonly takesGrant?: true;
 }
 
 /** Their bodies may have the bytes of files. */
@@ -51,6 +52,7 @@ const WITH_FILES: ReadonlySet<string> = new Set([
   "createChatCompletion",
   "createResponse",
   "sendChatMessage",
+  "sendServerMessage",
 ]);
 
 const ROUTES: readonly AdapterRoute[] = [
@@ -90,6 +92,16 @@ const ROUTES: readonly AdapterRoute[] = [
     forUsers: true,
     summary:
       "A message of `useChat` of the AI SDK, or the answer to a question. The stream has the agent's answer.",
+  },
+  {
+    adapter: "ai-sdk",
+    method: "POST",
+    url: "/v1/server-chat",
+    operationId: "sendServerMessage",
+    right: "submit",
+    forUsers: true,
+    summary:
+      "The same from a page's server: `page` is the page's request, `facts` are set with its message, and `oldMessages` begin a stored chat.",
   },
   {
     adapter: "ai-sdk",
@@ -152,7 +164,8 @@ const ROUTES: readonly AdapterRoute[] = [
     operationId: "getChatFile",
     right: "read",
     forUsers: true,
-    summary: "The bytes of a file of a stored chat.",
+    takesGrant: true,
+    summary: "The bytes of a file of a stored chat. An address with a `grant` needs no token.",
   },
   {
     adapter: "mcp",
@@ -227,7 +240,9 @@ export function registerProtocolRoutes(
   held: HeldRequests,
   streaming: EventStreamOptions,
 ): void {
-  for (const { adapter, method, url, operationId, summary, right, forUsers = false } of ROUTES) {
+  for (const route of ROUTES) {
+    const { adapter, method, url, operationId, summary, right } = route;
+    const { forUsers = false, takesGrant = false } = route;
     const open = async (): Promise<ProtocolAdapter> => {
       if (openAdapter === undefined)
         throw new TriadError("TRIAD_NOT_AVAILABLE", "This server speaks no other protocols.");
@@ -241,7 +256,8 @@ export function registerProtocolRoutes(
       method,
       url,
       exposeHeadRoute: false,
-      config: right === undefined ? { open: true } : { right, inSpaces: true, forUsers },
+      config:
+        right === undefined ? { open: true } : { right, inSpaces: true, forUsers, takesGrant },
       ...(WITH_FILES.has(operationId) ? { bodyLimit: limits.CHAT_BODY_BYTES_MAX } : {}),
       schema: { tags: [adapter], operationId, summary, response: answers },
       serializerCompiler: () => JSON.stringify,

@@ -8,6 +8,7 @@ import type {
   FileView,
   Heard,
   OpenTask,
+  ImportedMessage,
   Rewritten,
 } from "@triad/protocol";
 
@@ -18,6 +19,7 @@ import type {
 export interface InputRecord {
   readonly input: string;
   readonly observations: readonly Heard[];
+  readonly imported?: readonly ImportedMessage[];
   readonly facts: FactsDelta;
   readonly files?: readonly FileView[];
   readonly embedding: Uint8Array | null;

@@ -68,9 +68,10 @@ export function findDuplicate(
   };
 }
 
-export function requestBytes(command: TaskOrder): number {
+export function requestBytes(command: TaskOrder & Pick<OpenTask, "imported">): number {
   let bytes = utf8Length(command.input) + deltaBytes(command.facts);
   for (const observation of command.observations) bytes += utf8Length(observation.text);
+  for (const { shown } of command.imported ?? []) bytes += utf8Length(shown);
   return bytes;
 }
 
@@ -96,7 +97,8 @@ export function findMisfit(
     return refused("TRIAD_NO_CANDIDATE", ONLY_INTERNAL);
   if (command.user === undefined && userNamesIn(app.tx, undefined, command.facts).length > 0)
     return refused(USER_MISSING.code, USER_MISSING.message);
-  const bytes = requestBytes(command);
+  // An imported chat has a limit of its own.
+  const bytes = requestBytes({ ...command, imported: [] });
   if (bytes > limits.INLINE_BODY_BYTES_MAX) {
     return refused(
       "TRIAD_BODY_TOO_LARGE",

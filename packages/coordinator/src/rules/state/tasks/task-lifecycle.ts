@@ -169,6 +169,7 @@ export function addTask(
   const input: InputRecord = {
     input: command.input,
     observations: command.observations,
+    ...(command.imported === undefined ? {} : { imported: command.imported }),
     facts: command.facts,
     ...takeFiles(app, command),
     embedding: command.embedding ?? null,
@@ -336,6 +337,14 @@ export function startTask(
     shareOriginals(app, task, seen);
     conversation = appendCopies(app, conversation, seen.before);
   }
+  for (const heard of input.imported?.flatMap(({ events }) => events) ?? [])
+    conversation = app.append(conversation, {
+      type: "observed",
+      task: task.id,
+      step: 0,
+      ...heard,
+      facts: {},
+    });
   for (const [n, heard] of input.observations.entries()) {
     if (input.dropped?.includes(n) === true) continue;
     const { text } = input.rewritten?.find(({ observation }) => observation === n) ?? heard;

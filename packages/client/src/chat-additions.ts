@@ -1,0 +1,47 @@
+/** What a chat's server adds to a page's message: facts, and the chat from before Triad. */
+import { parsedChat } from "./chat-uploads.ts";
+
+/** Gets a copy of the request, so it may read the body. The page has chosen the chat's `id`. */
+type ChatCallback<Result> = (
+  request: Request,
+  chat: { readonly id: string; readonly user: string | undefined },
+) => Result | undefined | Promise<Result | undefined>;
+
+export interface ChatAdditions {
+  /**
+   * Facts for each new message, such as the user's city. Instructions, `prepareStep` and tools read
+   * them. The page can't set them.
+   */
+  readonly facts?: ChatCallback<object>;
+  /**
+   * Returns the `UIMessage`s of a chat that your own database has, with their tool calls. It is
+   * called for a message of a chat that Triad does not have yet. Check that the chat is the user's.
+   * Needs `history: "stored"`.
+   */
+  readonly importChat?: ChatCallback<readonly object[]>;
+}
+
+interface PageRequest {
+  readonly request: Request;
+  readonly user: string | undefined;
+  readonly body: ArrayBuffer | string | undefined;
+  readonly hasChat: (id: string) => Promise<boolean>;
+}
+
+/** Returns the body for `POST /v1/server-chat`. Undefined if there is nothing to add. */
+export async function addToMessage(
+  { facts, importChat }: ChatAdditions,
+  { request, user, body, hasChat }: PageRequest,
+): Promise<string | undefined> {
+  if (facts === undefined && importChat === undefined) return undefined;
+  const page = parsedChat(typeof body === "string" ? body : new TextDecoder().decode(body));
+  const id = page?.["id"];
+  // The coordinator says what is wrong with such a body.
+  if (typeof id !== "string") return undefined;
+  const imports = importChat !== undefined && !(await hasChat(id));
+  return JSON.stringify({
+    page,
+    facts: await facts?.(request.clone(), { id, user }),
+    oldMessages: imports ? ((await importChat(request.clone(), { id, user })) ?? []) : undefined,
+  });
+}
