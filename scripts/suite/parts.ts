@@ -9,6 +9,7 @@ import { adk } from "./adk.ts";
 import { adoption } from "./adoption.ts";
 import { chatExample } from "./chat-example.ts";
 import { BROWSER, debianPackage, installMissing } from "./debian-package.ts";
+import { existingApp } from "./existing-app/part.ts";
 import { frameworks } from "./frameworks.ts";
 import { judges, providers } from "./judges.ts";
 import { mcpConformance } from "./mcp-conformance.ts";
@@ -207,6 +208,7 @@ export const PARTS: readonly Part[] = [
   processes,
   tarballs,
   adoption,
+  existingApp,
   realModel,
   mutants,
   experiments,

@@ -64,6 +64,7 @@ const SOURCE: ReadonlySet<string> = new Set(["ts", "tsx"]);
 /** Output, diagrams, data, web pages and Python, whose libraries are not installed here. */
 const NO_EXAMPLE: ReadonlySet<string> = new Set([
   "jsx",
+  "typescript", // Files of an application: `scripts/test existing-app` builds and runs them.
   "python",
   "",
   "text",

@@ -1,0 +1,4 @@
+import { integer, pgTable, text } from "drizzle-orm/pg-core";
+
+/** It has no unique key, so a repeated call would add a row. */
+export const refunds = pgTable("refunds", { order: integer("order_id"), method: text("method") });
