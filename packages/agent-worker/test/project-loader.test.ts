@@ -61,7 +61,7 @@ const PROJECT: Files = {
       emitDecoratorMetadata: true,
     },
   }),
-  "nest/mark.ts": `export const seen = []; export const Mark = () => {}; export interface Options {}
+  "nest/mark.ts": `export const seen = []; export const Mark = () => {}; export interface Options {} export enum Kind { A = "a" }
     Reflect.metadata = (key, value) => () => void seen.push(value);`,
   "nest/user.ts":
     'import { Mark } from "mark"; import { Post } from "./post"; export class User { @Mark post: Post }',
@@ -69,6 +69,7 @@ const PROJECT: Files = {
     'import { Mark } from "mark"; import { User } from "./user"; export class Post { @Mark user: User }',
   "node_modules/ui/jsx-runtime.js": "exports.jsx = (tag, { children }) => children;",
   "node_modules/computed/index.js": 'Object.assign(exports, { ["wo" + "rd"]: "ok" });',
+  "node_modules/callable/index.js": 'module.exports = () => "ok";',
   "node_modules/babel/index.js": 'exports.__esModule = true; exports.default = "ok";',
   "node_modules/unbuilt/package.json": '{ "main": "index.ts" }',
   "node_modules/unbuilt/index.ts": 'export const word: string = "ok";',
@@ -97,15 +98,17 @@ const FORMS: Files = {
   "unbuilt.ts": 'export { word as result } from "unbuilt";',
   "named.ts": 'import { word } from "computed"; export const result = word;',
   "star.ts": 'import "@/index"; import * as all from "computed"; export const result = all.word;',
+  "call.ts": 'export const result = call(); import "@/index"; import * as call from "callable";',
   "default.ts": 'import "@/index"; import word from "babel"; export const result = word;',
   "require.ts":
     '#!/bin/node\nexport const result = require.main !== module && require(__dirname + "/lib").word;',
   "equals.ts": 'import lib = require("./lib/assigned.cts"); export const result = lib.word;',
   "old.ts": 'export { word as result } from "./lib/old.cjs";',
   "later.ts": 'export const result = async () => (await import("@/barrel")).word;',
-  "nest/service.ts": `import { Mark, Options, seen } from "mark"; import { User } from "./user";
-    @Mark class Service { unset: string; constructor(user: User, options: Options) {} }
-    export const result = seen.find(Array.isArray)[0] === User && !("unset" in new Service()) && "ok";`,
+  "nest/service.ts": `import { Kind, Mark, Options, seen } from "mark"; import { User } from "./user";
+    @Mark class Service { unset: string; constructor(user: User, options: Options, kind: Kind) {} }
+    const types = seen.find(Array.isArray).map(({ name }) => name).join();
+    export const result = types === "User,Object,String" && !("unset" in new Service()) && "ok";`,
 };
 
 it.each([undefined, "commonjs", "module"])("loads each form in a package of type %s", (type) => {

@@ -7,7 +7,7 @@ import {
   type Json,
   limits,
 } from "@triad/protocol";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { ProposalError } from "../../src/leader/proposal-queue.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
 import {
@@ -711,4 +711,14 @@ it("a burst of commands is planned in parts, and all are answered in their order
   expect(results.filter(({ outcome }) => outcome !== "ok")).toEqual([]);
   const indexes = results.map(({ index = 0 }) => index);
   expect(indexes).toEqual(indexes.toSorted((a, b) => a - b));
+});
+
+it("reads no state after its stop, although a command was still to be planned", async () => {
+  const one = await led();
+  const proposed = one.replica.propose(registerWorker("w3", "b3"));
+  one.replica.stop();
+  const readLevel = vi.spyOn(one.replica, "level", "get");
+  one.release();
+  await expect(proposed).rejects.toMatchObject({ reason: "stopped" });
+  expect(readLevel).not.toHaveBeenCalled();
 });

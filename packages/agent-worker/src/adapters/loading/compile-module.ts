@@ -30,10 +30,19 @@ const FULL_REQUIRE = 'require = process.getBuiltinModule("node:module").createRe
 
 /**
  * The metadata of decorators name classes. If two files import each other, one class is not
- * initialised yet. The output of tsc has no class there, while an ES module would throw.
+ * initialised yet. The output of tsc has no class there, while an ES module would throw. For an
+ * enum, tsc names String or Number.
  */
 const METADATA_TYPE = /typeof ([\w$]+) === "undefined" \? Object : \1(?![\w$.])/g;
-const GUARDED_TYPE = "(() => { try { return $1 ?? Object; } catch { return Object; } })()";
+const GUARDED_TYPE = "__readType(() => $1)";
+const READ_TYPE = [
+  "(read) => { let type;",
+  "try { type = read() ?? Object; } catch { return Object; }",
+  'if (typeof type === "function") return type;',
+  "const kinds = new Set(Object.values(type).map((value) => typeof value));",
+  'if (!kinds.delete("string")) return Object;',
+  'return kinds.size === 0 ? String : kinds.size === 1 && kinds.has("number") ? Number : Object; }',
+].join(" ");
 
 /** The compiler's settings that follow from tsconfig.json. */
 export function translateOptions(options: Tsconfig["options"]): object {
@@ -67,7 +76,12 @@ export function compileModule(job: CompileJob): string {
   const variables = syntax.commonJsNames
     .filter((name) => COMMONJS_VALUES[name] !== undefined)
     .map((name) => `const ${name} = ${COMMONJS_VALUES[name]};`);
-  return addSourceMap(variables.join(" "), linked, map);
+  const helpers = guarded === code ? [] : [`const __readType = ${READ_TYPE};`];
+  return addSourceMap(
+    [...helpers, ...variables, ...linked.declarations].join(" "),
+    linked.code,
+    map,
+  );
 }
 
 function runCompiler({ url, source, syntax, format, options }: CompileJob): {
@@ -77,7 +91,13 @@ function runCompiler({ url, source, syntax, format, options }: CompileJob): {
   const file = fileURLToPath(url);
   const parser = isTypeScript(file)
     ? { syntax: "typescript", tsx: file.endsWith(".tsx"), decorators: true }
-    : { syntax: "ecmascript", jsx: true, decorators: true, explicitResourceManagement: true };
+    : {
+        syntax: "ecmascript",
+        jsx: true,
+        decorators: true,
+        explicitResourceManagement: true,
+        allowReturnOutsideFunction: true,
+      };
   const settings = {
     swcrc: false,
     sourceFileName: url,

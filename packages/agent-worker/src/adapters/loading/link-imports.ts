@@ -19,21 +19,29 @@ export interface LinkOptions {
 
 const quote = JSON.stringify;
 
-export function linkImports(code: string, options: LinkOptions): string {
+/** Code, and the variables that must be declared before any code of the file. */
+interface Linked {
+  readonly code: string;
+  readonly declarations: readonly string[];
+}
+
+export function linkImports(code: string, options: LinkOptions): Linked {
   let linked = code;
+  const declarations: string[] = [];
   for (const statement of new ModuleSyntax("compiled.mjs", code).imports.toReversed()) {
     const rewritten = rewriteStatement(statement, code, options);
-    if (rewritten !== undefined)
-      linked = linked.slice(0, statement.start) + rewritten + linked.slice(statement.end);
+    if (rewritten === undefined) continue;
+    linked = linked.slice(0, statement.start) + rewritten.code + linked.slice(statement.end);
+    declarations.unshift(...rewritten.declarations);
   }
-  return linked;
+  return { code: linked, declarations };
 }
 
 function rewriteStatement(
   statement: ImportStatement,
   code: string,
   options: LinkOptions,
-): string | undefined {
+): Linked | undefined {
   const { specifier, bindings, start } = statement;
   if (bindings.length === 0) return undefined;
   if (isBuiltin(specifier))
@@ -46,17 +54,20 @@ function rewriteStatement(
 
   const whole = `__module${start}`;
   const readValue = ({ imported, local }: Binding): string => {
+    const readsDefault = code.includes(`${local}.default`);
+    const namespace = `Object.setPrototypeOf({ default: ${whole}, ...${whole} }, Object(${whole}))`;
+    // Without `esModuleInterop`, tsc lets code call a namespace: `import * as dayjs from "dayjs"`.
     if (imported === "*")
-      return `Object.setPrototypeOf({ default: ${whole}, ...${whole} }, Object(${whole}))`;
+      return readsDefault ? namespace : `typeof ${whole} === "function" ? ${whole} : ${namespace}`;
     if (imported !== "default") return `${whole}[${quote(imported)}]`;
-    if (options.hasNodeInterop || code.includes(`${local}.default`)) return whole;
+    if (options.hasNodeInterop || readsDefault) return whole;
     return `${whole}?.__esModule && "default" in ${whole} ? ${whole}.default : ${whole}`;
   };
   const attributes = format === "json" ? ' with { type: "json" }' : "";
-  return [
-    `import ${whole} from ${quote(specifier)}${attributes};`,
-    ...bindings.map((binding) => declareBinding(statement, binding, readValue(binding))),
-  ].join(" ");
+  return {
+    code: `import ${whole} from ${quote(specifier)}${attributes};`,
+    declarations: bindings.map((binding) => declareBinding(statement, binding, readValue(binding))),
+  };
 }
 
 /** A name is a type if the other module lacks it, and this one never uses it as a value. */
@@ -64,19 +75,19 @@ function replaceTypes(
   statement: ImportStatement,
   { values }: LinkOptions,
   isExported: (name: string) => boolean,
-): string | undefined {
+): Linked | undefined {
   const { specifier, bindings, isExport } = statement;
   const types = bindings.filter(
     ({ imported, local }) => !values.has(local) && !isExported(imported),
   );
   if (types.length === 0) return undefined;
-  const statements = bindings.map((binding) => {
-    if (types.includes(binding)) return declareBinding(statement, binding, "undefined");
-    const { imported, local } = binding;
+  const others = bindings.filter((binding) => !types.includes(binding));
+  const statements = others.map(({ imported, local }) => {
     const names = imported === "*" ? `* as ${local}` : `{ ${quote(imported)} as ${local} }`;
     return `${isExport ? "export" : "import"} ${names} from ${quote(specifier)};`;
   });
-  return statements.join(" ");
+  const declarations = types.map((binding) => declareBinding(statement, binding, "undefined"));
+  return { code: statements.join(" "), declarations };
 }
 
 function declareBinding(statement: ImportStatement, binding: Binding, value: string): string {

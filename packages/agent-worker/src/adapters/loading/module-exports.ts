@@ -31,18 +31,33 @@ export function detectFormat(url: string): "module" | "commonjs" | "json" | "oth
   if (!isScript(path)) return path.endsWith(".json") ? "json" : "other";
   const declared = readDeclaredFormat(path);
   if (declared === "module") return declared;
-  if (isPackaged(url) && !isTypeScript(path)) return declared ?? lexPackagedFormat(path);
+  if (isPackaged(url) && !isTypeScript(path)) return declared ?? lexFile(path).format;
   const { hasModuleSyntax, assignsExports, exports } = readSyntax(path);
   return !hasModuleSyntax || (assignsExports && exports.size === 0) ? "commonjs" : "module";
 }
 
-/** Files of packages can be large, so they are not parsed. The lexer refuses ES modules. */
-function lexPackagedFormat(path: string): "module" | "commonjs" {
+interface LexedFile {
+  readonly format: "module" | "commonjs";
+  readonly exports: readonly string[];
+  readonly reexports: readonly string[];
+}
+
+const lexed = new Map<string, LexedFile>();
+
+/** Files of packages can be large, so they are not parsed. Node uses the same lexer. */
+function lexFile(path: string): LexedFile {
+  const file = lexed.get(path) ?? lexSource(readSource(path));
+  lexed.set(path, file);
+  return file;
+}
+
+function lexSource(source: string): LexedFile {
   try {
-    loadCommonJsLexer().parse(readSource(path));
-    return "commonjs";
+    return { format: "commonjs", ...loadCommonJsLexer().parse(source) };
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === "ERR_LEXER_ESM_SYNTAX" ? "module" : "commonjs";
+    // Node reports any other mistake when it runs the file.
+    const isModule = (error as NodeJS.ErrnoException).code === "ERR_LEXER_ESM_SYNTAX";
+    return { format: isModule ? "module" : "commonjs", exports: [], reexports: [] };
   }
 }
 
@@ -67,7 +82,7 @@ export function hasExport(url: string, name: string, seen: Set<string> = new Set
     );
   }
   if (isTypeScript(path) || (!isPackaged(url) && readSyntax(path).hasModuleSyntax)) return false;
-  const { exports, reexports } = loadCommonJsLexer().parse(readSource(path));
+  const { exports, reexports } = lexFile(path);
   return (
     exports.includes(name) ||
     reexports

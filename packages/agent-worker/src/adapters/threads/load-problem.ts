@@ -12,6 +12,8 @@ export function loadProblem(cause: unknown): string {
 }
 
 function diagnose(error: Error): Partial<SourceProblem> {
+  if (/^request for .* is not in cache/.test(error.message))
+    return { remedy: "this is a fault of Node, so update it to 22.24 or newer" };
   const place = findPlace(error);
   if (place === undefined) return {};
   // Node gives this error no code, and its line is that of the compiled file.
