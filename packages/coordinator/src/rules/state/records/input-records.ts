@@ -7,8 +7,8 @@ import type {
   FactsDelta,
   FileView,
   Heard,
-  OpenTask,
   ImportedMessage,
+  OpenTask,
   Rewritten,
 } from "@triad/protocol";
 
