@@ -72,7 +72,7 @@ export interface Model {
   readonly embed?: Embed;
   /**
    * It finds its answers by the tool results, in files that may be old. So it gets all rounds, cut
-   * by `shownResults`.
+   * by `truncateResults`.
    */
   readonly findsByResults?: true;
   /** Its adapter adds the files that a request names. */

@@ -38,7 +38,7 @@ export interface Recalled {
  */
 type ContentOf<Source> = 0 extends 1 & Source
   ? string
-  : Source extends TranscriptEvent
+  : Source extends Omit<TranscriptEvent, "content">
     ? string
     : ReadableStream<Uint8Array>;
 
