@@ -176,6 +176,7 @@ export class ModelTries<T, Cut> implements ModelState {
     adapters: AdapterTry,
   ): Promise<void> {
     const { form, failure } = ended;
+    // Waiting loses nothing, so it comes before going on without a summary.
     const canWait = this.waiting === "allowed" && failure.kind !== "unknown";
     const mayBeRefusal =
       failure.isCertain !== true &&
