@@ -59,7 +59,7 @@ it("gives a conversation whose rounds are messages only to a worker that can rea
 });
 
 it.each(["before", "after"])(
-  "leaves the guardrails to the first step if an older worker comes %s the last newer one goes",
+  "keeps a message in its check if an older worker comes %s the last newer one goes",
   (when) => {
     const state = withWorkers([checking]);
     state.one(
@@ -68,11 +68,7 @@ it.each(["before", "after"])(
     );
     state.one(openTask("u", { conversation: "c" }), 2_000);
     state.apply(when === "before" ? [released, lost(state)] : [lost(state), released], 2_100);
-    for (const id of ["t", "u"]) {
-      expect([state.task(id)?.step?.n, state.task(id)?.check]).toEqual([1, undefined]);
-      state.one({ type: "Assign", assign: [pick(state, id, 1, "alice", "old")] }, 2_200);
-      state.one(finished(state, id), 2_300);
-    }
+    expect([state.task("t")?.step?.n, state.conversation("c")?.events]).toEqual([0, 0]);
   },
 );
 

@@ -6,7 +6,7 @@ import { CHECK_STEP } from "@triad/protocol";
 import type { TaskRecord, WorkerRecord } from "../records/records.ts";
 import type { StateReader } from "./state-reader.ts";
 
-/** A worker of the previous release would take a check for a step of the agent. */
+/** Stored data may list a worker of level 3, which would take a check for a step of the agent. */
 export const canCheck = ({ checksMessages }: WorkerRecord): boolean => checksMessages !== undefined;
 
 /** Whether the team has guardrails for messages. While no worker is up, the latest one tells. */

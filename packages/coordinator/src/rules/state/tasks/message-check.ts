@@ -8,8 +8,6 @@
  *   overtakes it.
  * - K3: A check begins when its task's turn has come, so that guardrails see all that was said
  *   before. That of a message that steers or interrupts begins at once.
- * - K4: While only workers of the previous release are up, there is no check. They run the
- *   guardrails in the first step.
  */
 import { CHECK_STEP, type StepFinished } from "@triad/protocol";
 import { addUsageOfStep } from "../accounts/usage-sums.ts";
@@ -18,10 +16,8 @@ import type { InputRecord } from "../records/input-records.ts";
 import { keys } from "../records/keys.ts";
 import type { Member, OpenStep, StepRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { canCheck, isInCheck, isUnchecked } from "../store/check-state.ts";
-import { charged, NO_USAGE, paidInStep } from "../store/usage.ts";
+import { charged, paidInStep } from "../store/usage.ts";
 import { versionOfWorker } from "../store/version-choice.ts";
-import { openTasks } from "../team/install-team.ts";
 import { endTask, getConversation, interrupt, startIfFree } from "./task-lifecycle.ts";
 
 export function finishCheck(
@@ -138,37 +134,4 @@ function refuse(app: Application, task: TaskRecord, member: Member, command: Ste
   });
   const refused: TaskRecord = { ...told, steps: record.n, firstAgent: agent, refusal: "input" };
   endTask(app, refused, getConversation(app, task), "completed", { output, picks: command.assign });
-}
-
-/** Follows K4. Called after each command. */
-export function skipChecks(app: Application): void {
-  const { tx, events } = app;
-  if (!events.some(({ kind }) => kind === "worker" || kind === "waiting")) return;
-  const up = tx.workers().filter(({ state }) => state === "up");
-  if (up.length === 0 || up.some(canCheck)) return;
-  // A task that is admitted may let the next one begin its check, which adds an event.
-  for (const event of events) {
-    const ids =
-      event.kind === "waiting"
-        ? [event.task]
-        : event.kind === "worker"
-          ? openTasks(app).map(({ id }) => id)
-          : [];
-    for (const id of ids) skipCheck(app, tx.task(id));
-  }
-}
-
-function skipCheck(app: Application, task: TaskRecord | undefined): void {
-  if (
-    task?.step?.members[0]?.state !== "waiting" ||
-    !isInCheck(task) ||
-    !isUnchecked(task) ||
-    task.undoing !== undefined
-  )
-    return;
-  const { check: _, ...unchecked } = charged(
-    task,
-    paidInStep(app.tx, task.id, task.step) ?? NO_USAGE,
-  );
-  admit(app, task, { ...unchecked, step: null }, []);
 }
