@@ -9,7 +9,7 @@ export interface Asked {
   readonly body: Readonly<Record<string, unknown>>;
 }
 
-export type Answer = (response: ServerResponse, asked: Asked, n: number) => void;
+export type Responder = (response: ServerResponse, asked: Asked, n: number) => void;
 
 export interface ScriptedCoordinator extends AsyncDisposable {
   readonly url: string;
@@ -18,7 +18,7 @@ export interface ScriptedCoordinator extends AsyncDisposable {
 }
 
 /** `answer` gets the number of the request, from 0. */
-export async function scriptedCoordinator(answer: Answer): Promise<ScriptedCoordinator> {
+export async function scriptedCoordinator(answer: Responder): Promise<ScriptedCoordinator> {
   const asked: Asked[] = [];
   const server = createServer((request, response) => {
     let text = "";

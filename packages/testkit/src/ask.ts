@@ -5,7 +5,7 @@
  */
 import { eventually, Hopeless } from "./eventually.ts";
 
-export interface Answer {
+export interface HttpResponse {
   readonly status: number;
   /** The parsed body. Undefined if it is not JSON. */
   readonly json: unknown;
@@ -27,7 +27,7 @@ export async function askOnce(
   url: string,
   method: string,
   { body, headers = {}, tryMs = 10_000 }: AskOptions = {},
-): Promise<Answer> {
+): Promise<HttpResponse> {
   const response = await fetch(url, {
     method,
     signal: AbortSignal.timeout(tryMs),
@@ -48,7 +48,7 @@ function parse(text: string): unknown {
 
 /** The error body of a refusal. */
 export function errorOf(
-  answer: Answer,
+  answer: HttpResponse,
 ): { readonly code: string; readonly message: string; readonly retryable: boolean } | undefined {
   const { error } = (answer.json ?? {}) as {
     error?: { code?: unknown; message?: unknown; retryable?: unknown };
@@ -66,7 +66,7 @@ export function errorOf(
  * Whether the answer is a refusal that may be repeated. If such a refusal lacks its error body or
  * Retry-After, the test fails.
  */
-export function isRepeatable(answer: Answer): boolean {
+export function isRepeatable(answer: HttpResponse): boolean {
   if (answer.status !== 429 && (answer.status < 500 || answer.status === 501)) return false;
   const error = errorOf(answer);
   if (error?.retryable !== true)
@@ -84,7 +84,7 @@ export function ask(
   method: string,
   path: string,
   options: AskOptions = {},
-): Promise<Answer> {
+): Promise<HttpResponse> {
   let turn = 0;
   return eventually(
     `${method} ${path} is answered`,

@@ -16,7 +16,7 @@ import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { END_STATUSES } from "@triad/protocol";
-import { type Answer, type AskOptions, ask, askOnce } from "./ask.ts";
+import { type AskOptions, ask, askOnce, type HttpResponse } from "./ask.ts";
 import { eventually, Hopeless } from "./eventually.ts";
 import { freePorts } from "./free-ports.ts";
 import { commandOf, isAlive, killMarked, marked, markedEnvironment, strike } from "./processes.ts";
@@ -220,12 +220,17 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /** Asks the coordinators in turn until one gives a final answer. */
-  ask(method: string, path: string, options: AskOptions = {}): Promise<Answer> {
+  ask(method: string, path: string, options: AskOptions = {}): Promise<HttpResponse> {
     return ask(this.info.http, method, path, options);
   }
 
   /** The same at one coordinator. */
-  askAt(url: string, method: string, path: string, options: AskOptions = {}): Promise<Answer> {
+  askAt(
+    url: string,
+    method: string,
+    path: string,
+    options: AskOptions = {},
+  ): Promise<HttpResponse> {
     return ask([url], method, path, options);
   }
 

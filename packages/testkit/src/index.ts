@@ -1,5 +1,5 @@
 /** The test kit. No production code imports it. */
-export { type Answer, type AskOptions, ask, askOnce, errorOf, isRepeatable } from "./ask.ts";
+export { type AskOptions, ask, askOnce, errorOf, type HttpResponse, isRepeatable } from "./ask.ts";
 export { bundle, bundlesOption } from "./bundles.ts";
 export {
   type ClusterInfo,

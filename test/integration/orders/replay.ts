@@ -5,7 +5,13 @@
  */
 import { join } from "node:path";
 import { type OfflineLog, type ReplayedStep, readLog, replayLog } from "@triad/coordinator/offline";
-import { type Answer, errorOf, eventually, type TaskView, type TestCluster } from "@triad/testkit";
+import {
+  errorOf,
+  eventually,
+  type HttpResponse,
+  type TaskView,
+  type TestCluster,
+} from "@triad/testkit";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Ledger } from "../support/ledger.ts";
 import { Orders, START_MS, stepsOf } from "../support/orders-cluster.ts";
@@ -27,7 +33,7 @@ export function replaySuite(shared: () => TestCluster): void {
    * input, and with another.
    */
   let again: { readonly task: string };
-  let conflict: Answer;
+  let conflict: HttpResponse;
 
   beforeAll(async () => {
     ledger = new Ledger();

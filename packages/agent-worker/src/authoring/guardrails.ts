@@ -126,7 +126,7 @@ export async function runGuardrails<Check>(
       started.push(said);
       if (isRewrite(said) && said.text !== text) break;
     }
-    const verdicts = (await Promise.all(started)).map(checked);
+    const verdicts = (await Promise.all(started)).map(validateVerdict);
     const first = verdicts.findIndex(
       (one) => typeof one === "string" || (one !== undefined && one.text !== text),
     );
@@ -151,7 +151,7 @@ function attempt(run: () => unknown): unknown {
 const isRewrite = (said: unknown): said is Rewrite =>
   typeof (said as Partial<Rewrite> | null | undefined)?.text === "string";
 
-function checked(said: unknown): Verdict {
+function validateVerdict(said: unknown): Verdict {
   if (said === undefined || said === null) return undefined;
   if (isRewrite(said) && Object.keys(said).length === 1) return { text: said.text.toWellFormed() };
   if (typeof said === "string" && said !== "") return said;

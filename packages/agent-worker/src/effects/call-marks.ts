@@ -27,7 +27,7 @@ export function markPrivate(): void {
 }
 
 /** For code that reads all facts on behalf of a call. */
-export const unmarked = <T>(run: () => T): T => callMarks.run(createMarks(), run);
+export const runUnmarked = <T>(run: () => T): T => callMarks.run(createMarks(), run);
 
 /** The same code has made the file again, so the later one counts. */
 export const withLatest = (files: readonly FileView[], file: FileView): readonly FileView[] => [

@@ -36,12 +36,12 @@ export function createChoiceSchema(
       version: 1,
       vendor: "triad",
       validate: async (given) => {
-        const said =
+        const choice =
           typeof given === "object" && given !== null && "answer" in given
             ? given.answer
             : undefined;
         const name =
-          typeof said === "string" ? findChosenMember(said, names, await answers()) : undefined;
+          typeof choice === "string" ? findChosenMember(choice, names, await answers()) : undefined;
         const checked = await validate(
           name === undefined ? given : { ...(given as object), answer: name },
         );
@@ -64,28 +64,32 @@ export function createChoiceSchema(
 export function normalizeChoice(output: string, { joins }: Dispatch): string {
   if (joins?.aggregate !== "judge" || typeof choiceOf(output, joins.agents) !== "string")
     return output;
-  const said = parsed(output);
+  const choice = parseChoice(output);
   const name =
-    typeof said?.answer === "string" ? findChosenMember(said.answer, joins.agents, []) : undefined;
-  return name === undefined ? output : JSON.stringify({ ...said, answer: name });
+    typeof choice?.answer === "string"
+      ? findChosenMember(choice.answer, joins.agents, [])
+      : undefined;
+  return name === undefined ? output : JSON.stringify({ ...choice, answer: name });
 }
 
 /** Undefined if the text may mean several members, or none. */
 function findChosenMember(
-  said: string,
+  choice: string,
   names: readonly string[],
   answers: readonly Answer[],
 ): string | undefined {
-  if (names.includes(said)) return said;
-  const text = plain(said);
+  if (names.includes(choice)) return choice;
+  const text = normalizeText(choice);
   const outputOf = (name: string): string =>
-    plain(answers.find(({ agent }) => agent === name)?.output ?? "");
-  const mentioned = names.filter((name) => mentions(text, plain(name)));
+    normalizeText(answers.find(({ agent }) => agent === name)?.output ?? "");
+  const mentioned = names.filter((name) => mentions(text, normalizeText(name)));
   const rules: readonly ((name: string) => boolean)[] = [
-    (name) => plain(name) === text,
+    (name) => normalizeText(name) === text,
     (name) =>
-      outputOf(name) !== "" && [outputOf(name), plain(`${name}: ${outputOf(name)}`)].includes(text),
-    (name) => mentioned.length === 1 && mentioned[0] === name && text.startsWith(plain(name)),
+      outputOf(name) !== "" &&
+      [outputOf(name), normalizeText(`${name}: ${outputOf(name)}`)].includes(text),
+    (name) =>
+      mentioned.length === 1 && mentioned[0] === name && text.startsWith(normalizeText(name)),
   ];
   for (const fits of rules) {
     const meant = names.filter(fits);
@@ -95,7 +99,7 @@ function findChosenMember(
 }
 
 /** In small letters, with single spaces, without quotes and other marks around it. */
-const plain = (text: string): string =>
+const normalizeText = (text: string): string =>
   text
     .replace(/\s+/g, " ")
     .replace(/^[^\p{L}\p{N}_]+|[^\p{L}\p{N}_]+$/gu, "")
@@ -105,10 +109,10 @@ const plain = (text: string): string =>
 const mentions = (text: string, name: string): boolean =>
   new RegExp(`(?<![\\w-])${name}(?![\\w-])`).test(text);
 
-function parsed(output: string): { readonly answer?: unknown } | undefined {
+function parseChoice(output: string): { readonly answer?: unknown } | undefined {
   try {
-    const said: unknown = JSON.parse(output);
-    return typeof said === "object" && said !== null ? said : undefined;
+    const choice: unknown = JSON.parse(output);
+    return typeof choice === "object" && choice !== null ? choice : undefined;
   } catch {
     return undefined; // plain text, which checkChoice refuses
   }

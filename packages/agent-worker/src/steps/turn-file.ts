@@ -26,7 +26,7 @@ export async function makeFile(
   ports: FilePorts,
 ): Promise<FileView> {
   const { dispatch, effects } = ports;
-  const write = (): Promise<FileView> => stored(content, name, attach, ports);
+  const write = (): Promise<FileView> => storeFile(content, name, attach, ports);
   // Within a tool, the tool's own result is recorded.
   if (within.getStore() === effects) return write();
   const note = { kind: "note", onDoubt: "sameKey" } as const;
@@ -41,7 +41,7 @@ export async function makeFile(
   )) as FileView;
 }
 
-async function stored(
+async function storeFile(
   content: FileContent,
   name: string,
   attach: boolean,

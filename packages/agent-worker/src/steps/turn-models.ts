@@ -208,7 +208,7 @@ export class TurnModels {
               load: () => ports.model(ports.definition, other),
             },
           ];
-    const loaders = new Map(models.map((model) => [model, once(() => model.load())]));
+    const loaders = new Map(models.map((model) => [model, memoize(() => model.load())]));
     const load = (model: ListedModel): Promise<Model> =>
       (loaders.get(model) as () => Promise<Model>)();
     const about = isNamed ? { provider: "triad", modelId: chosen, supportedUrls: {} } : chosen;
@@ -395,7 +395,7 @@ function findLastUserText(messages: NonNullable<GenerateOptions["messages"]>): s
     .join("");
 }
 
-function once<T>(make: () => Promise<T>): () => Promise<T> {
+function memoize<T>(make: () => Promise<T>): () => Promise<T> {
   let made: Promise<T> | undefined;
   return () => {
     made ??= make();

@@ -68,7 +68,7 @@ export async function requestApproval<T extends WantedCall>(
     },
   };
   const question = `May the tool "${name}" be called with ${shown}?`;
-  return (await askUntilFits(question, about, (given) => read(given, use), effects)) as T;
+  return (await askUntilFits(question, about, (given) => readDecision(given, use), effects)) as T;
 }
 
 /**
@@ -92,7 +92,7 @@ async function describeEditableInput(
     : { tool: { name, arguments: text, schema } };
 }
 
-async function read(given: unknown, use: WantedCall): Promise<Checked> {
+async function readDecision(given: unknown, use: WantedCall): Promise<Checked> {
   if (given === "yes") return { value: use };
   const reason = given === "no" ? "" : refusalReason(given)?.trim();
   if (reason !== undefined)

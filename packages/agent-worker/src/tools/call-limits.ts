@@ -28,7 +28,7 @@ export function createCallLimiter(
   given: unknown,
   ports: LinePorts,
 ): EffectCall["place"] {
-  const { key, ...limits } = checked(name, given);
+  const { key, ...limits } = validateLimits(name, given);
   const { turn } = ports;
   if (turn === undefined) return undefined;
   return async (over) => {
@@ -42,7 +42,7 @@ export function createCallLimiter(
   };
 }
 
-function checked(name: string, given: unknown): ModelLimits & { readonly key: string } {
+function validateLimits(name: string, given: unknown): ModelLimits & { readonly key: string } {
   const invalid = (problem: string): TriadError =>
     new TriadError("TRIAD_STEP_INVALID", `"${name}": \`limits\` ${problem}`);
   if (typeof given !== "object" || given === null)

@@ -101,7 +101,7 @@ function wrapOpenAiTool(tool: OpenAiTool, record: Recorder): OpenAiTool {
   return {
     needsApproval: async () => false,
     async invoke(run, text, context = {}) {
-      const [input, id] = [parsed(text), context.toolCall?.callId];
+      const [input, id] = [parseArguments(text), context.toolCall?.callId];
       try {
         return await record({
           input,
@@ -121,7 +121,11 @@ function wrapOpenAiTool(tool: OpenAiTool, record: Recorder): OpenAiTool {
 
 function wrapMastraTool(name: string, tool: MastraTool, record: Recorder): MastraTool {
   if (tool.suspendSchema !== undefined)
-    throw refused(name, "suspends its run", "Use `requireApproval`, or call `turn.ask` in it");
+    throw createUnsupportedError(
+      name,
+      "suspends its run",
+      "Use `requireApproval`, or call `turn.ask` in it",
+    );
   return {
     requireApproval: false,
     needsApprovalFn: undefined,
@@ -155,11 +159,11 @@ function wrapLangChainTool(name: string, tool: LangChainTool, record: Recorder):
     try {
       const result = (await call()) as Fields | undefined;
       if (result?.["lc_direct_tool_output"] === true)
-        throw refused(name, "returns a Command or a ToolMessage", advice);
+        throw createUnsupportedError(name, "returns a Command or a ToolMessage", advice);
       return result;
     } catch (error) {
       throw (error as Fields | undefined)?.["is_bubble_up"] === true
-        ? refused(name, "interrupts its graph", advice)
+        ? createUnsupportedError(name, "interrupts its graph", advice)
         : error;
     }
   };
@@ -185,7 +189,7 @@ function bindApproval<Args extends readonly unknown[]>(
 }
 
 /** The tool itself tells the model if its input is no JSON. */
-function parsed(text: string): unknown {
+function parseArguments(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -193,7 +197,7 @@ function parsed(text: string): unknown {
   }
 }
 
-const refused = (name: string, does: string, advice: string): TriadError =>
+const createUnsupportedError = (name: string, does: string, advice: string): TriadError =>
   new TriadError(
     "TRIAD_STEP_INVALID",
     `turn.tools: the tool "${name}" ${does}, which can't be recorded. ${advice}`,

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type FactsDelta, type Json, limits } from "@triad/protocol";
 import { validateFacts } from "../authoring/results/step-result.ts";
-import { markPrivate, unmarked, watchUserFacts } from "../effects/call-marks.ts";
+import { markPrivate, runUnmarked, watchUserFacts } from "../effects/call-marks.ts";
 
 type Facts = Readonly<Record<string, Json>>;
 
@@ -43,7 +43,7 @@ export class ToolFacts {
     const { changed } = this;
     const place = this.kept.push({}) - 1;
     const before = (): Facts =>
-      unmarked(() =>
+      runUnmarked(() =>
         Object.fromEntries(
           Object.entries({ ...this.known(), ...changed }).filter(([, value]) => value !== null),
         ),
@@ -60,7 +60,7 @@ export class ToolFacts {
           return own.copy;
         };
       },
-      changes: () => unmarked(() => latest.copy && diffFacts(before(), latest.copy)),
+      changes: () => runUnmarked(() => latest.copy && diffFacts(before(), latest.copy)),
       keep: (changes) => {
         this.kept[place] = changes;
         if (Object.keys(changes).some((name) => name.startsWith(limits.USER_FACT_PREFIX)))

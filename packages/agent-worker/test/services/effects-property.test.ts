@@ -12,12 +12,12 @@ import { StepStarts } from "../support/step-starts.ts";
  * How the outside answers a call. `done`: done. `refused`: not done. `lost`: done, but no answer
  * came. `cut`: not done, and no answer came.
  */
-type Answer = "done" | "refused" | "lost" | "cut";
+type Outcome = "done" | "refused" | "lost" | "cut";
 
 type Program =
   | {
       readonly kind: "call";
-      readonly answers: readonly Answer[];
+      readonly answers: readonly Outcome[];
       readonly onDoubt: "sameKey" | "ask";
     }
   | {
@@ -27,7 +27,7 @@ type Program =
 
 const call = fc.record({
   kind: fc.constant("call" as const),
-  answers: fc.array(fc.constantFrom<Answer>("done", "refused", "lost", "cut"), { maxLength: 2 }),
+  answers: fc.array(fc.constantFrom<Outcome>("done", "refused", "lost", "cut"), { maxLength: 2 }),
   onDoubt: fc.constantFrom("sameKey" as const, "ask" as const),
 });
 const program = fc.letrec<{ program: Program }>((tie) => ({
@@ -58,7 +58,7 @@ class Outside {
   readonly done = new Map<string, Set<string>>();
   private readonly asked = new Map<string, number>();
 
-  async call(label: string, key: string, answers: readonly Answer[]): Promise<string> {
+  async call(label: string, key: string, answers: readonly Outcome[]): Promise<string> {
     const times = this.asked.get(label) ?? 0;
     this.asked.set(label, times + 1);
     const answer = answers[times] ?? "done";

@@ -11,12 +11,12 @@ const LOOK_MS = 2_000;
 /** A busy leader may take up to 8 s for a change. */
 const POST_MS = 10_000;
 
-interface Answer {
+interface HttpResponse {
   readonly status: number | undefined;
   readonly body: string;
 }
 
-async function look(url: string, token: string | undefined): Promise<Answer | undefined> {
+async function look(url: string, token: string | undefined): Promise<HttpResponse | undefined> {
   try {
     const response = await lightGet(url, token, AbortSignal.timeout(LOOK_MS));
     return { status: response.statusCode, body: await text(response) };

@@ -13,13 +13,13 @@ interface Version {
   readonly bytes?: Buffer;
 }
 
-interface Answer {
+interface HttpResponse {
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | Buffer;
 }
 
-export const failure = (status: number, code: string): Answer => ({
+export const failure = (status: number, code: string): HttpResponse => ({
   status,
   body: `<Error><Code>${code}</Code></Error>`,
 });
@@ -34,8 +34,8 @@ export class SimulatedBucket {
   fault: (
     action: string,
     key: string,
-    perform: () => Answer,
-  ) => Answer | Promise<Answer> | undefined = () => undefined;
+    perform: () => HttpResponse,
+  ) => HttpResponse | Promise<HttpResponse> | undefined = () => undefined;
   private readonly server = createServer((request, response) => void this.serve(request, response));
   private ids = 0;
 
@@ -62,7 +62,7 @@ export class SimulatedBucket {
   }
 
   /** Without bytes, it deletes as a client does that names no version. */
-  add(key: string, bytes?: Buffer): Answer {
+  add(key: string, bytes?: Buffer): HttpResponse {
     const id = this.isVersioned ? `v${++this.ids}` : "null";
     const others = this.without(key, id);
     this.objects.set(
@@ -103,7 +103,7 @@ export class SimulatedBucket {
     key: string,
     query: URLSearchParams,
     body: Buffer,
-  ): [string, () => Answer] {
+  ): [string, () => HttpResponse] {
     const [upload, version] = [query.get("uploadId"), query.get("versionId")];
     if (upload !== null)
       return this.actionOfUpload(method, upload, Number(query.get("partNumber")), body);
@@ -121,7 +121,7 @@ export class SimulatedBucket {
     id: string,
     part: number,
     body: Buffer,
-  ): [string, () => Answer] {
+  ): [string, () => HttpResponse] {
     const { key = "", parts = [] } = this.uploads.get(id) ?? {};
     if (method === "DELETE")
       return [
@@ -129,7 +129,7 @@ export class SimulatedBucket {
         () => (this.uploads.delete(id) ? {} : failure(404, "NoSuchUpload")),
       ];
     if (method === "PUT") return ["UploadPart", () => parts.splice(part - 1, 1, body) && {}];
-    const complete = (): Answer => {
+    const complete = (): HttpResponse => {
       this.uploads.delete(id);
       return {
         ...this.add(key, Buffer.concat(parts)),
@@ -139,21 +139,21 @@ export class SimulatedBucket {
     return ["CompleteMultipartUpload", complete];
   }
 
-  private begin(key: string): Answer {
+  private begin(key: string): HttpResponse {
     this.uploads.set(`u${++this.ids}`, { key, parts: [] });
     return {
       body: `<InitiateMultipartUploadResult><UploadId>u${this.ids}</UploadId></InitiateMultipartUploadResult>`,
     };
   }
 
-  private listUploads(): Answer {
+  private listUploads(): HttpResponse {
     const all = [...this.uploads].map(
       ([id, { key }]) => `<Upload><Key>${key}</Key><UploadId>${id}</UploadId></Upload>`,
     );
     return { body: `<ListMultipartUploadsResult>${all.join("")}</ListMultipartUploadsResult>` };
   }
 
-  private get(key: string, range = "0-"): Answer {
+  private get(key: string, range = "0-"): HttpResponse {
     const [newest] = this.objects.get(key) ?? [];
     const headers = this.about(newest);
     if (newest?.bytes === undefined)

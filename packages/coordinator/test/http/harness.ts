@@ -96,7 +96,7 @@ export function harness(options: HarnessOptions = {}): Harness {
   };
 }
 
-interface Answer {
+interface HttpResponse {
   readonly statusCode: number;
   readonly headers: Readonly<Record<string, unknown>>;
   readonly body: string;
@@ -107,7 +107,7 @@ interface Answer {
  * Returns its code, message and details.
  */
 export function expectError(
-  answer: Answer,
+  answer: HttpResponse,
   code?: string,
 ): { readonly code: string; readonly message: string; readonly details?: unknown } {
   const { error, ...others } = JSON.parse(answer.body);

@@ -14,7 +14,7 @@ import { describe, expect, it } from "vitest";
 import type { Caller } from "../../src/api/access/guard.ts";
 import type { AdapterCall } from "../../src/api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "../../src/protocols/adapter-ports.ts";
-import { branchPoint } from "../../src/protocols/ai-sdk/branch-point.ts";
+import { findBranchPoint } from "../../src/protocols/ai-sdk/branch-point.ts";
 import { chatsAdapter } from "../../src/protocols/ai-sdk/chats-adapter.ts";
 import { StoredChat } from "../../src/protocols/ai-sdk/stored-chat.ts";
 import { personOf } from "../../src/rules/state/accounts/person.ts";
@@ -110,7 +110,7 @@ class Chats extends MemoryState {
       task,
       "c",
       { conversation: `of-${task}` },
-      { after: await branchPoint(this, this.task(after) as TaskRecord) },
+      { after: await findBranchPoint(this, this.task(after) as TaskRecord) },
     );
     return refusal ?? this.run(finished(this, task));
   }

@@ -4,10 +4,10 @@
  */
 import type { ComponentChildren } from "preact";
 import { Failed, Loading } from "./states.tsx";
-import type { Answer } from "./use-answer.ts";
+import type { QueryState } from "./use-answer.ts";
 
 export interface AnsweredProps<T> {
-  readonly answer: Answer<T>;
+  readonly answer: QueryState<T>;
   /** Names what is loading. */
   readonly what: string;
   readonly children: (value: T) => ComponentChildren;

@@ -6,7 +6,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { ask } from "../cluster.ts";
 import { Reread } from "../reread.ts";
 
-export interface Answer<T> {
+export interface QueryState<T> {
   readonly value: T | undefined;
   /** The error of the latest request. If there is also a value, that value is older. */
   readonly error: unknown;
@@ -14,7 +14,7 @@ export interface Answer<T> {
 }
 
 /** Without a path, nothing is requested. */
-export function useAnswer<T>(path: string | undefined, version: unknown = 0): Answer<T> {
+export function useAnswer<T>(path: string | undefined, version: unknown = 0): QueryState<T> {
   const [state, setState] = useState<{
     readonly path: string | undefined;
     readonly value: T | undefined;

@@ -11,7 +11,7 @@ import { QualityLines } from "../parts/quality-lines.tsx";
 import { ScrollBox } from "../parts/scroll-box.tsx";
 import { Empty } from "../parts/states.tsx";
 import { useAgentChanges } from "../parts/use-agent-changes.ts";
-import { type Answer, useAnswer } from "../parts/use-answer.ts";
+import { type QueryState, useAnswer } from "../parts/use-answer.ts";
 import { Variants } from "../parts/variants.tsx";
 import { attemptsInWords, qualityInWords } from "../quality-words.ts";
 import { hrefs } from "../route.ts";
@@ -126,7 +126,7 @@ function AgentSheet({
   history,
 }: {
   readonly agent: Agent;
-  readonly history: Answer<AgentHistoryView>;
+  readonly history: QueryState<AgentHistoryView>;
 }) {
   const { context } = agent.triple;
   const skills = Object.keys(agent.triple.capabilities);

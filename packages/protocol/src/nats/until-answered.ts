@@ -86,12 +86,12 @@ export async function untilAnswered<T>(request: RepeatedRequest<T>): Promise<T> 
 
 const AGAIN = { kind: "again" } as const;
 
-type Answer<T> = Extract<Attempt<T>, { kind: "answer" }>;
+type Reply<T> = Extract<Attempt<T>, { kind: "answer" }>;
 
 /** A5 */
 class OpenTries<T> {
   /** The first answer or error of any try, once there is one. */
-  first: Promise<Answer<T>> | undefined;
+  first: Promise<Reply<T>> | undefined;
   private readonly silence: NonNullable<RepeatedRequest<T>["silence"]>;
   private wake: (() => void) | undefined;
 
@@ -113,10 +113,10 @@ class OpenTries<T> {
       resolve({ kind: "again", leader, mayHaveActed: true }),
     );
     const ended = (): void => {
-      this.first ??= asked as Promise<Answer<T>>;
+      this.first ??= asked as Promise<Reply<T>>;
       this.wake?.();
     };
-    this.wake = () => resolve(this.first as Promise<Answer<T>>);
+    this.wake = () => resolve(this.first as Promise<Reply<T>>);
     asked.then((attempt) => (attempt.kind === "answer" ? ended() : resolve(attempt)), ended);
     return promise.finally(cancel);
   }

@@ -31,7 +31,7 @@ export const isOutOfMoney = (body: string): boolean => OUT_OF_MONEY.test(body);
 
 /** Undefined if the text is an answer or can't be read. */
 export function findResponseError(text: string): Problem | undefined {
-  const { error, choices, detail } = toFields(parsed(text));
+  const { error, choices, detail } = toFields(parseBody(text));
   if (choices !== undefined && choices !== null) return undefined;
   return findProblem(error) ?? findProblem(detail);
 }
@@ -71,7 +71,7 @@ function readErrorText(error: unknown): string | undefined {
     : undefined;
 }
 
-function parsed(text: string): unknown {
+function parseBody(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -83,7 +83,7 @@ class Lessons {
   }
 }
 
-function requestOf(
+function buildRequest(
   params: Options,
   { build }: Places,
   forms: Forms,
@@ -157,7 +157,7 @@ export function createFileMiddleware(label: string): LanguageModelMiddleware {
       warnOfLosses(places, forms, current, files);
     });
     try {
-      return await call(requestOf(params, places, forms, reduction, files));
+      return await call(buildRequest(params, places, forms, reduction, files));
     } catch (error) {
       const suspects = forms.sent.filter((one) => lessons.isSuspect(one));
       current.offered = listReductions(error, forms, suspects, files);

@@ -67,7 +67,7 @@ export async function createLocalModel({
   const label = `local:${basename(file, extname(file))}`;
   const loaded = await load(label, file, teamFile, threads);
   return answeringModel(label, ({ request, onText }, signal) =>
-    locks.request(LOCK, { signal }, () => answer(label, loaded, request, signal, onText)),
+    locks.request(LOCK, { signal }, () => generateResponse(label, loaded, request, signal, onText)),
   );
 }
 
@@ -115,7 +115,7 @@ async function load(
   }
 }
 
-async function answer(
+async function generateResponse(
   label: string,
   { model, chat, sequence, contextTokens }: Loaded,
   request: ModelRequest,

@@ -86,11 +86,11 @@ function repairToolCall<T extends LanguageModelV4Content | LanguageModelV4Stream
 }
 
 function undoDoubleEncoding(input: string): string {
-  const inner = /^\s*"\s*\{/.test(input) ? parsed(input) : undefined;
+  const inner = /^\s*"\s*\{/.test(input) ? parseJson(input) : undefined;
   return typeof inner === "string" ? inner : input;
 }
 
-function parsed(json: string): unknown {
+function parseJson(json: string): unknown {
   try {
     return JSON.parse(json);
   } catch {

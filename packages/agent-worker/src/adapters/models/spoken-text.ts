@@ -29,11 +29,14 @@ export class SpokenText {
       if (isAside(part.providerMetadata)) this.asides.add(part.id);
       else this.asides.delete(part.id);
     }
-    if (part.type === "text") return isAside(part.providerMetadata) ? "" : this.said(part.text);
-    return part.type === "text-delta" && !this.asides.has(part.id) ? this.said(part.delta) : "";
+    if (part.type === "text")
+      return isAside(part.providerMetadata) ? "" : this.appendText(part.text);
+    return part.type === "text-delta" && !this.asides.has(part.id)
+      ? this.appendText(part.delta)
+      : "";
   }
 
-  private said(piece: string): string {
+  private appendText(piece: string): string {
     if (piece === "") return "";
     const gap = this.isApart && /^\S\S$/.test(this.last + piece.charAt(0)) ? "\n\n" : "";
     this.isApart = false;

@@ -48,7 +48,7 @@ export const mayAsk = ({ chat }: Caller, agent: string): boolean =>
  * Returns the request with the caller's person as its `user`.
  * @throws TriadError TRIAD_FORBIDDEN
  */
-export function requestOf(caller: Caller, request: SubmitRequest): SubmitRequest {
+export function authorizeRequest(caller: Caller, request: SubmitRequest): SubmitRequest {
   if (caller.user === undefined) return request;
   const field = Object.keys(request).find((name) => !FIELDS.has(name));
   if (field !== undefined) throw notForUsers(`\`${field}\``);

@@ -20,7 +20,7 @@ export type OpenOrder = Omit<
  * A field that needs no conversion has the same name in the request and in the command, and is
  * passed on here.
  */
-export function orderOf(
+export function toOpenOrder(
   request: Omit<SubmitRequest, "conversation" | "idempotencyKey" | "runtimeContext">,
   embedding: Uint8Array | undefined,
 ): OpenOrder {

@@ -54,7 +54,7 @@ function encodeNewestMessages(messages: readonly CallMessage[]): string {
   return `[${kept.join()}]`;
 }
 
-const said = (role: string, text: string): CallMessage => ({
+const createTextMessage = (role: string, text: string): CallMessage => ({
   role,
   parts: [{ type: "text", text }],
 });
@@ -75,8 +75,16 @@ export class SpanContent {
     const answer =
       output === undefined
         ? {}
-        : { "gen_ai.output.messages": encodeOutputMessage(said("assistant", output), "stop") };
-    return { "gen_ai.input.messages": encodeNewestMessages([said("user", input)]), ...answer };
+        : {
+            "gen_ai.output.messages": encodeOutputMessage(
+              createTextMessage("assistant", output),
+              "stop",
+            ),
+          };
+    return {
+      "gen_ai.input.messages": encodeNewestMessages([createTextMessage("user", input)]),
+      ...answer,
+    };
   }
 
   ofEffect(effect: EffectView): Attributes {

@@ -5,8 +5,8 @@
 import { z } from "zod";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { namesIn } from "../chats/chat-request.ts";
-import { baseOf } from "../session/base-address.ts";
+import { readChatHeaders } from "../chats/chat-request.ts";
+import { getBaseAddress } from "../session/base-address.ts";
 import {
   createResult,
   noMethod,
@@ -38,7 +38,7 @@ const versionOf = ({ request }: AdapterCall): string =>
   String(request.headers["a2a-version"] || "0.3");
 const senderOf = (request: AdapterCall["request"]): Sender => ({
   agent: agentOf(request),
-  user: namesIn(request.headers).user,
+  user: readChatHeaders(request.headers).user,
 });
 
 export function a2aAdapter(ports: AdapterPorts): ProtocolAdapter {
@@ -74,7 +74,8 @@ async function serve(
 ): Promise<object | AsyncIterable<object>> {
   const { request, signal } = call;
   const isOlder = RENAMED.has(method);
-  const shown = (task: string): ShownTask => new ShownTask(session, isOlder, task, baseOf(request));
+  const shown = (task: string): ShownTask =>
+    new ShownTask(session, isOlder, task, getBaseAddress(request));
   const found = async (): Promise<string> => (await session.find(readParams(named, params).id)).id;
   switch (RENAMED.get(method) ?? method) {
     case "SendMessage": {
@@ -111,7 +112,7 @@ async function serve(
       return shown(task).whole(standing);
     }
     case "ListTasks":
-      return listTasks(session, params, baseOf(request));
+      return listTasks(session, params, getBaseAddress(request));
     case "GetExtendedAgentCard":
       return cardOf(request, session, isOlder);
     default:

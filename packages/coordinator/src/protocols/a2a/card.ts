@@ -4,7 +4,7 @@ import type { FastifyRequest } from "fastify";
 import { allows, type Caller } from "../../api/access/guard.ts";
 import type { AdapterCall } from "../../api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { baseOf } from "../session/base-address.ts";
+import { getBaseAddress } from "../session/base-address.ts";
 import { Session } from "../session/session.ts";
 
 const STRANGER: Caller = { who: "", can: [], space: "" };
@@ -62,7 +62,7 @@ export function cardOf(request: FastifyRequest, session: Session, isOlder: boole
     );
   const byQuery = agent === undefined ? "/a2a" : `/a2a?agent=${agent}`;
   const url =
-    baseOf(request) +
+    getBaseAddress(request) +
     (inPath(request) === undefined ? byQuery : `/agents/${encodeURIComponent(agent ?? "")}/a2a`);
   const own = agent === undefined ? undefined : agents[0]?.description;
   const description =

@@ -9,7 +9,7 @@ import { checkNamed } from "../../api/access/chat-rules.ts";
 import { conversationOf, idOf, reaches } from "../../api/access/owners.ts";
 import { isUnchecked } from "../../rules/state/store/check-state.ts";
 import type { Said } from "../chats/chat-request.ts";
-import { tasksOf } from "../chats/earlier-task.ts";
+import { findTasksByDigest } from "../chats/earlier-task.ts";
 import { toObservations } from "../chats/history.ts";
 import { listAnswerIds, listOpenQuestions } from "../parts/questions.ts";
 import { RPC, RpcError, readParams } from "../session/json-rpc.ts";
@@ -89,7 +89,8 @@ export async function takeMessage(
   // without its user.
   const { state } = session.ports;
   const isEarlier = (name: string): boolean =>
-    state.request(digestOf(name)) === undefined && tasksOf(state, digestOf()).at(-1)?.user === name;
+    state.request(digestOf(name)) === undefined &&
+    findTasksByDigest(state, digestOf()).at(-1)?.user === name;
   const person = user === undefined || isEarlier(user) ? [] : [user];
   const [key, digest] = [session.digest("a2a", messageId, ...person), digestOf(...person)];
   // A person sets no facts, but may say who they are.

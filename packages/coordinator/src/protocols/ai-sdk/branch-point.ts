@@ -7,7 +7,7 @@ import { Pace } from "../../api/views/pace.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 
-export async function branchPoint(
+export async function findBranchPoint(
   state: StateReader,
   { id, conversation, place }: TaskRecord,
 ): Promise<NonNullable<ChatPlace["after"]>> {

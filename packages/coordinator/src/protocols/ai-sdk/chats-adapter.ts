@@ -22,10 +22,10 @@ import { fileOf } from "../../rules/state/conversations/files.ts";
 import type { ChatRecord, ListedChat } from "../../rules/state/records/chat-records.ts";
 import { keys } from "../../rules/state/records/keys.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { namesIn } from "../chats/chat-request.ts";
+import { readChatHeaders } from "../chats/chat-request.ts";
 import { addressFiles, verifyGrant } from "./file-address.ts";
-import { messagesOf } from "./opened-chat.ts";
-import { listOf, StoredChat } from "./stored-chat.ts";
+import { readMessagePage } from "./opened-chat.ts";
+import { hashChatOwner, StoredChat } from "./stored-chat.ts";
 
 export function chatsAdapter(ports: AdapterPorts): ProtocolAdapter {
   const current =
@@ -91,9 +91,9 @@ function read<T>(schema: z.ZodType<T>, given: unknown, whole: string): T {
 
 /** A server sets the header, and a page may have written the query. */
 const readUser = ({ headers }: FastifyRequest, inQuery: string | undefined): string | undefined =>
-  namesIn(headers).user ?? inQuery;
+  readChatHeaders(headers).user ?? inQuery;
 
-function chatOf(
+function getStoredChat(
   ports: AdapterPorts,
   request: FastifyRequest,
   { user }: z.output<typeof whose> = read(whose, request.query, "query"),
@@ -136,7 +136,10 @@ async function listChats(ports: AdapterPorts, { request }: AdapterCall): Promise
       "TRIAD_BAD_REQUEST",
       "Only a user has a list of chats. Name one in the header Triad-User, or in `user`.",
     );
-  const prefix = keys.listedChats(listOf(ports, request.caller, user), query.archived === "true");
+  const prefix = keys.listedChats(
+    hashChatOwner(ports, request.caller, user),
+    query.archived === "true",
+  );
   const listed = [
     ...ports.state.last(
       prefix,
@@ -156,10 +159,10 @@ async function listChats(ports: AdapterPorts, { request }: AdapterCall): Promise
 
 async function getChat(ports: AdapterPorts, { request, signal }: AdapterCall): Promise<object> {
   const query = read(openQuery, request.query, "query");
-  const chat = chatOf(ports, request, query);
+  const chat = getStoredChat(ports, request, query);
   if (chat.found().version === query.since) await waitForChange(ports, chat, query.since, signal);
   const record = chat.found();
-  const page = await messagesOf(ports, chat, record, {
+  const page = await readMessagePage(ports, chat, record, {
     ...query,
     files: addressFiles(ports, request, chat),
   }).catch((error: unknown) => {
@@ -189,7 +192,7 @@ async function waitForChange(
 
 async function changeChat(ports: AdapterPorts, { request }: AdapterCall): Promise<object> {
   const { head: message, ...fields } = read(changes, request.body, "body");
-  const chat = chatOf(ports, request);
+  const chat = getStoredChat(ports, request);
   chat.found();
   const head = message === undefined ? undefined : chat.find(message)?.task.id;
   if (message !== undefined && head === undefined)
@@ -204,7 +207,7 @@ async function changeChat(ports: AdapterPorts, { request }: AdapterCall): Promis
 async function removeChat(ports: AdapterPorts, { request }: AdapterCall): Promise<object> {
   const { commands, files } = ports;
   const { who } = request.caller;
-  const chat = chatOf(ports, request);
+  const chat = getStoredChat(ports, request);
   const conversation = chat.found().branches[0]?.conversation ?? "";
   const pace = new Pace();
   // The newest first, so that no queued task begins.
@@ -222,7 +225,7 @@ async function getChatFile(ports: AdapterPorts, { request, reply }: AdapterCall)
   const { grant = "", ...query } = read(fileQuery, request.query, "query");
   const chat = hasOnlyGrant(request)
     ? chatAt(state, verifyGrant(ports, grant, name))
-    : chatOf(ports, request, query).found();
+    : getStoredChat(ports, request, query).found();
   const { branches = [], head = "" } = chat ?? {};
   const id = idIn(spaceOf(head), nameIn(name));
   const isOwn =

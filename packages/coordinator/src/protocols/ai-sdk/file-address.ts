@@ -6,7 +6,7 @@ import { timingSafeEqual } from "node:crypto";
 import { FILE_URL_PREFIX, nameIn, TriadError } from "@triad/protocol";
 import type { FastifyRequest } from "fastify";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { baseOf } from "../session/base-address.ts";
+import { getBaseAddress } from "../session/base-address.ts";
 
 type Ports = Pick<AdapterPorts, "sign" | "clock">;
 
@@ -22,7 +22,7 @@ export function addressFiles(
   chat: { readonly id: string; readonly key: string },
 ): FileAddress {
   const serverPath = request.headers["triad-chat-path"];
-  const base = `${serverPath ?? `${baseOf(request)}/v1/chat`}/${encodeURIComponent(chat.id.toWellFormed())}`;
+  const base = `${serverPath ?? `${getBaseAddress(request)}/v1/chat`}/${encodeURIComponent(chat.id.toWellFormed())}`;
   const needsGrant = serverPath === undefined && request.caller.subject !== undefined;
   return (file) => {
     const address = `${base}/files/${nameIn(file)}`;

@@ -28,7 +28,7 @@ export interface EarlierSaid extends Said {
 }
 
 /** @throws TriadError TRIAD_BODY_TOO_LARGE */
-export function formOf(
+export function encodeMessageForm(
   { parts, metadata }: Form,
   { files = [] }: Said,
   history: readonly EarlierSaid[],
@@ -55,7 +55,7 @@ export function formOf(
 }
 
 /** Its files have their ids as `url`. */
-export function messageFrom(id: string, form: string, text: string): UIMessage {
+export function decodeMessageForm(id: string, form: string, text: string): UIMessage {
   const { parts, metadata } = JSON.parse(form) as Form;
   let at = 0;
   const whole = parts.map((part) => {
@@ -71,11 +71,11 @@ export function messageFrom(id: string, form: string, text: string): UIMessage {
   };
 }
 
-export const userMessageId = (state: StateReader, task: string): string =>
+export const getUserMessageId = (state: StateReader, task: string): string =>
   chatMessageOf(state, task).message ?? `message-${task}`;
 
 /** The message that has opened the task. */
-export function userMessageOf(state: StateReader, task: string): UIMessage {
+export function readUserMessage(state: StateReader, task: string): UIMessage {
   const { input = "", files = [] } = state.input(task) ?? {};
   const attached = files.map(({ id, name, type }) => ({
     type: "file",
@@ -85,11 +85,11 @@ export function userMessageOf(state: StateReader, task: string): UIMessage {
   }));
   const { form = JSON.stringify({ parts: [...attached, { type: "text", text: input.length }] }) } =
     chatMessageOf(state, task);
-  return messageFrom(userMessageId(state, task), form, input);
+  return decodeMessageForm(getUserMessageId(state, task), form, input);
 }
 
 /** The history that came with the task, as its agent has got it. */
-export function earlierMessages(state: StateReader, task: string): readonly EarlierSaid[] {
+export function readImportedMessages(state: StateReader, task: string): readonly EarlierSaid[] {
   const { observations = [], imported = [] } = state.input(task) ?? {};
   if (observations.length + imported.length === 0) return [];
   const { earlier = [] } = JSON.parse(chatMessageOf(state, task).form ?? "{}") as Partial<Form>;

@@ -13,11 +13,16 @@ import { NO_USAGE } from "../../rules/state/store/usage.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { createNoticeParts } from "../chats/chat-parts.ts";
 import { hideStaffQuestions } from "../parts/staff-questions.ts";
-import { partsSoFar } from "../parts/task-parts.ts";
+import { readTaskParts } from "../parts/task-parts.ts";
 import { type FileAddress, withAddress } from "./file-address.ts";
-import { earlierMessages, messageFrom, userMessageId, userMessageOf } from "./message-form.ts";
-import { answerId, messageChunks, type PageMessage } from "./page-message.ts";
-import { pageMessageOf, type StoredChat } from "./stored-chat.ts";
+import {
+  decodeMessageForm,
+  getUserMessageId,
+  readImportedMessages,
+  readUserMessage,
+} from "./message-form.ts";
+import { createAnswerId, type PageMessage, streamMessageChunks } from "./page-message.ts";
+import { getPageMessage, type StoredChat } from "./stored-chat.ts";
 
 export interface MessagePage {
   /** The oldest first. */
@@ -51,7 +56,7 @@ export interface PageQuery {
 const LENGTH_MAX = 4 * 1024 * 1024;
 
 /** @throws TriadError */
-export async function messagesOf(
+export async function readMessagePage(
   ports: AdapterPorts,
   chat: StoredChat,
   record: ChatRecord,
@@ -70,18 +75,18 @@ export async function messagesOf(
     query.before === undefined ? head : findPreviousTask(chat, query.before),
   )) {
     if (!chat.shows(task)) continue;
-    const { messages: own, error } = await exchangeOf(ports, task, query.files);
+    const { messages: own, error } = await readExchange(ports, task, query.files);
     const isFirst = chat.parentOf(task) === undefined;
     messages.unshift(...(isFirst ? readImportedHistory(ports, task) : []), ...own);
     if (task.id === head?.id && error !== undefined) more.error = error;
     const leaves = chat.versionsOf(task, record);
-    const heads = leaves.map(({ id }) => answerId({ task: id, mark: "" }));
+    const heads = leaves.map(({ id }) => createAnswerId({ task: id, mark: "" }));
     const shown = leaves.findIndex(({ conversation }) => conversation === task.conversation);
     if (heads.length > 0)
-      versions.unshift({ message: userMessageId(ports.state, task.id), heads, shown });
+      versions.unshift({ message: getUserMessageId(ports.state, task.id), heads, shown });
     length += JSON.stringify(own).length;
     if (!isFirst && (++tasks === query.limit || length > LENGTH_MAX)) {
-      more.next = answerId({ task: task.id, mark: "" });
+      more.next = createAnswerId({ task: task.id, mark: "" });
       break;
     }
     await nextIteration();
@@ -100,7 +105,7 @@ function readImportedHistory(
   { state }: AdapterPorts,
   { id: task }: TaskRecord,
 ): readonly UIMessage[] {
-  const spoken = earlierMessages(state, task).filter(
+  const spoken = readImportedMessages(state, task).filter(
     ({ by }) => by === "user" || by === "assistant",
   );
   return spoken.map(({ id, by, text, imported }) =>
@@ -115,7 +120,7 @@ function readImportedHistory(
 }
 
 /** The user's message and the answer. Each typed answer to a question adds two more. */
-async function exchangeOf(
+async function readExchange(
   ports: AdapterPorts,
   { id }: TaskRecord,
   files: FileAddress,
@@ -123,7 +128,7 @@ async function exchangeOf(
   const { notice, replies = [] } = chatMessageOf(ports.state, id);
   const parts = [
     ...createNoticeParts(notice),
-    ...(await collectItems(hideStaffQuestions(partsSoFar(id, ports)))).map(asAsked),
+    ...(await collectItems(hideStaffQuestions(readTaskParts(id, ports)))).map(asAsked),
   ];
   const addressed = (message: UIMessage): UIMessage => ({
     ...message,
@@ -135,13 +140,16 @@ async function exchangeOf(
     messages.push(
       addressed(
         reply === undefined
-          ? userMessageOf(ports.state, id)
-          : messageFrom(reply.message, reply.form, reply.text),
+          ? readUserMessage(ports.state, id)
+          : decodeMessageForm(reply.message, reply.form, reply.text),
       ),
     );
     const own = takePartsUntil(parts, replies[n]);
     const answer = await joinChunks(
-      messageChunks(own, { ...repeatOpenQuestion(pageMessageOf(ports, id, reply), own), files }),
+      streamMessageChunks(own, {
+        ...repeatOpenQuestion(getPageMessage(ports, id, reply), own),
+        files,
+      }),
     );
     messages.push(...answer.messages);
     error = answer.error;

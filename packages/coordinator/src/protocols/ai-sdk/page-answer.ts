@@ -8,7 +8,7 @@ import type { GivenAnswer } from "./ui-messages.ts";
  * The result of a tool is wrapped, because a message that a person types answers its call too.
  * @throws TriadError TRIAD_BAD_REQUEST
  */
-export function answerTo(
+export function toAnswerValue(
   state: StateReader,
   { task, asked, member, n }: Question,
   { value, error }: GivenAnswer,

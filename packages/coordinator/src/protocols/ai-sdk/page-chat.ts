@@ -14,7 +14,7 @@ import { reaches } from "../../api/access/owners.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { identifyOwner } from "../chats/chat-request.ts";
-import { tasksOf } from "../chats/earlier-task.ts";
+import { findTasksByDigest } from "../chats/earlier-task.ts";
 
 type Ports = Pick<AdapterPorts, "state" | "sha256">;
 
@@ -41,9 +41,9 @@ export class PageChat {
     const { who, space } = this.caller;
     const ofLevel2 = this.digest(["useChat", who, space, this.id]);
     const lists = [ofLevel2, this.ofLevel3(), this.shared()].map((digest) =>
-      tasksOf(this.ports.state, digest),
+      findTasksByDigest(this.ports.state, digest),
     );
-    const own = tasksOf(this.ports.state, this.own(user));
+    const own = findTasksByDigest(this.ports.state, this.own(user));
     if (user === undefined) return [own, ...lists].reduce(mergeTaskLists);
     const all = [...lists, own].reduce(mergeTaskLists);
     const theirs = all.filter((task) => task.user === user);

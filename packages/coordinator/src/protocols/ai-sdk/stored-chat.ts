@@ -16,8 +16,8 @@ import type { ChatRecord } from "../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { identifyOwner } from "../chats/chat-request.ts";
-import { earlierMessages, userMessageId } from "./message-form.ts";
-import { answerId, markFrom, type PageMessage, taskOfAnswer } from "./page-message.ts";
+import { getUserMessageId, readImportedMessages } from "./message-form.ts";
+import { createAnswerId, createMark, type PageMessage, parseAnswerId } from "./page-message.ts";
 
 type Ports = Pick<AdapterPorts, "state" | "sha256">;
 
@@ -36,7 +36,7 @@ export interface FoundMessage {
  * The digest of the person whose list it is. Staff who have signed in and name another user don't
  * get that person's chats.
  */
-export function listOf(
+export function hashChatOwner(
   { sha256 }: Ports,
   caller: Caller,
   user: string | undefined = caller.name,
@@ -46,7 +46,7 @@ export function listOf(
 }
 
 /** The agent's message after a typed answer, or its first one. */
-export function pageMessageOf(
+export function getPageMessage(
   { sha256 }: Ports,
   task: string,
   reply: ChatReply | undefined,
@@ -54,7 +54,7 @@ export function pageMessageOf(
   if (reply === undefined) return { task, mark: "" };
   return {
     task,
-    mark: markFrom(sha256(encodeCanonical([task, reply.message]))),
+    mark: createMark(sha256(encodeCanonical([task, reply.message]))),
     answered: reply.question,
     complaint: reply.complaint,
   };
@@ -73,7 +73,7 @@ export class StoredChat {
     this.caller = caller;
     this.id = id;
     this.user = user;
-    this.list = listOf(ports, caller, user);
+    this.list = hashChatOwner(ports, caller, user);
     this.key = ports.sha256(encodeCanonical([this.list, id.toWellFormed()]));
   }
 
@@ -179,7 +179,7 @@ export class StoredChat {
 
   /** An edit may keep the id of a message. The one in the shown branch comes first. */
   find(id: string): FoundMessage | undefined {
-    const answered = taskOfAnswer(id);
+    const answered = parseAnswerId(id);
     const named = answered === undefined ? undefined : this.task(answered);
     for (const tasks of named === undefined ? [this.path(this.head()), this.tasks()] : [[named]]) {
       for (const task of tasks) {
@@ -193,14 +193,20 @@ export class StoredChat {
   private findIn(task: TaskRecord, id: string): FoundMessage | undefined {
     const { state } = this.ports;
     const { replies = [] } = chatMessageOf(state, task.id);
-    if (id === userMessageId(state, task.id) || id === answerId({ task: task.id, mark: "" }))
+    if (
+      id === getUserMessageId(state, task.id) ||
+      id === createAnswerId({ task: task.id, mark: "" })
+    )
       return { task };
     const reply = replies.find(
-      (one) => id === one.message || id === answerId(pageMessageOf(this.ports, task.id, one)),
+      (one) =>
+        id === one.message || id === createAnswerId(getPageMessage(this.ports, task.id, one)),
     );
     if (reply !== undefined) return { task, reply };
     const earlier =
-      task.place === 1 ? earlierMessages(state, task.id).findIndex((one) => one.id === id) : -1;
+      task.place === 1
+        ? readImportedMessages(state, task.id).findIndex((one) => one.id === id)
+        : -1;
     return earlier < 0 ? undefined : { task, earlier };
   }
 

@@ -19,20 +19,30 @@ import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { type AskedBefore, listQuestions } from "../chats/asked-before.ts";
 import type { ChatRequest, Said } from "../chats/chat-request.ts";
-import { ChatMessage, type ChatTask, inputOf, OVERTAKEN } from "../chats/chats.ts";
-import { tasksOf } from "../chats/earlier-task.ts";
-import { systemMessages, unheardWith, wasTold, wrapImported } from "../chats/history.ts";
+import { ChatMessage, type ChatTask, getTaskInput, OVERTAKEN } from "../chats/chats.ts";
+import { findTasksByDigest } from "../chats/earlier-task.ts";
+import {
+  filterSystemMessages,
+  findUnheardMessages,
+  wasTold,
+  wrapImported,
+} from "../chats/history.ts";
 import { planRegeneration } from "../chats/regenerated.ts";
 import { isInstructed } from "../chats/unfinished-task.ts";
 import { Session } from "../session/session.ts";
-import { branchPoint } from "./branch-point.ts";
+import { findBranchPoint } from "./branch-point.ts";
 import { importMessages } from "./imported-chat.ts";
-import { type EarlierSaid, earlierMessages, formOf, userMessageOf } from "./message-form.ts";
+import {
+  type EarlierSaid,
+  encodeMessageForm,
+  readImportedMessages,
+  readUserMessage,
+} from "./message-form.ts";
 import { chooseOtherVersions } from "./other-versions.ts";
 import { PageChat } from "./page-chat.ts";
-import { type PageMessage, taskOfAnswer } from "./page-message.ts";
-import { type FoundMessage, pageMessageOf, type StoredChat } from "./stored-chat.ts";
-import { type SentMessage, saidOf, type UiRequest } from "./ui-messages.ts";
+import { type PageMessage, parseAnswerId } from "./page-message.ts";
+import { type FoundMessage, getPageMessage, type StoredChat } from "./stored-chat.ts";
+import { readUiMessage, type SentMessage, type UiRequest } from "./ui-messages.ts";
 
 export type Taken = ChatTask & PageMessage;
 
@@ -88,7 +98,7 @@ async function adopt(
   if (
     last === undefined ||
     (shown !== undefined &&
-      state.task(taskOfAnswer(shown.id) ?? "")?.conversation !== last.conversation)
+      state.task(parseAnswerId(shown.id) ?? "")?.conversation !== last.conversation)
   )
     return;
   const [first = { task: last.id }] = state.conversationTasks(last.conversation);
@@ -130,17 +140,17 @@ class StoredMessage {
           ? { task: this.head }
           : undefined
         : chat.find(id);
-    const sent = last ?? (this.named && userMessageOf(ports.state, this.named.task.id));
+    const sent = last ?? (this.named && readUserMessage(ports.state, this.named.task.id));
     if (sent === undefined)
       throw new TriadError("TRIAD_BAD_REQUEST", "The chat has no such message.");
     this.sent = sent;
-    this.said = { ...saidOf(sent), name: sent.id };
+    this.said = { ...readUiMessage(sent), name: sent.id };
   }
 
   async take(): Promise<Taken> {
     const { asked, named, head, sent } = this;
     const { state } = this.ports;
-    const known = tasksOf(state, this.request().sender.chat).filter(
+    const known = findTasksByDigest(state, this.request().sender.chat).filter(
       ({ id }) => this.chat.task(id) !== undefined,
     );
     for (const task of [named?.task, head, ...known].filter((one) => one !== undefined)) {
@@ -208,7 +218,7 @@ class StoredMessage {
   /** Follows S5. If the server has the old messages, those of the page don't count. */
   private readFirstHistory(): readonly EarlierSaid[] {
     const { messages, oldMessages, messageId, parentId } = this.asked;
-    const sent = messages.slice(0, -1).map((one) => ({ ...saidOf(one), id: one.id }));
+    const sent = messages.slice(0, -1).map((one) => ({ ...readUiMessage(one), id: one.id }));
     if (oldMessages === undefined) return sent;
     // The first request may already be an edit or a regenerate.
     const end = oldMessages.findIndex(
@@ -228,7 +238,9 @@ class StoredMessage {
     return {
       after,
       history:
-        after === undefined ? earlierMessages(this.ports.state, task.id).slice(0, earlier) : [],
+        after === undefined
+          ? readImportedMessages(this.ports.state, task.id).slice(0, earlier)
+          : [],
     };
   }
 
@@ -282,12 +294,12 @@ class StoredMessage {
       after !== undefined && state.conversation(after.conversation)?.opened === after.place;
     const first = history.find(({ by }) => by === "user") ?? said;
     const place: ChatPlace = {
-      ...chat.names(inputOf([first.imported?.events[0] ?? first])),
+      ...chat.names(getTaskInput([first.imported?.events[0] ?? first])),
       message: sent.id,
-      form: formOf(sent, said, history),
+      form: encodeMessageForm(sent, said, history),
       ...(head === undefined ? {} : { head: head.id }),
       ...(notice === undefined ? {} : { notice }),
-      ...(after === undefined || goesOn ? {} : { after: await branchPoint(state, after) }),
+      ...(after === undefined || goesOn ? {} : { after: await findBranchPoint(state, after) }),
     };
     const steers = goesOn && after.phase !== "ended" && isInstructed(state, after);
     const where = goesOn
@@ -319,10 +331,10 @@ class StoredMessage {
    */
   private toldAfter(after: TaskRecord): readonly Said[] {
     const { state } = this.ports;
-    const system = systemMessages(this.asked.said);
+    const system = filterSystemMessages(this.asked.said);
     return [
       ...(system.length === 0 || wasTold(state, after, system) ? [] : system),
-      ...unheardWith(state, after),
+      ...findUnheardMessages(state, after),
     ];
   }
 
@@ -336,7 +348,7 @@ class StoredMessage {
 
   private replyTo({ id: question }: AskedBefore): ChatReply {
     const { sent, said } = this;
-    return { message: sent.id, form: formOf(sent, said, []), text: said.text, question };
+    return { message: sent.id, form: encodeMessageForm(sent, said, []), text: said.text, question };
   }
 
   /** The log has the message first. So a repetition finds it, and never opens a task. */
@@ -364,7 +376,7 @@ class StoredMessage {
       [...listQuestions(state, task)].find(([{ id, isOpen }]) => id === reply.question && isOpen) ??
       [];
     if (question !== undefined && reply.complaint === undefined) return this.reply(task, question);
-    return { ...pageMessageOf(this.ports, task.id, reply), left: nothingLeft };
+    return { ...getPageMessage(this.ports, task.id, reply), left: nothingLeft };
   }
 
   private async noteReply(task: string, reply: ChatReply): Promise<Taken> {
@@ -373,6 +385,6 @@ class StoredMessage {
       chat: this.chat.key,
       reply: { task, ...reply },
     });
-    return { ...pageMessageOf(this.ports, task, reply), left: nothingLeft };
+    return { ...getPageMessage(this.ports, task, reply), left: nothingLeft };
   }
 }

@@ -15,7 +15,7 @@ export function* createNoticeParts(notice: string | undefined): Generator<AnyPar
 }
 
 /** @param said the chat as the client shows it */
-export async function* chatParts(
+export async function* followChatParts(
   ports: PartPorts,
   taken: ChatTask,
   said: readonly Said[],

@@ -82,7 +82,7 @@ export const resolveChatNames = ({ inBody, inHeaders }: ChatRequest): ChatNames 
 });
 
 /** @throws TriadError TRIAD_BAD_REQUEST */
-export function namesIn(headers: IncomingHttpHeaders): ChatNames {
+export function readChatHeaders(headers: IncomingHttpHeaders): ChatNames {
   return {
     chat:
       headerName(headers, "triad-chat", limits.CHAT_ID_LENGTH_MAX) ??

@@ -24,13 +24,13 @@ import { Session } from "../session/session.ts";
 import { type AskedBefore, findQuestion, gotAnswer } from "./asked-before.ts";
 import { storeFiles } from "./chat-files.ts";
 import { ChatDigests, type ChatRequest, resolveChatNames, type Said } from "./chat-request.ts";
-import { type Earlier, findEarlierTask, tasksOf } from "./earlier-task.ts";
+import { type Earlier, findEarlierTask, findTasksByDigest } from "./earlier-task.ts";
 import {
+  filterSystemMessages,
+  findUnheardMessages,
+  locateUserMessages,
   readHistory,
-  systemMessages,
   toObservations,
-  unheardWith,
-  usersMessages,
   wasTold,
 } from "./history.ts";
 import { isOwnTask, noteOpener } from "./own-task.ts";
@@ -125,8 +125,8 @@ export class ChatMessage {
       return [];
     // The digest also leads to a task whose question this message has answered.
     const isOwn = (task: TaskRecord): boolean =>
-      ports.state.input(task.id)?.input === inputOf(request.said) && !this.hasAnswered(task);
-    return tasksOf(ports.state, sender.chat).filter(isOwn);
+      ports.state.input(task.id)?.input === getTaskInput(request.said) && !this.hasAnswered(task);
+    return findTasksByDigest(ports.state, sender.chat).filter(isOwn);
   }
 
   private async takeNew(): Promise<ChatTask> {
@@ -273,10 +273,14 @@ export class ChatMessage {
     const { said } = this.request;
     if (earlier === undefined || state.conversation(earlier.conversation)?.opened !== earlier.place)
       return undefined;
-    const system = systemMessages(said.slice(0, known + 1));
+    const system = filterSystemMessages(said.slice(0, known + 1));
     // Follows C3.
     const changed = system.length === 0 || wasTold(state, earlier, system) ? [] : system;
-    const history = [...changed, ...unheardWith(state, earlier), ...said.slice(known + 1, -1)];
+    const history = [
+      ...changed,
+      ...findUnheardMessages(state, earlier),
+      ...said.slice(known + 1, -1),
+    ];
     const steers = earlier.phase !== "ended" && isInstructed(state, earlier); // Follows C4.
     try {
       const task = await this.submit(
@@ -301,7 +305,7 @@ export class ChatMessage {
   ): Promise<string> {
     const { said, agent, caller } = this.request;
     const { user = caller.name } = resolveChatNames(this.request);
-    const input = inputOf(said);
+    const input = getTaskInput(said);
     const last = said.at(-1)?.files ?? [];
     const earlier = history.flatMap(({ by, files = [] }) => (by === "user" ? files : []));
     const files = await storeFiles(this.ports, caller, caller.user ?? user, last, earlier);
@@ -323,7 +327,7 @@ export class ChatMessage {
       ...(otherVersions && { otherVersions }),
     };
     const task = await this.session.open(order, sender, {
-      history: usersMessages(history, observations, attached),
+      history: locateUserMessages(history, observations, attached),
       hasPage: this.request.hasPage === true,
       imported: history.flatMap(({ imported }) => imported ?? []),
       serverFacts: this.request.facts,
@@ -334,7 +338,7 @@ export class ChatMessage {
 }
 
 /** A task needs a text. A message without words gets the names of its files. */
-export function inputOf(said: readonly Said[]): string {
+export function getTaskInput(said: readonly Said[]): string {
   const { text = "", files = [] } = said.at(-1) ?? {};
   return text.trim() === "" ? files.map(({ name }) => name).join(", ") : text;
 }

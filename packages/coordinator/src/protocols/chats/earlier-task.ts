@@ -58,12 +58,12 @@ export function findEarlierTask(search: Search, lastAnswer: number): Earlier | u
       names,
       before,
     );
-  const own = tasksOf(state, digests.chat(before));
+  const own = findTasksByDigest(state, digests.chat(before));
   const isNamedAnew = inHeaders.chat !== undefined || inHeaders.user !== undefined;
   if (isNamedAnew && own.length > 0) return choose(own, resolveChatNames(request));
   // These digests say nothing of system messages, and nothing of headers.
   const needsSameSystem = inBody.chat === undefined && !isPersonal(caller, inBody);
-  const byKey = tasksOf(state, digests.chatByKey(before)).filter(
+  const byKey = findTasksByDigest(state, digests.chatByKey(before)).filter(
     (task) =>
       task.user === inBody.user &&
       !own.some(({ id }) => id === task.id) &&
@@ -73,7 +73,7 @@ export function findEarlierTask(search: Search, lastAnswer: number): Earlier | u
 }
 
 /** The oldest first. */
-export function tasksOf(state: StateReader, digest: string): readonly TaskRecord[] {
+export function findTasksByDigest(state: StateReader, digest: string): readonly TaskRecord[] {
   return (state.request(digest)?.tasks ?? []).flatMap(({ task }) => state.task(task) ?? []);
 }
 

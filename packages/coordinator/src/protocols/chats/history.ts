@@ -12,7 +12,7 @@ import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { ChatFile } from "./chat-files.ts";
 import type { Said } from "./chat-request.ts";
 
-const saidOf = ({ by, text }: Observation): Said => ({ by, text });
+const toChatEntry = ({ by, text }: Observation): Said => ({ by, text });
 
 /**
  * What was said in a conversation up to the end of this task. Messages that no agent has heard are
@@ -25,7 +25,7 @@ export function readHistory(state: StateReader, last: TaskRecord): readonly Said
     const { input = "", observations = [] } = state.input(id) ?? {};
     const output = typeof task.output === "string" ? task.output : (task.output?.head ?? "");
     return [
-      ...observations.map(saidOf),
+      ...observations.map(toChatEntry),
       { by: "user", text: input },
       { by: "assistant", text: output },
     ];
@@ -35,12 +35,12 @@ export function readHistory(state: StateReader, last: TaskRecord): readonly Said
 /**
  * The earlier messages that came with one that no agent has heard. The conversation lacks them too.
  */
-export function unheardWith(state: StateReader, task: TaskRecord): readonly Said[] {
+export function findUnheardMessages(state: StateReader, task: TaskRecord): readonly Said[] {
   if (!isUnheard(task)) return [];
   const { observations = [], imported = [] } = state.input(task.id) ?? {};
   return [
     ...imported.map(wrapImported),
-    ...observations.map(saidOf).filter(({ by }) => by !== "system"),
+    ...observations.map(toChatEntry).filter(({ by }) => by !== "system"),
   ];
 }
 
@@ -50,13 +50,13 @@ export function wrapImported(imported: ImportedMessage): Said & { readonly id: s
   return { id, by: role, text: "", imported };
 }
 
-export const systemMessages = (said: readonly Said[]): readonly Said[] =>
+export const filterSystemMessages = (said: readonly Said[]): readonly Said[] =>
   said.filter(({ by, text }) => by === "system" && text.trim() !== "");
 
 /** Whether the system messages of this chat are the latest ones that the task was told. */
 export function wasTold(state: StateReader, task: TaskRecord, said: readonly Said[]): boolean {
-  const wanted = systemMessages(said);
-  const told = systemMessages(readHistory(state, task));
+  const wanted = filterSystemMessages(said);
+  const told = filterSystemMessages(readHistory(state, task));
   if (wanted.length === 0) return told.length === 0;
   return wanted.every(({ text }, at) => told.at(at - wanted.length)?.text.trim() === text.trim());
 }
@@ -116,7 +116,7 @@ export function toObservations(
  * @param observations what `observed` has made of this history
  * @param attached the files of the new task, in their order
  */
-export function usersMessages(
+export function locateUserMessages(
   history: readonly Said[],
   observations: readonly Observation[],
   attached: readonly ChatFile[],

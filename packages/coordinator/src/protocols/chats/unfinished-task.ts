@@ -15,7 +15,7 @@ import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { followTaskParts, type PartPorts } from "../parts/task-parts.ts";
 import { type ChatDigests, type ChatRequest, resolveChatNames } from "./chat-request.ts";
-import { tasksOf } from "./earlier-task.ts";
+import { findTasksByDigest } from "./earlier-task.ts";
 
 /** Whether an agent with instructions works on the task, or did. */
 export function isInstructed(state: StateReader, task: TaskRecord): boolean {
@@ -33,8 +33,8 @@ export async function findUnfinishedTask(
   const { state } = ports;
   if (previous < 0 || resolveChatNames(request).chat === undefined) return undefined; // Follows F1.
   const before = request.said.slice(0, previous + 1);
-  const own = tasksOf(state, digests.chat(before)).at(-1);
-  if (own === undefined) return tasksOf(state, digests.asked(before)).at(-1); // Follows F2.
+  const own = findTasksByDigest(state, digests.chat(before)).at(-1);
+  if (own === undefined) return findTasksByDigest(state, digests.asked(before)).at(-1); // Follows F2.
   if (!isInstructed(state, own)) return undefined;
   if (own.status !== "completed" || own.steers === true) return own;
   const shown = request.said

@@ -6,7 +6,7 @@
  */
 import type { IncomingHttpHeaders } from "node:http";
 import { z } from "zod";
-import { tasksOf } from "../chats/earlier-task.ts";
+import { findTasksByDigest } from "../chats/earlier-task.ts";
 import type { Session } from "../session/session.ts";
 
 export const SESSION_HEADER = "mcp-session-id";
@@ -38,7 +38,7 @@ export async function cancelCall(
   for (let looks = 0; digest !== undefined && looks < LOOKS; looks++) {
     if (looks > 0) await new Promise<void>((resolve) => clock.schedule(PAUSE_MS, resolve));
     await reads.current();
-    const task = tasksOf(state, digest).at(-1);
+    const task = findTasksByDigest(state, digest).at(-1);
     if (task !== undefined) return session.cancel(task.id);
   }
 }

@@ -19,7 +19,7 @@ import { EventSourceParserStream } from "eventsource-parser/stream";
 import { z } from "zod";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { namesIn } from "../chats/chat-request.ts";
+import { readChatHeaders } from "../chats/chat-request.ts";
 import { RpcError, type RpcRequest, readRpc, rpcErrors } from "../session/json-rpc.ts";
 import { formatDataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
@@ -147,7 +147,7 @@ class Exchange {
       hasForms: can !== undefined && ("form" in can || !("url" in can)),
       key: headers["idempotency-key"]?.toString(),
       call: callDigest(session, headers, rpc.id),
-      user: namesIn(headers).user,
+      user: readChatHeaders(headers).user,
     });
     this.begun.resolve("begun");
     const progressToken = mcpReq._meta?.progressToken;

@@ -2,7 +2,7 @@
 import { TriadError } from "@triad/protocol";
 import type { FastifyRequest } from "fastify";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { baseOf } from "../session/base-address.ts";
+import { getBaseAddress } from "../session/base-address.ts";
 
 type Ports = Pick<AdapterPorts, "signIn">;
 
@@ -12,7 +12,7 @@ export function resourceMetadata({ signIn }: Ports, request: FastifyRequest): ob
       "TRIAD_ROUTE_NOT_FOUND",
       "People can't sign in here. Send a key as bearer token.",
     );
-  const { issuer, scope, mcpUrl = `${baseOf(request)}/mcp` } = signIn;
+  const { issuer, scope, mcpUrl = `${getBaseAddress(request)}/mcp` } = signIn;
   return {
     resource: mcpUrl,
     authorization_servers: [issuer],
@@ -24,6 +24,6 @@ export function resourceMetadata({ signIn }: Ports, request: FastifyRequest): ob
 /** The header WWW-Authenticate of a refusal. */
 export function challenge({ signIn }: Ports, request: FastifyRequest): string {
   if (signIn === undefined) return "Bearer";
-  const base = signIn.mcpUrl?.replace(/\/mcp\/?$/, "") ?? baseOf(request);
+  const base = signIn.mcpUrl?.replace(/\/mcp\/?$/, "") ?? getBaseAddress(request);
   return `Bearer resource_metadata="${base.replaceAll(/["\\]/g, encodeURIComponent)}/.well-known/oauth-protected-resource/mcp"`;
 }

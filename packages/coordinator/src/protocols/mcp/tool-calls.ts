@@ -8,7 +8,7 @@ import { z } from "zod";
 import { quoted } from "../../api/http/problems.ts";
 import { endingOf } from "../../api/views/task-summary.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
-import { tasksOf } from "../chats/earlier-task.ts";
+import { findTasksByDigest } from "../chats/earlier-task.ts";
 import { hasActed, RUNS_AGAIN } from "../chats/regenerated.ts";
 import { listOpenQuestions, type Question } from "../parts/questions.ts";
 import { RPC, RpcError, readParams } from "../session/json-rpc.ts";
@@ -77,7 +77,7 @@ const TOOLS: Readonly<
     const digest = isShared ? session.sharedDigest("mcp", order, key) : byKey;
     // Many clients cancel a call after a time-out, and their model then calls again.
     const chat = session.digest("mcp order", order);
-    const earlier = tasksOf(session.ports.state, chat).at(-1);
+    const earlier = findTasksByDigest(session.ports.state, chat).at(-1);
     const task = await session.open(order, {
       digest,
       chat,

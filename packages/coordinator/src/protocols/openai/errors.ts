@@ -39,7 +39,7 @@ export function unfit(param: string, message: string): TriadError {
   return new TriadError("TRIAD_BAD_REQUEST", `${param}: ${message}`, [{ path: param, message }]);
 }
 
-export function bodyOf(error: TriadError): OpenAiError {
+export function toErrorBody(error: TriadError): OpenAiError {
   const { code, message, status, details } = error;
   const param = Array.isArray(details)
     ? String((details[0] as { readonly path?: unknown } | undefined)?.path ?? "")
@@ -61,5 +61,5 @@ export function sendOpenAiError(
   void reply
     .code(status)
     .headers({ ...headers, "x-should-retry": String(told.retryable) })
-    .send(JSON.stringify(bodyOf(told)));
+    .send(JSON.stringify(toErrorBody(told)));
 }

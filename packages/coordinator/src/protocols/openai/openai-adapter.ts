@@ -7,15 +7,15 @@ import type { StreamEvent } from "../../api/http/event-stream.ts";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
 import { ableAgents } from "../../rules/state/learning/candidates.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
-import { chatParts } from "../chats/chat-parts.ts";
-import { type ChatRequest, namesIn, type Said } from "../chats/chat-request.ts";
+import { followChatParts } from "../chats/chat-parts.ts";
+import { type ChatRequest, readChatHeaders, type Said } from "../chats/chat-request.ts";
 import { type ChatTask, takeChat } from "../chats/chats.ts";
 import { listAnswerIds } from "../parts/questions.ts";
 import { formatDataLine, sendEvents } from "../session/send-events.ts";
 import { Session } from "../session/session.ts";
 import { type About, createCompletion, streamCompletion } from "./chat-completions.ts";
 import { keepResponse, readEarlierResponses } from "./earlier-responses.ts";
-import { bodyOf, sendOpenAiError, TaskFailed, unfit } from "./errors.ts";
+import { sendOpenAiError, TaskFailed, toErrorBody, unfit } from "./errors.ts";
 import {
   type Asked,
   isFields,
@@ -150,7 +150,7 @@ class OpenAiAdapter {
       after,
       repeats: Number(retries ?? 0) > 0,
       inBody: { user },
-      inHeaders: namesIn(request.headers),
+      inHeaders: readChatHeaders(request.headers),
       ...(typeof key === "string" ? { idempotencyKey: key } : {}),
     });
     const shown =
@@ -172,7 +172,7 @@ class OpenAiAdapter {
     signal: AbortSignal,
   ): AsyncGenerator<AnyPart, void> {
     const { complaint } = task;
-    for await (const part of chatParts(this.ports, task, said, signal)) {
+    for await (const part of followChatParts(this.ports, task, said, signal)) {
       if (complaint !== undefined && part.type === "question")
         yield { ...part, text: `${complaint}\n\n${part.text}` };
       else yield part;
@@ -207,7 +207,7 @@ async function* chunksAsEvents(chunks: AsyncIterable<object>): AsyncGenerator<st
     for await (const chunk of chunks) yield formatDataLine(chunk);
   } catch (error) {
     if (!(error instanceof TaskFailed) && !(error instanceof TriadError)) throw error;
-    yield formatDataLine(error instanceof TaskFailed ? error.body : bodyOf(error));
+    yield formatDataLine(error instanceof TaskFailed ? error.body : toErrorBody(error));
   }
   yield "data: [DONE]\n\n";
 }

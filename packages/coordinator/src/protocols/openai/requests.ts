@@ -5,7 +5,7 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { isToken, limits, TriadError } from "@triad/protocol";
 import { quoted } from "../../api/http/problems.ts";
-import { type ChatFile, chatFile } from "../chats/chat-files.ts";
+import { type ChatFile, parseChatFile } from "../chats/chat-files.ts";
 import { endsWithUser, type Said } from "../chats/chat-request.ts";
 import { unfit } from "./errors.ts";
 
@@ -164,7 +164,7 @@ function readFilePart(part: Fields): ChatFile {
   const bytes = file ?? data;
   const inline =
     typeof bytes === "string" && !bytes.startsWith("data:") ? `data:;base64,${bytes}` : bytes;
-  return chatFile(
+  return parseChatFile(
     url ?? picture ?? inline ?? id,
     filename ?? (/image/.test(String(part["type"])) ? "picture" : ""),
   );

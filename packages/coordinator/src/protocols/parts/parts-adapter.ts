@@ -16,7 +16,7 @@ export function partsAdapter(ports: AdapterPorts): ProtocolAdapter {
     const { all } = query as { readonly all?: unknown };
     const parts = followTaskParts(id, ports, call.signal);
     const visible = caller.user === undefined ? parts : hideStaffQuestions(parts);
-    await sendEvents(call, named(visible, all === "true"));
+    await sendEvents(call, toStreamEvents(visible, all === "true"));
   };
   return { operations: { streamTaskParts }, sendError };
 }
@@ -35,7 +35,7 @@ const BASIC: Readonly<Record<Part["type"], true>> = {
   end: true,
 };
 
-async function* named(
+async function* toStreamEvents(
   parts: AsyncIterable<AnyPart>,
   isAll: boolean,
 ): AsyncGenerator<StreamEvent, void> {

@@ -14,7 +14,7 @@ import {
   TriadError,
 } from "@triad/protocol";
 import { type Answerer, refuseAnswerer } from "../../api/access/answer-rights.ts";
-import { mayAsk, requestOf } from "../../api/access/chat-rules.ts";
+import { authorizeRequest, mayAsk } from "../../api/access/chat-rules.ts";
 import { allows, type Caller } from "../../api/access/guard.ts";
 import { idOf, reached, reaches } from "../../api/access/owners.ts";
 import { inSpaceOf } from "../../api/http/access-check.ts";
@@ -157,7 +157,7 @@ export class Session {
     const { caller } = this;
     const { observations, ...asked } = order;
     const allowed = {
-      ...requestOf(caller, asked),
+      ...authorizeRequest(caller, asked),
       ...facts,
       ...(observations === undefined ? {} : { observations }),
     };

@@ -405,7 +405,8 @@ export function settleCalls(app: Application, picks: readonly Assignment[]): voi
     const task = app.tx.task(id);
     if (task === undefined) continue;
     cancelCalls(app, task, step ?? task.steps + 1);
-    if (step === undefined && task.parent !== undefined) answer(app, task, task.parent, picks);
+    if (step === undefined && task.parent !== undefined)
+      answerCaller(app, task, task.parent, picks);
   }
   app.over.length = 0;
 }
@@ -432,7 +433,7 @@ function cancelCalls(app: Application, task: TaskRecord, step: number): void {
   }
 }
 
-function answer(
+function answerCaller(
   app: Application,
   called: TaskRecord,
   parent: ParentRecord,

@@ -48,7 +48,7 @@ import { endTask } from "./task-lifecycle.ts";
 type Ensemble = Extract<Strategy, { kind: "ensemble" }>;
 type OpenTask = TaskRecord & { readonly step: OpenStep };
 
-interface Answer {
+interface MemberOutput {
   readonly member: Member;
   readonly agent: string;
   readonly partial: PartialRecord;
@@ -81,7 +81,7 @@ export function settleEnsemble(
   if (step === null || strategy.kind !== "ensemble")
     throw new Error(`task ${task.id} has no open ensemble step`);
   const open = { ...task, step };
-  const answers = step.members.flatMap((member): Answer[] => {
+  const answers = step.members.flatMap((member): MemberOutput[] => {
     const partial = app.tx.partial(task.id, step.n, member.member);
     return partial === undefined || member.agent === null
       ? []
@@ -109,7 +109,7 @@ function settleVote(
   app: Application,
   task: OpenTask,
   strategy: Ensemble,
-  answers: readonly Answer[],
+  answers: readonly MemberOutput[],
   picks: readonly Assignment[],
   closing: boolean,
 ): Outcome {
@@ -152,9 +152,9 @@ function settleVote(
 }
 
 interface Voted {
-  readonly winner: Answer;
-  readonly agreeing: readonly Answer[];
-  readonly answers: readonly Answer[];
+  readonly winner: MemberOutput;
+  readonly agreeing: readonly MemberOutput[];
+  readonly answers: readonly MemberOutput[];
   readonly vote: Extract<Vote, { decided: true }>;
   readonly facts: PartialRecord["facts"];
   readonly missing: readonly number[];
@@ -233,7 +233,7 @@ function rankMembers({ members }: OpenStep): readonly Member[] {
   return members.toSorted((a, b) => b.voteWeight - a.voteWeight || a.member - b.member);
 }
 
-function toVote(member: Member, rank: number, answers: readonly Answer[]): MemberVote {
+function toVote(member: Member, rank: number, answers: readonly MemberOutput[]): MemberVote {
   const answer = answers.find((one) => one.member === member);
   const state = member.state === "finished" || member.state === "failed" ? member.state : "open";
   // The vote weight of a member without an agent is not known yet, so assume the maximum.
@@ -245,7 +245,8 @@ function toVote(member: Member, rank: number, answers: readonly Answer[]): Membe
   return { member: rank, agent: member.agent ?? "", ...given, weight, state };
 }
 
-const getComparedText = ({ partial }: Answer): string => plainText(answerText(partial.output));
+const getComparedText = ({ partial }: MemberOutput): string =>
+  plainText(answerText(partial.output));
 
 /**
  * Follows E2. Once all members have answered, or some have failed but a quorum remains, commits
@@ -255,7 +256,7 @@ function settleJoin(
   app: Application,
   task: OpenTask,
   by: Joiner,
-  answers: readonly Answer[],
+  answers: readonly MemberOutput[],
   picks: readonly Assignment[],
   closing: boolean,
 ): Outcome {
@@ -326,7 +327,11 @@ function failEnsemble(
  * Members that answered but did not win have also done their step, so it counts for `done`, latency
  * and cost. Returns their usage.
  */
-function learnOthers(app: Application, answers: readonly Answer[], winner: Answer): Usage {
+function learnOthers(
+  app: Application,
+  answers: readonly MemberOutput[],
+  winner: MemberOutput,
+): Usage {
   let used = NO_USAGE;
   for (const { member, agent, partial } of answers) {
     if (member === winner.member) continue;
@@ -346,7 +351,7 @@ function learnOthers(app: Application, answers: readonly Answer[], winner: Answe
 
 function toStepMember(
   member: Member,
-  answer: Answer | undefined,
+  answer: MemberOutput | undefined,
   outcome: StepMember["outcome"],
 ): StepMember {
   const facts = answer?.partial.facts ?? {};

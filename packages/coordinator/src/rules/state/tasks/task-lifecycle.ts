@@ -307,7 +307,11 @@ export function startDue(app: Application, { task: id, assign: picks }: StartTas
  * The conversation with another running task. The one that waits has calls which no event shows
  * yet. A model that does not know of them would make them again.
  */
-function takenBy(app: Application, before: ConversationRecord, task: string): ConversationRecord {
+function occupyConversation(
+  app: Application,
+  before: ConversationRecord,
+  task: string,
+): ConversationRecord {
   const waiting =
     before.busy === null || before.busy === task ? undefined : app.tx.task(before.busy);
   const known = waiting?.phase === "open" ? withCalls(app, before, waiting, "waits") : before;
@@ -326,7 +330,7 @@ export function startTask(
 ): void {
   const input = app.tx.input(task.id);
   if (input === undefined) throw new Error(`task ${task.id} has no input record`);
-  let conversation = takenBy(app, before, task.id);
+  let conversation = occupyConversation(app, before, task.id);
   const seen = input.fromStep && readSeenEvents(app.tx, task.id, input.fromStep);
   // The original may have been removed while this task's message was checked.
   if (seen !== undefined && "code" in seen) {
@@ -581,7 +585,7 @@ function startNext(
   else if (isUnchecked(next)) beginCheck(app, next, conversation, picks);
   else if (next.step === null) startTask(app, next, { ...conversation, queue }, picks);
   else {
-    app.putConversation(takenBy(app, { ...conversation, queue }, next.id));
+    app.putConversation(occupyConversation(app, { ...conversation, queue }, next.id));
     app.putTask(
       assignPicks(app, { ...next, phase: "open", status: openStatus(app.tx, next) }, picks),
     );
@@ -607,7 +611,7 @@ export function resumeTask(
         queue: queue.includes(task.id) ? queue : [...queue, task.id],
       });
     else if (conversation.busy !== task.id)
-      app.putConversation(takenBy(app, conversation, task.id));
+      app.putConversation(occupyConversation(app, conversation, task.id));
     app.putTask(assignPicks(app, task, picks));
     return task.status;
   }
