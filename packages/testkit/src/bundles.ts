@@ -34,20 +34,21 @@ const asInTheSource: Plugin = {
     bundler.onResolve({ filter: /^(?:@triad\/|pino$)/ }, ({ path, kind }) =>
       kind === "dynamic-import" ? { path, external: true } : undefined,
     );
-    bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
+    bundler.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+      const source = readFileSync(path, "utf8");
+      if (!source.includes("import.meta")) return { contents: source, loader: "ts" };
       const place = JSON.stringify({
         url: pathToFileURL(path).href,
         dirname: dirname(path),
         filename: path,
       }).slice(1, -1);
       const resolve = `resolve: (name) => require("node:url").pathToFileURL(require("node:module").createRequire(${JSON.stringify(path)}).resolve(name)).href`;
-      return {
-        contents: readFileSync(path, "utf8").replaceAll(
-          "import.meta.",
-          `({ ${place}, ${resolve} }).`,
-        ),
+      // A replacement in the text would also change the code that a file has in its strings.
+      const { code } = await bundler.esbuild.transform(source.replace(/^#!/, "//"), {
         loader: "ts",
-      };
+        define: { "import.meta": "ownMeta" },
+      });
+      return { contents: `const ownMeta = { ${place}, ${resolve} };\n${code}` };
     });
   },
 };
