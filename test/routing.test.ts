@@ -118,8 +118,11 @@ test("learns from ratings and corrections, keeps that over versions, and forgets
     desk.endStep();
     return first;
   };
-  const guess = answer(ODD);
-  desk.feedback({ quality: 0 });
+  const guess = desk.explain(ODD).agent;
+  for (let user = 0; user < 2; user++) {
+    answer(ODD);
+    desk.feedback({ quality: 0 });
+  }
   expect(desk.explain(ODD).agent).not.toBe(guess);
   for (const right of ["a1", "a2", "a3"]) {
     answer(ODD);
@@ -134,7 +137,7 @@ test("learns from ratings and corrections, keeps that over versions, and forgets
   expect([ODD, "plant some roses"].map((text) => desk.explain(text).agent)).toEqual(["a3", "a3"]);
   for (let n = 0; n < limits.LESSONS_MAX; n++) {
     answer(`garden ${n}`);
-    desk.feedback({ quality: 1 });
+    desk.feedback({ agent: "a3" });
   }
   expect(desk.explain(ODD).decision.lessons).toBe(limits.LESSONS_MAX);
 });

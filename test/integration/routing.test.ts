@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startTriad, type Triad } from "@triad/cli/start";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 
 const folder = mkdtempSync(join(tmpdir(), "triad-routing-"));
 let triad: Triad;
@@ -77,4 +77,21 @@ test("the user is asked if the model finds no agent or fails, and the answer tea
   await expect(triad.client.feedback(again.task, { agent: "nobody" })).rejects.toMatchObject({
     code: "TRIAD_AGENT_UNKNOWN",
   });
+});
+
+test("the cluster says so while many messages are in a language that the router can't read", async () => {
+  const team = new URL("routing/plain-team.ts", import.meta.url);
+  const own = mkdtempSync(join(tmpdir(), "triad-unread-"));
+  const plain = await startTriad({ team, folder: own });
+  onTestFinished(async () => {
+    await plain.close();
+    rmSync(own, { recursive: true });
+  });
+  const countUnread = async (length: number, input: string): Promise<object | undefined> => {
+    await Promise.all(Array.from({ length }, async () => (await plain.submit({ input })).result()));
+    return (await plain.client.cluster()).unreadTexts;
+  };
+  expect(await countUnread(20, "who won the football match")).toBeUndefined();
+  expect(await countUnread(20, "где моя посылка")).toEqual({ unread: 20, routed: 40 });
+  expect(await countUnread(91, "where is my parcel")).toBeUndefined();
 });

@@ -2,6 +2,7 @@
 import {
   clusterFaults,
   clusterHealth,
+  describeUnreadTexts,
   type HealthState,
   type OverviewView,
   type Sample,
@@ -123,6 +124,7 @@ const plainList = (names: readonly string[]): string =>
 
 /** What is wrong with the cluster itself, the worst first. */
 export function faultsOf(view: OverviewView): readonly Need[] {
+  const { unreadTexts } = view.cluster;
   const differ = [...differing(view)];
   const diverged: Need = {
     key: "diverged",
@@ -135,6 +137,9 @@ export function faultsOf(view: OverviewView): readonly Need[] {
   return [
     ...clusterFaults(view.cluster, view.sample.at),
     ...(differ.length === 0 ? [] : [diverged]),
+    ...(unreadTexts === undefined
+      ? []
+      : [{ key: "language", ...describeUnreadTexts(unreadTexts) }]),
   ].sort((a, b) => Number(b.state === "bad") - Number(a.state === "bad"));
 }
 

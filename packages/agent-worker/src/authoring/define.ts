@@ -8,6 +8,7 @@ import util from "node:util";
 import {
   CLIENT_PROTOCOLS,
   durationMs,
+  getDefaults,
   isFactName,
   isToken,
   limits,
@@ -389,6 +390,7 @@ function withRouting(given: ParsedTeam): {
     settings,
     agents.map(({ workspace: _, ...agent }) => defined(agent, given)),
     { model: model !== undefined, embedding },
+    getDefaults(given),
   );
   const declared = {
     name: ROUTING_AGENT,

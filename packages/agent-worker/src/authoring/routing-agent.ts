@@ -1,6 +1,7 @@
 /** The `routing` of a team: its settings, and the agent that carries them out. */
 import {
   type AgentManifest,
+  type Defaults,
   limits,
   type ModelLimits,
   ROUTING_AGENT,
@@ -20,11 +21,13 @@ export interface RoutingConfig {
   readonly minConfidence?: number;
   /** The agent for texts that fit no other. Without it, the user is asked. */
   readonly fallback?: string;
-  /** Chooses among the best agents, or says that none fits. */
+  /** Chooses among the agents, or says that none fits. */
   readonly model?: AnyModel;
   /** The model is asked below this confidence. Default: 0.8. */
   readonly modelBelow?: number;
-  /** How many agents the model is shown, at most 8. Default: 3. */
+  /**
+   * Shows the model only the best agents, at most 8. Default: all agents, or 3 without `defaults`.
+   */
   readonly among?: number;
   readonly price?: Price;
   readonly limits?: ModelLimits;
@@ -37,7 +40,7 @@ export interface RoutingSettings {
   readonly minConfidence: number;
   readonly fallback?: string;
   readonly modelBelow: number;
-  readonly among: number;
+  readonly among?: number | undefined;
   readonly words: Required<NonNullable<RoutingConfig["words"]>>;
 }
 
@@ -46,7 +49,7 @@ export const ROUTING_FIELDS: {
 } = {
   minConfidence: z.number().min(0).max(1).default(CONFIDENCE_OF_CHANCE),
   modelBelow: z.number().min(0).max(1).default(0.8),
-  among: z.number().int().min(1).max(8).default(3),
+  among: z.number().int().min(1).max(8).optional(),
   words: z
     .strictObject({
       question: z
@@ -81,11 +84,19 @@ export function routingAgentOf(
   settings: RoutingSettings,
   team: readonly Described[],
   has: { readonly model: boolean; readonly embedding: boolean },
+  defaults: Defaults,
 ): RoutingAgent {
   const { minConfidence, fallback } = settings;
   const agents = new Map(team.map((agent) => [agent.name, agent]));
-  const ranking = has.embedding ? new ModelRanking(takersOf(team, fallback)) : undefined;
-  const plan = { ...settings, agents, ranking, modelBelow: has.model ? settings.modelBelow : 0 };
+  const ranking = has.embedding ? new ModelRanking(takersOf(team, fallback), defaults) : undefined;
+  const among = settings.among ?? (defaults.routesByProbability ? undefined : 3);
+  const plan = {
+    ...settings,
+    among,
+    agents,
+    ranking,
+    modelBelow: has.model ? settings.modelBelow : 0,
+  };
   const problems: string[] = [];
   if (agents.has(ROUTING_AGENT))
     problems.push(`agents: the name "${ROUTING_AGENT}" is needed for routing`);

@@ -16,9 +16,9 @@ import { requireEmbedder } from "./embed.ts";
 import { inTime, TeamVectors } from "./team-vectors.ts";
 
 type Embedding = NonNullable<AgentDefinition["embedding"]>;
-/** `vector` is the text's, as int8. */
+/** `vector` is the text's, as int8 in base64. The router keeps it if it learns from the task. */
 type Compared<T> =
-  | { readonly result: T; readonly vector: Uint8Array }
+  | { readonly result: T; readonly model: string; readonly vector: string }
   | { readonly problem: string };
 
 const vectorsOfTeams = new WeakMap<Embedding, TeamVectors>();
@@ -37,7 +37,7 @@ export function createVectorComparer(
   return async <T>(
     query: string,
     texts: readonly string[],
-    use: (query: Float32Array, vectorOf: VectorOf) => T,
+    use: (query: Float32Array, vectorOf: VectorOf, model: string) => T | Promise<T>,
   ) => {
     const text = wholeCharacters(gistOf(query));
     const compare = async (): Promise<Compared<T>> => {
@@ -48,7 +48,8 @@ export function createVectorComparer(
         Promise.all([vectors.of([text], embed), vectors.of(texts, embed)]),
         withinMs,
       );
-      return { result: use(own(text), vectorOf), vector: quantiseScaled(own(text)).vector };
+      const vector = Buffer.from(quantiseScaled(own(text)).vector).toString("base64");
+      return { result: await use(own(text), vectorOf, model), model, vector };
     };
     const counted = async (): Promise<Compared<T> & Spent> => {
       const startedAtMs = ports.nowMs();

@@ -52,6 +52,7 @@ import type { StepWorkspace } from "../workspace/step-workspace.ts";
 import { factsOfHead, recordedHead } from "../workspace/workspace-head.ts";
 import { withWorkspaceTools } from "../workspace/workspace-tools.ts";
 import { orderFileFields } from "./event-order.ts";
+import { fetchLessons } from "./fetch-lessons.ts";
 import { loadMemberAnswers } from "./joined-answers.ts";
 import { createChoiceSchema } from "./judge-choice.ts";
 import { LiveOutput } from "./live-output.ts";
@@ -312,6 +313,11 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   get byVectors(): RoutingTurn["byVectors"] {
     const { embedding } = this.definition;
     return embedding?.compares === true ? this.models.byVectors(embedding) : async () => undefined;
+  }
+
+  get findLessons(): RoutingTurn["findLessons"] {
+    const { dispatch, surroundings } = this;
+    return (query) => fetchLessons(surroundings.memory.reader, dispatch, query);
   }
 
   get scoring(): ScoringTurn["scoring"] {

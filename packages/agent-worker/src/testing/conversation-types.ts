@@ -83,6 +83,8 @@ export interface TestConversation {
    * @param to the reply that asked. Default: the newest one that waits
    */
   answer(value: Json, to?: Reply): Promise<Reply>;
+  /** Rates the newest task from 0 to 1, or names the agent that should have got it. */
+  feedback(given: { readonly quality?: number; readonly agent?: string }): void;
   /** Cancels the newest open task, which undoes its work. */
   cancel(): Promise<Reply>;
   /** Continues the newest failed task. */

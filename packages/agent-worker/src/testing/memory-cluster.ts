@@ -98,9 +98,9 @@ export class MemoryCluster {
       read: async (conversation: string, from: number, to: number) =>
         this.events(conversation, from, to),
       readBody: async (body: StoredBody) => this.textOf(body),
-      // The equal calls of a task are in this leader, also in a replay.
+      // The equal calls of a task and the lessons are in this leader, also in a replay.
       ask: (request: StepRequest) =>
-        ("equalCall" in request ? undefined : owner.ask?.(request)) ??
+        ("equalCall" in request || "lessons" in request ? undefined : owner.ask?.(request)) ??
         this.leader.steps.answer(request),
     };
     this.memory = new ConversationMemory(reader, sha256);

@@ -21,7 +21,7 @@ import { answersToJoin } from "../rules/state/tasks/joined-answer.ts";
 import { buildContextFields } from "./dispatched-context.ts";
 import { endOfView } from "./end-of-view.ts";
 import { factsByAge } from "./facts-by-age.ts";
-import { choiceOf } from "./router/doubt.ts";
+import { describeChoice } from "./router/doubt.ts";
 import { scoredOf } from "./scored-dispatch.ts";
 
 export type SentTranscript = Pick<DispatchBody, "since" | "facts" | "events">;
@@ -89,7 +89,7 @@ export function buildDispatch(
     ...(undos === undefined ? {} : { undos }),
     ...describePastWaits(member),
     ...buildJoinFields(tx, task),
-    ...choiceOf(member.routing),
+    ...describeChoice(tx, task.id, member.routing),
     ...(member.variant === undefined ? {} : { variant: member.variant }),
     ...(task.scores === undefined ? {} : scoredOf(tx, task)),
   };

@@ -239,6 +239,11 @@ export interface ClusterView {
     readonly since: string;
     readonly tasks: number;
   }[];
+  /** Set if many of the latest routed messages are in a language that the router can't read. */
+  readonly unreadTexts?: {
+    readonly unread: number;
+    readonly routed: number;
+  };
   /** Models whose limits make calls wait. Waiting uses no attempt. */
   readonly models?: readonly ModelLineView[];
 }

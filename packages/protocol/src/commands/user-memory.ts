@@ -3,6 +3,7 @@ import { z } from "zod";
 import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
 import { outcomeSchema } from "../tasks/effects.ts";
+import { lessonQuerySchema, nearLessonsSchema } from "../wire/near-lessons.ts";
 import {
   factsDeltaSchema,
   id,
@@ -58,6 +59,8 @@ export const readMemory = z.object({
   most: whole,
   /** In place of exchanges: the result of an equal call outside this step. From feature level 5. */
   equalCall: optional(z.object({ digest: text(64), step: whole, member: whole })),
+  /** In place of exchanges: what the router has learned. From feature level 5. */
+  lessons: optional(lessonQuerySchema),
 });
 export interface ReadMemory extends Shape<typeof readMemory> {}
 
@@ -72,4 +75,5 @@ export const memoryPage = z.object({
   begunAt: optional(whole),
   /** For `equalCall`, if such a call is done. */
   outcome: optional(outcomeSchema),
+  lessons: optional(list(nearLessonsSchema, limits.COMPARED_AGENTS_MAX)),
 });

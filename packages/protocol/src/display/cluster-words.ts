@@ -193,6 +193,18 @@ function lostWorkerFault(view: ClusterView, now: number): ClusterFault | undefin
   };
 }
 
+export function describeUnreadTexts({
+  unread,
+  routed,
+}: NonNullable<ClusterView["unreadTexts"]>): Omit<ClusterFault, "key" | "logs"> {
+  return {
+    state: "warn",
+    title: "The router can't read many messages",
+    what: `${unread} of the last ${routed} routed messages are in a language that the built-in vectors can't read.`,
+    next: "Give the team a multilingual `embedding` model, or give its agents `examples` in that language.",
+  };
+}
+
 /** The worst first. */
 export function clusterFaults(view: ClusterView, now: number): readonly ClusterFault[] {
   const down = downFault(view, now);

@@ -19,29 +19,105 @@ const PASSES = 2;
 /** Prefers several small parts to one large part. */
 const RIDGE = 0.3;
 
+/** From this cosine on, two texts count as the same. */
+const SAME_FROM = 0.99;
 /**
- * @param misfits texts that were wrong for this agent. One counts if it is nearer than all that are
- *   right.
+ * The least lead of a text that was itself corrected, even if it is one of the agent's examples.
  */
-export function affinityOf(
-  text: Float32Array,
-  known: readonly Known[],
-  misfits: readonly Known[],
+const CORRECTED_LEAD = 0.5;
+/** What the ratings of one user, and of all users, add to an affinity or take from it at most. */
+const RATER_EFFECT_MAX = 0.15;
+const RATINGS_EFFECT_MAX = 0.7;
+/** A user with whom nobody agrees decides no more than a near tie. */
+const LONE_EFFECT_MAX = 0.02;
+/** A badly rated text counts from this share of the cosine of the nearest right text. */
+const COMPLAINT_FROM = 0.6;
+
+export interface Rated extends Known {
+  readonly rater: string;
+  readonly isGood: boolean;
+}
+
+/** All that is known about the texts of one agent. */
+export interface Evidence {
+  readonly fits: readonly Known[];
+  /** Texts that were wrong for it. One counts if it is nearer than all that are right. */
+  readonly misfits: readonly Known[];
+  readonly ratings: readonly Rated[];
+  /** The number of further right texts, which were left out because they are far from this one. */
+  readonly distant: number;
+}
+
+interface Neighbour<Text extends Known = Known> {
+  readonly known: Text;
+  readonly cosine: number;
+}
+
+const compareNearness = (a: Neighbour, b: Neighbour): number => b.cosine - a.cosine;
+
+export function computeAffinity(text: Float32Array, evidence: Evidence): number {
+  const rank = <Text extends Known>(texts: readonly Text[]): readonly Neighbour<Text>[] =>
+    texts.map((known) => ({ known, cosine: dot(text, known.vector) })).sort(compareNearness);
+  const fits = rank(evidence.fits);
+  const ratings = rank(evidence.ratings);
+  const good = ratings.filter(({ known }) => known.isGood);
+  const bad = ratings.filter(({ known }) => !known.isGood);
+  const nearestFit = fits[0]?.cosine ?? 0;
+  const fit = addGoodRatings(good, (more) =>
+    measureFit(text, [...fits, ...more].sort(compareNearness), evidence.distant),
+  );
+  const nearestRight = Math.max(nearestFit, good[0]?.cosine ?? 0);
+  // No rating overrules an example or a correction of this very text.
+  const heard = nearestFit >= SAME_FROM ? [] : bad;
+  const complaints = sumOverRaters(heard, (cosine) => (cosine - COMPLAINT_FROM * nearestRight) / 2);
+  const nearestMisfit = rank(evidence.misfits)[0]?.cosine ?? nearestFit;
+  const isCorrected = evidence.misfits.length > 0 && nearestMisfit >= SAME_FROM;
+  const misfitLead = Math.max(isCorrected ? CORRECTED_LEAD : 0, nearestMisfit - nearestFit);
+  return fit - complaints - 2 * misfitLead;
+}
+
+/**
+ * Texts with a good rating count like examples, within two bounds. The user with the nearest text
+ * changes little of what the others say. And all together add only as much as their number allows.
+ */
+function addGoodRatings(
+  good: readonly Neighbour<Rated>[],
+  measureWith: (more: readonly Neighbour[]) => number,
 ): number {
-  const near = known
-    .map(({ vector, weight }) => ({ vector, weight, cosine: dot(text, vector) }))
-    .sort((a, b) => b.cosine - a.cosine);
-  let sum = 0;
-  let weights = 0;
-  let against = 0;
-  for (const { weight, cosine } of near) {
-    sum += weight * Math.exp(cosine / SOFTNESS);
-    weights += weight;
+  const unrated = measureWith([]);
+  const [nearest] = good;
+  if (nearest === undefined) return unrated;
+  const byOthers = measureWith(good.filter(({ known }) => known.rater !== nearest.known.rater));
+  const byAll = Math.max(measureWith(good), byOthers - RATER_EFFECT_MAX);
+  const support = sumOverRaters(good, (cosine) => RATER_EFFECT_MAX * cosine);
+  return Math.min(byAll, byOthers + RATER_EFFECT_MAX, unrated + support);
+}
+
+/** Each user counts once, with the nearest text. @param ratings nearest first */
+function sumOverRaters(
+  ratings: readonly Neighbour<Rated>[],
+  weigh: (cosine: number) => number,
+): number {
+  const raters = [...Map.groupBy(ratings, ({ known }) => known.rater).values()];
+  const [first = 0, ...others] = raters.map(([nearest]) =>
+    Math.min(RATER_EFFECT_MAX, Math.max(0, weigh(nearest!.cosine))),
+  );
+  const sum = others.reduce((all, effect) => all + effect, Math.min(first, LONE_EFFECT_MAX));
+  return Math.min(RATINGS_EFFECT_MAX, sum);
+}
+
+/** @param neighbours nearest first */
+function measureFit(text: Float32Array, neighbours: readonly Neighbour[], distant: number): number {
+  // A distant text counts with a cosine of 0.
+  let sum = distant;
+  let weights = distant;
+  for (const { known, cosine } of neighbours) {
+    sum += known.weight * Math.exp(cosine / SOFTNESS);
+    weights += known.weight;
   }
-  for (const { vector } of misfits)
-    against = Math.max(against, dot(text, vector) - (near[0]?.cosine ?? 0));
   const nearness = weights === 0 ? 0 : SOFTNESS * Math.log(sum / weights);
-  return nearness + covered(text, near.slice(0, PARTS)) - 2 * against;
+  const parts = neighbours.slice(0, PARTS).map(({ known }) => known);
+  return nearness + covered(text, parts);
 }
 
 /**

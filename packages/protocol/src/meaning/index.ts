@@ -12,5 +12,5 @@ export {
   takersOf,
   withoutTexts,
 } from "./purposes.ts";
-export { gistOf, TextVectors } from "./text-vectors.ts";
-export { cosine, fromStored, lengthOf, resize } from "./vectors.ts";
+export { gistOf, type Readability, TextVectors } from "./text-vectors.ts";
+export { cosine, fromStored, lengthOf, resize, scaleToUnit } from "./vectors.ts";

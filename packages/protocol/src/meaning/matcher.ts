@@ -3,8 +3,11 @@
  * vector, which finds the nearest agents. Only these are compared text by text. What all texts of
  * the team have in common is taken away first, because it tells no agent from another.
  */
-import { affinityOf, type Known } from "./affinity.ts";
+
+import type { TextRating } from "../wire/near-lessons.ts";
+import { computeAffinity, type Evidence, type Known } from "./affinity.ts";
 import { Columns } from "./columns.ts";
+import { computeNoneAffinity, computeProbability } from "./confidence.ts";
 import type { Purposes } from "./purposes.ts";
 import { addTo, dot, fromStored, lengthOf, resize } from "./vectors.ts";
 
@@ -15,6 +18,15 @@ import { addTo, dot, fromStored, lengthOf, resize } from "./vectors.ts";
 export interface Lessons {
   readonly fits: readonly Uint8Array[];
   readonly misfits: readonly Uint8Array[];
+  readonly ratings?: readonly TextRating[];
+  /** The number of further right texts, which are far from the text that is compared. */
+  readonly distant?: number;
+}
+
+const NO_EVIDENCE: Evidence = { fits: [], misfits: [], ratings: [], distant: 0 };
+
+function listRightTexts({ fits, ratings }: Evidence): readonly Known[] {
+  return [...fits, ...ratings.filter(({ isGood }) => isGood)];
 }
 
 /**
@@ -36,14 +48,17 @@ interface Profile {
   /** The direction of its declared texts. */
   readonly declared: Float32Array;
   summary: Float32Array;
-  fits: readonly Known[];
-  misfits: readonly Known[];
+  learned: Evidence;
+  /** The first agent that has the same texts. */
+  readonly original: string;
 }
 
 export class Matcher {
   /** The number of declared texts, and of lessons that fit. */
   readonly counts = { declared: 0, taught: 0 };
   private readonly vectorOf: (text: string) => Float32Array;
+  /** The number of declared texts, without those of copies. */
+  private readonly distinctTexts: number = 0;
   private readonly common: Float32Array;
   private readonly profiles = new Map<string, Profile>();
   private readonly columns = new Map<readonly string[], Columns>();
@@ -68,9 +83,20 @@ export class Matcher {
     });
     // Less than the mean, because the mean of a few texts is mostly these texts.
     resize(this.common, lengthOf(this.common) / (this.counts.declared + 4));
+    const originals = new Map<string, string>();
     for (const { agent, texts, mean } of means) {
+      const purpose = texts.join("\n");
+      const original = originals.get(purpose) ?? agent;
+      originals.set(purpose, original);
+      if (original === agent) this.distinctTexts += texts.length;
       const declared = texts.length === 0 ? mean : resize(addTo(mean, this.common, -1));
-      this.profiles.set(agent, { texts, declared, summary: declared, fits: [], misfits: [] });
+      this.profiles.set(agent, {
+        texts,
+        declared,
+        summary: declared,
+        learned: NO_EVIDENCE,
+        original,
+      });
     }
   }
 
@@ -84,21 +110,15 @@ export class Matcher {
   }
 
   /** Replaces an agent's lessons. */
-  teach(agent: string, { fits, misfits }: Lessons): void {
+  teach(agent: string, lessons: Lessons): void {
     const profile = this.profiles.get(agent);
     if (profile === undefined) return;
-    const read = (stored: Uint8Array): Known => {
-      if (!this.lessons.has(stored))
-        this.lessons.set(stored, { vector: this.own(fromStored(stored)), weight: 1 });
-      return this.lessons.get(stored)!;
-    };
-    this.counts.taught += fits.length - profile.fits.length;
-    profile.fits = fits.map(read);
-    profile.misfits = misfits.map(read);
+    const learned = this.readLessons(lessons);
+    const right = listRightTexts(learned);
+    this.counts.taught += right.length - listRightTexts(profile.learned).length;
+    profile.learned = learned;
     const declared = resize(profile.declared.slice(), Math.sqrt(profile.texts.length));
-    profile.summary = resize(
-      profile.fits.reduce((sum, { vector }) => addTo(sum, vector, 1), declared),
-    );
+    profile.summary = resize(right.reduce((sum, { vector }) => addTo(sum, vector, 1), declared));
     for (const [agents, columns] of this.columns)
       if (agents.includes(agent)) columns.set(agents.indexOf(agent), profile.summary);
   }
@@ -132,13 +152,60 @@ export class Matcher {
     return columns;
   }
 
-  /** One for each of the agents. */
-  affinities(text: Float32Array, agents: readonly string[]): readonly number[] {
+  /**
+   * One for each of the agents.
+   * @param lessons by agent. For this text, they replace those that were taught
+   */
+  affinities(
+    text: Float32Array,
+    agents: readonly string[],
+    lessons?: ReadonlyMap<string, Lessons>,
+  ): readonly number[] {
     const own = this.own(text);
     return agents.map((agent) => {
-      const { texts = [], fits = [], misfits = [] } = this.profiles.get(agent) ?? {};
-      return affinityOf(own, [...texts.map((one) => this.known(one)), ...fits], misfits);
+      const { texts = [], learned = NO_EVIDENCE } = this.profiles.get(agent) ?? {};
+      const given = lessons?.get(agent);
+      const evidence = given === undefined ? learned : this.readLessons(given);
+      const fits = [...texts.map((one) => this.known(one)), ...evidence.fits];
+      return computeAffinity(own, { ...evidence, fits });
     });
+  }
+
+  /** The probability that a text is for this agent, or for a copy of it, which would do as well. */
+  estimateProbability(agent: string, affinities: ReadonlyMap<string, number>): number {
+    const findOriginal = (name: string): string => this.profiles.get(name)?.original ?? name;
+    const best = new Map<string, number>();
+    for (const [name, affinity] of affinities) {
+      const original = findOriginal(name);
+      best.set(original, Math.max(affinity, best.get(original) ?? affinity));
+    }
+    const none = computeNoneAffinity(this.distinctTexts, this.measureUnrelated(agent));
+    return computeProbability(best.get(findOriginal(agent)) ?? 0, [...best.values(), none]);
+  }
+
+  /**
+   * Of an unrelated text, only the removed common part is left to compare. That favours an agent
+   * with fewer texts than the others.
+   */
+  private measureUnrelated(agent: string): number {
+    const length = lengthOf(this.common);
+    const unrelated = resize(this.common.slice(), -length / Math.hypot(1, length));
+    const fits = this.profiles.get(agent)?.texts.map((text) => this.known(text)) ?? [];
+    return computeAffinity(unrelated, { ...NO_EVIDENCE, fits });
+  }
+
+  private readLessons({ fits, misfits, ratings = [], distant = 0 }: Lessons): Evidence {
+    const read = (stored: Uint8Array): Known => {
+      if (!this.lessons.has(stored))
+        this.lessons.set(stored, { vector: this.own(fromStored(stored)), weight: 1 });
+      return this.lessons.get(stored)!;
+    };
+    return {
+      fits: fits.map(read),
+      misfits: misfits.map(read),
+      ratings: ratings.map((rating) => ({ ...rating, ...read(rating.vector) })),
+      distant,
+    };
   }
 
   private known(text: string): Known {
@@ -153,7 +220,7 @@ export class Matcher {
   }
 
   /** A vector without what the team has in common. */
-  private own(vector: Float32Array): Float32Array {
+  own(vector: Float32Array): Float32Array {
     return lengthOf(vector) === 0 ? vector : resize(addTo(resize(vector.slice()), this.common, -1));
   }
 }

@@ -7,7 +7,7 @@
 import { MEANING_DIM } from "../team/triple.ts";
 import { hash, normaliseText, quantiseScaled } from "../text/embedding.ts";
 import { lengthOf, resize } from "./vectors.ts";
-import { WordTable } from "./word-table.ts";
+import { type WordSum, WordTable } from "./word-table.ts";
 
 /** The table's share of a cosine, if it knows the words. */
 const TABLE_SHARE = 0.8;
@@ -21,6 +21,15 @@ const PIECES_SHARE = 0.3;
 const FULL_LENGTH = 3_000;
 const SYLLABIC = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}]/u;
 const READ_LENGTH_MAX = 2_048;
+const DENSE = /[\p{Script=Han}\p{Script=Hangul}]/u;
+const LETTERS_PER_DENSE_SIGN = 2.5;
+
+/** How well the word table can read a text, and how much there is to read. */
+export interface Readability extends Pick<WordSum, "known" | "english"> {
+  readonly letters: number;
+  /** About 1 for two words that name a subject, and less for "yes, that is what I meant". */
+  readonly content: number;
+}
 
 /**
  * The part of a text that is compared. People say what they want before or after what they paste.
@@ -72,6 +81,17 @@ export class TextVectors {
     resize(addLetters(text, vector.subarray(sum.length)), Math.sqrt(1 - share));
     return resize(vector, says);
   };
+
+  /** Numbers are left out, because they belong to no language. */
+  measureReadability(whole: string): Readability {
+    this.table ??= new WordTable(this.read());
+    const text = gistOf(whole).normalize("NFKC").replace(/\p{N}/gu, " ");
+    const { sum, known, english } = this.table.sumOf(text);
+    let letters = 0;
+    for (const [sign] of text.matchAll(/[\p{L}\p{M}]/gu))
+      letters += DENSE.test(sign) ? LETTERS_PER_DENSE_SIGN : 1;
+    return { known, english, letters, content: lengthOf(sum) / FULL_LENGTH };
+  }
 
   /** As int8, for the log. */
   stored(text: string): Uint8Array {

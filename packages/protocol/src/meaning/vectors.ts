@@ -43,3 +43,8 @@ export function cosine(a: Float32Array, b: Float32Array): number {
 export function fromStored(bytes: Uint8Array): Float32Array {
   return resize(new Float32Array(new Int8Array(bytes.buffer, bytes.byteOffset, bytes.length)));
 }
+
+/** 0 up to `from`, 1 from `to` on, and a straight line in between. */
+export function scaleToUnit(value: number, from: number, to: number): number {
+  return Math.min(1, Math.max(0, (value - from) / (to - from)));
+}

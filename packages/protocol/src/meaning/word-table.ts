@@ -4,6 +4,8 @@ declare const TextDecoder: new () => { decode(bytes: Uint8Array): string };
 
 const MAGIC = "TWT1";
 const HEAD_BYTES = 16;
+/** The English rows come first. About this many are no words of the other languages. */
+const ENGLISH_ROWS = 26_226;
 /** No row has a longer word, and longer words are hashes or the like. */
 const WORD_LENGTH_MAX = 40;
 const HAN_LENGTH_MAX = 4;
@@ -20,6 +22,8 @@ export interface WordSum {
    * that the table lacks.
    */
   readonly known: number;
+  /** The share of the letters that belong to English words. Their rows are the most exact. */
+  readonly english: number;
 }
 
 export class WordTable {
@@ -48,13 +52,15 @@ export class WordTable {
     const sum = new Float32Array(this.dim);
     let letters = 0;
     let known = 0;
+    let english = 0;
     for (const [word, han] of text.toLowerCase().matchAll(WORDS)) {
       letters += word.length;
       if (han !== undefined || this.rows.has(word)) known += word.length;
+      if ((this.rows.get(word) ?? ENGLISH_ROWS) < ENGLISH_ROWS) english += word.length;
       for (const row of han === undefined ? this.rowsOfWord(word) : this.rowsOfHan(han))
         this.add(row, sum);
     }
-    return { sum, known: letters === 0 ? 0 : known / letters };
+    return { sum, known: known / (letters || 1), english: english / (letters || 1) };
   }
 
   private add(row: number, sum: Float32Array): void {

@@ -86,6 +86,23 @@ const ROWS = {
     ],
     without: [false, "it gets only their answers"],
   }),
+  routesByProbability: defineRow({
+    "0.6": [
+      true,
+      "the router's [confidence](routing.md#when-the-router-is-not-sure) is a probability, and its model sees all agents",
+    ],
+    without: [
+      false,
+      "it is a margin, by which a tie can have 0.6, and the model sees the best three",
+    ],
+  }),
+  adaptsIncumbentBonus: defineRow({
+    "0.6": [
+      true,
+      "the [last agent's bonus](routing.md#a-change-of-subject) adapts to how well the text can be read",
+    ],
+    without: [false, "it is 0.35"],
+  }),
   mcpScope: defineRow<"step" | "conversation">({
     "0.6": ["conversation", "an [MCP session](tools.md#sessions) lasts for its conversation"],
     without: ["step", "it lasts for a step"],

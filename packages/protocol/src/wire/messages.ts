@@ -211,6 +211,8 @@ export const dispatchBodySchema = z.object({
     z.object({
       confidence: z.number(),
       lessons: whole,
+      /** What the incumbent gets on top if an embedding model reads the text. From level 5. */
+      extraBonus: optional(z.number()),
       candidates: list(
         z.object({
           agent: token,

@@ -2,8 +2,9 @@
  * What a model is asked when it chooses among agents, and how its answer is read. The answer is
  * plain text, which the smallest models manage too.
  */
-import { type TranscriptEvent, wordsOfName } from "@triad/protocol";
+import { limits, type TranscriptEvent, wordsOfName } from "@triad/protocol";
 import { type Described, descriptionOf, gistOf } from "@triad/protocol/meaning";
+import { countTokens } from "../../core/index.ts";
 
 const DESCRIPTION_LENGTH_MAX = 600;
 const EXAMPLES_SHOWN = 5;
@@ -20,6 +21,24 @@ function lineOf(agent: Described): string {
     examples.length === 0 ? "" : `Examples: ${examples.join(", ")}`,
   ];
   return `- ${agent.name}: ${parts.join(" ")}`.replace(/\s+/g, " ").trim();
+}
+
+/**
+ * The agents that fit into the prompt. They keep the team's order, so that a provider can cache it.
+ * @param best these get their room first
+ */
+export function fitIntoPrompt(
+  all: readonly Described[],
+  best: readonly Described[],
+): readonly Described[] {
+  const shown = new Set<Described>();
+  let tokens = 0;
+  for (const agent of new Set([...best, ...all])) {
+    tokens += countTokens(lineOf(agent));
+    if (tokens > limits.ROUTING_PROMPT_TOKENS_MAX && !best.includes(agent)) break;
+    shown.add(agent);
+  }
+  return all.filter((agent) => shown.has(agent));
 }
 
 /** What people wrote is quoted, so that it can't pass for an instruction or an agent. */

@@ -4,22 +4,22 @@
  * an ordinary step, so its calls are recorded and paid like those of any agent.
  */
 import { TriadError } from "@triad/protocol";
-import type { Described } from "@triad/protocol/meaning";
+import { type Described, takersOf } from "@triad/protocol/meaning";
 import { wholeCharacters } from "../../core/index.ts";
 import type { StepResult, Turn } from "../turn.ts";
-import { choicePrompt, chosenIn } from "./choice-prompt.ts";
+import { choicePrompt, chosenIn, fitIntoPrompt } from "./choice-prompt.ts";
 import type { Choice, ModelRanking } from "./model-ranking.ts";
-import type { ByVectors } from "./vector-types.ts";
+import type { VectorPorts } from "./vector-types.ts";
 
 /** What the turn of a step has for this agent. */
 export interface RoutingTurn
-  extends Pick<
-    Turn,
-    "task" | "input" | "transcript" | "log" | "generate" | "ask" | "handoff" | "finish"
-  > {
+  extends VectorPorts,
+    Pick<
+      Turn,
+      "task" | "input" | "transcript" | "log" | "generate" | "ask" | "handoff" | "finish"
+    > {
   /** Absent if somebody named this agent. */
   readonly choice: Choice | undefined;
-  readonly byVectors: ByVectors;
 }
 
 export interface RoutingPlan {
@@ -29,7 +29,8 @@ export interface RoutingPlan {
   readonly ranking: ModelRanking | undefined;
   /** 0 without a model that chooses. */
   readonly modelBelow: number;
-  readonly among: number;
+  /** Undefined: the model is shown all agents that take texts. */
+  readonly among: number | undefined;
   readonly minConfidence: number;
   readonly fallback?: string;
   readonly words: { readonly question: string; readonly none: string; readonly sorry: string };
@@ -42,7 +43,7 @@ const MODEL_PROBLEM = /^TRIAD_(?:MODEL_|REPLAY_MISS|BUDGET_EXCEEDED)/;
 
 export async function routingStep(turn: RoutingTurn, plan: RoutingPlan): Promise<StepResult> {
   const given = turn.choice ?? { confidence: 0, lessons: 0, candidates: [] };
-  const choice = (await plan.ranking?.of(turn.input, given, turn.byVectors)) ?? given;
+  const choice = (await plan.ranking?.rank(turn.input, given, turn)) ?? given;
   const to =
     (await chosen(turn, choice, plan)) ?? plan.fallback ?? (await askUser(turn, choice, plan));
   return to === undefined ? turn.finish({ output: plan.words.sorry }) : turn.handoff({ to });
@@ -54,16 +55,26 @@ async function chosen(
   { confidence, candidates }: Choice,
   plan: RoutingPlan,
 ): Promise<string | undefined> {
-  // While versions change, the coordinator may know agents that this worker does not.
-  const offered = candidates
-    .filter(({ isIncumbent }, i) => i < plan.among || isIncumbent)
-    .flatMap(({ agent }) => plan.agents.get(agent) ?? []);
-  const answer =
-    confidence < plan.modelBelow && offered.length > 0 ? await askModel(turn, offered) : undefined;
+  const offered = confidence < plan.modelBelow ? selectOffered(candidates, plan) : [];
+  const answer = offered.length > 0 ? await askModel(turn, offered) : undefined;
   if (answer !== undefined) return answer ?? undefined;
   return confidence >= plan.minConfidence || candidates.some(({ isIncumbent }) => isIncumbent)
     ? candidates[0]?.agent
     : undefined;
+}
+
+/**
+ * The model is asked because the ranking is in doubt. So only `among` lets that limit its choice.
+ */
+function selectOffered(
+  candidates: Choice["candidates"],
+  { agents, among, fallback }: RoutingPlan,
+): readonly Described[] {
+  // While versions change, the coordinator may know agents that this worker does not.
+  const best = candidates
+    .filter(({ isIncumbent }, i) => among === undefined || i < among || isIncumbent)
+    .flatMap(({ agent }) => agents.get(agent) ?? []);
+  return among === undefined ? fitIntoPrompt(takersOf([...agents.values()], fallback), best) : best;
 }
 
 /**

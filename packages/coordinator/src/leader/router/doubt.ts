@@ -5,6 +5,7 @@
  */
 import {
   type DispatchBody,
+  getDefaults,
   ROUTING_AGENT,
   type RouteReason,
   type RoutingDecision,
@@ -12,6 +13,8 @@ import {
 import { ROUTER_DEFAULTS } from "../../rules/routing/router-settings.ts";
 import { routingOf } from "../../rules/state/learning/lessons.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { computeIncumbentBonus } from "./incumbent-bonus.ts";
+import { VECTORS } from "./meaning-match.ts";
 
 /** Undefined if the router's own choice stands. */
 export function inDoubt(
@@ -31,7 +34,11 @@ export function inDoubt(
 }
 
 /** What the routing agent is told. It comes from the log, so it is the same in every start. */
-export function choiceOf(decision: RoutingDecision | null): Pick<DispatchBody, "choice"> {
+export function describeChoice(
+  tx: StateReader,
+  task: string,
+  decision: RoutingDecision | null,
+): Pick<DispatchBody, "choice"> {
   if (decision?.reason !== "deferred") return {};
   const { confidence = 0, lessons = 0 } = decision;
   const candidates = decision.candidates.map(({ agent, score, parts }) => ({
@@ -40,5 +47,10 @@ export function choiceOf(decision: RoutingDecision | null): Pick<DispatchBody, "
     bonus: (score - parts.affinity) / ROUTER_DEFAULTS.textAffinityWeight,
     isIncumbent: parts.incumbent > 0,
   }));
-  return { choice: { confidence, lessons, candidates } };
+  const choice = { confidence, lessons, candidates };
+  const incumbent = decision.candidates.find(({ parts }) => parts.incumbent > 0);
+  if (incumbent === undefined || !getDefaults(tx.team()).adaptsIncumbentBonus) return { choice };
+  const readability = VECTORS.measureReadability(tx.input(task)?.input ?? "");
+  const given = incumbent.parts.incumbent / ROUTER_DEFAULTS.textAffinityWeight;
+  return { choice: { ...choice, extraBonus: computeIncumbentBonus(readability, "model") - given } };
 }

@@ -19,7 +19,10 @@ export interface Matched {
   /** The nearest agents that may take the text, and the incumbent. */
   readonly fits: ReadonlyMap<string, Fit>;
   /** See `RoutingDecision`. */
-  readonly sureness?: { readonly confidence: number; readonly lessons: number };
+  readonly assessChoice?: (agent: string) => {
+    readonly confidence: number;
+    readonly lessons: number;
+  };
   /** Replaces the one in the settings. */
   readonly incumbentBonus?: number;
 }

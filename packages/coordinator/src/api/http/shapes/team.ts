@@ -285,6 +285,9 @@ export const clusterView = z
         }),
       ),
     ).describe("Services that are away, and how many tasks wait for each."),
+    unreadTexts: optional(z.object({ unread: whole, routed: whole })).describe(
+      "Set if many of the latest routed messages are in a language that the router can't read.",
+    ),
     models: optional(z.array(modelLineView)).describe(
       "Models whose limits make calls wait. Waiting uses no attempt.",
     ),

@@ -8,31 +8,26 @@ import {
   type CorrectRouting,
   effectKind,
   type Feedback,
-  limits,
-  MEANING_DIM,
   ROUTING_AGENT,
   spaceOf,
+  utf8Bytes,
 } from "@triad/protocol";
-import { keys } from "../records/keys.ts";
-import type { LessonsRecord } from "../records/lesson-records.ts";
 import type { StepRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok, refused } from "../store/application.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { unreachable } from "./candidates.ts";
+import { addLesson, addRating } from "./lesson-store.ts";
 
 /** Ratings in between say nothing about the choice of the agent. */
 const GOOD_FROM = 0.7;
 const BAD_UP_TO = 0.3;
+const RATER_LENGTH = 6;
 
 /**
  * Lessons serve all spaces. So one customer must not be able to send the texts of the others to a
  * wrong agent.
  */
 const mayTeach = ({ id }: TaskRecord): boolean => spaceOf(id) === "";
-
-export function lessonsOf(tx: StateReader, agent: string): LessonsRecord {
-  return (tx.get(keys.lessons(agent)) as LessonsRecord | undefined) ?? { fits: [], misfits: [] };
-}
 
 /** The settings of the current version of the team, if it has any. */
 export function routingOf(tx: StateReader): AgentManifest["routing"] {
@@ -56,7 +51,7 @@ export function learnRouting(app: Application, task: TaskRecord, settledBy: stri
   }
   const hasExamples = (tx.agent(settledBy)?.manifest.examples.length ?? 0) > 0;
   if (hasExamples || firstAtWork(tx, task)?.agent === settledBy)
-    teach(app, settledBy, text, "fits");
+    addLesson(app, { task, agent: settledBy, text }, "fits");
 }
 
 /** @param rated the step that the feedback is about */
@@ -68,8 +63,11 @@ export function learnFromFeedback(
 ): void {
   if (embedding === undefined || !mayTeach(task)) return;
   if (task.strategy.kind !== "single" || firstAtWork(app.tx, task)?.agent !== rated.agent) return;
-  if (quality >= GOOD_FROM) teach(app, rated.agent, embedding, "fits");
-  if (quality <= BAD_UP_TO) teach(app, rated.agent, embedding, "misfits");
+  if (quality > BAD_UP_TO && quality < GOOD_FROM) return;
+  // A digest, because lessons outlive the user's other records.
+  const person = task.user === undefined ? task.conversation : `user ${task.user}`;
+  const rater = app.sha256(utf8Bytes(`${rated.agent} ${person}`)).slice(0, RATER_LENGTH);
+  addRating(app, { task, agent: rated.agent, text: embedding }, rater, quality >= GOOD_FROM);
 }
 
 /** The task need not have a result: the wrong agent may have failed at it. */
@@ -82,8 +80,9 @@ export function correctRouting(
   const missing = unreachable(app.tx, agent, "user");
   if (missing !== undefined) return refused("TRIAD_AGENT_UNKNOWN", missing);
   const wrong = firstAtWork(app.tx, task)?.agent ?? task.firstAgent;
-  if (wrong !== null && wrong !== agent) teach(app, wrong, embedding, "misfits");
-  teach(app, agent, embedding, "fits");
+  if (wrong !== null && wrong !== agent)
+    addLesson(app, { task, agent: wrong, text: embedding }, "misfits");
+  addLesson(app, { task, agent, text: embedding }, "fits");
   return { ...ok, task: id };
 }
 
@@ -110,25 +109,4 @@ function firstAtWork(tx: StateReader, task: TaskRecord): StepRecord | undefined 
     )
       return step;
   }
-}
-
-/**
- * A new lesson replaces an earlier one about the same text. If there are too many, the oldest goes.
- */
-function teach(
-  { tx }: Application,
-  agent: string,
-  text: Uint8Array,
-  kind: keyof LessonsRecord,
-): void {
-  if (text.length !== MEANING_DIM || text.every((value) => value === 0)) return;
-  if (agent === ROUTING_AGENT || unreachable(tx, agent, "user") !== undefined) return;
-  const { fits, misfits } = lessonsOf(tx, agent);
-  const isOther = (known: Uint8Array): boolean => known.some((value, i) => value !== text[i]);
-  const kept = { fits: fits.filter(isOther), misfits: misfits.filter(isOther) };
-  // A copy, because the vector may be a view of a whole entry.
-  tx.put(keys.lessons(agent), {
-    ...kept,
-    [kind]: [...kept[kind], new Uint8Array(text)].slice(-limits.LESSONS_MAX),
-  });
 }

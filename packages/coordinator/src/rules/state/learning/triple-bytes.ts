@@ -4,7 +4,7 @@
  */
 import { utf8Length } from "@triad/protocol";
 import type { StateReader } from "../store/state-reader.ts";
-import { lessonsOf } from "./lessons.ts";
+import { listTexts, readLessons } from "./lesson-store.ts";
 
 /** A row of M has seven numbers (triple.ts, SkillStatistics) of at most eight bytes. */
 const ROW_BYTES = 56;
@@ -19,8 +19,8 @@ export function tripleBytes(state: StateReader): number {
       utf8Length(agent.manifest.prompt.template) +
       agent.profile.length +
       ROW_BYTES * Object.keys(agent.skills).length;
-    const { fits, misfits } = lessonsOf(tx, name);
-    for (const vector of [...agent.prototypes, ...fits, ...misfits]) bytes += vector.length;
+    const texts = listTexts(readLessons(tx, name));
+    for (const vector of [...agent.prototypes, ...texts]) bytes += vector.length;
   }
   return bytes;
 }

@@ -62,6 +62,8 @@ export const keys = {
   agents: "agent/",
   /** The texts that an agent has learned. Apart from its record, which every step rewrites. */
   lessons: (name: string): string => `lessons/${name}`,
+  /** Each has its own record, because it is large and never changes. `text` is a digest. */
+  lessonVector: (agent: string, text: string): string => `lessonvec/${agent}/${text}`,
   /**
    * What an agent has learned about its variants, and what the agents tell each other about those
    * of the team.

@@ -47,7 +47,7 @@ import type {
 import type { FactChange } from "./fact-records.ts";
 import type { FileRecords } from "./file-records.ts";
 import type { CheckRecord, InputRecord, SealedRecord } from "./input-records.ts";
-import type { LessonsRecord } from "./lesson-records.ts";
+import type { LessonsRecord, LessonVectorRecord } from "./lesson-records.ts";
 import type { LongTaskRecords, Postponed } from "./long-task-records.ts";
 import type { MembersRecord } from "./members.ts";
 import type { MetaRecord } from "./meta-record.ts";
@@ -441,6 +441,7 @@ export type StateRecord =
   | TeamManifest
   | AgentRecord
   | LessonsRecord
+  | LessonVectorRecord
   | WorkerRecord
   | KeyRecord
   | TaskRecord

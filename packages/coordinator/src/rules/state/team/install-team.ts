@@ -12,6 +12,7 @@ import {
 import { declaredBound, resolveAlpha } from "@triad/protocol/negotiation";
 import { initialStatistics } from "../../routing/statistics.ts";
 import { forgetVariants } from "../learning/arms.ts";
+import { forgetLessons } from "../learning/lesson-store.ts";
 import { keys } from "../records/keys.ts";
 import type { AgentRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -98,7 +99,7 @@ function endWhatIsGone(app: Application, gone: readonly string[]): void {
   for (const name of gone) {
     app.tx.remove(keys.agent(name));
     forgetVariants(app, name);
-    if (app.tx.get(keys.lessons(name)) !== undefined) app.tx.remove(keys.lessons(name));
+    forgetLessons(app, name);
   }
   failWhatIsGone(app, gone);
 }

@@ -1,0 +1,33 @@
+/**
+ * By how much another agent must fit a text better than the one that answered last. Most messages
+ * of a conversation, such as "8th of March.", are for that one. `experiment routing` measures gain
+ * and price.
+ */
+import { type Readability, scaleToUnit } from "@triad/protocol/meaning";
+
+/** For a team without `defaults`. */
+export const FIXED_BONUS = 0.35;
+
+const REPLY_BONUS = 0.45;
+const SENTENCE_BONUS = 0.31;
+/** Outside English, the built-in vectors give all agents about half the affinity. */
+const WEAKLY_READ_BONUS = 0.12;
+
+/** From a short reply to a sentence that can have a subject of its own. */
+const LETTERS = [10, 25] as const;
+const CONTENT = [0.67, 1.17] as const;
+/** From another language to English. */
+const ENGLISH = [0.3, 0.8] as const;
+/** If the table knows less of a text, it can't tell how much the text says. */
+const KNOWN_MIN = 0.1;
+
+export function computeIncumbentBonus(
+  { known, english, letters, content }: Readability,
+  reader: "built-in" | "model",
+): number {
+  const clarity = reader === "model" ? 1 : scaleToUnit(english, ...ENGLISH);
+  const forSentence = WEAKLY_READ_BONUS + clarity * (SENTENCE_BONUS - WEAKLY_READ_BONUS);
+  const byContent = known < KNOWN_MIN ? 1 : scaleToUnit(content, ...CONTENT);
+  const substance = Math.min(scaleToUnit(letters, ...LETTERS), byContent);
+  return REPLY_BONUS + substance * (forSentence - REPLY_BONUS);
+}

@@ -1,0 +1,113 @@
+/**
+ * Finds the lessons that are nearest to a text, by the vectors of the team's embedding model. Only
+ * a worker has that model, and only a coordinator has the lessons. So the worker sends one vector,
+ * and gets the few lessons that matter for it.
+ */
+import { hash } from "node:crypto";
+import { type LessonQuery, limits, type NearLessons, type TextRating } from "@triad/protocol";
+import { readNetLessons } from "../../rules/state/learning/lesson-store.ts";
+import { keys } from "../../rules/state/records/keys.ts";
+import type { LessonVectorRecord } from "../../rules/state/records/lesson-records.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+
+/** The search reads only the dimensions in which a text is strongest, however large the model. */
+const DIMENSIONS_READ = 192;
+
+interface Lesson {
+  readonly isGood: boolean;
+  /** Only a rating has one. */
+  readonly rater?: string;
+}
+
+interface Embedded extends Lesson {
+  readonly model: string;
+  readonly vector: Uint8Array;
+  readonly values: Int8Array;
+  readonly norm: number;
+}
+
+interface AgentLessons {
+  readonly embedded: readonly Embedded[];
+  /** The number of its right texts, with or without a vector. */
+  readonly right: number;
+}
+
+const countRight = (lessons: readonly Lesson[]): number =>
+  lessons.filter(({ isGood }) => isGood).length;
+
+export class ModelLessons {
+  private readonly agents = new Map<string, AgentLessons>();
+
+  /** Call this when an agent has learned something. */
+  invalidate(agent: string): void {
+    this.agents.delete(agent);
+  }
+
+  findNearest(tx: StateReader, query: LessonQuery): readonly NearLessons[] {
+    const isComparable = ({ model, vector }: Embedded): boolean =>
+      model === query.model && vector.length === query.vector.length;
+    const agents = query.agents.map((agent) => {
+      const lessons = this.agents.get(agent) ?? loadLessons(tx, agent);
+      this.agents.set(agent, lessons);
+      return { agent, right: lessons.right, comparable: lessons.embedded.filter(isComparable) };
+    });
+    const all = agents.flatMap(({ comparable }) => comparable);
+    const nearest = selectNearest(new Int8Array(query.vector), all);
+    return agents.map(({ agent, right, comparable }) => {
+      const near = comparable.filter((lesson) => nearest.has(lesson));
+      return {
+        agent,
+        ...splitByKind(near),
+        distant: countRight(comparable) - countRight(near),
+        unembedded: right - countRight(comparable),
+      };
+    });
+  }
+}
+
+function loadLessons(tx: StateReader, agent: string): AgentLessons {
+  const { fits, misfits, ratings } = readNetLessons(tx, agent);
+  const lessons = [
+    ...fits.map((vector) => ({ vector, isGood: true })),
+    ...misfits.map((vector) => ({ vector, isGood: false })),
+    ...ratings,
+  ];
+  const embedded = lessons.flatMap((lesson): Embedded[] => {
+    const key = keys.lessonVector(agent, hash("sha256", lesson.vector, "hex"));
+    const record = tx.get(key) as LessonVectorRecord | undefined;
+    if (record === undefined) return [];
+    const vector = new Uint8Array(Buffer.from(record.vector, "base64"));
+    const values = new Int8Array(vector.buffer);
+    const norm = Math.sqrt(values.reduce((sum, value) => sum + value * value, 0)) || 1;
+    return [{ ...lesson, model: record.model, vector, values, norm }];
+  });
+  return { embedded, right: countRight(lessons) };
+}
+
+function selectNearest(text: Int8Array, lessons: readonly Embedded[]): ReadonlySet<Embedded> {
+  if (lessons.length <= limits.NEAR_LESSONS_MAX) return new Set(lessons);
+  const strongest = [...text.keys()]
+    .sort((a, b) => Math.abs(text[b]!) - Math.abs(text[a]!))
+    .slice(0, DIMENSIONS_READ);
+  const scored = lessons.map((lesson) => {
+    let sum = 0;
+    for (const i of strongest) sum += text[i]! * lesson.values[i]!;
+    return { lesson, score: sum / lesson.norm };
+  });
+  scored.sort((a, b) => b.score - a.score);
+  return new Set(scored.slice(0, limits.NEAR_LESSONS_MAX).map(({ lesson }) => lesson));
+}
+
+function splitByKind(
+  lessons: readonly Embedded[],
+): Pick<NearLessons, "fits" | "misfits" | "ratings"> {
+  const fits: Uint8Array[] = [];
+  const misfits: Uint8Array[] = [];
+  const ratings: TextRating[] = [];
+  for (const { vector, isGood, rater } of lessons) {
+    if (rater !== undefined) ratings.push({ vector, isGood, rater });
+    else if (isGood) fits.push(vector);
+    else misfits.push(vector);
+  }
+  return { fits, misfits, ratings };
+}

@@ -1,0 +1,55 @@
+/**
+ * Notices when many messages are in a language that the built-in vectors can't read. Each
+ * coordinator counts the choices that it applies, in its memory.
+ */
+import { type Assignment, type ClusterView, getDefaults } from "@triad/protocol";
+import { describeUnreadTexts } from "@triad/protocol/words";
+import { ROUTER_DEFAULTS } from "../../rules/routing/router-settings.ts";
+import { routingOf } from "../../rules/state/learning/lessons.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+import { VECTORS } from "./meaning-match.ts";
+
+const WINDOW = 100;
+/** The warning begins and ends at these counts. They differ, so that it does not come and go. */
+const WARNS_FROM = 20;
+const ENDS_BELOW = 10;
+/** A text is unread if the table knows few of its words, and no example or lesson is near. */
+const KNOWN_MIN = 0.4;
+const AFFINITY_MIN = 0.25;
+/** A shorter text may be a name or a code. */
+const LETTERS_MIN = 10;
+
+export class UnreadTexts {
+  /** By task, oldest first. */
+  private readonly latest = new Map<string, boolean>();
+  /** Set while the warning holds. */
+  summary: ClusterView["unreadTexts"];
+
+  /** Returns the warning for the log if it begins with this choice. */
+  count(tx: StateReader, pick: Assignment): string | undefined {
+    if (pick.routing.confidence === undefined) return undefined;
+    this.latest.set(pick.task, !isReadByModel(tx) && isUnread(tx, pick));
+    if (this.latest.size > WINDOW) this.latest.delete(this.latest.keys().next().value!);
+    const unread = [...this.latest.values()].filter(Boolean).length;
+    const hasWarned = this.summary !== undefined;
+    const warns = unread >= (hasWarned ? ENDS_BELOW : WARNS_FROM);
+    this.summary = warns ? { unread, routed: this.latest.size } : undefined;
+    if (hasWarned || this.summary === undefined) return undefined;
+    const { what, next } = describeUnreadTexts(this.summary);
+    return `${what} ${next}`;
+  }
+}
+
+/** With an embedding model, `modelBelow` is 1. A model that chooses must see all agents to help. */
+function isReadByModel(tx: StateReader): boolean {
+  const modelBelow = routingOf(tx)?.modelBelow ?? 0;
+  return modelBelow === 1 || (modelBelow > 0 && getDefaults(tx.team()).routesByProbability);
+}
+
+function isUnread(tx: StateReader, { task, routing }: Assignment): boolean {
+  const bar = AFFINITY_MIN * ROUTER_DEFAULTS.textAffinityWeight;
+  if (routing.reason === "only") return false;
+  if (routing.candidates.some(({ parts }) => parts.affinity >= bar)) return false;
+  const { known, letters } = VECTORS.measureReadability(tx.input(task)?.input ?? "");
+  return letters >= LETTERS_MIN && known < KNOWN_MIN;
+}

@@ -1,0 +1,129 @@
+/**
+ * Keeps an agent's lessons within their limits. A text is known by its built-in vector. Its vector
+ * of the embedding model stays as long as a lesson has the text.
+ */
+import {
+  effectKind,
+  limits,
+  MEANING_DIM,
+  parsedJson,
+  ROUTING_AGENT,
+  type TextRating,
+} from "@triad/protocol";
+import { keys } from "../records/keys.ts";
+import type { LessonsRecord, LessonVectorRecord } from "../records/lesson-records.ts";
+import type { TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { unreachable } from "./candidates.ts";
+
+/** What a lesson is about. `text` is the built-in vector of the task's input. */
+export interface Subject {
+  readonly task: TaskRecord;
+  readonly agent: string;
+  readonly text: Uint8Array;
+}
+
+export function readLessons(tx: StateReader, agent: string): Required<LessonsRecord> {
+  const stored = tx.get(keys.lessons(agent)) as LessonsRecord | undefined;
+  return { fits: [], misfits: [], ratings: [], ...stored };
+}
+
+export function listTexts({ fits, misfits, ratings = [] }: LessonsRecord): readonly Uint8Array[] {
+  return [...fits, ...misfits, ...ratings.map(({ vector }) => vector)];
+}
+
+const isSame = (a: Uint8Array, b: Uint8Array): boolean => a.every((value, i) => value === b[i]);
+
+/** The lessons that count: a good and a bad rating of the same text cancel each other. */
+export function readNetLessons(tx: StateReader, agent: string): Required<LessonsRecord> {
+  const lessons = readLessons(tx, agent);
+  const ratings: TextRating[] = [];
+  for (const rating of lessons.ratings) {
+    const opposite = ratings.findIndex(
+      ({ vector, isGood }) => isGood !== rating.isGood && isSame(vector, rating.vector),
+    );
+    if (opposite < 0) ratings.push(rating);
+    else ratings.splice(opposite, 1);
+  }
+  return { ...lessons, ratings };
+}
+
+/** Replaces all that the agent has learned about the same text. The oldest lesson makes room. */
+export function addLesson(app: Application, subject: Subject, kind: "fits" | "misfits"): void {
+  changeLessons(app, subject, ({ fits, misfits, ratings }, text) => {
+    const isOther = (known: Uint8Array): boolean => !isSame(known, text);
+    const kept = {
+      fits: fits.filter(isOther),
+      misfits: misfits.filter(isOther),
+      ratings: ratings.filter(({ vector }) => isOther(vector)),
+    };
+    return { ...kept, [kind]: [...kept[kind], text].slice(-limits.LESSONS_MAX) };
+  });
+}
+
+/** Replaces the user's earlier rating of the text. No user and no text can push out all others. */
+export function addRating(
+  app: Application,
+  subject: Subject,
+  rater: string,
+  isGood: boolean,
+): void {
+  changeLessons(app, subject, (lessons, vector) => {
+    const hasText = (rating: TextRating): boolean => isSame(rating.vector, vector);
+    const hasRater = (rating: TextRating): boolean => rating.rater === rater;
+    const others = lessons.ratings.filter((rating) => !(hasRater(rating) && hasText(rating)));
+    const all = [...others, { vector, rater, isGood }];
+    const surplus = new Set([
+      ...all.filter(hasRater).slice(0, -limits.USER_RATINGS_MAX),
+      ...all.filter(hasText).slice(0, -limits.TEXT_RATINGS_MAX),
+    ]);
+    const ratings = all.filter((rating) => !surplus.has(rating)).slice(-limits.RATINGS_MAX);
+    return { ...lessons, ratings };
+  });
+}
+
+export function forgetLessons(app: Application, agent: string): void {
+  if (app.tx.get(keys.lessons(agent)) === undefined) return;
+  for (const text of listTexts(readLessons(app.tx, agent))) removeVector(app, agent, text);
+  app.tx.remove(keys.lessons(agent));
+}
+
+function changeLessons(
+  app: Application,
+  { task, agent, text }: Subject,
+  change: (lessons: Required<LessonsRecord>, text: Uint8Array) => LessonsRecord,
+): void {
+  const { tx } = app;
+  if (text.length !== MEANING_DIM || text.every((value) => value === 0)) return;
+  if (agent === ROUTING_AGENT || unreachable(tx, agent, "user") !== undefined) return;
+  const before = readLessons(tx, agent);
+  // A copy, because the vector may be a view of a whole entry.
+  const after = change(before, new Uint8Array(text));
+  tx.put(keys.lessons(agent), after);
+  const kept = new Set(listTexts(after));
+  for (const old of listTexts(before)) {
+    const isKept = kept.has(old) || [...kept].some((other) => isSame(old, other));
+    if (!isKept) removeVector(app, agent, old);
+  }
+  const vector = findModelVector(tx, task);
+  if (vector !== undefined) tx.put(keys.lessonVector(agent, app.sha256(text)), vector);
+}
+
+function removeVector(app: Application, agent: string, text: Uint8Array): void {
+  const key = keys.lessonVector(agent, app.sha256(text));
+  if (app.tx.get(key) !== undefined) app.tx.remove(key);
+}
+
+/** The routing agent has recorded it with its ranking, unless the model failed or was late. */
+function findModelVector(tx: StateReader, task: TaskRecord): LessonVectorRecord | undefined {
+  if (task.firstAgent !== ROUTING_AGENT) return undefined;
+  for (const effect of tx.effects(task.id, 1, 0)) {
+    if (effectKind(effect).work !== "model" || effect.outcome?.kind !== "returned") continue;
+    const { model, vector, result } = Object(parsedJson(effect.outcome.value));
+    const isRanking = Array.isArray(result?.candidates);
+    if (isRanking && typeof model === "string" && typeof vector === "string")
+      return { model, vector };
+  }
+  return undefined;
+}

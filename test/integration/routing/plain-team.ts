@@ -1,0 +1,12 @@
+/** A team that routes by the built-in vectors alone. */
+import { defineTeam } from "@triad/agent-worker";
+
+export default defineTeam({
+  name: "plain",
+  defaults: "0.6",
+  agents: ["refunds", "parcels"].map((name) => ({
+    name,
+    prompt: { template: "{{input:text}}" },
+    step: (turn) => turn.finish(),
+  })),
+});
