@@ -39,7 +39,7 @@ async function general(): Promise<string> {
 
 function helpOf(experiment: Experiment): string {
   const own = Object.entries(experiment.flags ?? {}).map(
-    ([name, flag]) => `  --${name}`.padEnd(16) + flag.help,
+    ([name, flag]) => `  --${name} `.padEnd(16) + flag.help,
   );
   return `experiment ${experiment.name} [options]: ${experiment.title}
 

@@ -1,5 +1,5 @@
 /**
- * Teams and sentences from three public data sets, which are read in place. The router's settings
+ * Teams and sentences from public data sets, which are read in place. The router's settings
  * were chosen on other sentences than those tested here: on CLINC150's `train`, and on every other
  * row of Banking77. Of Schema-Guided Dialogue, every eighth dialogue was used for the bonus of the
  * last agent.
@@ -22,7 +22,12 @@ export interface Sentence {
 export interface Trial {
   readonly agents: readonly AgentConfig[];
   /** Sentences that are routed and get feedback before the test. */
-  readonly taught?: { readonly by: "agent" | "quality"; readonly sentences: readonly Sentence[] };
+  readonly taught?: {
+    readonly by: "agent" | "quality";
+    readonly sentences: readonly Sentence[];
+    /** One in so many ratings says the opposite of the truth. */
+    readonly wrongEvery?: number;
+  };
   readonly tested: readonly Sentence[];
   readonly outOfScope?: readonly Sentence[];
   /**
@@ -37,16 +42,18 @@ export const PARTS = 6;
 const PART_MAX = 500;
 const DIALOGUES_MAX = 60;
 const TAUGHT = 1_000;
-const FILES = {
+export const FILES = {
   clinc: "clinc150/dev/clinc_dev.json",
   domains: "clinc150/domains.json",
   prompts: "clinc150/agents.json",
   banking: "banking77/dev/train.csv",
   services: "sgd/dev/schema.json",
   dialogues: "sgd/dev/multi_domain.jsonl",
+  requests: "massive/massive.tsv",
+  scenarios: "massive/agents.json",
 } as const;
 
-const read = (file: string): string => readFileSync(dataFile(file), "utf8");
+export const read = (file: string): string => readFileSync(dataFile(file), "utf8");
 export const missingFiles = (): readonly string[] =>
   Object.values(FILES)
     .map(dataFile)
@@ -56,7 +63,7 @@ export const hashOfData = (): string | null =>
     ? null
     : hash("sha256", Object.values(FILES).map(read).join("\n"), "hex");
 
-function shuffled<T>(items: readonly T[], seed: number): readonly T[] {
+export function shuffled<T>(items: readonly T[], seed: number): readonly T[] {
   const random = new SeededRandom(seed);
   const placed = items.map((item) => ({ item, place: random.integer(0, 2 ** 30) }));
   return placed.sort((a, b) => a.place - b.place).map(({ item }) => item);
@@ -67,7 +74,11 @@ const partOf = <T>(all: readonly T[], seed: number): readonly T[] =>
     .filter((_, i) => i % PARTS === seed - 1)
     .slice(0, PART_MAX);
 
-function agentOf(name: string, prompt: string, more: Partial<AgentConfig> = {}): AgentConfig {
+export function agentOf(
+  name: string,
+  prompt: string,
+  more: Partial<AgentConfig> = {},
+): AgentConfig {
   return {
     name,
     prompt: { template: `${prompt}\n{{input:text}}` },
@@ -192,6 +203,8 @@ export const CONVERSATIONS = "SGD, conversations";
 const HANDED_OFF = "SGD, corrected conversations";
 /** The cases in which a message has one before it. */
 export const WITH_TURNS: readonly string[] = [CONVERSATIONS, HANDED_OFF];
+/** The cases in which embedding models take part. */
+export const WITH_EMBEDDING: readonly string[] = [PROMPTS, CORRECTED, CONVERSATIONS];
 /** The cases in which language models take part. */
 export const WITH_MODELS: readonly string[] = [
   PROMPTS,
@@ -237,3 +250,14 @@ export const CASES: ReadonlyMap<string, Case[1]> = new Map([
   [CONVERSATIONS, (seed) => sgd(seed, "own")],
   [HANDED_OFF, (seed) => sgd(seed, "corrected")],
 ]);
+
+/** The same trial with at most so many sentences of each kind. */
+export function shortenTrial(trial: Trial, most: number): Trial {
+  const { tested, outOfScope = [], taught } = trial;
+  return {
+    ...trial,
+    tested: tested.slice(0, most),
+    outOfScope: outOfScope.slice(0, most),
+    ...(taught && { taught: { ...taught, sentences: taught.sentences.slice(0, most) } }),
+  };
+}

@@ -4,8 +4,10 @@
  */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { MockEmbeddingModelV4 } from "ai/test";
 import { createModel } from "../../../packages/agent-worker/src/adapters/models/create-model.ts";
 import type { Model } from "../../../packages/agent-worker/src/model.ts";
+import { requireEmbedder } from "../../../packages/agent-worker/src/models/embed.ts";
 import { TeamVectors } from "../../../packages/agent-worker/src/models/team-vectors.ts";
 import { UsageError } from "../../shared/usage-error.ts";
 import type {
@@ -16,7 +18,17 @@ import type {
   Plan,
   PlanOptions,
 } from "../harness/experiment.ts";
-import { type Arm, byChance, byLetters, byMeaning, byStaying, byTriage, Chooser } from "./arms.ts";
+import { withoutPlace } from "../harness/run-experiment.ts";
+import {
+  type Arm,
+  byChance,
+  byLetters,
+  byMeaning,
+  byStaying,
+  byTriage,
+  byWholeTeam,
+  Chooser,
+} from "./arms.ts";
 import {
   CASES,
   hashOfData,
@@ -24,14 +36,20 @@ import {
   PARTS,
   PROMPTS,
   type Sentence,
+  shortenTrial,
   type Trial,
+  WITH_EMBEDDING,
   WITH_MODELS,
   WITH_TURNS,
 } from "./cases.ts";
+import { LANGUAGE_WAYS, measureLanguages } from "./languages.ts";
+import type { EmbeddingModel } from "./routed-team.ts";
 import { type Counts, RECORDED, type Setup, summariseRouting } from "./summary.ts";
 
 /** Language models get only the first sentences of each part. A tenth as many are out of scope. */
 const SAMPLE = { prompts: 50, others: 15, real: 4 } as const;
+/** The sentences of each kind in a quick run. */
+const QUICK_SENTENCES = 20;
 const RECORDINGS = `replay:${new URL("recorded-answers.jsonl", import.meta.url)}`;
 
 /** Without the folder of a local model, which published results leave out. */
@@ -40,7 +58,7 @@ const nameOf = (setup: Setup): string =>
     .join(" ")
     .replace(/local:.*\//, "local:");
 
-function plan({ seeds, flags }: PlanOptions): Plan {
+function plan({ profile, seeds, flags }: PlanOptions): Plan {
   if (seeds > PARTS)
     throw new UsageError(
       `--seeds: the sentences are dealt into ${PARTS} parts, and each seed is one of them`,
@@ -62,14 +80,14 @@ function plan({ seeds, flags }: PlanOptions): Plan {
         model: "",
         sample: 0,
       })),
-      ...listOf("embedding").map(
+      ...(WITH_EMBEDDING.includes(name) ? listOf("embedding") : []).map(
         (model): Setup => ({ case: name, way: "embedding", model, sample: 0 }),
       ),
     ]),
     ...WITH_TURNS.map(
       (name): Setup => ({ case: name, way: "never switching", model: "", sample: 0 }),
     ),
-    ...WITH_MODELS.flatMap((name) =>
+    ...(profile === "quick" ? [] : WITH_MODELS).flatMap((name) =>
       sideBySide(name, RECORDED, name.startsWith(PROMPTS) ? SAMPLE.prompts : SAMPLE.others),
     ),
     ...listOf("model").flatMap((model, i) =>
@@ -77,28 +95,55 @@ function plan({ seeds, flags }: PlanOptions): Plan {
     ),
   ];
   return {
-    configuration: { parts: PARTS, version: 1 },
+    configuration: { parts: PARTS, version: 2, isQuick: profile === "quick" },
     dataHash: hashOfData(),
-    cells: setups.flatMap((setup) =>
-      Array.from(
-        { length: seeds },
-        (_, i): Cell => ({
-          id: `${nameOf(setup)} ${i + 1}`,
-          seed: i + 1,
-          parameters: { ...setup },
-        }),
+    cells: [
+      ...planLanguages(String(flags["multilingual"] ?? "")),
+      ...setups.flatMap((setup) =>
+        Array.from(
+          { length: seeds },
+          (_, i): Cell => ({
+            id: `${nameOf(setup)} ${i + 1}`,
+            seed: i + 1,
+            parameters: { ...setup },
+          }),
+        ),
       ),
-    ),
+    ],
   };
+}
+
+/** These cells have all test sentences, so they need no further seeds. */
+function planLanguages(embedding: string): readonly Cell[] {
+  return Object.entries(LANGUAGE_WAYS)
+    .filter(([, way]) => way.model !== "embedding" || embedding !== "")
+    .map(([languages, way]) => {
+      const model = way.model === "embedding" ? withoutPlace(embedding) : "";
+      return {
+        id: `MASSIVE ${languages} ${model}`.trim(),
+        seed: 1,
+        weight: 10,
+        parameters: { languages, model },
+      };
+    });
 }
 
 class RoutingRunner implements CellRunner {
   readonly #models = new Map<string, { readonly model: Model; readonly vectors: TeamVectors }>();
 
+  readonly #most: number;
+  readonly #multilingual: string;
+
+  constructor({ profile, flags }: Pick<PlanOptions, "profile" | "flags">) {
+    this.#most = profile === "quick" ? QUICK_SENTENCES : Number.POSITIVE_INFINITY;
+    this.#multilingual = String(flags["multilingual"] ?? "");
+  }
+
   async run({ seed, parameters }: Cell): Promise<readonly Measurement[]> {
+    if ("languages" in parameters) return this.#runLanguages(String(parameters["languages"]));
     const setup = parameters as unknown as Setup;
     const { way, sample, model } = setup;
-    const trial = CASES.get(setup.case)!(seed);
+    const trial = shortenTrial(CASES.get(setup.case)!(seed), this.#most);
     const chooser =
       way === "choice" || way === "triage"
         ? new Chooser((await this.#model(model)).model)
@@ -129,6 +174,26 @@ class RoutingRunner implements CellRunner {
     }
   }
 
+  async #runLanguages(name: string): Promise<readonly Measurement[]> {
+    const way = LANGUAGE_WAYS[name]!;
+    const model = way.model === "embedding" ? "real" : (way.model ?? "none");
+    const embedding = model === "real" ? await this.#loadEmbedding(this.#multilingual) : undefined;
+    const results = await measureLanguages(way, embedding, this.#most);
+    return results.map((values) => ({ clock: "wall", model, where: "core", values }));
+  }
+
+  /** As a model of the AI SDK, which keeps its vectors from cell to cell. */
+  async #loadEmbedding(name: string): Promise<EmbeddingModel> {
+    const { model, vectors } = await this.#model(name);
+    return new MockEmbeddingModelV4({
+      maxEmbeddingsPerCall: Number.POSITIVE_INFINITY,
+      doEmbed: async ({ values }) => {
+        const getVector = await vectors.of(values, requireEmbedder(model));
+        return { embeddings: values.map((text) => [...getVector(text)]), warnings: [] };
+      },
+    });
+  }
+
   async #armOf(
     { way, model }: Setup,
     trial: Trial,
@@ -136,13 +201,14 @@ class RoutingRunner implements CellRunner {
     chooser: Chooser | undefined,
   ): Promise<Arm> {
     if (chooser !== undefined)
-      return way === "triage" ? byTriage(trial, chooser) : byMeaning(trial, { chooser });
+      return way === "triage"
+        ? byTriage(trial, chooser)
+        : byWholeTeam(trial, { choose: (prompt) => chooser.ask(prompt) });
     if (way === "chance") return byChance(trial, seed);
     if (way === "never switching") return byStaying(trial);
-    const arm =
-      way === "hashing"
-        ? byLetters(trial)
-        : byMeaning(trial, model === "" ? {} : { embedding: await this.#model(model) });
+    if (way === "embedding")
+      return byWholeTeam(trial, { embedding: await this.#loadEmbedding(model), minConfidence: 0 });
+    const arm = way === "hashing" ? byLetters(trial) : byMeaning(trial);
     // The first text makes the vectors of the team.
     await arm.route({ text: "hello", agent: null });
     return arm;
@@ -221,11 +287,15 @@ export const experiment: Experiment = {
   nullHypothesis: "H0: the built-in vectors choose no better than hashed letters.",
   negativeControl:
     "Negative control: an agent drawn by lot must be right as often as one divided by the number of agents.",
-  seeds: { quick: 2, default: PARTS, full: PARTS },
+  seeds: { quick: 1, default: PARTS, full: PARTS },
   flags: {
     embedding: {
       type: "string",
-      help: "embedding models to compare, with commas between them, such as local:models/NAME.onnx",
+      help: "embedding models for the English sets, with commas between them, such as local:models/NAME.onnx",
+    },
+    multilingual: {
+      type: "string",
+      help: "the embedding model for the tables by language",
     },
     model: {
       type: "string",
@@ -233,13 +303,13 @@ export const experiment: Experiment = {
     },
   },
   plan,
-  begin: async () => {
+  begin: async (context) => {
     const missing = missingFiles();
     if (missing.length > 0)
       throw new UsageError(
         `the data sets are missing (TRIAD_DATA_DIR names their folder): ${missing.join(", ")}`,
       );
-    return new RoutingRunner();
+    return new RoutingRunner(context);
   },
   summarise: summariseRouting,
 };
