@@ -27,6 +27,7 @@ const LETTERS_PER_DENSE_SIGN = 2.5;
 /** How well the word table can read a text, and how much there is to read. */
 export interface Readability extends Pick<WordSum, "known" | "english"> {
   readonly letters: number;
+  readonly hasChineseSigns: boolean;
   /** About 1 for two words that name a subject, and less for "yes, that is what I meant". */
   readonly content: number;
 }
@@ -90,7 +91,8 @@ export class TextVectors {
     let letters = 0;
     for (const [sign] of text.matchAll(/[\p{L}\p{M}]/gu))
       letters += DENSE.test(sign) ? LETTERS_PER_DENSE_SIGN : 1;
-    return { known, english, letters, content: lengthOf(sum) / FULL_LENGTH };
+    const hasChineseSigns = /\p{Script=Han}/u.test(text);
+    return { known, english, letters, hasChineseSigns, content: lengthOf(sum) / FULL_LENGTH };
   }
 
   /** As int8, for the log. */

@@ -22,10 +22,11 @@ const ENGLISH = [0.3, 0.8] as const;
 const KNOWN_MIN = 0.1;
 
 export function computeIncumbentBonus(
-  { known, english, letters, content }: Readability,
+  { known, english, letters, hasChineseSigns, content }: Readability,
   reader: "built-in" | "model",
 ): number {
-  const clarity = reader === "model" ? 1 : scaleToUnit(english, ...ENGLISH);
+  // Chinese signs give wrong agents high affinities too, so a lower bonus loses more than it gains.
+  const clarity = reader === "model" || hasChineseSigns ? 1 : scaleToUnit(english, ...ENGLISH);
   const forSentence = WEAKLY_READ_BONUS + clarity * (SENTENCE_BONUS - WEAKLY_READ_BONUS);
   const byContent = known < KNOWN_MIN ? 1 : scaleToUnit(content, ...CONTENT);
   const substance = Math.min(scaleToUnit(letters, ...LETTERS), byContent);
