@@ -66,7 +66,7 @@ function groupsOf(rows: readonly Row[]): readonly Group[] {
   return [...Map.groupBy(rows, ({ parameters }) => JSON.stringify(parameters)).values()].map(
     (same) => {
       const setup = same[0]!.parameters as unknown as Setup;
-      const model = setup.model.replace(/^.*[/#]|\.(?:onnx|gguf)$/g, "");
+      const model = setup.model.replace(/^.*[/#:]|\.(?:onnx|gguf)$/g, "");
       const labels: Partial<Record<Setup["way"], string>> = {
         embedding: model,
         choice: `routing model: ${model}`,
