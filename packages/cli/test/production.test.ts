@@ -54,7 +54,9 @@ it("triad start takes its settings, logs JSON, drains, and then closes the team"
     "triad_worker_",
   );
   const doctor = await runTriad(["doctor"], { cwd: folder, env: { TRIAD_API_TOKEN: token } });
-  expect(doctor.out.match(/defaults: "0.6"|refused by|^fail +ports/gm)).toEqual(['defaults: "0.6"']);
+  expect(doctor.out.match(/defaults: "0.6"|refused by|^fail +ports/gm)).toEqual([
+    'defaults: "0.6"',
+  ]);
 
   const client = await TriadClient.connect({ url, token });
   await client.submit({ input: "go", runtimeContext: { word: "begun" } });

@@ -1,6 +1,7 @@
 /**
  * Builds what a round asks its model: the next move, or a summary if the history no longer fits.
  */
+
 import { hash } from "node:crypto";
 import {
   findLeftOutParts,
@@ -25,6 +26,7 @@ import { MISFITS_MAX } from "./decide.ts";
 import { fitHistory, type Omissions } from "./fit.ts";
 import type { History } from "./history.ts";
 import { type Changes, runPrepareStep } from "./hooks.ts";
+import { findLastUserText } from "./last-user-text.ts";
 import { findOwnRounds } from "./own-rounds.ts";
 import { findLastRepeats, isStuck } from "./repeats.ts";
 import type { RequestInput } from "./round-context.ts";
@@ -233,7 +235,7 @@ function assembleRequest(
     cache: true,
     ...body,
     key: hash("sha256", JSON.stringify(identity), "hex"),
-    prompt: dispatch.input,
+    prompt: dispatch.ensemble ? findLastUserText(body.messages) : dispatch.input,
     ...(tools.length > 0 && { tools: tools.map(({ spec }) => spec) }),
     ...(schema && { schema }),
     ...(schema && answeredInWords && { isAskedAgain: true }),

@@ -2,6 +2,7 @@
  * The part of a turn that asks models. It also tracks their cost and the time that the step spent
  * waiting for them.
  */
+
 import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import type { LanguageModelV4, LanguageModelV4GenerateResult } from "@ai-sdk/provider";
@@ -25,6 +26,7 @@ import type { OutageWaits } from "../effects/outages.ts";
 import { recordPaid } from "../effects/paid-call.ts";
 import { isPinned } from "../effects/step-rules.ts";
 import { generate, MORE_ROUNDS } from "../loop/generate.ts";
+import { findLastUserText } from "../loop/last-user-text.ts";
 import type { Model, ModelRequest } from "../model.ts";
 import type { ModelPorts, Spent } from "../models/ask-model.ts";
 import { createVectorComparer } from "../models/by-vectors.ts";
@@ -385,14 +387,6 @@ function buildRequest(options: GenerateOptions, renderPrompt: () => string): Mod
     ...(options.temperature === undefined ? {} : { temperature: options.temperature }),
     ...(options.outputTokensMax === undefined ? {} : { outputTokensMax: options.outputTokensMax }),
   };
-}
-
-function findLastUserText(messages: NonNullable<GenerateOptions["messages"]>): string {
-  const { content = "" } = messages.findLast(({ role }) => role === "user") ?? {};
-  if (typeof content === "string") return content;
-  return content
-    .map((part) => ("text" in part && typeof part.text === "string" ? part.text : ""))
-    .join("");
 }
 
 function memoize<T>(make: () => Promise<T>): () => Promise<T> {

@@ -23,9 +23,9 @@ import { checkRuntime } from "../doctor/runtime.ts";
 import { EXIT } from "../exit-code.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
 import { data, json, type Style, styled } from "../output.ts";
+import { isLockHeld } from "../processes/process-lock.ts";
 import { coordinators, dataDir, host, http, nats, portOf, url } from "../settings.ts";
 import { readState } from "../supervisor/state-file.ts";
-import { isLockHeld } from "../processes/process-lock.ts";
 
 export interface DoctorFlags {
   readonly nats?: string;

@@ -137,7 +137,11 @@ export class ModuleSyntax {
   private readCommonJs(node: Node): void {
     if (node.type === "CallExpression" && isNamed(node.callee, "require"))
       this.readCalledImport(node.arguments[0]);
-    if (node.type === "UnaryExpression" && node.operator === "typeof" && node.argument.type === "Identifier")
+    if (
+      node.type === "UnaryExpression" &&
+      node.operator === "typeof" &&
+      node.argument.type === "Identifier"
+    )
       this.tested.add(node.argument.name);
     const isModuleExports =
       node.type === "MemberExpression" &&

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { readDeclaredFormat } from "./file-kinds.ts";
 import { detectFormat, hasExport } from "./module-exports.ts";
 import type { ImportStatement, ModuleSyntax } from "./module-syntax.ts";
-import { resolveLikeNode, REQUIRE_CONDITIONS, resolveLikeBundler } from "./resolve-import.ts";
+import { REQUIRE_CONDITIONS, resolveLikeBundler, resolveLikeNode } from "./resolve-import.ts";
 
 /** Triad's own packages are found without being installed. URLs need no search. */
 const ALWAYS_FOUND = /^(?:@triad\/|triad(?:\/|$)|[a-z]+:)/;

@@ -1,0 +1,13 @@
+/** The `prompt` of a request that has messages. Simulated models and tests read it. */
+import type { Json } from "@triad/protocol";
+import type { GenerateOptions } from "../authoring/turn.ts";
+
+type Messages = NonNullable<GenerateOptions["messages"]>;
+
+export function findLastUserText(messages: Messages | readonly Json[]): string {
+  const { content = "" } = (messages as Messages).findLast(({ role }) => role === "user") ?? {};
+  if (typeof content === "string") return content;
+  return content
+    .map((part) => ("text" in part && typeof part.text === "string" ? part.text : ""))
+    .join("");
+}
