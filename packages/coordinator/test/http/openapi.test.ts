@@ -135,6 +135,7 @@ test("/openapi.json lists every field of a submitted task, and allows no others"
     "user",
     "files",
     "runtimeContext",
+    "fromStep",
   ];
   expect(Object.keys(schema.properties as object).sort()).toEqual(fields.sort());
 });
