@@ -47,6 +47,11 @@ export async function openTransport(
   // Imported under a name that stands for another file in browser bundles (package.json,
   // `imports`).
   const { openNatsTransport } = await import("#nats");
+  if (openNatsTransport === undefined)
+    throw new TriadError(
+      "TRIAD_NOT_AVAILABLE",
+      "A browser reaches a cluster over HTTP: use `url` with a coordinator's http:// address.",
+    );
   return openNatsTransport({
     servers: [servers].flat().join(","),
     ...(creds === undefined ? {} : { creds }),
