@@ -218,10 +218,14 @@ describe.each(Object.keys(WAYS))("the client over %s", (way) => {
       expect((await mine.tasks()).tasks.map((row) => row.task)).toEqual([task.id]);
       expect((await errorOf(mine.cluster())).code).toBe("TRIAD_FORBIDDEN");
       await client.removeKey(key);
-      const everywhere = await Promise.all(cluster.info.http.map(() => errorOf(mine.tasks())));
-      expect(everywhere.map(({ code }) => code)).toEqual(
-        everywhere.map(() => "TRIAD_UNAUTHORIZED"),
-      );
+      // A follower may apply the change a moment after the leader has answered.
+      const headers = { authorization: `Bearer ${secret}` };
+      for (const url of cluster.info.http) {
+        const readStatus = async (): Promise<number> =>
+          (await fetch(`${url}/v1/tasks`, { headers })).status;
+        await expect.poll(readStatus, { timeout: START_MS }).toBe(401);
+      }
+      expect((await errorOf(mine.tasks())).code).toBe("TRIAD_UNAUTHORIZED");
     } finally {
       await mine.close();
     }

@@ -221,7 +221,10 @@ describe("wrong usage of the command line", () => {
       ["up", "--coordinators", "three", "--workers", "-1"],
       /--coordinators must .*; --workers must /,
     ],
-    [["up", "--http", "65535"], /no room for 3 coordinators/],
+    [
+      ["up", "--http", "65535", "--data-dir", join(tmpdir(), "triad-unused")],
+      /no room for 3 coordinators/,
+    ],
     [["up", "--host", "0.0.0.0"], /TRIAD_TOKEN_REQUIRED.*TRIAD_API_TOKEN/],
     [["up", "--retention", "soon", "--key-ttl", "10"], /--retention must .*; --key-ttl must /],
     [["submit"], /missing required argument/],

@@ -17,8 +17,39 @@ export interface Cluster {
   readonly nats: { readonly config: string; readonly env: Variables };
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: the tools that have written it have checked its form
-type Resource = any;
+interface Named {
+  readonly name: string;
+}
+
+interface PodContainer {
+  readonly args: readonly string[];
+  readonly env: readonly (Named & {
+    readonly value?: string;
+    readonly valueFrom?: {
+      readonly secretKeyRef?: Named & { readonly key: string };
+      readonly fieldRef?: { readonly fieldPath: string };
+    };
+  })[];
+  readonly envFrom?: readonly { readonly secretRef: Named }[];
+  readonly volumeMounts: readonly (Named & { readonly mountPath: string })[];
+}
+
+interface Pod {
+  readonly containers: readonly [PodContainer];
+  readonly volumes: readonly (Named & {
+    readonly secret?: { readonly secretName: string };
+    readonly configMap?: Named;
+    readonly persistentVolumeClaim?: { readonly claimName: string };
+  })[];
+}
+
+/** A Secret and a ConfigMap have `data`. A StatefulSet and a Deployment have `spec`. */
+interface Resource {
+  readonly kind: string;
+  readonly metadata: Named & { readonly namespace: string };
+  readonly data: Variables;
+  readonly spec: { readonly template: { readonly spec: Pod } };
+}
 
 function makeVolume(machine: Machine, ...names: string[]): string {
   const folder = join(machine.folder, "volumes", ...names);
@@ -34,7 +65,7 @@ export async function readCompose(machine: Machine): Promise<Cluster> {
   const containers = ["c1", "c2", "c3", "worker"].map((name) => {
     const service = services[name];
     const listMounts = (kind: string, find: (source: string) => string): string[][] =>
-      (service[kind] ?? []).map(({ source, target }: Resource) => [
+      (service[kind] ?? []).map(({ source, target }: { source: string; target?: string }) => [
         target ?? `/run/secrets/${source}`,
         find(source),
       ]);
@@ -54,8 +85,11 @@ export async function readKubernetes(machine: Machine): Promise<Cluster> {
     await machine.run(`kubectl kustomize deploy/kubernetes/${overlay}`);
   const built = await machine.run("kubectl kustomize deploy/kubernetes/first-start");
   const resources: Resource[] = parseAllDocuments(built).map((document) => document.toJS());
-  const find = (kind: string, name: string): Resource =>
-    resources.find((one) => one.kind === kind && one.metadata.name === name);
+  const find = (kind: string, name: string): Resource => {
+    const found = resources.find((one) => one.kind === kind && one.metadata.name === name);
+    if (found === undefined) throw new Error(`the manifests have no ${kind} ${name}`);
+    return found;
+  };
   const readSecret = (name: string): Variables =>
     Object.fromEntries(
       Object.entries<string>(find("Secret", name).data).map(([key, value]) => [key, atob(value)]),
@@ -66,22 +100,15 @@ export async function readKubernetes(machine: Machine): Promise<Cluster> {
     const { containers, volumes } = spec.template.spec;
     const [{ args, env: variables, envFrom = [], volumeMounts }] = containers;
     const fields: Variables = { "metadata.name": pod, "metadata.namespace": metadata.namespace };
-    const env = Object.assign(
-      {},
-      ...envFrom.map((one: Resource) => readSecret(one.secretRef.name)),
-    );
-    for (const {
-      name,
-      value,
-      valueFrom: { secretKeyRef, fieldRef } = {} as Resource,
-    } of variables) {
+    const env = Object.assign({}, ...envFrom.map((one) => readSecret(one.secretRef.name)));
+    for (const { name, value, valueFrom: { secretKeyRef, fieldRef } = {} } of variables) {
       if (secretKeyRef) env[name] = readSecret(secretKeyRef.name)[secretKeyRef.key];
       else if (fieldRef) env[name] = fields[fieldRef.fieldPath];
       else env[name] = String(value).replaceAll(/\$\((\w+)\)/g, (_, other) => env[other]);
     }
-    const mounts = volumeMounts.map(({ name, mountPath }: Resource) => {
+    const mounts = volumeMounts.map(({ name, mountPath }) => {
       const { secret, configMap, persistentVolumeClaim } =
-        volumes.find((one: Resource) => one.name === name) ?? {};
+        volumes.find((one) => one.name === name) ?? {};
       const folder = makeVolume(machine, persistentVolumeClaim?.claimName ?? pod, name);
       const files = secret
         ? readSecret(secret.secretName)
@@ -97,6 +124,6 @@ export async function readKubernetes(machine: Machine): Promise<Cluster> {
   const { env } = readPod(find("StatefulSet", "triad-nats"), 0);
   return {
     containers: [...coordinators, readPod(find("Deployment", "triad-worker"), 0)],
-    nats: { config: find("ConfigMap", "triad-nats").data["nats.conf"], env },
+    nats: { config: find("ConfigMap", "triad-nats").data["nats.conf"] ?? "", env },
   };
 }
