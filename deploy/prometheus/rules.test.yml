@@ -282,3 +282,19 @@ tests:
       - expr: count by (cluster) (ALERTS{alertstate="firing",alertname="TriadWorkersBusy"})
         eval_time: 9m45s
         exp_samples: [{ labels: '{cluster="busy"}', value: 1 }]
+
+  - name: a broken tool or model raises an alert, and rare failures raise none
+    interval: 1m
+    input_series:
+      - { series: 'triad_tool_calls_total{tool="broken",outcome="failed"}', values: 0+1x12 }
+      - { series: 'triad_tool_calls_total{tool="busy",outcome="failed"}', values: 0+1x12 }
+      - { series: 'triad_tool_calls_total{tool="busy",outcome="ok"}', values: 0+50x12 }
+      - { series: 'triad_tool_calls_total{tool="rare",outcome="failed"}', values: 0x5 1x7 }
+      - { series: 'triad_model_calls_total{model="away",outcome="failed"}', values: 0+5x12 }
+      - { series: 'triad_model_calls_total{model="away",outcome="ok"}', values: 0+1x12 }
+    promql_expr_test:
+      - expr: count by (alertname, tool, model) (ALERTS{alertstate="firing",alertname=~".*Fails"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="TriadToolFails",tool="broken"}', value: 1 }
+          - { labels: '{alertname="TriadModelFails",model="away"}', value: 1 }

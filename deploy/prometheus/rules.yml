@@ -162,3 +162,24 @@ groups:
         annotations:
           summary: "{{ $value }} objects of deleted files are still in the store"
           description: The coordinator's log has the reason. Check the rights of the bucket's key.
+
+  - name: triad-calls
+    rules:
+      - alert: TriadToolFails
+        expr: |
+          (sum by (cluster, tool) (increase(triad_tool_calls_total{outcome="failed"}[10m])) >= 3)
+          / sum by (cluster, tool) (increase(triad_tool_calls_total[10m])) > 0.25
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the calls of the tool {{ $labels.tool }} fail"
+          description: Tasks may still complete. The dashboard's first page and `triad status` show the latest error.
+      - alert: TriadModelFails
+        expr: |
+          (sum by (cluster, model) (increase(triad_model_calls_total{outcome="failed"}[10m])) >= 3)
+          / sum by (cluster, model) (increase(triad_model_calls_total[10m])) > 0.25
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the calls of the model {{ $labels.model }} fail"
+          description: Tasks may still complete. The dashboard's first page and `triad status` show the latest error.

@@ -104,5 +104,11 @@ it("shows an answer as Markdown that neither runs nor loads anything, with the m
   ).toEqual(["Timetable", "Plan"]);
   expect(await violations(page)).toEqual([]);
   await keepScreenshot(page, "markdown", WIDE);
+
+  const { tasks } = await triad.client.tasks();
+  await page.goto(`${triad.url}/#/conversations/${tasks[0]?.conversation}`);
+  const transcript = page.getByRole("region", { name: "Transcript", exact: true });
+  await transcript.getByRole("cell", { name: "Monday" }).waitFor();
+  expect(await transcript.locator("img, a[href^=javascript]").count()).toBe(0);
   expect(mistakes).toEqual([]);
 });

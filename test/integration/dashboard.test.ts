@@ -97,7 +97,7 @@ describe("the page", () => {
   it("shows the tasks that need a person", async () => {
     await using one = await open("#/");
     const { page } = one;
-    await page.getByText(/leader c1 in term \d+, 2 workers, 1 task waiting for a person/).waitFor();
+    await page.getByText(/2 workers, 1 task waiting for a person/).waitFor();
     await page.getByRole("link", { name: "pay for it" }).waitFor();
     await page.getByRole("link", { name: /1 task failed in the last ten minutes/ }).waitFor();
     expect(one.mistakes).toEqual([]);
@@ -326,9 +326,9 @@ describe("the page of three coordinators", () => {
   }, START_MS);
 
   it("shows the state of the cluster, and is accessible and fits in every look", async () => {
-    await using one = await open("#/");
+    await using one = await open("#/cluster");
     const { page } = one;
-    await page.getByText(/3 of 3 coordinators, leader c\d in term \d+, 2 workers/).waitFor();
+    await page.getByText(/3 of 3 coordinators, 2 workers/).waitFor();
     for (const name of ["c1", "c2", "c3", "w1", "w2"])
       await page.getByRole("heading", { name, exact: true }).waitFor();
     await page.getByText(/live, from c1/).waitFor();

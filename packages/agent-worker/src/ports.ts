@@ -244,6 +244,15 @@ export interface ModelCall {
   readonly ok: boolean;
   /** The whole request was refused, and this one has less. */
   readonly isReduced?: true;
+  /** Its step was stopped, so the failure is not the model's. */
+  readonly isCancelled?: true;
+}
+
+/** One run of a tool's `execute`, for the metrics. */
+export interface ToolRun {
+  readonly tool: string;
+  readonly seconds: number;
+  readonly ok: boolean;
 }
 
 /** How a model call ended, for the model's limits. */
@@ -306,6 +315,7 @@ export interface ThreadEvents {
   lacking(fence: number): void;
   delta(fence: number, text: string, event?: LiveChannel): void;
   modelCalled(call: ModelCall): void;
+  toolCalled(run: ToolRun): void;
   ended(fence: number, outcome: StepOutcome): void;
   /**
    * The thread died with these steps. `killed`: the step caused it. `lost`: another step did.
@@ -353,6 +363,7 @@ export interface WorkerMetrics {
   inFlight(count: number): void;
   fencedWrites(count: number): void;
   modelCalled(call: ModelCall): void;
+  toolCalled(run: ToolRun): void;
   viewRecall(share: number): void;
   frameDropped(): void;
 }

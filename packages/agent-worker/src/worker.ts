@@ -339,6 +339,7 @@ class Wiring implements TranscriptReader, EffectRecorder, ModelTurns {
       started: (fence) => this.pool?.started(fence),
       lacking: (fence) => this.pool?.lacking(fence),
       delta: (fence, text, event) => this.pool?.delta(fence, text, event),
+      toolCalled: (run) => this.pool?.toolCalled(run),
       modelCalled: (call) => this.pool?.modelCalled(call),
       ended: (fence, outcome) => this.pool?.ended(fence, outcome),
       died: (thread, steps, reason) => this.pool?.died(thread, steps, reason),

@@ -49,6 +49,7 @@ class Bench {
         lacking: (fence) => void this.lacking.push(fence),
         delta: (_fence, text) => void this.deltas.push(text),
         modelCalled: () => undefined,
+        toolCalled: () => undefined,
         ended: (fence, outcome) => void this.outcomes.set(fence, outcome),
         died: (_thread, steps, reason) => {
           this.reasons.push(reason);

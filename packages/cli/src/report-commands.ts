@@ -19,12 +19,13 @@ export function addReportCommands(
     .option("--agent <name>", "only questions of this agent")
     .option("--limit <n>", "maximum number of rows (default: 20)")
     .action(async (options) => done(await (await load()).runQuestions(options)));
-  client(program.command("usage").description("show costs and errors by agent, model or day"))
+  client(program.command("usage").description("show costs and errors by agent, model, tool or day"))
     .addOption(
       new Option("--per <what>", "what a row stands for (default: agent)").choices([
         "agent",
         "model",
         "day",
+        "tool",
       ]),
     )
     .option("--days <n>", "how many days, today included, in UTC (default: 30)")

@@ -51,6 +51,10 @@ export function addTaskCommands(program: Command, client: ClientFlags, done: Don
         .description("list open tasks, then the latest ended ones, with their open questions"),
     ),
   )
+    .option(
+      "--failed-call <what>",
+      "only tasks with a failed call: any, tool, model, tool:NAME or model:NAME",
+    )
     .option("--refused", "only tasks in which a guardrail refused the message or the answer")
     .option(
       "--score <name>",

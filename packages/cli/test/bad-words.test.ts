@@ -140,6 +140,7 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--retention": TIMES,
   "--queue-wait": TIMES,
   "--score": "any",
+  "--failed-call": ["", "findOrder", "tool:"],
   ...Object.fromEntries(
     ["--above", "--below"].map((flag) => [flag, ["", " ", "-0.1", "1.5", "NaN", "half"]]),
   ),

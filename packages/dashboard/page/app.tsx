@@ -21,6 +21,7 @@ import { hrefs, parseRoute, type Route } from "./route.ts";
 import { useStore } from "./store.ts";
 import { AgentView } from "./views/agent.tsx";
 import { AgentsView } from "./views/agents.tsx";
+import { ClusterPage } from "./views/cluster.tsx";
 import { ConversationView } from "./views/conversation.tsx";
 import { ExperimentsView } from "./views/experiments.tsx";
 import { HistoryView } from "./views/history.tsx";
@@ -47,6 +48,7 @@ const HISTORY: Place = {
   href: hrefs.history,
   views: ["history", "log"],
 };
+const CLUSTER: Place = { name: "Cluster", key: "c", href: hrefs.cluster, views: ["cluster"] };
 const TRY: Place = { name: "Try", key: "y", href: hrefs.try(), views: ["try"] };
 const PLACES: readonly Place[] = [
   { name: "Overview", key: "o", href: hrefs.overview, views: ["overview"] },
@@ -54,6 +56,7 @@ const PLACES: readonly Place[] = [
   { name: "Tasks", key: "t", href: hrefs.tasks(), views: ["tasks", "conversation", "user"] },
   AGENTS,
   { name: "Usage", key: "u", href: hrefs.usage(), views: ["usage"] },
+  CLUSTER,
   HISTORY,
   TRY,
 ];
@@ -134,6 +137,7 @@ function viewOf(route: Route): ComponentChildren {
           since={route.since}
           refused={route.refused}
           low={route.low}
+          failedCall={route.failedCall}
         />
       );
     case "conversation":
@@ -152,6 +156,8 @@ function viewOf(route: Route): ComponentChildren {
       return <InboxView agent={route.agent} />;
     case "usage":
       return <UsageView days={route.days} agent={route.agent} model={route.model} />;
+    case "cluster":
+      return <ClusterPage />;
     case "history":
       return <HistoryView />;
     case "log":
@@ -176,7 +182,10 @@ export function App() {
   const wanted = useStore(tokenWanted);
   const cluster = useStore(overview, (view) => view?.cluster.team ?? view?.cluster.cluster);
   const isKnown = useStore(reader, (one) => one !== undefined);
-  const closed = [...(useSeesAll() ? [] : [AGENTS, HISTORY]), ...(useMay("submit") ? [] : [TRY])];
+  const closed = [
+    ...(useSeesAll() ? [] : [AGENTS, CLUSTER, HISTORY]),
+    ...(useMay("submit") ? [] : [TRY]),
+  ];
   const chat = useStore(lastChat);
   const places = PLACES.filter((place) => !closed.includes(place)).map((place) =>
     place === TRY ? { ...TRY, href: hrefs.try(chat) } : place,

@@ -2,6 +2,7 @@
 import {
   clusterFaults,
   clusterHealth,
+  describeCallFailures,
   describeUnreadTexts,
   type HealthState,
   type OverviewView,
@@ -28,6 +29,9 @@ export interface Need {
   readonly href?: string;
   readonly logs?: readonly string[];
 }
+
+/** One or two failed tasks may be chance, however few have run. */
+const FAILED_TASKS_MIN = 3;
 
 const isUp = (role: string): boolean => role !== "down";
 
@@ -96,25 +100,37 @@ export function unreachable(at: number, isOld: boolean): Health {
     : { state: "warn", word: "Reconnecting", sentence: shown };
 }
 
-export function healthOf(view: OverviewView): Health {
+export function healthOf(view: OverviewView, samples: readonly Sample[] = []): Health {
   const { cluster, sample } = view;
   const voters = votersOf(cluster);
   const up = voters.filter(({ role }) => isUp(role)).length;
   const workers = cluster.workers.filter(({ state }) => state === "up").length;
+  const failing = (cluster.callFailures ?? []).filter(({ isFailing }) => isFailing);
+  const failed = sumSamples(samples, (one) => one.failed);
+  const tasksFail =
+    failed >=
+    Math.max(
+      FAILED_TASKS_MIN,
+      sumSamples(samples, (one) => one.completed),
+    );
   const waiting = [
+    cluster.outages === undefined ? "" : "tasks waiting for a service",
     sample.waiting > 0 ? `${plural(sample.waiting, "task")} waiting for a person` : "",
     sample.unplaced > 0 ? `${plural(sample.unplaced, "task")} waiting for a worker` : "",
   ];
   const sentence = [
+    ...failing.map(({ kind, name }) => `${kind} ${name} failing`),
+    ...(tasksFail ? ["many tasks failing"] : []),
     `${up} of ${plural(voters.length, "coordinator")}`,
-    cluster.leader === null ? "no leader" : `leader ${cluster.leader} in term ${cluster.term}`,
+    ...(cluster.leader === null ? ["no leader"] : []),
     plural(workers, "worker"),
     waiting.filter(Boolean).join(", ") || "nothing waiting",
   ].join(", ");
   const { state, word } = clusterHealth(cluster);
   if (state !== "bad" && differing(view).size > 0)
     return { state: "bad", word: "Not healthy", sentence };
-  if (state === "ok" && sample.unplaced > 0) return { state: "warn", word: "Degraded", sentence };
+  if (state === "ok" && (sample.unplaced > 0 || tasksFail))
+    return { state: "warn", word: "Degraded", sentence };
   return { state, word, sentence };
 }
 
@@ -143,7 +159,30 @@ export function faultsOf(view: OverviewView): readonly Need[] {
   ].sort((a, b) => Number(b.state === "bad") - Number(a.state === "bad"));
 }
 
-const sum = (samples: readonly Sample[], of: (sample: Sample) => number): number =>
+/** Tools and models that have failed lately, and services that tasks wait for. */
+export function listFailingCalls({ cluster }: OverviewView): readonly Need[] {
+  const outages = (cluster.outages ?? []).map(
+    ({ services, tasks, since, reason }): Need => ({
+      key: `outage ${services}`,
+      state: "bad",
+      title: `${plural(tasks, "task")} waiting for ${services.join(" or ")} since ${clockTime(Date.parse(since))}`,
+      what: reason,
+      href: hrefs.tasks({ status: ["running"] }),
+    }),
+  );
+  const failures = (cluster.callFailures ?? []).map(
+    (one): Need => ({
+      key: `${one.kind}:${one.name}`,
+      state: one.isFailing ? "bad" : "warn",
+      title: describeCallFailures(one),
+      what: `Last at ${clockTime(Date.parse(one.failedAt))}: ${one.error ?? "its task was deleted"}`,
+      href: hrefs.tasks({ failedCall: `${one.kind}:${one.name}` }),
+    }),
+  );
+  return [...outages, ...failures];
+}
+
+export const sumSamples = (samples: readonly Sample[], of: (sample: Sample) => number): number =>
   samples.reduce((total, sample) => total + of(sample), 0);
 
 /**
@@ -152,17 +191,18 @@ const sum = (samples: readonly Sample[], of: (sample: Sample) => number): number
  */
 export function tasksInNeed({ sample }: OverviewView, samples: readonly Sample[]): readonly Need[] {
   const lately = (key: "failed" | "expired"): Need[] => {
-    const count = sum(samples, (one) => one[key] ?? 0);
+    const count = sumSamples(samples, (one) => one[key] ?? 0);
     const title = `${plural(count, "task")} ${key} in the last ten minutes`;
     return count === 0
       ? []
       : [{ key, state: "warn", title, what: "", href: hrefs.tasks({ status: [key] }) }];
   };
   const placed = samples.findLast(({ unplaced }) => unplaced === 0);
-  const fenced = sum(samples, (one) => one.fenced);
+  const fenced = sumSamples(samples, (one) => one.fenced);
   const needs: (Need | false)[] = [
     sample.unplaced > 0 && {
       key: "unplaced",
+      href: hrefs.tasks({ status: ["running"] }),
       state: "warn",
       title: `${plural(sample.unplaced, "task")} without a worker`,
       what: `Every worker that could run their next step is full or down${placed === undefined ? "" : `, since ${clockTime(placed.at)}`}.`,

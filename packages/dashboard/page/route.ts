@@ -6,6 +6,7 @@ import { spaceOf } from "@triad/protocol/words";
 
 export type Route =
   | { readonly view: "overview" }
+  | { readonly view: "cluster" }
   | {
       readonly view: "tasks";
       readonly status: readonly string[];
@@ -14,6 +15,7 @@ export type Route =
       readonly since: string;
       readonly refused?: true;
       readonly low?: string;
+      readonly failedCall?: string;
     }
   | {
       readonly view: "conversation";
@@ -71,6 +73,7 @@ export function parseRoute(hash: string): Route {
         q: word("q"),
         since: word("since"),
         ...(word("refused") === "true" ? { refused: true } : {}),
+        ...(word("failedCall") === "" ? {} : { failedCall: word("failedCall") }),
         ...(word("low") === "" ? {} : { low: word("low") }),
       };
     case "conversations":
@@ -87,6 +90,8 @@ export function parseRoute(hash: string): Route {
       return { view: "inbox", agent: word("agent") };
     case "usage":
       return { view: "usage", days: word("days"), agent: word("agent"), model: word("model") };
+    case "cluster":
+      return { view: "cluster" };
     case "history":
       return { view: "history" };
     case "logs":
@@ -116,10 +121,12 @@ interface TaskFilter {
   readonly since?: string;
   readonly refused?: boolean | undefined;
   readonly low?: string | undefined;
+  readonly failedCall?: string | undefined;
 }
 
 export const hrefs = {
   overview: "#/",
+  cluster: "#/cluster",
   tasks: ({
     status = [],
     agent = "",
@@ -127,6 +134,7 @@ export const hrefs = {
     since = "",
     refused,
     low = "",
+    failedCall = "",
   }: TaskFilter = {}): string =>
     withQuery("#/tasks", {
       status: status.join(","),
@@ -135,6 +143,7 @@ export const hrefs = {
       since,
       refused: refused === true ? "true" : "",
       low,
+      failedCall,
     }),
   conversation: (id: string, task = "", step = 0): string =>
     withQuery(`#/conversations/${encodeURIComponent(id)}`, { task, step }),

@@ -6,7 +6,7 @@
  * T2: no change is lost silently. News that arrive while a page is read are added to it. If more
  * happened than can be kept, `isBehind` is set.
  */
-import { type TaskRow, textSearch } from "@triad/protocol/words";
+import { findFailedCall, type TaskRow, textSearch } from "@triad/protocol/words";
 
 export interface Filter {
   readonly status: readonly string[];
@@ -18,6 +18,8 @@ export interface Filter {
   readonly refused?: boolean | undefined;
   /** Only tasks in which the score of this name is below LOW_SCORE. */
   readonly low?: string | undefined;
+  /** Only tasks with such a failed call, as in the API. */
+  readonly failedCall?: string | undefined;
 }
 
 export const LOW_SCORE = 0.5;
@@ -37,7 +39,10 @@ export const NO_ROWS: Rows = { shown: [], waiting: [], isBehind: false, isWhole:
 const WAITING_MAX = 500;
 
 /** Filters like the server, as far as a row's data allow. */
-export function fits(row: TaskRow, { status, agent, q, refused, low }: Filter): boolean {
+export function fits(
+  row: TaskRow,
+  { status, agent, q, refused, low, failedCall }: Filter,
+): boolean {
   if (low !== undefined && (row.scores?.[low]?.score ?? 1) >= LOW_SCORE) return false;
   if (refused === true && row.refusal === undefined) return false;
   if (
@@ -46,11 +51,17 @@ export function fits(row: TaskRow, { status, agent, q, refused, low }: Filter): 
     !(row.queued && status.includes("running"))
   )
     return false;
-  if (agent !== "" && row.firstAgent !== agent && row.lastAgent !== agent) return false;
-  // Rows don't contain the answer and the facts. Matches in those appear when the list is read
-  // again.
+  const isInvolved =
+    failedCall === undefined
+      ? ["", row.firstAgent, row.lastAgent].includes(agent)
+      : findFailedCall(row, failedCall, agent) !== undefined;
+  if (!isInvolved) return false;
+  // Rows don't contain the whole answer and the facts. Matches in those appear when the list is
+  // read again.
   const texts = [
     row.input,
+    row.answer,
+    ...(row.failedCalls ?? []).flatMap(({ name, error }) => [name, error]),
     row.error?.code,
     row.error?.message,
     row.user,

@@ -88,7 +88,7 @@ describe("the health of a cluster", () => {
     expect(healthOf(overview())).toEqual({
       state: "ok",
       word: "Healthy",
-      sentence: "3 of 3 coordinators, leader c2 in term 5, 2 workers, nothing waiting",
+      sentence: "3 of 3 coordinators, 2 workers, nothing waiting",
     });
     expect(keysOf(overview(), [sample()])).toEqual([]);
   });

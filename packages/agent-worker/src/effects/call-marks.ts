@@ -3,7 +3,13 @@
  * knows it too. From feature level 4.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { type FactsDelta, type FileView, type Json, limits } from "@triad/protocol";
+import {
+  type EffectDone,
+  type FactsDelta,
+  type FileView,
+  type Json,
+  limits,
+} from "@triad/protocol";
 
 export interface CallMarks {
   /** The files that it has made for the answer. */
@@ -14,6 +20,7 @@ export interface CallMarks {
   facts?: FactsDelta | undefined;
   /** The service that has answered it. */
   reached?: string;
+  failedModels?: EffectDone["failedModels"];
 }
 
 /** Those of the call that is running here. */

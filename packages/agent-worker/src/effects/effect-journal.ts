@@ -418,12 +418,19 @@ export class EffectJournal implements StepJournal {
     const delivery = this.nextDelivery(call);
     const usage = getCallKind(call).work === "model" ? readUsage(value) : {};
     const reached = this.ports.outages?.waitMs && marks?.reached ? { reached: marks.reached } : {};
+    const failedModels = (this.dispatch.level ?? 0) >= 5 ? marks?.failedModels : undefined;
     // A result that can't be stored is recorded as a failure, but the call was made.
     this.log.record(
       n,
       outcome,
       serviceMs,
-      { ...usage, ...delivery, ...reached, ...(outcome.kind === "threw" ? { doubt: true } : {}) },
+      {
+        ...usage,
+        ...delivery,
+        ...reached,
+        ...(failedModels && { failedModels }),
+        ...(outcome.kind === "threw" ? { doubt: true } : {}),
+      },
       call,
     );
     if (this.phase.isOver) return never();

@@ -221,3 +221,11 @@ function saysNotRetryable(details: Json | undefined): boolean {
     details.retryable === false
   );
 }
+
+/**
+ * A call that outlasts its step's time limit has failed. One that is cut for another reason has
+ * not.
+ */
+export function isCancelled({ aborted, reason }: AbortSignal): boolean {
+  return aborted && readErrorCode(reason) !== "TRIAD_STEP_TIMEOUT";
+}

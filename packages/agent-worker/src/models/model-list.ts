@@ -2,8 +2,9 @@
  * Asks the models of a list until an answer counts. Every kind of request goes through this loop.
  * It only carries out what core/failures/policy.ts decides.
  */
-import { TriadError } from "@triad/protocol";
+import { limits, TriadError } from "@triad/protocol";
 import { decideNext, getLastFailure } from "../core/failures/policy.ts";
+import { callMarks } from "../effects/call-marks.ts";
 import { markOutage } from "../effects/outages.ts";
 import { pauseStep } from "../effects/pause-step.ts";
 import type { ModelPorts } from "./ask-model.ts";
@@ -60,6 +61,7 @@ export async function askModels<T, Cut = never>(
           break;
         }
         case "accept":
+          markFailedModels(models.filter((other) => other !== model));
           return await model.accept(decision.form);
         case "suspend":
           throw createOutageError(model, decision.awaited);
@@ -70,6 +72,21 @@ export async function askModels<T, Cut = never>(
   } finally {
     for (const model of models) model.discardAnswers();
   }
+}
+
+/** A spare model must not hide from the operator that the others fail. */
+function markFailedModels<T, Cut>(others: readonly ModelTries<T, Cut>[]): void {
+  const failed = others.flatMap(({ service, error }) =>
+    error === undefined
+      ? []
+      : {
+          model: service,
+          error: error.message.slice(0, limits.CALL_ERROR_LENGTH_MAX).toWellFormed(),
+        },
+  );
+  const marks = callMarks.getStore();
+  if (marks !== undefined && failed.length > 0)
+    marks.failedModels = failed.slice(0, limits.FAILED_CALLS_KEPT);
 }
 
 function createOutageError<T, Cut>(

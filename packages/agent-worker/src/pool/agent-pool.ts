@@ -31,6 +31,7 @@ import type {
   StepSink,
   ThreadEvents,
   Threads,
+  ToolRun,
   WorkerMetrics,
 } from "../ports.ts";
 import { Actors } from "./actors.ts";
@@ -196,6 +197,10 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
       ? (step.told ?? [])
       : listSentEvents(step, this.options.worker, to))
       this.options.sink.live(event);
+  }
+
+  toolCalled(run: ToolRun): void {
+    this.options.metrics.toolCalled(run);
   }
 
   modelCalled(call: ModelCall): void {

@@ -24,6 +24,7 @@ import type {
 import type { StepJournal } from "../effects/effect-call.ts";
 import type { OutageWaits } from "../effects/outages.ts";
 import { recordPaid } from "../effects/paid-call.ts";
+import { isCancelled } from "../effects/step-failure.ts";
 import { isPinned } from "../effects/step-rules.ts";
 import { generate, MORE_ROUNDS } from "../loop/generate.ts";
 import { findLastUserText } from "../loop/last-user-text.ts";
@@ -45,6 +46,7 @@ import type {
   ModelCall,
   SdkPorts,
   Sleep,
+  ToolRun,
   TranscriptReader,
   TurnAtModel,
 } from "../ports.ts";
@@ -54,6 +56,7 @@ import { isExecuted } from "../tools/executed-tool.ts";
 import { readToolName, wrapForeignTool } from "../tools/foreign-tools.ts";
 import { asJson } from "../tools/json-value.ts";
 import { ModelOutput } from "../tools/model-output.ts";
+import { createCallObserver } from "../tools/observe-call.ts";
 import { addNote, type CallChanges, describeChanges } from "../tools/result-notes.ts";
 import { callTool, checkToolName, endsStep, type ToolUse } from "../tools/tool-call.ts";
 import { ToolFacts } from "../tools/tool-facts.ts";
@@ -81,6 +84,7 @@ export interface TurnModelsPorts {
   model(agent: AgentDefinition, other?: AnyModel | AnyEmbeddingModel): Promise<Model>;
   readonly sdk: SdkPorts;
   modelCalled(call: ModelCall): void;
+  readonly toolCalled?: ((run: ToolRun) => void) | undefined;
   readonly turnAtModel?: TurnAtModel | undefined;
   readonly sleep?: Sleep | undefined;
 }
@@ -308,6 +312,7 @@ export class TurnModels {
       effects: ports.effects(),
       toolFacts: this.toolFacts,
       equalCalls: this.equalCalls,
+      observeCall: createCallObserver(ports),
       retriesUnansweredTool: getDefaults(definition).retriesUnansweredTool,
       stepTurn: ports.stepTurn,
       wholeFile: ports.wholeFile,
@@ -325,7 +330,10 @@ export class TurnModels {
       nowMs: () => ports.nowMs(),
       random: Math.random,
       log: (message) => ports.log().info(message),
-      modelCalled: (call) => ports.modelCalled(call),
+      modelCalled: (call) =>
+        ports.modelCalled(
+          !call.ok && isCancelled(ports.signal()) ? { ...call, isCancelled: true } : call,
+        ),
       spend: (spent) => this.spend(spent),
       clock,
       outages: ports.outages,

@@ -12,6 +12,7 @@ import type {
   ModelCall,
   SdkPorts,
   Sleep,
+  ToolRun,
   TurnAtModel,
 } from "../ports.ts";
 import type { ConversationMemory } from "./conversation-memory.ts";
@@ -26,6 +27,7 @@ export interface TurnSurroundings {
   readonly sdk: SdkPorts;
   emit(fence: number, text: string, event: LiveChannel): void;
   modelCalled(call: ModelCall): void;
+  readonly toolCalled?: ((run: ToolRun) => void) | undefined;
   /**
    * Decrypts the `runtimeContext` of a dispatch. Absent without a cluster, where it is plain JSON.
    */

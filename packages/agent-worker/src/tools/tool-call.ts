@@ -19,6 +19,7 @@ import { createCallLimiter, type LinePorts } from "./call-limits.ts";
 import { digestCall, type EqualCalls } from "./equal-calls.ts";
 import { asJson } from "./json-value.ts";
 import type { ModelOutput } from "./model-output.ts";
+import type { CallObserver } from "./observe-call.ts";
 import type { CallFacts, ToolFacts } from "./tool-facts.ts";
 import {
   findToolQuestion,
@@ -35,6 +36,7 @@ export interface ToolPorts extends LinePorts {
   /** The team's default. */
   readonly retriesUnansweredTool: boolean;
   readonly stepTurn: Turn;
+  readonly observeCall: CallObserver;
   warn(message: string): void;
   /** @param toolCall the model's id for the call that has yielded this value */
   progress(toolCall: string, output: unknown): void;
@@ -118,7 +120,9 @@ async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promi
   const { execute } = tool;
   const call = async (key: string): Promise<unknown> => {
     const stepSignal = options.abortSignal ?? ports.signal();
-    const result = await runWithin(tool.timeoutMs, stepSignal, (signal) => runExecute(key, signal));
+    const result = await ports.observeCall(name, known, () =>
+      runWithin(tool.timeoutMs, stepSignal, (signal) => runExecute(key, signal)),
+    );
     if (isResult(result)) ports.warn(DROPPED_RESULT);
     await use.modelOutput?.capture(input, result);
     return result;

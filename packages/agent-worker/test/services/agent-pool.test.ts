@@ -83,6 +83,7 @@ function bench(count = 2) {
     inFlight: () => undefined,
     fencedWrites: () => undefined,
     modelCalled: () => undefined,
+    toolCalled: () => undefined,
     viewRecall: () => undefined,
     frameDropped: () => undefined,
   };

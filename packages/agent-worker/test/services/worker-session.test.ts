@@ -50,6 +50,7 @@ function bench(
       fenced += count;
     },
     modelCalled: () => undefined,
+    toolCalled: () => undefined,
     viewRecall: () => undefined,
     frameDropped: () => undefined,
   };

@@ -5,9 +5,11 @@ import {
   type HistoryEntry,
   historyWords,
   limits,
+  plural,
   questionWords,
   TriadError,
   type UsageFilter,
+  type UsageReport,
   whole,
 } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
@@ -20,7 +22,7 @@ interface Flags extends ClusterFlags, Omit<UsageFilter, "days"> {
   readonly json?: boolean;
   readonly limit?: string;
   readonly days?: string;
-  readonly per?: "agent" | "model" | "day";
+  readonly per?: "agent" | "model" | "day" | "tool";
 }
 
 function countOf(flag: string, word: string, most: number): number {
@@ -64,6 +66,29 @@ export async function runUsage(flags: Flags): Promise<number> {
   const { per = "agent" } = flags;
   const days = countOf("--days", flags.days ?? "30", limits.USAGE_DAYS_MAX);
   const report = await (await connectCluster(flags)).usage({ ...narrowing(flags), days });
+  if (flags.json === true) json(report);
+  else data(per === "tool" ? formatToolUsage(report) : formatUsage(report, per));
+  const failed = (report.tools ?? []).reduce((sum, tool) => sum + tool.failedCalls, 0);
+  if (failed > 0 && per !== "tool" && flags.json !== true)
+    note(`${plural(failed, "tool call")} failed: ${hint("usage --per tool")}`);
+  if (report.incompleteUntil !== undefined)
+    note(`sums up to ${report.incompleteUntil} were removed to make room`);
+  return EXIT.done;
+}
+
+function formatToolUsage({ tools = [] }: UsageReport): string {
+  if (tools.length === 0) return "no tool was called";
+  const rows = tools.map(({ name, agent, calls, failedCalls, totalMs }) => [
+    name,
+    agent,
+    calls,
+    failedCalls,
+    Math.round(totalMs / calls),
+  ]);
+  return table(["TOOL", "AGENT", "CALLS", "CALLS FAILED", "MEAN MS"], rows, { texts: ["TOOL"] });
+}
+
+function formatUsage(report: UsageReport, per: "agent" | "model" | "day"): string {
   const rows = [...report[`${per}s`], { name: "(all)", ...report.total }].map((row) => [
     row.name || "(reported by steps)",
     ...(per === "model" ? [] : [row.steps, row.failedAttempts]),
@@ -78,11 +103,7 @@ export async function runUsage(flags: Flags): Promise<number> {
     "TOKENS",
     "COST",
   ];
-  if (flags.json === true) json(report);
-  else data(table(head, rows, { texts: [title], optional: ["TOKENS"] }));
-  if (report.incompleteUntil !== undefined)
-    note(`sums up to ${report.incompleteUntil} were removed to make room`);
-  return EXIT.done;
+  return table(head, rows, { texts: [title], optional: ["TOKENS"] });
 }
 
 export async function runHistory(flags: Flags): Promise<number> {

@@ -86,6 +86,16 @@ export async function runStatus(
     );
     if (down.length > 0) data(`down: ${down.map(({ id }) => id).join(", ")}`);
   }
+  if (view.callFailures !== undefined) {
+    const rows = view.callFailures.map(({ kind, name, calls, failedCalls, error = "" }) => [
+      `${kind}:${name}`,
+      `${failedCalls} of ${calls}`,
+      error,
+    ]);
+    data(
+      `\n${table(["CALLS OF", "FAILED IN 10 MIN", "LAST ERROR"], rows, { texts: ["LAST ERROR"] })}`,
+    );
+  }
   if (view.outages !== undefined) {
     const rows = view.outages.map(({ services, tasks, since, reason }) => [
       services.join(", "),

@@ -7,6 +7,7 @@ import {
   costWords,
   describeOutage,
   duration,
+  FAILED_CALL_FILTER,
   type Labels,
   labelsOf,
   plural,
@@ -37,6 +38,7 @@ export interface ListFlags extends ClusterFlags, Labels {
   readonly status?: readonly string[];
   readonly agent?: string;
   readonly refused?: boolean;
+  readonly failedCall?: string;
   readonly score?: string;
   readonly below?: string;
   readonly above?: string;
@@ -105,9 +107,18 @@ function cellsOf(row: TaskRow): readonly (string | number)[] {
 }
 
 /** For a delayed or sleeping task, adds the time at which it continues. */
-function statusOf({ status, startAt, sleepsUntil, refusal, steeredBy, outage }: TaskRow): string {
+function statusOf({
+  status,
+  startAt,
+  sleepsUntil,
+  refusal,
+  steeredBy,
+  outage,
+  failedCalls,
+}: TaskRow): string {
   if (refusal !== undefined) return `${status}, refused`;
   if (steeredBy !== undefined) return `${status}, steered`;
+  if (status === "completed" && failedCalls !== undefined) return `${status}, a call failed`;
   if (outage !== undefined) return describeOutage(outage);
   if (sleepsUntil !== undefined) return `sleeps until ${minuteOf(sleepsUntil)}`;
   return startAt === undefined ? status : `${status} until ${minuteOf(startAt)}`;
@@ -168,6 +179,7 @@ export function filterOf({
   status,
   agent,
   refused,
+  failedCall,
   find,
   since,
   score,
@@ -188,6 +200,7 @@ export function filterOf({
   return {
     ...(wanted.length === 0 ? {} : { status: wanted as TaskStatus[] }),
     ...(agent === undefined ? {} : { agent }),
+    ...(failedCall === undefined ? {} : { failedCall: checkFailedCall(failedCall) }),
     ...(refused === true ? { refusal: "any" } : {}),
     ...(score === undefined ? {} : { score }),
     ...(below === undefined ? {} : { below: boundOf("--below", below) }),
@@ -216,4 +229,12 @@ export async function eachTask(
     if (next === undefined) return true;
     after = next;
   }
+}
+
+function checkFailedCall(filter: string): string {
+  if (FAILED_CALL_FILTER.test(filter)) return filter;
+  throw new TriadError(
+    "TRIAD_USAGE",
+    "--failed-call must be any, tool, model, tool:NAME or model:NAME",
+  );
 }

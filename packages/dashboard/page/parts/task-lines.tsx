@@ -6,6 +6,7 @@
 import {
   type AskedView,
   answerWords,
+  describeFailedCall,
   END_STATUSES,
   questionWords,
   refusalWords,
@@ -166,6 +167,12 @@ function TaskLine({
             ))}
           </ul>
         )}
+        {task.failedCalls?.map((call) => (
+          <p key={`${call.kind}:${call.name}`} class="tone-bad">
+            <a href={hrefs.conversation(conversation, task.task, call.step)}>In step {call.step}</a>
+            , the {describeFailedCall(call)}
+          </p>
+        ))}
         <TaskScores task={task} />
         {refusal === undefined ? null : <p class="tone-warn">{refusalWords(refusal)}</p>}
         {steeredBy === undefined ? null : (

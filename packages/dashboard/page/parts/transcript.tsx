@@ -15,7 +15,7 @@ import { FactChips } from "./fact-chips.tsx";
 import { Files } from "./files.tsx";
 import { JsonValue } from "./json-value.tsx";
 import { LongText } from "./long-text.tsx";
-import { Link } from "./markdown.tsx";
+import { Link, Markdown } from "./markdown.tsx";
 import { NamedValues } from "./named-values.tsx";
 import { TaskStatus } from "./status.tsx";
 
@@ -34,7 +34,7 @@ export function Round({ round, label }: { readonly round: RoundWords; readonly l
           <LongText text={thoughts} label={`${label}, thoughts`} />
         </details>
       )}
-      {text === "" ? null : <LongText text={text} label={label} />}
+      {text === "" ? null : <Markdown text={text} label={label} />}
       {named.size === 0 ? null : (
         <ul class="sources" aria-label="Sources">
           {[...named].map(([key, { url, title }]) => (
@@ -120,7 +120,9 @@ export function Event({ event, id, isChosen, next }: EventProps) {
         <Round round={next?.text === round.text ? { ...round, text: "" } : round} label={label} />
       ) : type === "step" && text === "" ? (
         <p class="quiet">no text for the user</p>
-      ) : text === "" || type === "ended" ? null : (
+      ) : text === "" || type === "ended" ? null : type === "step" ? (
+        <Markdown text={text} label={label} />
+      ) : (
         <LongText text={text} label={label} />
       )}
       <Files of={files} />

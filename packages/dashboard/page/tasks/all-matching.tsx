@@ -158,6 +158,7 @@ function Matching({ action, filter }: { readonly action: Action; readonly filter
   const words = [
     status.join(", ") || "any status",
     ...(filter.refused === true ? ["only refused"] : []),
+    ...(filter.failedCall === undefined ? [] : [`failed call: ${filter.failedCall}`]),
     ...(filter.low === undefined ? [] : [`${filter.low} below ${LOW_SCORE}`]),
     agent || "every agent",
     SPANS[since]?.name ?? "any time",

@@ -5,12 +5,13 @@ const HOUR = 3_600_000;
 /** Time spans of the list, by their word in the address. */
 export const SPANS: Readonly<Record<string, { readonly ms: number; readonly name: string }>> = {
   "1h": { ms: HOUR, name: "last hour" },
+  today: { ms: 24 * HOUR, name: "today (UTC)" },
   "1d": { ms: 24 * HOUR, name: "last 24 hours" },
   "7d": { ms: 168 * HOUR, name: "last 7 days" },
 };
 
 export function pathOf(
-  { status, agent, q, since = "", refused, low }: Filter,
+  { status, agent, q, since = "", refused, low, failedCall }: Filter,
   after: string | undefined,
   limit: number,
 ): string {
@@ -22,9 +23,14 @@ export function pathOf(
     query.set("score", low);
     query.set("below", String(LOW_SCORE));
   }
+  if (failedCall !== undefined) query.set("failedCall", failedCall);
   if (q !== "") query.set("q", q);
   const spanMs = SPANS[since]?.ms;
-  if (spanMs !== undefined) query.set("from", new Date(Date.now() - spanMs).toISOString());
+  if (spanMs !== undefined) {
+    const now = Date.now();
+    const from = now - (since === "today" ? now % spanMs : spanMs);
+    query.set("from", new Date(from).toISOString());
+  }
   if (after !== undefined) query.set("after", after);
   return `/v1/tasks?${query}`;
 }

@@ -83,7 +83,7 @@ function useList(filter: Filter) {
 export function useRows(filter: Filter) {
   const { rows, setRows, paging, setPaging, position, isKept } = useList(filter);
   const [version, setVersion] = useState(0);
-  const key = `${filter.status.join(",")} ${filter.agent} ${filter.q} ${filter.since} ${filter.refused} ${filter.low} ${version}`;
+  const key = `${hrefs.tasks(filter)} ${version}`;
   const reading = useRef<Reading | undefined>(undefined);
   const begunAt = useRef(0);
   const read = (after: string | undefined): void => {

@@ -1,11 +1,13 @@
-/** The overview for readers who see only one space: its open tasks, and its questions to people. */
+/** The overview for readers who see only one space: its open tasks, its questions and its usage. */
 import type { SpaceOverview } from "@triad/protocol/words";
 import { plural } from "../format.ts";
+import { AgentsToday, useUsageToday } from "../parts/agents-today.tsx";
 import { UrgentQuestions } from "../parts/questions.tsx";
 import { Empty } from "../parts/states.tsx";
 import { hrefs } from "../route.ts";
 
 export function SpaceSheet({ view: { space, open, waiting } }: { readonly view: SpaceOverview }) {
+  const usage = useUsageToday();
   return (
     <div class="stack">
       <header class="view-head">
@@ -26,6 +28,7 @@ export function SpaceSheet({ view: { space, open, waiting } }: { readonly view: 
         <UrgentQuestions />
         {waiting === 0 ? <Empty title="Nobody is asked anything now" /> : null}
       </section>
+      <AgentsToday usage={usage} />
     </div>
   );
 }

@@ -2,8 +2,17 @@
  * The task list. It handles thousands of tasks: it draws only visible rows, reads page by page, and
  * updates without moving rows under the mouse.
  */
-import type { AgentView, TaskRow, TaskView } from "@triad/protocol/words";
-import { questionWords, RATING_SCORE, TASK_STATUSES } from "@triad/protocol/words";
+import {
+  type AgentView,
+  describeFailedCall,
+  type FailedCallView,
+  findFailedCall,
+  questionWords,
+  RATING_SCORE,
+  TASK_STATUSES,
+  type TaskRow,
+  type TaskView,
+} from "@triad/protocol/words";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { costWords, duration, plural, whole } from "../format.ts";
 import { Ago } from "../parts/ago.tsx";
@@ -101,6 +110,7 @@ function Filters({ filter }: { readonly filter: Filter }) {
     });
   };
   const { text, type } = useTyped(filter, go);
+  const { failedCall } = filter;
   const names = (value?.agents ?? []).map(({ id }) => id);
   const known =
     filter.agent === "" || names.includes(filter.agent) ? names : [...names, filter.agent];
@@ -127,6 +137,15 @@ function Filters({ filter }: { readonly filter: Filter }) {
             onChange={() => go({ refused: filter.refused !== true })}
           />
           <Shape tone={toneOf("refused")} /> only refused
+        </label>
+        <label class={`chip ${failedCall === undefined ? "" : "is-on"}`}>
+          <input
+            type="checkbox"
+            checked={failedCall !== undefined}
+            onChange={() => go({ failedCall: failedCall === undefined ? "any" : undefined })}
+          />
+          <Shape tone="bad" /> errors of{" "}
+          {failedCall === undefined || failedCall === "any" ? "calls" : failedCall}
         </label>
         <LowChip low={filter.low} choose={(low) => go({ low })} />
         {seesAll ? (
@@ -189,7 +208,45 @@ function openRow(event: MouseEvent, href: string): void {
   if (!isOwn && getSelection()?.isCollapsed !== false) location.hash = href;
 }
 
-function Row({ row, index }: { readonly row: TaskRow; readonly index: number }) {
+/** The second line of a row. It has room for only one of these. */
+function RowNote({
+  row,
+  failed,
+}: {
+  readonly row: TaskRow;
+  readonly failed: FailedCallView | undefined;
+}) {
+  const { error, waitingFor } = row;
+  if (error !== undefined)
+    return (
+      <span class="tone-bad row-note" title={`${error.code}: ${error.message}`} dir="auto">
+        {error.message || error.code}
+      </span>
+    );
+  if (waitingFor !== undefined)
+    return (
+      <span class="quiet row-note" dir="auto">
+        {questionWords(waitingFor).slice(0, NOTE_LENGTH)}
+      </span>
+    );
+  if (failed === undefined) return null;
+  return (
+    <span class="tone-bad row-note" title={failed.error}>
+      {describeFailedCall(failed)}
+    </span>
+  );
+}
+
+function Row({
+  row,
+  index,
+  filter,
+}: {
+  readonly row: TaskRow;
+  readonly index: number;
+  readonly filter: Filter;
+}) {
+  const failed = findFailedCall(row, filter.failedCall ?? "any");
   const via =
     row.firstAgent === row.lastAgent || row.firstAgent === null
       ? row.lastAgent
@@ -211,28 +268,28 @@ function Row({ row, index }: { readonly row: TaskRow; readonly index: number }) 
       <td class="col-input">
         <a href={href} title={row.input} dir="auto">
           {row.input === "" ? "(empty)" : row.input}
-        </a>
-        {row.error === undefined ? null : (
-          <span
-            class="tone-bad row-note"
-            title={`${row.error.code}: ${row.error.message}`}
-            dir="auto"
-          >
-            {row.error.message || row.error.code}
-          </span>
-        )}
-        {row.waitingFor === undefined ? null : (
-          <span class="quiet row-note" dir="auto">
-            {questionWords(row.waitingFor).slice(0, NOTE_LENGTH)}
-          </span>
-        )}{" "}
+        </a>{" "}
         <GoesOn of={row} />
+        <RowNote row={row} failed={failed} />
+      </td>
+      <td class="col-answer" title={row.answer} dir="auto">
+        {row.answer ?? "–"}
+      </td>
+      <td class="col-user" title={row.user}>
+        {row.user === undefined ? (
+          "–"
+        ) : (
+          <a href={hrefs.user(row.user, row.task)}>
+            <bdi>{row.user}</bdi>
+          </a>
+        )}
       </td>
       <td class="col-agent" title={via ?? ""}>
         {via ?? "–"}
       </td>
-      <td class="col-steps">{plural(row.steps, "step")}</td>
-      <td class="col-took num">{took === undefined ? "–" : duration(took)}</td>
+      <td class="col-took num" title={plural(row.steps, "step")}>
+        {took === undefined ? "–" : duration(took)}
+      </td>
       <td class="col-cost num">{row.usage === undefined ? "–" : costWords(row.usage)}</td>
       <td class="col-when">
         <Ago at={row.endedAt ?? row.openedAt} />
@@ -256,6 +313,7 @@ function useNarrow(): boolean {
 }
 
 interface TableProps {
+  readonly filter: Filter;
   readonly rows: readonly TaskRow[];
   readonly isWhole: boolean;
   readonly position: Position;
@@ -265,7 +323,7 @@ interface TableProps {
 const taskOf = (element: Element | null): string | undefined =>
   element?.closest("tr")?.dataset["task"];
 
-function Table({ rows, isWhole, position, onNearEnd }: TableProps) {
+function Table({ filter, rows, isWhole, position, onNearEnd }: TableProps) {
   const box = useRef<HTMLDivElement>(null);
   const [sight, setSight] = useState({ scrolled: position.scrolled, height: 600 });
   const rowHeight = ROW_HEIGHT[useNarrow() ? "narrow" : "wide"];
@@ -320,8 +378,9 @@ function Table({ rows, isWhole, position, onNearEnd }: TableProps) {
           of={[
             "Status|col-status",
             "Asked|col-input",
+            "Answer|col-answer",
+            "User|col-user",
             "Agent|col-agent",
-            "Steps|col-steps",
             "Took|col-took num",
             "Cost|col-cost num",
             "When|col-when",
@@ -332,7 +391,7 @@ function Table({ rows, isWhole, position, onNearEnd }: TableProps) {
         <tbody>
           <tr class="room" style={{ height: `${roomAbove}px` }} />
           {rows.slice(first, end).map((row, i) => (
-            <Row key={row.task} row={row} index={first + i} />
+            <Row key={row.task} row={row} index={first + i} filter={filter} />
           ))}
           <tr class="room" style={{ height: `${roomBelow}px` }} />
         </tbody>
@@ -366,13 +425,7 @@ export function TasksView(filter: Filter) {
   useEffect(() => {
     if (isFirst && paging.state === "more") readOn();
   });
-  const isFiltered =
-    filter.status.length > 0 ||
-    filter.refused === true ||
-    filter.low !== undefined ||
-    filter.agent !== "" ||
-    filter.q !== "" ||
-    (filter.since ?? "") !== "";
+  const isFiltered = hrefs.tasks(filter) !== hrefs.tasks();
   return (
     <div class="stack is-tight">
       <div class="filters">
@@ -407,6 +460,7 @@ export function TasksView(filter: Filter) {
       ) : null}
       {shown.length > 0 ? (
         <Table
+          filter={filter}
           rows={shown}
           isWhole={paging.state === "end"}
           position={position}

@@ -1,11 +1,13 @@
 /**
- * Costs and errors by agent, model and day. A click on an agent or a model narrows all tables to
- * it.
+ * Costs and errors by agent, model, tool and day. A click on an agent or a model narrows all tables
+ * to it.
  */
-import type { UsageReport, UsageRow, UsageSums } from "@triad/protocol/words";
+import type { ToolUsageRow, UsageReport, UsageRow, UsageSums } from "@triad/protocol/words";
 import { useState } from "preact/hooks";
-import { costWords, percent, plural, whole } from "../format.ts";
+import { costWords, duration, percent, plural, whole } from "../format.ts";
 import { Answered } from "../parts/answered.tsx";
+import { Columns } from "../parts/columns.tsx";
+import { FailureCount } from "../parts/failure-count.tsx";
 import { ScrollBox } from "../parts/scroll-box.tsx";
 import { Empty } from "../parts/states.tsx";
 import { useAnswer } from "../parts/use-answer.ts";
@@ -27,7 +29,7 @@ const TITLES: Readonly<Record<Sum, string>> = {
   costUsd: "Cost",
   failedAttempts: "Failed attempts",
   steps: "Steps",
-  failedCalls: "Failed calls",
+  failedCalls: "Failed model calls",
   calls: "Model calls",
   tokensIn: "Tokens in",
   tokensOut: "Tokens out",
@@ -40,6 +42,61 @@ interface SumsProps {
   readonly rows: readonly UsageRow[];
   readonly sums: readonly Sum[];
   readonly hrefOf?: (name: string) => string;
+}
+
+function linkFailures(of: "Agent" | "Model", name: string, sum: Sum): string {
+  if (of === "Model") return hrefs.tasks({ failedCall: name === "" ? "model" : `model:${name}` });
+  if (sum === "failedCalls") return hrefs.tasks({ failedCall: "model", agent: name });
+  return hrefs.tasks({ status: ["failed"], agent: name });
+}
+
+function MoreRows({
+  shown,
+  total,
+  show,
+}: {
+  readonly shown: number;
+  readonly total: number;
+  readonly show: (count: number) => void;
+}) {
+  if (total <= shown) return null;
+  return (
+    <p class="quiet">
+      {whole(shown)} of {whole(total)}{" "}
+      <button type="button" onClick={() => show(4 * shown)}>
+        Show more
+      </button>
+    </p>
+  );
+}
+
+function ToolSums({ rows }: { readonly rows: readonly ToolUsageRow[] }) {
+  const [count, setCount] = useState(ROWS_SHOWN);
+  return (
+    <section class="sums">
+      <h2>By tool</h2>
+      <ScrollBox label="By tool">
+        <table aria-label="By tool">
+          <Columns of={["Tool", "Agent", "Failed calls|num", "Mean time|num"]} />
+          <tbody>
+            {rows.slice(0, count).map(({ name, agent, calls, failedCalls, totalMs }) => (
+              <tr key={`${agent} ${name}`}>
+                <th scope="row">{name}</th>
+                <td>{agent}</td>
+                <FailureCount
+                  failed={failedCalls}
+                  total={calls}
+                  href={hrefs.tasks({ agent, failedCall: `tool:${name}` })}
+                />
+                <td class="num">{duration(totalMs / calls)}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </ScrollBox>
+      <MoreRows shown={count} total={rows.length} show={setCount} />
+    </section>
+  );
 }
 
 function Sums({ of, rows, sums, hrefOf }: SumsProps) {
@@ -60,13 +117,9 @@ function Sums({ of, rows, sums, hrefOf }: SumsProps) {
         </>
       );
     if (row[sum] === 0 || !sum.startsWith("failed")) return whole(row[sum]);
-    if (of !== "Agent") return <span class="tone-bad">{whole(row[sum])}</span>;
+    if (of === "Day") return <span class="tone-bad">{whole(row[sum])}</span>;
     return (
-      <a
-        class="tone-bad"
-        href={hrefs.tasks({ status: ["failed"], agent: row.name })}
-        title="Its failed tasks"
-      >
+      <a class="tone-bad" href={linkFailures(of, row.name, sum)} title="Show the tasks">
         {whole(row[sum])}
       </a>
     );
@@ -118,20 +171,13 @@ function Sums({ of, rows, sums, hrefOf }: SumsProps) {
           </tbody>
         </table>
       </ScrollBox>
-      {rows.length > count ? (
-        <p class="quiet">
-          {whole(count)} of {whole(rows.length)}{" "}
-          <button type="button" onClick={() => setCount(4 * count)}>
-            Show more
-          </button>
-        </p>
-      ) : null}
+      <MoreRows shown={count} total={rows.length} show={setCount} />
     </section>
   );
 }
 
 function Report({
-  report: { total, agents, models, days, incompleteUntil },
+  report: { total, agents, models, tools, days, incompleteUntil },
   choice,
 }: {
   readonly report: UsageReport;
@@ -182,6 +228,7 @@ function Report({
         sums={MODEL_SUMS}
         hrefOf={(model) => hrefs.usage({ ...choice, model })}
       />
+      {tools && <ToolSums rows={tools} />}
       <Sums of="Day" rows={days} sums={sums} />
       <p class="quiet">Costs follow the prices that agents declare. Days are in UTC.</p>
     </>

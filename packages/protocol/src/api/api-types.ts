@@ -163,6 +163,19 @@ export interface AwayView {
   readonly call?: CalledView;
 }
 
+export interface CallFailuresView {
+  readonly kind: "tool" | "model";
+  readonly name: string;
+  readonly calls: number;
+  readonly failedCalls: number;
+  /** At least three, and at least half, of its last ten calls have failed. */
+  readonly isFailing: boolean;
+  /** ISO 8601, by the leader's clock. */
+  readonly failedAt: string;
+  /** The latest error, unless its task was deleted. */
+  readonly error?: string;
+}
+
 export interface CalledView {
   readonly task: string;
   readonly conversation: string;
@@ -239,6 +252,8 @@ export interface ClusterView {
     readonly since: string;
     readonly tasks: number;
   }[];
+  /** Up to ten tools and models whose calls have failed in the last ten minutes, the worst first. */
+  readonly callFailures?: readonly CallFailuresView[];
   /** Set if many of the latest routed messages are in a language that the router can't read. */
   readonly unreadTexts?: {
     readonly unread: number;
@@ -390,6 +405,16 @@ export interface ExplainView {
   readonly candidates: readonly CandidateScore[];
   /** If a text decides: how sure the router is, from 0 to 1. Below 0.5, the best agent is a guess. */
   readonly confidence?: Confidence;
+}
+
+export interface FailedCallView {
+  readonly kind: "tool" | "model";
+  readonly name: string;
+  /** How often it has failed in this task. The other fields are those of the last time. */
+  readonly count: number;
+  readonly agent: string;
+  readonly step: number;
+  readonly error: string;
 }
 
 export interface FeedbackRequest {
@@ -1184,10 +1209,12 @@ export interface TaskFilter {
   readonly status?: readonly TaskStatus[];
   /** Name of the task's first or last agent. */
   readonly agent?: string;
-  /** Words in the input, the answer, the error, the user, open questions or the latest facts, or a part of an id. Case and accents do not count. */
+  /** Words in the input, the answer, the error, failed calls, the user, open questions or the latest facts, or a part of an id. Case and accents do not count. */
   readonly q?: string;
   /** A guardrail refused the message (`input`), the answer (`output`), or either (`any`). */
   readonly refusal?: "input" | "output" | "any";
+  /** A call has failed in it: `any`, `tool`, `model`, `tool:NAME` or `model:NAME`. `agent` is then the agent that made the call. */
+  readonly failedCall?: string;
   /** It has this score. Default with `below` or `above`: `quality`, its latest rating. */
   readonly score?: string;
   /** The score is below this. */
@@ -1257,6 +1284,10 @@ export interface TaskRow {
   readonly queued: boolean;
   /** The beginning of its input. */
   readonly input: string;
+  /** The beginning of its output. */
+  readonly answer?: string;
+  /** The tools and models that have failed in it, the latest first. The task may still complete. */
+  readonly failedCalls?: readonly FailedCallView[];
   readonly firstAgent: string | null;
   /** The agent that has its current step, or took the last one. */
   readonly lastAgent: string | null;
@@ -1305,6 +1336,8 @@ export interface TaskTimelineView {
   readonly variants?: Readonly<Record<string, string>>;
   readonly queued: boolean;
   readonly input: string;
+  /** The tools and models that have failed in it, the latest first. The task may still complete. */
+  readonly failedCalls?: readonly FailedCallView[];
   /** While it waits for people: the questions. */
   readonly waitingFor?: readonly WaitingView[];
   /** The questions that it asked people, in order. */
@@ -1386,6 +1419,16 @@ export interface TimelineView {
   readonly tasksLeftOut: number;
 }
 
+export interface ToolUsageRow {
+  readonly name: string;
+  readonly agent: string;
+  /** Failed ones included. */
+  readonly calls: number;
+  readonly failedCalls: number;
+  /** The duration of all these calls. */
+  readonly totalMs: number;
+}
+
 export interface TranscriptEvent {
   /** From 1, without gaps. */
   readonly seq: number;
@@ -1460,6 +1503,8 @@ export interface UsageReport {
   readonly agents: readonly UsageRow[];
   /** The most expensive first. An empty name stands for what steps reported themselves. */
   readonly models: readonly UsageRow[];
+  /** One for each agent and tool, those with most failures first. Absent with `model`, and if no tool was called. */
+  readonly tools?: readonly ToolUsageRow[];
   /** Sums up to this day have been removed to make room. */
   readonly incompleteUntil?: string;
 }

@@ -360,6 +360,12 @@ const effectDone = z.object({
   sessions: optional(mcpSessionsSchema),
   /** The service that has answered, if the agent waits out outages. From feature level 5. */
   reached: optional(serviceSchema),
+  /** The models of a list that failed before one answered. From feature level 5. */
+  failedModels: optional(
+    z
+      .array(z.object({ model: serviceSchema, error: text(limits.CALL_ERROR_LENGTH_MAX) }))
+      .max(limits.FAILED_CALLS_KEPT),
+  ),
   /**
    * A service was away. The step's code has not got this failure, and its next start makes the call
    * again. From feature level 5.

@@ -241,7 +241,9 @@ export function clusterHealth(view: ClusterView): {
   const keys = new Set(clusterFaults(view, 0).map(({ key }) => key));
   if (keys.has("majority") || keys.has("leader")) return { state: "bad", word: "Stopped" };
   if (keys.has("workers")) return { state: "bad", word: "Not healthy" };
-  return keys.has("down") || keys.has("copy")
+  const callsFail =
+    view.outages !== undefined || view.callFailures?.some(({ isFailing }) => isFailing);
+  return keys.has("down") || keys.has("copy") || callsFail
     ? { state: "warn", word: "Degraded" }
     : { state: "ok", word: "Healthy" };
 }

@@ -270,7 +270,7 @@ export function modelName(input?: string): string | undefined {
   return model === undefined ? undefined : withoutServer(model);
 }
 
-const withoutServer = (model: string): string => model.replace(/^.*#/s, "");
+export const withoutServer = (model: string): string => model.replace(/^.*#/s, "");
 
 function withModel(title: string, input?: string): string {
   const model = modelName(input);

@@ -1,13 +1,13 @@
 /**
- * The worker's metrics for Prometheus. Labels are agents, outcomes and models, never tasks or
- * conversations.
+ * The worker's metrics for Prometheus. Labels are agents, outcomes, tools and models, never tasks
+ * or conversations.
  *
  * M1: A name that coordinators also use means the same there. Four names of the first release break
  * this rule. Each is still exported, marked as deprecated, next to a new name.
  */
 import { limits } from "@triad/protocol";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
-import type { ModelCall, WorkerMetrics } from "../../ports.ts";
+import type { ModelCall, ToolRun, WorkerMetrics } from "../../ports.ts";
 
 const STEP_SECONDS = [0.001, 0.005, 0.02, 0.1, 0.5, 1, 2, 5, 10, 30, 60, 300];
 const SHARES = [0.1, 0.25, 0.5, 0.75, 0.9, 0.99, 1];
@@ -87,6 +87,25 @@ export class PrometheusMetrics implements WorkerMetrics {
     ["model", "outcome"],
   );
 
+  private readonly modelCalls = this.counter(
+    "triad_model_calls_total",
+    "Requests to a model that ended as `ok` or `failed`. Each try counts, unless its task was cancelled.",
+    ["model", "outcome"],
+  );
+  private readonly toolCalls = this.counter(
+    "triad_tool_calls_total",
+    "Runs of a tool that ended as `ok` or `failed`, also if only the model read the error.",
+    ["tool", "outcome"],
+  );
+  private readonly toolSeconds = this.histogram(
+    "triad_tool_seconds",
+    "Duration of a tool's run, without the wait for an approval.",
+    STEP_SECONDS,
+    ["tool"],
+  );
+
+  private readonly toolLabels = new Set<string>();
+  private readonly modelLabels = new Set<string>();
   private readonly labels: ReadonlySet<string>;
 
   /**
@@ -156,8 +175,15 @@ export class PrometheusMetrics implements WorkerMetrics {
     this.recall.observe(share);
   }
 
+  toolCalled({ tool: name, ok, seconds }: ToolRun): void {
+    const tool = chooseLabel(this.toolLabels, name);
+    countOutcome(this.toolCalls, { tool }, ok);
+    this.toolSeconds.observe({ tool }, seconds);
+  }
+
   modelCalled(call: ModelCall): void {
-    const { model } = call;
+    const model = chooseLabel(this.modelLabels, call.model);
+    if (call.isCancelled !== true) countOutcome(this.modelCalls, { model }, call.ok);
     this.modelTokens.inc({ model, direction: "in" }, call.tokensIn);
     this.modelTokens.inc({ model, direction: "out" }, call.tokensOut);
     if (call.ok && call.isReduced === true) this.reduced.inc({ model });
@@ -192,4 +218,18 @@ export class PrometheusMetrics implements WorkerMetrics {
   ): Histogram {
     return new Histogram({ name, help, buckets, labelNames, registers: [this.registry] });
   }
+}
+
+/** Steps can make up names. Only the first ones get a series of their own. */
+function chooseLabel(known: Set<string>, name: string): string {
+  if (known.size < limits.CALL_LABELS_MAX) known.add(name);
+  return known.has(name) ? name : "other";
+}
+
+/**
+ * Both series exist from the first call on, so that Prometheus sees the first failure as a rise.
+ */
+function countOutcome(counter: Counter, labels: Record<string, string>, ok: boolean): void {
+  counter.inc({ ...labels, outcome: "ok" }, ok ? 1 : 0);
+  counter.inc({ ...labels, outcome: "failed" }, ok ? 0 : 1);
 }

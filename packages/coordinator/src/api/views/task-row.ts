@@ -1,5 +1,5 @@
 /** Builds the one-line view of a task for lists and live updates. */
-import type { TaskRow } from "@triad/protocol";
+import type { Body, TaskRow } from "@triad/protocol";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { lastAgent } from "./last-agent.ts";
@@ -15,6 +15,8 @@ export function beginning(text: string, length: number = INPUT_SHOWN_LENGTH): st
   return `${line.slice(0, length - 1).replace(/[\uD800-\uDBFF]$/u, "")}…`;
 }
 
+export const readHead = (body: Body): string => (typeof body === "string" ? body : body.head);
+
 export function taskRow(state: StateReader, task: TaskRecord): TaskRow {
   const [waitingFor, ...alsoWaitingFor] = task.status === "waiting" ? waitingOf(state, task) : [];
   return {
@@ -23,6 +25,8 @@ export function taskRow(state: StateReader, task: TaskRecord): TaskRow {
     conversation: task.conversation,
     queued: task.phase === "queued",
     input: beginning(inputOf(state, task)),
+    ...(task.output !== null && { answer: beginning(readHead(task.output)) }),
+    ...(task.failedCalls && { failedCalls: task.failedCalls }),
     firstAgent: task.firstAgent,
     lastAgent: lastAgent(state, task),
     steps: task.steps,

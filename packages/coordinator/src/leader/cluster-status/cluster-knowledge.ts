@@ -186,6 +186,7 @@ export class ClusterKnowledge {
     const outages = this.ports.index.outages.summaries
       .slice(0, limits.MODEL_LINES_SHOWN)
       .map((line) => ({ ...line, since: new Date(line.since).toISOString() }));
+    const callFailures = this.ports.index.calls.listFailures(state, this.ports.clock.wallMs());
     const unreadTexts = this.ports.index.texts.unread.summary;
     const { models = [] } = newest.find((status) => status.id === leader) ?? {};
     return {
@@ -209,6 +210,7 @@ export class ClusterKnowledge {
       tasks: this.tasks(),
       ...(models.length === 0 ? {} : { models }),
       ...(outages.length === 0 ? {} : { outages }),
+      ...(callFailures.length === 0 ? {} : { callFailures }),
       ...(unreadTexts && { unreadTexts }),
     };
   }

@@ -23,6 +23,20 @@ const sentBy = optional(z.string()).describe(
   "Who sent the answer, as checked: `owner`, a key's name, or `unchecked` if the cluster has no token.",
 );
 
+export const failedCallView = z.object({
+  kind: z.enum(["tool", "model"]),
+  name: z.string(),
+  count: whole.describe(
+    "How often it has failed in this task. The other fields are those of the last time.",
+  ),
+  agent: z.string(),
+  step: whole,
+  error: z.string(),
+});
+const failedCalls = optional(z.array(failedCallView)).describe(
+  "The tools and models that have failed in it, the latest first. The task may still complete.",
+);
+
 export const taskRow = z
   .object({
     ...taskSummarySchema.shape,
@@ -33,6 +47,8 @@ export const taskRow = z
         "Whether it has not started yet, because of an earlier task of its conversation or its `startAt`.",
       ),
     input: z.string().describe("The beginning of its input."),
+    answer: optional(z.string()).describe("The beginning of its output."),
+    failedCalls,
     firstAgent: z.string().nullable(),
     lastAgent: z
       .string()
@@ -104,6 +120,7 @@ export const taskTimelineView = z.object({
   ...taskSummarySchema.shape,
   queued: z.boolean(),
   input: z.string(),
+  failedCalls,
   waitingFor: optional(z.array(waitingView)).describe("While it waits for people: the questions."),
   asked: optional(z.array(askedView)).describe("The questions that it asked people, in order."),
   away: optional(z.array(awayView)).describe(

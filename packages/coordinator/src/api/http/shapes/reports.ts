@@ -107,6 +107,13 @@ export const usageSums = z.object({
 export const usageRow = z
   .object({ name: z.string().describe("The day, the agent or the model."), ...usageSums.shape })
   .meta({ id: "UsageRow" });
+export const toolUsageRow = z.object({
+  name: z.string(),
+  agent: z.string(),
+  calls: whole.describe("Failed ones included."),
+  failedCalls: whole,
+  totalMs: z.number().describe("The duration of all these calls."),
+});
 export const usageReport = z
   .object({
     total: usageSums,
@@ -119,6 +126,9 @@ export const usageReport = z
       .describe(
         "The most expensive first. An empty name stands for what steps reported themselves.",
       ),
+    tools: optional(z.array(toolUsageRow)).describe(
+      "One for each agent and tool, those with most failures first. Absent with `model`, and if no tool was called.",
+    ),
     incompleteUntil: optional(z.string()).describe(
       "Sums up to this day have been removed to make room.",
     ),

@@ -1,5 +1,12 @@
 /** The query of the list of tasks. */
-import { isToken, limits, REFUSALS, TASK_STATUSES, type TaskStatus } from "@triad/protocol";
+import {
+  FAILED_CALL_FILTER,
+  isToken,
+  limits,
+  REFUSALS,
+  TASK_STATUSES,
+  type TaskStatus,
+} from "@triad/protocol";
 import { z } from "zod";
 import { tokenRule } from "../request-rules.ts";
 import { labelsSchema } from "./requests.ts";
@@ -59,12 +66,23 @@ export const taskFilter = z.strictObject({
   q: z
     .exactOptional(z.string().max(SEARCH_LENGTH_MAX))
     .describe(
-      "Words in the input, the answer, the error, the user, open questions or the latest facts, or a part of an id. Case and accents do not count.",
+      "Words in the input, the answer, the error, failed calls, the user, open questions or the latest facts, or a part of an id. Case and accents do not count.",
     ),
   refusal: z
     .exactOptional(z.enum([...REFUSALS, "any"]))
     .describe(
       "A guardrail refused the message (`input`), the answer (`output`), or either (`any`).",
+    ),
+  failedCall: z
+    .exactOptional(
+      z
+        .string()
+        .max(SEARCH_LENGTH_MAX)
+        .regex(FAILED_CALL_FILTER, "must be any, tool, model, tool:NAME or model:NAME")
+        .meta({ examples: ["tool:findOrder"] }),
+    )
+    .describe(
+      "A call has failed in it: `any`, `tool`, `model`, `tool:NAME` or `model:NAME`. `agent` is then the agent that made the call.",
     ),
   score: z
     .exactOptional(

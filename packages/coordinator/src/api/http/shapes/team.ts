@@ -247,6 +247,17 @@ export const modelLineView = z.object({
   calls: whole.describe("Running calls."),
   waiting: whole.describe("Waiting calls. Waiting uses no attempt."),
 });
+export const callFailuresView = z.object({
+  kind: z.enum(["tool", "model"]),
+  name: z.string(),
+  calls: whole,
+  failedCalls: whole,
+  isFailing: z
+    .boolean()
+    .describe("At least three, and at least half, of its last ten calls have failed."),
+  failedAt: time,
+  error: optional(z.string()).describe("The latest error, unless its task was deleted."),
+});
 export const clusterView = z
   .object({
     cluster: z.string(),
@@ -285,6 +296,9 @@ export const clusterView = z
         }),
       ),
     ).describe("Services that are away, and how many tasks wait for each."),
+    callFailures: optional(z.array(callFailuresView)).describe(
+      "Up to ten tools and models whose calls have failed in the last ten minutes, the worst first.",
+    ),
     unreadTexts: optional(z.object({ unread: whole, routed: whole })).describe(
       "Set if many of the latest routed messages are in a language that the router can't read.",
     ),

@@ -16,7 +16,7 @@ import {
 } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member } from "../records/records.ts";
-import type { UsageCountRecord, UsageRecord } from "../records/report-records.ts";
+import type { ToolUsageRecord, UsageCountRecord, UsageRecord } from "../records/report-records.ts";
 import type { Application } from "../store/application.ts";
 import { journalOf } from "../store/journal.ts";
 import type { Transaction } from "../store/transaction.ts";
@@ -36,6 +36,8 @@ export const NO_SUMS: UsageSums = {
   costUsd: 0,
 };
 const ONE_STEP: UsageSums = { ...NO_SUMS, steps: 1 };
+
+export const shortenName = (model: string): string => model.slice(0, MODEL_LENGTH).toWellFormed();
 
 export function summed<T extends UsageSums>(a: T, b: UsageSums): T {
   return {
@@ -76,7 +78,7 @@ export function addUsageOfCall(
       : undefined;
   if (model === undefined && usage === undefined) return;
   const sums = { ...NO_SUMS, ...usage, calls: 1, failedCalls: outcome.kind === "threw" ? 1 : 0 };
-  addUsage(app, task, member, (model ?? "").slice(0, MODEL_LENGTH).toWellFormed(), sums);
+  addUsage(app, task, member, shortenName(model ?? ""), sums);
 }
 
 export function addUsageOfUnrecorded(
@@ -86,7 +88,7 @@ export function addUsageOfUnrecorded(
   { task, usage, effect }: CallPaid,
 ): void {
   const sums = { ...NO_SUMS, ...usage, calls: 1, failedCalls: effect === undefined ? 1 : 0 };
-  addUsage(app, task, member, model.slice(0, MODEL_LENGTH).toWellFormed(), sums);
+  addUsage(app, task, member, shortenName(model), sums);
 }
 
 function addUsage(
@@ -106,18 +108,42 @@ function addUsage(
   const agent = member.agent ?? "";
   const key = keys.usage(day, space, agent, model);
   const before = tx.get(key) as UsageRecord | undefined;
-  if (before === undefined) makeRoom(tx);
+  if (before === undefined) makeRoom(tx, keys.allUsage, keys.usageCount);
   tx.put(key, summed(before ?? { day, space, agent, model, ...NO_SUMS }, sums));
 }
 
-function makeRoom(tx: Transaction): void {
-  const { count = 0 } = (tx.get(keys.usageCount) as UsageCountRecord | undefined) ?? {};
+/** Tools have sums of their own, so that they never push out those of costs. */
+export function addUsageOfTool(
+  { tx, at }: Application,
+  agent: string,
+  tool: string,
+  { task, outcome, serviceMs = 0 }: EffectDone,
+): void {
+  const day = Math.floor(at / DAY_MS);
+  const space = spaceOf(task);
+  const key = keys.toolUsage(day, space, agent, tool);
+  const before = tx.get(key) as ToolUsageRecord | undefined;
+  if (before === undefined) makeRoom(tx, keys.allToolUsage, keys.toolUsageCount);
+  const { calls = 0, failedCalls = 0, totalMs = 0 } = before ?? {};
+  tx.put(key, {
+    day,
+    space,
+    agent,
+    tool,
+    calls: calls + 1,
+    failedCalls: failedCalls + (outcome.kind === "threw" ? 1 : 0),
+    totalMs: totalMs + serviceMs,
+  });
+}
+
+function makeRoom(tx: Transaction, prefix: string, countKey: string): void {
+  const { count = 0 } = (tx.get(countKey) as UsageCountRecord | undefined) ?? {};
   if (count < limits.TALLIES_KEPT) {
-    tx.put(keys.usageCount, { count: count + 1 });
+    tx.put(countKey, { count: count + 1 });
     return;
   }
-  for (const [key, oldest] of tx.first(keys.allUsage, 1)) {
+  for (const [key, oldest] of tx.first(prefix, 1)) {
     tx.remove(key);
-    tx.put(keys.usageCount, { count, removedDay: (oldest as UsageRecord).day });
+    tx.put(countKey, { count, removedDay: (oldest as UsageRecord).day });
   }
 }

@@ -112,6 +112,10 @@ export const keys = {
   usage: (day: number, space: string, agent: string, model: string): string =>
     `${usageOfAgent(agent, day, space)}${model.replaceAll("/", " ")}`,
   allUsage: "tally/",
+  toolUsageCount: "toolsums",
+  toolUsage: (day: number, space: string, agent: string, tool: string): string =>
+    `toolsum/${padded(day)} ${space} ${agent} ${tool.replaceAll("/", " ")}`,
+  allToolUsage: "toolsum/",
   /**
    * Absent if nobody was ever to be notified. From level 3 on, each space has its own. Until then,
    * that of the space "" has the messages of all.

@@ -53,7 +53,7 @@ import type { MembersRecord } from "./members.ts";
 import type { MetaRecord } from "./meta-record.ts";
 import type { OutageWait, ServicesRecord } from "./outage-records.ts";
 import type { OutboxRecords, ToldRecord } from "./outbox-records.ts";
-import type { ReportRecords } from "./report-records.ts";
+import type { FailedCall, ReportRecords } from "./report-records.ts";
 import type { KeyRecord, RequestRecord } from "./request-records.ts";
 import type { Rest, RestRecord, ShareRecord } from "./rest-records.ts";
 import type { ScheduleRecord } from "./schedule-records.ts";
@@ -316,6 +316,8 @@ export interface TaskRecord extends Labels {
     readonly routing: RoutingDecision | null;
     readonly replaces: readonly string[];
   };
+  /** The latest first. From level 5 on. */
+  readonly failedCalls?: readonly FailedCall[];
   /** A guardrail has ended it. */
   readonly refusal?: Refusal;
   /** It computes this score of another task, whose last event is `sees`. See scoring.ts. */

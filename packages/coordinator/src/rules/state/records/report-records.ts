@@ -29,10 +29,36 @@ export interface UsageRecord extends UsageSums {
   readonly model: string;
 }
 
+/** From level 5 on. */
+export interface ToolUsageRecord extends Pick<UsageRecord, "day" | "space" | "agent"> {
+  readonly tool: string;
+  readonly calls: number;
+  readonly failedCalls: number;
+  readonly totalMs: number;
+}
+
+export interface CallTarget {
+  readonly kind: "tool" | "model";
+  readonly name: string;
+}
+
+/** How often a tool or a model has failed in one task, and the latest of these failures. */
+export interface FailedCall extends CallTarget {
+  readonly count: number;
+  readonly agent: string;
+  readonly step: number;
+  readonly error: string;
+}
+
 export interface UsageCountRecord {
   readonly count: number;
   /** The latest day of which a sum was removed. */
   readonly removedDay?: number;
 }
 
-export type ReportRecords = HistoryEntryRecord | HistoryRecord | UsageRecord | UsageCountRecord;
+export type ReportRecords =
+  | HistoryEntryRecord
+  | HistoryRecord
+  | UsageRecord
+  | ToolUsageRecord
+  | UsageCountRecord;

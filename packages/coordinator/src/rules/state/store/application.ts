@@ -14,6 +14,7 @@ import {
 import { appendEvent } from "../../transcript/transcript.ts";
 import { keys } from "../records/keys.ts";
 import type { ConversationRecord, TaskEventRecord, TaskRecord } from "../records/records.ts";
+import type { CallTarget } from "../records/report-records.ts";
 import { addTaskEvent } from "../records/task-events.ts";
 import { type MaybeStored, releaseBody, retainBody } from "./bodies.ts";
 import type { Transaction } from "./transaction.ts";
@@ -39,6 +40,12 @@ export type StateEvent =
   | { readonly kind: "waiting"; readonly task: string }
   /** The task, or one that it has called, begins or ends to wait for a service. */
   | { readonly kind: "outage"; readonly task: string }
+  | {
+      readonly kind: "callEnded";
+      readonly task: string;
+      readonly target: CallTarget;
+      readonly hasFailed: boolean;
+    }
   | { readonly kind: "reached"; readonly service: string }
   | { readonly kind: "taskEvent"; readonly task: string; readonly record: TaskEventRecord }
   | { readonly kind: "taskEnded"; readonly task: string; readonly status: EndStatus }

@@ -22,6 +22,7 @@ import {
   seqOfOwn,
 } from "@triad/protocol";
 import { chargeBudgets, exhaustedBudget } from "../accounts/budget.ts";
+import { noteCallOutcome } from "../accounts/call-outcomes.ts";
 import { addUsageOfCall } from "../accounts/usage-sums.ts";
 import { noteActingTask } from "../conversations/call-reports.ts";
 import { openStatus } from "../conversations/conversation-order.ts";
@@ -381,6 +382,7 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   if (command.reached !== undefined || effectKind(before).work !== "note")
     noteCallEnded(app, found, command);
   addUsageOfCall(app, found.member, before, command);
+  noteCallOutcome(app, found.member, before, command);
   if (command.sessions !== undefined)
     noteSessions(app, command.task, found.member.worker ?? "", command.sessions);
   if (command.usage !== undefined) {

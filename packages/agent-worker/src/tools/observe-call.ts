@@ -1,0 +1,62 @@
+/** Tells the operator of each run of a tool: in the metrics, and in the log if it fails. */
+
+import { isCancelled, readStack, toStepFailure } from "../effects/step-failure.ts";
+import type { Logger, ToolRun } from "../ports.ts";
+
+/** Shorter values would also match words of the error, and line numbers. */
+const HIDDEN_LENGTH_MIN = 4;
+const DEPTH_MAX = 16;
+
+export interface ObserverPorts {
+  nowMs(): number;
+  signal(): AbortSignal;
+  log(): Logger;
+  readonly toolCalled?: ((run: ToolRun) => void) | undefined;
+}
+
+export type CallObserver = <T>(tool: string, input: unknown, run: () => Promise<T>) => Promise<T>;
+
+export function createCallObserver(ports: ObserverPorts): CallObserver {
+  return async (tool, input, run) => {
+    const startedAtMs = ports.nowMs();
+    const count = (ok: boolean): void =>
+      ports.toolCalled?.({ tool, ok, seconds: (ports.nowMs() - startedAtMs) / 1000 });
+    try {
+      const result = await run();
+      count(true);
+      return result;
+    } catch (error) {
+      if (isCancelled(ports.signal())) throw error;
+      count(false);
+      const message = hideInput(toStepFailure(error).error.message, input);
+      const stack = readStack(error)
+        ?.match(/^\s+at .+$/gm)
+        ?.join("\n");
+      ports.log().warn({ tool, stack }, `the tool "${tool}" failed: ${message}`);
+      throw error;
+    }
+  };
+}
+
+/** Libraries for databases and HTTP put their parameters into their errors. */
+export function hideInput(message: string, input: unknown): string {
+  const spellings = listValues(input)
+    .filter((value) => value.length >= HIDDEN_LENGTH_MIN)
+    .flatMap((value) => [
+      value,
+      JSON.stringify(value).slice(1, -1),
+      encodeURIComponent(value.toWellFormed()),
+    ]);
+  const quoted = [...new Set(spellings)]
+    .filter((spelling) => message.includes(spelling))
+    .sort((a, b) => b.length - a.length);
+  let pieces = [message];
+  for (const spelling of quoted) pieces = pieces.flatMap((piece) => piece.split(spelling));
+  return pieces.join("[input]");
+}
+
+function listValues(value: unknown, depth = 0): string[] {
+  if (typeof value === "string" || typeof value === "number") return [String(value)];
+  if (typeof value !== "object" || value === null || depth > DEPTH_MAX) return [];
+  return Object.values(value).flatMap((part) => listValues(part, depth + 1));
+}

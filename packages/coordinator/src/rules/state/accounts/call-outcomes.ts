@@ -1,0 +1,80 @@
+/**
+ * Notes how the calls of tools and models end. A model may apologise for a failed tool, and a spare
+ * model may answer for a broken one. The task then completes, but the operator must still learn of
+ * it.
+ */
+import {
+  CHECK_STEP,
+  calledName,
+  type EffectDone,
+  effectKind,
+  hasOnlyAsked,
+  kindOf,
+  limits,
+  modelName,
+  withoutServer,
+} from "@triad/protocol";
+import type { EffectRecord, Member } from "../records/records.ts";
+import type { CallTarget, FailedCall } from "../records/report-records.ts";
+import type { Application } from "../store/application.ts";
+import { addUsageOfTool, shortenName } from "./usage-sums.ts";
+
+export function noteCallOutcome(
+  app: Application,
+  member: Member,
+  effect: EffectRecord,
+  command: EffectDone,
+): void {
+  if (app.rehearsal) return;
+  const { task, outcome, failedModels = [] } = command;
+  // Views show the calls of guardrails with those of the first step.
+  const step = command.step === CHECK_STEP ? 1 : command.step;
+  const target = findTarget(effect, command);
+  if (target === undefined || (outcome.kind === "returned" && hasOnlyAsked(outcome.value))) return;
+  const agent = member.agent ?? "";
+  const note = (called: CallTarget, error: string | undefined): void => {
+    app.emit({ kind: "callEnded", task, target: called, hasFailed: error !== undefined });
+    if (error !== undefined) keepFailure(app, task, { ...called, agent, step, error });
+  };
+
+  for (const { model, error } of failedModels) note(createModelTarget(model), error);
+  note(target, outcome.kind === "threw" ? outcome.error.message : undefined);
+  if (target.kind === "tool") addUsageOfTool(app, agent, target.name, command);
+}
+
+function findTarget(effect: EffectRecord, { fallback }: EffectDone): CallTarget | undefined {
+  const kind = kindOf(effect);
+  if (kind === "tool") return { kind, name: calledName(effect) };
+  // A tool with `effect: false` has no record, so the effects inside it stand for it.
+  if (kind === "effect" && effect.inTool) return { kind: "tool", name: effect.inTool.name };
+  if (effectKind(effect).work !== "model") return undefined;
+  const model = fallback ?? modelName(effect.input);
+  return model === undefined ? undefined : createModelTarget(model);
+}
+
+function createModelTarget(model: string): CallTarget {
+  return { kind: "model", name: shortenName(withoutServer(model)) };
+}
+
+function keepFailure(app: Application, id: string, failure: Omit<FailedCall, "count">): void {
+  const task = app.tx.task(id);
+  if (task === undefined) return;
+  const { failedCalls = [] } = task;
+  const earlier = failedCalls.find(
+    ({ kind, name }) => kind === failure.kind && name === failure.name,
+  );
+  const latest: FailedCall = {
+    ...failure,
+    count: (earlier?.count ?? 0) + 1,
+    error: shortenError(failure.error),
+  };
+  const others = failedCalls.filter((call) => call !== earlier);
+  app.putTask({ ...task, failedCalls: [latest, ...others].slice(0, limits.FAILED_CALLS_KEPT) });
+}
+
+/** Keeps both ends, because the cause often follows a long query. */
+function shortenError(error: string): string {
+  if (error.length <= limits.CALL_ERROR_LENGTH_MAX) return error;
+  const half = limits.CALL_ERROR_LENGTH_MAX / 2;
+  return `${error.slice(0, half - 1)}…${error.slice(-half)}`.toWellFormed();
+}

@@ -1,0 +1,33 @@
+/**
+ * Finds and describes failed calls of tools and models, for the API, the dashboard and the
+ * terminal.
+ */
+import type { CallFailuresView, FailedCallView } from "../api/api-types.ts";
+import { plural, whole } from "./figures.ts";
+
+export const FAILED_CALL_FILTER: RegExp = /^(?:any|(?:tool|model)(?::.+)?)$/;
+
+/**
+ * Returns the latest one that fits.
+ * @param filter such as `any`, `model` or `tool:findOrder`
+ * @param agent empty for any agent
+ */
+export function findFailedCall(
+  { failedCalls = [] }: { readonly failedCalls?: readonly FailedCallView[] },
+  filter: string,
+  agent: string = "",
+): FailedCallView | undefined {
+  return failedCalls.find(
+    (call) =>
+      ["any", call.kind, `${call.kind}:${call.name}`].includes(filter) &&
+      (agent === "" || agent === call.agent),
+  );
+}
+
+export function describeFailedCall({ kind, name, count, error }: FailedCallView): string {
+  return `${kind} ${name} failed${count === 1 ? "" : ` ${whole(count)} times`}: ${error}`;
+}
+
+export function describeCallFailures({ kind, name, calls, failedCalls }: CallFailuresView): string {
+  return `The ${kind} ${name} failed in ${whole(failedCalls)} of ${plural(calls, "call")} in the last ten minutes`;
+}

@@ -1,0 +1,38 @@
+/**
+ * A shop whose tool and whose first simulated model always fail. Its tasks complete all the same.
+ */
+import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
+import { APICallError } from "ai";
+import { MockLanguageModelV4 } from "ai/test";
+import { z } from "zod";
+import { simulatedModel } from "../../../packages/cli/template/simulated-model.ts";
+
+const findOrder = defineTool({
+  description: "Finds an order.",
+  inputSchema: z.object({ order: z.number() }),
+  execute({ order }): string {
+    throw new Error(`query failed, params: ${order}`, { cause: new Error("too many connections") });
+  },
+});
+
+const revoked = new MockLanguageModelV4({
+  modelId: "revoked",
+  doStream() {
+    throw new APICallError({
+      message: "Incorrect API key",
+      statusCode: 401,
+      url: "http://127.0.0.1",
+      requestBodyValues: {},
+    });
+  },
+});
+
+export default defineTeam({
+  name: "shop",
+  defaults: "0.6",
+  model: simulatedModel(),
+  agents: [
+    defineAgent({ name: "orders", instructions: "Look up the order.", tools: { findOrder } }),
+    defineAgent({ name: "greeter", instructions: "Greet.", model: [revoked, simulatedModel()] }),
+  ],
+});
