@@ -3,44 +3,25 @@
  * operators are valid.
  */
 import { spawnSync } from "node:child_process";
-import { existsSync, globSync, readFileSync } from "node:fs";
-import { delimiter, dirname, join, resolve } from "node:path";
+import { globSync, readFileSync } from "node:fs";
+import { delimiter, join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
+import { findDeadLinks, listLinks } from "../scripts/suite/page-links.ts";
 
 const root = resolve(import.meta.dirname, "..");
 const pages = [
   "README.md",
   "CONTRIBUTING.md",
+  "SECURITY.md",
   ...globSync("{docs,examples,research}/**/*.md", { cwd: root, exclude: ["**/node_modules"] }),
 ];
 const decisions = globSync("docs/internals/decisions/[0-9]*.md", { cwd: root }).sort();
 
-const proseOf = (page: string): string =>
-  readFileSync(join(root, page), "utf8").replace(/```[\s\S]*?```/g, "");
-
-/** Targets of links within the checkout: `../x.md#part`, or `#part` for the same page. */
-function linksOf(page: string): readonly string[] {
-  return [...proseOf(page).matchAll(/\]\(([^)\s]+)\)/g)]
-    .map(([, target]) => target ?? "")
-    .filter((target) => !/^https?:/.test(target));
-}
-
-/** Whether the target file exists and has this heading, in the form that GitHub gives to links. */
-function leadsSomewhere(page: string, target: string): boolean {
-  const [path = "", part] = target.split("#");
-  const file = path === "" ? page : join(dirname(page), path);
-  if (!existsSync(join(root, file)) || part === undefined) return existsSync(join(root, file));
-  const headings = [...proseOf(file).matchAll(/^#+ (.+)$/gm)].map(([, text = ""]) =>
-    text.toLowerCase(),
-  );
-  return headings.some(
-    (text) => text.replaceAll(/[^\p{L}\p{N} _-]/gu, "").replaceAll(" ", "-") === part,
-  );
-}
+const linksOf = (page: string): readonly string[] => listLinks(join(root, page));
 
 describe("the links", () => {
   it.each(pages)("of %s lead to existing files and headings", (page) => {
-    expect(linksOf(page).filter((target) => !leadsSomewhere(page, target))).toEqual([]);
+    expect(findDeadLinks(join(root, page))).toEqual([]);
   });
 });
 

@@ -8,6 +8,7 @@ import { commandReference } from "./commands.ts";
 import { dashboardWith } from "./dashboard.ts";
 import { httpReference } from "./http.ts";
 import { libraryReference } from "./library.ts";
+import { formatLimits } from "./limits.ts";
 import { llmsText } from "./llms.ts";
 import { code, filled, table } from "./markdown.ts";
 import { coordinatorMetrics, metricTable, workerMetrics } from "./metrics.ts";
@@ -43,6 +44,7 @@ export async function referencePages(): Promise<readonly Page[]> {
       ["`aggregate`", "result"],
       Object.entries(AGGREGATIONS).map(([name, { result }]) => [code(name), result]),
     ),
+    limits: formatLimits(),
     routes,
     answers,
     "coordinator-metrics": metricTable(coordinators),

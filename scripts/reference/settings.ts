@@ -10,6 +10,7 @@ import { code, table } from "./markdown.ts";
 export function settingsReference(): string {
   const rows = (Object.values(settings) as readonly unknown[])
     .filter(isSetting)
+    .filter(({ flag }) => flag.startsWith("--"))
     .map(({ flag, env, key }): readonly string[] => [
       code(flag),
       code(env),

@@ -7,6 +7,7 @@
 import {
   cpSync,
   existsSync,
+  globSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -111,6 +112,7 @@ await triad.close();
 const SERVER = `
 import Fastify from "fastify";
 import { startTriad } from "triad";
+import { findDeadLinks } from "./page-links.ts";
 const triad = await startTriad({ team: "library.ts", folder: "${KEPT}" });
 const server = Fastify();
 server.addHook("onClose", () => triad.close());
@@ -133,6 +135,15 @@ async function checkProject(
   await checks.check("npm test: conversations with the team, without a cluster", async () => {
     const ran = await run("npm", ["test"]);
     assert(ran.code === 0 && /# pass 2|pass 2/.test(ran.out), "npm test", ran);
+  });
+  await checks.check("no link of the installed manual is dead", async () => {
+    const folder = join(project, "node_modules", "triad");
+    const pages = globSync(["**/*.md", "llms.txt"], { cwd: folder, exclude: ["**/node_modules"] });
+    assert(pages.includes("docs/README.md"), "the package has no manual");
+    const dead = pages.flatMap((page) =>
+      findDeadLinks(join(folder, page)).map((target) => `${page}: ${target}`),
+    );
+    assert(dead.length === 0, dead.join("\n"));
   });
   await checks.check("npm run types", async () => {
     const ran = await run("npm", ["run", "types"]);

@@ -186,6 +186,7 @@ beforeAll(async () => {
   // the checkout's folder.
   folder = mkdtempSync(join(root, ".examples-"));
   symlinkSync(join(root, "scripts"), join(folder, "scripts"));
+  symlinkSync(join(root, "packages"), join(folder, "packages"));
   port = await freePorts(3);
   for (const block of blocks.filter(({ language }) => SOURCE.has(language))) {
     const file = join(folder, folderOf(block), fileOf(block));
@@ -204,9 +205,9 @@ afterAll(async () => {
 });
 
 /**
- * This page changes the number of processes. The others need only one coordinator and one worker.
+ * These pages change the number of processes. The others need only one coordinator and one worker.
  */
-const WHOLE_CLUSTERS: ReadonlySet<string> = new Set(["docs/clusters.md"]);
+const WHOLE_CLUSTERS: ReadonlySet<string> = new Set(["README.md", "docs/clusters.md"]);
 
 function run(
   command: string,
@@ -384,6 +385,8 @@ describe("the examples in the documentation", () => {
       succeed("scripts/triad down");
       expect(seen).toMatch(printed);
     }
+    if (page === "README.md")
+      expect(seen).toMatch(/Order 8 is a lamp.*^triad_tasks_total\{status="completed"\} 1$/ms);
     if (page !== TEAM_PAGE) return;
     expect(seen).toContain("Take a book about bees with you; back in three weeks.");
     expect(seen).toMatch(/verified/);

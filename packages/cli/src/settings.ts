@@ -18,7 +18,6 @@ import {
   parseWhole,
 } from "./values.ts";
 
-/** With more coordinators, a majority costs more than it protects. */
 /** Set through the environment only. 0 keeps no reserve. */
 export const diskReserveBytes: Setting<number, undefined> = {
   flag: "TRIAD_DISK_RESERVE_BYTES",
@@ -28,6 +27,7 @@ export const diskReserveBytes: Setting<number, undefined> = {
   parse: (word) => parseWhole(word, 0, 2 ** 48),
 };
 
+/** With more coordinators, a majority costs more than it protects. */
 export const COORDINATORS_MAX = 9;
 /** Worker processes on this machine. Others can run elsewhere with `triad worker`. */
 export const WORKERS_MAX = 64;

@@ -69,7 +69,10 @@ export interface InstructedDefinition
 }
 
 /** A round waits for a model that may think for minutes, and needs no processor meanwhile. */
-const ROUND_DEFAULTS = { timeoutMs: 300_000, concurrency: limits.CONCURRENCY_MAX };
+export const ROUND_DEFAULTS: { readonly timeoutMs: number; readonly concurrency: number } = {
+  timeoutMs: 300_000,
+  concurrency: limits.CONCURRENCY_MAX,
+};
 const ROUNDS_MAX = 1_000_000;
 
 export const aFunction = <F>(): z.ZodType<F> =>
