@@ -1,16 +1,15 @@
 /**
- * Makes the README's picture of the dashboard: `node scripts/picture.ts`. It runs the team of
- * `triad init` with its simulated model, and needs a Chromium.
+ * Makes the pictures of the dashboard: `node scripts/picture.ts`. It runs teams with simulated
+ * models, and needs a Chromium.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { chromium } from "playwright-core";
+import { chromium, type Page } from "playwright-core";
 import { startTriad, type Triad } from "triad";
 import { findProgram } from "./suite/debian-package.ts";
 
 const root = resolve(import.meta.dirname, "..");
-const PICTURE = join(root, "docs", "dashboard.png");
 
 /** Runs a refund with its approval, and returns its conversation. */
 async function converse(triad: Triad): Promise<string> {
@@ -27,23 +26,41 @@ async function converse(triad: Triad): Promise<string> {
 const executablePath = findProgram("chromium-headless-shell") ?? findProgram("chromium");
 if (executablePath === undefined)
   throw new Error("the picture needs a Chromium: sudo apt-get install chromium");
-const folder = mkdtempSync(join(tmpdir(), "triad-picture-"));
-const triad = await startTriad({
-  team: join(root, "packages", "cli", "template", "team.ts"),
-  folder,
+await using browser = await chromium.launch({
+  executablePath,
+  args: process.getuid?.() === 0 ? ["--no-sandbox"] : [],
 });
-try {
-  const conversation = await converse(triad);
-  await using browser = await chromium.launch({
-    executablePath,
-    args: process.getuid?.() === 0 ? ["--no-sandbox"] : [],
-  });
-  const page = await browser.newPage({ viewport: { width: 1200, height: 720 } });
-  await page.goto(`${triad.url}/#/conversations/${conversation}`);
-  await page.getByText("We have paid back").first().waitFor();
-  await page.screenshot({ path: PICTURE, animations: "disabled" });
-  process.stdout.write(`${PICTURE}\n`);
-} finally {
-  await triad.close();
-  rmSync(folder, { recursive: true, force: true });
+
+/** @param prepare runs the team, and opens the page to show */
+async function takePicture(
+  name: string,
+  team: string,
+  prepare: (triad: Triad, page: Page) => Promise<void>,
+): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), "triad-picture-"));
+  try {
+    await using triad = await startTriad({ team: join(root, team), folder });
+    await using page = await browser.newPage({ viewport: { width: 1200, height: 800 } });
+    await prepare(triad, page);
+    const path = join(root, "docs", name);
+    await page.screenshot({ path, animations: "disabled" });
+    process.stdout.write(`${path}\n`);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
 }
+
+await takePicture("dashboard.png", "packages/cli/template/team.ts", async (triad, page) => {
+  await page.goto(`${triad.url}/#/conversations/${await converse(triad)}`);
+  await page.getByText("We have paid back").first().waitFor();
+});
+
+await takePicture("overview.png", "test/integration/teams/broken-shop.ts", async (triad, page) => {
+  for (let order = 1; order <= 12; order++) {
+    await (await triad.submit({ to: "orders", input: `Where is order ${order}?` })).result();
+    await (await triad.submit({ to: "greeter", input: "Hello" })).result();
+  }
+  await page.goto(triad.url);
+  await page.getByText("24 in all").waitFor();
+  await page.getByRole("link", { name: "greeter" }).waitFor();
+});

@@ -20,6 +20,7 @@ import { LookoutRegistry } from "./lookout-registry.ts";
 import { checkLocalModel, checkModel, localModel } from "./model-checks.ts";
 import { checkCluster, type Up } from "./outside-cluster.ts";
 import { OutsideProject, type Ran } from "./outside-project.ts";
+import { findDeadLinks } from "./page-links.ts";
 import { type Counts, type Part, runCommand } from "./part.ts";
 
 interface PackageManifest {
@@ -112,7 +113,6 @@ await triad.close();
 const SERVER = `
 import Fastify from "fastify";
 import { startTriad } from "triad";
-import { findDeadLinks } from "./page-links.ts";
 const triad = await startTriad({ team: "library.ts", folder: "${KEPT}" });
 const server = Fastify();
 server.addHook("onClose", () => triad.close());

@@ -1,8 +1,8 @@
-/** An operator finds a broken tool and a broken model, although every task completes. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+/** An operator finds a broken tool, model and worker, although every task completes. */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { startTriad, type Triad } from "triad";
+import { TriadClient } from "@triad/client";
+import { TestCluster } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { START_MS, teamFile } from "./support/orders-cluster.ts";
 import {
@@ -14,26 +14,31 @@ import {
 } from "./support/page-browser.ts";
 
 const ORDER = "987654321";
-const folder = mkdtempSync(join(tmpdir(), "triad-failed-calls-"));
-let triad: Triad;
+let cluster: TestCluster;
+let client: TriadClient;
 
 beforeAll(async () => {
-  triad = await startTriad({ team: teamFile("broken-shop"), folder });
+  cluster = await TestCluster.start({ team: teamFile("broken-shop"), coordinators: 1, workers: 1 });
+  await cluster.steady();
+  client = await TriadClient.connect({ urls: cluster.info.http });
   for (const user of ["ada", "bo", "cy"]) {
-    await (await triad.submit({ to: "orders", user, input: `Where is order ${ORDER}?` })).result();
-    await (await triad.submit({ to: "greeter", user, input: "Hello" })).result();
+    await (await client.submit({ to: "orders", user, input: `Where is order ${ORDER}?` })).result();
+    await (await client.submit({ to: "greeter", user, input: "Hello" })).result();
   }
 }, START_MS);
 afterAll(async () => {
-  await triad?.close();
-  rmSync(folder, { recursive: true, force: true });
-});
+  await client?.close();
+  await cluster?.[Symbol.asyncDispose]();
+}, START_MS);
 
 it("counts the failed calls in the usage, and finds their tasks", async () => {
-  const { client } = triad;
   expect((await client.usage()).tools).toMatchObject([
     { name: "findOrder", agent: "orders", calls: 3, failedCalls: 3 },
   ]);
+  expect((await client.usage({ agent: "greeter" })).total).toMatchObject({
+    calls: 6,
+    failedCalls: 3,
+  });
   expect((await client.usage({ space: "other" })).tools).toBeUndefined();
   const count = async (filter: Parameters<typeof client.tasks>[0]): Promise<number> =>
     (await client.tasks(filter)).tasks.length;
@@ -47,7 +52,7 @@ it("counts the failed calls in the usage, and finds their tasks", async () => {
 });
 
 it("gives Prometheus the calls of each tool and model", async () => {
-  const { workers } = await triad.client.cluster();
+  const { workers } = await client.cluster();
   const metrics = await (await fetch(`${workers[0]?.http}/metrics`)).text();
   expect(metrics).toContain('triad_tool_calls_total{tool="findOrder",outcome="failed"} 3');
   expect(metrics).toContain('triad_tool_seconds_count{tool="findOrder"} 3');
@@ -55,7 +60,7 @@ it("gives Prometheus the calls of each tool and model", async () => {
 });
 
 it("logs the error with its cause and its line, and without the input", async () => {
-  const readLog = (): string => readFileSync(join(folder, "logs", "dev.log"), "utf8");
+  const readLog = (): string => readFileSync(join(cluster.dataDir, "logs", "w1.log"), "utf8");
   await expect
     .poll(readLog, { timeout: START_MS })
     .toMatch(/params: \[input\].*too many connections/);
@@ -65,7 +70,7 @@ it("logs the error with its cause and its line, and without the input", async ()
 
 it("shows each cause on the first page, and its conversation after two clicks", async () => {
   await using browser = await startBrowser();
-  await using one = await openPage(browser, triad.url);
+  await using one = await openPage(browser, cluster.info.http[0] ?? "");
   const { page } = one;
   const look = async (name: string): Promise<void> => {
     expect(await violations(page)).toEqual([]);
@@ -87,5 +92,14 @@ it("shows each cause on the first page, and its conversation after two clicks", 
   await row.getByRole("link", { name: /Where is order/ }).click();
   await page.getByText(/In step 1, the tool findOrder failed.*too many connections/).waitFor();
   await look("failed-conversation");
+
+  await page.getByRole("link", { name: "Overview" }).click();
+  await cluster.killWorker("w1");
+  await page.getByText("1 worker crashed or stopped answering: w1").waitFor();
+  await page.getByRole("link", { name: "Log of w1" }).press("Enter");
+  await page
+    .getByText(/too many connections/)
+    .first()
+    .waitFor();
   expect(one.mistakes).toEqual([]);
 });

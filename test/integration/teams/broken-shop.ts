@@ -16,6 +16,7 @@ const findOrder = defineTool({
 });
 
 const revoked = new MockLanguageModelV4({
+  provider: "simulated",
   modelId: "revoked",
   doStream() {
     throw new APICallError({
@@ -27,12 +28,19 @@ const revoked = new MockLanguageModelV4({
   },
 });
 
+const price = { inputUsdPerMillion: 2, outputUsdPerMillion: 8 };
+
 export default defineTeam({
   name: "shop",
   defaults: "0.6",
   model: simulatedModel(),
+  price,
   agents: [
     defineAgent({ name: "orders", instructions: "Look up the order.", tools: { findOrder } }),
-    defineAgent({ name: "greeter", instructions: "Greet.", model: [revoked, simulatedModel()] }),
+    defineAgent({
+      name: "greeter",
+      instructions: "Greet.",
+      model: [revoked, { model: simulatedModel(), price }],
+    }),
   ],
 });

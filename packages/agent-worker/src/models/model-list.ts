@@ -76,11 +76,12 @@ export async function askModels<T, Cut = never>(
 
 /** A spare model must not hide from the operator that the others fail. */
 function markFailedModels<T, Cut>(others: readonly ModelTries<T, Cut>[]): void {
-  const failed = others.flatMap(({ service, error }) =>
+  const failed = others.flatMap(({ service, error, isBilled }) =>
     error === undefined
       ? []
       : {
           model: service,
+          isBilled,
           error: error.message.slice(0, limits.CALL_ERROR_LENGTH_MAX).toWellFormed(),
         },
   );

@@ -66,6 +66,8 @@ export class ModelTries<T, Cut> implements ModelState {
   readonly waiting: ModelState["waiting"];
   /** The latest error, except that the refusal of a reduced request does not replace one. */
   error: TriadError | undefined;
+  /** The cost of a failed try was reported, so the usage has counted that try. */
+  isBilled = false;
   private readonly model: ListedModel;
   private readonly call: ListCall<T, Cut>;
   private readonly ports: ModelPorts;
@@ -80,7 +82,14 @@ export class ModelTries<T, Cut> implements ModelState {
   constructor(model: ListedModel, call: ListCall<T, Cut>, ports: ModelPorts) {
     this.model = model;
     this.call = call;
-    this.ports = { ...ports, price: model.price };
+    this.ports = {
+      ...ports,
+      price: model.price,
+      paidApart: (line, usage) => {
+        this.isBilled = true;
+        ports.paidApart(line, usage);
+      },
+    };
     this.service = nameService(model.declared ?? "the model");
     // A model in this process is never away. If it is silent, it is slow.
     this.waiting = this.service.startsWith("local:")

@@ -1,7 +1,8 @@
 /** Tells the operator of each run of a tool: in the metrics, and in the log if it fails. */
 
+import type { Turn } from "../authoring/turn.ts";
 import { isCancelled, readStack, toStepFailure } from "../effects/step-failure.ts";
-import type { Logger, ToolRun } from "../ports.ts";
+import type { ToolRun } from "../ports.ts";
 
 /** Shorter values would also match words of the error, and line numbers. */
 const HIDDEN_LENGTH_MIN = 4;
@@ -10,17 +11,21 @@ const DEPTH_MAX = 16;
 export interface ObserverPorts {
   nowMs(): number;
   signal(): AbortSignal;
-  log(): Logger;
+  log(): Turn["log"];
   readonly toolCalled?: ((run: ToolRun) => void) | undefined;
 }
 
 export type CallObserver = <T>(tool: string, input: unknown, run: () => Promise<T>) => Promise<T>;
 
 export function createCallObserver(ports: ObserverPorts): CallObserver {
+  const { toolCalled } = ports;
+  // A test has no operator. It finds the errors in `toolCalls`, and its `warnings` stay free of
+  // them.
+  if (toolCalled === undefined) return (_tool, _input, run) => run();
   return async (tool, input, run) => {
     const startedAtMs = ports.nowMs();
     const count = (ok: boolean): void =>
-      ports.toolCalled?.({ tool, ok, seconds: (ports.nowMs() - startedAtMs) / 1000 });
+      toolCalled({ tool, ok, seconds: (ports.nowMs() - startedAtMs) / 1000 });
     try {
       const result = await run();
       count(true);

@@ -1,14 +1,22 @@
 /** The first page: do the agents work, what do they cost, what fails, and who waits? */
 
-import type { OverviewView as Overview, Sample } from "@triad/protocol/words";
+import type { HistoryEntry, OverviewView as Overview, Sample } from "@triad/protocol/words";
 import { plural, whole } from "../format.ts";
-import { faultsOf, listFailingCalls, sumSamples, tasksInNeed } from "../health.ts";
+import {
+  faultsOf,
+  listFailingCalls,
+  listWorkerCrashes,
+  sumSamples,
+  tasksInNeed,
+} from "../health.ts";
 import { ownSpace } from "../live.ts";
 import { AgentsToday, CostToday, useUsageToday } from "../parts/agents-today.tsx";
 import { counted, Figure, perSecond } from "../parts/figure.tsx";
 import { HealthPage, Needs } from "../parts/health-page.tsx";
 import { UrgentQuestions } from "../parts/questions.tsx";
 import type { Series } from "../parts/spark.tsx";
+import { Failed } from "../parts/states.tsx";
+import { useAnswer } from "../parts/use-answer.ts";
 import { hrefs } from "../route.ts";
 import { useStore } from "../store.ts";
 import { SpaceSheet } from "./space.tsx";
@@ -34,12 +42,23 @@ function Attention({
   readonly view: Overview;
   readonly known: readonly Sample[];
 }) {
+  const processes = view.cluster.workers
+    .map(({ id, pid, state }) => `${id} ${pid} ${state}`)
+    .join();
+  const { value, error, again } = useAnswer<{ readonly history: readonly HistoryEntry[] }>(
+    "/v1/history",
+    processes,
+  );
+  const crashes = listWorkerCrashes(view, value?.history ?? []);
   return (
     <section class="needs" aria-labelledby="needs">
       <h2 id="needs">Needs attention</h2>
       <Needs of={faultsOf(view)} />
       <UrgentQuestions />
-      <Needs of={[...listFailingCalls(view), ...tasksInNeed(view, known)]} />
+      <Needs of={[...listFailingCalls(view), ...crashes, ...tasksInNeed(view, known)]} />
+      {error === undefined ? null : (
+        <Failed error={error} note="Crashes of workers may be missing here." onRetry={again} />
+      )}
     </section>
   );
 }

@@ -363,7 +363,14 @@ const effectDone = z.object({
   /** The models of a list that failed before one answered. From feature level 5. */
   failedModels: optional(
     z
-      .array(z.object({ model: serviceSchema, error: text(limits.CALL_ERROR_LENGTH_MAX) }))
+      .array(
+        z.object({
+          model: serviceSchema,
+          error: text(limits.CALL_ERROR_LENGTH_MAX),
+          /** A `CallPaid` counts its failure in the usage. */
+          isBilled: z.boolean(),
+        }),
+      )
       .max(limits.FAILED_CALLS_KEPT),
   ),
   /**

@@ -13,6 +13,7 @@ import {
   type StepFinished,
   spaceOf,
   type UsageSums,
+  withoutServer,
 } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member } from "../records/records.ts";
@@ -36,6 +37,7 @@ export const NO_SUMS: UsageSums = {
   costUsd: 0,
 };
 const ONE_STEP: UsageSums = { ...NO_SUMS, steps: 1 };
+const ONE_FAILED_CALL: UsageSums = { ...NO_SUMS, calls: 1, failedCalls: 1 };
 
 export const shortenName = (model: string): string => model.slice(0, MODEL_LENGTH).toWellFormed();
 
@@ -70,8 +72,10 @@ export function addUsageOfCall(
   app: Application,
   member: Member,
   effect: EffectRecord,
-  { task, usage, outcome, fallback }: EffectDone,
+  { task, usage, outcome, fallback, failedModels = [] }: EffectDone,
 ): void {
+  for (const failed of failedModels.filter(({ isBilled }) => !isBilled))
+    addUsage(app, task, member, shortenName(withoutServer(failed.model)), ONE_FAILED_CALL);
   const model =
     effectKind(effect).work === "model"
       ? (fallback?.replace(/^.*#/s, "") ?? modelName(effect.input))
