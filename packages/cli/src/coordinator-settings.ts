@@ -28,6 +28,13 @@ const onlyEnv = (
   fallback: undefined,
   parse: (word) => parseWhole(word, low, high),
 });
+export const electionTimeoutMs: Setting<number, undefined> = onlyEnv(
+  "TRIAD_ELECTION_TIMEOUT_MS",
+  "electionTimeoutMs",
+  300,
+  60_000,
+);
+
 const GIB = 1024 ** 3;
 /**
  * The size of a log segment on disk, and how much of the log is kept beyond what is needed
@@ -51,6 +58,7 @@ export function readCoordinatorSettings(layers: Layers): Partial<CoordinatorOpti
       mcpModelApproves,
       mcpStrict,
       chunkGraceMs,
+      electionTimeoutMs,
       diskReserveBytes,
       logSegmentBytes,
       tailEntries: logTailEntries,

@@ -469,6 +469,7 @@ describe("environment variables and fields of triad.config.ts", () => {
     ["TRIAD_HTTP_ORIGINS", ["x", "https://a/b", "https://a,", "*", "null", "ftp://a"]],
     ["TRIAD_HTTP_PORT", NUMBERS],
     ["TRIAD_CHUNK_GRACE_MS", NUMBERS],
+    ["TRIAD_ELECTION_TIMEOUT_MS", ["299", "2s"]],
     ["TRIAD_DISK_RESERVE_BYTES", ["-1", "1GB", "1.5"]],
     ["TRIAD_LOG_SEGMENT_BYTES", NUMBERS],
     ["TRIAD_LOG_TAIL_ENTRIES", NUMBERS],

@@ -38,7 +38,7 @@ export function bodySource(
       clock,
       withinMs: () => READ_MS + directory.paceMs,
       silence: directory.silence(clock, SEARCH_MS),
-      whom: () => directory.any(),
+      whom: directory.createRotation(),
       ask: async (coordinator) => {
         const answer = await bus.request(
           directory.subjects.chunk(coordinator),

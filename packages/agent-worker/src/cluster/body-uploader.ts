@@ -107,6 +107,7 @@ export class NatsBodyUploader implements BodyUploader {
             resolve();
           });
           await over;
+          if (!stored.has(id)) directory.silent.add(id);
           quorum.busy.delete(id);
         });
         const all = Promise.all(answers);
@@ -115,7 +116,8 @@ export class NatsBodyUploader implements BodyUploader {
           await directory.refresh();
           return { kind: "again" };
         }
-        await Promise.race([all, pause(clock, LAGGARDS_MS)]);
+        const awaited = missing.flatMap((id, i) => (directory.silent.has(id) ? [] : [answers[i]]));
+        await Promise.race([Promise.all(awaited), pause(clock, LAGGARDS_MS)]);
         return { kind: "answer", value: undefined };
       },
     });
@@ -137,6 +139,7 @@ export class NatsBodyUploader implements BodyUploader {
       )
         return false;
       quorum.heard(answer.message);
+      directory.silent.delete(id);
       return true;
     } catch (error) {
       // An error of the bus counts as silence, so that the upload goes on.

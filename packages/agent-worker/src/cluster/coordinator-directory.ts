@@ -41,6 +41,8 @@ export class CoordinatorDirectory {
   paceMs: number = PACE_MS_MIN;
   /** The open requests to a leader. They are repeated when another one is elected. */
   private readonly open = new Set<(leader: string) => void>();
+  /** Those that have left a request unanswered, until they answer again. */
+  readonly silent: Set<string> = new Set();
   private last = 0;
   private looking: Promise<void> | undefined;
 
@@ -78,8 +80,9 @@ export class CoordinatorDirectory {
   /**
    * The same for a request to the leader. During a long wait, the coordinators are asked who leads.
    * So a slow pace does not delay a failover.
+   * @param usualMs a wait counts as long beyond this time
    */
-  silenceOfLeader(clock: Clock, workMs: number = 0): Silence {
+  silenceOfLeader(clock: Clock, workMs: number = 0, usualMs: number = workMs): Silence {
     return (coordinator, over) => {
       const overAtMs = clock.monotonicMs() + workMs + this.paceMs;
       const look = (): void => {
@@ -92,7 +95,7 @@ export class CoordinatorDirectory {
         void this.refresh();
         cancel = clock.schedule(Math.min(leftMs, PACE_MS_MIN), look);
       };
-      let cancel = clock.schedule(workMs + PACE_MS_MIN, look);
+      let cancel = clock.schedule(usualMs + PACE_MS_MIN, look);
       const elected = (leader: string): void => (leader === coordinator ? undefined : over(leader));
       this.open.add(elected);
       return () => {
@@ -128,8 +131,28 @@ export class CoordinatorDirectory {
     return this.ids;
   }
 
-  /** Any coordinator, in turn, or "" if none is known. All of them can answer reads. */
-  any(): string {
+  /**
+   * Whom to ask, try by try, for what any coordinator answers. The leader comes first, because a
+   * silent leader is replaced, and a silent follower is not. Those known as silent come last.
+   */
+  createRotation(): () => Promise<string> {
+    const asked = new Set<string>();
+    return async () => {
+      if (asked.size > 0 || this.known.leader === "") await this.refresh();
+      if (this.ids.every((id) => asked.has(id))) asked.clear();
+      const left = this.ids.filter((id) => !asked.has(id));
+      const next =
+        left.find((id) => id === this.known.leader) ??
+        left.find((id) => !this.silent.has(id)) ??
+        left[0] ??
+        "";
+      asked.add(next);
+      return next;
+    };
+  }
+
+  /** Any coordinator, in turn, or "" if none is known. */
+  private any(): string {
     this.last = (this.last + 1) % Math.max(1, this.ids.length);
     return this.ids[this.last] ?? "";
   }
@@ -163,17 +186,21 @@ export class CoordinatorDirectory {
 
   private async look(): Promise<void> {
     if (!this.bus.connected) return;
-    this.take(
-      await this.bus.gather(DISCOVER_SUBJECT, { kind: "discover" }, DISCOVER_MS, (late) =>
-        this.take([late]),
-      ),
+    const answers = await this.bus.gather(
+      DISCOVER_SUBJECT,
+      { kind: "discover" },
+      DISCOVER_MS,
+      (late) => this.take([late]),
     );
+    for (const id of this.ids) this.silent.add(id);
+    this.take(answers);
   }
 
   private take(answers: readonly Message[]): void {
     for (const answer of answers) {
       if (answer.kind !== "discovered" || answer.cluster !== this.cluster) continue;
       if (!this.ids.includes(answer.id)) this.ids.push(answer.id);
+      this.silent.delete(answer.id);
       // An answer for the current term may name a leader that was only slow. Believe in it again.
       if (answer.leader !== "") this.heard(answer.leader, answer.term);
     }

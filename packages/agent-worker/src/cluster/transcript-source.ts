@@ -32,13 +32,14 @@ export function transcriptSource(
    */
   async function ask(request: StepRequest): Promise<StepReply> {
     const only = request.kind === "writeFile" ? request.at : undefined;
+    // A write is not repeated while it may be under way, unless the leader is replaced.
+    const workMs = request.kind === "writeFile" ? limits.LATE_ANSWER_MS : READ_MS;
     const refusing = new Set<string>();
     return untilAnswered<StepReply>({
       clock,
       withinMs: STEP_REQUEST_MS,
-      whom: () => only ?? directory.any(),
-      // A write is not repeated while it may be under way.
-      ...(request.kind === "writeFile" ? {} : { silence: directory.silence(clock, READ_MS) }),
+      whom: only === undefined ? directory.createRotation() : () => only,
+      ...(only === undefined && { silence: directory.silenceOfLeader(clock, workMs, 0) }),
       ask: async (coordinator) => {
         const answer = await bus.request(
           directory.subjects.read(coordinator),
@@ -76,7 +77,7 @@ export function transcriptSource(
       clock,
       withinMs: () => READ_MS + directory.paceMs,
       silence: directory.silence(clock),
-      whom: (pauses) => (pauses === 0 ? directory.leader(0) : directory.any()),
+      whom: directory.createRotation(),
       ask: async (coordinator) => {
         const request = { kind: "readTranscript", conversation, from, to } as const;
         const answer = await bus.request(

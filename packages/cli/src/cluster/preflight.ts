@@ -6,6 +6,7 @@ import { existsSync, statSync } from "node:fs";
 import { maxPayloadError, TriadError, takesFrames } from "@triad/protocol/words";
 import { chatRules } from "../chat-settings.ts";
 import { resolveSettings } from "../configuration.ts";
+import { electionTimeoutMs } from "../coordinator-settings.ts";
 import { mcpModelApproves, mcpStrict } from "../mcp-settings.ts";
 import { mintPasswords } from "../nats/nats-access.ts";
 import { probeNats, shownNatsUrl } from "../nats/nats-probe.ts";
@@ -56,7 +57,10 @@ export async function preflight(settings: UpSettings, files: ClusterFiles): Prom
   }
   signInOptions(settings.token); // read by the coordinators, but a mistake in it must be reported here
   chatRules(); // the same
-  resolveSettings({ mcpModelApproves, mcpStrict }, { flags: {}, env: process.env, file: {} }); // the same
+  resolveSettings(
+    { mcpModelApproves, mcpStrict, electionTimeoutMs },
+    { flags: {}, env: process.env, file: {} },
+  ); // the same
   if (!existsSync(settings.team))
     throw new TriadError("TRIAD_TEAM_NOT_FOUND", `there is no team file ${settings.team}`);
   if (statSync(files.dataDir, { throwIfNoEntry: false })?.isDirectory() === false)

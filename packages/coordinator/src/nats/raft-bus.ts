@@ -2,7 +2,9 @@
  * Carries Raft frames over NATS subjects, without queue groups or requests. A reply is an ordinary
  * frame to the sender's subject.
  */
-import type { Subjects } from "@triad/protocol";
+
+import { RequestError } from "@nats-io/transport-node";
+import { encodeMessage, type Subjects } from "@triad/protocol";
 import { frameSender } from "../log/driver/frame.ts";
 import type { RaftBus } from "../log/driver/ports.ts";
 import type { NatsLink } from "./nats-link.ts";
@@ -21,6 +23,9 @@ export interface RaftBusOptions {
  * observer can tell them apart.
  */
 const CONTROL_BYTES_MAX = 512;
+/** A request that every release answers, and that changes nothing. */
+const PROBE = encodeMessage({ kind: "chunkGet", hash: "0".repeat(64), scope: "here" });
+const PROBE_MS = 250;
 
 export function natsRaftBus(options: RaftBusOptions): RaftBus {
   const { link, subjects, self } = options;
@@ -34,6 +39,15 @@ export function natsRaftBus(options: RaftBusOptions): RaftBus {
       link.connection.publish(
         subjects.raft(name, frame.length <= CONTROL_BYTES_MAX ? "control" : "replicate"),
         frame,
+      );
+    },
+    probe(peer, done) {
+      const name = options.nameOf(peer);
+      if (name === "" || !link.connected) return done(false);
+      // The nats-server itself answers if the subject has no subscriber.
+      link.connection.request(subjects.chunk(name), PROBE, { timeout: PROBE_MS }).then(
+        () => done(false),
+        (error: unknown) => done(error instanceof RequestError && error.isNoResponders()),
       );
     },
     onFrame(handler) {

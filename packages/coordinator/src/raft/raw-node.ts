@@ -75,6 +75,15 @@ export class RawNode {
     return this.#raft.role;
   }
 
+  get leader(): number {
+    return this.#raft.lead;
+  }
+
+  /** Of a follower: the ticks since its leader's last message. */
+  get electionElapsed(): number {
+    return this.#raft.electionElapsed;
+  }
+
   get term(): number {
     return this.#raft.term;
   }

@@ -36,12 +36,13 @@ function cluster(
   size: number = 3,
   limits: { uncommittedBytesMax?: number } = {},
   followersMayWait = false,
+  electionTicks = 6,
 ): Cluster {
   const queue = new EventQueue();
   const random = new SeededRandom(42);
   const network = new VirtualNetwork(queue, random.fork());
   const ids = Array.from({ length: size }, (_, at) => at + 1);
-  const members = ids.map((id): Member => {
+  const members: readonly Member[] = ids.map((id): Member => {
     const process = new VirtualProcess();
     const clock = new VirtualClock(queue, process);
     const disk = new VirtualDisk({ queue, random: random.fork() });
@@ -70,10 +71,13 @@ function cluster(
       peers: ids,
       cluster: "c",
       log,
-      bus: network.join(id, process),
+      bus: Object.assign(network.join(id, process), {
+        probe: (peer: number, done: (isGone: boolean) => void) =>
+          done(members[peer - 1]?.process.dead === true),
+      }),
       clock,
       rng: () => own.unit(),
-      electionTicks: 6,
+      electionTicks,
       heartbeatTicks: 1,
       applied: 0,
       limits,
@@ -420,5 +424,53 @@ describe("the commit index", () => {
     commit(target, "a");
     await leader.driver.stop();
     expect(leader.clock.pendingTimers).toBe(0);
+  });
+});
+
+describe("with an election timeout of 1.5 s", () => {
+  function elect(): Cluster {
+    const target = cluster(3, {}, false, 30);
+    target.run(1_000);
+    return target;
+  }
+  const leads = ({ driver }: Member): boolean => driver.status().role === "StateLeader";
+
+  it.each(["leader", "followers"])("a stall of the %s causes no election", (who) => {
+    const target = elect();
+    const leader = target.leader();
+    const { term } = leader.driver.status();
+    for (let stall = 0; stall < 8; stall++) {
+      for (const { process } of who === "leader" ? [leader] : followersOf(target))
+        process.pausedUntilMs = target.queue.nowMs + 1_200;
+      target.run(1_700);
+    }
+    expect(leader.driver.status()).toMatchObject({ role: "StateLeader", term });
+  });
+
+  it("a dead leader is replaced within 550 ms", () => {
+    const target = elect();
+    const followers = followersOf(target);
+    target.leader().process.dead = true;
+    target.run(550);
+    expect(followers.some(leads)).toBe(true);
+  });
+
+  it("a frozen leader is replaced within twice the timeout", () => {
+    const target = elect();
+    const followers = followersOf(target);
+    target.leader().process.pausedUntilMs = target.queue.nowMs + 60_000;
+    target.run(3_050);
+    expect(followers.some(leads)).toBe(true);
+  });
+
+  it("a handover passes over a silent follower", async () => {
+    const target = elect();
+    const [silent, other] = followersOf(target) as [Member, Member];
+    silent.process.pausedUntilMs = target.queue.nowMs + 60_000;
+    target.run(400);
+    const handover = target.leader().driver.transferLeadership();
+    target.run(100);
+    expect(leads(other)).toBe(true);
+    expect(await handover).toBe(true);
   });
 });

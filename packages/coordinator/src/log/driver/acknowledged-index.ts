@@ -16,9 +16,10 @@ export function acknowledgedIndex(
     ...rest
   }: { readonly withinMs?: number; readonly signal?: AbortSignal } = {},
 ): Promise<number> {
+  let limitMs = withinMs;
   return untilAnswered({
     clock,
-    withinMs,
+    withinMs: () => limitMs,
     ...rest,
     ask: async () => {
       try {
@@ -27,6 +28,7 @@ export function acknowledgedIndex(
         if (!(error instanceof ReadIndexError)) throw error;
         if (error.reason === "stopped")
           throw new TriadError("TRIAD_NO_LEADER", "this coordinator stops");
+        if (error.reason === "timeout") limitMs = Math.max(limitMs, limits.SILENT_LEADER_MS);
         return { kind: "again" };
       }
     },

@@ -52,8 +52,8 @@ export interface RaftDriverOptions {
   readonly rng: () => number;
   readonly tickMs?: number;
   /**
-   * An election starts after a random number of ticks without a leader, between this and twice
-   * this.
+   * An election starts after a random number of ticks without a word of the leader, between this
+   * and twice this. See leader-watch.ts for when it starts sooner.
    */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;

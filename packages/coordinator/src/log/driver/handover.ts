@@ -9,11 +9,18 @@ import { NONE } from "../../raft/types.ts";
  * The best member to hand leadership to: the voter with the most of the log. Undefined if none was
  * heard from lately.
  */
-export function successorOf(node: RawNode): number | undefined {
+export function chooseSuccessor(
+  node: RawNode,
+  excluded: readonly { readonly id: number }[],
+): number | undefined {
   const { id, progress, membership } = node.status();
+  const excludedIds = new Set([id, ...excluded.map((peer) => peer.id)]);
   const able = progress.filter(
     (one) =>
-      one.id !== id && one.recentActive && !one.isLearner && membership.incoming.includes(one.id),
+      !excludedIds.has(one.id) &&
+      one.recentActive &&
+      !one.isLearner &&
+      membership.incoming.includes(one.id),
   );
   return able.toSorted((a, b) => b.match - a.match || a.id - b.id)[0]?.id;
 }

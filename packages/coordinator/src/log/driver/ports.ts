@@ -17,6 +17,11 @@ export interface RaftBus {
    * a burst of stale votes and appends later.
    */
   readonly connected: boolean;
+  /**
+   * Asks whether nobody listens for this peer, and calls `done` once. A peer that is busy, frozen
+   * or cut off is not gone.
+   */
+  probe?(peer: number, done: (isGone: boolean) => void): void;
 }
 
 /** The contents of one atomic write. After a crash, the log has either all of it or nothing. */

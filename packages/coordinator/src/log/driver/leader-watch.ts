@@ -1,0 +1,54 @@
+/**
+ * Tells a dead leader from a busy one. A silent leader gets the whole election timeout. If the bus
+ * knows that it is gone, or if there is none, Raft's clock runs faster.
+ *
+ * This only changes when an election begins. No read relies on a lease, so a wrong answer of the
+ * bus costs an election at most.
+ */
+import { NONE } from "../../raft/types.ts";
+import type { RaftBus } from "./ports.ts";
+
+/** Without a leader, an election timeout takes this many ticks of the real clock. */
+const QUICK_ELECTION_TICKS = 6;
+/** The bus is asked once this many heartbeats are missing. */
+const SUSPECT_TICKS = 2;
+
+export class LeaderWatch {
+  readonly #bus: Pick<RaftBus, "probe">;
+  readonly #electionTicks: number;
+  readonly #speedUp: number;
+  #goneLeader = NONE;
+  #isProbing = false;
+
+  constructor(bus: Pick<RaftBus, "probe">, electionTicks: number) {
+    this.#bus = bus;
+    this.#electionTicks = electionTicks;
+    this.#speedUp = Math.max(1, Math.round(electionTicks / QUICK_ELECTION_TICKS));
+  }
+
+  /**
+   * How many ticks of Raft one real tick counts, for a node that does not lead.
+   * @param silentTicks Raft's ticks since the leader's last message
+   */
+  countTicks(leader: number, silentTicks: number): number {
+    if (leader === NONE) return this.#speedUp;
+    if (silentTicks < SUSPECT_TICKS) {
+      this.#goneLeader = NONE;
+      return 1;
+    }
+    // Only the random part of the timeout is left, which keeps the candidates apart.
+    if (leader === this.#goneLeader)
+      return Math.max(this.#speedUp, this.#electionTicks - silentTicks);
+    this.#probe(leader);
+    return 1;
+  }
+
+  #probe(leader: number): void {
+    if (this.#isProbing || this.#bus.probe === undefined) return;
+    this.#isProbing = true;
+    this.#bus.probe(leader, (isGone) => {
+      this.#isProbing = false;
+      if (isGone) this.#goneLeader = leader;
+    });
+  }
+}
