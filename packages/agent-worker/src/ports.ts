@@ -369,3 +369,9 @@ export interface WorkerMetrics {
 }
 
 export type { TeamManifest };
+
+/** The steps of running tasks, and the estimated memory that they take with their histories. */
+export interface MemoryUse {
+  readonly steps: number;
+  readonly bytes: number;
+}

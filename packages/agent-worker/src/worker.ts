@@ -462,6 +462,7 @@ function sessionOf(options: WorkerOptions, parts: SessionParts): WorkerSession {
     ...(options.share === undefined ? {} : { share: options.share }),
     clock: PROCESS_CLOCK,
     lagMs: () => lag.takeMs(),
+    stepsMax: () => threads.stepsMax,
   });
 }
 

@@ -33,6 +33,7 @@ export { beforeNote, NoteFilter } from "./text/forged-notes.ts";
 export { ThoughtFilter, withoutThoughts } from "./text/thoughts.ts";
 export { countTokens } from "./tokens.ts";
 export { KeptTranscripts } from "./transcript/kept-transcripts.ts";
+export { PinnedCache } from "./transcript/pinned-cache.ts";
 export { eventIdOf, type Sha256Hex, verifyEvents } from "./transcript/verify-events.ts";
 export { type AgentTriple, TripleCache } from "./triples/triple-cache.ts";
 export { isTypo } from "./typo.ts";

@@ -7,19 +7,19 @@
  * - H2: A thread that ran the round before needs no request.
  */
 import {
-  BoundedMap,
   type DecodedEvent,
   type Dispatch,
   decodeEvent,
   findNewestSummary,
   findParts,
   joinTextParts,
+  limits,
   redactForUser,
   renderOwnRound,
   type StoredBody,
   type TranscriptEvent,
 } from "@triad/protocol";
-import { countTokens } from "../core/index.ts";
+import { countTokens, PinnedCache } from "../core/index.ts";
 import { countMessageTokens, FILE_TOKENS } from "../models/output-size.ts";
 import { estimateFileTokens } from "../models/shown-files.ts";
 
@@ -55,11 +55,22 @@ const ENTRY_BYTES = 400;
 const PAGE_EVENTS = 64;
 
 export class Histories {
-  private readonly cache = new BoundedMap<readonly Entry[]>(CACHE_BYTES_MAX);
+  private readonly cache: PinnedCache<readonly Entry[]>;
   private readonly source: EventSource;
 
-  constructor(source: EventSource) {
+  /** @param bytesMax the limit for conversations without a running task */
+  constructor(source: EventSource, bytesMax: number = CACHE_BYTES_MAX) {
+    this.cache = new PinnedCache(Math.min(bytesMax, CACHE_BYTES_MAX));
     this.source = source;
+  }
+
+  get pinnedBytes(): number {
+    return this.cache.pinnedBytes;
+  }
+
+  /** Keeps the conversation's history until the returned function is called. */
+  pin({ conversation }: Pick<Dispatch, "conversation">): () => void {
+    return this.cache.pin(conversation);
   }
 
   get bytes(): number {
@@ -75,6 +86,8 @@ export class Histories {
     tokensMax: number,
   ): Promise<History> {
     const cached = this.cache.get(conversation) ?? [];
+    // The worker must not count this room as free while the pages are on their way.
+    if (cached.length === 0) this.cache.set(conversation, cached, limits.NEW_STEP_BYTES);
     const entries: Entry[] = [];
     let page = events;
     let summary: History["summary"];

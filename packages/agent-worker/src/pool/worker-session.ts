@@ -73,6 +73,8 @@ export interface WorkerSessionOptions {
   readonly metrics: WorkerMetrics;
   readonly log: Logger;
   lagMs(): number;
+  /** As in a heartbeat. */
+  readonly stepsMax?: () => number;
 }
 
 /** How a session ends: drained on request, or with an error for the user. */
@@ -363,7 +365,7 @@ export class WorkerSession {
   }
 
   private beat(): void {
-    const { bus, clock, worker, bootId, pool, threads } = this.options;
+    const { bus, clock, worker, bootId, pool, threads, stepsMax } = this.options;
     if (this.closed) return;
     this.cancelBeat?.();
     if (bus.connected) {
@@ -379,6 +381,7 @@ export class WorkerSession {
         level: FEATURE_LEVEL,
         inFlight: pool.inFlight,
         lagMs: Math.max(0, this.options.lagMs()),
+        ...(stepsMax && { stepsMax: stepsMax() }),
         ...this.own,
       };
       bus.publish(this.subjects.heartbeat(worker), heartbeat);

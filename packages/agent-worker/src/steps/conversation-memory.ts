@@ -41,7 +41,7 @@ interface Known {
 }
 
 export class ConversationMemory {
-  readonly histories: Histories = new Histories(this);
+  readonly histories: Histories;
   readonly sentFiles: SentFiles = new SentFiles(this);
   private readonly known = new Map<string, Known>();
   readonly reader: TranscriptReader;
@@ -49,7 +49,13 @@ export class ConversationMemory {
   private readonly sha256: Sha256Hex;
   private total = 0;
 
-  constructor(reader: TranscriptReader, sha256: Sha256Hex) {
+  /** @param cacheBytesMax a lower limit for the caches of a thread with little memory */
+  constructor(
+    reader: TranscriptReader,
+    sha256: Sha256Hex,
+    cacheBytesMax: number = Number.POSITIVE_INFINITY,
+  ) {
+    this.histories = new Histories(this, cacheBytesMax);
     this.reader = reader;
     this.files = new StepFiles(reader);
     this.sha256 = sha256;
@@ -211,7 +217,8 @@ export class ConversationMemory {
 
   /**
    * Loads events before `before`. A coordinator returns a range from its start and may cut it at
-   * its size limit. So if a page does not reach `before`, the range is halved until one does.
+   * its size limit. So if a page does not reach `before`, the rest follows. If much is left, the
+   * range begins later instead.
    */
   async readBefore(
     conversation: string,
@@ -219,9 +226,9 @@ export class ConversationMemory {
     next: string,
     most: number = PAGE_EVENTS,
   ): Promise<readonly TranscriptEvent[]> {
-    let span = Math.min(most, PAGE_EVENTS);
+    let from = Math.max(1, before - Math.min(most, PAGE_EVENTS));
+    let events: readonly TranscriptEvent[] = [];
     for (;;) {
-      const from = Math.max(1, before - span);
       const page = await this.reader.read(conversation, from, before - 1);
       const last = page.at(-1);
       if (page[0]?.seq !== from || last === undefined) {
@@ -231,11 +238,14 @@ export class ConversationMemory {
           { from },
         );
       }
-      if (last.seq === before - 1) {
-        verifyEvents(page, next, this.sha256);
-        return page;
+      events = [...events, ...page];
+      const missing = before - 1 - last.seq;
+      if (missing <= 0) {
+        verifyEvents(events, next, this.sha256);
+        return events;
       }
-      span = Math.max(1, Math.floor(span / 2));
+      if (missing <= FURTHER_PAGES_MAX * page.length) from += page.length;
+      else [from, events] = [before - page.length, []];
     }
   }
 
@@ -257,6 +267,7 @@ export class ConversationMemory {
 
 /** Events per request. A page may hold fewer. */
 const PAGE_EVENTS = 512;
+const FURTHER_PAGES_MAX = 3;
 
 function getFirstSeq(events: readonly TranscriptEvent[], otherwise: number): number {
   return events[0]?.seq ?? otherwise;

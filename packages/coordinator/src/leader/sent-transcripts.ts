@@ -8,11 +8,15 @@
  */
 import { BoundedMap, limits } from "@triad/protocol";
 
+const ROUNDS_KEPT = 16_384;
+
 interface ActorsOfWorker {
   /** The worker's registration. A new process has none of the transcripts. */
   readonly token: number;
   /** The last event sent to each, with the estimated size of what the actor keeps. */
   readonly actors: BoundedMap<number>;
+  /** The same for actors between two rounds, whose worker keeps their transcripts at any size. */
+  readonly inRounds: BoundedMap<number>;
 }
 
 export class SentTranscripts {
@@ -25,18 +29,32 @@ export class SentTranscripts {
   }
 
   /** The last event that the actor was sent, or 0 if it needs everything. */
-  since(worker: string, token: number, actor: string): number {
+  since(worker: string, token: number, actor: string, isInRounds = false): number {
     const known = this.workers.get(worker);
-    return known?.token === token ? (known.actors.get(actor) ?? 0) : 0;
+    if (known?.token !== token) return 0;
+    return known.actors.get(actor) ?? (isInRounds ? known.inRounds.get(actor) : undefined) ?? 0;
   }
 
-  note(worker: string, token: number, actor: string, seq: number, bytes: number): void {
+  note(
+    worker: string,
+    token: number,
+    actor: string,
+    seq: number,
+    bytes: number,
+    isInRounds = false,
+  ): void {
     let known = this.workers.get(worker);
     if (known?.token !== token) {
-      known = { token, actors: new BoundedMap(this.bytesMax) };
+      known = {
+        token,
+        actors: new BoundedMap(this.bytesMax),
+        inRounds: new BoundedMap(ROUNDS_KEPT),
+      };
       this.workers.set(worker, known);
     }
     known.actors.set(actor, seq, bytes);
+    if (isInRounds) known.inRounds.set(actor, seq, 1);
+    else known.inRounds.delete(actor);
   }
 
   /** The worker is gone, and so is what its threads kept. */

@@ -283,6 +283,8 @@ const heartbeat = z.object({
   threads: whole,
   inFlight: whole,
   lagMs: z.number().min(0),
+  /** How many steps its memory can carry now. Absent before feature level 5. */
+  stepsMax: optional(whole),
   /** Version of the team that it runs. Absent in the first release. */
   version: optional(token),
   /** The highest feature level that it supports. Absent in the first two releases. */

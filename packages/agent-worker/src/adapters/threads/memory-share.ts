@@ -3,7 +3,9 @@
  * less than the machine has. A step that leaks must end its thread, and not the worker with all its
  * steps.
  */
-import { availableParallelism } from "node:os";
+import { availableParallelism, totalmem } from "node:os";
+import { limits } from "@triad/protocol";
+import type { MemoryUse } from "../../ports.ts";
 
 const THREADS_MIN = 2;
 /** The main thread, and a thread with a loaded team that runs no step. */
@@ -34,6 +36,28 @@ export function heapMbByDefault(
     HEAP_MB_MAX,
     Math.max(HEAP_MB_MIN, Math.floor((limitMb - MAIN_MB - threads * IDLE_MB) / 2)),
   );
+}
+
+/** The memory for running steps: half of the threads' heaps, and at most half of what is left. */
+export function computeStepBytes(
+  threads: number,
+  heapMb: number,
+  limitMb: number = memoryLimitMb() ?? totalmem() / 1024 ** 2,
+): number {
+  const leftMb = Math.max(HEAP_MB_MIN, limitMb - MAIN_MB - threads * IDLE_MB);
+  return (Math.min(threads * heapMb, leftMb) / 2) * 1024 ** 2;
+}
+
+/**
+ * How many steps fit into `bytesMax`. That is fewer than run now if their histories have outgrown
+ * it. One step always fits.
+ */
+export function countFittingSteps(uses: readonly MemoryUse[], bytesMax: number): number {
+  const steps = uses.reduce((sum, use) => sum + use.steps, 0);
+  const bytes = uses.reduce((sum, use) => sum + use.bytes, 0);
+  const meanBytes = bytes / Math.max(1, steps);
+  const stepBytes = bytes > bytesMax ? meanBytes : Math.max(meanBytes, limits.NEW_STEP_BYTES);
+  return Math.max(1, steps + Math.floor((bytesMax - bytes) / stepBytes));
 }
 
 function memoryLimitMb(): number | undefined {

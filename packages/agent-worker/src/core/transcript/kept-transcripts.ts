@@ -9,7 +9,6 @@
  *   frozen, because later steps share them.
  */
 import {
-  BoundedMap,
   type Dispatch,
   type DispatchBody,
   type DispatchHead,
@@ -20,6 +19,7 @@ import {
   type TranscriptEvent,
 } from "@triad/protocol";
 import { deepFreeze } from "../deep-freeze.ts";
+import { PinnedCache } from "./pinned-cache.ts";
 
 interface Transcript {
   /** The latest events, frozen, and the size counted for each. */
@@ -44,19 +44,28 @@ const keptFact = (name: string, value: Json): KeptFact => [
 const ENTRY_BYTES = 512;
 
 export class KeptTranscripts {
-  private readonly actors: BoundedMap<Transcript>;
+  private readonly actors: PinnedCache<Transcript>;
 
   constructor(bytesMax: number = 2 * limits.DISPATCH_KEPT_BYTES_MAX) {
-    this.actors = new BoundedMap(bytesMax);
+    this.actors = new PinnedCache(bytesMax);
   }
 
   get bytes(): number {
     return this.actors.bytes;
   }
 
+  get pinnedBytes(): number {
+    return this.actors.pinnedBytes;
+  }
+
+  /** Keeps the actor's transcript until the returned function is called. */
+  pin(head: DispatchHead): () => void {
+    return this.actors.pin(getActorKey(head));
+  }
+
   /** Completes the dispatch. Undefined if it continues something that is not kept. */
   complete(head: DispatchHead, body: DispatchBody): Dispatch | undefined {
-    const actor = `${head.agent}\n${head.conversation}`;
+    const actor = getActorKey(head);
     const { since, ...rest } = body;
     const transcript = since === 0 ? wholeOf(body) : continued(this.actors.get(actor), body);
     if (transcript === undefined) {
@@ -70,6 +79,8 @@ export class KeptTranscripts {
     return { ...head, ...rest, events: [...transcript.events], facts: Object.freeze(facts) };
   }
 }
+
+const getActorKey = ({ agent, conversation }: DispatchHead): string => `${agent}\n${conversation}`;
 
 function wholeOf({ events, facts, eventsTotal, root }: DispatchBody): Transcript {
   for (const event of events) freezeEvent(event);
