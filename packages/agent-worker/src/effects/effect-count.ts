@@ -5,13 +5,22 @@ import type { DeliveredResults } from "./delivered-results.ts";
 /** A step that reads the time this often probably waits for it to move. */
 const TIME_READS_MANY = 16;
 
-/** Undos don't count. */
+/** How many agents of the team a step may call. */
+export const getCallsMax = ({ level = 0 }: Dispatch): number =>
+  level >= 5 ? limits.CALLS_MAX : limits.EFFECTS_MAX;
+
+/**
+ * Undos don't count. From feature level 5, neither do calls of agents, which the cluster limits.
+ * @param calls how many of the `n` effects are such calls
+ */
 export function checkCount(
   n: number,
-  { undoes, undos }: Dispatch,
+  calls: number,
+  { undoes, undos, level = 0 }: Dispatch,
   delivered: DeliveredResults,
 ): void {
-  if (undoes === true || n - (undos?.count ?? 0) <= limits.EFFECTS_MAX) return;
+  const counted = n - (undos?.count ?? 0) - (level >= 5 ? calls : 0);
+  if (undoes === true || counted <= limits.EFFECTS_MAX) return;
   const { answers, toolResults, timeReads } = delivered;
   const sentences = [
     `more than ${limits.EFFECTS_MAX} effects in one step; hand off the rest, to the same agent if you like`,

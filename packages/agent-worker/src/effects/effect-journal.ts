@@ -79,6 +79,8 @@ export class EffectJournal implements StepJournal {
   /** The highest effect number of earlier starts. */
   private readonly recorded: number;
   private last: number;
+  /** Numbers of the calls of agents, in all starts. */
+  private readonly agentCalls: Set<number>;
   private readonly calls = new Set<EffectCall>();
   /** Numbers of calls of agents whose tasks failed. */
   private readonly failedTasks = new Set<number>();
@@ -106,6 +108,7 @@ export class EffectJournal implements StepJournal {
     this.activity = new StepActivity(() => this.queue.isDelivering);
     this.recorded = Math.max(dispatch.undos?.last ?? 0, ...records.map(({ n }) => n));
     this.last = this.recorded;
+    this.agentCalls = new Set(records.flatMap(({ n, call }) => (call === undefined ? [] : [n])));
     this.log = new EffectLog(dispatch, ports.recorder, new JournalRoom(effects));
     this.held = new HeldFailures(this.log);
   }
@@ -576,7 +579,8 @@ export class EffectJournal implements StepJournal {
   ): Promise<CommandResult | undefined> {
     this.phase.throwIfAborted();
     if (this.log.broken !== undefined) throw this.log.broken;
-    checkCount(place.n, this.dispatch, this.delivered);
+    if (call.order !== undefined) this.agentCalls.add(place.n);
+    checkCount(place.n, this.agentCalls.size, this.dispatch, this.delivered);
     const order = {
       after: this.delivered.lastSeq,
       asks: this.asks,

@@ -116,7 +116,11 @@ export class JournalRoom {
   private count = 0;
 
   constructor(entries: readonly JournalEntry[]) {
-    for (const { outcome } of entries) this.add(countOutcomeBytes(outcome));
+    for (const { outcome, call } of entries) {
+      // A call of an agent leaves the step as many other effects as before.
+      if (call === undefined) this.add(countOutcomeBytes(outcome));
+      else this.bytes += countOutcomeBytes(outcome);
+    }
   }
 
   /**

@@ -33,6 +33,7 @@ import type { CoordinatorDirectory } from "../cluster/coordinator-directory.ts";
 import { COMMAND_BYTES } from "../effects/step-command.ts";
 import type { Bus, Clock, Proposer, TeamManifest, WorkerMetrics } from "../ports.ts";
 import type { AgentPool } from "./agent-pool.ts";
+import { DispatchParts } from "./dispatch-parts.ts";
 import { TeamRegistration } from "./team-registration.ts";
 
 /** Refusals of a registration that another try can't change. */
@@ -91,6 +92,7 @@ export class WorkerSession {
   private readonly options: WorkerSessionOptions;
   private readonly subjects: Subjects;
   private readonly team: TeamRegistration;
+  private readonly parts = new DispatchParts();
   private readonly end = Promise.withResolvers<SessionEnd>();
   private standing: Standing = { kind: "registering" };
   /** Token of the latest registration, kept while the worker registers again. */
@@ -277,7 +279,9 @@ export class WorkerSession {
     const { pool, bootId, worker } = this.options;
     switch (message.kind) {
       case "dispatch":
-        for (const item of message.items) {
+        for (const part of message.items) {
+          const item = this.parts.add(message.term, part);
+          if (item === undefined) continue;
           this.heardNumber(message.term, item.no);
           // Before its first registration this process holds nothing. The dispatch was meant for an
           // earlier process with the same id, and is void. If it was meant for this one, and only

@@ -9,6 +9,7 @@
  *   conversation, the newest RECALL_BYTES_MAX are kept.
  */
 import {
+  BoundedMap,
   type Dispatch,
   type Json,
   limits,
@@ -47,6 +48,8 @@ export class ConversationMemory {
   readonly reader: TranscriptReader;
   readonly files: StepFiles;
   private readonly sha256: Sha256Hex;
+  /** Small stored texts by their hashes. Each replay of a fan-out needs all answers so far. */
+  private readonly results: BoundedMap<string>;
   private total = 0;
 
   /** @param cacheBytesMax a lower limit for the caches of a thread with little memory */
@@ -56,13 +59,14 @@ export class ConversationMemory {
     cacheBytesMax: number = Number.POSITIVE_INFINITY,
   ) {
     this.histories = new Histories(this, cacheBytesMax);
+    this.results = new BoundedMap(Math.min(cacheBytesMax, CACHE_BYTES_MAX));
     this.reader = reader;
     this.files = new StepFiles(reader);
     this.sha256 = sha256;
   }
 
   get bytes(): number {
-    return this.total + this.histories.bytes + this.files.bytes;
+    return this.total + this.histories.bytes + this.files.bytes + this.results.bytes;
   }
 
   /**
@@ -182,8 +186,10 @@ export class ConversationMemory {
   }
 
   /** Loads a text that is stored in chunks. @throws TriadError if it can't be loaded in time */
-  readBody(body: StoredBody): Promise<string> {
-    return this.reader.readBody(body);
+  async readBody(body: StoredBody): Promise<string> {
+    const text = this.results.get(body.ref) ?? (await this.reader.readBody(body));
+    if (body.bytes <= limits.INLINE_BODY_BYTES_MAX) this.results.set(body.ref, text, body.bytes);
+    return text;
   }
 
   /**

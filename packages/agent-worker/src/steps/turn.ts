@@ -43,6 +43,7 @@ import type {
   Turn,
   Typed,
 } from "../authoring/turn.ts";
+import { getCallsMax } from "../effects/effect-count.ts";
 import { isPinned } from "../effects/step-rules.ts";
 import type { ReadableFiles } from "../models/shown-files.ts";
 import { callAgent, fanOut } from "../tools/agent-calls.ts";
@@ -69,6 +70,7 @@ import { createStepWorkspace } from "./turn-workspace.ts";
 import { needsToRemember } from "./user-recall.ts";
 
 export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingTurn, ScoringTurn {
+  private callCount: CallPorts["callCount"] | undefined;
   private modelsMade: TurnModels | undefined;
   private viewMade: TurnView | undefined;
   private workspaceMade: StepWorkspace | undefined;
@@ -433,7 +435,9 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   private callPorts(what: string): CallPorts {
+    this.callCount ??= { planned: 0, max: getCallsMax(this.dispatch) };
     return {
+      callCount: this.callCount,
       journal: this.callEffects(what),
       facts: () => ({ ...this.memberFacts, ...this.workspaceFacts }),
       remote: (address, headers) => this.surroundings.sdk.a2a(address, headers, this.signal),

@@ -26,13 +26,27 @@ const SAID_LENGTH_MAX = 500;
 
 type AnyCall = CallOptions & Typed<unknown>;
 
-/** @param caller name of the function that the step called, for error messages */
-export async function callAgent(
+interface CheckedCall {
+  readonly callee: Callee;
+  readonly options: AnyCall;
+  readonly input: string;
+  readonly deadlineMs: number | undefined;
+  /** Undefined for an agent of the team. */
+  readonly address: URL | undefined;
+}
+
+export function callAgent(
   callee: Callee,
   options: AnyCall,
   ports: CallPorts,
-  caller = "turn.call",
 ): Promise<Called<unknown>> {
+  const call = checkCall(callee, options, "turn.call");
+  if (call.address === undefined) ports.callCount.planned++;
+  return makeCall(call, ports);
+}
+
+/** @param caller name of the function that the step called, for error messages */
+function checkCall(callee: Callee, options: AnyCall, caller: string): CheckedCall {
   const { schema } = options;
   if (schema !== undefined && !isSchema(schema))
     throw invalid(caller, "`schema` must be a zod schema or another Standard Schema");
@@ -46,8 +60,14 @@ export async function callAgent(
     options.deadline === undefined
       ? undefined
       : parseDuration(caller, "`deadline`", options.deadline);
-  const address = parseAddress(callee, options, caller);
-  const { id, headers = {} } = options;
+  return { callee, options, input, deadlineMs, address: parseAddress(callee, options, caller) };
+}
+
+async function makeCall(
+  { callee, options, input, deadlineMs, address }: CheckedCall,
+  ports: CallPorts,
+): Promise<Called<unknown>> {
+  const { id, schema, headers = {} } = options;
   const called =
     address === undefined
       ? ((await ports.journal.run(
@@ -132,7 +152,10 @@ function checkSize(callee: string, input: string, facts: CallOptions["facts"]): 
   throw new TriadError("TRIAD_BODY_TOO_LARGE", message, { bytes, bytesMax });
 }
 
-/** Starts the calls in order, `atOnce` at a time. Results are in the order of the list. */
+/**
+ * Starts the calls in order, `atOnce` at a time. Results are in the order of the list. All calls
+ * are checked before the first one is paid for.
+ */
 export async function fanOut(
   calls: readonly FanOutCall[],
   options: FanOutOptions & Typed<unknown>,
@@ -140,38 +163,63 @@ export async function fanOut(
 ): Promise<FanOutResult<unknown>[]> {
   const { atOnce = AT_ONCE_DEFAULT, onError = "throw", schema } = options;
   if (!Array.isArray(calls)) throw invalid("turn.fanOut", "pass a list of calls");
-  if (calls.length > limits.EFFECTS_MAX)
-    throw invalid(
-      "turn.fanOut",
-      `at most ${limits.EFFECTS_MAX} calls are allowed, not ${calls.length}`,
-    );
   if (!Number.isSafeInteger(atOnce) || atOnce < 1)
     throw invalid("turn.fanOut", "`atOnce` must be a whole number of at least 1");
   const results: FanOutResult<unknown>[] = [];
-  let next = 0;
-  let hasFailed = false;
+  const queue: (CheckedCall & { readonly at: number })[] = [];
+  const keepError = (at: number, error: unknown): void => {
+    if (
+      onError === "throw" ||
+      !(error instanceof TriadError) ||
+      error.code === "TRIAD_STEP_INVALID"
+    )
+      throw error;
+    results[at] = { error: { code: error.code, message: error.message } };
+  };
+  for (const [at, call] of calls.entries()) {
+    const { to, requires = {}, ...rest } = call as FanOutCall;
+    try {
+      const own = schema === undefined ? rest : { ...rest, schema };
+      queue.push({ ...checkCall(to ?? { requires }, own, "turn.fanOut"), at });
+    } catch (error) {
+      keepError(at, error);
+    }
+  }
+  reserveCalls(queue, ports);
   const work = async (): Promise<void> => {
-    while (next < calls.length && !hasFailed) {
-      const at = next++;
-      const { to, requires = {}, ...rest } = calls[at] as FanOutCall;
-      try {
-        results[at] = await callAgent(
-          to ?? { requires },
-          schema === undefined ? rest : { ...rest, schema },
-          ports,
-          "turn.fanOut",
-        );
-      } catch (error) {
-        hasFailed ||=
-          onError === "throw" ||
-          !(error instanceof TriadError) ||
-          error.code === "TRIAD_STEP_INVALID";
-        if (hasFailed) throw error;
-        const { code, message } = error as TriadError;
-        results[at] = { error: { code, message } };
+    try {
+      for (let call = queue.shift(); call !== undefined; call = queue.shift()) {
+        try {
+          results[call.at] = await makeCall(call, ports);
+        } catch (error) {
+          keepError(call.at, error);
+        }
       }
+    } finally {
+      // After a failure, no further call begins.
+      ports.callCount.planned -= countTeamCalls(queue.splice(0));
     }
   };
-  await Promise.all(Array.from({ length: Math.min(atOnce, calls.length) }, work));
+  await Promise.all(Array.from({ length: Math.min(atOnce, queue.length) }, work));
   return results;
+}
+
+const countTeamCalls = (calls: readonly CheckedCall[]): number =>
+  calls.filter(({ address }) => address === undefined).length;
+
+function reserveCalls(calls: readonly CheckedCall[], { callCount }: CallPorts): void {
+  const { planned, max } = callCount;
+  const inTeam = countTeamCalls(calls);
+  const elsewhere = calls.length - inTeam;
+  if (elsewhere > limits.EFFECTS_MAX)
+    throw invalid(
+      "turn.fanOut",
+      `at most ${limits.EFFECTS_MAX} calls of agents elsewhere are allowed, not ${elsewhere}`,
+    );
+  if (inTeam > max) throw invalid("turn.fanOut", `at most ${max} calls are allowed, not ${inTeam}`);
+  if (planned + inTeam > max) {
+    const message = `turn.fanOut: a step may call ${max} agents. This one has called ${planned}, so hand off before it calls ${inTeam} more`;
+    throw new TriadError("TRIAD_EFFECTS_TOO_MANY", message);
+  }
+  callCount.planned += inTeam;
 }

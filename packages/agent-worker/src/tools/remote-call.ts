@@ -25,6 +25,8 @@ export interface CallPorts {
    */
   facts?(): FactsDelta | undefined;
   readonly journal: StepJournal;
+  /** The calls of the team's agents that this start has made or planned, and their limit. */
+  readonly callCount: { planned: number; readonly max: number };
   remote(address: URL, headers: Readonly<Record<string, string>>): Promise<RemoteAgent>;
   signal(): AbortSignal;
   /** Stops the step's clock until the returned function is called. */

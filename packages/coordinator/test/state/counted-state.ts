@@ -39,7 +39,9 @@ const TEAM = manifest({
  * a search, so that it holds many rounds.
  */
 export class Counted extends MemoryState {
-  private reads = 0;
+  /** Of the last command. */
+  reads = 0;
+  recordsMax: number = RECORDS_MAX;
 
   override get(key: string): StateRecord | undefined {
     this.reads++;
@@ -61,7 +63,7 @@ export class Counted extends MemoryState {
   override one(command: Command, at: number = AT): CommandResult {
     this.reads = 0;
     const { results, writes } = this.apply([command], at);
-    if (this.reads + writes.size > RECORDS_MAX)
+    if (this.reads + writes.size > this.recordsMax)
       throw new Error(`${command.type} read ${this.reads} records and wrote ${writes.size}`);
     return results[0] as CommandResult;
   }

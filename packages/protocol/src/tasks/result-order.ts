@@ -9,7 +9,8 @@
 
 /**
  * The numbers of one start: first those for results of others, then those for its own. Each part
- * has more numbers than a step has effects.
+ * has more numbers than a step has effects of its own. If more called tasks answer, the late ones
+ * share the last number, and come in the order of their times.
  */
 export const SEQS_APART = 512;
 

@@ -8,6 +8,7 @@ import { Packr } from "msgpackr";
 import { type Command, commandSchema } from "../commands/commands.ts";
 import { TriadError } from "../errors.ts";
 import {
+  DISPATCH_BODY_BYTES_MAX,
   ENTRY_COMMANDS_MAX,
   FRAME_BYTES_MAX,
   FRAME_CONTAINERS_MAX,
@@ -141,7 +142,7 @@ export function encodeDispatchBody(body: DispatchBody): Uint8Array {
  * `bytes`.
  */
 export function decodeDispatchBody(bytes: Uint8Array): DispatchBody {
-  const value = unpackChecked(bytes, FRAME_BYTES_MAX);
+  const value = unpackChecked(bytes, DISPATCH_BODY_BYTES_MAX);
   if (isDispatchBody(value)) return value;
   const parsed = dispatchBodySchema.safeParse(value);
   if (!parsed.success)

@@ -92,7 +92,11 @@ const head = z.object({
  */
 export interface DispatchHead extends Shape<typeof head> {}
 
-const item = head.extend({ body: bytesMax(limits.FRAME_BYTES_MAX) });
+const item = head.extend({
+  body: bytesMax(limits.FRAME_BYTES_MAX),
+  /** Set if the body is too large for one message, and this is a part of it. From feature level 5. */
+  part: optional(z.object({ offset: whole, total: whole.max(limits.DISPATCH_BODY_BYTES_MAX) })),
+});
 /**
  * A step on its way to a worker. `body` is an encoded DispatchBody, which only the thread with the
  * step decodes.

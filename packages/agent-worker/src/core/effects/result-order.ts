@@ -48,7 +48,8 @@ export class ResultOrder {
    * @param due in the order in which they came
    */
   next(due: readonly DueResult[]): DueResult | undefined {
-    const [first] = due.toSorted((a, b) => this.placeOf(a) - this.placeOf(b));
+    const places = due.map((result) => this.placeOf(result));
+    const first = due[places.indexOf(Math.min(...places))];
     return first === undefined || this.repeated.size > 0 || !this.isEarly(first)
       ? first
       : undefined;

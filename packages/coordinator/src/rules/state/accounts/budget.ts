@@ -27,6 +27,12 @@ export function chargeBudgets({ tx }: Application, id: string, usd: number): voi
     if (one.budget !== undefined) tx.put(keys.spent(one.id), { usd: spentBy(tx, one) + usd });
 }
 
+/** Gives the task its sum, so that each call of a fan-out need not add up the others. */
+export function noteSpent({ tx }: Application, task: TaskRecord): void {
+  if (task.budget !== undefined && tx.get(keys.spent(task.id)) === undefined)
+    tx.put(keys.spent(task.id), { usd: spentBy(tx, task) });
+}
+
 /**
  * Of the task's budget and those of its callers, the one with the least left. Undefined if there is
  * none.

@@ -164,6 +164,19 @@ export interface JournalRecord {
    * level 3 on.
    */
   readonly reported?: readonly string[];
+  /** From level 5 on, once the step has called an agent. */
+  readonly fanOut?: FanOutTotals;
+}
+
+/** What lets a command handle one of a thousand calls without reading the others. */
+export interface FanOutTotals {
+  /** The parts of the journal's `count` and `bytes` that belong to calls. Undos are not counted. */
+  readonly count: number;
+  readonly bytes: number;
+  /** No result that others have written has a higher `seq`. */
+  readonly lastSeq: number;
+  /** In ascending order. Only these effects can be open questions or sleeps. */
+  readonly asked: readonly number[];
 }
 
 /**

@@ -241,6 +241,8 @@ export const keys = {
   search: (task: string): string => `searched/${task}`,
   postponed: (task: string): string => `postponed/${task}`,
   allPostponed: "postponed/",
+  cancelMark: (task: string): string => `cancel/${task}`,
+  cancelMarks: "cancel/",
   removal: "removal",
   forget: (conversation: string): string => `forget/${conversation}`,
   forgets: "forget/",

@@ -23,8 +23,12 @@ export interface MetaRecord {
   readonly isRemoving?: true;
   /** A task waits for ticks (postponed.ts). From level 4 on. */
   readonly hasPostponed?: true;
+  /** Called tasks wait for their end (cancel-marks.ts). From level 5 on, like the next field. */
+  readonly hasCancelMarks?: true;
+  /** The open tasks after this key may have steps on a lost worker (lost-steps.ts). */
+  readonly lostStepsAfter?: string;
   /**
-   * Agents have left the team, and the resting tasks after this key are not checked yet
+   * The team has changed, and the open and resting tasks after this key are not checked yet
    * (gone-agents.ts). From level 4 on.
    */
   readonly goneAgents?: { readonly names: readonly string[]; readonly after: string };
@@ -45,8 +49,9 @@ export interface MetaRecord {
 }
 
 /** Whether a command has left work that only ticks go on with. */
-export const waitsForTicks = ({ hasPostponed, goneAgents }: MetaRecord): boolean =>
-  hasPostponed === true || goneAgents !== undefined;
+export const waitsForTicks = (meta: MetaRecord): boolean =>
+  (meta.hasPostponed ?? meta.goneAgents ?? meta.hasCancelMarks ?? meta.lostStepsAfter) !==
+  undefined;
 
 export const INITIAL_META: MetaRecord = {
   seq: 0,

@@ -23,6 +23,7 @@ import { keys } from "../records/keys.ts";
 import type { Budget, ForgetRecord, RemovalRecord } from "../records/long-task-records.ts";
 import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok, refused } from "../store/application.ts";
+import { isBeingCancelled } from "../store/cancel-marks.ts";
 import { listEnd, unlistEnd } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { countMembers } from "../tasks/assignment.ts";
@@ -76,10 +77,7 @@ export function* refusalsAround(
     let { opened: place = 0, tasks = 0 } = tx.conversation(conversation) ?? {};
     for (; tasks > 0 && place > 0; place--) {
       const task = taskAt(tx, conversation, place);
-      const message = `task ${task?.id} of this conversation has not ended; cancel it first`;
-      yield task === undefined || task.phase === "ended"
-        ? undefined
-        : refused("TRIAD_CONVERSATION_BUSY", message, { task: task.id });
+      yield task === undefined || task.phase === "ended" ? undefined : refuseOpenTask(tx, task);
       if (task === undefined) continue;
       tasks--;
       for (const called of calledBy(tx, task)) {
@@ -88,6 +86,16 @@ export function* refusalsAround(
       }
     }
   }
+}
+
+function refuseOpenTask(tx: StateReader, task: TaskRecord): CommandResult {
+  if (isBeingCancelled(tx, task))
+    return refused(
+      "TRIAD_NOT_READY",
+      `task ${task.id} is being cancelled; repeat the request in a moment`,
+    );
+  const message = `task ${task.id} of this conversation has not ended; cancel it first`;
+  return refused("TRIAD_CONVERSATION_BUSY", message, { task: task.id });
 }
 
 /** For each step. */

@@ -123,6 +123,8 @@ export class Application {
   readonly ended: { readonly task: string; readonly sees: number }[] = [];
   /** The tasks that were written and may rest now, or no longer. See resting.ts. */
   readonly mayRest: string[] = [];
+  /** What this command has spent on ends of called tasks (cancel-calls.ts). */
+  cancelledRecords = 0;
   private assigned = 0;
 
   constructor(tx: Transaction, at: number, seq: number, sha256: Sha256, rehearsal = false) {

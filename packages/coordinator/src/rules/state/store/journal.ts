@@ -17,6 +17,7 @@ import { asksAnew } from "../../released/older-levels.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, JournalRecord, Member, OpenStep } from "../records/records.ts";
 import type { Application } from "./application.ts";
+import { hasCancelMark } from "./cancel-marks.ts";
 import { releaseRequest } from "./sent-texts.ts";
 import type { StateReader } from "./state-reader.ts";
 
@@ -55,9 +56,31 @@ export function questions(tx: StateReader, task: string, step: OpenStep): readon
 export function asked(tx: StateReader, task: string, step: OpenStep): readonly Asked[] {
   const states = asksAnew(tx.level()) ? ["parked"] : ["parked", "waiting", "assigned"];
   return step.members.flatMap((member) => {
-    const open = states.includes(member.state) ? tx.effects(task, step.n, member.member) : [];
-    return open.flatMap((effect) => (effect.state === "asked" ? [{ member, effect }] : []));
+    if (!states.includes(member.state)) return [];
+    const place = { task, step: step.n, member: member.member };
+    return readAskedEffects(tx, place).map((effect) => ({ member, effect }));
   });
+}
+
+export function readAskedEffects(
+  tx: StateReader,
+  { task, step, member }: Place,
+): readonly EffectRecord[] {
+  const journal = tx.journal(task, step, member);
+  if (journal === undefined) return [];
+  const candidates =
+    journal.fanOut?.asked.flatMap((n) => tx.effect(task, step, member, n) ?? []) ??
+    tx.effects(task, step, member);
+  return candidates.filter(({ state }) => state === "asked");
+}
+
+/** Call this whenever an effect gets the state `asked`. */
+export function noteAsked(app: Application, place: Place, n: number): void {
+  const journal = journalOf(app.tx, place);
+  const { fanOut } = journal;
+  if (fanOut === undefined || fanOut.asked.includes(n)) return;
+  const numbers = [...fanOut.asked, n].sort((a, b) => a - b);
+  putJournal(app, place, { ...journal, fanOut: { ...fanOut, asked: numbers } });
 }
 
 export interface KnownEffects {
@@ -143,7 +166,10 @@ function isUnderWay(
   tx: StateReader,
   { state, question, after, outcome, call }: EffectRecord,
 ): boolean {
-  if (call !== undefined) return outcome !== null || (tx.task(call)?.phase ?? "ended") !== "ended";
+  if (call !== undefined) {
+    if (outcome !== null) return true;
+    return (tx.task(call)?.phase ?? "ended") !== "ended" && !hasCancelMark(tx, call);
+  }
   return after !== undefined && question !== null && (outcome !== null || state === "asked");
 }
 

@@ -7,6 +7,7 @@ import { keys } from "../records/keys.ts";
 import type { Budget, Postponed } from "../records/long-task-records.ts";
 import type { OpenStep } from "../records/records.ts";
 import type { Application } from "./application.ts";
+import type { StateReader } from "./state-reader.ts";
 
 export type PostponedRecord = Postponed<OpenStep>;
 
@@ -16,7 +17,29 @@ export type PostponedRecord = Postponed<OpenStep>;
  */
 export const onePiece = (): Budget => ({ records: 600 });
 
+/** What the end of a task counts in a piece. */
+export const RECORDS_OF_END = 10;
+
 export function postpone({ tx }: Application, task: string, record: PostponedRecord): void {
   tx.put(keys.postponed(task), record);
   tx.put(keys.meta, { ...tx.meta(), hasPostponed: true });
+}
+
+/**
+ * Visits one piece of the tasks that are listed under a prefix. Returns the key after which the
+ * next piece begins, or undefined at the end.
+ * @param visit returns what its work counts, at least one record
+ */
+export function visitPiece(
+  tx: StateReader,
+  prefix: string,
+  after: string,
+  visit: (task: string) => number,
+): string | undefined {
+  let { records } = onePiece();
+  for (const key of [...tx.first(prefix, records, after).keys()]) {
+    records -= visit(key.slice(prefix.length));
+    if (records <= 0) return key;
+  }
+  return undefined;
 }

@@ -7,7 +7,9 @@ import { pinUserFacts } from "../conversations/user-facts.ts";
 import { variantFor } from "../learning/draws.ts";
 import type { Member, OpenStep, TaskRecord, WorkerRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
+import { isBeingCancelled } from "../store/cancel-marks.ts";
 import { isInCheck } from "../store/check-state.ts";
+import type { StateReader } from "../store/state-reader.ts";
 
 /** A member that waits for its first assignment. */
 export function createMember(member: number, agent: string | null): Member {
@@ -63,6 +65,13 @@ export function replaceMember(task: TaskRecord, changed: Member): TaskRecord {
   };
 }
 
+/** The token of this assignment is void, but no tick has released it yet (lost-steps.ts). */
+export function hasLostWorker(tx: StateReader, member: Member): boolean {
+  if (member.state !== "assigned" || tx.meta().lostStepsAfter === undefined) return false;
+  const worker = tx.worker(member.worker);
+  return worker?.token !== member.workerToken || worker.state === "down";
+}
+
 function holds(worker: WorkerRecord | undefined, token: number): boolean {
   return worker !== undefined && worker.state === "up" && worker.token === token;
 }
@@ -85,6 +94,7 @@ export function assignPicks(
     if (member.agent !== null && member.agent !== pick.agent) continue;
     // The leader made the pick before the last calls were counted.
     if (waitsForMoney(app.tx, current, app.at)) break;
+    if (isBeingCancelled(app.tx, current)) break;
     if (
       app.tx.agent(pick.agent) === undefined ||
       !holds(app.tx.worker(pick.worker), pick.workerToken)

@@ -7,7 +7,8 @@
  * sees, and writes nothing there.
  * C2: A waiting step occupies no worker. It starts again when all calls have ended, or shortly
  * after one has, because a step that only needs the first answer must not wait for the others.
- * C3: When a step or its task ends, the calls that it did not wait for are cancelled.
+ * C3: When a step or its task ends, the calls that it did not wait for are cancelled
+ * (cancel-calls.ts).
  */
 import {
   type Assignment,
@@ -25,7 +26,7 @@ import {
   type TranscriptEvent,
   utf8Length,
 } from "@triad/protocol";
-import { leftOf, tightestBudget } from "../accounts/budget.ts";
+import { leftOf, noteSpent, tightestBudget } from "../accounts/budget.ts";
 import { chargeCallers } from "../accounts/paid-calls.ts";
 import { filesField } from "../conversations/answer-files.ts";
 import { reportsAllCalls } from "../conversations/call-notes.ts";
@@ -37,23 +38,27 @@ import { personOfTask, userOf } from "../conversations/user-memory.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, Member, ParentRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
-import { isNews, journalOf, type Place, putJournal } from "../store/journal.ts";
+import { isNews, journalOf, type Place, putJournal, readAskedEffects } from "../store/journal.ts";
 import { onePiece, postpone } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { calledFacts, PAGE_STEPS } from "../store/step-index.ts";
 import { replaceMember, withoutWaits } from "./assignment.ts";
 import { CallSearch } from "./call-states.ts";
+import { cancelCalls } from "./cancel-calls.ts";
 import { findEarlierCalls, recallFacts } from "./earlier-calls.ts";
 import { waitForService } from "./outages.ts";
 import { type Result, writeResult } from "./results.ts";
 import { reopen, revived } from "./retry.ts";
 import { searchSteps } from "./step-search.ts";
 import { findOwnedStep, isOwned, type Owned } from "./steps.ts";
-import { endTask, freeConversation, openTask, resumeTask } from "./task-lifecycle.ts";
+import { freeConversation, openTask, resumeTask } from "./task-lifecycle.ts";
 import { beginUndo } from "./undo.ts";
 import { stepToUndo } from "./undoable.ts";
 
-/** Delay before the step starts again after the first answer (C2). */
+/**
+ * Delay before the step starts again after the first answer (C2), for each EFFECTS_MAX effects. A
+ * start replays all of them, so a wider step starts less often.
+ */
 const SOON_MS = 1_000;
 /** The number of latest transcript events that are examined. */
 const EVENTS_READ_MAX = 64;
@@ -87,6 +92,7 @@ export function openCall(
     fail(app, place, n, { code: "TRIAD_CALLS_TOO_DEEP", message });
     return;
   }
+  noteSpent(app, caller);
   const view = getPinnedView(app.tx, caller, place.member);
   const earlierCalls = findEarlierCalls(app.tx, caller, place, view, order.to);
   const facts = collectCallFacts(app, caller, view, order.facts, recallFacts(app.tx, earlierCalls));
@@ -348,7 +354,7 @@ function keepReachedQuestions(
   fence: number,
   asks: StepWaits["asks"],
 ): readonly EffectRecord[] {
-  const asked = app.tx.effects(task, step, member).filter(({ state }) => state === "asked");
+  const asked = readAskedEffects(app.tx, { task, step, member });
   const isReached = (effect: EffectRecord): boolean =>
     effect.fence === fence || asks?.includes(effect.n) === true;
   for (const effect of asked) {
@@ -388,7 +394,8 @@ export function resumeStep(
     isReleased ||
     news.some(({ call }) => call === undefined) ||
     effects.every(({ call, outcome }) => call === undefined || outcome !== null);
-  const soon = member.state === "waiting" ? member.retryAt : app.at + SOON_MS;
+  const delayMs = SOON_MS * Math.ceil(effects.length / limits.EFFECTS_MAX);
+  const soon = member.state === "waiting" ? member.retryAt : app.at + delayMs;
   const next: Member = isOver
     ? { ...rest, state: "waiting", retryAt: 0, because: "lost" }
     : { ...rest, awaits: true, state: "waiting", retryAt: soon, because: "lost" };
@@ -411,28 +418,6 @@ export function settleCalls(app: Application, picks: readonly Assignment[]): voi
   app.over.length = 0;
 }
 
-/** Follows C3. */
-function cancelCalls(app: Application, task: TaskRecord, step: number): void {
-  const members = task.strategy.kind === "ensemble" ? task.strategy.agents : 1;
-  for (let member = 0; member < members; member++) {
-    const place = { task: task.id, step, member };
-    const journal = app.tx.journal(task.id, step, member);
-    if ((journal?.calls ?? 0) === 0) continue;
-    for (const { call, outcome } of app.tx.effects(task.id, step, member)) {
-      const called = call === undefined || outcome !== null ? undefined : app.tx.task(call);
-      const conversation =
-        called === undefined || called.phase === "ended"
-          ? undefined
-          : app.tx.conversation(called.conversation);
-      if (called === undefined || called.undoing !== undefined || conversation === undefined)
-        continue;
-      const error = { code: "TRIAD_CANCELLED", message: "the step that called it is over" };
-      endTask(app, called, conversation, "cancelled", { error, picks: [] });
-    }
-    putJournal(app, place, { ...journalOf(app.tx, place), calls: 0 });
-  }
-}
-
 function answerCaller(
   app: Application,
   called: TaskRecord,
@@ -451,9 +436,13 @@ function answerCaller(
     return;
   if (!isReadable(app, called)) return;
   const journal = journalOf(app.tx, parent);
-  putJournal(app, parent, { ...journal, calls: Math.max(0, (journal.calls ?? 0) - 1) });
+  const calls = Math.max(0, (journal.calls ?? 0) - 1);
+  putJournal(app, parent, { ...journal, calls });
   writeResult(app, parent, effect, createCallResult(app, called));
-  resumeStep(app, parent, picks);
+  const member = caller.step?.members[parent.member];
+  // An earlier answer has set the time of the next start, and only the last one changes it (C2).
+  const isDue = member?.state === "waiting" && member.awaits === true;
+  if (!isDue || calls === 0) resumeStep(app, parent, picks);
 }
 
 /**

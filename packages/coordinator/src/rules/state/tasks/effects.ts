@@ -32,15 +32,31 @@ import { keys } from "../records/keys.ts";
 import { questionId } from "../records/question-id.ts";
 import type { EffectRecord, Member, TaskRecord } from "../records/records.ts";
 import { type Application, ok, refused } from "../store/application.ts";
-import { asked, isNews, journalOf, nextSeq, type Place, putJournal } from "../store/journal.ts";
+import {
+  asked,
+  isNews,
+  journalOf,
+  nextSeq,
+  noteAsked,
+  type Place,
+  putJournal,
+} from "../store/journal.ts";
 import { releaseRequest, retainRequest } from "../store/sent-texts.ts";
 import { noteUndoable } from "../store/step-index.ts";
 import { added, NO_USAGE } from "../store/usage.ts";
 import { announced } from "./announce-question.ts";
 import { continueCall, openCall, parkStep, resumeStep } from "./calls.ts";
+import { cancelMarkedCall } from "./cancel-calls.ts";
 import { checkEqualCalls, compareWithEqualCalls } from "./equal-calls.ts";
 import { noteCallEnded } from "./outages.ts";
-import { countOutcomeBytes, type Result, writeResult } from "./results.ts";
+import {
+  addOutcomeBytes,
+  computeFanOutTotals,
+  countOutcomeBytes,
+  countOwnBytes,
+  type Result,
+  writeResult,
+} from "./results.ts";
 import { findOwnedStep, isOwned, type Owned } from "./steps.ts";
 import { undoGoesOn } from "./task-lifecycle.ts";
 
@@ -133,8 +149,14 @@ function add(
   const journal = journalOf(app.tx, command);
   const { count, undos = 0 } = journal;
   const isUndo = task.undoing !== undefined;
-  if (!isUndo && command.n - undos > limits.EFFECTS_MAX) {
-    const message = `more than ${limits.EFFECTS_MAX} effects in one step: hand the rest on, to the same agent if you like`;
+  const isCall = command.call !== undefined && !isUndo;
+  const fanOut = journal.fanOut ?? (isCall ? computeFanOutTotals(app.tx, command) : undefined);
+  const calls = fanOut?.count ?? 0;
+  // The intents of a fan-out may arrive out of order, so `n` does not tell how many are calls.
+  const others = fanOut === undefined ? command.n - undos : count + 1 - undos - calls;
+  if (!isUndo && (isCall ? calls >= limits.CALLS_MAX : others > limits.EFFECTS_MAX)) {
+    const limit = isCall ? `${limits.CALLS_MAX} calls of agents` : `${limits.EFFECTS_MAX} effects`;
+    const message = `more than ${limit} in one step: hand the rest on, to the same agent if you like`;
     return refused("TRIAD_EFFECTS_TOO_MANY", message);
   }
   const pin =
@@ -145,6 +167,7 @@ function add(
     ...journal,
     ...pin,
     count: count + 1,
+    ...(isCall && fanOut && { fanOut: { ...fanOut, count: calls + 1 } }),
     ...(isUndo ? { undos: undos + 1 } : {}),
   });
   return begin(app, task, member, command, isUndo ? { round: 0, undoes: "call" } : { round: 0 });
@@ -174,6 +197,7 @@ function callAgain(
   command: EffectIntended,
   order: CallOrder,
 ): CommandResult {
+  cancelMarkedCall(app, before.call ?? "");
   if (before.outcome === null && app.tx.task(before.call ?? "")?.phase !== "ended")
     return intend(app, task, before, member);
   if (before.outcome !== null) forget(app, command, before);
@@ -295,8 +319,8 @@ function begin(
 /** Removes a replaced outcome from the totals. */
 function forget(app: Application, place: Place, before: EffectRecord): void {
   const journal = journalOf(app.tx, place);
-  const bytes = journal.bytes - (before.outcome === null ? 0 : countOutcomeBytes(before.outcome));
-  putJournal(app, place, { ...journal, bytes });
+  const bytes = before.outcome === null ? 0 : countOutcomeBytes(before.outcome);
+  putJournal(app, place, addOutcomeBytes(journal, before, -bytes));
   if (before.outcome?.kind === "returned") app.release(before.outcome.body);
   releaseRequest(app, before);
 }
@@ -335,6 +359,7 @@ function park(
     { task: task.id, step: task.step.n, member: member.member },
     { ...record, fence: member.fence, state: "asked" },
   );
+  noteAsked(app, command, record.n);
   app.emit({ kind: "journal", task: task.id, outcome: "asked" });
   // A person who was already asked is not told again because another branch continued.
   const told =
@@ -418,14 +443,14 @@ function record(
     );
   }
   const journal = journalOf(app.tx, place);
-  const bytes = journal.bytes + size;
+  const bytes = countOwnBytes(journal) + size;
   if (bytes > limits.EFFECTS_BYTES_MAX && before.undoes === undefined) {
     return refused(
       "TRIAD_EFFECTS_TOO_LARGE",
       `the results of this step's effects come to ${bytes} bytes, above ${limits.EFFECTS_BYTES_MAX}`,
     );
   }
-  putJournal(app, place, { ...journal, bytes });
+  putJournal(app, place, addOutcomeBytes(journal, before, size));
   if (outcome.kind === "returned") app.retain(outcome.body);
   put(app, place, {
     ...before,

@@ -13,7 +13,7 @@ import { addToShare } from "../accounts/shares.ts";
 import { keys } from "../records/keys.ts";
 import type { TaskRecord } from "../records/records.ts";
 import type { ListedQuestion, Rest } from "../records/rest-records.ts";
-import { questions } from "../store/journal.ts";
+import { type Place, questions } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import type { Transaction } from "../store/transaction.ts";
 
@@ -45,7 +45,10 @@ export function settleRest(tx: Transaction, id: string): void {
     openBytes: meta.openBytes + bytes,
   });
   addToShare(tx, spaceOf(id), { resting, bytes, forPeople: parent === undefined ? forPeople : 0 });
-  if (parent !== undefined) settleRest(tx, parent.task); // Follows R2.
+  if (parent === undefined) return;
+  // Follows R2. A task that wakes changes nothing for a caller that is awake.
+  const hasWoken = rests === undefined && task.phase !== "ended";
+  if (!hasWoken || tx.task(parent.task)?.rests !== undefined) settleRest(tx, parent.task);
 }
 
 function restOf(tx: StateReader, task: TaskRecord): Rest | undefined {
@@ -61,6 +64,7 @@ function restOf(tx: StateReader, task: TaskRecord): Rest | undefined {
   let isForPerson = false;
   let dueAt = deadlineAt;
   for (const { member, state } of step.members) {
+    if (state === "parked" && hasBusyCall(tx, { task: id, step: step.n, member })) return undefined;
     for (const effect of state === "parked" ? tx.effects(id, step.n, member) : []) {
       if (effect.state === "asked") {
         isForPerson ||= !isSleep(effect);
@@ -73,6 +77,16 @@ function restOf(tx: StateReader, task: TaskRecord): Rest | undefined {
     }
   }
   return { isForPerson, dueAt, questions: isForPerson ? listedQuestions(tx, task) : [] };
+}
+
+/** A shortcut for a fan-out, whose newest calls are the last to end or to rest. */
+function hasBusyCall(tx: StateReader, { task, step, member }: Place): boolean {
+  const { count = 0, calls = 0 } = tx.journal(task, step, member) ?? {};
+  for (let n = count; calls > 0 && n > 0; n--) {
+    const { call, outcome } = tx.effect(task, step, member, n) ?? {};
+    if (call !== undefined && outcome === null && tx.task(call)?.rests === undefined) return true;
+  }
+  return false;
 }
 
 /** For the inbox, which is the staff's. So it lacks those that only the user may answer. */

@@ -11,14 +11,17 @@ import {
   type EffectOutcome,
   encodeCanonical,
   limits,
+  SEQS_APART,
   seqOfOthers,
   utf8Bytes,
   utf8Length,
 } from "@triad/protocol";
+import type { FanOutTotals, JournalRecord } from "../records/effect-records.ts";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { journalOf, nextSeq, type Place, putJournal } from "../store/journal.ts";
+import type { StateReader } from "../store/state-reader.ts";
 
 /** The result as one text, or as a short text and one that may be stored apart. */
 export interface Result {
@@ -29,8 +32,8 @@ export interface Result {
 }
 
 /**
- * Kept free for each effect that the step may still make: a reference, and what a called task
- * returns beside its output.
+ * Kept free for each effect that the step may still make, and for each running call: a reference,
+ * and what a called task returns beside its output.
  */
 const REFERENCE_BYTES = 640;
 const HEAD_LENGTH = 128;
@@ -45,10 +48,14 @@ export function writeResult(
   const journal = journalOf(app.tx, place);
   const outcome = "kind" in result ? result : fitOutcome(app, effect, result, journal);
   const start = app.tx.task(task)?.step?.members[member]?.start ?? 0;
-  putJournal(app, place, { ...journal, bytes: journal.bytes + countOutcomeBytes(outcome) });
   if (outcome.kind === "returned") app.retain(outcome.body);
   const state = outcome.kind === "returned" ? "done" : "failed";
-  const seq = nextSeq(app.tx, place, seqOfOthers(start));
+  const seq = chooseSeq(app.tx, place, journal, seqOfOthers(start));
+  const { fanOut, ...totals } = addOutcomeBytes(journal, effect, countOutcomeBytes(outcome));
+  putJournal(app, place, {
+    ...totals,
+    ...(fanOut && { fanOut: { ...fanOut, lastSeq: Math.max(fanOut.lastSeq, seq) } }),
+  });
   app.tx.put(keys.effect(task, step, member, effect.n), {
     ...effect,
     state,
@@ -58,16 +65,61 @@ export function writeResult(
   });
 }
 
+function chooseSeq(tx: StateReader, place: Place, { fanOut }: JournalRecord, from: number): number {
+  const last = from + SEQS_APART;
+  if (fanOut === undefined || fanOut.lastSeq > last) return nextSeq(tx, place, from);
+  return Math.min(last, Math.max(from, fanOut.lastSeq) + 1);
+}
+
+/** The totals of a step that has none yet. */
+export function computeFanOutTotals(tx: StateReader, { task, step, member }: Place): FanOutTotals {
+  const effects = tx.effects(task, step, member);
+  const calls = effects.filter(({ call }) => call !== undefined);
+  return {
+    count: calls.filter(({ undoes }) => undoes === undefined).length,
+    bytes: calls.reduce(
+      (sum, { outcome }) => sum + (outcome === null ? 0 : countOutcomeBytes(outcome)),
+      0,
+    ),
+    lastSeq: Math.max(0, ...effects.map(({ seq = 0 }) => seq)),
+    asked: effects.filter(({ state }) => state === "asked").map(({ n }) => n),
+  };
+}
+
+/** @param bytes negative if the effect loses its outcome */
+export function addOutcomeBytes(
+  journal: JournalRecord,
+  { call }: EffectRecord,
+  bytes: number,
+): JournalRecord {
+  const { fanOut } = journal;
+  const sum = { ...journal, bytes: journal.bytes + bytes };
+  if (fanOut === undefined || call === undefined) return sum;
+  return { ...sum, fanOut: { ...fanOut, bytes: fanOut.bytes + bytes } };
+}
+
+/** The results of calls have a limit of their own, so that they take no other result's room. */
+export const countOwnBytes = ({ bytes, fanOut }: JournalRecord): number =>
+  bytes - (fanOut?.bytes ?? 0);
+
 function fitOutcome(
   app: Application,
-  { name, n }: EffectRecord,
+  { name, n, call }: EffectRecord,
   { whole, value, apart, marks = {} }: Result,
-  used: { readonly bytes: number; readonly count: number },
+  journal: JournalRecord,
 ): EffectOutcome {
-  const left = limits.EFFECTS_BYTES_MAX - used.bytes - countJsonBytes(marks.files);
+  const { fanOut } = journal;
+  const hasOwnLimit = call !== undefined && fanOut !== undefined;
+  const free = hasOwnLimit
+    ? limits.CALL_RESULTS_BYTES_MAX - fanOut.bytes
+    : limits.EFFECTS_BYTES_MAX - countOwnBytes(journal);
+  const fileBytes = countJsonBytes(marks.files);
+  const left = free - fileBytes;
+  const count = hasOwnLimit ? journal.count : journal.count - (fanOut?.count ?? 0);
+  const toCome = Math.max(0, limits.EFFECTS_MAX - count) + (journal.calls ?? 0);
   const room = Math.min(
     limits.INLINE_BODY_BYTES_MAX,
-    left - Math.max(0, limits.EFFECTS_MAX - used.count) * REFERENCE_BYTES,
+    limits.EFFECTS_BYTES_MAX - journal.bytes - fileBytes - toCome * REFERENCE_BYTES,
   );
   if (
     utf8Length(whole) <= Math.max(REFERENCE_BYTES, room) &&

@@ -15,6 +15,7 @@ import { spaceRefusal } from "../accounts/spaces.ts";
 import { keys } from "../records/keys.ts";
 import type { Member, OpenStep, TaskRecord } from "../records/records.ts";
 import { type Application, ok, refused } from "../store/application.ts";
+import { removeCancelMark } from "../store/cancel-marks.ts";
 import { unlistEnd } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { NO_USAGE, paidInStep, refunded } from "../store/usage.ts";
@@ -76,6 +77,7 @@ export function reopen(
 ): TaskStatus {
   const { failedStep } = task;
   if (failedStep === undefined) throw new Error(`task ${task.id} has no step to go on with`);
+  removeCancelMark(app.tx, task.id);
   const open: TaskRecord = {
     ...rewound(app, revived(app, task), failedStep.n),
     step: onceMore(failedStep),

@@ -22,6 +22,7 @@ import { keys } from "../records/keys.ts";
 import type { Member, OpenStep, PartialRecord, TaskRecord } from "../records/records.ts";
 import { removePartials } from "../retention/removal.ts";
 import { type Application, ok, refused } from "../store/application.ts";
+import { isBeingCancelled } from "../store/cancel-marks.ts";
 import { isInCheck } from "../store/check-state.ts";
 import { isNews, journalOf, type Place, putJournal } from "../store/journal.ts";
 import { NO_USAGE } from "../store/usage.ts";
@@ -29,6 +30,7 @@ import { versionOfWorker } from "../store/version-choice.ts";
 import { blame } from "../team/version-trial.ts";
 import {
   assignPicks,
+  hasLostWorker,
   releaseLost,
   replaceMember,
   voidOthers,
@@ -73,7 +75,10 @@ export function findOwnedStep(app: Application, report: StepReport): Owned | Com
   if (task.step === null || member === undefined || member.fence !== report.fence)
     return rejectFenced(app, task, member);
   if (member.state === "finished") return { outcome: "duplicate", task: task.id };
-  if (member.state !== "assigned") return rejectFenced(app, task, member);
+  if (member.state !== "assigned" || hasLostWorker(app.tx, member))
+    return rejectFenced(app, task, member);
+  if (isBeingCancelled(app.tx, task))
+    return { outcome: "ended", task: task.id, status: "cancelled" };
   return { task: task as Owned["task"], member };
 }
 

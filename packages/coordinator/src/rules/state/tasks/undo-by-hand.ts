@@ -6,7 +6,7 @@ import { limits, type TaskError } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
-import { journalOf, putJournal } from "../store/journal.ts";
+import { journalOf, noteAsked, putJournal } from "../store/journal.ts";
 import { announced } from "./announce-question.ts";
 import { replaceMember, voidOthers } from "./assignment.ts";
 import { freeConversation } from "./task-lifecycle.ts";
@@ -62,6 +62,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
     undoes: "step",
   };
   app.tx.put(keys.effect(task.id, step.n, member.member, record.n), record);
+  noteAsked(app, place, record.n);
   app.emit({ kind: "journal", task: task.id, outcome: "asked" });
   voidOthers(app, step, -1);
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = member;

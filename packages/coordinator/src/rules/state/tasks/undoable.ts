@@ -18,11 +18,7 @@ export function stepToUndo(
   const members = countMembers(task);
   for (const n of undoableSteps(tx, task, newest, "newestFirst")) {
     for (let k = members - 1; k >= 0; k--) {
-      if (
-        tx.journal(task.id, n, k) === undefined ||
-        !tx.effects(task.id, n, k).some((effect) => canUndo(tx, effect))
-      )
-        continue;
+      if (!hasWorkToUndo(tx, task, n, k)) continue;
       const { agent = null, attempt = 1, start = 1 } = memberOf(tx, task, n, k) ?? {};
       const others = Array.from(
         { length: k },
@@ -37,6 +33,20 @@ export function stepToUndo(
     }
   }
   return undefined;
+}
+
+function hasWorkToUndo(tx: StateReader, task: TaskRecord, step: number, member: number): boolean {
+  const journal = tx.journal(task.id, step, member);
+  if (journal === undefined) return false;
+  // A called task notes such work at its callers' steps, so thousands of them need not be read.
+  const skipsCalls =
+    journal.fanOut !== undefined &&
+    task.isIndexed === true &&
+    step !== CHECK_STEP &&
+    !isNoted(tx, task.id, step);
+  return tx
+    .effects(task.id, step, member)
+    .some((effect) => (!skipsCalls || effect.undo === true) && canUndo(tx, effect));
 }
 
 /** The step is committed. If its calls with an undo have all failed, no search needs to read it. */

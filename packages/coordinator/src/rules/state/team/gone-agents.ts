@@ -1,55 +1,50 @@
 /**
- * Fails the tasks that a changed team can't serve. Millions of tasks may rest, so those are read in
+ * Fails the tasks that a changed team can't serve. There may be millions, so they are read in
  * pieces.
  *
- * - G1: The command that changes the team reads all tasks that don't rest, and the first piece.
- *   Each tick reads the next piece.
+ * - G1: The command that changes the team reads the first piece, and each tick the next. The tasks
+ *   that rest come last.
  * - G2: Until the last piece, a resting task is also checked when a command changes it. So it can't
  *   wake and be missed.
+ * - G3: Until then, any other task is checked before a command for it is applied.
  */
 
 import { unservable } from "../learning/candidates.ts";
 import { keys } from "../records/keys.ts";
 import type { Application } from "../store/application.ts";
-import { onePiece } from "../store/postponed.ts";
+import { RECORDS_OF_END, visitPiece } from "../store/postponed.ts";
 import { endTask } from "../tasks/task-lifecycle.ts";
 import { askToUndo } from "../tasks/undo-by-hand.ts";
 
-/** What the end of a task counts in a piece. */
-const RECORDS_OF_END = 10;
-
-/** Follows G1. A resting step has its agent, so it is read only if an agent is gone. */
+/** Follows G1. */
 export function failWhatIsGone(app: Application, gone: readonly string[]): void {
-  const { tx } = app;
-  for (const key of [...tx.list(keys.opens).keys()])
-    failIfGone(app, key.slice(keys.opens.length), gone);
-  if (gone.length === 0) return;
-  const meta = tx.meta();
-  tx.put(keys.meta, {
-    ...meta,
-    goneAgents: {
-      names: [...new Set([...(meta.goneAgents?.names ?? []), ...gone])],
-      after: keys.rests,
-    },
-  });
-  failSomeResting(app);
+  const meta = app.tx.meta();
+  const names = [...new Set([...(meta.goneAgents?.names ?? []), ...gone])];
+  app.tx.put(keys.meta, { ...meta, goneAgents: { names, after: keys.opens } });
+  failSomeTasks(app);
 }
 
 /** Reads the next piece, if there is one. */
-export function failSomeResting(app: Application): void {
+export function failSomeTasks(app: Application): void {
   const { tx } = app;
   const { goneAgents } = tx.meta();
   if (goneAgents === undefined) return;
   const { names } = goneAgents;
-  let { after } = goneAgents;
-  let { records } = onePiece();
-  for (const key of [...tx.first(keys.rests, records, after).keys()]) {
-    if (records <= 0) break;
-    records -= failIfGone(app, key.slice(keys.rests.length), names) ? RECORDS_OF_END : 1;
-    after = key;
-  }
+  const check = (id: string): number => (failIfGone(app, id, names) ? RECORDS_OF_END : 1);
+  const prefix = goneAgents.after.startsWith(keys.opens) ? keys.opens : keys.rests;
+  let after = visitPiece(tx, prefix, goneAgents.after, check);
+  // A resting step has its agent, so it is read only if an agent is gone.
+  if (after === undefined && prefix === keys.opens && names.length > 0)
+    after = visitPiece(tx, keys.rests, keys.rests, check);
   const { goneAgents: _, ...meta } = tx.meta();
-  tx.put(keys.meta, records > 0 ? meta : { ...meta, goneAgents: { names, after } });
+  tx.put(keys.meta, after === undefined ? meta : { ...meta, goneAgents: { names, after } });
+}
+
+/** Follows G3. Returns whether the team can't serve the task. */
+export function failIfUnchecked(app: Application, id: string): boolean {
+  const { goneAgents } = app.tx.meta();
+  if (goneAgents?.after.startsWith(keys.opens) !== true) return false;
+  return app.tx.task(id)?.rests === undefined && failIfGone(app, id, goneAgents.names);
 }
 
 /**

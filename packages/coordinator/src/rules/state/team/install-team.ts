@@ -14,7 +14,7 @@ import { initialStatistics } from "../../routing/statistics.ts";
 import { forgetVariants } from "../learning/arms.ts";
 import { forgetLessons } from "../learning/lesson-store.ts";
 import { keys } from "../records/keys.ts";
-import type { AgentRecord, TaskRecord } from "../records/records.ts";
+import type { AgentRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import { failWhatIsGone } from "./gone-agents.ts";
 
@@ -137,11 +137,4 @@ function agentRecord(
     ...(before?.handedTo === undefined ? {} : { handedTo: before.handedTo }),
     ...(before?.versions === undefined ? {} : { versions: before.versions }),
   };
-}
-
-/** The unfinished tasks that don't rest. */
-export function openTasks({ tx }: Application): readonly TaskRecord[] {
-  return [...tx.list(keys.opens).keys()].flatMap(
-    (key) => tx.task(key.slice(keys.opens.length)) ?? [],
-  );
 }

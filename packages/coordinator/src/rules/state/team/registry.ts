@@ -23,8 +23,7 @@ import { canCheck } from "../store/check-state.ts";
 import { noteHistory } from "../store/history.ts";
 import { dropStaged, stagedTeam } from "../store/staging.ts";
 import { versionOf, versionOfDigest } from "../store/version-choice.ts";
-import { loseAssignment } from "../tasks/steps.ts";
-import { openTasks } from "./install-team.ts";
+import { releaseLostSteps } from "./lost-steps.ts";
 import {
   adopt,
   arrive,
@@ -193,26 +192,8 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
   if (replaced !== undefined) replacedBy(app, replaced, version);
   followWorkers(app);
   app.emit({ kind: "worker", worker: id });
-  loseAll(app, id, app.seq);
+  if (before !== undefined && before.state !== "down") releaseLostSteps(app);
   return { outcome: "ok", token: app.seq };
-}
-
-/** Takes away all assignments that the worker holds under a token other than `token`. */
-function loseAll(app: Application, worker: string, token: number): void {
-  for (const seen of openTasks(app)) {
-    for (let i = 0; i < (seen.step?.members.length ?? 0); i++) {
-      const task = app.tx.task(seen.id);
-      const member = task?.step?.members[i];
-      if (
-        task === undefined ||
-        member?.state !== "assigned" ||
-        member.worker !== worker ||
-        member.workerToken === token
-      )
-        continue;
-      loseAssignment(app, task, member, false, []);
-    }
-  }
 }
 
 export function drainWorker(app: Application, command: DrainWorker): CommandResult {
@@ -233,7 +214,7 @@ export function workerLost(app: Application, command: WorkerLost): CommandResult
   noteHistory(app, { kind: isLost ? "workerLost" : "workerLeft", of: worker.id });
   app.emit({ kind: "worker", worker: worker.id });
   followWorkers(app);
-  loseAll(app, worker.id, -1);
+  releaseLostSteps(app);
   forgetOldest(app);
   return ok;
 }

@@ -1,0 +1,74 @@
+/**
+ * Cancels the calls that a step no longer waits for. There may be thousands, so a command ends only
+ * one piece of them. It marks the others (cancel-marks.ts), and each tick ends the next piece.
+ */
+
+import { chargeCallers } from "../accounts/paid-calls.ts";
+import { keys } from "../records/keys.ts";
+import type { TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import { markCancelled, removeCancelMark } from "../store/cancel-marks.ts";
+import { journalOf, putJournal } from "../store/journal.ts";
+import { RECORDS_OF_END } from "../store/postponed.ts";
+import { countMembers } from "./assignment.ts";
+import { endTask } from "./task-lifecycle.ts";
+
+const ERROR = { code: "TRIAD_CANCELLED", message: "the step that called it is over" };
+/** What one command may spend on ends of called tasks, in records. */
+const PIECE_RECORDS = 600;
+
+const hasRoom = (app: Application): boolean => app.cancelledRecords < PIECE_RECORDS;
+
+export function cancelCalls(app: Application, task: TaskRecord, step: number): void {
+  const { tx } = app;
+  for (let member = 0; member < countMembers(task); member++) {
+    const place = { task: task.id, step, member };
+    if ((journalOf(tx, place).calls ?? 0) === 0) continue;
+    for (const { call, outcome } of tx.effects(task.id, step, member)) {
+      if (call === undefined || outcome !== null) continue;
+      if (hasRoom(app)) cancelCall(app, call);
+      else markCancelled(tx, call);
+    }
+    putJournal(app, place, { ...journalOf(tx, place), calls: 0 });
+  }
+}
+
+function cancelCall(app: Application, id: string): void {
+  const called = app.tx.task(id);
+  if (called === undefined || called.phase === "ended" || called.undoing !== undefined) return;
+  const conversation = app.tx.conversation(called.conversation);
+  if (conversation === undefined) return;
+  const effects = app.tx.journal(id, called.steps + 1, 0)?.count ?? 0;
+  app.cancelledRecords += RECORDS_OF_END + effects;
+  endTask(app, called, conversation, "cancelled", { error: ERROR, picks: [] });
+}
+
+/** Ends the next piece of the marked tasks. */
+export function cancelSomeCalls(app: Application): void {
+  const { tx } = app;
+  if (tx.meta().hasCancelMarks !== true) return;
+  for (const key of [...tx.first(keys.cancelMarks, PIECE_RECORDS / RECORDS_OF_END).keys()])
+    if (hasRoom(app)) cancelMarkedCall(app, key.slice(keys.cancelMarks.length));
+  if (tx.first(keys.cancelMarks, 1).size > 0) return;
+  const { hasCancelMarks: _, ...meta } = tx.meta();
+  tx.put(keys.meta, meta);
+}
+
+/** Ends the task now, if it is marked. */
+export function cancelMarkedCall(app: Application, id: string): void {
+  if (!removeCancelMark(app.tx, id)) return;
+  const known = app.over.length;
+  cancelCall(app, id);
+  const called = app.tx.task(id);
+  if (called?.phase !== "ended" || !isCallerRetried(app, called)) return;
+  // The caller had ended, so this end is no result for it. Its replay lets the task go on.
+  app.over.length = known;
+  cancelCalls(app, called, called.steps + 1);
+  chargeCallers(app, id);
+}
+
+function isCallerRetried({ tx }: Application, { parent }: TaskRecord): boolean {
+  if (parent === undefined) return false;
+  const caller = tx.task(parent.task);
+  return caller?.step != null && caller.undoing === undefined && caller.step.n <= parent.step;
+}
