@@ -6,9 +6,12 @@
 import { randomBytes } from "node:crypto";
 import type { NatsConnection } from "@nats-io/transport-node";
 import {
+  DEFAULT_POOL,
   DRAIN_MS,
   errorFromBody,
+  getPool,
   limits,
+  listPools,
   mintId,
   type StoredBody,
   type TeamManifest,
@@ -66,6 +69,8 @@ export interface WorkerOptions {
   readonly code?: TeamCode;
   /** Share of the tasks, in (0, 1], that a new version of the team gets. Default: all. */
   readonly share?: number;
+  /** The pools whose agents it runs. Without this, it runs the agents that name no pool. */
+  readonly pools?: readonly string[] | "all";
   /**
    * How long running steps may take after the worker is told to stop. Default: 10 s. The others
    * start again on another worker.
@@ -451,6 +456,7 @@ function sessionOf(options: WorkerOptions, parts: SessionParts): WorkerSession {
   const { loaded, threads, lag, ...rest } = parts;
   return new WorkerSession({
     ...rest,
+    pools: choosePools(options, loaded.manifest, parts.log),
     worker: options.id,
     bootId: mintId("boot", randomBytes),
     pid: process.pid,
@@ -464,6 +470,19 @@ function sessionOf(options: WorkerOptions, parts: SessionParts): WorkerSession {
     lagMs: () => lag.takeMs(),
     stepsMax: () => threads.stepsMax,
   });
+}
+
+/** Undefined for the default pool alone, which a cluster of any feature level accepts. */
+function choosePools(
+  { pools = [] }: WorkerOptions,
+  { agents }: TeamManifest,
+  log: Logger,
+): readonly string[] | undefined {
+  if (pools === "all") return listPools(agents);
+  for (const pool of pools)
+    if (!agents.some((agent) => getPool(agent) === pool))
+      log.warn({ pool }, `no agent of this team is in the pool "${pool}"`);
+  return pools.every((pool) => pool === DEFAULT_POOL) ? undefined : pools;
 }
 
 function loggerOf(options: WorkerOptions): Logger {

@@ -100,6 +100,7 @@ const CONFIG_KEYS: ReadonlySet<string> = new Set([
   "host",
   "coordinators",
   "workers",
+  "pools",
   "threads",
   "http",
   "dataDir",

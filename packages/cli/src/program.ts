@@ -235,6 +235,7 @@ function addClusterCommands(program: Command, done: Done): void {
     )
     .option("--coordinators <n>", "number of coordinators (default: 3)")
     .option("--workers <n>", "number of workers (default: 2)")
+    .option("--pools <sizes>", "further workers for agents with a `pool`, such as gpu=2,browser=1")
     .option(
       "--threads <n>",
       "threads per worker (default: one per core, fewer in a container with little memory, at least 2)",
@@ -353,6 +354,7 @@ function addChangeCommands(program: Command, done: Done): void {
     .command("workers")
     .description("run N workers; removed ones drain first")
     .argument("<n>", "number of workers")
+    .option("--pool <name>", "the pool to scale (default: that of agents without a `pool`)")
     .option(
       "--drain <time>",
       "time that a worker's running steps get to finish, such as 5m (default: as for `triad up`)",
@@ -549,6 +551,10 @@ function addProcessCommands(program: Command, done: Done): void {
     .option("--nats <url>", "address of the cluster's nats-server (or TRIAD_NATS_URL)")
     .option("--team <file>", "team file (default: the concierge of the checkout)")
     .option("--id <id>", "the worker's name in the cluster (default: a random one)")
+    .option(
+      "--pool <names>",
+      "run only the agents of these pools, such as gpu or gpu,default (default: agents without a `pool`)",
+    )
     .option("--cluster <name>", "the cluster to join if several answer")
     .option(
       "--threads <n>",

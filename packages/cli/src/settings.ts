@@ -5,6 +5,7 @@
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { dirname, join, resolve } from "node:path";
+import { DEFAULT_POOL, isToken } from "@triad/protocol/words";
 import type { Setting } from "./configuration.ts";
 import {
   type LogLevel,
@@ -79,6 +80,32 @@ export const workers: Setting<number> = {
   fallback: 2,
   parse: (word) => parseWhole(word, 0, WORKERS_MAX),
 };
+/** Workers of named pools, beside those of `workers`. */
+export const pools: Setting<Readonly<Record<string, number>>, undefined> = optional({
+  flag: "--pools",
+  env: "TRIAD_POOLS",
+  key: "pools",
+  parse: parsePoolSizes,
+});
+
+function parsePoolSizes(word: string): Parsed<Readonly<Record<string, number>>> {
+  const sizes = new Map<string, number>();
+  for (const entry of word.split(",")) {
+    const [, pool = "", count = ""] = /^(.*)=(.*)$/.exec(entry.trim()) ?? [];
+    if (!isToken(pool) || sizes.has(pool))
+      return {
+        ok: false,
+        problem: `must name each pool once with its workers, such as gpu=2,browser=1, not "${word}"`,
+      };
+    if (pool === DEFAULT_POOL)
+      return { ok: false, problem: "can't name the default pool: --workers sets its size" };
+    const size = parseWhole(count, 0, WORKERS_MAX);
+    if (!size.ok) return size;
+    sizes.set(pool, size.value);
+  }
+  return { ok: true, value: Object.fromEntries(sizes) };
+}
+
 export const threads: Setting<number, undefined> = optional({
   flag: "--threads",
   env: "TRIAD_THREADS",

@@ -138,6 +138,8 @@ const BAD: Readonly<Record<string, readonly string[] | "any" | "off">> = {
   "--reason": "any",
   "--require": ["", "=1", "a=-1", "a=NaN", "a=1e3", "a b=1", "a=", "a=1=1", "a=Infinity"],
   "--retention": TIMES,
+  "--pool": ["", "a b", "gpu,", "gpu=1"],
+  "--pools": ["", "gpu", "gpu=", "=1", "gpu=-1", "gpu=65", "gpu=1,gpu=2", "default=1"],
   "--queue-wait": TIMES,
   "--score": "any",
   "--failed-call": ["", "findOrder", "tool:"],

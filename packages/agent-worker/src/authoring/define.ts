@@ -7,8 +7,10 @@
 import util from "node:util";
 import {
   CLIENT_PROTOCOLS,
+  DEFAULT_POOL,
   durationMs,
   getDefaults,
+  getPool,
   isFactName,
   isToken,
   limits,
@@ -177,6 +179,7 @@ const agentSchema = z.strictObject({
     .min(1)
     .max(limits.CONCURRENCY_MAX)
     .default(limits.CONCURRENCY_DEFAULT),
+  pool: z.exactOptional(name),
   contextTokens: z.number().int().min(256).max(limits.CONTEXT_TOKENS_MAX).optional(),
   view: z
     .strictObject({
@@ -283,6 +286,9 @@ export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
     ...scoreProblems(parsed.data),
     ...chatProblems(parsed.data),
   );
+  // The agents that Triad adds need the default pool.
+  if (new Set([DEFAULT_POOL, ...team.agents.map(getPool)]).size > limits.POOLS_MAX)
+    problems.push(`a team can have at most ${limits.POOLS_MAX} pools`);
   const templates = new Map<string, Template>();
   const templateErrors: TriadError[] = [];
   for (const agent of team.agents) {

@@ -33,6 +33,7 @@ export interface AgentDefinition
   readonly timeoutMs: number;
   readonly retry: { readonly attempts: number; readonly backoffMs: number };
   readonly concurrency: number;
+  readonly pool?: string;
   readonly view: { readonly textTokens: number; readonly factTokens: number };
   readonly contextTokens?: number | undefined;
   /** The part of `view` that the author set. */

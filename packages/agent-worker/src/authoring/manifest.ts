@@ -109,6 +109,7 @@ function agentManifestOf(agent: AgentDefinition): AgentManifest {
     timeoutMs: agent.timeoutMs,
     retry: agent.retry,
     concurrency: agent.concurrency,
+    ...(agent.pool === undefined ? {} : { pool: agent.pool }),
     view: agent.view,
     // The router compares agents by these two. Prices of cached tokens are the worker's business.
     price: {

@@ -69,6 +69,8 @@ export interface AgentConfig<M extends Models = string> {
   readonly outageWaitMs?: number;
   /** Maximum number of conversations that one worker serves at the same time with this agent. */
   readonly concurrency?: number;
+  /** In a cluster, only the workers of `triad worker --pool NAME` run this agent. */
+  readonly pool?: string;
   /**
    * Maximum size of what the model sees: prompt, conversation, facts and tool results together.
    * Default: 65,536 tokens, or 3,000 for a local model.

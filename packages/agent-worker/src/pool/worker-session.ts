@@ -66,6 +66,8 @@ export interface WorkerSessionOptions {
   readonly checksMessages?: boolean;
   /** Share of the tasks that this version gets if it is new to the cluster. */
   readonly share?: number;
+  /** As in RegisterWorker. */
+  readonly pools?: readonly string[] | undefined;
   readonly bus: Bus;
   readonly clock: Clock;
   readonly directory: CoordinatorDirectory;
@@ -217,7 +219,8 @@ export class WorkerSession {
         if (team === undefined || this.refused(team)) return { kind: "answer", value: undefined };
         if (!isAccepted(team)) return { kind: "again" };
         if (team.outcome === "ok" && team.message !== undefined) log.warn(team.message);
-        const { own } = this;
+        const { pools } = this.options;
+        const own = { ...this.own, ...(pools && { pools }) };
         const joined = await link.propose(
           { type: "RegisterWorker", worker, bootId, digest, pid, threads, http, ...own },
           COMMAND_BYTES,

@@ -5,12 +5,13 @@
 import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
+import { DEFAULT_POOL } from "@triad/protocol/words";
 import { ENTRY_FILE } from "../compile-cache.ts";
 import { type ChildKind, type ChildSpec, STOP_MS } from "../supervisor/child-spec.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 import { type Joiner, readJoiners } from "./joiners.ts";
 import { codeFile } from "./kept-versions.ts";
-import { type ClusterPlan, natsUrlFor } from "./plan.ts";
+import { type ClusterPlan, getPoolSizes, type NextVersion, natsUrlFor } from "./plan.ts";
 
 /**
  * Set in the environment of every process of a cluster, so that `down` finds processes that no file
@@ -159,27 +160,36 @@ const isToJoin = (files: ClusterFiles, id: string): boolean =>
   readJoiners(files).some((joiner) => joiner.id === id) ||
   existsSync(join(files.storeFolder(id), "joining.json"));
 
-/** Workers that run one version of the team. */
+/** Workers of one pool that run one version of the team. */
 export interface WorkersOf {
   readonly team: string;
   readonly version?: string | undefined;
   readonly share?: number;
+  readonly pool?: string;
   readonly workers: number;
 }
 
-export function workersOf({ team, teamVersion, workers, next }: ClusterPlan): readonly WorkersOf[] {
-  return [{ team, version: teamVersion, workers }, ...(next === undefined ? [] : [next])];
+export function workersOf(plan: ClusterPlan): readonly WorkersOf[] {
+  const current = { team: plan.team, version: plan.teamVersion };
+  const listGroups = (next?: NextVersion): readonly WorkersOf[] =>
+    [...getPoolSizes(plan, next)].map(([pool, workers]) => ({
+      ...(next ?? current),
+      pool,
+      workers,
+    }));
+  return [...listGroups(), ...(plan.next === undefined ? [] : listGroups(plan.next))];
 }
 
 export function workerChild(
   plan: ClusterPlan,
   files: ClusterFiles,
   id: string,
-  { team, version, share }: WorkersOf,
+  { team, version, share, pool = DEFAULT_POOL }: WorkersOf,
 ): ChildSpec {
   return {
     name: id,
     ...(version === undefined ? {} : { group: version }),
+    pool,
     kind: "worker",
     command: process.execPath,
     args: () => [
@@ -195,6 +205,7 @@ export function workerChild(
     ],
     env: {
       ...nodeEnvironment(plan, "worker"),
+      TRIAD_WORKER_POOL: pool,
       ...(version === undefined ? {} : { [CODE_FILE]: codeFile(files, version) }),
       ...(plan.drainMs === undefined ? {} : { TRIAD_DRAIN: `${plan.drainMs}ms` }),
     },

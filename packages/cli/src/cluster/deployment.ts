@@ -15,7 +15,7 @@ import type { Say } from "../progress.ts";
 import { lastWords } from "../supervisor/log-file.ts";
 import { type ChildState, readState, type SupervisorState } from "../supervisor/state-file.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
-import { type ClusterPlan, type NextVersion, readPlan, writePlan } from "./plan.ts";
+import { type ClusterPlan, countWorkers, type NextVersion, readPlan, writePlan } from "./plan.ts";
 
 const POLL_MS = 100;
 /** A start takes seconds, and longer for a large team on a busy machine. */
@@ -95,6 +95,7 @@ function versionOf({ workers }: ClusterView, children: readonly ChildState[]): s
 /** D1. Resolves when all workers of the version are up. */
 async function started({ files, client, say }: Deploying, next: NextVersion): Promise<string> {
   const until = performance.now() + START_MS_MAX;
+  const wanted = countWorkers(readPlan(files), next);
   for (;;) {
     const children = supervisorOf(files).children.filter(
       ({ kind, group }) => kind === "worker" && group === next.version,
@@ -111,7 +112,7 @@ async function started({ files, client, say }: Deploying, next: NextVersion): Pr
       ),
     );
     const missing =
-      next.workers -
+      wanted -
       children.filter(({ process }) => process !== undefined && up.has(process.pid)).length;
     const version = missing > 0 ? undefined : versionOf(view, children);
     if (version !== undefined) return version;
@@ -120,7 +121,7 @@ async function started({ files, client, say }: Deploying, next: NextVersion): Pr
         `not up within ${START_MS_MAX / 1_000} s`,
         children[0]?.logFile ?? files.logFile("supervisor"),
       );
-    say(`waiting for ${missing} of ${next.workers} workers to start`);
+    say(`waiting for ${missing} of ${wanted} workers to start`);
     await pause(POLL_MS);
   }
 }

@@ -18,7 +18,7 @@ import { type ChildState, readState, type SupervisorState } from "../supervisor/
 import { FOLDER_MARK, markedEnvironment } from "./cluster-children.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 import { DiskWatch } from "./disk-watch.ts";
-import { type ClusterPlan, writePlan } from "./plan.ts";
+import { type ClusterPlan, countWorkers, writePlan } from "./plan.ts";
 import { askToRaise, clusterView, coordinatorReady } from "./readiness.ts";
 
 /**
@@ -159,9 +159,9 @@ async function whatIsMissing(
     if (process === undefined || !up.every((pids) => pids.has(process.pid)))
       missing.push({ what: `${worker.name} is not up`, logFile: worker.logFile });
   }
-  if (workers.length < plan.workers)
+  if (workers.length < countWorkers(plan))
     missing.push({
-      what: `${plan.workers - workers.length} workers were not started yet`,
+      what: `${countWorkers(plan) - workers.length} workers were not started yet`,
       logFile: child("nats")?.logFile ?? "",
     });
   if (

@@ -3,7 +3,7 @@
  * write it; the supervisor reads it when it starts and on SIGHUP. Only the owner may read it,
  * because it may hold the credentials of an external nats-server.
  */
-import { type NatsRole, TriadError } from "@triad/protocol/words";
+import { DEFAULT_POOL, type NatsRole, TriadError } from "@triad/protocol/words";
 import { readJson, writeWhole } from "../durable-file.ts";
 import { type NatsPasswords, natsUrlOf } from "../nats/nats-access.ts";
 import type { ClusterFiles, ClusterIdentity } from "./cluster-files.ts";
@@ -26,7 +26,9 @@ export interface ClusterPlan {
   readonly host: string;
   /** Ports of the coordinators, in the order of the identity. */
   readonly ports: readonly number[];
+  /** The workers of the default pool, and those of the others. */
   readonly workers: number;
+  readonly pools?: Readonly<Record<string, number>>;
   readonly threads?: number;
   /** Absent: the cluster's current setting stays. */
   readonly retentionMs?: number;
@@ -49,6 +51,17 @@ export interface NextVersion {
   readonly workers: number;
   readonly share: number;
 }
+
+/** The number of workers in each pool: of the plan's own version, or of the next one. */
+export function getPoolSizes(plan: ClusterPlan, next?: NextVersion): ReadonlyMap<string, number> {
+  const sizes = new Map([[DEFAULT_POOL, (next ?? plan).workers]]);
+  for (const [pool, workers] of Object.entries(plan.pools ?? {}))
+    sizes.set(pool, Math.ceil(workers * (next?.share ?? 1)));
+  return sizes;
+}
+
+export const countWorkers = (plan: ClusterPlan, next?: NextVersion): number =>
+  [...getPoolSizes(plan, next).values()].reduce((sum, workers) => sum + workers, 0);
 
 export function natsUrlFor({ natsUrl, natsServer }: ClusterPlan, role: NatsRole): string {
   return natsServer?.passwords === undefined

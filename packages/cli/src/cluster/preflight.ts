@@ -26,6 +26,7 @@ export interface UpSettings {
   /** Absent: as many as the data directory has, else three. */
   readonly coordinators: number | undefined;
   readonly workers: number;
+  readonly pools?: ClusterPlan["pools"] | undefined;
   readonly threads: number | undefined;
   /** Absent: the ports in the data directory, else from 7070 on. */
   readonly http: number | undefined;
@@ -84,6 +85,7 @@ export async function preflight(settings: UpSettings, files: ClusterFiles): Prom
     host: settings.host,
     ports,
     workers: settings.workers,
+    ...(settings.pools && { pools: settings.pools }),
     ...(settings.threads === undefined ? {} : { threads: settings.threads }),
     ...(settings.retention === undefined ? {} : { retentionMs: settings.retention }),
     ...(settings.keyTtl === undefined ? {} : { keyTtlMs: settings.keyTtl }),

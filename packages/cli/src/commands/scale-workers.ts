@@ -3,10 +3,10 @@
  * removed ones have drained.
  */
 import { existsSync } from "node:fs";
-import { DRAIN_MS, TriadError } from "@triad/protocol/words";
+import { DEFAULT_POOL, DRAIN_MS, getPool, isToken, TriadError } from "@triad/protocol/words";
 import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { type Draining, drainWorkers, noteCut } from "../cluster/drain.ts";
-import { type ClusterPlan, readPlan, writePlan } from "../cluster/plan.ts";
+import { type ClusterPlan, getPoolSizes, readPlan, writePlan } from "../cluster/plan.ts";
 import { clusterView } from "../cluster/readiness.ts";
 import { apiToken, readConfigFile, resolveSettings } from "../configuration.ts";
 import { EXIT } from "../exit-code.ts";
@@ -23,11 +23,21 @@ const POLL_MS = 100;
 
 export async function runScaleWorkers(
   word: string,
-  flags: { readonly dataDir?: string; readonly drain?: string; readonly json?: boolean },
+  flags: {
+    readonly dataDir?: string;
+    readonly pool?: string;
+    readonly drain?: string;
+    readonly json?: boolean;
+  },
 ): Promise<number> {
   const count = parseWhole(word, 0, WORKERS_MAX);
   if (!count.ok) throw new TriadError("TRIAD_USAGE", `scale workers: N ${count.problem}`);
-  const { json: asJson, ...given } = flags;
+  const { json: asJson, pool = DEFAULT_POOL, ...given } = flags;
+  if (!isToken(pool))
+    throw new TriadError(
+      "TRIAD_USAGE",
+      `--pool must be one name of letters, digits, - and _, not "${pool}"`,
+    );
   const settings = resolveSettings(
     { dataDir, drain },
     { flags: given, env: process.env, file: await readConfigFile(process.cwd()) },
@@ -40,12 +50,25 @@ export async function runScaleWorkers(
       `no cluster started by \`triad up\` is running in ${files.dataDir}`,
     );
   }
-  const plan = { ...readPlan(files), workers: count.value };
+  // Only a supervisor that knows pools names one for each worker.
+  if (
+    pool !== DEFAULT_POOL &&
+    state.children.some((child) => child.kind === "worker" && child.pool === undefined)
+  )
+    throw new TriadError(
+      "TRIAD_NOT_AVAILABLE",
+      "an earlier version has started this cluster; run `triad down` and `triad up` once, or use `triad worker --pool`",
+    );
+  const before = readPlan(files);
+  const plan =
+    pool === DEFAULT_POOL
+      ? { ...before, workers: count.value }
+      : { ...before, pools: { ...before.pools, [pool]: count.value } };
   writePlan(files, plan);
   signal(state.supervisor, "SIGHUP");
   const drainMs = settings.drain ?? plan.drainMs ?? DRAIN_MS;
   const { workers, cut } = await withProgress(`scaling to ${count.value} workers`, (say) =>
-    settled(plan, { files, drainMs, say }),
+    settled(plan, pool, { files, drainMs, say }),
   );
   noteCut(cut, drainMs);
   if (asJson === true)
@@ -59,9 +82,11 @@ export async function runScaleWorkers(
 
 async function settled(
   plan: ClusterPlan,
+  pool: string,
   leaving: Draining,
 ): Promise<{ readonly workers: readonly ChildState[]; readonly cut: number }> {
   const { files, say } = leaving;
+  const count = getPoolSizes(plan).get(pool) ?? 0;
   const token = apiToken();
   let until = performance.now() + SCALE_MS_MAX;
   let cut = 0;
@@ -74,7 +99,8 @@ async function settled(
       );
     // Excludes workers of a version that is being tried or removed.
     const workers = state.children.filter(
-      ({ kind, group }) => kind === "worker" && group === plan.teamVersion,
+      (child) =>
+        child.kind === "worker" && child.group === plan.teamVersion && getPool(child) === pool,
     );
     const pids = workers.flatMap(({ process }) => (process === undefined ? [] : [process.pid]));
     const surplus = workers.flatMap((one) =>
@@ -83,26 +109,23 @@ async function settled(
         : [],
     );
     // The supervisor lets them go one after the other.
-    if (
-      surplus.length > 0 &&
-      workers.filter((one) => one.surplus !== true).length <= plan.workers
-    ) {
+    if (surplus.length > 0 && workers.filter((one) => one.surplus !== true).length <= count) {
       cut += await drainWorkers(surplus, leaving);
       until = performance.now() + SCALE_MS_MAX;
     }
     const up = await workersUp(plan, token);
     const draining = workers.filter((one) => one.stopping || one.surplus === true).length;
     if (
-      workers.length === plan.workers &&
+      workers.length === count &&
       draining === 0 &&
-      pids.length === plan.workers &&
+      pids.length === count &&
       pids.every((pid) => up.has(pid))
     )
       return { workers, cut };
     // The supervisor follows the latest request. If another command has replaced ours, our number
     // will never be reached.
-    const { workers: wanted } = readPlan(files);
-    if (wanted !== plan.workers)
+    const wanted = getPoolSizes(readPlan(files)).get(pool) ?? 0;
+    if (wanted !== count)
       throw new TriadError(
         "TRIAD_UP_FAILED",
         `another \`triad scale workers\` changed the number to ${wanted} in the meantime`,

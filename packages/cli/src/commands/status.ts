@@ -1,10 +1,12 @@
 /** `triad status`: shows the cluster as one coordinator sees it. */
 import {
+  type ClusterView,
   type CoordinatorView,
   clusterFaults,
   clusterHealth,
   type HealthState,
   messageOf,
+  servesPool,
 } from "@triad/protocol/words";
 import { withLogs } from "../cluster/known-logs.ts";
 import { type ClusterFlags, connectCluster, dataFiles } from "../connect.ts";
@@ -24,6 +26,14 @@ function roleOf({ role, learner }: CoordinatorView): string {
 function diskOf({ diskFreeBytes, diskFull }: CoordinatorView): string {
   const text = diskFreeBytes === undefined ? "—" : sizeText(diskFreeBytes);
   return diskFull === true ? styled("red", text) : text;
+}
+
+function showPools({ pools = [], workers }: ClusterView): string {
+  const rows = pools.map(({ pool, waiting }) => {
+    const up = workers.filter((worker) => worker.state === "up" && servesPool(worker, pool));
+    return [pool, up.map(({ id }) => id).join(", ") || "none", waiting];
+  });
+  return table(["POOL", "WORKERS", "TASKS WAITING"], rows);
 }
 
 export async function runStatus(
@@ -96,6 +106,7 @@ export async function runStatus(
       `\n${table(["CALLS OF", "FAILED IN 10 MIN", "LAST ERROR"], rows, { texts: ["LAST ERROR"] })}`,
     );
   }
+  if (view.pools !== undefined) data(`\n${showPools(view)}`);
   if (view.outages !== undefined) {
     const rows = view.outages.map(({ services, tasks, since, reason }) => [
       services.join(", "),

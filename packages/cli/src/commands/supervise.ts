@@ -181,8 +181,9 @@ function reloadPlan(
 }
 
 /**
- * Starts workers or lets them go, until each version has as many as the plan says. New workers get
- * free ids, and the newest ones go first. So do workers of versions that the plan does not name.
+ * Starts workers or lets them go, until each version has as many in each pool as the plan says. New
+ * workers get free ids, and the newest ones go first. So do workers of versions that the plan does
+ * not name.
  * The command that has changed the plan drains them.
  */
 function setWorkers(
@@ -195,7 +196,7 @@ function setWorkers(
   const all = supervisor.active("worker");
   const wanted = workersOf(plan);
   for (const one of wanted) {
-    const active = all.filter(({ group }) => group === one.version);
+    const active = all.filter(({ group, pool }) => group === one.version && pool === one.pool);
     for (let n = active.length; n < one.workers; n++)
       supervisor.add(
         workerChild(plan, files, freeWorkerId(new Set([...supervisor.names, ...retired])), one),

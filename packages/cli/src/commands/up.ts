@@ -9,7 +9,7 @@ import { ClusterFiles } from "../cluster/cluster-files.ts";
 import { noteCut } from "../cluster/drain.ts";
 import { keepCode, noteWanted } from "../cluster/kept-versions.ts";
 import { type Launched, launch } from "../cluster/launch.ts";
-import { type ClusterPlan, natsUrlFor } from "../cluster/plan.ts";
+import { type ClusterPlan, countWorkers, natsUrlFor } from "../cluster/plan.ts";
 import {
   COORDINATORS_DEFAULT,
   HTTP_DEFAULT,
@@ -35,6 +35,7 @@ export interface UpFlags {
   readonly host?: string;
   readonly coordinators?: string;
   readonly workers?: string;
+  readonly pools?: string;
   readonly threads?: string;
   readonly http?: string;
   readonly dataDir?: string;
@@ -81,7 +82,7 @@ export async function runUp(flags: UpFlags): Promise<number> {
       keepCode(files, kept);
       noteWanted(files, kept.version);
       launched = await withProgress(
-        `starting ${counted(plan.identity.coordinators.length, "coordinator")} and ${counted(plan.workers, "worker")}`,
+        `starting ${counted(plan.identity.coordinators.length, "coordinator")} and ${counted(countWorkers(plan), "worker")}`,
         (say) => launch(plan, files, { token, signal: interrupted.signal, say }),
       );
       if (plan.identity.coordinators.length < grown) {
@@ -179,6 +180,7 @@ async function settingsOf(flags: UpFlags): Promise<Settings> {
       host,
       coordinators,
       workers,
+      pools: settings.pools,
       threads,
       http,
       dataDir,

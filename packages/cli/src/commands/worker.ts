@@ -11,7 +11,7 @@ import { supervisedExitCodeOf, withFinalExit } from "../exit-code.ts";
 import { withOwnCredentials } from "../nats/own-credentials.ts";
 import { defaultTeamFile, drain, logLevel, nats, team, threads } from "../settings.ts";
 import { parsePart } from "../values.ts";
-import { workerHost, workerPort } from "../worker-settings.ts";
+import { workerHost, workerPools, workerPort } from "../worker-settings.ts";
 
 export interface WorkerFlags {
   readonly nats?: string;
@@ -23,6 +23,7 @@ export interface WorkerFlags {
   readonly httpPort?: string;
   readonly logLevel?: string;
   readonly share?: string;
+  readonly pool?: string;
   readonly drain?: string;
 }
 
@@ -37,7 +38,16 @@ async function work(flags: WorkerFlags): Promise<number> {
     file: await readConfigFile(process.cwd()),
   };
   const settings = resolveSettings(
-    { nats, team, threads, httpHost: workerHost, httpPort: workerPort, drain, logLevel },
+    {
+      nats,
+      team,
+      threads,
+      httpHost: workerHost,
+      httpPort: workerPort,
+      pool: workerPools,
+      drain,
+      logLevel,
+    },
     layers,
   );
   if (settings.nats === undefined)
@@ -72,6 +82,7 @@ async function work(flags: WorkerFlags): Promise<number> {
     ...(flags.cluster === undefined ? {} : { cluster: flags.cluster }),
     ...(settings.threads === undefined ? {} : { threads: settings.threads }),
     ...(settings.drain === undefined ? {} : { drainMs: settings.drain }),
+    ...(settings.pool && { pools: settings.pool }),
     ...(share === undefined ? {} : { share: share.value }),
     ...(kept === undefined ? {} : { code: kept.code }),
   };

@@ -28,8 +28,11 @@ export interface ChildSpec {
   /** Unique: `c1`, `w2`, `nats`. */
   readonly name: string;
   readonly kind: ChildKind;
-  /** Children of one kind and group are interchangeable. Absent: the whole kind is one group. */
+  /**
+   * Children of one kind, group and pool are interchangeable. Absent: the whole kind is one group.
+   */
   readonly group?: string;
+  readonly pool?: string;
   readonly command: string;
   /**
    * Evaluated at every start, because flags may change: `--bootstrap`, for example, or a check that

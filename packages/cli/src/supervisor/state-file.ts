@@ -11,6 +11,7 @@ export interface ChildState {
   readonly name: string;
   readonly kind: ChildKind;
   readonly group?: string;
+  readonly pool?: string;
   /** Absent while the child waits for its next start. */
   readonly process?: ProcessIdentity;
   /** The child is being stopped on purpose and will not be started again. */

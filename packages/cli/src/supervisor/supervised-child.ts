@@ -209,6 +209,7 @@ export class SupervisedChild {
       name: this.spec.name,
       kind: this.spec.kind,
       ...(this.spec.group === undefined ? {} : { group: this.spec.group }),
+      ...(this.spec.pool === undefined ? {} : { pool: this.spec.pool }),
       ...(identity === undefined ? {} : { process: identity }),
       stopping: this.#stopping,
       ...(this.#surplus ? { surplus: true as const } : {}),

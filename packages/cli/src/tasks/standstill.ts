@@ -7,7 +7,7 @@ import { answerShape } from "./answer-shape.ts";
 /** Undefined if nothing is known to hold the task up. Questions are shown by `questionLines`. */
 export function standstillOf(
   { status, queuedBehind, startAt, sleepsUntil, undoing, outage }: TaskView,
-  { workers, leader }: ClusterView,
+  { workers, leader, pools }: ClusterView,
 ): string | undefined {
   if (sleepsUntil !== undefined) return `the task sleeps until ${sleepsUntil}`;
   if (outage !== undefined)
@@ -20,6 +20,9 @@ export function standstillOf(
   if (undoing !== undefined) return `the task undoes its work, and is then ${undoing}`;
   if (leader === null)
     return "the cluster has no leader: nothing is committed until a majority of its coordinators is up (`triad status`)";
+  const empty = pools?.find((pool) => pool.workers === 0 && pool.waiting > 0)?.pool;
+  if (empty !== undefined)
+    return `the pool ${empty} has no worker: the tasks of its agents wait until \`triad worker --pool ${empty}\` starts one`;
   if (workers.some(({ state }) => state === "up")) return undefined;
   return "no worker is up: the task waits until one is (`triad status` lists them, `triad worker` starts one)";
 }

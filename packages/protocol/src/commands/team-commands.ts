@@ -3,7 +3,7 @@ import { z } from "zod";
 import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
 import { manifestSchema } from "../team/triple.ts";
-import { optional, type Shape, text, token, whole } from "../wire/schema-parts.ts";
+import { list, optional, type Shape, text, token, whole } from "../wire/schema-parts.ts";
 
 /** SHA-256 in hex. */
 const digest = text(64);
@@ -72,6 +72,8 @@ export const registerWorker = z.object({
    * 4, so it may be reported later too.
    */
   checksMessages: optional(z.boolean()),
+  /** The pools whose agents it runs. If absent: the default pool. From feature level 5. */
+  pools: optional(list(token, limits.POOLS_MAX, 1)),
 });
 export interface RegisterWorker extends Shape<typeof registerWorker> {}
 

@@ -175,6 +175,22 @@ function noWorkerFault(view: ClusterView, now: number): ClusterFault | undefined
   };
 }
 
+/** A pool may be scaled to zero, so it is a fault only while tasks wait for it. */
+function findEmptyPools(view: ClusterView): ClusterFault | undefined {
+  const empty = (view.pools ?? []).filter(({ workers, waiting }) => workers === 0 && waiting > 0);
+  const [first] = empty;
+  if (first === undefined) return undefined;
+  const tasks = empty.reduce((sum, { waiting }) => sum + waiting, 0);
+  const flag = `--pool ${first.pool}`;
+  return {
+    key: "workers",
+    state: "bad",
+    title: `${plural(empty.length, "pool")} without a worker: ${empty.map(({ pool }) => pool).join(", ")}`,
+    what: `${plural(tasks, "task")} will wait until one is up.`,
+    next: `Start one with ${command(view, `scale workers 1 ${flag}`)}, or on another machine with \`triad worker ${flag}\`.`,
+  };
+}
+
 /**
  * Another worker may have taken its place under another name, so it is reported only for a while.
  */
@@ -209,7 +225,7 @@ export function describeUnreadTexts({
 export function clusterFaults(view: ClusterView, now: number): readonly ClusterFault[] {
   const down = downFault(view, now);
   const hasMajority = down?.key !== "majority";
-  const noWorker = noWorkerFault(view, now);
+  const noWorker = findEmptyPools(view) ?? noWorkerFault(view, now);
   const disk = diskFault(view);
   const faults: (ClusterFault | undefined)[] = [
     hasMajority ? undefined : down,

@@ -96,6 +96,8 @@ const agent = z.object({
   toolNames: optional(
     list(z.object({ name: text(limits.NAME_LENGTH_MAX), asks: z.boolean() }), limits.EXAMPLES_MAX),
   ),
+  /** Only the workers of this pool run it. From feature level 5. */
+  pool: optional(token),
   model: optional(text(512)),
   timeoutMs: z.number().int().min(1).max(limits.TIMEOUT_MS_MAX),
   retry,

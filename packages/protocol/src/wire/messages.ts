@@ -94,7 +94,9 @@ export interface DispatchHead extends Shape<typeof head> {}
 
 const item = head.extend({
   body: bytesMax(limits.FRAME_BYTES_MAX),
-  /** Set if the body is too large for one message, and this is a part of it. From feature level 5. */
+  /**
+   * Set if the body is too large for one message, and this is a part of it. From feature level 5.
+   */
   part: optional(z.object({ offset: whole, total: whole.max(limits.DISPATCH_BODY_BYTES_MAX) })),
 });
 /**
@@ -355,6 +357,8 @@ const status = z.object({
   levels: optional(levels),
   /** Models for which calls are waiting. Sent by the leader, which decides when they may begin. */
   models: optional(list(modelLineSchema, limits.MODEL_LINES_SHOWN)),
+  /** The tasks that wait for a place in each pool. Sent by the leader. */
+  poolQueues: optional(list(z.object({ pool: token, waiting: whole }), limits.POOLS_MAX)),
   /** Its clock, in milliseconds since the epoch. Absent in older versions. */
   clockMs: optional(whole),
   /** How the process runs. Absent in older versions. */

@@ -10,7 +10,14 @@
  * listed here. All others become `other`.
  */
 
-import { ALL_ROUTE_REASONS, END_STATUSES, type EndStatus, limits, REFUSALS } from "@triad/protocol";
+import {
+  ALL_ROUTE_REASONS,
+  type ClusterView,
+  END_STATUSES,
+  type EndStatus,
+  limits,
+  REFUSALS,
+} from "@triad/protocol";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { Clock } from "../../ports.ts";
 import { BoundedLabel } from "./bounded-label.ts";
@@ -143,6 +150,18 @@ export class Metrics {
     name: "triad_model_calls_waiting",
     help: "Calls that wait for the limits of a model, for the longest lines. More workers don't help them. Every coordinator shows the leader's figures: take the maximum.",
     labelNames: ["model"],
+    registers: [this.registry],
+  });
+  readonly poolTasksWaiting: Gauge<"pool"> = new Gauge({
+    name: "triad_pool_tasks_waiting",
+    help: "Tasks that wait for a place in a pool of workers, if the team has pools. Every coordinator shows the leader's figures: take the maximum.",
+    labelNames: ["pool"],
+    registers: [this.registry],
+  });
+  readonly poolWorkers: Gauge<"pool"> = new Gauge({
+    name: "triad_pool_workers",
+    help: `Workers that are up in a pool, if the team has pools. ${FROM_LOG}`,
+    labelNames: ["pool"],
     registers: [this.registry],
   });
   readonly webhooks: Counter<"outcome"> = this.#labelled(
@@ -305,6 +324,15 @@ export class Metrics {
     this.effects = new OutcomeCounter(effects, EFFECT_OUTCOMES);
 
     this.#stopMeasuring = measureProcess(this.registry, clock);
+  }
+
+  setPools(pools: ClusterView["pools"] = []): void {
+    this.poolTasksWaiting.reset();
+    this.poolWorkers.reset();
+    for (const { pool, workers, waiting } of pools) {
+      this.poolTasksWaiting.set({ pool }, waiting);
+      this.poolWorkers.set({ pool }, workers);
+    }
   }
 
   taskEnded(status: EndStatus): void {

@@ -18,6 +18,7 @@ import type { Clock } from "../../ports.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import type { LiveIndex } from "../live/live-index.ts";
 import type { ClusterTime } from "./cluster-time.ts";
+import { describePools } from "./pool-status.ts";
 
 export interface PeerAddress {
   readonly id: string;
@@ -188,7 +189,8 @@ export class ClusterKnowledge {
       .map((line) => ({ ...line, since: new Date(line.since).toISOString() }));
     const callFailures = this.ports.index.calls.listFailures(state, this.ports.clock.wallMs());
     const unreadTexts = this.ports.index.texts.unread.summary;
-    const { models = [] } = newest.find((status) => status.id === leader) ?? {};
+    const leaderStatus = newest.find((status) => status.id === leader);
+    const { models = [] } = leaderStatus ?? {};
     return {
       cluster: this.ports.cluster,
       ...(team === undefined ? {} : { team }),
@@ -208,6 +210,7 @@ export class ClusterKnowledge {
       ),
       workers: this.workers(),
       tasks: this.tasks(),
+      ...describePools(state, leaderStatus),
       ...(models.length === 0 ? {} : { models }),
       ...(outages.length === 0 ? {} : { outages }),
       ...(callFailures.length === 0 ? {} : { callFailures }),
@@ -257,7 +260,7 @@ export class ClusterKnowledge {
   private workers(): ClusterView["workers"] {
     const tx = this.ports.state;
     const agents = tx.team()?.agents.length ?? 0;
-    return tx.workers().map(({ id, pid, state, threads, http, version, down }) => ({
+    return tx.workers().map(({ id, pid, state, threads, http, version, pools, down }) => ({
       id,
       pid,
       state,
@@ -266,6 +269,7 @@ export class ClusterKnowledge {
       inFlight: this.ports.index.heldBy(id).size,
       http,
       ...(version === undefined ? {} : { version }),
+      ...(pools && { pools: [...pools] }),
       ...(down === undefined ? {} : { downSince: iso(down.at), lost: down.isLost }),
     }));
   }

@@ -237,6 +237,9 @@ export const workerView = z.object({
   inFlight: whole,
   http: z.string().describe("Address of its /metrics and /healthz. Empty if it has none."),
   version: optional(z.string().describe("Version of the team that it runs.")),
+  pools: optional(z.array(z.string())).describe(
+    "The pools whose agents it runs. If absent: `default`.",
+  ),
   downSince: optional(time),
   lost: optional(z.boolean()).describe(
     "If it is down: whether it crashed or fell silent, instead of stopping in an orderly way.",
@@ -278,6 +281,11 @@ export const clusterView = z
       "Without a leader: since when this coordinator has heard of none.",
     ),
     workers: z.array(workerView),
+    pools: optional(
+      z.array(z.object({ pool: z.string(), workers: whole, waiting: whole })),
+    ).describe(
+      "Set if an agent names a pool: the workers that are up in each, and the tasks that wait for a place there.",
+    ),
     tasks: z.object({
       running: whole,
       completed: whole,

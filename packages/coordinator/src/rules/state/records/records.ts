@@ -118,6 +118,8 @@ export interface TeamRecord {
   /** From level 5 on, like `userFileMib`. */
   readonly defaults?: DefaultsVersion;
   readonly userFileMib?: number;
+  /** The pools of its agents, if one of them names any. From level 5 on. */
+  readonly pools?: readonly string[];
 }
 
 export interface AgentRecord {

@@ -15,6 +15,8 @@ export interface WorkerRecord {
    * Whether its team has guardrails for messages. Absent if it knows no checks. From level 4 on.
    */
   readonly checksMessages?: boolean;
+  /** As in RegisterWorker. From level 5 on. */
+  readonly pools?: readonly string[];
   /** Log time since when it is down, and whether it went without a word. From level 2 on. */
   readonly down?: { readonly at: number; readonly isLost: boolean };
 }

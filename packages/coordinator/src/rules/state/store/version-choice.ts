@@ -5,7 +5,7 @@
  * any of this.
  */
 
-import { type AgentManifest, limits } from "@triad/protocol";
+import { type AgentManifest, getPool, limits, servesPool } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type {
   ConversationTaskRecord,
@@ -177,9 +177,10 @@ export interface Sides {
 }
 
 /**
- * The workers that may take a step of this agent. A change of versions never makes a step wait: if
- * a version has no worker, the other one takes its steps. A version that is being tried with a
- * share of the tasks does not get more of them because the other version is busy.
+ * The workers that may take a step of this agent. Each one's own version names the agent's pool. A
+ * change of versions never makes a step wait: if a version has no worker, the other one takes its
+ * steps. A version that is being tried with a share of the tasks does not get more of them because
+ * the other version is busy.
  */
 export function sidesFor(
   tx: StateReader,
@@ -196,7 +197,11 @@ export function sidesFor(
       tx.conversation(task.conversation)?.hasMessages ||
       contextOf(tx, task) !== undefined
     );
-  const up = tx.workers().filter((worker) => worker.state === "up" && isAble(worker));
+  const isInPool = (worker: WorkerRecord): boolean =>
+    servesPool(worker, getPool(manifestIn(tx, versionOf(tx, worker), agent)));
+  const up = tx
+    .workers()
+    .filter((worker) => worker.state === "up" && isAble(worker) && isInPool(worker));
   const rollout = tx.rollout();
   if (rollout === undefined || up.every((worker) => versionOf(tx, worker) === rollout.current))
     return { own: up, others: [] };

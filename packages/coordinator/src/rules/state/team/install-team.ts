@@ -5,6 +5,7 @@
 
 import {
   type AgentManifest,
+  listPools,
   SCORING_AGENT,
   type SkillStatistics,
   type TeamManifest,
@@ -58,6 +59,7 @@ export function install(
     throw new Error(`team ${manifest.name}: alpha was not looked at before it was installed`);
   const declared = experiment !== undefined && experiment.edges.length > 0;
   const entry = manifest.agents.find(({ isEntry }) => isEntry === true)?.name;
+  const pools = listPools([...manifest.agents, ...extras.map((extra) => extra.manifest)]);
   tx.put(keys.team, {
     name: manifest.name,
     digest,
@@ -69,6 +71,7 @@ export function install(
     agents: [...names, ...added],
     ...(added.length === 0 ? {} : { extras: added }),
     ...(entry === undefined ? {} : { entry }),
+    ...(pools && { pools }),
     ...(manifest.userRetentionMs === undefined
       ? {}
       : { userRetentionMs: manifest.userRetentionMs }),

@@ -183,6 +183,7 @@ export function registerWorker(app: Application, command: RegisterWorker): Comma
     threads,
     http,
     state: "up",
+    ...(command.pools && { pools: command.pools }),
     ...(command.version === undefined ? {} : { version }),
     ...checks,
   });
