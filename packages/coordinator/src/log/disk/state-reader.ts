@@ -1,10 +1,5 @@
-/**
- * Reads a whole applied state in a separate process and reports what it found:
- * `node state-reader.ts FOLDER MS`. Started only by state-check.ts. A damaged page can crash the
- * reader in native code, and this process has nothing to lose.
- */
-import { decodeCanonical } from "@triad/protocol";
 import { open } from "lmdb";
+import { decodeRecord } from "./record-compression.ts";
 import type { StateReading } from "./state-check.ts";
 import { STATE_KEYS } from "./state-keys.ts";
 
@@ -22,7 +17,7 @@ function readAll(): StateReading {
   let records = 0;
   for (const { key, value } of db.getRange({ snapshot: true })) {
     try {
-      decodeCanonical(value);
+      decodeRecord(value);
     } catch (error) {
       return {
         records,

@@ -1,0 +1,46 @@
+/**
+ * Compresses large records in the state's file. lmdb gives a value above 2 KB whole pages, so a
+ * round of 5 KB would take 8.
+ *
+ * Only the file has this form. Hashes are made of the canonical bytes before, and each coordinator
+ * compresses for itself. So their compressors may differ, and a file may hold both forms.
+ */
+import { setImmediate } from "node:timers/promises";
+import { constants, zstdCompressSync, zstdDecompressSync } from "node:zlib";
+import { decodeCanonical } from "@triad/protocol";
+import type { StateRecord } from "../../rules/state/records/records.ts";
+import { kindOf } from "./record-kinds.ts";
+
+/**
+ * Below this level, the previous release must be able to read the file, its snapshots and backups.
+ */
+export const COMPRESSED_FROM_LEVEL = 5;
+/** Smaller records would gain too little for the time. */
+const BYTES_MIN = 900;
+const SLICE_MS = 10;
+/** How a frame of zstd begins. No canonical value does. */
+const MAGIC = [0x28, 0xb5, 0x2f, 0xfd] as const;
+const OPTIONS = { params: { [constants.ZSTD_c_checksumFlag]: 1 } };
+
+/** Replaces the large texts among these records. Lets the event loop go on meanwhile. */
+export async function compressRecords(records: Map<string, Uint8Array | null>): Promise<void> {
+  let sinceMs = performance.now();
+  for (const [key, bytes] of records) {
+    if (bytes === null || bytes.length < BYTES_MIN || kindOf(key).hasText !== true) continue;
+    const compressed = zstdCompressSync(bytes, OPTIONS);
+    if (compressed.length < bytes.length) records.set(key, compressed);
+    if (performance.now() - sinceMs < SLICE_MS) continue;
+    await setImmediate();
+    sinceMs = performance.now();
+  }
+}
+
+/** The canonical bytes of a stored record. */
+export function expandRecord(stored: Uint8Array): Uint8Array {
+  if (!MAGIC.every((byte, at) => stored[at] === byte)) return stored;
+  // lmdb's shared buffer is longer than its `length`.
+  return zstdDecompressSync(stored.subarray(0, stored.length));
+}
+
+export const decodeRecord = (stored: Uint8Array): StateRecord =>
+  decodeCanonical(expandRecord(stored)) as unknown as StateRecord;
