@@ -6,7 +6,7 @@ import type { ModelAnswer } from "@triad/protocol";
 import { simulateReadableStream } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { z } from "zod";
 import { wrapModelObject } from "../src/adapters/models/ai-sdk-model.ts";
 import { repairStream } from "../src/adapters/models/chat-stream.ts";
@@ -151,4 +151,24 @@ test.each<[LanguageModelV4FinishReason | undefined, boolean]>([
     },
   };
   expect(ends).toMatchObject(Array(2).fill(isWhole ? { status: "fulfilled" } : failure));
+});
+
+test("a fast model's first words go on at once, and later ones together after a moment", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>();
+  const [writer, reader] = [writable.getWriter(), repairStream(readable.getReader()).getReader()];
+  const send = (content: string) =>
+    writer.write(Buffer.from(`data: ${JSON.stringify({ choices: [{ delta: { content } }] })}\n\n`));
+  const receive = async () => Buffer.from((await reader.read()).value ?? []).toString();
+  for (const word of "abcdefgh") {
+    await send(word);
+    expect(await receive()).toContain(`"${word}"`);
+  }
+  for (const word of "ijk") await send(word);
+  await vi.advanceTimersByTimeAsync(50);
+  expect(await receive()).toContain('"ijk"');
+  await send("end");
+  await writer.close();
+  expect(await receive()).toContain('"end"');
 });
