@@ -7,11 +7,13 @@ import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { parseArgs } from "node:util";
 import { TestCluster } from "@triad/testkit";
+import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
 import { medianAndRange } from "./shared/statistics.ts";
 import { READERS } from "./teams/calls.ts";
 
 exitWithHelpIfAsked(import.meta.filename);
+cleanUpAtExit();
 
 const { values } = parseArgs({ options: { rounds: { type: "string", default: "5" } } });
 const STEPS = 30;

@@ -17,6 +17,7 @@ import {
   scaleUp,
   type Trial,
 } from "./elastic/trials.ts";
+import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { describeMachine } from "./shared/machine.ts";
 
 const PARTS = {
@@ -38,6 +39,7 @@ Options
   --tasks N          tasks while workers come and go, and the first load (default: 30)
   --long N           rounds of the task that is deleted (default: 10000)
   --seconds SECONDS  how long each load is tried in the search for the best one (default: 20)
+  --rounds N         the last round of a task that counts in the overload, at most 40 (default: 20)
   --json FILE        also write the table as JSON
 `;
 
@@ -48,6 +50,7 @@ function optionsOf() {
     tasks: number("30"),
     long: number("10000"),
     seconds: number("20"),
+    rounds: number("20"),
   };
   const options = { ...numbers, json: { type: "string" }, help: { type: "boolean" } } as const;
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
@@ -61,12 +64,14 @@ function optionsOf() {
     if (Number.isFinite(value) && value > 0) return value;
     throw new Error(`--${name} must be a number above 0`);
   };
+  if (positive("rounds") > 40) throw new Error("--rounds must be at most 40");
   const sizes = { tasks: Math.ceil(positive("tasks")), longRounds: Math.ceil(positive("long")) };
   return {
     help: values.help,
     json: values.json,
     parts,
     ...sizes,
+    lastRound: positive("rounds"),
     thinkMs: 1_000 * positive("think"),
     measureMs: 1_000 * positive("seconds"),
   };
@@ -86,18 +91,9 @@ async function measure(
     env,
   });
   const say = (line: string): void => void process.stderr.write(`${line}\n`);
-  // The cluster runs detached, so a signal must not end this process before it.
-  const stopped = new Promise<never>((_resolve, reject) => {
-    for (const name of ["SIGINT", "SIGTERM"])
-      process.once(name, () => reject(new Error("interrupted")));
-  });
   const rows: Row[] = [];
   for (const trial of parts.flatMap((name) => PARTS[name])) {
-    const row = await Promise.race([
-      trial({ ...settings, cluster, jobs, say }),
-      model.failed,
-      stopped,
-    ]);
+    const row = await Promise.race([trial({ ...settings, cluster, jobs, say }), model.failed]);
     say(`${row.what}: ${row.measured}`);
     rows.push(row);
   }
@@ -118,6 +114,7 @@ async function main(): Promise<number> {
     process.stdout.write(HELP);
     return 0;
   }
+  cleanUpAtExit();
   const rows = await measure(parts, settings);
   const lines = rows.map(
     ({ what, target, measured, isMet }) =>
@@ -140,5 +137,5 @@ const code = await main().catch((error: unknown) => {
   );
   return 1;
 });
-// A trial that was interrupted still has its timers.
+// A trial that has failed still has its timers.
 process.stdout.write("", () => process.exit(code));

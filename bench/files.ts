@@ -12,6 +12,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { TriadClient } from "@triad/client";
 import { urlOf } from "./path/one-process.ts";
+import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { describeMachine } from "./shared/machine.ts";
 import { anonymousMib, cpuUs, rssMib } from "./shared/processes.ts";
 import { medianAndRange } from "./shared/statistics.ts";
@@ -69,6 +70,7 @@ if (parseArgs({ options: { help: { type: "boolean" } } }).values.help === true) 
   );
   process.exit(0);
 }
+cleanUpAtExit();
 const folder = mkdtempSync(join(tmpdir(), "triad-bench-files-"));
 const args = [
   "dev",

@@ -9,11 +9,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
 import { urlOf } from "./path/one-process.ts";
+import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
 import { anonymousMib, rssMib } from "./shared/processes.ts";
 import { medianAndRange } from "./shared/statistics.ts";
 
 exitWithHelpIfAsked(import.meta.filename);
+cleanUpAtExit();
 
 const ROOT = join(import.meta.dirname, "..");
 const RUNS = 7;

@@ -11,12 +11,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TestCluster } from "@triad/testkit";
 import { followHop, type Notes, STAGES, type Step } from "./path/hop-stages.ts";
+import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
 import { LONG_HOPS, Load } from "./shared/load.ts";
 import { cpuUs } from "./shared/processes.ts";
 import { median, quantile } from "./shared/statistics.ts";
 
 exitWithHelpIfAsked(import.meta.filename);
+cleanUpAtExit();
 
 const [chains = 6] = process.argv.slice(2).map(Number);
 const SETTLE_MS = 3_000;

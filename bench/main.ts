@@ -10,6 +10,7 @@ import { basename, join } from "node:path";
 import { PATH_HELP, type PathOptions, readOptions } from "./path/options.ts";
 import { renderReport } from "./path/report.ts";
 import { type PathResults, runPath } from "./path/run.ts";
+import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { progressLine } from "./shared/progress-line.ts";
 
 const FAILED = 1;
@@ -39,6 +40,7 @@ async function path(args: readonly string[]): Promise<number> {
     process.stdout.write(PATH_HELP);
     return 0;
   }
+  cleanUpAtExit();
   let results: PathResults;
   try {
     results = await runPath(options, ["bench path", ...args].join(" "), progressLine);

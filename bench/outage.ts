@@ -13,11 +13,13 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { TestCluster } from "@triad/testkit";
+import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { exitWithHelpIfAsked } from "./shared/help.ts";
 import { describeMachine } from "./shared/machine.ts";
 import { progressLine } from "./shared/progress-line.ts";
 
 exitWithHelpIfAsked(import.meta.filename);
+cleanUpAtExit();
 const { values } = parseArgs({
   options: {
     chats: { type: "string", default: "500" },

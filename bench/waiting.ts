@@ -16,6 +16,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { TriadClient } from "@triad/client";
 import { urlOf } from "./path/one-process.ts";
+import { cleanUpAtExit } from "./shared/clean-exit.ts";
 import { copyTasks } from "./shared/copy-tasks.ts";
 import { describeMachine } from "./shared/machine.ts";
 import { anonymousMib, cpuUs, rssMib } from "./shared/processes.ts";
@@ -126,6 +127,7 @@ if (!isValid || values.help === true) {
 }
 const row = (cells: readonly (string | number)[]): unknown =>
   process.stdout.write(`| ${cells.join(" | ")} |\n`);
+cleanUpAtExit();
 const folder = mkdtempSync(join(tmpdir(), "triad bench "));
 let dev = await start(folder);
 const memory = (): string =>

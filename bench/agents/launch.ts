@@ -16,6 +16,8 @@ export interface Launch {
   readonly peers: string;
   readonly port?: number | undefined;
   readonly profile?: string | undefined;
+  /** A file from which the results of tools are cut. */
+  readonly texts?: string | undefined;
   readonly signal: AbortSignal;
   say(progress: string): void;
 }
@@ -25,7 +27,7 @@ export const TRIAL_PORTS = SYSTEM_PORTS + 1;
 
 export async function launch(
   trial: Trial,
-  { peers, port, profile, signal, say }: Launch,
+  { peers, port, profile, texts, signal, say }: Launch,
 ): Promise<Outcome> {
   const firstPort = port ?? (await freePorts(TRIAL_PORTS));
   const folder = mkdtempSync(join(tmpdir(), "triad bench "));
@@ -49,6 +51,7 @@ export async function launch(
   const mark = randomUUID();
   // LangChain must send no traces, whatever the environment says.
   const env = markedEnvironment(mark, {
+    BENCH_TEXTS: texts ?? "",
     LANGSMITH_TRACING: "false",
     LANGCHAIN_TRACING_V2: "false",
   });

@@ -1,14 +1,17 @@
-/** The processor time of a model call in support chats, and of a round of a long task. */
+/** The processor time of a model call in support chats, and of a round of long tasks. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
-import { FINAL_ANSWER, LongTask, supportReply } from "./scripts.ts";
+import { FINAL_ANSWER, LongTask, ParallelTasks, supportReply } from "./scripts.ts";
 import type { System } from "./system.ts";
+import { TriadSystem } from "./triad-system.ts";
 import type { Figures, Stage } from "./trial.ts";
 import { chatOf } from "./workload.ts";
 
 const CHATS_AT_ONCE = 16;
 const TOKEN_MS = 5;
 const WARM_ROUNDS = 60;
+const WARM_TASKS = 16;
+const PARALLEL_ROUNDS = 30;
 /**
  * Work that a system puts off counts too, such as a checkpoint. So does its idle work in this time.
  */
@@ -88,5 +91,39 @@ export async function measureTask(
     summaries: task.summaries,
     "peak MiB": system.usage().peakMib,
     "anonymous MiB at the end": system.usage().anonymousMib,
+  };
+}
+
+export async function measureParallel({
+  system,
+  model,
+  size,
+  rounds = PARALLEL_ROUNDS,
+  say,
+}: Stage): Promise<Figures> {
+  const run = async (tasks: ParallelTasks): Promise<void> => {
+    model.script = (request) => tasks.reply(request);
+    await Promise.all(
+      tasks.inputs.map((input) =>
+        system.ask({ to: "coder", conversation: randomUUID(), input }, FINAL_ANSWER),
+      ),
+    );
+  };
+  const triad = system instanceof TriadSystem ? system : undefined;
+  await system.start();
+  say("warming up");
+  await run(new ParallelTasks(Math.min(size, WARM_TASKS), rounds));
+  const bytesBefore = (await triad?.readStateBytes()) ?? 0;
+  say(`${size} tasks of ${rounds} rounds`);
+  const tasks = new ParallelTasks(size, rounds);
+  const cpuMs = await cpuMsOf(system, () => run(tasks));
+  const allRounds = size * rounds;
+  const stateBytes = triad && (await triad.readStateBytes()) - bytesBefore;
+  return {
+    "processor ms a round": cpuMs / allRounds,
+    "rounds of a task": rounds,
+    "KB of prompts a round": tasks.promptBytes / allRounds / 1024,
+    ...(stateBytes !== undefined && { "KB of state a round": stateBytes / allRounds / 1024 }),
+    "peak MiB": system.usage().peakMib,
   };
 }

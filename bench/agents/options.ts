@@ -1,4 +1,6 @@
 /** The options of `bench agents`, and the trials that they ask for. */
+
+import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { HUNDRED } from "./measure-long.ts";
@@ -9,7 +11,7 @@ interface Plan {
   readonly systems: readonly SystemName[];
   /** Those that `--systems` may choose beside them. */
   readonly others: readonly SystemName[];
-  readonly sizeOption: "chats" | "rounds" | "conversations" | "seconds";
+  readonly sizeOption: "chats" | "tasks" | "rounds" | "conversations" | "seconds";
   readonly sizes: readonly number[];
   readonly repeats: number;
   readonly limitSeconds: number;
@@ -33,6 +35,14 @@ const PLANS: Readonly<Record<Part, Plan>> = {
     sizes: [200, 1_000],
     repeats: 3,
     limitSeconds: 120,
+  },
+  parallel: {
+    systems: COMPARED,
+    others: ["cluster"],
+    sizeOption: "tasks",
+    sizes: [16, 256],
+    repeats: 3,
+    limitSeconds: 600,
   },
   // A step has at most 256 effects, and a round takes two.
   steps: {
@@ -75,21 +85,24 @@ Measures agents that stream, call tools and have long prompts. The model is simu
 starts its system with empty data, and the systems take turns. Needs Linux. Checks no limits. TMPDIR chooses the disk.
 
 Parts (default: chat task)
-  chat    a streamed model call in support chats: 16 at once, 13 tools, a long system prompt
-  task    a round of a long task, and how much of its prompt no cache can serve
-  steps   the same task as one hand-written turn.generate
-  long    10,000 rounds: late rounds against early ones, memory, reading the task, going on after kill -9
-  many    1,000 and 5,000 conversations that wait for a slow model, on triad dev and on a cluster
-  idle    the share of a core that an idle cluster takes
+  chat      a streamed model call in support chats: 16 at once, 13 tools, a long system prompt
+  task      a round of a long task, and how much of its prompt no cache can serve
+  parallel  a round while 16 and 256 tasks run at once, and the state that Triad keeps of it
+  steps     the same task as one hand-written turn.generate
+  long      10,000 rounds: late rounds against early ones, memory, reading the task, going on after kill -9
+  many      1,000 and 5,000 conversations that wait for a slow model, on triad dev and on a cluster
+  idle      the share of a core that an idle cluster takes
 
 Options
   --systems A,B          any of ${Object.keys(SYSTEM_TITLES).join(", ")}. npm ci installs restate and langgraph once into node_modules/.cache
   --repeats N            trials of each system; the tables have their medians (default: 3; for long, many and idle: 1)
   --chats N,…            conversations of chat (default: 32)
-  --rounds N,…           rounds of task (200,1000), steps (100) and long (10000; whole hundreds, at least 200)
+  --rounds N,…           rounds of task (200,1000), each task of parallel (30), steps (100) and long (10000; whole hundreds, at least 200)
+  --tasks N,…            tasks of parallel (default: 16,256)
+  --texts FILE           cut the results of long tasks from this text, instead of a generated program
   --conversations N,…    conversations of many (default: 1000,5000)
   --seconds N,…          how long idle settles, and how long it then measures (default: 60)
-  --limit SECONDS        time limit of a trial (default: 90 to 480, by the part)
+  --limit SECONDS        time limit of a trial (default: 90 to 600, by the part)
   --port N               use five ports from this one on (default: free ones)
   --profile DIR          write CPU profiles of the systems into this folder, which makes them slower
   --json FILE            write the figures of all trials as JSON
@@ -107,6 +120,7 @@ export interface AgentsOptions {
   readonly trials: readonly (Trial & { readonly repeats: number })[];
   readonly port: number | undefined;
   readonly profile: string | undefined;
+  readonly texts: string | undefined;
   readonly json: string | undefined;
 }
 
@@ -125,7 +139,13 @@ function oneOf<T extends string>(what: string, known: readonly T[], text: string
 /** Returns undefined if help was requested. Throws if the arguments are invalid. */
 export function readAgentsOptions(args: readonly string[]): AgentsOptions | undefined {
   const text = { type: "string" } as const;
-  const sizeOptions = { chats: text, rounds: text, conversations: text, seconds: text };
+  const sizeOptions = {
+    chats: text,
+    tasks: text,
+    rounds: text,
+    conversations: text,
+    seconds: text,
+  };
   const { values, positionals } = parseArgs({
     args: [...args],
     allowPositionals: true,
@@ -136,12 +156,16 @@ export function readAgentsOptions(args: readonly string[]): AgentsOptions | unde
       limit: text,
       port: text,
       profile: text,
+      texts: text,
       json: text,
       ...sizeOptions,
     },
   });
   if (values.help === true) return undefined;
-  const number = (option: "repeats" | "limit" | "port", max?: number): number | undefined =>
+  const number = (
+    option: "repeats" | "rounds" | "limit" | "port",
+    max?: number,
+  ): number | undefined =>
     values[option] === undefined ? undefined : wholeNumber(option, values[option], max);
   const chosen = values.systems
     ?.split(",")
@@ -164,14 +188,16 @@ export function readAgentsOptions(args: readonly string[]): AgentsOptions | unde
       number("repeats") ?? plan.repeats,
       number("limit") ?? plan.limitSeconds,
     ];
+    const ofTasks = part === "parallel" && { rounds: number("rounds") };
     return sizes.flatMap((size) =>
-      systems.map((system) => ({ part, system, size, repeats, limitSeconds })),
+      systems.map((system) => ({ part, system, size, ...ofTasks, repeats, limitSeconds })),
     );
   });
   return {
     trials,
     port: number("port", 65_530),
     profile: values.profile && resolve(values.profile),
+    texts: values.texts && realpathSync(values.texts),
     json: values.json,
   };
 }

@@ -9,6 +9,7 @@ import { type Part, SYSTEM_TITLES } from "./trial.ts";
 const TITLES: Readonly<Record<Part, string>> = {
   chat: "support chats",
   task: "rounds of one task",
+  parallel: "tasks at once",
   steps: "rounds in one hand-written step",
   long: "rounds of one task, with kills",
   many: "conversations at once",

@@ -81,11 +81,11 @@ export async function runAgents(
     for (const ofPart of Map.groupBy(series, ({ part }) => part).values()) {
       for (let repeat = 1; ofPart.some(({ repeats }) => repeat <= repeats); repeat++) {
         for (const one of ofPart.filter(({ failure }) => failure === undefined)) {
-          const { part, system, size, limitSeconds, repeats } = one;
+          const { part, system, size, rounds, limitSeconds, repeats } = one;
           const sayOfTrial = (text: string): void =>
             say(`${part}, ${system}, ${repeat} of ${repeats}: ${text}`);
           const outcome = await launch(
-            { part, system, size, limitSeconds },
+            { part, system, size, rounds, limitSeconds },
             { ...options, peers, signal, say: sayOfTrial },
           );
           if ("figures" in outcome) one.figures.push(outcome.figures);

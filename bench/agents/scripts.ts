@@ -61,6 +61,39 @@ function sharedLength(a: string, b: string): number {
 
 export const FINAL_ANSWER = "The tests pass.";
 
+const asksForSummary = ({ tool_choice, tools = [] }: ChatRequest): boolean =>
+  tool_choice === "none" || tools.length === 0;
+
+function findNewestResult({ messages }: ChatRequest): number {
+  const end = messages.findLastIndex(({ role }) => role === "tool") + 1;
+  return lastResult({ messages: messages.slice(0, end) }) ?? 0;
+}
+
+/** The model's side of many tasks at once. All their results have 4 KB. */
+export class ParallelTasks {
+  promptBytes = 0;
+  /** Each begins with a tag, by which the model knows the task. Summaries keep it. */
+  readonly inputs: readonly string[];
+  readonly #rounds: number;
+  readonly #done = new Map<string, number>();
+
+  constructor(tasks: number, rounds: number) {
+    this.inputs = Array.from({ length: tasks }, (_, n) => `#task${n} A test fails.`);
+    this.#rounds = rounds;
+  }
+
+  reply(request: ChatRequest): ScriptedReply {
+    const prompt = JSON.stringify([request.tools, request.messages]);
+    this.promptBytes += prompt.length;
+    const tag = /#task\d+/.exec(prompt)?.[0];
+    if (tag === undefined) throw new Error("the model got a request without its task");
+    const done = Math.max(this.#done.get(tag) ?? 0, findNewestResult(request));
+    this.#done.set(tag, done);
+    if (asksForSummary(request)) return { text: `${tag} Rounds 1 to ${done} are done.` };
+    return done >= this.#rounds ? { text: FINAL_ANSWER } : roundOf(done + 1, true);
+  }
+}
+
 /** The model's side of one long task: a tool call in each round, and then the final answer. */
 export class LongTask {
   /** The task ends after this round. It may be changed while the task runs. */
@@ -84,12 +117,8 @@ export class LongTask {
       prompt.length - Math.max(0, ...this.#prompts.map((cached) => sharedLength(cached, prompt)));
     this.#prompts = [prompt, ...this.#prompts].slice(0, PROMPTS_CACHED);
     // A summary may replace the newest result, so the results before the request for it count too.
-    const messages = request.messages.slice(
-      0,
-      request.messages.findLastIndex(({ role }) => role === "tool") + 1,
-    );
-    this.done = Math.max(this.done, lastResult({ messages }) ?? 0);
-    if (request.tool_choice === "none" || (request.tools ?? []).length === 0) {
+    this.done = Math.max(this.done, findNewestResult(request));
+    if (asksForSummary(request)) {
       this.summaries++;
       return {
         text: `Rounds 1 to ${this.done} are done. `.padEnd(1_000, "The cause is not found yet. "),

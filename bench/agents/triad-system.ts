@@ -3,12 +3,15 @@
  * task and follows its events.
  */
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterView } from "@triad/testkit";
-import { askEvents, askJson } from "./http.ts";
+import { askEvents, askJson, askText } from "./http.ts";
 import { type Answer, type Message, type Place, System } from "./system.ts";
 
 const MAIN = join(import.meta.dirname, "..", "..", "packages", "cli", "src", "main.ts");
 const TEAM = join(import.meta.dirname, "team.ts");
+const CHECKPOINT_WAIT_MS = 2_000;
+
 const SHAPES = {
   dev: { args: ["dev", TEAM], coordinators: 1, workers: 1 },
   cluster: { args: ["up", "--team", TEAM], coordinators: 3, workers: 2 },
@@ -49,6 +52,15 @@ export class TriadSystem extends System {
 
   view(): Promise<ClusterView> {
     return askJson(`${this.url()}/v1/cluster`);
+  }
+
+  /** The used pages of a coordinator's state, once its last changes are on disk. */
+  async readStateBytes(): Promise<number> {
+    await pause(CHECKPOINT_WAIT_MS);
+    const metrics = await askText(`${this.url()}/metrics`);
+    const read = (name: string): number =>
+      Number(new RegExp(`^${name} (.+)$`, "m").exec(metrics)?.[1]);
+    return read("triad_state_bytes") - read("triad_state_free_bytes");
   }
 
   async send(message: Message): Promise<Answer> {

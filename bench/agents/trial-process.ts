@@ -1,6 +1,6 @@
 /** The process of one trial. Its argument is a `TrialOrder`, and it prints `TrialLine`s. */
 import { join } from "node:path";
-import { measureChat, measureTask } from "./measure-calls.ts";
+import { measureChat, measureParallel, measureTask } from "./measure-calls.ts";
 import { measureIdle } from "./measure-idle.ts";
 import { measureLong } from "./measure-long.ts";
 import { measureMany } from "./measure-many.ts";
@@ -22,6 +22,7 @@ function measure(part: Part, stage: Stage): Promise<Figures> {
   const { system } = stage;
   if (part === "chat") return measureChat(stage);
   if (part === "task") return measureTask(stage, "coder");
+  if (part === "parallel") return measureParallel(stage);
   if (part === "many") return measureMany(stage);
   if (!(system instanceof TriadSystem)) throw new Error(`"${part}" measures only Triad`);
   if (part === "steps") return measureTask(stage, "coder-by-hand");
@@ -33,6 +34,7 @@ const print = (line: TrialLine): void => void process.stdout.write(`${JSON.strin
 const {
   part,
   size,
+  rounds,
   limitSeconds,
   place,
   system: name,
@@ -49,6 +51,7 @@ try {
     system,
     model,
     size,
+    rounds,
     limitSeconds,
     folder: place.folder,
     say: (progress: string) => print({ progress }),

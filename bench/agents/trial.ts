@@ -5,7 +5,7 @@
 import type { SimulatedModel } from "./simulated-model.ts";
 import type { Place, System } from "./system.ts";
 
-export const PARTS = ["chat", "task", "steps", "long", "many", "idle"] as const;
+export const PARTS = ["chat", "task", "parallel", "steps", "long", "many", "idle"] as const;
 export type Part = (typeof PARTS)[number];
 
 export const SYSTEM_TITLES = {
@@ -20,8 +20,10 @@ export type SystemName = keyof typeof SYSTEM_TITLES;
 export interface Trial {
   readonly part: Part;
   readonly system: SystemName;
-  /** Conversations, rounds or seconds, by the part. */
+  /** Conversations, tasks, rounds or seconds, by the part. */
   readonly size: number;
+  /** For `parallel`: the rounds of each task. */
+  readonly rounds?: number | undefined;
   /** The trial is ended after this time. */
   readonly limitSeconds: number;
 }
@@ -43,7 +45,8 @@ export type TrialLine =
   | { readonly failure: string };
 
 /** What a measurement works with. The system is not started yet. */
-export interface Stage<S extends System = System> extends Pick<Trial, "size" | "limitSeconds"> {
+export interface Stage<S extends System = System>
+  extends Pick<Trial, "size" | "rounds" | "limitSeconds"> {
   readonly system: S;
   readonly model: SimulatedModel;
   readonly folder: string;

@@ -17,6 +17,11 @@ export interface Trial {
   readonly longRounds: number;
   /** How long each load is tried in the search for the best one. */
   readonly measureMs: number;
+  /**
+   * A later round costs more, because its prompt is longer. So both loads begin with new tasks, and
+   * the same rounds of them are measured: from a quarter of this one, up to it.
+   */
+  readonly lastRound: number;
   readonly say: (line: string) => void;
 }
 
@@ -36,11 +41,6 @@ const GAIN_MIN = 1.15;
  * minutes.
  */
 const TURNS = 3;
-/**
- * A later round costs more, because its prompt is longer. So both loads begin with new tasks, and
- * the same rounds of them are measured.
- */
-const COMPARED = { from: 5, to: 20 } as const;
 
 async function triad(
   { cluster }: Trial,
@@ -205,7 +205,7 @@ async function rateOfNewTasks(trial: Trial, count: number): Promise<number> {
       `each running task has made ${each} rounds`,
       () => jobs.rounds - since > each * jobs.open.filter(({ asked }) => asked > 0).length,
     );
-  const { from, to } = COMPARED;
+  const [from, to] = [trial.lastRound / 4, trial.lastRound];
   const first = jobs.rounds;
   return roundsPerSecond(
     trial,
@@ -252,9 +252,9 @@ export async function overload(trial: Trial): Promise<Row> {
   const elections = (await cluster.view()).term - term;
   return {
     what: "rounds a second at 10 times the load that the cluster can carry",
-    target: "at least 0.9 of its best",
+    target: "no election, and at least 0.9 of its best",
     measured: `with ${count} tasks, ${medianAndRange(ratios, 2)} of the ${medianAndRange(rates)} with ${best.count} tasks; ${elections} elections`,
-    isMet: median(ratios) >= 0.9,
+    isMet: elections === 0 && median(ratios) >= 0.9,
   };
 }
 

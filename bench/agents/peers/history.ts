@@ -3,8 +3,8 @@
  * best case for a prompt cache.
  */
 
-/** About as long as Triad's prompts with its default of 65,536 tokens. */
-const CHARACTERS_MAX = 262_144;
+/** Triad's prompts have about this length before a summary, and an eighth of it afterwards. */
+const CHARACTERS_MAX = 180_000;
 
 const lengths = new WeakMap<object, number>();
 
@@ -16,7 +16,7 @@ function lengthOf(message: { readonly content: unknown }): number {
 
 /**
  * Returns undefined if the messages fit. Otherwise it returns the first message, and the newest
- * rounds that fill at most half of the limit.
+ * rounds that fill at most an eighth of the limit.
  * @param beginsRound whether this is a message of the model
  */
 export function shortened<M extends { readonly content: unknown }>(
@@ -27,7 +27,7 @@ export function shortened<M extends { readonly content: unknown }>(
   let from = messages.findLastIndex(beginsRound);
   for (const [at, message] of [...messages.entries()].reverse()) {
     length += lengthOf(message);
-    if (length <= CHARACTERS_MAX / 2 && beginsRound(message)) from = at;
+    if (length <= CHARACTERS_MAX / 8 && beginsRound(message)) from = at;
   }
   return length <= CHARACTERS_MAX ? undefined : messages.filter((_, at) => at === 0 || at >= from);
 }

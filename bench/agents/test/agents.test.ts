@@ -74,17 +74,18 @@ describe("the long task", () => {
   });
 
   it("is cut for the peers to its first message and whole rounds", () => {
-    const messages = ["user", ...Array.from({ length: 6 }, () => ["assistant", "tool"]).flat()].map(
-      (role) => ({
-        role,
-        content: "x".repeat(role === "tool" ? 50_000 : 10),
-      }),
-    );
+    const messages = [
+      "user",
+      ...Array.from({ length: 18 }, () => ["assistant", "tool"]).flat(),
+    ].map((role) => ({
+      role,
+      content: "x".repeat(role === "tool" ? 10_000 : 10),
+    }));
     const roles = (count: number): unknown =>
       shortened(messages.slice(0, count), ({ role }) => role === "assistant")?.map(
         ({ role }) => role,
       );
-    expect([roles(11), roles(13)]).toEqual([
+    expect([roles(35), roles(37)]).toEqual([
       undefined,
       ["user", "assistant", "tool", "assistant", "tool"],
     ]);
