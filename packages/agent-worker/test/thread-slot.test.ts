@@ -99,7 +99,7 @@ describe("the slot of a thread", () => {
       () => b.frames.filter((frame) => frame.kind === "ping").length === 2,
       "the second ping",
     );
-    b.threads[0]?.channel.send({ kind: "pong", n: 2, stateBytes: 5 });
+    b.threads[0]?.channel.send({ kind: "pong", n: 2, stateBytes: 5, use: { steps: 0, bytes: 0 } });
     await until(() => b.slot.stateBytes === 5, "the answer");
     b.advance(60_000);
     b.slot.watch(); // it answers pings, so its own timer ends the step, not the watchdog

@@ -441,7 +441,7 @@ describe("with an election timeout of 1.5 s", () => {
     const { term } = leader.driver.status();
     for (let stall = 0; stall < 8; stall++) {
       for (const { process } of who === "leader" ? [leader] : followersOf(target))
-        process.pausedUntilMs = target.queue.nowMs + 1_200;
+        process.pauseUntil(target.queue.nowMs + 1_200);
       target.run(1_700);
     }
     expect(leader.driver.status()).toMatchObject({ role: "StateLeader", term });
@@ -450,7 +450,7 @@ describe("with an election timeout of 1.5 s", () => {
   it("a dead leader is replaced within 550 ms", () => {
     const target = elect();
     const followers = followersOf(target);
-    target.leader().process.dead = true;
+    target.leader().process.kill();
     target.run(550);
     expect(followers.some(leads)).toBe(true);
   });
@@ -458,7 +458,7 @@ describe("with an election timeout of 1.5 s", () => {
   it("a frozen leader is replaced within twice the timeout", () => {
     const target = elect();
     const followers = followersOf(target);
-    target.leader().process.pausedUntilMs = target.queue.nowMs + 60_000;
+    target.leader().process.pauseUntil(target.queue.nowMs + 60_000);
     target.run(3_050);
     expect(followers.some(leads)).toBe(true);
   });
@@ -466,7 +466,7 @@ describe("with an election timeout of 1.5 s", () => {
   it("a handover passes over a silent follower", async () => {
     const target = elect();
     const [silent, other] = followersOf(target) as [Member, Member];
-    silent.process.pausedUntilMs = target.queue.nowMs + 60_000;
+    silent.process.pauseUntil(target.queue.nowMs + 60_000);
     target.run(400);
     const handover = target.leader().driver.transferLeadership();
     target.run(100);

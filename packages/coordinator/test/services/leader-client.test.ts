@@ -183,11 +183,11 @@ it("a leader that is lost or stops after it has appended a command does not say 
   });
 });
 
-it("the outcome is unknown after 2 s if the log stands still, and after 8 s if it grows", async () => {
+it("the outcome is unknown after 4 s if the log stands still, and after 8 s if it grows", async () => {
   const code = "TRIAD_UNKNOWN_OUTCOME";
   expect(await proposeIn({ growsUntilMs: 0 })).toMatchObject({
     result: { code, message: expect.stringContaining("lost") },
-    ms: 2_000,
+    ms: 4_000,
   });
   expect(await proposeIn({})).toMatchObject({
     result: { code, message: expect.stringContaining("at work") },

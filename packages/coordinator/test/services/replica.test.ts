@@ -283,12 +283,15 @@ describe("the leader", () => {
     );
   });
 
-  it("ends a task whose step is too large for a message", async () => {
+  it("ends a task whose step is too large for a dispatch", async () => {
     const one = await led();
     await propose(one, openTask("t"));
     const input = one.state.tx.input("t");
     if (input === undefined) throw new Error("the task has no input");
-    one.state.records.set(keys.input("t"), { ...input, input: "x".repeat(limits.FRAME_BYTES_MAX) });
+    one.state.records.set(keys.input("t"), {
+      ...input,
+      input: "x".repeat(limits.DISPATCH_BODY_BYTES_MAX),
+    });
     // The dispatch arrived, but the worker does not have the step any more. So it must be sent
     // again.
     for (const worker of ["w1", "w2"]) one.replica.heartbeat(heartbeat(one, worker, { echoNo: 1 }));

@@ -237,6 +237,12 @@ export interface ClusterView {
   /** Without a leader: since when this coordinator has heard of none. */
   readonly noLeaderSince?: string;
   readonly workers: readonly WorkerView[];
+  /** Set if an agent names a pool: the workers that are up in each, and the tasks that wait for a place there. */
+  readonly pools?: readonly {
+    readonly pool: string;
+    readonly workers: number;
+    readonly waiting: number;
+  }[];
   readonly tasks: {
     readonly running: number;
     readonly completed: number;
@@ -1724,6 +1730,8 @@ export interface WorkerView {
   readonly http: string;
   /** Version of the team that it runs. */
   readonly version?: string;
+  /** The pools whose agents it runs. If absent: `default`. */
+  readonly pools?: readonly string[];
   /** ISO 8601, by the leader's clock. */
   readonly downSince?: string;
   /** If it is down: whether it crashed or fell silent, instead of stopping in an orderly way. */
