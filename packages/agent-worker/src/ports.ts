@@ -59,10 +59,22 @@ export interface ServerNews {
   readonly isLost?: true;
 }
 
+/** Of a question for which several calls of tools wait. A person is asked once. */
+export interface QuestionSharing {
+  readonly id: string;
+  /** If not, an earlier answer of this call to the same words does not count. */
+  readonly mayBeOwn: boolean;
+  /** The call's work may go on outside while the step waits. */
+  readonly leavesCallRunning: boolean;
+}
+
 /** What a server asks during a call, and what it gets back. */
 export interface Elicitation {
   readonly message: string;
   readonly requestedSchema?: unknown;
+}
+export interface ServerQuestion extends Elicitation {
+  readonly sharing: QuestionSharing;
 }
 export type ElicitResult =
   | { readonly action: "accept"; readonly content: Readonly<Record<string, unknown>> }
@@ -74,7 +86,10 @@ export interface McpUser {
   readonly defaultScope?: "step" | "conversation";
   /** The same object for all steps of one cluster in this thread. */
   readonly cluster: object;
-  readonly dispatch: Pick<Dispatch, "conversation" | "user" | "sessions">;
+  readonly dispatch: Pick<
+    Dispatch,
+    "conversation" | "user" | "sessions" | "task" | "step" | "member"
+  >;
   /** It tells its model of `isLost`. Otherwise the first call after a loss fails. */
   readonly tellsOfLoss: boolean;
   /** Pauses before a server is tried again. Default: a timer. */
@@ -82,7 +97,9 @@ export interface McpUser {
   /** Records this with the outcome of the running call. */
   note(session: McpSession): void;
   /** Stays pending if the step must wait for the person. */
-  ask(question: Elicitation): Promise<ElicitResult>;
+  ask(question: ServerQuestion): Promise<ElicitResult>;
+  /** Waits until no other step of the cluster holds this key. Returns the way to unlock. */
+  lock(key: string): Promise<(() => void) | undefined>;
   warn(message: string): void;
 }
 

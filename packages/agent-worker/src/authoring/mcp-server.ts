@@ -1,3 +1,5 @@
+import type { Json } from "@triad/protocol";
+
 export interface McpSessionOptions {
   /**
    * `conversation`: the session lasts over rounds and messages, and no other conversation shares
@@ -9,11 +11,23 @@ export interface McpSessionOptions {
    * minutes.
    */
   readonly idleMs?: number;
+  /** The model gets a tool only after it has found it with a search. */
+  readonly deferLoading?: boolean;
 }
+
+/**
+ * Returns a bearer token, or undefined for none. `refused` is set if the server has just answered
+ * that token with 401. Of such calls, the cluster runs one at a time for each user and server.
+ */
+export type McpToken = (request: {
+  readonly refused: string | undefined;
+}) => Json | undefined | PromiseLike<Json | undefined>;
 
 interface ServerUrl extends McpSessionOptions {
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
+  /** Asked before each request. It is never recorded, and a new token keeps the user's session. */
+  readonly token?: McpToken;
 }
 
 interface ServerCommand extends McpSessionOptions {

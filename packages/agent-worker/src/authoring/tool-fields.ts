@@ -29,6 +29,7 @@ const USED = [
   "answeredBy",
   "once",
   "timeoutMs",
+  "deferLoading",
 ];
 const TOOL_OPTIONS: ReadonlySet<string> = new Set([
   ...PROVIDER_OPTIONS,

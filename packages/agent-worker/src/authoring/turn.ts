@@ -138,6 +138,8 @@ export interface Tool {
    * result. Failed, refused and undone calls don't count.
    */
   readonly once?: boolean | undefined;
+  /** The model gets it only after it has found it with a search, as in the AI SDK. */
+  readonly deferLoading?: boolean | undefined;
   /** After this time, its `abortSignal` fires, and the model reads that the outcome is unknown. */
   readonly timeoutMs?: number | undefined;
   /**

@@ -19,7 +19,7 @@ import {
   TriadError,
 } from "@triad/protocol";
 import type { Tool, ToolCallOptions } from "../authoring/turn.ts";
-import type { EffectRecorder } from "../ports.ts";
+import type { EffectRecorder, QuestionSharing } from "../ports.ts";
 import { sha256 } from "../sha256.ts";
 import type { StepBegin } from "./guesses/transient-values.ts";
 import type { OutageWaits } from "./outages.ts";
@@ -53,6 +53,7 @@ export interface EffectCall {
   readonly answer?: AnswerRules;
   /** For a question of a tool: an earlier answer counts only if it was given to the same words. */
   readonly isExact?: true;
+  readonly sharing?: QuestionSharing;
   /** If set, nothing is called here: another agent gets this task. */
   readonly order?: Omit<CallOrder, "task" | "conversation">;
   /** Text of a question or a prompt. It may be reworded while a step waits. */

@@ -128,7 +128,10 @@ export class EffectLog {
   ): void {
     const { task, step, member, fence } = this.dispatch;
     const modelOutput = (this.dispatch.level ?? 0) >= 5 ? call?.modelOutput?.record : undefined;
-    const { kept, bytes, isApart } = this.room.take(this.room.addModelOutput(outcome, modelOutput));
+    const { kept, bytes, isApart } = this.room.take(
+      this.room.addModelOutput(outcome, modelOutput),
+      call?.kind === "listing",
+    );
     const sent = toRecord(this.dispatch, this.recorder, call?.request?.());
     const sessions = [...this.sessions.values()].slice(-MCP_SESSIONS_MAX);
     this.sessions.clear();

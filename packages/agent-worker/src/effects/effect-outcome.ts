@@ -22,6 +22,8 @@ const REFERENCE_BYTES = 160;
 const HASH_BYTES = 68;
 /** Length of an error message when there is hardly any room left. */
 const SHORT_LENGTH = 100;
+/** Up to this size, a value that each step repeats is not worth the requests for a chunk. */
+const REPEATED_BYTES_MAX = 2_048;
 
 /**
  * If the result can't be stored, the call is still not made again. Its author gets an error that
@@ -125,14 +127,22 @@ export class JournalRoom {
 
   /**
    * Fits the outcome into the room that is left. `isApart`: its value is to be stored in chunks.
+   * @param isRepeated many steps have the same value. Chunks are stored once, by their hash
    */
-  take(outcome: EffectOutcome): {
+  take(
+    outcome: EffectOutcome,
+    isRepeated = false,
+  ): {
     readonly kept: EffectOutcome;
     readonly bytes: number;
     readonly isApart: boolean;
   } {
     const bytes = countOutcomeBytes(outcome);
-    if (bytes <= Math.max(countReferenceBytes(0), this.available)) {
+    const room =
+      isRepeated && outcome.kind === "returned"
+        ? Math.min(REPEATED_BYTES_MAX, this.available)
+        : this.available;
+    if (bytes <= Math.max(countReferenceBytes(0), room)) {
       this.add(bytes);
       return { kept: outcome, bytes, isApart: false };
     }

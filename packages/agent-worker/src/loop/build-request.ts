@@ -19,11 +19,13 @@ import type { ModelRequest, ToolSpec } from "../model.ts";
 import { toToolSpecs } from "../models/generate-options.ts";
 import { countMessageTokens } from "../models/output-size.ts";
 import { type Described, describeTool } from "../models/tool-size.ts";
+import { isDeferred } from "../tools/tool-search.ts";
 import { describeOutputSchema } from "../tools/typed-answer.ts";
 import { buildReleasedMemberFields } from "./compat/released-member.ts";
 import { buildReleasedMessages, createReader } from "./compat/released-messages.ts";
 import { MISFITS_MAX } from "./decide.ts";
-import { fitHistory, type Omissions } from "./fit.ts";
+import { type FittedHistory, fitHistory, type Omissions } from "./fit.ts";
+import { listFoundTools } from "./found-tools.ts";
 import type { History } from "./history.ts";
 import { type Changes, runPrepareStep } from "./hooks.ts";
 import { findLastUserText } from "./last-user-text.ts";
@@ -62,6 +64,7 @@ export interface BuiltRequest {
   readonly first: number;
   /** The author has written its messages. */
   readonly isAuthors: boolean;
+  readonly activeTools: Changes["activeTools"];
   /** See FittedHistory. */
   readonly keptFrom: number;
   /** The estimated size of the request. */
@@ -72,6 +75,8 @@ export interface BuiltRequest {
 
 /** The least room for the history, however long instructions and tools are. */
 const ROOM_SHARE_MIN = 1 / 4;
+/** Tools within this share of the context are not worth one more call of `prepareStep`. */
+const FEW_TOOLS_SHARE = 1 / 20;
 
 export type BuildRequest = (
   model: string | undefined,
@@ -127,15 +132,12 @@ interface Draft {
 export async function createRequestBuilder(input: RequestInput): Promise<BuildRequest> {
   const { dispatch, agent, history, contextTokens } = input;
   const flags = computeFlags(input);
-  const tools = await Promise.all(
-    toToolSpecs(input.tools).map(async (spec) => ({ spec, ...(await describeTool(spec)) })),
-  );
-  const fixedTokens = tools.reduce(
-    (sum, { tokens }) => sum + tokens,
-    countSystemTokens(agent, buildSystem(input, {})),
-  );
-  const getHistoryRoom = (tokens: number): number =>
-    Math.max(tokens - fixedTokens, Math.floor(tokens * ROOM_SHARE_MIN));
+  const tools = await describeLoadedTools(input);
+  const systemTokens = countSystemTokens(agent, buildSystem(input, {}));
+  const countToolTokens = (changes: Changes): number =>
+    selectActiveTools(tools, changes).reduce((sum, { tokens }) => sum + tokens, 0);
+  const getHistoryRoom = (tokens: number, changes: Changes = {}): number =>
+    Math.max(tokens - systemTokens - countToolTokens(changes), Math.floor(tokens * ROOM_SHARE_MIN));
 
   let hookResult: Changes | undefined;
   const getChanges = async (messages: readonly object[]): Promise<Changes> => {
@@ -144,6 +146,27 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     if (hookResult === undefined || hookResult.messages !== undefined)
       hookResult = await runPrepareStep(input, messages);
     return hookResult;
+  };
+
+  /**
+   * Tools that `prepareStep` hides take no room. So it is asked before the history loses anything.
+   */
+  const fitBesideTools = async (
+    model: string,
+    tokens: number,
+    omitted: Omissions | undefined,
+  ): Promise<FittedHistory & Pick<Changes, "activeTools">> => {
+    const fitBeside = (changes: Changes, omissions = omitted): FittedHistory =>
+      fitHistory(history, dispatch, model, getHistoryRoom(tokens, changes), omissions);
+    const besideAll = fitBeside({});
+    const isWhole =
+      besideAll.selection.summaryUpTo === undefined && besideAll.selection.cuts === undefined;
+    const mayGainRoom =
+      agent.prepareStep !== undefined && countToolTokens({}) > tokens * FEW_TOOLS_SHARE;
+    if (isWhole || !mayGainRoom) return besideAll;
+    const whole = fitBeside({ activeTools: [] }, { events: [], ...omitted, summary: "none" });
+    const { activeTools } = await getChanges(whole.messages);
+    return { ...fitBeside({ activeTools }), activeTools };
   };
 
   const buildReleasedRequest = (model: string | undefined, changes: Changes): ModelRequest => {
@@ -157,17 +180,14 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
   return async (model, omitted) => {
     const modelLimit =
       omitted?.tokens ?? findLearnedLimits(history).get(model ?? "") ?? contextTokens;
-    const room = getHistoryRoom(Math.min(contextTokens, modelLimit));
-    const { messages, selection, known, keptFrom } = fitHistory(
-      history,
-      dispatch,
+    const { messages, selection, known, keptFrom, activeTools } = await fitBesideTools(
       model ?? "",
-      room,
+      Math.min(contextTokens, modelLimit),
       omitted,
     );
     const { summaryUpTo } = selection;
     const isSummary = summaryUpTo !== undefined;
-    const changes = isSummary ? {} : await getChanges(messages);
+    const changes: Changes = isSummary ? { activeTools } : await getChanges(messages);
     // The limit for answers would cut a summary off.
     const { outputTokensMax: _, ...unlimited } = agent.settings ?? {};
     const settings = isSummary ? unlimited : agent.settings;
@@ -183,6 +203,7 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
     return {
       request,
       keptFrom,
+      activeTools: changes.activeTools,
       first: changes.model ?? 0,
       isAuthors: changes.messages !== undefined,
       plan: {
@@ -194,10 +215,23 @@ export async function createRequestBuilder(input: RequestInput): Promise<BuildRe
         selection: JSON.stringify(selection),
         texts: known === undefined ? texts : [...texts, known],
       },
-      tokens: () => fixedTokens + countMessageTokens(request.messages),
+      tokens: () => systemTokens + countToolTokens(changes) + countMessageTokens(request.messages),
       released: () => buildReleasedRequest(model, changes),
     };
   };
+}
+
+/** Leaves out the deferred tools that no search has found. */
+function describeLoadedTools({ tools, history }: RequestInput): Promise<OfferedTool[]> {
+  const found = new Set(listFoundTools(history, tools));
+  const loaded = toToolSpecs(tools).filter(
+    ({ name }) => !isDeferred(tools[name]) || found.has(name),
+  );
+  return Promise.all(loaded.map(async (spec) => ({ spec, ...(await describeTool(spec)) })));
+}
+
+function selectActiveTools(tools: readonly OfferedTool[], { activeTools }: Changes): OfferedTool[] {
+  return tools.filter(({ spec }) => activeTools?.includes(spec.name) !== false);
 }
 
 function buildSystem(
@@ -216,8 +250,8 @@ function assembleRequest(
   { messages, isSummary, changes, settings }: Draft,
 ): { readonly request: ModelRequest; readonly texts: readonly string[] } {
   const { agent, dispatch, history } = input;
-  const { toolChoice, activeTools } = changes;
-  const tools = allTools.filter(({ spec }) => activeTools?.includes(spec.name) !== false);
+  const { toolChoice } = changes;
+  const tools = selectActiveTools(allTools, changes);
   const choice = isSummary || flags.isLast ? { toolsOver: true } : toolChoice && { toolChoice };
   const options = { ...settings, ...changes.settings, ...(tools.length > 0 && choice) };
   const system = buildSystem(input, changes);

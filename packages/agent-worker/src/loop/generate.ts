@@ -22,6 +22,8 @@ import { rotateModels } from "../models/model-list.ts";
 import type { ModelTry } from "../models/model-tries.ts";
 import { runTools } from "../models/run-tools.ts";
 import { hashSetup } from "../models/tool-size.ts";
+import { shortenToolNames } from "../tools/tool-names.ts";
+import { bindToolSearch } from "../tools/tool-search.ts";
 import { describeOutputSchema } from "../tools/typed-answer.ts";
 import { decide, MISFITS_MAX } from "./decide.ts";
 
@@ -31,10 +33,11 @@ export const MORE_ROUNDS: string =
 
 export async function generate(
   request: ModelRequest,
-  options: GenerateOptions,
+  given: GenerateOptions,
   ports: GenerationPorts,
 ): Promise<Generated> {
-  checkOptions(options);
+  checkOptions(given);
+  const options = { ...given, tools: bindToolSearch(shortenToolNames(given.tools ?? {})) };
   const { schema, roundsMax = ROUNDS_DEFAULT, onDoubt } = options;
   const outputTokensMax = options.outputTokensMax ?? ports.settings?.outputTokensMax;
   const requests = new RoundRequests(addOutputSchema(request, schema), options, ports);
@@ -97,7 +100,7 @@ export async function generate(
         break;
       case "tools": {
         roundsLeft--;
-        const tools = addFileReader(options.tools ?? {}, record, ports.files);
+        const tools = addFileReader(options.tools, record, ports.files);
         const getMessages = (): ModelMessage[] => requests.getMessages();
         const toolResults = await runTools(
           response.toolCalls,

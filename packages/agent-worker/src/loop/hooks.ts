@@ -8,6 +8,7 @@ import type { LoopHooks, LoopStep, StepChanges } from "../authoring/loop-control
 import { getModelLabel } from "../authoring/model-label.ts";
 import type { ToolResult } from "../models/run-tools.ts";
 import { stringifyWithBytes } from "../tools/json-value.ts";
+import { shortenToolName } from "../tools/tool-names.ts";
 import { parseOutput } from "../tools/typed-answer.ts";
 import { findOwnRounds, type OwnRounds, toLoopStep, toLoopSteps } from "./own-rounds.ts";
 import type { RequestInput } from "./round-context.ts";
@@ -29,10 +30,10 @@ const changesSchema = z.looseObject({
   toolChoice: z
     .union([
       z.enum(["auto", "none", "required"]),
-      z.strictObject({ type: z.literal("tool"), toolName: z.string() }),
+      z.strictObject({ type: z.literal("tool"), toolName: z.string().transform(shortenToolName) }),
     ])
     .optional(),
-  activeTools: z.array(z.string()).optional(),
+  activeTools: z.array(z.string().transform(shortenToolName)).optional(),
   instructions: z.string().optional(),
   messages: z.array(z.unknown()).min(1).optional(),
 });

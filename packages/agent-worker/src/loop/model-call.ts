@@ -19,6 +19,7 @@ import { createFilterError } from "../models/early-end.ts";
 import type { ReadableFileList } from "../models/file-reader.ts";
 import { rotateModels } from "../models/model-list.ts";
 import type { ModelTry } from "../models/model-tries.ts";
+import { isToolSearch } from "../tools/tool-search.ts";
 import type { BuildRequest, BuiltRequest, RequestPlan } from "./build-request.ts";
 import { loadGeneratedFiles, storeGeneratedFiles } from "./generated-files.ts";
 import type { RoundContext, ToolSet } from "./round-context.ts";
@@ -33,6 +34,8 @@ export interface CallRecord extends RequestPlan, ReadableFileList {
   readonly isForged?: true;
   /** Why the request has `less`. */
   readonly why?: string;
+  /** The `activeTools` of a request whose response searches for tools. */
+  readonly searchable?: readonly string[];
 }
 
 export interface ModelCallResult {
@@ -127,10 +130,10 @@ export function isStreamed({ output }: AgentDefinition, { holdsText }: Generatio
 }
 
 async function createOrder(
-  { request, plan, released, isAuthors }: BuiltRequest,
+  { request, plan, released, isAuthors, activeTools }: BuiltRequest,
   about: object,
   key: string,
-  { turn, dispatch, agent, memberRound }: RoundCall,
+  { turn, dispatch, agent, tools, memberRound }: RoundCall,
   generation: GenerationPorts,
 ): Promise<ModelOrder & Required<Pick<ModelOrder, "finish">>> {
   const fileName =
@@ -158,7 +161,11 @@ async function createOrder(
     onThought: show?.reasoning === true ? (piece) => generation.emit(piece, "thoughts") : undefined,
     recorded: { ...plan, ...about, ...(show && { show }) },
     check: isSummary ? checkSummary : checkAnswer,
-    annotate: ({ text }) => (isSummary || beforeNote(text) === text ? {} : { isForged: true }),
+    annotate: ({ text, toolCalls }) => ({
+      ...(!isSummary && beforeNote(text) !== text && { isForged: true }),
+      ...(activeTools &&
+        toolCalls.some(({ name }) => isToolSearch(tools[name])) && { searchable: activeTools }),
+    }),
     finish: (response) =>
       storeGeneratedFiles(isSummary ? response : cutForgedNote(response), fileName, turn),
   };

@@ -31,6 +31,8 @@ type ResultPart = Extract<MessagePart, { type: "tool-result" }>;
 const RESULTS_SHARE = 1 / 3;
 /** Of a longer result, the hooks of later rounds get what the model got. */
 const HOOK_RESULT_LENGTH_MAX = 32_768;
+/** Beyond a summary. Otherwise a long conversation would end up with all tools. */
+const FOUND_TOOLS_KEPT = 50;
 
 /** What Triad itself says. @param model the one that it concerns */
 export function createTriadMessage(
@@ -109,6 +111,7 @@ export function createSummaryMessages(
   from: number,
   history: History,
   dispatch: Dispatch,
+  foundTools: readonly string[],
 ): ConversationMessage[] {
   const { agent, user, files } = dispatch;
   const { covered, entries } = findOwnRounds(history, dispatch);
@@ -119,6 +122,7 @@ export function createSummaryMessages(
     request: getTaskInput(history, dispatch),
     rounds: covered + entries.filter(({ seq }) => seq < from).length,
     ...(files && { files }),
+    ...(foundTools.length > 0 && { foundTools: foundTools.slice(-FOUND_TOOLS_KEPT) }),
     ...(record.isShared && { isShared: true }),
   });
   const isPrivate =

@@ -21,6 +21,8 @@ import type { Turn } from "../authoring/turn.ts";
 import { assertHasText, describeCutShort } from "../models/early-end.ts";
 import { addFileReader } from "../models/file-reader.ts";
 import { runTools } from "../models/run-tools.ts";
+import { shortenToolNames } from "../tools/tool-names.ts";
+import { bindToolSearch } from "../tools/tool-search.ts";
 import {
   copyMessagesForTool,
   createAgentTools,
@@ -29,6 +31,7 @@ import {
 } from "./agent-tools.ts";
 import { type BuildRequest, createRequestBuilder, type RequestPlan } from "./build-request.ts";
 import { decide } from "./decide.ts";
+import { listFoundTools } from "./found-tools.ts";
 import { parseStopResult, runStopWhen } from "./hooks.ts";
 import { callRoundModel, isStreamed, type ModelCallResult } from "./model-call.ts";
 import { findOwnRounds } from "./own-rounds.ts";
@@ -59,7 +62,7 @@ export interface RoundResult {
 export async function runRound(context: RoundContext, ownTools: ToolSet): Promise<RoundResult> {
   const { turn, dispatch, agent, team, generation, memberRound, loadHistory } = context;
   const tools: ToolSet = {
-    ...ownTools,
+    ...bindToolSearch(shortenToolNames(ownTools), () => record.searchable),
     ...createAgentTools(agent, team, turn, (id) => getEffectId(modelCall, id)),
     ...createHandoffTools(agent, team),
   };
@@ -88,11 +91,13 @@ export async function runRound(context: RoundContext, ownTools: ToolSet): Promis
   warnOfLosses(turn.log, modelCall);
   if (record.summaryUpTo !== undefined) {
     assertHasText(response, record.model, agent.settings?.outputTokensMax);
+    const history = await loadHistory();
     const messages = createSummaryMessages(
       modelCall,
       record.summaryUpTo,
-      await loadHistory(),
+      history,
       dispatch,
+      listFoundTools(history, tools),
     );
     return { messages, next: { kind: "summary" } };
   }

@@ -5,7 +5,6 @@ import { isSchema } from "../authoring/answer-schema.ts";
 import { findToolProblem, isProviderTool, PROVIDER_OPTIONS } from "../authoring/tool-fields.ts";
 import type { GenerateOptions, Tool } from "../authoring/turn.ts";
 import type { ToolSpec } from "../model.ts";
-import { checkToolName } from "../tools/tool-call.ts";
 
 const OPTIONS: Readonly<Record<keyof Required<GenerateOptions>, true>> = {
   prompt: true,
@@ -62,7 +61,6 @@ export function checkOptions(options: GenerateOptions): void {
 
 export function toToolSpecs(tools: Readonly<Record<string, Tool>>): readonly ToolSpec[] {
   return Object.entries(tools).map(([name, tool]) => {
-    checkToolName(name);
     const { description, inputSchema } = tool;
     if (isProviderTool(tool)) {
       const { execute: _execute, needsApproval: _needsApproval, ...more } = tool;

@@ -57,10 +57,12 @@ import { readToolName, wrapForeignTool } from "../tools/foreign-tools.ts";
 import { asJson } from "../tools/json-value.ts";
 import { ModelOutput } from "../tools/model-output.ts";
 import { createCallObserver } from "../tools/observe-call.ts";
+import type { ResultFilePorts } from "../tools/result-files.ts";
 import { addNote, type CallChanges, describeChanges } from "../tools/result-notes.ts";
-import { callTool, checkToolName, endsStep, type ToolUse } from "../tools/tool-call.ts";
+import { callTool, endsStep, type ToolUse } from "../tools/tool-call.ts";
 import { ToolFacts } from "../tools/tool-facts.ts";
 import { parseToolInput } from "../tools/tool-input.ts";
+import { shortenToolName } from "../tools/tool-names.ts";
 import { UnrecordedTools } from "../tools/unrecorded-tools.ts";
 import { holdsText, type LiveOutput } from "./live-output.ts";
 import { getContextTokens } from "./turn-view.ts";
@@ -75,6 +77,7 @@ export interface TurnModelsPorts {
   readonly reader: TranscriptReader;
   readonly wholeFile: ShownFiles["whole"];
   readonly files: ReadableFiles;
+  readonly storeResultFile: ResultFilePorts["storeResultFile"];
   effects(): StepJournal;
   signal(): AbortSignal;
   log(): Logger;
@@ -254,7 +257,6 @@ export class TurnModels {
     this.unrecorded.exempt(name);
     const foreign = wrapForeignTool(name, tool, (use) => this.use(use));
     if (foreign === undefined && !isExecuted(name, tool)) return tool;
-    checkToolName(name);
     if (foreign !== undefined) return foreign;
     const { needsApproval: _, toModelOutput: convert = toDefaultModelOutput, ...rest } = tool;
     /** By the id of the call. */
@@ -296,7 +298,7 @@ export class TurnModels {
   private async use(use: ToolUse): Promise<unknown> {
     const ports = this.modelPorts;
     try {
-      return await callTool(use, ports);
+      return await callTool({ ...use, name: shortenToolName(use.name) }, ports);
     } catch (error) {
       const isTold =
         error instanceof ToolRefused || (use.tool.onError !== "fail" && !endsStep(error, ports));
@@ -313,6 +315,8 @@ export class TurnModels {
       toolFacts: this.toolFacts,
       equalCalls: this.equalCalls,
       observeCall: createCallObserver(ports),
+      storeResultFile: this.ports.storeResultFile,
+      storesToolPictures: getDefaults(definition).storesToolPictures,
       retriesUnansweredTool: getDefaults(definition).retriesUnansweredTool,
       stepTurn: ports.stepTurn,
       wholeFile: ports.wholeFile,

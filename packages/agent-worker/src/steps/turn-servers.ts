@@ -5,6 +5,7 @@ import type { McpServer, Tool } from "../authoring/turn.ts";
 import type { EffectJournal } from "../effects/effect-journal.ts";
 import type { UsedServer } from "../loop/round-context.ts";
 import type { McpLink } from "../ports.ts";
+import { createCallLimiter, type LinePorts } from "../tools/call-limits.ts";
 import { askForServer } from "../tools/server-question.ts";
 import type { TurnInTeam } from "./turn-surroundings.ts";
 
@@ -13,6 +14,7 @@ interface Ports {
   readonly definition: AgentDefinition;
   readonly surroundings: TurnInTeam;
   effects(): EffectJournal;
+  lines(): LinePorts;
   warn(message: string): void;
 }
 
@@ -26,7 +28,7 @@ export class TurnServers {
   }
 
   async tools(server: McpServer): Promise<Readonly<Record<string, Tool>>> {
-    const { dispatch, definition, surroundings, effects, warn } = this.ports;
+    const { dispatch, definition, surroundings, effects, lines, warn } = this.ports;
     const { sdk, memory } = surroundings;
     const isLoop =
       definition.instructed === "rounds" && !dispatch.ensemble && dispatch.check === undefined;
@@ -39,6 +41,7 @@ export class TurnServers {
       warn,
       note: (session) => effects().log.sessions.set(session.key, session),
       ask: (question) => askForServer(question, effects()),
+      lock: async (key) => createCallLimiter(key, { concurrency: 1 }, lines())?.(lines().signal()),
     });
     this.links.push(link);
     const effect = {

@@ -192,12 +192,21 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       recorder: surroundings.effects,
       wholeFile: (id, bytesMax) => surroundings.memory.files.whole(dispatch, id, bytesMax),
       files: this.readableFiles,
+      storeResultFile:
+        (dispatch.level ?? 0) >= 5
+          ? (content, name) => this.storeResultFile(content, name)
+          : undefined,
       effects: () => this.effects,
       signal: () => this.signal,
       log: () => this.log,
       live: this.live,
     });
     return this.modelsMade;
+  }
+
+  private async storeResultFile(content: Uint8Array, name: string): Promise<FileView> {
+    const file = await this.file(content, name, { attach: false });
+    return this.definition.workspace === undefined ? file : this.workspace.add(file);
   }
 
   private get servers(): TurnServers {
@@ -207,6 +216,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       definition,
       surroundings,
       effects: () => this.effects,
+      lines: () => this.linePorts,
       warn: (text) => this.log.warn(text),
     });
     return this.serversMade;

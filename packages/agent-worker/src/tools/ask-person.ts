@@ -13,7 +13,7 @@ import { valueToText } from "../authoring/results/stored-value.ts";
 import type { AnswerSchema, AskOptions } from "../authoring/turn.ts";
 import { wholeCharacters } from "../core/index.ts";
 import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
-import { askFromTool, notCalled } from "./tool-question.ts";
+import { askFromTool, askOnce } from "./tool-question.ts";
 
 export async function askPerson(
   text: string,
@@ -37,7 +37,7 @@ export async function askUntilFits(
   text: string,
   about: Pick<
     EffectCall,
-    "kind" | "id" | "answer" | "toolCall" | "approves" | "equality" | "isExact"
+    "kind" | "id" | "answer" | "toolCall" | "approves" | "equality" | "isExact" | "sharing"
   >,
   read: (given: unknown) => Promise<Checked>,
   journal: StepJournal,
@@ -52,7 +52,7 @@ export async function askUntilFits(
       ...about,
       question: question + complaint,
     };
-    const checked = await read((await (askFromTool(call) ?? journal.run(call, notCalled))) ?? null);
+    const checked = await read((await (askFromTool(call) ?? askOnce(call, journal))) ?? null);
     if ("value" in checked) return checked.value;
     complaint = `\n\nThe last answer did not fit: ${checked.problem}`.slice(
       0,

@@ -23,13 +23,19 @@ export class ModelOutput {
   }
 
   /** Converts the live result. The tool has done its work, so a failure is left for `read`. */
-  async capture(input: unknown, result: unknown): Promise<void> {
-    this.conversion = this.convert(input, result);
+  async capture(
+    input: unknown,
+    result: unknown,
+    storeFiles: (output: unknown) => unknown,
+  ): Promise<void> {
+    const converted = this.convert(input, result);
+    this.conversion = converted.then(storeFiles);
     const [settled] = await Promise.allSettled([this.conversion]);
     if (settled.status === "rejected") return;
     const text = serialize(settled.value);
     if (text === undefined) return;
-    if (!survivesStorage(result)) this.record = { text, needsLiveValue: true };
+    const hasStoredFiles = settled.value !== (await converted);
+    if (hasStoredFiles || !survivesStorage(result)) this.record = { text, needsLiveValue: true };
     else if (text.length <= REDUNDANT_LENGTH_MAX) this.record = { text };
   }
 

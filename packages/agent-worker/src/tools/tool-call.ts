@@ -5,7 +5,7 @@
  * Errors of the journal are not errors of the tool: they end the step and are not reported to the
  * model.
  */
-import { isErrorCode, limits, type OnDoubt, TOOL_PREFIX, TriadError } from "@triad/protocol";
+import { isErrorCode, type OnDoubt, TOOL_PREFIX, TriadError } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { DROPPED_RESULT, isResult } from "../authoring/results/step-result.ts";
 import { checkToolOptions } from "../authoring/tool-fields.ts";
@@ -20,16 +20,12 @@ import { digestCall, type EqualCalls } from "./equal-calls.ts";
 import { asJson } from "./json-value.ts";
 import type { ModelOutput } from "./model-output.ts";
 import type { CallObserver } from "./observe-call.ts";
+import { type ResultFilePorts, storeResultFiles } from "./result-files.ts";
 import type { CallFacts, ToolFacts } from "./tool-facts.ts";
-import {
-  findToolQuestion,
-  type GivenAnswer,
-  notCalled,
-  runUntilQuestion,
-} from "./tool-question.ts";
+import { askOnce, findToolQuestion, type GivenAnswer, runUntilQuestion } from "./tool-question.ts";
 import { explainUnknownOutcome, judgeError, runWithin } from "./tool-timeout.ts";
 
-export interface ToolPorts extends LinePorts {
+export interface ToolPorts extends LinePorts, ResultFilePorts {
   readonly effects: StepJournal;
   readonly toolFacts: ToolFacts;
   readonly equalCalls: EqualCalls;
@@ -124,7 +120,11 @@ async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promi
       runWithin(tool.timeoutMs, stepSignal, (signal) => runExecute(key, signal)),
     );
     if (isResult(result)) ports.warn(DROPPED_RESULT);
-    await use.modelOutput?.capture(input, result);
+    await use.modelOutput?.capture(input, result, (output) =>
+      tool.effect === false || tool.type === "provider"
+        ? output
+        : storeResultFiles(output, name, ports),
+    );
     return result;
   };
   const runExecute = async (key: string, abortSignal: AbortSignal): Promise<unknown> => {
@@ -195,6 +195,7 @@ async function callAsEffect(
   const equality: EffectCall["equality"] =
     rule || tool.needsApproval ? { digest: digestUse(use), ...(rule && { rule }) } : undefined;
   for (let firstKey: string | undefined; ; ) {
+    let isRepeat = false;
     const effect = {
       kind: "tool" as const,
       name: `${TOOL_PREFIX}${name}`,
@@ -213,10 +214,13 @@ async function callAsEffect(
       facts,
       place,
       modelOutput: use.modelOutput,
+      onRepeat() {
+        isRepeat = true;
+      },
       ...(id === undefined ? {} : { id: given.length === 0 ? id : `${id} ${given.length}` }),
     };
     const returned = await ports.effects.run(effect, (key) =>
-      runUntilQuestion(given, policy === "repeat" ? key : (firstKey ?? key), call).catch(
+      runUntilQuestion(given, policy === "repeat" ? key : (firstKey ?? key), call, isRepeat).catch(
         (error: unknown) => {
           throw reportsDoubt && !ports.signal().aborted && !endsStep(error, ports)
             ? explainUnknownOutcome(tool, error)
@@ -228,8 +232,8 @@ async function callAsEffect(
     if (asked === undefined) return returned;
     firstKey = asked.key;
     given.push({
-      words: asked.question.words,
-      value: await ports.effects.run(asked.question, notCalled),
+      question: asked.question,
+      value: await askOnce(asked.question, ports.effects),
     });
   }
 }
@@ -319,13 +323,4 @@ async function readFinalResult(result: unknown, show: (output: unknown) => void)
     last = one;
   }
   return last;
-}
-
-export function checkToolName(name: string): void {
-  const most = limits.NAME_LENGTH_MAX - TOOL_PREFIX.length;
-  if (name.length > most)
-    throw new TriadError(
-      "TRIAD_STEP_INVALID",
-      `a tool's name can have at most ${most} characters: "${name.slice(0, 80)}"`,
-    );
 }

@@ -6,50 +6,85 @@
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { ASKED } from "@triad/protocol";
-import { type EffectCall, never } from "../effects/effect-call.ts";
+import { type EffectCall, never, type StepJournal } from "../effects/effect-call.ts";
 
 interface Asked {
   readonly [ASKED]: EffectCall;
   readonly key: string;
 }
 
+type Question = Pick<EffectCall, "words" | "isExact" | "sharing">;
+
 export interface GivenAnswer {
-  readonly words: string | undefined;
+  readonly question: Question;
   readonly value: unknown;
 }
 
-/** Returns the answer to the tool's next question, or ends this call of the tool. */
-type Answerer = (question: EffectCall) => Promise<unknown>;
+/** One run of a tool's code. */
+interface ToolRun {
+  /** The answers that it has not taken yet. */
+  readonly answers: GivenAnswer[];
+  readonly resumesCall: boolean;
+  endWith(question: EffectCall): void;
+}
 
-const answerers = new AsyncLocalStorage<Answerer>();
+const toolRuns = new AsyncLocalStorage<ToolRun>();
+const sharedAnswers = new WeakMap<StepJournal, Map<string, Promise<unknown>>>();
 
-/** Undefined if the caller is not a tool. */
-export const askFromTool = (question: EffectCall): Promise<unknown> | undefined =>
-  answerers.getStore()?.(question);
+function findAnswer({ words, isExact, sharing }: Question): GivenAnswer | undefined {
+  const answers = toolRuns.getStore()?.answers ?? [];
+  if (isExact !== true) return answers.find(({ question }) => question.isExact !== true);
+  const toSameWords = answers.filter(({ question }) => question.words === words);
+  const own = toSameWords.find(({ question }) => question.sharing?.id === sharing?.id);
+  if (own !== undefined || sharing?.mayBeOwn === false) return own;
+  return toSameWords.find(({ question }) => question.sharing?.mayBeOwn !== false);
+}
+
+export const hasAnswer = (question: Question): boolean => findAnswer(question) !== undefined;
+
+/** Whether the tool's last run has left a call running outside, which this run must go on with. */
+export const resumesCall = (): boolean => toolRuns.getStore()?.resumesCall === true;
+
+/** Returns the answer, or ends this run of the tool. Undefined if the caller is not a tool. */
+export function askFromTool(question: EffectCall): Promise<unknown> | undefined {
+  const run = toolRuns.getStore();
+  if (run === undefined) return undefined;
+  const answer = findAnswer(question);
+  if (answer === undefined) {
+    run.endWith(question);
+    return never();
+  }
+  run.answers.splice(run.answers.indexOf(answer), 1);
+  return Promise.resolve(answer.value);
+}
 
 /**
  * Returns the tool's result, or its first question that has no answer in `given`.
  * @param key idempotency key for the tool
+ * @param isRepeat the journal or a person has decided that the call is made again
  */
 export function runUntilQuestion(
   given: readonly GivenAnswer[],
   key: string,
   call: (key: string) => unknown,
+  isRepeat: boolean,
 ): Promise<unknown> {
   const asked = Promise.withResolvers<Asked>();
-  let used = 0;
-  const answer: Answerer = (question) => {
-    while (
-      question.isExact === true &&
-      used < given.length &&
-      given[used]?.words !== question.words
-    )
-      used++;
-    if (used < given.length) return Promise.resolve(given[used++]?.value);
-    asked.resolve({ [ASKED]: question, key });
-    return never();
+  const run: ToolRun = {
+    answers: [...given],
+    resumesCall: !isRepeat && given.at(-1)?.question.sharing?.leavesCallRunning === true,
+    endWith: (question) => asked.resolve({ [ASKED]: question, key }),
   };
-  return Promise.race([asked.promise, answerers.run(answer, async () => call(key))]);
+  return Promise.race([asked.promise, toolRuns.run(run, async () => call(key))]);
+}
+
+/** Asks a person, unless another call of the step has asked the same shared question. */
+export function askOnce(question: EffectCall, journal: StepJournal): Promise<unknown> {
+  if (question.sharing === undefined) return journal.run(question, notCalled);
+  const answers = sharedAnswers.get(journal) ?? new Map<string, Promise<unknown>>();
+  const answer = answers.get(question.sharing.id) ?? journal.run(question, notCalled);
+  sharedAnswers.set(journal, answers.set(question.sharing.id, answer));
+  return answer;
 }
 
 export function findToolQuestion(

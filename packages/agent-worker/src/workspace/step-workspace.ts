@@ -3,7 +3,14 @@
  * that one's result is recorded with the change.
  */
 import { hash } from "node:crypto";
-import { type FactsDelta, isFileId, type Json, limits, TriadError } from "@triad/protocol";
+import {
+  type FactsDelta,
+  type FileView,
+  isFileId,
+  type Json,
+  limits,
+  TriadError,
+} from "@triad/protocol";
 import type { FileContent } from "../authoring/file-types.ts";
 import type { Turn } from "../authoring/turn.ts";
 import type { WorkspaceDefinition } from "../authoring/workspace-fields.ts";
@@ -147,6 +154,11 @@ export class StepWorkspace implements Workspace {
     // by a time in it.
     if (written.attempt < attempt && written.sha256 !== (await sha256()))
       await this.recorded("write anew", { path, attempt }, write);
+  }
+
+  /** For a file of the running tool's result. Returns it with its name in the workspace. */
+  async add(file: FileView): Promise<FileView> {
+    return { ...file, name: await this.files.add(file) };
   }
 
   async remove(given: string): Promise<void> {

@@ -22,6 +22,7 @@ import {
   checkSize,
   contentsOf,
   FULL,
+  findNumberedPath,
   foldersOf,
   isPath,
   mapText,
@@ -158,6 +159,23 @@ export class WorkspaceFiles {
         map,
         new Map<string, Content>([...folders, [path, { ...fresh(content), ...mode }]]),
       );
+    });
+  }
+
+  /** Adds a stored file beside those that are there. Returns its path. */
+  add({ id, name, type, bytes }: FileView): Promise<string> {
+    return this.alone(async (map) => {
+      const isFree = (path: string): boolean => {
+        const content = map.entries.get(path)?.content ?? REMOVED;
+        return (
+          !this.isOfSkills(path) &&
+          (content.kind === "file" ? content.id === id : content.kind === "removed")
+        );
+      };
+      const wanted = isPath(name) ? name : "file";
+      const path = isFree(wanted) ? wanted : findNumberedPath(wanted, isFree);
+      await this.change(map, new Map([[path, { kind: "file", id, type, bytes, isUpload: true }]]));
+      return path;
     });
   }
 

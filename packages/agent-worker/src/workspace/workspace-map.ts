@@ -111,6 +111,15 @@ export const contentsOf = ({ entries }: WorkspaceMap): ReadonlyMap<string, Conte
 export const foldersOf = (path: string): readonly string[] =>
   [...path.matchAll(/\//g)].map(({ index }) => path.slice(0, index));
 
+/** The first free one of `name.1.ext`, `name.2.ext` and so on. */
+export function findNumberedPath(path: string, isFree: (path: string) => boolean): string {
+  const { dir, name, ext } = posix.parse(path);
+  for (let n = 1; ; n++) {
+    const numbered = posix.join(dir, `${name}.${n}${ext}`);
+    if (isFree(numbered)) return numbered;
+  }
+}
+
 /** M2. @param uploads all that the user has sent, oldest first */
 export function withUploads(map: WorkspaceMap, uploads: readonly FileView[]): WorkspaceMap {
   const [entries, taken, seen] = [
@@ -128,17 +137,10 @@ export function withUploads(map: WorkspaceMap, uploads: readonly FileView[]): Wo
     const { version = 0, upload = 0 } = entries.get(path) ?? {};
     entries.set(path, { content, version, upload: upload + 1 });
   };
-  const setAside = (path: string, content: Content): void => {
-    const { dir, name, ext } = posix.parse(path);
-    const pathAt = (n: number): string => posix.join(dir, `${name}.${n}${ext}`);
-    let n = 1;
-    while (
-      folders.has(pathAt(n)) ||
-      (entries.get(pathAt(n))?.content.kind ?? "removed") !== "removed"
-    )
-      n++;
-    put(pathAt(n), content);
-  };
+  const isFree = (path: string): boolean =>
+    !folders.has(path) && (entries.get(path)?.content ?? REMOVED).kind === "removed";
+  const setAside = (path: string, content: Content): void =>
+    put(findNumberedPath(path, isFree), content);
   for (const { id, name, type, bytes } of uploads) {
     const key = `${id} ${name}`;
     const times = (seen.get(key) ?? 0) + 1;

@@ -104,6 +104,8 @@ export interface SummaryPart {
   readonly files?: readonly FileReference[];
   /** How many of the agent's rounds in that task it covers. */
   readonly rounds?: number;
+  /** The deferred tools that searches have found. The model keeps them. */
+  readonly foundTools?: readonly string[];
 }
 
 /** What Triad itself says. */

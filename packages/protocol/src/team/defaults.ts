@@ -103,6 +103,13 @@ const ROWS = {
     ],
     without: [false, "it is 0.35"],
   }),
+  storesToolPictures: defineRow({
+    "0.6": [
+      true,
+      "the pictures and PDFs [of a tool's result](files.md#files-in-a-tools-result) go the way of a user's",
+    ],
+    without: [false, "the provider gets their bytes as they are"],
+  }),
   mcpScope: defineRow<"step" | "conversation">({
     "0.6": ["conversation", "an [MCP session](tools.md#sessions) lasts for its conversation"],
     without: ["step", "it lasts for a step"],

@@ -1,11 +1,16 @@
 /**
  * Runs an MCP server as a command and exchanges messages with it, one JSON text a line. The server
  * has a process group of its own. When the connection is closed, the whole group ends: also what a
- * wrapper such as `npx` has started, and servers that ignore SIGTERM.
+ * wrapper such as `npx` has started, and servers that ignore SIGTERM. The official transport
+ * ends only the process that it has started.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
-import { type JSONRPCMessage, type MCPTransport, validateJSONRPCMessage } from "@ai-sdk/mcp";
+import {
+  deserializeMessage,
+  type JSONRPCMessage,
+  type Transport,
+} from "@modelcontextprotocol/client";
 import { NotTaken } from "./not-taken.ts";
 
 export interface ServerCommand {
@@ -22,9 +27,7 @@ const GRACE_MS = 2_000;
 /** Ends the group `$0` when its own input ends. */
 const WATCHER = `read -r _; kill -s TERM -- "-$0" && sleep ${GRACE_MS / 1_000} && kill -s KILL -- "-$0"`;
 
-export class CommandTransport implements MCPTransport {
-  /** Asks the client to find out which version of the protocol the server speaks. */
-  readonly supportsProtocolVersionDiscovery = true;
+export class CommandTransport implements Transport {
   onclose?: () => void;
   onerror?: (error: Error) => void;
   onmessage?: (message: JSONRPCMessage) => void;
@@ -36,10 +39,7 @@ export class CommandTransport implements MCPTransport {
   private begun: string[] = [];
   private grace: NodeJS.Timeout | undefined;
 
-  private readonly outlastsStep: boolean;
-
-  constructor(server: ServerCommand, outlastsStep = false) {
-    this.outlastsStep = outlastsStep;
+  constructor(server: ServerCommand) {
     this.server = server;
   }
 
@@ -55,7 +55,7 @@ export class CommandTransport implements MCPTransport {
       ...(cwd === undefined ? {} : { cwd }),
     });
     this.child = child;
-    if (this.outlastsStep && child.pid !== undefined) this.watch(child, child.pid);
+    if (child.pid !== undefined) this.watch(child, child.pid);
     child.stdout.setEncoding("utf8").on("data", (text: string) => this.read(text));
     for (const stream of [child.stdin, child.stdout])
       stream.on("error", (error) => this.onerror?.(error));
@@ -92,7 +92,7 @@ export class CommandTransport implements MCPTransport {
   }
 
   /**
-   * A server that outlasts its step must not keep this process alive, and must end with this
+   * A server may outlast its step. It must not keep this process alive, and must end with this
    * thread, however that ends.
    */
   private watch(child: ChildProcess, group: number): void {
@@ -136,7 +136,7 @@ export class CommandTransport implements MCPTransport {
   private take(line: string): void {
     if (line.trim() === "") return;
     try {
-      this.onmessage?.(validateJSONRPCMessage(JSON.parse(line)));
+      this.onmessage?.(deserializeMessage(line));
     } catch (error) {
       this.onerror?.(error as Error);
     }

@@ -3,13 +3,13 @@
  * these a server's fault would stop tasks that never call it.
  */
 import { hash } from "node:crypto";
-import type { ListToolsResult } from "@ai-sdk/mcp";
+import type { Tool as Definition } from "@modelcontextprotocol/client";
 import { BoundedMap, messageOf } from "@triad/protocol";
 import type { McpUser } from "../../ports.ts";
 import { isDenied } from "./mcp-connection.ts";
 
 export interface ToolList {
-  readonly tools: readonly ListToolsResult["tools"][number][];
+  readonly tools: readonly Definition[];
   readonly instructions: string | undefined;
   /** The session in which the server has listed them. Absent for an earlier list. */
   readonly sessionId?: string;
@@ -23,7 +23,7 @@ const listsByCluster = new WeakMap<object, BoundedMap<ToolList>>();
 
 /** @param server with its credentials, because another user may get other tools */
 export async function listOrUseLast(
-  server: object,
+  server: unknown,
   user: McpUser,
   list: () => Promise<ToolList>,
 ): Promise<ToolList> {

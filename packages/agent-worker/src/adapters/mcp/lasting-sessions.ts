@@ -44,6 +44,14 @@ export class LastingSessions {
     return one;
   }
 
+  /** Removes an idle connection without closing it. */
+  reclaim(key: string): McpConnection | undefined {
+    const one = this.kept.get(key);
+    clearTimeout(one?.timer);
+    this.kept.delete(key);
+    return one?.connection;
+  }
+
   /** @param failed gets the error if the connection can't be closed cleanly */
   giveBack(key: string, idleMs: number, failed: (error: unknown) => void): void {
     const one = this.kept.get(key);

@@ -6,52 +6,39 @@
  *   may be away for a moment meanwhile.
  * - M6: Every other lost answer is an error that tells the step's journal that the call may have
  *   happened. Then the tool's `onDoubt` decides.
- * - M7: The id of a session over HTTP has what another worker needs to go on with it. A command's
- *   session ends with its process.
  */
 
-import { randomUUID } from "node:crypto";
-import {
-  createMCPClient,
-  ElicitationRequestSchema,
-  type MCPClient,
-  type MCPClientConfig,
-  MCPClientError,
-} from "@ai-sdk/mcp";
-import { loginOf, parsedJson, withoutLogins } from "@triad/protocol";
+import { AsyncLocalStorage } from "node:async_hooks";
+import { InsufficientScopeError, ProtocolError } from "@modelcontextprotocol/client";
+import { withoutLogins } from "@triad/protocol";
 import { markOutage, markReached, nameService } from "../../effects/outages.ts";
 import { mayHaveHappened, neverArrived } from "../../effects/uncertain-outcome.ts";
 import type { Sleep } from "../../ports.ts";
-import { CommandTransport, type ServerCommand } from "./command-transport.ts";
+import type { ServerCommand } from "./command-transport.ts";
 import { mcpFetch, NO_ANSWER } from "./mcp-fetch.ts";
-import { SessionOver } from "./not-taken.ts";
-import { RunningCalls } from "./running-calls.ts";
-
-export interface ServerUrl {
-  readonly url: string;
-  readonly headers?: Readonly<Record<string, string>>;
-}
+import { NotAsked, SessionOver } from "./not-taken.ts";
+import { openCommand, openUrl, readStatus, type ServerUrl, type Session } from "./open-session.ts";
+import type { RunningCalls } from "./running-calls.ts";
+import type { ServerToken } from "./server-token.ts";
 
 /** Pauses between attempts to reach a server that has worked before. */
 const PAUSES_MS = [250, 500, 1_000, 2_000, 4_000] as const;
 
 const AWAY_STATUSES: ReadonlySet<number> = new Set([429, 500, 502, 503, 504]);
 
-export interface Session {
-  readonly client: MCPClient;
-  /** Follows M7. Empty if the server has no sessions. */
-  readonly id: string;
-  readonly calls: RunningCalls;
-}
-
 interface Open {
   readonly session: Promise<Session>;
-  readonly isOver: () => boolean;
-  id?: string;
+  ready?: Session;
 }
 
-/** Thrown by a request itself, before it has asked the server anything. */
-export class NotAsked extends Error {}
+interface Asker {
+  readonly token: ServerToken | undefined;
+  /** Given if the server has worked before, so that it is worth waiting for. */
+  readonly sleep?: Sleep;
+}
+
+/** Steps that share a connection may have different tokens. */
+const askers = new AsyncLocalStorage<Asker>();
 
 export class McpConnection {
   private readonly server: ServerUrl | ServerCommand;
@@ -65,6 +52,8 @@ export class McpConnection {
   private wanted: string | undefined;
   /** The id of the session that the server has last refused. */
   private lost: string | undefined;
+  /** For a call that has outlived its step, and for the end of the session. */
+  private latestToken: ServerToken | undefined;
 
   constructor(server: ServerUrl | ServerCommand, label: string, outlastsStep = false) {
     this.outlastsStep = outlastsStep;
@@ -76,14 +65,24 @@ export class McpConnection {
   goOnWith(id: string): void {
     if (!("url" in this.server) || id === this.wanted) return;
     this.wanted = id;
-    if (this.open?.id !== id) this.open = undefined;
+    if (this.open?.ready?.id !== id) this.open = undefined;
   }
 
-  /**
-   * @param sleep given if the server has worked before, so that it is worth waiting for
-   * @throws the server's own errors, and errors by which the journal judges the call
-   */
-  async request<T>(ask: (session: Session) => Promise<T>, sleep?: Sleep): Promise<T> {
+  /** Those of the session that is open now. */
+  get calls(): RunningCalls | undefined {
+    return this.open?.ready?.client.transport && this.open.ready.calls;
+  }
+
+  /** @throws the server's own errors, and errors by which the journal judges the call */
+  request<T>(ask: (session: Session) => Promise<T>, asker: Asker): Promise<T> {
+    this.latestToken = asker.token;
+    return askers.run(asker, () => this.requestTwice(ask, asker));
+  }
+
+  private async requestTwice<T>(
+    ask: (session: Session) => Promise<T>,
+    { sleep }: Asker,
+  ): Promise<T> {
     for (let isSecond = false; ; isSecond = true) {
       const open = await this.connected(sleep);
       try {
@@ -91,6 +90,7 @@ export class McpConnection {
         if (this.service !== undefined) markReached(this.service);
         return result;
       } catch (error) {
+        nameStatus(error);
         // After the status 500, a tool may have done half of its work.
         if (isFromServer(error) && readStatus(error) !== 500)
           this.markIfAway(error as Error, error);
@@ -99,8 +99,8 @@ export class McpConnection {
         if (!neverArrived(error)) throw this.problem("the answer was lost", error, "ECONNRESET");
         if (this.open === open) this.open = undefined;
         // A server that was only away may still have the session.
-        if (error instanceof SessionOver) this.lost = open.id;
-        else if (this.outlastsStep) this.wanted = open.id;
+        if (error instanceof SessionOver) this.lost = open.ready?.id;
+        else if (this.outlastsStep) this.wanted = open.ready?.id;
         if (isSecond) throw this.problem("it took no request", error, "ECONNREFUSED");
       }
     }
@@ -110,25 +110,29 @@ export class McpConnection {
     this.closing.abort(new Error("the step is over"));
     // What failed to open has been reported by the request that needed it.
     const opened = await Promise.allSettled([...this.all].map(({ session }) => session));
-    await Promise.all(
-      opened.map((one) => (one.status === "fulfilled" ? one.value.client.close() : undefined)),
+    const sessions = opened.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
+    // The step that has pushed this connection out must not lend it its token.
+    await askers.run({ token: this.latestToken }, () =>
+      Promise.all(sessions.map((session) => session.close())),
     );
   }
 
   private async connected(sleep: Sleep | undefined): Promise<Open> {
     const { signal } = this.closing;
     for (let i = 0; ; i++) {
-      if (this.open?.isOver() !== false) {
+      const hasEnded = this.open?.ready !== undefined && this.calls === undefined;
+      if (this.open === undefined || hasEnded) {
         this.open = this.connect();
         this.all.add(this.open);
       }
       const { open } = this;
       try {
-        open.id = (await open.session).id;
+        open.ready = await open.session;
         return open;
       } catch (error) {
         if (this.open === open) this.open = undefined;
         this.all.delete(open);
+        nameStatus(error);
         const afterMs = sleep && neverArrived(error) ? PAUSES_MS[i] : undefined;
         // Nothing was asked yet, whatever has become of the connection.
         if (afterMs === undefined || signal.aborted)
@@ -140,70 +144,14 @@ export class McpConnection {
 
   private connect(): Open {
     const { server } = this;
-    if ("url" in server)
-      return {
-        session: this.overHttp(server, this.wanted === this.lost ? undefined : this.wanted),
-        isOver: () => false,
-      };
-    const transport = new CommandTransport(server, this.outlastsStep);
-    let isReady = false;
-    const session = this.begin({ transport }, () => randomUUID()).finally(() => {
-      isReady = true;
+    const { signal } = this.closing;
+    if (!("url" in server)) return { session: openCommand(server, signal) };
+    const fetch = mcpFetch(() => {
+      const own = askers.getStore()?.token;
+      return own?.isOver === false ? own : this.latestToken;
     });
-    return { session, isOver: () => isReady && transport.isOver };
-  }
-
-  /** Follows M7. @param earlier the id of the session to go on with */
-  private async overHttp(server: ServerUrl, earlier?: string): Promise<Session> {
-    const { url, headers: login } = loginOf(new URL(server.url));
-    const isNamed = Object.keys(server.headers ?? {}).some(
-      (name) => name.toLowerCase() === "authorization",
-    );
-    const transport = {
-      type: "http",
-      url,
-      headers: { ...(isNamed ? {} : login), ...server.headers },
-      fetch: mcpFetch(),
-    } as const;
-    const [initialSessionId, protocolVersion = "", hasInstructions] = (parsedJson(earlier ?? "") ??
-      []) as [string?, string?, boolean?];
-    if (earlier === undefined || initialSessionId === undefined) {
-      let own: string | undefined;
-      const idOf = ({ initializeResult, instructions }: MCPClient): string =>
-        own === undefined
-          ? ""
-          : JSON.stringify([own, initializeResult.protocolVersion, instructions !== undefined]);
-      return this.begin(
-        { transport: { ...transport, onSessionIdChange: (id) => (own ??= id) } },
-        idOf,
-      );
-    }
-    // A server gives its instructions only at the beginning of a session.
-    const fresh = hasInstructions === true ? (await this.overHttp(server)).client : undefined;
-    await fresh?.close();
-    const least = { capabilities: { tools: {} }, serverInfo: { name: "", version: "" } };
-    const initialInitializeResult = { ...(fresh?.initializeResult ?? least), protocolVersion };
-    return this.begin(
-      {
-        transport: { ...transport, initialSessionId, initialProtocolVersion: protocolVersion },
-        initialInitializeResult,
-      },
-      () => earlier,
-    );
-  }
-
-  private async begin(
-    config: Pick<MCPClientConfig, "transport" | "initialInitializeResult">,
-    idOf: (client: MCPClient) => string,
-  ): Promise<Session> {
-    const client = await createMCPClient({
-      ...config,
-      capabilities: { elicitation: {} },
-      initializationOptions: { signal: this.closing.signal },
-    });
-    const calls = new RunningCalls();
-    client.onElicitationRequest(ElicitationRequestSchema, ({ params }) => calls.elicit(params));
-    return { client, id: idOf(client), calls };
+    const earlier = this.wanted === this.lost ? undefined : this.wanted;
+    return { session: openUrl(server, fetch, signal, earlier) };
   }
 
   /** Says the innermost reason, which the client's and `fetch`'s own messages leave out. */
@@ -228,11 +176,9 @@ export class McpConnection {
   }
 }
 
-const readStatus = (error: unknown): number | undefined =>
-  MCPClientError.isInstance(error) ? error.statusCode : undefined;
-
 /** Whether the server has refused the credentials. */
 export function isDenied(error: unknown): boolean {
+  if (error instanceof InsufficientScopeError) return true;
   return Object(error).isDenied === true || readStatus(error) === 401 || readStatus(error) === 403;
 }
 
@@ -240,14 +186,22 @@ function isAway(error: unknown): boolean {
   const status = readStatus(error) ?? 0;
   if (status >= 400) return AWAY_STATUSES.has(status);
   if (error instanceof SessionOver) return false;
-  const isUnanswered = MCPClientError.isInstance(error) && error.code === NO_ANSWER;
+  const isUnanswered = error instanceof ProtocolError && error.code === NO_ANSWER;
   return isUnanswered || neverArrived(error) || mayHaveHappened(error);
 }
 
 /** Whether the server, or a gateway before it, has answered the request. */
 function isFromServer(error: unknown): boolean {
-  if (!MCPClientError.isInstance(error)) return false;
-  return error.code === undefined ? (error.statusCode ?? 0) >= 400 : error.code !== NO_ANSWER;
+  if (error instanceof ProtocolError) return error.code !== NO_ANSWER;
+  return isDenied(error) || (readStatus(error) ?? 0) >= 400;
+}
+
+/** The client's message has only the body of a refusal, which may be empty. */
+function nameStatus(error: unknown): void {
+  const statusCode = readStatus(error);
+  if (statusCode === undefined || !(error instanceof Error)) return;
+  Object.assign(error, { statusCode });
+  if (!error.message.includes(`HTTP ${statusCode}`)) error.message += ` (HTTP ${statusCode})`;
 }
 
 function reasonOf(error: unknown): string {

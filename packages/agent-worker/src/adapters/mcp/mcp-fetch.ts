@@ -1,10 +1,11 @@
 /**
- * The `fetch` of a connection to an MCP server. It handles what the AI SDK's client does not:
+ * The `fetch` of a connection to an MCP server. It handles what the official client does not:
  *
  * - M1: A call may take as long as the step. Otherwise `fetch` gives up after five minutes.
  * - M2: Each request gets an answer. If the stream of events breaks off, it is resumed where the
  *   server supports that. Otherwise the client gets an error in place of the answer. Without it,
- *   the client would wait for ever.
+ *   the client would wait for ever. Its own resumption loses its place when a resumed stream
+ *   breaks before its first event.
  * - M3: A request that the server did not take throws `NotTaken`: its session is over, as after a
  *   restart, or the service is away.
  * - M4: Redirects within the same host are followed. The headers may hold a key, which no other
@@ -14,6 +15,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { EventSourceParserStream } from "eventsource-parser/stream";
 import { withoutTimeouts } from "../models/without-timeouts.ts";
 import { NotTaken, SessionOver } from "./not-taken.ts";
+import { getCallSignal } from "./running-calls.ts";
+import type { ServerToken } from "./server-token.ts";
 
 /** Code of the error that stands for a missing answer (M2). */
 export const NO_ANSWER = -32_099;
@@ -29,7 +32,7 @@ interface Request {
   readonly method?: string;
 }
 
-export function mcpFetch(): typeof fetch {
+export function mcpFetch(getToken: () => ServerToken | undefined): typeof fetch {
   /** Where the server has moved to. */
   let home: URL | undefined;
 
@@ -53,14 +56,24 @@ export function mcpFetch(): typeof fetch {
     }
   };
 
+  const send = (url: URL, init: RequestInit): Promise<Response> =>
+    getToken()?.authorize((token) => {
+      const headers = new Headers(init.headers);
+      if (token !== undefined) headers.set("authorization", `Bearer ${token}`);
+      return follow(url, { ...init, headers });
+    }) ?? follow(url, init);
+
   return async (input, init = {}) => {
     const url = new URL(input instanceof Request ? input.url : input);
     const headers = new Headers(init.headers);
     if (init.method === "DELETE")
-      return fetch(home ?? url, { ...init, signal: AbortSignal.timeout(FAREWELL_MS) });
-    const response = await follow(url, init);
-    if (init.method !== "POST" || typeof init.body !== "string") return response;
+      return send(url, { ...init, signal: AbortSignal.timeout(FAREWELL_MS) });
+    if (init.method !== "POST" || typeof init.body !== "string") return send(url, init);
     const { id, method } = JSON.parse(init.body) as Request;
+    // A server never answers a cancelled call, so its stream would stay open.
+    const cancelled = method === "tools/call" ? getCallSignal() : undefined;
+    const signal = AbortSignal.any([init.signal ?? [], cancelled ?? []].flat());
+    const response = await send(url, { ...init, signal });
     const problem = await whyNotTaken(response, method, headers.has("mcp-session-id"));
     if (problem !== undefined) throw problem;
     const isStream = response.headers.get("content-type")?.includes("text/event-stream") === true;
@@ -70,13 +83,10 @@ export function mcpFetch(): typeof fetch {
       headers.set("last-event-id", lastEvent);
       headers.set("accept", "text/event-stream");
       headers.delete("content-type");
-      const { signal = null } = init;
-      const resumed = await follow(url, { method: "GET", headers, signal });
+      const resumed = await send(url, { method: "GET", headers, signal });
       return resumed.ok ? resumed : undefined;
     };
-    const events = ReadableStream.from(
-      untilAnswered(response.body, id, resume, init.signal ?? undefined),
-    );
+    const events = ReadableStream.from(untilAnswered(response.body, id, resume, signal));
     return new Response(events.pipeThrough(new TextEncoderStream()), {
       status: response.status,
       headers: response.headers,
@@ -108,7 +118,7 @@ async function* untilAnswered(
   first: ReadableStream<Uint8Array>,
   id: number | string,
   resume: (lastEvent: string) => Promise<Response | undefined>,
-  signal: AbortSignal | undefined,
+  signal: AbortSignal,
 ): AsyncGenerator<string> {
   let body: ReadableStream<Uint8Array> | null | undefined = first;
   let lastEvent: string | undefined;
@@ -131,9 +141,9 @@ async function* untilAnswered(
     } catch (error) {
       problem = error instanceof Error ? error.message : String(error);
     }
-    if (signal?.aborted === true || lastEvent === undefined) break;
+    if (signal.aborted || lastEvent === undefined) break;
     failures++;
-    await pause(afterMs, undefined, signal === undefined ? {} : { signal });
+    await pause(afterMs, undefined, { signal });
     try {
       const resumed = await resume(lastEvent);
       if (resumed === undefined) break;

@@ -1,4 +1,6 @@
 /** What the model sees of an MCP tool's result: texts, data, and files as files. */
+import { posix } from "node:path";
+import querystring from "node:querystring";
 import { isDeepStrictEqual } from "node:util";
 
 interface Resource {
@@ -21,6 +23,7 @@ export interface Called {
   readonly content?: readonly Content[];
   readonly structuredContent?: unknown;
   readonly isError?: boolean;
+  readonly _meta?: Readonly<Record<string, unknown>>;
 }
 
 type Part =
@@ -28,8 +31,20 @@ type Part =
   | {
       readonly type: "file";
       readonly mediaType: string;
+      readonly filename?: string;
       readonly data: { readonly type: "data"; readonly data: string };
     };
+
+/**
+ * The files of a result with this field in its `_meta` have names, and are shown once. Results that
+ * 0.5.0 has recorded keep their form, because recorded calls of models are found by it.
+ */
+const NAMED_FILES = "triad/namedFiles";
+
+export function markFiles(called: Called): Called {
+  const hasFiles = called.content?.some((part) => partOf(part).type === "file");
+  return hasFiles ? { ...called, _meta: { ...called._meta, [NAMED_FILES]: true } } : called;
+}
 
 export function outputOf(called: Called): unknown {
   const { content } = called;
@@ -46,19 +61,31 @@ export const textOf = (called: Called): string => joined(partsOf(called));
 const joined = (parts: readonly Part[]): string =>
   parts.flatMap((part) => (part.type === "text" ? part.text : [])).join("\n");
 
-function partsOf({ content = [], structuredContent: data }: Called): readonly Part[] {
-  const parts = content.map(partOf);
+function partsOf({ content = [], structuredContent: data, _meta }: Called): readonly Part[] {
+  const isNamed = _meta?.[NAMED_FILES] === true;
+  const parts = content.map(isNamed ? toNamedPart : partOf);
   if (data === undefined || data === null || isSaid(data, parts)) return parts;
-  return [...parts, { type: "text", text: JSON.stringify(data) }];
+  const files = new Set<unknown>(
+    parts.flatMap((part) => (isNamed && part.type === "file" ? part.data.data : [])),
+  );
+  const text = JSON.stringify(data, (_key, value) => (files.has(value) ? "(see the file)" : value));
+  return [...parts, { type: "text", text }];
+}
+
+function toNamedPart(content: Content): Part {
+  const part = partOf(content);
+  const [path = ""] = content.resource?.uri?.split(/[?#]/) ?? [];
+  const filename = path.startsWith("data:") ? "" : posix.basename(querystring.unescape(path));
+  return part.type === "file" && filename !== "" ? { ...part, filename } : part;
 }
 
 function partOf(part: Content): Part {
   const { text, data, mimeType, resource } = part;
-  if (text !== undefined) return { type: "text", text };
-  if (resource?.text !== undefined) return { type: "text", text: resource.text };
+  if (typeof text === "string") return { type: "text", text };
+  if (typeof resource?.text === "string") return { type: "text", text: resource.text };
   const bytes = data ?? resource?.blob;
   const mediaType = mimeType ?? resource?.mimeType ?? "application/octet-stream";
-  return bytes === undefined
+  return typeof bytes !== "string"
     ? { type: "text", text: JSON.stringify(part) }
     : { type: "file", mediaType, data: { type: "data", data: bytes } };
 }

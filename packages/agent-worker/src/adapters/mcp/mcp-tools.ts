@@ -1,20 +1,38 @@
 /**
- * Tools of an MCP server, through the AI SDK's client. Connects on the first request: for the list
+ * Tools of an MCP server, through the official client. Connects on the first request: for the list
  * of tools, or for a tool call.
  */
-import type { ListToolsResult } from "@ai-sdk/mcp";
+import { hash } from "node:crypto";
+import type { Client, Tool as Definition } from "@modelcontextprotocol/client";
 import { shownAddress, TriadError, withoutLogins } from "@triad/protocol";
 import { jsonSchema } from "ai";
+import { z } from "zod";
 import type { McpServer, Tool, ToolCallOptions } from "../../authoring/turn.ts";
 import { markServerCall } from "../../effects/outages.ts";
 import { sleepOnTimer } from "../../effects/pause-step.ts";
 import type { McpLink, McpUser, ServerNews } from "../../ports.ts";
+import { hasAnswerForServer } from "../../tools/server-question.ts";
+import { resumesCall } from "../../tools/tool-question.ts";
 import { listOrUseLast, type ToolList } from "./last-lists.ts";
-import { McpConnection, NotAsked, type Session } from "./mcp-connection.ts";
-import { type Called, outputOf, textOf } from "./mcp-output.ts";
-import { StepSession } from "./step-session.ts";
+import type { McpConnection } from "./mcp-connection.ts";
+import { type Called, markFiles, outputOf, textOf } from "./mcp-output.ts";
+import { NotAsked } from "./not-taken.ts";
+import { NO_TIMEOUT_MS, type Session } from "./open-session.ts";
+import { ServerToken } from "./server-token.ts";
+import { holdForStep, identifyStep } from "./step-connection.ts";
+import { identifyServer, StepSession } from "./step-session.ts";
 
-type Definition = ListToolsResult["tools"][number];
+type Server = Exclude<McpServer, string>;
+
+/** Looser than the client's own, so that one odd tool or part does not cost all others. */
+const pageSchema = z.object({
+  tools: z.array(z.looseObject({ name: z.string(), inputSchema: z.looseObject({}).default({}) })),
+  nextCursor: z.string().nullish(),
+});
+const resultSchema = z.looseObject({
+  content: z.array(z.looseObject({ type: z.string() })).optional(),
+  isError: z.boolean().nullable().default(false),
+});
 
 /** No server has so many pages of tools. Its list does not end. */
 const PAGES_MAX = 100;
@@ -34,6 +52,8 @@ interface Link {
   /** Undefined if the session ends with the step. */
   readonly lasting: StepSession | undefined;
   readonly user: McpUser | undefined;
+  readonly token: ServerToken | undefined;
+  readonly server: Server;
 }
 
 /** @throws TriadError TRIAD_STEP_INVALID */
@@ -48,34 +68,50 @@ export function mcpLink(given: McpServer, user?: McpUser): McpLink {
   // The label is recorded and must stay as it is. The arguments of a command may contain an
   // address.
   const shown = withoutLogins(label);
+  const token = createToken(server, label, user);
   const lasting =
     scope === "conversation" && user !== undefined
       ? new StepSession(server, shown, user)
       : undefined;
-  const link = {
-    connection: lasting?.connection ?? new McpConnection(server, shown),
-    label: shown,
-    lasting,
-    user,
-  };
+  const held = lasting ?? holdForStep(server, shown, user);
+  const link: Link = { connection: held.connection, label: shown, lasting, user, token, server };
   const listed = (definitions: unknown): readonly Definition[] =>
     definitions as readonly Definition[];
   return {
     label,
-    definitions: () => definitionsOf(server, link),
+    definitions: () => definitionsOf(link),
     tools: (definitions) =>
       Object.fromEntries(
         listed(definitions).map((definition) => [definition.name, toolOf(definition, link)]),
       ),
     news: (definitions) => listed(definitions)[0]?._meta?.[NEWS] ?? {},
-    close: async () => (lasting === undefined ? link.connection.close() : lasting.end(idleMs)),
+    async close() {
+      token?.end();
+      await held.end(idleMs);
+    },
   };
 }
 
-async function definitionsOf(server: object, link: Link): Promise<readonly Definition[]> {
-  const { lasting, user } = link;
+function createToken(
+  server: Server,
+  label: string,
+  user: McpUser | undefined,
+): ServerToken | undefined {
+  if (!("token" in server) || server.token === undefined) return undefined;
+  if (!("url" in server))
+    throw invalid("`token` needs a `url`; give a command its secrets in `env`");
+  if (typeof server.token !== "function")
+    throw invalid("`token` must be a function that returns the token");
+  const key = `token ${hash("sha256", JSON.stringify([label, user?.dispatch.user]))}`;
+  return new ServerToken({ ask: server.token, lock: async () => user?.lock(key) });
+}
+
+async function definitionsOf(link: Link): Promise<readonly Definition[]> {
+  const { server, lasting, user } = link;
   const list = (): Promise<ToolList> => toolsOf(link);
-  const listed = await (user === undefined ? list() : listOrUseLast(server, user, list));
+  const listed = await (user === undefined
+    ? list()
+    : listOrUseLast(identifyServer(server, user), user, list));
   const { tools, sessionId } = listed;
   const [first, ...others] = tools;
   if (first === undefined) return [];
@@ -116,20 +152,25 @@ function readServer(text: string): Exclude<McpServer, string> {
  * All pages of the list. Some servers name a next page after their last one: an empty one, or the
  * same again.
  */
-async function toolsOf({ connection, label }: Link): Promise<ToolList> {
+async function toolsOf({ connection, label, token }: Link): Promise<ToolList> {
   const tools = new Map<string, Definition>();
   let cursor: string | undefined;
   for (let page = 0; page < PAGES_MAX; page++) {
     const params = cursor === undefined ? {} : { params: { cursor } };
     const list = async (session: Session) =>
-      [session, await session.client.listTools(params)] as const;
-    const [session, { tools: more, nextCursor }] = await connection.request(list);
+      [
+        session,
+        await session.client.request({ method: "tools/list", ...params }, pageSchema, {
+          timeout: NO_TIMEOUT_MS,
+        }),
+      ] as const;
+    const [session, { tools: more, nextCursor }] = await connection.request(list, { token });
     const isRepeated = more.length > 0 && more.every(({ name }) => tools.has(name));
-    for (const definition of more) tools.set(definition.name, definition);
-    if (isRepeated || nextCursor === undefined || nextCursor === "" || nextCursor === cursor)
+    for (const definition of more) tools.set(definition.name, definition as Definition);
+    if (isRepeated || !nextCursor || nextCursor === cursor)
       return {
         tools: [...tools.values()],
-        instructions: session.client.instructions,
+        instructions: session.instructions,
         sessionId: session.id,
       };
     cursor = nextCursor;
@@ -144,44 +185,82 @@ async function toolsOf({ connection, label }: Link): Promise<ToolList> {
  * MCP servers take no idempotency key. If the outcome of a call is unknown, it is repeated only if
  * the server declares that to be safe.
  */
-function toolOf(definition: Definition, { connection, lasting, user }: Link): Tool {
-  const { name, description = "", inputSchema, annotations } = definition;
-  const isHarmless = annotations?.readOnlyHint === true || annotations?.idempotentHint === true;
+function toolOf(definition: Definition, link: Link): Tool {
+  const { description, inputSchema, annotations } = definition;
   return {
-    description,
+    description: description ?? "",
     inputSchema: jsonSchema({
       ...inputSchema,
+      type: "object",
       properties: inputSchema.properties ?? {},
     } as Parameters<typeof jsonSchema>[0]),
-    onDoubt: isHarmless ? "sameKey" : "ask",
+    onDoubt: isHarmless(definition) ? "sameKey" : "ask",
     ...(annotations?.readOnlyHint === true ? { readOnly: true } : {}),
-    execute: markServerCall(
-      async (input: never, { abortSignal: signal, toolCallId, key }: ToolCallOptions) => {
-        // Taken now, so that all calls of one round fail if the session is lost.
-        const believed = lasting?.known;
-        const result = await connection.request(({ client, id, calls }) => {
-          if (lasting?.takeLoss(believed, id) === true) throw new NotAsked(LOST);
-          lasting?.use(id);
-          const tool = client.toolsFromDefinitions({ tools: [definition] })[name];
-          return calls.run({
-            key: `${key} ${toolCallId}`,
-            signal,
-            begin: async (abortSignal) =>
-              (await tool?.execute(input, {
-                abortSignal,
-                toolCallId,
-                messages: [],
-                context: {},
-              })) as Called,
-            ask: async (question) => user?.ask(question) ?? { action: "cancel" },
-          });
-        }, user?.sleep ?? sleepOnTimer);
-        if (result.isError === true) throw new Error(textOf(result) || `the tool "${name}" failed`);
-        return result;
-      },
+    ...(link.server.deferLoading === true && { deferLoading: true }),
+    execute: markServerCall((input: never, options: ToolCallOptions) =>
+      callTool(definition, input, options, link),
     ),
     toModelOutput: ({ output }: { readonly output: Called }) => outputOf(output),
   };
+}
+
+const isHarmless = ({ annotations }: Definition): boolean =>
+  annotations?.readOnlyHint === true || annotations?.idempotentHint === true;
+
+async function callTool(
+  definition: Definition,
+  input: Record<string, unknown>,
+  options: ToolCallOptions,
+  { connection, label, lasting, user, token }: Link,
+): Promise<Called> {
+  const key = `${options.key} ${options.toolCallId} ${definition.name}`;
+  if (resumesCall() && !isHarmless(definition) && connection.calls?.has(key) !== true) {
+    const message = `MCP server ${label}: the answer was lost while a person was asked`;
+    throw Object.assign(new Error(message), { code: "ECONNRESET" });
+  }
+  // Taken now, so that all calls of one round fail if the session is lost.
+  const believed = lasting?.known;
+  const call = ({ client, id, calls }: Session): Promise<Called> => {
+    if (lasting?.takeLoss(believed, id) === true) throw new NotAsked(LOST);
+    lasting?.use(id);
+    return calls.run({
+      key,
+      step: user === undefined ? "" : identifyStep(user),
+      signal: options.abortSignal,
+      begin: (signal) => sendCall(client, definition, input, signal),
+      hasAnswer: hasAnswerForServer,
+      ask: async (question) => user?.ask(question) ?? { action: "cancel" },
+    });
+  };
+  const result = markFiles(
+    await connection.request(call, { token, sleep: user?.sleep ?? sleepOnTimer }),
+  );
+  if (result.isError === true)
+    throw new Error(textOf(result) || `the tool "${definition.name}" failed`);
+  return result;
+}
+
+async function sendCall(
+  client: Client,
+  { name, inputSchema }: Definition,
+  input: Record<string, unknown>,
+  signal: AbortSignal,
+): Promise<Called> {
+  const params = { name, arguments: input };
+  const options = { signal, timeout: NO_TIMEOUT_MS };
+  if (client.getProtocolEra() !== "modern")
+    return (await client.request(
+      { method: "tools/call", params },
+      resultSchema,
+      options,
+    )) as Called;
+  // This also sends the arguments that the server wants as headers. It gets no `outputSchema`,
+  // because a call whose result does not fit has still been made.
+  const result = await client.callTool(params, {
+    ...options,
+    toolDefinition: { name, inputSchema },
+  });
+  return { isError: false, ...result } as Called;
 }
 
 const invalid = (message: string): TriadError =>

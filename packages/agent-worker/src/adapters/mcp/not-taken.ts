@@ -7,3 +7,6 @@ export class NotTaken extends Error {
 
 /** The server no longer knows the session. */
 export class SessionOver extends NotTaken {}
+
+/** The request was given up before the server was asked. Another connection would not help. */
+export class NotAsked extends Error {}

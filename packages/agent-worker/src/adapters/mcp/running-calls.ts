@@ -4,113 +4,198 @@
  *
  * - Q1: A call outlives the start of the step that asks a person. The next start finds it by its
  *   key, and goes on with it.
- * - Q2: A question does not say to which call it belongs. So questions are handed out, in order,
- *   once there is one for each call that still works.
- * - Q3: If a call fails while its question is open, the server has stopped waiting. The next start
- *   calls again, and has the answer at once.
+ * - Q2: A step asks only when none of its calls runs, and the server may hold back other calls
+ *   until it has its answer. So all calls of the step wait for an open question. It is asked once,
+ *   and the first call that has the answer sends it.
+ * - Q3: Only a call's own stream of events tells whose question it is. Otherwise any call that
+ *   works at that moment may be its asker.
+ * - Q4: If an asker fails while its question is open, the server has stopped waiting. The next
+ *   start calls again, and has the answer at once. No other call is made twice.
  */
-import type { Elicitation, ElicitResult } from "../../ports.ts";
+import { AsyncLocalStorage } from "node:async_hooks";
+import { randomUUID } from "node:crypto";
+import type { Elicitation, ElicitResult, ServerQuestion } from "../../ports.ts";
 import type { Called } from "./mcp-output.ts";
 
+/** How long a question waits for other calls to end. Most do, and then need not stay open. */
+const GRACE_MS = 1_000;
+
 interface Question {
+  readonly id: string;
   readonly asked: Elicitation;
+  /** Q3: the calls that may have asked it, and still work. */
+  readonly askers: Set<Call>;
+  /** Fires when the server stops waiting. */
+  readonly withdrawn: AbortSignal;
   answer(result: ElicitResult): void;
 }
 
 interface Call {
+  readonly step: string;
   readonly controller: AbortController;
-  readonly questions: Question[];
-  answered: number;
-  end: (() => Called) | undefined;
-  changed(): void;
+  /** Those that it has waited for, in order. */
+  readonly questions: { readonly question: Question; readonly shown: ServerQuestion }[];
+  /** No start of its step waits for it now. */
+  isParked: boolean;
+  /** Q4 */
+  mustRepeat: boolean;
+  end: PromiseSettledResult<Called> | undefined;
+  wake(): void;
 }
 
 export interface CallOrder {
   readonly key: string;
+  readonly step: string;
   readonly signal: AbortSignal | undefined;
   begin(signal: AbortSignal): Promise<Called>;
-  ask(question: Elicitation): Promise<ElicitResult>;
+  hasAnswer(question: ServerQuestion): boolean;
+  ask(question: ServerQuestion): Promise<ElicitResult>;
 }
 
-const isAsking = ({ questions, answered }: Call): boolean => answered < questions.length;
+const currentCall = new AsyncLocalStorage<Call>();
+
+/** Fires when the call is cancelled whose request is being sent. */
+export const getCallSignal = (): AbortSignal | undefined =>
+  currentCall.getStore()?.controller.signal;
 
 export class RunningCalls {
   private readonly calls = new Map<string | object, Call>();
-  private readonly unclaimed: Question[] = [];
+  private readonly open = new Set<Question>();
+  /** The open questions have waited long enough for other calls. */
+  private isDue = false;
+  private timer: NodeJS.Timeout | undefined;
 
-  elicit(asked: Elicitation): Promise<ElicitResult> {
-    const { promise, resolve } = Promise.withResolvers<ElicitResult>();
-    this.unclaimed.push({ asked, answer: resolve });
-    this.handOut();
+  has(key: string): boolean {
+    return this.calls.has(key);
+  }
+
+  /** Whether a call waits for the next start of its step, and could not be made again. */
+  get mustStayOpen(): boolean {
+    return [...this.calls.values()].some(
+      ({ isParked, questions }) => isParked && questions.at(-1)?.shown.sharing.leavesCallRunning,
+    );
+  }
+
+  elicit(asked: Elicitation, withdrawn: AbortSignal): Promise<ElicitResult> {
+    const { promise, resolve: answer } = Promise.withResolvers<ElicitResult>();
+    const { working } = this;
+    const known = working.filter((call) => call === currentCall.getStore());
+    const free = working.filter((call) => !this.isAsking(call));
+    const askers = new Set([known, free, working].find((calls) => calls.length > 0));
+    this.open.add({ id: randomUUID(), asked, askers, withdrawn, answer });
+    this.update();
     return promise;
   }
 
   async run(order: CallOrder): Promise<Called> {
-    const found = this.calls.get(order.key);
+    if (this.calls.get(order.key)?.mustRepeat === true) this.calls.delete(order.key);
     // Equal keys of calls that run together belong to calls of their own.
-    const key = found === undefined || isAsking(found) ? order.key : {};
+    const key = this.calls.get(order.key)?.isParked === false ? {} : order.key;
     const call = this.calls.get(key) ?? this.begin(key, order);
     for (let at = 0; ; at++) {
-      await this.change(call, at, order.signal);
-      const question = call.questions[at];
-      if (question === undefined) {
-        this.calls.delete(key);
-        return (call.end as () => Called)();
-      }
-      question.answer(await order.ask(question.asked));
-      call.answered = Math.max(call.answered, at + 1);
+      call.isParked = false;
+      if (at === call.questions.length) await this.waitForQuestionOrEnd(call, order);
+      const next = call.questions[at];
+      if (next === undefined) break;
+      call.isParked = true;
+      next.question.answer(await order.ask(next.shown));
+      if (this.open.delete(next.question)) this.update();
     }
+    this.calls.delete(key);
+    if (call.end?.status === "fulfilled") return call.end.value;
+    throw call.end?.reason;
   }
 
-  private begin(key: string | object, { begin }: CallOrder): Call {
+  private get working(): readonly Call[] {
+    return [...this.calls.values()].filter(({ end }) => end === undefined);
+  }
+
+  private findQuestions(asker: Call): readonly Question[] {
+    return [...this.open].filter(({ askers }) => askers.has(asker));
+  }
+
+  /** Whether it surely waits for an answer: there are as many questions as possible askers. */
+  private isAsking(call: Call): boolean {
+    const questions = this.findQuestions(call);
+    return questions.some(({ askers }) => askers.size <= questions.length);
+  }
+
+  private begin(key: string | object, { step, begin }: CallOrder): Call {
     const call: Call = {
+      step,
       controller: new AbortController(),
       questions: [],
-      answered: 0,
+      isParked: false,
+      mustRepeat: false,
       end: undefined,
-      changed: () => undefined,
+      wake: () => undefined,
     };
     this.calls.set(key, call);
-    const ended = (end: () => Called, hasFailed: boolean): void => {
-      call.end = end;
-      if (hasFailed && isAsking(call)) this.calls.delete(key); // Follows Q3.
-      call.changed();
-      this.handOut();
-    };
-    begin(call.controller.signal).then(
-      (result) => ended(() => result, result.isError === true),
-      (error: unknown) =>
-        ended(() => {
-          throw error;
-        }, true),
-    );
+    const result = currentCall.run(call, begin, call.controller.signal);
+    void Promise.allSettled([result]).then(([end]) => this.finish(call, end));
+    this.update();
     return call;
   }
 
-  /**
-   * Waits for the call's question at this place, or for its end. Only meanwhile does the end of the
-   * step abort the call (Q1).
-   */
-  private async change(call: Call, at: number, signal: AbortSignal | undefined): Promise<void> {
-    const abort = (): void => call.controller.abort(signal?.reason);
-    if (signal?.aborted === true) abort();
-    signal?.addEventListener("abort", abort);
-    while (call.questions.length <= at && call.end === undefined)
-      await new Promise<void>((resolve) => (call.changed = resolve));
-    signal?.removeEventListener("abort", abort);
+  private finish(call: Call, end: PromiseSettledResult<Called>): void {
+    const questions = this.findQuestions(call);
+    const withdrawn = questions.find((question) => question.withdrawn.aborted);
+    const hasFailed = end.status === "rejected" || end.value.isError === true;
+    call.mustRepeat =
+      call.isParked && hasFailed && (withdrawn !== undefined || this.isAsking(call));
+    call.end = end;
+    if (withdrawn !== undefined) this.open.delete(withdrawn);
+    for (const { askers } of questions) askers.delete(call);
+    this.update();
   }
 
-  /** Follows Q2. */
-  private handOut(): void {
-    const working = [...this.calls.values()].filter(
-      (call) => call.end === undefined && !isAsking(call),
-    );
-    if (working.length === 0)
-      for (const question of this.unclaimed.splice(0)) question.answer({ action: "cancel" });
-    if (this.unclaimed.length < working.length) return;
-    for (const call of working) {
-      call.questions.push(...this.unclaimed.splice(0, 1));
-      call.changed();
+  /** Only meanwhile does the end of the step cancel the call (Q1). */
+  private async waitForQuestionOrEnd(call: Call, { signal, hasAnswer }: CallOrder): Promise<void> {
+    const cancel = (): void => call.controller.abort(signal?.reason);
+    if (signal?.aborted === true) cancel();
+    signal?.addEventListener("abort", cancel);
+    while (call.end === undefined) {
+      const questions = this.listQuestions(call);
+      const next =
+        questions.find(({ shown }) => hasAnswer(shown)) ?? (this.isDue ? questions[0] : undefined);
+      if (next !== undefined) {
+        call.questions.push(next);
+        break;
+      }
+      await new Promise<void>((resolve) => (call.wake = resolve));
     }
+    signal?.removeEventListener("abort", cancel);
+  }
+
+  /** Q2: the open questions of the call's step, beginning with those that may be its own. */
+  private listQuestions(call: Call): Call["questions"] {
+    const ofStep = [...this.open].filter(({ askers }) =>
+      [...askers].some(({ step }) => step === call.step),
+    );
+    const leavesCallRunning = !this.isAsking(call);
+    return [...new Set([...this.findQuestions(call), ...ofStep])]
+      .filter(({ withdrawn }) => !withdrawn.aborted)
+      .map((question) => {
+        const sharing = { id: question.id, mayBeOwn: question.askers.has(call), leavesCallRunning };
+        return { question, shown: { ...question.asked, sharing } };
+      });
+  }
+
+  /** Called after each change of the calls or the questions. */
+  private update(): void {
+    for (const question of this.open) {
+      if (question.askers.size > 0) continue;
+      this.open.delete(question);
+      question.answer({ action: "cancel" });
+    }
+    const wakeAll = (isDue: boolean): void => {
+      this.isDue = isDue;
+      for (const call of this.calls.values()) call.wake();
+    };
+    clearTimeout(this.timer);
+    // Even without a grace, a call that has the answer comes before one that would ask for it.
+    const graceMs = this.working.every((call) => this.isAsking(call)) ? 0 : GRACE_MS;
+    if (this.open.size > 0) this.timer = setTimeout(wakeAll, graceMs, true);
+    wakeAll(false);
   }
 }

@@ -5,17 +5,26 @@
  */
 import { hash } from "node:crypto";
 import { MCP_SESSION_LENGTH_MAX, type McpSession } from "@triad/protocol";
+import type { McpServer } from "../../authoring/mcp-server.ts";
 import type { McpUser } from "../../ports.ts";
-import type { ServerCommand } from "./command-transport.ts";
 import { type Lasting, LastingSessions } from "./lasting-sessions.ts";
-import { McpConnection, type ServerUrl } from "./mcp-connection.ts";
+import { McpConnection } from "./mcp-connection.ts";
 
-const IDLE_MS_DEFAULT = 30 * 60_000;
+export const IDLE_MS_DEFAULT: number = 30 * 60_000;
 
 const digestOf = (value: unknown): string =>
   hash("sha256", JSON.stringify(value), "base64url").slice(0, 32);
 const sorted = (fields: object = {}): unknown =>
   Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1));
+
+type Server = Exclude<McpServer, string>;
+
+/** What steps must agree on to share a connection. A token may change, so its user counts. */
+export function identifyServer(server: Server, { dispatch }: McpUser): unknown {
+  if (!("url" in server)) return [server.command, server.args, server.cwd, sorted(server.env)];
+  const owner = server.token === undefined ? [] : [dispatch.user ?? [dispatch.conversation]];
+  return [server.url, sorted(server.headers), ...owner];
+}
 
 export class StepSession {
   readonly connection: McpConnection;
@@ -26,15 +35,11 @@ export class StepSession {
   private readonly user: McpUser;
   private readonly label: string;
 
-  constructor(server: ServerUrl | ServerCommand, label: string, user: McpUser) {
+  constructor(server: Server, label: string, user: McpUser) {
     const { conversation, user: person = "", sessions = [] } = user.dispatch;
-    const own =
-      "url" in server
-        ? [server.url, sorted(server.headers)]
-        : [server.command, server.args, server.cwd, sorted(server.env)];
     const names = {
       server: digestOf([conversation, person, label]),
-      key: digestOf([conversation, own]),
+      key: digestOf([conversation, identifyServer(server, user)]),
     };
     const same = sessions.find(({ key }) => key === names.key);
     this.known = same ?? sessions.find((one) => one.server === names.server);

@@ -21,11 +21,18 @@ export const filesBesideResults: LanguageModelMiddleware = {
 
 function separateFiles(message: Message): readonly Message[] {
   if (message.role !== "tool") return [message];
+  const hasFiles = message.content.some(
+    (part) =>
+      part.type === "tool-result" &&
+      part.output.type === "content" &&
+      part.output.value.some(({ type }) => type === "file"),
+  );
+  if (!hasFiles) return [message];
   const files: LanguageModelV4FilePart[] = [];
   const content = message.content.map((part) =>
     part.type === "tool-result" ? withoutFiles(part, files) : part,
   );
-  if (files.length === 0) return [message];
+  if (files.length === 0) return [{ ...message, content }];
   const intro = { type: "text", text: "The files of the tool results, in their order:" } as const;
   return [
     { ...message, content },

@@ -9,6 +9,7 @@ import type { ToolRound } from "../../compat/tool-round.ts";
 import { countTokens } from "../../core/index.ts";
 import type { EffectCall, InputPart } from "../../effects/effect-call.ts";
 import type { Model, ModelRequest, ToolSpec } from "../../model.ts";
+import { isDeferred, isToolSearch, readFoundTools } from "../../tools/tool-search.ts";
 import type { GenerationPorts } from "../call-model.ts";
 import { toToolSpecs } from "../generate-options.ts";
 import { countMessageTokens } from "../output-size.ts";
@@ -38,13 +39,15 @@ export class RoundRequests {
   private readonly asked: ModelRequest;
   private readonly options: GenerateOptions;
   private readonly ports: GenerationPorts;
-  private readonly specs: readonly ToolSpec[];
+  private readonly allSpecs: readonly ToolSpec[];
+  /** The deferred tools that searches have found. */
+  private readonly found = new Set<string>();
   private readonly tokensMax: number;
   /** The request without its rounds, and then each round. */
   private readonly parts: [InputPart, ...InputPart[]];
   private readonly placed: PlacedRound[] = [];
   private readonly truncated = new WeakMap<ShownRound, ToolRound>();
-  /** Counted with the first round. Most calls have none. */
+  /** Counted with the first round, and after a search for tools. Most calls have none. */
   private budget: Budget | undefined;
   private identifyingTokens: number | undefined;
 
@@ -52,14 +55,25 @@ export class RoundRequests {
     this.asked = asked;
     this.options = options;
     this.ports = ports;
-    this.specs = toToolSpecs(options.tools ?? {});
+    this.allSpecs = toToolSpecs(options.tools ?? {});
     this.tokensMax = options.promptTokens ?? ports.contextTokens;
     const value = this.buildInput([], false);
     this.parts = [{ value, lasting: this.omitDefaultKey(value), words: this.words }];
   }
 
+  private get specs(): readonly ToolSpec[] {
+    return this.allSpecs.filter(
+      ({ name }) => !isDeferred(this.options.tools?.[name]) || this.found.has(name),
+    );
+  }
+
   addToolResults(response: ModelResponse, toolResults: readonly ToolResult[]): Promise<void> {
     const { text, calls = [], parts } = encodeModelResponse(response);
+    for (const { call, value } of toolResults) {
+      if (!isToolSearch(this.options.tools?.[call.name])) continue;
+      for (const name of readFoundTools(value)) this.found.add(name);
+      this.budget = undefined;
+    }
     const failed = toolResults.flatMap(({ call }, i) => (call.error === undefined ? [] : [i]));
     const outputs = toolResults.map(({ modelOutput }) => modelOutput);
     return this.add({

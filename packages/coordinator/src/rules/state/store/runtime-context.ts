@@ -15,16 +15,27 @@ import type { StateReader } from "./state-reader.ts";
  * token.
  */
 export function withContext(
-  { tx }: Application,
+  app: Application,
   command: OpenTask | EffectResolved | RetryTask,
   result: CommandResult,
 ): CommandResult {
   const { context } = command;
   if (context === undefined || result.outcome !== "ok") return result;
-  const task = tx.task(result.task ?? command.task);
+  const task = app.tx.task(result.task ?? command.task);
   if (task !== undefined && task.phase !== "ended" && !isFromOtherUser(command, task))
-    tx.put(keys.runtimeContext(task.id), { sealed: context });
+    replaceContext(app, task, context);
   return result;
+}
+
+/** The first caller keeps it, so that all tasks that work for it have the new one. */
+function replaceContext(app: Application, task: TaskRecord, sealed: string): void {
+  const caller = task.parent && app.tx.task(task.parent.task);
+  if (caller === undefined || caller.phase === "ended" || caller.user !== task.user) {
+    app.tx.put(keys.runtimeContext(task.id), { sealed });
+    return;
+  }
+  removeContext(app, task.id);
+  replaceContext(app, caller, sealed);
 }
 
 function isFromOtherUser(

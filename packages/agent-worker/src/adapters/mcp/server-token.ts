@@ -1,0 +1,78 @@
+/** The author's `token` function, as one start of a step uses it for one server. */
+import { messageOf } from "@triad/protocol";
+import type { McpToken } from "../../authoring/mcp-server.ts";
+import { NotAsked } from "./not-taken.ts";
+
+interface TokenSource {
+  readonly ask: McpToken;
+  /** Waits until nobody else in the cluster renews this token. Returns the way to unlock. */
+  lock(): Promise<(() => void) | undefined>;
+}
+
+type Send = (token: string | undefined) => Promise<Response>;
+
+export class ServerToken {
+  /** Undefined after the step. What the session still sends then has the last token. */
+  private source: TokenSource | undefined;
+  private last: string | undefined;
+  /** Calls that are refused together share it. */
+  private renewal: Promise<string | undefined> | undefined;
+
+  constructor(source: TokenSource) {
+    this.source = source;
+  }
+
+  get isOver(): boolean {
+    return this.source === undefined;
+  }
+
+  end(): void {
+    this.source = undefined;
+  }
+
+  /** Sends a request with the token, and once more if that is refused and there is a new one. */
+  async authorize(send: Send): Promise<Response> {
+    const token = await this.read(undefined);
+    const response = await sendWithoutEcho(send, token);
+    if (response.status !== 401 || token === undefined) return response;
+    this.renewal ??= this.renew(token).finally(() => {
+      this.renewal = undefined;
+    });
+    const renewed = await this.renewal;
+    return renewed === undefined || renewed === token ? response : sendWithoutEcho(send, renewed);
+  }
+
+  /** A refresh token often works only once. Whoever had the lock before may have used it. */
+  private async renew(refused: string): Promise<string | undefined> {
+    const unlock = await this.source?.lock();
+    try {
+      const current = await this.read(undefined);
+      return current === refused ? await this.read(refused) : current;
+    } finally {
+      unlock?.();
+    }
+  }
+
+  private async read(refused: string | undefined): Promise<string | undefined> {
+    if (this.source === undefined) return this.last;
+    let token: unknown;
+    try {
+      token = (await this.source.ask({ refused })) ?? undefined;
+    } catch (error) {
+      // Without its cause, whose network error would put the tool's call in doubt.
+      throw new NotAsked(`\`token\` has failed: ${messageOf(error)}`);
+    }
+    // The error of `fetch` for a bad header would quote it.
+    if (token !== undefined && (typeof token !== "string" || /[^ -~]/.test(token.trim())))
+      throw new NotAsked("`token` must return one line of ASCII, or undefined");
+    this.last = token?.trim() || undefined;
+    return this.last;
+  }
+}
+
+/** Some servers quote the token in a refusal, and errors are recorded. */
+async function sendWithoutEcho(send: Send, token: string | undefined): Promise<Response> {
+  const response = await send(token);
+  if (response.status < 400 || token === undefined) return response;
+  return new Response((await response.text()).replaceAll(token, "***"), response);
+}

@@ -1,0 +1,87 @@
+/**
+ * Stores the files that a tool gives its model as bytes. The model then gets them like a user's:
+ * converted, cut to size, and with `read_file` for the rest.
+ */
+import { type FileView, PICTURE_TYPES, TriadError } from "@triad/protocol";
+import { z } from "zod";
+
+export interface ResultFilePorts {
+  /** Undefined if the log can't record the changed output. */
+  readonly storeResultFile: ((content: Uint8Array, name: string) => Promise<FileView>) | undefined;
+  /** The team's default. Otherwise what providers take as it is stays in the result. */
+  readonly storesToolPictures: boolean;
+  warn(message: string): void;
+}
+
+/** A longer text beside the files becomes a file too, so that the output fits into the log. */
+const TEXT_BYTES_MAX = 24_000;
+
+const textSchema = z.object({ type: z.literal("text"), text: z.string() });
+const bytesSchema = z.union([
+  z.instanceof(Uint8Array),
+  z.string().transform((base64) => Buffer.from(base64, "base64")),
+]);
+const about = { mediaType: z.string(), filename: z.string().optional() };
+/** The AI SDK has today's form, and two earlier ones. */
+const fileSchema = z.union([
+  z.object({
+    ...about,
+    type: z.literal("file"),
+    data: z.object({ type: z.literal("data"), data: bytesSchema }).transform(({ data }) => data),
+  }),
+  z.object({ ...about, type: z.enum(["file-data", "image-data"]), data: bytesSchema }),
+]);
+const outputSchema = z.object({
+  type: z.literal("content"),
+  value: z.array(z.union([textSchema, fileSchema])),
+});
+
+type InlineFile = z.output<typeof fileSchema>;
+
+const isTakenAsItIs = ({ mediaType }: InlineFile): boolean =>
+  ["image", "image/*", "application/pdf", ...PICTURE_TYPES].includes(mediaType);
+/** A model gets no stored sound or film. */
+const isPlayed = ({ mediaType }: InlineFile): boolean => /^(?:audio|video)\b/.test(mediaType);
+
+/**
+ * @param output of `toModelOutput`
+ * @returns the same object if nothing was stored
+ */
+export async function storeResultFiles(
+  output: unknown,
+  toolName: string,
+  { storeResultFile: store, storesToolPictures, warn }: ResultFilePorts,
+): Promise<unknown> {
+  if (store === undefined || Object(output).type !== "content") return output;
+  const parts = outputSchema.safeParse(output).data?.value ?? [];
+  const inline = parts.filter((part) => part.type !== "text");
+  const isWanted = inline.some((file) => storesToolPictures || !isTakenAsItIs(file));
+  if (!isWanted || inline.some(isPlayed)) return output;
+
+  const textBytes = parts.reduce(
+    (sum, part) => sum + (part.type === "text" ? Buffer.byteLength(part.text) : 0),
+    0,
+  );
+  const value: (string | FileView)[] = [];
+  try {
+    for (const part of parts) {
+      if (part.type === "text") value.push(part.text);
+      else if (part.data.length === 0) value.push(`The file ${nameFile(part, toolName)} is empty.`);
+      else value.push(await store(part.data, nameFile(part, toolName)));
+    }
+    if (textBytes <= TEXT_BYTES_MAX) return { type: "json", value };
+    const text = value.filter((one) => typeof one === "string").join("\n");
+    const files = value.filter((one) => typeof one !== "string");
+    return { type: "json", value: [await store(Buffer.from(text), `${toolName}.txt`), ...files] };
+  } catch (error) {
+    if (!(error instanceof TriadError)) throw error;
+    // The tool has done its work, and the provider may take the bytes.
+    warn(`the files of the tool "${toolName}" were not stored or converted: ${error.message}`);
+    return output;
+  }
+}
+
+function nameFile({ filename, mediaType }: InlineFile, toolName: string): string {
+  const extension = /\/([a-z]{3,4})$/.exec(mediaType)?.[1];
+  return filename || (extension === undefined ? toolName : `${toolName}.${extension}`);
+}
