@@ -37,6 +37,22 @@ test.each([
   expect(pageOf(bytes, (await encodingOf(bytes)) ?? "", 0, 1_000)).toEqual({ text });
 });
 
+test.each([
+  ["windows-1252", "Muñoz;Málaga\nPeña;A Coruña"],
+  ["windows-1252", "Lefèvre;Nîmes\nHélène;Orléans"],
+  ["windows-1252", "Smith;£5\nO’Neil;20 m² at 5 °C"],
+  ["windows-1252", "Þórður;Reykjavík\nGuðrún;Ísafjörður"],
+  ["windows-1250", "Dvořák;Plzeň\nČerný;České Budějovice"],
+  ["windows-1251", "Шевченко;Київ\nБойко;Львів"],
+  ["windows-1253", "Παπαδόπουλος;Αθήνα\nΝικολάου;Άρτα"],
+  ["windows-1254", "Yılmaz;İzmir\nŞahin;Muğla"],
+  ["windows-1257", "Kazlauskienė;Klaipėda\nPetrauskas;Šiauliai"],
+])("a list of names in %s is recognized: %j", async (encoding, rows) => {
+  expect(await encodingOf(inCodePage(`name;city\n${`${rows}\n`.repeat(15)}`, encoding))).toBe(
+    encoding,
+  );
+});
+
 test("binary data is no text", async () => {
   for (const bytes of [
     Uint8Array.from({ length: 999 }, (_, i) => (i * 37) % 256),

@@ -3,6 +3,7 @@
  * the code page of their country.
  */
 import { isAscii, isUtf8 } from "node:buffer";
+import { guessCodePage } from "./code-page.ts";
 
 const SAMPLE_BYTES = 65_536;
 /** A longer text may have a stray control character. */
@@ -17,8 +18,6 @@ const MARKS: readonly (readonly [encoding: string, hex: string])[] = [
  * them.
  */
 const CONTROL = /(?![\t-\r\cZ\p{Cf}\u0080-\u009f])\p{Cc}(?!\[)/gu;
-/** Western words have no three such letters in a row, and no symbol between two letters. */
-const NOT_WESTERN = /[À-ÿ]{4}|\p{L}[£¥³¹¿¯¾¼]\p{L}|[\u0080-\u009f]|[^\p{ASCII}]{5}/u;
 
 /** Leaves out a last character that is not whole. */
 export const decoded = (bytes: Uint8Array, encoding: string): string =>
@@ -36,9 +35,7 @@ export async function encodingOf(bytes: Uint8Array): Promise<string | undefined>
   const sample = decoded(bytes.subarray(0, SAMPLE_BYTES), encoding);
   if (countOf(sample, CONTROL) > (sample.length < SHORT ? 0 : Math.ceil(sample.length / 100)))
     return undefined;
-  return encoding === "windows-1252" && NOT_WESTERN.test(sample)
-    ? codePageOf(bytes.subarray(0, SAMPLE_BYTES))
-    : encoding;
+  return encoding === "windows-1252" ? guessCodePage(bytes) : encoding;
 }
 
 /** Whether later parts of the file may still turn out to have another encoding. */
@@ -67,21 +64,3 @@ function isMostlyUtf8(bytes: Uint8Array): boolean {
   const text = new TextDecoder().decode(bytes, { stream: bytes.length >= 4_096 });
   return countOf(text, /\ufffd/g) * 2 <= countOf(text, /[^\p{ASCII}\ufffd]/gu);
 }
-
-async function codePageOf(sample: Uint8Array): Promise<string> {
-  const { analyse } = await import("chardet");
-  const names = analyse(sample).map(({ name }) => name.toLowerCase());
-  const best =
-    names.find((name) => /^(?:windows-|iso-8859-|koi8|shift_jis|gb18030|big5|euc-)/.test(name)) ??
-    "windows-1252";
-  return ON_WINDOWS[best] ?? best;
-}
-
-/**
- * Spreadsheets write these. They differ from the standard in a few letters, which a short sample
- * may lack.
- */
-const ON_WINDOWS: Readonly<Record<string, string>> = {
-  "iso-8859-1": "windows-1252",
-  "iso-8859-9": "windows-1254",
-};

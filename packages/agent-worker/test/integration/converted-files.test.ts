@@ -75,7 +75,7 @@ test("documents come as text, and their tables as CSV", async () => {
   });
   expect(textsIn(seen)).toEqual([
     'Dear R&D,\n"Müller, A.",4711\n',
-    "# Sheet Debts\nMüller,0.3,2026-03-01\n\n# Sheet Paid\nnobody,#DIV/0!\n=SUM(B1)\n",
+    "# Sheet Debts\nMüller,0.3,2026-03-01\n\n# Sheet Paid\nnobody,#DIV/0!\n=SUM(B1),\n",
     "# Slide 1\nBegin\n\n# Slide 2\nEnd\n",
     "Dear  Müller\n",
     "# Sheet Debts\n,,1.5\n",

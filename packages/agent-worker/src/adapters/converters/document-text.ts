@@ -1,5 +1,5 @@
 /** The text of a PDF or an Office document. Sheets come as CSV. */
-import type { Section } from "./section.ts";
+import type { CellForm, Section } from "./section.ts";
 import { Unreadable } from "./unreadable.ts";
 
 const CAUSE_LENGTH_MAX = 200;
@@ -12,31 +12,33 @@ export function whyUnreadable(error: unknown): string {
   return `it is damaged (${cause.slice(0, CAUSE_LENGTH_MAX)})`;
 }
 
-async function pagesOf(bytes: Uint8Array): Promise<readonly Section[]> {
-  const { extractText } = await import("unpdf");
-  const { text } = await extractText(new Uint8Array(bytes));
-  return text.map((page, i) => ({ kind: "Page", name: String(i + 1), text: page }));
-}
-
 /** @throws what {@link whyUnreadable} explains */
-export async function sectionsOf(
+export async function readSections(
   of: "pdf" | "office",
   bytes: Uint8Array,
+  form: CellForm,
 ): Promise<readonly Section[]> {
   const sections =
-    of === "pdf" ? await pagesOf(bytes) : await (await import("./office.ts")).officeSections(bytes);
+    of === "pdf"
+      ? await (await import("./pdf/pdf.ts")).readPdf(bytes)
+      : await (await import("./office/office.ts")).readOffice(bytes, form);
   if (sections.every(({ text }) => text.trim() === ""))
     throw new Unreadable("it has no text. It is empty, or has only pictures such as scans");
   return sections;
 }
 
-export const joined = (sections: readonly Section[]): string =>
-  sections
-    .map(
-      ({ kind, name, text }) =>
-        `${kind === undefined ? "" : `# ${kind} ${name}\n`}${text.trimEnd()}\n`,
-    )
-    .join("\n");
+function writeSection({ kind, name, text, isHidden, notes = [] }: Section): string {
+  const heading = kind && `# ${kind} ${name}${isHidden ? " (hidden)" : ""}`;
+  // The notes of a long sheet would be cut off, and could be taken for rows.
+  const body =
+    kind === "Sheet" && notes.length > 0
+      ? [`${notes.join("\n")}\n`, text.trimEnd()]
+      : [text.trimEnd(), ...notes];
+  return `${[heading, ...body].filter(Boolean).join("\n")}\n`;
+}
+
+export const joinSections = (sections: readonly Section[]): string =>
+  sections.map(writeSection).join("\n");
 
 export const documentText = async (of: "pdf" | "office", bytes: Uint8Array): Promise<string> =>
-  joined(await sectionsOf(of, bytes));
+  joinSections(await readSections(of, bytes, "shown"));

@@ -25,7 +25,7 @@ const toTextCommand: Command["execute"] = async ([path, name], { fs, cwd }) => {
     return failed(`${path}: No such file or directory`);
   const bytes = await fs.readFileBuffer(fs.resolvePath(cwd, path));
   return toText(bytes, name).then(
-    (stdout) => ({ stdout, stderr: "", exitCode: 0 }),
+    (output) => ({ ...output, exitCode: 0 }),
     (error: unknown) => failed(`${path} can't be read, because ${whyUnreadable(error)}`),
   );
 };

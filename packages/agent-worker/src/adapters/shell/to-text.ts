@@ -1,27 +1,51 @@
 /** The command `to-text` of the simulated shell, whose other tools read only UTF-8. */
+
+import type { CommandOutput } from "../../authoring/workspace-types.ts";
 import { encodingOf } from "../../files/text-encoding.ts";
-import { joined, sectionsOf } from "../converters/document-text.ts";
+import { joinSections, readSections } from "../converters/document-text.ts";
+import type { Section } from "../converters/section.ts";
 import { Unreadable } from "../converters/unreadable.ts";
+
+/** Programs read the text, so the notes about it go to standard error. */
+type Output = Pick<CommandOutput, "stdout" | "stderr">;
+
+const omitNotes = (section: Section): Section => ({ ...section, isHidden: false, notes: [] });
+
+function listNotes(sections: readonly Section[]): string {
+  const lines = sections.flatMap(({ kind, name, isHidden, notes = [] }) =>
+    [...(isHidden ? ["[hidden]"] : []), ...notes].map(
+      (note) => `to-text: ${kind} ${name}: ${note}\n`,
+    ),
+  );
+  return lines.join("");
+}
 
 /**
  * @param name of a sheet, or the number of a page or a slide
  * @throws what `whyUnreadable` explains
  */
-export async function toText(bytes: Uint8Array, name: string | undefined): Promise<string> {
+export async function toText(bytes: Uint8Array, name: string | undefined): Promise<Output> {
   const start = Buffer.from(bytes.subarray(0, 4)).toString("latin1");
   if (start !== "%PDF" && start !== "PK\x03\x04") {
     const encoding = await encodingOf(bytes);
     if (encoding === undefined)
       throw new Unreadable("it is no text, no PDF and no document of Office since 2007");
-    return new TextDecoder(encoding).decode(bytes);
+    const stderr = encoding.startsWith("utf-")
+      ? ""
+      : `to-text: the encoding is a guess: ${encoding}\n`;
+    return { stdout: new TextDecoder(encoding).decode(bytes), stderr };
   }
-  const sections = await sectionsOf(start === "%PDF" ? "pdf" : "office", bytes);
+  const sections = await readSections(start === "%PDF" ? "pdf" : "office", bytes, "plain");
   const filled = sections.filter(({ text }) => text.trim() !== "");
-  if (name === undefined && filled.length > 1) return joined(sections);
+  if (name === undefined && filled.length > 1)
+    return { stdout: joinSections(sections.map(omitNotes)), stderr: listNotes(sections) };
   const section = name === undefined ? filled[0] : sections.find((one) => one.name === name);
   if (section === undefined)
     throw new Unreadable(
       `it has no part ${name}, only: ${sections.flatMap((one) => one.name ?? []).join(", ")}`,
     );
-  return joined([{ text: section.text }]);
+  return {
+    stdout: joinSections([{ text: section.text }]),
+    stderr: listNotes(name === undefined ? sections : [section]),
+  };
 }

@@ -3,8 +3,8 @@ import { on } from "node:events";
 import { buffer } from "node:stream/consumers";
 import { promisify } from "node:util";
 import yauzl, { type Entry, type Options, type ZipFile } from "yauzl";
-import { CONVERSION, MIB } from "../../files/conversion.ts";
-import { Unreadable } from "./unreadable.ts";
+import { CONVERSION, MIB } from "../../../files/conversion.ts";
+import { Unreadable } from "../unreadable.ts";
 
 /**
  * By their paths. The sizes are checked before anything is unpacked, and yauzl ends a part that is

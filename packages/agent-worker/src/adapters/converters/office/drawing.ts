@@ -1,0 +1,108 @@
+/**
+ * Reads DrawingML: the slides of PowerPoint, and the shapes, pictures and charts of Word and Excel.
+ */
+import { decodeSymbols, joinRuns, markLink, markMissing, markRun } from "../marks.ts";
+import { writeRow } from "./cells.ts";
+import { readChart } from "./chart.ts";
+import { renderFormula } from "./formula.ts";
+import { writeListNumber } from "./list-numbers.ts";
+import type { Part } from "./part.ts";
+import type { XmlElement } from "./xml.ts";
+
+/** The second form of something, for older programs. */
+const SKIPPED: ReadonlySet<string> = new Set(["mc:Fallback"]);
+const FIRST_NUMBERS = { alphaLc: "a", alphaUc: "A", romanLc: "i", romanUc: "I" };
+
+/** By text box: the last number of each level. */
+const listCounts = new WeakMap<XmlElement, number[]>();
+
+export function readDrawing(part: Part): XmlElement {
+  return part.read({
+    skipped: SKIPPED,
+    takesText: ({ name }) => name === "a:t" || name === "m:t",
+    render: (element) => renderDrawing(element, part),
+  });
+}
+
+export function renderDrawing(element: XmlElement, part: Part): string {
+  const { name, text } = element;
+  switch (name) {
+    case "a:r":
+      return renderRun(element, part);
+    case "a:br":
+      return "\n";
+    case "a:fld":
+      return element.get("type") === "slidenum" ? "" : text;
+    case "a:p":
+      return text === "" ? "" : `${numberParagraph(element)}${joinRuns(text)}\n`;
+    case "a:tr":
+      return writeRow(element.findAll("a:tc").map((cell) => cell.text.trim()));
+    case "c:chart":
+      return readChart(part.follow(element.get("r:id")));
+    case "dgm:relIds":
+      return `${markMissing("layout of a diagram")}\n${readDrawing(part.follow(element.get("r:dm"))).text}`;
+    case "pic:pic":
+      return markMissing(
+        "picture",
+        element.closest("a:graphic")?.parent?.child("wp:docPr")?.get("descr"),
+      );
+    case "p:oleObj":
+      return markMissing("embedded object", element.get("progId"));
+    case "p:bg":
+      return element.find("a:blip") === undefined ? "" : `${markMissing("background picture")}\n`;
+    case "a:graphicData":
+    case "p:contentPart":
+      return text.trim() === "" ? markMissing("drawing") : text;
+    default:
+      if (/^(?:p|xdr):(?:sp|pic|grpSp|graphicFrame)$/.test(name)) return renderShape(element, part);
+      return name.startsWith("m:") ? renderFormula(element) : text;
+  }
+}
+
+function renderShape(shape: XmlElement, part: Part): string {
+  const about = shape.find("p:cNvPr") ?? shape.find("xdr:cNvPr");
+  const isPicture =
+    shape.name.endsWith(":pic") || (shape.name.endsWith(":sp") && shape.find("a:blip"));
+  const isPlayed = shape.find("a:videoFile") ?? shape.find("a:audioFile");
+  const picture = isPicture
+    ? markMissing(isPlayed ? "film or sound" : "picture", about?.get("descr"))
+    : "";
+  const address = part.getAddress(about?.child("a:hlinkClick")?.get("r:id"));
+  const text = markLink(picture + shape.text.trimEnd(), address);
+  return text && `${markRun(text, { isHidden: about?.isTrue("hidden") === true })}\n`;
+}
+
+function renderRun(run: XmlElement, part: Part): string {
+  const format = run.child("a:rPr");
+  // The font for symbols holds only for their own range of characters.
+  const getFont = (name: string): string | undefined => format?.child(name)?.get("typeface");
+  const signs = run.text.replace(/[\uf020-\uf0ff]+|[^\uf020-\uf0ff]+/g, (piece) =>
+    decodeSymbols(piece, (piece >= "\uf020" && getFont("a:sym")) || getFont("a:latin")),
+  );
+  const marked = markRun(signs, {
+    rise: Number.parseFloat(format?.get("baseline") ?? "0"),
+    isStruck: (format?.get("strike") ?? "noStrike") !== "noStrike",
+  });
+  return markLink(marked, part.getAddress(format?.child("a:hlinkClick")?.get("r:id")));
+}
+
+function numberParagraph(paragraph: XmlElement): string {
+  const box = paragraph.parent ?? paragraph;
+  const format = paragraph.child("a:pPr");
+  const level = Number(format?.get("lvl") ?? 0);
+  const indent = "  ".repeat(level);
+  const numbering = format?.child("a:buAutoNum");
+  const counts = listCounts.get(box)?.slice(0, numbering === undefined ? level : level + 1) ?? [];
+  listCounts.set(box, counts);
+  if (numbering === undefined) return indent;
+
+  counts[level] = Math.max((counts[level] ?? 0) + 1, Number(numbering.get("startAt") ?? 1));
+  const type = numbering.get("type") ?? "";
+  const [, first = "1"] =
+    Object.entries(FIRST_NUMBERS).find(([kind]) => type.startsWith(kind)) ?? [];
+  const [before, after] = [
+    type.endsWith("ParenBoth") ? "(" : "",
+    type.includes("Paren") ? ")" : ".",
+  ];
+  return `${indent}${before}${writeListNumber(counts[level], first)}${after} `;
+}
