@@ -1,5 +1,5 @@
 /** Defines the commands that say who may use the cluster, and show who did what. */
-import { ALL_RIGHTS } from "@triad/protocol/words";
+import { KEY_RIGHTS } from "@triad/protocol/words";
 import type { Command } from "commander";
 
 type Done = (code: number) => void;
@@ -18,7 +18,7 @@ export function addAccessCommands(program: Command, client: ClientFlags, done: D
   )
     .requiredOption(
       "--can <rights>",
-      `what it allows, separated by commas: ${ALL_RIGHTS.join(", ")} (includes all others)`,
+      `what it allows, separated by commas: ${KEY_RIGHTS.join(", ")} (includes all others)`,
     )
     .option("--space <name>", "the only space that it may use (default: everything)")
     .option(

@@ -130,6 +130,13 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   ],
   "schedule list": ["triad schedule list", "triad schedule list --json"],
   "schedule remove": ["triad schedule remove nightly"],
+  signals: ["triad signals send invoice:7 paid", "triad signals show invoice:7"],
+  "signals send": [
+    `triad signals send invoice:7 '{"euros":40}'`,
+    "triad signals send build:12 --space acme",
+  ],
+  "signals show": ["triad signals show invoice:7 --json"],
+  "signals delete": ["triad signals delete invoice:7"],
   conversations: ["triad conversations list", "triad conversations show c-1 --verify"],
   "conversations list": [
     "triad conversations list",

@@ -11,6 +11,7 @@ import { addExamples } from "./help-examples.ts";
 import { nameClusterInHints } from "./hints.ts";
 import { note } from "./output.ts";
 import { addReportCommands } from "./report-commands.ts";
+import { addSignalCommands } from "./signal-commands.ts";
 import { addScheduleCommands, addTaskCommands, withLabels } from "./task-commands.ts";
 import { collect, LOG_LEVELS } from "./values.ts";
 import { packageVersion } from "./version.ts";
@@ -516,6 +517,7 @@ progress is kept in FILE.run, beside the file of --out.`,
 function addLookCommands(program: Command, done: Done): void {
   addTaskCommands(program, client, done);
   addScheduleCommands(program, client, done);
+  addSignalCommands(program, client, done);
   addReportCommands(program, client, done);
   client(
     program.command("agents").description("show the agents with their skills and measured results"),

@@ -211,12 +211,12 @@ function place(moments: readonly Moment[]): {
 
 /** The state of a step that is not committed. */
 function openState(
-  { status, endedAt, sleepsUntil, waitingFor = [] }: TaskTimelineView,
+  { status, endedAt, sleepsUntil, awaitedSignals, waitingFor = [] }: TaskTimelineView,
   { step, member }: Moment,
 ): Bar["state"] {
   if (endedAt !== undefined) return status === "failed" ? "failed" : "other";
   if (waitingFor.some((one) => one.step === step && one.member === member)) return "waiting";
-  return sleepsUntil === undefined ? "running" : "sleeping";
+  return (sleepsUntil ?? awaitedSignals) === undefined ? "running" : "sleeping";
 }
 
 /**

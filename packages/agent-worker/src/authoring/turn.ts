@@ -368,6 +368,17 @@ export interface AskOptions {
   readonly otherwise?: unknown;
 }
 
+export interface WaitForOptions {
+  /**
+   * Schema of the signal's data. A signal that does not fit is passed over, and the wait goes on.
+   */
+  readonly schema?: AnswerSchema<unknown>;
+  /** Milliseconds, or a text such as "30m" or "3d". Default: as long as the task may run. */
+  readonly deadline?: number | string;
+  /** What `waitFor` returns at the deadline. Without it, `waitFor` throws TRIAD_SIGNAL_LATE. */
+  readonly otherwise?: unknown;
+}
+
 /** Where an agent elsewhere speaks A2A: the address of its server, or of its card. */
 type AgentAddress = `http://${string}` | `https://${string}`;
 
@@ -592,6 +603,15 @@ export interface Turn extends TurnFiles {
    * "tomorrow at 9 in Berlin". Meanwhile the step holds no worker, and the conversation goes on.
    */
   sleep(time: number | string | Date): Promise<void>;
+  /**
+   * Waits until another system sends a signal of this name, and returns its data. A signal that
+   * came earlier counts too. As with `ask`, the step holds no worker, and starts again from its
+   * beginning (docs/signals.md).
+   */
+  waitFor<T = Json, const O = never>(
+    name: string,
+    options?: WaitForOptions & { readonly schema?: AnswerSchema<T>; readonly otherwise?: O },
+  ): Promise<NoInfer<T | O>>;
   /**
    * Asks a person. The task waits (status `waiting`) and holds no worker. When somebody answers,
    * the step starts again from the beginning, and `ask` returns the answer. Until then no more of

@@ -51,6 +51,8 @@ export interface EffectCall {
   /** If set, nothing is called: a person is asked. */
   readonly question?: string;
   readonly answer?: AnswerRules;
+  /** For a sleep: this signal ends it. */
+  readonly signal?: EffectIntended["signal"];
   /** For a question of a tool: an earlier answer counts only if it was given to the same words. */
   readonly isExact?: true;
   readonly sharing?: QuestionSharing;

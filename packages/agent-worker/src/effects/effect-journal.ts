@@ -154,6 +154,7 @@ export class EffectJournal implements StepJournal {
   ): Promise<unknown> {
     checkCall(this, call);
     if (call.answer?.answeredBy !== undefined) needLevel5(this.dispatch, "answeredBy");
+    if (call.signal !== undefined) needLevel5(this.dispatch, "turn.waitFor");
     const input = readInput(call, this.ports.begin);
     if (this.phase.isOver) return never();
     this.end.wentOn(call);
@@ -170,8 +171,9 @@ export class EffectJournal implements StepJournal {
     this.activity.moved();
     if (undoing?.isLeftOut(call, invoke, found) === true) return never();
     if (found === "unsure") {
-      // It does no harm to read twice, so nobody is asked.
-      if (call.readOnly === true) return this.begin(call, input, invoke);
+      // It does no harm to read or to wait twice, so nobody is asked.
+      if (call.readOnly === true || call.signal !== undefined)
+        return this.begin(call, input, invoke);
       if (!sought.isWorded) return this.askWhetherDone(call, input, this.matcher.left);
       return this.begin(call, markSettled(input), invoke);
     }

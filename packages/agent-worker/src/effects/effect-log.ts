@@ -69,7 +69,7 @@ export class EffectLog {
   ): Promise<CommandResult> {
     const { task, step, member, fence } = this.dispatch;
     const { kind, approves, onDoubt, question, answer, input: given, order, toolCall } = call;
-    const { equality } = call;
+    const { equality, signal } = call;
     const inTool = describeEnclosingTool(call);
     const isLevel5 = (this.dispatch.level ?? 0) >= 5;
     const asks = {
@@ -79,6 +79,7 @@ export class EffectLog {
       ...(answer === undefined ? {} : { answer }),
       ...(approves === undefined ? {} : { approves }),
       ...(isLevel5 && equality && { equality }),
+      ...(signal && { signal }),
       ...(isLevel5 && inTool && { inTool }),
       ...more,
       ...(n === 1 && isPinned(this.dispatch) ? { pinned: true as const } : {}),

@@ -13,6 +13,8 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
  * @param until its end, if an earlier start began it
  */
 export function endOfSleep(call: EffectCall, until?: number): Promise<"over"> {
+  // Only the cluster knows whether the signal came in time.
+  if (call.signal !== undefined) return never();
   const leftMs = until === undefined ? call.answer?.withinMs : until - Date.now();
   if (getCallKind(call).endedBy !== "time" || leftMs === undefined || leftMs > TIMER_MS_MAX)
     return never();

@@ -30,6 +30,7 @@ const CAUSES_MAX = 5;
 const DETAILS_LENGTH_MAX = 4096;
 
 const TERMINAL: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
+  "TRIAD_SIGNAL_LATE",
   "TRIAD_BODY_TOO_LARGE",
   "TRIAD_BODY_INVALID",
   "TRIAD_STEP_INVALID",

@@ -95,10 +95,19 @@ export class TaskRun {
       void this.walls.stop("other actions", "a person was not asked this before");
       return false;
     }
+    const unawaited = waits.find(({ wait, call }) => wait.signal && call === undefined)?.wait;
+    if (unawaited !== undefined) {
+      void this.walls.stop("unknown", `the record has no ${unawaited.question}`);
+      return false;
+    }
     const [{ wait, call } = {}] = waits.sort(
       (a, b) => (a.call?.endedAt ?? Number.MAX_VALUE) - (b.call?.endedAt ?? Number.MAX_VALUE),
     );
     this.nowMs = Math.max(this.nowMs, call?.endedAt ?? 0);
+    if (wait?.signal !== undefined && call?.value !== undefined) {
+      leader.replaySignal(wait, call.value);
+      return true;
+    }
     if (wait === undefined || wait.isSleep || call?.value === undefined) {
       // A sleep, the pause before an attempt, or a question that nobody has answered.
       if (leader.skip()) return true;

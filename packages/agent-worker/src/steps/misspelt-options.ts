@@ -4,7 +4,12 @@
  * files without checking types.
  */
 
-import type { AskOptions, HandoffOptions, ResultOptions } from "../authoring/turn.ts";
+import type {
+  AskOptions,
+  HandoffOptions,
+  ResultOptions,
+  WaitForOptions,
+} from "../authoring/turn.ts";
 import { isTypo } from "../core/index.ts";
 
 type Names<T> = Readonly<Record<keyof Required<T>, true>>;
@@ -19,11 +24,14 @@ const ASK: Names<AskOptions> = {
   answeredBy: true,
   id: true,
 };
-type Method = "finish" | "handoff" | "ask";
+const WAIT_FOR: Names<WaitForOptions> = { schema: true, deadline: true, otherwise: true };
+
+type Method = "finish" | "handoff" | "ask" | "waitFor";
 const KNOWN: Readonly<Record<Method, Readonly<Record<string, true>>>> = {
   finish: RESULT,
   handoff: HANDOFF,
   ask: ASK,
+  waitFor: WAIT_FOR,
 };
 
 export function findMisspeltOptions(method: Method, options: unknown): readonly string[] {

@@ -11,7 +11,7 @@ import {
 } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
-import type { AskOptions, EffectOptions } from "../authoring/turn.ts";
+import type { AskOptions, EffectOptions, WaitForOptions } from "../authoring/turn.ts";
 import type { AgentTriple } from "../core/index.ts";
 import { DerivedRandomness } from "../effects/derived-randomness.ts";
 import type { JournalPorts } from "../effects/effect-call.ts";
@@ -23,6 +23,7 @@ import { sha256 } from "../sha256.ts";
 import { askPerson } from "../tools/ask-person.ts";
 import { createCallLimiter, type LinePorts } from "../tools/call-limits.ts";
 import { sleep } from "../tools/sleep.ts";
+import { waitForSignal } from "../tools/wait-for-signal.ts";
 import { orderEventFields } from "./event-order.ts";
 import { findMisspeltOptions } from "./misspelt-options.ts";
 import { freezeFacts } from "./plain-facts.ts";
@@ -45,8 +46,8 @@ export abstract class TurnBase {
   protected abortReason: unknown;
   private plainFacts: Readonly<Record<string, Json>> | undefined;
   /**
-   * What the earlier rounds of an ensemble's member have changed. The agents that it calls get these
-   * too.
+   * What the earlier rounds of an ensemble's member have changed. The agents that it calls get
+   * these too.
    */
   protected memberFacts: FactsDelta = {};
   private wanted: Requirements | undefined;
@@ -237,6 +238,12 @@ export abstract class TurnBase {
 
   async sleep(time: number | string | Date): Promise<void> {
     await sleep(time, this.callEffects("sleep"));
+  }
+
+  async waitFor(name: string, options: WaitForOptions = {}): Promise<never> {
+    this.checkNames("waitFor", options);
+    // The type follows from the schema, which has been checked.
+    return (await waitForSignal(name, options, this.callEffects("waitFor"))) as never;
   }
 
   protected callEffects(what: string): EffectJournal {

@@ -47,7 +47,7 @@ export interface MessageOptions {
 /** What has become of a message. */
 export interface Reply {
   readonly task: string;
-  /** `waiting`: a person must answer `question`. */
+  /** `waiting`: a person must answer `question`, or one of `awaitedSignals` must come. */
   readonly status: EndStatus | "waiting";
   /** Empty unless the task has completed. */
   readonly output: string;
@@ -58,6 +58,8 @@ export interface Reply {
   /** The agents that had the task, in the order of their hand-offs. */
   readonly agents: readonly string[];
   readonly question: string | undefined;
+  /** Also those of called agents. `misfit` says why the latest signal did not fit the schema. */
+  readonly awaitedSignals?: readonly { readonly name: string; readonly misfit?: string }[];
   readonly error: { readonly code: string; readonly message: string } | undefined;
   /** What a guardrail has refused: the message, or the answer. */
   readonly refusal: Refusal | undefined;
@@ -73,8 +75,8 @@ export interface AgentRequest extends ModelRequest {
 }
 
 /**
- * Each method resolves when its task has ended or asks a person. It rejects if a cluster would
- * refuse the request. A failed task is in the reply.
+ * Each method resolves when its task has ended, asks a person or waits for a signal. It rejects if
+ * a cluster would refuse the request. A failed task is in the reply.
  */
 export interface TestConversation {
   say(input: string, options?: MessageOptions): Promise<Reply>;
@@ -83,6 +85,11 @@ export interface TestConversation {
    * @param to the reply that asked. Default: the newest one that waits
    */
   answer(value: Json, to?: Reply): Promise<Reply>;
+  /**
+   * Sends a signal. Returns the reply of the newest task that waited for it. If none did, it
+   * returns undefined, and the signal is kept.
+   */
+  signal(name: string, data?: Json): Promise<Reply | undefined>;
   /** Rates the newest task from 0 to 1, or names the agent that should have got it. */
   feedback(given: { readonly quality?: number; readonly agent?: string }): void;
   /** Cancels the newest open task, which undoes its work. */

@@ -125,6 +125,7 @@ class Attempt {
     const { cluster } = this.test;
     const { leader } = cluster;
     const answers = [...(this.given.answers ?? [])];
+    for (const [name, data] of Object.entries(this.given.signals ?? {})) leader.signal(name, data);
     for (leader.assign(); ; ) {
       await cluster.quiet();
       const waiting = this.isOver ? [] : leader.waiting();
@@ -132,7 +133,11 @@ class Attempt {
       // Answers are given before time passes.
       if (asked !== undefined && answers.length > 0)
         leader.resolve(asked, { kind: "done", value: valueToText(answers.shift(), "answer") });
-      else if (!waiting.some(({ isSleep }) => isSleep) || !leader.skip()) break;
+      else if (
+        !waiting.some(({ isSleep, signal }) => isSleep && signal === undefined) ||
+        !leader.skip()
+      )
+        break;
     }
     if (this.last === undefined) throw new Error("the step has not started");
     return this.last;

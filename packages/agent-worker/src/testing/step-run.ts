@@ -73,6 +73,8 @@ export interface StepGiven extends StandIns {
    * ends as `waiting`.
    */
   readonly answers?: readonly Json[];
+  /** The data of signals, by name. A step that waits for another one ends as `waiting`. */
+  readonly signals?: Readonly<Record<string, Json>>;
   /** Number of the attempt, from 1. A later attempt calls again what ended the one before. */
   readonly attempt?: number;
   /**

@@ -1,8 +1,8 @@
 /**
- * Lets a tool ask a person. A tool call is an effect, and no question can be asked inside an
- * effect. So the effect ends with the question as its result, the person is asked, and the tool is
- * called again with the answer. The second call is an effect of its own. What the tool did before
- * it asked is done again, with the same key.
+ * Lets a tool ask a person, or wait for a signal. A tool call is an effect, and no question can be
+ * asked inside an effect. So the effect ends with the question as its result, the person is asked,
+ * and the tool is called again with the answer. The second call is an effect of its own. What the
+ * tool did before it asked is done again, with the same key.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { ASKED } from "@triad/protocol";
@@ -13,7 +13,7 @@ interface Asked {
   readonly key: string;
 }
 
-type Question = Pick<EffectCall, "words" | "isExact" | "sharing">;
+type Question = Pick<EffectCall, "words" | "isExact" | "sharing" | "signal">;
 
 export interface GivenAnswer {
   readonly question: Question;
@@ -31,14 +31,20 @@ interface ToolRun {
 const toolRuns = new AsyncLocalStorage<ToolRun>();
 const sharedAnswers = new WeakMap<StepJournal, Map<string, Promise<unknown>>>();
 
-function findAnswer({ words, isExact, sharing }: Question): GivenAnswer | undefined {
-  const answers = toolRuns.getStore()?.answers ?? [];
+function findAnswer({ words, isExact, sharing, signal }: Question): GivenAnswer | undefined {
+  // A tool may take another way in this run. A wait still gets only its own signal.
+  const answers = (toolRuns.getStore()?.answers ?? []).filter(
+    ({ question }) =>
+      question.signal?.name === signal?.name && question.signal?.after === signal?.after,
+  );
   if (isExact !== true) return answers.find(({ question }) => question.isExact !== true);
   const toSameWords = answers.filter(({ question }) => question.words === words);
   const own = toSameWords.find(({ question }) => question.sharing?.id === sharing?.id);
   if (own !== undefined || sharing?.mayBeOwn === false) return own;
   return toSameWords.find(({ question }) => question.sharing?.mayBeOwn !== false);
 }
+
+export const isInRecordedTool = (): boolean => toolRuns.getStore() !== undefined;
 
 export const hasAnswer = (question: Question): boolean => findAnswer(question) !== undefined;
 

@@ -1,6 +1,6 @@
 /** `triad keys`, `triad spaces` and `triad audit`. */
 import type { DeedView, KeyRequest, SpaceView } from "@triad/client";
-import { ALL_RIGHTS, duration, TriadError, usd } from "@triad/protocol/words";
+import { duration, KEY_RIGHTS, TriadError, usd } from "@triad/protocol/words";
 import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { data, json, note, table } from "../output.ts";
@@ -21,10 +21,10 @@ function taken<T>(flag: string, parsed: Parsed<T>): T {
 
 function rightsOf(words: string): KeyRequest["can"] {
   const wanted = words.split(",").map((word) => word.trim());
-  const unknown = wanted.find((word) => !(ALL_RIGHTS as readonly string[]).includes(word));
+  const unknown = wanted.find((word) => !(KEY_RIGHTS as readonly string[]).includes(word));
   if (unknown !== undefined)
-    throw new TriadError("TRIAD_USAGE", `--can knows ${ALL_RIGHTS.join(", ")}, not "${unknown}"`);
-  return ALL_RIGHTS.filter((right) => wanted.includes(right));
+    throw new TriadError("TRIAD_USAGE", `--can knows ${KEY_RIGHTS.join(", ")}, not "${unknown}"`);
+  return KEY_RIGHTS.filter((right) => wanted.includes(right));
 }
 
 /** The secret alone goes to stdout, so that scripts can store it. */
@@ -64,7 +64,7 @@ export async function runKeysList(flags: Flags): Promise<number> {
         ["KEY", "CAN", "ADDED", "EXPIRES", "MADE BY"],
         keys.map((key) => [
           key.key,
-          [...(key.chat ? ["chat"] : []), ...key.can].join(" "),
+          [...(key.chat ? ["chat"] : []), ...(key.signal ? ["signal"] : []), ...key.can].join(" "),
           key.addedAt,
           key.expiresAt ?? "never",
           key.madeBy ?? "unknown",
@@ -199,6 +199,8 @@ const DEEDS: Readonly<Record<string, string>> = {
   SetSpaceWebhook: "changed the webhook of a space",
   ForgetConversation: "deleted a conversation",
   SetUserFacts: "corrected the facts of a user",
+  SendSignal: "sent a signal",
+  RemoveSignals: "deleted the signals of a name",
   ForgetUploads: "deleted the uploads of a user",
   ForgetUser: "deleted the memory of a user",
   NoteBackup: "downloaded a backup",

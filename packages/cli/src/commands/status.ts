@@ -96,6 +96,8 @@ export async function runStatus(
     );
     if (down.length > 0) data(`down: ${down.map(({ id }) => id).join(", ")}`);
   }
+  if (view.awaitingSignals !== undefined)
+    data(`\ntasks that wait for a signal: ${view.awaitingSignals}`);
   if (view.callFailures !== undefined) {
     const rows = view.callFailures.map(({ kind, name, calls, failedCalls, error = "" }) => [
       `${kind}:${name}`,

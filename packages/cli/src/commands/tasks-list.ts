@@ -114,12 +114,14 @@ function statusOf({
   refusal,
   steeredBy,
   outage,
+  awaitedSignals,
   failedCalls,
 }: TaskRow): string {
   if (refusal !== undefined) return `${status}, refused`;
   if (steeredBy !== undefined) return `${status}, steered`;
   if (status === "completed" && failedCalls !== undefined) return `${status}, a call failed`;
   if (outage !== undefined) return describeOutage(outage);
+  if (awaitedSignals !== undefined) return "waits for a signal";
   if (sleepsUntil !== undefined) return `sleeps until ${minuteOf(sleepsUntil)}`;
   return startAt === undefined ? status : `${status} until ${minuteOf(startAt)}`;
 }

@@ -33,7 +33,9 @@ export async function watchAwaitedPeople(
       // The waiting task may have been called by a task of the batch.
       const lineOf = ({ task, calledBy }: TaskRow): string =>
         running.has(task) ? task : (calledBy?.task ?? "");
-      const waiting = tasks.filter((row) => running.has(lineOf(row)));
+      const waiting = tasks.filter(
+        (row) => row.waitingFor !== undefined && running.has(lineOf(row)),
+      );
       batch.counted(new Set(waiting.map(lineOf)).size);
       for (const { task, waiting: asked, isOnly } of waiting.flatMap(rowQuestions)) {
         const key = `${task}/${asked.step}/${asked.n}`;

@@ -4,7 +4,7 @@
 import type { TaskView } from "@triad/client";
 import { refusalWords, stepNumbers } from "@triad/protocol/words";
 import { clip, styled } from "../output.ts";
-import { questionLines } from "./standstill.ts";
+import { describeSignalWait, questionLines } from "./standstill.ts";
 
 const COLUMNS = 80;
 const STATUS_COLUMNS = 10;
@@ -24,6 +24,7 @@ export function taskLines({
   refusal,
   steeredBy,
   waitingFor = [],
+  awaitedSignals = [],
 }: ShownTask): string {
   const style = status === "completed" ? "green" : status === "failed" ? "red" : "dim";
   const first = `${styled(style, status.padEnd(STATUS_COLUMNS))}${clip(`${task}  ${input}`, COLUMNS - STATUS_COLUMNS)}`;
@@ -47,6 +48,6 @@ export function taskLines({
     ...lines,
     ...(steeredBy === undefined ? why : [`      ${steeredBy} goes on with its work`]),
     ...refused,
-    ...asked.map((line) => `      ${line}`),
+    ...[...asked, ...awaitedSignals.map(describeSignalWait)].map((line) => `      ${line}`),
   ].join("\n");
 }

@@ -1,14 +1,23 @@
 /** Explains to a waiting user why a task does not continue, and what to do. */
-import type { ClusterView, TaskRow, TaskView, TriadClient, WaitingView } from "@triad/client";
+import type {
+  AwaitedSignal,
+  ClusterView,
+  TaskRow,
+  TaskView,
+  TriadClient,
+  WaitingView,
+} from "@triad/client";
 import { describeOutage, questionWords, shellWord } from "@triad/protocol/words";
 import { hint } from "../hints.ts";
 import { answerShape } from "./answer-shape.ts";
 
 /** Undefined if nothing is known to hold the task up. Questions are shown by `questionLines`. */
 export function standstillOf(
-  { status, queuedBehind, startAt, sleepsUntil, undoing, outage }: TaskView,
+  { status, queuedBehind, startAt, sleepsUntil, undoing, outage, awaitedSignals }: TaskView,
   { workers, leader, pools }: ClusterView,
 ): string | undefined {
+  if (awaitedSignals !== undefined)
+    return awaitedSignals.map((wait) => `the task ${describeSignalWait(wait)}`).join("\n");
   if (sleepsUntil !== undefined) return `the task sleeps until ${sleepsUntil}`;
   if (outage !== undefined)
     return `the task ${describeOutage(outage)}, until ${outage.until} at most`;
@@ -25,6 +34,12 @@ export function standstillOf(
     return `the pool ${empty} has no worker: the tasks of its agents wait until \`triad worker --pool ${empty}\` starts one`;
   if (workers.some(({ state }) => state === "up")) return undefined;
   return "no worker is up: the task waits until one is (`triad status` lists them, `triad worker` starts one)";
+}
+
+export function describeSignalWait({ name, until, misfit }: AwaitedSignal): string {
+  const end = until === undefined ? "" : ` until ${until}`;
+  const why = misfit === undefined ? "" : `; the latest one did not fit: ${misfit}`;
+  return `waits for the signal ${shellWord(name)}${end}${why}`;
 }
 
 /** A question, with the task that asks it. */

@@ -18,6 +18,7 @@ import {
   effectKind,
   effectWords,
   formatMessage,
+  isSignalWait,
   usd,
   verdictWords,
   whole,
@@ -117,13 +118,14 @@ function effectLines(effect: EffectView, room: number): readonly string[] {
     startedAt === undefined || endedAt === undefined
       ? ""
       : duration(Date.parse(endedAt) - Date.parse(startedAt));
+  const idle = isSignalWait(effect) ? "waits" : "sleeps";
   const facts = [
     took,
     ...(usage === undefined
       ? []
       : [`${whole(usage.tokensIn)} + ${whole(usage.tokensOut)} tokens`, costWords(usage)]),
     ...(call === undefined ? [] : [usd(call.costUsd)]),
-    state === "done" ? "" : state === "waiting" && endedBy === "time" ? "sleeps" : STATES[state],
+    state === "done" ? "" : state === "waiting" && endedBy === "time" ? idle : STATES[state],
   ].filter((fact) => fact !== "");
   const isQuestion = endedBy === "person";
   const answerer = answererOf(effect);

@@ -6,6 +6,7 @@ import {
   type EffectView,
   effectKind,
   effectWords,
+  isSignalWait,
 } from "@triad/protocol/words";
 import { answererWords } from "../answerer.ts";
 import { bytes, costWords, duration, shortId, usd, whole } from "../format.ts";
@@ -26,10 +27,10 @@ const STATES = {
 
 function stateOf(
   action: StepAction,
-): (typeof STATES)[keyof typeof STATES] | readonly ["off", "sleeps"] {
+): (typeof STATES)[keyof typeof STATES] | readonly ["off", string] {
   if (!("effect" in action)) return STATES.failed;
   return action.effect.state === "waiting" && effectKind(action.effect).endedBy === "time"
-    ? ["off", "sleeps"]
+    ? ["off", isSignalWait(action.effect) ? "waits" : "sleeps"]
     : STATES[action.effect.state];
 }
 

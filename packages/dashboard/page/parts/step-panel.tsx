@@ -222,6 +222,8 @@ function StateBadge({ step }: { readonly step: ShownStep }) {
   if (step.outcome === "failed") return <Badge tone="bad">failed</Badge>;
   if (step.outcome !== "open") return <Badge tone="run">handed off</Badge>;
   if (isWaiting(step)) return <Badge tone="warn">waits for a person</Badge>;
+  if (!isCommitted(step) && step.awaitedSignals !== undefined)
+    return <Badge tone="off">waits for a signal</Badge>;
   return isCommitted(step) || step.sleepsUntil === undefined ? (
     <Badge tone="run">running</Badge>
   ) : (

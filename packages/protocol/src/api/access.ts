@@ -62,6 +62,8 @@ export const addKey = z.object({
   can: list(z.enum(RIGHTS), RIGHTS.length),
   /** It has the right `chat` too. From feature level 4. */
   chat: optional(z.literal(true)),
+  /** It has the right `signal` too. From feature level 5. */
+  signal: optional(z.literal(true)),
   lifetimeMs: optional(whole),
   /**
    * The digest of the key that makes this one. Revoking that one revokes this one. From feature

@@ -17,6 +17,8 @@ export interface AccessKeyView {
   readonly can: readonly ("read" | "submit" | "answer" | "operate")[];
   /** It has the right `chat` too. `can` may then be empty. */
   readonly chat?: true;
+  /** It has the right `signal` too. */
+  readonly signal?: true;
   readonly space?: string;
   /** ISO 8601, by the leader's clock. */
   readonly addedAt: string;
@@ -150,6 +152,16 @@ export interface AttemptView {
   readonly stack?: string;
 }
 
+export interface AwaitedSignal {
+  readonly name: string;
+  /** The task whose step waits. */
+  readonly task: string;
+  /** After this time, the step goes on without the signal. */
+  readonly until?: string;
+  /** Why the latest signal of this name did not fit the schema. */
+  readonly misfit?: string;
+}
+
 export interface AwayView {
   readonly step: number;
   readonly member: number;
@@ -191,6 +203,8 @@ export interface CallerIdentity {
   readonly can: readonly ("read" | "submit" | "answer" | "operate")[];
   /** It has the right `chat` too. `can` may then be empty. */
   readonly chat?: true;
+  /** It has the right `signal` too. */
+  readonly signal?: true;
   readonly space?: string;
   /** The person for whom it acts, with the right `chat`. */
   readonly user?: string;
@@ -250,6 +264,8 @@ export interface ClusterView {
     readonly cancelled?: number;
     readonly expired?: number;
   };
+  /** The tasks that wait for a signal, if there are any. */
+  readonly awaitingSignals?: number;
   /** Services that are away, and how many tasks wait for each. */
   readonly outages?: readonly {
     readonly kind: string;
@@ -457,6 +473,8 @@ export interface GoesOnView {
   readonly sleepsUntil?: string;
   /** The task waits for a service that is away. Its status stays `running`. */
   readonly outage?: OutageView;
+  /** The signals for which it waits. A single task also has those of the tasks that it called. */
+  readonly awaitedSignals?: readonly AwaitedSignal[];
   /** The task undoes its work. Then it ends with this status. */
   readonly undoing?: TaskStatus;
 }
@@ -509,7 +527,7 @@ export interface KeyRequest {
   /** What the key is for. It stands beside everything that the key does. */
   readonly name: string;
   /** What the key allows. `operate` includes all others. */
-  readonly can: readonly ("chat" | "read" | "submit" | "answer" | "operate")[];
+  readonly can: readonly ("signal" | "chat" | "read" | "submit" | "answer" | "operate")[];
   /** The only space that the key may use. By default: all, and what is in none. */
   readonly space?: string;
   /** The key expires after this time, and at the latest with the key or the sign-in that makes it. */
@@ -579,6 +597,8 @@ export interface NewKeyView {
   readonly can: readonly ("read" | "submit" | "answer" | "operate")[];
   /** It has the right `chat` too. `can` may then be empty. */
   readonly chat?: true;
+  /** It has the right `signal` too. */
+  readonly signal?: true;
   readonly space?: string;
   /** ISO 8601, by the leader's clock. */
   readonly addedAt: string;
@@ -630,6 +650,8 @@ export interface OpenStepView {
   readonly sleepsUntil?: string;
   /** The task waits for a service that is away. Its status stays `running`. */
   readonly outage?: OutageView;
+  /** The signals for which it waits. A single task also has those of the tasks that it called. */
+  readonly awaitedSignals?: readonly AwaitedSignal[];
   /** The task undoes its work. Then it ends with this status. */
   readonly undoing?: TaskStatus;
   readonly error?: TaskError;
@@ -852,6 +874,28 @@ export interface SignInProvider {
   /** Exchanges the code for tokens. Send the `id_token` to this API. */
   readonly tokenUrl: string;
   readonly signOutUrl?: string;
+}
+
+export interface SignalList {
+  readonly name: string;
+  /** Those that are kept, oldest first. */
+  readonly signals: readonly {
+    readonly data: Json;
+    /** ISO 8601, by the leader's clock. */
+    readonly sentAt: string;
+    /** As in the audit log. */
+    readonly sentBy?: string;
+    /** ISO 8601, by the leader's clock. */
+    readonly expiresAt: string;
+  }[];
+  /** Up to 100 of the waits for this name. */
+  readonly waits: readonly AwaitedSignal[];
+}
+
+export interface SignalReceipt {
+  readonly name: string;
+  /** The name had a signal with equal data, so nothing has changed. */
+  readonly repeated: boolean;
 }
 
 export interface SkillView {
@@ -1274,6 +1318,8 @@ export interface TaskRow {
   readonly sleepsUntil?: string;
   /** The task waits for a service that is away. Its status stays `running`. */
   readonly outage?: OutageView;
+  /** The signals for which it waits. A single task also has those of the tasks that it called. */
+  readonly awaitedSignals?: readonly AwaitedSignal[];
   /** The task undoes its work. Then it ends with this status. */
   readonly undoing?: TaskStatus;
   /** The person for whom the task is done. */
@@ -1329,6 +1375,8 @@ export interface TaskTimelineView {
   readonly sleepsUntil?: string;
   /** The task waits for a service that is away. Its status stays `running`. */
   readonly outage?: OutageView;
+  /** The signals for which it waits. A single task also has those of the tasks that it called. */
+  readonly awaitedSignals?: readonly AwaitedSignal[];
   /** The task undoes its work. Then it ends with this status. */
   readonly undoing?: TaskStatus;
   /** The person for whom the task is done. */
@@ -1381,6 +1429,8 @@ export interface TaskView {
   readonly sleepsUntil?: string;
   /** The task waits for a service that is away. Its status stays `running`. */
   readonly outage?: OutageView;
+  /** The signals for which it waits. A single task also has those of the tasks that it called. */
+  readonly awaitedSignals?: readonly AwaitedSignal[];
   /** The task undoes its work. Then it ends with this status. */
   readonly undoing?: TaskStatus;
   /** The person for whom the task is done. */

@@ -73,6 +73,7 @@ import { outageSchema, serviceSchema } from "./outages.ts";
 import { noticesSent, setNoticeAddresses, setSpaceWebhook } from "./outbox.ts";
 import { noteRequest, sender } from "./requests.ts";
 import { forgetConversation, setConfig, tick } from "./retention-commands.ts";
+import { removeSignals, sendSignal, signalWaitSchema } from "./signals.ts";
 import {
   drainWorker,
   registerTeam,
@@ -288,6 +289,7 @@ const effectIntended = z.object({
   approves: optional(approvesSchema),
   equality: optional(equalitySchema),
   inTool: optional(enclosingToolSchema),
+  signal: optional(signalWaitSchema),
   /** Digest of the canonical input. */
   inputDigest: digest,
   onDoubt: onDoubtSchema,
@@ -507,6 +509,8 @@ export const commandSchema = z.discriminatedUnion("type", [
   effectDone,
   callPaid,
   effectResolved,
+  sendSignal,
+  removeSignals,
   assignSteps,
   endTask,
   retryTask,

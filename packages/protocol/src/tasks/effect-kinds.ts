@@ -6,7 +6,7 @@
 import type { EffectView } from "../api/api-types.ts";
 import { decodeModelCall } from "../compat/recorded-call.ts";
 import { formatMessage, formatRecordedResponse } from "../display/message-words.ts";
-import { SLEEP } from "../limits.ts";
+import { SIGNAL_WAIT, SLEEP } from "../limits.ts";
 import type { Json } from "../text/json.ts";
 
 export const EFFECT_KINDS = [
@@ -172,6 +172,27 @@ const KINDS = Object.fromEntries(
 /** A call that the agent's own code makes. */
 export const OWN_CALL: EffectKind = KINDS.effect;
 
+/**
+ * A wait for a signal is stored as a sleep that a signal can end. Like any sleep it asks nobody,
+ * and released programs and workers meet no kind that they don't know.
+ */
+const WAIT_FOR_SIGNAL: EffectKind = {
+  fits: isSignalWait,
+  endedBy: "time",
+  labels: { ...RESULT, input: "Name", output: "Signal" },
+  title: ({ name, question }) => question ?? name,
+  input: (input) => fieldOf(input, "name"),
+  output: (output) => {
+    if (output === null) return "none came in time";
+    const { data = output } = output as { readonly data?: Json };
+    return textOf(data);
+  },
+};
+
+export function isSignalWait({ kind, name }: KnownEffect): boolean {
+  return kind === "sleep" && name === SIGNAL_WAIT;
+}
+
 /** The names of Triad's own effects up to feature level 3. */
 const RELEASED_NAMES: ReadonlyMap<string, KindName> = new Map([
   ...([
@@ -218,6 +239,7 @@ export function kindOf({ kind, name, question, call }: KnownEffect): KindName {
 
 /** How it is treated now: a call is a question while a person is asked about it. */
 export function effectKind(effect: KnownEffect): EffectKind {
+  if (isSignalWait(effect)) return WAIT_FOR_SIGNAL;
   const kind = KINDS[kindOf(effect)];
   return kind.endedBy === "worker" && typeof effect.question === "string" ? KINDS.question : kind;
 }
@@ -249,7 +271,7 @@ export const calledName = (effect: KnownEffect): string =>
     ? effect.name.slice(TOOL_PREFIX.length)
     : effect.name;
 
-/** Whether it ends when its time is up, and nobody is asked. */
+/** Whether it waits for a time or a signal, and nobody is asked. */
 export function isSleep(effect: KnownEffect): boolean {
   return effectKind(effect).endedBy === "time";
 }

@@ -81,3 +81,8 @@ export type Right = (typeof RIGHTS)[number];
  * only the rights above in `can`, so records and answers have a field `chat`.
  */
 export const ALL_RIGHTS = ["chat", ...RIGHTS] as const;
+/**
+ * What a new key can be given. `signal` exists from feature level 5, and has a field of its own
+ * like `chat`.
+ */
+export const KEY_RIGHTS = ["signal", ...ALL_RIGHTS] as const;

@@ -32,6 +32,8 @@ export interface Caller {
   readonly can: readonly Right[];
   /** It has the right `chat` too. */
   readonly mayChat?: true;
+  /** It has the right `signal` too. */
+  readonly maySignal?: true;
   /** The only space that it may use. Empty: all spaces. */
   readonly space: string;
   /**
@@ -60,8 +62,12 @@ export const THE_OWNER: Caller = { who: OWNER, can: ["operate"], space: "" };
 /** Without a token, nobody is checked. */
 const ANYBODY: Caller = { ...THE_OWNER, who: UNCHECKED };
 
-export function allows({ can }: Caller, right: Right): boolean {
-  return can.includes(right) || can.includes("operate");
+/** What a route can need. */
+export type RouteRight = Right | "signal";
+
+export function allows({ can, maySignal }: Caller, right: RouteRight): boolean {
+  const hasRight = right === "signal" ? maySignal === true : can.includes(right);
+  return hasRight || can.includes("operate");
 }
 
 const BEARER = /^Bearer +(\S+) *$/i;
@@ -158,7 +164,11 @@ export class Guard {
         `The key ${key.id} expired at ${new Date(key.expiresAt).toISOString()}.`,
       );
     }
-    const rights = { can: key.can, ...(key.chat && { mayChat: key.chat }) };
+    const rights = {
+      can: key.can,
+      ...(key.chat && { mayChat: key.chat }),
+      ...(key.signal && { maySignal: key.signal }),
+    };
     return {
       who: key.id,
       ...rights,

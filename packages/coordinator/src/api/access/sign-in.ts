@@ -207,10 +207,12 @@ export class SignIn {
     const words = wordsIn(claimOf(claims, rightsClaim));
     const can = RIGHTS.filter((right) => words.includes(right) || words.includes(`triad-${right}`));
     const mayChat = chatRole !== undefined && words.includes(chatRole);
-    const rights = { can, ...(mayChat && { mayChat }) };
+    // Not the bare word: a provider may have had a group of that name before this right existed.
+    const maySignal = words.includes("triad-signal");
+    const rights = { can, ...(mayChat && { mayChat }), ...(maySignal && { maySignal }) };
     const refuse = (why: string): TriadError =>
       new TriadError("TRIAD_FORBIDDEN", `${who} may do nothing here: ${why}`);
-    if (can.length === 0 && !mayChat)
+    if (can.length === 0 && !mayChat && !maySignal)
       throw refuse(
         `the claim "${rightsClaim}" of the token has none of the rights ${RIGHTS.join(", ")}, and no role of TRIAD_OIDC_CHAT_ROLE.`,
       );

@@ -11,10 +11,10 @@
  * unless it is staff and has the route's own right. Its request always names that person in
  * `Triad-User`, and is refused if its header, query or body names another.
  */
-import { type Right, TriadError } from "@triad/protocol";
+import { TriadError } from "@triad/protocol";
 import type { FastifyContextConfig, FastifyInstance, FastifyRequest } from "fastify";
 import { checkNamed } from "../access/chat-rules.ts";
-import { allows, type Caller, type Guard, THE_OWNER } from "../access/guard.ts";
+import { allows, type Caller, type Guard, type RouteRight, THE_OWNER } from "../access/guard.ts";
 import { conversationOf, idOf } from "../access/owners.ts";
 import { originsOf } from "./cluster-origins.ts";
 import { USER_HEADER, userIn } from "./name-headers.ts";
@@ -26,7 +26,7 @@ declare module "fastify" {
     /** A signed `grant` in the query can replace the key. The route must verify it. */
     takesGrant?: boolean;
     /** The right that a key needs (A1). */
-    right?: Right;
+    right?: RouteRight;
     /**
      * Whether callers of a space may use the route. It must then show and change only what is in
      * `request.caller.space`.
@@ -44,7 +44,7 @@ declare module "fastify" {
 }
 
 interface Needs {
-  readonly right: Right;
+  readonly right: RouteRight;
   readonly inSpaces: boolean;
   readonly forUsers: boolean;
 }
@@ -106,7 +106,7 @@ export async function checkAccess(request: FastifyRequest, guard: Guard): Promis
  * Follows A3. `answer` alone makes nobody staff: with `chat`, it is the right to answer all
  * questions of one's own tasks.
  */
-function hasOnlyChat(caller: Caller, right: Right): boolean {
+function hasOnlyChat(caller: Caller, right: RouteRight): boolean {
   return (
     caller.mayChat === true &&
     !(allows(caller, right) && (allows(caller, "read") || allows(caller, "submit")))

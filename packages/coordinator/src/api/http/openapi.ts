@@ -89,6 +89,7 @@ export async function describeRoutes(
         { name: "files" },
         { name: "users" },
         { name: "schedules" },
+        { name: "signals" },
         { name: "conversations" },
         { name: "agents" },
         { name: "cluster" },

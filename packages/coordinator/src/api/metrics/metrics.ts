@@ -284,11 +284,12 @@ export class Metrics {
 
     this.tasksWaiting = new Gauge({
       name: "triad_tasks_waiting",
-      help: `Tasks that can't go on by themselves, by what they wait for: a worker, a person's answer, or a service that is away. ${FROM_LOG}`,
+      help: `Tasks that can't go on by themselves, by what they wait for: a worker, a person's answer, a signal, or a service that is away. ${FROM_LOG}`,
       labelNames: ["for"],
       registers: [this.registry],
     });
-    for (const what of ["worker", "person", "service"]) this.tasksWaiting.set({ for: what }, 0);
+    for (const what of ["worker", "person", "service", "signal"])
+      this.tasksWaiting.set({ for: what }, 0);
 
     this.#tasks = this.#labelled(
       "triad_tasks_total",

@@ -43,7 +43,7 @@ export async function openStepView(
     ...(latest === undefined ? {} : { startedAt: iso(latest.assignedAt) }),
     ...work,
     ...(waitingFor.length === 0 ? {} : { waitingFor }),
-    ...goesOnView(task),
+    ...goesOnView(history, task),
     ...(task.error === null ? {} : { error: task.error }),
   };
 }

@@ -19,6 +19,7 @@ import { questions } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { showOwnOutage } from "./outage-view.ts";
 import { type OutcomeView, outcomeView } from "./score-view.ts";
+import { listOwnSignalWaits } from "./signal-view.ts";
 
 interface TaskSummary extends GoesOnView, Labels, OutcomeView {
   readonly status: TaskStatus;
@@ -47,7 +48,7 @@ export function taskSummary(state: StateReader, task: TaskRecord): TaskSummary {
     ...endingOf(task),
     ...(rounds === undefined ? {} : { rounds: rounds.count }),
     ...(usage === undefined ? {} : { usage }),
-    ...goesOnView(task),
+    ...goesOnView(state, task),
     ...labelsOf(task),
     ...(calledBy === undefined ? {} : { calledBy }),
     ...outcomeView(state, task.id),
@@ -70,11 +71,13 @@ export function endingOf({
   return typeof steeredBy === "string" ? { steeredBy } : {};
 }
 
-export function goesOnView(task: TaskRecord): GoesOnView {
+export function goesOnView(state: StateReader, task: TaskRecord): GoesOnView {
+  const awaitedSignals = listOwnSignalWaits(state, task);
   const until = sleepsUntil(task);
   const outage = showOwnOutage(task);
   return {
     ...(outage && { outage }),
+    ...(awaitedSignals.length > 0 && { awaitedSignals }),
     ...(task.startAt === undefined || task.phase !== "queued"
       ? {}
       : { startAt: iso(task.startAt) }),

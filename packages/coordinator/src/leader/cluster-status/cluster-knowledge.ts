@@ -187,6 +187,7 @@ export class ClusterKnowledge {
     const outages = this.ports.index.outages.summaries
       .slice(0, limits.MODEL_LINES_SHOWN)
       .map((line) => ({ ...line, since: new Date(line.since).toISOString() }));
+    const { awaitingSignals } = this.ports.index.open;
     const callFailures = this.ports.index.calls.listFailures(state, this.ports.clock.wallMs());
     const unreadTexts = this.ports.index.texts.unread.summary;
     const leaderStatus = newest.find((status) => status.id === leader);
@@ -213,6 +214,7 @@ export class ClusterKnowledge {
       ...describePools(state, leaderStatus),
       ...(models.length === 0 ? {} : { models }),
       ...(outages.length === 0 ? {} : { outages }),
+      ...(awaitingSignals > 0 && { awaitingSignals }),
       ...(callFailures.length === 0 ? {} : { callFailures }),
       ...(unreadTexts && { unreadTexts }),
     };

@@ -12,16 +12,22 @@ export interface OpenTask {
   readonly isAsking: boolean;
   /** Of a resting task. See `Rest`. */
   readonly dueAt: number | null;
+  readonly isForSignal?: true;
   readonly questions: readonly ListedQuestion[] | undefined;
 }
 
-export function restingTask(id: string, openedAt: number, { dueAt, questions }: Rest): OpenTask {
+export function restingTask(
+  id: string,
+  openedAt: number,
+  { dueAt, questions, isForSignal }: Rest,
+): OpenTask {
   return {
     id,
     openedAt,
     isAsking: questions.length > 0,
     dueAt,
     questions: questions.length > 0 ? questions : undefined,
+    ...(isForSignal && { isForSignal }),
   };
 }
 
@@ -29,11 +35,13 @@ export class OpenIndex {
   private readonly spaces = new Map<string, Map<string, OpenTask>>();
   size = 0;
   asking = 0;
+  awaitingSignals = 0;
 
   clear(): void {
     this.spaces.clear();
     this.size = 0;
     this.asking = 0;
+    this.awaitingSignals = 0;
   }
 
   get(id: string): OpenTask | undefined {
@@ -47,6 +55,8 @@ export class OpenIndex {
     const before = own.get(id);
     this.size += Number(task !== undefined) - Number(before !== undefined);
     this.asking += Number(task?.isAsking === true) - Number(before?.isAsking === true);
+    this.awaitingSignals +=
+      Number(task?.isForSignal === true) - Number(before?.isForSignal === true);
     if (task === undefined) own.delete(id);
     else own.set(id, task);
     if (own.size === 0) this.spaces.delete(space);

@@ -38,10 +38,11 @@ export function registerAccessRoutes(
         ...errorAnswers(),
       },
     },
-    handler: async ({ caller: { who, can, mayChat, space, user } }) => ({
+    handler: async ({ caller: { who, can, mayChat, maySignal, space, user } }) => ({
       who,
       can: [...can],
       ...(mayChat && { chat: mayChat }),
+      ...(maySignal && { signal: maySignal }),
       ...(space === "" ? {} : { space }),
       ...(user === undefined ? {} : { user }),
     }),

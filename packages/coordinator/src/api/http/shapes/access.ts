@@ -1,5 +1,5 @@
 /** The shapes of keys, spaces and the audit log. See tasks.ts. */
-import { ALL_RIGHTS, isId, isSpace, limits, RIGHTS, spaceLimitsSchema } from "@triad/protocol";
+import { isId, isSpace, KEY_RIGHTS, limits, RIGHTS, spaceLimitsSchema } from "@triad/protocol";
 import { z } from "zod";
 import { ID_RULE, tokenRule } from "../request-rules.ts";
 import { optional, time, whole } from "./parts.ts";
@@ -8,6 +8,7 @@ const can = z.array(z.enum(RIGHTS)).max(RIGHTS.length);
 const chat = optional(z.literal(true)).describe(
   "It has the right `chat` too. `can` may then be empty.",
 );
+const signal = optional(z.literal(true)).describe("It has the right `signal` too.");
 const space = z
   .string()
   .refine(isSpace, `must consist of at most ${limits.SPACE_LENGTH_MAX} letters, digits, _ and -`)
@@ -27,9 +28,9 @@ export const keyRequest = z.strictObject({
       examples: ["web"],
     }),
   can: z
-    .array(z.enum(ALL_RIGHTS))
+    .array(z.enum(KEY_RIGHTS))
     .min(1)
-    .max(ALL_RIGHTS.length)
+    .max(KEY_RIGHTS.length)
     .describe("What the key allows. `operate` includes all others."),
   space: optional(space).describe(
     "The only space that the key may use. By default: all, and what is in none.",
@@ -44,6 +45,7 @@ export const accessKeyView = z
     key: z.string().describe("Its name, with `@` and its space if it has one."),
     can,
     chat,
+    signal,
     space: optional(z.string()),
     addedAt: time,
     expiresAt: optional(time),
@@ -129,6 +131,7 @@ export const callerIdentity = z
     who: z.string(),
     can,
     chat,
+    signal,
     space: optional(z.string()),
     user: optional(z.string()).describe("The person for whom it acts, with the right `chat`."),
   })

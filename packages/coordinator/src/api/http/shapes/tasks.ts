@@ -206,6 +206,41 @@ export const outageView = z.object({
   until: time.describe("The task waits no longer than this."),
 });
 
+export const awaitedSignal = z.object({
+  name: z.string(),
+  task: z.string().describe("The task whose step waits."),
+  until: optional(time).describe("After this time, the step goes on without the signal."),
+  misfit: optional(z.string()).describe(
+    "Why the latest signal of this name did not fit the schema.",
+  ),
+});
+
+export const signalReceipt = z
+  .object({
+    name: z.string(),
+    repeated: z
+      .boolean()
+      .describe("The name had a signal with equal data, so nothing has changed."),
+  })
+  .meta({ id: "SignalReceipt" });
+
+export const signalList = z
+  .object({
+    name: z.string(),
+    signals: z
+      .array(
+        z.object({
+          data: json,
+          sentAt: time,
+          sentBy: optional(z.string()).describe("As in the audit log."),
+          expiresAt: time,
+        }),
+      )
+      .describe("Those that are kept, oldest first."),
+    waits: z.array(awaitedSignal).describe("Up to 100 of the waits for this name."),
+  })
+  .meta({ id: "Signals" });
+
 /** When a task continues or ends by itself. */
 export const goesOnView = z.object({
   startAt: optional(time).describe(
@@ -216,6 +251,9 @@ export const goesOnView = z.object({
   ),
   outage: optional(outageView).describe(
     "The task waits for a service that is away. Its status stays `running`.",
+  ),
+  awaitedSignals: optional(z.array(awaitedSignal)).describe(
+    "The signals for which it waits. A single task also has those of the tasks that it called.",
   ),
   undoing: optional(taskStatus).describe(
     "The task undoes its work. Then it ends with this status.",

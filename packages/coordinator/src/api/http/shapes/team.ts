@@ -293,6 +293,9 @@ export const clusterView = z
       cancelled: optional(whole),
       expired: optional(whole),
     }),
+    awaitingSignals: optional(whole).describe(
+      "The tasks that wait for a signal, if there are any.",
+    ),
     outages: optional(
       z.array(
         z.object({

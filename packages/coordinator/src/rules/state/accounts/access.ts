@@ -17,7 +17,7 @@ import { type Application, ok, refused } from "../store/application.ts";
 
 export function addKey(
   app: Application,
-  { key: id, digest, can, chat, lifetimeMs, maker, until, who }: AddKey,
+  { key: id, digest, can, chat, signal, lifetimeMs, maker, until, who }: AddKey,
 ): CommandResult {
   const known = app.tx.accessKeys();
   const same = known.find((key) => key.id === id);
@@ -43,6 +43,7 @@ export function addKey(
     addedAt: app.at,
     expiresAt: ends.length === 0 ? null : Math.min(...ends),
     ...(chat === undefined ? {} : { chat }),
+    ...(signal && { signal }),
     ...(who === undefined ? {} : { madeBy: who }),
     ...(maker === undefined ? {} : { maker }),
   };

@@ -8,6 +8,8 @@ export interface AccessKeyRecord {
   readonly can: readonly Right[];
   /** It has the right `chat` too. From level 4 on. */
   readonly chat?: true;
+  /** It has the right `signal` too. From level 5 on. */
+  readonly signal?: true;
   readonly addedAt: number;
   /** Log time, or null. */
   readonly expiresAt: number | null;

@@ -83,6 +83,7 @@ export interface EffectRecord {
   /** From level 5 on, like the fields below. See tasks/equal-calls.ts. */
   readonly equality?: NonNullable<EffectIntended["equality"]>;
   readonly inTool?: NonNullable<EffectIntended["inTool"]>;
+  readonly signal?: NonNullable<EffectIntended["signal"]>;
   /** The idempotency key that it has taken over from an equal call. It holds while `round` is 0. */
   readonly key?: string;
   /** A later call has taken over its key, and stands for both. */

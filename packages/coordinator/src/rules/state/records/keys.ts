@@ -2,6 +2,7 @@
  * The keys of all records of the state. They are defined in one place, so that each prefix belongs
  * to one kind. Numbers are padded, so that key order is numeric order.
  */
+import type { SignalWaiterRecord } from "./signal-records.ts";
 
 export type DueKind = "task" | "key" | "own";
 
@@ -131,6 +132,18 @@ export const keys = {
   webhooks: "hook/",
   schedule: (id: string): string => `schedule/${id}`,
   schedules: "schedule/",
+  signal: (seq: number): string => `signal/${padded(seq)}`,
+  /** `id` is made by `getSignalId`. */
+  signalName: (id: string): string => `signame/${id}`,
+  signalTotals: (space: string): string => `sigtotal/${space}`,
+  /** Those who have seen the fewest signals come first. */
+  signalWaiter: (id: string, { after, task, step, member, n }: SignalWaiterRecord): string =>
+    `sigwait/${id}/${padded(after)} ${task} ${step} ${member} ${n}`,
+  signalWaiters: (id: string): string => `sigwait/${id}/`,
+  /** A copy of a signal that not all of its waiters have got yet. */
+  pendingSignal: (id: string, seq: number): string => `sigdue/${id} ${padded(seq)}`,
+  pendingSignals: (id: string): string => `sigdue/${id} `,
+  allPendingSignals: "sigdue/",
   idempotency: (key: string): string => `key/${key}`,
   /** By the digest of the request. */
   request: (digest: string): string => `request/${digest}`,

@@ -27,6 +27,8 @@ export interface MetaRecord {
   readonly hasCancelMarks?: true;
   /** The open tasks after this key may have steps on a lost worker (lost-steps.ts). */
   readonly lostStepsAfter?: string;
+  /** A signal has waiters left for ticks (send-signal.ts). From level 5 on. */
+  readonly hasPendingSignals?: true;
   /**
    * The team has changed, and the open and resting tasks after this key are not checked yet
    * (gone-agents.ts). From level 4 on.
@@ -50,7 +52,7 @@ export interface MetaRecord {
 
 /** Whether a command has left work that only ticks go on with. */
 export const waitsForTicks = (meta: MetaRecord): boolean =>
-  (meta.hasPostponed ?? meta.goneAgents ?? meta.hasCancelMarks ?? meta.lostStepsAfter) !==
+  (meta.hasPostponed ?? meta.goneAgents ?? meta.hasCancelMarks ?? meta.lostStepsAfter ?? meta.hasPendingSignals) !==
   undefined;
 
 export const INITIAL_META: MetaRecord = {

@@ -58,6 +58,7 @@ import type { KeyRecord, RequestRecord } from "./request-records.ts";
 import type { Rest, RestRecord, ShareRecord } from "./rest-records.ts";
 import type { ScheduleRecord } from "./schedule-records.ts";
 import type { ScoreRecords } from "./score-records.ts";
+import type { SignalRecords } from "./signal-records.ts";
 import type { RoundsRecord, StepPage, StepRecord } from "./step-records.ts";
 import type { TaskEventPage, TaskEventRecord } from "./task-events.ts";
 import type { UserRecords } from "./user-records.ts";
@@ -482,6 +483,7 @@ export type StateRecord =
   | AuditRecord
   | AuditRangeRecord
   | OutboxRecords
+  | SignalRecords
   | ToldRecord<TaskRecord>
   | ReportRecords
   | ScoreRecords

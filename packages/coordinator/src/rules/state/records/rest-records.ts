@@ -16,8 +16,13 @@ export interface ListedQuestion {
 
 /** Why a task does nothing. */
 export interface Rest {
-  /** It waits for a person, or a task that it has called does. Otherwise it waits for a time. */
+  /**
+   * It waits for a person, or a task that it has called does. Otherwise it waits for a time or a
+   * signal.
+   */
   readonly isForPerson: boolean;
+  /** Its own step waits for a signal. From level 5 on. */
+  readonly isForSignal?: true;
   /**
    * The log time at which something happens by itself: its start, its deadline, or the end of a
    * sleep or a question.

@@ -32,6 +32,7 @@ import type { Application } from "../store/application.ts";
 import { unlistEnd } from "../store/ended-tasks.ts";
 import { removeJournal } from "../store/journal.ts";
 import { forgetTold } from "../store/outbox.ts";
+import { removeSignals } from "../store/signal-store.ts";
 import { removeIndex } from "../store/step-index.ts";
 import { countMembers, voidOthers } from "../tasks/assignment.ts";
 import { countTask } from "../tasks/task-counts.ts";
@@ -192,6 +193,8 @@ function removeOfTask(
         removeJournal(app, { task: id, step: n, member }),
       );
       budget.records -= effects.length;
+      for (const { signal } of isForgotten ? effects : [])
+        if (signal !== undefined) budget.records -= removeSignals(app, spaceOf(id), signal.name);
       for (const call of effects.flatMap((effect) => effect.call ?? [])) {
         if (isForgotten) forgetCalled(app, call, budget);
         else if (isOfChat === true) expireTask(app, call);

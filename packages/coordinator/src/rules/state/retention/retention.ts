@@ -16,6 +16,7 @@ import type { DueRecord, MetaRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok } from "../store/application.ts";
 import { listEnd, unlistEnd } from "../store/ended-tasks.ts";
 import { sweepExpiries } from "../store/expiries.ts";
+import { expireSignal } from "../store/signal-store.ts";
 import { dropStaged, isStagedDue } from "../store/staging.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { isVersionDue } from "../store/version-choice.ts";
@@ -98,6 +99,7 @@ export function removeDue(app: Application, most: number): void {
       file: expireFile,
       user: expireUser,
       chat: expireChat,
+      signal: expireSignal,
       record: expireRecord,
     });
 }

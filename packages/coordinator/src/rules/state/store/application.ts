@@ -40,6 +40,8 @@ export type StateEvent =
   | { readonly kind: "waiting"; readonly task: string }
   /** The task, or one that it has called, begins or ends to wait for a service. */
   | { readonly kind: "outage"; readonly task: string }
+  /** The same for a signal. */
+  | { readonly kind: "signalWait"; readonly task: string }
   | {
       readonly kind: "callEnded";
       readonly task: string;

@@ -6,6 +6,7 @@ import { type Command, type CommandResult, limits, spaceOf } from "@triad/protoc
 import type { AuditRangeRecord, AuditRecord } from "../records/access-records.ts";
 import { keys } from "../records/keys.ts";
 import type { Application } from "./application.ts";
+import { getSignalId } from "./signal-store.ts";
 
 /** Teams come from workers, whose password for NATS counts as the owner's. */
 export const OWNER = "owner";
@@ -24,7 +25,7 @@ export function addToAuditLog(
     at: app.at,
     who,
     did: command.type,
-    on: targetOf(command),
+    on: targetOf(app, command),
   };
   const space = spaceOf(record.on);
   app.tx.put(
@@ -72,7 +73,9 @@ const TARGETS = [
   "digest",
 ] as const;
 
-function targetOf(command: Command): string {
+function targetOf({ sha256 }: Application, command: Command): string {
+  if (command.type === "SendSignal" || command.type === "RemoveSignals")
+    return getSignalId(sha256, command.space, command.name);
   const fields: Readonly<Record<string, unknown>> = { ...command };
   for (const name of TARGETS) if (typeof fields[name] === "string") return fields[name];
   return "";

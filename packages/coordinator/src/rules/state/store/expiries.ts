@@ -1,13 +1,13 @@
 /**
  * Records that end at a time of their own: uploads, files that no task has taken, what is
- * remembered of users, and stored chats. A `record` is only removed, and its id is its key.
+ * remembered of users, stored chats and signals. A `record` is only removed, and its id is its key.
  */
 
 import { keys } from "../records/keys.ts";
 import type { DueRecord } from "../records/records.ts";
 import type { Application } from "./application.ts";
 
-export type Expiring = "upload" | "file" | "user" | "chat" | "record";
+export type Expiring = "upload" | "file" | "user" | "chat" | "signal" | "record";
 
 export function listExpiry({ tx }: Application, kind: Expiring, id: string, at: number): void {
   tx.put(keys.due("own", at, `${kind} ${id}`), { at, id: `${kind} ${id}` });

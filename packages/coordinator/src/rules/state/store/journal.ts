@@ -19,6 +19,7 @@ import type { EffectRecord, JournalRecord, Member, OpenStep } from "../records/r
 import type { Application } from "./application.ts";
 import { hasCancelMark } from "./cancel-marks.ts";
 import { releaseRequest } from "./sent-texts.ts";
+import { setWaiter } from "./signal-store.ts";
 import type { StateReader } from "./state-reader.ts";
 
 /** One member's part of a step. */
@@ -52,7 +53,7 @@ export function questions(tx: StateReader, task: string, step: OpenStep): readon
   return asked(tx, task, step).filter(({ effect }) => !isSleep(effect));
 }
 
-/** The open questions of a step, and its sleeps. */
+/** The open questions of a step, its sleeps, and its waits for signals. */
 export function asked(tx: StateReader, task: string, step: OpenStep): readonly Asked[] {
   const states = asksAnew(tx.level()) ? ["parked"] : ["parked", "waiting", "assigned"];
   return step.members.flatMap((member) => {
@@ -200,6 +201,7 @@ export function removeJournal(app: Application, place: Place): readonly EffectRe
   for (const effect of effects) {
     const { n, outcome } = effect;
     releaseRequest(app, effect);
+    setWaiter(app, place, effect, false);
     if (outcome?.kind === "returned") app.release(outcome.body);
     app.tx.remove(keys.effect(task, step, member, n));
   }

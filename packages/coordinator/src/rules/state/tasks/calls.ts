@@ -49,6 +49,7 @@ import { findEarlierCalls, recallFacts } from "./earlier-calls.ts";
 import { waitForService } from "./outages.ts";
 import { type Result, writeResult } from "./results.ts";
 import { reopen, revived } from "./retry.ts";
+import { awaitSignal } from "./signal-waits.ts";
 import { searchSteps } from "./step-search.ts";
 import { findOwnedStep, isOwned, type Owned } from "./steps.ts";
 import { freeConversation, openTask, resumeTask } from "./task-lifecycle.ts";
@@ -301,8 +302,8 @@ function collectCallFacts(
 }
 
 /**
- * The step has nothing to do until a called task ends, a person answers, a time comes, or a service
- * is back.
+ * The step has nothing to do until a called task ends, a person answers, a time or a signal comes,
+ * or a service is back.
  */
 export function applyStepWaits(app: Application, command: StepWaits): CommandResult {
   const found = findOwnedStep(app, command);
@@ -325,9 +326,12 @@ export function parkStep(
   const place = { task: task.id, step: task.step.n, member: member.member };
   const { awaits: _awaits, sleepsUntil: _sleeps, ...rest } = withoutWaits(member);
   const asked = keepReachedQuestions(app, place, member.fence, asks);
-  const isAsleep = asked.every(isSleep);
+  const signalWaits = asked.filter(({ signal }) => signal !== undefined);
+  for (const effect of signalWaits) awaitSignal(app, place, effect);
+  const asksNobody = asked.every(isSleep);
+  const isAsleep = asksNobody && signalWaits.length === 0;
   const ends = isAsleep ? asked.flatMap(({ until }) => until ?? []) : [];
-  const awaits = isAsleep && (ends.length === 0 || (journalOf(app.tx, place).calls ?? 0) > 0);
+  const awaits = asksNobody && (asked.length === 0 || (journalOf(app.tx, place).calls ?? 0) > 0);
   const why = awaits ? { awaits } : ends.length === 0 ? {} : { sleepsUntil: Math.min(...ends) };
   const parked = replaceMember(task, {
     ...rest,

@@ -42,6 +42,7 @@ import {
   putJournal,
 } from "../store/journal.ts";
 import { releaseRequest, retainRequest } from "../store/sent-texts.ts";
+import { setWaiter } from "../store/signal-store.ts";
 import { noteUndoable } from "../store/step-index.ts";
 import { added, NO_USAGE } from "../store/usage.ts";
 import { announced } from "./announce-question.ts";
@@ -54,11 +55,12 @@ import {
   computeFanOutTotals,
   countOutcomeBytes,
   countOwnBytes,
-  type Result,
+  createResult,
   writeResult,
 } from "./results.ts";
 import { findOwnedStep, isOwned, type Owned } from "./steps.ts";
 import { undoGoesOn } from "./task-lifecycle.ts";
+import { awaitSignal, timeOutSignalWait } from "./signal-waits.ts";
 
 /**
  * Returns the member that may write here. A finished step accepts no more effects from any fence.
@@ -296,7 +298,10 @@ function begin(
     ...(command.undo === undefined ? {} : { undo: command.undo }),
     ...(command.readOnly === undefined ? {} : { readOnly: command.readOnly }),
     ...(command.toolCall === undefined ? {} : { toolCall: command.toolCall }),
-    ...(answer?.withinMs === undefined ? {} : { until: app.at + answer.withinMs }),
+    ...(answer?.withinMs === undefined
+      ? {}
+      : { until: command.signal?.until ?? app.at + answer.withinMs }),
+    ...(command.signal && { signal: command.signal }),
     ...(command.equality && { equality: command.equality }),
     ...(command.inTool && { inTool: command.inTool }),
     ...(key !== undefined && equality?.digest === command.equality?.digest && { key }),
@@ -323,6 +328,7 @@ function forget(app: Application, place: Place, before: EffectRecord): void {
   putJournal(app, place, addOutcomeBytes(journal, before, -bytes));
   if (before.outcome?.kind === "returned") app.release(before.outcome.body);
   releaseRequest(app, before);
+  setWaiter(app, place, before, false);
 }
 
 function intend(
@@ -354,16 +360,16 @@ function park(
 ): CommandResult {
   const { more } = command;
   const { state, round } = record;
-  put(
-    app,
-    { task: task.id, step: task.step.n, member: member.member },
-    { ...record, fence: member.fence, state: "asked" },
-  );
+  const open: EffectRecord = { ...record, fence: member.fence, state: "asked" };
+  put(app, command, open);
   noteAsked(app, command, record.n);
+  if (open.signal !== undefined) awaitSignal(app, command, open);
   app.emit({ kind: "journal", task: task.id, outcome: "asked" });
   // A person who was already asked is not told again because another branch continued.
   const told =
-    state === "asked" ? task : { ...announced(app, task, member, record), step: task.step };
+    state === "asked" || open.signal !== undefined
+      ? task
+      : { ...announced(app, task, member, record), step: task.step };
   if (more === true) app.putTask({ ...told, status: openStatus(app.tx, told) });
   else parkStep(app, told, member, command);
   return { ...ok, task: task.id, effect: { round, parked: more !== true } };
@@ -523,8 +529,10 @@ export function applyEffectResolved(app: Application, command: EffectResolved): 
     );
     for (const { effect: one } of late.sort(
       (a, b) => (a.effect.until ?? 0) - (b.effect.until ?? 0),
-    ))
-      writeResult(app, place, one, lateResult(one));
+    )) {
+      if (one.signal === undefined) writeResult(app, place, one, lateResult(one));
+      else timeOutSignalWait(app, place, one);
+    }
   }
   app.emit({ kind: "journal", task: task.id, outcome: "resolved" });
   const resolutions = [...task.resolutions, command.request].slice(-limits.RESOLUTIONS_KEPT);
@@ -551,8 +559,6 @@ function whyNotWaiting(
   if (effect.outcome.kind === "threw") return `nobody answered the question of effect ${n} in time`;
   return `the question of effect ${n} has been answered${effect.by === undefined ? "" : ` by ${effect.by}`}`;
 }
-
-const createResult = (value: string): Result => ({ whole: value, value: "", apart: value });
 
 /** The result if nobody answered in time. */
 function lateResult({ answer, question }: EffectRecord): Parameters<typeof writeResult>[3] {

@@ -1,6 +1,6 @@
 /**
- * Tasks that only wait for a person or a time rest. They don't count against the tasks that run,
- * and coordinators keep them on disk.
+ * Tasks that only wait for a person, a signal or a time rest. They don't count against the tasks
+ * that run, and coordinators keep them on disk.
  *
  * R1: An unfinished task is listed either under `keys.open`, or under `keys.rest`. Then its record
  * has `rests`.
@@ -62,12 +62,14 @@ function restOf(tx: StateReader, task: TaskRecord): Rest | undefined {
   )
     return undefined;
   let isForPerson = false;
+  let isForSignal = false;
   let dueAt = deadlineAt;
   for (const { member, state } of step.members) {
     if (state === "parked" && hasBusyCall(tx, { task: id, step: step.n, member })) return undefined;
     for (const effect of state === "parked" ? tx.effects(id, step.n, member) : []) {
       if (effect.state === "asked") {
         isForPerson ||= !isSleep(effect);
+        isForSignal ||= effect.signal !== undefined;
         dueAt = earlier(dueAt, effect.until);
       } else if (effect.call !== undefined && effect.outcome === null) {
         const called = tx.task(effect.call)?.rests;
@@ -76,7 +78,12 @@ function restOf(tx: StateReader, task: TaskRecord): Rest | undefined {
       }
     }
   }
-  return { isForPerson, dueAt, questions: isForPerson ? listedQuestions(tx, task) : [] };
+  return {
+    isForPerson,
+    ...(isForSignal && { isForSignal }),
+    dueAt,
+    questions: isForPerson ? listedQuestions(tx, task) : [],
+  };
 }
 
 /** A shortcut for a fan-out, whose newest calls are the last to end or to rest. */

@@ -1,7 +1,7 @@
 /**
- * Writes the results that do not come from the step's worker: answers of people, ends of sleeps,
- * and results of called tasks. They can come at any time. The step's code gets them in its next
- * start (result-order.ts of the protocol).
+ * Writes the results that do not come from the step's worker: answers of people, signals, ends of
+ * sleeps, and results of called tasks. They can come at any time. The step's code gets them in its
+ * next start (result-order.ts of the protocol).
  *
  * A dispatch carries the results of all earlier starts. A text for which it has no room is stored
  * as a chunk, in the state itself. Workers read it like any other chunk.
@@ -37,6 +37,8 @@ export interface Result {
  */
 const REFERENCE_BYTES = 640;
 const HEAD_LENGTH = 128;
+
+export const createResult = (value: string): Result => ({ whole: value, value: "", apart: value });
 
 export function writeResult(
   app: Application,

@@ -1,0 +1,73 @@
+/** Tells the reader of a running task when it begins and ends to wait for a service or a signal. */
+import type { AnyPart, Json } from "@triad/protocol";
+import { hideServices, showOutage } from "../../api/views/outage-view.ts";
+import { listSignalWaits } from "../../api/views/signal-view.ts";
+import type { AppliedNotice } from "../../leader/replica.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import type { StateEvent } from "../../rules/state/store/application.ts";
+import type { StateReader } from "../../rules/state/store/state-reader.ts";
+
+interface WaitKind {
+  readonly name: string;
+  /** Says that such a wait may have begun. */
+  readonly event: StateEvent["kind"];
+  /** What the users of a chat may know. Undefined if the task does not wait. */
+  show(state: StateReader, task: TaskRecord): Json | undefined;
+}
+
+export const WAIT_KINDS: readonly WaitKind[] = [
+  {
+    name: "outage",
+    event: "outage",
+    show(state, task) {
+      const outage = showOutage(state, task);
+      return outage && hideServices(outage);
+    },
+  },
+  {
+    name: "signal",
+    event: "signalWait",
+    show(state, task) {
+      const [wait] = listSignalWaits(state, task);
+      return wait && { until: wait.until ?? null };
+    },
+  },
+];
+
+export class WaitParts {
+  private readonly kind: WaitKind;
+  /** The search reads all called tasks, so it is made only after a wait has begun. */
+  private mayHaveBegun = true;
+  private isShown = false;
+  private count = 0;
+
+  constructor(kind: WaitKind) {
+    this.kind = kind;
+  }
+
+  noteApplied({ restored, events }: AppliedNotice): void {
+    this.mayHaveBegun ||= restored === true || events.some(({ kind }) => kind === this.kind.event);
+  }
+
+  /** @param step the one that the reader is in */
+  *update(state: StateReader, task: TaskRecord, step: number): Generator<AnyPart> {
+    if (!this.mayHaveBegun && !this.isShown) return;
+    this.mayHaveBegun = false;
+    const data = this.kind.show(state, task) ?? null;
+    if (this.isShown === (data !== null)) return;
+    this.isShown = data !== null;
+    yield {
+      type: "data",
+      step,
+      id: `${this.kind.name}-${++this.count}`,
+      name: `triad-${this.kind.name}`,
+      data,
+      transient: true,
+    };
+  }
+
+  /** Tells only of the end of a wait. That must come before the parts that follow it. */
+  *end(state: StateReader, task: TaskRecord, step: number): Generator<AnyPart> {
+    if (this.isShown) yield* this.update(state, task, step);
+  }
+}

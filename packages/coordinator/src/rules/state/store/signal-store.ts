@@ -1,0 +1,132 @@
+/**
+ * Keeps the signals of each name, and lists the effects that wait for it. Both are found by the
+ * name alone, however many tasks wait for other names.
+ */
+import {
+  type CommandResult,
+  idIn,
+  limits,
+  type SendSignal,
+  spaceOf,
+  utf8Bytes,
+  utf8Length,
+} from "@triad/protocol";
+import type { EffectRecord } from "../records/effect-records.ts";
+import { keys } from "../records/keys.ts";
+import type {
+  KeptSignal,
+  SignalNameRecord,
+  SignalRecord,
+  SignalTotalsRecord,
+  SignalWaiterRecord,
+} from "../records/signal-records.ts";
+import { type Application, refused, type Sha256 } from "./application.ts";
+import { listExpiry, unlistExpiry } from "./expiries.ts";
+import type { StateReader } from "./state-reader.ts";
+
+type Place = Pick<SignalWaiterRecord, "task" | "step" | "member">;
+
+/** A name may be any text, and may say who somebody is. So keys and the audit log have its hash. */
+export const getSignalId = (sha256: Sha256, space: string, name: string): string =>
+  idIn(space, sha256(utf8Bytes(name)));
+
+export const listKeptSignals = (tx: StateReader, id: string): readonly KeptSignal[] =>
+  (tx.get(keys.signalName(id)) as SignalNameRecord | undefined)?.kept ?? [];
+
+export const readSignal = (tx: StateReader, { seq }: KeptSignal): SignalRecord =>
+  tx.get(keys.signal(seq)) as SignalRecord;
+
+const readTotals = (tx: StateReader, space: string): SignalTotalsRecord =>
+  (tx.get(keys.signalTotals(space)) as SignalTotalsRecord | undefined) ?? { signals: 0, bytes: 0 };
+
+const sumBytes = (kept: readonly KeptSignal[]): number =>
+  kept.reduce((sum, { bytes }) => sum + bytes, 0);
+
+function putKeptSignals({ tx }: Application, id: string, kept: readonly KeptSignal[]): void {
+  const space = spaceOf(id);
+  const before = listKeptSignals(tx, id);
+  const totals = readTotals(tx, space);
+  const signals = totals.signals + kept.length - before.length;
+  const bytes = totals.bytes + sumBytes(kept) - sumBytes(before);
+  if (signals === 0) tx.remove(keys.signalTotals(space));
+  else tx.put(keys.signalTotals(space), { signals, bytes });
+  if (kept.length === 0) tx.remove(keys.signalName(id));
+  else tx.put(keys.signalName(id), { kept });
+}
+
+/** Returns why the signal can't be kept, or undefined. */
+export function checkRoom(
+  tx: StateReader,
+  id: string,
+  { space, data }: SendSignal,
+): CommandResult | undefined {
+  if (listKeptSignals(tx, id).length >= limits.SIGNALS_PER_NAME_MAX) {
+    const message = `this name has ${limits.SIGNALS_PER_NAME_MAX} different signals already; \`triad signals delete\` removes them`;
+    return refused("TRIAD_SIGNALS_MAX", message);
+  }
+  const { signals, bytes } = readTotals(tx, space);
+  const fits =
+    signals < limits.SPACE_SIGNALS_MAX && bytes + utf8Length(data) <= limits.SPACE_SIGNAL_BYTES_MAX;
+  if (fits || readWaiters(tx, id, 1).length > 0) return undefined;
+  const message = `the space keeps ${signals} signals with ${bytes} bytes, and no task waits for this one`;
+  return refused("TRIAD_SIGNALS_MAX", message);
+}
+
+export function keepSignal(
+  app: Application,
+  id: string,
+  { data, digest, who }: SendSignal,
+): SignalRecord {
+  const { tx, seq, at } = app;
+  const until = Math.min(at + tx.config().keyTtlMs, Number.MAX_SAFE_INTEGER);
+  const signal: SignalRecord = { id, seq, data, ...(who !== undefined && { who }) };
+  const kept: KeptSignal = { seq, digest, bytes: utf8Length(data), at, until };
+  tx.put(keys.signal(seq), signal);
+  putKeptSignals(app, id, [...listKeptSignals(tx, id), kept]);
+  listExpiry(app, "signal", keys.signal(seq), until);
+  return signal;
+}
+
+export function expireSignal(app: Application, key: string): void {
+  const { id, seq } = app.tx.get(key) as SignalRecord;
+  const others = listKeptSignals(app.tx, id).filter((one) => one.seq !== seq);
+  app.tx.remove(key);
+  putKeptSignals(app, id, others);
+}
+
+/** Returns how many there were. Tasks that have got one keep their copy. */
+export function removeSignals(app: Application, space: string, name: string): number {
+  const id = getSignalId(app.sha256, space, name);
+  const kept = listKeptSignals(app.tx, id);
+  for (const { seq, until } of kept) {
+    app.tx.remove(keys.signal(seq));
+    unlistExpiry(app, "signal", keys.signal(seq), until);
+  }
+  if (kept.length > 0) putKeptSignals(app, id, []);
+  return kept.length;
+}
+
+/** The first waiters of a name. Their steps may be over. */
+export function readWaiters(
+  tx: StateReader,
+  id: string,
+  limit: number,
+): readonly SignalWaiterRecord[] {
+  const prefix = keys.signalWaiters(id);
+  // With `after`, the store neither reads ahead nor keeps the head of this list.
+  return [...tx.first(prefix, limit, prefix).values()] as SignalWaiterRecord[];
+}
+
+/** Lists the effect under the name for which it waits, or takes it off. Ignores other effects. */
+export function setWaiter(
+  app: Application,
+  { task, step, member }: Place,
+  { n, signal }: EffectRecord,
+  isListed: boolean,
+): void {
+  if (signal === undefined) return;
+  const waiter: SignalWaiterRecord = { task, step, member, n, after: signal.after };
+  const key = keys.signalWaiter(getSignalId(app.sha256, spaceOf(task), signal.name), waiter);
+  if (isListed) app.tx.put(key, waiter);
+  else app.tx.remove(key);
+}

@@ -1,0 +1,99 @@
+/** The rules of signals: who gets one, how much that reads, and when its records go. */
+import { type Json, limits } from "@triad/protocol";
+import { expect, it, vi } from "vitest";
+import { createSignalCommand } from "../../src/api/requests/signal-command.ts";
+import { keys } from "../../src/rules/state/records/keys.ts";
+import { waitsForTicks } from "../../src/rules/state/records/meta-record.ts";
+import { fenceOf, type MemoryState, openTask, pick, ready } from "./memory-state.ts";
+
+const NOW = 2_000;
+
+function openWaitingTask(state: MemoryState, task: string, name: string): void {
+  state.one(openTask(task, { assign: [pick(state, task, 1, "alice", "w1")] }), NOW);
+  const place = { task, step: 1, member: 0, fence: fenceOf(state, task), n: 1 };
+  const wait = { kind: "sleep", name: limits.SIGNAL_WAIT, question: "wait", onDoubt: "ask" } as const;
+  state.one({ type: "EffectIntended", ...place, ...wait, inputDigest: "", signal: { name, after: 0 } }, NOW);
+}
+
+const send = (state: MemoryState, name: string, data: Json, space = "") => state.one(createSignalCommand(space, name, data), NOW);
+
+function readReceived(state: MemoryState, task: string): unknown {
+  const outcome = state.effect(task, 1, 0, 1)?.outcome;
+  return outcome?.kind === "returned" ? JSON.parse(outcome.value).data : undefined;
+}
+
+const listSignalKeys = (state: MemoryState) => [...state.records.keys()].filter((key) => key.includes("sig"));
+
+it.each(["a name each", "one name"])("reads no more for many waiting tasks with %s", (names) => {
+  const countReads = (tasks: number): number => {
+    const state = ready();
+    for (let n = 0; n < tasks; n++) openWaitingTask(state, `t${n}`, names === "one name" ? "x0" : `x${n}`);
+    const get = vi.spyOn(state, "get");
+    const first = vi.spyOn(state, "first");
+    const list = vi.spyOn(state, "list");
+    send(state, "x0", "go");
+    expect(readReceived(state, "t0")).toBe("go");
+    // In this state, `first` calls `list`. Nothing else may.
+    expect(list).toHaveBeenCalledTimes(first.mock.calls.length);
+    return first.mock.results.reduce((sum, { value }) => sum + value.size, get.mock.calls.length);
+  };
+  expect(countReads(Number(process.env["WAITING_TASKS"] ?? 500))).toBe(countReads(100));
+});
+
+it("gives the first signal to all that wait, although a second one comes and both are deleted", () => {
+  const state = ready();
+  const tasks = Array.from({ length: 100 }, (_, n) => `t${n}`);
+  for (const task of tasks) openWaitingTask(state, task, "x");
+  send(state, "x", "first");
+  send(state, "x", "second");
+  state.one({ type: "RemoveSignals", space: "", name: "x" }, NOW);
+  while (waitsForTicks(state.meta())) state.one({ type: "Tick" }, NOW);
+  expect(tasks.map((task) => readReceived(state, task))).toEqual(tasks.map(() => "first"));
+  expect([state.meta().resting, listSignalKeys(state)]).toEqual([0, []]);
+});
+
+it("keeps spaces apart, whatever the name is", () => {
+  const state = ready();
+  const tasks = ["t", "t@acme", "t@globex"];
+  for (const task of tasks) openWaitingTask(state, task, "x");
+  send(state, "x@globex", 1);
+  send(state, "x", 2, "acme");
+  expect(tasks.map((task) => readReceived(state, task))).toEqual([undefined, 2, undefined]);
+});
+
+it("refuses signals beyond the limit of a name, but no repetition", () => {
+  const state = ready();
+  for (let n = 0; n < limits.SIGNALS_PER_NAME_MAX; n++) send(state, "x", { a: n, b: 0 });
+  expect(send(state, "x", "more").code).toBe("TRIAD_SIGNALS_MAX");
+  expect(send(state, "x", { b: 0, a: 1 }).outcome).toBe("duplicate");
+});
+
+it.each([{ signals: limits.SPACE_SIGNALS_MAX, bytes: 1 }, { signals: 1, bytes: limits.SPACE_SIGNAL_BYTES_MAX }])(
+  "takes only awaited signals in a space with %j", (totals) => {
+  const state = ready();
+  state.records.set(keys.signalTotals("acme"), totals);
+  expect(send(state, "x", 1, "acme").code).toBe("TRIAD_SIGNALS_MAX");
+  expect(send(state, "x", 1, "globex").outcome).toBe("ok");
+  openWaitingTask(state, "t@acme", "x");
+  expect(send(state, "x", 1, "acme").outcome).toBe("ok");
+});
+
+it("removes a signal at its age", () => {
+  const state = ready();
+  send(state, "x", 1);
+  state.one({ type: "Tick" }, NOW + limits.KEY_TTL_MS_DEFAULT - 1);
+  openWaitingTask(state, "t", "x");
+  state.one({ type: "Tick" }, NOW + limits.KEY_TTL_MS_DEFAULT);
+  expect([readReceived(state, "t"), listSignalKeys(state)]).toEqual([1, []]);
+});
+
+it.each(["x", "another name"])("leaves nothing of a deleted conversation that waited for %s", (name) => {
+  const state = ready();
+  openWaitingTask(state, "t", name);
+  if (name === "x") send(state, "x", "an account number");
+  state.one({ type: "EndTask", task: "t", status: "cancelled", assign: [] }, NOW);
+  state.one({ type: "ForgetConversation", conversation: "conversation-of-t" }, NOW);
+  state.one({ type: "Tick" }, NOW);
+  expect(listSignalKeys(state)).toEqual([]);
+  expect(JSON.stringify([...state.records])).not.toContain("an account number");
+});

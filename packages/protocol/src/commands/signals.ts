@@ -1,0 +1,54 @@
+/** Signals: what other systems tell the tasks that wait for them. From feature level 5. */
+import { z } from "zod";
+import { who } from "../api/access.ts";
+import * as limits from "../limits.ts";
+import type { Json } from "../text/json.ts";
+import { optional, type Shape, text, whole } from "../wire/schema-parts.ts";
+
+const name = text(limits.SIGNAL_NAME_LENGTH_MAX).min(1);
+const space = text(limits.SPACE_LENGTH_MAX);
+
+export const SIGNAL_NAME_RULE: string = `a text of 1 to ${limits.SIGNAL_NAME_LENGTH_MAX} characters, without control characters`;
+
+export function isSignalName(value: unknown): value is string {
+  return (
+    typeof value === "string" &&
+    value.length <= limits.SIGNAL_NAME_LENGTH_MAX &&
+    /^[^\p{Cc}\p{Cs}]+$/u.test(value)
+  );
+}
+
+export const sendSignal = z.object({
+  type: z.literal("SendSignal"),
+  space,
+  name,
+  /** JSON text. */
+  data: text(limits.SIGNAL_BYTES_MAX),
+  /** Of the data, whatever the order of its fields. A repetition has the same. */
+  digest: text(64),
+  who,
+});
+export interface SendSignal extends Shape<typeof sendSignal> {}
+
+export const removeSignals = z.object({ type: z.literal("RemoveSignals"), space, name, who });
+
+export const signalWaitSchema = z.object({
+  name,
+  /** The `seq` of the last signal that did not fit, or 0. Only later ones count. */
+  after: whole,
+  /** Why that signal did not fit. */
+  misfit: optional(text(limits.SIGNAL_MISFIT_LENGTH_MAX)),
+  /** After a misfit: the log time at which the first wait would have ended. */
+  until: optional(whole),
+});
+/** What an effect of `turn.waitFor` waits for. */
+export interface SignalWait extends Shape<typeof signalWaitSchema> {}
+
+/** The result of that effect. */
+export interface ReceivedSignal {
+  /** The number of the command that brought it. */
+  readonly seq: number;
+  /** The end of the wait, if it has a deadline. */
+  readonly until?: number;
+  readonly data: Json;
+}
