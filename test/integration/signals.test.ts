@@ -38,12 +38,19 @@ it("shows the wait and a misfit to operators, and asks nobody", async () => {
   await client.signal("invoice:1", { euros: "forty" });
   await eventually("a misfit", async () => (await task.view()).awaitedSignals?.[0]?.misfit);
   expect((await client.questions()).questions).toEqual([]);
-  await expect(client.resolveEffect(task.id, 2, { done: { euros: 1 } })).rejects.toMatchObject({ code: "TRIAD_EFFECT_NOT_WAITING" });
+  await expect(client.resolveEffect(task.id, 2, { done: { euros: 1 } })).rejects.toMatchObject({
+    code: "TRIAD_EFFECT_NOT_WAITING",
+  });
   expect(await runTriad("signals", "show", "invoice:1")).toMatch(/forty.*did not fit: euros/s);
   expect((await client.cluster()).awaitingSignals).toBe(1);
-  await eventually("the metric", async () => (await cluster.ask("GET", "/metrics")).text.includes('triad_tasks_waiting{for="signal"} 1'));
+  await eventually("the metric", async () =>
+    (await cluster.ask("GET", "/metrics")).text.includes('triad_tasks_waiting{for="signal"} 1'),
+  );
   await using browser = await startBrowser();
-  const { page } = await openPage(browser, `${cluster.info.http[0]}/#/conversations/${task.conversation}`);
+  const { page } = await openPage(
+    browser,
+    `${cluster.info.http[0]}/#/conversations/${task.conversation}`,
+  );
   await page.getByText("the latest one did not fit: euros").first().waitFor();
 
   const shown: unknown[] = [];
@@ -70,13 +77,19 @@ it("needs its own right, which allows nothing else, and stays in its space", asy
   expect((await client.keys())[0]).toMatchObject({ key: "bank@acme", can: [], signal: true });
   await bank.signal(name, { euros: 1 }, { space: "globex" });
   await client.signal(name, { euros: 2 }, { space: "globex" });
-  expect([(await own.result()).output, (await other.result()).output]).toEqual(["paid 1", "paid 2"]);
-  expect((await web.signals(name, { space: "acme" })).signals).toMatchObject([{ sentBy: "bank@acme" }]);
+  expect([(await own.result()).output, (await other.result()).output]).toEqual([
+    "paid 1",
+    "paid 2",
+  ]);
+  expect((await web.signals(name, { space: "acme" })).signals).toMatchObject([
+    { sentBy: "bank@acme" },
+  ]);
 });
 
 it("takes the largest data, and refuses more and bad names", async () => {
   const room = limits.SIGNAL_BYTES_MAX - JSON.stringify({ euros: 3, note: "" }).length;
-  const sendNote = (length: number) => client.signal("large", { euros: 3, note: "x".repeat(length) });
+  const sendNote = (length: number) =>
+    client.signal("large", { euros: 3, note: "x".repeat(length) });
   await expect(sendNote(room + 1)).rejects.toMatchObject({ code: "TRIAD_BODY_TOO_LARGE" });
   await expect(client.signal("")).rejects.toMatchObject({ code: "TRIAD_BAD_REQUEST" });
   await sendNote(room);

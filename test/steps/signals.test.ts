@@ -1,4 +1,6 @@
 /** `turn.waitFor` in steps and tools, with crashes, deadlines, calls, undo and replays. */
+
+import { limits } from "@triad/protocol";
 import fc from "fast-check";
 import { defineAgent, defineTeam, defineTool, type Json, type Turn } from "triad";
 import { replayTask, runStep, testConversation } from "triad/testing";
@@ -7,31 +9,47 @@ import { z } from "zod";
 import { createSignalCommand } from "../../packages/coordinator/src/api/requests/signal-command.ts";
 import { recordingOf } from "../../packages/coordinator/src/api/views/recording.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
-import { limits } from "@triad/protocol";
 
 /** No JSON Schema can say this. */
-const schema = z.object({ euros: z.coerce.number().refine((euros) => euros % 10 === 0, "odd sum") });
-const awaitPayment = (turn: Turn) => turn.waitFor("invoice:7", { schema, deadline: "3d", otherwise: null });
+const schema = z.object({
+  euros: z.coerce.number().refine((euros) => euros % 10 === 0, "odd sum"),
+});
+const awaitPayment = (turn: Turn) =>
+  turn.waitFor("invoice:7", { schema, deadline: "3d", otherwise: null });
 type Work = (turn: Turn) => Promise<unknown>;
 
 const createStepTeam = (work: Work) =>
-  teamOf(["clerk", "cashier"], async (turn) => turn.finish({ output: JSON.stringify(await work(turn)) }));
+  teamOf(["clerk", "cashier"], async (turn) =>
+    turn.finish({ output: JSON.stringify(await work(turn)) }),
+  );
 
 const createTool = (work: Work, options: object = {}) =>
-  defineTool({ description: "Collects a payment.", inputSchema: z.object({}), execute: (_input, { turn }) => work(turn), ...options });
+  defineTool({
+    description: "Collects a payment.",
+    inputSchema: z.object({}),
+    execute: (_input, { turn }) => work(turn),
+    ...options,
+  });
 
-const runInTool = (work: Work, options?: object): Work => async (turn) =>
-  turn.tools({ collect: createTool(work, options) }).collect.execute({}, { toolCallId: "c" } as never);
+const runInTool =
+  (work: Work, options?: object): Work =>
+  async (turn) =>
+    turn
+      .tools({ collect: createTool(work, options) })
+      .collect.execute({}, { toolCallId: "c" } as never);
 
 const PLACES: Readonly<Record<string, (work: Work) => Work>> = {
   "a step": (work) => work,
   "a tool": runInTool,
   "a tool without a record": (work) => runInTool(work, { effect: false }),
   "a called agent": (work) => async (turn) =>
-    turn.input === "collect" ? work(turn) : JSON.parse((await turn.call("cashier", { input: "collect" })).output),
+    turn.input === "collect"
+      ? work(turn)
+      : JSON.parse((await turn.call("cashier", { input: "collect" })).output),
 };
 
-const sendPayment = (cluster: SmallCluster, data: Json) => cluster.apply(createSignalCommand("", "invoice:7", data));
+const sendPayment = (cluster: SmallCluster, data: Json) =>
+  cluster.apply(createSignalCommand("", "invoice:7", data));
 
 describe.each(Object.entries(PLACES))("a wait in %s", (_name, place) => {
   const team = createStepTeam(place(awaitPayment));
@@ -39,26 +57,31 @@ describe.each(Object.entries(PLACES))("a wait in %s", (_name, place) => {
   test("gets the first signal that fits, whenever it comes and the worker is lost", async () => {
     const moment = fc.integer({ min: 0, max: 12 });
     const payments = fc.array(fc.constantFrom(1, 2, 3, 10, 20), { maxLength: 6 });
-    const property = fc.asyncProperty(payments, fc.array(moment), moment, async (sums, sentAt, crashAt) => {
-      const cluster = new SmallCluster(team);
-      const unsent = [...sums];
-      const sendNext = (): boolean => {
-        const euros = unsent.shift();
-        if (euros !== undefined) sendPayment(cluster, { euros });
-        return euros !== undefined;
-      };
-      let commands = 0;
-      cluster.onCommand = () => {
-        if (sentAt.includes(commands)) sendNext();
-        if (commands++ === crashAt) cluster.lose();
-      };
-      cluster.open("t", "buy");
-      await cluster.settle("t", sendNext);
-      const euros = sums.find((sum) => sum >= 10);
-      const expected = JSON.stringify(euros === undefined ? null : { euros });
-      expect(cluster.task("t").output).toBe(expected);
-      expect(await cluster.replay("t")).toBe(expected);
-    });
+    const property = fc.asyncProperty(
+      payments,
+      fc.array(moment),
+      moment,
+      async (sums, sentAt, crashAt) => {
+        const cluster = new SmallCluster(team);
+        const unsent = [...sums];
+        const sendNext = (): boolean => {
+          const euros = unsent.shift();
+          if (euros !== undefined) sendPayment(cluster, { euros });
+          return euros !== undefined;
+        };
+        let commands = 0;
+        cluster.onCommand = () => {
+          if (sentAt.includes(commands)) sendNext();
+          if (commands++ === crashAt) cluster.lose();
+        };
+        cluster.open("t", "buy");
+        await cluster.settle("t", sendNext);
+        const euros = sums.find((sum) => sum >= 10);
+        const expected = JSON.stringify(euros === undefined ? null : { euros });
+        expect(cluster.task("t").output).toBe(expected);
+        expect(await cluster.replay("t")).toBe(expected);
+      },
+    );
     await fc.assert(property, { numRuns: 15 });
   });
 
@@ -92,19 +115,24 @@ describe.each(Object.entries(PLACES))("a wait in %s", (_name, place) => {
   });
 });
 
-test.each([{}, { effect: false }, { needsApproval: true }])("the model knows that its call of a tool with %j waits", async (options) => {
-  const tools = { collect: createTool(awaitPayment, options) };
-  const agents = [defineAgent({ name: "clerk", instructions: "Sell.", tools })];
-  const team = defineTeam({ name: "shop", defaults: "0.6", model: "openai:unused", agents });
-  const chat = testConversation(team, { model: [{ calls: [{ name: "collect" }] }, "Not yet.", "Thanks."] });
-  await chat.say("A kettle, please.");
-  if ("needsApproval" in options) await chat.answer("yes");
-  expect((await chat.say('{"euros":40}')).output).toBe("Not yet.");
-  expect(JSON.stringify(chat.modelRequests.at(-1))).toContain("It has begun, and waits.");
-  const reply = await chat.signal("invoice:7", { euros: 50 });
-  expect(reply?.output).toBe("Thanks.");
-  expect(reply?.toolCalls.at(-1)?.result).toEqual({ euros: 50 });
-});
+test.each([{}, { effect: false }, { needsApproval: true }])(
+  "the model knows that its call of a tool with %j waits",
+  async (options) => {
+    const tools = { collect: createTool(awaitPayment, options) };
+    const agents = [defineAgent({ name: "clerk", instructions: "Sell.", tools })];
+    const team = defineTeam({ name: "shop", defaults: "0.6", model: "openai:unused", agents });
+    const chat = testConversation(team, {
+      model: [{ calls: [{ name: "collect" }] }, "Not yet.", "Thanks."],
+    });
+    await chat.say("A kettle, please.");
+    if ("needsApproval" in options) await chat.answer("yes");
+    expect((await chat.say('{"euros":40}')).output).toBe("Not yet.");
+    expect(JSON.stringify(chat.modelRequests.at(-1))).toContain("It has begun, and waits.");
+    const reply = await chat.signal("invoice:7", { euros: 50 });
+    expect(reply?.output).toBe("Thanks.");
+    expect(reply?.toolCalls.at(-1)?.result).toEqual({ euros: 50 });
+  },
+);
 
 test("a tool that skips its question on the next run does not take the answer for the signal", async () => {
   let runs = 0;
@@ -126,7 +154,8 @@ test("a missed deadline fails the task at once, and its retry takes a late signa
 });
 
 test("a retry gets the signal that came while its task had failed", async () => {
-  const work: Work = (turn) => Promise.all([turn.waitFor("a"), turn.waitFor("b", { deadline: "1h" })]);
+  const work: Work = (turn) =>
+    Promise.all([turn.waitFor("a"), turn.waitFor("b", { deadline: "1h" })]);
   const chat = testConversation(createStepTeam(work));
   await chat.say("buy");
   expect((await chat.wait("2h")).status).toBe("failed");
@@ -136,7 +165,8 @@ test("a retry gets the signal that came while its task had failed", async () => 
 });
 
 test("a signal can race with a person and a sleep", async () => {
-  const work: Work = (turn) => Promise.race([turn.ask("Paid in cash?"), turn.sleep("1d"), turn.waitFor("x")]);
+  const work: Work = (turn) =>
+    Promise.race([turn.ask("Paid in cash?"), turn.sleep("1d"), turn.waitFor("x")]);
   const chat = testConversation(createStepTeam(work));
   expect((await chat.say("buy")).question).toBe("Paid in cash?");
   expect((await chat.signal("x", "by card"))?.output).toBe('"by card"');
@@ -156,7 +186,8 @@ test("a cancelled wait undoes the work before it, and a signal does not wake it"
 });
 
 test("an edited step goes on with its wait, and takes no signal of another name", async () => {
-  const runWork = (work: Work, given: object) => runStep(createStepTeam(work), "clerk", { input: "buy", ...given });
+  const runWork = (work: Work, given: object) =>
+    runStep(createStepTeam(work), "clerk", { input: "buy", ...given });
   const waiting = await runWork(awaitPayment, {});
   expect(waiting.outcome).toBe("waiting");
   const signals = { "invoice:7": "paid" };
@@ -166,16 +197,23 @@ test("an edited step goes on with its wait, and takes no signal of another name"
   expect(renamed).toMatchObject({ outcome: "waiting", question: undefined });
 });
 
-test.each([["", {}], [7, {}], ["a\n", {}], ["x".repeat(257), {}], ["x", { otherwise: 1 }], ["x", { deadline: "soon" }], ["x", { schema: {} }]])(
-  "a wait with wrong arguments is refused (%#)", async (name, options) => {
+test.each([
+  ["", {}],
+  [7, {}],
+  ["a\n", {}],
+  ["x".repeat(257), {}],
+  ["x", { otherwise: 1 }],
+  ["x", { deadline: "soon" }],
+  ["x", { schema: {} }],
+])("a wait with wrong arguments is refused (%#)", async (name, options) => {
   const team = createStepTeam((turn) => turn.waitFor(name as string, options as object));
   expect((await runStep(team, "clerk", { input: "buy" })).error?.code).toBe("TRIAD_STEP_INVALID");
 });
 
-  test("a tool has enough effects to find the last signal that a name can keep", async () => {
-    const chat = testConversation(createStepTeam(runInTool(awaitPayment)));
-    for (let n = 0; n < limits.SIGNALS_PER_NAME_MAX - 1; n++) await chat.signal("invoice:7", `pending ${n}`);
-    await chat.signal("invoice:7", { euros: "40" });
-    expect((await chat.say("buy", { to: "clerk" })).output).toBe('{"euros":40}');
-  });
-
+test("a tool has enough effects to find the last signal that a name can keep", async () => {
+  const chat = testConversation(createStepTeam(runInTool(awaitPayment)));
+  for (let n = 0; n < limits.SIGNALS_PER_NAME_MAX - 1; n++)
+    await chat.signal("invoice:7", `pending ${n}`);
+  await chat.signal("invoice:7", { euros: "40" });
+  expect((await chat.say("buy", { to: "clerk" })).output).toBe('{"euros":40}');
+});

@@ -80,7 +80,10 @@ export async function showTasks({
       const { task, status } = row;
       // The task may have gone on since the event. The events that say so are still to come.
       const view: ShownTask = isUnderWay(status) ? row : await taskOf(task);
-      const digest = hash("sha1", JSON.stringify([view.status, view.endedAt, view.waitingFor, view.awaitedSignals]));
+      const digest = hash(
+        "sha1",
+        JSON.stringify([view.status, view.endedAt, view.waitingFor, view.awaitedSignals]),
+      );
       if (printed.get(task) !== digest) data(taskLines(view));
       printed.set(task, digest);
     }

@@ -11,23 +11,34 @@ const NOW = 2_000;
 function openWaitingTask(state: MemoryState, task: string, name: string): void {
   state.one(openTask(task, { assign: [pick(state, task, 1, "alice", "w1")] }), NOW);
   const place = { task, step: 1, member: 0, fence: fenceOf(state, task), n: 1 };
-  const wait = { kind: "sleep", name: limits.SIGNAL_WAIT, question: "wait", onDoubt: "ask" } as const;
-  state.one({ type: "EffectIntended", ...place, ...wait, inputDigest: "", signal: { name, after: 0 } }, NOW);
+  const wait = {
+    kind: "sleep",
+    name: limits.SIGNAL_WAIT,
+    question: "wait",
+    onDoubt: "ask",
+  } as const;
+  state.one(
+    { type: "EffectIntended", ...place, ...wait, inputDigest: "", signal: { name, after: 0 } },
+    NOW,
+  );
 }
 
-const send = (state: MemoryState, name: string, data: Json, space = "") => state.one(createSignalCommand(space, name, data), NOW);
+const send = (state: MemoryState, name: string, data: Json, space = "") =>
+  state.one(createSignalCommand(space, name, data), NOW);
 
 function readReceived(state: MemoryState, task: string): unknown {
   const outcome = state.effect(task, 1, 0, 1)?.outcome;
   return outcome?.kind === "returned" ? JSON.parse(outcome.value).data : undefined;
 }
 
-const listSignalKeys = (state: MemoryState) => [...state.records.keys()].filter((key) => key.includes("sig"));
+const listSignalKeys = (state: MemoryState) =>
+  [...state.records.keys()].filter((key) => key.includes("sig"));
 
 it.each(["a name each", "one name"])("reads no more for many waiting tasks with %s", (names) => {
   const countReads = (tasks: number): number => {
     const state = ready();
-    for (let n = 0; n < tasks; n++) openWaitingTask(state, `t${n}`, names === "one name" ? "x0" : `x${n}`);
+    for (let n = 0; n < tasks; n++)
+      openWaitingTask(state, `t${n}`, names === "one name" ? "x0" : `x${n}`);
     const get = vi.spyOn(state, "get");
     const first = vi.spyOn(state, "first");
     const list = vi.spyOn(state, "list");
@@ -68,8 +79,10 @@ it("refuses signals beyond the limit of a name, but no repetition", () => {
   expect(send(state, "x", { b: 0, a: 1 }).outcome).toBe("duplicate");
 });
 
-it.each([{ signals: limits.SPACE_SIGNALS_MAX, bytes: 1 }, { signals: 1, bytes: limits.SPACE_SIGNAL_BYTES_MAX }])(
-  "takes only awaited signals in a space with %j", (totals) => {
+it.each([
+  { signals: limits.SPACE_SIGNALS_MAX, bytes: 1 },
+  { signals: 1, bytes: limits.SPACE_SIGNAL_BYTES_MAX },
+])("takes only awaited signals in a space with %j", (totals) => {
   const state = ready();
   state.records.set(keys.signalTotals("acme"), totals);
   expect(send(state, "x", 1, "acme").code).toBe("TRIAD_SIGNALS_MAX");
@@ -87,13 +100,16 @@ it("removes a signal at its age", () => {
   expect([readReceived(state, "t"), listSignalKeys(state)]).toEqual([1, []]);
 });
 
-it.each(["x", "another name"])("leaves nothing of a deleted conversation that waited for %s", (name) => {
-  const state = ready();
-  openWaitingTask(state, "t", name);
-  if (name === "x") send(state, "x", "an account number");
-  state.one({ type: "EndTask", task: "t", status: "cancelled", assign: [] }, NOW);
-  state.one({ type: "ForgetConversation", conversation: "conversation-of-t" }, NOW);
-  state.one({ type: "Tick" }, NOW);
-  expect(listSignalKeys(state)).toEqual([]);
-  expect(JSON.stringify([...state.records])).not.toContain("an account number");
-});
+it.each(["x", "another name"])(
+  "leaves nothing of a deleted conversation that waited for %s",
+  (name) => {
+    const state = ready();
+    openWaitingTask(state, "t", name);
+    if (name === "x") send(state, "x", "an account number");
+    state.one({ type: "EndTask", task: "t", status: "cancelled", assign: [] }, NOW);
+    state.one({ type: "ForgetConversation", conversation: "conversation-of-t" }, NOW);
+    state.one({ type: "Tick" }, NOW);
+    expect(listSignalKeys(state)).toEqual([]);
+    expect(JSON.stringify([...state.records])).not.toContain("an account number");
+  },
+);

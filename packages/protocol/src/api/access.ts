@@ -5,8 +5,8 @@
  */
 import { z } from "zod";
 import { BUDGET_USD_MAX, KEY_LENGTH_MAX, OPEN_TASKS_MAX } from "../limits.ts";
-import { RIGHTS } from "../tasks/enums.ts";
 import { id, list, optional, type Shape, text, token, whole } from "../wire/schema-parts.ts";
+import { RIGHTS } from "./rights.ts";
 
 export const spaceLimitsSchema = z.strictObject({
   tasks: optional(

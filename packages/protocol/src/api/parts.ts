@@ -3,7 +3,8 @@
  * who reads it gets it from the beginning, at any time and from any coordinator.
  */
 
-import type { EndStatus, Refusal } from "../tasks/enums.ts";
+import type { Refusal } from "../tasks/enums.ts";
+import type { EndStatus } from "../tasks/statuses.ts";
 import type { Json } from "../text/json.ts";
 import type { FileView, TaskError, Usage } from "./api-types.ts";
 

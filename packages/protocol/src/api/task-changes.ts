@@ -5,7 +5,7 @@
 
 import { plural, whole } from "../display/figures.ts";
 import { TASKS_CHANGED_MAX } from "../limits.ts";
-import type { TaskStatus } from "../tasks/enums.ts";
+import type { TaskStatus } from "../tasks/statuses.ts";
 import type { ChangedTask, TaskRow } from "./api-types.ts";
 
 export type TaskChange = "retry" | "cancel";

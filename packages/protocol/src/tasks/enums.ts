@@ -3,23 +3,6 @@
  * these lists.
  */
 
-export const END_STATUSES = ["completed", "failed", "cancelled", "expired"] as const;
-export type EndStatus = (typeof END_STATUSES)[number];
-
-/**
- * `queued`: waits for an earlier task of its conversation. From feature level 1. In the first
- * release, such a task was `running`.
- */
-export const TASK_STATUSES = [
-  "queued",
-  "running",
-  "waiting",
-  "completed",
-  "failed",
-  "cancelled",
-  "expired",
-] as const;
-export type TaskStatus = (typeof TASK_STATUSES)[number];
 
 /**
  * The aggregations of the first release, for programs that use this list. aggregations.ts has all.
@@ -69,20 +52,3 @@ export const NEGOTIATION_WEIGHTS = ["uniform", "trust"] as const;
  * experiments, and other clusters refuse it.
  */
 export const STEP_POLICIES = ["reject", "clamp", "unsafe"] as const;
-
-/**
- * What a key of the API allows. `operate` includes all others, so that nobody can lock an operator
- * out.
- */
-export const RIGHTS = ["read", "submit", "answer", "operate"] as const;
-export type Right = (typeof RIGHTS)[number];
-/**
- * With `chat`, whose holder acts for one person. From feature level 4. Released programs expect
- * only the rights above in `can`, so records and answers have a field `chat`.
- */
-export const ALL_RIGHTS = ["chat", ...RIGHTS] as const;
-/**
- * What a new key can be given. `signal` exists from feature level 5, and has a field of its own
- * like `chat`.
- */
-export const KEY_RIGHTS = ["signal", ...ALL_RIGHTS] as const;

@@ -5,7 +5,8 @@
 import { z } from "zod";
 import { who } from "../api/access.ts";
 import * as limits from "../limits.ts";
-import { END_STATUSES, REFUSALS } from "../tasks/enums.ts";
+import { REFUSALS } from "../tasks/enums.ts";
+import { END_STATUSES } from "../tasks/statuses.ts";
 import { costUsd } from "../tasks/task.ts";
 import { bodyRefSchema } from "../wire/body.ts";
 import { id, list, optional, type Shape, share, text, token, whole } from "../wire/schema-parts.ts";

@@ -1,0 +1,19 @@
+/** The statuses of a task. Apart from enums.ts, because a browser loads only these. */
+
+export const END_STATUSES = ["completed", "failed", "cancelled", "expired"] as const;
+export type EndStatus = (typeof END_STATUSES)[number];
+
+/**
+ * `queued`: waits for an earlier task of its conversation. From feature level 1. In the first
+ * release, such a task was `running`.
+ */
+export const TASK_STATUSES = [
+  "queued",
+  "running",
+  "waiting",
+  "completed",
+  "failed",
+  "cancelled",
+  "expired",
+] as const;
+export type TaskStatus = (typeof TASK_STATUSES)[number];
