@@ -4,7 +4,7 @@
  */
 import { limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { AddressQueue } from "../../src/protocols/webhooks/address-queue.ts";
+import { AddressQueue, type AddressPorts } from "../../src/protocols/webhooks/address-queue.ts";
 import { keyOf, signedHeaders } from "../../src/protocols/webhooks/signature.ts";
 import { finished, type MemoryState, openTask, pick, ready } from "../state/memory-state.ts";
 
@@ -94,7 +94,7 @@ describe("the outbox of a space", () => {
 });
 
 describe("an address", () => {
-  function address(end: number, answer: (n: number, tries: readonly number[]) => true | number) {
+  function address(end: number, answer: (n: number, tries: readonly number[]) => true | number, ports: Pick<AddressPorts, "findGroup"> = {}) {
     const tries: number[] = [];
     const clock = { nowMs: 0, monotonicMs: () => clock.nowMs };
     const deliver = async (n: number): Promise<true | number> =>
@@ -104,6 +104,7 @@ describe("an address", () => {
       deliver,
       take: () => () => undefined,
       random: () => 0,
+...ports,
     });
     const pass = async (nowMs: number, first = 1, last = end): Promise<void> => {
       clock.nowMs = nowMs;
@@ -112,6 +113,24 @@ describe("an address", () => {
     };
     return { tries, queue, pass };
   }
+
+  it("gets the messages of a group in order, and a refused one holds back only its group", async () => {
+    let isDown = true;
+    const findGroup = (n: number): string => (n % 2 === 0 ? "even" : "odd");
+    const { tries, queue, pass } = address(7, (n) => n !== 1 || !isDown || 0, { findGroup });
+    await pass(0);
+    expect([tries, queue.position, queue.size]).toEqual([[1, 2, 4, 6], 1, 3]);
+    isDown = false;
+    await pass(2_000);
+    expect([tries.slice(4), queue.position]).toEqual([[1, 3, 5], 7]);
+  });
+
+  it("gets the rest of a group whose first messages are no longer kept", async () => {
+    const { tries, queue, pass } = address(5, (n) => n !== 1 || 0, { findGroup: () => "all" });
+    await pass(0);
+    await pass(2_000, 3);
+    expect([tries, queue.position]).toEqual([[1, 3, 4], 5]);
+  });
 
   it("gets later messages although one is refused, and that one again after a pause", async () => {
     const { tries, queue, pass } = address(

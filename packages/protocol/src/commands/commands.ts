@@ -134,6 +134,8 @@ const openTask = z.object({
   hasPage: optional(z.literal(true)),
   /** The new conversation begins with what this step saw. From feature level 5. */
   fromStep: optional(z.object({ task: id, step: whole })),
+  /** Only stored, and shown with the task. From feature level 5. */
+  replyTo: optional(text(limits.REPLY_TO_LENGTH_MAX)),
   /** The request's header of W3C Trace Context. From feature level 4. */
   traceparent: optional(text(55)),
   task: id,

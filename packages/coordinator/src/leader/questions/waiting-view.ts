@@ -23,7 +23,7 @@ export const addWarning = (question: string, warning: string | undefined): strin
 
 export function waitingView(
   step: number,
-  { member, agent }: Member,
+  { member, agent }: Pick<Member, "member" | "agent">,
   effect: EffectRecord,
 ): WaitingView {
   const { n, name, question, answer, until, input } = effect;

@@ -6,13 +6,17 @@
  * later messages are sent again, with the same ids.
  * Q2: An address that refuses messages still gets the others. New ones come first, and repetitions
  * take at most half of the requests.
+ * Q3: The messages of one group are sent one after the other. Each waits until the one before is accepted.
  */
 import { TimerQueue } from "../../leader/timer-queue.ts";
 import type { Clock } from "../../ports.ts";
+import { MessageOrder } from "./message-order.ts";
 
 /** Requests at a time. */
 const SENDING_MAX = 8;
 const REPEATING_MAX = 4;
+/** Messages that are looked at in one go, because each look reads the state. */
+const ADMITTED_MAX = 256;
 const PAUSE_MS_MIN = 2_000;
 const PAUSE_MS_MAX = 10 * 60_000;
 /**
@@ -36,14 +40,19 @@ export interface AddressPorts {
    */
   readonly take: () => (() => void) | undefined;
   readonly random: () => number;
+  /** Absent if the order does not matter (Q3). */
+  readonly findGroup?: (n: number) => string | undefined;
 }
 
 export class AddressQueue {
   private readonly ports: AddressPorts;
-  /** Number of a message that was tried and not accepted → its failed tries. */
+  /** Number of a message that was admitted and not accepted → its failed tries. */
   private readonly pending = new Map<number, number>();
   /** The `task` of a timer is the number of a message. */
   private readonly repeats = new TimerQueue();
+  private readonly order = new MessageOrder();
+  /** Those of `pending` whose first try may begin. */
+  private readonly ready = new Set<number>();
   private next: number;
   private end = 0;
   private sending = 0;
@@ -74,7 +83,7 @@ export class AddressQueue {
     this.end = end;
     for (const n of this.pending.keys()) {
       if (n >= first) break;
-      this.pending.delete(n);
+      this.finish(n);
     }
     this.sendMore(true);
   }
@@ -90,7 +99,8 @@ export class AddressQueue {
   private sendMore(mayRepeat: boolean): void {
     const nowMs = this.ports.clock.monotonicMs();
     while (!this.isClosed && nowMs >= this.pausedUntilMs && this.sending < SENDING_MAX) {
-      const isNew = this.next < this.end;
+      const fresh = this.findReady();
+const isNew = fresh !== undefined;
       const isDue =
         mayRepeat &&
         this.repeating < REPEATING_MAX &&
@@ -99,11 +109,30 @@ export class AddressQueue {
       if (free === undefined) return;
       // One request is for repetitions even while new messages never end.
       const isRepeated = !isNew || (isDue && this.repeating === 0);
-      const n = isRepeated ? Number(this.repeats.takeDue(nowMs, 1)[0]?.task) : this.next++;
-      if (!isRepeated) this.pending.set(n, 0);
+      const n = isRepeated ? Number(this.repeats.takeDue(nowMs, 1)[0]?.task) : fresh;
+      this.ready.delete(n);
       if (this.pending.has(n)) void this.send(n, isRepeated ? 1 : 0, free);
       else free();
     }
+  }
+
+  private findReady(): number | undefined {
+    const end = Math.min(this.end, this.next + ADMITTED_MAX);
+    while (this.ready.size === 0 && this.next < end) {
+      const n = this.next++;
+      this.pending.set(n, 0);
+      if (this.order.admit(n, this.ports.findGroup?.(n))) this.ready.add(n);
+    }
+    const [first] = this.ready;
+    return first;
+  }
+
+  /** The message was accepted, or is no longer kept. */
+  private finish(n: number): void {
+    this.pending.delete(n);
+    this.ready.delete(n);
+    const following = this.order.finish(n);
+    if (following !== undefined) this.ready.add(following);
   }
 
   private async send(n: number, repeating: number, free: () => void): Promise<void> {
@@ -115,7 +144,7 @@ export class AddressQueue {
     this.repeating -= repeating;
     free();
     const tries = this.pending.get(n);
-    if (outcome === true) this.pending.delete(n);
+    if (outcome === true) this.finish(n);
     else if (tries !== undefined) {
       const nowMs = clock.monotonicMs();
       this.pending.set(n, tries + 1);

@@ -22,6 +22,8 @@ export interface WebhookOptions {
   readonly urls: readonly string[];
   /** `whsec_…`, or several with commas between them. */
   readonly secret: string;
+  /** The notices of a conversation are sent one after the other. */
+  readonly isOrdered: boolean;
 }
 
 export interface WebhookParts {
@@ -51,6 +53,7 @@ const BUSY: ReadonlySet<number> = new Set([429, 503]);
 
 export class Webhooks {
   private readonly parts: WebhookParts;
+  private readonly isOrdered: boolean;
   /** The cluster's addresses, by their digests. */
   private readonly receivers: ReadonlyMap<string, Receiver>;
   /**
@@ -64,7 +67,7 @@ export class Webhooks {
   /** What is being written to the log, by space and address. */
   private readonly writing = new Set<string>();
 
-  constructor(parts: WebhookParts, { urls, secret }: WebhookOptions) {
+  constructor(parts: WebhookParts, { urls, secret, isOrdered }: WebhookOptions) {
     const secrets = urls.length === 0 ? [] : secret.split(",");
     const signing = secrets.flatMap((one) => keyOf(one.trim()) ?? []);
     if (signing.length < secrets.length)
@@ -73,6 +76,7 @@ export class Webhooks {
         "TRIAD_WEBHOOK_SECRET must be `whsec_` and 16 to 64 random bytes in base64.",
       );
     this.parts = parts;
+this.isOrdered = isOrdered;
     this.receivers = new Map(
       urls.map((url) => [parts.sha256(Buffer.from(url)), { url, keys: signing }]),
     );
@@ -173,7 +177,14 @@ export class Webhooks {
       deliver,
       take: () => this.requests.take(space),
       random: Math.random,
+...(this.isOrdered && { findGroup: (n: number) => this.findConversation(space, n) }),
     });
+  }
+
+  private findConversation(space: string, n: number): string | undefined {
+    const { state } = this.parts;
+    const message = state.outboxMessage(n, space);
+    return message && "task" in message ? state.task(message.task)?.conversation : undefined;
   }
 
   private write(name: string, command: Parameters<Commands["write"]>[0]): void {

@@ -322,6 +322,7 @@ export const taskView = z
       "Present if an ensemble ended at its deadline with only a quorum: the missing members.",
     ),
     input: optional(z.string()).describe("The task's input."),
+    replyTo: optional(z.string()).describe("As in its request."),
     files: optional(z.array(fileView)).describe("The files that came with the input."),
     outputFiles: optional(z.array(fileView)).describe(
       "The files that its agents have made for the answer.",

@@ -24,6 +24,8 @@ export interface InputRecord {
   readonly files?: readonly FileView[];
   readonly embedding: Uint8Array | null;
   readonly bytes: number;
+  /** From level 5 on. */
+  readonly replyTo?: string;
   /** From level 5 on. See copied-events.ts. */
   readonly fromStep?: NonNullable<OpenTask["fromStep"]>;
   /** The user's messages in a chat client's history. From level 4 on, like `dropped`. */

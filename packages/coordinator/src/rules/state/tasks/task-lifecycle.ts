@@ -175,6 +175,7 @@ export function addTask(
     embedding: command.embedding ?? null,
     bytes: requestBytes(command),
     ...(reported.length > 0 && { otherVersions: reported }),
+    ...(command.replyTo !== undefined && { replyTo: command.replyTo }),
     ...(command.fromStep && { fromStep: command.fromStep }),
     ...(isChecked && command.history !== undefined ? { history: command.history } : {}),
   };
