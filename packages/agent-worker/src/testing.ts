@@ -23,6 +23,7 @@ import type { ConversationGiven, TestConversation } from "./testing/conversation
 import { runStepWith } from "./testing/run-step.ts";
 import type { StandIns, StepGiven, StepRun } from "./testing/step-run.ts";
 import { modelsOf, type TestAdapters } from "./testing/test-models.ts";
+import { type TeamModels } from "./adapters/models/team-models.ts";
 
 /**
  * Model objects are used as they are. A model's name is refused, because it would call an endpoint
@@ -37,7 +38,7 @@ const ADAPTERS: TestAdapters = {
       );
     throw new TriadError(
       "TRIAD_MODEL_UNKNOWN",
-      `agent "${name}" calls a model; pass \`model\` to runStep or testConversation`,
+      `agent "${name}" calls a model; pass \`model\` to runStep or testConversation: its answers, or "live"`,
     );
   },
   real: async (agent, other, answersFile) => {
@@ -47,8 +48,17 @@ const ADAPTERS: TestAdapters = {
       other,
     );
   },
+  live: async (agent, other) => {
+    const { TeamModels } = await import("./adapters/models/team-models.ts");
+    // A test has no team file, so the files of models are looked for in the working directory.
+    liveModels ??= new TeamModels({ teamUrl: pathToFileURL("team.ts").href, env: process.env });
+    return liveModels.of(agent, other);
+  },
   sdk: LAZY_SDK,
 };
+
+/** Shared by all tests of the process, so that a local model is loaded once. */
+let liveModels: TeamModels | undefined;
 
 /**
  * Runs one step of `agent` to its end. Errors of the step do not throw: they are in `error` of the
