@@ -16,6 +16,7 @@ import { mcpConformance } from "./mcp-conformance.ts";
 import { openWebUi } from "./open-webui.ts";
 import { type Counts, type Part, passOrFail, reconcile, runCommand, withScratch } from "./part.ts";
 import { withBucket } from "./seaweedfs.ts";
+import { slackExample } from "./slack-example.ts";
 import { realModel, tarballs } from "./tarballs.ts";
 
 const lint: Part = {
@@ -52,6 +53,7 @@ const PAGE_TESTS = [
   "dashboard-rounds",
   "dashboard-team",
   "files",
+"signals",
 ].map((name) => `test/integration/${name}.test.ts`);
 
 /**
@@ -72,6 +74,7 @@ const NEEDING = [
     binary: "nginx",
     package: "nginx",
   },
+  { files: ["test/integration/recipes.test.ts"], what: "the recipes", binary: "python3", package: "python3" },
   { files: [], what: "completion in zsh", binary: "zsh", package: "zsh" },
   { files: [], what: "completion in fish", binary: "fish", package: "fish" },
 ];
@@ -218,6 +221,7 @@ export const PARTS: readonly Part[] = [
   providers,
   frameworks,
   chatExample,
+  slackExample,
   openWebUi,
   adk,
   mcpConformance,

@@ -25,14 +25,18 @@ function readRecipe(file: string): string {
 /** Searches for the question and some of FTS5's syntax, and then quotes the best passage. */
 function quoteBestPassage({ messages = [] }: ModelQuestion): ModelReply {
   const { role, content } = messages.at(-1) ?? {};
-  if (role !== "tool") return { calls: [{ name: "search", input: { query: `${content} "NOT (*` } }] };
+  if (role !== "tool")
+    return { calls: [{ name: "search", input: { query: `${content} "NOT (*` } }] };
   const [{ source, text }] = JSON.parse(String(content));
   return { text: `${text} [${source}]` };
 }
 
 it("the data set passes with what the search finds, and fails for a wrong document", async () => {
   await using model = await ModelServer.start(quoteBestPassage);
-  write("handbook.ts", readRecipe("handbook.ts").replace(/openai:[^"]+/, `openai-compatible:${model.url}#m`));
+  write(
+    "handbook.ts",
+    readRecipe("handbook.ts").replace(/openai:[^"]+/, `openai-compatible:${model.url}#m`),
+  );
   write("handbook.test.ts", readRecipe("handbook.test.ts"));
   mkdirSync(join(folder, "handbook"));
   write("handbook/leave.md", "# Illness\nCall us.\n# Holidays\nYou get 30 days.");

@@ -128,7 +128,11 @@ it("a space gets its own webhooks with its own secret, and each says what was th
   expect(JSON.stringify([second.url, await client.spaces()])).not.toMatch(/hook:|whsec/);
   status = 500;
   await triad.submit({ input: "door", conversation: "c@globex" });
-  const { id } = await triad.submit({ input: "wall", conversation: "c@acme", replyTo: "19:a/b@thread;id=1" });
+  const { id } = await triad.submit({
+    input: "wall",
+    conversation: "c@acme",
+    replyTo: "19:a/b@thread;id=1",
+  });
   const reached = (wanted: string) =>
     eventually(wanted, async () => (await client.task(id)).status === wanted);
   await reached("waiting");
@@ -152,12 +156,16 @@ it("a space gets its own webhooks with its own secret, and each says what was th
   expect(told).toMatchObject({
     "task.waiting": {
       space: "acme",
-question: { task: id, question: "Which colour?", questionId: expect.any(String) },
+      question: { task: id, question: "Which colour?", questionId: expect.any(String) },
       status: "waiting",
       waitingFor: [{ question: "Which colour?" }],
     },
     "task.failed": { status: "failed", error: { message: "no paint" } },
-    "task.completed": { status: "completed", replyTo: "19:a/b@thread;id=1", output: "漆".repeat(21_845) },
+    "task.completed": {
+      status: "completed",
+      replyTo: "19:a/b@thread;id=1",
+      output: "漆".repeat(21_845),
+    },
   });
   expect(told["task.failed"]).not.toHaveProperty("output");
   for (const { id: told, path, isSignedBy } of hooks)

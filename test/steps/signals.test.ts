@@ -1,8 +1,8 @@
 /** `turn.waitFor` in steps and tools, with crashes, deadlines, calls, undo and replays. */
 
-import { limits } from "@triad/protocol";
+import { limits, type Json } from "@triad/protocol";
 import fc from "fast-check";
-import { defineAgent, defineTeam, defineTool, type Json, type Turn } from "triad";
+import { defineAgent, defineTeam, defineTool, type Turn } from "triad";
 import { replayTask, runStep, testConversation } from "triad/testing";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
@@ -110,7 +110,7 @@ describe.each(Object.entries(PLACES))("a wait in %s", (_name, place) => {
     for (const euros of sums) sendPayment(cluster, { euros });
     cluster.open("t", "buy");
     await cluster.settle("t");
-    const recording = await recordingOf(cluster.state, cluster.task("t"), async ({ head }) => head);
+    const recording = await recordingOf(cluster.state, cluster.task("t"), () => expect.unreachable());
     expect((await replayTask(team, recording)).verdict).toBe("same");
   });
 });

@@ -15,6 +15,7 @@ import { readFile } from "node:fs/promises";
 import { pathToFileURL } from "node:url";
 import { messageOf, TriadError } from "@triad/protocol";
 import { LAZY_SDK } from "./adapters/lazy-sdk.ts";
+import type { TeamModels } from "./adapters/models/team-models.ts";
 import type { TeamDefinition } from "./authoring/define.ts";
 import { getModelLabel } from "./authoring/model-label.ts";
 import type { ReplayChanges, Replayed } from "./replay/replay-types.ts";
@@ -23,7 +24,6 @@ import type { ConversationGiven, TestConversation } from "./testing/conversation
 import { runStepWith } from "./testing/run-step.ts";
 import type { StandIns, StepGiven, StepRun } from "./testing/step-run.ts";
 import { modelsOf, type TestAdapters } from "./testing/test-models.ts";
-import { type TeamModels } from "./adapters/models/team-models.ts";
 
 /**
  * Model objects are used as they are. A model's name is refused, because it would call an endpoint

@@ -37,7 +37,10 @@ export function modelsOf(
   if (script === undefined) return adapters.of;
   if (script === "live") return adapters.live;
   if (typeof script === "string")
-    throw new TriadError("TRIAD_BAD_REQUEST", 'the `model` of a test must be a list of answers, a function, recorded answers or "live"');
+    throw new TriadError(
+      "TRIAD_BAD_REQUEST",
+      'the `model` of a test must be a list of answers, a function, recorded answers or "live"',
+    );
   if ("answersFile" in script)
     return async (agent, other) =>
       modelOfAnswers(script, async (...call) =>

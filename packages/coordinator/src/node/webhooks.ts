@@ -16,10 +16,17 @@ export async function startWebhooks(
   { store, clock, log, metrics, onFatal }: Parts,
   replica: Replica,
   api: { readonly reads: Reads; readonly commands: Commands },
-  { TRIAD_WEBHOOKS: addresses = "", TRIAD_WEBHOOK_SECRET: secret = "", TRIAD_WEBHOOK_ORDER: order = "" }: Environment,
+  {
+    TRIAD_WEBHOOKS: addresses = "",
+    TRIAD_WEBHOOK_SECRET: secret = "",
+    TRIAD_WEBHOOK_ORDER: order = "",
+  }: Environment,
 ): Promise<() => void> {
   if (!["", "none", "conversation"].includes(order))
-    throw new TriadError("TRIAD_CONFIG_INVALID", "TRIAD_WEBHOOK_ORDER must be `conversation` or `none`.");
+    throw new TriadError(
+      "TRIAD_CONFIG_INVALID",
+      "TRIAD_WEBHOOK_ORDER must be `conversation` or `none`.",
+    );
   const urls = addresses
     .split(",")
     .flatMap((word) => (word.trim() === "" ? [] : [addressOf(word.trim())]));

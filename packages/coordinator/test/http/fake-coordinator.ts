@@ -3,27 +3,7 @@
  * its answers: when tasks end, which events a stream contains, and which methods fail.
  */
 
-import {
-  type AcceptedTask,
-  type AgentList,
-  type AgentVariantsView,
-  type AgentView,
-  type ChangedTask,
-  type ClusterView,
-  type ConversationView,
-  type ExplainView,
-  type HistoryEntry,
-  type Json,
-  type QuestionList,
-  type ScheduleView,
-  type TaskChange,
-  type TaskListView,
-  type TaskView,
-  type TimelineView,
-  TriadError,
-  type UsageReport,
-  type VersionView,
-} from "@triad/protocol";
+import { type AcceptedTask, type AgentList, type AgentVariantsView, type AgentView, type ChangedTask, type ClusterView, type ConversationView, type ExplainView, type HistoryEntry, type Json, type QuestionList, type ScheduleView, type TaskChange, type TaskListView, type TaskView, type TimelineView, TriadError, type UsageReport, type VersionView, type SignalList, type SignalReceipt } from "@triad/protocol";
 import type {
   AgentQuery,
   ExplainRequest,
@@ -145,6 +125,15 @@ export class FakeCoordinator implements ReadApi, CommandApi {
 
   listFiles(): ReturnType<ReadApi["listFiles"]> {
     return { files: [] };
+  }
+
+  async sendSignal(...given: Parameters<CommandApi["sendSignal"]>): Promise<SignalReceipt> {
+    this.#called("sendSignal", ...given);
+    return { name: given[1], repeated: false };
+  }
+
+  async removeSignals(...given: Parameters<CommandApi["removeSignals"]>): Promise<void> {
+    this.#called("removeSignals", ...given);
   }
 
   async forgetUploads(
@@ -441,6 +430,11 @@ export class FakeCoordinator implements ReadApi, CommandApi {
   }: ScheduleRequest): Promise<ScheduleView> {
     this.#called("addSchedule", { cron, zone, id, task });
     return { id, cron, zone, input: task.input, addedAt: AT, nextAt: AT, missed: 0 };
+  }
+
+  signals(space: string, name: string): SignalList {
+    this.#called("signals", space, name);
+    return { name, signals: [], waits: [] };
   }
 
   schedules(): readonly ScheduleView[] {

@@ -136,7 +136,7 @@ test("/openapi.json lists every field of a submitted task, and allows no others"
     "files",
     "runtimeContext",
     "fromStep",
-"replyTo",
+    "replyTo",
   ];
   expect(Object.keys(schema.properties as object).sort()).toEqual(fields.sort());
 });

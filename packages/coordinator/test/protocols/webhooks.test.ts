@@ -4,7 +4,7 @@
  */
 import { limits } from "@triad/protocol";
 import { describe, expect, it } from "vitest";
-import { AddressQueue, type AddressPorts } from "../../src/protocols/webhooks/address-queue.ts";
+import { type AddressPorts, AddressQueue } from "../../src/protocols/webhooks/address-queue.ts";
 import { keyOf, signedHeaders } from "../../src/protocols/webhooks/signature.ts";
 import { finished, type MemoryState, openTask, pick, ready } from "../state/memory-state.ts";
 
@@ -94,7 +94,11 @@ describe("the outbox of a space", () => {
 });
 
 describe("an address", () => {
-  function address(end: number, answer: (n: number, tries: readonly number[]) => true | number, ports: Pick<AddressPorts, "findGroup"> = {}) {
+  function address(
+    end: number,
+    answer: (n: number, tries: readonly number[]) => true | number,
+    ports: Pick<AddressPorts, "findGroup"> = {},
+  ) {
     const tries: number[] = [];
     const clock = { nowMs: 0, monotonicMs: () => clock.nowMs };
     const deliver = async (n: number): Promise<true | number> =>
@@ -104,7 +108,7 @@ describe("an address", () => {
       deliver,
       take: () => () => undefined,
       random: () => 0,
-...ports,
+      ...ports,
     });
     const pass = async (nowMs: number, first = 1, last = end): Promise<void> => {
       clock.nowMs = nowMs;

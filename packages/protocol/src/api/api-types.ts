@@ -1119,6 +1119,8 @@ export interface SubmitFields<How, Start> {
   /** The person for whom the task is done. */
   readonly user?: string;
   readonly runtimeContext?: RuntimeContext;
+  /** Any text that tells your own system where the answer goes, such as a thread's id. The task and its webhooks have it. No agent gets it. */
+  readonly replyTo?: string;
   /** Tries a step again. The new conversation begins with a copy of the events that this step saw, and `input` replaces the message of its task. Needs the right `read`. Not with `conversation`, `observations` or `startAt`. */
   readonly fromStep?: {
     readonly task: string;
@@ -1457,6 +1459,8 @@ export interface TaskView {
   };
   /** The task's input. */
   readonly input?: string;
+  /** As in its request. */
+  readonly replyTo?: string;
   /** The files that came with the input. */
   readonly files?: readonly FileView[];
   /** The files that its agents have made for the answer. */

@@ -3,7 +3,6 @@
  * these lists.
  */
 
-
 /**
  * The aggregations of the first release, for programs that use this list. aggregations.ts has all.
  */

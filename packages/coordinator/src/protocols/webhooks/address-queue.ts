@@ -6,7 +6,8 @@
  * later messages are sent again, with the same ids.
  * Q2: An address that refuses messages still gets the others. New ones come first, and repetitions
  * take at most half of the requests.
- * Q3: The messages of one group are sent one after the other. Each waits until the one before is accepted.
+ * Q3: The messages of one group are sent one after the other. Each waits until the one before is
+ * accepted.
  */
 import { TimerQueue } from "../../leader/timer-queue.ts";
 import type { Clock } from "../../ports.ts";
@@ -100,7 +101,7 @@ export class AddressQueue {
     const nowMs = this.ports.clock.monotonicMs();
     while (!this.isClosed && nowMs >= this.pausedUntilMs && this.sending < SENDING_MAX) {
       const fresh = this.findReady();
-const isNew = fresh !== undefined;
+      const isNew = fresh !== undefined;
       const isDue =
         mayRepeat &&
         this.repeating < REPEATING_MAX &&

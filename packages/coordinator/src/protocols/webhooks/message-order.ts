@@ -1,4 +1,7 @@
-/** Holds a message back until the earlier ones of its group are done. Groups don't wait for each other. */
+/**
+ * Holds a message back until the earlier ones of its group are done. Groups don't wait for each
+ * other.
+ */
 export class MessageOrder {
   /** The messages of each group that are not done, oldest first. */
   private readonly lines = new Map<string, Set<number>>();

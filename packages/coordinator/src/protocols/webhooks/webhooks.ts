@@ -76,7 +76,7 @@ export class Webhooks {
         "TRIAD_WEBHOOK_SECRET must be `whsec_` and 16 to 64 random bytes in base64.",
       );
     this.parts = parts;
-this.isOrdered = isOrdered;
+    this.isOrdered = isOrdered;
     this.receivers = new Map(
       urls.map((url) => [parts.sha256(Buffer.from(url)), { url, keys: signing }]),
     );
@@ -177,7 +177,7 @@ this.isOrdered = isOrdered;
       deliver,
       take: () => this.requests.take(space),
       random: Math.random,
-...(this.isOrdered && { findGroup: (n: number) => this.findConversation(space, n) }),
+      ...(this.isOrdered && { findGroup: (n: number) => this.findConversation(space, n) }),
     });
   }
 

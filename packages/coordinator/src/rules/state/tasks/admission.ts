@@ -68,8 +68,8 @@ export function findDuplicate(
   };
 }
 
-export function requestBytes(command: TaskOrder & Pick<OpenTask, "imported" | "replyTo">): number {
-  let bytes = utf8Length(command.input) + deltaBytes(command.facts) + utf8Length(command.replyTo ?? "");
+export function requestBytes(command: TaskOrder & Pick<OpenTask, "imported">): number {
+  let bytes = utf8Length(command.input) + deltaBytes(command.facts);
   for (const observation of command.observations) bytes += utf8Length(observation.text);
   for (const { shown } of command.imported ?? []) bytes += utf8Length(shown);
   return bytes;

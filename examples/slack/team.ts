@@ -1,0 +1,43 @@
+/** A desk that asks a cashier for refunds. The team knows nothing of Slack. */
+import { defineAgent, defineTeam, defineTool } from "triad";
+import { z } from "zod";
+
+const { MODEL = "openai:gpt-4.1-mini", BANK_URL } = process.env;
+
+const refund = defineTool({
+  description: "Pays an order back.",
+  inputSchema: z.object({ order: z.number() }),
+  needsApproval: true,
+  answeredBy: "staff",
+  async execute({ order }, { key }) {
+    if (BANK_URL === undefined) return `Order ${order} would be paid back, but there is no bank.`;
+    const headers = { "content-type": "application/json", "idempotency-key": key };
+    const response = await fetch(BANK_URL, {
+      method: "POST",
+      headers,
+      body: JSON.stringify({ order }),
+    });
+    if (!response.ok) throw new Error(`The bank answered ${response.status}.`);
+    return `Order ${order} is paid back.`;
+  },
+});
+
+export default defineTeam({
+  name: "desk",
+  defaults: "0.6",
+  model: MODEL,
+  agents: [
+    defineAgent({
+      name: "desk",
+      instructions: "Answer briefly. Ask the cashier for refunds.",
+      calls: ["cashier"],
+    }),
+    defineAgent({
+      name: "cashier",
+      description: "Pays orders back.",
+      instructions: "Refund the order.",
+      tools: { refund },
+      internal: true,
+    }),
+  ],
+});
