@@ -1,7 +1,7 @@
 /** Passes messages and clicks from Slack to Triad. Each is confirmed only when Triad has it. */
 import { hash } from "node:crypto";
-import type { ActionEvent, Chat, Message, Thread } from "chat";
 import { type TriadClient, TriadError } from "@triad/client";
+import type { ActionEvent, Chat, Message, Thread } from "chat";
 import type { ButtonValue } from "./from-triad.ts";
 
 /** Slack waits for three seconds. */

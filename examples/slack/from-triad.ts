@@ -1,9 +1,10 @@
 /**
  * Posts Triad's answers and questions in their threads. Each is confirmed only when Slack has it.
  */
+
+import type { TaskView, WaitingView } from "@triad/client";
 import { Actions, Button, Card, CardText, type Chat, type Thread } from "chat";
 import { Webhook, WebhookVerificationError } from "standardwebhooks";
-import type { TaskView, WaitingView } from "@triad/client";
 
 type Question = WaitingView & { readonly task: string };
 

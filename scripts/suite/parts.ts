@@ -53,7 +53,7 @@ const PAGE_TESTS = [
   "dashboard-rounds",
   "dashboard-team",
   "files",
-"signals",
+  "signals",
 ].map((name) => `test/integration/${name}.test.ts`);
 
 /**
@@ -74,7 +74,12 @@ const NEEDING = [
     binary: "nginx",
     package: "nginx",
   },
-  { files: ["test/integration/recipes.test.ts"], what: "the recipes", binary: "python3", package: "python3" },
+  {
+    files: ["test/integration/recipes.test.ts"],
+    what: "the recipes",
+    binary: "python3",
+    package: "python3",
+  },
   { files: [], what: "completion in zsh", binary: "zsh", package: "zsh" },
   { files: [], what: "completion in fish", binary: "fish", package: "fish" },
 ];

@@ -1,6 +1,6 @@
 /** `turn.waitFor` in steps and tools, with crashes, deadlines, calls, undo and replays. */
 
-import { limits, type Json } from "@triad/protocol";
+import { type Json, limits } from "@triad/protocol";
 import fc from "fast-check";
 import { defineAgent, defineTeam, defineTool, type Turn } from "triad";
 import { replayTask, runStep, testConversation } from "triad/testing";
@@ -110,7 +110,9 @@ describe.each(Object.entries(PLACES))("a wait in %s", (_name, place) => {
     for (const euros of sums) sendPayment(cluster, { euros });
     cluster.open("t", "buy");
     await cluster.settle("t");
-    const recording = await recordingOf(cluster.state, cluster.task("t"), () => expect.unreachable());
+    const recording = await recordingOf(cluster.state, cluster.task("t"), () =>
+      expect.unreachable(),
+    );
     expect((await replayTask(team, recording)).verdict).toBe("same");
   });
 });

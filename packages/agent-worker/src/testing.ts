@@ -48,17 +48,35 @@ const ADAPTERS: TestAdapters = {
       other,
     );
   },
-  live: async (agent, other) => {
-    const { TeamModels } = await import("./adapters/models/team-models.ts");
-    // A test has no team file, so the files of models are looked for in the working directory.
-    liveModels ??= new TeamModels({ teamUrl: pathToFileURL("team.ts").href, env: process.env });
-    return liveModels.of(agent, other);
-  },
   sdk: LAZY_SDK,
 };
 
 /** Shared by all tests of the process, so that a local model is loaded once. */
 let liveModels: TeamModels | undefined;
+
+const LIVE_ADAPTERS: TestAdapters = {
+  ...ADAPTERS,
+  of: async (agent, other) => {
+    const { TeamModels } = await import("./adapters/models/team-models.ts");
+    // A test has no team file, so the files of models are looked for in the working directory.
+    liveModels ??= new TeamModels({ teamUrl: pathToFileURL("team.ts").href, env: process.env });
+    return liveModels.of(agent, other);
+  },
+};
+
+/** The same options, where `model: "live"` asks the team's own models. */
+type OrLive<Given> = Omit<Given, "model"> & {
+  readonly model?: NonNullable<StandIns["model"]> | "live";
+};
+
+function chooseModels(model: StandIns["model"] | "live"): [TestAdapters, Pick<StandIns, "model">] {
+  if (model === "live") return [LIVE_ADAPTERS, {}];
+  if (typeof model === "string") {
+    const message = 'a test\'s `model` must be a list, a function, recorded answers or "live"';
+    throw new TriadError("TRIAD_BAD_REQUEST", message);
+  }
+  return [ADAPTERS, model === undefined ? {} : { model }];
+}
 
 /**
  * Runs one step of `agent` to its end. Errors of the step do not throw: they are in `error` of the
@@ -66,8 +84,14 @@ let liveModels: TeamModels | undefined;
  * @throws TriadError TRIAD_STAND_IN_UNKNOWN if a real call was about to run because a stand-in has
  *   a wrong name
  */
-export function runStep(team: TeamDefinition, agent: string, given: StepGiven): Promise<StepRun> {
-  return runStepWith(ADAPTERS, team, agent, given);
+export async function runStep(
+  team: TeamDefinition,
+  agent: string,
+  given: OrLive<StepGiven>,
+): Promise<StepRun> {
+  const { model, ...rest } = given;
+  const [adapters, script] = chooseModels(model);
+  return runStepWith(adapters, team, agent, { ...rest, ...script });
 }
 
 /**
@@ -80,9 +104,11 @@ export function runStep(team: TeamDefinition, agent: string, given: StepGiven): 
  */
 export function testConversation(
   team: TeamDefinition,
-  given: ConversationGiven = {},
+  given: OrLive<ConversationGiven> = {},
 ): TestConversation {
-  return new Conversation(ADAPTERS, team, given);
+  const { model, ...rest } = given;
+  const [adapters, script] = chooseModels(model);
+  return new Conversation(adapters, team, { ...rest, ...script });
 }
 
 /**
@@ -98,7 +124,7 @@ export function testConversation(
 export async function replayTask(
   team: TeamDefinition,
   recording: string | URL | object,
-  { model, ...changes }: ReplayChanges & Pick<StandIns, "model"> = {},
+  { model, ...changes }: OrLive<ReplayChanges> = {},
 ): Promise<Replayed> {
   const [{ readRecording, replayRecording }, { Allowance }] = await Promise.all([
     import("./replay/replay-task.ts"),
@@ -108,9 +134,10 @@ export async function replayTask(
   const past = isFile
     ? readRecording(await jsonIn(recording), String(recording))
     : readRecording(recording, "the value");
+  const [adapters, script] = chooseModels(model);
   return replayRecording(team, past, {
     ...changes,
-    models: modelsOf(model, ADAPTERS),
+    models: modelsOf(script.model, adapters),
     sdk: LAZY_SDK,
     allowance: new Allowance(),
   });

@@ -32,8 +32,8 @@ export type EffectStandIn = (input: unknown, key: string, tool?: ToolContext) =>
 export interface StandIns {
   /** The variant of all agents that have it. Default: the prompt as written. */
   readonly variant?: string;
-  /** Scripted answers, `recordedAnswers` with a file, or `"live"` for the team's own models. */
-  readonly model?: ModelScript | RecordedAnswers | "live";
+  /** Scripted answers, or `recordedAnswers` with a file. */
+  readonly model?: ModelScript | RecordedAnswers;
   /**
    * Functions to run instead of the step's own, by the name of the effect: that of a `turn.effect`,
    * `tool:NAME`, `undo NAME`, `mcp` or `turn.embed`. `*` stands for any other tool or

@@ -1,4 +1,4 @@
-/** The models of a test: a script, recorded answers, or the agent's own model. */
+/** The models of a test: a script, recorded answers, or the agent's own model object. */
 import { TriadError } from "@triad/protocol";
 import { resize } from "@triad/protocol/meaning";
 import type { AgentDefinition } from "../authoring/define.ts";
@@ -23,24 +23,16 @@ export type ModelOf = (agent: AgentDefinition, other?: AnyModel) => Promise<Mode
 export interface TestAdapters {
   /** Any model, even one behind an endpoint. Used only while answers are recorded. */
   real(agent: AgentDefinition, other: AnyModel | undefined, answersFile: string): Promise<Model>;
-  /** The same for `model: "live"`. */
-  readonly live: ModelOf;
   /** For steps whose test provides no answers. */
   readonly of: ModelOf;
   readonly sdk: SdkPorts;
 }
 
 export function modelsOf(
-  script: ModelScript | RecordedAnswers | "live" | undefined,
+  script: ModelScript | RecordedAnswers | undefined,
   adapters: TestAdapters,
 ): ModelOf {
   if (script === undefined) return adapters.of;
-  if (script === "live") return adapters.live;
-  if (typeof script === "string")
-    throw new TriadError(
-      "TRIAD_BAD_REQUEST",
-      'the `model` of a test must be a list of answers, a function, recorded answers or "live"',
-    );
   if ("answersFile" in script)
     return async (agent, other) =>
       modelOfAnswers(script, async (...call) =>

@@ -29,7 +29,7 @@ export async function recorded(chat: TestConversation, task = "task-1"): Promise
 export function setupOf(model: ModelScript, more: Partial<ReplaySetup> = {}): ReplaySetup {
   const none = (): never => expect.unreachable();
   return {
-    models: modelsOf(model, { of: none, real: none, live: none, sdk: LAZY_SDK }),
+    models: modelsOf(model, { of: none, real: none, sdk: LAZY_SDK }),
     sdk: LAZY_SDK,
     allowance: new Allowance(),
     ...more,

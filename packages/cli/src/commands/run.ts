@@ -54,7 +54,9 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
     );
   const name = file === "-" ? "stdin" : file;
   const { SUBMIT_FIELDS, submitRefusal } = await import("@triad/coordinator/submit-check");
-  const read = readBatch(name, await readInput(file), submitRefusal, SUBMIT_FIELDS);
+  // Tables of e-mails have a column Reply-To, which must stay a fact.
+  const columns = SUBMIT_FIELDS.filter((field) => field !== "replyTo");
+  const read = readBatch(name, await readInput(file), submitRefusal, columns);
   const batch = out === undefined || flags.fresh === true ? read : numberedAsBegun(out, read);
   if (batch.sameId !== undefined) note(shown(`warning: ${batch.sameId}; both run`));
   const client = await connectCluster(flags, PATIENCE);

@@ -3,7 +3,29 @@
  * its answers: when tasks end, which events a stream contains, and which methods fail.
  */
 
-import { type AcceptedTask, type AgentList, type AgentVariantsView, type AgentView, type ChangedTask, type ClusterView, type ConversationView, type ExplainView, type HistoryEntry, type Json, type QuestionList, type ScheduleView, type TaskChange, type TaskListView, type TaskView, type TimelineView, TriadError, type UsageReport, type VersionView, type SignalList, type SignalReceipt } from "@triad/protocol";
+import {
+  type AcceptedTask,
+  type AgentList,
+  type AgentVariantsView,
+  type AgentView,
+  type ChangedTask,
+  type ClusterView,
+  type ConversationView,
+  type ExplainView,
+  type HistoryEntry,
+  type Json,
+  type QuestionList,
+  type ScheduleView,
+  type SignalList,
+  type SignalReceipt,
+  type TaskChange,
+  type TaskListView,
+  type TaskView,
+  type TimelineView,
+  TriadError,
+  type UsageReport,
+  type VersionView,
+} from "@triad/protocol";
 import type {
   AgentQuery,
   ExplainRequest,
