@@ -48,7 +48,7 @@ it.each(["a name each", "one name"])("reads no more for many waiting tasks with 
     expect(list).toHaveBeenCalledTimes(first.mock.calls.length);
     return first.mock.results.reduce((sum, { value }) => sum + value.size, get.mock.calls.length);
   };
-  expect(countReads(Number(process.env["WAITING_TASKS"] ?? 500))).toBe(countReads(100));
+  expect(countReads(500)).toBe(countReads(100));
 });
 
 it("gives the first signal to all that wait, although a second one comes and both are deleted", () => {

@@ -46,7 +46,7 @@ function tookMs({ starts, committed }: Bar): number | undefined {
 const STATES = {
   running: "running",
   waiting: "waits for a person",
-  sleeping: "sleeps",
+  sleeping: "waits for a time or a signal",
   failed: "failed",
   other: "not chosen",
 } as const;
