@@ -3,6 +3,7 @@ import type { AwaitedSignal, Json, SignalList } from "@triad/protocol";
 import { iso } from "../../iso-time.ts";
 import type { EffectRecord } from "../../rules/state/records/effect-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
+import { readAskedEffects } from "../../rules/state/store/journal.ts";
 import {
   getSignalId,
   listKeptSignals,
@@ -12,7 +13,6 @@ import {
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { sha256 } from "../../sha256.ts";
 import { awaitedTasks } from "./called-tasks.ts";
-import { readAskedEffects } from "../../rules/state/store/journal.ts";
 
 const WAITS_SHOWN = 100;
 

@@ -52,8 +52,11 @@ export interface MetaRecord {
 
 /** Whether a command has left work that only ticks go on with. */
 export const waitsForTicks = (meta: MetaRecord): boolean =>
-  (meta.hasPostponed ?? meta.goneAgents ?? meta.hasCancelMarks ?? meta.lostStepsAfter ?? meta.hasPendingSignals) !==
-  undefined;
+  (meta.hasPostponed ??
+    meta.goneAgents ??
+    meta.hasCancelMarks ??
+    meta.lostStepsAfter ??
+    meta.hasPendingSignals) !== undefined;
 
 export const INITIAL_META: MetaRecord = {
   seq: 0,

@@ -58,9 +58,9 @@ import {
   createResult,
   writeResult,
 } from "./results.ts";
+import { awaitSignal, timeOutSignalWait } from "./signal-waits.ts";
 import { findOwnedStep, isOwned, type Owned } from "./steps.ts";
 import { undoGoesOn } from "./task-lifecycle.ts";
-import { awaitSignal, timeOutSignalWait } from "./signal-waits.ts";
 
 /**
  * Returns the member that may write here. A finished step accepts no more effects from any fence.
