@@ -67,7 +67,11 @@ function Item({ onLeave }: Leaves): ReactNode {
   if (isRenaming)
     return (
       <input
-        {...{ "aria-label": "Title", defaultValue: title, maxLength: 200, autoFocus: true }}
+        aria-label="Title"
+        defaultValue={title}
+        maxLength={200}
+        // biome-ignore lint/a11y/noAutofocus: the person has just asked to rename the chat
+        autoFocus
         onBlur={({ currentTarget }) => rename(currentTarget.value)}
         onKeyDown={({ key, currentTarget }) => {
           if (key === "Escape") currentTarget.value = title;
@@ -95,7 +99,9 @@ function Item({ onLeave }: Leaves): ReactNode {
         {isArchived ? <ArchiveRestore /> : <Archive />}
       </Move>
       <ThreadListItemPrimitive.Delete
-        {...{ className: "icon", "aria-label": "Delete", title: "Delete" }}
+        className="icon"
+        aria-label="Delete"
+        title="Delete"
         onClick={(event) => confirm(`Delete "${title}" with its files?`) || event.preventDefault()}
       >
         <Trash2 />

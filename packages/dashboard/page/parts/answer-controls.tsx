@@ -31,7 +31,9 @@ export function AnswerControls(props: AnswerControlsProps) {
         <Choices {...props} choices={kind.choices} />
       ) : fields.length > 0 ? (
         <ValueForm
-          {...{ name, fields, isOpen }}
+          name={name}
+          fields={fields}
+          isOpen={isOpen}
           send={(done) => send({ done }, JSON.stringify(done))}
         >
           {(isChanged) => (
@@ -80,7 +82,7 @@ function Choices({
   return (
     <div ref={place} class="choices">
       {isChanging === true ? (
-        <ValueForm {...{ name, fields, isOpen }} send={approve}>
+        <ValueForm name={name} fields={fields} isOpen={isOpen} send={approve}>
           {(isChanged) => (
             <>
               <button type="submit" class="choice" disabled={!isChanged}>

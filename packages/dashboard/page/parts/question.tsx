@@ -161,7 +161,13 @@ export function Question(props: QuestionProps) {
       {waiting.answeredBy === "user" ? <p class="quiet">Only the task’s user may answer.</p> : null}
       <div class="decision">
         {mayAnswer ? (
-          <AnswerControls {...{ name, waiting, isOpen }} send={answer} onMissed={miss} />
+          <AnswerControls
+            name={name}
+            waiting={waiting}
+            isOpen={isOpen}
+            send={answer}
+            onMissed={miss}
+          />
         ) : null}
         <Progress sent={sent} done="Answered" end={end} />
       </div>

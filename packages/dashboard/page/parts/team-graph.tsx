@@ -19,7 +19,7 @@ function Node({ node: { name, isEntry, x, y } }: { readonly node: TeamNode }) {
     >
       <title>{isEntry ? `${name} gets the first message` : name}</title>
       <rect x={x - NODE.width / 2} y={y - NODE.height / 2} {...NODE} rx={8} />
-      <text {...{ x, y }}>
+      <text x={x} y={y}>
         {name.length > NAME_LENGTH_MAX ? `${name.slice(0, NAME_LENGTH_MAX - 1)}…` : name}
       </text>
     </a>

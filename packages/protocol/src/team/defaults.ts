@@ -96,6 +96,10 @@ const ROWS = {
       "it is a margin, by which a tie can have 0.6, and the model sees the best three",
     ],
   }),
+  undoAsksStaff: defineRow({
+    "0.6": [true, "the questions of an [undo](effects.md#undo) are for the staff"],
+    without: [false, "the user of a chat reads them too, with the undo's error"],
+  }),
   adaptsIncumbentBonus: defineRow({
     "0.6": [
       true,

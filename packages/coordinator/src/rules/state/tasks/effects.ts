@@ -61,6 +61,7 @@ import {
 import { awaitSignal, timeOutSignalWait } from "./signal-waits.ts";
 import { findOwnedStep, isOwned, type Owned } from "./steps.ts";
 import { undoGoesOn } from "./task-lifecycle.ts";
+import { addressUndoQuestion } from "./undo-by-hand.ts";
 
 /**
  * Returns the member that may write here. A finished step accepts no more effects from any fence.
@@ -288,7 +289,7 @@ function begin(
     outcome: null,
     startedAt: app.at,
     ...(doubt === undefined ? {} : { doubt }),
-    ...(undoes === undefined ? {} : { undoes }),
+    ...(undoes === undefined ? {} : { undoes, ...addressUndoQuestion(app) }),
     ...(like === undefined ? {} : { like }),
     ...(input === undefined ? {} : { input }),
     ...(answer === undefined ? {} : { answer }),

@@ -2,7 +2,7 @@
  * If a step can't even start to undo its work, a person is asked to do it. Its agent may be gone,
  * or its code may end its thread each time.
  */
-import { limits, type TaskError } from "@triad/protocol";
+import { getDefaults, limits, type TaskError } from "@triad/protocol";
 import { keys } from "../records/keys.ts";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
@@ -13,6 +13,11 @@ import { freeConversation } from "./task-lifecycle.ts";
 import { canUndo } from "./undoable.ts";
 
 const WHY_LENGTH_MAX = 500;
+
+/** A customer can't undo a call, and must not read why the service has refused to. */
+export function addressUndoQuestion({ tx }: Application): Pick<EffectRecord, "answer"> {
+  return getDefaults(tx.team()).undoAsksStaff ? { answer: { answeredBy: "staff" } } : {};
+}
 
 export function askIfAgentIsGone(app: Application, id: string): void {
   const task = app.tx.task(id);
@@ -60,6 +65,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
     outcome: null,
     startedAt: app.at,
     undoes: "step",
+    ...addressUndoQuestion(app),
   };
   app.tx.put(keys.effect(task.id, step.n, member.member, record.n), record);
   noteAsked(app, place, record.n);

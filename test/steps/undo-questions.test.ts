@@ -1,0 +1,32 @@
+/** Who is asked when an undo fails. */
+import { defineAgent, defineTeam } from "triad";
+import { expect, test } from "vitest";
+import { SmallCluster } from "./small-cluster.ts";
+
+const clerk = defineAgent({
+  name: "clerk",
+  retry: { attempts: 1 },
+  async step(turn) {
+    const undo = (): never => {
+      throw new Error("the database is down");
+    };
+    await turn.effect("hold", {}, () => "room 12", { undo });
+    throw new Error("the card was refused");
+  },
+});
+
+test.each([
+  [{ defaults: "0.6" }, "staff"],
+  [{}, undefined],
+] as const)("with %o, the question is for %s", async (settings, addressee) => {
+  const cluster = new SmallCluster(defineTeam({ name: "hotel", ...settings, agents: [clerk] }));
+  const task = cluster.say("chat", "A room, please.", { to: "clerk", user: "ada" });
+  await cluster.rest();
+  const asked = cluster.state.effects(task, 1, 0).find(({ state }) => state === "asked");
+  expect(asked?.question).toContain("the database is down");
+  expect(asked?.answer?.answeredBy).toBe(addressee);
+
+  for (const question of cluster.questions()) cluster.answer(question, "null");
+  await cluster.rest();
+  expect(cluster.task(task).status).toBe("failed");
+});
