@@ -25,6 +25,7 @@ const ROWS: Readonly<Record<string, string>> = {
   "effects of a step": whole(limits.EFFECTS_MAX),
   "result of an effect": `${size(limits.BODY_BYTES_MAX)}. Above ${size(limits.EFFECTS_BYTES_MAX)} in a step, results are stored outside the log`,
   "calls of agents in a step": `${whole(limits.CALLS_MAX)}, beside its effects. Their facts may have ${size(limits.CALL_RESULTS_BYTES_MAX)} in total`,
+  "a [signal](signals.md#limits)": `${size(limits.SIGNAL_BYTES_MAX)}. A name keeps ${limits.SIGNALS_PER_NAME_MAX}, and a space ${whole(limits.SPACE_SIGNALS_MAX)}`,
   "nested calls between agents": `${limits.CALL_DEPTH_MAX} levels`,
   "agents of a team": whole(limits.AGENTS_MAX),
   "pools of a team": whole(limits.POOLS_MAX),
@@ -32,7 +33,7 @@ const ROWS: Readonly<Record<string, string>> = {
   "time of one attempt, without waiting (`timeoutMs`)": `${seconds(ROUND_DEFAULTS.timeoutMs)} by default, ${seconds(limits.TIMEOUT_MS_DEFAULT)} for a hand-written step, at most ${seconds(limits.TIMEOUT_MS_MAX)}`,
   "queued tasks of a conversation": whole(limits.CONVERSATION_QUEUE_MAX),
   "tasks that run or are queued": `${whole(limits.OPEN_TASKS_MAX)}, with ${size(limits.OPEN_TASK_BYTES_MAX)} of input in total. [Spaces share](customers.md#what-spaces-share) this limit and the next two`,
-  "tasks that wait for a person or a time": whole(limits.RESTING_TASKS_MAX),
+  "tasks that wait for a person, a signal or a time": whole(limits.RESTING_TASKS_MAX),
   schedules: whole(limits.SCHEDULES_MAX),
 };
 

@@ -115,6 +115,9 @@ export function healthOf(view: OverviewView, samples: readonly Sample[] = []): H
       sumSamples(samples, (one) => one.completed),
     );
   const waiting = [
+    cluster.awaitingSignals
+      ? `${plural(cluster.awaitingSignals, "task")} waiting for a signal`
+      : "",
     cluster.outages === undefined ? "" : "tasks waiting for a service",
     sample.waiting > 0 ? `${plural(sample.waiting, "task")} waiting for a person` : "",
     sample.unplaced > 0 ? `${plural(sample.unplaced, "task")} waiting for a worker` : "",

@@ -73,13 +73,15 @@ function Work({
   const usage = useUsageToday();
   const forServices = (cluster.outages ?? []).reduce((sum, { tasks }) => sum + tasks, 0);
   const forModels = (cluster.models ?? []).reduce((sum, { waiting }) => sum + waiting, 0);
+  const { awaitingSignals = 0 } = cluster;
   const waits = [
     `${whole(sample.waiting)} for a person`,
     `${whole(sample.unplaced)} for a worker`,
+    ...(awaitingSignals === 0 ? [] : [`${whole(awaitingSignals)} for a signal`]),
     ...(forServices === 0 ? [] : [`${whole(forServices)} for a service`]),
     ...(forModels === 0 ? [] : [`${plural(forModels, "model call")} for a free slot`]),
   ];
-  // Only a task that waits for a person has the status `waiting`.
+  // Only a task that waits for a person, a signal or a time has the status `waiting`.
   const waitingStatus =
     sample.unplaced + forServices + forModels === 0 ? ["waiting"] : ["running", "waiting"];
   return (
@@ -105,7 +107,7 @@ function Work({
           />
           <Figure
             name="Waiting"
-            value={whole(sample.waiting + sample.unplaced + forServices)}
+            value={whole(sample.waiting + sample.unplaced + forServices + awaitingSignals)}
             note={waits.join(", ")}
             href={hrefs.tasks({ status: waitingStatus })}
             series={WAITING}
