@@ -30,9 +30,12 @@ export interface AgentSkills {
   readonly files: readonly SkillFile[];
 }
 
+const FILES_MAX = 1_000;
+
 const HEAD = z.object({
   name: z.string().trim().min(1).max(64),
-  description: z.string().trim().min(1).max(1_024),
+  // The specification allows 1,024 characters, but published skills have more.
+  description: z.string().trim().min(1).max(4_096),
 });
 
 /** @throws why the folder can't be used */
@@ -70,9 +73,9 @@ function filesOf(folder: string): readonly KeptFile[] {
         if (!name.startsWith(".") && name !== "node_modules") add(join(path, name));
     if (!stats.isFile()) return;
     bytes += stats.size;
-    if (bytes > limits.AGENT_SKILLS_BYTES_MAX || files.length === limits.WORKSPACE_FILES_MAX)
+    if (bytes > limits.AGENT_SKILLS_BYTES_MAX || files.length === FILES_MAX)
       throw new Error(
-        `${folder} may have ${limits.WORKSPACE_FILES_MAX} files and ${limits.AGENT_SKILLS_BYTES_MAX / 2 ** 20} MiB`,
+        `${folder} may have ${FILES_MAX} files and ${limits.AGENT_SKILLS_BYTES_MAX / 2 ** 20} MiB`,
       );
     files.push({ url: pathToFileURL(path).href, source: readFileSync(path, "base64") });
   };

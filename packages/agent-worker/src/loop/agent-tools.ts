@@ -89,7 +89,7 @@ export function createAgentTools(
 
 /** The agent's tools, without those for other agents. @throws TriadError TRIAD_STEP_INVALID */
 export async function loadOwnTools(agent: AgentDefinition, turn: Turn): Promise<ToolSet> {
-  if (agent.toolsOf === undefined) return withWorkspaceTools(agent.tools ?? {}, agent.workspace);
+  if (agent.toolsOf === undefined) return withWorkspaceTools(agent.tools ?? {}, agent);
   const tools = (await agent.toolsOf(turn)) as ToolSet;
   const isGroup = typeof tools === "object" && tools !== null && !Array.isArray(tools);
   const [problem] = isGroup
@@ -97,7 +97,7 @@ export async function loadOwnTools(agent: AgentDefinition, turn: Turn): Promise<
     : ["it must return tools by name"];
   if (problem !== undefined)
     throw new TriadError("TRIAD_STEP_INVALID", `\`tools\` of agent "${agent.name}": ${problem}`);
-  return withWorkspaceTools(tools, agent.workspace);
+  return withWorkspaceTools(tools, agent);
 }
 
 /**

@@ -18,6 +18,7 @@ import type { FileContent } from "../authoring/file-types.ts";
 import { FileReadings, type FileSource, pageAt } from "../files/file-readings.ts";
 import type { ReadableFiles, WholeFile } from "../models/shown-files.ts";
 import type { TranscriptReader } from "../ports.ts";
+import { ContentCache } from "../workspace/content-cache.ts";
 
 const TRIES = 3;
 /** Each round of a model sends the same pictures again. */
@@ -30,6 +31,7 @@ type Attaching = Pick<WriteFile, "attach" | "atCommit">;
 type Retry = <T>(access: () => Promise<T>) => Promise<T>;
 
 export class StepFiles {
+  readonly workspaceContents: ContentCache = new ContentCache();
   private readonly retry: Retry;
   private readonly reader: TranscriptReader;
   private readonly kept = new BoundedMap<WholeFile>(CACHE_BYTES_MAX);
@@ -41,7 +43,7 @@ export class StepFiles {
   }
 
   get bytes(): number {
-    return this.kept.bytes + this.readings.bytes;
+    return this.kept.bytes + this.readings.bytes + this.workspaceContents.bytes;
   }
 
   private async part({ task }: Asker, id: string, from: number) {

@@ -1,5 +1,5 @@
 /** Gives the workspace of a step what it needs of its thread. */
-import type { Dispatch, TranscriptEvent } from "@triad/protocol";
+import { type Dispatch, getDefaults, type TranscriptEvent } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { sentIn } from "../workspace/sent-files.ts";
 import { StepWorkspace, type StepWorkspacePorts } from "../workspace/step-workspace.ts";
@@ -14,10 +14,12 @@ interface OfTurn extends Pick<StepWorkspacePorts, "turn" | "readable" | "effects
 
 export function createStepWorkspace(
   dispatch: Dispatch,
-  { workspace }: AgentDefinition,
+  definition: AgentDefinition,
   { memory, sdk }: TurnSurroundings,
   { files, ...own }: OfTurn,
 ): StepWorkspace {
+  const { workspace } = definition;
+  const cache = memory.files.workspaceContents;
   return new StepWorkspace({
     ...own,
     dispatch,
@@ -25,8 +27,13 @@ export function createStepWorkspace(
     skills: workspace?.skills,
     simulatedShell: sdk.shell,
     uploads: async () => [...(await memory.sentFiles.of(dispatch)), ...sentIn(own.answered())],
-    read: (id) => files.all(dispatch, id),
-    store: (content, name) => files.write(dispatch, content, name, { attach: false }),
+    storesLayers: getDefaults(definition).storesWorkspaceChanges,
+    read: (id) => cache.read(dispatch.conversation, id, () => files.all(dispatch, id)),
+    async store(content, name) {
+      const file = await files.write(dispatch, content, name, { attach: false });
+      cache.keep(dispatch.conversation, file.id, content);
+      return file;
+    },
     warn: (message) => own.turn.log.warn(message),
   });
 }

@@ -360,7 +360,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
 
   async generate(given: GenerateOptions = {}): Promise<never> {
     const { tools: own, workspace } = this.definition;
-    const tools = workspace === undefined ? own : withWorkspaceTools(own ?? {}, workspace);
+    const tools = workspace === undefined ? own : withWorkspaceTools(own ?? {}, this.definition);
     const options = tools === undefined ? given : { tools, ...given };
     return this.generateWith(this.forJudge(this.loop?.withDefaults(options) ?? options), () =>
       this.prompt(options.values, options),

@@ -3,23 +3,32 @@
  * may only be away. So the next map names it, and its files return when it does.
  */
 import { type Dispatch, parsedJson, TriadError } from "@triad/protocol";
+import type { Layer } from "./map-layers.ts";
 import { type Head, headsOf } from "./workspace-head.ts";
 import { contentsOf, mapOf, merged, type StoredMap } from "./workspace-map.ts";
 
 type ReadFile = (id: string) => Promise<Buffer>;
 
-export async function loadWorkspace(heads: readonly Head[], read: ReadFile): Promise<StoredMap> {
-  const maps: StoredMap[] = [];
+export interface LoadedMap extends Omit<StoredMap, "bases"> {
+  /** Oldest first. Empty if the map has several origins, or lacks a part. */
+  readonly layers: readonly Layer[];
+}
+
+export async function loadWorkspace(heads: readonly Head[], read: ReadFile): Promise<LoadedMap> {
+  const maps: (StoredMap & Layer)[] = [];
   const missing: string[] = [];
   // The set grows while it is iterated.
   const ids = new Set(heads.map((head) => head.map));
   for (const id of ids) {
     const map = await readMap(id, read);
     if (map === undefined) missing.push(id);
-    else maps.push(map);
-    for (const earlier of map?.missing ?? []) ids.add(earlier);
+    else maps.push({ ...map, id });
+    for (const earlier of [...(map?.bases ?? []), ...(map?.missing ?? [])]) ids.add(earlier);
   }
-  return { ...merged(maps), missing };
+  const [top, ...bases] = maps;
+  const isOneStack =
+    missing.length === 0 && heads.length === 1 && top?.bases.length === bases.length;
+  return { ...merged(maps), missing, layers: isOneStack ? [...bases, top] : [] };
 }
 
 async function readMap(id: string, read: ReadFile): Promise<StoredMap | undefined> {

@@ -6,6 +6,7 @@
 import { hash, randomUUID } from "node:crypto";
 import { messageOf } from "@triad/protocol";
 import type { Sandbox } from "../authoring/workspace-types.ts";
+import { mapInBatches } from "./in-batches.ts";
 import { outputOf, type Shell, type ShellEnd, type ShellFile, type ShellOrder } from "./shell.ts";
 import { foldersOf } from "./workspace-map.ts";
 
@@ -50,10 +51,13 @@ class Folder {
       ...(sha256 === undefined ? [path] : []),
     ]);
     await this.forEach("mkdir -p", ["", ...new Set(folders)]);
-    const files: { path: string; content: Buffer }[] = [];
-    for (const { path, sha256 } of all)
-      if (sha256 !== undefined)
-        files.push({ path: `${this.path}/${path}`, content: Buffer.from(await read(sha256)) });
+    const wanted = all.flatMap(({ path, sha256 }) =>
+      sha256 === undefined ? [] : { path, sha256 },
+    );
+    const files = await mapInBatches(wanted, async ({ path, sha256 }) => ({
+      path: `${this.path}/${path}`,
+      content: Buffer.from(await read(sha256)),
+    }));
     if (files.length > 0) await this.sandbox.writeFiles(files);
     await this.forEach(
       "chmod +x",

@@ -6,6 +6,8 @@ export interface ShellFile {
   /** Absent for a folder. */
   readonly sha256?: string;
   readonly isExecutable?: boolean;
+  /** In bytes. Only the files of an order have it. */
+  readonly size?: number;
 }
 
 export interface ShellOrder {
@@ -19,6 +21,8 @@ export interface ShellOrder {
 export interface ShellEnd extends CommandOutput {
   /** All that exists after the command. Absent if the command was stopped. */
   readonly files?: readonly ShellFile[] | "too large";
+  /** Why the shell has given the command up. It follows the word "because". */
+  readonly refusal?: string;
   /** The contents that the order did not have, by their SHA-256. */
   readonly contents?: ReadonlyMap<string, Uint8Array>;
   /** Paths that are neither a file nor a folder. */

@@ -14,7 +14,9 @@ import {
 import { type AgentSkills, SKILLS_FOLDER, type SkillFile } from "../authoring/agent-skills.ts";
 import type { CommandRun } from "../authoring/workspace-types.ts";
 import { callMarks } from "../effects/call-marks.ts";
+import { mapInBatches } from "./in-batches.ts";
 import { loadWorkspace } from "./load-workspace.ts";
+import { type Layer, planLayer } from "./map-layers.ts";
 import type { Shell, ShellFile } from "./shell.ts";
 import { factsOfHead, type Head, headsOf, recordedHead } from "./workspace-head.ts";
 import {
@@ -36,6 +38,8 @@ import {
 export interface WorkspacePorts {
   readonly dispatch: Dispatch;
   readonly skills: AgentSkills | undefined;
+  /** Workers of 0.5.0 read only whole maps. */
+  readonly storesLayers: boolean;
   /** What users have sent, oldest first. */
   uploads(): Promise<readonly FileView[]>;
   read(id: string): Promise<Buffer>;
@@ -59,7 +63,6 @@ const fresh = (content: Uint8Array): Fresh => ({
   bytes: content.length,
   content,
 });
-const STORED_AT_ONCE = 8;
 const PATHS_NAMED = 5;
 
 export class WorkspaceFiles {
@@ -67,6 +70,7 @@ export class WorkspaceFiles {
   /** The latest map that this step has stored, in any start. */
   private head: Head | undefined;
   private map: WorkspaceMap | undefined;
+  private layers: readonly Layer[] = [];
   /** The ids of the maps that the store lacks. */
   private missing: readonly string[] = [];
   private queue: Promise<unknown> = Promise.resolve();
@@ -98,6 +102,7 @@ export class WorkspaceFiles {
   private async load(): Promise<WorkspaceMap> {
     const map = await loadWorkspace(this.heads, (id) => this.ports.read(id));
     this.missing = map.missing;
+    this.layers = map.layers;
     for (const id of map.missing)
       this.ports.warn(
         `the workspace goes on without its earlier files until the store has their map ${id} again`,
@@ -205,12 +210,13 @@ export class WorkspaceFiles {
       const files: readonly ShellFile[] = [
         ...[...before].map(([path, one]) =>
           one.kind === "file"
-            ? { path, sha256: shaOf(one), isExecutable: one.isExecutable === true }
+            ? { path, sha256: shaOf(one), size: one.bytes, isExecutable: one.isExecutable === true }
             : { path },
         ),
         ...skills.map(({ path, sha256, content }) => ({
           path,
           sha256,
+          size: content.length,
           isExecutable: content.subarray(0, 2).toString() === "#!",
         })),
       ];
@@ -222,6 +228,7 @@ export class WorkspaceFiles {
         files: after,
         contents,
         others = [],
+        refusal = "the command was stopped",
         stdout,
         stderr,
         exitCode,
@@ -234,7 +241,7 @@ export class WorkspaceFiles {
         notKept: `No change was kept, because ${why}.`,
       });
       if (after === undefined || after === "too large")
-        return nothing(after === undefined ? "the command was stopped" : FULL);
+        return nothing(after === undefined ? refusal : FULL);
       const kept = after.filter(({ path }) => isPath(path) && !this.isOfSkills(path));
       const changes = await changesOf(
         before,
@@ -273,14 +280,22 @@ export class WorkspaceFiles {
       const { id, type } = content.length === 0 ? file : await this.ports.store(content, path);
       changes.set(path, { ...file, id, type });
     };
-    for (let i = 0; i < unstored.length; i += STORED_AT_ONCE)
-      await Promise.all(unstored.slice(i, i + STORED_AT_ONCE).map(store));
+    await mapInBatches(unstored, store);
     const version = Math.max(0, ...this.heads.map((head) => head.version)) + 1;
     const next = withChanges(map, changes, version);
+    const layers = this.ports.storesLayers && this.missing.length === 0 ? this.layers : [];
+    const { top, bases } = planLayer(layers, this.map ?? map, next);
     const { id } = await this.ports.store(
-      Buffer.from(mapText(next, this.missing)),
+      Buffer.from(
+        mapText(
+          top,
+          this.missing,
+          bases.map((base) => base.id),
+        ),
+      ),
       "workspace.json",
     );
+    this.layers = [...bases, { ...top, id }];
     [this.map, this.head] = [next, { map: id, version }];
     const marks = callMarks.getStore();
     if (marks !== undefined) marks.facts = this.facts;

@@ -12,7 +12,6 @@ import { z } from "zod";
 import { HOME } from "./shell.ts";
 
 const PATH_LENGTH_MAX = 512;
-const REMOVED_KEPT = 1_000;
 
 export const isPath = (path: string): boolean =>
   path.length <= PATH_LENGTH_MAX &&
@@ -38,6 +37,7 @@ const storedSchema = z.object({
   entries: z.array(z.tuple([z.string().refine(isPath), entrySchema])),
   taken: z.array(z.tuple([z.string(), count])),
   missing: z.array(z.string()).default([]),
+  bases: z.array(z.string()).default([]),
 });
 
 export interface StoredFile {
@@ -67,24 +67,26 @@ export const REMOVED: Content = { kind: "removed" };
 export interface StoredMap extends WorkspaceMap {
   /** The ids of earlier maps that the store lacked when this one was written. */
   readonly missing: readonly string[];
+  /** The ids of the maps to which it adds its entries, oldest first. */
+  readonly bases: readonly string[];
 }
 
 export const mapText = (
   { entries, taken }: WorkspaceMap,
   missing: readonly string[] = [],
+  bases: readonly string[] = [],
 ): string =>
   JSON.stringify({
     entries: [...entries],
     taken: [...taken],
     ...(missing.length > 0 && { missing }),
+    ...(bases.length > 0 && { bases }),
   });
 
 /** Undefined if this is no map. Any request can set a fact, so its paths are checked too. */
 export function mapOf(json: unknown): StoredMap | undefined {
   const { data } = storedSchema.safeParse(json);
-  return (
-    data && { entries: new Map(data.entries), taken: new Map(data.taken), missing: data.missing }
-  );
+  return data && { ...data, entries: new Map(data.entries), taken: new Map(data.taken) };
 }
 
 /** M1 */
@@ -171,10 +173,6 @@ export function withChanges(
     ...entries,
     ...[...changes].map(([path, content]) => [path, { content, version, upload: 0 }] as const),
   ]);
-  const removed = [...all]
-    .filter(([, { content }]) => content.kind === "removed")
-    .sort(([, a], [, b]) => b.version - a.version);
-  for (const [path] of removed.slice(REMOVED_KEPT)) all.delete(path);
   return { entries: all, taken };
 }
 

@@ -1,8 +1,9 @@
 /** What a model gets of a workspace: its tools, and the words about them in its instructions. */
 
-import type { Json } from "@triad/protocol";
+import { getDefaults, type Json } from "@triad/protocol";
 import { z } from "zod";
 import { SKILLS_FOLDER } from "../authoring/agent-skills.ts";
+import type { AgentDefinition } from "../authoring/define.ts";
 import { defineTool, type ToolContext } from "../authoring/define-tool.ts";
 import type { Tool } from "../authoring/turn.ts";
 import type { WorkspaceDefinition } from "../authoring/workspace-fields.ts";
@@ -56,6 +57,11 @@ const SIMULATED =
   "There is no network, and nothing can be installed. It has the usual Unix tools, awk, jq, yq, xan, sqlite3, and python3 with its standard library. " +
   "`to-text FILE [SHEET]` prints a PDF, an Office document or a text in any encoding as UTF-8. A sheet comes as CSV.";
 
+const LIMITS =
+  "It lacks git, node, perl, pip, curl, zip, unzip, iconv, bc, patch, cmp, dd, xxd, the dot commands of sqlite3, and rare options. " +
+  "Python has zipfile and codecs, but no sqlite3, subprocess or threads. It opens files of up to 8 MiB: pass larger ones through stdin and stdout. " +
+  "A command that needs something missing fails, and changes no file.";
+
 const bashOf = (description: string): Tool =>
   defineTool({
     description,
@@ -81,14 +87,19 @@ const bashOf = (description: string): Tool =>
     },
   });
 const [SIMULATED_BASH, REAL_BASH] = [bashOf(`${RUNS} ${SIMULATED}`), bashOf(RUNS)];
+const SIMULATED_BASH_WITH_LIMITS = bashOf(`${RUNS} ${SIMULATED} ${LIMITS}`);
 
 /** An author's tool of the same name wins. */
-export function withWorkspaceTools(own: Tools, workspace: WorkspaceDefinition | undefined): Tools {
+export function withWorkspaceTools(own: Tools, agent: AgentDefinition): Tools {
+  const { workspace } = agent;
   if (workspace === undefined) return own;
   const { commands } = workspace;
+  const simulated = getDefaults(agent).describesShellLimits
+    ? SIMULATED_BASH_WITH_LIMITS
+    : SIMULATED_BASH;
   const ready: Tools = {
     ...FILE_TOOLS,
-    ...(commands === undefined ? {} : { bash: commands === true ? SIMULATED_BASH : REAL_BASH }),
+    ...(commands === undefined ? {} : { bash: commands === true ? simulated : REAL_BASH }),
   };
   const tools = { ...ready, ...own };
   for (const tool of Object.keys(ready)) runInOrder(tools[tool] as Tool);

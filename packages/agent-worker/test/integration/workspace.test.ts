@@ -373,7 +373,7 @@ test("an undo takes back what its effect has written", async () => {
 });
 
 test("above its limits, a workspace refuses the change and stays as it was", async () => {
-  const many = "echo changed > a; touch $(seq 1000)";
+  const many = "echo changed > a; touch $(seq 10000)";
   const large = ({ workspace }: Turn) =>
     workspace
       .write("large", new Uint8Array(100 * 2 ** 20))
@@ -389,7 +389,7 @@ test("above its limits, a workspace refuses the change and stays as it was", asy
   await chat.say("begin");
   expect(await outputOf(chat, "many")).toMatchObject({
     changed: [],
-    notKept: expect.stringContaining("100 MiB, and 1000 files"),
+    notKept: expect.stringContaining("100 MiB, and 10000 files"),
   });
   expect([await outputOf(chat, "large"), await outputOf(chat, "show")]).toEqual([
     "TRIAD_WORKSPACE_FULL",

@@ -114,6 +114,20 @@ const ROWS = {
     ],
     without: [false, "the provider gets their bytes as they are"],
   }),
+  storesWorkspaceChanges: defineRow({
+    "0.6": [
+      true,
+      "a [workspace](workspace.md#what-happens-to-the-files) stores only the paths that have changed",
+    ],
+    without: [false, "each change stores the list of all paths, which workers of 0.5.0 can read"],
+  }),
+  describesShellLimits: defineRow({
+    "0.6": [
+      true,
+      "the tool `bash` says what the [simulated shell](workspace.md#the-simulated-shell) lacks",
+    ],
+    without: [false, "the model learns that when a command fails"],
+  }),
   mcpScope: defineRow<"step" | "conversation">({
     "0.6": ["conversation", "an [MCP session](tools.md#sessions) lasts for its conversation"],
     without: ["step", "it lasts for a step"],

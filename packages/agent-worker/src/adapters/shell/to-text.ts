@@ -1,10 +1,11 @@
-/** The command `to-text` of the simulated shell, whose other tools read only UTF-8. */
+/** The command `to-text` of the simulated shell, whose other tools know only UTF-8. */
 
 import type { CommandOutput } from "../../authoring/workspace-types.ts";
 import { encodingOf } from "../../files/text-encoding.ts";
-import { joinSections, readSections } from "../converters/document-text.ts";
+import { joinSections, readSections, whyUnreadable } from "../converters/document-text.ts";
 import type { Section } from "../converters/section.ts";
 import { Unreadable } from "../converters/unreadable.ts";
+import { type Correction, fail, resolvePath } from "./tool-run.ts";
 
 /** Programs read the text, so the notes about it go to standard error. */
 type Output = Pick<CommandOutput, "stdout" | "stderr">;
@@ -49,3 +50,14 @@ export async function toText(bytes: Uint8Array, name: string | undefined): Promi
     stderr: listNotes(name === undefined ? sections : [section]),
   };
 }
+
+export const runToText: Correction = async ([path, name], run) => {
+  if (path === undefined || path === "--help") return fail(run, "usage: to-text FILE [SHEET]");
+  const { fs } = run.context;
+  if (!(await fs.exists(resolvePath(run, path))))
+    return fail(run, `${path}: No such file or directory`);
+  return toText(await fs.readFileBuffer(resolvePath(run, path)), name).then(
+    (output) => ({ ...output, exitCode: 0 }),
+    (error: unknown) => fail(run, `${path} can't be read, because ${whyUnreadable(error)}`),
+  );
+};

@@ -1,0 +1,129 @@
+/** Corrects `awk`: its options, and the variables and functions that it would ignore. */
+import { parseArgs } from "node:util";
+import { type Correction, readInputs, resolvePath, type ToolRun } from "../tool-run.ts";
+import { correctPattern } from "./patterns.ts";
+
+const OPTIONS = {
+  separator: { type: "string", short: "F" },
+  assign: { type: "string", short: "v", multiple: true },
+  file: { type: "string", short: "f" },
+} as const;
+/** Strings, regular expressions and comments. */
+const LITERAL = /"(?:\\.|[^\\"])*"|(?<=(?:^|[~(,!&|;{}\n])\s*)\/(?:\\.|[^\\/\n])+\/|#.*/g;
+const IGNORED =
+  /\b(?:RS|FPAT|FIELDWIDTHS|IGNORECASE|CONVFMT)(?=\s*=)|\b(?:PROCINFO|ARGIND|BEGINFILE|ENDFILE)\b/;
+const FUNCTIONS =
+  `if else while for do in return exit print printf getline length substr index split sub gsub match
+  gensub tolower toupper sprintf int sqrt sin cos atan2 log exp rand srand close fflush`.split(
+    /\s+/,
+  );
+/** `print > $1 ".csv"`, of which just-bash takes only the first part for the name. */
+const JOINED_TARGET = /(\bprintf?\b(?:[^;{}\n>()]|\([^()]*\))*>>?)([^;}\n]+)/g;
+
+export const correctAwk: Correction = async (args, run) => {
+  const { values, positionals, tokens } = parseArgs({
+    args: [...args],
+    options: OPTIONS,
+    strict: false,
+    tokens: true,
+  });
+  const unknown = tokens.find((token) => token.kind === "option" && !(token.name in OPTIONS));
+  if (unknown !== undefined) return run.runOriginal(args);
+  const program =
+    typeof values.file === "string"
+      ? await run.context.fs.readFile(resolvePath(run, values.file))
+      : positionals.shift();
+  if (program === undefined) return run.runOriginal(args);
+
+  const assignments = [
+    ...(values.separator === undefined ? [] : [`FS=${values.separator}`]),
+    ...(values.assign ?? []).map(String),
+  ];
+  const isAssignment = (word = ""): boolean => /^[a-z_]\w*=/i.test(word);
+  while (isAssignment(positionals[0])) assignments.push(positionals.shift() as string);
+  if (positionals.some(isAssignment)) run.refuse("this awk takes no variable between its files");
+  // `-v` sets none of awk's own variables.
+  const own = assignments.filter(
+    (one) => /^(?:O?FS|ORS|OFMT|SUBSEP)=/.test(one) || IGNORED.test(one),
+  );
+  const begin = own
+    .map((one) => `BEGIN {${one.replace(/\\?"/g, '\\"').replace("=", '="')}"}\n`)
+    .join("");
+  const options = assignments.filter((one) => !own.includes(one)).flatMap((one) => ["-v", one]);
+  const files = positionals.map((file) => (file === "-" ? "/dev/stdin" : file));
+  const result = await run.runOriginal([
+    ...options,
+    correctProgram(begin + program, run),
+    ...files,
+  ]);
+  if (/%\d*\.\d\d|OFMT/.test(begin + program)) return result;
+  return { ...result, stdout: roundComputed(result.stdout, () => `${args} ${readInputs(run)}`) };
+};
+
+function correctProgram(program: string, run: ToolRun): string {
+  const literals: string[] = [];
+  const code = correctConstants(program).replace(LITERAL, (literal) =>
+    literal.startsWith("#") ? "" : `"${literals.push(literal) - 1}"`,
+  );
+  const called = [...code.matchAll(/\b([a-z_]\w*)\(/gi)].map(([, name = ""]) => name);
+  const isKnown = (name: string): boolean =>
+    FUNCTIONS.includes(name) || new RegExp(`func(?:tion)?\\s+${name}\\b`).test(code);
+  const lacking = IGNORED.exec(code)?.[0] ?? called.find((name) => !isKnown(name));
+  if (lacking !== undefined) run.refuse(`this awk lacks ${lacking}. Use python3`);
+  if (/\bmatch\([^(),]*,[^(),]*,/.test(code))
+    run.refuse("this awk lacks the third argument of match. Use python3");
+  return correctLength(code)
+    .replace(JOINED_TARGET, "$1($2)")
+    .replace(/"(\d+)"/g, (_whole, place: string) => {
+      const literal = literals[Number(place)] ?? "";
+      return literal.startsWith("/") ? correctPattern(literal, run) : literal;
+    });
+}
+
+function correctConstants(program: string): string {
+  return (
+    program
+      // A separator of one character is no pattern.
+      .replace(/\bFS\s*=\s*(?:OFS\s*=\s*)?"([|.*+?$()])"/g, '$&; _separator=FS; FS="[$1]"')
+      .replace(/\bFS\b(?!\s*=|; FS=)/g, (name, _at, all: string) =>
+        all.includes("_separator") ? "_separator" : name,
+      )
+      // A longer one is.
+      .replace(
+        /(\bsplit\([^()"]*,\s*)"([^"\\]*[[|+*][^"\\]*)"/g,
+        (whole, before: string, pattern: string) =>
+          pattern.length === 1 ? whole : `${before}/${pattern.replaceAll("/", "\\/")}/`,
+      )
+      // A string of digits is compared as a text, so "01" is not "1".
+      .replace(
+        /([=!])=\s*"(\d+)"/g,
+        (_whole, sign: string, digits: string) => `${sign === "!" ? "!" : ""}~ /^${digits}$/`,
+      )
+  );
+}
+
+/** It gives 0 for an array, and without an argument. */
+function correctLength(code: string): string {
+  const isArray = (name: string): boolean =>
+    new RegExp(`\\b${name}\\s*\\[|split\\([^,]*,\\s*${name}\\b`).test(code);
+  const functions = new Set<string>();
+  const counted = code
+    .replace(/\blength\b(?!\s*\()/g, "length($$0)")
+    .replace(/\blength\(\s*(\w+)\s*\)/g, (whole, name: string) => {
+      if (!isArray(name)) return whole;
+      functions.add(`function _count_${name}() {_n = 0; for (_key in ${name}) _n++; return _n}`);
+      return `_count_${name}()`;
+    });
+  return [...functions, counted].join("\n");
+}
+
+/** awk turns a computed number into a text of 6 digits. This one gives up to 17. */
+function roundComputed(output: string, readGiven: () => string): string {
+  let given: ReadonlySet<string> | undefined;
+  return output.replace(/\b\d{1,6}\.(\d{10,})\b/g, (number, fraction: string) => {
+    given ??= new Set(readGiven().match(/\d{10,}/g));
+    return number.length < 16 || given.has(fraction)
+      ? number
+      : String(Number(Number(number).toPrecision(6)));
+  });
+}

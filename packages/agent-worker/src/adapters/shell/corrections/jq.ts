@@ -1,0 +1,52 @@
+/** Corrects `jq` and `yq`. They change or delete only at plain paths, and misread all others. */
+import { type Correction, readInputs, type ToolRun } from "../tool-run.ts";
+
+/** jq quotes each string. */
+const CSV = String.raw`(map(if type == "string" then "\"" + (split("\"") | join("\"\"")) + "\"" elif . == null then "" else tostring end) | join(","))`;
+const STRING = /"(?:\\.|[^\\"])*"/g;
+const ASSIGN = String.raw`\s*(?:[|+*%-]|//?)?=(?!=)`;
+/** After parentheses or a slice. */
+const COMPLEX_ASSIGNMENT = new RegExp(String.raw`(?:\)|:-?\d*\])[\w.[\]"?]*${ASSIGN}`);
+const COMPLEX_PATH = /\b(?:del|path|pick)\([^()]*(?:\(|\[\]\??\s*[^\s)]|\.\.)|\bdel\([^()]*[,|:]/;
+const NESTED_ASSIGNMENT = new RegExp(
+  String.raw`(?<=(?:^|[|(]|\bthen|\belse)\s*)((?:\.\w+)+)\.\w+${ASSIGN}`,
+  "g",
+);
+
+export const correctJq: Correction = async (args, run) => {
+  const isValue = (i: number): boolean => /^--arg/.test(args[i - 2] ?? "");
+  const result = await run.runOriginal(
+    args.map((arg, i) => (isValue(i) ? arg : correctFilter(arg, run))),
+  );
+  const long = new Set(result.stdout.match(/(?<![\d.])\d{16,}/g));
+  const given = long.size === 0 ? [] : (readInputs(run).match(/(?<![\d."])\d{16,}/g) ?? []);
+  if (given.some((digits) => !long.has(digits) && long.has(String(Number(digits)))))
+    run.refuse(`this ${run.name} rounds numbers of more than 15 digits. Use python3`);
+  return result;
+};
+
+function correctFilter(filter: string, { name, refuse }: ToolRun): string {
+  const strings: string[] = [];
+  const code = filter
+    .replace(STRING, (text) => `"${strings.push(text) - 1}"`)
+    .replace(
+      /\bdel\(([\w.]+(?:\s*,\s*[\w.]+)+)\)/g,
+      (_whole, paths: string) => `(del(${paths.replaceAll(",", ") | del(")}))`,
+    )
+    .replace(/\bdel\(([\w.]+\[\])([\w.]+)\)/g, "($1 |= del($2))")
+    .replace(NESTED_ASSIGNMENT, (whole, parent: string) => createParents(parent) + whole);
+  if (COMPLEX_ASSIGNMENT.test(code) || COMPLEX_PATH.test(code))
+    refuse(
+      `this ${name} takes only plain paths in del, path and assignments. Write .list |= map(…), or use python3`,
+    );
+  return code.replace(/"(\d+)"|@csv\b(?!\s*")/g, (_whole, place?: string) =>
+    place === undefined ? CSV : (strings[Number(place)] ?? ""),
+  );
+}
+
+/** `.a.b = 1` would leave `a` empty if it is missing. */
+function createParents(path: string): string {
+  return path === ""
+    ? ""
+    : `${createParents(path.slice(0, path.lastIndexOf(".")))}${path} = (${path} // {}) | `;
+}

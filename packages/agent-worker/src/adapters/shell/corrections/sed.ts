@@ -1,0 +1,54 @@
+/** Corrects `sed`: its backups, its classes of characters, and what it would misread. */
+import { parseArgs } from "node:util";
+import { type Correction, resolvePath, type ToolRun } from "../tool-run.ts";
+import { correctPattern, expandHighBytes } from "./patterns.ts";
+
+const OPTIONS = {
+  expression: { type: "string", short: "e" },
+  file: { type: "string", short: "f" },
+} as const;
+const SUBSTITUTION =
+  /(?<![a-zA-Z\\])s([^\w\s\\])((?:\\.|(?!\1)[^\\\n])*)\1((?:\\.|(?!\1)[^\\\n])*)\1/gs;
+const ADDRESS = String.raw`(?:\+?\d+|\$|/(?:\\.|[^\\/\n])*/)`;
+const RANGE_CHANGE = new RegExp(String.raw`(?:^|[;{\n])\s*${ADDRESS}\s*,\s*${ADDRESS}\s*c`);
+
+export const correctSed: Correction = async (given, run) => {
+  let suffix = "";
+  const args = given.map((arg) => {
+    const [, flags = "", rest] = /^(?:-([nErsz]*)i|--in-place=)(.*)$/s.exec(arg) ?? [];
+    suffix = rest ?? suffix;
+    return rest === undefined ? arg : `-${flags}i`;
+  });
+  const {
+    tokens,
+    positionals: files,
+    values,
+  } = parseArgs({ args, options: OPTIONS, strict: false, tokens: true });
+  const options = tokens.flatMap((token) => {
+    if (token.kind !== "option") return [];
+    if (token.name === "expression") return ["-e", correctScript(token.value ?? "", run)];
+    return token.name === "file" ? ["-f", token.value ?? ""] : [token.rawName];
+  });
+  const script = (values.expression ?? values.file) === undefined ? files.shift() : undefined;
+  if (script !== undefined) options.push("-e", correctScript(script, run));
+  const { fs } = run.context;
+  for (const path of suffix === "" ? [] : files.map((file) => resolvePath(run, file)))
+    if (await fs.exists(path)) await fs.cp(path, path + suffix);
+  return run.runOriginal([...options, ...files]);
+};
+
+function correctScript(script: string, run: ToolRun): string {
+  // For lines with numbers, changing the first one and deleting the others is the same.
+  const simple = script.replace(/^(\d+),(\d+|\$)\s*c/, "$1,$2{$1!d;}\n$1c");
+  if (RANGE_CHANGE.test(simple))
+    run.refuse("this sed repeats the text of `c` for each line of a range. Use python3");
+  return expandHighBytes(simple)
+    .replace(/^\/(?:\\.|[^\\/\n])*\//, (address) => correctPattern(address, run))
+    .replace(SUBSTITUTION, (_whole, delimiter: string, pattern: string, replacement: string) => {
+      if (replacement.match(/\\./g)?.some((escaped) => /[ULulx]/.test(escaped)))
+        run.refuse(
+          "this sed lacks \\U, \\L, \\u, \\l and \\x in a replacement. Use awk or python3",
+        );
+      return ["s", correctPattern(pattern, run), replacement, ""].join(delimiter);
+    });
+}

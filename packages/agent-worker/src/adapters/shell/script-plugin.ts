@@ -1,0 +1,144 @@
+/**
+ * Corrects the interpreter of just-bash, by changing each script before it runs:
+ *
+ * - `read` and `mapfile` give each byte as a character, so "ü" would be written as "Ã¼".
+ * - Each executable file runs as bash, whatever its `#!` line says.
+ * - A missing program would go unnoticed if its errors are redirected.
+ * - Arithmetic has 53 bits instead of 64.
+ */
+import { posix } from "node:path";
+import {
+  type Command,
+  type CommandNode,
+  decodeBytesToUtf8,
+  defineCommand,
+  parse,
+  type ResolvedCommandContext,
+  type SimpleCommandNode,
+  type StatementNode,
+  type TransformPlugin,
+  unsafeBytesFromLatin1,
+  type WordNode,
+} from "just-bash";
+import { succeed, type ToolRun } from "./tool-run.ts";
+
+/** Programs that most machines have, and just-bash lacks. */
+const MISSING =
+  "bc cmp dd dos2unix gawk git iconv node patch perl realpath shuf truncate unzip xxd zip".split(
+    " ",
+  );
+
+const decode = (text: string): string => decodeBytesToUtf8(unsafeBytesFromLatin1(text));
+
+export const SCRIPT_HELPERS: readonly Command[] = [
+  // These two end with the status in their first argument.
+  defineCommand("_decode_variables", async ([status, ...names], { env, assignShellVariable }) => {
+    for (const name of names) {
+      const value = env.get(name) ?? "";
+      if (decode(value) !== value) await assignShellVariable?.(name, decode(value));
+    }
+    return { ...succeed(), exitCode: Number(status) };
+  }),
+  defineCommand("_decode_items", async ([status, name = "", ...items], { assignShellVariable }) => {
+    for (const [i, item] of items.entries())
+      if (decode(item) !== item) await assignShellVariable?.(name, decode(item), String(i));
+    return { ...succeed(), exitCode: Number(status) };
+  }),
+  defineCommand("_interpreter", async ([path = ""], context) =>
+    succeed(await findInterpreter(path, context)),
+  ),
+];
+
+/** Empty for a script of the shell itself, and for anything that is no executable file. */
+async function findInterpreter(name: string, { fs, cwd }: ResolvedCommandContext): Promise<string> {
+  const path = fs.resolvePath(cwd, name);
+  if (!name.includes("/") || !(await fs.exists(path))) return "";
+  const { isFile, mode } = await fs.stat(path);
+  if (!isFile || (mode & 0o100) === 0) return "";
+  const script = await fs.readFile(path);
+  const [, program = "sh", options = ""] =
+    /^#! *(?:\S*\/env +(?:-S +)?)?(\S+)(.*)/.exec(script) ?? [];
+  // A script that just-bash starts by itself does not pass this plugin.
+  if (program.endsWith("sh"))
+    return /(?:\.py|\bread|mapfile|readarray)\b/.test(script) ? "bash" : "";
+  return posix.basename(program).replace(/^python3\..*/, "python3") + options;
+}
+
+export function createScriptPlugin(refuse: ToolRun["refuse"]): TransformPlugin {
+  const visit = (node: unknown): void => {
+    if (typeof node !== "object" || node === null) return;
+    for (const child of Object.values(node)) visit(child);
+    const { type, value } = node as { type?: string; value?: unknown };
+    if (type === "Statement") correctStatement(node as StatementNode);
+    if (type === "ArithNumber" && Number(value) >= Number.MAX_SAFE_INTEGER)
+      refuse("this shell computes only with numbers below 2^53. Use python3");
+  };
+  return {
+    name: "triad",
+    transform({ ast }) {
+      visit(ast);
+      return { ast };
+    },
+  };
+}
+
+const parseCommand = (text: string): CommandNode =>
+  parse(text).statements[0]?.pipelines[0]?.commands[0] as CommandNode;
+
+function readLiteral(word: WordNode | null): string {
+  const [part] = word?.parts.length === 1 ? word.parts : [];
+  return part?.type === "Literal" ? part.value : "";
+}
+
+/** `read a` becomes `{ read a && _decode_variables 0 a || _decode_variables 1 a; }`. */
+function addDecoding(command: SimpleCommandNode, mayFail: boolean): CommandNode {
+  const words = command.args.map(readLiteral);
+  const names = words.filter((word) => /^[a-z_]\w*$/i.test(word));
+  const array =
+    readLiteral(command.name) === "read"
+      ? words.find((_word, i) => /^-\w*a$/.test(words[i - 1] ?? ""))
+      : (names.at(-1) ?? "MAPFILE");
+  const decodeWith = (status: number): string =>
+    array
+      ? `/bin/_decode_items ${status} ${array} "\${${array}[@]}"`
+      : `/bin/_decode_variables ${status} REPLY ${names.join(" ")}`;
+  // Otherwise `set -e` would end the script within the group.
+  const end = mayFail ? " && :" : "";
+  const group = parseCommand(`{ : && ${decodeWith(0)} || ${decodeWith(1)}${end}; }`);
+  if (group.type === "Group") group.body[0]?.pipelines[0]?.commands.fill(command);
+  return group;
+}
+
+function correctStatement({ pipelines }: StatementNode): void {
+  for (const pipeline of pipelines) {
+    const mayFail = pipeline.negated || pipeline !== pipelines.at(-1);
+    pipeline.commands = pipeline.commands.map((command) => correctCommand(command, mayFail));
+  }
+}
+
+function correctCommand(command: CommandNode, mayFail: boolean): CommandNode {
+  if (command.type !== "SimpleCommand") return command;
+  if (["read", "mapfile", "readarray"].includes(readLiteral(command.name)))
+    return addDecoding(command, mayFail);
+  if (command.redirections.length > 0 && MISSING.includes(readLiteral(command.name))) {
+    const report = parseCommand(`/bin/_missing ${readLiteral(command.name)}`) as SimpleCommandNode;
+    return { ...report, redirections: command.redirections };
+  }
+  addInterpreter(command);
+  return command;
+}
+
+/** `./a.py x` becomes `$(_interpreter ./a.py) ./a.py x`. */
+function addInterpreter(command: SimpleCommandNode): void {
+  const { name } = command;
+  const words = JSON.stringify(name);
+  const mayBePath =
+    words.includes("/") ||
+    (words.includes("ParameterExpansion") && !words.includes("Substitution"));
+  if (name === null || !mayBePath || words.includes('"/usr/bin/')) return;
+  const body = parse("/bin/_interpreter");
+  const lookup = body.statements[0]?.pipelines[0]?.commands[0] as SimpleCommandNode;
+  lookup.args = [name];
+  command.name = { type: "Word", parts: [{ type: "CommandSubstitution", body, legacy: false }] };
+  command.args = [name, ...command.args];
+}

@@ -1,0 +1,189 @@
+/**
+ * The files of the simulated shell, in memory. Until a file is written, it holds only a reference
+ * to its content. So listing, copying and moving it load nothing.
+ */
+import { hash, randomUUID } from "node:crypto";
+import { posix } from "node:path";
+import { type FileContent, type FsStat, InMemoryFs } from "just-bash";
+import { HOME, type ShellEnd, type ShellFile, type ShellOrder } from "../../workspace/shell.ts";
+import { ESCAPED_MARK, escapeBytes, restoreBytes, toBuffer } from "./escaped-bytes.ts";
+import { PYTHON_FILE_BYTES_MAX, TOO_LARGE_FOR_PYTHON } from "./python-main.ts";
+import { toolRuns } from "./tool-run.ts";
+
+type Encoding = Parameters<InMemoryFs["readFile"]>[1];
+
+/** A reference is this, and then a SHA-256. */
+const REFERENCE = randomUUID();
+const REFERENCE_BYTES = REFERENCE.length + 64;
+const OUTPUTS = ["/dev/stdout", "/dev/stderr"];
+/** These skip a byte order mark. */
+export const DATA_TOOLS: readonly string[] = ["jq", "yq", "xan", "rg", "html-to-markdown"];
+
+export class ShellFiles extends InMemoryFs {
+  private readonly order: ShellOrder;
+  private readonly load: (sha256: string) => Promise<Uint8Array>;
+  private readonly refuse: (why: string) => never;
+  private readonly sizes: ReadonlyMap<string | undefined, number | undefined>;
+  private readonly loaded = new Map<string, Uint8Array>();
+  private readonly hardLinks = new Set<string>();
+
+  constructor(order: ShellOrder, load: ShellFiles["load"], refuse: ShellFiles["refuse"]) {
+    super();
+    this.order = order;
+    this.load = load;
+    this.refuse = refuse;
+    this.sizes = new Map(order.files.map(({ sha256, size }) => [sha256, size]));
+    for (const folder of [HOME, "/tmp"]) this.mkdirSync(folder);
+    for (const { path, sha256, isExecutable } of order.files) {
+      const mode = isExecutable === true ? 0o755 : 0o644;
+      if (sha256 === undefined) this.mkdirSync(`${HOME}/${path}`, { recursive: true });
+      else this.writeFileSync(`${HOME}/${path}`, REFERENCE + sha256, "utf8", { mode });
+    }
+  }
+
+  override async readFileBuffer(path: string): Promise<Uint8Array> {
+    const run = toolRuns.getStore();
+    if (path === "/dev/zero") this.refuse("this shell has no /dev/zero");
+    if (path === "/dev/stdin" && run !== undefined) return run.readStdin();
+    const bytes = run?.devices.get(path) ?? (await this.readContent(path));
+    if (run?.name.startsWith("python") && bytes.length > PYTHON_FILE_BYTES_MAX)
+      this.refuse(TOO_LARGE_FOR_PYTHON);
+    if (run?.takesBytes) return bytes;
+    const escaped = escapeBytes(bytes);
+    const skipsMark =
+      DATA_TOOLS.includes(run?.name ?? "") && escaped.toString("utf8", 0, 3) === ESCAPED_MARK;
+    if (run?.name === "awk" || run?.name === "jq") run.texts.set(path, escaped.toString());
+    return skipsMark ? escaped.subarray(3) : escaped;
+  }
+
+  override writeFile(path: string, content: FileContent, options?: Encoding): Promise<void> {
+    return this.write(path, encodeContent(content, options), false);
+  }
+
+  override appendFile(path: string, content: FileContent, options?: Encoding): Promise<void> {
+    return this.write(path, encodeContent(content, options), true);
+  }
+
+  override async stat(path: string): Promise<FsStat> {
+    return this.correctSize(path, await super.stat(path));
+  }
+
+  override async lstat(path: string): Promise<FsStat> {
+    return this.correctSize(path, await super.lstat(path));
+  }
+
+  override async mkdir(...[path, options]: Parameters<InMemoryFs["mkdir"]>): Promise<void> {
+    await this.checkParent(path);
+    return super.mkdir(path, options);
+  }
+
+  override async cp(...[from, to, options]: Parameters<InMemoryFs["cp"]>): Promise<void> {
+    // A copy onto a file writes into that file.
+    if ((await this.find(from))?.isFile && (await this.exists(to)))
+      return this.write(to, await this.readContent(from), false);
+    await this.checkParent(to);
+    return super.cp(from, to, options);
+  }
+
+  override async mv(from: string, to: string): Promise<void> {
+    await this.checkParent(to);
+    const target = await this.find(to);
+    if (
+      target?.isDirectory &&
+      ((await super.lstat(from)).isFile || (await this.readdir(to)).length > 0)
+    )
+      throw new Error(`ENOTEMPTY: directory not empty, rename '${to}'`);
+    if (target?.isFile && from !== to && (await super.lstat(from)).isFile) await this.rm(to);
+    return super.mv(from, to);
+  }
+
+  override link(from: string, to: string): Promise<void> {
+    this.hardLinks.add(from).add(to);
+    return super.link(from, to);
+  }
+
+  /** The workspace after the command. */
+  async collect(): Promise<Pick<ShellEnd, "files" | "contents" | "others">> {
+    const paths = this.getAllPaths().filter((path) => path.startsWith(`${HOME}/`));
+    if (paths.length > this.order.filesMax) return { files: "too large" };
+    const files: ShellFile[] = [];
+    const others: string[] = [];
+    const contents = new Map<string, Uint8Array>();
+    for (const whole of paths) {
+      const path = whole.slice(HOME.length + 1);
+      const { isFile, isDirectory, mode } = await super.lstat(whole);
+      if (isDirectory) files.push({ path });
+      else if (!isFile) others.push(path);
+      else {
+        const content = await super.readFileBuffer(whole);
+        const sha256 = readReference(content) ?? hash("sha256", content, "hex");
+        if (!this.sizes.has(sha256)) contents.set(sha256, content);
+        files.push({ path, sha256, isExecutable: (mode & 0o100) !== 0 });
+      }
+    }
+    const bytes = [...contents.values()].reduce((sum, { length }) => sum + length, 0);
+    return bytes > this.order.bytesMax ? { files: "too large" } : { files, contents, others };
+  }
+
+  private async find(path: string): Promise<FsStat | undefined> {
+    return (await this.exists(path)) ? super.stat(path) : undefined;
+  }
+
+  private async readContent(path: string): Promise<Buffer> {
+    const stored = await super.readFileBuffer(path);
+    const sha256 = readReference(stored);
+    if (sha256 === undefined) return toBuffer(stored);
+    const content = this.loaded.get(sha256) ?? (await this.load(sha256));
+    this.loaded.set(sha256, content);
+    return toBuffer(content);
+  }
+
+  /** Unlike that of just-bash, it follows a link, keeps the mode, and replaces no folder. */
+  private async write(path: string, bytes: Buffer, appends: boolean): Promise<void> {
+    if (path === "/dev/null") return;
+    const devices = toolRuns.getStore()?.devices;
+    if (devices !== undefined && OUTPUTS.includes(path)) {
+      devices.set(path, Buffer.concat([(appends && devices.get(path)) || Buffer.alloc(0), bytes]));
+      return;
+    }
+    const before = await this.find(path);
+    if (before?.isDirectory) throw new Error(`EISDIR: is a directory, open '${path}'`);
+    if (before === undefined) await this.checkParent(path);
+    const target = await this.followLinks(path);
+    if (this.hardLinks.has(target)) this.refuse("this shell can't write through a hard link");
+    const content =
+      appends && before ? Buffer.concat([await this.readContent(target), bytes]) : bytes;
+    this.writeFileSync(target, content, undefined, { mode: before?.mode ?? 0o644 });
+  }
+
+  private async followLinks(path: string): Promise<string> {
+    if (await this.exists(path)) return this.realpath(path);
+    return posix.join(await this.followLinks(posix.dirname(path)), posix.basename(path));
+  }
+
+  /** Missing folders are made, but not below a file. */
+  private async checkParent(path: string): Promise<void> {
+    const parent = await this.find(posix.dirname(path));
+    if (parent === undefined) return this.checkParent(posix.dirname(path));
+    if (!parent.isDirectory) throw new Error(`ENOTDIR: not a directory, open '${path}'`);
+  }
+
+  private async correctSize(path: string, stat: FsStat): Promise<FsStat> {
+    if (!stat.isFile || stat.size !== REFERENCE_BYTES) return stat;
+    return {
+      ...stat,
+      size: this.sizes.get(readReference(await super.readFileBuffer(path))) ?? stat.size,
+    };
+  }
+}
+
+function readReference(content: Uint8Array): string | undefined {
+  const text = content.length === REFERENCE_BYTES ? toBuffer(content).toString() : "";
+  return text.startsWith(REFERENCE) ? text.slice(REFERENCE.length) : undefined;
+}
+
+function encodeContent(content: FileContent, options: Encoding): Buffer {
+  const encoding = (typeof options === "string" ? options : options?.encoding) ?? "utf8";
+  const bytes = typeof content === "string" ? Buffer.from(content, encoding) : toBuffer(content);
+  return toolRuns.getStore()?.takesBytes ? bytes : restoreBytes(bytes);
+}
