@@ -27,7 +27,7 @@ const archiveOf = (release: string): string =>
   join(root, `test/released/packages-${release}.tar.zst`);
 
 /** Packages that a release imports, and this version does not. packages/testkit installs them. */
-const DROPPED = ["s3mini"];
+const DROPPED = ["@ai-sdk/mcp", "chardet", "read-excel-file", "s3mini"];
 
 export type Version = "released" | "current";
 
@@ -59,7 +59,7 @@ export class Installation implements Disposable {
     }
     // The archives leave out the table of words, which has 4 MB.
     symlinkSync(join(root, "packages/protocol/data"), join(this.#packages, "protocol/data"));
-    mkdirSync(join(this.folder, "node_modules"));
+    mkdirSync(join(this.folder, "node_modules/@ai-sdk"), { recursive: true });
     symlinkSync(join(root, "node_modules/.pnpm"), join(this.folder, "node_modules/.pnpm"));
     for (const name of DROPPED)
       symlinkSync(
