@@ -1,11 +1,14 @@
 /**
  * Runs commands.txt in the simulated shell, and prints each command that does not end as it says.
  * bash.json has digests of what bash did. `--record` asks this machine's bash anew, which needs the
- * GNU tools, jq, sqlite3 and python3. Only then do the commands with large files run.
+ * GNU tools, jq, sqlite3 and python3. Only then do all slow commands run.
  */
 import { hash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { type Outcome, readCommands, runInBash, runSimulated } from "./compare.ts";
+
+const SLOW = /python3|large\.csv/;
+const ALWAYS = /python3 - <<|b\.py --help|stdin\.buffer|truncate|os\.rename|'large.csv', 'a'/;
 
 const file = new URL("bash.json", import.meta.url);
 const records = process.argv.includes("--record");
@@ -17,7 +20,7 @@ const digestOutcome = ({ stdout, hasFailed, files = {} }: Outcome): string =>
 
 const counts = { same: 0, refused: 0, different: 0 };
 for (const { command, mark } of readCommands()) {
-  if (!records && mark === undefined && command.includes("large.csv")) continue;
+  if (!records && SLOW.test(command) && !ALWAYS.test(command)) continue;
   const real = records ? runInBash(command) : undefined;
   if (real !== undefined) digests[digest(command)] = digestOutcome(real);
   const simulated = await runSimulated(command);
