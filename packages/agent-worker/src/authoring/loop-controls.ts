@@ -56,6 +56,8 @@ export interface StepChanges extends Optional<ModelSettings> {
   /** The same as `outputTokensMax`. */
   readonly maxOutputTokens?: number | undefined;
   readonly instructions?: string | undefined;
+  /** The earlier name of `instructions` in the AI SDK. */
+  readonly system?: string | undefined;
   readonly messages?: readonly ModelMessage[] | undefined;
 }
 

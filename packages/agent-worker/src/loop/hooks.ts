@@ -35,6 +35,7 @@ const changesSchema = z.looseObject({
     .optional(),
   activeTools: z.array(z.string().transform(shortenToolName)).optional(),
   instructions: z.string().optional(),
+  system: z.string().optional(),
   messages: z.array(z.unknown()).min(1).optional(),
 });
 
@@ -75,7 +76,8 @@ export async function runPrepareStep(
     model,
     toolChoice,
     activeTools,
-    instructions: newInstructions,
+    system,
+    instructions: newInstructions = system,
     messages: newMessages,
     maxOutputTokens,
     ...rest

@@ -6,6 +6,10 @@
  * The calls of the model and of the tools are recorded. After a crash or an approval, the round
  * runs again from its beginning, and gets the recorded results.
  *
+ * A tool that needs an approval suspends the step inside `runTools`, and its worker is free.
+ *
+ * `dispatch` is what the coordinator has sent with the step. `generation` makes and records calls.
+ *
  * - R1: A round's messages never have a call without its result.
  * - R2: A tool's call is known by the response that asked for it. After an undo, the model is asked
  *   anew, and its calls are new ones.
@@ -51,7 +55,10 @@ import { joinServerInstructions } from "./server-notes.ts";
 export interface RoundResult {
   /** What the round adds to the conversation. */
   readonly messages: readonly ConversationMessage[];
-  /** Another round follows a `round` and a `summary`. Only the first counts towards `roundsMax`. */
+  /**
+   * Another round follows a `round` and a `summary`. A `summary` does not count towards
+   * `roundsMax`.
+   */
   readonly next:
     | { readonly kind: "round" | "summary" }
     | { readonly kind: "handoff"; readonly to: string; readonly input: Json | undefined }
@@ -61,6 +68,7 @@ export interface RoundResult {
 /** @param ownTools the agent's tools, without those for other agents */
 export async function runRound(context: RoundContext, ownTools: ToolSet): Promise<RoundResult> {
   const { turn, dispatch, agent, team, generation, memberRound, loadHistory } = context;
+  // The two callbacks run with the tools, so after `modelCall` and its `record` exist.
   const tools: ToolSet = {
     ...bindToolSearch(shortenToolNames(ownTools), () => record.searchable),
     ...createAgentTools(agent, team, turn, (id) => getEffectId(modelCall, id)),
@@ -176,10 +184,12 @@ async function finishWithTools(
     agent.stopWhen &&
     (await runStopWhen(agent.stopWhen, findOwnRounds(history, dispatch), messages, toolResults));
   if (stop === undefined) return { messages, next: { kind: "round" } };
+  // A condition such as a number of rounds has no result to end with, so the model must answer.
   if (stop === "without a call")
     return { messages: requireAnswer(messages), next: { kind: "round" } };
 
   const output = await parseStopResult(agent, stop.value);
+  // Clients that have streamed a text would not show the output after it.
   if (isStreamed(agent, generation) && response.text !== "")
     generation.emit(`\n\n${textOf(output as Json)}`);
   return { messages, next: { kind: "finish", output } };

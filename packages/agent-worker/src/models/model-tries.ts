@@ -151,7 +151,7 @@ export class ModelTries<T, Cut> implements ModelState {
       this.candidates.set(form, { ...candidate, onAccepted: adapters.onAccepted });
       this.tries.push({ form, waitedMs });
     } catch (error) {
-      const failure = silence.failure ?? classifyFailure(error);
+      const failure = silence.failure ?? classifyFailure(error, this.waiting === "allowed");
       if (failure === undefined || ports.signal().aborted || this.call.mayRepeat?.(error) === false)
         throw error;
       await this.noteFailure({ form, waitedMs, isShown, failure }, error as TriadError, adapters);

@@ -30,6 +30,8 @@ export interface Failure {
   readonly isCertain?: boolean;
 }
 
+export const WEB_PAGE = "the endpoint answered with a web page";
+
 const REFUSED: ReadonlySet<unknown> = new Set([400, 413, 415, 422]);
 const OVERLOADED: ReadonlySet<unknown> = new Set([429, 503, 529]);
 
@@ -44,8 +46,11 @@ const NO_ACCESS =
   /credit balance|insufficient (?:credit|balance|funds)|api key (?:not valid|expired)/i;
 const BROKEN_STREAM = /without a finish reason|server.*error/i;
 
-/** Undefined if the error is not the model's, such as a spent budget or the end of the step. */
-export function classifyFailure(error: unknown): Failure | undefined {
+/**
+ * Undefined if the error is not the model's, such as a spent budget or the end of the step.
+ * @param mayWait the task waits for this service, if the cluster has ever reached it
+ */
+export function classifyFailure(error: unknown, mayWait = false): Failure | undefined {
   if (!(error instanceof TriadError) || !error.code.startsWith("TRIAD_MODEL_")) return undefined;
   if (error.code !== "TRIAD_MODEL_FAILED") return { kind: "lasting", isCertain: true };
   const details = (error.details ?? {}) as Readonly<Record<string, unknown>>;
@@ -59,6 +64,8 @@ export function classifyFailure(error: unknown): Failure | undefined {
   if (NO_ACCESS.test(words)) return { kind: "lasting", isCertain: true };
   if (REFUSED.has(status) || isBadSummary === true) return { kind: "refused" };
   if (cutShort === "filter" || isUnsupported === true) return { kind: "refused", isCertain: true };
+  // From an address that has worked, a web page is a notice of maintenance.
+  if (mayWait && words.includes(WEB_PAGE)) return { kind: "away" };
   if (retryable === false) return { kind: "lasting" };
 
   const retryAfterMs =
