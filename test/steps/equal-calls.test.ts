@@ -1,4 +1,6 @@
 /** Calls of the same tool with the same input: approvals, `once`, and repeats after a time-out. */
+
+import { setTimeout as pause } from "node:timers/promises";
 import { defineAgent, defineTeam, defineTool } from "triad";
 import { testConversation } from "triad/testing";
 import { describe, expect, test } from "vitest";
@@ -232,4 +234,27 @@ test.each([
   [{ team: { defaults: "0.7" } }, 'knows "0.6"'],
 ])("a team with %j is refused", (setup, message) => {
   expect(() => openShop([], setup)).toThrow(message);
+});
+
+test("the second of two open approvals names the first, and then its payment", async () => {
+  const { chat } = openShop([REFUND, REFUND, "Paid."], { tool: { needsApproval: true } });
+  const first = await chat.say("Refund it.");
+  expect((await chat.say("Refund it, please.")).question).toContain("has asked for the same call");
+  await chat.answer("yes", first);
+  expect((await chat.wait("1s")).question).toContain('done, with the result "receipt 1"');
+});
+
+test("with `once`, the members of an ensemble wait for the one that pays", async () => {
+  const payLate = async (): Promise<string> => pause(50, "receipt");
+  const { chat, keys } = openShop(
+    ({ messages = [] }) => {
+      const text = JSON.stringify(messages);
+      return text.includes("tool-result") ? `paid: ${text.includes("receipt")}` : REFUND;
+    },
+    { tool: { once: true }, outcomes: [payLate] },
+  );
+  const reply = await chat.say("Refund it.", {
+    strategy: { kind: "ensemble", agents: 2, aggregate: "majority", moreThan: 0.5 },
+  });
+  expect([reply.output, keys.length]).toEqual(["paid: true", 1]);
 });

@@ -1,4 +1,4 @@
-/** Who is asked when an undo fails. */
+/** Who is asked when an undo fails, or when a call's outcome is unknown. */
 import { defineAgent, defineTeam } from "triad";
 import { expect, test } from "vitest";
 import { SmallCluster } from "./small-cluster.ts";
@@ -29,4 +29,22 @@ test.each([
   for (const question of cluster.questions()) cluster.answer(question, "null");
   await cluster.rest();
   expect(cluster.task(task).status).toBe("failed");
+});
+
+test("the staff says whether a payment has happened", async () => {
+  const pay = (): never => {
+    throw new DOMException("too slow", "TimeoutError");
+  };
+  const cashier = defineAgent({
+    name: "cashier",
+    step: async (turn) =>
+      turn.finish({ output: await turn.effect("pay", {}, pay, { onDoubt: "ask" }) }),
+  });
+  const cluster = new SmallCluster(
+    defineTeam({ name: "shop", defaults: "0.6", agents: [cashier] }),
+  );
+  const task = cluster.say("chat", "Pay.", { to: "cashier", user: "ada" });
+  await cluster.rest();
+  const asked = cluster.state.effects(task, 1, 0).find(({ state }) => state === "asked");
+  expect(asked?.answer?.answeredBy).toBe("staff");
 });

@@ -210,3 +210,7 @@ export function createEffectKey(dispatch: Dispatch, n: number, round: number): s
 export function never(): Promise<never> {
   return new Promise(() => undefined);
 }
+
+/** The error of a call that `once` forbids. */
+export const ALREADY_BEGUN =
+  "The same call has already begun in this task, so it was not made again.";

@@ -31,6 +31,7 @@ import { markPrivate } from "./call-marks.ts";
 import { DeliveredResults, type Delivery } from "./delivered-results.ts";
 import { doubtQuestion, finalNote, leftOutNote } from "./doubt-question.ts";
 import {
+  ALREADY_BEGUN,
   checkCall,
   createEffectKey,
   type EffectCall,
@@ -413,8 +414,7 @@ export class EffectJournal implements StepJournal {
 
   /** @throws Error, as the call's failure, if `once` forbids it */
   private chooseKey(n: number, { effect, equalCall }: CommandResult): string {
-    if (equalCall?.isDuplicate === true)
-      throw new Error("The same call has already begun in this task, so it was not made again.");
+    if (equalCall?.isDuplicate === true) throw new Error(ALREADY_BEGUN);
     return equalCall?.key ?? createEffectKey(this.dispatch, n, effect?.round ?? 0);
   }
 

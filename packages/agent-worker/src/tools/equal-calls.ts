@@ -3,6 +3,7 @@
  * calls, and the cluster knows all others (rules/state/tasks/equal-calls.ts).
  */
 import { hash } from "node:crypto";
+import { setTimeout as pause } from "node:timers/promises";
 import { type Dispatch, encodeCanonical } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
 import { callMarks, markPrivate } from "../effects/call-marks.ts";
@@ -11,6 +12,8 @@ import { needLevel5 } from "../effects/step-rules.ts";
 import type { TranscriptReader } from "../ports.ts";
 import { asJson } from "./json-value.ts";
 import type { ModelOutput } from "./model-output.ts";
+
+const POLL_MS = 250;
 
 /** The order of an input's fields does not count. */
 export function digestCall(name: string, input: unknown): string {
@@ -55,6 +58,7 @@ export class EqualCalls {
     name: string,
     digest: string,
     effects: StepJournal,
+    signal: AbortSignal,
   ): Promise<EarlierResult | undefined> {
     needLevel5(this.dispatch, "once");
     const lookup = {
@@ -66,12 +70,18 @@ export class EqualCalls {
     } as const;
     const earlier =
       this.results.get(digest) ??
-      ((await effects.run(lookup, () => this.askCluster(digest))) as EarlierResult | undefined);
+      ((await effects.run(lookup, () => this.askCluster(digest, signal))) as
+        | EarlierResult
+        | undefined);
     if (earlier?.isPrivate) markPrivate();
     return earlier;
   }
 
-  private async askCluster(digest: string): Promise<EarlierResult | undefined> {
+  /** Waits while another step is making the call. */
+  private async askCluster(
+    digest: string,
+    signal: AbortSignal,
+  ): Promise<EarlierResult | undefined> {
     const { task, step, member } = this.dispatch;
     const reply = await this.reader.ask({
       kind: "readMemory",
@@ -80,6 +90,10 @@ export class EqualCalls {
       most: 0,
       equalCall: { digest, step, member },
     });
+    if (reply.kind === "memory" && reply.isRunning) {
+      await pause(POLL_MS, undefined, { signal });
+      return this.askCluster(digest, signal);
+    }
     if (reply.kind !== "memory" || reply.outcome?.kind !== "returned") return undefined;
     const { value, body, modelOutput, isPrivate = false } = reply.outcome;
     const result = textToValue(body === undefined ? value : await this.reader.readBody(body));

@@ -5,13 +5,13 @@
  * Errors of the journal are not errors of the tool: they end the step and are not reported to the
  * model.
  */
-import { isErrorCode, type OnDoubt, TOOL_PREFIX, TriadError } from "@triad/protocol";
+import { isErrorCode, messageOf, type OnDoubt, TOOL_PREFIX, TriadError } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { DROPPED_RESULT, isResult } from "../authoring/results/step-result.ts";
 import { checkToolOptions } from "../authoring/tool-fields.ts";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
 import { callMarks, createMarks } from "../effects/call-marks.ts";
-import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
+import { ALREADY_BEGUN, type EffectCall, type StepJournal } from "../effects/effect-call.ts";
 import { enclosingTool } from "../effects/enclosing-tool.ts";
 import { isServerCall } from "../effects/outages.ts";
 import { requestApproval, type WantedCall } from "./approval.ts";
@@ -95,7 +95,7 @@ function callOnce(wanted: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<
   const { equalCalls, effects } = ports;
   const reuseOr = (stage: string, use: ToolUse, work: () => Promise<unknown>): Promise<unknown> =>
     equalCalls.enqueue(`${stage} ${digestUse(use)}`, async () => {
-      const earlier = await equalCalls.find(use.name, digestUse(use), effects);
+      const earlier = await equalCalls.find(use.name, digestUse(use), effects, ports.signal());
       if (earlier === undefined) return work();
       if (earlier.modelOutput !== undefined) use.modelOutput?.restore(earlier.modelOutput);
       use.onReused?.();
@@ -106,6 +106,9 @@ function callOnce(wanted: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<
       const result = await makeCall(use, facts, ports);
       equalCalls.keep(digestUse(use), result, use.modelOutput?.record);
       return result;
+    }).catch((error: unknown) => {
+      if (messageOf(error) !== ALREADY_BEGUN) throw error;
+      return reuseOr("call", use, () => Promise.reject(error));
     });
   if (!wanted.tool.needsApproval) return call(wanted);
   return reuseOr("approval", wanted, async () => call(await approveIfNeeded(wanted, ports)));
@@ -137,7 +140,7 @@ async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promi
       runtimeContext: { get: () => turn.runtimeContext },
     });
     const run = (): Promise<unknown> =>
-      readFinalResult(execute(input as never, given), (output) =>
+      readFinalResult(execute.call(tool, input as never, given), (output) =>
         ports.progress(toolCallId, output),
       );
     return ports.effects.aroundTool?.(use, given, run) ?? run();

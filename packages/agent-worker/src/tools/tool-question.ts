@@ -25,6 +25,7 @@ interface ToolRun {
   /** The answers that it has not taken yet. */
   readonly answers: GivenAnswer[];
   readonly resumesCall: boolean;
+  hasAsked?: true;
   endWith(question: EffectCall): void;
 }
 
@@ -46,6 +47,8 @@ function findAnswer({ words, isExact, sharing, signal }: Question): GivenAnswer 
 
 export const isInRecordedTool = (): boolean => toolRuns.getStore() !== undefined;
 
+export const hasEndedWithQuestion = (): boolean => toolRuns.getStore()?.hasAsked === true;
+
 export const hasAnswer = (question: Question): boolean => findAnswer(question) !== undefined;
 
 /** Whether the tool's last run has left a call running outside, which this run must go on with. */
@@ -57,6 +60,7 @@ export function askFromTool(question: EffectCall): Promise<unknown> | undefined 
   if (run === undefined) return undefined;
   const answer = findAnswer(question);
   if (answer === undefined) {
+    run.hasAsked = true;
     run.endWith(question);
     return never();
   }

@@ -1,6 +1,7 @@
 /** A tool's own time limit, and the error of a call that got no answer. */
 import type { Tool } from "../authoring/turn.ts";
 import { isUncertain } from "../effects/uncertain-outcome.ts";
+import { hasEndedWithQuestion } from "./tool-question.ts";
 
 class ToolTimeout extends Error {
   override readonly name = "TimeoutError";
@@ -20,6 +21,7 @@ export async function runWithin(
   const limit = new AbortController();
   const late = Promise.withResolvers<never>();
   const timer = setTimeout(() => {
+    if (hasEndedWithQuestion()) return;
     const error = new ToolTimeout(`the tool did not end within ${timeoutMs} ms`);
     late.reject(error);
     limit.abort(error);

@@ -75,5 +75,7 @@ export const memoryPage = z.object({
   begunAt: optional(whole),
   /** For `equalCall`, if such a call is done. */
   outcome: optional(outcomeSchema),
+  /** For `equalCall`, if another step is making such a call. */
+  isRunning: optional(z.literal(true)),
   lessons: optional(list(nearLessonsSchema, limits.COMPARED_AGENTS_MAX)),
 });

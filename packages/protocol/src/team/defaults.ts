@@ -75,7 +75,7 @@ const ROWS = {
   retriesUnansweredTool: defineRow({
     "0.6": [
       false,
-      "a [tool that gets no answer](tools.md#time-outs) is not called again by Triad, unless it has `onDoubt` or `readOnly`. The model reads that the outcome is unknown, and its repeat has the same `key`",
+      "a [tool that gets no answer](tools.md#time-outs) is not called again by Triad, unless it has `onDoubt` or `readOnly`, or its undo needs the result. The model reads that the outcome is unknown, and its repeat has the same `key`",
     ],
     without: [true, "it is called again at once"],
   }),
@@ -96,9 +96,12 @@ const ROWS = {
       "it is a margin, by which a tie can have 0.6, and the model sees the best three",
     ],
   }),
-  undoAsksStaff: defineRow({
-    "0.6": [true, "the questions of an [undo](effects.md#undo) are for the staff"],
-    without: [false, "the user of a chat reads them too, with the undo's error"],
+  staffRepairsCalls: defineRow({
+    "0.6": [
+      true,
+      "the staff is asked about a failed [undo](effects.md#undo), and whether a call has happened",
+    ],
+    without: [false, "the user of a chat gets these questions too, with the service's error"],
   }),
   adaptsIncumbentBonus: defineRow({
     "0.6": [

@@ -19,14 +19,15 @@ export interface OpenTask {
 export function restingTask(
   id: string,
   openedAt: number,
-  { dueAt, questions, isForSignal }: Rest,
+  { dueAt, questions, isForSignal, isForUser }: Rest,
 ): OpenTask {
+  const isAsking = questions.length > 0 || isForUser === true;
   return {
     id,
     openedAt,
-    isAsking: questions.length > 0,
+    isAsking,
     dueAt,
-    questions: questions.length > 0 ? questions : undefined,
+    questions: isAsking ? questions : undefined,
     ...(isForSignal && { isForSignal }),
   };
 }

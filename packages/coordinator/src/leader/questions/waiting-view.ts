@@ -9,8 +9,12 @@ import { describeState } from "../../rules/state/tasks/call-states.ts";
 export const approvesTool = (effect: EffectRecord): boolean => approvedCall(effect) !== undefined;
 
 /** For an approval whose call has run before. Whoever approves it must read this. */
-export function warnOfEarlierCalls({ earlierCalls }: EffectRecord): string | undefined {
-  if (earlierCalls === undefined) return undefined;
+export function warnOfEarlierCalls({
+  earlierCalls,
+  isAskedTwice,
+}: EffectRecord): string | undefined {
+  if (earlierCalls === undefined)
+    return isAskedTwice && "Another task of this conversation has asked for the same call.";
   const lines = earlierCalls.map(({ at, state, result }) => {
     const line = `- ${iso(at)}: ${describeState(state)}`;
     return result !== undefined ? `${line}, with the result ${result}` : line;

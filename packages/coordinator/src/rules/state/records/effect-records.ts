@@ -88,8 +88,10 @@ export interface EffectRecord {
   readonly key?: string;
   /** A later call has taken over its key, and stands for both. */
   readonly isSuperseded?: true;
-  /** For an approval: the equal calls that had run when it was asked. */
+  /** For an approval: the equal calls that have run before its answer. */
   readonly earlierCalls?: readonly EarlierCall[];
+  /** For an approval: another task had an equal one open when it was asked. */
+  readonly isAskedTwice?: true;
 }
 
 export interface EarlierCall {

@@ -23,6 +23,8 @@ export interface Rest {
   readonly isForPerson: boolean;
   /** Its own step waits for a signal. From level 5 on. */
   readonly isForSignal?: true;
+  /** Its own step asks its user. `questions` lacks these, because no inbox lists them. */
+  readonly isForUser?: true;
   /**
    * The log time at which something happens by itself: its start, its deadline, or the end of a
    * sleep or a question.

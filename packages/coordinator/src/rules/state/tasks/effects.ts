@@ -48,7 +48,7 @@ import { added, NO_USAGE } from "../store/usage.ts";
 import { announced } from "./announce-question.ts";
 import { continueCall, openCall, parkStep, resumeStep } from "./calls.ts";
 import { cancelMarkedCall } from "./cancel-calls.ts";
-import { checkEqualCalls, compareWithEqualCalls } from "./equal-calls.ts";
+import { checkEqualCalls, compareWithEqualCalls, updateOpenApprovals } from "./equal-calls.ts";
 import { noteCallEnded } from "./outages.ts";
 import {
   addOutcomeBytes,
@@ -61,7 +61,7 @@ import {
 import { awaitSignal, timeOutSignalWait } from "./signal-waits.ts";
 import { findOwnedStep, isOwned, type Owned } from "./steps.ts";
 import { undoGoesOn } from "./task-lifecycle.ts";
-import { addressUndoQuestion } from "./undo-by-hand.ts";
+import { addressRepairQuestion } from "./undo-by-hand.ts";
 
 /**
  * Returns the member that may write here. A finished step accepts no more effects from any fence.
@@ -276,6 +276,9 @@ function begin(
 ): CommandResult {
   const { n, name, inputDigest, onDoubt, question, like, input, answer, after } = command;
   const { fence, attempt } = member;
+  const mayNeedRepair =
+    undoes !== undefined ||
+    (isAgentsDeed(command) && (onDoubt === "ask" || question !== undefined));
   const fresh: EffectRecord = {
     n,
     name,
@@ -289,7 +292,8 @@ function begin(
     outcome: null,
     startedAt: app.at,
     ...(doubt === undefined ? {} : { doubt }),
-    ...(undoes === undefined ? {} : { undoes, ...addressUndoQuestion(app) }),
+    ...(undoes === undefined ? {} : { undoes }),
+    ...(mayNeedRepair && addressRepairQuestion(app)),
     ...(like === undefined ? {} : { like }),
     ...(input === undefined ? {} : { input }),
     ...(answer === undefined ? {} : { answer }),
@@ -414,7 +418,12 @@ export function applyEffectDone(app: Application, command: EffectDone): CommandR
   if (command.reached !== undefined || effectKind(before).work !== "note")
     noteCallEnded(app, found, command);
   addUsageOfCall(app, found.member, before, command);
-  noteCallOutcome(app, found.member, before, command);
+  // A call that `once` has prevented has not failed.
+  const isPrevented =
+    outcome.kind === "threw" &&
+    checkEqualCalls(app.tx, found.task, command, command.n)?.isDuplicate;
+  if (!isPrevented) noteCallOutcome(app, found.member, before, command);
+  updateOpenApprovals(app, found.task, before);
   if (command.sessions !== undefined)
     noteSessions(app, command.task, found.member.worker ?? "", command.sessions);
   if (command.usage !== undefined) {

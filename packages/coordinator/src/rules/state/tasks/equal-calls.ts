@@ -2,11 +2,12 @@
  * Finds the calls of the same tool with the same input. Each user has a list for each such call in
  * a conversation. A called task uses the lists of its outermost caller. From level 5 on.
  *
- * - Q1: An approval shows the equal calls that stand, in all branches of its chat.
+ * - Q1: An approval shows the equal calls that stand, in all branches of its chat. That includes
+ *   those that run while it is open.
  * - Q2: The repeat of a call with an unknown outcome takes over its idempotency key and its undo.
  * - Q3: With `once`, a step asks for an earlier result before it calls. Two steps may both find
- *   none, so the intent of the second is told that it is a duplicate. Within a step, the worker
- *   decides.
+ *   none, so the intent of the second is told that it is a duplicate, and it waits for the result.
+ *   Within a step, the worker decides.
  */
 import {
   type CommandResult,
@@ -37,8 +38,12 @@ interface EqualCall {
   readonly state: CallState;
 }
 
+type PlacedEffect = Pick<EqualCall, "place" | "effect">;
+
 const getList = ({ user = "" }: TaskRecord, digest: string): string =>
   keys.equalCalls(nameKey(user), digest);
+const getApprovalList = (root: TaskRecord, digest: string): string =>
+  getList(root, `asked ${digest}`);
 const getDigest = ({ equality, inTool }: EffectRecord): string | undefined =>
   equality?.digest ?? inTool?.digest;
 const isSameStep = (a: Place, b: Place): boolean =>
@@ -84,6 +89,21 @@ export function findEarlierResult(
   return done?.effect.outcome ?? undefined;
 }
 
+/** Follows Q3: whether another step is making the first of these calls now. */
+export function isEqualCallRunning(
+  tx: StateReader,
+  task: TaskRecord,
+  place: Place,
+  digest: string,
+): boolean {
+  const [first] = readCallsOfTask(tx, task, digest);
+  if (first?.state !== "waiting" || isSameStep(first.place, place)) return false;
+  return (
+    first.effect.state === "intended" &&
+    first.task.step?.members[first.place.member]?.state === "assigned"
+  );
+}
+
 /** Lists an effect that begins. Returns its record with what the equal calls add to it. */
 export function compareWithEqualCalls(
   app: Application,
@@ -96,7 +116,15 @@ export function compareWithEqualCalls(
   const root = rootOf(app.tx, task);
   if (kindOf(effect) === "approval") {
     const earlierCalls = listEarlierCalls(app.tx, root, digest);
-    return earlierCalls.length === 0 ? effect : { ...effect, earlierCalls };
+    const open = readOpenApprovals(app.tx, root, digest).filter(
+      (other) => !isSameStep(other.place, place) || other.effect.n !== effect.n,
+    );
+    writeList(app, root, getApprovalList(root, digest), [...open, { place, effect }]);
+    return {
+      ...effect,
+      ...(earlierCalls.length > 0 && { earlierCalls }),
+      ...(open.some((other) => other.place.task !== place.task) && { isAskedTwice: true }),
+    };
   }
   if (!isAgentsDeed(effect)) return effect;
   const isThisCall = (call: EqualCall): boolean =>
@@ -104,12 +132,7 @@ export function compareWithEqualCalls(
     (call.effect.n === effect.n ||
       (effect.inTool !== undefined && call.effect.inTool?.toolCall === effect.inTool.toolCall));
   const others = readCalls(app.tx, root, digest).filter((call) => !isThisCall(call));
-  const calls = [...others, { place, effect }]
-    .slice(-CALLS_KEPT)
-    .map(({ place: at, effect: { n } }) => [at.task, at.step, at.member, n] as const);
-  const list = getList(root, digest);
-  app.tx.put(list + root.conversation, { calls });
-  app.tx.put(keys.listing(root.conversation, list), { list });
+  writeList(app, root, getList(root, digest), [...others, { place, effect }]);
 
   // A call that was made before, or that a person is asked about, keeps its key.
   if (effect.equality?.rule === undefined || effect.doubt || effect.round > 0) return effect;
@@ -125,6 +148,53 @@ export function compareWithEqualCalls(
       rootOf(app.tx, call.task).id === root.id,
   );
   return unanswered === undefined ? effect : takeOverKey(app, effect, unanswered);
+}
+
+function writeList(
+  { tx }: Application,
+  { conversation }: TaskRecord,
+  list: string,
+  effects: readonly PlacedEffect[],
+): void {
+  const calls = effects
+    .slice(-CALLS_KEPT)
+    .map(({ place, effect }) => [place.task, place.step, place.member, effect.n] as const);
+  tx.put(list + conversation, { calls });
+  tx.put(keys.listing(conversation, list), { list });
+}
+
+function readOpenApprovals(
+  tx: StateReader,
+  root: TaskRecord,
+  digest: string,
+): readonly PlacedEffect[] {
+  const record = tx.get(getApprovalList(root, digest) + root.conversation) as
+    | EqualCallsRecord
+    | undefined;
+  return (record?.calls ?? []).flatMap(([task, step, member, n]) => {
+    const effect = tx.effect(task, step, member, n);
+    const isOpen = effect?.state === "asked" && tx.task(task)?.step?.n === step;
+    return isOpen ? { place: { task, step, member }, effect } : [];
+  });
+}
+
+/** Follows Q1, after a call has ended. */
+export function updateOpenApprovals(
+  { tx }: Application,
+  task: TaskRecord,
+  ended: EffectRecord,
+): void {
+  const digest = getDigest(ended);
+  if (digest === undefined) return;
+  const root = rootOf(tx, task);
+  for (const { place, effect } of readOpenApprovals(tx, root, digest)) {
+    const earlierCalls = listEarlierCalls(tx, root, digest);
+    const { earlierCalls: _, ...approval } = effect;
+    tx.put(
+      keys.effect(place.task, place.step, place.member, effect.n),
+      earlierCalls.length === 0 ? approval : { ...approval, earlierCalls },
+    );
+  }
 }
 
 /** Follows Q1. */

@@ -63,6 +63,7 @@ function restOf(tx: StateReader, task: TaskRecord): Rest | undefined {
     return undefined;
   let isForPerson = false;
   let isForSignal = false;
+  let isForUser = false;
   let dueAt = deadlineAt;
   for (const { member, state } of step.members) {
     if (state === "parked" && hasBusyCall(tx, { task: id, step: step.n, member })) return undefined;
@@ -70,6 +71,7 @@ function restOf(tx: StateReader, task: TaskRecord): Rest | undefined {
       if (effect.state === "asked") {
         isForPerson ||= !isSleep(effect);
         isForSignal ||= effect.signal !== undefined;
+        isForUser ||= effect.answer?.answeredBy === "user";
         dueAt = earlier(dueAt, effect.until);
       } else if (effect.call !== undefined && effect.outcome === null) {
         const called = tx.task(effect.call)?.rests;
@@ -81,6 +83,7 @@ function restOf(tx: StateReader, task: TaskRecord): Rest | undefined {
   return {
     isForPerson,
     ...(isForSignal && { isForSignal }),
+    ...(isForUser && { isForUser }),
     dueAt,
     questions: isForPerson ? listedQuestions(tx, task) : [],
   };

@@ -14,9 +14,11 @@ import { canUndo } from "./undoable.ts";
 
 const WHY_LENGTH_MAX = 500;
 
-/** A customer can't undo a call, and must not read why the service has refused to. */
-export function addressUndoQuestion({ tx }: Application): Pick<EffectRecord, "answer"> {
-  return getDefaults(tx.team()).undoAsksStaff ? { answer: { answeredBy: "staff" } } : {};
+/**
+ * A customer can neither undo a call nor know its outcome, and must not read the service's error.
+ */
+export function addressRepairQuestion({ tx }: Application): Pick<EffectRecord, "answer"> {
+  return getDefaults(tx.team()).staffRepairsCalls ? { answer: { answeredBy: "staff" } } : {};
 }
 
 export function askIfAgentIsGone(app: Application, id: string): void {
@@ -65,7 +67,7 @@ export function askToUndo(app: Application, task: TaskRecord, why: TaskError): v
     outcome: null,
     startedAt: app.at,
     undoes: "step",
-    ...addressUndoQuestion(app),
+    ...addressRepairQuestion(app),
   };
   app.tx.put(keys.effect(task.id, step.n, member.member, record.n), record);
   noteAsked(app, place, record.n);

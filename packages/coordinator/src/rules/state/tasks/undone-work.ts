@@ -154,12 +154,12 @@ function undoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneStep | 
     ({ k, effect }) =>
       `${callText(memberOf(tx, task, n, k)?.agent ?? "an agent", effect)}. This was undone.`,
   );
-  const told = undone
-    .map(({ effect }) => callOf(tx, effect))
-    .map(
-      ({ toolName, input }) =>
-        `The use of ${toolName} above, with ${JSON.stringify(input)}. This was undone.`,
-    );
+  const told = undone.map(({ effect }) => {
+    const { toolName, input } = callOf(tx, effect);
+    const extent =
+      effect.call === undefined ? "" : " Only its calls that are named as not undone still stand.";
+    return `The use of ${toolName} above, with ${JSON.stringify(input)}. This was undone.${extent}`;
+  });
   return {
     n,
     sees: undone[0]?.sees,
