@@ -2,6 +2,7 @@
 import { generateText, isStepCount, tool, toolSearch } from "ai";
 import { expect, test } from "vitest";
 import { z } from "zod";
+import { JournalRoom } from "../src/effects/effect-outcome.ts";
 import {
   defineAgent,
   defineTeam,
@@ -91,4 +92,10 @@ test("tools that are not active take no room from the history", async () => {
     moves,
   );
   expect(listOffered(chat)).toEqual(moves.map(() => ["listShop_7"]));
+});
+
+test("a list that each round repeats is stored by its hash, although it would fit into the log", () => {
+  const outcome = { kind: "returned", value: "x".repeat(10_000) } as const;
+  const room = new JournalRoom([]);
+  expect([room.take(outcome).isApart, room.take(outcome, true).isApart]).toEqual([false, true]);
 });
