@@ -273,3 +273,10 @@ describe("a slow leader", () => {
     expect(await read).toEqual([]);
   });
 });
+
+test("a read asks the leader first, and a silent follower last", async () => {
+  const { bus, directory } = bench(found("c1", "c3"), found("c2", "c3"), found("c3", "c3"));
+  bus.answer(DISCOVER_SUBJECT, () => found("c2", "c3"));
+  const next = directory.createRotation();
+  expect([await next(), await next(), await next()]).toEqual(["c3", "c2", "c1"]);
+});

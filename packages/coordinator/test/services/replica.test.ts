@@ -725,3 +725,19 @@ it("reads no state after its stop, although a command was still to be planned", 
   await expect(proposed).rejects.toMatchObject({ reason: "stopped" });
   expect(readLevel).not.toHaveBeenCalled();
 });
+
+it("gives a worker no more steps than its memory carries, and the others once it has room", async () => {
+  const one = await led();
+  const report = (worker: string, stepsMax: number): void =>
+    one.replica.heartbeat(heartbeat(one, worker, { stepsMax }));
+  const tasks = ["t1", "t2", "t3"];
+  const listWorkers = () =>
+    tasks.flatMap((id) => one.state.task(id)?.step?.members[0]?.worker || []).sort();
+  report("w1", 1);
+  report("w2", 1);
+  await propose(one, ...tasks.map((id) => openTask(id)));
+  expect(listWorkers()).toEqual(["w1", "w2"]);
+  report("w2", 2);
+  one.release();
+  expect(listWorkers()).toEqual(["w1", "w2", "w2"]);
+});

@@ -162,7 +162,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   {
     name: "reads do not time out (47)",
     file: `${DRIVER}/raft-driver.ts`,
-    find: "      this.#reads.tick();\n",
+    find: "    this.#reads.tick();\n",
     replace: "",
   },
   {

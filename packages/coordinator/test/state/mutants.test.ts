@@ -20,7 +20,7 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: "duplicate StepFinished applied",
     file: `${STATE}/tasks/steps.ts`,
-    find: 'if (member.state === "finished") return { outcome: "duplicate", task: task.id };\n  if (member.state !== "assigned") return rejectFenced(app, task, member);',
+    find: 'if (member.state === "finished") return { outcome: "duplicate", task: task.id };\n  if (member.state !== "assigned" || hasLostWorker(app.tx, member))\n    return rejectFenced(app, task, member);',
     replace: "",
   },
   {
@@ -33,8 +33,8 @@ const MUTANTS: readonly Mutant[] = [
   {
     name: "assignments of an old token kept",
     file: `${STATE}/team/registry.ts`,
-    find: "loseAll(app, worker.id, -1);",
-    replace: "",
+    find: "releaseLostSteps(app);\n  forgetOldest(app);",
+    replace: "forgetOldest(app);",
   },
   {
     name: "two tasks of a conversation run at once",
