@@ -152,3 +152,14 @@ test("in German, short replies stay with their agent, and a new subject leaves i
     "billing",
   );
 });
+
+test("good ratings of a short reply don't take it from another agent", async () => {
+  const { chat, send } = openShop();
+  for (let n = 0; n < 10; n++) {
+    await send(REFUND);
+    await chat.say("Yes, please");
+    chat.feedback({ quality: 1 });
+  }
+  await send("Where is my parcel?");
+  expect((await chat.say("Yes, please")).agent).toBe("shipping");
+});

@@ -22,13 +22,21 @@ const ENGLISH = [0.3, 0.8] as const;
 const KNOWN_MIN = 0.1;
 
 export function computeIncumbentBonus(
-  { known, english, letters, hasChineseSigns, content }: Readability,
+  readability: Readability,
   reader: "built-in" | "model",
 ): number {
+  const { english, hasChineseSigns } = readability;
   // Chinese signs give wrong agents high affinities too, so a lower bonus loses more than it gains.
   const clarity = reader === "model" || hasChineseSigns ? 1 : scaleToUnit(english, ...ENGLISH);
   const forSentence = WEAKLY_READ_BONUS + clarity * (SENTENCE_BONUS - WEAKLY_READ_BONUS);
-  const byContent = known < KNOWN_MIN ? 1 : scaleToUnit(content, ...CONTENT);
-  const substance = Math.min(scaleToUnit(letters, ...LETTERS), byContent);
-  return REPLY_BONUS + substance * (forSentence - REPLY_BONUS);
+  return REPLY_BONUS + measureSubstance(readability) * (forSentence - REPLY_BONUS);
 }
+
+/** 0 for a short reply, and 1 for a sentence that can have a subject of its own. */
+function measureSubstance({ known, letters, content }: Readability): number {
+  const byContent = known < KNOWN_MIN ? 1 : scaleToUnit(content, ...CONTENT);
+  return Math.min(scaleToUnit(letters, ...LETTERS), byContent);
+}
+
+export const isShortReply = (readability: Readability): boolean =>
+  measureSubstance(readability) < 0.5;
