@@ -34,7 +34,12 @@ export function chatListener(
     let wake = (): void => undefined;
     gone.signal.addEventListener("abort", () => wake());
     try {
-      const answer = await handle(requestOf(incoming, gone.signal));
+      const answer = await handle(requestOf(incoming, gone.signal)).catch((error: unknown) => {
+        gone.signal.throwIfAborted();
+        // The server's own function has thrown, and no framework sees that.
+        console.error(error);
+        return new Response("The server has failed.", { status: 500 });
+      });
       outgoing.writeHead(answer.status, Object.fromEntries(answer.headers));
       for await (const piece of answer.body ?? []) {
         if (outgoing.write(piece) || gone.signal.aborted) continue;

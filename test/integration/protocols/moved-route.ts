@@ -59,6 +59,29 @@ export function testMovedRoute(house: House): void {
       expect(importChat.mock.calls).toEqual([[expect.any(Request), { id: page.id, user: "ida" }]]);
     });
 
+    it("tells the model of an old call whose message is edited, also in the form of `ai` 4", async () => {
+      const toolInvocation = {
+        toolName: "pay",
+        toolCallId: "c",
+        args: {},
+        state: "result",
+        result: "receipt",
+      };
+      const asked = { id: "ask", role: "user", parts: [{ type: "text", text: "old" }] };
+      const old = [
+        asked,
+        { id: "paid", role: "assistant", parts: [{ type: "tool-invocation", toolInvocation }] },
+      ];
+      const site = new Site(house, "ida", { history: "stored", importChat: () => old });
+      const message = { ...asked, parts: [{ type: "text", text: "red" }] };
+      await (await site.request("POST", "", { id: "edited", messageId: "ask", message })).text();
+      const page = new StoredPage(site, "edited");
+      await page.type("blue");
+      expect(JSON.stringify(await house.owner.step(page.task, 1))).toMatch(
+        /not undone.*pay with \{\} gave.*receipt/,
+      );
+    });
+
     it("imports the end of a chat that is too long, and says so", async () => {
       const old = ["a", "b", "c", "d"].flatMap((text) => makeExchange(text, "ü".repeat(70_000)));
       const site = new Site(house, "ida", { history: "stored", importChat: () => old });

@@ -1,3 +1,7 @@
+/**
+ * Explains why a user's file can't be loaded, with the place and advice. Node gives the place only
+ * in the stack trace, and no advice. Used by the command line and the worker's threads.
+ */
 import { fileURLToPath } from "node:url";
 import { findImportLine, getProblem, type SourceProblem } from "../loading/source-problem.ts";
 

@@ -1,3 +1,8 @@
+/**
+ * Reads a whole applied state in a separate process and reports what it found:
+ * `node state-reader.ts FOLDER MS`. Started only by state-check.ts. A damaged page can crash the
+ * reader in native code, and this process has nothing to lose.
+ */
 import { open } from "lmdb";
 import { decodeRecord } from "./record-compression.ts";
 import type { StateReading } from "./state-check.ts";

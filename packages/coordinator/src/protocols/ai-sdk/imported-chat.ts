@@ -21,6 +21,9 @@ type ImportedEvent = ImportedMessage["events"][number];
 /** A longer text or value is cut to this many bytes of JSON, so that three fit into one event. */
 const VALUE_BYTES_MAX = 40_000;
 
+const REPLACED =
+  "An earlier version of this chat has made these calls, and they were not undone:\n";
+
 const countBytes = (value: unknown): number => utf8Length(JSON.stringify(value));
 
 export function importMessages(messages: readonly SentMessage[]): readonly ImportedMessage[] {
@@ -35,16 +38,34 @@ export function importMessages(messages: readonly SentMessage[]): readonly Impor
   }
   if (kept.length === messages.length) return kept;
   const text = `[Earlier messages left out, because the chat is too long: ${messages.length - kept.length}]`;
-  const shown = JSON.stringify({
-    id: "left-out",
-    role: "assistant",
-    parts: [{ type: "text", text }],
-  });
-  return [{ shown, events: [{ by: CLUSTER_VOICE, text }] }, ...kept];
+  return [createNote("left-out", text), ...kept];
+}
+
+function createNote(id: string, text: string): ImportedMessage {
+  const shown = JSON.stringify({ id, role: "assistant", parts: [{ type: "text", text }] });
+  return { shown, events: [{ by: CLUSTER_VOICE, text }] };
+}
+
+/**
+ * An edit or a regenerate drops these messages. A model that forgot their calls would pay again.
+ */
+export function noteReplacedCalls(
+  replaced: readonly ImportedMessage[],
+): readonly ImportedMessage[] {
+  const lines = replaced
+    .flatMap(({ events }) => events)
+    .flatMap(({ by, text, messages }) => {
+      if (messages !== undefined) return `- ${text}`;
+      const isEarlierNote = by === CLUSTER_VOICE && text.startsWith(REPLACED);
+      return isEarlierNote ? text.slice(REPLACED.length) : [];
+    });
+  return lines.length === 0
+    ? []
+    : [createNote("replaced-calls", fitText(REPLACED + lines.join("\n")))];
 }
 
 function importMessage({ id, role, metadata, parts: given }: SentMessage): ImportedMessage {
-  const parts = given.map(settlePart);
+  const parts = given.map(convertInvocation).map(settlePart);
   const events: ImportedEvent[] = [];
   const texts: string[] = [];
   const takeText = (): string => fitText(texts.splice(0).join("\n\n").trim());
@@ -62,6 +83,14 @@ const isCall = ({ type }: Part): boolean => type.startsWith("tool-") || type ===
 
 const describeFile = ({ filename = "" }: Part): string =>
   `[File ${JSON.stringify(filename)}, left out]`;
+
+/** Version 4 of the AI SDK stored a call in this form. */
+function convertInvocation(part: Part): Part {
+  if (part.type !== "tool-invocation" || part["toolInvocation"] === undefined) return part;
+  const { toolName, toolCallId, args, state, result } = Object(part["toolInvocation"]);
+  const call = { type: `tool-${toolName}`, toolCallId, input: args };
+  return state === "result" ? { ...call, state: "output-available", output: result } : call;
+}
 
 /** No task waits for an open call of the old chat, so a page must not offer to answer it. */
 function settlePart(part: Part): Part {
@@ -94,9 +123,11 @@ function importCall(part: Part, text: string): ImportedEvent {
     },
     { role: "tool", by: "assistant", parts: [{ type: "tool-result", ...call, output }] },
   ];
-  const summary = `${call.toolName} gave ${truncateText(JSON.stringify(output.value), 200)}`;
+  const summary = `${call.toolName} with ${shorten(input)} ${hasFailed ? "failed with" : "gave"} ${shorten(output.value)}`;
   return { by: CLUSTER_VOICE, text: summary.toWellFormed(), messages: JSON.stringify(messages) };
 }
+
+const shorten = (value: unknown): string => truncateText(JSON.stringify(value), 200);
 
 const fitValue = (value: unknown): Json =>
   countBytes(value) <= VALUE_BYTES_MAX ? (value as Json) : fitText(JSON.stringify(value));

@@ -31,7 +31,7 @@ import { planRegeneration } from "../chats/regenerated.ts";
 import { isInstructed } from "../chats/unfinished-task.ts";
 import { Session } from "../session/session.ts";
 import { findBranchPoint } from "./branch-point.ts";
-import { importMessages } from "./imported-chat.ts";
+import { importMessages, noteReplacedCalls } from "./imported-chat.ts";
 import {
   type EarlierSaid,
   encodeMessageForm,
@@ -230,18 +230,18 @@ class StoredMessage {
       this.caller,
       kept.map(({ role }) => ({ by: role })),
     );
-    return [...importMessages(kept).map(wrapImported), ...sent.filter(({ by }) => by === "system")];
+    const replaced = importMessages(oldMessages.slice(kept.length));
+    const imported = [...importMessages(kept), ...noteReplacedCalls(replaced)];
+    return [...imported.map(wrapImported), ...sent.filter(({ by }) => by === "system")];
   }
 
   private before({ task, earlier }: FoundMessage): Position {
     const after = this.chat.parentOf(task);
-    return {
-      after,
-      history:
-        after === undefined
-          ? readImportedMessages(this.ports.state, task.id).slice(0, earlier)
-          : [],
-    };
+    if (after !== undefined) return { after, history: [] };
+    const history = readImportedMessages(this.ports.state, task.id);
+    const kept = history.slice(0, earlier);
+    const replaced = history.slice(kept.length).flatMap(({ imported }) => imported ?? []);
+    return { after, history: [...kept, ...noteReplacedCalls(replaced).map(wrapImported)] };
   }
 
   /**
