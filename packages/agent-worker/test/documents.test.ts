@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { documentText } from "../src/adapters/converters/document-text.ts";
 import { layOut } from "../src/adapters/converters/pdf/layout.ts";
+import { decodeFont } from "../src/adapters/converters/pdf/symbols.ts";
 import { toText } from "../src/adapters/shell/to-text.ts";
 import { docx, paragraph, zip } from "./support/documents.ts";
 
@@ -13,6 +14,7 @@ const load = (name: string): Buffer =>
   readFileSync(new URL(`fixtures/documents/${name}`, import.meta.url));
 
 const DOSE = [
+  "5 μg",
   "2. Wait",
   "3. Rinse",
   "H<sub>2</sub>O per 10<sup>-3</sup> l for <s>40</s>",
@@ -20,7 +22,7 @@ const DOSE = [
   "[picture not shown]",
   "Prices without tax",
 ];
-const EDITABLE_DOSE = [...DOSE, "5 μg", "<hidden> Secret</hidden>", "Both days,,30", "Too cheap"];
+const EDITABLE_DOSE = [...DOSE, "<hidden> Secret</hidden>", "Both days,,30", "Too cheap"];
 const COSTS = [
   ...[
     "2.5 kg [comment: Net]",
@@ -121,4 +123,50 @@ test("a workbook may have prefixes, cells without references, and dates from 190
     "xl/a.xml": `<x:worksheet ${namespace}><x:row><x:c/><x:c s="1"><x:v>44620</x:v></x:c></x:row></x:worksheet>`,
   });
   expect(await documentText("office", workbook)).toBe("# Sheet A\n,2026-03-01\n");
+});
+
+test.each([
+  ["ABCDEF+SymbolMT", "5 m\uf0b3×", 576, "5 μ≥×"],
+  ["Wingdings-Regular", "\uf0fe\uf0a8", 890, "🗹🞎"],
+  ["ABCDEF+OpenSymbol", "\uf0fe\uf0a8", 890, "🗹🞎"],
+  ["OpenSymbol", "W", 768, "[symbol not shown: perhaps Ω or"],
+  ["SegoeUISymbol", "5 mg", 576, "5 mg"],
+])("the signs of the font %s in a PDF are read or marked", (font, text, width, shown) => {
+  expect(decodeFont(text, font, () => width)).toContain(shown);
+});
+
+test.each([
+  ["", "<hidden>Draft</hidden>"],
+  ["<w:titlePg/>", "Draft"],
+])("a first page's header that a section with %j inherits reads %s", async (setting, shown) => {
+  const first = '<w:sectPr><w:headerReference w:type="first" r:id="a"/></w:sectPr>';
+  const document = zip({
+    "word/document.xml": `<w:document><w:p><w:pPr>${first}</w:pPr></w:p><w:sectPr>${setting}</w:sectPr></w:document>`,
+    "word/_rels/document.xml.rels":
+      '<Relationships><Relationship Id="a" Target="header1.xml"/></Relationships>',
+    "word/header1.xml": `<w:hdr>${paragraph("Draft")}</w:hdr>`,
+  });
+  expect(await documentText("office", document)).toContain(`# Header\n${shown}`);
+});
+
+test.each(["layout.ods", "layout.xlsx"])(
+  "%s names its merges, header and conditions",
+  async (name) => {
+    const text = await documentText("office", load(name));
+    expect(text).toContain("[merged cells: B4:B6]");
+    expect(text).toContain("[header and footer: R&D only]");
+    expect(text).toContain("[conditional formats not shown: A1 may show another unit");
+  },
+);
+
+test("the header of a page style that no page has is hidden", async () => {
+  const pages = ["Standard", "First"].map(
+    (name) =>
+      `<style:master-page style:name="${name}"><style:header><text:p>${name}</text:p></style:header></style:master-page>`,
+  );
+  const document = zip({
+    "styles.xml": `<office:master-styles>${pages.join("")}</office:master-styles>`,
+    "content.xml": "<office:text><text:p>Hello</text:p></office:text>",
+  });
+  expect(await documentText("office", document)).toContain("Standard\n<hidden>First</hidden>");
 });

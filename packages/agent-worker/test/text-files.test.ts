@@ -24,6 +24,8 @@ test.each([
   ["UTF-16 with the high byte first", utf16(`\ufeff${TABLE}`).swap16(), TABLE],
   ["Windows-1252", inCodePage(TABLE, "windows-1252"), TABLE],
   ["Windows-1252 with a letter at its end", inCodePage("Café", "windows-1252"), "Café"],
+  ["Mac Roman with its line ends", inCodePage("Ort\rKöln\r", "macintosh"), "Ort\rKöln\r"],
+  ["Windows-1252 with such line ends", inCodePage("Ort\rKöln\r", "windows-1252"), "Ort\rKöln\r"],
   ["Windows-1251", inCodePage(RUSSIAN, "windows-1251"), RUSSIAN],
   ["Windows-1250", inCodePage(POLISH, "windows-1250"), POLISH],
   [
@@ -43,6 +45,9 @@ test.each([
   ["windows-1252", "Smith;£5\nO’Neil;20 m² at 5 °C"],
   ["windows-1252", "Þórður;Reykjavík\nGuðrún;Ísafjörður"],
   ["windows-1250", "Dvořák;Plzeň\nČerný;České Budějovice"],
+  ["macintosh", "Müller;Köln\nWeiß;5 €"],
+  ["macintosh", "Lefèvre;Nîmes\nMuñoz;Málaga"],
+  ["windows-1250", "Woźniak;Łódź\nKuźma;Świnoujście"],
   ["windows-1251", "Шевченко;Київ\nБойко;Львів"],
   ["windows-1253", "Παπαδόπουλος;Αθήνα\nΝικολάου;Άρτα"],
   ["windows-1254", "Yılmaz;İzmir\nŞahin;Muğla"],

@@ -42,10 +42,20 @@ const ALPHABET_SHARE = 0.9;
 /** How many times better than Windows-1252 another code page must fit. */
 const LEAD = 1.5;
 
+/** A word in small letters, with a capital at its beginning, or in capitals. */
+const USUAL_WORD = /^(?:[A-ZÀ-Ü]?[a-zß-öø-ÿœ]+|[A-ZÀ-Ü]+)$/;
+/**
+ * Small letters of Mac Roman whose bytes are capitals or signs in Windows, at a place where those
+ * don't stand. The byte of "ü" is the Polish "ź", which follows a vowel or "d".
+ */
+const MAC_LETTER =
+  /[A-Za-z][áàâäãåçéèêò][a-z]{2}|[A-Za-z][a-z][áàäãåçéèêò]|(?![aeiouyd])[A-Za-z]ü[a-z]{2}|für/;
+
 /** Returns a name for TextDecoder. */
 export async function guessCodePage(bytes: Uint8Array): Promise<string> {
   const start = Math.max(0, bytes.findIndex((byte) => byte > 127) - 100);
   const sample = bytes.subarray(start, start + SAMPLE_BYTES);
+  if (isMacRoman(sample)) return "macintosh";
   const { chardet } = await import("jschardet");
   const options = {
     includeEncodings: Object.keys(CODE_PAGES),
@@ -66,6 +76,18 @@ export async function guessCodePage(bytes: Uint8Array): Promise<string> {
   return leads && (isOtherScript || best === "windows-1258" || fitsOneAlphabet(asBest))
     ? best
     : WESTERN;
+}
+
+/** Excel writes it for "CSV (Macintosh)", often with a lone CR at the end of each line. */
+function isMacRoman(sample: Uint8Array): boolean {
+  const text = new TextDecoder("macintosh").decode(sample);
+  const hasMacLines = text.includes("\r") && !text.includes("\n");
+  if (!hasMacLines && !MAC_LETTER.test(text)) return false;
+  const words = (text.match(/(?:[A-Za-z]|[^\p{ASCII}\s’“”–€])+/gu) ?? []).filter(
+    (word) => word.length > 1 && /\P{ASCII}/u.test(word),
+  );
+  const usual = words.filter((word) => USUAL_WORD.test(word) && /[a-z]/i.test(word));
+  return usual.length > ALPHABET_SHARE * words.length;
 }
 
 function fitsOneAlphabet(text: string): boolean {

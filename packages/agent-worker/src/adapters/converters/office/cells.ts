@@ -25,6 +25,30 @@ export function markHiddenColumns(first: number, last: number): string {
     : `[hidden columns ${nameColumn(first)} to ${nameColumn(last)}]`;
 }
 
+/** What a sheet shows beside the values of its cells. */
+interface SheetLayout {
+  /** Ranges such as `C10:C12`. */
+  readonly merged: readonly string[];
+  readonly conditional: readonly string[];
+  /** The texts of its headers and footers. */
+  readonly margins: readonly string[];
+}
+
+const RANGES_NAMED = 30;
+
+const nameRanges = (ranges: readonly string[]): string =>
+  ranges.slice(0, RANGES_NAMED).join(", ") + (ranges.length > RANGES_NAMED ? ", and more" : "");
+
+export function describeLayout({ merged, conditional, margins }: SheetLayout): string[] {
+  const printed = margins.join(" ").replace(/\s+/g, " ").trim();
+  const warning = `${nameRanges(conditional)} may show another unit or colour, or be struck`;
+  return [
+    merged.length > 0 && `[merged cells: ${nameRanges(merged)}]`,
+    printed && `[header and footer: ${printed}]`,
+    conditional.length > 0 && markMissing("conditional formats", warning),
+  ].flatMap((note) => note || []);
+}
+
 /** Excel shows 15 digits. Further ones are the noise of binary fractions. */
 const writePlain = (value: number): string =>
   String(Number.isInteger(value) ? value : Number(value.toPrecision(15)));

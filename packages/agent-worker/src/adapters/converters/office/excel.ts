@@ -12,7 +12,13 @@ import {
   type RunFormat,
 } from "../marks.ts";
 import type { CellForm, Section } from "../section.ts";
-import { compileFormat, HIDDEN_ROW, markHiddenColumns, type WriteNumber } from "./cells.ts";
+import {
+  compileFormat,
+  describeLayout,
+  HIDDEN_ROW,
+  markHiddenColumns,
+  type WriteNumber,
+} from "./cells.ts";
 import { readDrawing } from "./drawing.ts";
 import type { Part } from "./part.ts";
 import type { XmlElement, XmlReader } from "./xml.ts";
@@ -38,13 +44,12 @@ const GENERAL: CellStyle = {
   writeNumber: compileFormat("", "plain"),
   font: { name: undefined },
 };
-const MERGES_NAMED = 30;
 
 const RICH_TEXT = {
   // `rPh` has the pronunciation of Japanese text.
   skipped: new Set(["rPh", "mc:Fallback"]),
   flattened: new Set(["si", "row"]),
-  takesText: ({ name }) => /^(?:[tvf]|odd(?:Head|Foot)er)$/.test(name),
+  takesText: ({ name }) => /^(?:[tvf]|xm:sqref|(?:odd|even|first)(?:Head|Foot)er)$/.test(name),
   render(element) {
     const { name, text } = element;
     if (name === "t")
@@ -211,14 +216,11 @@ function* listCellMarks(
 /** What a sheet has beside its cells. */
 function describeSheet(sheet: XmlElement, part: Part): string[] {
   const hidden = sheet.findAll("col").filter((columns) => columns.isTrue("hidden"));
-  const merged = sheet.findAll("mergeCell").map((range) => range.get("ref"));
-  if (merged.length > MERGES_NAMED) merged.splice(MERGES_NAMED, merged.length, "and more");
-  const margins = sheet.find("headerFooter")?.children ?? [];
-  // Without the codes for fonts, places and page numbers.
-  const printed = margins
-    .map(({ text }) => text.replace(/&(?:"[^"]*"|K\w{6}|\d+|[A-Z])/g, " ").trim())
-    .join(" ")
-    .trim();
+  const merged = sheet.findAll("mergeCell").flatMap((range) => range.get("ref") ?? []);
+  const conditional = ["conditionalFormatting", "x14:conditionalFormatting"]
+    .flatMap((name) => sheet.findAll(name))
+    .flatMap((rules) => rules.get("sqref") ?? rules.child("xm:sqref")?.text ?? []);
+  const margins = sheet.find("headerFooter")?.children.map(readMargin) ?? [];
   const controls = sheet.findAll("control").map((control) => {
     const state = part.follow(control.get("r:id")).read().child("formControlPr");
     if (!/CheckBox|Radio/.test(state?.get("objectType") ?? ""))
@@ -229,13 +231,21 @@ function describeSheet(sheet: XmlElement, part: Part): string[] {
     ...hidden.map((columns) =>
       markHiddenColumns(Number(columns.get("min")), Number(columns.get("max"))),
     ),
-    merged.length > 0 ? `[merged cells: ${merged.join(", ")}]` : "",
-    printed && `[header and footer: ${printed}]`,
-    sheet.find("conditionalFormatting") ? markMissing("conditional formats") : "",
+    ...describeLayout({ merged, conditional, margins }),
     readDrawing(part.followType("drawing")).text.trim(),
     ...controls,
     ...sheet
       .findAll("oleObject")
       .map((object) => markMissing("embedded object", object.get("progId"))),
   ].filter((note) => note !== "");
+}
+
+/** A header or footer, without the codes for fonts, places and page numbers. */
+function readMargin({ name, text, parent }: XmlElement): string {
+  const setting = name.startsWith("first") ? "differentFirst" : "differentOddEven";
+  const isHidden = !name.startsWith("odd") && !parent?.isTrue(setting);
+  const words = text.replace(/&(?:&|"[^"]*"|K\w{6}|\d+|[A-Z])/g, (code) =>
+    code === "&&" ? "&" : " ",
+  );
+  return markRun(words.trim(), { isHidden });
 }

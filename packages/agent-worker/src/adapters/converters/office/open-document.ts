@@ -2,7 +2,15 @@
 import { posix } from "node:path";
 import { joinRuns, markBox, markComment, markLink, markMissing, markRun } from "../marks.ts";
 import type { CellForm, Section } from "../section.ts";
-import { addExactValue, HIDDEN_ROW, markHiddenColumns, writeRow } from "./cells.ts";
+import {
+  addExactValue,
+  describeLayout,
+  HIDDEN_ROW,
+  markHiddenColumns,
+  nameColumn,
+  writeRow,
+} from "./cells.ts";
+import { OpenPages } from "./open-pages.ts";
 import { OpenStyles } from "./open-styles.ts";
 import type { Parts } from "./part.ts";
 import { readXml, type XmlElement } from "./xml.ts";
@@ -22,14 +30,11 @@ const EMPTY_ROWS_MAX = 1_024;
 
 export function readOpenDocument(parts: Parts, form: CellForm): readonly Section[] {
   const reader = new OpenReader(parts, form);
-  const pages = reader.read("styles.xml").findAll("style:master-page");
+  reader.read("styles.xml");
   const { text } = reader.read("content.xml");
   if (reader.sections.length > 0) return reader.sections;
   const margins = ["Header", "Footer"].flatMap((title) => {
-    const elements = pages
-      .flatMap(({ children }) => children)
-      .filter(({ name }) => name.includes(title.toLowerCase()));
-    const texts = new Set(elements.flatMap((element) => element.text.trim() || []));
+    const texts = new Set(reader.pages.readMargins(title.toLowerCase()));
     return texts.size === 0 ? [] : { text: [`# ${title}`, ...texts].join("\n") };
   });
   return [{ text }, ...margins];
@@ -50,12 +55,15 @@ const isInSheet = (element: XmlElement): boolean =>
 
 class OpenReader {
   readonly sections: Section[] = [];
+  readonly pages = new OpenPages();
   private readonly parts: Parts;
   private readonly form: CellForm;
   private readonly styles = new OpenStyles();
   private readonly controls = new Map<string | undefined, XmlElement>();
   /** Of the sheet that is being read. */
   private readonly notes: string[] = [];
+  private readonly merged: string[] = [];
+  private rowsRead = 0;
 
   constructor(parts: Parts, form: CellForm) {
     this.parts = parts;
@@ -91,8 +99,15 @@ class OpenReader {
       case "text:outline-style":
         this.styles.add(element);
         return "";
+      case "style:master-page":
+        this.pages.add(element);
+        return "";
       case "text:s":
         return " ".repeat(Number(element.get("text:c") ?? 1));
+      case "text:sheet-name":
+      case "text:page-count":
+        // In the header of a sheet, these hold only placeholders.
+        return element.closest("style:master-page") === undefined ? text : "";
       case "text:tab":
         return "\t";
       case "text:line-break":
@@ -137,6 +152,7 @@ class OpenReader {
       case "table:table-row":
         return this.renderRow(element);
       case "table:table":
+        this.pages.use(this.findPageStyle(element));
         return element.parent?.name === "office:spreadsheet" ? this.addSheet(element) : text;
       case "draw:page":
         return this.addSlide(element);
@@ -145,9 +161,15 @@ class OpenReader {
     }
   }
 
+  private findPageStyle(element: XmlElement): string | undefined {
+    const style = element.get("text:style-name") ?? element.get("table:style-name");
+    return this.styles.find(style, "style:master-page-name");
+  }
+
   private renderParagraph(paragraph: XmlElement): string {
     // In slides and shapes, only spans format text.
     const isInText = paragraph.closest("office:text") !== undefined;
+    if (isInText) this.pages.use(this.findPageStyle(paragraph));
     const text = this.styles.formatText(
       joinRuns(paragraph.text),
       isInText ? paragraph.get("text:style-name") : undefined,
@@ -188,15 +210,26 @@ class OpenReader {
     let column = 0;
     for (const cell of row.children.filter(({ name }) => name.endsWith("table-cell"))) {
       const text = isInSheet(row) ? this.readCell(cell) : cell.text.trim();
+      this.noteMerge(cell, column);
       const end = column + countColumns(cell);
       while (text !== "" && column < end) cells[column++] = text;
       column = end;
     }
     const repeats = Number(row.get("table:number-rows-repeated") ?? 1);
+    this.rowsRead += repeats;
     if (cells.length === 0) return "\n".repeat(Math.min(repeats, EMPTY_ROWS_MAX));
     if (isCollapsed(row) && this.form === "shown") cells.push(HIDDEN_ROW);
     else if (isCollapsed(row)) this.notes.push(`${HIDDEN_ROW} ${cells.find(Boolean)}`);
     return writeRow(cells).repeat(repeats);
+  }
+
+  /** @param column counted from 0 */
+  private noteMerge(cell: XmlElement, column: number): void {
+    const columns = Number(cell.get("table:number-columns-spanned") ?? 1);
+    const rows = Number(cell.get("table:number-rows-spanned") ?? 1);
+    if (columns * rows <= 1) return;
+    const first = `${nameColumn(column + 1)}${this.rowsRead + 1}`;
+    this.merged.push(`${first}:${nameColumn(column + columns)}${this.rowsRead + rows}`);
   }
 
   private readCell(cell: XmlElement): string {
@@ -222,12 +255,18 @@ class OpenReader {
     }
     const isHidden = this.styles.find(table.get("table:style-name"), "table:display") === "false";
     const name = table.get("table:name") ?? "";
+    const layout = describeLayout({
+      merged: this.merged.splice(0),
+      conditional: table.findAll("calcext:conditional-format").map(readTargetRanges),
+      margins: this.pages.readSheetMargins(this.findPageStyle(table)),
+    });
+    this.rowsRead = 0;
     this.sections.push({
       kind: "Sheet",
       name,
       text: table.text,
       isHidden,
-      notes: this.notes.splice(0),
+      notes: [...this.notes.splice(0), ...layout],
     });
     return "";
   }
@@ -243,6 +282,12 @@ class OpenReader {
     });
     return "";
   }
+}
+
+/** `Sheet.C7:Sheet.C7` becomes `C7`. */
+function readTargetRanges(format: XmlElement): string {
+  const address = format.get("calcext:target-range-address") ?? "";
+  return address.replace(/(?:'(?:[^']|'')*'|[^\s:.']*)\./g, "").replace(/\b(\w+):\1\b/g, "$1");
 }
 
 /** A field of a form that comes from Word. */

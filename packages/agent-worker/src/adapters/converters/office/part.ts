@@ -6,7 +6,7 @@ export type Parts = ReadonlyMap<string, Buffer>;
 
 export class Part {
   private readonly parts: Parts;
-  private readonly path: string;
+  readonly path: string;
   private readonly links: ReadonlyMap<string | undefined, XmlElement>;
 
   constructor(parts: Parts, path: string) {

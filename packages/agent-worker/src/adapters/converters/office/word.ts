@@ -2,7 +2,7 @@
  * Reads a document of Word, with its tracked changes accepted. A paragraph becomes a line, and a
  * table becomes CSV. Anything unknown within a run leaves a mark.
  */
-import { decodeSymbols, joinRuns, markBox, markLink, markMissing } from "../marks.ts";
+import { decodeSymbols, joinRuns, markBox, markLink, markMissing, markRun } from "../marks.ts";
 import type { Section } from "../section.ts";
 import { writeRow } from "./cells.ts";
 import { renderDrawing } from "./drawing.ts";
@@ -29,17 +29,46 @@ export function readWord(parts: Parts, main: string): readonly Section[] {
   const document = new Part(parts, main);
   const reader = new WordReader(new WordStyles(document));
   const sections = [{ text: reader.read(document) }];
+  const switchedOff = findSwitchedOffMargins(document, reader.pageSetups);
+  const readPart = (path: string): string =>
+    markRun(reader.read(new Part(parts, path)), { isHidden: switchedOff.has(path) });
   for (const title of ["Header", "Footer", "Footnotes", "Endnotes", "Comments"]) {
     const paths = [...parts.keys()].filter((path) =>
       new RegExp(`^word/${title}\\d*\\.xml$`, "i").test(path),
     );
-    const texts = new Set(paths.flatMap((path) => reader.read(new Part(parts, path)) || []));
+    const texts = new Set(paths.flatMap((path) => readPart(path) || []));
     if (texts.size > 0) sections.push({ text: [`# ${title}`, ...texts].join("\n") });
   }
   return sections;
 }
 
+/** The paths of headers and footers for first or even pages that no section shows. */
+function findSwitchedOffMargins(
+  document: Part,
+  pageSetups: readonly XmlElement[],
+): ReadonlySet<string> {
+  const hasEven = isOn(document.followType("settings").read().find("w:evenAndOddHeaders"));
+  const [named, shown] = [new Set<string>(), new Set<string>()];
+  // A section inherits those that it does not name.
+  const current = new Map<string, XmlElement>();
+  for (const setup of pageSetups) {
+    for (const link of setup.children.filter(({ name }) => name.endsWith("erReference")))
+      current.set(`${link.name} ${link.get("w:type")}`, link);
+    for (const link of current.values()) {
+      const { path } = document.follow(link.get("r:id"));
+      const type = link.get("w:type");
+      const isShown =
+        type === "first" ? isOn(setup.child("w:titlePg")) : type !== "even" || hasEven;
+      named.add(path);
+      if (isShown) shown.add(path);
+    }
+  }
+  return new Set([...named].filter((path) => !shown.has(path)));
+}
+
 class WordReader {
+  /** One for each section of the document. */
+  readonly pageSetups: XmlElement[] = [];
   private readonly styles: WordStyles;
   /** By kind and id: the numbers of footnotes, endnotes and comments, in the order of the text. */
   private readonly notes = new Map<string, Map<string | undefined, number>>();
@@ -70,6 +99,9 @@ class WordReader {
         return this.styles.formatText(readSymbol(element), parent);
       case "w:p":
         return this.renderParagraph(element);
+      case "w:sectPr":
+        if (parent.name !== "w:sectPrChange") this.pageSetups.push(element);
+        return "";
       case "w:tr":
         return renderRow(element);
       case "w:hyperlink":

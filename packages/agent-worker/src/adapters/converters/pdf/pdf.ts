@@ -13,6 +13,7 @@ import {
   readGraphics,
 } from "./graphics.ts";
 import { layOut, type Piece } from "./layout.ts";
+import { decodeFont } from "./symbols.ts";
 
 /** Graphics take much longer than text. Within these limits, they leave time for all of it. */
 const GRAPHICS = { pagesMax: 50, pixelsMax: 30_000_000, processorMsMax: 6_000 };
@@ -27,6 +28,8 @@ export async function readPdf(bytes: Uint8Array): Promise<readonly Section[]> {
   const pdf = await getDocumentProxy(new Uint8Array(bytes), {
     cMapUrl: join(pdfjs, "cmaps/"),
     cMapPacked: true,
+    // For the names of fonts.
+    fontExtraProperties: true,
     maxImageSize: skipsPictures ? 0 : -1,
   });
   const notes: string[] = [];
@@ -43,7 +46,9 @@ export async function readPdf(bytes: Uint8Array): Promise<readonly Section[]> {
       (n > GRAPHICS.pagesMax || process.cpuUsage(start).user / 1_000 > GRAPHICS.processorMsMax)
     ) {
       readsGraphics = false;
-      notes.push("[from this page on, pictures and struck text have no marks]");
+      notes.push(
+        "[from this page on, pictures and struck text have no marks, and a symbol may read as a letter]",
+      );
     }
     const page = await pdf
       .getPage(n)
@@ -81,7 +86,7 @@ async function readPage(
   const graphics = readsGraphics && items.length > 0 ? await readGraphics(page) : createGraphics();
   page.cleanup();
 
-  const pieces = items.map((item) => placeText(item, graphics));
+  const pieces = items.map((item) => placeText(decodeItem(item, page, graphics), graphics));
   for (const annotation of annotations) {
     const text = readPlacedText(annotation)?.replace(/[\r\n]+/g, " / ");
     const [left, bottom, right, top] = annotation.rect;
@@ -106,6 +111,13 @@ type TextItem = Extract<
   Awaited<ReturnType<PdfPage["getTextContent"]>>["items"][number],
   { str: string }
 >;
+
+/** A font is known once the graphics of a page that uses it have been read. */
+function decodeItem(item: TextItem, { commonObjs }: PdfPage, { widths }: Graphics): TextItem {
+  const font = commonObjs.has(item.fontName) ? commonObjs.get(item.fontName) : undefined;
+  const measure = (character: string) => widths.get(`${item.fontName} ${character}`);
+  return { ...item, str: decodeFont(item.str, font?.name ?? "", measure) };
+}
 
 /** Turns the page so that the item runs from left to right. */
 function placeText(item: TextItem, graphics: Graphics): Piece & { readonly degrees: number } {
