@@ -11,6 +11,7 @@ import {
   type Turn,
 } from "../src/index.ts";
 import { type TestConversation, testConversation } from "../src/testing.ts";
+import { compileQuery } from "../src/tools/word-match.ts";
 
 function createTools(deferLoading: boolean) {
   const tools = Array.from({ length: 40 }, (_, n) => {
@@ -98,4 +99,15 @@ test("a list that each round repeats is stored by its hash, although it would fi
   const outcome = { kind: "returned", value: "x".repeat(10_000) } as const;
   const room = new JournalRoom([]);
   expect([room.take(outcome).isApart, room.take(outcome, true).isApart]).toEqual([false, true]);
+});
+
+test.each([
+  ["issue", "list_issues", "is_used"],
+  ["invoices", "createInvoice", "invoke"],
+  ["queries", "runSQLQuery", "queue"],
+  ["Rechnung", "Löscht Rechnungen", "Rechte"],
+  ["物流", "查询订单的物流状态", "删除物品"],
+  ["pdf", "导出PDF文件", "导出文件"],
+])("a search for %s finds %s, and not %s", (query, found, other) => {
+  expect([found, other].filter(compileQuery(query))).toEqual([found]);
 });

@@ -4,6 +4,7 @@
  */
 import { z } from "zod";
 import type { Tool } from "../authoring/turn.ts";
+import { compileQuery } from "./word-match.ts";
 
 type ToolSet = Readonly<Record<string, Tool>>;
 
@@ -76,18 +77,9 @@ function toCandidate([name, { description }]: [string, Tool]): Candidate {
   return text === undefined ? { name } : { name, description: text };
 }
 
-const splitWords = (text: string): ReadonlySet<string> =>
-  new Set(
-    text.split(/[^\p{L}\p{N}]+|(?<=[a-z\d])(?=[A-Z])/u).flatMap((word) => word.toLowerCase() || []),
-  );
-
-/**
- * Gives the order of the SDK's own loop: a word counts twice in a name, and once in a description.
- */
+/** A word counts twice in a name, and once in a description, as in the SDK's own loop. */
 const rankByWords: Rank = ({ query, tools }) => {
-  const wanted = splitWords(query);
-  const countHits = (text = ""): number =>
-    [...splitWords(text)].filter((word) => wanted.has(word)).length;
+  const countHits = compileQuery(query);
   return tools
     .map(({ name, description }) => ({ name, hits: 2 * countHits(name) + countHits(description) }))
     .filter(({ hits }) => hits > 0)
