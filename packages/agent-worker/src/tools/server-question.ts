@@ -1,5 +1,5 @@
 /** Asks a person what an MCP server wants to know during a call (elicitation). */
-import { type Json, limits, parsedJson, utf8Length } from "@triad/protocol";
+import { type AnswerRules, type Json, limits, parsedJson, utf8Length } from "@triad/protocol";
 import { wholeCharacters } from "../core/index.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import type { ElicitResult, ServerQuestion } from "../ports.ts";
@@ -7,6 +7,8 @@ import { askUntilFits } from "./ask-person.ts";
 import { hasAnswer } from "./tool-question.ts";
 
 const DECLINE = "decline";
+
+type Fields = readonly (readonly [name: string, schema: Json])[];
 
 const isObject = (value: unknown): value is Readonly<Record<string, Json>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
@@ -31,35 +33,44 @@ export async function askForServer(
 ): Promise<ElicitResult> {
   const { type: _, ...form } = isObject(requestedSchema) ? requestedSchema : {};
   const fields = Object.entries(isObject(form["properties"]) ? form["properties"] : {});
-  const [only] = fields.length === 1 ? fields : [];
-  const schema = JSON.stringify({
-    ...form,
-    anyOf: [{ type: "object" }, ...(only === undefined ? [] : [only[1]]), { const: DECLINE }],
-  });
-  const rules =
-    fields.length === 0
-      ? { choices: ["yes", "no"] }
-      : utf8Length(schema) > limits.ANSWER_SCHEMA_BYTES_MAX
-        ? {}
-        : { schema };
-  const resultOf = (given: unknown): ElicitResult => {
-    if (given === DECLINE || (fields.length === 0 && given !== "yes")) return { action: "decline" };
-    const typed = typeof given === "string" ? parsedJson(given) : given;
-    return {
-      action: "accept",
-      content: isObject(typed) ? typed : only === undefined ? {} : { [only[0]]: given as Json },
-    };
-  };
   const about = {
     kind: "question",
-    answer: { ...rules, inChat: true },
+    answer: { ...buildRules(form, fields), inChat: true },
     isExact: true,
     sharing,
   } as const;
   return (await askUntilFits(
     toWords(message),
     about,
-    async (given) => ({ value: resultOf(given) }),
+    async (given) => ({ value: readAnswer(given, fields) }),
     journal,
   )) as ElicitResult;
+}
+
+function buildRules(form: object, fields: Fields): AnswerRules {
+  if (fields.length === 0) return { choices: ["yes", "no"] };
+  const bareValues = fields.length === 1 ? fields.map(([, field]) => field) : [];
+  const anyOf = [{ type: "object" }, ...bareValues, { const: DECLINE, title: "Decline" }];
+  // The server checks a form that is too long. Several fields still need an object.
+  const schema = [{ ...form, anyOf }, { anyOf }]
+    .map((rules) => JSON.stringify(rules))
+    .find((text) => utf8Length(text) <= limits.ANSWER_SCHEMA_BYTES_MAX);
+  return schema === undefined ? {} : { schema };
+}
+
+function readAnswer(given: unknown, fields: Fields): ElicitResult {
+  const [first] = fields;
+  if (first === undefined)
+    return given === "yes" ? { action: "accept", content: {} } : { action: "decline" };
+  if (isObject(given)) return { action: "accept", content: given };
+  const [name, field] = first;
+  const text = typeof given === "string" ? given : "";
+  // "Decline" may be one of the server's own choices.
+  const isChoice = isObject(field) && ["enum", "oneOf", "anyOf"].some((key) => key in field);
+  if ((isChoice ? text : text.trim().toLowerCase()) === DECLINE) return { action: "decline" };
+  // Other JSON than the form is the text of the field.
+  const typed = parsedJson(text);
+  const isForm =
+    isObject(typed) && (fields.length > 1 || name in typed || Object.keys(typed).length === 0);
+  return { action: "accept", content: isForm ? typed : { [name]: given } };
 }
