@@ -115,12 +115,22 @@ describe.each(["http", "stdio"])("a session over %s", (way) => {
       "Ada of Lisbon, in call 1",
     );
     expect(
-      await finish((await ada.begin("form")).id, { ...answers, Name: () => "decline" }),
+      await finish((await ada.begin("form")).id, { ...answers, Name: () => "Decline" }),
     ).toContain("decline of Lisbon, in call 2");
     // Without a scope, each start of the step has a new session, and calls again.
     expect(await finish((await ada.begin("form", "forgets")).id, answers)).toContain(
       "Ada of Lisbon, in call 1",
     );
+  });
+
+  test("learns that a task was cancelled while a person was asked", async () => {
+    const ada = new Browsing(way);
+    const { id } = await ada.begin("form");
+    for await (const part of (await house.owner.follow(id)).parts())
+      if (part.type === "question") await house.owner.cancel(id);
+    await expect
+      .poll(() => ada.say("read"), { interval: 500, timeout: 60_000 })
+      .toContain("abandoned");
   });
 
   test("is reported once if it is lost, and an approved call is not made in a new one", async () => {
@@ -145,6 +155,25 @@ describe.each(["http", "stdio"])("a session over %s", (way) => {
     );
     expect(await ada.say("read")).toContain("about:blank");
   });
+});
+
+test.each(["closes", "forgets"])(
+  "a call has an unknown outcome if its server %s the session during a question",
+  async (how) => {
+    const lose = async (): Promise<string> => {
+      if (how === "closes") await Promise.all([...sessions.values()].map((one) => one.close()));
+      sessions.clear();
+      return "Ada";
+    };
+    const { id } = await new Browsing("http").begin("form");
+    expect(await finish(id, { Name: lose })).toContain("had begun. Its outcome is unknown");
+  },
+);
+
+test("a field's text may be JSON", async () => {
+  const { id } = await new Browsing("http").begin("form");
+  const answers = { Name: () => '{"first":"Ada"}', City: () => '{"word":"Lisbon"}' };
+  expect(await finish(id, answers)).toMatch(/first.*Ada.*\} of Lisbon/);
 });
 
 test("the model of a hand-written step learns of a lost session by the error of its call", async () => {

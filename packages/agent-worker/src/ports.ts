@@ -98,6 +98,8 @@ export interface McpUser {
   note(session: McpSession): void;
   /** Stays pending if the step must wait for the person. */
   ask(question: ServerQuestion): Promise<ElicitResult>;
+  /** Also works after the step. False if the cluster can't tell. */
+  hasTaskEnded(): Promise<boolean>;
   /** Waits until no other step of the cluster holds this key. Returns the way to unlock. */
   lock(key: string): Promise<(() => void) | undefined>;
   warn(message: string): void;

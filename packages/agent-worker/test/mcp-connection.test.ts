@@ -176,6 +176,14 @@ describe("a server over HTTP", () => {
     expect(calls()).toBe(1);
   });
 
+  test("may have the line separators of Unicode in a streamed result", async () => {
+    const call = await toolsOf(server.url);
+    const result = { content: [{ type: "text", text: "a\u2028b\u2029c" }] };
+    server.call = (response, { id }) =>
+      void beginStream(response).end(`data: ${JSON.stringify({ jsonrpc: "2.0", id, result })}\n\n`);
+    expect(await call("look")).toMatchObject(result);
+  });
+
   test("may take longer for a call than fetch waits by default", async () => {
     const before = getGlobalDispatcher();
     const impatient = new Agent({ headersTimeout: 300, bodyTimeout: 300 });

@@ -23,6 +23,9 @@ export function browserServer(): McpServer {
   server.registerTool("pid", { inputSchema }, () => said(String(process.pid)));
   server.registerTool("form", { inputSchema }, async (_input, { mcpReq }) => {
     forms++;
+    mcpReq.signal.addEventListener("abort", () => {
+      page = "abandoned";
+    });
     const ask = async (message: string): Promise<unknown> => {
       const requestedSchema = {
         type: "object" as const,

@@ -18,6 +18,14 @@ interface Ports {
   warn(message: string): void;
 }
 
+const LOCK_AFTER_ABORT_MS = 10_000;
+
+/** A step that was aborted may still have to renew a token, to cancel its calls. */
+async function lockKey(key: string, lines: LinePorts): Promise<(() => void) | undefined> {
+  const signal = lines.signal().aborted ? AbortSignal.timeout(LOCK_AFTER_ABORT_MS) : lines.signal();
+  return createCallLimiter(key, { concurrency: 1 }, { ...lines, signal: () => signal })?.(signal);
+}
+
 export class TurnServers {
   readonly used: UsedServer[] = [];
   private readonly ports: Ports;
@@ -41,7 +49,8 @@ export class TurnServers {
       warn,
       note: (session) => effects().log.sessions.set(session.key, session),
       ask: (question) => askForServer(question, effects()),
-      lock: async (key) => createCallLimiter(key, { concurrency: 1 }, lines())?.(lines().signal()),
+      hasTaskEnded: () => this.hasTaskEnded(),
+      lock: (key) => lockKey(key, lines()),
     });
     this.links.push(link);
     const effect = {
@@ -55,6 +64,20 @@ export class TurnServers {
     const tools = link.tools(definitions);
     this.used.push({ tools: Object.keys(tools), ...link.news(definitions) });
     return tools;
+  }
+
+  private async hasTaskEnded(): Promise<boolean> {
+    const { dispatch, surroundings, warn } = this.ports;
+    const { task, level = 0 } = dispatch;
+    if (level < 5) return false;
+    try {
+      const request = { kind: "readMemory", task, before: 0, most: 0, taskEnd: true } as const;
+      const reply = await surroundings.memory.reader.ask(request);
+      return reply.kind === "memory" && reply.hasEnded === true;
+    } catch (error) {
+      warn(`a call of an MCP server stays open, as its task can't be read: ${String(error)}`);
+      return false;
+    }
   }
 
   /** Called when the step is over. */

@@ -98,10 +98,11 @@ export class MemoryCluster {
       read: async (conversation: string, from: number, to: number) =>
         this.events(conversation, from, to),
       readBody: async (body: StoredBody) => this.textOf(body),
-      // The equal calls of a task and the lessons are in this leader, also in a replay.
+      // A task, its equal calls and the lessons are in this leader, also in a replay.
       ask: (request: StepRequest) =>
-        ("equalCall" in request || "lessons" in request ? undefined : owner.ask?.(request)) ??
-        this.leader.steps.answer(request),
+        (["equalCall", "lessons", "taskEnd"].some((field) => field in request)
+          ? undefined
+          : owner.ask?.(request)) ?? this.leader.steps.answer(request),
     };
     this.memory = new ConversationMemory(reader, sha256);
     this.sink = createStepSettler({

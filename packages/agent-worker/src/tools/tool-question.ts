@@ -25,6 +25,8 @@ interface ToolRun {
   /** The answers that it has not taken yet. */
   readonly answers: GivenAnswer[];
   readonly resumesCall: boolean;
+  readonly followsServerQuestion: boolean;
+  readonly isRepeat: boolean;
   hasAsked?: true;
   endWith(question: EffectCall): void;
 }
@@ -53,6 +55,13 @@ export const hasAnswer = (question: Question): boolean => findAnswer(question) !
 
 /** Whether the tool's last run has left a call running outside, which this run must go on with. */
 export const resumesCall = (): boolean => toolRuns.getStore()?.resumesCall === true;
+
+/** Whether an earlier run of the tool has begun a call, during which its server has asked. */
+export const followsServerQuestion = (): boolean =>
+  toolRuns.getStore()?.followsServerQuestion === true;
+
+/** Whether the journal or a person has decided that the running tool's call is made again. */
+export const repeatsCall = (): boolean => toolRuns.getStore()?.isRepeat === true;
 
 /** Returns the answer, or ends this run of the tool. Undefined if the caller is not a tool. */
 export function askFromTool(question: EffectCall): Promise<unknown> | undefined {
@@ -83,6 +92,8 @@ export function runUntilQuestion(
   const run: ToolRun = {
     answers: [...given],
     resumesCall: !isRepeat && given.at(-1)?.question.sharing?.leavesCallRunning === true,
+    followsServerQuestion: given.some(({ question }) => question.sharing !== undefined),
+    isRepeat,
     endWith: (question) => asked.resolve({ [ASKED]: question, key }),
   };
   return Promise.race([asked.promise, toolRuns.run(run, async () => call(key))]);

@@ -16,7 +16,7 @@ import {
 } from "../../src/index.ts";
 import { type ScriptedAnswer, testConversation } from "../../src/testing.ts";
 import { docx, paragraph } from "../support/documents.ts";
-import { McpHttpServer } from "../support/mcp-http-server.ts";
+import { beginStream, McpHttpServer } from "../support/mcp-http-server.ts";
 
 const PATIENT = { timeout: 60_000 };
 const folder = mkdtempSync(join(tmpdir(), "triad-mcp-"));
@@ -49,6 +49,7 @@ function createChat(fields: Partial<InstructedAgentConfig>, model: readonly Scri
   });
 }
 
+const CALL = { key: "", toolCallId: "1", messages: [], context: {} };
 const DESK = { to: "desk" };
 const LOOK = { calls: [{ name: "look", input: {} }] };
 const bookBoth = (name: string) => ({
@@ -61,13 +62,7 @@ test("a command that starts slowly connects, and a cancel reaches it", async () 
   onTestFinished(() => link.close());
   const { heat } = link.tools(await link.definitions());
   const controller = new AbortController();
-  const options = {
-    key: "",
-    toolCallId: "1",
-    abortSignal: controller.signal,
-    messages: [],
-    context: {},
-  };
+  const options = { ...CALL, abortSignal: controller.signal };
   const called = heat?.execute({ room: "hall" } as never, options);
   await expect.poll(readLog, PATIENT).toContain("heating");
   controller.abort();
@@ -108,6 +103,37 @@ describe.concurrent("the questions of two calls", () => {
     expect((await chat.answer("yes")).question).toContain("tool:book_in_turn");
     expect(readLog().slice(1)).toEqual(["book attic"]);
   });
+});
+
+test("a call is in doubt if its server does not take the person's answer", async () => {
+  const server = await startServer();
+  server.tools = [{ name: "look" }];
+  server.call = (response) => {
+    const question = {
+      jsonrpc: "2.0",
+      id: 0,
+      method: "elicitation/create",
+      params: { message: "Sure?" },
+    };
+    beginStream(response).write(`data: ${JSON.stringify(question)}\n\n`);
+    return undefined;
+  };
+  const chat = createChat({ tools: (turn) => turn.mcp(server.url) }, [LOOK]);
+  await chat.say("Look.", DESK);
+  server.first = (_incoming, response) => Boolean(response.writeHead(500).end());
+  expect((await chat.answer("yes")).question).toContain("tool:look");
+});
+
+test("a call that is safe to repeat has an unknown outcome if its session ends with it", async () => {
+  const server = await startServer();
+  server.tools = [{ name: "look", annotations: { idempotentHint: true } }];
+  server.call = (response) => {
+    server.session = "2";
+    return void beginStream(response).end();
+  };
+  const chat = createChat({ tools: (turn) => turn.mcp(server.url) }, [LOOK, "Done."]);
+  await chat.say("Look.", DESK);
+  expect(JSON.stringify(chat.modelRequests.at(-1)?.messages)).toContain("outcome is unknown");
 });
 
 describe("a token", () => {
@@ -172,6 +198,25 @@ describe("a token", () => {
     await chat.say("Look.", DESK);
     expect(renewed).toEqual(["morning"]);
     expect(server.asked.filter((method) => method === "tools/call")).toHaveLength(3);
+  });
+
+  test("that has expired during a call is renewed for its cancellation", async () => {
+    let valid = "morning";
+    const server = await startGuarded(() => valid);
+    const link = mcpLink({
+      url: server.url,
+      token: ({ refused }) => (refused ? valid : "morning"),
+    });
+    const { look } = link.tools(await link.definitions());
+    const controller = new AbortController();
+    server.call = () => {
+      valid = "evening";
+      return void controller.abort();
+    };
+    const options = { ...CALL, abortSignal: controller.signal };
+    await expect(look?.execute({} as never, options)).rejects.toThrow();
+    await link.close();
+    await expect.poll(() => server.asked, PATIENT).toContain("notifications/cancelled");
   });
 
   test("is in no error", async () => {

@@ -61,6 +61,8 @@ export const readMemory = z.object({
   equalCall: optional(z.object({ digest: text(64), step: whole, member: whole })),
   /** In place of exchanges: what the router has learned. From feature level 5. */
   lessons: optional(lessonQuerySchema),
+  /** In place of exchanges: whether the task has ended. From feature level 5. */
+  taskEnd: optional(z.literal(true)),
 });
 export interface ReadMemory extends Shape<typeof readMemory> {}
 
@@ -77,5 +79,7 @@ export const memoryPage = z.object({
   outcome: optional(outcomeSchema),
   /** For `equalCall`, if another step is making such a call. */
   isRunning: optional(z.literal(true)),
+  /** For `taskEnd`. */
+  hasEnded: optional(z.boolean()),
   lessons: optional(list(nearLessonsSchema, limits.COMPARED_AGENTS_MAX)),
 });

@@ -79,8 +79,8 @@ export class CommandTransport implements Transport {
     const { child } = this;
     if (child?.stdin == null || this.isOver) throw new NotTaken("the server has ended");
     const { stdin } = child;
-    if (!stdin.write(`${JSON.stringify(message)}\n`))
-      await new Promise((resolve) => stdin.once("drain", resolve).once("close", resolve));
+    // A failure comes as the stream's error.
+    await new Promise((resolve) => stdin.write(`${JSON.stringify(message)}\n`, resolve));
   }
 
   async close(): Promise<void> {

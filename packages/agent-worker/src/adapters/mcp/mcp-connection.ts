@@ -16,7 +16,7 @@ import { mayHaveHappened, neverArrived } from "../../effects/uncertain-outcome.t
 import type { Sleep } from "../../ports.ts";
 import type { ServerCommand } from "./command-transport.ts";
 import { mcpFetch, NO_ANSWER } from "./mcp-fetch.ts";
-import { NotAsked, SessionOver } from "./not-taken.ts";
+import { NotAsked, SessionLost, SessionOver } from "./not-taken.ts";
 import { openCommand, openUrl, readStatus, type ServerUrl, type Session } from "./open-session.ts";
 import type { RunningCalls } from "./running-calls.ts";
 import type { ServerToken } from "./server-token.ts";
@@ -94,8 +94,8 @@ export class McpConnection {
         // After the status 500, a tool may have done half of its work.
         if (isFromServer(error) && readStatus(error) !== 500)
           this.markIfAway(error as Error, error);
-        if (error instanceof NotAsked || isFromServer(error) || this.closing.signal.aborted)
-          throw error;
+        const isFinal = error instanceof NotAsked || error instanceof SessionLost;
+        if (isFinal || isFromServer(error) || this.closing.signal.aborted) throw error;
         if (!neverArrived(error)) throw this.problem("the answer was lost", error, "ECONNRESET");
         if (this.open === open) this.open = undefined;
         // A server that was only away may still have the session.
@@ -146,12 +146,20 @@ export class McpConnection {
     const { server } = this;
     const { signal } = this.closing;
     if (!("url" in server)) return { session: openCommand(server, signal) };
-    const fetch = mcpFetch(() => {
+    const getToken = (): ServerToken | undefined => {
       const own = askers.getStore()?.token;
       return own?.isOver === false ? own : this.latestToken;
+    };
+    const fetch = mcpFetch(getToken, (request, error) => {
+      const failure =
+        error instanceof SessionOver
+          ? new SessionLost({ hasBegun: true })
+          : new Error(`the server did not take the person's answer: ${reasonOf(error)}`);
+      open.ready?.calls.failAskers(request, failure);
     });
     const earlier = this.wanted === this.lost ? undefined : this.wanted;
-    return { session: openUrl(server, fetch, signal, earlier) };
+    const open: Open = { session: openUrl(server, fetch, signal, earlier) };
+    return open;
   }
 
   /** Says the innermost reason, which the client's and `fetch`'s own messages leave out. */

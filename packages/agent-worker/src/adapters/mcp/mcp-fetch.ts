@@ -10,13 +10,16 @@
  *   restart, or the service is away.
  * - M4: Redirects within the same host are followed. The headers may hold a key, which no other
  *   host gets.
+ * - M7: A reply that the server does not take is reported. Its call would wait for ever.
+ * - M8: A cancellation outlives its connection, and comes before the end of the session.
  */
+import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import { EventSourceParserStream } from "eventsource-parser/stream";
 import { withoutTimeouts } from "../models/without-timeouts.ts";
 import { NotTaken, SessionOver } from "./not-taken.ts";
 import { getCallSignal } from "./running-calls.ts";
-import type { ServerToken } from "./server-token.ts";
+import { AFTER_STEP_MS, type ServerToken } from "./server-token.ts";
 
 /** Code of the error that stands for a missing answer (M2). */
 export const NO_ANSWER = -32_099;
@@ -32,7 +35,12 @@ interface Request {
   readonly method?: string;
 }
 
-export function mcpFetch(getToken: () => ServerToken | undefined): typeof fetch {
+/** @param onReplyLost gets the id of the server's request (M7) */
+export function mcpFetch(
+  getToken: () => ServerToken | undefined,
+  onReplyLost: (request: number | string, error: unknown) => void,
+): typeof fetch {
+  let cancellations: Promise<unknown> = Promise.resolve();
   /** Where the server has moved to. */
   let home: URL | undefined;
 
@@ -63,13 +71,41 @@ export function mcpFetch(getToken: () => ServerToken | undefined): typeof fetch 
       return follow(url, { ...init, headers });
     }) ?? follow(url, init);
 
+  const sendReply = async (url: URL, init: RequestInit, id: number | string): Promise<Response> => {
+    try {
+      const response = await send(url, init);
+      if (response.ok) return response;
+      const hasSession = new Headers(init.headers).has("mcp-session-id");
+      const problem = await whyNotTaken(response, undefined, hasSession);
+      throw problem ?? new Error(`status ${response.status}`);
+    } catch (error) {
+      onReplyLost(id, error);
+      throw error;
+    }
+  };
+
+  const sendCancellation = (url: URL, init: RequestInit): Promise<Response> => {
+    const signal = AbortSignal.timeout(AFTER_STEP_MS);
+    const sent = send(url, { ...init, signal });
+    // The author's `token` takes no signal.
+    cancellations = Promise.race([
+      Promise.allSettled([cancellations, sent]),
+      once(signal, "abort"),
+    ]);
+    return sent;
+  };
+
   return async (input, init = {}) => {
     const url = new URL(input instanceof Request ? input.url : input);
     const headers = new Headers(init.headers);
-    if (init.method === "DELETE")
+    if (init.method === "DELETE") {
+      await cancellations;
       return send(url, { ...init, signal: AbortSignal.timeout(FAREWELL_MS) });
+    }
     if (init.method !== "POST" || typeof init.body !== "string") return send(url, init);
     const { id, method } = JSON.parse(init.body) as Request;
+    if (method === "notifications/cancelled") return sendCancellation(url, init);
+    if (method === undefined && id !== undefined) return sendReply(url, init, id);
     // A server never answers a cancelled call, so its stream would stay open.
     const cancelled = method === "tools/call" ? getCallSignal() : undefined;
     const signal = AbortSignal.any([init.signal ?? [], cancelled ?? []].flat());
@@ -77,8 +113,7 @@ export function mcpFetch(getToken: () => ServerToken | undefined): typeof fetch 
     const problem = await whyNotTaken(response, method, headers.has("mcp-session-id"));
     if (problem !== undefined) throw problem;
     const isStream = response.headers.get("content-type")?.includes("text/event-stream") === true;
-    if (!isStream || response.body === null || id === undefined || method === undefined)
-      return response;
+    if (!isStream || response.body === null || id === undefined) return response;
     const resume = async (lastEvent: string): Promise<Response | undefined> => {
       headers.set("last-event-id", lastEvent);
       headers.set("accept", "text/event-stream");
@@ -135,7 +170,7 @@ async function* untilAnswered(
         lastEvent = event.id ?? lastEvent;
         failures = 0;
         if (event.data === "") continue;
-        yield `${event.event === undefined ? "" : `event: ${event.event}\n`}${event.data.replace(/^/gm, "data: ")}\n\n`;
+        yield `${event.event === undefined ? "" : `event: ${event.event}\n`}data: ${event.data.replaceAll("\n", "\ndata: ")}\n\n`;
         if (isAnswer(event.data, id)) return;
       }
     } catch (error) {

@@ -12,11 +12,11 @@ import { markServerCall } from "../../effects/outages.ts";
 import { sleepOnTimer } from "../../effects/pause-step.ts";
 import type { McpLink, McpUser, ServerNews } from "../../ports.ts";
 import { hasAnswerForServer } from "../../tools/server-question.ts";
-import { resumesCall } from "../../tools/tool-question.ts";
+import { followsServerQuestion, repeatsCall, resumesCall } from "../../tools/tool-question.ts";
 import { listOrUseLast, type ToolList } from "./last-lists.ts";
 import type { McpConnection } from "./mcp-connection.ts";
 import { type Called, markFiles, outputOf, textOf } from "./mcp-output.ts";
-import { NotAsked } from "./not-taken.ts";
+import { SessionLost } from "./not-taken.ts";
 import { NO_TIMEOUT_MS, type Session } from "./open-session.ts";
 import { ServerToken } from "./server-token.ts";
 import { holdForStep, identifyStep } from "./step-connection.ts";
@@ -43,8 +43,6 @@ const IDLE_MS_MAX = 7 * 24 * 3_600_000;
  * the previous release can read.
  */
 const NEWS = "triad/news";
-const LOST =
-  "The session with this tool's server was lost, so the call was not made. A new session has nothing of what it held, such as open pages or a login.";
 
 interface Link {
   readonly connection: McpConnection;
@@ -54,6 +52,8 @@ interface Link {
   readonly user: McpUser | undefined;
   readonly token: ServerToken | undefined;
   readonly server: Server;
+  /** The keys of the calls that this start of the step has tried. */
+  readonly tried: Set<string>;
 }
 
 /** @throws TriadError TRIAD_STEP_INVALID */
@@ -74,7 +74,15 @@ export function mcpLink(given: McpServer, user?: McpUser): McpLink {
       ? new StepSession(server, shown, user)
       : undefined;
   const held = lasting ?? holdForStep(server, shown, user);
-  const link: Link = { connection: held.connection, label: shown, lasting, user, token, server };
+  const link: Link = {
+    connection: held.connection,
+    label: shown,
+    lasting,
+    user,
+    token,
+    server,
+    tried: new Set(),
+  };
   const listed = (definitions: unknown): readonly Definition[] =>
     definitions as readonly Definition[];
   return {
@@ -211,7 +219,7 @@ async function callTool(
   definition: Definition,
   input: Record<string, unknown>,
   options: ToolCallOptions,
-  { connection, label, lasting, user, token }: Link,
+  { connection, label, lasting, user, token, tried }: Link,
 ): Promise<Called> {
   const key = `${options.key} ${options.toolCallId} ${definition.name}`;
   if (resumesCall() && !isHarmless(definition) && connection.calls?.has(key) !== true) {
@@ -220,14 +228,20 @@ async function callTool(
   }
   // Taken now, so that all calls of one round fail if the session is lost.
   const believed = lasting?.known;
+  // An idempotent call is repeated although it may have changed something.
+  const { idempotentHint = false, readOnlyHint = false } = definition.annotations ?? {};
+  const isRepeat = repeatsCall() || tried.has(key);
+  const hasBegun = followsServerQuestion() || (isRepeat && idempotentHint && !readOnlyHint);
   const call = ({ client, id, calls }: Session): Promise<Called> => {
-    if (lasting?.takeLoss(believed, id) === true) throw new NotAsked(LOST);
+    if (lasting?.takeLoss(believed, id) === true) throw new SessionLost({ hasBegun });
     lasting?.use(id);
+    tried.add(key);
     return calls.run({
       key,
       step: user === undefined ? "" : identifyStep(user),
       signal: options.abortSignal,
       begin: (signal) => sendCall(client, definition, input, signal),
+      hasTaskEnded: async () => user?.hasTaskEnded() ?? false,
       hasAnswer: hasAnswerForServer,
       ask: async (question) => user?.ask(question) ?? { action: "cancel" },
     });

@@ -17,7 +17,7 @@ import { loginOf, parsedJson } from "@triad/protocol";
 import { z } from "zod";
 import { neverArrived } from "../../effects/uncertain-outcome.ts";
 import { CommandTransport, type ServerCommand } from "./command-transport.ts";
-import { RunningCalls } from "./running-calls.ts";
+import { RunningCalls, type ServerRequest } from "./running-calls.ts";
 
 export interface ServerUrl {
   readonly url: string;
@@ -135,15 +135,15 @@ async function connect(
 
 function createSession(client: Client, id: string): Session {
   const calls = new RunningCalls();
-  const elicit = (params: unknown, signal: AbortSignal): Promise<ElicitResult> =>
-    calls.elicit(questionSchema.parse(params), signal) as Promise<ElicitResult>;
+  const elicit = (params: unknown, request: ServerRequest): Promise<ElicitResult> =>
+    calls.elicit(questionSchema.parse(params), request) as Promise<ElicitResult>;
   if (client.getProtocolEra() === "modern")
     client.setRequestHandler("elicitation/create", ({ params }, { mcpReq }) =>
-      elicit(params, mcpReq.signal),
+      elicit(params, mcpReq),
     );
   // This one also takes the forms of earlier servers that the specification does not allow.
   client.fallbackRequestHandler = ({ method, params }, { mcpReq }) => {
-    if (method === "elicitation/create") return elicit(params, mcpReq.signal);
+    if (method === "elicitation/create") return elicit(params, mcpReq);
     throw new ProtocolError(ProtocolErrorCode.MethodNotFound, "Method not found");
   };
   const close = async (): Promise<void> => {

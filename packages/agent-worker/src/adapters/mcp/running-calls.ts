@@ -11,17 +11,29 @@
  *   works at that moment may be its asker.
  * - Q4: If an asker fails while its question is open, the server has stopped waiting. The next
  *   start calls again, and has the answer at once. No other call is made twice.
+ * - Q5: A task that waits has no worker, so none is told of its end. A call that has outlived its
+ *   step asks the cluster from time to time.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { randomUUID } from "node:crypto";
+import { setTimeout as pause } from "node:timers/promises";
 import type { Elicitation, ElicitResult, ServerQuestion } from "../../ports.ts";
 import type { Called } from "./mcp-output.ts";
 
 /** How long a question waits for other calls to end. Most do, and then need not stay open. */
 const GRACE_MS = 1_000;
+/** Q5: the pause doubles each time. */
+const WATCH_MS = { first: 1_000, most: 10_000 };
+
+/** The request with which a server asks. */
+export interface ServerRequest {
+  readonly id: number | string;
+  readonly signal: AbortSignal;
+}
 
 interface Question {
   readonly id: string;
+  readonly request: ServerRequest["id"];
   readonly asked: Elicitation;
   /** Q3: the calls that may have asked it, and still work. */
   readonly askers: Set<Call>;
@@ -48,6 +60,7 @@ export interface CallOrder {
   readonly step: string;
   readonly signal: AbortSignal | undefined;
   begin(signal: AbortSignal): Promise<Called>;
+  hasTaskEnded(): Promise<boolean>;
   hasAnswer(question: ServerQuestion): boolean;
   ask(question: ServerQuestion): Promise<ElicitResult>;
 }
@@ -76,15 +89,29 @@ export class RunningCalls {
     );
   }
 
-  elicit(asked: Elicitation, withdrawn: AbortSignal): Promise<ElicitResult> {
+  elicit(
+    asked: Elicitation,
+    { id: request, signal: withdrawn }: ServerRequest,
+  ): Promise<ElicitResult> {
     const { promise, resolve: answer } = Promise.withResolvers<ElicitResult>();
     const { working } = this;
     const known = working.filter((call) => call === currentCall.getStore());
     const free = working.filter((call) => !this.isAsking(call));
     const askers = new Set([known, free, working].find((calls) => calls.length > 0));
-    this.open.add({ id: randomUUID(), asked, askers, withdrawn, answer });
+    this.open.add({ id: randomUUID(), request, asked, askers, withdrawn, answer });
     this.update();
     return promise;
+  }
+
+  /** Ends the calls that may wait for a reply that did not reach the server. */
+  failAskers(request: ServerRequest["id"], reason: Error): void {
+    const answered = [...this.calls.values()]
+      .flatMap(({ questions }) => questions)
+      .findLast(({ question }) => question.request === request);
+    for (const call of this.working.filter((one) => answered?.question.askers.has(one))) {
+      this.finish(call, { status: "rejected", reason });
+      call.controller.abort(reason);
+    }
   }
 
   async run(order: CallOrder): Promise<Called> {
@@ -138,6 +165,7 @@ export class RunningCalls {
   }
 
   private finish(call: Call, end: PromiseSettledResult<Called>): void {
+    if (call.end !== undefined) return;
     const questions = this.findQuestions(call);
     const withdrawn = questions.find((question) => question.withdrawn.aborted);
     const hasFailed = end.status === "rejected" || end.value.isError === true;
@@ -150,7 +178,10 @@ export class RunningCalls {
   }
 
   /** Only meanwhile does the end of the step cancel the call (Q1). */
-  private async waitForQuestionOrEnd(call: Call, { signal, hasAnswer }: CallOrder): Promise<void> {
+  private async waitForQuestionOrEnd(
+    call: Call,
+    { signal, hasAnswer, hasTaskEnded }: CallOrder,
+  ): Promise<void> {
     const cancel = (): void => call.controller.abort(signal?.reason);
     if (signal?.aborted === true) cancel();
     signal?.addEventListener("abort", cancel);
@@ -159,12 +190,24 @@ export class RunningCalls {
       const next =
         questions.find(({ shown }) => hasAnswer(shown)) ?? (this.isDue ? questions[0] : undefined);
       if (next !== undefined) {
+        if (call.questions.length === 0) void this.cancelWithTask(call, hasTaskEnded);
         call.questions.push(next);
         break;
       }
       await new Promise<void>((resolve) => (call.wake = resolve));
     }
     signal?.removeEventListener("abort", cancel);
+  }
+
+  /** Q5 */
+  private async cancelWithTask(call: Call, hasTaskEnded: () => Promise<boolean>): Promise<void> {
+    for (let ms = WATCH_MS.first; ; ms = Math.min(2 * ms, WATCH_MS.most)) {
+      await pause(ms, undefined, { ref: false });
+      if (call.end !== undefined) return;
+      if (call.isParked && (await hasTaskEnded())) break;
+    }
+    call.controller.abort(new Error("the task has ended"));
+    for (const [key, other] of this.calls) if (other === call) this.calls.delete(key);
   }
 
   /** Q2: the open questions of the call's step, beginning with those that may be its own. */

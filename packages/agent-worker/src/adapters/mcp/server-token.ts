@@ -3,6 +3,9 @@ import { messageOf } from "@triad/protocol";
 import type { McpToken } from "../../authoring/mcp-server.ts";
 import { NotAsked } from "./not-taken.ts";
 
+/** A cancellation is sent when its step ends, and may need a new token for this long. */
+export const AFTER_STEP_MS = 10_000;
+
 interface TokenSource {
   readonly ask: McpToken;
   /** Waits until nobody else in the cluster renews this token. Returns the way to unlock. */
@@ -12,7 +15,9 @@ interface TokenSource {
 type Send = (token: string | undefined) => Promise<Response>;
 
 export class ServerToken {
-  /** Undefined after the step. What the session still sends then has the last token. */
+  /** The step has ended. What the session still sends then has the last token. */
+  isOver = false;
+  /** Dropped soon after the step, because it keeps the whole step in memory. */
   private source: TokenSource | undefined;
   private last: string | undefined;
   /** Calls that are refused together share it. */
@@ -22,17 +27,16 @@ export class ServerToken {
     this.source = source;
   }
 
-  get isOver(): boolean {
-    return this.source === undefined;
-  }
-
   end(): void {
-    this.source = undefined;
+    this.isOver = true;
+    setTimeout(() => {
+      this.source = undefined;
+    }, AFTER_STEP_MS).unref();
   }
 
   /** Sends a request with the token, and once more if that is refused and there is a new one. */
   async authorize(send: Send): Promise<Response> {
-    const token = await this.read(undefined);
+    const token = this.isOver ? this.last : await this.read(undefined);
     const response = await sendWithoutEcho(send, token);
     if (response.status !== 401 || token === undefined) return response;
     this.renewal ??= this.renew(token).finally(() => {
