@@ -4,7 +4,8 @@
  * - `read` and `mapfile` give each byte as a character, so "ü" would be written as "Ã¼".
  * - Each executable file runs as bash, whatever its `#!` line says.
  * - A missing program would go unnoticed if its errors are redirected.
- * - Arithmetic has 53 bits instead of 64.
+ * - Arithmetic has 53 bits instead of 64, and misreads the default of an array's element.
+ * - `BASH_SOURCE` is empty, and the missing `trap` would end a script with `set -e`.
  */
 import { posix } from "node:path";
 import {
@@ -60,7 +61,9 @@ async function findInterpreter(name: string, { fs, cwd }: ResolvedCommandContext
     /^#! *(?:\S*\/env +(?:-S +)?)?(\S+)(.*)/.exec(script) ?? [];
   // A script that just-bash starts by itself does not pass this plugin.
   if (program.endsWith("sh"))
-    return /(?:\.py|\bread|mapfile|readarray)\b/.test(script) ? "bash" : "";
+    return /(?:\.py|\bread|mapfile|readarray|BASH_SOURCE|trap|declare)\b/.test(script)
+      ? "bash"
+      : "";
   return posix.basename(program).replace(/^python3\..*/, "python3") + options;
 }
 
@@ -68,7 +71,13 @@ export function createScriptPlugin(refuse: ToolRun["refuse"]): TransformPlugin {
   const visit = (node: unknown): void => {
     if (typeof node !== "object" || node === null) return;
     for (const child of Object.values(node)) visit(child);
-    const { type, value } = node as { type?: string; value?: unknown };
+    const { type, value, parameter = "", content = "" } = node as Partial<Record<string, string>>;
+    if (type === "ParameterExpansion" && /^BASH_SOURCE(?:\[0\])?$/.test(parameter))
+      Object.assign(node, { parameter: "0" });
+    if (type === "ArithBracedExpansion" && /\]:?[-=+]/.test(content))
+      refuse(
+        "this shell misreads an element with a default in arithmetic. Put it into a variable first",
+      );
     if (type === "Statement") correctStatement(node as StatementNode);
     if (type === "ArithNumber" && Number(value) >= Number.MAX_SAFE_INTEGER)
       refuse("this shell computes only with numbers below 2^53. Use python3");
@@ -118,6 +127,8 @@ function correctStatement({ pipelines }: StatementNode): void {
 
 function correctCommand(command: CommandNode, mayFail: boolean): CommandNode {
   if (command.type !== "SimpleCommand") return command;
+  if (readLiteral(command.name) === "trap")
+    return parseCommand("echo 'bash: trap: this shell never runs a trap' >&2");
   if (["read", "mapfile", "readarray"].includes(readLiteral(command.name)))
     return addDecoding(command, mayFail);
   if (command.redirections.length > 0 && MISSING.includes(readLiteral(command.name))) {

@@ -12,6 +12,12 @@ const NESTED_ASSIGNMENT = new RegExp(
   String.raw`(?<=(?:^|[|(]|\bthen|\belse)\s*)((?:\.\w+)+)\.\w+${ASSIGN}`,
   "g",
 );
+/** `"\(.tags[])"`, of which jq makes a string for each value. */
+const MANY_IN_STRING = /\\\(\s*[$.][\w.]*\[\]/;
+const RARE_TIME_FORMAT = /\bstrftime\(\s*"[^"]*%[^YmdHMSABZ%]/;
+/** For jq, null is below each number. */
+const BELOW_NUMBER =
+  /(?<=(?:^|[|(]|\b(?:if|elif|and|or))\s*)(\.[\w.]*|null)\s*<=?\s*-?[\d.]+(?=\s*(?:$|[|)]|then|and|or))/g;
 
 export const correctJq: Correction = async (args, run) => {
   const isValue = (i: number): boolean => /^--arg/.test(args[i - 2] ?? "");
@@ -26,6 +32,9 @@ export const correctJq: Correction = async (args, run) => {
 };
 
 function correctFilter(filter: string, { name, refuse }: ToolRun): string {
+  if (MANY_IN_STRING.test(filter))
+    refuse(`this ${name} joins several values within a string. Write .list[] as $one before it`);
+  if (RARE_TIME_FORMAT.test(filter)) refuse(`this ${name} lacks that format of time. Use date`);
   const strings: string[] = [];
   const code = filter
     .replace(STRING, (text) => `"${strings.push(text) - 1}"`)
@@ -34,6 +43,7 @@ function correctFilter(filter: string, { name, refuse }: ToolRun): string {
       (_whole, paths: string) => `(del(${paths.replaceAll(",", ") | del(")}))`,
     )
     .replace(/\bdel\(([\w.]+\[\])([\w.]+)\)/g, "($1 |= del($2))")
+    .replace(BELOW_NUMBER, "($1 == null or $&)")
     .replace(NESTED_ASSIGNMENT, (whole, parent: string) => createParents(parent) + whole);
   if (COMPLEX_ASSIGNMENT.test(code) || COMPLEX_PATH.test(code))
     refuse(

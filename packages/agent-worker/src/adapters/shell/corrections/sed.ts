@@ -11,6 +11,9 @@ const SUBSTITUTION =
   /(?<![a-zA-Z\\])s([^\w\s\\])((?:\\.|(?!\1)[^\\\n])*)\1((?:\\.|(?!\1)[^\\\n])*)\1/gs;
 const ADDRESS = String.raw`(?:\+?\d+|\$|/(?:\\.|[^\\/\n])*/)`;
 const RANGE_CHANGE = new RegExp(String.raw`(?:^|[;{\n])\s*${ADDRESS}\s*,\s*${ADDRESS}\s*c`);
+/** Each part of such a pattern is optional, as in `[^,]*`. */
+const MAY_MATCH_NOTHING = /^(?:\\?[()]|(?:\[\^?(?:\[:\w+:\]|[^\]])+\]|\\.|[^\\[])(?:\*|\\?\?))+$/;
+const RANGE_WITH_LAST_PATTERN = new RegExp(String.raw`${ADDRESS}\s*,\s*${ADDRESS}\s*\{\s*//`);
 
 export const correctSed: Correction = async (given, run) => {
   let suffix = "";
@@ -42,6 +45,10 @@ function correctScript(script: string, run: ToolRun): string {
   const simple = script.replace(/^(\d+),(\d+|\$)\s*c/, "$1,$2{$1!d;}\n$1c");
   if (RANGE_CHANGE.test(simple))
     run.refuse("this sed repeats the text of `c` for each line of a range. Use python3");
+  if (RANGE_WITH_LAST_PATTERN.test(simple))
+    run.refuse("this sed misreads // within a range. Write the patterns out");
+  if ([...simple.matchAll(SUBSTITUTION)].some(countsEmptyMatches))
+    run.refuse("this sed miscounts the matches of a pattern that can be empty. Use awk or python3");
   return expandHighBytes(simple)
     .replace(/^\/(?:\\.|[^\\/\n])*\//, (address) => correctPattern(address, run))
     .replace(SUBSTITUTION, (_whole, delimiter: string, pattern: string, replacement: string) => {
@@ -51,4 +58,11 @@ function correctScript(script: string, run: ToolRun): string {
         );
       return ["s", correctPattern(pattern, run), replacement, ""].join(delimiter);
     });
+}
+
+/** just-bash finds an empty match after each other one, so it would change the wrong column. */
+function countsEmptyMatches(match: RegExpExecArray): boolean {
+  const [whole, , pattern = ""] = match;
+  const [flags = ""] = /^\w*/.exec(match.input.slice(match.index + whole.length)) ?? [];
+  return /[2-9]|\d\d/.test(flags) && MAY_MATCH_NOTHING.test(pattern);
 }

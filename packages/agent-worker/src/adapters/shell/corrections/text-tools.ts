@@ -49,6 +49,28 @@ const correctUniq: Correction = async (args, run) => {
   return succeed();
 };
 
+/** It drops an empty cell, and the next ones would move under a wrong heading. */
+const correctColumn: Correction = async (args, run) => {
+  const { values, positionals } = parseArgs({
+    args: [...args],
+    options: { s: { type: "string" }, o: { type: "string" } },
+    strict: false,
+  });
+  const { s: separator } = values;
+  const lines = await readLines(positionals, run);
+  if (typeof separator !== "string" || lines === undefined) return run.runOriginal(args);
+  const filled = lines.map((line) =>
+    line
+      .split(separator)
+      .map((cell) => cell || " ")
+      .join(separator),
+  );
+  return run.runOriginal(
+    args.filter((arg) => !positionals.includes(arg)),
+    Buffer.from(`${filled.join("\n")}\n`),
+  );
+};
+
 const correctNl: Correction = async (args, run) => {
   const result = await run.runOriginal(args);
   return { ...result, stdout: result.stdout.replace(/^( +)\t$/gm, "$1 ") };
@@ -137,6 +159,7 @@ const correctXargs: Correction = async (args, run) => {
 };
 
 export const TEXT_CORRECTIONS: Readonly<Record<string, Correction>> = {
+  column: correctColumn,
   cut: correctCut,
   echo: correctEcho,
   egrep: correctGrep,
