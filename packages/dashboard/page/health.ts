@@ -220,7 +220,10 @@ export const sumSamples = (samples: readonly Sample[], of: (sample: Sample) => n
  * Tasks that need a person, apart from the questions that the page shows. `samples` covers the last
  * ten minutes.
  */
-export function tasksInNeed({ sample }: OverviewView, samples: readonly Sample[]): readonly Need[] {
+export function tasksInNeed(
+  { sample, cluster }: OverviewView,
+  samples: readonly Sample[],
+): readonly Need[] {
   const lately = (key: "failed" | "expired"): Need[] => {
     const count = sumSamples(samples, (one) => one[key] ?? 0);
     const title = `${plural(count, "task")} ${key} in the last ten minutes`;
@@ -230,6 +233,8 @@ export function tasksInNeed({ sample }: OverviewView, samples: readonly Sample[]
   };
   const placed = samples.findLast(({ unplaced }) => unplaced === 0);
   const fenced = sumSamples(samples, (one) => one.fenced);
+  const pool = cluster.pools?.find(({ waiting }) => waiting > 0)?.pool;
+  const poolFlag = pool === undefined ? "" : ` --pool ${pool}`;
   const needs: (Need | false)[] = [
     sample.unplaced > 0 && {
       key: "unplaced",
@@ -237,7 +242,7 @@ export function tasksInNeed({ sample }: OverviewView, samples: readonly Sample[]
       state: "warn",
       title: `${plural(sample.unplaced, "task")} without a worker`,
       what: `Every worker that could run their next step is full or down${placed === undefined ? "" : `, since ${clockTime(placed.at)}`}.`,
-      next: "If this lasts, add workers with `triad scale workers N`, or raise the `concurrency` of the agent.",
+      next: `If this lasts, add workers with \`triad scale workers N${poolFlag}\`, or raise the \`concurrency\` of the agent.`,
     },
     ...lately("failed"),
     ...lately("expired"),

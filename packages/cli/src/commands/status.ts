@@ -9,6 +9,7 @@ import {
   servesPool,
 } from "@triad/protocol/words";
 import { withLogs } from "../cluster/known-logs.ts";
+import { describeUnusedPools } from "../cluster/unused-pools.ts";
 import { type ClusterFlags, connectCluster, dataFiles } from "../connect.ts";
 import { sizeText } from "../doctor/finding.ts";
 import { EXIT } from "../exit-code.ts";
@@ -108,6 +109,8 @@ export async function runStatus(
       `\n${table(["CALLS OF", "FAILED IN 10 MIN", "LAST ERROR"], rows, { texts: ["LAST ERROR"] })}`,
     );
   }
+  const unusedPools = describeUnusedPools(view);
+  if (unusedPools !== undefined) data(styled("yellow", unusedPools));
   if (view.pools !== undefined) data(`\n${showPools(view)}`);
   if (view.outages !== undefined) {
     const rows = view.outages.map(({ services, tasks, since, reason }) => [

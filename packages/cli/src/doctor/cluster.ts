@@ -4,6 +4,7 @@
  */
 import type { ClusterView } from "@triad/client";
 import { type ClusterFault, clusterFaults, messageOf } from "@triad/protocol/words";
+import { describeUnusedPools } from "../cluster/unused-pools.ts";
 import { suggestDefaults } from "../defaults-hint.ts";
 import { type Finding, fail, ok, warn } from "./finding.ts";
 
@@ -265,7 +266,8 @@ function judgeHashes(
 
 const VERSION_LENGTH = 12;
 
-function judgeWorkers({ workers }: ClusterView): Finding {
+function judgeWorkers(view: ClusterView): Finding {
+  const { workers } = view;
   const of = (state: string): string[] =>
     workers.filter((worker) => worker.state === state).map(({ id }) => id);
   const [up, draining, down] = [of("up"), of("draining"), of("down")];
@@ -277,6 +279,11 @@ function judgeWorkers({ workers }: ClusterView): Finding {
       "tasks are accepted but wait: start a worker with `triad worker` or `triad scale workers 2`",
       values,
     );
+  const emptyPool = clusterFaults(view, Date.now()).find(({ key }) => key === "workers");
+  if (emptyPool !== undefined) return fail("workers", emptyPool.title, emptyPool.next, values);
+  const unused = describeUnusedPools(view);
+  if (unused !== undefined)
+    return warn("workers", unused, "check its spelling, or deploy the agents that need it", values);
   const running = Map.groupBy(
     workers.filter(({ state, version }) => state === "up" && version !== undefined),
     ({ version = "" }) => version.slice(0, VERSION_LENGTH),
