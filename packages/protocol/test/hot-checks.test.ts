@@ -116,6 +116,7 @@ const INTENDED = {
   pinned: true,
   readOnly: true,
   undo: true,
+  equality: { digest: "ef", rule: "once" },
 };
 const USAGE = { tokensIn: 1, tokensOut: 2, costUsd: 0.1 };
 const DONE = {
@@ -126,6 +127,7 @@ const DONE = {
   usage: USAGE,
   seq: 1,
   at: 5,
+  request: { selection: "{}", texts: [{ text: "Be brief." }, { digest: "ab" }] },
 };
 
 describe("the hand-written checks", () => {
@@ -214,6 +216,8 @@ describe("the hand-written checks", () => {
       assign: [pick],
     };
     expect(isFinishedStep(step)).toBe(true);
+    expect(isFinishedStep({ ...step, round: "{}", goesOn: "round", files: [] })).toBe(true);
+    expect(isFinishedStep({ ...step, files: [{}] })).toBe(false);
     expect(Object.getPrototypeOf(step.evidence.vector)).toBe(Uint8Array.prototype);
     expect([...step.evidence.vector]).toEqual([...vector]);
     const quality = {

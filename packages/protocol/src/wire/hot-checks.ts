@@ -12,7 +12,11 @@
  */
 import type { CommandResult } from "../commands/command-result.ts";
 import type { Command } from "../commands/commands.ts";
-import { SELECTION_LENGTH_MAX, SENT_DIGEST_LENGTH } from "../conversation/sent-request.ts";
+import {
+  SELECTION_LENGTH_MAX,
+  SENT_DIGEST_LENGTH,
+  SENT_TEXT_LENGTH_MAX,
+} from "../conversation/sent-request.ts";
 import * as limits from "../limits.ts";
 import { EFFECT_KINDS } from "../tasks/effect-kinds.ts";
 import { ALL_EVENT_TYPES, ROUTE_REASONS } from "../tasks/enums.ts";
@@ -170,6 +174,7 @@ const FINISHED_OPTIONAL: Checks = [
   ["evidence", isEvidence],
   ["quality", (quality) => isWithin(quality, 1)],
   ["view", isView],
+  ["files", (files) => Array.isArray(files) && files.length === 0],
 ];
 const FINISHED_FIELDS = 11;
 
@@ -194,7 +199,14 @@ const isEffectNumber = (value: unknown): boolean =>
 
 const KINDS: ReadonlySet<unknown> = new Set(EFFECT_KINDS);
 
+function isEquality(value: unknown): boolean {
+  if (!isObject(value) || !isDigest(value.digest)) return false;
+  const hasRule = value.rule === "sameKey" || value.rule === "once";
+  return hasSize(value, hasRule ? 2 : 1);
+}
+
 const INTENDED_OPTIONAL: Checks = [
+  ["equality", isEquality],
   ["kind", (kind) => KINDS.has(kind)],
   ["like", isDigest],
   ["input", (input) => isText(input, limits.INPUT_SHOWN_BYTES_MAX)],
@@ -222,16 +234,18 @@ function isIntendedCall(value: Loose): boolean {
   );
 }
 
-const isNamedText = (value: unknown): boolean =>
-  isObject(value) && hasSize(value, 1) && isText(value.digest, SENT_DIGEST_LENGTH);
-const isKnownRequest = (value: unknown): boolean =>
+const isSentText = (value: unknown): boolean =>
+  isObject(value) &&
+  hasSize(value, 1) &&
+  (isText(value.digest, SENT_DIGEST_LENGTH) || isText(value.text, SENT_TEXT_LENGTH_MAX));
+const isSentRequest = (value: unknown): boolean =>
   isObject(value) &&
   hasSize(value, 2) &&
   isText(value.selection, SELECTION_LENGTH_MAX) &&
-  isListOf(value.texts, 4, isNamedText);
+  isListOf(value.texts, 4, isSentText);
 
 const DONE_OPTIONAL: Checks = [
-  ["request", isKnownRequest],
+  ["request", isSentRequest],
   ["reached", (service) => isText(service, limits.SERVICE_LENGTH_MAX)],
   ["serviceMs", (ms) => isWithin(ms, 1e12)],
   ["usage", isUsage],
