@@ -20,14 +20,18 @@ const BYTES_MIN = 900;
 const SLICE_MS = 10;
 /** How a frame of zstd begins. No canonical value does. */
 const MAGIC = [0x28, 0xb5, 0x2f, 0xfd] as const;
-const OPTIONS = { params: { [constants.ZSTD_c_checksumFlag]: 1 } };
+const PARAMS = { [constants.ZSTD_c_checksumFlag]: 1 };
+/** Most texts shrink by a factor in this range. Without a size, each call allocates 16 KB. */
+const RATIO_MIN = 2;
+const RATIO_MAX = 5;
 
 /** Replaces the large texts among these records. Lets the event loop go on meanwhile. */
 export async function compressRecords(records: Map<string, Uint8Array | null>): Promise<void> {
   let sinceMs = performance.now();
   for (const [key, bytes] of records) {
     if (bytes === null || bytes.length < BYTES_MIN || kindOf(key).hasText !== true) continue;
-    const compressed = zstdCompressSync(bytes, OPTIONS);
+    const chunkSize = Math.ceil(bytes.length / RATIO_MIN);
+    const compressed = zstdCompressSync(bytes, { params: PARAMS, chunkSize });
     if (compressed.length < bytes.length) records.set(key, compressed);
     if (performance.now() - sinceMs < SLICE_MS) continue;
     await setImmediate();
@@ -38,8 +42,9 @@ export async function compressRecords(records: Map<string, Uint8Array | null>): 
 /** The canonical bytes of a stored record. */
 export function expandRecord(stored: Uint8Array): Uint8Array {
   if (!MAGIC.every((byte, at) => stored[at] === byte)) return stored;
+  const chunkSize = Math.max(BYTES_MIN, stored.length * RATIO_MAX);
   // lmdb's shared buffer is longer than its `length`.
-  return zstdDecompressSync(stored.subarray(0, stored.length));
+  return zstdDecompressSync(stored.subarray(0, stored.length), { chunkSize });
 }
 
 export const decodeRecord = (stored: Uint8Array): StateRecord =>
