@@ -19,6 +19,7 @@ export class ResultQueue {
   private readonly moved: () => void;
   private isRunning = false;
   private isOver = false;
+  private nextIteration: Promise<void> | undefined;
   /** Ends a pause of the loop. */
   private wake: () => void = () => undefined;
 
@@ -63,7 +64,20 @@ export class ResultQueue {
     this.isOver = true;
     for (const { go } of this.waiting.splice(0)) go();
     this.wake();
-    await new Promise((resolve) => setImmediate(resolve));
+    await (this.nextIteration ?? new Promise((resolve) => setImmediate(resolve)));
+  }
+
+  /**
+   * Begins the wait of `end` before a result is recorded. If that result is the last one, the step
+   * ends before the record leaves the thread, so both share a message and a commit.
+   */
+  private prepareEnd(): void {
+    this.nextIteration = new Promise((resolve) => {
+      setImmediate(() => {
+        this.nextIteration = undefined;
+        resolve();
+      });
+    });
   }
 
   private async run(): Promise<void> {
@@ -75,6 +89,7 @@ export class ResultQueue {
         this.waiting.splice(this.waiting.indexOf(next), 1);
         this.order.told(next.n);
         this.moved();
+        this.prepareEnd();
         next.go();
       } else if (this.waiting.length > 0 && !(await this.pause(next === undefined)))
         this.order.leaveOut();
