@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { limits, type TranscriptEvent } from "@triad/protocol";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { ThreadError } from "../src/adapters/threads/frames.ts";
 import { PiscinaThreads } from "../src/adapters/threads/piscina-threads.ts";
 import type { StepOutcome } from "../src/ports.ts";
@@ -399,3 +399,18 @@ describe("turn.recall in a thread", () => {
     }
   });
 });
+
+test("a thread frees the steps that have called a model", async () => {
+  const b = new Bench(1, fileURLToPath(new URL("./fixtures/counting-team.ts", import.meta.url)));
+  onTestFinished(() => b.threads.close());
+  await b.threads.team;
+  const run = async (fence: number, agent: string): Promise<StepOutcome | undefined> => {
+    b.threads.run(0, itemOf(fence, agent, "Hi."), 60_000);
+    await until(() => b.outcomes.has(fence), `the end of ${fence}`);
+    return b.outcomes.get(fence);
+  };
+  for (let fence = 1; fence <= 20; fence++)
+    expect(await run(fence, "asks")).toMatchObject({ output: "Hello." });
+  // What is loaded at its first use may keep the step that needed it.
+  expect(await run(21, "counts")).toMatchObject({ output: expect.stringMatching(/^[0-4]$/) });
+}, 120_000);

@@ -119,8 +119,8 @@ export class ModelTries<T, Cut> implements ModelState {
       limitsPausesInText: ports.limitsPausesInText,
       mayWait: this.waiting !== "declined",
     };
-    const silence = new SilenceWatch(this.service, limits, ports.clock);
-    const signal = AbortSignal.any([ports.signal(), silence.signal]);
+    const silence = new SilenceWatch(this.service, limits, ports.clock, ports.signal());
+    const { signal } = silence;
     const sharePause = (error: unknown): number => {
       // Other calls would wait in this model's line, although its spare is free.
       const failure = hasSpare ? undefined : classifyFailure(error);

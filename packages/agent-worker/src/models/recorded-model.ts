@@ -138,10 +138,10 @@ async function callRecorded(
       ? withinBudget(options, given.promptTokens).prompt
       : read.fitted();
     const headers = { ...options.headers, "idempotency-key": key + keySuffix };
-    const abortSignal = AbortSignal.any([
-      ports.signal(),
-      ...(options.abortSignal === undefined ? [] : [options.abortSignal]),
-    ]);
+    const abortSignal =
+      options.abortSignal === undefined
+        ? ports.signal()
+        : AbortSignal.any([ports.signal(), options.abortSignal]);
     const request: CountedRequest<LanguageModelV4GenerateResult & TokenCounts> = {
       label,
       line: label,

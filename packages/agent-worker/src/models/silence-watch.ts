@@ -4,6 +4,7 @@
  */
 import { TriadError } from "@triad/protocol";
 import type { Failure } from "../core/failures/classify.ts";
+import { createCallController } from "../effects/call-controller.ts";
 import type { ModelClock, WatchedRequest } from "./model-clock.ts";
 
 export interface SilenceLimits {
@@ -21,18 +22,20 @@ export class SilenceWatch implements WatchedRequest {
   private readonly label: string;
   private readonly limits: SilenceLimits;
   private readonly clock: ModelClock;
-  private readonly controller = new AbortController();
+  private readonly controller: AbortController;
   private readonly cutOff = Promise.withResolvers<never>();
   private timer: NodeJS.Timeout | undefined;
   private hasText = false;
 
-  constructor(label: string, limits: SilenceLimits, clock: ModelClock) {
+  constructor(label: string, limits: SilenceLimits, clock: ModelClock, stepSignal: AbortSignal) {
+    this.controller = createCallController(stepSignal);
     this.label = label;
     this.limits = limits;
     this.clock = clock;
     this.heardAtMs = clock.ownMs;
   }
 
+  /** Fires when the request is cut off, or its step is aborted. */
   get signal(): AbortSignal {
     return this.controller.signal;
   }

@@ -1,5 +1,6 @@
 /** A tool's own time limit, and the error of a call that got no answer. */
 import type { Tool } from "../authoring/turn.ts";
+import { createCallController } from "../effects/call-controller.ts";
 import { isUncertain } from "../effects/uncertain-outcome.ts";
 import { hasEndedWithQuestion } from "./tool-question.ts";
 
@@ -18,7 +19,7 @@ export async function runWithin(
   run: (signal: AbortSignal) => Promise<unknown>,
 ): Promise<unknown> {
   if (timeoutMs === undefined) return run(stepSignal);
-  const limit = new AbortController();
+  const limit = createCallController(stepSignal);
   const late = Promise.withResolvers<never>();
   const timer = setTimeout(() => {
     if (hasEndedWithQuestion()) return;
@@ -27,7 +28,7 @@ export async function runWithin(
     limit.abort(error);
   }, timeoutMs);
   try {
-    return await Promise.race([late.promise, run(AbortSignal.any([stepSignal, limit.signal]))]);
+    return await Promise.race([late.promise, run(limit.signal)]);
   } finally {
     clearTimeout(timer);
   }
