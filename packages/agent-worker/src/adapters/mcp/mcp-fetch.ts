@@ -12,6 +12,8 @@
  *   host gets.
  * - M7: A reply that the server does not take is reported. Its call would wait for ever.
  * - M8: A cancellation outlives its connection, and comes before the end of the session.
+ * - M9: A call waits until the session's own stream is open. Some servers ask their questions
+ *   there, and drop those that come earlier.
  */
 import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
@@ -29,6 +31,8 @@ const RESUMPTIONS_MAX = 5;
 const RESUME_AFTER_MS = 500;
 /** For the request that ends a session. Nobody waits for it. */
 const FAREWELL_MS = 2_000;
+/** M9: a proxy may hold the headers of a stream back until its first event. */
+const STREAM_OPENS_MS = 2_000;
 
 interface Request {
   readonly id?: number | string;
@@ -41,6 +45,7 @@ export function mcpFetch(
   onReplyLost: (request: number | string, error: unknown) => void,
 ): typeof fetch {
   let cancellations: Promise<unknown> = Promise.resolve();
+  let streamOpened: Promise<unknown> = Promise.resolve();
   /** Where the server has moved to. */
   let home: URL | undefined;
 
@@ -102,13 +107,19 @@ export function mcpFetch(
       await cancellations;
       return send(url, { ...init, signal: AbortSignal.timeout(FAREWELL_MS) });
     }
-    if (init.method !== "POST" || typeof init.body !== "string") return send(url, init);
+    if (init.method !== "POST" || typeof init.body !== "string") {
+      const opening = send(url, init);
+      const late = pause(STREAM_OPENS_MS, undefined, { ref: false });
+      streamOpened = Promise.race([Promise.allSettled([opening]), late]);
+      return opening;
+    }
     const { id, method } = JSON.parse(init.body) as Request;
     if (method === "notifications/cancelled") return sendCancellation(url, init);
     if (method === undefined && id !== undefined) return sendReply(url, init, id);
     // A server never answers a cancelled call, so its stream would stay open.
     const cancelled = method === "tools/call" ? getCallSignal() : undefined;
     const signal = AbortSignal.any([init.signal ?? [], cancelled ?? []].flat());
+    if (method === "tools/call") await streamOpened;
     const response = await send(url, { ...init, signal });
     const problem = await whyNotTaken(response, method, headers.has("mcp-session-id"));
     if (problem !== undefined) throw problem;
