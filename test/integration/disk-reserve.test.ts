@@ -57,7 +57,7 @@ it.runIf(canMount())(
         },
       );
     };
-    leave(1.5);
+    leave(1.75);
 
     // One upload could fill the whole disk.
     const large = request(`${running.url}/v1/files`, { method: "POST" });
@@ -73,7 +73,9 @@ it.runIf(canMount())(
     const asking = await client.submit(order);
     let answer: Response;
     for (;;) {
-      answer = await submit({ conversation: "hoard", input: randomBytes(60_000).toString("hex") });
+      // The state is compressed, and the deletion must free more than the log takes.
+      const input = randomBytes(90_000).toString("base64");
+      answer = await submit({ conversation: "hoard", input });
       if (!answer.ok) break;
       await (await client.follow(((await answer.json()) as { task: string }).task)).result();
     }

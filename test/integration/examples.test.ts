@@ -152,6 +152,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
     /^export TRIAD_|^triad up\b/,
     "starts a cluster that needs other servers; test/integration/webhooks.test.ts, access.test.ts",
   ],
+  [/ --pools? gpu\b/, "needs a team with pools; test/integration/pools.test.ts"],
   [/^export AWS_/, "needs a bucket; scripts/test bucket"],
   [
     /^OPENAI_API_(?:BASE_URL|CONFIGS)=|^RAG_SYSTEM_CONTEXT=/,
@@ -285,9 +286,11 @@ function runClients(page: string): string {
 
 describe("the examples in the documentation", () => {
   it("all have a known language, and every command runs or is listed with a reason", () => {
-    // A block in JavaScript is a few lines of a step, so only its syntax can be checked.
-    for (const { page, line, text } of blocks.filter(({ language }) => language === "js"))
-      expect(() => new Script(`async () => {${text}\n}`), `${page}:${line}`).not.toThrow();
+    // A block in JavaScript is a few lines of a step or of a module, so only its syntax is checked.
+    for (const { page, line, text } of blocks.filter(({ language }) => language === "js")) {
+      const body = text.replaceAll(/^import .*;.*$|^export (?:default )?/gm, "");
+      expect(() => new Script(`async () => {${body}\n}`), `${page}:${line}`).not.toThrow();
+    }
     const strange = blocks.filter(
       ({ language }) => ![...SHELL, ...SOURCE, ...NO_EXAMPLE, "js"].includes(language),
     );
