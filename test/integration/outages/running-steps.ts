@@ -128,6 +128,8 @@ export function runningStepsSuite(shared: () => OutageTests): void {
     // The step ends meanwhile, but its result can't reach the leader.
     await new Promise((resolve) => setTimeout(resolve, limits.WORKER_LOST_MS + 1_000));
     server.resume();
+    // Whatever the leader has appended meanwhile reaches the followers now.
+    await new Promise((resolve) => setTimeout(resolve, 200));
     await server.restart("SIGKILL");
     const ended = await cluster.outcome(task);
     expect([ended.status, ended.output, ended.steps?.[0]?.attempt]).toEqual([

@@ -235,6 +235,19 @@ describe("the Raft driver", () => {
     expect(leader.driver.status().waitingReads).toBe(0);
   });
 
+  it("knows that it hears no quorum before it steps down", () => {
+    const target = cluster(3, {}, false, 60);
+    target.run(7_000);
+    const leader = target.leader();
+    const heard = followersOf(target).map((follower) => {
+      target.network.cut(follower.id, leader.id);
+      target.run(600);
+      return leader.driver.hasHeardQuorum(500);
+    });
+    expect(heard).toEqual([true, false]);
+    expect(target.leader()).toBe(leader);
+  });
+
   it("times out a follower's read if the leader does not answer", async () => {
     const target = cluster();
     target.run(1000);

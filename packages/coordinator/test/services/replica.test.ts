@@ -584,6 +584,20 @@ describe("timeouts", () => {
     });
   });
 
+  it("do not count a worker's silence while the leader hears no quorum", async () => {
+    const one = await led();
+    one.replica.heartbeat(heartbeat(one, "w1"));
+    one.hearsQuorum = false;
+    one.clock.advance(5 * limits.WORKER_LOST_MS);
+    one.hearsQuorum = true;
+    one.clock.advance(limits.WORKER_LOST_MS);
+    one.release();
+    expect(one.state.tx.worker("w1")?.state).toBe("up");
+    one.clock.advance(3 * limits.WORKER_LOST_MS);
+    one.release();
+    expect(one.state.tx.worker("w1")?.state).toBe("down");
+  });
+
   it("count from the registration of a worker that came back, not from its last heartbeat", async () => {
     const one = await led();
     const pass = (ms: number): void => {
