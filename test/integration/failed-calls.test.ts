@@ -17,6 +17,8 @@ const ORDER = "987654321";
 let cluster: TestCluster;
 let client: TriadClient;
 
+const readLog = (): string => readFileSync(join(cluster.dataDir, "logs", "w1.log"), "utf8");
+
 beforeAll(async () => {
   cluster = await TestCluster.start({ team: teamFile("broken-shop"), coordinators: 1, workers: 1 });
   await cluster.steady();
@@ -60,7 +62,6 @@ it("gives Prometheus the calls of each tool and model", async () => {
 });
 
 it("logs the error with its cause and its line, and without the input", async () => {
-  const readLog = (): string => readFileSync(join(cluster.dataDir, "logs", "w1.log"), "utf8");
   await expect
     .poll(readLog, { timeout: START_MS })
     .toMatch(/params: \[input\].*too many connections/);
@@ -102,4 +103,15 @@ it("shows each cause on the first page, and its conversation after two clicks", 
     .first()
     .waitFor();
   expect(one.mistakes).toEqual([]);
+});
+
+it("counts a call as failed if its input does not fit the schema", async () => {
+  await (await client.submit({ to: "archive", input: `Where is order ${ORDER}?` })).result();
+  expect((await client.usage({ agent: "archive" })).tools).toMatchObject([
+    { name: "findOrder", calls: 1, failedCalls: 1 },
+  ]);
+  const { tasks } = await client.tasks({ failedCall: "tool:findOrder", agent: "archive" });
+  expect(tasks).toHaveLength(1);
+  await expect.poll(readLog).toContain("does not fit its schema");
+  expect(readLog()).not.toContain(ORDER);
 });

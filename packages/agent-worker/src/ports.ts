@@ -270,7 +270,8 @@ export interface ModelCall {
 /** One run of a tool's `execute`, for the metrics. */
 export interface ToolRun {
   readonly tool: string;
-  readonly seconds: number;
+  /** Absent if the tool did not run, because its input was invalid. */
+  readonly seconds?: number;
   readonly ok: boolean;
 }
 

@@ -15,6 +15,13 @@ const findOrder = defineTool({
   },
 });
 
+/** The model never sends what this schema wants. */
+const findOldOrder = defineTool({
+  description: "Finds an order.",
+  inputSchema: z.object({ order: z.number().refine((order) => order < 100) }),
+  execute: ({ order }) => ({ order }),
+});
+
 const revoked = new MockLanguageModelV4({
   provider: "simulated",
   modelId: "revoked",
@@ -37,6 +44,11 @@ export default defineTeam({
   price,
   agents: [
     defineAgent({ name: "orders", instructions: "Look up the order.", tools: { findOrder } }),
+    defineAgent({
+      name: "archive",
+      instructions: "Look up the order.",
+      tools: { findOrder: findOldOrder },
+    }),
     defineAgent({
       name: "greeter",
       instructions: "Greet.",

@@ -21,6 +21,7 @@ export interface CallMarks {
   /** The service that has answered it. */
   reached?: string;
   failedModels?: EffectDone["failedModels"];
+  invalidCalls?: EffectDone["invalidCalls"];
 }
 
 /** Those of the call that is running here. */

@@ -423,7 +423,8 @@ export class EffectJournal implements StepJournal {
     const delivery = this.nextDelivery(call);
     const usage = getCallKind(call).work === "model" ? readUsage(value) : {};
     const reached = this.ports.outages?.waitMs && marks?.reached ? { reached: marks.reached } : {};
-    const failedModels = (this.dispatch.level ?? 0) >= 5 ? marks?.failedModels : undefined;
+    const countsFailures = (this.dispatch.level ?? 0) >= 5;
+    const { failedModels, invalidCalls } = marks ?? {};
     // A result that can't be stored is recorded as a failure, but the call was made.
     this.log.record(
       n,
@@ -433,7 +434,8 @@ export class EffectJournal implements StepJournal {
         ...usage,
         ...delivery,
         ...reached,
-        ...(failedModels && { failedModels }),
+        ...(countsFailures && failedModels && { failedModels }),
+        ...(countsFailures && invalidCalls && { invalidCalls }),
         ...(outcome.kind === "threw" ? { doubt: true } : {}),
       },
       call,

@@ -47,6 +47,7 @@ export interface ModelPorts extends PausePorts, ToolPorts {
   budgetLeftUsd(): number | undefined;
   nowMs(): number;
   modelCalled(call: ModelCall): void;
+  reportInvalidCalls(tools: readonly string[]): void;
   /** Adds the cost of an answer to the step, even if an earlier start paid for it. */
   spend(spent: Spent): void;
   /** Counts a call that has no answer to record. */

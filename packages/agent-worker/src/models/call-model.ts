@@ -92,7 +92,7 @@ export function callModel<Cut = never>(
       );
       const { response, spent } = await requestResponse(model, offered, current, generation);
       const fallback = declared === generation.declared ? undefined : declared;
-      return { spent, accept: () => recordResponse(response, offered, fallback) };
+      return { spent, accept: () => recordResponse(response, offered, fallback, generation) };
     } finally {
       arrived();
     }
@@ -148,9 +148,12 @@ async function recordResponse(
   received: ModelResponse,
   { order, tools, readable }: Offered,
   fallback: string | undefined,
+  { reportInvalidCalls }: Pick<ModelPorts, "reportInvalidCalls">,
 ): Promise<Json> {
   const response = (await order.finish?.(received)) ?? received;
   const toolCalls = await validateToolCalls(response, order.request, tools);
+  const invalid = toolCalls.filter(({ problem, isVoid }) => problem !== undefined && !isVoid);
+  if (invalid.length > 0) reportInvalidCalls(invalid.map(({ name }) => name));
   return asJson({
     ...encodeModelResponse({ ...response, toolCalls }),
     ...order.annotate?.(received),

@@ -56,7 +56,7 @@ import { isExecuted } from "../tools/executed-tool.ts";
 import { readToolName, wrapForeignTool } from "../tools/foreign-tools.ts";
 import { asJson } from "../tools/json-value.ts";
 import { ModelOutput } from "../tools/model-output.ts";
-import { createCallObserver } from "../tools/observe-call.ts";
+import { createCallObserver, reportInvalidCalls } from "../tools/observe-call.ts";
 import type { ResultFilePorts } from "../tools/result-files.ts";
 import { addNote, type CallChanges, describeChanges } from "../tools/result-notes.ts";
 import { callTool, endsStep, type ToolUse } from "../tools/tool-call.ts";
@@ -315,6 +315,7 @@ export class TurnModels {
       toolFacts: this.toolFacts,
       equalCalls: this.equalCalls,
       observeCall: createCallObserver(ports),
+      reportInvalidCalls: (tools) => reportInvalidCalls(tools, ports),
       storeResultFile: this.ports.storeResultFile,
       storesToolPictures: getDefaults(definition).storesToolPictures,
       retriesUnansweredTool: getDefaults(definition).retriesUnansweredTool,

@@ -1,8 +1,11 @@
 /** Tells the operator of each run of a tool: in the metrics, and in the log if it fails. */
 
+import { limits } from "@triad/protocol";
 import type { Turn } from "../authoring/turn.ts";
+import { callMarks } from "../effects/call-marks.ts";
 import { isCancelled, readStack, toStepFailure } from "../effects/step-failure.ts";
 import type { ToolRun } from "../ports.ts";
+import { shortenToolName } from "./tool-names.ts";
 
 /** Shorter values would also match words of the error, and line numbers. */
 const HIDDEN_LENGTH_MIN = 4;
@@ -41,6 +44,21 @@ export function createCallObserver(ports: ObserverPorts): CallObserver {
       throw error;
     }
   };
+}
+
+/**
+ * Counts calls whose input does not fit the schema as failed. The schema's words may quote the
+ * input, so only the transcript has them.
+ */
+export function reportInvalidCalls(tools: readonly string[], ports: ObserverPorts): void {
+  const names = tools.map(shortenToolName);
+  const marks = callMarks.getStore();
+  if (marks !== undefined) marks.invalidCalls = names.slice(0, limits.FAILED_CALLS_KEPT);
+  if (ports.toolCalled === undefined) return;
+  for (const tool of names) {
+    ports.toolCalled({ tool, ok: false });
+    ports.log().warn({ tool }, `the model's input for the tool "${tool}" does not fit its schema`);
+  }
 }
 
 /** Libraries for databases and HTTP put their parameters into their errors. */

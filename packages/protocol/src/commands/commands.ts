@@ -378,6 +378,10 @@ const effectDone = z.object({
       .max(limits.FAILED_CALLS_KEPT),
   ),
   /**
+   * The tools that the model has called with invalid input, once per call. From feature level 5.
+   */
+  invalidCalls: optional(z.array(text(limits.NAME_LENGTH_MAX)).max(limits.FAILED_CALLS_KEPT)),
+  /**
    * A service was away. The step's code has not got this failure, and its next start makes the call
    * again. From feature level 5.
    */

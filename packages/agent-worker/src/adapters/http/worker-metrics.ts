@@ -178,7 +178,7 @@ export class PrometheusMetrics implements WorkerMetrics {
   toolCalled({ tool: name, ok, seconds }: ToolRun): void {
     const tool = chooseLabel(this.toolLabels, name);
     countOutcome(this.toolCalls, { tool }, ok);
-    this.toolSeconds.observe({ tool }, seconds);
+    if (seconds !== undefined) this.toolSeconds.observe({ tool }, seconds);
   }
 
   modelCalled(call: ModelCall): void {

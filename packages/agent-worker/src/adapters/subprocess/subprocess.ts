@@ -52,7 +52,7 @@ export class JobQueue {
     else await new Promise<void>((resolve) => this.waiting.push(resolve));
     try {
       job.signal?.throwIfAborted();
-      return await runApart<T>(job);
+      return await runInSubprocess<T>(job);
     } finally {
       const next = this.waiting.shift();
       if (next === undefined) this.free++;
@@ -61,7 +61,14 @@ export class JobQueue {
   }
 }
 
-async function runApart<T>({ main, job, limits, packages, read, signal }: Job): Promise<JobEnd<T>> {
+async function runInSubprocess<T>({
+  main,
+  job,
+  limits,
+  packages,
+  read,
+  signal,
+}: Job): Promise<JobEnd<T>> {
   const child = fork(fileURLToPath(main), {
     env: {},
     execArgv: [`--max-old-space-size=${limits.memoryMib}`],

@@ -19,6 +19,8 @@ import type { CallTarget, FailedCall } from "../records/report-records.ts";
 import type { Application } from "../store/application.ts";
 import { addUsageOfTool, shortenName } from "./usage-sums.ts";
 
+const INVALID_INPUT = "the model's input does not fit the tool's schema";
+
 export function noteCallOutcome(
   app: Application,
   member: Member,
@@ -26,7 +28,7 @@ export function noteCallOutcome(
   command: EffectDone,
 ): void {
   if (app.rehearsal) return;
-  const { task, outcome, failedModels = [] } = command;
+  const { task, outcome, serviceMs = 0, failedModels = [], invalidCalls = [] } = command;
   // Views show the calls of guardrails with those of the first step.
   const step = command.step === CHECK_STEP ? 1 : command.step;
   const target = findTarget(effect, command);
@@ -39,7 +41,16 @@ export function noteCallOutcome(
 
   for (const { model, error } of failedModels) note(createModelTarget(model), error);
   note(target, outcome.kind === "threw" ? outcome.error.message : undefined);
-  if (target.kind === "tool") addUsageOfTool(app, agent, target.name, command);
+  if (target.kind === "tool")
+    addUsageOfTool(app, agent, target.name, {
+      task,
+      hasFailed: outcome.kind === "threw",
+      serviceMs,
+    });
+  for (const name of invalidCalls) {
+    note({ kind: "tool", name }, INVALID_INPUT);
+    addUsageOfTool(app, agent, name, { task, hasFailed: true, serviceMs: 0 });
+  }
 }
 
 function findTarget(effect: EffectRecord, { fallback }: EffectDone): CallTarget | undefined {

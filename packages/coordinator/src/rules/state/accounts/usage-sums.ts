@@ -121,7 +121,11 @@ export function addUsageOfTool(
   { tx, at }: Application,
   agent: string,
   tool: string,
-  { task, outcome, serviceMs = 0 }: EffectDone,
+  {
+    task,
+    hasFailed,
+    serviceMs,
+  }: { readonly task: string; readonly hasFailed: boolean; readonly serviceMs: number },
 ): void {
   const day = Math.floor(at / DAY_MS);
   const space = spaceOf(task);
@@ -135,7 +139,7 @@ export function addUsageOfTool(
     agent,
     tool,
     calls: calls + 1,
-    failedCalls: failedCalls + (outcome.kind === "threw" ? 1 : 0),
+    failedCalls: failedCalls + (hasFailed ? 1 : 0),
     totalMs: totalMs + serviceMs,
   });
 }
