@@ -3,7 +3,7 @@ import { TriadError } from "@triad/protocol";
 import { streamText } from "ai";
 import { describe, expect, test, vi } from "vitest";
 import { z } from "zod";
-import { classifyFailure } from "../../src/core/failures/classify.ts";
+import { classifyFailure, WEB_PAGE } from "../../src/core/failures/classify.ts";
 import {
   type AnyTeamConfig,
   defineAgent,
@@ -241,4 +241,10 @@ test.each([
   expect(
     classifyFailure(new TriadError("TRIAD_MODEL_FAILED", words, { status, retryable: true }))?.kind,
   ).toBe(kind);
+});
+
+test("a web page is an outage only if the task may wait for the service", () => {
+  const error = new TriadError("TRIAD_MODEL_FAILED", WEB_PAGE, { retryable: false });
+  expect(classifyFailure(error, true)?.kind).toBe("away");
+  expect(classifyFailure(error, false)?.kind).toBe("lasting");
 });
