@@ -61,6 +61,6 @@ await takePicture("overview.png", "test/integration/teams/broken-shop.ts", async
     await (await triad.submit({ to: "greeter", input: "Hello" })).result();
   }
   await page.goto(triad.url);
-  await page.getByText("24 in all").waitFor();
+  await page.getByText("24", { exact: true }).waitFor();
   await page.getByRole("link", { name: "greeter" }).waitFor();
 });
