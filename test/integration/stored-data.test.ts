@@ -37,6 +37,7 @@ const MORE: readonly (readonly [string, string, ...string[]])[] = isWhole
       ["released-c4d135e1-a.tar.zst", "check.ts"],
       ["released-c4d135e1-chats-a.tar.zst", "agents/check.mjs"],
       ["released-9db61c2e-chats-a.tar.zst", "agents/check.mjs"],
+      ["released-6bba3ddb-chats-a.tar.zst", "agents/check.mjs"],
     ]
   : [["released-833c77cc-a.tar.zst", "check.ts", "--only", "dev"]];
 /**
