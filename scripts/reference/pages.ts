@@ -39,6 +39,7 @@ export async function referencePages(): Promise<readonly Page[]> {
     library: await libraryReference(),
     commands: commandReference(),
     settings: settingsReference(),
+    "newest-defaults": table(['with `"0.7"`', "before"], describeDefaults("0.7")),
     defaults: table(['with `"0.6"`', "without the line"], describeDefaults("0.6")),
     aggregations: table(
       ["`aggregate`", "result"],

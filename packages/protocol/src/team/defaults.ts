@@ -1,16 +1,21 @@
 /**
- * What `defaults: "0.6"` changes for a team. Other code reads these settings by name, and never
- * compares versions. docs/defaults.md is made from this table. A released value never changes.
+ * What a team's `defaults` changes. Other code reads these settings by name, and never compares
+ * versions. docs/defaults.md is made from this table. A released value never changes.
  */
 
-/** The values that a team's `defaults` can have. */
-export const DEFAULTS_VERSIONS = ["0.6"] as const;
+/** The values that a team's `defaults` can have. Each includes the ones before it. */
+export const DEFAULTS_VERSIONS = ["0.6", "0.7"] as const;
 export type DefaultsVersion = (typeof DEFAULTS_VERSIONS)[number];
 
-/** A setting's value and its description, for each version and for a team without the line. */
-type Row<Value> = Readonly<
-  Record<DefaultsVersion | "without", readonly [value: Value, description: string]>
->;
+/** What the manual describes, and what our own tests, examples and benchmarks use. */
+export const NEWEST_DEFAULTS = "0.7" satisfies DefaultsVersion;
+
+type Cell<Value> = readonly [value: Value, description: string];
+
+/** A setting for a team without the line, and for each version that has changed it. */
+type Row<Value> = { readonly without: Cell<Value> } & {
+  readonly [Version in DefaultsVersion]?: Cell<Value>;
+};
 
 const defineRow = <Value>(row: Row<Value>): Row<Value> => row;
 
@@ -135,18 +140,36 @@ const ROWS = {
     "0.6": ["conversation", "an [MCP session](tools.md#sessions) lasts for its conversation"],
     without: ["step", "it lasts for a step"],
   }),
+  repeatsApprovedCall: defineRow({
+    "0.7": [
+      false,
+      "an approved call that is cut off by a crash has an [unknown outcome](tools.md#time-outs). Another try has the same `key`, and needs another yes",
+    ],
+    without: [true, "it is made again without a question"],
+  }),
 };
 
 export type Defaults = {
   readonly [Name in keyof typeof ROWS]: (typeof ROWS)[Name]["without"][0];
 };
 
-function readColumn(column: DefaultsVersion | "without"): Defaults {
-  const settings = Object.entries(ROWS).map(([name, row]) => [name, row[column][0]]);
+/** The cell of the newest version that has one, among the first `count` versions. */
+function findCell(row: Row<unknown>, count: number): Cell<unknown> {
+  const cells = DEFAULTS_VERSIONS.slice(0, count).map((version) => row[version]);
+  return cells.findLast((cell) => cell !== undefined) ?? row.without;
+}
+
+function readSettings(version?: DefaultsVersion): Defaults {
+  const count = version === undefined ? 0 : DEFAULTS_VERSIONS.indexOf(version) + 1;
+  const settings = Object.entries(ROWS).map(([name, row]) => [name, findCell(row, count)[0]]);
   return Object.freeze(Object.fromEntries(settings));
 }
 
-const SETTINGS = { "0.6": readColumn("0.6"), without: readColumn("without") };
+const SETTINGS = {
+  without: readSettings(),
+  "0.6": readSettings("0.6"),
+  "0.7": readSettings("0.7"),
+};
 
 /** @param source a team's manifest, or the definition of a team or of one of its agents */
 export function getDefaults(
@@ -155,7 +178,11 @@ export function getDefaults(
   return SETTINGS[source?.defaults ?? "without"];
 }
 
-/** For each setting: what a team does with this version, and what it does without the line. */
+/** For each setting that this version changes: what a team does with it, and what before. */
 export function describeDefaults(version: DefaultsVersion): readonly (readonly string[])[] {
-  return Object.values(ROWS).map((row) => [row[version][1], row.without[1]]);
+  const earlierCount = DEFAULTS_VERSIONS.indexOf(version);
+  return Object.values(ROWS).flatMap((row) => {
+    const cell = row[version];
+    return cell === undefined ? [] : [[cell[1], findCell(row, earlierCount)[1]]];
+  });
 }

@@ -1,0 +1,5 @@
+/**
+ * Names that only Triad's own packages share. They may change in any release. A new name belongs
+ * here, unless users need it: what `index.ts` exports is promised for ever.
+ */
+export { NEWEST_DEFAULTS } from "./team/defaults.ts";
