@@ -4,8 +4,6 @@ import { testConversation } from "@triad/agent-worker/testing";
 import { hasToolCall, isStepCount } from "ai";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
-import { keys } from "../../packages/coordinator/src/rules/state/records/keys.ts";
 import { type Body, claude, type Move } from "./simulated-providers.ts";
 
 const CALLERS = ["an agent", "a member", "turn.generate"] as const;
@@ -227,17 +225,22 @@ describe("a member", () => {
   });
 
   it("ends a step that began at feature level 4 as it began", async () => {
-    const { chat } = start("a member", {
-      moves: [REFUND, REFUND],
-      tool: { needsApproval: true },
-      team: {},
+    let isLevel4 = true;
+    const refund = defineTool({
+      description: "Pays back.",
+      inputSchema: z.object({}),
+      needsApproval: true,
+      execute: () => "PAID",
     });
-    const setLevel = (level: number): void =>
-      clusterOf(chat).leader.edit(({ tx }) => tx.put(keys.level, { level }));
-    setLevel(4);
+    const tools = async (turn: Turn) => {
+      // A member of that level made its rounds so. Each approval suspends the step in this call.
+      if (isLevel4) await turn.generate({ tools: { refund }, roundsMax: 8 });
+      return { refund };
+    };
+    const { chat } = start("a member", { moves: [REFUND, REFUND], agent: { tools }, team: {} });
     await chat.say("Hello.", ENSEMBLE);
     await chat.answer("yes");
-    setLevel(5);
+    isLevel4 = false;
     expect(await chat.answer("yes")).toMatchObject({ output: "Done.", toolCalls: { length: 2 } });
     expect(chat.modelRequests.map(({ cache }) => cache)).toEqual([undefined, undefined, undefined]);
   });

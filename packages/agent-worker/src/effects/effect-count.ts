@@ -5,21 +5,17 @@ import type { DeliveredResults } from "./delivered-results.ts";
 /** A step that reads the time this often probably waits for it to move. */
 const TIME_READS_MANY = 16;
 
-/** How many agents of the team a step may call. */
-export const getCallsMax = ({ level = 0 }: Dispatch): number =>
-  level >= 5 ? limits.CALLS_MAX : limits.EFFECTS_MAX;
-
 /**
- * Undos don't count. From feature level 5, neither do calls of agents, which the cluster limits.
+ * Undos don't count. Neither do calls of agents, which the cluster limits.
  * @param calls how many of the `n` effects are such calls
  */
 export function checkCount(
   n: number,
   calls: number,
-  { undoes, undos, level = 0 }: Dispatch,
+  { undoes, undos }: Dispatch,
   delivered: DeliveredResults,
 ): void {
-  const counted = n - (undos?.count ?? 0) - (level >= 5 ? calls : 0);
+  const counted = n - (undos?.count ?? 0) - calls;
   if (undoes === true || counted <= limits.EFFECTS_MAX) return;
   const { answers, toolResults, timeReads } = delivered;
   const sentences = [

@@ -57,7 +57,6 @@ import { Phase } from "./phase.ts";
 import { ResultQueue } from "./result-queue.ts";
 import { endOfSleep } from "./sleep-end.ts";
 import { StepActivity } from "./step-activity.ts";
-import { needLevel5 } from "./step-rules.ts";
 import { errorToRecord, recordToError } from "./thrown-error.ts";
 import { classifyRecord } from "./uncertain-outcome.ts";
 import { UndoWork } from "./undo-work.ts";
@@ -154,8 +153,6 @@ export class EffectJournal implements StepJournal {
     undoing: UndoWork | null = this.undoing ?? null,
   ): Promise<unknown> {
     checkCall(this, call);
-    if (call.answer?.answeredBy !== undefined) needLevel5(this.dispatch, "answeredBy");
-    if (call.signal !== undefined) needLevel5(this.dispatch, "turn.waitFor");
     const input = readInput(call, this.ports.begin);
     if (this.phase.isOver) return never();
     this.end.wentOn(call);
@@ -423,7 +420,6 @@ export class EffectJournal implements StepJournal {
     const delivery = this.nextDelivery(call);
     const usage = getCallKind(call).work === "model" ? readUsage(value) : {};
     const reached = this.ports.outages?.waitMs && marks?.reached ? { reached: marks.reached } : {};
-    const countsFailures = (this.dispatch.level ?? 0) >= 5;
     const { failedModels, invalidCalls } = marks ?? {};
     // A result that can't be stored is recorded as a failure, but the call was made.
     this.log.record(
@@ -434,8 +430,8 @@ export class EffectJournal implements StepJournal {
         ...usage,
         ...delivery,
         ...reached,
-        ...(countsFailures && failedModels && { failedModels }),
-        ...(countsFailures && invalidCalls && { invalidCalls }),
+        ...(failedModels && { failedModels }),
+        ...(invalidCalls && { invalidCalls }),
         ...(outcome.kind === "threw" ? { doubt: true } : {}),
       },
       call,

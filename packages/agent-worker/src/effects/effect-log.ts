@@ -71,16 +71,15 @@ export class EffectLog {
     const { kind, approves, onDoubt, question, answer, input: given, order, toolCall } = call;
     const { equality, signal } = call;
     const inTool = describeEnclosingTool(call);
-    const isLevel5 = (this.dispatch.level ?? 0) >= 5;
     const asks = {
       // For a question, the input would only repeat it.
       ...(question === undefined || given !== call.words ? { input: shown() } : {}),
       ...(question === undefined ? {} : { question }),
       ...(answer === undefined ? {} : { answer }),
       ...(approves === undefined ? {} : { approves }),
-      ...(isLevel5 && equality && { equality }),
+      ...(equality && { equality }),
       ...(signal && { signal }),
-      ...(isLevel5 && inTool && { inTool }),
+      ...(inTool && { inTool }),
       ...more,
       ...(n === 1 && isPinned(this.dispatch) ? { pinned: true as const } : {}),
       ...(call.readOnly === true && isPinned(this.dispatch) ? { readOnly: true as const } : {}),
@@ -128,7 +127,7 @@ export class EffectLog {
     call?: EffectCall,
   ): void {
     const { task, step, member, fence } = this.dispatch;
-    const modelOutput = (this.dispatch.level ?? 0) >= 5 ? call?.modelOutput?.record : undefined;
+    const modelOutput = call?.modelOutput?.record;
     const { kept, bytes, isApart } = this.room.take(
       this.room.addModelOutput(outcome, modelOutput),
       call?.kind === "listing",

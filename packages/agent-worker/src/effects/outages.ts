@@ -57,11 +57,8 @@ export class OutageWaits {
   readonly past: Dispatch["pastWaits"];
 
   /** @param waitMs the agent's `outageWaitMs` */
-  constructor(
-    { level = 0, undoes, pastWaits }: Pick<Dispatch, "level" | "undoes" | "pastWaits">,
-    waitMs: number,
-  ) {
-    this.waitMs = level >= 5 && undoes !== true ? waitMs : 0;
+  constructor({ undoes, pastWaits }: Pick<Dispatch, "undoes" | "pastWaits">, waitMs: number) {
+    this.waitMs = undoes !== true ? waitMs : 0;
     this.past = pastWaits;
   }
 

@@ -2,7 +2,7 @@
  * A step keeps the rules of the release under which it made its first effect. Otherwise a replay
  * would not find its records.
  */
-import { type Dispatch, TriadError } from "@triad/protocol";
+import type { Dispatch } from "@triad/protocol";
 
 /**
  * Whether the step began at feature level 3 or later. Its facts and events are those of its first
@@ -22,16 +22,4 @@ export function getTimeRule(dispatch: Dispatch): "waits" | "all" | "none" {
   )
     ? "none"
     : "all";
-}
-
-/**
- * A coordinator of the previous release would ignore the option.
- * @throws TriadError TRIAD_NOT_AVAILABLE
- */
-export function needLevel5({ level = 0 }: Dispatch, option: string): void {
-  if (level < 5)
-    throw new TriadError(
-      "TRIAD_NOT_AVAILABLE",
-      `\`${option}\` needs feature level 5 (see \`triad level\`)`,
-    );
 }

@@ -46,7 +46,7 @@ export async function runMemberStep(
 
   const agent = toMember(context.agent, turn.log);
   let tools = await loadOwnTools(agent, turn);
-  if (isReleasedMemberStep(dispatch, ports.journal.unreached))
+  if (isReleasedMemberStep(ports.journal.unreached))
     return runReleasedMemberStep(turn, agent, context.team, tools);
 
   // A summary of the conversation could not be committed, so each message would pay for a new one.

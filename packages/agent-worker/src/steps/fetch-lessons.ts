@@ -4,10 +4,10 @@ import type { TranscriptReader } from "../ports.ts";
 /** The router's lessons that are nearest to a text. Undefined if the cluster can't search them. */
 export async function fetchLessons(
   reader: TranscriptReader,
-  { task, level = 0 }: Dispatch,
+  { task }: Dispatch,
   query: LessonQuery,
 ): Promise<readonly NearLessons[] | undefined> {
-  if (level < 5 || query.vector.length > limits.LESSON_DIM_MAX) return undefined;
+  if (query.vector.length > limits.LESSON_DIM_MAX) return undefined;
   const reply = await reader.ask({ kind: "readMemory", task, before: 0, most: 0, lessons: query });
   return reply.kind === "memory" ? reply.lessons : undefined;
 }

@@ -68,8 +68,7 @@ export class TurnServers {
 
   private async hasTaskEnded(): Promise<boolean> {
     const { dispatch, surroundings, warn } = this.ports;
-    const { task, level = 0 } = dispatch;
-    if (level < 5) return false;
+    const { task } = dispatch;
     try {
       const request = { kind: "readMemory", task, before: 0, most: 0, taskEnd: true } as const;
       const reply = await surroundings.memory.reader.ask(request);

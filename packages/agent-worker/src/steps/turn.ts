@@ -5,14 +5,15 @@
  */
 
 import type { LanguageModelV4 } from "@ai-sdk/provider";
-import type {
-  FactsDelta,
-  FileView,
-  Json,
-  RuntimeContext,
-  StoredBody,
-  TranscriptEvent,
-  ViewReport,
+import {
+  type FactsDelta,
+  type FileView,
+  type Json,
+  limits,
+  type RuntimeContext,
+  type StoredBody,
+  type TranscriptEvent,
+  type ViewReport,
 } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { isSchema } from "../authoring/answer-schema.ts";
@@ -43,7 +44,6 @@ import type {
   Turn,
   Typed,
 } from "../authoring/turn.ts";
-import { getCallsMax } from "../effects/effect-count.ts";
 import { isPinned } from "../effects/step-rules.ts";
 import type { ReadableFiles } from "../models/shown-files.ts";
 import { callAgent, fanOut } from "../tools/agent-calls.ts";
@@ -192,10 +192,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       recorder: surroundings.effects,
       wholeFile: (id, bytesMax) => surroundings.memory.files.whole(dispatch, id, bytesMax),
       files: this.readableFiles,
-      storeResultFile:
-        (dispatch.level ?? 0) >= 5
-          ? (content, name) => this.storeResultFile(content, name)
-          : undefined,
+      storeResultFile: (content, name) => this.storeResultFile(content, name),
       effects: () => this.effects,
       signal: () => this.signal,
       log: () => this.log,
@@ -445,7 +442,7 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
   }
 
   private callPorts(what: string): CallPorts {
-    this.callCount ??= { planned: 0, max: getCallsMax(this.dispatch) };
+    this.callCount ??= { planned: 0, max: limits.CALLS_MAX };
     return {
       callCount: this.callCount,
       journal: this.callEffects(what),

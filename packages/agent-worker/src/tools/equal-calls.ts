@@ -8,7 +8,6 @@ import { type Dispatch, encodeCanonical } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
 import { callMarks, markPrivate } from "../effects/call-marks.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
-import { needLevel5 } from "../effects/step-rules.ts";
 import type { TranscriptReader } from "../ports.ts";
 import { asJson } from "./json-value.ts";
 import type { ModelOutput } from "./model-output.ts";
@@ -60,7 +59,6 @@ export class EqualCalls {
     effects: StepJournal,
     signal: AbortSignal,
   ): Promise<EarlierResult | undefined> {
-    needLevel5(this.dispatch, "once");
     const lookup = {
       kind: "note",
       name: "once",

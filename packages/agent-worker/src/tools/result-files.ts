@@ -6,8 +6,7 @@ import { type FileView, PICTURE_TYPES, TriadError } from "@triad/protocol";
 import { z } from "zod";
 
 export interface ResultFilePorts {
-  /** Undefined if the log can't record the changed output. */
-  readonly storeResultFile: ((content: Uint8Array, name: string) => Promise<FileView>) | undefined;
+  readonly storeResultFile: (content: Uint8Array, name: string) => Promise<FileView>;
   /** The team's default. Otherwise what providers take as it is stays in the result. */
   readonly storesToolPictures: boolean;
   warn(message: string): void;
@@ -52,7 +51,7 @@ export async function storeResultFiles(
   toolName: string,
   { storeResultFile: store, storesToolPictures, warn }: ResultFilePorts,
 ): Promise<unknown> {
-  if (store === undefined || Object(output).type !== "content") return output;
+  if (Object(output).type !== "content") return output;
   const parts = outputSchema.safeParse(output).data?.value ?? [];
   const inline = parts.filter((part) => part.type !== "text");
   const isWanted = inline.some((file) => storesToolPictures || !isTakenAsItIs(file));

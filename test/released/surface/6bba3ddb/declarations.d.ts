@@ -5182,9 +5182,7 @@ export const commandSchema: z.ZodDiscriminatedUnion<[z.ZodObject<{
             retentionMs: z.ZodExactOptional<z.ZodNumber>;
             title: z.ZodExactOptional<z.ZodLiteral<true>>;
         }, z.core.$strip>>;
-        defaults: z.ZodExactOptional<z.ZodEnum<{
-            0.6: "0.6";
-        }>>;
+        defaults: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").DefaultsVersion]: M }>>;
         userFileMib: z.ZodExactOptional<z.ZodNumber>;
         skills: z.ZodPipe<z.ZodCustom<unknown[], unknown[]>, z.ZodArray<z.ZodString>>;
         negotiation: z.ZodObject<{
@@ -5299,9 +5297,7 @@ export const commandSchema: z.ZodDiscriminatedUnion<[z.ZodObject<{
             retentionMs: z.ZodExactOptional<z.ZodNumber>;
             title: z.ZodExactOptional<z.ZodLiteral<true>>;
         }, z.core.$strip>>;
-        defaults: z.ZodExactOptional<z.ZodEnum<{
-            0.6: "0.6";
-        }>>;
+        defaults: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").DefaultsVersion]: M }>>;
         userFileMib: z.ZodExactOptional<z.ZodNumber>;
         skills: z.ZodPipe<z.ZodCustom<unknown[], unknown[]>, z.ZodArray<z.ZodString>>;
         negotiation: z.ZodObject<{
@@ -7015,9 +7011,7 @@ export const registerTeam: z.ZodObject<{
             retentionMs: z.ZodExactOptional<z.ZodNumber>;
             title: z.ZodExactOptional<z.ZodLiteral<true>>;
         }, z.core.$strip>>;
-        defaults: z.ZodExactOptional<z.ZodEnum<{
-            0.6: "0.6";
-        }>>;
+        defaults: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").DefaultsVersion]: M }>>;
         userFileMib: z.ZodExactOptional<z.ZodNumber>;
         skills: z.ZodPipe<z.ZodCustom<unknown[], unknown[]>, z.ZodArray<z.ZodString>>;
         negotiation: z.ZodObject<{
@@ -7143,9 +7137,7 @@ export const stageTeam: z.ZodObject<{
             retentionMs: z.ZodExactOptional<z.ZodNumber>;
             title: z.ZodExactOptional<z.ZodLiteral<true>>;
         }, z.core.$strip>>;
-        defaults: z.ZodExactOptional<z.ZodEnum<{
-            0.6: "0.6";
-        }>>;
+        defaults: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").DefaultsVersion]: M }>>;
         userFileMib: z.ZodExactOptional<z.ZodNumber>;
         skills: z.ZodPipe<z.ZodCustom<unknown[], unknown[]>, z.ZodArray<z.ZodString>>;
         negotiation: z.ZodObject<{
@@ -7642,9 +7634,7 @@ export const manifestSchema: z.ZodObject<{
         retentionMs: z.ZodExactOptional<z.ZodNumber>;
         title: z.ZodExactOptional<z.ZodLiteral<true>>;
     }, z.core.$strip>>;
-    defaults: z.ZodExactOptional<z.ZodEnum<{
-        0.6: "0.6";
-    }>>;
+    defaults: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").DefaultsVersion]: M }>>;
     userFileMib: z.ZodExactOptional<z.ZodNumber>;
     skills: z.ZodPipe<z.ZodCustom<unknown[], unknown[]>, z.ZodArray<z.ZodString>>;
     negotiation: z.ZodObject<{
@@ -7917,8 +7907,9 @@ export function choiceOf(output: string, agents: readonly string[]): Choice | st
 export {};
 }
 declare module "@released/6bba3ddb/protocol/team/defaults" {
-export const DEFAULTS_VERSIONS: readonly ["0.6"];
-export type DefaultsVersion = (typeof DEFAULTS_VERSIONS)[number];
+export const DEFAULTS_VERSIONS: readonly ["0.6", ...import("@triad/protocol").DefaultsVersion[]];
+export type DefaultsVersion = import("@triad/protocol").DefaultsVersion;
+export type ReleasedDefaultsVersion = (typeof DEFAULTS_VERSIONS)[number];
 const ROWS: {
     memberHooks: Readonly<Record<"0.6" | "without", readonly [value: boolean, description: string]>>;
     calledAgentsRemember: Readonly<Record<"0.6" | "without", readonly [value: boolean, description: string]>>;
@@ -8202,9 +8193,7 @@ const propose: z.ZodObject<{
                 retentionMs: z.ZodExactOptional<z.ZodNumber>;
                 title: z.ZodExactOptional<z.ZodLiteral<true>>;
             }, z.core.$strip>>;
-            defaults: z.ZodExactOptional<z.ZodEnum<{
-                0.6: "0.6";
-            }>>;
+            defaults: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").DefaultsVersion]: M }>>;
             userFileMib: z.ZodExactOptional<z.ZodNumber>;
             skills: z.ZodPipe<z.ZodCustom<unknown[], unknown[]>, z.ZodArray<z.ZodString>>;
             negotiation: z.ZodObject<{
@@ -8319,9 +8308,7 @@ const propose: z.ZodObject<{
                 retentionMs: z.ZodExactOptional<z.ZodNumber>;
                 title: z.ZodExactOptional<z.ZodLiteral<true>>;
             }, z.core.$strip>>;
-            defaults: z.ZodExactOptional<z.ZodEnum<{
-                0.6: "0.6";
-            }>>;
+            defaults: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").DefaultsVersion]: M }>>;
             userFileMib: z.ZodExactOptional<z.ZodNumber>;
             skills: z.ZodPipe<z.ZodCustom<unknown[], unknown[]>, z.ZodArray<z.ZodString>>;
             negotiation: z.ZodObject<{
@@ -10369,9 +10356,7 @@ export const messageSchema: z.ZodDiscriminatedUnion<[z.ZodObject<{
                 retentionMs: z.ZodExactOptional<z.ZodNumber>;
                 title: z.ZodExactOptional<z.ZodLiteral<true>>;
             }, z.core.$strip>>;
-            defaults: z.ZodExactOptional<z.ZodEnum<{
-                0.6: "0.6";
-            }>>;
+            defaults: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").DefaultsVersion]: M }>>;
             userFileMib: z.ZodExactOptional<z.ZodNumber>;
             skills: z.ZodPipe<z.ZodCustom<unknown[], unknown[]>, z.ZodArray<z.ZodString>>;
             negotiation: z.ZodObject<{
@@ -10486,9 +10471,7 @@ export const messageSchema: z.ZodDiscriminatedUnion<[z.ZodObject<{
                 retentionMs: z.ZodExactOptional<z.ZodNumber>;
                 title: z.ZodExactOptional<z.ZodLiteral<true>>;
             }, z.core.$strip>>;
-            defaults: z.ZodExactOptional<z.ZodEnum<{
-                0.6: "0.6";
-            }>>;
+            defaults: z.ZodExactOptional<z.ZodEnum<{ [M in import("@triad/protocol").DefaultsVersion]: M }>>;
             userFileMib: z.ZodExactOptional<z.ZodNumber>;
             skills: z.ZodPipe<z.ZodCustom<unknown[], unknown[]>, z.ZodArray<z.ZodString>>;
             negotiation: z.ZodObject<{

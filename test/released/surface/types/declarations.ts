@@ -18,7 +18,11 @@ import { joinOverloads } from "./overloads.ts";
 const PACKAGES = ["agent-worker", "client", "cli", "coordinator", "protocol", "triad"] as const;
 
 /** Entries by which the packages of one version use each other. The manual does not offer them. */
-const INNER = ["@triad/agent-worker/replay", "@triad/coordinator/memory"];
+const INNER = [
+  "@triad/agent-worker/replay",
+  "@triad/coordinator/memory",
+  "@triad/protocol/internal",
+];
 
 export interface Entry {
   /** The import name: `@triad/client/metrics`. */

@@ -8,6 +8,7 @@ const OPEN_UNIONS = [
   "Aggregate",
   "ChunkReply",
   "Command",
+  "DefaultsVersion",
   "EffectVerdict",
   "ErrorCode",
   "IdKind",
@@ -32,6 +33,11 @@ const HOME = "@triad/protocol";
  */
 const SPELT_OUT = [
   [
+    "DefaultsVersion",
+    /(?<=readonly defaults\?: )"0\.6"[^;]*/g,
+    /z\.ZodEnum<\{\s*0\.6: "0\.6";[^}]*\}>/g,
+  ],
+  [
     "TranscriptEventType",
     /(?<=readonly type: )"observed" \| "opened"[^;]*/g,
     /z\.ZodEnum<\{\s*ended: "ended";\s*observed: [^}]*\}>/g,
@@ -49,7 +55,7 @@ export function openUnions(given: string): string {
       sofar
         .replace(type, `import("${HOME}").${name}`)
         .replace(schema, `z.ZodEnum<{ [M in import("${HOME}").${name}]: M }>`),
-    given,
+    openDefaultsList(given),
   );
   return text.replaceAll(
     /^export type (\w+) = ([\s\S]*?);\n(?=[a-z]|$)/gm,
@@ -57,6 +63,14 @@ export function openUnions(given: string): string {
       isOpen(name)
         ? `export type ${name} = import("${HOME}").${name};\nexport type Released${name} = ${members};\n`
         : whole,
+  );
+}
+
+/** Each release appends a value to the list of `defaults`. The earlier ones keep their places. */
+function openDefaultsList(text: string): string {
+  return text.replace(
+    /(?<=DEFAULTS_VERSIONS: readonly \[)[^\]]+/,
+    (released) => `${released}, ...import("${HOME}").DefaultsVersion[]`,
   );
 }
 

@@ -3,7 +3,7 @@
  * end so, or it would not find its recorded calls.
  */
 import { hash } from "node:crypto";
-import { type Dispatch, type Json, type ReleasedRound, releasedRound } from "@triad/protocol";
+import { type Json, type ReleasedRound, releasedRound } from "@triad/protocol";
 import type { AgentDefinition } from "../../authoring/definition.ts";
 import type { StepResult, Turn } from "../../authoring/turn.ts";
 import { countTokens, isIdentified } from "../../core/index.ts";
@@ -15,12 +15,9 @@ import { findOwnRounds } from "../own-rounds.ts";
 import type { RequestInput, RoundContext, ToolSet } from "../round-context.ts";
 
 /** Call this after the guardrails, which may use `turn.generate` too. A round's call has an id. */
-export function isReleasedMemberStep(
-  { level = 0 }: Dispatch,
-  unreached: EffectJournal["unreached"],
-): boolean {
+export function isReleasedMemberStep(unreached: EffectJournal["unreached"]): boolean {
   const modelCall = unreached.find(({ name }) => name === "generate");
-  return modelCall === undefined ? level < 5 : !isIdentified(modelCall.like);
+  return modelCall !== undefined && !isIdentified(modelCall.like);
 }
 
 export async function runReleasedMemberStep(
