@@ -157,7 +157,7 @@ async function start(
   const threads = threadsOf(options, log, wiring);
   closers.push(() => threads.close());
   const loaded = await threads.team;
-  for (const warning of [...teamWarnings(loaded.manifest), ...loaded.lacks]) log.warn(warning);
+  for (const warning of [...teamWarnings(loaded.manifest), ...loaded.warnings]) log.warn(warning);
   const metrics = metricsOf(threads, loaded.manifest, lag);
   const search = new ServerSearch();
   const connection = (await options.connection) ?? (await connect(options, search));

@@ -321,6 +321,7 @@ export function defineTeam(config: RewritingTeamConfig): TeamDefinition {
         ...defined(agent, team),
         ...more,
         template: template ?? parseTemplate(""),
+        ...(team.guardrails && { teamGuardrails: team.guardrails }),
         step: addGuardrails(agent.step, team, agent),
       };
       if ("routing" in agent) return Object.freeze(asWritten);

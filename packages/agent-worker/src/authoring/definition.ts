@@ -39,6 +39,8 @@ export interface AgentDefinition
   /** The part of `view` that the author set. */
   readonly viewAsked?: { readonly textTokens?: number; readonly factTokens?: number };
   readonly step: (turn: Turn) => StepResult | Promise<StepResult>;
+  /** The input guardrails of its team. */
+  readonly teamGuardrails?: InstructedDefinition["guardrails"];
   /** What each variant replaces, by its name. */
   readonly changes?: ReadonlyMap<string, AgentChange>;
 }

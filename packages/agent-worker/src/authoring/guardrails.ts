@@ -63,6 +63,19 @@ export function addGuardrails(step: Step, team: Guardrails, own: Guardrails): St
   };
 }
 
+/** Returns what a model may read of a text that has opened no task, and so has had no check. */
+export async function checkTypedText(
+  turn: LoopTurn,
+  guardrails: readonly Rewriting[],
+  text: string,
+): Promise<string> {
+  const verdict = await runGuardrails(guardrails, text, (check, input) =>
+    check(turn.forGuardrails({ input, files: [] })),
+  );
+  if (typeof verdict === "string") return `[A guardrail has refused this text: ${verdict}]`;
+  return verdict?.text ?? text;
+}
+
 export const createRefusalResult = (output: string): StepResult =>
   withExtras(createFinishResult({ output }), { refusal: "input" });
 

@@ -1,5 +1,5 @@
 /** What the loop and the guardrails need of a step's turn, besides what every step has. */
-import type { Dispatch } from "@triad/protocol";
+import type { Defaults, Dispatch } from "@triad/protocol";
 import type { StepResult, Turn } from "./turn.ts";
 
 export type Message = Pick<Turn, "input" | "files">;
@@ -19,6 +19,9 @@ export interface LoopTurn extends Turn {
    * @param message replaces that of the task
    */
   forGuardrails(message?: Message): Turn;
+  readonly defaults: Defaults;
+  /** Runs the input guardrails on what a user has typed while the step waited. */
+  checkTyped(text: string): Promise<string>;
   /** The step of an agent that has no code of its own. */
   round(): Promise<StepResult>;
 }

@@ -1,14 +1,32 @@
 /** What the author of a valid team may not expect. Said when the team starts. */
+import { getDefaults } from "@triad/protocol";
 import { type Described, withoutTexts } from "@triad/protocol/meaning";
 import type { AgentDefinition } from "./define.ts";
 import { FREE, isFree, type Price } from "./price.ts";
 
 const NAMES_SHOWN = 10;
 
-type Agent = Described & Partial<Pick<AgentDefinition, "price" | "changes" | "tools">>;
+type Agent = Described & Partial<Pick<AgentDefinition, "price" | "changes" | "tools" | "defaults">>;
 
 export function teamWarnings({ agents }: { readonly agents: readonly Agent[] }): readonly string[] {
-  return [...textWarnings(agents), ...priceWarnings(agents), ...agents.flatMap(feeWarnings)];
+  return [
+    ...textWarnings(agents),
+    ...priceWarnings(agents),
+    ...agents.flatMap(feeWarnings),
+    ...agents.flatMap(editWarnings),
+  ];
+}
+
+/** A manifest has no tools, so a worker's thread asks for these itself. */
+export function editWarnings(agent: Agent): readonly string[] {
+  const { name, tools = {} } = agent;
+  if (!getDefaults(agent).usersEditCalls) return [];
+  return Object.entries(tools)
+    .filter(([, { answeredBy, userMayEdit }]) => answeredBy === "user" && userMayEdit !== true)
+    .map(
+      ([tool]) =>
+        `the tool "${tool}" of agent "${name}" has \`answeredBy: "user"\`, so a user can approve it with other arguments, such as another amount. Set \`defaults: "0.7"\` to prevent that, or \`userMayEdit: true\` if you want it`,
+    );
 }
 
 const costs = (price: Price | undefined): boolean => price !== undefined && !isFree(price);

@@ -27,6 +27,7 @@ const USED = [
   "undo",
   "readOnly",
   "answeredBy",
+  "userMayEdit",
   "once",
   "timeoutMs",
   "deferLoading",
@@ -71,7 +72,7 @@ export function findToolProblem(name: string, tool: Tool, isLoop: boolean): stri
   return `the tool "${name}" has \`${unknown[0]}\`, which is not supported here`;
 }
 
-/** Returns what is wrong with `answeredBy`, `once` or `timeoutMs`. */
+/** Returns what is wrong with `answeredBy`, `userMayEdit`, `once` or `timeoutMs`. */
 export function checkToolOptions(name: string, tool: Tool): string | undefined {
   const { answeredBy, needsApproval, once, timeoutMs, effect } = tool;
   const has = `the tool "${name}" has`;
@@ -79,8 +80,9 @@ export function checkToolOptions(name: string, tool: Tool): string | undefined {
     return `${has} an unknown \`answeredBy\`; it must be "user" or "staff"`;
   if (answeredBy !== undefined && needsApproval === undefined)
     return `${has} \`answeredBy\`, but no \`needsApproval\`; for its own questions, pass \`answeredBy\` to turn.ask`;
-  if (once !== undefined && typeof once !== "boolean")
-    return `${has} a \`once\` that is neither true nor false`;
+  for (const flag of ["once", "userMayEdit"] as const)
+    if (tool[flag] !== undefined && typeof tool[flag] !== "boolean")
+      return `${has} a \`${flag}\` that is neither true nor false`;
   if (
     timeoutMs !== undefined &&
     !(Number.isInteger(timeoutMs) && timeoutMs > 0 && timeoutMs <= limits.TIMEOUT_MS_MAX)

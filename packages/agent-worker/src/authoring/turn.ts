@@ -133,6 +133,8 @@ export interface Tool {
     | undefined;
   /** Who answers its approval. See {@link AskOptions.answeredBy}. */
   readonly answeredBy?: "user" | "staff" | undefined;
+  /** A user who approves a call may change its arguments to anything that the schema allows. */
+  readonly userMayEdit?: boolean | undefined;
   /**
    * A call with the same input as an earlier one of its task is not made. It gets the earlier
    * result. Failed, refused and undone calls don't count.

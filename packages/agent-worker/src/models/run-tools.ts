@@ -88,7 +88,7 @@ async function runTool(
       },
       ...(getEffectId && { id: getEffectId(toolCallId) }),
     };
-    const running = isPageTool(tool) ? callInBrowser(use, ports.effects) : callTool(use, ports);
+    const running = isPageTool(tool) ? callInBrowser(use, ports) : callTool(use, ports);
     const result = (await running) ?? null;
     hasRun = true;
     const { changedInput } = changes;

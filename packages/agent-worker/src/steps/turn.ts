@@ -15,9 +15,11 @@ import {
   type TranscriptEvent,
   type ViewReport,
 } from "@triad/protocol";
+import { getDefaults } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { isSchema } from "../authoring/answer-schema.ts";
 import type { FileContent, FileOptions, RecallOptions } from "../authoring/file-types.ts";
+import { checkTypedText } from "../authoring/guardrails.ts";
 import type { LoopTurn, MemoryTurn, Message } from "../authoring/loop-turn.ts";
 import { createFinishResult, createHandoffResult } from "../authoring/results/step-result.ts";
 import type { RoutingTurn } from "../authoring/routing/routing-step.ts";
@@ -113,6 +115,15 @@ export class StepTurn extends TurnBase implements LoopTurn, MemoryTurn, RoutingT
       get: (_turn, name: keyof StepTurn) =>
         Object.hasOwn(changed, name) ? changed[name] : own(name),
     });
+  }
+
+  get defaults(): LoopTurn["defaults"] {
+    return getDefaults(this.definition);
+  }
+
+  checkTyped(text: string): Promise<string> {
+    const { teamGuardrails = [], guardrails = [] } = this.definition;
+    return checkTypedText(this, [...teamGuardrails, ...guardrails], text);
   }
 
   /** Decrypted at each use, so that a logged turn does not have it. */

@@ -11,7 +11,8 @@ import {
   utf8Length,
 } from "@triad/protocol";
 import type { Checked } from "../authoring/answer-schema.ts";
-import type { Tool } from "../authoring/turn.ts";
+import type { LoopTurn } from "../authoring/loop-turn.ts";
+import type { Tool, Turn } from "../authoring/turn.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
 import { truncateToBytes } from "../effects/effect-input.ts";
 import { askUntilFits } from "./ask-person.ts";
@@ -38,6 +39,11 @@ export interface WantedCall {
   readonly onChanged?: (changed: Json) => void;
 }
 
+export interface QuestionPorts {
+  readonly effects: StepJournal;
+  readonly stepTurn: Turn;
+}
+
 /** A person refused the call. */
 export class ToolRefused extends Error {
   override readonly name = "ToolRefused";
@@ -46,10 +52,12 @@ export class ToolRefused extends Error {
 /** Returns the call as the person allowed it. @throws ToolRefused */
 export async function requestApproval<T extends WantedCall>(
   use: T,
-  effects: StepJournal,
+  { effects, stepTurn }: QuestionPorts,
 ): Promise<T> {
+  const turn = stepTurn as LoopTurn;
   const { name, input, known = input, toolCallId, id } = use;
-  const { answeredBy } = use.tool;
+  const { answeredBy, userMayEdit } = use.tool;
+  const onlyStaffEdits = !turn.defaults.usersEditCalls && userMayEdit !== true;
   const text = JSON.stringify(known) ?? "";
   const shown =
     text.length <= INPUT_LENGTH_MAX
@@ -64,11 +72,17 @@ export async function requestApproval<T extends WantedCall>(
     answer: {
       choices: CHOICES,
       ...(answeredBy && { answeredBy }),
+      ...(onlyStaffEdits && { onlyStaffEdits }),
       ...(await describeEditableInput(use, text)),
     },
   };
   const question = `May the tool "${name}" be called with ${shown}?`;
-  return (await askUntilFits(question, about, (given) => readDecision(given, use), effects)) as T;
+  return (await askUntilFits(
+    question,
+    about,
+    (given) => readDecision(given, use, turn),
+    effects,
+  )) as T;
 }
 
 /**
@@ -92,13 +106,17 @@ async function describeEditableInput(
     : { tool: { name, arguments: text, schema } };
 }
 
-async function readDecision(given: unknown, use: WantedCall): Promise<Checked> {
+async function readDecision(given: unknown, use: WantedCall, turn: LoopTurn): Promise<Checked> {
   if (given === "yes") return { value: use };
   const reason = given === "no" ? "" : refusalReason(given)?.trim();
-  if (reason !== undefined)
+  if (reason !== undefined) {
+    const refusal = `a person did not allow this call of "${use.name}"`;
+    if (reason === "") throw new ToolRefused(refusal);
+    const needsCheck = turn.defaults.checksReasons && use.tool.answeredBy !== "staff";
     throw new ToolRefused(
-      `a person did not allow this call of "${use.name}"${reason === "" ? "" : `. The reason: ${reason}`}`,
+      `${refusal}. The reason: ${needsCheck ? await turn.checkTyped(reason) : reason}`,
     );
+  }
   const known = changedArguments(given);
   if (known === undefined) return { problem: `it must be one of ${CHOICES.join(", ")}` };
   const checked = await parseBySchema(use.tool.inputSchema, known);

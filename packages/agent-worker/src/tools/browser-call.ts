@@ -3,8 +3,8 @@
  * survives a restart.
  */
 import { TOOL_PREFIX } from "@triad/protocol";
-import type { StepJournal } from "../effects/effect-call.ts";
-import type { WantedCall } from "./approval.ts";
+import type { LoopTurn } from "../authoring/loop-turn.ts";
+import type { QuestionPorts, WantedCall } from "./approval.ts";
 import { parseBySchema } from "./input-schema.ts";
 import { notCalled } from "./tool-question.ts";
 
@@ -14,7 +14,7 @@ import { notCalled } from "./tool-question.ts";
  */
 export async function callInBrowser(
   { name, tool, known, toolCallId, id }: WantedCall,
-  effects: StepJournal,
+  { effects, stepTurn }: QuestionPorts,
 ): Promise<unknown> {
   const question = `The page must run the tool "${name}".`;
   const call = {
@@ -31,10 +31,13 @@ export async function callInBrowser(
   );
   const answer = typeof given === "object" && given !== null ? given : {};
   if ("error" in answer) throw new Error(String(answer.error));
-  if (!("output" in answer))
+  if (!("output" in answer)) {
+    const typed = typeof given === "string" ? given : JSON.stringify(given);
+    const checked = await (stepTurn as LoopTurn).checkTyped(typed);
     throw new Error(
-      `The page has not answered this call. The user wrote instead: ${JSON.stringify(given)}`,
+      `The page has not answered this call. The user wrote instead: ${JSON.stringify(checked)}`,
     );
+  }
   const read =
     tool.outputSchema === undefined
       ? { value: answer.output }

@@ -82,7 +82,7 @@ async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
 }
 
 async function approveIfNeeded(wanted: ToolUse, ports: ToolPorts): Promise<ToolUse> {
-  return (await needsApproval(wanted, ports)) ? requestApproval(wanted, ports.effects) : wanted;
+  return (await needsApproval(wanted, ports)) ? requestApproval(wanted, ports) : wanted;
 }
 
 const digestUse = ({ name, input, known = input }: ToolUse): string => digestCall(name, known);

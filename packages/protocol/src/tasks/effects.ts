@@ -173,6 +173,8 @@ export const answerRulesSchema = z.object({
   onlyUser: optional(z.literal(true)),
   /** Nobody else may answer. From feature level 5. */
   answeredBy: optional(z.enum(["user", "staff"])),
+  /** A user can't change the arguments in `tool`. From feature level 6. */
+  onlyStaffEdits: optional(z.literal(true)),
   /** How long the question waits. */
   withinMs: optional(whole.min(1)),
   /**

@@ -140,6 +140,20 @@ const ROWS = {
     "0.6": ["conversation", "an [MCP session](tools.md#sessions) lasts for its conversation"],
     without: ["step", "it lasts for a step"],
   }),
+  usersEditCalls: defineRow({
+    "0.7": [
+      false,
+      "a user says only yes or no to an approval, unless the tool has [`userMayEdit`](people.md#changing-a-tools-arguments)",
+    ],
+    without: [true, "whoever may answer can also change the arguments"],
+  }),
+  checksReasons: defineRow({
+    "0.7": [
+      true,
+      'the reason of a refused approval passes the input guardrails, unless the tool has `answeredBy: "staff"`',
+    ],
+    without: [false, "no guardrail reads it. So a team with guardrails gets no reason from a page"],
+  }),
   repeatsApprovedCall: defineRow({
     "0.7": [
       false,

@@ -32,5 +32,22 @@ export function refuseAnswerer(
   return onlyInChat === true && !isOpenToChat ? lacksAnswerRight() : undefined;
 }
 
+/**
+ * Returns the error for somebody who may approve a call, but may not change its arguments.
+ * @param isTyped the answer is the text of a message
+ */
+export function refuseEditor(
+  { answeredBy, onlyStaffEdits }: AnswerRules,
+  { fromChat }: Answerer,
+  isTyped: boolean,
+): TriadError | undefined {
+  const isUser = fromChat === true || answeredBy === "user";
+  if (!isUser || !(isTyped || onlyStaffEdits === true)) return undefined;
+  return new TriadError(
+    "TRIAD_ANSWER_INVALID",
+    `the answer must be "yes" or "no"; ${isTyped ? "a message" : "a user"} can't change the arguments of this call`,
+  );
+}
+
 export const lacksAnswerRight = (): TriadError =>
   new TriadError("TRIAD_FORBIDDEN", 'This question needs the right "answer".', { right: "answer" });

@@ -3,13 +3,14 @@
  * in the chat.
  */
 
-import { type ChatAnswer, type OpenTask, TriadError } from "@triad/protocol";
+import { type ChatAnswer, kindOf, type OpenTask, TriadError } from "@triad/protocol";
 import { keys } from "../../rules/state/records/keys.ts";
 import type {
   ConversationTaskRecord,
   EffectRecord,
   TaskRecord,
 } from "../../rules/state/records/records.ts";
+import { checksMessages } from "../../rules/state/store/check-state.ts";
 import { asked, type Place } from "../../rules/state/store/journal.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { spokenValue } from "./answer-check.ts";
@@ -32,6 +33,8 @@ export function chatAnswer(tx: StateReader, command: OpenTask): ChatAnswer | und
     const question = task === undefined ? undefined : chatQuestion(tx, task);
     if (question === undefined) continue;
     const { effect, ...asker } = question;
+    // An answer enters the transcript as it is. Only a task's message is checked before that.
+    if (kindOf(effect) === "browser" && checksMessages(tx)) continue;
     // With `byUser`, the sender could not follow another person's task.
     if (task?.user !== command.user && (command.byUser ?? effect.answer?.onlyUser) !== undefined)
       continue;
