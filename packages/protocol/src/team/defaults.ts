@@ -147,6 +147,20 @@ const ROWS = {
     ],
     without: [true, "whoever may answer can also change the arguments"],
   }),
+  showsSdkParts: defineRow({
+    "0.7": [
+      true,
+      "a [page](chat-pages.md#thoughts-sources-data-and-called-agents) gets a dynamic tool as `dynamic-tool`, and the calls of a provider's tools",
+    ],
+    without: [false, "behind `chatHandler`, it gets `tool-NAME`, and none of a provider's calls"],
+  }),
+  keepsChats: defineRow({
+    "0.7": [
+      true,
+      "a stored chat [stays](stored-chats.md#titles-and-retention) until it is deleted, or until `chats.retention`",
+    ],
+    without: [false, "without `chats.retention`, it goes after the cluster's `--retention`"],
+  }),
   checksReasons: defineRow({
     "0.7": [
       true,

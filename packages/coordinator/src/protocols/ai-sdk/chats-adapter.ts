@@ -23,6 +23,7 @@ import type { ChatRecord, ListedChat } from "../../rules/state/records/chat-reco
 import { keys } from "../../rules/state/records/keys.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { readChatHeaders } from "../chats/chat-request.ts";
+import { Session } from "../session/session.ts";
 import { addressFiles, verifyGrant } from "./file-address.ts";
 import { readMessagePage } from "./opened-chat.ts";
 import { hashChatOwner, StoredChat } from "./stored-chat.ts";
@@ -164,7 +165,10 @@ async function getChat(ports: AdapterPorts, { request, signal }: AdapterCall): P
   const record = chat.found();
   const page = await readMessagePage(ports, chat, record, {
     ...query,
-    files: addressFiles(ports, request, chat),
+    reader: {
+      files: addressFiles(ports, request, chat),
+      mayAnswer: (question) => new Session(ports, request.caller).mayAnswer(question, chat.user),
+    },
   }).catch((error: unknown) => {
     chat.found(); // It may have been deleted meanwhile.
     throw error;

@@ -14,14 +14,20 @@ import type { AdapterPorts } from "../adapter-ports.ts";
 import { createNoticeParts } from "../chats/chat-parts.ts";
 import { hideStaffQuestions } from "../parts/staff-questions.ts";
 import { readTaskParts } from "../parts/task-parts.ts";
-import { type FileAddress, withAddress } from "./file-address.ts";
+import { withAddress } from "./file-address.ts";
 import {
   decodeMessageForm,
   getUserMessageId,
   readImportedMessages,
   readUserMessage,
 } from "./message-form.ts";
-import { createAnswerId, type PageMessage, streamMessageChunks } from "./page-message.ts";
+import { createAnswerId } from "./page-ids.ts";
+import {
+  choosePageDetail,
+  type PageMessage,
+  type PageReader,
+  streamMessageChunks,
+} from "./page-message.ts";
 import { getPageMessage, type StoredChat } from "./stored-chat.ts";
 
 export interface MessagePage {
@@ -48,8 +54,7 @@ export interface PageQuery {
   readonly before?: string | undefined;
   /** Of tasks. Each has a message of the user and an answer. */
   readonly limit: number;
-  /** Where the page gets the chat's files. */
-  readonly files: FileAddress;
+  readonly reader: PageReader;
 }
 
 /** A page ends early once its messages have this much JSON. */
@@ -75,7 +80,7 @@ export async function readMessagePage(
     query.before === undefined ? head : findPreviousTask(chat, query.before),
   )) {
     if (!chat.shows(task)) continue;
-    const { messages: own, error } = await readExchange(ports, task, query.files);
+    const { messages: own, error } = await readExchange(ports, task, query.reader);
     const isFirst = chat.parentOf(task) === undefined;
     messages.unshift(...(isFirst ? readImportedHistory(ports, task) : []), ...own);
     if (task.id === head?.id && error !== undefined) more.error = error;
@@ -123,16 +128,20 @@ function readImportedHistory(
 async function readExchange(
   ports: AdapterPorts,
   { id }: TaskRecord,
-  files: FileAddress,
+  reader: PageReader,
 ): Promise<Joined> {
   const { notice, replies = [] } = chatMessageOf(ports.state, id);
   const parts = [
     ...createNoticeParts(notice),
-    ...(await collectItems(hideStaffQuestions(readTaskParts(id, ports)))).map(asAsked),
+    ...(
+      await collectItems(
+        hideStaffQuestions(readTaskParts(id, ports, choosePageDetail(ports.state))),
+      )
+    ).map(asAsked),
   ];
   const addressed = (message: UIMessage): UIMessage => ({
     ...message,
-    parts: message.parts.map((part) => withAddress(part, files)),
+    parts: message.parts.map((part) => withAddress(part, reader.files)),
   });
   const messages: UIMessage[] = [];
   let error: string | undefined;
@@ -146,10 +155,11 @@ async function readExchange(
     );
     const own = takePartsUntil(parts, replies[n]);
     const answer = await joinChunks(
-      streamMessageChunks(own, {
-        ...repeatOpenQuestion(getPageMessage(ports, id, reply), own),
-        files,
-      }),
+      streamMessageChunks(
+        endAtQuestions(own),
+        repeatOpenQuestion(getPageMessage(ports, id, reply), own),
+        reader,
+      ),
     );
     messages.push(...answer.messages);
     error = answer.error;
@@ -179,6 +189,14 @@ function takePartsUntil(
       (type === "answer" && "id" in part && part.id === next.question),
   );
   return [...(end < 0 ? parts : parts.slice(0, end)), { type: "waits", usage: NO_USAGE }];
+}
+
+/** A stream holds questions back until nothing else runs. An opened chat can't wait for that. */
+function endAtQuestions(parts: readonly AnyPart[]): readonly AnyPart[] {
+  const count = (wanted: string): number => parts.filter(({ type }) => type === wanted).length;
+  return count("question") > count("answer")
+    ? [...parts, { type: "waits", usage: NO_USAGE }]
+    : parts;
 }
 
 /** If a typed answer has not reached its question, the message after it has the question again. */

@@ -1,24 +1,144 @@
-/** What a page's `addToolOutput` means for the question that it answers. */
-import { type Json, TriadError } from "@triad/protocol";
+/**
+ * Passes the clicks and results in a page's messages on to their questions. Only the ids of open
+ * questions count, so a page can neither make up a call nor change one.
+ */
+import { getDefaults, type Json, limits, TriadError } from "@triad/protocol";
+import { approvesTool } from "../../leader/questions/waiting-view.ts";
+import type { TaskRecord } from "../../rules/state/records/records.ts";
+import { checksMessages } from "../../rules/state/store/check-state.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
-import type { Question } from "../parts/questions.ts";
-import type { GivenAnswer } from "./ui-messages.ts";
+import { listQuestions } from "../chats/asked-before.ts";
+import { isApproval, listOpenQuestions, type Question } from "../parts/questions.ts";
+import type { Session } from "../session/session.ts";
+import { createPortableId, readMark, removeMark } from "./page-ids.ts";
+import type { PageMessage } from "./page-message.ts";
+import { type GivenAnswer, readAnswers, type SentMessage, type UiRequest } from "./ui-messages.ts";
+
+interface Match {
+  readonly task: string;
+  readonly question: Question;
+  readonly given: GivenAnswer;
+}
+
+export class PageAnswers {
+  private readonly session: Session;
+  private readonly user: string | undefined;
+  private readonly tasks: readonly TaskRecord[];
+  private readonly asked: UiRequest;
+
+  /** @param tasks the latest ones of the chat, the oldest first */
+  constructor(
+    session: Session,
+    user: string | undefined,
+    tasks: readonly TaskRecord[],
+    asked: UiRequest,
+  ) {
+    this.session = session;
+    this.user = user;
+    this.tasks = tasks;
+    this.asked = asked;
+  }
+
+  /** For a request without a new message. @throws TriadError if an answer in `continued` is refused */
+  async continueMessage(continued: SentMessage): Promise<PageMessage> {
+    const { state } = this.session.ports;
+    const own = this.match([continued], (task) => listOpenQuestions(state, task));
+    for (const match of own) {
+      const complaint = await this.pass(match);
+      if (complaint !== undefined) throw new TriadError("TRIAD_ANSWER_INVALID", complaint);
+    }
+    await this.passAll();
+    const listAll = (task: TaskRecord): readonly Question[] =>
+      [...listQuestions(state, task)].map(([question]) => question).reverse();
+    // An earlier request, or somebody else, may have answered them all.
+    const first = own[0] ?? this.match([continued], listAll).at(-1);
+    if (first !== undefined)
+      return {
+        task: first.task,
+        answered: first.question.id,
+        mark: readMark(first.given.id),
+        continued,
+      };
+    const latest = this.tasks.at(-1);
+    if (latest !== undefined) return { task: latest.id, answered: "", mark: "", continued };
+    throw new TriadError(
+      "TRIAD_TASK_NOT_FOUND",
+      "The question of this chat is not known. It may have been removed.",
+    );
+  }
+
+  /**
+   * A page sends its earlier messages for ever. So an answer in them that is refused does not fail
+   * the request: its question stays open.
+   * @returns whether a question has got its answer
+   */
+  async passAll(): Promise<boolean> {
+    const { session, user } = this;
+    const { state } = session.ports;
+    let hasAnswered = false;
+    for (const match of this.match(this.asked.messages, (task) => listOpenQuestions(state, task))) {
+      const isUsable = match.given.kind !== "error" || isPageCall(state, match.question);
+      if (
+        isUsable &&
+        session.mayAnswer(match.question, user) &&
+        (await this.pass(match)) === undefined
+      )
+        hasAnswered = true;
+    }
+    return hasAnswered;
+  }
+
+  private match(
+    messages: readonly SentMessage[],
+    list: (task: TaskRecord) => readonly Question[],
+  ): readonly Match[] {
+    const answers = new Map(messages.flatMap(readAnswers).map((one) => [removeMark(one.id), one]));
+    if (answers.size === 0) return [];
+    return this.tasks.flatMap((task) =>
+      list(task).flatMap((question) => {
+        const given =
+          answers.get(question.id) ?? answers.get(createPortableId(task.id, question.id));
+        return given === undefined ? [] : [{ task: task.id, question, given }];
+      }),
+    );
+  }
+
+  /** @returns a complaint, if the answer does not fit */
+  private pass({ question, given }: Match): Promise<string | undefined> {
+    const { session, user } = this;
+    const value = toAnswerValue(session.ports.state, question, given);
+    return session.answer(question, value, session.digest(question.id), user);
+  }
+}
+
+const isPageCall = (state: StateReader, { task, asked, member, n }: Question): boolean =>
+  state.effect(task, asked, member, n)?.kind === "browser";
 
 /**
  * The result of a tool is wrapped, because a message that a person types answers its call too.
  * @throws TriadError TRIAD_BAD_REQUEST
  */
-export function toAnswerValue(
-  state: StateReader,
-  { task, asked, member, n }: Question,
-  { value, error }: GivenAnswer,
-): Json {
-  if (state.effect(task, asked, member, n)?.kind === "browser")
-    return error === undefined ? { output: value } : { error };
-  if (error !== undefined)
+function toAnswerValue(state: StateReader, question: Question, given: GivenAnswer): Json {
+  if (given.kind === "click") {
+    const reason = given.reason.trim().slice(0, limits.REASON_LENGTH_MAX).toWellFormed();
+    if (given.isApproved) return "yes";
+    return reason !== "" && takesReason(state, question) ? { no: reason } : "no";
+  }
+  if (isPageCall(state, question))
+    return given.kind === "error" ? { error: given.error } : { output: given.output };
+  if (given.kind === "error")
     throw new TriadError(
       "TRIAD_BAD_REQUEST",
       "A question needs an answer. Only a tool of the page can end with an error.",
     );
-  return value;
+  // A route's page gets each approval with buttons. As a text, this can't change the arguments.
+  const isText = removeMark(given.id) !== question.id && isApproval(state, question);
+  return isText ? JSON.stringify(given.output) : given.output;
+}
+
+/** A model reads the reason, so it must not get around the team's guardrails. */
+function takesReason(state: StateReader, { task, asked, member, n }: Question): boolean {
+  const effect = state.effect(task, asked, member, n);
+  const isSafe = getDefaults(state.team()).checksReasons || !checksMessages(state);
+  return isSafe && effect !== undefined && approvesTool(effect);
 }

@@ -52,6 +52,11 @@ export class PageChat {
       : all.filter((task) => task.user === undefined && reaches(this.caller, { task }));
   }
 
+  /** Leads to the task of a user's message. Its note has the message's digest. */
+  digestOfMessage(user: string | undefined, message: string): string {
+    return this.digest([this.own(user), message.toWellFormed()]);
+  }
+
   private own(user = ""): string {
     return this.digest(["useChat of a user", identifyOwner(this.caller), user, this.id]);
   }

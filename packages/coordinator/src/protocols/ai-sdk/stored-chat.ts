@@ -16,8 +16,16 @@ import type { ChatRecord } from "../../rules/state/records/chat-records.ts";
 import type { TaskRecord } from "../../rules/state/records/records.ts";
 import type { AdapterPorts } from "../adapter-ports.ts";
 import { identifyOwner } from "../chats/chat-request.ts";
-import { getUserMessageId, readImportedMessages } from "./message-form.ts";
-import { createAnswerId, createMark, type PageMessage, parseAnswerId } from "./page-message.ts";
+import { digestMessage, isSameMessage } from "./message-digest.ts";
+import {
+  decodeMessageForm,
+  getUserMessageId,
+  readImportedMessages,
+  readUserMessage,
+} from "./message-form.ts";
+import { createAnswerId, createMark, parseAnswerId } from "./page-ids.ts";
+import type { PageMessage } from "./page-message.ts";
+import type { SentMessage } from "./ui-messages.ts";
 
 type Ports = Pick<AdapterPorts, "state" | "sha256">;
 
@@ -188,6 +196,17 @@ export class StoredChat {
       }
     }
     return undefined;
+  }
+
+  /** Whether the user's message is as it first arrived. Of a history, too little may be kept. */
+  isUnchanged({ task, reply, earlier }: FoundMessage, sent: SentMessage): boolean {
+    const { state } = this.ports;
+    if (earlier !== undefined) return false;
+    const first =
+      reply === undefined
+        ? readUserMessage(state, task.id)
+        : decodeMessageForm(reply.message, reply.form, reply.text);
+    return isSameMessage(state, task.id, digestMessage(first), sent);
   }
 
   private findIn(task: TaskRecord, id: string): FoundMessage | undefined {

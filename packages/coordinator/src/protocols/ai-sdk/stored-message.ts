@@ -3,7 +3,8 @@
  * message counts.
  *
  * - S1: A message follows the chat's head, or the message in `parentId`. An edit and a regenerate
- *   follow what came before the message that they name.
+ *   follow what came before the message that they name. A known message with another text or other
+ *   files is an edit, whatever the request calls it.
  * - S2: It goes on in the conversation of the task that it follows, if that is the newest one
  *   there. Otherwise it begins a branch.
  * - S3: While the head has a question that the sender may answer, a message is the answer.
@@ -40,7 +41,8 @@ import {
 } from "./message-form.ts";
 import { chooseOtherVersions } from "./other-versions.ts";
 import { PageChat } from "./page-chat.ts";
-import { type PageMessage, parseAnswerId } from "./page-message.ts";
+import { parseAnswerId } from "./page-ids.ts";
+import type { PageMessage } from "./page-message.ts";
 import { type FoundMessage, getPageMessage, type StoredChat } from "./stored-chat.ts";
 import { readUiMessage, type SentMessage, type UiRequest } from "./ui-messages.ts";
 
@@ -117,6 +119,8 @@ class StoredMessage {
   private readonly head: TaskRecord | undefined;
   /** The message that an edit or a regenerate names. */
   private readonly named: FoundMessage | undefined;
+  /** The task that this very message has opened before. */
+  private readonly repeated: TaskRecord | undefined;
   private readonly sent: SentMessage;
   private readonly said: Said;
 
@@ -133,22 +137,31 @@ class StoredMessage {
     this.chat = chat;
     this.asked = asked;
     this.head = chat.head();
-    const id = again ? (last?.id ?? messageId) : messageId;
-    this.named =
-      id === undefined
-        ? again && this.head && chat.shows(this.head)
-          ? { task: this.head }
-          : undefined
-        : chat.find(id);
-    const sent = last ?? (this.named && readUserMessage(ports.state, this.named.task.id));
+    const found = this.findLast(last?.id ?? messageId);
+    const isSame = found !== undefined && (last === undefined || chat.isUnchanged(found, last));
+    const replaced = again || messageId === undefined ? undefined : chat.find(messageId);
+    this.named = replaced ?? (again || !isSame ? found : undefined);
+    this.repeated = isSame && found.reply === undefined ? found.task : undefined;
+    // The page's copy may be redacted, or have its files at addresses that Triad does not fetch.
+    const sent =
+      isSame && (found.reply === undefined || last === undefined)
+        ? readUserMessage(ports.state, found.task.id)
+        : last;
     if (sent === undefined)
       throw new TriadError("TRIAD_BAD_REQUEST", "The chat has no such message.");
     this.sent = sent;
     this.said = { ...readUiMessage(sent), name: sent.id };
   }
 
+  /** A regenerate need not name a message. */
+  private findLast(id: string | undefined): FoundMessage | undefined {
+    const { chat, head } = this;
+    if (id !== undefined) return chat.find(id);
+    return head !== undefined && chat.shows(head) ? { task: head } : undefined;
+  }
+
   async take(): Promise<Taken> {
-    const { asked, named, head, sent } = this;
+    const { asked, named, repeated, head, sent } = this;
     const { state } = this.ports;
     const known = findTasksByDigest(state, this.request().sender.chat).filter(
       ({ id }) => this.chat.task(id) !== undefined,
@@ -160,13 +173,12 @@ class StoredMessage {
       if (reply !== undefined) return this.repeatReply(task, reply);
     }
     if (named?.reply !== undefined) throw new TriadError("TRIAD_BAD_REQUEST", NO_EDIT);
-    if (asked.again && named !== undefined && named.earlier === undefined)
-      return this.regenerate(named.task, known);
+    if (asked.again && repeated !== undefined) return this.regenerate(repeated, known);
     const same = known.at(-1);
     if (same !== undefined) return this.repeat(same, known); // Follows S4.
     const position = this.position();
-    const question =
-      named === undefined && position.after?.id === head?.id ? this.questionOf(head) : undefined;
+    const mayBeAnswer = named === undefined && position.after?.id === head?.id && !asked.hasClicked;
+    const question = mayBeAnswer ? this.questionOf(head) : undefined;
     return head === undefined || question === undefined
       ? this.open(position)
       : this.reply(head, question); // Follows S3.

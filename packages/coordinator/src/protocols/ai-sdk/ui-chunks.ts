@@ -1,22 +1,42 @@
 /**
  * Translates the parts of a task to the stream that `useChat` of the AI SDK reads.
  *
- * U1: `reset-step` removes everything since the last `start-step`. So a new step begins after each
- * result. Otherwise recorded tool calls would vanish with a text that is void.
- * U2: A page sends an answer by itself once all tools of the last step have a result that were not
- * called by the server. So tools of agents are marked, and a step lasts while a question is open.
- * It ends with the answer.
+ * U1: `reset-step` removes everything since the last `start-step`. So all but the text is written
+ * again after it.
+ * U2: A page runs and answers only the calls that lack `providerExecuted`. So `chatHandler` marks
+ * the tools of agents. A route saves its messages for the plain SDK, and gets no such mark.
  * U3: A page runs its tool whenever it gets `tool-input-available`. So a call that has its answer
  * comes in other chunks, which make the same part.
  */
 
-import type { AnswerPart, AnyPart, QuestionPart, ReasoningPart, SourcePart } from "@triad/protocol";
-import type { UIMessageChunk } from "ai";
+import {
+  type AnswerPart,
+  type AnyPart,
+  changedArguments,
+  type QuestionPart,
+  type ReasoningPart,
+  type SourcePart,
+} from "@triad/protocol";
+import type { ProviderMetadata, UIMessageChunk } from "ai";
+import type { PageCall, PageResult } from "../parts/page-parts.ts";
+import type { LaidOutPart } from "./step-layout.ts";
 
 /** The name of the tool that stands for a question. */
 const ASK = "ask";
 
+interface ChunkOptions {
+  /** A page that comes back gets the answer again with the same id. */
+  readonly messageId: string | undefined;
+  /** Follows U2. */
+  readonly marksCalls: boolean;
+  /** Whether a reader gets the decision on an approval. `ai` 6 does not know that chunk. */
+  readonly sendsDecisions: boolean;
+}
+
 export class UiChunks {
+  readonly start: UIMessageChunk;
+  private readonly options: ChunkOptions;
+  private readonly mark: { readonly providerExecuted?: true };
   private text: string | undefined;
   private texts = 0;
   private step = 0;
@@ -30,24 +50,22 @@ export class UiChunks {
   private thought: string | undefined;
   private thoughts = "";
   private kept: UIMessageChunk[] = [];
-  /** Ids of the calls that the page runs. */
-  private readonly inPage = new Set<string>();
-  /** Ids of the questions that are no approvals, and of all that lack an answer. */
-  private readonly asked = new Set<string>();
-  private readonly open = new Set<string>();
+  /** Those that lack an answer, by their ids. */
+  private readonly questions = new Map<string, QuestionPart>();
 
-  /** @param message the id of the answer. A page that comes back gets it again with the same id */
-  *begin(message: string): Generator<UIMessageChunk> {
-    this.before += this.now;
-    this.now = "";
-    this.text = undefined;
-    this.thought = undefined;
-    this.kept = [];
-    yield { type: "start", messageId: message };
-    yield { type: "start-step" };
+  constructor(options: ChunkOptions) {
+    const { messageId, marksCalls } = options;
+    this.options = options;
+    this.start = { type: "start", ...(messageId !== undefined && { messageId }) };
+    this.mark = marksCalls ? { providerExecuted: true } : {};
   }
 
-  *next(part: AnyPart): Generator<UIMessageChunk> {
+  /** The step's text so far is in an earlier message. */
+  skipText(text: string): void {
+    this.before = text;
+  }
+
+  *next(part: LaidOutPart): Generator<UIMessageChunk> {
     switch (part.type) {
       case "step":
         this.step = part.step;
@@ -82,97 +100,71 @@ export class UiChunks {
           type: "tool-output-available",
           toolCallId: part.call,
           output: part.output,
-          providerExecuted: true,
+          ...this.mark,
           preliminary: true,
         };
         return;
       case "call":
-        yield* this.endText();
-        yield {
-          type: "tool-input-available",
-          toolCallId: part.id,
-          toolName: part.tool,
-          input: part.input,
-          providerExecuted: true,
-        };
-        return;
+        return yield* this.add({ ...toCallChunk(part), ...this.describeRunner(part) });
       case "result":
-        yield* this.endText();
-        if (part.refused === true) yield { type: "tool-output-denied", toolCallId: part.id };
-        else if (part.error !== undefined)
-          yield {
-            type: "tool-output-error",
-            toolCallId: part.id,
-            errorText: part.error,
-            providerExecuted: true,
-          };
-        else
-          yield {
-            type: "tool-output-available",
-            toolCallId: part.id,
-            output: part.output ?? null,
-            providerExecuted: true,
-          };
-        return yield* this.nextStep();
+        return yield* this.add(this.toResultChunk(part));
       case "question":
-        yield* this.endText();
-        return yield* this.ask(part);
-      case "answer":
-        this.open.delete(part.id);
-        // An approval ends with the result of its tool.
-        if (!this.asked.has(part.id)) return;
-        yield this.inPage.has(part.id)
-          ? toPageResultChunk(part)
-          : { type: "tool-output-available", toolCallId: part.id, output: part.answer ?? null };
-        return yield* this.nextStep();
-      case "stepEnd":
-        yield* this.endText();
-        if (part.outcome === "handoff") yield* this.nextStep();
+        this.questions.set(part.id, part);
+        for (const chunk of toQuestionChunks(part)) yield* this.add(chunk);
         return;
+      case "answer":
+        return yield* this.answer(part);
+      case "nextStep":
+        return yield* this.nextStep(part.isLast);
+      case "stepEnd":
+        return yield* this.endText();
       case "waits":
       case "end":
         yield* this.end(part);
     }
   }
 
-  private *ask({
-    id,
-    call,
-    text,
-    choices,
-    schema,
-    tool,
-    warning,
-  }: QuestionPart): Generator<UIMessageChunk> {
-    this.open.add(id);
-    if (call !== undefined) {
-      yield {
-        type: "tool-approval-request",
-        approvalId: id,
-        toolCallId: call,
-        ...(warning !== undefined && { reason: warning }),
-      };
+  private describeRunner({ provider }: PageCall | PageResult): {
+    providerExecuted?: true;
+    providerMetadata?: ProviderMetadata;
+  } {
+    if (provider === undefined) return this.mark;
+    const hasData = Object.keys(provider).length > 0;
+    return {
+      providerExecuted: true,
+      ...(hasData && { providerMetadata: provider as ProviderMetadata }),
+    };
+  }
+
+  private toResultChunk(result: PageResult): UIMessageChunk {
+    const { id: toolCallId, refused, error, output = null } = result;
+    if (refused === true) return { type: "tool-output-denied", toolCallId };
+    const about = { toolCallId, ...this.describeRunner(result) };
+    return error === undefined
+      ? { type: "tool-output-available", ...about, output }
+      : { type: "tool-output-error", ...about, errorText: error };
+  }
+
+  private *answer(part: AnswerPart): Generator<UIMessageChunk> {
+    const question = this.questions.get(part.id);
+    if (question === undefined) return;
+    this.questions.delete(part.id);
+    // An approval ends with the result of its tool.
+    if (question.call !== undefined) {
+      if (this.options.sendsDecisions) yield* this.add(toDecisionChunk(part));
       return;
     }
-    this.asked.add(id);
-    if (tool !== undefined) {
-      this.inPage.add(id);
-      const about = { toolCallId: id, toolName: tool.name };
-      if (tool.isOver !== true)
-        return yield { type: "tool-input-available", ...about, input: tool.input };
-      yield { type: "tool-input-start", ...about }; // Follows U3.
-      return yield {
-        type: "tool-input-delta",
-        toolCallId: id,
-        inputTextDelta: JSON.stringify(tool.input),
-      };
-    }
-    const input = {
-      question: text,
-      ...(choices === undefined ? {} : { choices }),
-      ...(schema === undefined ? {} : { schema }),
-    };
-    yield { type: "tool-input-available", toolCallId: id, toolName: ASK, input };
+    const chunk =
+      question.tool === undefined
+        ? ({
+            type: "tool-output-available",
+            toolCallId: part.id,
+            output: part.answer ?? null,
+          } as const)
+        : toPageResultChunk(part);
+    // Follows U2: the page overlooks a marked approval, and would send this answer for ever.
+    const isBesideApproval = [...this.questions.values()].some(({ call }) => call !== undefined);
+    yield* this.add({ ...chunk, ...(isBesideApproval && this.mark) });
   }
 
   private *add(chunk: UIMessageChunk): Generator<UIMessageChunk> {
@@ -181,7 +173,7 @@ export class UiChunks {
     yield chunk;
   }
 
-  /** Writes the page's step again, with this text. */
+  /** Follows U1. */
   private *reset(text: string): Generator<UIMessageChunk> {
     this.text = undefined;
     this.thought = undefined;
@@ -220,16 +212,14 @@ export class UiChunks {
   }
 
   /** Ends a thought too. */
-  private *endText(): Generator<UIMessageChunk> {
+  *endText(): Generator<UIMessageChunk> {
     if (this.thought !== undefined) yield { type: "reasoning-end", id: this.thought };
     this.thought = undefined;
     if (this.text !== undefined) yield { type: "text-end", id: this.text };
     this.text = undefined;
   }
 
-  /** Follows U1 and U2. */
-  private *nextStep(): Generator<UIMessageChunk> {
-    if (this.open.size > 0) return;
+  private *nextStep(isLast: boolean): Generator<UIMessageChunk> {
     yield* this.endText();
     this.before += this.now;
     this.now = "";
@@ -237,6 +227,8 @@ export class UiChunks {
     this.kept = [];
     yield { type: "finish-step" };
     yield { type: "start-step" };
+    // `useChat` notices a step only with the next chunk that writes its message.
+    if (isLast) yield this.start;
   }
 
   private *end(part: Extract<AnyPart, { type: "waits" | "end" }>): Generator<UIMessageChunk> {
@@ -259,6 +251,44 @@ export class UiChunks {
         errorText: part.error?.message ?? `The task has ended: ${part.status}.`,
       };
   }
+}
+
+function toCallChunk({ id, tool, input, dynamic }: PageCall): UIMessageChunk {
+  return {
+    type: "tool-input-available",
+    toolCallId: id,
+    toolName: tool,
+    input,
+    ...(dynamic && { dynamic }),
+  };
+}
+
+function toQuestionChunks(question: QuestionPart): readonly UIMessageChunk[] {
+  const { id, call, text, choices, schema, tool, warning } = question;
+  if (call !== undefined) {
+    const reason = warning === undefined ? {} : { reason: warning };
+    return [{ type: "tool-approval-request", approvalId: id, toolCallId: call, ...reason }];
+  }
+  if (tool === undefined) {
+    const input = {
+      question: text,
+      ...(choices && { choices }),
+      ...(schema !== undefined && { schema }),
+    };
+    return [{ type: "tool-input-available", toolCallId: id, toolName: ASK, input }];
+  }
+  const about = { toolCallId: id, toolName: tool.name };
+  if (tool.isOver !== true) return [{ type: "tool-input-available", ...about, input: tool.input }];
+  // Follows U3.
+  return [
+    { type: "tool-input-start", ...about },
+    { type: "tool-input-delta", toolCallId: id, inputTextDelta: JSON.stringify(tool.input) },
+  ];
+}
+
+function toDecisionChunk({ id, answer }: AnswerPart): UIMessageChunk {
+  const approved = answer === "yes" || changedArguments(answer) !== undefined;
+  return { type: "tool-approval-response", approvalId: id, approved };
 }
 
 function toSourceChunk({

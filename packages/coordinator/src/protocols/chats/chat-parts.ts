@@ -1,6 +1,7 @@
 /** The parts of a task as one request of a chat gets them. */
 import type { AnyPart } from "@triad/protocol";
 import { NO_USAGE } from "../../rules/state/store/usage.ts";
+import type { PageDetail } from "../parts/page-parts.ts";
 import { hideStaffQuestions } from "../parts/staff-questions.ts";
 import { followTaskParts, type PartPorts } from "../parts/task-parts.ts";
 import type { Said } from "./chat-request.ts";
@@ -20,10 +21,11 @@ export async function* followChatParts(
   taken: ChatTask,
   said: readonly Said[],
   signal: AbortSignal,
+  page?: PageDetail,
 ): AsyncGenerator<AnyPart, void> {
   const { task, answered, notice } = taken;
   yield* createNoticeParts(notice);
-  const parts = hideStaffQuestions(followTaskParts(task, ports, signal));
+  const parts = hideStaffQuestions(followTaskParts(task, ports, signal, page));
   yield* answered === undefined
     ? parts
     : withoutRepetition(parts, answered, listSeenTexts(said, ports.state.input(task)?.input));

@@ -6,9 +6,10 @@
  * reader has: what is equal is skipped, and text is taken back only from the first difference on.
  */
 import type { AnyPart } from "@triad/protocol";
+import type { PagePart } from "./page-parts.ts";
 
 /** What happened in a step beside its text. */
-export type Happening = Extract<AnyPart, { readonly id: string }>;
+export type Happening = Extract<PagePart, { readonly id: string }>;
 /**
  * The thoughts of the step's model from their beginning. `isWhole`: any more that a reader has are
  * void.

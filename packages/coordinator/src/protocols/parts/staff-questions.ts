@@ -7,21 +7,24 @@ export const WAITS_FOR_STAFF = "This request waits for a decision of the staff."
 export async function* hideStaffQuestions(
   parts: AsyncIterable<AnyPart>,
 ): AsyncGenerator<AnyPart, void> {
-  const openQuestions = new Set<string>();
-  const staffCalls = new Set<string>();
+  /** Each with the call that it approves. */
+  const openQuestions = new Map<string, string | undefined>();
+  /** By call: what a user reads if it is refused. */
+  const refusals = new Map<string | undefined, string>();
   for await (const part of parts) {
     if (part.type === "question" && part.answeredBy === "staff") {
-      openQuestions.add(part.id);
-      if (part.call !== undefined) staffCalls.add(part.call);
+      openQuestions.set(part.id, part.call);
     } else if (part.type === "answer" && openQuestions.has(part.id)) {
+      const how = part.answer === undefined ? "has not decided" : "did not allow";
+      refusals.set(openQuestions.get(part.id), `The staff ${how} this.`);
       openQuestions.delete(part.id);
-    } else if (part.type === "result" && part.refused === true && staffCalls.has(part.id)) {
+    } else if (part.type === "result" && part.refused === true && refusals.has(part.id)) {
       // For the AI SDK, a call is denied only after a request for its approval.
       yield {
         type: "result",
         step: part.step,
         id: part.id,
-        error: "The staff did not allow this.",
+        error: refusals.get(part.id) ?? "",
       };
     } else {
       yield part.type === "waits" && openQuestions.size > 0 ? { ...part, forStaff: true } : part;

@@ -9,7 +9,7 @@
  * - R3: An expired chat makes one task of each branch due. The removal of that task makes the next
  *   one due, and those that it called.
  */
-import { limits } from "@triad/protocol";
+import { getDefaults, limits } from "@triad/protocol";
 import type { ChatRecord } from "../records/chat-records.ts";
 import { keys } from "../records/keys.ts";
 import type { ConversationTaskRecord, TaskRecord } from "../records/records.ts";
@@ -28,18 +28,23 @@ import { forgetExchanges } from "./user-memory.ts";
 export const EXPIRED = 1;
 
 /** While two versions share the tasks, the longer one counts. */
-function retentionOf(tx: StateReader): number {
+function retentionOf(tx: StateReader, of: "chat" | "wait"): number {
   const { share = 1, before } = tx.rollout() ?? {};
   const versions = share < 1 ? [undefined, before] : [undefined];
   return Math.max(
-    ...versions.map(
-      (version) => settingsOf(tx, version).chats?.retentionMs ?? tx.config().retentionMs,
-    ),
+    ...versions.map((version) => {
+      const settings = settingsOf(tx, version);
+      const stays = of === "chat" && getDefaults(settings).keepsChats;
+      return (
+        settings.chats?.retentionMs ?? (stays ? Number.MAX_SAFE_INTEGER : tx.config().retentionMs)
+      );
+    }),
   );
 }
 
-export const addRetention = (tx: StateReader, at: number): number =>
-  Math.min(at + retentionOf(tx), Number.MAX_SAFE_INTEGER);
+/** A wait for the user has an end, also if its chat has none. */
+export const addRetention = (tx: StateReader, at: number, of: "chat" | "wait" = "wait"): number =>
+  Math.min(at + retentionOf(tx, of), Number.MAX_SAFE_INTEGER);
 
 /** Follows R2. */
 export function dueAfterUse({ tx, at }: Application, { dueAt }: ChatRecord): number {
@@ -53,7 +58,7 @@ export const isKeptByChat = (tx: StateReader, task: TaskRecord): boolean =>
 export function expireChat(app: Application, key: string): void {
   const chat = chatAt(app.tx, key);
   if (chat === undefined) return;
-  const dueAt = addRetention(app.tx, chat.updatedAt);
+  const dueAt = addRetention(app.tx, chat.updatedAt, chat.open > 0 ? "wait" : "chat");
   if (dueAt > app.at) {
     putChat(app, { ...chat, dueAt }); // Follows R2.
     return;
