@@ -55,7 +55,8 @@ function listFiles(command: string) {
   const large = command.includes("large.csv") && {
     "large.csv": `7,North,2.5,${"long ".repeat(12)}\n`.repeat(125_000),
   };
-  return Object.entries({ ...FILES, ...large }).map(([path, given]) => {
+  const log = command.includes("ci.log") && { "ci.log": "bash: cargo: command not found\n" };
+  return Object.entries({ ...FILES, ...large, ...log }).map(([path, given]) => {
     const content = Buffer.from(given);
     return {
       path,

@@ -7,7 +7,7 @@ import { HOME, outputOf, type ShellEnd, type ShellOrder } from "../../workspace/
 import { showEscapes } from "./escaped-bytes.ts";
 import { createScriptPlugin } from "./script-plugin.ts";
 import { ShellFiles } from "./shell-files.ts";
-import { createTools, findLack } from "./shell-tools.ts";
+import { createTools, findLacks } from "./shell-tools.ts";
 
 const MANY = 100_000_000;
 /** The limits of the process end a command. Those of just-bash would end it at 100,000 rows. */
@@ -34,7 +34,13 @@ export async function runCommand(
     refusal ??= why;
     throw new Error(why);
   };
-  const fs = new ShellFiles(order, read, refuse);
+  const inputs: Buffer[] = [Buffer.from(order.command)];
+  const readInput = async (sha256: string): Promise<Uint8Array> => {
+    const bytes = await read(sha256);
+    inputs.push(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+    return bytes;
+  };
+  const fs = new ShellFiles(order, readInput, refuse);
   const customCommands = createTools({ refuse, noteLack: (line) => lacks.push(line) });
   const bash = new Bash({
     fs,
@@ -59,7 +65,9 @@ export async function runCommand(
   const after = await fs.collect();
 
   const errors = result.stderr + (order.command.includes("2>&1") ? result.stdout : "");
-  const lack = lacks[0] ?? findLack("bash", errors);
+  // A log that the command prints may have the errors of another shell.
+  const isOwn = (line: string): boolean => !inputs.some((input) => input.includes(line));
+  const lack = lacks[0] ?? findLacks("bash", errors).find(isOwn);
   // A command with a fallback expects the failure.
   const isHandled =
     /\|\||\bif /.test(order.command) && result.exitCode === 0 && keepsAllFiles(order, after);

@@ -53,11 +53,13 @@ const BYTE_TOOLS: ReadonlySet<string> = new Set(
 const LACK =
   /command not found|(?:invalid|unrecognized|unknown) (?:option|predicate|function|command|date|suffix|number of|regular)|limit exceeded|invalid std\w+ accounting|too many (?:commands|iterations)|maximum .*(?:exceeded|depth)|not (?:supported|implemented|allowed in)|unsupported|unexpected token:|at line \d+:\d+|parse error at \d|error parsing regexp/i;
 
-/** The line in which this tool says that it lacks something that the real one may have. */
-export function findLack(tool: string, stderr: string): string | undefined {
+/** The lines in which this tool says that it lacks something that the real one may have. */
+export function findLacks(tool: string, stderr: string): readonly string[] {
   // A `trap` mostly removes temporary files, which go anyway.
   const lines = stderr.split("\n").filter((line) => !line.startsWith("bash: trap: "));
-  return lines.find((line) => line.startsWith(`${tool}: `) && LACK.test(line))?.slice(0, 200);
+  return lines
+    .filter((line) => line.startsWith(`${tool}: `) && LACK.test(line))
+    .map((line) => line.slice(0, 200));
 }
 
 /** By their only argument: the runs that only serve to give an original tool another input. */
@@ -113,7 +115,7 @@ async function runTool(
     run,
     () => CORRECTIONS[name]?.(args, run) ?? run.runOriginal(args),
   );
-  const lack = result.exitCode === 0 ? undefined : findLack(name, result.stderr);
+  const lack = result.exitCode === 0 ? undefined : findLacks(name, result.stderr)[0];
   if (lack !== undefined) noteLack(lack);
   const mixesKinds = stdoutKind(result) === "bytes" && result.stderr !== "";
   return takesBytes || mixesKinds || run.devices.size > 0 ? escapeOutput(result, run) : result;

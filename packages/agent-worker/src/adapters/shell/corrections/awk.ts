@@ -19,6 +19,10 @@ const FUNCTIONS =
   );
 /** `print > $1 ".csv"`, of which just-bash takes only the first part for the name. */
 const JOINED_TARGET = /(\bprintf?\b(?:[^;{}\n>()]|\([^()]*\))*>>?)([^;}\n]+)/g;
+// These three take a literal only if it is the whole operand.
+const ASSIGNMENTS = /((?:\b\w+\s*=(?!=)\s*)+)(?:"(\d+)"(?=[ \t]*(?:[;})\n]|$)))?/g;
+const SPLIT_SEPARATOR = /(\bsplit\([^()"]*,\s*)"(\d+)"(?=\s*\))/g;
+const COMPARISON = /([=!])=\s*"(\d+)"(?=[ \t]*(?:[;,{})&|?:\n]|$))/g;
 
 export const correctAwk: Correction = async (args, run) => {
   const { values, positionals, tokens } = parseArgs({
@@ -56,13 +60,13 @@ export const correctAwk: Correction = async (args, run) => {
     correctProgram(begin + program, run),
     ...files,
   ]);
-  if (/%\d*\.\d\d|OFMT/.test(begin + program)) return result;
+  if (/%[-+ #\d*]*\.(?:\d\d|\*)|OFMT/.test(begin + program)) return result;
   return { ...result, stdout: roundComputed(result.stdout, () => `${args} ${readInputs(run)}`) };
 };
 
 function correctProgram(program: string, run: ToolRun): string {
   const literals: string[] = [];
-  const code = correctConstants(program).replace(LITERAL, (literal) =>
+  const code = program.replace(LITERAL, (literal) =>
     literal.startsWith("#") ? "" : `"${literals.push(literal) - 1}"`,
   );
   const called = [...code.matchAll(/\b([a-z_]\w*)\(/gi)].map(([, name = ""]) => name);
@@ -72,7 +76,7 @@ function correctProgram(program: string, run: ToolRun): string {
   if (lacking !== undefined) run.refuse(`this awk lacks ${lacking}. Use python3`);
   if (/\bmatch\([^(),]*,[^(),]*,/.test(code))
     run.refuse("this awk lacks the third argument of match. Use python3");
-  return correctLength(code)
+  return correctLength(correctConstants(correctSeparator(code, literals), literals))
     .replace(JOINED_TARGET, "$1($2)")
     .replace(/"(\d+)"/g, (_whole, place: string) => {
       const literal = literals[Number(place)] ?? "";
@@ -80,26 +84,40 @@ function correctProgram(program: string, run: ToolRun): string {
     });
 }
 
-function correctConstants(program: string): string {
-  return (
-    program
-      // A separator of one character is no pattern.
-      .replace(/\bFS\s*=\s*(?:OFS\s*=\s*)?"([|.*+?$()])"/g, '$&; _separator=FS; FS="[$1]"')
-      .replace(/\bFS\b(?!\s*=|; FS=)/g, (name, _at, all: string) =>
-        all.includes("_separator") ? "_separator" : name,
-      )
-      // A longer one is.
-      .replace(
-        /(\bsplit\([^()"]*,\s*)"([^"\\]*[[|+*][^"\\]*)"/g,
-        (whole, before: string, pattern: string) =>
-          pattern.length === 1 ? whole : `${before}/${pattern.replaceAll("/", "\\/")}/`,
-      )
+/**
+ * A separator of one character is no pattern. So FS gets it in brackets, and the program reads
+ * another variable.
+ * @param code has the index of each literal in its place, so that no text of the user is changed
+ */
+function correctSeparator(code: string, literals: readonly string[]): string {
+  let isNeeded = false;
+  const corrected = code
+    .replace(/\bFS\b/g, "_separator")
+    .replace(ASSIGNMENTS, (whole, names: string, place?: string) => {
+      if (!names.includes("_separator")) return whole;
+      if (!/^"[|.*+?$()]"$/.test(literals[Number(place)] ?? "")) return `FS=${whole}`;
+      isNeeded = true;
+      return `FS="[" (${whole}) "]"`;
+    });
+  return isNeeded ? `BEGIN {_separator=FS}\n${corrected}` : code;
+}
+
+function correctConstants(code: string, literals: string[]): string {
+  const readString = (place: string): string =>
+    /^"(.*)"$/.exec(literals[Number(place)] ?? "")?.[1] ?? "";
+  const addPattern = (pattern: string): string =>
+    `"${literals.push(`/${pattern.replaceAll("/", "\\/")}/`) - 1}"`;
+  return code
+    .replace(SPLIT_SEPARATOR, (whole, before: string, place: string) => {
+      const text = readString(place);
+      const isPattern = text.length > 1 && /[[|+*]/.test(text) && !text.includes("\\");
+      return isPattern ? before + addPattern(text) : whole;
+    })
+    .replace(COMPARISON, (whole, sign: string, place: string) => {
       // A string of digits is compared as a text, so "01" is not "1".
-      .replace(
-        /([=!])=\s*"(\d+)"/g,
-        (_whole, sign: string, digits: string) => `${sign === "!" ? "!" : ""}~ /^${digits}$/`,
-      )
-  );
+      const text = readString(place);
+      return /^\d+$/.test(text) ? `${sign === "!" ? "!" : ""}~ ${addPattern(`^${text}$`)}` : whole;
+    });
 }
 
 /** It gives 0 for an array, and without an argument. */

@@ -13,7 +13,10 @@ const NESTED_ASSIGNMENT = new RegExp(
   "g",
 );
 /** `"\(.tags[])"`, of which jq makes a string for each value. */
-const MANY_IN_STRING = /\\\(\s*[$.][\w.]*\[\]/;
+const MANY_IN_STRING = /\\\(\s*[$.][\w.]*\[\]/g;
+const NOT_ONE_VALUE = "not_one_value";
+/** `.[($row.id | tostring)]` is a plain path, although it has parentheses. */
+const COMPUTED_KEY = /(?<=[\w.\])])\[\(*\$[^[\]:=,]*\]|(?<=\.)\[[^[\]:=,]*\]/g;
 const RARE_TIME_FORMAT = /\bstrftime\(\s*"[^"]*%[^YmdHMSABZ%]/;
 /** For jq, null is below each number. */
 const BELOW_NUMBER =
@@ -22,8 +25,9 @@ const BELOW_NUMBER =
 export const correctJq: Correction = async (args, run) => {
   const isValue = (i: number): boolean => /^--arg/.test(args[i - 2] ?? "");
   const result = await run.runOriginal(
-    args.map((arg, i) => (isValue(i) ? arg : correctFilter(arg, run))),
+    args.map((arg, i) => (isValue(i) ? arg : guardInterpolations(correctFilter(arg, run), run))),
   );
+  if (result.stderr.includes(NOT_ONE_VALUE)) refuseInterpolation(run);
   const long = new Set(result.stdout.match(/(?<![\d.])\d{16,}/g));
   const given = long.size === 0 ? [] : (readInputs(run).match(/(?<![\d."])\d{16,}/g) ?? []);
   if (given.some((digits) => !long.has(digits) && long.has(String(Number(digits)))))
@@ -32,8 +36,6 @@ export const correctJq: Correction = async (args, run) => {
 };
 
 function correctFilter(filter: string, { name, refuse }: ToolRun): string {
-  if (MANY_IN_STRING.test(filter))
-    refuse(`this ${name} joins several values within a string. Write .list[] as $one before it`);
   if (RARE_TIME_FORMAT.test(filter)) refuse(`this ${name} lacks that format of time. Use date`);
   const strings: string[] = [];
   const code = filter
@@ -45,13 +47,42 @@ function correctFilter(filter: string, { name, refuse }: ToolRun): string {
     .replace(/\bdel\(([\w.]+\[\])([\w.]+)\)/g, "($1 |= del($2))")
     .replace(BELOW_NUMBER, "($1 == null or $&)")
     .replace(NESTED_ASSIGNMENT, (whole, parent: string) => createParents(parent) + whole);
-  if (COMPLEX_ASSIGNMENT.test(code) || COMPLEX_PATH.test(code))
+  if (COMPLEX_ASSIGNMENT.test(code.replace(COMPUTED_KEY, "[0]")) || COMPLEX_PATH.test(code))
     refuse(
       `this ${name} takes only plain paths in del, path and assignments. Write .list |= map(…), or use python3`,
     );
   return code.replace(/"(\d+)"|@csv\b(?!\s*")/g, (_whole, place?: string) =>
     place === undefined ? CSV : (strings[Number(place)] ?? ""),
   );
+}
+
+function refuseInterpolation({ name, refuse }: ToolRun): never {
+  return refuse(
+    `this ${name} joins several values within a string. Write .list[] as $one before it`,
+  );
+}
+
+/** With exactly one value, the result is right. Only the run can tell, so it fails otherwise. */
+function guardInterpolations(filter: string, run: ToolRun): string {
+  let guarded = filter;
+  for (const { index } of [...filter.matchAll(MANY_IN_STRING)].reverse()) {
+    const end = findClosingParenthesis(guarded, index);
+    const mayHideError = /\btry\b|[")]\?|\/\//.test(filter);
+    if (end === undefined || mayHideError || filter[index - 1] === "\\") refuseInterpolation(run);
+    const start = index + 2;
+    const guard = `if length == 1 then .[0] else error({${NOT_ONE_VALUE}: 1} | tojson) end`;
+    guarded = `${guarded.slice(0, start)}[${guarded.slice(start, end)}] | ${guard}${guarded.slice(end)}`;
+  }
+  return guarded;
+}
+
+function findClosingParenthesis(filter: string, from: number): number | undefined {
+  let depth = 0;
+  for (const token of filter.slice(from).matchAll(new RegExp(`${STRING.source}|[()]`, "g"))) {
+    if (token[0] === "(") depth++;
+    if (token[0] === ")" && --depth === 0) return from + token.index;
+  }
+  return undefined;
 }
 
 /** `.a.b = 1` would leave `a` empty if it is missing. */
