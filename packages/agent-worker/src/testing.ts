@@ -64,7 +64,10 @@ const LIVE_ADAPTERS: TestAdapters = {
   },
 };
 
-/** The same options, where `model: "live"` asks the team's own models. */
+/**
+ * The same options, where `model: "live"` asks the team's own models. It is a signature of its own,
+ * because programs expect `Parameters<typeof runStep>[2]` to be `StepGiven`.
+ */
 type OrLive<Given> = Omit<Given, "model"> & {
   readonly model?: NonNullable<StandIns["model"]> | "live";
 };
@@ -84,6 +87,12 @@ function chooseModels(model: StandIns["model"] | "live"): [TestAdapters, Pick<St
  * @throws TriadError TRIAD_STAND_IN_UNKNOWN if a real call was about to run because a stand-in has
  *   a wrong name
  */
+export function runStep(
+  team: TeamDefinition,
+  agent: string,
+  given: OrLive<StepGiven>,
+): Promise<StepRun>;
+export function runStep(team: TeamDefinition, agent: string, given: StepGiven): Promise<StepRun>;
 export async function runStep(
   team: TeamDefinition,
   agent: string,
@@ -102,6 +111,11 @@ export async function runStep(
  * const reply = await chat.answer("yes");
  * ```
  */
+export function testConversation(
+  team: TeamDefinition,
+  given?: OrLive<ConversationGiven>,
+): TestConversation;
+export function testConversation(team: TeamDefinition, given?: ConversationGiven): TestConversation;
 export function testConversation(
   team: TeamDefinition,
   given: OrLive<ConversationGiven> = {},

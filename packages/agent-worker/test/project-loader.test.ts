@@ -158,3 +158,22 @@ it("names the user's line and a remedy", () => {
     expect.soft(results[name]).toContain(remedy);
   }
 });
+
+it("reads a file again that the program has removed from require.cache", () => {
+  write({
+    "price.json": "1",
+    "rate.cjs": "module.exports = 1;",
+    "fresh.ts": `import { writeFileSync } from "node:fs"; import { createRequire } from "node:module";
+      const require = createRequire(import.meta.url);
+      require("./rate.cjs");
+      export const result = () => [2, 3].flatMap((value) => {
+        writeFileSync("price.json", String(value));
+        writeFileSync("rate.cjs", "module.exports = " + value);
+        for (const file of ["./price.json", "./rate.cjs"]) delete require.cache[require.resolve(file)];
+        return [require("./price.json"), require("./rate.cjs")];
+      });`,
+  });
+  const { results, code } = load(["fresh.ts"]);
+  expect(results).toEqual({ "fresh.ts": [2, 2, 3, 3] });
+  expect(load(["fresh.ts"], code).results).toEqual(results);
+});

@@ -5,6 +5,7 @@
  * L2: Any other file is compiled, and so is all TypeScript that it imports.
  * L3: A file is read once. Files that are given at the start are not read at all, and their imports
  * lead where they led, whatever the disk has now.
+ * L4: A file that the program removes from `require.cache` is read again, as in Node.
  */
 import * as nodeModule from "node:module";
 import { extname } from "node:path";
@@ -44,6 +45,8 @@ export class ProjectLoader {
   private readonly others = new Map<string, CodeFile>();
   /** The first import of each file. */
   private readonly importers = new Map<string, { parentUrl: string; specifier: string }>();
+  /** Node loads one of these again only if it has left `require.cache`. */
+  private readonly required = new Set<string>();
   private readonly hooks: nodeModule.ModuleHooks;
   /** The first file. Its aliases also apply in the other packages of a monorepo. */
   private entry: string | undefined;
@@ -72,7 +75,9 @@ export class ProjectLoader {
         compiled === undefined
           ? readSyntax(path, source)
           : new ModuleSyntax("compiled.js", compiled);
-      for (const specifier of [...imports.map((one) => one.specifier), ...calledImports])
+      // L4: what such a file loads later may change before its first use.
+      const later = source.includes("require.cache") ? [] : calledImports;
+      for (const specifier of [...imports.map((one) => one.specifier), ...later])
         this.readAhead(specifier, url);
     }
     return [...this.modules.values(), ...this.others.values()].filter(({ url }) => isAuthors(url));
@@ -181,6 +186,10 @@ export class ProjectLoader {
     const isUnbuilt = isPackaged(url) && (isTypeScript(url) || STYLE_SHEET.test(url));
     if (!isAuthors(url) && !isUnbuilt) return next(url, context);
     this.entry ??= fileURLToPath(url);
+    if ([...(context.conditions ?? [])].includes("require")) {
+      if (this.required.has(url)) this.modules.delete(url); // L4
+      this.required.add(url);
+    }
     const known = this.modules.get(url);
     const file = known ?? this.read(url);
     const isReady = known !== undefined || file?.compiled !== undefined || file?.format === "json";
