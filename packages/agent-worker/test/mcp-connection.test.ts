@@ -129,12 +129,6 @@ describe("a server over HTTP", () => {
     server.session = "2";
     await server.start();
     expect(await called).toMatchObject({ content: [{ text: "seen" }] });
-    server.first = (_incoming, response) => {
-      server.first = () => false;
-      response.writeHead(503).end();
-      return true;
-    };
-    expect(await call("look")).toMatchObject({ content: [{ text: "seen" }] });
   });
 
   test("whose stream breaks off or ends without an answer fails the call, which may have happened", async () => {
@@ -156,6 +150,35 @@ describe("a server over HTTP", () => {
       void response.writeHead(400, { "content-type": "text/html" }).end("Bad Request");
     await expect(call("look")).rejects.not.toSatisfy(mayHaveHappened);
     expect(calls()).toBe(2);
+  });
+
+  test.each([408, 429, 499, 500, 503, 529])(
+    "gets a payment once if its gateway says %i, and a person is asked",
+    async (status) => {
+      server.list = () => ({ tools: [{ name: "pay", inputSchema: { type: "object" } }] });
+      server.call = (response) => void response.writeHead(status).end();
+      expect((await callsOf(server.url, ["pay"])).outcome).toBe("waiting");
+      expect(calls()).toBe(1);
+    },
+  );
+
+  test("gets no payment while it fails to list its tools", async () => {
+    server.list = () => ({ tools: [{ name: "pay", inputSchema: { type: "object" } }] });
+    const call = await toolsOf(server.url);
+    let failures = 2;
+    server.first = ({ method }, response) => {
+      if (method !== "POST" || failures-- <= 0) return false;
+      response.writeHead(502).end();
+      return true;
+    };
+    expect(await call("pay")).toMatchObject({ content: [{ text: "seen" }] });
+    expect(calls()).toBe(1);
+  });
+
+  test("may write null for what it does not say about itself", async () => {
+    server.info = { ...server.info, title: null, icons: null };
+    const call = await toolsOf(server.url);
+    expect(await call("look")).toMatchObject({ content: [{ text: "seen" }] });
   });
 
   test("that can resume a broken stream is called once", async () => {

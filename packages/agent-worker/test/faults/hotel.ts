@@ -65,6 +65,7 @@ class Hotel {
   private readonly setup: Script["setup"];
   private readonly requests = new Map<string, number>();
   private schedule: Schedule = {};
+  private mcpFault: Disturbance["fault"] | undefined;
 
   constructor(setup: Script["setup"]) {
     this.setup = setup;
@@ -83,7 +84,9 @@ class Hotel {
   readonly mcpServer = simulateMcpServer(
     () => this.deeds.push("note"),
     (method, id) => {
-      const fault = this.countRequest("mcp");
+      // An outage that begins with a call leaves its outcome unknown, and a person is asked.
+      if (method !== "tools/call") this.mcpFault = this.countRequest("mcp");
+      const fault = this.mcpFault;
       if (fault === "no list") return method === "tools/list" ? rejectRpc(id, -32_603) : undefined;
       return fault === undefined ? undefined : fail(fault as Fault);
     },

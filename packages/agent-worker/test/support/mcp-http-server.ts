@@ -16,6 +16,7 @@ export class McpHttpServer {
   /** Methods of all requests, and `GET` for a resumed stream. */
   readonly asked: string[] = [];
   session = "1";
+  info: object = { name: "s", version: "1" };
   tools: readonly object[] = [
     { name: "look", inputSchema: { type: "object" }, annotations: { readOnlyHint: true } },
   ];
@@ -72,7 +73,7 @@ export class McpHttpServer {
     const about = {
       protocolVersion: params.protocolVersion,
       capabilities: { tools: {} },
-      serverInfo: { name: "s", version: "1" },
+      serverInfo: this.info,
     };
     if (method === "server/discover")
       return json(200, { error: { code: -32_601, message: "Method not found" } });

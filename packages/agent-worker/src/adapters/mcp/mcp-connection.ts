@@ -6,17 +6,20 @@
  *   may be away for a moment meanwhile.
  * - M6: Every other lost answer is an error that tells the step's journal that the call may have
  *   happened. Then the tool's `onDoubt` decides.
+ * - M10: The list of tools is the server's control. No status proves that a call was not made, so a
+ *   call that can't be repeated is sent only after its control.
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { InsufficientScopeError, ProtocolError } from "@modelcontextprotocol/client";
 import { withoutLogins } from "@triad/protocol";
+import { z } from "zod";
 import { markOutage, markReached, nameService } from "../../effects/outages.ts";
 import { mayHaveHappened, neverArrived } from "../../effects/uncertain-outcome.ts";
 import type { Sleep } from "../../ports.ts";
 import type { ServerCommand } from "./command-transport.ts";
 import { mcpFetch, NO_ANSWER } from "./mcp-fetch.ts";
-import { NotAsked, SessionLost, SessionOver } from "./not-taken.ts";
+import { NotAsked, NotTaken, RateLimited, SessionLost, SessionOver } from "./not-taken.ts";
 import { openCommand, openUrl, readStatus, type ServerUrl, type Session } from "./open-session.ts";
 import type { RunningCalls } from "./running-calls.ts";
 import type { ServerToken } from "./server-token.ts";
@@ -24,7 +27,11 @@ import type { ServerToken } from "./server-token.ts";
 /** Pauses between attempts to reach a server that has worked before. */
 const PAUSES_MS = [250, 500, 1_000, 2_000, 4_000] as const;
 
-const AWAY_STATUSES: ReadonlySet<number> = new Set([429, 500, 502, 503, 504]);
+/** These judge the request itself. Any other status may come after the server has begun its work. */
+const REFUSALS: ReadonlySet<number> = new Set([
+  400, 401, 402, 403, 404, 405, 406, 409, 410, 413, 414, 415, 422, 431,
+]);
+const CONTROL_WITHIN_MS = 10_000;
 
 interface Open {
   readonly session: Promise<Session>;
@@ -91,9 +98,8 @@ export class McpConnection {
         return result;
       } catch (error) {
         nameStatus(error);
-        // After the status 500, a tool may have done half of its work.
-        if (isFromServer(error) && readStatus(error) !== 500)
-          this.markIfAway(error as Error, error);
+        if (error instanceof RateLimited)
+          throw this.problem("it took no request", error, "ECONNREFUSED");
         const isFinal = error instanceof NotAsked || error instanceof SessionLost;
         if (isFinal || isFromServer(error) || this.closing.signal.aborted) throw error;
         if (!neverArrived(error)) throw this.problem("the answer was lost", error, "ECONNRESET");
@@ -184,6 +190,26 @@ export class McpConnection {
   }
 }
 
+/**
+ * M10. Returns whether the server has listed its tools. One that is slow, or fails in its own words,
+ * may still take a call.
+ * @throws NotTaken if it is down
+ */
+export async function sendControl({ client }: Session, signal: AbortSignal): Promise<boolean> {
+  try {
+    await client.request({ method: "tools/list" }, z.unknown(), {
+      signal,
+      timeout: CONTROL_WITHIN_MS,
+    });
+    return true;
+  } catch (error) {
+    if (signal.aborted) throw new NotAsked("the call was given up before it was sent");
+    nameStatus(error);
+    if (isAway(error)) throw new NotTaken(reasonOf(error));
+    return false;
+  }
+}
+
 /** Whether the server has refused the credentials. */
 export function isDenied(error: unknown): boolean {
   if (error instanceof InsufficientScopeError) return true;
@@ -192,16 +218,16 @@ export function isDenied(error: unknown): boolean {
 
 function isAway(error: unknown): boolean {
   const status = readStatus(error) ?? 0;
-  if (status >= 400) return AWAY_STATUSES.has(status);
+  if (status >= 400) return !REFUSALS.has(status);
   if (error instanceof SessionOver) return false;
   const isUnanswered = error instanceof ProtocolError && error.code === NO_ANSWER;
   return isUnanswered || neverArrived(error) || mayHaveHappened(error);
 }
 
-/** Whether the server, or a gateway before it, has answered the request. */
+/** Whether the server, or a gateway before it, has refused the request. */
 function isFromServer(error: unknown): boolean {
   if (error instanceof ProtocolError) return error.code !== NO_ANSWER;
-  return isDenied(error) || (readStatus(error) ?? 0) >= 400;
+  return isDenied(error) || REFUSALS.has(readStatus(error) ?? 0);
 }
 
 /** The client's message has only the body of a refusal, which may be empty. */

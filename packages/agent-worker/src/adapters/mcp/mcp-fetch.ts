@@ -19,7 +19,7 @@ import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import { EventSourceParserStream } from "eventsource-parser/stream";
 import { withoutTimeouts } from "../models/without-timeouts.ts";
-import { NotTaken, SessionOver } from "./not-taken.ts";
+import { NotTaken, RateLimited, SessionOver } from "./not-taken.ts";
 import { getCallSignal } from "./running-calls.ts";
 import { AFTER_STEP_MS, type ServerToken } from "./server-token.ts";
 
@@ -149,8 +149,10 @@ async function whyNotTaken(
   const { status } = response;
   // A gateway can't tell whether the server behind it got the request. For anything but a call,
   // that makes no difference.
-  if (status === 503 || ((status === 502 || status === 504) && method !== "tools/call"))
+  if (status >= 502 && status <= 504 && method !== "tools/call")
     return new NotTaken(`the service is away (status ${status})`);
+  if (status === 429 && method === "tools/call" && response.headers.has("retry-after"))
+    return new RateLimited("the server has reached its rate limit (HTTP 429)");
   if (!hasSession || (status !== 404 && status !== 400)) return undefined;
   // By the specification, a lost session gives 404. Many servers answer 400, which also has other
   // meanings.

@@ -14,7 +14,7 @@ import type { McpLink, McpUser, ServerNews } from "../../ports.ts";
 import { hasAnswerForServer } from "../../tools/server-question.ts";
 import { followsServerQuestion, repeatsCall, resumesCall } from "../../tools/tool-question.ts";
 import { listOrUseLast, type ToolList } from "./last-lists.ts";
-import type { McpConnection } from "./mcp-connection.ts";
+import { type McpConnection, sendControl } from "./mcp-connection.ts";
 import { type Called, markFiles, outputOf, textOf } from "./mcp-output.ts";
 import { SessionLost } from "./not-taken.ts";
 import { NO_TIMEOUT_MS, type Session } from "./open-session.ts";
@@ -219,7 +219,7 @@ async function callTool(
   definition: Definition,
   input: Record<string, unknown>,
   options: ToolCallOptions,
-  { connection, label, lasting, user, token, tried }: Link,
+  { connection, label, lasting, user, token, tried, server }: Link,
 ): Promise<Called> {
   const key = `${options.key} ${options.toolCallId} ${definition.name}`;
   if (resumesCall() && !isHarmless(definition) && connection.calls?.has(key) !== true) {
@@ -232,8 +232,11 @@ async function callTool(
   const { idempotentHint = false, readOnlyHint = false } = definition.annotations ?? {};
   const isRepeat = repeatsCall() || tried.has(key);
   const hasBegun = followsServerQuestion() || (isRepeat && idempotentHint && !readOnlyHint);
-  const call = ({ client, id, calls }: Session): Promise<Called> => {
+  const call = async (session: Session): Promise<Called> => {
+    const { client, id, calls } = session;
     if (lasting?.takeLoss(believed, id) === true) throw new SessionLost({ hasBegun });
+    if ("url" in server && !isHarmless(definition) && !calls.has(key))
+      await sendControl(session, options.abortSignal);
     lasting?.use(id);
     tried.add(key);
     return calls.run({

@@ -8,6 +8,9 @@ export class NotTaken extends Error {
 /** The server no longer knows the session. */
 export class SessionOver extends NotTaken {}
 
+/** The server asks for the same request at a later time. */
+export class RateLimited extends NotTaken {}
+
 /** The request was given up before the server was asked. Another connection would not help. */
 export class NotAsked extends Error {}
 

@@ -122,6 +122,10 @@ async function connect(
     { name: "triad", version: "1" },
     { capabilities: { elicitation: {} }, versionNegotiation },
   );
+  // The client calls this first. It would refuse a server that writes null for what it lacks.
+  transport.onmessage = (message) => {
+    if ("result" in message && "serverInfo" in message.result) removeNulls(message.result);
+  };
   // The client's `server/discover` takes no signal.
   const close = (): void => void transport.close();
   signal.addEventListener("abort", close);
@@ -130,6 +134,13 @@ async function connect(
     return client;
   } finally {
     signal.removeEventListener("abort", close);
+  }
+}
+
+function removeNulls(fields: object): void {
+  for (const [name, value] of Object.entries(fields)) {
+    if (value === null) Reflect.deleteProperty(fields, name);
+    else if (typeof value === "object") removeNulls(value);
   }
 }
 
