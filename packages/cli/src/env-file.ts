@@ -24,10 +24,12 @@ export function unreadEnvFile(file: string): readonly string[] {
  * Adds the file's variables to `env`, and returns what to tell the user. That never includes a
  * value. A file that can't be read is reported and left out, because it may belong to another
  * program.
+ * @param takeSetting returns true if the caller sees to this setting
  */
 export function loadEnvFile(
   file: string,
   env: Record<string, string | undefined>,
+  takeSetting?: (name: string, value: string) => boolean,
 ): readonly string[] {
   let variables: Readonly<Record<string, string | undefined>>;
   try {
@@ -40,7 +42,9 @@ export function loadEnvFile(
     return [`${file} is not read: ${messageOf(error)}`];
   }
   const names = Object.keys(variables).filter((name) => NAME.test(name));
-  const settings = names.filter((name) => SETTING.test(name));
+  const settings = names.filter(
+    (name) => SETTING.test(name) && takeSetting?.(name, variables[name] ?? "") !== true,
+  );
   const present = names.filter((name) => !SETTING.test(name) && env[name] !== undefined);
   const taken = names.filter((name) => !SETTING.test(name) && env[name] === undefined);
   for (const name of taken) env[name] = variables[name];

@@ -84,3 +84,30 @@ it("startTriad takes a token and a drain, and keeps the key in its own folder", 
   expect(readEvents()).toBe("begun;closed;begun;done;closed;");
   expect(process.env["TRIAD_CONTEXT_KEY_FILE"] ?? "").not.toContain(folder);
 });
+
+it.each([
+  ["0.7", 401, false],
+  ["0.6", 200, true],
+])(
+  "triad start with a token in .env and the defaults %s answers %i",
+  async (defaults, status, warns) => {
+    const cwd = mkdtempSync(join(folder, "project"));
+    const port = await freePorts(2);
+    writeFileSync(join(cwd, ".env"), `TRIAD_API_TOKEN=${token}\nSHOP_DEFAULTS=${defaults}`);
+    writeFileSync(
+      join(cwd, "team.ts"),
+      `import { defineTeam } from "triad";
+    export default defineTeam({ name: "shop", defaults: process.env.SHOP_DEFAULTS, agents: [{ name: "desk", step() {} }] });`,
+    );
+    const env = cleanEnvironment({ TRIAD_WORKER_PORT: `${port + 1}` });
+    using child = spawn(process.execPath, [ENTRY, "start", "--http", `${port}`], { cwd, env });
+    let log = "";
+    child.stderr.on("data", (text) => (log += text));
+    await expect.poll(() => log).toContain('"msg":"ready"');
+    expect((await fetch(`http://127.0.0.1:${port}/v1/tasks`)).status).toBe(status);
+    expect(/"level":40.*TRIAD_API_TOKEN/.test(log)).toBe(warns);
+    expect(log).not.toContain(token);
+    child.kill();
+    await once(child, "close");
+  },
+);

@@ -5,6 +5,7 @@
 import { spawn } from "node:child_process";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
+import type { DefaultsVersion } from "@triad/protocol";
 import { isErrorCode, TriadError } from "@triad/protocol/words";
 import { TEAM_WARNING } from "../commands/check-team.ts";
 import { ENTRY_FILE } from "../compile-cache.ts";
@@ -18,9 +19,24 @@ const TEAM_LOAD_MS = 30_000;
 /** Enough for the line that says what is wrong. */
 const TEAM_ERROR_CHARACTERS_MAX = 8_192;
 
-/** @throws TriadError with what is wrong with the team. */
+interface LoadedTeam extends Omit<KeptVersion, "team"> {
+  readonly defaults?: DefaultsVersion;
+  readonly warnings: readonly string[];
+}
+
+/** Prints the team's warnings. @throws TriadError with what is wrong with the team. */
 export async function checkTeam(team: string): Promise<KeptVersion> {
-  const child = spawn(process.execPath, [ENTRY_FILE, "check-team", team], {
+  const { version, code, warnings } = await loadTeamApart(team);
+  for (const line of warnings) note(line);
+  return { team, version, code };
+}
+
+/** @throws TriadError with what is wrong with the team. */
+export async function loadTeamApart(
+  team: string,
+  nodeFlags: readonly string[] = [],
+): Promise<LoadedTeam> {
+  const child = spawn(process.execPath, [...nodeFlags, ENTRY_FILE, "check-team", team], {
     stdio: ["ignore", "ignore", "pipe", "pipe"],
     timeout: TEAM_LOAD_MS,
     killSignal: "SIGKILL",
@@ -37,8 +53,8 @@ export async function checkTeam(team: string): Promise<KeptVersion> {
     );
   });
   const [code] = await Promise.all([kept, ended]);
-  for (const line of said.split("\n")) if (line.startsWith(TEAM_WARNING)) note(line);
-  return { team, ...(JSON.parse(code) as Omit<KeptVersion, "team">) };
+  const warnings = said.split("\n").filter((line) => line.startsWith(TEAM_WARNING));
+  return { ...(JSON.parse(code) as Omit<LoadedTeam, "warnings">), warnings };
 }
 
 function teamError(team: string, said: string, killedBy: NodeJS.Signals | null): TriadError {

@@ -32,17 +32,23 @@ export interface OneProcessFlags {
   readonly queueWait?: string;
 }
 
-const SETTINGS = { team, host, http, httpOrigins, dataDir, threads, retention, keyTtl, drain };
+const SETTINGS = { host, http, httpOrigins, dataDir, threads, retention, keyTtl, drain };
+
+export function findTeamFile(command: "dev" | "start", layers: Layers): string {
+  const own = resolve("team.ts");
+  const file =
+    resolveSettings({ team }, layers).team ?? (existsSync(own) ? own : defaultTeamFile());
+  if (file === undefined)
+    throw new TriadError("TRIAD_USAGE", `no team file given; run \`triad ${command} team.ts\``);
+  return file;
+}
 
 export function readOneProcessSettings(
   command: "dev" | "start",
   layers: Layers,
 ): Omit<OneProcessOptions, "log" | "onFatal"> {
   const settings = resolveSettings(SETTINGS, layers);
-  const own = resolve("team.ts");
-  const file = settings.team ?? (existsSync(own) ? own : defaultTeamFile());
-  if (file === undefined)
-    throw new TriadError("TRIAD_USAGE", `no team file given; run \`triad ${command} team.ts\``);
+  const file = findTeamFile(command, layers);
   const token = apiToken();
   if (!isLoopback(settings.host) && token === undefined)
     throw new TriadError(

@@ -44,7 +44,11 @@ export async function runCheckTeam(word: string): Promise<number> {
     throw await unloadable(file, cause);
   }
   await handOver(
-    JSON.stringify({ version: versionOf(digest, code, pathToFileURL(file).href), code }),
+    JSON.stringify({
+      version: versionOf(digest, code, pathToFileURL(file).href),
+      code,
+      defaults: team.defaults,
+    }),
   );
   for (const warning of [...teamWarnings(team), ...packageWarnings(team, pathToFileURL(file).href)])
     note(TEAM_WARNING + warning);

@@ -113,3 +113,18 @@ it.each(["x", "another name"])(
     expect(JSON.stringify([...state.records])).not.toContain("an account number");
   },
 );
+
+it("keeps the signal of a deleted chat for the tasks of others", () => {
+  const state = ready();
+  openWaitingTask(state, "t", "x");
+  send(state, "x", "delivered");
+  state.one({ type: "EndTask", task: "t", status: "cancelled", assign: [] }, NOW);
+  state.one(
+    { type: "ForgetConversation", conversation: "conversation-of-t", keepsSignals: true },
+    NOW,
+  );
+  state.one({ type: "Tick" }, NOW);
+  expect(state.task("t")).toBeUndefined();
+  openWaitingTask(state, "other", "x");
+  expect(readReceived(state, "other")).toBe("delivered");
+});

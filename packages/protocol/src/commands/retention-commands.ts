@@ -15,6 +15,8 @@ export interface SetConfig extends Shape<typeof setConfig> {}
 export const forgetConversation = z.object({
   type: z.literal("ForgetConversation"),
   conversation: id,
+  /** The signals for which it has waited stay. From feature level 6. */
+  keepsSignals: optional(z.literal(true)),
   who,
 });
 /**

@@ -168,6 +168,14 @@ const ROWS = {
     ],
     without: [false, "no guardrail reads it. So a team with guardrails gets no reason from a page"],
   }),
+  takesEnvFileToken: defineRow({
+    "0.7": [true, "`triad start` uses the token in [`.env`](configuration.md#the-file-env)"],
+    without: [false, "it runs without that token, and the log warns"],
+  }),
+  deletedChatKeepsSignals: defineRow({
+    "0.7": [true, "deleting a chat removes no [signal](signals.md)"],
+    without: [false, "it removes those for which the chat has waited, also for other users"],
+  }),
   repeatsApprovedCall: defineRow({
     "0.7": [
       false,

@@ -4,6 +4,7 @@
  */
 import { type Command, errorFromBody, pause, TriadError } from "@triad/protocol";
 import type { Clock } from "../../ports.ts";
+import type { ForgetScope } from "../../rules/state/records/long-task-records.ts";
 import { refusalsAround } from "../../rules/state/retention/forget.ts";
 import type { StateReader } from "../../rules/state/store/state-reader.ts";
 import { Pace } from "../views/pace.ts";
@@ -28,6 +29,7 @@ export async function forgetConversation(
   { state, clock, write }: ForgetPorts,
   conversation: string,
   who: string,
+  scope: ForgetScope,
 ): Promise<void> {
   const pace = new Pace();
   for (const busy of refusalsAround(state, conversation)) {
@@ -39,7 +41,7 @@ export async function forgetConversation(
       });
     if (pace.took(0, READS_OF_STEP)) await pace.rest();
   }
-  await write({ type: "ForgetConversation", conversation, who });
+  await write({ type: "ForgetConversation", conversation, who, ...scope });
   await untilForgotten({ state, clock });
 }
 

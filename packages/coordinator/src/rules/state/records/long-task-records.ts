@@ -32,7 +32,7 @@ export interface ConversationRemains {
 }
 
 /** There is at most one at a time. */
-export interface RemovalRecord {
+export interface RemovalRecord extends ForgetScope {
   readonly task: TaskRemains;
   /** Present if the task was the last one of its conversation. */
   readonly conversation?: ConversationRemains;
@@ -42,8 +42,14 @@ export interface RemovalRecord {
   readonly isOfChat?: true;
 }
 
+/** What a deletion on request leaves. It passes from the command to each task that goes. */
+export interface ForgetScope {
+  /** Other people's tasks may wait for the same signals. */
+  readonly keepsSignals?: true;
+}
+
 /** A conversation that is deleted on request. Its tasks up to the place `left` are not due yet. */
-export interface ForgetRecord {
+export interface ForgetRecord extends ForgetScope {
   readonly left: number;
   /** How many of them exist. */
   readonly tasks: number;

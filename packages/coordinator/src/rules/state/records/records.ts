@@ -271,6 +271,8 @@ export interface TaskRecord extends Labels {
    */
   readonly firstAgent: string | null;
   readonly endedAt: number | null;
+  /** Only while it is being deleted. See ForgetScope. */
+  readonly keepsSignals?: true;
   readonly output: Body | null;
   readonly error: TaskError | null;
   /**

@@ -20,7 +20,12 @@ import { chatOf, dropChat, taskAt, withBranches } from "../conversations/chat-st
 import { forgetReplaced } from "../conversations/replaced-facts.ts";
 import { forgetTraces, hasTraces } from "../conversations/user-memory.ts";
 import { keys } from "../records/keys.ts";
-import type { Budget, ForgetRecord, RemovalRecord } from "../records/long-task-records.ts";
+import type {
+  Budget,
+  ForgetRecord,
+  ForgetScope,
+  RemovalRecord,
+} from "../records/long-task-records.ts";
 import type { ConversationRecord, ConversationTaskRecord, TaskRecord } from "../records/records.ts";
 import { type Application, ok, refused } from "../store/application.ts";
 import { isBeingCancelled } from "../store/cancel-marks.ts";
@@ -35,10 +40,11 @@ const TRACES_AT_ONCE = 32;
 export const removalOf = (tx: StateReader): RemovalRecord | undefined =>
   tx.meta().isRemoving === true ? (tx.get(keys.removal) as RemovalRecord) : undefined;
 
-export function forgetConversation(
-  app: Application,
-  { conversation: id }: ForgetConversation,
-): CommandResult {
+export const readScope = ({ keepsSignals }: ForgetScope): ForgetScope =>
+  keepsSignals ? { keepsSignals } : {};
+
+export function forgetConversation(app: Application, command: ForgetConversation): CommandResult {
+  const { conversation: id } = command;
   const { tx } = app;
   // A user's memory may have outlived the conversation.
   if (
@@ -57,8 +63,8 @@ export function forgetConversation(
   // Retention may have begun to remove it. Whoever asks waits for the end of that too.
   const begun = removalOf(tx);
   if (begun !== undefined && begun.conversation?.id === id)
-    tx.put(keys.removal, { ...begun, isForgotten: true });
-  forgetIn(app, id, undefined, { records: 2 * AT_ONCE });
+    tx.put(keys.removal, { ...begun, ...readScope(command), isForgotten: true });
+  forgetIn(app, id, readScope(command), { records: 2 * AT_ONCE });
   tx.put(keys.meta, { ...tx.meta(), oldestTask: 0 });
   return ok;
 }
@@ -109,10 +115,15 @@ function* calledBy(tx: StateReader, task: TaskRecord): Generator<readonly TaskRe
 }
 
 /** A forgotten task has called this one. */
-export function forgetCalled(app: Application, id: string, budget: Budget): void {
+export function forgetCalled(
+  app: Application,
+  id: string,
+  scope: ForgetScope,
+  budget: Budget,
+): void {
   const called = app.tx.task(id);
   if (called !== undefined && called.endedAt !== 0)
-    forgetIn(app, called.conversation, undefined, budget);
+    forgetIn(app, called.conversation, readScope(scope), budget);
 }
 
 /** Goes on with the conversations that earlier commands have not finished. */
@@ -128,16 +139,14 @@ export function forgetSome(app: Application, budget: Budget): void {
 function forgetIn(
   app: Application,
   id: string,
-  begun: ForgetRecord | undefined,
+  begun: Partial<ForgetRecord>,
   budget: Budget,
 ): void {
   const { tx } = app;
   const conversation = tx.conversation(id);
-  forgetBranches(app, conversation);
-  let { left, tasks } = begun ?? {
-    left: conversation?.opened ?? 0,
-    tasks: conversation?.tasks ?? 0,
-  };
+  const scope = readScope(begun);
+  forgetBranches(app, conversation, scope);
+  let { left = conversation?.opened ?? 0, tasks = conversation?.tasks ?? 0 } = begun;
   for (; left > 0 && tasks > 0 && budget.records > 0; left--, budget.records--) {
     const task = taskAt(tx, id, left);
     if (task === undefined) continue;
@@ -146,7 +155,7 @@ function forgetIn(
     if (task.phase !== "ended") continue;
     unlistEnd(app, task.id, task.endedAt ?? 0);
     listEnd(app, task.id, 0);
-    app.putTask({ ...task, endedAt: 0 });
+    app.putTask({ ...task, ...scope, endedAt: 0 });
     budget.records -= 3;
   }
   let isDone = false;
@@ -157,18 +166,22 @@ function forgetIn(
     budget.records -= 1 + 4 * traces;
     isDone = traces < TRACES_AT_ONCE;
   }
-  if (!isDone) tx.put(keys.forget(id), { left, tasks });
+  if (!isDone) tx.put(keys.forget(id), { left, tasks, ...scope });
   else if (tx.get(keys.forget(id)) !== undefined) tx.remove(keys.forget(id));
 }
 
 /** Follows F4. */
-function forgetBranches(app: Application, conversation: ConversationRecord | undefined): void {
+function forgetBranches(
+  app: Application,
+  conversation: ConversationRecord | undefined,
+  scope: ForgetScope,
+): void {
   const chat = chatOf(app.tx, conversation);
   if (chat === undefined) return;
   dropChat(app, chat);
   for (const branch of chat.branches) {
     const { opened: left = 0, tasks = 0 } = app.tx.conversation(branch.conversation) ?? {};
-    app.tx.put(keys.forget(branch.conversation), { left, tasks });
+    app.tx.put(keys.forget(branch.conversation), { left, tasks, ...scope });
   }
 }
 

@@ -36,7 +36,7 @@ import { removeSignals } from "../store/signal-store.ts";
 import { removeIndex } from "../store/step-index.ts";
 import { countMembers, voidOthers } from "../tasks/assignment.ts";
 import { countTask } from "../tasks/task-counts.ts";
-import { forgetCalled } from "./forget.ts";
+import { forgetCalled, readScope } from "./forget.ts";
 
 /** Files of a conversation, or its entries in the lists of people. */
 const AT_ONCE = 32;
@@ -126,6 +126,7 @@ export function beginRemoval(app: Application, task: TaskRecord): RemovalRecord 
     task: { id, members: countMembers(task), steps, journals, events, ...notes },
     ...(conversation === undefined ? {} : { conversation }),
     isForgotten: task.endedAt === 0,
+    ...readScope(task),
     ...(isInChat || task.endedAt === EXPIRED ? { isOfChat: true } : {}),
   };
 }
@@ -181,11 +182,8 @@ function countDown(from: number, budget: Budget, remove: (last: number) => numbe
   return left;
 }
 
-function removeOfTask(
-  app: Application,
-  { task, isForgotten, isOfChat }: RemovalRecord,
-  budget: Budget,
-): TaskRemains {
+function removeOfTask(app: Application, removal: RemovalRecord, budget: Budget): TaskRemains {
+  const { task, isForgotten, isOfChat, keepsSignals } = removal;
   const { id } = task;
   const journals = countDown(task.journals, budget, (step) => {
     for (let member = 0; member < task.members; member++) {
@@ -193,10 +191,10 @@ function removeOfTask(
         removeJournal(app, { task: id, step: n, member }),
       );
       budget.records -= effects.length;
-      for (const { signal } of isForgotten ? effects : [])
+      for (const { signal } of isForgotten && !keepsSignals ? effects : [])
         if (signal !== undefined) budget.records -= removeSignals(app, spaceOf(id), signal.name);
       for (const call of effects.flatMap((effect) => effect.call ?? [])) {
-        if (isForgotten) forgetCalled(app, call, budget);
+        if (isForgotten) forgetCalled(app, call, removal, budget);
         else if (isOfChat === true) expireTask(app, call);
       }
     }
