@@ -18,6 +18,7 @@ const ROWS: Readonly<Record<string, string>> = {
   "a file": size(limits.FILE_BYTES_MAX),
   "files of a message, and of an answer": `${limits.FILES_MAX} each`,
   "a request of a chat client, with its files": size(limits.CHAT_BODY_BYTES_MAX),
+  "the JSON of any request": `${whole(limits.REQUEST_VALUES_MAX)} values and field names, ${whole(limits.REQUEST_FIELDS_MAX)} fields in one object, ${limits.REQUEST_DEPTH_MAX} levels`,
   "a workspace": `${size(limits.WORKSPACE_BYTES_MAX)}, ${whole(limits.WORKSPACE_FILES_MAX)} files`,
   "facts of a user": size(limits.USER_FACTS_BYTES_MAX),
   "facts of a conversation": `${size(limits.FACTS_BYTES_MAX)}, ${whole(limits.FACT_NAMES_MAX)} names`,

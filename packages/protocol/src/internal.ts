@@ -3,3 +3,4 @@
  * here, unless users need it: what `index.ts` exports is promised for ever.
  */
 export { NEWEST_DEFAULTS } from "./team/defaults.ts";
+export { findStringEnd } from "./text/json-string.ts";

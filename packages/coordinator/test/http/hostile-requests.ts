@@ -66,7 +66,7 @@ export function operationsOf(document: OpenApi): readonly Operation[] {
 }
 
 /** Generates values for a JSON schema, as far as zod writes it. For unknown parts, any JSON. */
-function fitting(schema: Schema, document: OpenApi, depth = 0): fc.Arbitrary<unknown> {
+export function fitting(schema: Schema, document: OpenApi, depth = 0): fc.Arbitrary<unknown> {
   if (depth > 6) return fc.constant(null);
   const of = (inner: unknown): fc.Arbitrary<unknown> =>
     fitting((inner ?? {}) as Schema, document, depth + 1);

@@ -3,10 +3,11 @@
  * a number keeps only 15 to 17. The text must be searched, because the parsed value no longer shows
  * the loss.
  */
+import { findStringEnd } from "./json-string.ts";
 
 /** Most texts do not match this and need no further search. */
 const MAYBE = /[\d.]{16}|\d[eE][+-]?\d{3}/;
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|[{}[\],:]/g;
+const TOKEN = /"|-?\d[\d.eE+-]*|[{}[\],:]/g;
 /** The maximum argument of `toPrecision`. */
 const PRECISION_MAX = 100;
 /**
@@ -29,7 +30,10 @@ export function longNumberIn(json: string): LongNumber | undefined {
   if (!MAYBE.test(json)) return undefined;
   const path: (string | number)[] = [];
   let latest = "";
-  for (const [token] of json.matchAll(TOKEN)) {
+  const tokens = new RegExp(TOKEN);
+  for (let match = tokens.exec(json); match !== null; match = tokens.exec(json)) {
+    if (match[0] === '"') tokens.lastIndex = findStringEnd(json, match.index);
+    const token = json.slice(match.index, tokens.lastIndex);
     const at = path.at(-1);
     if (token === "{") path.push("");
     else if (token === "[") path.push(0);
@@ -71,5 +75,6 @@ function isPrinted(value: number, digits: string): boolean {
 
 /** The digits without sign, point, exponent, and leading and trailing zeros. */
 function digitsOf(text: string): string {
-  return (text.split(/e/i, 1)[0] ?? "").replace(/\D/g, "").replace(/^0+|0+$/g, "");
+  // Without the lookbehind, a long run of zeros would take quadratic time.
+  return (text.split(/e/i, 1)[0] ?? "").replace(/\D/g, "").replace(/^0+|(?<!0)0+$/g, "");
 }

@@ -5,6 +5,7 @@
  */
 import { longNumberIn, longNumberProblem, TriadError } from "@triad/protocol/words";
 import type { FastifyInstance } from "fastify";
+import { checkJsonBounds } from "./body-bounds.ts";
 import { textOf, unpacked } from "./body-bytes.ts";
 import { QUOTED_LENGTH_MAX } from "./http-limits.ts";
 
@@ -33,6 +34,7 @@ export function acceptJsonOnly(server: FastifyInstance): void {
         let text: string;
         try {
           text = textOf(bytes, type);
+          checkJsonBounds(text);
         } catch (error) {
           return done(error as TriadError);
         }

@@ -2,6 +2,7 @@
 import type { FastifySchemaCompiler, FastifyServerOptions } from "fastify";
 import type { FastifySerializerCompiler } from "fastify/types/schema.js";
 import type { z } from "zod";
+import { validateBounded } from "./body-bounds.ts";
 import { badRequest, type Issue } from "./problems.ts";
 
 const PARTS: Readonly<Record<string, string>> = { querystring: "query" };
@@ -22,7 +23,7 @@ export const validatorCompiler: FastifySchemaCompiler<z.ZodType> = ({ schema, ht
   return (data) => {
     const twice = part === "query" ? givenTwice(data) : [];
     if (twice.length > 0) return { error: badRequest(part, twice) };
-    const result = schema.safeParse(data);
+    const result = validateBounded(schema, data);
     return result.success
       ? { value: result.data }
       : { error: badRequest(part, result.error.issues as readonly Issue[], schema) };

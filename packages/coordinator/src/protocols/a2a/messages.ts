@@ -7,6 +7,7 @@ import { isId, limits, utf8Length } from "@triad/protocol";
 import { z } from "zod";
 import { checkNamed } from "../../api/access/chat-rules.ts";
 import { conversationOf, idOf, reaches } from "../../api/access/owners.ts";
+import { anyJson } from "../../api/http/body-bounds.ts";
 import { isUnchecked } from "../../rules/state/store/check-state.ts";
 import type { Said } from "../chats/chat-request.ts";
 import { findTasksByDigest } from "../chats/earlier-task.ts";
@@ -18,7 +19,7 @@ import { A2A, noPush } from "./errors.ts";
 
 const REFERENCES_MAX = 100;
 
-const metadata = z.record(z.string(), z.json()).nullish().catch(undefined);
+const metadata = z.record(z.string(), anyJson).nullish().catch(undefined);
 
 const sent = z.object({
   message: z.object({

@@ -1,5 +1,6 @@
 /** Lists, opens, changes and deletes the stored chats of one person. */
 import {
+  getDefaults,
   idIn,
   isFileId,
   type Json,
@@ -12,6 +13,7 @@ import {
 import type { FastifyRequest } from "fastify";
 import { z } from "zod";
 import { hasOnlyGrant } from "../../api/http/access-check.ts";
+import { validateBounded } from "../../api/http/body-bounds.ts";
 import { sendError } from "../../api/http/error-answers.ts";
 import { sendFile } from "../../api/http/routes/file-routes.ts";
 import type { AdapterCall, ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
@@ -81,7 +83,7 @@ const changes = z.strictObject({
 });
 
 function read<T>(schema: z.ZodType<T>, given: unknown, whole: string): T {
-  const parsed = schema.safeParse(given);
+  const parsed = validateBounded(schema, given);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   throw new TriadError(
@@ -219,7 +221,9 @@ async function removeChat(ports: AdapterPorts, { request }: AdapterCall): Promis
     if (task.phase !== "ended") await commands.cancel(task.id, who);
     if (pace.took()) await pace.rest();
   }
-  await files.garbage.after(conversation, () => commands.forget(conversation, who));
+  const { deletedChatKeepsSignals } = getDefaults(ports.state.team());
+  const scope = deletedChatKeepsSignals ? { keepsSignals: true as const } : {};
+  await files.garbage.after(conversation, () => commands.forget(conversation, who, scope));
   return { id: chat.id };
 }
 

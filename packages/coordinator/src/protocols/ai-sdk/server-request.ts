@@ -6,6 +6,7 @@ import { limits } from "@triad/protocol";
 import { z } from "zod";
 import { checkNamed, notForUsers } from "../../api/access/chat-rules.ts";
 import type { Caller } from "../../api/access/guard.ts";
+import { anyJson } from "../../api/http/body-bounds.ts";
 import { messageSchema, parseBody, type UiRequest } from "./ui-messages.ts";
 
 export type ServerRequest = Pick<UiRequest, "page" | "facts" | "oldMessages">;
@@ -13,7 +14,7 @@ export type ServerRequest = Pick<UiRequest, "page" | "facts" | "oldMessages">;
 const schema = z.strictObject({
   page: z.unknown(),
   // Names and sizes are checked with the task.
-  facts: z.record(z.string(), z.json()).optional(),
+  facts: z.record(z.string(), anyJson).optional(),
   oldMessages: z.array(messageSchema).optional(),
 });
 

@@ -123,7 +123,7 @@ const SPEAKERS: Readonly<Record<string, string>> = {
 /** @param param the field that has the message, for errors */
 export function readMessage(message: unknown, param: string): Said {
   if (!isFields(message)) throw unfit(param, "it must be an object with `role` and `content`");
-  const by = SPEAKERS[String(message["role"])];
+  const by = Object.entries(SPEAKERS).find(([role]) => role === message["role"])?.[1];
   if (by === undefined)
     throw unfit(`${param}.role`, `it must be one of ${Object.keys(SPEAKERS).join(", ")}`);
   const { content, name, tool_calls: calls } = message;

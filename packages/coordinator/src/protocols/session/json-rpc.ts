@@ -2,6 +2,7 @@
 import type { ErrorCode } from "@triad/protocol";
 import type { FastifyRequest } from "fastify";
 import { z } from "zod";
+import { validateBounded } from "../../api/http/body-bounds.ts";
 import { toHttpResponse, toPublicError } from "../../api/http/error-answers.ts";
 import { quoted } from "../../api/http/problems.ts";
 import type { ProtocolAdapter } from "../../api/http/routes/protocol-routes.ts";
@@ -55,7 +56,7 @@ export function readRpc(body: unknown): RpcRequest {
 }
 
 export function readParams<T>(schema: z.ZodType<T>, params: unknown): T {
-  const parsed = schema.safeParse(params ?? {});
+  const parsed = validateBounded(schema, params ?? {});
   if (!parsed.success) throw new RpcError(RPC.params, findProblem(parsed.error, "params"));
   return parsed.data;
 }
