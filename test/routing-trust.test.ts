@@ -2,7 +2,7 @@
  * What feedback can and can't do, and what happens in doubt, with whole teams. The models are
  * simulated, and all sentences were made up for this test.
  */
-import { type AgentConfig, defineTeam, type TeamConfig } from "@triad/agent-worker";
+import type { AgentConfig, TeamConfig } from "@triad/agent-worker";
 import {
   type ConversationGiven,
   type MessageOptions,
@@ -11,6 +11,7 @@ import {
 import { limits } from "@triad/protocol";
 import { MockEmbeddingModelV4 } from "ai/test";
 import { expect, test } from "vitest";
+import { defineTestTeam } from "./test-team.ts";
 
 const describeAgent = (name: string, description: string): AgentConfig => ({
   name,
@@ -25,9 +26,8 @@ const WITH_FALLBACK = { agents: [BILLING, SHIPPING, PERSON], routing: { fallback
 const REFUND = "I want my money back.";
 
 function openShop(config: Partial<TeamConfig> = {}, given: ConversationGiven = {}) {
-  const team = defineTeam({
+  const team = defineTestTeam({
     name: "shop",
-    defaults: "0.6",
     agents: [BILLING, SHIPPING],
     ...config,
   });

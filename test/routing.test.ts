@@ -3,11 +3,12 @@
  * made up for this test.
  */
 
-import { type AgentConfig, defineTeam, type TeamConfig } from "@triad/agent-worker";
+import type { AgentConfig, TeamConfig } from "@triad/agent-worker";
 import { limits } from "@triad/protocol";
 import { expect, test } from "vitest";
 import { teamWarnings } from "../packages/agent-worker/src/authoring/team-warnings.ts";
 import { RouterDesk } from "../research/shared/router-desk.ts";
+import { defineTestTeam, WITHOUT_DEFAULTS } from "./test-team.ts";
 
 const agent = (name: string, template: string, more: Partial<AgentConfig> = {}): AgentConfig => ({
   name,
@@ -19,7 +20,7 @@ const MONEY = agent("a1", "You handle invoices, payments and refunds. Never talk
 const TRIPS = agent("a2", "You book flights, trains and places to stay.");
 const HEALTH = agent("a3", "You advise on illness, pain and medicine.");
 const teamOf = (agents = [MONEY, TRIPS, HEALTH], more: Partial<TeamConfig> = {}) =>
-  defineTeam({ name: "t", agents, ...more });
+  defineTestTeam({ name: "t", agents, ...more });
 const ODD = "the zorblat is wibbling";
 
 test("finds the agent by its prompt, without a word in common and in other languages", async () => {
@@ -155,10 +156,13 @@ test("learns from an agent that passes a task on, but never skips one that did i
 
 test("a conversation that was routed by letters at feature level 1 goes on by meaning", async () => {
   await using desk = new RouterDesk(
-    teamOf([
-      { ...MONEY, examples: ["my head office pays"] },
-      { ...HEALTH, examples: ["I feel sick"] },
-    ]),
+    teamOf(
+      [
+        { ...MONEY, examples: ["my head office pays"] },
+        { ...HEALTH, examples: ["I feel sick"] },
+      ],
+      WITHOUT_DEFAULTS,
+    ),
     1,
   );
   expect(desk.open("my head hurts")).toBe("a1");

@@ -2,6 +2,8 @@
  * The agents of `bench agents` in Triad. All settings are the defaults, apart from `roundsMax` and
  * the time limit of the hand-written step.
  */
+
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { defineAgent, defineTeam, defineTool } from "triad";
 import { AGENTS, type WorkAgent } from "./workload.ts";
 
@@ -20,6 +22,7 @@ const { support, coder } = AGENTS;
 
 export default defineTeam({
   name: "bench-agents",
+  defaults: NEWEST_DEFAULTS,
   model: `openai-compatible:${process.env["BENCH_MODEL_URL"]}#simulated`,
   agents: [
     defineAgent({ name: "support", instructions: support.instructions, tools: toolsOf(support) }),

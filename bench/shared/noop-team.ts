@@ -12,6 +12,7 @@ import {
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 
 /** A task's input, as JSON. */
 export interface NoopOrder {
@@ -46,6 +47,7 @@ const agent = (name: string, other: string): AgentConfig =>
 
 const team: TeamDefinition = defineTeam({
   name: "noop",
+  defaults: NEWEST_DEFAULTS,
   skills: ["passing"],
   agents: [agent("ping", "pong"), agent("pong", "ping")],
 });

@@ -11,6 +11,7 @@ import {
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 
 /** A task's input, as JSON. */
 export interface SoakOrder {
@@ -42,6 +43,7 @@ const agent = (name: string, other: string): AgentConfig =>
 
 const team: TeamDefinition = defineTeam({
   name: "soak",
+  defaults: NEWEST_DEFAULTS,
   skills: ["passing"],
   agents: [agent("ping", "pong"), agent("pong", "ping")],
 });

@@ -23,6 +23,6 @@ const editor = defineAgent({
 
 export default defineTeam({
   name: "review",
-  defaults: "0.6",
+  defaults: "0.7",
   agents: [critic("logic", "reasoning"), critic("style", "wording"), editor],
 });

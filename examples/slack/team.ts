@@ -24,7 +24,7 @@ const refund = defineTool({
 
 export default defineTeam({
   name: "desk",
-  defaults: "0.6",
+  defaults: "0.7",
   model: MODEL,
   agents: [
     defineAgent({

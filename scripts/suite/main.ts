@@ -4,6 +4,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { marked, strike } from "@triad/testkit";
 import { type Part, type PartResult, runApart, timed } from "./part.ts";
 import { PARTS } from "./parts.ts";
@@ -108,5 +109,7 @@ function endAllWhenStopped(): void {
     });
 }
 
+// The teams of the stories, the judges and the black-box checks read this variable.
+process.env["DEFAULTS"] ??= NEWEST_DEFAULTS;
 endAllWhenStopped();
 process.exitCode = await main(process.argv.slice(2));

@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { chatHandler, TriadClient } from "@triad/client";
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { eventually, freePorts } from "@triad/testkit";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { findProgram } from "../../scripts/suite/debian-package.ts";
@@ -23,7 +24,7 @@ const step = async (turn) => {
   turn.emit("Once upon a time");
   await new Promise((resolve) => turn.signal.addEventListener("abort", resolve));
 };
-export default defineTeam({ name: "t", agents: [{ name: "teller", prompt: { template: "x" }, timeoutMs: 600000, step }] });
+export default defineTeam({ name: "t", defaults: "${NEWEST_DEFAULTS}", agents: [{ name: "teller", prompt: { template: "x" }, timeoutMs: 600000, step }] });
 `;
 
 const folder = mkdtempSync(join(import.meta.dirname, ".nginx-"));

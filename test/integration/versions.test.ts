@@ -12,6 +12,7 @@ import { type RunningWorker, runWorker } from "@triad/agent-worker/main";
 import { TriadClient } from "@triad/client";
 import { type CoordinatorNode, LocalNats, startCoordinator } from "@triad/coordinator/main";
 import { FEATURE_LEVEL } from "@triad/protocol";
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { eventually, freePorts } from "@triad/testkit";
 import pino from "pino";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -44,6 +45,7 @@ import { word } from "./words.ts";
 
 export default defineTeam({
   name: "shop",
+  defaults: "${NEWEST_DEFAULTS}",
   agents: [
     ${more}
     {

@@ -1,9 +1,10 @@
 /** One table of scenarios, with a simulated Claude, for each caller of the loop. */
-import { defineAgent, defineTeam, defineTool, type Turn } from "@triad/agent-worker";
+import { defineAgent, defineTool, type Turn } from "@triad/agent-worker";
 import { testConversation } from "@triad/agent-worker/testing";
 import { hasToolCall, isStepCount } from "ai";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
+import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
 import { type Body, claude, type Move } from "./simulated-providers.ts";
 
 const CALLERS = ["an agent", "a member", "turn.generate"] as const;
@@ -28,10 +29,7 @@ interface Scenario extends Setup {
   readonly generated?: object;
 }
 
-function start(
-  caller: Caller,
-  { moves, agent, tool, output, roundsMax = 8, team = { defaults: "0.6" } }: Setup,
-) {
+function start(caller: Caller, { moves, agent, tool, output, roundsMax = 8, team = {} }: Setup) {
   const bodies: Body[] = [];
   const refusals: string[] = [];
   const provider = claude({
@@ -60,7 +58,12 @@ function start(
     ...agent,
   });
   const chat = testConversation(
-    defineTeam({ name: "shop", model: provider("claude-sonnet-4-5"), agents: [clerk], ...team }),
+    defineTestTeam({
+      name: "shop",
+      model: provider("claude-sonnet-4-5"),
+      agents: [clerk],
+      ...team,
+    }),
   );
   const run = async () => {
     let reply = await chat.say("Hello.", caller === "a member" ? ENSEMBLE : {});
@@ -191,7 +194,7 @@ describe.each(CALLERS)("%s", (caller) => {
 
 describe("a member", () => {
   it("runs without hooks in a team without `defaults`, and warns", async () => {
-    const { chat, run } = start("a member", { ...HIDDEN, team: {} });
+    const { chat, run } = start("a member", { ...HIDDEN, team: WITHOUT_DEFAULTS });
     expect(await run()).toMatchObject({ refunds: 1, last: has("cache_control") });
     expect(chat.warnings).toEqual([has("without `prepareStep`")]);
   });
@@ -212,10 +215,13 @@ describe("a member", () => {
         tools: { read },
       }),
     ];
-    const chat = testConversation(defineTeam({ name: "shop", model: "openai:simulated", agents }), {
-      model: ({ toolsOver }) =>
-        toolsOver || pages === 10 ? "I have read." : { calls: [{ name: "read" }] },
-    });
+    const chat = testConversation(
+      defineTestTeam({ name: "shop", model: "openai:simulated", agents }),
+      {
+        model: ({ toolsOver }) =>
+          toolsOver || pages === 10 ? "I have read." : { calls: [{ name: "read" }] },
+      },
+    );
     expect(await chat.say("Read all.", ENSEMBLE)).toMatchObject({ output: "I have read." });
     expect(pages).toBe(10);
     expect(JSON.stringify(chat.modelRequests.at(-1)?.messages)).toMatch(
@@ -237,7 +243,11 @@ describe("a member", () => {
       if (isLevel4) await turn.generate({ tools: { refund }, roundsMax: 8 });
       return { refund };
     };
-    const { chat } = start("a member", { moves: [REFUND, REFUND], agent: { tools }, team: {} });
+    const { chat } = start("a member", {
+      moves: [REFUND, REFUND],
+      agent: { tools },
+      team: WITHOUT_DEFAULTS,
+    });
     await chat.say("Hello.", ENSEMBLE);
     await chat.answer("yes");
     isLevel4 = false;

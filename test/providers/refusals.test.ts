@@ -2,7 +2,7 @@
  * No request ends a conversation: a simulated provider refuses by a hidden rule, fails at
  * summaries, or gives answers that are of no use.
  */
-import { type AnyModel, defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
+import { type AnyModel, defineAgent, defineTool } from "@triad/agent-worker";
 import { type TestConversation, testConversation } from "@triad/agent-worker/testing";
 import { roundWords } from "@triad/protocol/words";
 import { APICallError, simulateReadableStream } from "ai";
@@ -12,6 +12,7 @@ import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { oneOf, randomOf } from "../steps/random-program.ts";
+import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
 
 type Options = Parameters<MockLanguageModelV4["doGenerate"]>[0];
 type Said = { readonly text?: string; readonly call?: object; readonly isCut?: true };
@@ -64,6 +65,7 @@ function chatWith(
   model: AnyModel | readonly object[],
   execute: (job: string, key: string) => unknown = () => 1,
   more: object = {},
+  team: object = {},
 ): TestConversation {
   const work = {
     ...defineTool({
@@ -77,7 +79,9 @@ function chatWith(
     }),
   };
   const agent = defineAgent({ name: "clerk", instructions: "Help.", tools: { work }, ...more });
-  return testConversation(defineTeam({ name: "desk", model: model as AnyModel, agents: [agent] }));
+  return testConversation(
+    defineTestTeam({ name: "desk", model: model as AnyModel, agents: [agent], ...team }),
+  );
 }
 
 const RULES: readonly ((sent: string) => Error | undefined)[] = [
@@ -144,6 +148,10 @@ test("a refused picture is left out for good, the rest stays, and people are tol
         ? { call: { job: "shot", kind: "picture" } }
         : { text: "Fine." };
     }),
+    undefined,
+    {},
+    // So the provider gets these bytes, although they are no real picture.
+    WITHOUT_DEFAULTS,
   );
   for (const input of ["I am Ada.", "Look.", "Thanks."])
     expect((await chat.say(input)).output).toBe("Fine.");
@@ -234,7 +242,7 @@ describe("a list of models", () => {
     expect((await chatWith([first, spare()]).say("Hello.")).output).toBe("The spare answers.");
   });
 
-  test("waits beyond withinMs for a typed answer that has begun with a thought", async () => {
+  test("without defaults, waits beyond withinMs for a typed answer that has begun with a thought", async () => {
     const chunks = [
       { type: "reasoning-start", id: "r" },
       word('{"is":1}'),
@@ -242,9 +250,14 @@ describe("a list of models", () => {
     ];
     // The first piece needs no timer, so it comes before that of `withinMs`, however busy the
     // machine is.
-    const chat = chatWith([{ model: streaming(chunks, 300), withinMs: 250 }, spare()], undefined, {
-      output: z.object({ is: z.number() }),
-    });
+    const chat = chatWith(
+      [{ model: streaming(chunks, 300), withinMs: 250 }, spare()],
+      undefined,
+      {
+        output: z.object({ is: z.number() }),
+      },
+      WITHOUT_DEFAULTS,
+    );
     expect((await chat.say("Hello.")).output).toBe('{"is":1}');
   });
 });

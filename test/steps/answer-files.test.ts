@@ -6,7 +6,6 @@ import { z } from "zod";
 import {
   type AgentConfig,
   defineAgent,
-  defineTeam,
   defineTool,
   type Turn,
 } from "../../packages/agent-worker/src/index.ts";
@@ -14,6 +13,7 @@ import { testConversation } from "../../packages/agent-worker/src/testing.ts";
 import { call } from "../../packages/agent-worker/test/loop/airline.ts";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { userView } from "../../packages/coordinator/src/api/views/user-view.ts";
+import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const idsOf = (...texts: readonly string[]): readonly string[] =>
@@ -32,7 +32,7 @@ function clusterWith(
       step,
     });
   });
-  return new SmallCluster(defineTeam({ name: "t", agents }));
+  return new SmallCluster(defineTestTeam({ name: "t", agents }));
 }
 
 async function filesOf(cluster: SmallCluster, task: string): Promise<readonly string[]> {
@@ -193,7 +193,7 @@ test("messages that steer each other share the files and the answer, and each is
   const agents = [defineAgent({ name: "desk", instructions: "Help.", tools: { print } })];
   const model = [call("print", { n: 0 }), call("print", { n: 1 }), "Attached."];
   const chat = testConversation(
-    defineTeam({ name: "t", model: "openai:any", memory: true, agents }),
+    defineTestTeam({ name: "t", model: "openai:any", memory: true, agents }),
     { model, user: "ada" },
   );
   const { leader } = clusterOf(chat);

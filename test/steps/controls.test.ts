@@ -2,7 +2,7 @@
  * The hooks of the loop: the recipes of docs/controls.md in a test and in a replay, and what goes
  * wrong around them.
  */
-import { type AgentConfig, defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
+import { type AgentConfig, defineAgent, defineTool } from "@triad/agent-worker";
 import { testConversation } from "@triad/agent-worker/testing";
 import { hasToolCall } from "ai";
 import { describe, expect, test } from "vitest";
@@ -17,6 +17,7 @@ import {
 } from "../../packages/agent-worker/test/support/replays.ts";
 import type { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
 import team, { digestOf, RECIPES, TOKEN } from "../integration/teams/controls.ts";
+import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
 
 const seats = (fields: object): ReturnType<typeof airline> =>
   airline({}, fields as Partial<AgentConfig>);
@@ -152,7 +153,7 @@ test("a hand-off without its input does not happen, and a hand-written step gets
   ];
   const model = [call("transfer_to_back"), call("transfer_to_back", { reason: "late" })];
   const chat = testConversation(
-    defineTeam({ name: "desk", model: "openai:any", entry: "front", agents }),
+    defineTestTeam({ name: "desk", model: "openai:any", entry: "front", agents }),
     { model },
   );
   expect((await chat.say("Go.")).output).toBe('{"reason":"late"}');
@@ -226,8 +227,8 @@ describe("rounds without progress", () => {
     expect(chat.warnings).toContainEqual(expect.stringContaining("makes no progress"));
   });
 
-  test("without repeatsMax, an agent may poll", async () => {
-    const chat = testConversation(airline().team, {
+  test("without defaults and repeatsMax, an agent may poll", async () => {
+    const chat = testConversation(airline(WITHOUT_DEFAULTS).team, {
       model: [...Array.from({ length: 12 }, () => call("findTrip")), "It is there."],
     });
     expect((await chat.say("Go.")).output).toBe("It is there.");

@@ -1,10 +1,11 @@
 /** Calls of the same tool with the same input: approvals, `once`, and repeats after a time-out. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { defineAgent, defineTeam, defineTool } from "triad";
+import { defineAgent, defineTool } from "triad";
 import { testConversation } from "triad/testing";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
+import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
 
 const SEVEN = { name: "refund", input: { order: 7, euros: 40 } };
 const REFUND = { calls: [SEVEN] };
@@ -22,7 +23,7 @@ interface Setup {
 
 function openShop(
   model: NonNullable<NonNullable<Parameters<typeof testConversation>[1]>["model"]>,
-  { tool, team = { defaults: "0.6" }, outcomes = [] }: Setup,
+  { tool, team = {}, outcomes = [] }: Setup,
 ) {
   const keys: string[] = [];
   const refund = defineTool({
@@ -48,7 +49,7 @@ function openShop(
     defineAgent({ name: "clerk", instructions: "Clerk.", tools: { refund, confirm } }),
   ];
   const chat = testConversation(
-    defineTeam({ name: "shop", model: "openai:simulated", entry: "desk", agents, ...team }),
+    defineTestTeam({ name: "shop", model: "openai:simulated", entry: "desk", agents, ...team }),
     { model, user: "ada" },
   );
   const readLast = (): string => JSON.stringify(chat.modelRequests.at(-1)?.messages?.at(-1));
@@ -56,7 +57,7 @@ function openShop(
 }
 
 describe("an approval", () => {
-  const setup = { tool: { needsApproval: true }, team: {} };
+  const setup = { tool: { needsApproval: true }, team: WITHOUT_DEFAULTS };
 
   test("shows this user's equal calls of earlier tasks, and not those of others", async () => {
     const { chat } = openShop([REFUND, "Paid.", REFUND, REFUND], setup);
@@ -150,20 +151,18 @@ describe("a tool that gets no answer", () => {
     expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 0, 3]);
   });
 
-  test.each([{ team: {} }, { tool: { onDoubt: "sameKey" } }, { tool: { readOnly: true } }])(
-    "is called again at once with %j",
-    async (setup) => {
-      const { chat, keys, readLast } = openShop([REFUND, "Paid."], {
-        ...setup,
-        outcomes: [timeOut],
-      });
-      await chat.say("Refund it.");
-      expect([keys, readLast()]).toEqual([
-        [keys[0], keys[0]],
-        expect.stringContaining("receipt 2"),
-      ]);
-    },
-  );
+  test.each([
+    { team: WITHOUT_DEFAULTS },
+    { tool: { onDoubt: "sameKey" } },
+    { tool: { readOnly: true } },
+  ])("is called again at once with %j", async (setup) => {
+    const { chat, keys, readLast } = openShop([REFUND, "Paid."], {
+      ...setup,
+      outcomes: [timeOut],
+    });
+    await chat.say("Refund it.");
+    expect([keys, readLast()]).toEqual([[keys[0], keys[0]], expect.stringContaining("receipt 2")]);
+  });
 
   test("ends at its own `timeoutMs`, although it ignores its signal", async () => {
     let signal: AbortSignal | undefined;
@@ -172,7 +171,7 @@ describe("a tool that gets no answer", () => {
         signal = given;
       });
     const { chat, keys, readLast } = openShop([REFUND, "Sorry."], {
-      team: {},
+      team: WITHOUT_DEFAULTS,
       tool: { timeoutMs: 1 },
       outcomes: [hang],
     });
@@ -201,7 +200,7 @@ test("a called agent gets the results of its cancelled task, but only for the sa
   const again = [{ calls: [DELEGATE] }, "Done.", "Done."];
   const { chat } = openShop(
     [{ calls: [DELEGATE] }, REFUND, { calls: [{ name: "confirm" }] }, ...again, ...again],
-    { team: {} },
+    { team: WITHOUT_DEFAULTS },
   );
   await chat.say("Refund it.");
   await chat.cancel();
@@ -231,7 +230,7 @@ test.each([
   [{ tool: { answeredBy: "staff" } }, "no `needsApproval`"],
   [{ tool: { once: true, effect: false } }, "not recorded"],
   [{ tool: { timeoutMs: "5s" } }, "no whole number"],
-  [{ team: { defaults: "0.7" } }, 'knows "0.6"'],
+  [{ team: { defaults: "0.1" } }, 'knows "0.6"'],
 ])("a team with %j is refused", (setup, message) => {
   expect(() => openShop([], setup)).toThrow(message);
 });

@@ -8,11 +8,11 @@ import {
   type AgentConfig,
   type AnyTeamConfig,
   defineAgent,
-  defineTeam,
   defineTool,
   type Turn,
 } from "../../packages/agent-worker/src/index.ts";
 import { testConversation } from "../../packages/agent-worker/src/testing.ts";
+import { defineTestTeam } from "../test-team.ts";
 
 const works = (turn: Turn) => turn.finish({ output: turn.agent });
 const fails = (): never => {
@@ -28,7 +28,7 @@ const usual = (more: Partial<AgentConfig> = {}) =>
   agent("usual", { translate: 0.99, law: 0.9 }, { step: fails, ...more });
 const spare = agent("spare", { translate: 0.3 });
 const teamOf = (agents: AnyTeamConfig["agents"], more: Partial<AnyTeamConfig> = {}) =>
-  defineTeam({ name: "desk", failover: true, agents, ...more });
+  defineTestTeam({ name: "desk", failover: true, agents, ...more });
 const TRANSLATE = { requires: { translate: 1 } };
 
 it("gives the step to the agent whose capabilities are most alike, and then to the next", async () => {

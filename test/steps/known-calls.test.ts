@@ -4,13 +4,14 @@
  */
 import { TriadError } from "@triad/protocol";
 import fc from "fast-check";
-import { defineAgent, defineTeam, defineTool, type Turn } from "triad";
+import { defineAgent, defineTool, type Turn } from "triad";
 import { expect, test } from "vitest";
 import { z } from "zod";
 import {
   answeringModel,
   inOnePiece,
 } from "../../packages/agent-worker/src/models/compat/answering-model.ts";
+import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const scenarios = fc.record({
@@ -50,7 +51,7 @@ function createTeam({ depth, tool }: Scenario, bank: Set<string>) {
       ...(n === depth ? { tools: { pay } } : { calls: [`a${n + 1}`] }),
     }),
   );
-  return defineTeam({ name: "shop", defaults: "0.6", model: "openai:simulated", agents });
+  return defineTestTeam({ name: "shop", model: "openai:simulated", agents });
 }
 
 async function play(scenario: Scenario): Promise<void> {

@@ -8,12 +8,12 @@
 import type { ModelAnswer, ToolCall } from "@triad/protocol";
 import { z } from "zod";
 import {
-  defineTeam,
   defineTool,
   type TeamDefinition,
   type Tool,
 } from "../../packages/agent-worker/src/index.ts";
 import type { ModelRequest } from "../../packages/agent-worker/src/model.ts";
+import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
 import type { Outside } from "./outside.ts";
 import { oneOf, type Random } from "./random-program.ts";
 
@@ -80,7 +80,8 @@ export function teamOf(jobs: readonly (readonly Job[])[], outside: Outside): Tea
       outside.undoes(paid, key),
   };
   const retry = { attempts: 2 };
-  return defineTeam({
+  return defineTestTeam({
+    ...WITHOUT_DEFAULTS,
     name: "test",
     model: "openai:simulated",
     entry: "desk",

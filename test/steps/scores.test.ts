@@ -8,7 +8,6 @@ import { z } from "zod";
 import {
   type AnyTeamConfig,
   defineAgent,
-  defineTeam,
   defineTool,
   runScores,
   type ScoredTask,
@@ -19,13 +18,14 @@ import { runStep, testConversation } from "../../packages/agent-worker/src/testi
 import { fakeModel } from "../../packages/agent-worker/test/support/models.ts";
 import { outcomeView } from "../../packages/coordinator/src/api/views/score-view.ts";
 import type { Transaction } from "../../packages/coordinator/src/rules/state/store/transaction.ts";
+import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const prompt = { template: "{{input:text}}" };
 const echo = (turn: Turn) =>
   turn.finish({ output: `re: ${turn.input}`, facts: { last: turn.input } });
 const teamWith = (more: Partial<AnyTeamConfig>, step: (turn: Turn) => unknown = echo) =>
-  defineTeam({
+  defineTestTeam({
     name: "desk",
     agents: [
       defineAgent({ name: "clerk", prompt, retry: { attempts: 1 }, step: step as typeof echo }),
@@ -237,7 +237,7 @@ it("a test runs scores only if it asks for them", async () => {
     inputSchema: z.object({}),
     execute: () => "paid",
   });
-  const team = defineTeam({
+  const team = defineTestTeam({
     name: "shop",
     model: "openai:any",
     scores: {

@@ -4,7 +4,6 @@ import { z } from "zod";
 import {
   type AgentConfig,
   defineAgent,
-  defineTeam,
   defineTool,
   recall,
 } from "../../packages/agent-worker/src/index.ts";
@@ -17,6 +16,7 @@ import { call } from "../../packages/agent-worker/test/loop/airline.ts";
 import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { requestView } from "../../packages/coordinator/src/api/views/request-view.ts";
 import { hasWritten } from "../../packages/coordinator/src/rules/state/accounts/owners.ts";
+import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const SECRET = "zygomycosis";
@@ -68,7 +68,13 @@ async function ticket(
     } as AgentConfig),
     defineAgent({ name: "doctor", instructions: "Advise." }),
   ];
-  const team = defineTeam({ name: "t", model: "openai:any", entry: "desk", memory: true, agents });
+  const team = defineTestTeam({
+    name: "t",
+    model: "openai:any",
+    entry: "desk",
+    memory: true,
+    agents,
+  });
   const answers = ["Noted.", ...script];
   const model = (request: object): ScriptedAnswer => answers.shift() ?? later(request);
   const chat = testConversation(team, { model, user: "ada" });
@@ -166,7 +172,7 @@ function asking(inChat: boolean | "user"): SmallCluster {
       return turn.finish({ output: diet, facts: { "user:diet": diet, asked: true } });
     },
   });
-  return new SmallCluster(defineTeam({ name: "t", memory: true, agents: [desk] }));
+  return new SmallCluster(defineTestTeam({ name: "t", memory: true, agents: [desk] }));
 }
 
 test.each([

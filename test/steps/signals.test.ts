@@ -2,12 +2,13 @@
 
 import { type Json, limits } from "@triad/protocol";
 import fc from "fast-check";
-import { defineAgent, defineTeam, defineTool, type Turn } from "triad";
+import { defineAgent, defineTool, type Turn } from "triad";
 import { replayTask, runStep, testConversation } from "triad/testing";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { createSignalCommand } from "../../packages/coordinator/src/api/requests/signal-command.ts";
 import { recordingOf } from "../../packages/coordinator/src/api/views/recording.ts";
+import { defineTestTeam } from "../test-team.ts";
 import { SmallCluster, teamOf } from "./small-cluster.ts";
 
 /** No JSON Schema can say this. */
@@ -122,7 +123,7 @@ test.each([{}, { effect: false }, { needsApproval: true }])(
   async (options) => {
     const tools = { collect: createTool(awaitPayment, options) };
     const agents = [defineAgent({ name: "clerk", instructions: "Sell.", tools })];
-    const team = defineTeam({ name: "shop", defaults: "0.6", model: "openai:unused", agents });
+    const team = defineTestTeam({ name: "shop", model: "openai:unused", agents });
     const chat = testConversation(team, {
       model: [{ calls: [{ name: "collect" }] }, "Not yet.", "Thanks."],
     });

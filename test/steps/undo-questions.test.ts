@@ -1,6 +1,7 @@
 /** Who is asked when an undo fails, or when a call's outcome is unknown. */
-import { defineAgent, defineTeam } from "triad";
+import { defineAgent } from "triad";
 import { expect, test } from "vitest";
+import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
 import { SmallCluster } from "./small-cluster.ts";
 
 const clerk = defineAgent({
@@ -16,10 +17,10 @@ const clerk = defineAgent({
 });
 
 test.each([
-  [{ defaults: "0.6" }, "staff"],
-  [{}, undefined],
+  [{}, "staff"],
+  [WITHOUT_DEFAULTS, undefined],
 ] as const)("with %o, the question is for %s", async (settings, addressee) => {
-  const cluster = new SmallCluster(defineTeam({ name: "hotel", ...settings, agents: [clerk] }));
+  const cluster = new SmallCluster(defineTestTeam({ name: "hotel", ...settings, agents: [clerk] }));
   const task = cluster.say("chat", "A room, please.", { to: "clerk", user: "ada" });
   await cluster.rest();
   const asked = cluster.state.effects(task, 1, 0).find(({ state }) => state === "asked");
@@ -40,9 +41,7 @@ test("the staff says whether a payment has happened", async () => {
     step: async (turn) =>
       turn.finish({ output: await turn.effect("pay", {}, pay, { onDoubt: "ask" }) }),
   });
-  const cluster = new SmallCluster(
-    defineTeam({ name: "shop", defaults: "0.6", agents: [cashier] }),
-  );
+  const cluster = new SmallCluster(defineTestTeam({ name: "shop", agents: [cashier] }));
   const task = cluster.say("chat", "Pay.", { to: "cashier", user: "ada" });
   await cluster.rest();
   const asked = cluster.state.effects(task, 1, 0).find(({ state }) => state === "asked");

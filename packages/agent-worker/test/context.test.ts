@@ -4,19 +4,14 @@
  */
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import {
-  type AgentConfig,
-  countTokens,
-  defineAgent,
-  defineTeam,
-  type TeamDefinition,
-} from "../src/index.ts";
+import { defineTestTeam } from "../../../test/test-team.ts";
+import { type AgentConfig, countTokens, defineAgent, type TeamDefinition } from "../src/index.ts";
 import { runStep, type SaidBefore, type StepGiven, testConversation } from "../src/testing.ts";
 import { clusterOf } from "./support/replays.ts";
 
 const template = "So far:\n{{transcript:text}}\n\nTask: {{input:text:required}}";
 const teamOf = (more: Partial<AgentConfig> = {}): TeamDefinition =>
-  defineTeam({
+  defineTestTeam({
     name: "press",
     agents: [
       defineAgent({

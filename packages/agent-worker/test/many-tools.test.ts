@@ -2,14 +2,9 @@
 import { generateText, isStepCount, tool, toolSearch } from "ai";
 import { expect, test } from "vitest";
 import { z } from "zod";
+import { defineTestTeam } from "../../../test/test-team.ts";
 import { JournalRoom } from "../src/effects/effect-outcome.ts";
-import {
-  defineAgent,
-  defineTeam,
-  type InstructedAgentConfig,
-  type Tool,
-  type Turn,
-} from "../src/index.ts";
+import { defineAgent, type InstructedAgentConfig, type Tool, type Turn } from "../src/index.ts";
 import { type TestConversation, testConversation } from "../src/testing.ts";
 import { compileQuery } from "../src/tools/word-match.ts";
 
@@ -30,7 +25,9 @@ async function runAgent(
   model: NonNullable<NonNullable<Parameters<typeof testConversation>[1]>["model"]>,
 ): Promise<TestConversation> {
   const agents = [defineAgent({ name: "desk", instructions: "Help.", ...fields })];
-  const chat = testConversation(defineTeam({ name: "t", model: "openai:any", agents }), { model });
+  const chat = testConversation(defineTestTeam({ name: "t", model: "openai:any", agents }), {
+    model,
+  });
   expect(await chat.say("List.")).toMatchObject({ output: "Done." });
   return chat;
 }

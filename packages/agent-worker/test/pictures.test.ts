@@ -1,18 +1,13 @@
 /**
  * Pictures in questions and tool results reach the model as pictures and don't count as text. The
- * models are simulated.
+ * models are simulated. The team has no `defaults`, so the provider gets a tool's bytes as they are.
  */
 import type { ModelMessage } from "ai";
 import { expect, test } from "vitest";
 import { z } from "zod";
+import { defineTestTeam, WITHOUT_DEFAULTS } from "../../../test/test-team.ts";
 import { filesBesideResults } from "../src/adapters/models/files-beside-results.ts";
-import {
-  defineAgent,
-  defineTeam,
-  defineTool,
-  type GenerateOptions,
-  type Turn,
-} from "../src/index.ts";
+import { defineAgent, defineTool, type GenerateOptions, type Turn } from "../src/index.ts";
 import type { ModelRequest } from "../src/model.ts";
 import { runStep } from "../src/testing.ts";
 
@@ -49,15 +44,19 @@ async function lastRequest(
     step,
     contextTokens: 6_000,
   });
-  const { error } = await runStep(defineTeam({ name: "t", agents: [agent] }), "a", {
-    input: "go",
-    secondRun: false,
-    model: (request) => {
-      last = request;
-      const n = request.rounds?.length ?? 0;
-      return n === rounds ? "done" : { calls: [{ id: String(n), name, input: {} }] };
+  const { error } = await runStep(
+    defineTestTeam({ name: "t", agents: [agent], ...WITHOUT_DEFAULTS }),
+    "a",
+    {
+      input: "go",
+      secondRun: false,
+      model: (request) => {
+        last = request;
+        const n = request.rounds?.length ?? 0;
+        return n === rounds ? "done" : { calls: [{ id: String(n), name, input: {} }] };
+      },
     },
-  });
+  );
   expect(error).toBeUndefined();
   return last as ModelRequest;
 }

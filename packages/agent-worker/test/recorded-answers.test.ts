@@ -8,7 +8,8 @@ import { join } from "node:path";
 import { ModelServer } from "@triad/testkit";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { z } from "zod";
-import { defineAgent, defineTeam, type TeamDefinition } from "../src/index.ts";
+import { defineTestTeam } from "../../../test/test-team.ts";
+import { defineAgent, type TeamDefinition } from "../src/index.ts";
 import { recordedAnswers, runStep, type StepRun } from "../src/testing.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "triad-answers-"));
@@ -27,7 +28,7 @@ beforeAll(async () => {
     inputSchema: z.object({ of: z.string() }),
     execute: () => 7,
   };
-  team = defineTeam({
+  team = defineTestTeam({
     name: "library",
     agents: [
       defineAgent({

@@ -4,11 +4,11 @@
  */
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { z } from "zod";
+import { defineTestTeam } from "../../../test/test-team.ts";
 import { LAZY_SDK } from "../src/adapters/lazy-sdk.ts";
 import {
   type AnyTool,
   defineAgent,
-  defineTeam,
   defineTool,
   type TeamDefinition,
   type Turn,
@@ -24,13 +24,13 @@ afterEach(() => {
 
 const inputSchema = z.object({});
 const desk = (fields: object): TeamDefinition =>
-  defineTeam({
+  defineTestTeam({
     name: "desk",
     model: MODEL,
     agents: [defineAgent({ name: "clerk", instructions: "Help.", ...fields })],
   });
 const stepTeam = (step: (turn: Turn) => unknown): TeamDefinition =>
-  defineTeam({
+  defineTestTeam({
     name: "steps",
     model: MODEL,
     agents: [
@@ -89,7 +89,7 @@ describe("a worker that has crashed", () => {
         tools: { pay: defineTool({ description: "Pays.", inputSchema, execute: crashing() }) },
       }),
     ];
-    const team = defineTeam({ name: "desk", model: MODEL, entry: "clerk", agents });
+    const team = defineTestTeam({ name: "desk", model: MODEL, entry: "clerk", agents });
     chat = testConversation(team, {
       model: [call("ask_cashier", { input: "Pay." }), call("pay"), "Done.", "Paid."],
     });
@@ -100,7 +100,7 @@ describe("a worker that has crashed", () => {
 
 describe("the routing agent", () => {
   const routed = (more: object): TeamDefinition =>
-    defineTeam({
+    defineTestTeam({
       name: "desk",
       model: MODEL,
       ...more,

@@ -5,13 +5,8 @@
 import { generateText, isStepCount } from "ai";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { z } from "zod";
-import {
-  type AgentConfig,
-  defineTeam,
-  defineTool,
-  type TeamDefinition,
-  type Turn,
-} from "../src/index.ts";
+import { defineTestTeam } from "../../../test/test-team.ts";
+import { type AgentConfig, defineTool, type TeamDefinition, type Turn } from "../src/index.ts";
 import { type ModelScript, runStep, type StepGiven } from "../src/testing.ts";
 
 /** The real calls. */
@@ -41,7 +36,7 @@ function teamOf(
   const agents = [
     { name: "clerk", prompt: { template: "{{input:text}}" }, model: "openai:any", step, ...more },
   ];
-  return defineTeam({ name: "shop", embedding: { model: "openai:vectors" }, agents });
+  return defineTestTeam({ name: "shop", embedding: { model: "openai:vectors" }, agents });
 }
 const run = (team: TeamDefinition, given: Partial<StepGiven>) =>
   runStep(team, "clerk", { input: "x", ...given });

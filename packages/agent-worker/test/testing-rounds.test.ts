@@ -3,7 +3,8 @@
  */
 import { beforeEach, describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineTeam, defineTool } from "../src/index.ts";
+import { defineTestTeam } from "../../../test/test-team.ts";
+import { defineTool } from "../src/index.ts";
 import {
   type Reply,
   runStep,
@@ -34,7 +35,7 @@ const holdSeat = defineTool({
   needsApproval: true,
   execute: ({ seat }, { facts }) => world.push(`hold ${seat} on ${facts.flight}`),
 });
-const team = defineTeam({
+const team = defineTestTeam({
   name: "airline",
   model: "openai:any",
   entry: "triage",
@@ -241,7 +242,7 @@ describe.each([{ amount: 650 }, { amount: "many" }, {}])(
       needsApproval: ({ amount }) => amount > 100,
       execute: ({ amount }) => world.push(`refund ${amount}`),
     });
-    const shop = defineTeam({
+    const shop = defineTestTeam({
       name: "shop",
       entry: "cashier",
       model: "openai:any",

@@ -1,13 +1,14 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
-import { defineAgent, defineTeam, type TeamDefinition, type Turn } from "../src/index.ts";
+import { defineTestTeam } from "../../../test/test-team.ts";
+import { defineAgent, type TeamDefinition, type Turn } from "../src/index.ts";
 import { runStep, type StepRun } from "../src/testing.ts";
 
 function teamOf(
   step: (turn: Turn) => unknown,
   more: Partial<Parameters<typeof defineAgent>[0]> = {},
 ): TeamDefinition {
-  return defineTeam({
+  return defineTestTeam({
     name: "tested",
     skills: ["lend"],
     agents: [

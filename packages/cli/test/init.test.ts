@@ -2,6 +2,7 @@
  * Tests what `triad init` writes and refuses. `scripts/test tarballs` checks that its project
  * installs and runs.
  */
+
 import { spawnSync } from "node:child_process";
 import {
   existsSync,
@@ -15,6 +16,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { testConversation } from "triad/testing";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
@@ -250,7 +252,9 @@ describe("triad init", () => {
     const read = (name: string): string => readFileSync(join(app, name), "utf8");
     expect(read("package.json")).toContain('\n\t"name"');
     expect(read(".gitignore")).toBe("# mine\n.triad/\n");
-    expect(read("src/agents/team.ts")).toMatch(/name: "web-app",\s+defaults: "0.6"/);
+    expect(read("src/agents/team.ts")).toMatch(
+      new RegExp(`name: "web-app",\\s+defaults: "${NEWEST_DEFAULTS}"`),
+    );
     const ran = await runTriad(scripts["triad:test"].split(" ").slice(1), { cwd: app });
     expect(ran.code, ran.out + ran.err).toBe(0);
     expect(await refusal("app")).toContain("does not overwrite");

@@ -1,10 +1,12 @@
 /** Tests one process with the settings of production: `triad start` and `startTriad`. */
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TriadClient } from "@triad/client";
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { freePorts } from "@triad/testkit";
 import { afterAll, expect, it } from "vitest";
 import { startTriad } from "../src/start.ts";
@@ -17,6 +19,7 @@ const token = "a-token-for-this-test-0123456789abcdef";
 const team = join(folder, "team.ts");
 const readEvents = (): string => readFileSync(join(folder, "events"), "utf8");
 
+// The team has no `defaults`, so that the doctor recommends them.
 writeFileSync(
   team,
   `import { appendFileSync, existsSync } from "node:fs";
@@ -54,8 +57,8 @@ it("triad start takes its settings, logs JSON, drains, and then closes the team"
     "triad_worker_",
   );
   const doctor = await runTriad(["doctor"], { cwd: folder, env: { TRIAD_API_TOKEN: token } });
-  expect(doctor.out.match(/defaults: "0.6"|refused by|^fail +ports/gm)).toEqual([
-    'defaults: "0.6"',
+  expect(doctor.out.match(/defaults: "[\d.]+"|refused by|^fail +ports/gm)).toEqual([
+    `defaults: "${NEWEST_DEFAULTS}"`,
   ]);
 
   const client = await TriadClient.connect({ url, token });

@@ -38,4 +38,9 @@ const lender = defineAgent({
   },
 });
 
-export default defineTeam({ name: "library", skills: ["find", "lend"], agents: [finder, lender] });
+export default defineTeam({
+  name: "library",
+  defaults: "0.7",
+  skills: ["find", "lend"],
+  agents: [finder, lender],
+});

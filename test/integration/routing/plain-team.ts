@@ -1,9 +1,8 @@
 /** A team that routes by the built-in vectors alone. */
-import { defineTeam } from "@triad/agent-worker";
+import { defineTestTeam } from "../../test-team.ts";
 
-export default defineTeam({
+export default defineTestTeam({
   name: "plain",
-  defaults: "0.6",
   agents: ["refunds", "parcels"].map((name) => ({
     name,
     prompt: { template: "{{input:text}}" },

@@ -2,8 +2,9 @@
  * A team whose two models are simulated. The embedding model knows two made-up words, and the one
  * that chooses does what a message tells it.
  */
-import { type AgentConfig, defineTeam } from "@triad/agent-worker";
+import type { AgentConfig } from "@triad/agent-worker";
 import { MockEmbeddingModelV4, MockLanguageModelV4 } from "ai/test";
+import { defineTestTeam } from "../../test-team.ts";
 
 const SUBJECTS = [/money|refund|invoice|zorb/i, /trips|flight|hotel|quux/i];
 
@@ -47,7 +48,7 @@ const step: AgentConfig["step"] = async (turn) => {
   });
 };
 
-export default defineTeam({
+export default defineTestTeam({
   name: "desk",
   embedding: { model: embedding, withinMs: 3_000 },
   routing: { model, price: { inputUsdPerMillion: 1e6, outputUsdPerMillion: 0 } },

@@ -1,7 +1,8 @@
 /** A team with an invalid prompt template and no other error. */
-import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
+import { defineAgent, type TeamDefinition } from "@triad/agent-worker";
+import { defineTestTeam } from "../../test-team.ts";
 
-const team: TeamDefinition = defineTeam({
+const team: TeamDefinition = defineTestTeam({
   name: "bad-template",
   agents: [
     defineAgent({

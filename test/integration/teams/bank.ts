@@ -1,9 +1,10 @@
 /**
  * A bank whose simulated model calls the tools that the user's last message names, such as `pay 5`.
  */
-import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
+import { defineAgent, defineTool } from "@triad/agent-worker";
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
+import { defineTestTeam } from "../../test-team.ts";
 
 const fields = { description: "Pays.", inputSchema: z.object({ euros: z.number() }) };
 const pay = defineTool({ ...fields, execute: ({ euros }) => `paid ${euros}` });
@@ -69,9 +70,8 @@ const model = new MockLanguageModelV4({
   },
 });
 
-export default defineTeam({
+export default defineTestTeam({
   name: "bank",
-  defaults: "0.6",
   model,
   memory: true,
   userFileMib: 0.01,

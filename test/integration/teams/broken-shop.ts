@@ -1,11 +1,12 @@
 /**
  * A shop whose tool and whose first simulated model always fail. Its tasks complete all the same.
  */
-import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
+import { defineAgent, defineTool } from "@triad/agent-worker";
 import { APICallError } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
 import { simulatedModel } from "../../../packages/cli/template/simulated-model.ts";
+import { defineTestTeam } from "../../test-team.ts";
 
 const findOrder = defineTool({
   description: "Finds an order.",
@@ -37,9 +38,8 @@ const revoked = new MockLanguageModelV4({
 
 const price = { inputUsdPerMillion: 2, outputUsdPerMillion: 8 };
 
-export default defineTeam({
+export default defineTestTeam({
   name: "shop",
-  defaults: "0.6",
   model: simulatedModel(),
   price,
   agents: [

@@ -3,8 +3,9 @@
  * makes that call, and answers with all that it was told.
  */
 import { join } from "node:path";
-import { defineAgent, defineTeam, type McpServer, type Turn } from "@triad/agent-worker";
+import { defineAgent, type McpServer, type Turn } from "@triad/agent-worker";
 import { MockLanguageModelV4 } from "ai/test";
+import { defineTestTeam } from "../../test-team.ts";
 
 const usage = {
   inputTokens: { total: 2, noCache: 2, cacheRead: 0, cacheWrite: 0 },
@@ -60,7 +61,7 @@ const agent = (name: string, more: object, needsApproval = false) =>
     },
   });
 
-export default defineTeam({
+export default defineTestTeam({
   name: "browsing",
   model,
   agents: [

@@ -4,10 +4,11 @@
  * middle of it.
  */
 import { hash } from "node:crypto";
-import { defineAgent, defineTeam, defineTool } from "@triad/agent-worker";
+import { defineAgent, defineTool } from "@triad/agent-worker";
 import { hasToolCall } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
+import { defineTestTeam } from "../../test-team.ts";
 
 const INPUTS: Readonly<Record<string, object>> = {
   transfer_to_billing: { reason: "charged twice" },
@@ -79,10 +80,9 @@ const callApi = defineTool({
   execute: (_input, { runtimeContext }) => digestOf(runtimeContext["token"]),
 });
 
-export default defineTeam({
+export default defineTestTeam({
   name: "controls",
   model: cheap,
-  defaults: "0.6",
   agents: [
     defineAgent({
       name: "forced",

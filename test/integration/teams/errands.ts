@@ -6,11 +6,11 @@ import { existsSync } from "node:fs";
 import {
   type AgentConfig,
   defineAgent,
-  defineTeam,
   type StepResult,
   type TeamDefinition,
   type Turn,
 } from "@triad/agent-worker";
+import { defineTestTeam } from "../../test-team.ts";
 import { largeText } from "../support/large-text.ts";
 
 export type Errand =
@@ -60,7 +60,7 @@ const agent = (name: string, other: string): AgentConfig =>
     step: (turn) => run(turn, other),
   });
 
-const team: TeamDefinition = defineTeam({
+const team: TeamDefinition = defineTestTeam({
   name: "errands",
   skills: ["errands"],
   agents: [agent("left", "right"), agent("right", "left")],

@@ -1,9 +1,10 @@
 /** One agent only stores its input. The other one asks a person, and then makes a file. */
-import { defineAgent, defineTeam } from "triad";
+import { defineAgent } from "triad";
+import { defineTestTeam } from "../../test-team.ts";
 
 const prompt = { template: "{{input:text}}" };
 
-export default defineTeam({
+export default defineTestTeam({
   name: "hoarder",
   agents: [
     defineAgent({ name: "keeper", prompt, step: (turn) => turn.finish({ output: "Kept." }) }),

@@ -1,6 +1,7 @@
 /** A clerk that waits for the payment of the invoice that its input names. */
-import { defineAgent, defineTeam } from "@triad/agent-worker";
+import { defineAgent } from "@triad/agent-worker";
 import { z } from "zod";
+import { defineTestTeam } from "../../test-team.ts";
 
 const schema = z.object({ euros: z.number() });
 
@@ -14,4 +15,4 @@ const clerk = defineAgent({
   },
 });
 
-export default defineTeam({ name: "invoices", defaults: "0.6", agents: [clerk] });
+export default defineTestTeam({ name: "invoices", agents: [clerk] });

@@ -1,9 +1,10 @@
 /** One agent computes until it is cancelled. The other one may ask its model once at a time. */
-import { defineAgent, defineTeam } from "triad";
+import { defineAgent } from "triad";
+import { defineTestTeam } from "../../test-team.ts";
 
 const prompt = { template: "{{input:text}}" };
 
-export default defineTeam({
+export default defineTestTeam({
   name: "limited",
   agents: [
     defineAgent({

@@ -1,7 +1,8 @@
 /** A different team. A worker that brings it to a running cluster must be refused. */
-import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
+import { defineAgent, type TeamDefinition } from "@triad/agent-worker";
+import { defineTestTeam } from "../../test-team.ts";
 
-const team: TeamDefinition = defineTeam({
+const team: TeamDefinition = defineTestTeam({
   name: "others",
   agents: [
     defineAgent({

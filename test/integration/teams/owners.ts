@@ -1,5 +1,6 @@
 /** A team that tells all it knows, so that a test sees whatever has reached a task. */
-import { defineAgent, defineTeam, type StepResult, type Turn } from "@triad/agent-worker";
+import { defineAgent, type StepResult, type Turn } from "@triad/agent-worker";
+import { defineTestTeam } from "../../test-team.ts";
 
 async function step(turn: Turn): Promise<StepResult> {
   const [word, ...rest] = turn.input.split(" ");
@@ -31,7 +32,7 @@ async function step(turn: Turn): Promise<StepResult> {
 
 const prompt = { template: "{{input:text}}" };
 
-export default defineTeam({
+export default defineTestTeam({
   name: "clinic",
   memory: true,
   entry: "desk",

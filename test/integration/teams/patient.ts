@@ -1,9 +1,9 @@
 /** A desk that calls a porter, whose simulated model may be away. */
-import { defineAgent, defineTeam } from "@triad/agent-worker";
+import { defineAgent } from "@triad/agent-worker";
+import { defineTestTeam } from "../../test-team.ts";
 
-export default defineTeam({
+export default defineTestTeam({
   name: "patient",
-  defaults: "0.6",
   entry: "desk",
   agents: [
     defineAgent({

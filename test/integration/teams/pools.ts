@@ -1,7 +1,8 @@
 /** A team with an agent in a pool, and one that calls it many times. */
-import { defineAgent, defineTeam } from "@triad/agent-worker";
+import { defineAgent } from "@triad/agent-worker";
+import { defineTestTeam } from "../../test-team.ts";
 
-export default defineTeam({
+export default defineTestTeam({
   name: "pools",
   agents: [
     defineAgent({

@@ -1,8 +1,9 @@
 /** Agents for the tests of other protocols. None needs a model. */
 import { appendFileSync, existsSync, writeFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import { defineAgent, defineTeam, type Turn } from "@triad/agent-worker";
+import { defineAgent, type Turn } from "@triad/agent-worker";
 import { z } from "zod";
+import { defineTestTeam } from "../../test-team.ts";
 
 const agent = (name: string, run: (turn: Turn) => unknown) =>
   defineAgent({
@@ -113,4 +114,4 @@ export const protocols = {
   ],
 };
 
-export default defineTeam(protocols);
+export default defineTestTeam(protocols);

@@ -4,10 +4,11 @@
  */
 import { existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import { defineAgent, defineTeam, defineTool, type Turn } from "@triad/agent-worker";
+import { defineAgent, defineTool, type Turn } from "@triad/agent-worker";
 import { APICallError, simulateReadableStream } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
+import { defineTestTeam } from "../../test-team.ts";
 
 type Prompt = Parameters<MockLanguageModelV4["doGenerate"]>[0]["prompt"];
 type Said = readonly [text: string, tool?: string, input?: object];
@@ -200,4 +201,4 @@ export const airline = {
   ],
 };
 
-export default defineTeam(airline);
+export default defineTestTeam(airline);

@@ -1,5 +1,6 @@
 /** The airline of rounds.ts, with titles for its chats, and an agent with a workspace. */
-import { defineAgent, defineTeam } from "@triad/agent-worker";
+import { defineAgent } from "@triad/agent-worker";
+import { defineTestTeam } from "../../test-team.ts";
 import { airline } from "./rounds.ts";
 
 /** Adds each message to the user's file, and answers with that file. */
@@ -21,7 +22,7 @@ const broken = defineAgent({
   },
 });
 
-export default defineTeam({
+export default defineTestTeam({
   ...airline,
   agents: [...airline.agents, notes, broken],
   chats: { retention: "365d", title: true },

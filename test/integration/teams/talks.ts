@@ -1,9 +1,10 @@
 /** A team that logs in every possible way. */
-import { defineAgent, defineTeam, type TeamDefinition } from "@triad/agent-worker";
+import { defineAgent, type TeamDefinition } from "@triad/agent-worker";
+import { defineTestTeam } from "../../test-team.ts";
 
 console.log("the team file is read");
 
-const team: TeamDefinition = defineTeam({
+const team: TeamDefinition = defineTestTeam({
   name: "talks",
   agents: [
     defineAgent({

@@ -5,13 +5,8 @@
 import { hash } from "node:crypto";
 import { vi } from "vitest";
 import { z } from "zod";
-import {
-  defineAgent,
-  defineTeam,
-  defineTool,
-  type TeamConfig,
-  type TeamDefinition,
-} from "../../src/index.ts";
+import { defineTestTeam } from "../../../../test/test-team.ts";
+import { defineAgent, defineTool, type TeamConfig, type TeamDefinition } from "../../src/index.ts";
 import { type TestConversation, testConversation } from "../../src/testing.ts";
 import { clusterOf } from "../support/replays.ts";
 import {
@@ -177,7 +172,7 @@ function createTeam(model: NonNullable<TeamConfig["model"]>, deeds: string[]): T
     }),
     defineAgent({ ...limits, name: "porter", instructions: "Carry.", tools: { hold } }),
   ];
-  return defineTeam({ name: "hotel", defaults: "0.6", model, entry: "desk", agents });
+  return defineTestTeam({ name: "hotel", model, entry: "desk", agents });
 }
 
 export async function playConversation(

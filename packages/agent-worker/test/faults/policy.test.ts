@@ -3,11 +3,11 @@ import { TriadError } from "@triad/protocol";
 import { streamText } from "ai";
 import { describe, expect, test, vi } from "vitest";
 import { z } from "zod";
+import { defineTestTeam, WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
 import { classifyFailure, WEB_PAGE } from "../../src/core/failures/classify.ts";
 import {
   type AnyTeamConfig,
   defineAgent,
-  defineTeam,
   defineTool,
   type InstructedAgentConfig,
   type Turn,
@@ -30,7 +30,7 @@ type Decide = (request: ChatRequest, n: number) => Move | Response | Promise<Res
 /** Its models answer "Hello" at once, and all else as `decide` says. */
 function openDesk(
   decide: Decide | readonly Decide[],
-  team: Partial<AnyTeamConfig> = { defaults: "0.6" },
+  team: Partial<AnyTeamConfig> = {},
   agent: Partial<InstructedAgentConfig> = {},
 ) {
   const requests: ChatRequest[] = [];
@@ -55,7 +55,7 @@ function openDesk(
     tools: { hold },
     ...agent,
   } as InstructedAgentConfig);
-  const defined = defineTeam({ name: "desk", model, agents: [clerk], ...team });
+  const defined = defineTestTeam({ name: "desk", model, agents: [clerk], ...team });
   const chat = testConversation(defined);
   const countMinutes = (): number => Math.round(clusterOf(chat).leader.skippedMs / 60_000);
   return { chat, team: defined, requests, deeds, countMinutes };
@@ -65,9 +65,9 @@ const holdThenAway: Decide = (_request, n) => (n === 1 ? { tool: "hold" } : fail
 
 describe("a model that stays away", () => {
   test.each([
-    ["an hour", { defaults: "0.6" }, 60],
+    ["an hour", {}, 60],
     ["as long as the team says", { outageWaitMs: 300_000 }, 5],
-    ["only the attempts of a team without defaults", {}, 0],
+    ["only the attempts of a team without defaults", WITHOUT_DEFAULTS, 0],
   ] as const)("is awaited for %s, and then the work is undone", async (_what, team, minutes) => {
     const { chat, deeds, countMinutes } = openDesk(holdThenAway, team);
     expect((await chat.say("A room.")).error?.message).toContain("ECONNREFUSED");
@@ -102,7 +102,6 @@ describe("a model that stays away", () => {
       }),
     ];
     const { chat, requests, countMinutes } = openDesk(() => refuse(529), {
-      defaults: "0.6",
       failover: true,
       agents,
     });
@@ -153,7 +152,7 @@ describe.each([
   ])("gets one answer if its file is refused %i times", async (times, output) => {
     const { chat } = openDesk(
       (request, n) => (hasLetter(request) && n <= times ? refuse(400) : String(hasLetter(request))),
-      {},
+      WITHOUT_DEFAULTS,
       { step },
     );
     expect((await chat.say("Read.", { files })).output).toBe(output);
@@ -179,7 +178,7 @@ describe("also without defaults", () => {
   test("a spare without a key does not end the wait for the first model", async () => {
     const { chat } = openDesk(
       [(_request, n) => (n < 6 ? refuse(503) : "Booked."), () => refuse(401)],
-      {},
+      WITHOUT_DEFAULTS,
     );
     expect((await chat.say("A room.")).output).toBe("Booked.");
   });
@@ -187,11 +186,9 @@ describe("also without defaults", () => {
   test("a stream that falls silent goes to the spare", async () => {
     await openDesk(() => "The modules are loaded.").chat.say("Hello");
     using _time = virtualTime();
-    const { chat } = openDesk(
-      [() => fail("stalls", true), () => "The spare."],
-      {},
-      { timeoutMs: 2_000 },
-    );
+    const { chat } = openDesk([() => fail("stalls", true), () => "The spare."], WITHOUT_DEFAULTS, {
+      timeoutMs: 2_000,
+    });
     expect((await chat.say("A room.")).output).toBe("The spare.");
   });
 
@@ -206,7 +203,9 @@ describe("also without defaults", () => {
         () => (isFailing ? refuse(status) : undefined),
       ),
     );
-    const { chat } = openDesk(() => "Booked.", {}, { tools: (turn) => turn.mcp(MCP_URL) });
+    const { chat } = openDesk(() => "Booked.", WITHOUT_DEFAULTS, {
+      tools: (turn) => turn.mcp(MCP_URL),
+    });
     await chat.say("Hello");
     isFailing = true;
     expect((await chat.say("A room.")).status).toBe(end);

@@ -7,14 +7,10 @@ import { readFileSync } from "node:fs";
 import sharp from "sharp";
 import { expect, test } from "vitest";
 import { z } from "zod";
+import { defineTestTeam } from "../../../../test/test-team.ts";
 import { installCommand } from "../../src/adapters/subprocess/optional-packages.ts";
 import { JobQueue } from "../../src/adapters/subprocess/subprocess.ts";
-import {
-  defineAgent,
-  defineTeam,
-  defineTool,
-  type InstructedAgentConfig,
-} from "../../src/index.ts";
+import { defineAgent, defineTool, type InstructedAgentConfig } from "../../src/index.ts";
 import { testConversation } from "../../src/testing.ts";
 import { claiming, docx, paragraph, pdf, pptx, xlsx, zip } from "../support/documents.ts";
 import { bytesOf, type Move, type Seen, seeingModel } from "../support/seeing-model.ts";
@@ -36,7 +32,7 @@ function viewer(
     settings: { stream: false },
     ...more,
   };
-  const chat = testConversation(defineTeam({ name: "t", agents: [defineAgent(agent)] }));
+  const chat = testConversation(defineTestTeam({ name: "t", agents: [defineAgent(agent)] }));
   const send = async (files: Record<string, Uint8Array | string> = {}): Promise<Seen> => {
     expect(await chat.say("Look.", { files })).toMatchObject({ status: "completed" });
     // After a reduced request, the whole one is refused once more.

@@ -4,11 +4,12 @@
  */
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { defineAgent, defineTeam, defineTool } from "../../src/index.ts";
+import { defineTestTeam, WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
+import { defineAgent, defineTool } from "../../src/index.ts";
 import { replayTask, type ScriptedAnswer, testConversation } from "../../src/testing.ts";
 import { call, clusterOf, EXACT, MODEL, recorded } from "../support/replays.ts";
 
-function start(model: readonly ScriptedAnswer[], fields: object = { defaults: "0.6" }) {
+function start(model: readonly ScriptedAnswer[], fields: object = {}) {
   const about = { description: "Does what its name says.", inputSchema: z.object({}) };
   const find = defineTool({
     ...about,
@@ -19,7 +20,7 @@ function start(model: readonly ScriptedAnswer[], fields: object = { defaults: "0
     undo: () => "closed",
   });
   const sell = defineTool({ ...about, needsApproval: true, execute: () => "sold" });
-  const team = defineTeam({
+  const team = defineTestTeam({
     name: "desk",
     model: MODEL,
     entry: "lead",
@@ -121,8 +122,8 @@ describe("a called agent", () => {
   });
 
   it.each([
-    ["for another user", { defaults: "0.6" }, "bob"],
-    ["without `defaults`", {}, "ann"],
+    ["for another user", {}, "bob"],
+    ["without `defaults`", WITHOUT_DEFAULTS, "ann"],
   ])("begins anew %s", async (_name, fields, user) => {
     const { chat, readLastRequest } = start([...FINDS, ...ASKS], fields);
     await chat.say("Find.");

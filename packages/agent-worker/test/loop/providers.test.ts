@@ -6,7 +6,8 @@ import { createOpenAI } from "@ai-sdk/openai";
 import { type ModelReply, ModelServer } from "@triad/testkit";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineAgent, defineTeam } from "../../src/index.ts";
+import { defineTestTeam } from "../../../../test/test-team.ts";
+import { defineAgent } from "../../src/index.ts";
 import { testConversation } from "../../src/testing.ts";
 import { airline } from "./airline.ts";
 
@@ -73,7 +74,7 @@ test("settings, the schema of the answer and the provider's own tools are sent",
   });
   const settings = { temperature: 0.2, providerOptions: { openai: { promptCacheKey: "shop" } } };
   const chat = testConversation(
-    defineTeam({ name: "t", model: provider("gpt-4.1"), settings, agents: [agent] }),
+    defineTestTeam({ name: "t", model: provider("gpt-4.1"), settings, agents: [agent] }),
   );
   expect((await chat.say("Bees?")).output).toBe('{"found":true}');
   expect(server.requests[0]).toMatchObject({

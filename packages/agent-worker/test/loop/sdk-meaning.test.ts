@@ -6,7 +6,8 @@ import { MockLanguageModelV4 } from "ai/test";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { z as z3 } from "zod/v3";
-import { defineAgent, defineTeam, type LoopStep, type Turn } from "../../src/index.ts";
+import { defineTestTeam } from "../../../../test/test-team.ts";
+import { defineAgent, type LoopStep, type Turn } from "../../src/index.ts";
 import { replayTask, testConversation } from "../../src/testing.ts";
 import { EXACT, recorded } from "../support/replays.ts";
 
@@ -43,7 +44,7 @@ function simulate(...rounds: (readonly string[])[]): MockLanguageModelV4 {
 }
 
 const createTeam = (model: MockLanguageModelV4, fields: object) =>
-  defineTeam({
+  defineTestTeam({
     name: "shop",
     model,
     agents: [

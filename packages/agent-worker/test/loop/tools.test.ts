@@ -1,7 +1,8 @@
 /** Tools, called agents and typed answers of agents with instructions. The model is scripted. */
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { defineAgent, defineTeam, defineTool } from "../../src/index.ts";
+import { defineTestTeam } from "../../../../test/test-team.ts";
+import { defineAgent, defineTool } from "../../src/index.ts";
 import { type ScriptedAnswer, testConversation } from "../../src/testing.ts";
 import { airline, call, lines } from "./airline.ts";
 
@@ -106,7 +107,7 @@ test("the facts of parallel tools are merged in the order of the calls", async (
       delete facts["old"];
     },
   });
-  const team = defineTeam({
+  const team = defineTestTeam({
     name: "t",
     model: "openai:any",
     agents: [defineAgent({ name: "a", instructions: "Set.", tools: { set } })],
@@ -135,7 +136,7 @@ test("a function gives each user their own tools", async () => {
     instructions: "Help.",
     tools: ({ user }) => (user === "root" ? { wipe } : {}),
   });
-  const team = defineTeam({ name: "t", model: "openai:any", agents: [agent] });
+  const team = defineTestTeam({ name: "t", model: "openai:any", agents: [agent] });
   const callsOf = async (user: string): Promise<number> =>
     (
       await testConversation(team, { user, model: [call("wipe"), "Done."] }).say("Wipe.")
@@ -149,7 +150,7 @@ test("an agent is another's tool, and knows the user", async () => {
     defineAgent({ name: "lawyer", internal: true, instructions: ({ user }) => `Advise ${user}.` }),
   ];
   const chat = testConversation(
-    defineTeam({ name: "t", model: "openai:any", entry: "front", agents }),
+    defineTestTeam({ name: "t", model: "openai:any", entry: "front", agents }),
     {
       user: "ada",
       model: [call("ask_lawyer", { input: "Is it legal?" }), "It is.", "You may."],
@@ -170,7 +171,7 @@ describe("`output`", () => {
     instructions: "Sort.",
     output: z.object({ urgent: z.boolean() }),
   });
-  const team = defineTeam({ name: "t", model: "openai:any", agents: [agent] });
+  const team = defineTestTeam({ name: "t", model: "openai:any", agents: [agent] });
 
   test("asks again until the answer fits", async () => {
     const chat = testConversation(team, { model: ["It is urgent.", '{"urgent":true}'] });
@@ -192,7 +193,7 @@ test("agents with instructions vote in an ensemble, with their tools", async () 
   const agents = ["a", "b", "c"].map((name) =>
     defineAgent({ name, instructions: "Weigh.", capabilities: { x: 1 }, tools: { weigh } }),
   );
-  const chat = testConversation(defineTeam({ name: "t", model: "openai:any", agents }), {
+  const chat = testConversation(defineTestTeam({ name: "t", model: "openai:any", agents }), {
     model: ({ rounds = [] }) => (rounds.length === 0 ? call("weigh") : "3 kg"),
   });
   const reply = await chat.say("How heavy?", {

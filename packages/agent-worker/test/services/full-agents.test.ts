@@ -1,6 +1,7 @@
 /** The warning about an agent whose places are taken by steps that wait for a model. */
 import { expect, test } from "vitest";
-import { defineAgent, defineTeam, manifestOf } from "../../src/index.ts";
+import { defineTestTeam } from "../../../../test/test-team.ts";
+import { defineAgent, manifestOf } from "../../src/index.ts";
 import { FullAgents } from "../../src/pool/full-agents.ts";
 import { createHeldStep, type HeldStep } from "../../src/pool/held-step.ts";
 import type { EffectCommand } from "../../src/ports.ts";
@@ -23,7 +24,7 @@ test.each([
     });
     const said: string[] = [];
     const full = new FullAgents(
-      manifestOf(defineTeam({ name: "desk", agents: [agent] })),
+      manifestOf(defineTestTeam({ name: "desk", agents: [agent] })),
       (_, message) => said.push(message),
     );
     const held = new Map<number, HeldStep>();

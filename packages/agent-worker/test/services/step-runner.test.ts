@@ -6,7 +6,8 @@ import { CONTEXT_DIM, floatsToBytes, limits, TriadError } from "@triad/protocol"
 import { contextAfter } from "@triad/protocol/negotiation";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
-import { type AgentConfig, defineAgent, defineTeam, type Turn } from "../../src/index.ts";
+import { defineTestTeam } from "../../../../test/test-team.ts";
+import { type AgentConfig, defineAgent, type Turn } from "../../src/index.ts";
 import type { Model } from "../../src/model.ts";
 import type { ModelCall, StepOutcome } from "../../src/ports.ts";
 import { ConversationMemory } from "../../src/steps/conversation-memory.ts";
@@ -38,7 +39,7 @@ function bench(step: Step, more: Partial<AgentConfig> = {}, model?: Model): Benc
   const order: string[] = [];
   const journal = new MemoryJournal();
   const logged: Readonly<Record<string, unknown>>[] = [];
-  const team = defineTeam({
+  const team = defineTestTeam({
     name: "t",
     agents: [
       defineAgent({
@@ -428,7 +429,8 @@ describe("a step that times out or is aborted", () => {
     const ask: Step = async (turn) => turn.finish({ output: (await turn.generate()).text });
     const b = bench(
       (turn) => (turn.input === "ask" ? ask(turn) : patient(turn)),
-      {},
+      // Otherwise the step would give its worker back while it waits.
+      { outageWaitMs: 0 },
       fakeModel("busy", generate),
     );
     b.runner.run(dispatchOf(1, "a", "ask"));

@@ -11,8 +11,9 @@ import {
 } from "@triad/protocol";
 import pino from "pino";
 import { describe, expect, test } from "vitest";
+import { defineTestTeam } from "../../../../test/test-team.ts";
 import { CoordinatorDirectory } from "../../src/cluster/coordinator-directory.ts";
-import { defineAgent, defineTeam, digestOf, manifestOf } from "../../src/index.ts";
+import { defineAgent, digestOf, manifestOf } from "../../src/index.ts";
 import { AgentPool } from "../../src/pool/agent-pool.ts";
 import { type SessionEnd, WorkerSession } from "../../src/pool/worker-session.ts";
 import type { WorkerMetrics } from "../../src/ports.ts";
@@ -22,7 +23,7 @@ import { MemoryBus } from "../support/memory-bus.ts";
 
 const subjects = subjectsOf("c");
 const manifest = manifestOf(
-  defineTeam({
+  defineTestTeam({
     name: "t",
     agents: [
       defineAgent({

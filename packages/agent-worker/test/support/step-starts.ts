@@ -18,8 +18,9 @@ import type {
   StoredBody,
 } from "@triad/protocol";
 import pino from "pino";
+import { defineTestTeam } from "../../../../test/test-team.ts";
 import { createOutcomeCommand } from "../../src/effects/step-command.ts";
-import { type AgentConfig, defineAgent, defineTeam, manifestOf } from "../../src/index.ts";
+import { type AgentConfig, defineAgent, manifestOf } from "../../src/index.ts";
 import type { Model, ModelRequest } from "../../src/model.ts";
 import type { EffectCommand, EffectRecorder, SdkPorts, StepOutcome } from "../../src/ports.ts";
 import { ConversationMemory } from "../../src/steps/conversation-memory.ts";
@@ -39,7 +40,7 @@ const STEP = {
   effects: [],
 };
 const MANIFEST = manifestOf(
-  defineTeam({
+  defineTestTeam({
     name: "t",
     agents: [{ name: "a", prompt: { template: "a" }, step: (turn) => turn.finish() }],
   }),
@@ -144,7 +145,7 @@ export class StepStarts {
     const readBody = async ({ ref }: StoredBody): Promise<string> =>
       this.stored.get(ref) ?? Promise.reject(new Error("not stored"));
     this.last = { ...this.journal.next(), ...more };
-    return this.starter(defineTeam({ name: "t", agents: [agent] }), this.last, {
+    return this.starter(defineTestTeam({ name: "t", agents: [agent] }), this.last, {
       memory: new ConversationMemory(
         {
           read: () => Promise.reject(new Error("nobody was to be asked")),

@@ -2,6 +2,7 @@
  * Stored chats in the state: their branches, how long they stay, and how many records their pages
  * read.
  */
+
 import {
   type Command,
   limits,
@@ -10,7 +11,9 @@ import {
   type StepFinished,
   type TeamManifest,
 } from "@triad/protocol";
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { describe, expect, it } from "vitest";
+import { WITHOUT_DEFAULTS } from "../../../../test/test-team.ts";
 import type { Caller } from "../../src/api/access/guard.ts";
 import type { AdapterCall } from "../../src/api/http/routes/protocol-routes.ts";
 import type { AdapterPorts } from "../../src/protocols/adapter-ports.ts";
@@ -151,10 +154,10 @@ const valuesOf = (state: Chats, conversation: string): object =>
   );
 
 it.each([
-  [{ inChat: true }, { defaults: "0.6" }, true],
-  [{ answeredBy: "user" }, { defaults: "0.6" }, true],
-  [{ answeredBy: "staff" }, { defaults: "0.6" }, false],
-  [{ inChat: true }, {}, false],
+  [{ inChat: true }, { defaults: NEWEST_DEFAULTS }, true],
+  [{ answeredBy: "user" }, { defaults: NEWEST_DEFAULTS }, true],
+  [{ answeredBy: "staff" }, { defaults: NEWEST_DEFAULTS }, false],
+  [{ inChat: true }, WITHOUT_DEFAULTS, false],
 ] as const)("a wait with %j in a team with %j ends with its chat: %s", (answer, team, ends) => {
   const state = new Chats({ retentionMs: 10 * DAY_MS }, team);
   state.begin("t1");

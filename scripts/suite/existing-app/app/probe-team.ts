@@ -11,4 +11,4 @@ const probe = defineAgent({
   },
 });
 
-export default defineTeam({ name: "probe", defaults: "0.6", agents: [probe] });
+export default defineTeam({ name: "probe", defaults: "0.7", agents: [probe] });

@@ -2,6 +2,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { NEWEST_DEFAULTS } from "@triad/protocol/internal";
 import { defineTeam, defineTool } from "triad";
 import { z } from "zod";
 import { nextMove, simulatedModel } from "../../../simulated-model.ts";
@@ -34,6 +35,7 @@ const model = simulatedModel((files, rounds) => {
 
 export default defineTeam({
   name: "analysts",
+  defaults: NEWEST_DEFAULTS,
   model,
   agents: [
     { ...analyst, tools: { hold }, workspace: { ...analyst.workspace, skills: "../../../skills" } },
