@@ -4,6 +4,7 @@ import { testConversation } from "@triad/agent-worker/testing";
 import { hasToolCall, isStepCount } from "ai";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
+import { clusterOf } from "../../packages/agent-worker/test/support/replays.ts";
 import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
 import { type Body, claude, type Move } from "./simulated-providers.ts";
 
