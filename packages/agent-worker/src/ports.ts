@@ -31,6 +31,7 @@ import type {
   Usage,
   ViewReport,
 } from "@triad/protocol";
+import type { ToolEnded } from "@triad/protocol/internal";
 import type { Extras } from "./authoring/results/step-result.ts";
 import type { McpServer, Tool } from "./authoring/turn.ts";
 import type { Conversion, Converted } from "./files/conversion.ts";
@@ -185,7 +186,7 @@ export interface Proposer {
   propose(command: Command, bytes: number): Promise<CommandResult>;
 }
 
-export type EffectCommand = EffectIntended | EffectDone | CallPaid;
+export type EffectCommand = EffectIntended | EffectDone | CallPaid | ToolEnded;
 
 /**
  * Writes a step's effects to the log. The promise stays pending until the state answers. The result

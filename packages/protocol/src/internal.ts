@@ -2,5 +2,9 @@
  * Names that only Triad's own packages share. They may change in any release. A new name belongs
  * here, unless users need it: what `index.ts` exports is promised for ever.
  */
+
+export type { ToolEnded } from "./commands/tool-ended.ts";
+export { CALL_STATES, type CallState } from "./tasks/call-state.ts";
+export { getField, isMergedElsewhere, isSameJson, mergeFact } from "./tasks/merge-fact.ts";
 export { NEWEST_DEFAULTS } from "./team/defaults.ts";
 export { findStringEnd } from "./text/json-string.ts";

@@ -2,8 +2,10 @@
  * Texts for people about calls that do not match their records. A person is asked when nobody can
  * know whether a call was made, because its input differs from the recorded one.
  */
+
 import { limits } from "@triad/protocol";
 import type { RecordedEffect } from "../core/index.ts";
+import { ASK_AGAIN } from "./effect-call.ts";
 import { recordToError } from "./thrown-error.ts";
 import { mayHaveHappened } from "./uncertain-outcome.ts";
 
@@ -33,8 +35,8 @@ export function doubtQuestion(
  * removed them, or the data changed.
  */
 export function leftOutNote(records: readonly RecordedEffect[]): string | undefined {
-  // A recorded tool does not run again, so it shows no data again.
-  const calls = records.filter(({ kind }) => kind !== "data");
+  // A recorded tool does not run again, so it shows no data again, and needs no second yes.
+  const calls = records.filter(({ kind, name }) => kind !== "data" && name !== ASK_AGAIN);
   const made = calls.filter(
     ({ outcome }) => outcome?.kind !== "threw" || mayHaveHappened(recordToError(outcome.error)),
   );

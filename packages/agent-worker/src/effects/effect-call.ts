@@ -1,5 +1,6 @@
 /** A call of a step that is journaled, and the interface of the journal. */
 
+import type { EffectOutcome } from "@triad/protocol";
 import {
   type AnswerRules,
   type CallOrder,
@@ -76,6 +77,12 @@ export interface EffectCall {
   readonly equality?: EffectIntended["equality"];
   /** If it gets no answer, Triad does not make it again: neither at once, nor for its undo. */
   readonly isSingleTry?: boolean;
+  /**
+   * Set if a person has approved one try of the call. After a try that may have happened, this asks
+   * for another yes, and throws without one.
+   * @param id identifies that question within the step
+   */
+  readonly approveAgain?: ((id: string) => Promise<void>) | undefined;
   readonly approves?: EffectIntended["approves"];
   /** The model's id for the tool call that this effect runs, or asks about. */
   readonly toolCall?: string;
@@ -135,6 +142,8 @@ export interface StepJournal {
     options: ToolCallOptions,
     execute: () => unknown,
   ): unknown;
+  /** Records the end of a tool's call that has no effect of its own. */
+  endTool?(toolCall: string, readOutcome: () => EffectOutcome): void;
   /** Set if the step's result can no longer be trusted or recorded. */
   readonly broken: TriadError | undefined;
   readonly log?: { readonly isBudgetSpent: boolean };
@@ -145,6 +154,8 @@ export interface JournalPorts {
   readonly begin: StepBegin;
   nowMs(): number;
   readBody(body: StoredBody): Promise<string>;
+  /** The team's default. */
+  readonly throwsRecordedErrors?: boolean;
   /** Absent if the step waits for no service. */
   readonly outages?: OutageWaits;
   /** @param asks see StepWaits, like `outage` */
@@ -214,3 +225,6 @@ export function never(): Promise<never> {
 /** The error of a call that `once` forbids. */
 export const ALREADY_BEGUN =
   "The same call has already begun in this task, so it was not made again.";
+
+/** The name of the question whether an approved call may be tried again. */
+export const ASK_AGAIN = "ask again";

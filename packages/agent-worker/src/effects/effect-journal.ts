@@ -14,7 +14,10 @@
  *   order.
  * - J6: If a call's service is away, the code does not get that failure. The step is suspended as
  *   in J4, and the replay makes the call again.
+ * - J7: One approval allows one try. An approved call that was cut off fails with an unknown outcome.
+ *   Before it is made again, a person must approve again.
  */
+
 import {
   type CommandResult,
   type Dispatch,
@@ -32,6 +35,7 @@ import { DeliveredResults, type Delivery } from "./delivered-results.ts";
 import { doubtQuestion, finalNote, leftOutNote } from "./doubt-question.ts";
 import {
   ALREADY_BEGUN,
+  ASK_AGAIN,
   checkCall,
   createEffectKey,
   type EffectCall,
@@ -50,6 +54,7 @@ import {
   toRefusalError,
   wasMade,
 } from "./effect-outcome.ts";
+import { noteDoubtInTool } from "./enclosing-tool.ts";
 import { checkWords } from "./garbled-words.ts";
 import { HeldFailures } from "./held-failures.ts";
 import { type Ended, invokeCall, type Returned, type Threw } from "./invocation.ts";
@@ -57,8 +62,8 @@ import { Phase } from "./phase.ts";
 import { ResultQueue } from "./result-queue.ts";
 import { endOfSleep } from "./sleep-end.ts";
 import { StepActivity } from "./step-activity.ts";
-import { errorToRecord, recordToError } from "./thrown-error.ts";
-import { classifyRecord } from "./uncertain-outcome.ts";
+import { errorToRecord, rebuildError, recordToError } from "./thrown-error.ts";
+import { classifyRecord, OutcomeUnknown } from "./uncertain-outcome.ts";
 import { UndoWork } from "./undo-work.ts";
 
 type Invoke = (key: string) => unknown;
@@ -105,6 +110,8 @@ export class EffectJournal implements StepJournal {
     ];
     this.matcher = new EffectMatcher(records);
     this.queue = new ResultQueue(records, () => this.activity.moved());
+    // Once the approved try has a result, no start reaches such a question again.
+    for (const { n, name } of records) if (name === ASK_AGAIN) this.queue.made(n);
     this.activity = new StepActivity(() => this.queue.isDelivering);
     this.recorded = Math.max(dispatch.undos?.last ?? 0, ...records.map(({ n }) => n));
     this.last = this.recorded;
@@ -185,7 +192,7 @@ export class EffectJournal implements StepJournal {
     if (outcome !== undefined && this.undoing !== undefined)
       return this.replay(found, outcome, call);
     if (outcome === undefined || isCalledAgain(found, this.dispatch.attempt))
-      return this.begin(call, input, invoke, found);
+      return this.beginAgain(call, input, invoke, found);
     if (wasMade(outcome) && found.attempt < this.dispatch.attempt) {
       const later = this.matcher.find(sought);
       if (typeof later === "string") return this.askWhetherDone(call, input, [found]);
@@ -195,6 +202,11 @@ export class EffectJournal implements StepJournal {
         : this.replay(later, later.outcome, call);
     }
     return this.replay(found, outcome, call);
+  }
+
+  endTool(toolCall: string, readOutcome: () => EffectOutcome): void {
+    if (this.undoing === undefined && !this.phase.isOver)
+      this.log.recordToolEnd(toolCall, readOutcome);
   }
 
   /**
@@ -280,6 +292,7 @@ export class EffectJournal implements StepJournal {
     call: EffectCall,
   ): Promise<unknown> {
     const { n } = record;
+    this.log.noteRecord(record, call);
     const isFailure = outcome.kind === "threw" && !wasMade(outcome);
     if (isFailure) this.undelivered.add(n);
     const loading =
@@ -292,6 +305,7 @@ export class EffectJournal implements StepJournal {
     this.delivered.deliver(record, call);
     if (outcome.kind === "threw") {
       const error = recordToError(outcome.error);
+      if (record.doubt) noteDoubtInTool(call);
       if (isFailure) this.end.failed(n, error, call);
       if (call.order !== undefined && outcome.error.code === "TRIAD_CALL_FAILED")
         this.failedTasks.add(n);
@@ -347,6 +361,25 @@ export class EffectJournal implements StepJournal {
     }
   }
 
+  /** Follows J7. */
+  private async beginAgain(
+    call: EffectCall,
+    input: ReadInput,
+    invoke: Invoke,
+    found: RecordedEffect,
+  ): Promise<unknown> {
+    const { n, seq, outcome, doubt, question, isUndoneElsewhere } = found;
+    // If there was a question, a person has said that the call must be made.
+    if (call.approveAgain === undefined || question !== undefined)
+      return this.begin(call, input, invoke, found);
+    // A call that `once` had prevented has not begun.
+    const wasPrevented = isUndoneElsewhere === true && doubt !== true;
+    if (outcome === undefined && !wasPrevented) return this.begin(call, input, throwCutOff, found);
+    this.log.noteRecord({ n }, call);
+    if (doubt) await call.approveAgain(`${n} ${seq}`);
+    return this.begin(call, input, invoke, found);
+  }
+
   /** @param found what an earlier start recorded about the call */
   private async begin(
     call: EffectCall,
@@ -366,6 +399,7 @@ export class EffectJournal implements StepJournal {
         : await this.activity.during(this.phase.placeOf(call.place));
     if (free === undefined) return never();
     const place = found ?? this.newPlace(input.sought);
+    this.log.noteRecord({ n: place.n }, call);
     let ended: Ended | undefined;
     this.activity.enter();
     try {
@@ -411,7 +445,8 @@ export class EffectJournal implements StepJournal {
 
   /** @throws Error, as the call's failure, if `once` forbids it */
   private chooseKey(n: number, { effect, equalCall }: CommandResult): string {
-    if (equalCall?.isDuplicate === true) throw new Error(ALREADY_BEGUN);
+    if (equalCall?.isDuplicate === true)
+      throw Object.assign(new Error(ALREADY_BEGUN), { mayRetry: (this.dispatch.level ?? 0) >= 6 });
     return equalCall?.key ?? createEffectKey(this.dispatch, n, effect?.round ?? 0);
   }
 
@@ -456,6 +491,7 @@ export class EffectJournal implements StepJournal {
     found: RecordedEffect | undefined,
   ): Promise<unknown> {
     const isTask = getCallKind(call).endedBy === "task";
+    this.log.noteRecord(place, call);
     if (found?.isOpen !== true) {
       this.activity.enter();
       try {
@@ -506,20 +542,41 @@ export class EffectJournal implements StepJournal {
       void this.startAgain();
       return never();
     }
+    let outcome: EffectOutcome = { kind: "threw", error: errorToRecord(error) };
+    if (
+      isInDoubt &&
+      call.approveAgain !== undefined &&
+      call.kind === "effect" &&
+      !this.phase.isOver
+    ) {
+      // J7 inside a tool. If the model repeated the tool, its earlier effects would run twice.
+      this.log.record(n, outcome, serviceMs, {
+        ...this.delivered.next(),
+        doubt: true,
+        again: true,
+      });
+      void this.startAgain();
+      return never();
+    }
     if (isInDoubt && call.onDoubt === "repeat") {
       // Once the step's code has ended, it can't go on after this failure. The call stays in doubt.
       if (this.phase.isOver) return never();
       this.held.hold({ n, error, serviceMs, delivery: this.nextDelivery(call) });
     } else {
       const more = { ...this.nextDelivery(call), ...(isInDoubt ? { doubt: true as const } : {}) };
-      this.log.record(n, { kind: "threw", error: errorToRecord(error) }, serviceMs, more, call);
+      outcome = this.log.record(n, outcome, serviceMs, more, call);
     }
     if (this.phase.isOver) {
       this.end.failedLate(n);
       return never();
     }
-    this.end.failed(n, error, call);
-    return this.deliverError(error);
+    if (isInDoubt) noteDoubtInTool(call);
+    const isRebuilt =
+      this.ports.throwsRecordedErrors === true && getCallKind(call).work !== "model";
+    const thrown =
+      isRebuilt && outcome.kind === "threw" ? rebuildError(outcome.error, error) : error;
+    this.end.failed(n, thrown, call);
+    return this.deliverError(thrown);
   }
 
   /**
@@ -584,7 +641,8 @@ export class EffectJournal implements StepJournal {
     const order = {
       after: this.delivered.lastSeq,
       asks: this.asks,
-      ...(call.undo === undefined ? {} : { undo: true as const }),
+      // The lookup of `once` has an undo only if the cluster passes one on to it.
+      ...(call.undo !== undefined && call.kind !== "note" && { undo: true as const }),
     };
     const intent = this.log.propose(place, call, input, { ...order, ...(more ? { more } : {}) });
     const [result] = await this.phase.unlessAborted(Promise.all([intent, ...this.log.unrecorded]));
@@ -616,4 +674,8 @@ export class EffectJournal implements StepJournal {
 function canWaitForService(call: EffectCall, { isInDoubt }: Threw): boolean {
   if (isInDoubt && call.onDoubt !== "sameKey") return false;
   return getCallKind(call).work === "model" || call.readOnly === true || call.isServerCall === true;
+}
+
+function throwCutOff(): never {
+  throw new OutcomeUnknown("its step was stopped during the call");
 }

@@ -1,6 +1,7 @@
 /**
  * Writes a step's calls to the cluster's log: the intent before a call, and the outcome after it.
  */
+
 import { hash } from "node:crypto";
 import {
   type CommandResult,
@@ -17,11 +18,12 @@ import {
   type TriadError,
   utf8Length,
 } from "@triad/protocol";
+import type { RecordedEffect } from "../core/index.ts";
 import type { EffectRecorder } from "../ports.ts";
 import type { EffectCall } from "./effect-call.ts";
 import type { ReadInput } from "./effect-input.ts";
 import { type JournalRoom, toRefusalError } from "./effect-outcome.ts";
-import { describeEnclosingTool } from "./enclosing-tool.ts";
+import { describeEnclosingTool, enclosingTool } from "./enclosing-tool.ts";
 import { recordPaid } from "./paid-call.ts";
 import { toRecord } from "./recorded-request.ts";
 import { COMMAND_BYTES } from "./step-command.ts";
@@ -34,6 +36,8 @@ export interface Place {
   readonly inputDigest: string;
 }
 
+type ToolRecord = Pick<RecordedEffect, "n" | "hasToolEnd">;
+
 type IntentOrder = Pick<EffectIntended, "more" | "after" | "asks" | "undo">;
 
 export class EffectLog {
@@ -45,6 +49,8 @@ export class EffectLog {
   readonly unrecorded: Set<Promise<void>> = new Set();
   /** They are recorded with the next outcome, by their keys. */
   readonly sessions: Map<string, McpSession> = new Map();
+  /** By the model's id of a call that has no effect of its own. */
+  private readonly lastRecords = new Map<string, ToolRecord>();
   private readonly dispatch: Dispatch;
   private readonly recorder: EffectRecorder;
   private readonly room: JournalRoom;
@@ -71,13 +77,15 @@ export class EffectLog {
     const { kind, approves, onDoubt, question, answer, input: given, order, toolCall } = call;
     const { equality, signal } = call;
     const inTool = describeEnclosingTool(call);
+    // The rules of level 5 compare only tools and approvals.
+    const isCompared = kind === "tool" || kind === "approval" || (this.dispatch.level ?? 0) >= 6;
     const asks = {
       // For a question, the input would only repeat it.
       ...(question === undefined || given !== call.words ? { input: shown() } : {}),
       ...(question === undefined ? {} : { question }),
       ...(answer === undefined ? {} : { answer }),
       ...(approves === undefined ? {} : { approves }),
-      ...(equality && { equality }),
+      ...(isCompared && equality && { equality }),
       ...(signal && { signal }),
       ...(inTool && { inTool }),
       ...more,
@@ -119,13 +127,14 @@ export class EffectLog {
     return { task: idOf("task"), conversation: idOf("conversation") };
   }
 
+  /** Returns the outcome as the log keeps it. */
   record(
     n: number,
     outcome: EffectOutcome,
     serviceMs: number,
     more: Partial<EffectDone> = {},
     call?: EffectCall,
-  ): void {
+  ): EffectOutcome {
     const { task, step, member, fence } = this.dispatch;
     const modelOutput = call?.modelOutput?.record;
     const { kept, bytes, isApart } = this.room.take(
@@ -152,6 +161,35 @@ export class EffectLog {
         const { usage, fallback: model } = more;
         if (usage !== undefined && result.outcome !== "ok" && result.outcome !== "duplicate")
           recordPaid(this.dispatch, this.recorder, { usage, model, effect: n });
+        this.unrecorded.delete(recorded);
+      });
+    this.unrecorded.add(recorded);
+    return kept;
+  }
+
+  /** This start has reached a record. It may be the last one of a tool's call. */
+  noteRecord(record: ToolRecord, call: EffectCall): void {
+    const isOfTool = describeEnclosingTool(call) !== undefined;
+    const toolCall = isOfTool ? enclosingTool.getStore()?.toolCallId : call.toolCall;
+    if (toolCall === undefined) return;
+    if (call.kind === "tool") this.lastRecords.delete(toolCall);
+    else if (record.n > (this.lastRecords.get(toolCall)?.n ?? 0))
+      this.lastRecords.set(toolCall, record);
+  }
+
+  recordToolEnd(toolCall: string, readOutcome: () => EffectOutcome): void {
+    const { task, step, member, fence, level = 0 } = this.dispatch;
+    const last = this.lastRecords.get(toolCall);
+    this.lastRecords.delete(toolCall);
+    if (last === undefined || last.hasToolEnd || level < 6) return;
+    const outcome = readOutcome();
+    const recorded = this.recorder
+      .record(
+        { type: "ToolEnded", task, step, member, fence, n: last.n, outcome },
+        COMMAND_BYTES + utf8Length(JSON.stringify(outcome)),
+      )
+      .then((result) => {
+        if (result.outcome === "refused") this.broken ??= toRefusalError(result);
         this.unrecorded.delete(recorded);
       });
     this.unrecorded.add(recorded);

@@ -6,11 +6,15 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { ASK, type EffectIntended, type Json, type KindName, limits } from "@triad/protocol";
 import type { EffectCall } from "./effect-call.ts";
 
-interface EnclosingTool {
+export interface EnclosingTool {
   readonly name: string;
   readonly input: Json;
   readonly toolCallId: string;
   readonly digest: string | undefined;
+  /** Gives a `turn.effect` inside it the rules of a tool. @param hasPolicy it has its own `onDoubt` */
+  applyRules(call: EffectCall, hasPolicy: boolean): EffectCall;
+  /** An effect inside it has failed, and may have happened. */
+  isInDoubt: boolean;
 }
 
 export const enclosingTool: AsyncLocalStorage<EnclosingTool> = new AsyncLocalStorage();
@@ -38,4 +42,10 @@ export function describeEnclosingTool({ kind, order }: EffectCall): EffectIntend
     toolCall: toolCallId.slice(0, limits.KEY_LENGTH_MAX),
     ...(digest !== undefined && { digest }),
   };
+}
+
+/** The code is about to get the error of a call that may have happened. */
+export function noteDoubtInTool({ kind, readOnly }: EffectCall): void {
+  const tool = enclosingTool.getStore();
+  if (tool !== undefined && kind === "effect" && readOnly !== true) tool.isInDoubt = true;
 }

@@ -59,6 +59,14 @@ export function recordToError(error: TaskError): unknown {
   return Object.assign(thrown, kept.fields);
 }
 
+/** The error that a replay will get, with the stack of the original for the log. */
+export function rebuildError(record: TaskError, original: unknown): unknown {
+  const error = recordToError(structuredClone(record));
+  if (error instanceof Error && original instanceof Error && original.stack !== undefined)
+    error.stack = original.stack;
+  return error;
+}
+
 function readErrorFields(thrown: unknown): Partial<KeptError> & { readonly [name: string]: Json } {
   if (!(thrown instanceof Error))
     return isJson(thrown) && JSON.stringify(thrown).length <= FIELDS_LENGTH_MAX

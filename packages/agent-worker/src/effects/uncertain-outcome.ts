@@ -58,6 +58,7 @@ const DEPTH_MAX = 8;
 
 /** The author's `certain` decides. Without it, the error does. */
 export function isUncertain({ certain }: Pick<EffectCall, "certain">, error: unknown): boolean {
+  if (error instanceof OutcomeUnknown) return true;
   return !(certain?.(error) ?? !mayHaveHappened(error));
 }
 
@@ -123,4 +124,13 @@ function judge(error: unknown, depth: number): "open" | "certain" | undefined {
 
 function anyOf(...patterns: readonly RegExp[]): RegExp {
   return new RegExp(`^(?:${patterns.map(({ source }) => source).join("|")})$`);
+}
+
+/** A model that takes such a call for failed would make it again. */
+export class OutcomeUnknown extends Error {
+  override readonly name = "OutcomeUnknown";
+
+  constructor(cause: unknown) {
+    super("The outcome is unknown. The call got no answer, and may have happened", { cause });
+  }
 }

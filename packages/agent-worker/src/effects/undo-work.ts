@@ -138,7 +138,9 @@ export class UndoWork {
     if (record.outcome !== undefined && wasMade(record.outcome))
       return "it has happened, but its result could not be stored";
     // Follows U2.
-    const isUnanswered = call.isSingleTry === true && record.outcome !== undefined;
+    const isUnanswered =
+      call.approveAgain !== undefined ||
+      (call.isSingleTry === true && record.outcome !== undefined);
     if (delivered === undefined && (call.onDoubt !== "sameKey" || isUnanswered))
       return "it may have happened, and has no result";
     const resultOf = (): unknown =>
@@ -164,10 +166,10 @@ export class UndoWork {
 
   /** False also for a call without `undo`, and for one that an earlier undo has taken back. */
   private mayHaveHappened(
-    { undo, outcome, doubt, again }: RecordedEffect,
+    { undo, outcome, doubt, again, kind, isUndoneElsewhere }: RecordedEffect,
     call: EffectCall | undefined,
   ): boolean {
-    if (outcome === undefined) return undo === true;
+    if (outcome === undefined || kind === "note" || isUndoneElsewhere) return undo === true;
     // An edit may have added the `undo`.
     if (outcome.kind === "returned")
       return undo === true || (call?.undo !== undefined && again !== true);

@@ -3,7 +3,13 @@
  * effects apply to one round. The agent goes on by handing off to itself.
  */
 
-import { type Dispatch, encodeRound, type MessagePart, markPrivateParts } from "@triad/protocol";
+import {
+  type Dispatch,
+  encodeRound,
+  kindOf,
+  type MessagePart,
+  markPrivateParts,
+} from "@triad/protocol";
 import { createRefusalResult } from "../authoring/guardrails.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
 import {
@@ -16,7 +22,7 @@ import { loadOwnTools, omitPageTools } from "./agent-tools.ts";
 import { runInputGuardrails } from "./input-guardrails.ts";
 import { type RoundResult, runRound } from "./round.ts";
 import type { RoundContext } from "./round-context.ts";
-import { createTriadMessage } from "./round-messages.ts";
+import { createTriadMessage, restoreOwnMessage } from "./round-messages.ts";
 import { describeLostMcpSessions } from "./server-notes.ts";
 
 export async function runAgentStep(context: RoundContext): Promise<StepResult> {
@@ -30,6 +36,13 @@ export async function runAgentStep(context: RoundContext): Promise<StepResult> {
   const verdict = await runInputGuardrails(agent, turn as LoopTurn, dispatch, context.loadHistory);
   if (typeof verdict === "string") return createRefusalResult(verdict);
   if (verdict !== undefined) return commitNote({ type: "checked", text: verdict.text });
+
+  // A round that has asked its model must find its records again.
+  const hasAsked = dispatch.effects?.some(
+    ({ outcome, ...effect }) => kindOf(effect) === "model" && outcome.kind === "returned",
+  );
+  const restored = hasAsked ? undefined : restoreOwnMessage(await context.loadHistory(), dispatch);
+  if (restored !== undefined) return commit({ messages: restored, next: { kind: "summary" } });
 
   const tools = await loadOwnTools(agent, turn);
   const lostSessions = describeLostMcpSessions(context.getServers());

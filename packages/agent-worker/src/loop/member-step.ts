@@ -2,6 +2,7 @@
  * The members of an ensemble share one step, and must not see each other's rounds. So each makes
  * all its rounds in that step, keeps their messages in memory, and commits only its answer.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import {
   type ConversationMessage,
@@ -24,6 +25,7 @@ import { hasHooks } from "./hooks.ts";
 import { runInputGuardrails } from "./input-guardrails.ts";
 import { runRound } from "./round.ts";
 import type { RoundContext } from "./round-context.ts";
+import { restoreOwnMessage } from "./round-messages.ts";
 
 export interface MemberPorts {
   readonly journal: Pick<EffectJournal, "unreached">;
@@ -50,7 +52,13 @@ export async function runMemberStep(
     return runReleasedMemberStep(turn, agent, context.team, tools);
 
   // A summary of the conversation could not be committed, so each message would pay for a new one.
-  let history = keepNewestEntries(await context.loadHistory(), generation.contextTokens / 2);
+  let history = keepNewestEntries(
+    await context.loadHistory(),
+    dispatch.task,
+    generation.contextTokens / 2,
+  );
+  const restored = restoreOwnMessage(history, dispatch);
+  if (restored !== undefined) history = appendRound(history, restored, dispatch);
   let changedFacts: FactsDelta = {};
   let rounds = 0;
   for (let memberRound = 0; ; memberRound++) {
@@ -87,8 +95,8 @@ function toMember(agent: AgentDefinition, log: Turn["log"]): AgentDefinition {
   return withoutHooks;
 }
 
-/** The summary stays in any case. */
-function keepNewestEntries(history: History, tokensMax: number): History {
+/** The summary stays in any case. So do the task's message, and the answers that it must join. */
+function keepNewestEntries(history: History, ownTask: string, tokensMax: number): History {
   const dropped = countOverflow(
     history.entries.map(({ seq, tokens }) => ({
       seq,
@@ -97,7 +105,10 @@ function keepNewestEntries(history: History, tokensMax: number): History {
     tokensMax,
   );
   const entries = history.entries.filter(
-    ({ seq }, i) => i >= dropped || seq === history.summary?.seq,
+    ({ seq, task, type }, i) =>
+      i >= dropped ||
+      seq === history.summary?.seq ||
+      (task === ownTask && (type === "opened" || type === "step")),
   );
   return { ...history, entries, isCut: history.isCut || dropped > 0 };
 }

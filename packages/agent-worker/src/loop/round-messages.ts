@@ -138,6 +138,25 @@ export function createSummaryMessages(
   ];
 }
 
+/**
+ * While this task waited, the summary of another one may have covered its message. Returns that
+ * summary again, with this task's message. Undefined if the history has the message.
+ */
+export function restoreOwnMessage(
+  history: History,
+  dispatch: Dispatch,
+): ConversationMessage[] | undefined {
+  const { summary, entries } = history;
+  const { task, agent, files } = dispatch;
+  if (summary === undefined || summary.task === task) return undefined;
+  if (entries.some((entry) => entry.type === "opened" && entry.task === task)) return undefined;
+  const { seq, task: _task, files: _files, rounds: _rounds, ...part } = summary;
+  const { memoryOf } = entries.find((entry) => entry.seq === seq)?.messages.at(-1) ?? {};
+  const request = getTaskInput(history, dispatch);
+  const message = createTriadMessage(agent, { ...part, request, ...(files && { files }) });
+  return [memoryOf === undefined ? message : { ...message, memoryOf }];
+}
+
 /** What the request has omitted because the whole one was refused. */
 export function createLeftOutPart({
   less: omitted,

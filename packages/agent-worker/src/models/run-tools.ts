@@ -12,7 +12,12 @@ import { ToolRefused } from "../tools/approval.ts";
 import { callInBrowser } from "../tools/browser-call.ts";
 import { asJson, toJsonWithBytes } from "../tools/json-value.ts";
 import { ModelOutput } from "../tools/model-output.ts";
-import { addNote, type CallChanges, describeChanges } from "../tools/result-notes.ts";
+import {
+  addNote,
+  type CallChanges,
+  collectChanges,
+  describeChanges,
+} from "../tools/result-notes.ts";
 import { callTool, endsStep, type ToolPorts, type ToolUse } from "../tools/tool-call.ts";
 import { parseToolInput } from "../tools/tool-input.ts";
 
@@ -80,12 +85,7 @@ async function runTool(
       onDoubt,
       getMessages,
       modelOutput: tool.toModelOutput && new ModelOutput(tool, toolCallId),
-      onChanged(changed) {
-        changes.changedInput = changed;
-      },
-      onReused() {
-        changes.isReused = true;
-      },
+      ...collectChanges(changes),
       ...(getEffectId && { id: getEffectId(toolCallId) }),
     };
     const running = isPageTool(tool) ? callInBrowser(use, ports) : callTool(use, ports);

@@ -213,7 +213,8 @@ export class AgentPool implements ThreadEvents, EffectRecorder {
    * without firing the signal.
    */
   async record(command: EffectCommand, bytes: number, isApart?: boolean): Promise<CommandResult> {
-    if (command.type === "CallPaid") return this.options.sink.record(command, bytes);
+    if (command.type === "CallPaid" || command.type === "ToolEnded")
+      return this.options.sink.record(command, bytes);
     const { fence } = command;
     const step = this.steps.get(fence);
     if (step === undefined || step.phase !== "running" || step.aborted)

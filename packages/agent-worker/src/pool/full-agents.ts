@@ -34,7 +34,7 @@ export class FullAgents {
       if (this.waiting.get(step) === command.n) this.waiting.delete(step);
       return;
     }
-    if (command.type === "CallPaid" || effectKind(command).operation !== "chat") return;
+    if (command.type !== "EffectIntended" || effectKind(command).operation !== "chat") return;
     this.waiting.set(step, command.n);
     const own = [...held.values()].filter(({ dispatch }) => dispatch.agent === agent);
     const waiting = own.filter((other) => this.waiting.has(other)).length;

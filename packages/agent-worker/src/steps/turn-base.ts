@@ -14,8 +14,9 @@ import type { AgentDefinition } from "../authoring/define.ts";
 import type { AskOptions, EffectOptions, WaitForOptions } from "../authoring/turn.ts";
 import type { AgentTriple } from "../core/index.ts";
 import { DerivedRandomness } from "../effects/derived-randomness.ts";
-import type { JournalPorts } from "../effects/effect-call.ts";
+import type { EffectCall, JournalPorts } from "../effects/effect-call.ts";
 import { EffectJournal } from "../effects/effect-journal.ts";
+import { enclosingTool } from "../effects/enclosing-tool.ts";
 import { drawnSoFar } from "../effects/guesses/randomness.ts";
 import type { StepBegin } from "../effects/guesses/transient-values.ts";
 import { OutageWaits } from "../effects/outages.ts";
@@ -221,6 +222,7 @@ export abstract class TurnBase {
       begin,
       halt,
       outages: this.outages,
+      throwsRecordedErrors: getDefaults(this.definition).throwsRecordedErrors,
       nowMs: () => surroundings.nowMs(),
       readBody: (body) => surroundings.memory.readBody(body),
       warn: (message) => this.log.warn(message),
@@ -270,20 +272,19 @@ export abstract class TurnBase {
     const { onDoubt = "sameKey", id, certain, undo, limits, readOnly } = options;
     const place =
       limits === undefined ? undefined : createCallLimiter(name, limits, this.linePorts);
-    return (await this.effects.run(
-      {
-        kind: "effect",
-        name,
-        input,
-        onDoubt,
-        certain,
-        undo,
-        place,
-        readOnly,
-        ...(id === undefined ? {} : { id }),
-      },
-      run,
-    )) as T;
+    const call: EffectCall = {
+      kind: "effect",
+      name,
+      input,
+      onDoubt,
+      certain,
+      undo,
+      place,
+      readOnly,
+      ...(id === undefined ? {} : { id }),
+    };
+    const inTool = enclosingTool.getStore()?.applyRules(call, options.onDoubt !== undefined);
+    return (await this.effects.run(inTool ?? call, run)) as T;
   }
 
   now(): number {

@@ -6,7 +6,7 @@
 import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import type { LanguageModelV4, LanguageModelV4GenerateResult } from "@ai-sdk/provider";
-import { type Dispatch, getDefaults, type Json, spaceOf, TriadError } from "@triad/protocol";
+import { type Dispatch, getDefaults, spaceOf, TriadError } from "@triad/protocol";
 import type { Logger } from "pino";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { getModelLabel } from "../authoring/model-label.ts";
@@ -58,7 +58,12 @@ import { asJson } from "../tools/json-value.ts";
 import { ModelOutput } from "../tools/model-output.ts";
 import { createCallObserver, reportInvalidCalls } from "../tools/observe-call.ts";
 import type { ResultFilePorts } from "../tools/result-files.ts";
-import { addNote, type CallChanges, describeChanges } from "../tools/result-notes.ts";
+import {
+  addNote,
+  type CallChanges,
+  collectChanges,
+  describeChanges,
+} from "../tools/result-notes.ts";
 import { callTool, endsStep, type ToolUse } from "../tools/tool-call.ts";
 import { ToolFacts } from "../tools/tool-facts.ts";
 import { parseToolInput } from "../tools/tool-input.ts";
@@ -113,7 +118,11 @@ export class TurnModels {
     this.ports = ports;
     this.clock = new ModelClock(() => ports.nowMs());
     this.equalCalls = new EqualCalls(ports.dispatch, ports.reader);
-    this.toolFacts = new ToolFacts(() => ports.stepTurn.facts);
+    this.toolFacts = new ToolFacts({
+      readFacts: () => ports.stepTurn.facts,
+      mergesFacts: getDefaults(ports.definition).mergesFacts,
+      warn: (message) => ports.log().warn(message),
+    });
   }
 
   get usage(): Spent {
@@ -266,13 +275,7 @@ export class TurnModels {
       const call: CallChanges & { modelOutput?: ModelOutput } =
         tool.toModelOutput === undefined ? {} : { modelOutput: new ModelOutput(tool, toolCallId) };
       calls.set(toolCallId, call); // Some models use an id again.
-      const onChanged = (changed: Json): void => {
-        call.changedInput = changed;
-      };
-      const onReused = (): void => {
-        call.isReused = true;
-      };
-      return this.use({ name, tool, input, toolCallId, options, onChanged, onReused, ...call });
+      return this.use({ name, tool, input, toolCallId, options, ...collectChanges(call), ...call });
     };
     const toModelOutput = (end: unknown): unknown => {
       // Mastra passes the result itself.
@@ -319,6 +322,7 @@ export class TurnModels {
       storeResultFile: this.ports.storeResultFile,
       storesToolPictures: getDefaults(definition).storesToolPictures,
       retriesUnansweredTool: getDefaults(definition).retriesUnansweredTool,
+      repeatsApprovedCall: getDefaults(definition).repeatsApprovedCall,
       stepTurn: ports.stepTurn,
       wholeFile: ports.wholeFile,
       files: ports.files,

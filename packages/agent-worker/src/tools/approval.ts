@@ -14,6 +14,7 @@ import type { Checked } from "../authoring/answer-schema.ts";
 import type { LoopTurn } from "../authoring/loop-turn.ts";
 import type { Tool, Turn } from "../authoring/turn.ts";
 import type { StepJournal } from "../effects/effect-call.ts";
+import { ASK_AGAIN } from "../effects/effect-call.ts";
 import { truncateToBytes } from "../effects/effect-input.ts";
 import { askUntilFits } from "./ask-person.ts";
 import { digestCall } from "./equal-calls.ts";
@@ -49,10 +50,15 @@ export class ToolRefused extends Error {
   override readonly name = "ToolRefused";
 }
 
-/** Returns the call as the person allowed it. @throws ToolRefused */
+/**
+ * Returns the call as the person allowed it.
+ * @param isRepeat the call has been tried. This question is then no part of the tool's call
+ * @throws ToolRefused
+ */
 export async function requestApproval<T extends WantedCall>(
   use: T,
   { effects, stepTurn }: QuestionPorts,
+  isRepeat = false,
 ): Promise<T> {
   const turn = stepTurn as LoopTurn;
   const { name, input, known = input, toolCallId, id } = use;
@@ -67,7 +73,7 @@ export async function requestApproval<T extends WantedCall>(
     ...(id === undefined ? {} : { id }),
     kind: "approval" as const,
     approves: { name, arguments: truncateToBytes(text, limits.INPUT_SHOWN_BYTES_MAX) },
-    toolCall: toolCallId,
+    ...(isRepeat ? { name: ASK_AGAIN } : { toolCall: toolCallId }),
     equality: { digest: digestCall(name, known) },
     answer: {
       choices: CHOICES,
@@ -83,6 +89,26 @@ export async function requestApproval<T extends WantedCall>(
     (given) => readDecision(given, use, turn),
     effects,
   )) as T;
+}
+
+/**
+ * Asks whether a call that may have happened is tried again. It keeps its key, so nobody can change
+ * its arguments.
+ * @throws ToolRefused
+ */
+export async function requestAnotherTry(
+  { onChanged: _, ...use }: WantedCall,
+  id: string,
+  ports: QuestionPorts,
+): Promise<void> {
+  try {
+    await requestApproval({ ...use, id }, ports, true);
+  } catch (error) {
+    if (!(error instanceof ToolRefused)) throw error;
+    throw new ToolRefused(
+      `The outcome is unknown. The call may have happened. It was not tried again, because ${error.message}`,
+    );
+  }
 }
 
 /**

@@ -38,7 +38,7 @@ export async function askUntilFits(
   about: Pick<
     EffectCall,
     "kind" | "id" | "answer" | "toolCall" | "approves" | "equality" | "isExact" | "sharing"
-  >,
+  > & { readonly name?: string },
   read: (given: unknown) => Promise<Checked>,
   journal: StepJournal,
 ): Promise<unknown> {

@@ -2,12 +2,14 @@
  * `once`: finds the result of an equal call in the same task. This start knows its step's own
  * calls, and the cluster knows all others (rules/state/tasks/equal-calls.ts).
  */
+
 import { hash } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
+import type { StepReply } from "@triad/protocol";
 import { type Dispatch, encodeCanonical } from "@triad/protocol";
 import { textToValue } from "../authoring/results/stored-value.ts";
 import { callMarks, markPrivate } from "../effects/call-marks.ts";
-import type { StepJournal } from "../effects/effect-call.ts";
+import type { EffectCall, StepJournal } from "../effects/effect-call.ts";
 import type { TranscriptReader } from "../ports.ts";
 import { asJson } from "./json-value.ts";
 import type { ModelOutput } from "./model-output.ts";
@@ -54,7 +56,7 @@ export class EqualCalls {
 
   /** The cluster's reply is recorded, so that each replay goes the same way. */
   async find(
-    name: string,
+    { name, undo }: Pick<EffectCall, "name" | "undo">,
     digest: string,
     effects: StepJournal,
     signal: AbortSignal,
@@ -65,6 +67,14 @@ export class EqualCalls {
       id: digest,
       input: { tool: name },
       onDoubt: "sameKey",
+      // If the task that has made the call fails, this record takes over its undo.
+      ...(undo && {
+        equality: { digest },
+        undo(found: EarlierResult | undefined, key: string): unknown {
+          if (found === undefined) throw new Error(`the result of "${name}" is not known here`);
+          return undo(found.result as never, key);
+        },
+      }),
     } as const;
     const earlier =
       this.results.get(digest) ??
@@ -75,23 +85,48 @@ export class EqualCalls {
     return earlier;
   }
 
+  /** Whether the equal call that stood in the way has ended without a result. This is recorded too. */
+  async isFree(
+    name: string,
+    digest: string,
+    effects: StepJournal,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const check = {
+      kind: "note",
+      name: "once again",
+      id: digest,
+      input: { tool: name },
+      onDoubt: "sameKey",
+    } as const;
+    const isFree = await effects.run(check, async () => {
+      const reply = await this.awaitOtherSteps(digest, signal);
+      return reply.kind === "memory" && (reply.isFree === true || reply.outcome !== undefined);
+    });
+    return isFree === true;
+  }
+
   /** Waits while another step is making the call. */
+  private async awaitOtherSteps(digest: string, signal: AbortSignal): Promise<StepReply> {
+    const { task, step, member } = this.dispatch;
+    for (;;) {
+      const reply = await this.reader.ask({
+        kind: "readMemory",
+        task,
+        before: 0,
+        most: 0,
+        equalCall: { digest, step, member },
+      });
+      if (reply.kind !== "memory" || !reply.isRunning) return reply;
+      await pause(POLL_MS, undefined, { signal });
+    }
+  }
+
   private async askCluster(
     digest: string,
     signal: AbortSignal,
   ): Promise<EarlierResult | undefined> {
-    const { task, step, member } = this.dispatch;
-    const reply = await this.reader.ask({
-      kind: "readMemory",
-      task,
-      before: 0,
-      most: 0,
-      equalCall: { digest, step, member },
-    });
-    if (reply.kind === "memory" && reply.isRunning) {
-      await pause(POLL_MS, undefined, { signal });
-      return this.askCluster(digest, signal);
-    }
+    const reply = await this.awaitOtherSteps(digest, signal);
     if (reply.kind !== "memory" || reply.outcome?.kind !== "returned") return undefined;
     const { value, body, modelOutput, isPrivate = false } = reply.outcome;
     const result = textToValue(body === undefined ? value : await this.reader.readBody(body));

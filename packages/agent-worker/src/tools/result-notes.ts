@@ -6,16 +6,49 @@ export interface CallChanges {
   changedInput?: Json;
   /** The result is that of an earlier call. */
   isReused?: true;
+  /** A parallel call has changed these facts too, and one change is lost. */
+  lostFacts?: readonly string[];
 }
 
 const REUSED =
   "The same call has already been made in this task, so it was not made again. This is its earlier result.";
 
 /** A model that does not learn of a change reports what it had asked for. */
-export function describeChanges({ changedInput, isReused }: CallChanges): string | undefined {
-  if (changedInput === undefined) return isReused && REUSED;
-  const changed = `A person changed the arguments. The tool was called with ${JSON.stringify(changedInput)}.`;
-  return isReused ? `${changed} ${REUSED}` : changed;
+export function describeChanges({
+  changedInput,
+  isReused,
+  lostFacts,
+}: CallChanges): string | undefined {
+  const sentences: string[] = [];
+  if (changedInput !== undefined)
+    sentences.push(
+      `A person changed the arguments. The tool was called with ${JSON.stringify(changedInput)}.`,
+    );
+  if (isReused) sentences.push(REUSED);
+  if (lostFacts !== undefined)
+    sentences.push(
+      `This call has run. A parallel call has changed the same facts, and the changes could not be joined. Only the change of the later call is kept: ${lostFacts.join(", ")}.`,
+    );
+  return sentences.length === 0 ? undefined : sentences.join(" ");
+}
+
+/** The callbacks by which a call reports its changes. */
+export function collectChanges(changes: CallChanges): {
+  onChanged(input: Json): void;
+  onReused(): void;
+  onFactsLost(names: readonly string[]): void;
+} {
+  return {
+    onChanged(input) {
+      changes.changedInput = input;
+    },
+    onReused() {
+      changes.isReused = true;
+    },
+    onFactsLost(names) {
+      changes.lostFacts = names;
+    },
+  };
 }
 
 /** Adds the note to a result in the form that `toModelOutput` returns. */

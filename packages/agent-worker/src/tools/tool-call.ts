@@ -5,6 +5,7 @@
  * Errors of the journal are not errors of the tool: they end the step and are not reported to the
  * model.
  */
+
 import { isErrorCode, messageOf, type OnDoubt, TOOL_PREFIX, TriadError } from "@triad/protocol";
 import type { ModelMessage } from "ai";
 import { DROPPED_RESULT, isResult } from "../authoring/results/step-result.ts";
@@ -12,25 +13,26 @@ import { checkToolOptions } from "../authoring/tool-fields.ts";
 import type { Tool, ToolCallOptions, Turn } from "../authoring/turn.ts";
 import { callMarks, createMarks } from "../effects/call-marks.ts";
 import { ALREADY_BEGUN, type EffectCall, type StepJournal } from "../effects/effect-call.ts";
-import { enclosingTool } from "../effects/enclosing-tool.ts";
 import { isServerCall } from "../effects/outages.ts";
-import { requestApproval, type WantedCall } from "./approval.ts";
+import { errorToRecord } from "../effects/thrown-error.ts";
+import { requestAnotherTry, requestApproval, type WantedCall } from "./approval.ts";
 import { createCallLimiter, type LinePorts } from "./call-limits.ts";
 import { digestCall, type EqualCalls } from "./equal-calls.ts";
-import { asJson } from "./json-value.ts";
 import type { ModelOutput } from "./model-output.ts";
 import type { CallObserver } from "./observe-call.ts";
 import { type ResultFilePorts, storeResultFiles } from "./result-files.ts";
 import type { CallFacts, ToolFacts } from "./tool-facts.ts";
 import { askOnce, findToolQuestion, type GivenAnswer, runUntilQuestion } from "./tool-question.ts";
 import { explainUnknownOutcome, judgeError, runWithin } from "./tool-timeout.ts";
+import { createToolEnd, runUnrecorded } from "./unrecorded-call.ts";
 
 export interface ToolPorts extends LinePorts, ResultFilePorts {
   readonly effects: StepJournal;
   readonly toolFacts: ToolFacts;
   readonly equalCalls: EqualCalls;
-  /** The team's default. */
+  /** The team's defaults. */
   readonly retriesUnansweredTool: boolean;
+  readonly repeatsApprovedCall: boolean;
   readonly stepTurn: Turn;
   readonly observeCall: CallObserver;
   warn(message: string): void;
@@ -47,6 +49,10 @@ export interface ToolUse extends WantedCall {
   readonly modelOutput?: ModelOutput | undefined;
   /** Called if the result is that of an earlier call, to tell the model. */
   readonly onReused?: () => void;
+  /** Called if a parallel call has changed these facts too, and one change is lost. */
+  readonly onFactsLost?: (names: readonly string[]) => void;
+  /** A person has approved this call. */
+  readonly isApproved?: true;
 }
 
 /**
@@ -76,13 +82,21 @@ async function callMarked(wanted: ToolUse, ports: ToolPorts): Promise<unknown> {
       `the tool "${name}" has \`${ofEffects}\`, but with \`effect: false\` its calls are not recorded; remove one of them`,
     );
   // Taken now, so that the tool gets the same facts after an approval.
-  const facts = ports.toolFacts.next();
+  const facts = ports.toolFacts.next({ name, input: wanted.input, onLost: wanted.onFactsLost });
   if (tool.once === true) return callOnce(wanted, facts, ports);
   return makeCall(await approveIfNeeded(wanted, ports), facts, ports);
 }
 
 async function approveIfNeeded(wanted: ToolUse, ports: ToolPorts): Promise<ToolUse> {
-  return (await needsApproval(wanted, ports)) ? requestApproval(wanted, ports) : wanted;
+  if (!(await needsApproval(wanted, ports))) return wanted;
+  return { ...(await requestApproval(wanted, ports)), isApproved: true };
+}
+
+/** One yes allows one try, unless the author has said that a repeat is safe. */
+function createSecondApproval(use: ToolUse, ports: ToolPorts): EffectCall["approveAgain"] {
+  const { tool, onDoubt = tool.onDoubt, isApproved } = use;
+  const mayRepeat = ports.repeatsApprovedCall || onDoubt !== undefined || tool.readOnly === true;
+  return isApproved && !mayRepeat ? (id) => requestAnotherTry(use, id, ports) : undefined;
 }
 
 const digestUse = ({ name, input, known = input }: ToolUse): string => digestCall(name, known);
@@ -95,10 +109,12 @@ function callOnce(wanted: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<
   const { equalCalls, effects } = ports;
   const reuseOr = (stage: string, use: ToolUse, work: () => Promise<unknown>): Promise<unknown> =>
     equalCalls.enqueue(`${stage} ${digestUse(use)}`, async () => {
-      const earlier = await equalCalls.find(use.name, digestUse(use), effects, ports.signal());
+      const sought = { name: use.name, undo: createUndo(use.tool, ports.stepTurn) };
+      const earlier = await equalCalls.find(sought, digestUse(use), effects, ports.signal());
       if (earlier === undefined) return work();
       if (earlier.modelOutput !== undefined) use.modelOutput?.restore(earlier.modelOutput);
       use.onReused?.();
+      effects.endTool?.(use.toolCallId, () => createToolEnd(earlier.result));
       return earlier.result;
     });
   const call = (use: ToolUse): Promise<unknown> =>
@@ -106,8 +122,12 @@ function callOnce(wanted: ToolUse, facts: CallFacts, ports: ToolPorts): Promise<
       const result = await makeCall(use, facts, ports);
       equalCalls.keep(digestUse(use), result, use.modelOutput?.record);
       return result;
-    }).catch((error: unknown) => {
+    }).catch(async (error: unknown) => {
       if (messageOf(error) !== ALREADY_BEGUN) throw error;
+      // A step that began at level 5 has gone on after this error, and its replay must too.
+      const { mayRetry } = error as { readonly mayRetry?: boolean };
+      if (mayRetry && (await equalCalls.isFree(use.name, digestUse(use), effects, ports.signal())))
+        return call(use);
       return reuseOr("call", use, () => Promise.reject(error));
     });
   if (!wanted.tool.needsApproval) return call(wanted);
@@ -146,15 +166,20 @@ async function makeCall(use: ToolUse, facts: CallFacts, ports: ToolPorts): Promi
     return ports.effects.aroundTool?.(use, given, run) ?? run();
   };
   if (tool.effect !== false) return callAsEffect(use, call, facts, ports);
-  const enclosing = {
-    name,
-    input: asJson(known),
-    toolCallId,
-    digest: tool.needsApproval ? digestUse(use) : undefined,
-  };
-  const result = await enclosingTool.run(enclosingTool.getStore() ?? enclosing, () => call(""));
-  facts.keep(facts.changes() ?? {});
-  return result;
+  try {
+    const result = await runUnrecorded(use, () => call(""), {
+      reportsDoubt: !ports.retriesUnansweredTool && tool.readOnly !== true,
+      approveAgain: createSecondApproval(use, ports),
+      endsStep: (error) => endsStep(error, ports),
+    });
+    facts.keep(facts.changes() ?? {});
+    ports.effects.endTool?.(toolCallId, () => createToolEnd(result));
+    return result;
+  } catch (error) {
+    if (!ports.signal().aborted)
+      ports.effects.endTool?.(toolCallId, () => ({ kind: "threw", error: errorToRecord(error) }));
+    throw error;
+  }
 }
 
 /** The second argument of `execute` and `needsApproval`. */
@@ -208,6 +233,7 @@ async function callAsEffect(
       toolCall: toolCallId,
       certain: (error: unknown) => judgeError(tool, error),
       isSingleTry,
+      approveAgain: isSingleTry ? createSecondApproval(use, ports) : undefined,
       equality,
       // For the question whether a call in doubt has happened.
       ...(tool.answeredBy !== undefined && { answer: { answeredBy: "staff" as const } }),

@@ -1,15 +1,12 @@
 /** A tool's own time limit, and the error of a call that got no answer. */
+
 import type { Tool } from "../authoring/turn.ts";
 import { createCallController } from "../effects/call-controller.ts";
-import { isUncertain } from "../effects/uncertain-outcome.ts";
+import { isUncertain, OutcomeUnknown } from "../effects/uncertain-outcome.ts";
 import { hasEndedWithQuestion } from "./tool-question.ts";
 
 class ToolTimeout extends Error {
   override readonly name = "TimeoutError";
-}
-
-class OutcomeUnknown extends Error {
-  override readonly name = "OutcomeUnknown";
 }
 
 /** The tool may ignore its signal and go on. Its late result or error then counts for nothing. */
@@ -34,18 +31,12 @@ export async function runWithin(
   }
 }
 
-/** As the tool's `certain`, which knows nothing of the errors of this file. */
+/** As the tool's `certain`, which knows nothing of our time limit. */
 export function judgeError(tool: Tool, error: unknown): boolean | undefined {
-  return error instanceof ToolTimeout || error instanceof OutcomeUnknown
-    ? false
-    : tool.certain?.(error);
+  return error instanceof ToolTimeout ? false : tool.certain?.(error);
 }
 
-/** A model that takes the call for failed would make it again. */
 export function explainUnknownOutcome(tool: Tool, error: unknown): unknown {
   if (!isUncertain({ certain: (thrown) => judgeError(tool, thrown) }, error)) return error;
-  return new OutcomeUnknown(
-    "The outcome is unknown. The call got no answer, and may have happened",
-    { cause: error },
-  );
+  return new OutcomeUnknown(error);
 }

@@ -39,7 +39,7 @@ export class MemoryJournal implements EffectRecorder {
   }
 
   get said(): readonly string[] {
-    const words = { EffectIntended: "intend", CallPaid: "paid" };
+    const words = { EffectIntended: "intend", CallPaid: "paid", ToolEnded: "tool ended" };
     return this.commands.map(
       (command) =>
         `${command.type === "EffectDone" ? command.outcome.kind : words[command.type]} ${command.n}`,

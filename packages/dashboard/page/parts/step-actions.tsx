@@ -25,10 +25,20 @@ const STATES = {
   again: ["warn", "will be called again"],
 } as const;
 
-function stateOf(
-  action: StepAction,
-): (typeof STATES)[keyof typeof STATES] | readonly ["off", string] {
+type StateBadge = readonly [tone: "run" | "ok" | "bad" | "warn" | "off", words: string];
+
+/** The states of a whole call that its last record does not show. */
+const CALL_STATES: Readonly<Record<string, StateBadge>> = {
+  refused: ["off", "not called"],
+  unknown: ["warn", "outcome unknown"],
+  undoing: ["warn", "being undone"],
+  undone: ["off", "undone"],
+};
+
+function stateOf(action: StepAction): StateBadge {
   if (!("effect" in action)) return STATES.failed;
+  const ofCall = CALL_STATES[action.effect.callState ?? ""];
+  if (ofCall !== undefined && action.effect.state !== "waiting") return ofCall;
   return action.effect.state === "waiting" && effectKind(action.effect).endedBy === "time"
     ? ["off", isSignalWait(action.effect) ? "waits" : "sleeps"]
     : STATES[action.effect.state];

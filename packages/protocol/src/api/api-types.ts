@@ -372,6 +372,8 @@ export interface EffectView {
   readonly kind?: "model" | "embedding" | "comparison" | "tool" | "effect" | "question" | "approval" | "sleep" | "agent" | "message" | "poll" | "listing" | "note" | "browser" | "data";
   /** `running`: begun, without an outcome yet. `waiting`: a person is asked. `again`: it will be called again. */
   readonly state: "running" | "done" | "failed" | "waiting" | "again";
+  /** For the last record of a call: the state of the whole call. Today it is one of waiting, running, done, failed, refused, unknown, undoing, undone. */
+  readonly callState?: string;
   /** The latest attempt that called it. */
   readonly attempt: number;
   /** The beginning of its input, as JSON text. A long input of a model call lacks the middle of its texts instead. */
@@ -1762,6 +1764,8 @@ export interface WaitingView {
     /** ISO 8601, by the leader's clock. */
     readonly at: string;
     readonly state: "done" | "waiting" | "unknown";
+    /** Its undo has not ended yet. */
+    readonly isBeingUndone?: true;
     /** Its beginning, as JSON text. */
     readonly result?: string;
   })[];

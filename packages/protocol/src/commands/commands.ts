@@ -82,6 +82,7 @@ import {
   stageTeam,
   workerLost,
 } from "./team-commands.ts";
+import { toolEnded } from "./tool-ended.ts";
 import { forgetUploads, forgetUser, setUserFacts } from "./user-memory.ts";
 
 const inline = text(limits.INLINE_BODY_BYTES_MAX);
@@ -514,6 +515,7 @@ export const commandSchema = z.discriminatedUnion("type", [
   effectIntended,
   effectDone,
   callPaid,
+  toolEnded,
   effectResolved,
   sendSignal,
   removeSignals,

@@ -79,6 +79,8 @@ export const memoryPage = z.object({
   outcome: optional(outcomeSchema),
   /** For `equalCall`, if another step is making such a call. */
   isRunning: optional(z.literal(true)),
+  /** For `equalCall`, if no such call stands in the way of a new one. */
+  isFree: optional(z.literal(true)),
   /** For `taskEnd`. */
   hasEnded: optional(z.boolean()),
   lessons: optional(list(nearLessonsSchema, limits.COMPARED_AGENTS_MAX)),

@@ -123,6 +123,10 @@ const found = {
   round: optional(whole),
   /** The idempotency key, if it is that of an earlier call. From feature level 5. */
   key: optional(text(64)),
+  /** Another record of the same call has its undo. */
+  isUndoneElsewhere: optional(z.literal(true)),
+  /** The cluster knows that its tool has returned (ToolEnded). */
+  hasToolEnd: optional(z.literal(true)),
   /** The task that the effect opened for another agent. */
   call: optional(id),
 };

@@ -176,6 +176,20 @@ const ROWS = {
     "0.7": [true, "deleting a chat removes no [signal](signals.md)"],
     without: [false, "it removes those for which the chat has waited, also for other users"],
   }),
+  throwsRecordedErrors: defineRow({
+    "0.7": [
+      true,
+      "a failed effect throws [the same plain error](effects.md#catch-an-error) in the first start and in a replay",
+    ],
+    without: [false, "the first start gets the original error, so `instanceof` works only there"],
+  }),
+  mergesFacts: defineRow({
+    "0.7": [
+      true,
+      "[parallel changes of a fact](tools.md#parallel-changes-of-a-fact) are merged, or the model is told that they could not be",
+    ],
+    without: [false, "the later change wins, and only the log warns"],
+  }),
   repeatsApprovedCall: defineRow({
     "0.7": [
       false,

@@ -2,6 +2,7 @@
  * Lists a step's effects and its failed attempts for display. They come from the journal, which the
  * state keeps as long as the task. Only whole texts are read from the body store.
  */
+
 import {
   type AttemptView,
   bodyHead,
@@ -19,6 +20,7 @@ import { iso } from "../../iso-time.ts";
 import type { HistoryReader } from "../../ports.ts";
 import type { EffectRecord, FailureRecord, TaskRecord } from "../../rules/state/records/records.ts";
 import { journalsOf } from "../../rules/state/store/check-state.ts";
+import { readCalls } from "../../rules/state/tasks/call-states.ts";
 import { calledView } from "./called-tasks.ts";
 import { Pace } from "./pace.ts";
 import { requestView } from "./request-view.ts";
@@ -64,7 +66,10 @@ export async function stepWork(
     Array.from({ length: membersOf(task) }, (_, member) => ({ n, member })),
   );
   for (const { n, member } of places) {
+    const calls = readCalls(history, task, n, member);
+    const callStates = new Map(calls.map(({ effect, state }) => [effect.n, state]));
     for (const effect of history.effects(task.id, n, member)) {
+      const callState = callStates.get(effect.n);
       const view = {
         ...(await effectView(effect, member, room, readBody)),
         ...(n === CHECK_STEP ? { inCheck: true as const } : {}),
@@ -75,6 +80,7 @@ export async function stepWork(
       effects.push({
         ...view,
         ...(request && { request }),
+        ...(callState && { callState }),
         ...(isOver && view.state === "waiting" ? { state: "running" } : {}),
         ...calledView(history, effect),
       });

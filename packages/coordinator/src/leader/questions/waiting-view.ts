@@ -15,8 +15,8 @@ export function warnOfEarlierCalls({
 }: EffectRecord): string | undefined {
   if (earlierCalls === undefined)
     return isAskedTwice && "Another task of this conversation has asked for the same call.";
-  const lines = earlierCalls.map(({ at, state, result }) => {
-    const line = `- ${iso(at)}: ${describeState(state)}`;
+  const lines = earlierCalls.map(({ at, state, isBeingUndone, result }) => {
+    const line = `- ${iso(at)}: ${describeState(isBeingUndone ? "undoing" : state)}`;
     return result !== undefined ? `${line}, with the result ${result}` : line;
   });
   return ["The same call has already run in this conversation:", ...lines].join("\n");

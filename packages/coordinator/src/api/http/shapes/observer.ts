@@ -2,7 +2,9 @@
  * The shapes of answers for people who look at a cluster: lists, timelines, everything about a
  * step, and live data. See tasks.ts.
  */
+
 import { EFFECT_KINDS, viewReportSchema } from "@triad/protocol";
+import { CALL_STATES } from "@triad/protocol/internal";
 import { z } from "zod";
 import { fileView } from "./files.ts";
 import { facts, json, optional, time, whole } from "./parts.ts";
@@ -173,6 +175,9 @@ export const effectView = z
       .describe(
         "`running`: begun, without an outcome yet. `waiting`: a person is asked. `again`: it will be called again.",
       ),
+    callState: optional(z.string()).describe(
+      `For the last record of a call: the state of the whole call. Today it is one of ${CALL_STATES.join(", ")}.`,
+    ),
     attempt: whole.describe("The latest attempt that called it."),
     input: optional(z.string()).describe(
       "The beginning of its input, as JSON text. A long input of a model call lacks the middle of its texts instead.",

@@ -181,6 +181,7 @@ export const waitingView = z.object({
         task: z.string(),
         at: time,
         state: z.enum(["done", "waiting", "unknown"]),
+        isBeingUndone: optional(z.literal(true)).describe("Its undo has not ended yet."),
         result: optional(z.string()).describe("Its beginning, as JSON text."),
       }),
     ),

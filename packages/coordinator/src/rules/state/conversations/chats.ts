@@ -7,6 +7,7 @@
  * - C3: The places of its tasks go on from the task that it follows. So a task's place is its depth
  *   in the tree.
  */
+
 import {
   type AdoptChat,
   type ChangeChat,
@@ -25,6 +26,7 @@ import type { StateReader } from "../store/state-reader.ts";
 import { dueAfterUse } from "./chat-retention.ts";
 import { chatAt, chatMessageOf, chatOf, chatOfTask, putChat } from "./chat-store.ts";
 import { factBytes, factsAt } from "./facts.ts";
+import { inheritWatchedTasks } from "./told-calls.ts";
 
 const NO_CHAT = refused("TRIAD_CHAT_NOT_FOUND", "There is no such chat.");
 
@@ -129,15 +131,17 @@ export function enterChat(
 }
 
 function branched(
-  { tx }: Application,
+  app: Application,
   empty: ConversationRecord,
   after: NonNullable<ChatPlace["after"]>,
 ): ConversationRecord {
+  const { tx } = app;
   const task = tx.task(after.task);
   const source = task && tx.conversation(task.conversation);
   if (task === undefined || source === undefined)
     throw new Error(`task ${after.task} was not looked at before its branch began`);
   const events = Math.min(after.events, source.events);
+  inheritWatchedTasks(app, source, { ...empty, events, opened: task.place });
   const facts = Object.entries(factsAt(tx, source, events));
   for (const [name, fact] of facts) tx.put(keys.fact(empty.id, name), fact);
   return {

@@ -14,7 +14,9 @@ import type { StateReader } from "../store/state-reader.ts";
 export function waitsForPeople(tx: StateReader, task: TaskRecord | undefined): boolean {
   if (task?.phase !== "open" || task.step === null) return false;
   const { id, step } = task;
-  return step.members.every(({ member, state, awaits }) => {
+  const unfinished = step.members.filter(({ state }) => state !== "finished");
+  if (unfinished.length === 0) return false;
+  return unfinished.every(({ member, state, awaits }) => {
     if (state === "failed" || (state === "parked" && awaits !== true)) return true;
     if (state !== "parked") return false;
     const calls = tx

@@ -92,19 +92,27 @@ export interface EffectRecord {
   readonly earlierCalls?: readonly EarlierCall[];
   /** For an approval: another task had an equal one open when it was asked. */
   readonly isAskedTwice?: true;
+  /** How the tool's call has ended, if this is its last record (tool-ends.ts). From level 6 on. */
+  readonly toolEnd?: EffectOutcome;
+  /** The record that has taken over its undo (shared-calls.ts). From level 6 on. */
+  readonly undoneBy?: EffectAddress;
 }
+
+export type EffectAddress = readonly [task: string, step: number, member: number, n: number];
 
 export interface EarlierCall {
   readonly task: string;
   readonly at: number;
   readonly state: "done" | "waiting" | "unknown";
+  /** Its undo has not ended yet. From level 6 on. */
+  readonly isBeingUndone?: true;
   /** Its beginning, as JSON text. */
   readonly result?: string;
 }
 
 /** The latest equal calls of one user in a conversation, the oldest first. From level 5 on. */
 export interface EqualCallsRecord {
-  readonly calls: readonly (readonly [task: string, step: number, member: number, n: number])[];
+  readonly calls: readonly EffectAddress[];
 }
 
 /** Each piece is a text, or the place of one in an event. */
@@ -187,4 +195,30 @@ export interface FanOutTotals {
  */
 export interface ActingTasksRecord {
   readonly acting: readonly string[];
+}
+
+/** The tasks whose calls may differ from what a conversation was told. From level 6 on. */
+export interface ToldCallsRecord {
+  readonly watched: readonly WatchedTask[];
+}
+
+export interface WatchedTask {
+  readonly task: string;
+  /**
+   * `own`: a task of this conversation. `source`: one of the branch that this one comes from.
+   * `otherVersion`: one that an edit has replaced. `earlierRequest`: one of the same called agent.
+   */
+  readonly origin: "own" | "source" | "otherVersion" | "earlierRequest";
+  /** The conversation's last event before it began to watch. */
+  readonly since: number;
+  /** By the id of a call: the state that the last note gave it. */
+  readonly told: Readonly<Record<string, string>>;
+  /** The branch has some of the notes about this task, but nobody knows which. */
+  readonly isStale?: true;
+  /** The task has ended, and event `seq` has told all. Unless it `isFinal`, it may be retried. */
+  readonly settled?: {
+    readonly seq: number;
+    readonly taskEvents: number;
+    readonly isFinal: boolean;
+  };
 }

@@ -222,6 +222,8 @@ export const keys = {
   equalCalls: (name: string, digest: string): string => `equal/${name} ${digest}/`,
   /** The conversations in which a called agent has acted for a user. */
   actingTasks: (name: string, agent: string): string => `acted/${name} ${agent}/`,
+  /** The id of a conversation follows. */
+  toldCalls: "told/",
   /** Leads from a conversation to its record in one of these lists. */
   listing: (conversation: string, list: string): string =>
     `listed/${conversation}/${list.replaceAll("/", " ")}`,

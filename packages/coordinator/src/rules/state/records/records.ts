@@ -43,6 +43,7 @@ import type {
   JournalRecord,
   SentTextRecord,
   SentUsesRecord,
+  ToldCallsRecord,
 } from "./effect-records.ts";
 import type { FactChange } from "./fact-records.ts";
 import type { FileRecords } from "./file-records.ts";
@@ -259,6 +260,8 @@ export interface TaskRecord extends Labels {
   readonly failedStep?: OpenStep;
   /** From level 2 on: the task will end like this once its work is undone. */
   readonly undoing?: Undoing;
+  /** It was cancelled without an undo. From level 6 on. */
+  readonly keepsWork?: true;
   /** Committed steps, hand-offs among them, and events for clients so far. */
   readonly steps: number;
   /** The most steps that it ever had. After an undo, a retry makes some of them again. */
@@ -460,6 +463,7 @@ export type StateRecord =
   | JournalRecord
   | EqualCallsRecord
   | ActingTasksRecord
+  | ToldCallsRecord
   | FailureRecord
   | StepRecord
   | StepPage

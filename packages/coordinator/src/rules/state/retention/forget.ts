@@ -31,7 +31,7 @@ import { type Application, ok, refused } from "../store/application.ts";
 import { isBeingCancelled } from "../store/cancel-marks.ts";
 import { listEnd, unlistEnd } from "../store/ended-tasks.ts";
 import type { StateReader } from "../store/state-reader.ts";
-import { countMembers } from "../tasks/assignment.ts";
+import { countMembers } from "../tasks/members.ts";
 
 /** The tasks and steps that the command itself looks at, and the records that it changes. */
 const AT_ONCE = 256;

@@ -34,7 +34,8 @@ import { removeJournal } from "../store/journal.ts";
 import { forgetTold } from "../store/outbox.ts";
 import { removeSignals } from "../store/signal-store.ts";
 import { removeIndex } from "../store/step-index.ts";
-import { countMembers, voidOthers } from "../tasks/assignment.ts";
+import { voidOthers } from "../tasks/assignment.ts";
+import { countMembers } from "../tasks/members.ts";
 import { countTask } from "../tasks/task-counts.ts";
 import { forgetCalled, readScope } from "./forget.ts";
 

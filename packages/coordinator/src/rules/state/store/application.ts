@@ -57,6 +57,8 @@ export type StateEvent =
       readonly outcome: "committed" | "failed" | "lost" | "fenced";
       readonly serviceMs: number;
     }
+  /** The task has replaced what another one had set meanwhile. */
+  | { readonly kind: "factsLost"; readonly task: string; readonly names: readonly string[] }
   | { readonly kind: "handoff" }
   | { readonly kind: "refused"; readonly agent: string; readonly refusal: Refusal }
   /** Until level 1. */
@@ -70,7 +72,14 @@ export type StateEvent =
       readonly kind: "journal";
       /** Absent at released feature levels. */
       readonly task?: string;
-      readonly outcome: "intended" | "done" | "failed" | "doubt" | "asked" | "resolved";
+      readonly outcome:
+        | "intended"
+        | "done"
+        | "failed"
+        | "doubt"
+        | "asked"
+        | "resolved"
+        | "toolEnded";
     }
   /** A record refers to these chunks now. Coordinators that lack one fetch it from the others. */
   | { readonly kind: "referred"; readonly chunks: readonly string[] }

@@ -152,6 +152,8 @@ function foundIn(effect: EffectRecord): Omit<JournalEntry, "outcome"> {
     ...(after === undefined ? {} : { after }),
     ...(effect.undo === true && effect.undone !== true ? { undo: true } : {}),
     ...(doubt === undefined || effect.undone === true ? {} : { doubt }),
+    ...((effect.undoneBy ?? effect.isSuperseded) !== undefined && { isUndoneElsewhere: true }),
+    ...(effect.toolEnd?.kind === "returned" && { hasToolEnd: true }),
     ...(round === 0 ? {} : { round }),
     ...(round === 0 && effect.key !== undefined && { key: effect.key }),
     ...(call === undefined ? {} : { call }),

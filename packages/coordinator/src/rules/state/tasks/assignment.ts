@@ -1,8 +1,9 @@
 /** Assigns steps to workers, and takes assignments away. Fences are created only here. */
 
-import { type Assignment, limits, type Requirements, type TaskError } from "@triad/protocol";
+import { type Assignment, limits, type TaskError } from "@triad/protocol";
 import { waitsForMoney } from "../accounts/spaces.ts";
 import { pinStart } from "../conversations/pinned-view.ts";
+import { tellChanges } from "../conversations/told-calls.ts";
 import { pinUserFacts } from "../conversations/user-facts.ts";
 import { variantFor } from "../learning/draws.ts";
 import type { Member, OpenStep, TaskRecord, WorkerRecord } from "../records/records.ts";
@@ -10,48 +11,6 @@ import type { Application } from "../store/application.ts";
 import { isBeingCancelled } from "../store/cancel-marks.ts";
 import { isInCheck } from "../store/check-state.ts";
 import type { StateReader } from "../store/state-reader.ts";
-
-/** A member that waits for its first assignment. */
-export function createMember(member: number, agent: string | null): Member {
-  return {
-    member,
-    agent,
-    state: "waiting",
-    attempt: 1,
-    start: 0,
-    retryAt: 0,
-    alone: false,
-    fence: 0,
-    worker: "",
-    workerToken: 0,
-    assignedAt: 0,
-    requires: {},
-    routing: null,
-    voteWeight: 0,
-    because: "new",
-    error: null,
-  };
-}
-
-/** Creates a step with one member, or as many as the ensemble has. */
-export function createStep(
-  n: number,
-  requires: Requirements | null,
-  named: string | null,
-  members: number,
-): OpenStep {
-  return {
-    n,
-    requires,
-    named,
-    members: Array.from({ length: members }, (_, i) => createMember(i, named)),
-  };
-}
-
-/** The number of members in a step of this task. */
-export function countMembers(task: TaskRecord): number {
-  return task.strategy.kind === "ensemble" ? task.strategy.agents : 1;
-}
 
 export function replaceMember(task: TaskRecord, changed: Member): TaskRecord {
   const step = task.step;
@@ -122,6 +81,7 @@ function assignOne(
   const fence = app.nextFence();
   const isCheck = isInCheck(task);
   const variant = isCheck ? undefined : variantFor(app, task, member, pick);
+  if (!isCheck && task.undoing === undefined) updateHistory(app, task);
   const sees = pinStart(app, task, member);
   const assigned: Member = {
     ...(member.variant === undefined ? member : withoutVariant(member)),
@@ -157,6 +117,13 @@ function assignOne(
     attempt: assigned.attempt,
     fence,
   });
+}
+
+/** The step must read the truth about the calls of other tasks. */
+function updateHistory(app: Application, task: TaskRecord): void {
+  const before = app.tx.conversation(task.conversation);
+  const conversation = before && tellChanges(app, before, task);
+  if (conversation !== undefined && conversation !== before) app.putConversation(conversation);
 }
 
 export const withoutOutage = ({ outage: _, ...member }: Member): Member => member;

@@ -1,185 +1,225 @@
 /**
- * Finds the calls that stand: they have begun, and have neither failed nor been undone. A model
- * that does not know of such a call would make it again.
+ * The one place that knows the state of a call. The model's history, chat pages, approvals, `once`
+ * and the dashboard all read it here.
+ *
+ * One call may have several records in its step's journal: its approval, one record for each run
+ * of a tool that asks a person, or the effects inside a tool with `effect: false`.
  */
 import { approvedCall, calledName, hasOnlyAsked, isAgentsDeed, kindOf } from "@triad/protocol";
-import type { EarlierCall } from "../records/effect-records.ts";
+import type { CallState } from "@triad/protocol/internal";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { StateReader } from "../store/state-reader.ts";
+import { findWorkState, type WorkState } from "./work-states.ts";
 
-export type CallState = EarlierCall["state"];
-
-export interface StandingCall {
-  readonly task: TaskRecord;
-  readonly agent: string;
+export interface Call {
   readonly name: string;
+  /** The model's id for the call. */
+  readonly toolCall: string | undefined;
+  /** The beginning of a tool's arguments, as JSON text. No model gets those of other effects. */
+  readonly input: string | undefined;
   readonly state: CallState;
-  /** With `inTool`, this is the tool's first effect, whose input and result no model may get. */
+  /** False while there is only its approval. */
+  readonly hasBegun: boolean;
+  /** Its last record, with the outcome of the whole call. */
   readonly effect: EffectRecord;
+  /** All its records, the oldest first. */
+  readonly effects: readonly EffectRecord[];
 }
 
-/** The steps and effects that one search reads. */
-const READS_MAX = 512;
-/** The pairs of a name and a state in one summary. */
-const KINDS_LISTED = 24;
+/** What the states of a step's calls depend on, beside their own records. */
+export interface StepState {
+  readonly tx: StateReader;
+  readonly work: WorkState;
+  /** Its code has run to its end. */
+  readonly isCommitted: boolean;
+  /** The state of a call that has no outcome. */
+  readonly unfinished: "running" | "waiting" | "unknown";
+  readonly effects: readonly EffectRecord[];
+}
 
 const STATE_WORDS: Readonly<Record<CallState, string>> = {
-  done: "done",
   waiting: "begun, and waits",
+  running: "begun, and waits",
+  done: "done",
+  failed: "failed",
+  refused: "not called",
   unknown: "outcome unknown, it may have happened",
+  undoing: "is being undone, and stands until that has ended",
+  undone: "was undone",
 };
 
 export const describeState = (state: CallState): string => STATE_WORDS[state];
 
-/**
- * Undefined if the call does not stand.
- * @param isStopping the task is about to be cancelled, so its undo has not begun yet
- */
-export function getCallState(
+/** Whether the call has happened, or still may. A model that does not know of it would repeat it. */
+export const isStanding = (state: CallState): boolean =>
+  state !== "failed" && state !== "refused" && state !== "undone";
+
+export const isInUndo = (state: CallState): boolean => state === "undoing" || state === "undone";
+
+export function readStepState(
+  tx: StateReader,
   task: TaskRecord,
   step: number,
-  effect: EffectRecord,
-  isStopping = false,
-): CallState | undefined {
-  const { outcome, undo, undone, undoes, isSuperseded, inTool, doubt } = effect;
-  const willUndo = isStopping || task.undoing !== undefined;
-  if (undone || undoes !== undefined || isSuperseded || (undo && willUndo)) return undefined;
-  const unfinished = task.step?.n === step && !willUndo ? "waiting" : "unknown";
-  if (outcome?.kind === "threw") return doubt === true ? "unknown" : undefined;
-  if (outcome === null)
-    return effect.state === "asked" && isAgentsDeed(effect) ? "unknown" : unfinished;
-  const hasReturned = inTool === undefined ? !hasOnlyAsked(outcome.value) : step <= task.steps;
-  return hasReturned ? "done" : unfinished;
+  member: number,
+  work: WorkState = findWorkState(tx, task),
+): StepState {
+  const isOpen = work === "active" && task.step?.n === step;
+  const { state = "finished" } = (isOpen ? task.step?.members[member] : undefined) ?? {};
+  const isOver = state === "finished" || state === "failed";
+  return {
+    tx,
+    work,
+    isCommitted: step <= task.steps && hasFinished(tx, task, step, member),
+    unfinished: isOver ? "unknown" : state === "assigned" ? "running" : "waiting",
+    effects: tx.effects(task.id, step, member),
+  };
 }
 
-/** A tool that asks a person ends its effect with the question, and goes on in a later one. */
-export function isContinued(
-  { n, name, toolCall, outcome }: EffectRecord,
-  effects: readonly EffectRecord[],
-): boolean {
-  if (outcome?.kind !== "returned" || !hasOnlyAsked(outcome.value)) return false;
-  return effects.some((later) => later.n > n && later.name === name && later.toolCall === toolCall);
+/** An ensemble may decide without some of its members. */
+function hasFinished(tx: StateReader, task: TaskRecord, step: number, member: number): boolean {
+  if (task.strategy.kind === "single") return true;
+  const record = tx.step(task.id, step);
+  if (record === undefined) return task.step?.members[member]?.state === "finished";
+  return record.members?.[member]?.output !== null;
 }
 
-/** As `getCallState`, for any effect of a step. */
-function findState(
+/** The calls of tools, services and agents that one member has made in a step, the oldest first. */
+export function readCalls(
+  tx: StateReader,
   task: TaskRecord,
   step: number,
-  effect: EffectRecord,
+  member: number,
+): readonly Call[] {
+  return listCalls(readStepState(tx, task, step, member));
+}
+
+export function listCalls(step: StepState): readonly Call[] {
+  return groupRecords(step.effects).map((effects) => createCall(step, effects));
+}
+
+function groupRecords(effects: readonly EffectRecord[]): readonly EffectRecord[][] {
+  const calls: EffectRecord[][] = [];
+  // Some models use an id again, so only a call that has not ended takes further records.
+  const openCalls = new Map<string, EffectRecord[]>();
+  for (const effect of effects.filter(isPartOfCall)) {
+    const { toolCall } = effect.inTool ?? effect;
+    const id = `${getName(effect)} ${toolCall}`;
+    const records = openCalls.get(id) ?? [];
+    if (records.length === 0) calls.push(records);
+    records.push(effect);
+    if (toolCall !== undefined && leavesCallOpen(effect)) openCalls.set(id, records);
+    else openCalls.delete(id);
+  }
+  return calls;
+}
+
+const isApproval = (effect: EffectRecord): boolean =>
+  effect.toolCall !== undefined && approvedCall(effect) !== undefined;
+
+const isAction = (effect: EffectRecord): boolean =>
+  isAgentsDeed(effect) || kindOf(effect) === "browser" || effect.call !== undefined;
+
+const isPartOfCall = (effect: EffectRecord): boolean =>
+  effect.undoes === undefined &&
+  (isAction(effect) || isApproval(effect) || effect.inTool !== undefined);
+
+const getName = (effect: EffectRecord): string =>
+  (effect.inTool ?? approvedCall(effect))?.name ?? calledName(effect);
+
+const isDenied = ({ outcome }: EffectRecord): boolean =>
+  outcome !== null && (outcome.kind === "threw" || /^("no"|\{"no":)/.test(outcome.value));
+
+/** A tool that asks a person ends its record with the question, and goes on in a later one. */
+export const hasAsked = ({ outcome }: EffectRecord): boolean =>
+  outcome?.kind === "returned" && hasOnlyAsked(outcome.value);
+
+function leavesCallOpen(effect: EffectRecord): boolean {
+  // A tool that has thrown may go on in the step's next attempt.
+  if (effect.toolEnd?.kind === "returned") return false;
+  if (isApproval(effect)) return !isDenied(effect);
+  return effect.inTool !== undefined || hasAsked(effect);
+}
+
+function createCall(step: StepState, effects: readonly EffectRecord[]): Call {
+  const last = effects.at(-1) as EffectRecord;
+  const { inTool, toolEnd } = last;
+  const isTool = kindOf(last) === "tool" || kindOf(last) === "browser";
+  // The later runs of a tool have the person's answers in their input.
+  const firstRun = effects.find((effect) => !isApproval(effect));
+  const call = {
+    name: getName(last),
+    toolCall: (inTool ?? last).toolCall,
+    input: (inTool ?? approvedCall(last))?.arguments ?? (isTool ? firstRun?.input : undefined),
+    effects,
+  };
+  const hasRun = isApproval(last) && last.outcome !== null && !isDenied(last) && step.isCommitted;
+  if (inTool !== undefined || toolEnd !== undefined || hasRun) {
+    const effect = { ...last, outcome: toolEnd ?? null };
+    return { ...call, effect, hasBegun: true, state: getEnclosingState(step, effects, toolEnd) };
+  }
+  const state = isApproval(last) ? getApprovalState(step, last) : getEffectState(step, last);
+  return { ...call, effect: last, hasBegun: !isApproval(last), state };
+}
+
+function getApprovalState(step: StepState, approval: EffectRecord): CallState {
+  if (isDenied(approval)) return "refused";
+  return step.unfinished === "unknown" ? "refused" : "waiting";
+}
+
+/** A tool with `effect: false` stands as long as any effect inside it does. */
+function getEnclosingState(
+  step: StepState,
   effects: readonly EffectRecord[],
-  isStopping: boolean,
-): CallState | undefined {
-  const { n, toolCall, outcome, inTool, readOnly } = effect;
-  if (approvedCall(effect) !== undefined) {
-    // The approval stands for its call until that begins.
-    const goesOn = task.step?.n === step && !isStopping;
-    const isRefused = outcome?.kind === "returned" && /^("no"|\{"no":)/.test(outcome.value);
-    const hasBegun = effects.some(
-      (later) => later.n > n && (later.inTool ?? later).toolCall === toolCall,
-    );
-    return goesOn && !isRefused && !hasBegun ? "waiting" : undefined;
-  }
-  const waitsInTool = inTool !== undefined && effect.state === "asked";
-  const acts = isAgentsDeed(effect) || kindOf(effect) === "browser" || waitsInTool;
-  if (!acts || readOnly === true || isContinued(effect, effects)) return undefined;
-  return getCallState(task, step, effect, isStopping);
+  end: EffectRecord["toolEnd"],
+): CallState {
+  const inner = effects
+    .filter((effect) => isAction(effect) && effect.readOnly !== true)
+    .map((effect) => getEffectState(step, effect))
+    .filter((state) => state !== "failed");
+  if (inner.length > 0 && inner.every(isInUndo))
+    return inner.includes("undoing") ? "undoing" : "undone";
+  if (end?.kind === "returned") return "done";
+  if (end?.kind === "threw") return inner.length === 0 ? "failed" : "unknown";
+  if (inner.includes("unknown")) return "unknown";
+  // Until level 5, the end of such a tool was not recorded.
+  const hasEnded = step.isCommitted && effects.every(({ outcome }) => outcome !== null);
+  return hasEnded ? "done" : step.unfinished;
 }
 
-/** Goes through tasks and those that they have called. All its searches share one limit. */
-export class CallSearch {
-  private readonly tx: StateReader;
-  private readsLeft = READS_MAX;
-
-  constructor(tx: StateReader) {
-    this.tx = tx;
-  }
-
-  /** False if the limit was reached, so that older calls may be missing. */
-  get isComplete(): boolean {
-    return this.readsLeft >= 0;
-  }
-
-  /**
-   * The calls that may have changed something, the oldest first.
-   * @param isStopping its caller has ended early, so it is cancelled and undone too
-   */
-  find(id: string, isStopping = false): readonly StandingCall[] {
-    const task = this.tx.task(id);
-    if (task === undefined) return [];
-    const members = task.strategy.kind === "ensemble" ? task.strategy.agents : 1;
-    const calls: StandingCall[] = [];
-    for (let step = task.steps + 1; step > 0 && --this.readsLeft >= 0; step--)
-      for (let member = 0; member < members; member++)
-        calls.unshift(
-          ...this.findInStep(task, step, member, isStopping || task.undoing !== undefined),
-        );
-    return calls;
-  }
-
-  private *findInStep(
-    task: TaskRecord,
-    step: number,
-    member: number,
-    isStopping: boolean,
-  ): Generator<StandingCall> {
-    const effects = this.tx.effects(task.id, step, member);
-    this.readsLeft -= effects.length;
-    const enclosingCalls = new Set<string>();
-    for (const effect of effects) {
-      const { call, inTool, undoes } = effect;
-      if (call !== undefined && undoes === undefined) yield* this.find(call, isStopping);
-      const state = findState(task, step, effect, effects, isStopping);
-      if (state === undefined || (inTool !== undefined && enclosingCalls.has(inTool.toolCall)))
-        continue;
-      if (inTool !== undefined) enclosingCalls.add(inTool.toolCall);
-      const { agent } =
-        this.tx.step(task.id, step) ??
-        (task.undoing?.step ?? task.step ?? task.failedStep)?.members[member] ??
-        {};
-      yield {
-        task,
-        agent: agent ?? "",
-        name: (inTool ?? approvedCall(effect))?.name ?? calledName(effect),
-        state,
-        effect,
-      };
-    }
-  }
-
-  /** Only names and states, such as `refund (done), mail (done, 2 times)`. Empty without calls. */
-  summarize(calls: readonly StandingCall[]): string {
-    const counts = new Map<string, number>();
-    for (const { name, state } of calls) {
-      const words = `${name} (${describeState(state)}`;
-      counts.set(words, (counts.get(words) ?? 0) + 1);
-    }
-    const listed = [...counts]
-      .slice(-KINDS_LISTED)
-      .map(([words, count]) => (count === 1 ? `${words})` : `${words}, ${count} times)`));
-    const isWhole = this.isComplete && counts.size <= KINDS_LISTED;
-    return [...listed, ...(isWhole ? [] : ["perhaps others that are not listed"])].join(", ");
-  }
-
-  /**
-   * What a caller learns of the calls of the agents that it has called. Empty if there are none.
-   */
-  reportToCaller(calls: readonly StandingCall[]): string {
-    const summary = this.summarize(calls);
-    return summary === ""
-      ? ""
-      : `Called agents have made these calls, which are not undone: ${summary}.`;
-  }
+/** The state of one call of a tool, a service or an agent, without its approval. */
+export function getEffectState(step: StepState, effect: EffectRecord): CallState {
+  const { outcome, doubt, state } = effect;
+  if (outcome?.kind === "threw" && doubt !== true) return "failed";
+  const undoState = getUndoState(step, effect);
+  if (undoState !== undefined) return undoState;
+  if (outcome?.kind === "threw") return "unknown";
+  if (outcome !== null) return hasAsked(effect) ? step.unfinished : "done";
+  // A person is asked whether it has happened.
+  return state === "asked" && isAgentsDeed(effect) ? "unknown" : step.unfinished;
 }
 
-/** The recorded result of a tool, as JSON text. Other effects are hidden from models. */
-export function readToolResult(effect: EffectRecord): string | undefined {
-  const { outcome, inTool } = effect;
-  if (
-    kindOf(effect) !== "tool" ||
-    inTool !== undefined ||
-    outcome?.kind !== "returned" ||
-    hasOnlyAsked(outcome.value)
-  )
-    return undefined;
-  return outcome.body === undefined ? outcome.value : `${outcome.body.head}…`;
+function getUndoState(step: StepState, effect: EffectRecord): "undoing" | "undone" | undefined {
+  const { undo, undone, call, undoneBy } = effect;
+  // A called task that had nothing to undo stays completed.
+  if (call !== undefined)
+    return undone && effect.outcome !== null && step.tx.task(call)?.status !== "completed"
+      ? "undone"
+      : undefined;
+  if (undone) return "undone";
+  if (undoneBy !== undefined) {
+    const [id, n, member, number] = undoneBy;
+    const [task, heir] = [step.tx.task(id), step.tx.effect(id, n, member, number)];
+    return task && heir && getUndoState(readStepState(step.tx, task, n, member), heir);
+  }
+  if (!undo || step.work !== "undoing") return undefined;
+  // The step's other undos may wait for a person long after this one has ended.
+  return step.effects.some((other) => hasUndone(other, effect)) ? "undone" : "undoing";
+}
+
+/** An undo names its call in its input (undo-work.ts of the worker). */
+function hasUndone(undo: EffectRecord, { n, doubt, onDoubt }: EffectRecord): boolean {
+  if (undo.undoes !== "call" || undo.state !== "done") return false;
+  if (undo.question !== null) return undo.input === String(n);
+  const hasLostTry = doubt === true && onDoubt === "repeat";
+  return undo.input === JSON.stringify({ effect: n }) && !hasLostTry;
 }

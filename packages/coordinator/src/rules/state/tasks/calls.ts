@@ -40,10 +40,9 @@ import type { EffectRecord, Member, ParentRecord, TaskRecord } from "../records/
 import { type Application, ok } from "../store/application.ts";
 import { isNews, journalOf, type Place, putJournal, readAskedEffects } from "../store/journal.ts";
 import { onePiece, postpone } from "../store/postponed.ts";
-import type { StateReader } from "../store/state-reader.ts";
 import { calledFacts, PAGE_STEPS } from "../store/step-index.ts";
 import { replaceMember, withoutWaits } from "./assignment.ts";
-import { CallSearch } from "./call-states.ts";
+import { reportToCaller } from "./call-search.ts";
 import { cancelCalls } from "./cancel-calls.ts";
 import { findEarlierCalls, recallFacts } from "./earlier-calls.ts";
 import { waitForService } from "./outages.ts";
@@ -474,10 +473,10 @@ function fail(app: Application, place: Place, n: number, error: TaskError): void
 function createCallResult(app: Application, called: TaskRecord): Result | EffectOutcome {
   const { id, status, output, quality, usage } = called;
   if (status !== "completed" || output === null)
-    return { kind: "threw", error: createCallError(called, reportCalls(app.tx, called)) };
+    return { kind: "threw", error: createCallError(called, reportToCaller(app.tx, called)) };
   const facts = calledFacts(app.tx, called);
   const agent = app.tx.step(id, called.steps)?.agent ?? "";
-  const callReport = reportsAllCalls(app.tx, called) ? reportCalls(app.tx, called) : "";
+  const callReport = reportsAllCalls(app.tx, called) ? reportToCaller(app.tx, called) : "";
   const about = {
     task: id,
     agent,
@@ -494,11 +493,6 @@ function createCallResult(app: Application, called: TaskRecord): Result | Effect
   if (typeof output === "string")
     return { whole: JSON.stringify({ ...about, output }), value, apart: output, marks };
   return { kind: "returned", value, body: output, ...marks };
-}
-
-function reportCalls(tx: StateReader, called: TaskRecord): string {
-  const search = new CallSearch(tx);
-  return search.reportToCaller(search.find(called.id));
 }
 
 function createCallError({ id, status, error }: TaskRecord, callReport: string): TaskError {

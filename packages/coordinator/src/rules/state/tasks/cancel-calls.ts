@@ -10,8 +10,9 @@ import type { Application } from "../store/application.ts";
 import { markCancelled, removeCancelMark } from "../store/cancel-marks.ts";
 import { journalOf, putJournal } from "../store/journal.ts";
 import { RECORDS_OF_END } from "../store/postponed.ts";
-import { countMembers } from "./assignment.ts";
+import { countMembers } from "./members.ts";
 import { endTask } from "./task-lifecycle.ts";
+import { keepsCalledWork } from "./work-states.ts";
 
 const ERROR = { code: "TRIAD_CANCELLED", message: "the step that called it is over" };
 /** What one command may spend on ends of called tasks, in records. */
@@ -40,7 +41,11 @@ function cancelCall(app: Application, id: string): void {
   if (conversation === undefined) return;
   const effects = app.tx.journal(id, called.steps + 1, 0)?.count ?? 0;
   app.cancelledRecords += RECORDS_OF_END + effects;
-  endTask(app, called, conversation, "cancelled", { error: ERROR, picks: [] });
+  const { task = "", step = 0 } = called.parent ?? {};
+  const caller = app.tx.task(task);
+  const keepsWork = caller !== undefined && keepsCalledWork(caller, step);
+  const ending = { error: ERROR, picks: [], ...(keepsWork && { keepsWork }) };
+  endTask(app, called, conversation, "cancelled", ending);
 }
 
 /** Ends the next piece of the marked tasks. */

@@ -3,6 +3,7 @@
  * happens here. An ensemble's step is committed by the partial answer that decides it
  * (ensemble.ts).
  */
+
 import {
   type Assignment,
   holdsMessages,
@@ -16,7 +17,8 @@ import {
 import { exhaustedBudget } from "../accounts/budget.ts";
 import { noteFileOwner } from "../accounts/owners.ts";
 import { TOO_MANY_FILES, withFiles } from "../conversations/answer-files.ts";
-import { withCalls } from "../conversations/call-notes.ts";
+import { mergeConcurrentFacts } from "../conversations/concurrent-facts.ts";
+import { tellOpenStep, watchTasks } from "../conversations/told-calls.ts";
 import { allowedFacts, setFacts } from "../conversations/user-facts.ts";
 import { candidatesFor } from "../learning/candidates.ts";
 import { isForAnybody } from "../learning/first-agent.ts";
@@ -26,6 +28,7 @@ import { learnRouting } from "../learning/lessons.ts";
 import { keys } from "../records/keys.ts";
 import type {
   ConversationRecord,
+  EffectRecord,
   Member,
   OpenStep,
   PartialRecord,
@@ -39,12 +42,14 @@ import { addStep } from "../records/step-pages.ts";
 import { bodiesOfStep } from "../retention/removal.ts";
 import type { Application } from "../store/application.ts";
 import { eventText } from "../store/bodies.ts";
+import type { StateReader } from "../store/state-reader.ts";
 import { noteFacts } from "../store/step-index.ts";
 import { added, charged, paidInStep } from "../store/usage.ts";
 import { versionOfWorker } from "../store/version-choice.ts";
 import { prove } from "../team/version-trial.ts";
-import { assignPicks, countMembers, createStep } from "./assignment.ts";
+import { assignPicks } from "./assignment.ts";
 import { choiceAfterRound } from "./failover.ts";
+import { countMembers, createStep } from "./members.ts";
 import { endTask } from "./task-lifecycle.ts";
 import { clearStep, withRecords } from "./undo.ts";
 import { settleUndoable } from "./undoable.ts";
@@ -87,10 +92,10 @@ export function commitStep(
 ): void {
   const { tx } = app;
   const team = tx.team();
-  const before = tx.conversation(task.conversation);
+  const stored = tx.conversation(task.conversation);
   if (
     team === undefined ||
-    before === undefined ||
+    stored === undefined ||
     member.agent === null ||
     member.routing === null
   ) {
@@ -99,7 +104,8 @@ export function commitStep(
     );
   }
   const name = member.agent;
-  const facts = allowedFacts(tx, task, partial.facts);
+  const wanted = allowedFacts(tx, task, partial.facts);
+  const { facts, conversation: before } = mergeConcurrentFacts(app, stored, task, member, wanted);
   const own = withFiles(task, closing.refusal === undefined ? partial.files : []);
   const set = own
     ? setFacts(app, own, before, facts, { task: task.id, step: task.step.n, agent: name })
@@ -130,6 +136,7 @@ export function commitStep(
     task.step.members.some((one) => (tx.journal(task.id, task.step.n, one.member)?.calls ?? 0) > 0)
   )
     app.over.push({ task: task.id, step: task.step.n });
+  if (hasUnreportedCalls(tx, task)) watchTasks(app, conversation, [task.id], "own");
   // If a judge chose an answer, that answer's agent counts as the last one.
   if (refusal !== "input")
     conversation = {
@@ -210,6 +217,24 @@ export function commitStep(
   else if (next.kind === "handoff") handOff(app, committed, conversation, next, closing);
 }
 
+/**
+ * Whether the step has called an agent whose calls no result reports: the step did not wait for it,
+ * or a tool has called it. The calls of a failed agent may be undone later (shared-calls.ts).
+ */
+function hasUnreportedCalls(
+  tx: StateReader,
+  { id, step }: TaskRecord & { readonly step: OpenStep },
+): boolean {
+  const isUnreported = ({ call, outcome, inTool }: EffectRecord): boolean =>
+    call !== undefined && (outcome?.kind !== "returned" || inTool !== undefined);
+  return step.members.some(
+    ({ member, agent }) =>
+      tx.journal(id, step.n, member)?.fanOut !== undefined &&
+      tx.agent(agent ?? "")?.manifest.instructed !== undefined &&
+      tx.effects(id, step.n, member).some(isUnreported),
+  );
+}
+
 /** A step that goes on has only its round. Any other has its calls first, and then its output. */
 function withEvents(
   app: Application,
@@ -229,7 +254,7 @@ function withEvents(
   } as const;
   const withRound =
     (round ?? goesOn) === undefined
-      ? withCalls(app, before, task, "committed")
+      ? tellOpenStep(app, before, task, "committed")
       : app.append(before, rounded);
   const conversation =
     goesOn === undefined ? app.append(withRound, { ...event, type: "step" }) : withRound;

@@ -24,7 +24,7 @@ import {
 import { chargeBudgets, exhaustedBudget } from "../accounts/budget.ts";
 import { noteCallOutcome } from "../accounts/call-outcomes.ts";
 import { addUsageOfCall } from "../accounts/usage-sums.ts";
-import { noteActingTask } from "../conversations/call-reports.ts";
+import { noteActingTask } from "../conversations/acting-tasks.ts";
 import { openStatus } from "../conversations/conversation-order.ts";
 import { noteSessions } from "../conversations/mcp-sessions.ts";
 import { noteAnswerer } from "../conversations/user-facts.ts";
@@ -135,6 +135,8 @@ function recordIntent(
     case "asked":
       return park(app, task, member, before, command);
     case "intended":
+      // An equal call had come first, so this one was not made.
+      if (before.isSuperseded) return begin(app, task, member, command, before);
       return handleDoubt(app, task, member, before, command);
   }
 }

@@ -8,6 +8,7 @@
  * E2: The entry that commits the answers also opens the step that joins them. That step is routed,
  * retried and continued like any other.
  */
+
 import {
   type Assignment,
   aggregationOf,
@@ -43,7 +44,7 @@ import { added, NO_USAGE } from "../store/usage.ts";
 import { versionOfWorker } from "../store/version-choice.ts";
 import { assignPicks, voidOthers } from "./assignment.ts";
 import { commitStep } from "./commit-step.ts";
-import { endTask } from "./task-lifecycle.ts";
+import { endTask, freeConversation } from "./task-lifecycle.ts";
 
 type Ensemble = Extract<Strategy, { kind: "ensemble" }>;
 type OpenTask = TaskRecord & { readonly step: OpenStep };
@@ -100,6 +101,8 @@ export function settleEnsemble(
     return true;
   }
   app.putTask(assignPicks(app, task, picks));
+  // The other members may all wait for people.
+  freeConversation(app, task);
   return false;
 }
 

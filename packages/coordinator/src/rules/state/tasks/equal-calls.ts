@@ -1,10 +1,10 @@
 /**
- * Finds the calls of the same tool with the same input. Each user has a list for each such call in
- * a conversation. A called task uses the lists of its outermost caller. From level 5 on.
+ * The rules for calls of the same tool with the same input. call-lists.ts finds them.
  *
  * - Q1: An approval shows the equal calls that stand, in all branches of its chat. That includes
  *   those that run while it is open.
  * - Q2: The repeat of a call with an unknown outcome takes over its idempotency key and its undo.
+ *   Of all records with one key, only one is not superseded, and only that one is undone.
  * - Q3: With `once`, a step asks for an earlier result before it calls. Two steps may both find
  *   none, so the intent of the second is told that it is a duplicate, and it waits for the result.
  *   Within a step, the worker decides.
@@ -16,92 +16,98 @@ import {
   isAgentsDeed,
   kindOf,
 } from "@triad/protocol";
-import { nameKey } from "../accounts/person.ts";
 import { withBranches } from "../conversations/chat-store.ts";
-import type { EarlierCall, EqualCallsRecord } from "../records/effect-records.ts";
-import { keys } from "../records/keys.ts";
+import { waitsForPeople } from "../conversations/conversation-order.ts";
+import { cut } from "../conversations/notes.ts";
+import type { EarlierCall } from "../records/effect-records.ts";
 import type { EffectRecord, TaskRecord } from "../records/records.ts";
 import type { Application } from "../store/application.ts";
 import type { Place } from "../store/journal.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { rootOf } from "../store/version-choice.ts";
-import { type CallState, getCallState, isContinued, readToolResult } from "./call-states.ts";
+import {
+  isSameEffect,
+  isSameStep,
+  type PlacedEffect,
+  putEffect,
+  readList,
+  writeList,
+} from "./call-lists.ts";
+import { readToolResult } from "./call-results.ts";
+import {
+  type Call,
+  getEffectState,
+  hasAsked,
+  isStanding,
+  listCalls,
+  readStepState,
+} from "./call-states.ts";
+import { isLookup, noteLookup } from "./shared-calls.ts";
 
-const CALLS_KEPT = 16;
 const CALLS_SHOWN = 5;
 const RESULT_LENGTH_MAX = 200;
 
-interface EqualCall {
-  readonly place: Place;
-  readonly task: TaskRecord;
-  readonly effect: EffectRecord;
-  readonly state: CallState;
+interface EqualCall extends PlacedEffect {
+  readonly call: Call;
+  readonly state: Call["state"];
 }
 
-type PlacedEffect = Pick<EqualCall, "place" | "effect">;
-
-const getList = ({ user = "" }: TaskRecord, digest: string): string =>
-  keys.equalCalls(nameKey(user), digest);
-const getApprovalList = (root: TaskRecord, digest: string): string =>
-  getList(root, `asked ${digest}`);
-const getDigest = ({ equality, inTool }: EffectRecord): string | undefined =>
-  equality?.digest ?? inTool?.digest;
-const isSameStep = (a: Place, b: Place): boolean =>
-  a.task === b.task && a.step === b.step && a.member === b.member;
+const getApprovalList = (digest: string): string => `asked ${digest}`;
 
 /** Those that stand, the oldest first. */
-function readCalls(
+function readEqualCalls(
   tx: StateReader,
   root: TaskRecord,
   digest: string,
-  conversation: string = root.conversation,
+  conversation?: string,
 ): readonly EqualCall[] {
-  const record = tx.get(getList(root, digest) + conversation) as EqualCallsRecord | undefined;
-  return (record?.calls ?? []).flatMap(([id, step, member, n]) => {
-    const task = tx.task(id);
-    const effect = tx.effect(id, step, member, n);
-    if (task === undefined || effect === undefined || getDigest(effect) !== digest) return [];
-    const state = getCallState(task, step, effect);
-    if (
-      state === undefined ||
-      (state !== "done" && isContinued(effect, tx.effects(id, step, member)))
-    )
-      return [];
-    return { place: { task: id, step, member }, task, effect, state };
+  return readList(tx, root, digest, conversation).flatMap((listed) => {
+    const { task, place, effect } = listed;
+    // An effect inside a tool is listed for itself, and for that tool.
+    const isOfTool = effect.inTool?.digest === digest;
+    if (effect.isSuperseded || !(isOfTool || effect.equality?.digest === digest)) return [];
+    const step = readStepState(tx, task, place.step, place.member);
+    const call = listCalls(step).find(({ effects }) => effects.some(({ n }) => n === effect.n));
+    if (call === undefined || (hasAsked(effect) && call.effect.n !== effect.n)) return [];
+    const state = isOfTool ? call.state : getEffectState(step, effect);
+    return isStanding(state) ? { ...listed, call, state } : [];
   });
 }
 
 function readCallsOfTask(tx: StateReader, task: TaskRecord, digest: string): readonly EqualCall[] {
   const root = rootOf(tx, task);
-  return readCalls(tx, root, digest).filter((call) => rootOf(tx, call.task).id === root.id);
+  return readEqualCalls(tx, root, digest).filter((call) => rootOf(tx, call.task).id === root.id);
 }
 
-/** Follows Q3. */
-export function findEarlierResult(
+/** A repeat may take over the key of such a call. */
+const isUnanswered = ({ state, effect }: EqualCall): boolean =>
+  state === "unknown" && effect.state !== "asked";
+
+interface Lookup {
+  readonly outcome?: EffectOutcome;
+  /** Another step is making the call now, or is undoing it. */
+  readonly isRunning?: true;
+  /** No call stands in the way of a new one. */
+  readonly isFree?: true;
+}
+
+/** Follows Q3: what the other steps of the task know of this call. */
+export function lookUpEqualCall(
   tx: StateReader,
   task: TaskRecord,
   place: Place,
   digest: string,
-): EffectOutcome | undefined {
-  const done = readCallsOfTask(tx, task, digest).find(
-    (call) => readToolResult(call.effect) !== undefined && !isSameStep(call.place, place),
-  );
-  return done?.effect.outcome ?? undefined;
-}
-
-/** Follows Q3: whether another step is making the first of these calls now. */
-export function isEqualCallRunning(
-  tx: StateReader,
-  task: TaskRecord,
-  place: Place,
-  digest: string,
-): boolean {
-  const [first] = readCallsOfTask(tx, task, digest);
-  if (first?.state !== "waiting" || isSameStep(first.place, place)) return false;
-  return (
-    first.effect.state === "intended" &&
-    first.task.step?.members[first.place.member]?.state === "assigned"
-  );
+): Lookup {
+  const calls = readCallsOfTask(tx, task, digest);
+  const outcome = calls.find((call) => call.state === "done" && !isSameStep(call.place, place))
+    ?.effect.outcome;
+  if (outcome != null) return { outcome };
+  const [first] = calls;
+  if (first === undefined || isSameStep(first.place, place) || isUnanswered(first))
+    return { isFree: true };
+  const isCalling = first.state === "running" && first.effect.state === "intended";
+  const isUndoing = first.task.undoing !== undefined && !waitsForPeople(tx, first.task);
+  return isCalling || isUndoing ? { isRunning: true } : {};
 }
 
 /** Lists an effect that begins. Returns its record with what the equal calls add to it. */
@@ -111,124 +117,75 @@ export function compareWithEqualCalls(
   place: Place,
   effect: EffectRecord,
 ): EffectRecord {
-  const digest = getDigest(effect);
-  if (digest === undefined) return effect;
-  const root = rootOf(app.tx, task);
-  if (kindOf(effect) === "approval") {
-    const earlierCalls = listEarlierCalls(app.tx, root, digest);
-    const open = readOpenApprovals(app.tx, root, digest).filter(
-      (other) => !isSameStep(other.place, place) || other.effect.n !== effect.n,
-    );
-    writeList(app, root, getApprovalList(root, digest), [...open, { place, effect }]);
-    return {
-      ...effect,
-      ...(earlierCalls.length > 0 && { earlierCalls }),
-      ...(open.some((other) => other.place.task !== place.task) && { isAskedTwice: true }),
-    };
-  }
+  const { equality, inTool } = effect;
+  const begun = { task, place, effect };
+  if (inTool?.digest !== undefined && isAgentsDeed(effect)) listCall(app, begun, inTool.digest);
+  if (equality === undefined) return effect;
+  if (kindOf(effect) === "approval") return listApproval(app, begun, equality.digest);
+  if (isLookup(effect)) noteLookup(app, begun, equality.digest);
   if (!isAgentsDeed(effect)) return effect;
-  const isThisCall = (call: EqualCall): boolean =>
-    isSameStep(call.place, place) &&
-    (call.effect.n === effect.n ||
-      (effect.inTool !== undefined && call.effect.inTool?.toolCall === effect.inTool.toolCall));
-  const others = readCalls(app.tx, root, digest).filter((call) => !isThisCall(call));
-  writeList(app, root, getList(root, digest), [...others, { place, effect }]);
+  const root = rootOf(app.tx, task);
+  const others = listCall(app, begun, equality.digest).filter(
+    (call) => rootOf(app.tx, call.task).id === root.id,
+  );
+  return equality.rule === undefined ? effect : chooseKey(app, begun, others);
+}
 
-  // A call that was made before, or that a person is asked about, keeps its key.
-  if (effect.equality?.rule === undefined || effect.doubt || effect.round > 0) return effect;
+/** Returns the other calls of the list. */
+function listCall(app: Application, begun: PlacedEffect, digest: string): readonly EqualCall[] {
+  const root = rootOf(app.tx, begun.task);
+  const { inTool } = begun.effect;
+  const isSameTool = ({ place, effect }: EqualCall): boolean =>
+    inTool?.digest === digest &&
+    isSameStep(place, begun.place) &&
+    effect.inTool?.toolCall === inTool.toolCall;
+  const others = readEqualCalls(app.tx, root, digest).filter(
+    (call) => !isSameEffect(call, begun) && !isSameTool(call),
+  );
+  writeList(app, root, digest, [...others, begun]);
+  return others;
+}
+
+/** Follows Q2 and Q3. */
+function chooseKey(
+  app: Application,
+  begun: PlacedEffect,
+  others: readonly EqualCall[],
+): EffectRecord {
+  const { place, effect } = begun;
+  const isOtherStep = (call: EqualCall): boolean => !isSameStep(call.place, place);
+  const isUnderWay = (call: EqualCall): boolean => isOtherStep(call) && !isUnanswered(call);
+  if (effect.equality?.rule === "once" && others.some(isUnderWay)) return supersede(effect);
+
+  // A call that was made before keeps its key. A repeat may have taken that over meanwhile.
+  if (effect.doubt || effect.round > 0) {
+    const repeat = others.find(
+      (call) => !hasAsked(call.effect) && getKey(app, call) === getKey(app, begun),
+    );
+    if (repeat === undefined) return effect;
+    return isUnanswered(repeat) ? takeOverKey(app, effect, repeat) : supersede(effect);
+  }
   // After a question, a tool goes on with its first key.
   const asking = others.find(
-    (call) => isSameStep(call.place, place) && isContinued(call.effect, [effect]),
+    (call) =>
+      !isOtherStep(call) && hasAsked(call.effect) && call.effect.toolCall === effect.toolCall,
   );
   if (asking !== undefined) return { ...effect, key: getKey(app, asking) };
-  const unanswered = others.findLast(
-    (call) =>
-      call.state === "unknown" &&
-      call.effect.state !== "asked" &&
-      rootOf(app.tx, call.task).id === root.id,
-  );
+  const unanswered = others.findLast(isUnanswered);
   return unanswered === undefined ? effect : takeOverKey(app, effect, unanswered);
 }
 
-function writeList(
-  { tx }: Application,
-  { conversation }: TaskRecord,
-  list: string,
-  effects: readonly PlacedEffect[],
-): void {
-  const calls = effects
-    .slice(-CALLS_KEPT)
-    .map(({ place, effect }) => [place.task, place.step, place.member, effect.n] as const);
-  tx.put(list + conversation, { calls });
-  tx.put(keys.listing(conversation, list), { list });
-}
+const supersede = ({ undo: _, ...effect }: EffectRecord): EffectRecord => ({
+  ...effect,
+  isSuperseded: true,
+});
 
-function readOpenApprovals(
-  tx: StateReader,
-  root: TaskRecord,
-  digest: string,
-): readonly PlacedEffect[] {
-  const record = tx.get(getApprovalList(root, digest) + root.conversation) as
-    | EqualCallsRecord
-    | undefined;
-  return (record?.calls ?? []).flatMap(([task, step, member, n]) => {
-    const effect = tx.effect(task, step, member, n);
-    const isOpen = effect?.state === "asked" && tx.task(task)?.step?.n === step;
-    return isOpen ? { place: { task, step, member }, effect } : [];
-  });
-}
-
-/** Follows Q1, after a call has ended. */
-export function updateOpenApprovals(
-  { tx }: Application,
-  task: TaskRecord,
-  ended: EffectRecord,
-): void {
-  const digest = getDigest(ended);
-  if (digest === undefined) return;
-  const root = rootOf(tx, task);
-  for (const { place, effect } of readOpenApprovals(tx, root, digest)) {
-    const earlierCalls = listEarlierCalls(tx, root, digest);
-    const { earlierCalls: _, ...approval } = effect;
-    tx.put(
-      keys.effect(place.task, place.step, place.member, effect.n),
-      earlierCalls.length === 0 ? approval : { ...approval, earlierCalls },
-    );
-  }
-}
-
-/** Follows Q1. */
-function listEarlierCalls(
-  tx: StateReader,
-  root: TaskRecord,
-  digest: string,
-): readonly EarlierCall[] {
-  const calls = withBranches(tx, root.conversation).flatMap((branch) =>
-    readCalls(tx, root, digest, branch),
-  );
-  const earlier = calls.map(({ task, effect, state }): EarlierCall => {
-    const whole = readToolResult(effect) ?? "";
-    const result =
-      whole.length <= RESULT_LENGTH_MAX
-        ? whole
-        : `${whole.slice(0, RESULT_LENGTH_MAX).toWellFormed()}…`;
-    return { task: task.id, at: effect.startedAt ?? 0, state, ...(result !== "" && { result }) };
-  });
-  return earlier.sort((a, b) => a.at - b.at).slice(-CALLS_SHOWN);
-}
-
-/** Follows Q2. */
 function takeOverKey(app: Application, repeat: EffectRecord, unanswered: EqualCall): EffectRecord {
-  const { place, effect } = unanswered;
-  const { undo: _, ...earlier } = effect;
-  app.tx.put(keys.effect(place.task, place.step, place.member, effect.n), {
-    ...earlier,
-    isSuperseded: true,
-  });
+  putEffect(app, { ...unanswered, effect: supersede(unanswered.effect) });
   return { ...repeat, key: getKey(app, unanswered), doubt: true };
 }
 
-const getKey = (app: Application, { place, effect }: EqualCall): string =>
+const getKey = (app: Application, { place, effect }: PlacedEffect): string =>
   getInheritedKey(effect) ?? app.sha256(encodeEffectKey(place, effect.n, effect.round));
 
 const getInheritedKey = ({ key, round }: EffectRecord): string | undefined =>
@@ -244,8 +201,68 @@ export function checkEqualCalls(
   const effect = tx.effect(place.task, place.step, place.member, n);
   if (effect?.equality === undefined) return undefined;
   const { digest, rule } = effect.equality;
-  const first = rule === "once" ? readCallsOfTask(tx, task, digest)[0] : undefined;
-  if (first !== undefined && !isSameStep(first.place, place)) return { isDuplicate: true };
+  if (rule === "once") {
+    const [first] = readCallsOfTask(tx, task, digest);
+    // An intent of level 5 was not marked as superseded.
+    const isSecond = first !== undefined && !isSameStep(first.place, place) && !isUnanswered(first);
+    if (effect.isSuperseded || isSecond) return { isDuplicate: true };
+  }
   const key = getInheritedKey(effect);
   return key === undefined ? undefined : { key };
+}
+
+/** Follows Q1. */
+function listApproval(app: Application, asked: PlacedEffect, digest: string): EffectRecord {
+  const root = rootOf(app.tx, asked.task);
+  const open = readOpenApprovals(app.tx, root, digest).filter((one) => !isSameEffect(one, asked));
+  writeList(app, root, getApprovalList(digest), [...open, asked]);
+  return {
+    ...addEarlierCalls(app.tx, root, digest, asked.effect),
+    ...(open.some(({ task }) => task.id !== asked.task.id) && { isAskedTwice: true }),
+  };
+}
+
+function readOpenApprovals(
+  tx: StateReader,
+  root: TaskRecord,
+  digest: string,
+  conversation?: string,
+): readonly PlacedEffect[] {
+  return readList(tx, root, getApprovalList(digest), conversation).filter(
+    ({ task, place, effect }) => effect.state === "asked" && task.step?.n === place.step,
+  );
+}
+
+/** Follows Q1, after a call has ended or was undone. */
+export function updateOpenApprovals(app: Application, task: TaskRecord, ended: EffectRecord): void {
+  const { tx } = app;
+  const digest = (ended.inTool ?? ended.equality)?.digest;
+  if (digest === undefined) return;
+  const root = rootOf(tx, task);
+  for (const branch of withBranches(tx, root.conversation))
+    for (const open of readOpenApprovals(tx, root, digest, branch))
+      putEffect(app, { ...open, effect: addEarlierCalls(tx, root, digest, open.effect) });
+}
+
+function addEarlierCalls(
+  tx: StateReader,
+  root: TaskRecord,
+  digest: string,
+  { earlierCalls: _, ...approval }: EffectRecord,
+): EffectRecord {
+  const earlierCalls = withBranches(tx, root.conversation)
+    .flatMap((branch) => readEqualCalls(tx, root, digest, branch))
+    .map(toEarlierCall)
+    .sort((a, b) => a.at - b.at)
+    .slice(-CALLS_SHOWN);
+  return earlierCalls.length === 0 ? approval : { ...approval, earlierCalls };
+}
+
+function toEarlierCall({ task, effect, state, call }: EqualCall): EarlierCall {
+  const earlier = { task: task.id, at: effect.startedAt ?? 0 };
+  if (state === "undoing")
+    return { ...earlier, state: effect.state === "done" ? "done" : "unknown", isBeingUndone: true };
+  if (state !== "done") return { ...earlier, state: state === "unknown" ? state : "waiting" };
+  const result = readToolResult(call);
+  return { ...earlier, state, ...(result && { result: cut(result, RESULT_LENGTH_MAX) }) };
 }

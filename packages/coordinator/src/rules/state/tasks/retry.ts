@@ -91,7 +91,7 @@ export function reopen(
 /** An ended task counts as open again. The caller stores it. */
 export function revived(app: Application, task: TaskRecord): TaskRecord {
   const { tx } = app;
-  const { failedStep: _, endedAt, ...rest } = task;
+  const { failedStep: _, keepsWork: _keepsWork, endedAt, ...rest } = task;
   if (endedAt === null) throw new Error(`task ${task.id} has not ended`);
   countTask(app, task, 1);
   tx.put(keys.open(task.id), { openedAt: app.at });

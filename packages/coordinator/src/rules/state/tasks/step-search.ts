@@ -8,7 +8,7 @@ import type { Budget } from "../records/long-task-records.ts";
 import type { TaskRecord } from "../records/records.ts";
 import { isIndexed, noteFacts, noteSettled, noteUndoable, searchOf } from "../store/step-index.ts";
 import type { Transaction } from "../store/transaction.ts";
-import { countMembers } from "./assignment.ts";
+import { countMembers } from "./members.ts";
 import { canUndo } from "./undoable.ts";
 
 /** Returns whether the task has all its records now. */

@@ -19,8 +19,7 @@ import {
 import { noteWriter } from "../accounts/owners.ts";
 import { spaceRefusal } from "../accounts/spaces.ts";
 import { countForUser } from "../accounts/user-limit.ts";
-import { withCalls } from "../conversations/call-notes.ts";
-import { reportCallsElsewhere } from "../conversations/call-reports.ts";
+import { listEarlierTasks } from "../conversations/acting-tasks.ts";
 import { chatRefusal, enterChat } from "../conversations/chats.ts";
 import { isFree, openStatus, waitsForPeople } from "../conversations/conversation-order.ts";
 import {
@@ -31,6 +30,7 @@ import {
 } from "../conversations/copied-events.ts";
 import { takeFiles } from "../conversations/files.ts";
 import { stoppedAnswer } from "../conversations/stopped-answer.ts";
+import { tellChanges, tellOpenStep, watchTasks } from "../conversations/told-calls.ts";
 import { setFacts } from "../conversations/user-facts.ts";
 import { forgetExchanges, rememberExchange } from "../conversations/user-memory.ts";
 import { namedIsGone, unservable } from "../learning/candidates.ts";
@@ -52,8 +52,9 @@ import { checksMessages, isInCheck, isOutside, isUnchecked } from "../store/chec
 import { removeContext } from "../store/runtime-context.ts";
 import { charged, NO_USAGE, paidInStep } from "../store/usage.ts";
 import { checkAdmission, findDuplicate, requestBytes } from "./admission.ts";
-import { assignPicks, countMembers, createStep, voidOthers } from "./assignment.ts";
+import { assignPicks, voidOthers } from "./assignment.ts";
 import { recallEvents } from "./earlier-calls.ts";
+import { countMembers, createStep } from "./members.ts";
 import { countTask } from "./task-counts.ts";
 import { beginUndo, retriedStep, stepUndone } from "./undo.ts";
 
@@ -315,7 +316,7 @@ function occupyConversation(
 ): ConversationRecord {
   const waiting =
     before.busy === null || before.busy === task ? undefined : app.tx.task(before.busy);
-  const known = waiting?.phase === "open" ? withCalls(app, before, waiting, "waits") : before;
+  const known = waiting?.phase === "open" ? tellOpenStep(app, before, waiting, "waits") : before;
   return { ...known, busy: task };
 }
 
@@ -362,7 +363,10 @@ export function startTask(
       facts: {},
     });
   }
-  conversation = reportCallsElsewhere(app, conversation, task);
+  if (task.parent === undefined)
+    watchTasks(app, conversation, input.otherVersions ?? [], "otherVersion");
+  else watchTasks(app, conversation, listEarlierTasks(app.tx, task), "earlierRequest");
+  conversation = tellChanges(app, conversation, task);
   const set = setFacts(app, task, conversation, input.facts, { task: task.id, step: 0, agent: "" });
   const after = "error" in set ? { task, conversation, facts: {} } : set;
   // The user of a called task has not written its input.
@@ -434,7 +438,7 @@ export function endTask(
   const conversation =
     ending.isUndone === true || isOutside(before)
       ? earlier
-      : withCalls(app, earlier, before, status === "completed" ? "committed" : "stopped");
+      : tellOpenStep(app, earlier, before, status === "completed" ? "committed" : "stopped");
   const undoes = status !== "completed" && ending.keepsWork !== true;
   if (undoes && beginUndo(app, before, conversation, { status, error: ending.error ?? null, step }))
     return;
@@ -459,6 +463,7 @@ export function endTask(
     output: ending.output ?? null,
     error: ending.error ?? null,
     missing: ending.missing ?? null,
+    ...(ending.keepsWork && { keepsWork: true }),
     ...(endedStep === null ? {} : { failedStep: endedStep }),
     ...(ending.quality === undefined ? {} : { quality: ending.quality }),
   };
@@ -522,8 +527,12 @@ function leaveConversation(
       : ending.error === undefined
         ? task.status
         : `${task.status}: ${ending.error.code}`;
+  // A note would separate an answer from its end. The next start tells what is left.
+  const hasAnswered = task.status === "completed";
+  if (!hasAnswered) watchTasks(app, before, [task.id], "own");
+  const told = hasAnswered ? before : tellChanges(app, before, app.tx.task(task.id) ?? task);
   const conversation = app.append(
-    { ...before, queue, lastTurn: app.tx.input(task.id)?.embedding ?? null },
+    { ...told, queue, lastTurn: app.tx.input(task.id)?.embedding ?? null },
     { type: "ended", task: task.id, step: 0, by: "", text, facts: {}, ...stopped },
   );
   app.ended.push({ task: task.id, sees: conversation.events });

@@ -3,21 +3,27 @@
  * start once more, newest first, only to undo what they did. Then the task ends. The functions that
  * undo are in the steps' code, so a worker has to run it (undo-work.ts of the worker).
  */
+
 import { CHECK_STEP, type CommandResult, effectKind } from "@triad/protocol";
 import { losesFiles, withoutFilesFrom, withoutFilesOf } from "../conversations/answer-files.ts";
 import { isInRounds } from "../conversations/pinned-view.ts";
+import { watchTasks } from "../conversations/told-calls.ts";
 import { keys } from "../records/keys.ts";
 import type { UndoWalks } from "../records/long-task-records.ts";
 import type { ConversationRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
 import { endOfPage } from "../records/step-pages.ts";
 import { removePartials, removeStepsFrom } from "../retention/removal.ts";
 import { type Application, ok } from "../store/application.ts";
+import { isOutside } from "../store/check-state.ts";
 import { journalOf, type Place, putJournal } from "../store/journal.ts";
 import { onePiece, type PostponedRecord, postpone } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { noteSettled } from "../store/step-index.ts";
 import { NO_USAGE, paidInStep, refunded } from "../store/usage.ts";
-import { countMembers, createMember, voidOthers } from "./assignment.ts";
+import { voidOthers } from "./assignment.ts";
+import { updateOpenApprovals } from "./equal-calls.ts";
+import { countMembers, createMember } from "./members.ts";
+import { markSharersUndone, passOnSharedUndos } from "./shared-calls.ts";
 import { searchSteps } from "./step-search.ts";
 import { canUndo, lifeOf, memberOf, stepToUndo } from "./undoable.ts";
 import { withoutUndone } from "./undone-work.ts";
@@ -35,6 +41,7 @@ export function beginUndo(
   sofar?: PostponedRecord["undo"],
 ): boolean {
   if (before.undoing !== undefined || undoing.status === "completed") return false;
+  if (!isOutside(before)) watchTasks(app, conversation, [before.id], "own");
   const stop = (walks?: UndoWalks): true => {
     if (sofar === undefined && before.step !== null) voidOthers(app, before.step, -1);
     const idle: Member = { ...createMember(0, null), state: "finished" };
@@ -54,7 +61,7 @@ export function beginUndo(
   if (!searchSteps(app.tx, before, onePiece())) return stop();
   const step = stepToUndo(app.tx, before);
   if (step === undefined) return false;
-  const without = withoutUndone(app, before, conversation, undoing.status, sofar?.walks);
+  const without = withoutUndone(app, before, conversation, sofar?.walks);
   if ("walks" in without) return stop(without.walks);
   app.putConversation(without);
   if (before.step !== null) {
@@ -64,6 +71,7 @@ export function beginUndo(
     app.over.push({ task: before.id, step: before.step.n });
   }
   app.putTask({ ...before, phase: "open", status: "running", deadlineAt: null, undoing, step });
+  passOnSharedUndos(app, before, step);
   app.emit({ kind: "waiting", task: before.id });
   app.undoing.push(before.id);
   return true;
@@ -86,6 +94,12 @@ export function stepUndone(
       const isMadeAgain =
         effect.outcome !== null && (effect.state !== "failed" || effect.call !== undefined);
       app.tx.put(key, { ...effect, undone: true, ...(isMadeAgain ? { again: true } : {}) });
+      markSharersUndone(app, {
+        task: before,
+        place: { task: id, step: step.n, member: k },
+        effect,
+      });
+      updateOpenApprovals(app, before, effect);
     }
   }
   const task = withoutFilesOf(before, app.tx.effects(id, step.n, k).filter(losesFiles));
@@ -106,6 +120,7 @@ export function stepUndone(
   if (next === undefined) end({ ...rest, step: undoing.step }, sofar);
   else {
     app.putTask({ ...task, undoing: sofar, step: next });
+    passOnSharedUndos(app, task, next);
     app.emit({ kind: "waiting", task: task.id });
     app.undoing.push(task.id);
   }

@@ -4,7 +4,7 @@ import type { EffectRecord, Member, OpenStep, TaskRecord } from "../records/reco
 import type { StateReader } from "../store/state-reader.ts";
 import { isNoted, noteSettled, undoableSteps } from "../store/step-index.ts";
 import type { Transaction } from "../store/transaction.ts";
-import { countMembers, createMember } from "./assignment.ts";
+import { countMembers, createMember } from "./members.ts";
 
 /**
  * The newest step with work that can be undone. Of an ensemble, one member undoes its work at a

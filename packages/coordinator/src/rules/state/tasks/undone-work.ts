@@ -1,25 +1,10 @@
 /**
- * Keeps a conversation from claiming work that is undone. The facts of the undone steps get their
- * earlier values back, and a note names the calls. Both happen when the undo begins: it may wait
- * for a person, and the conversation goes on meanwhile.
+ * Gives the facts of undone steps their earlier values back. That happens when the undo begins: it
+ * may wait for a person, and the conversation goes on meanwhile. told-calls.ts tells of the calls.
  */
-import {
-  CHECK_STEP,
-  type EndStatus,
-  effectKind,
-  type Fact,
-  type FactsDelta,
-} from "@triad/protocol";
-import {
-  CALLS_SHOWN,
-  type CallNote,
-  callOf,
-  callText,
-  listed,
-  noteOf,
-  withNote,
-} from "../conversations/call-notes.ts";
+import { CHECK_STEP, effectKind, type Fact, type FactsDelta } from "@triad/protocol";
 import { factChange, factsOf, mergeFacts } from "../conversations/facts.ts";
+import { appendNote } from "../conversations/notes.ts";
 import { undoUserFacts, walkNotes } from "../conversations/user-facts.ts";
 import type { Budget, FactsWalk, UndoWalks } from "../records/long-task-records.ts";
 import type { ConversationRecord, EffectRecord, TaskRecord } from "../records/records.ts";
@@ -27,22 +12,15 @@ import type { Application } from "../store/application.ts";
 import { onePiece } from "../store/postponed.ts";
 import type { StateReader } from "../store/state-reader.ts";
 import { undoableSteps } from "../store/step-index.ts";
-import { countMembers } from "./assignment.ts";
-import { CallSearch } from "./call-states.ts";
-import { canUndo, memberOf } from "./undoable.ts";
+import { countMembers } from "./members.ts";
+import { canUndo } from "./undoable.ts";
 
-const STEPS_READ_MAX = 64;
-const ONLY_LAST = "Only the last ones are listed.";
+const FACTS_RESTORED = "The facts that the stopped work had set have their earlier values again.";
 
 interface UndoneStep {
   readonly n: number;
   /** The last event before its first start, if it has work to undo. */
   readonly sees: number | undefined;
-  readonly calls: readonly string[];
-  /** The same for a model, in words that are no example of a call. */
-  readonly told: readonly string[];
-  /** The tasks that these calls have opened. */
-  readonly called: readonly string[];
   /** The facts that only tools without `undo` have set. */
   readonly lasting: readonly string[];
 }
@@ -55,10 +33,9 @@ export function withoutUndone(
   app: Application,
   task: TaskRecord,
   conversation: ConversationRecord,
-  status: EndStatus,
   sofar?: UndoWalks,
 ): ConversationRecord | { readonly walks: UndoWalks } {
-  const [first] = app.rehearsal ? [] : stepsWithUndo(app.tx, task, "oldestFirst");
+  const first = app.rehearsal ? undefined : findFirstUndoneStep(app.tx, task);
   if (first === undefined) return conversation;
   const known = new Map<number, UndoneStep | undefined>();
   const stepAt = (n: number): UndoneStep | undefined => {
@@ -92,43 +69,16 @@ export function withoutUndone(
     facts = Object.fromEntries(Object.keys(facts).map((name) => [name, null]));
     merged = mergeFacts(app, conversation, facts, origin) ?? conversation;
   }
-  const heading = `The task ${status === "cancelled" ? "was cancelled" : status}, so these calls are undone. What was said about them is no longer true.`;
-  const newest: UndoneStep[] = [];
-  for (const step of stepsWithUndo(app.tx, task, "newestFirst"))
-    if (newest.push(step) === STEPS_READ_MAX) break;
-  const listOf = (form: "calls" | "told"): Pick<CallNote, "heading" | "calls"> => {
-    const calls = newest.toReversed().flatMap((step) => step[form]);
-    return newest.at(-1)?.n === first.n
-      ? { heading, calls }
-      : { heading: `${heading} ${ONLY_LAST}`, calls: calls.slice(-CALLS_SHOWN) };
-  };
-  // A called agent undoes only the calls that have an undo.
-  const search = new CallSearch(app.tx);
-  const remaining = search.reportToCaller(
-    newest.flatMap(({ called }) => called.flatMap((id) => search.find(id, true))),
-  );
-  const messages = [listed(listOf("told")), remaining].filter((text) => text !== "").map(noteOf);
-  const latest = Array.from({ length: STEPS_READ_MAX }, (_, i) => task.steps + 1 - i).find(
-    (n) => stepAt(n) !== undefined,
-  );
-  return withNote(app, merged, {
-    task: task.id,
-    step: latest ?? newest[0]?.n ?? first.n,
-    ...listOf("calls"),
-    facts,
-    messages,
-  });
+  if (earlier.size === 0) return merged;
+  return appendNote(app, merged, { task: task.id, step: first.n, text: FACTS_RESTORED, facts });
 }
 
-function* stepsWithUndo(
-  tx: StateReader,
-  task: TaskRecord,
-  order: "oldestFirst" | "newestFirst",
-): Generator<UndoneStep> {
-  for (const n of undoableSteps(tx, task, task.steps + 1, order)) {
+function findFirstUndoneStep(tx: StateReader, task: TaskRecord): UndoneStep | undefined {
+  for (const n of undoableSteps(tx, task, task.steps + 1, "oldestFirst")) {
     const step = n === CHECK_STEP ? undefined : undoneStep(tx, task, n);
-    if (step?.sees !== undefined) yield step;
+    if (step?.sees !== undefined) return step;
   }
+  return undefined;
 }
 
 /**
@@ -145,33 +95,17 @@ function undoneStep(tx: StateReader, task: TaskRecord, n: number): UndoneStep | 
   const undone = members.flatMap(({ k, effects }) => {
     const sees = tx.journal(task.id, n, k)?.sees;
     return effects.flatMap((effect) =>
-      sees !== undefined && canUndo(tx, effect) ? [{ k, sees, effect: withoutTool(effect) }] : [],
+      sees !== undefined && canUndo(tx, effect) ? [{ sees, effect }] : [],
     );
   });
   if (undone.length === 0 && all.some(isOutside)) return undefined;
   const taken = new Set(undone.flatMap(({ effect }) => factNames(effect)));
-  const calls = undone.map(
-    ({ k, effect }) =>
-      `${callText(memberOf(tx, task, n, k)?.agent ?? "an agent", effect)}. This was undone.`,
-  );
-  const told = undone.map(({ effect }) => {
-    const { toolName, input } = callOf(tx, effect);
-    const extent =
-      effect.call === undefined ? "" : " Only its calls that are named as not undone still stand.";
-    return `The use of ${toolName} above, with ${JSON.stringify(input)}. This was undone.${extent}`;
-  });
   return {
     n,
     sees: undone[0]?.sees,
-    calls,
-    told,
-    called: undone.flatMap(({ effect }) => effect.call ?? []),
     lasting: all.flatMap(factNames).filter((name) => !taken.has(name)),
   };
 }
-
-/** The note names the effect itself, because the rest of its tool may stay done. */
-const withoutTool = ({ inTool: _, ...effect }: EffectRecord): EffectRecord => effect;
 
 const isOutside = (effect: EffectRecord): boolean =>
   effectKind(effect).work === "deed" || effect.call !== undefined;

@@ -1,0 +1,75 @@
+/**
+ * Runs a tool with `effect: false`. The effects inside it are recorded in its place, and get the
+ * rules of a tool: an unknown outcome is told as such, and a repeat keeps its key.
+ */
+
+import type { EffectOutcome } from "@triad/protocol";
+import { messageOf } from "@triad/protocol";
+import type { EffectCall } from "../effects/effect-call.ts";
+import { type EnclosingTool, enclosingTool } from "../effects/enclosing-tool.ts";
+import { serializeInput } from "../effects/input-digest.ts";
+import { OutcomeUnknown } from "../effects/uncertain-outcome.ts";
+import { ToolRefused, type WantedCall } from "./approval.ts";
+import { digestCall } from "./equal-calls.ts";
+import { asJson } from "./json-value.ts";
+
+interface InnerRules extends Pick<EffectCall, "approveAgain"> {
+  /** A call without an answer is told as unknown, and its repeat gets the same key. */
+  readonly reportsDoubt: boolean;
+  endsStep(error: unknown): boolean;
+}
+
+/** Pages and notes show the result. A replay does not need it. */
+const RESULT_LENGTH_MAX = 16_000;
+
+export async function runUnrecorded(
+  { name, tool, input, known = input, toolCallId }: WantedCall,
+  execute: () => Promise<unknown>,
+  { reportsDoubt, approveAgain, endsStep }: InnerRules,
+): Promise<unknown> {
+  // The effects of a nested tool count for the outermost one.
+  if (enclosingTool.getStore() !== undefined) return execute();
+  const digestEffect = (call: EffectCall): string =>
+    digestCall(name, [
+      known,
+      call.name,
+      call.id ?? null,
+      serializeInput(call.name, call.input).value,
+    ]);
+  const enclosing: EnclosingTool = {
+    name,
+    input: asJson(known),
+    toolCallId,
+    digest: tool.needsApproval ? digestCall(name, known) : undefined,
+    isInDoubt: false,
+    applyRules(call, hasPolicy) {
+      if (!reportsDoubt || call.readOnly === true || call.onDoubt !== "sameKey") return call;
+      const consent = approveAgain && !hasPolicy ? { approveAgain, isSingleTry: true } : {};
+      return { ...call, ...consent, equality: { digest: digestEffect(call), rule: "sameKey" } };
+    },
+  };
+  try {
+    return await enclosingTool.run(enclosing, execute);
+  } catch (error) {
+    const isExplained = error instanceof ToolRefused || endsStep(error);
+    throw reportsDoubt && enclosing.isInDoubt && !isExplained ? new OutcomeUnknown(error) : error;
+  }
+}
+
+export function createToolEnd(result: unknown): EffectOutcome {
+  const whole = stringifyResult(result);
+  const beginning = `${whole.slice(0, RESULT_LENGTH_MAX).toWellFormed()}…`;
+  return {
+    kind: "returned",
+    value: whole.length <= RESULT_LENGTH_MAX ? whole : JSON.stringify(beginning),
+  };
+}
+
+/** The tool has run, so a result such as a circular object must not make it fail. */
+function stringifyResult(result: unknown): string {
+  try {
+    return JSON.stringify(asJson(result));
+  } catch (error) {
+    return JSON.stringify(`The result can't be shown: ${messageOf(error)}`);
+  }
+}

@@ -1,0 +1,47 @@
+import { nameKey } from "../accounts/person.ts";
+import type { ActingTasksRecord } from "../records/effect-records.ts";
+import { keys } from "../records/keys.ts";
+import type { TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { rootOf } from "../store/version-choice.ts";
+import { withBranches } from "./chat-store.ts";
+
+const TASKS_KEPT = 32;
+
+const getList = ({ user = "", to = "" }: TaskRecord): string => keys.actingTasks(nameKey(user), to);
+
+const readList = (tx: StateReader, key: string): readonly string[] =>
+  (tx.get(key) as ActingTasksRecord | undefined)?.acting ?? [];
+
+const isUnfinished = (task: TaskRecord | undefined): task is TaskRecord =>
+  task !== undefined && task.status !== "completed";
+
+/**
+ * A called task begins a call. If it never answers, its agent's next task must know of that call.
+ */
+export function noteActingTask({ tx, rehearsal }: Application, task: TaskRecord): void {
+  if (rehearsal || task.parent === undefined) return;
+  const { conversation } = rootOf(tx, task);
+  const list = getList(task);
+  const listed = readList(tx, list + conversation);
+  if (listed.includes(task.id)) return;
+  const acting = [...listed.filter((id) => isUnfinished(tx.task(id))), task.id].slice(-TASKS_KEPT);
+  tx.put(list + conversation, { acting });
+  tx.put(keys.listing(conversation, list), { list });
+}
+
+/** The newest first. Those that run beside this one, as in a fan-out, have work of their own. */
+export function listEarlierTasks(tx: StateReader, task: TaskRecord): readonly string[] {
+  const root = rootOf(tx, task);
+  const listed = withBranches(tx, root.conversation).flatMap((branch) =>
+    readList(tx, getList(task) + branch),
+  );
+  return listed.toReversed().filter((id) => {
+    const earlier = tx.task(id);
+    if (!isUnfinished(earlier)) return false;
+    const hasModel =
+      tx.agent(task.to ?? earlier.firstAgent ?? "")?.manifest.instructed !== undefined;
+    return hasModel && (earlier.phase === "ended" || rootOf(tx, earlier).id !== root.id);
+  });
+}

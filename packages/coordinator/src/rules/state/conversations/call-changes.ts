@@ -1,0 +1,106 @@
+/** Writes the note that says what has become of calls. told-calls.ts decides which calls it names. */
+
+import type { WatchedTask } from "../records/effect-records.ts";
+import type { ConversationRecord, TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { readToolResult } from "../tasks/call-results.ts";
+import {
+  describeCallState,
+  type FoundCall,
+  findAgent,
+  isAgentCall,
+  summarizeCalls,
+} from "../tasks/call-search.ts";
+import { isInUndo } from "../tasks/call-states.ts";
+import { CALLS_SHOWN, formatCall, isPrivateCall, toToolCall } from "./call-notes.ts";
+import { appendNote, createNoteMessage, cut, formatList } from "./notes.ts";
+
+export interface CallChanges {
+  readonly task: TaskRecord;
+  readonly origin: WatchedTask["origin"];
+  readonly calls: readonly FoundCall[];
+  /** False if the search has left out older calls. */
+  readonly isComplete: boolean;
+}
+
+const TEXT_LENGTH_MAX = 400;
+const OF_OTHER_VERSIONS =
+  "The user has edited this chat. These calls were made for another version of it:";
+const OF_EARLIER_TASKS = "You have made these calls for earlier requests that have not completed:";
+const OF_THIS_BRANCH = "This is the state of earlier calls now:";
+
+export function appendChanges(
+  app: Application,
+  conversation: ConversationRecord,
+  current: TaskRecord,
+  all: readonly CallChanges[],
+): ConversationRecord {
+  const { tx } = app;
+  const changes = all
+    .filter(({ calls }) => calls.length > 0)
+    .sort((a, b) => a.task.openedAt - b.task.openedAt);
+  const newest = changes.at(-1)?.task;
+  if (newest === undefined) return conversation;
+
+  // Of a called agent, its caller learns only names and states. Other users may join a chat.
+  const detailed = changes
+    .flatMap(({ calls }) => calls)
+    .filter((call) => call.callers.length === 0)
+    .filter((call) => current.parent !== undefined || !isPrivateCall(tx, call))
+    .slice(-CALLS_SHOWN);
+  const sections = new Map<string, FoundCall[]>();
+  for (const change of changes)
+    for (const call of change.calls) {
+      const heading = chooseHeading(change, call);
+      sections.set(heading, [...(sections.get(heading) ?? []), call]);
+    }
+  const isComplete = changes.every((change) => change.isComplete);
+  const format = (describe: (call: FoundCall) => string): string =>
+    Array.from(sections, ([heading, calls]) => {
+      const lines = calls.filter((call) => detailed.includes(call)).map(describe);
+      const others = calls.filter((call) => !detailed.includes(call));
+      const summary = summarizeCalls(others, isComplete);
+      return formatList(heading, summary === "" ? lines : [...lines, summary]);
+    }).join("\n");
+
+  // The note must outlast a message that a guardrail refuses, so it is not that message's event.
+  const author = current.parent === undefined ? newest : current;
+  const { step = 1 } = changes.at(-1)?.calls.findLast((call) => call.task.id === author.id) ?? {};
+  return appendNote(app, conversation, {
+    task: author.id,
+    step: author.conversation === conversation.id ? step : 0,
+    text: format((call) => describeForPeople(tx, call)),
+    messages: [createNoteMessage(format((call) => describeForModel(tx, call)))],
+  });
+}
+
+function chooseHeading({ task, origin }: CallChanges, { state }: FoundCall): string {
+  if (origin === "otherVersion") return OF_OTHER_VERSIONS;
+  if (origin === "earlierRequest") return OF_EARLIER_TASKS;
+  const { status } = task.undoing ?? task;
+  const hasEndedEarly = status === "cancelled" || status === "failed" || status === "expired";
+  if (!isInUndo(state) || !hasEndedEarly) return OF_THIS_BRANCH;
+  const cause = `The task ${status === "cancelled" ? "was cancelled" : status}`;
+  return state === "undone"
+    ? `${cause}, so these calls are undone. What was said about them is no longer true.`
+    : `${cause}. The undo of these calls has not ended yet.`;
+}
+
+function describeForPeople(tx: StateReader, call: FoundCall): string {
+  if (call.state !== "undone") return describeForModel(tx, call);
+  return `${formatCall(findAgent(tx, call) || "an agent", call)}. This was undone.`;
+}
+
+/** In words that are no example of a call, because some models would imitate that. */
+function describeForModel(tx: StateReader, call: FoundCall): string {
+  if (call.state === "undone") {
+    const { toolName, input } = toToolCall(tx, call);
+    const extent = isAgentCall(call) ? " Only its calls that are named as done still stand." : "";
+    return `The use of ${toolName} above, with ${JSON.stringify(input)}. This was undone.${extent}`;
+  }
+  const input = call.input === undefined ? "" : `, with ${cut(call.input, TEXT_LENGTH_MAX)}`;
+  const line = `The use of ${call.name}${input}: ${describeCallState(call)}.`;
+  const result = readToolResult(call);
+  return result ? `${line} Result: ${cut(result, TEXT_LENGTH_MAX)}` : line;
+}

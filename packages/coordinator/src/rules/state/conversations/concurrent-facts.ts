@@ -1,0 +1,95 @@
+/**
+ * A step sees the facts of its first start. While it waits, another task may change them. So before
+ * a commit, the two changes are merged. Where they can't be, the step's value wins, and the log and
+ * the conversation are told.
+ */
+import { type Fact, type FactsDelta, getDefaults, type Json, limits } from "@triad/protocol";
+import { getField, isMergedElsewhere, isSameJson, mergeFact } from "@triad/protocol/internal";
+import { keys } from "../records/keys.ts";
+import type { ConversationRecord, Member, OpenStep, TaskRecord } from "../records/records.ts";
+import { someNames } from "../records/some-names.ts";
+import type { Application } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { settingsOf, versionFor } from "../store/version-choice.ts";
+import { deltaBytes } from "./facts.ts";
+import { appendNote } from "./notes.ts";
+import { getPinnedView, isInRounds } from "./pinned-view.ts";
+import { userFactsAt, userNamesIn } from "./user-facts.ts";
+import { personOfTask, userOf } from "./user-memory.ts";
+
+type OpenTask = TaskRecord & { readonly step: OpenStep };
+
+interface Overlap {
+  readonly name: string;
+  /** What the step has seen, and what another task has made of it. */
+  readonly base: Json;
+  readonly earlier: Json;
+}
+
+/** The facts of this change that others have changed since the step's first start. */
+function findOverlaps(
+  tx: StateReader,
+  task: OpenTask,
+  member: number,
+  delta: FactsDelta,
+): readonly Overlap[] {
+  const names = Object.keys(delta)
+    .filter((name) => !isMergedElsewhere(name))
+    .sort();
+  if (names.length === 0) return [];
+  const ofUser = userNamesIn(tx, task, delta);
+  const person = ofUser.length === 0 ? undefined : personOfTask(tx, task);
+  const view = getPinnedView(tx, task, member);
+  const seen = view.sees < view.conversation.events ? view.facts() : undefined;
+  const overlaps = names.flatMap((name): Overlap[] => {
+    if (person !== undefined && ofUser.includes(name)) {
+      const base = getField(userFactsAt(tx, task, task.step.n) ?? {}, name);
+      return [{ name, base, earlier: userOf(tx, person)?.facts[name]?.value ?? null }];
+    }
+    if (seen === undefined) return [];
+    const newest = tx.get(keys.fact(task.conversation, name)) as Fact | undefined;
+    return [{ name, base: seen[name]?.value ?? null, earlier: newest?.value ?? null }];
+  });
+  return overlaps.filter(({ base, earlier }) => !isSameJson(base, earlier));
+}
+
+/** Returns the facts to commit, and the conversation with the note of any loss. */
+export function mergeConcurrentFacts(
+  app: Application,
+  conversation: ConversationRecord,
+  task: OpenTask,
+  { member, agent }: Member,
+  delta: FactsDelta,
+): { readonly facts: FactsDelta; readonly conversation: ConversationRecord } {
+  const { tx } = app;
+  const overlaps = findOverlaps(tx, task, member, delta);
+  if (overlaps.length === 0) return { facts: delta, conversation };
+  const { mergesFacts } = getDefaults(settingsOf(tx, versionFor(tx, task)));
+  // A hand-written step may hand on what a person has approved. Nothing must be added to that.
+  const mayMerge = mergesFacts && isInRounds(tx, task, agent ?? "");
+  const facts = { ...delta };
+  const lost: string[] = [];
+  let room = limits.INLINE_BODY_BYTES_MAX - deltaBytes(delta);
+  for (const { name, base, earlier } of overlaps) {
+    const later = getField(delta, name);
+    const merged = mergeFact({ base, earlier, later });
+    if (merged !== undefined && isSameJson(merged, later)) continue;
+    const growth = deltaBytes({ [name]: merged ?? later }) - deltaBytes({ [name]: later });
+    if (merged === undefined || !mayMerge || growth > room) lost.push(name);
+    else {
+      facts[name] = merged;
+      room -= growth;
+    }
+  }
+  if (lost.length > 0) app.emit({ kind: "factsLost", task: task.id, names: lost });
+  if (lost.length === 0 || !mergesFacts) return { facts, conversation };
+
+  // Other users may read the conversation.
+  const ofUser = userNamesIn(tx, task, delta);
+  const names = new Set(lost.map((name) => (ofUser.includes(name) ? "a fact of the user" : name)));
+  const text = `The work on two messages has changed the same facts, and the changes could not be joined. Only the later change is kept: ${someNames([...names])}.`;
+  return {
+    facts,
+    conversation: appendNote(app, conversation, { task: task.id, step: task.step.n, text }),
+  };
+}

@@ -1,0 +1,238 @@
+/**
+ * Keeps a conversation's history true. A round tells its own calls. But a task may wait while
+ * others run, be undone, or belong to another version of the chat. The conversation watches such
+ * tasks, and remembers what it was last told of each call. Before a step starts, one new note says
+ * the difference. Stored events never change, so the provider's cache stays valid.
+ */
+
+import type { ToldCallsRecord, WatchedTask } from "../records/effect-records.ts";
+import { keys } from "../records/keys.ts";
+import type { ConversationRecord, TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import {
+  CallSearch,
+  type FoundCall,
+  findAgent,
+  hasLastingEffect,
+  isAgentCall,
+  isSuperseded,
+  READS_MAX,
+} from "../tasks/call-search.ts";
+import { isInUndo } from "../tasks/call-states.ts";
+import { appendChanges, type CallChanges } from "./call-changes.ts";
+import { appendCalls, isToldAsCall, tellsItsCalls } from "./call-notes.ts";
+
+/** So many ended tasks are remembered, for a retry or for a new branch of the chat. */
+const SETTLED_KEPT = 256;
+/** For all watched tasks at one start. The others are read first at the next start. */
+const ALL_READS_MAX = 4 * READS_MAX;
+
+const readWatched = (tx: StateReader, conversation: string): readonly WatchedTask[] =>
+  (tx.get(keys.toldCalls + conversation) as ToldCallsRecord | undefined)?.watched ?? [];
+
+function writeWatched(
+  { tx }: Application,
+  conversation: string,
+  all: readonly WatchedTask[],
+): void {
+  const dropped = all.filter(({ settled }) => settled !== undefined).slice(0, -SETTLED_KEPT);
+  const watched = all.filter((one) => !dropped.includes(one));
+  const listing = keys.listing(conversation, keys.toldCalls);
+  if (watched.length > 0) {
+    tx.put(keys.toldCalls + conversation, { watched });
+    tx.put(listing, { list: keys.toldCalls });
+  } else {
+    tx.remove(keys.toldCalls + conversation);
+    tx.remove(listing);
+  }
+}
+
+/** From now on, the conversation learns what becomes of the calls of these tasks. */
+export function watchTasks(
+  app: Application,
+  { id, events }: ConversationRecord,
+  tasks: readonly string[],
+  origin: WatchedTask["origin"],
+): void {
+  if (app.rehearsal || tasks.length === 0) return;
+  const watched = readWatched(app.tx, id);
+  const added = tasks
+    .filter((task) => !watched.some((one) => one.task === task))
+    .map((task) => ({ task, origin, since: events, told: {} }));
+  if (added.length > 0) writeWatched(app, id, [...watched, ...added]);
+}
+
+/**
+ * A new branch has only the beginning of its source. It is told anew of each task that had not
+ * settled by then.
+ */
+export function inheritWatchedTasks(
+  app: Application,
+  source: ConversationRecord,
+  branch: ConversationRecord,
+): void {
+  if (app.rehearsal) return;
+  const isOnPath = (id: string): boolean => (app.tx.task(id)?.place ?? Infinity) <= branch.opened;
+  const inherited = readWatched(app.tx, source.id).flatMap((one): WatchedTask[] => {
+    const { task, origin, since, settled } = one;
+    const isKnown =
+      origin === "own" || origin === "source" ? isOnPath(task) : since < branch.events;
+    if (!isKnown) return [];
+    const copy = { task, since, origin: origin === "own" ? "source" : origin } as const;
+    const isTold = settled !== undefined && settled.seq <= branch.events;
+    return [isTold ? { ...one, ...copy } : { ...copy, told: {}, isStale: true }];
+  });
+  if (inherited.length > 0) writeWatched(app, branch.id, inherited);
+  const open = [...(source.busy === null ? [] : [source.busy]), ...source.queue];
+  watchTasks(app, branch, open.filter(isOnPath), "source");
+}
+
+/** A model can't tell a running call from a waiting one, but it reads whether the call has begun. */
+function toToldState({ state, hasBegun }: FoundCall): string {
+  if (state !== "running" && state !== "waiting") return state;
+  return hasBegun ? "begun" : "asked";
+}
+
+/**
+ * Tells the calls of the task's open step, as calls with their results. No round does that if the
+ * step waits, has stopped, was written by hand, or is that of an ensemble.
+ */
+export function tellOpenStep(
+  app: Application,
+  before: ConversationRecord,
+  task: TaskRecord,
+  end: "waits" | "committed" | "stopped",
+): ConversationRecord {
+  const { step } = task;
+  if (app.rehearsal || step === null) return before;
+  if (end !== "committed") watchTasks(app, before, [task.id], "own");
+  if (task.undoing !== undefined) return before;
+  const watched = readWatched(app.tx, before.id);
+  const told = { ...watched.find((one) => one.task === task.id)?.told };
+  const current = end === "committed" ? { ...task, steps: step.n } : task;
+  let conversation = before;
+  for (const { member, agent } of step.members) {
+    if (agent === null || !tellsItsCalls(app.tx, task, agent)) continue;
+    const calls = new CallSearch(app.tx)
+      .findInStep(current, step.n, member, end === "waits" ? "active" : "stopped")
+      .filter((call) => isToldAsCall(call) && (end === "committed" || !(call.id in told)));
+    if (calls.length === 0) continue;
+    conversation = appendCalls(app, conversation, agent, calls, end === "waits");
+    for (const call of calls) told[call.id] = toToldState(call);
+  }
+  if (conversation !== before && watched.length > 0) {
+    const updated = watched.map((one) => (one.task === task.id ? { ...one, told } : one));
+    writeWatched(app, before.id, updated);
+  }
+  return conversation;
+}
+
+/**
+ * Appends one note with all that differs from what the conversation was told.
+ * @param current the task that starts or ends now. Its stored record may be older
+ */
+export function tellChanges(
+  app: Application,
+  before: ConversationRecord,
+  current: TaskRecord,
+): ConversationRecord {
+  const { tx } = app;
+  const skipped: WatchedTask[] = [];
+  const compared: Comparison[] = [];
+  let reads = 0;
+  for (const watched of app.rehearsal ? [] : readWatched(tx, before.id)) {
+    const isCurrent = watched.task === current.id;
+    // An end tells only of its own task. Nobody reads of the others before the next start.
+    const isDue = isCurrent || (current.phase !== "ended" && reads < ALL_READS_MAX);
+    if (!isDue || (watched.settled?.isFinal && !isCurrent)) {
+      skipped.push(watched);
+      continue;
+    }
+    const task = isCurrent ? current : tx.task(watched.task);
+    if (task === undefined) continue;
+    if (task.phase === "ended" && task.events === watched.settled?.taskEvents) {
+      skipped.push(watched);
+      continue;
+    }
+    const search = new CallSearch(tx);
+    compared.push(compareCalls(tx, watched, task, search, isCurrent ? task.step?.n : undefined));
+    reads += search.reads;
+  }
+  if (compared.length === 0) return before;
+  const conversation = appendChanges(app, before, current, compared);
+  if (
+    compared.some(({ isSettled, hasChanged }) => isSettled || hasChanged) ||
+    reads >= ALL_READS_MAX
+  )
+    writeWatched(app, before.id, [
+      ...skipped,
+      ...compared.flatMap((one) => keepWatching(one, conversation)),
+    ]);
+  return conversation;
+}
+
+interface Comparison extends CallChanges {
+  readonly watched: WatchedTask;
+  readonly hasChanged: boolean;
+  /** Only a retry could change one of its calls. */
+  readonly isSettled: boolean;
+}
+
+/** @param startingStep that step tells its own calls when it ends */
+function compareCalls(
+  tx: StateReader,
+  before: WatchedTask,
+  task: TaskRecord,
+  search: CallSearch,
+  startingStep: number | undefined,
+): Comparison {
+  const { settled, isStale, ...watched } = before;
+  const all = search.find(task);
+  const changed = all.filter(
+    (call) =>
+      (call.callers[0] ?? call).step !== startingStep && toToldState(call) !== before.told[call.id],
+  );
+  const calls = changed.filter((call) => isNews(tx, before, call));
+  // A call that nobody has heard of is compared again. Its caller may be undone later.
+  const known = changed.filter((call) => call.id in before.told || calls.includes(call));
+  const told = Object.fromEntries(known.map((call) => [call.id, toToldState(call)]));
+  return {
+    task,
+    origin: before.origin,
+    calls,
+    isComplete: search.isComplete,
+    watched: { ...watched, told: { ...before.told, ...told } },
+    hasChanged: known.length > 0 || (settled ?? isStale) !== undefined,
+    isSettled: task.phase === "ended" && all.every(({ state }) => state !== "undoing"),
+  };
+}
+
+function isNews(tx: StateReader, { origin, told, isStale }: WatchedTask, call: FoundCall): boolean {
+  const wasTold = call.id in told || isStale === true;
+  const isOnPath = origin === "own" || origin === "source";
+  if (isSuperseded(call)) return false;
+  if (isAgentCall(call)) return isOnPath && call.callers.length === 0 && call.state === "undone";
+  if (isOnPath && isInUndo(call.state)) return true;
+  if (origin !== "own") return wasTold || hasLastingEffect(call);
+
+  const [own = call] = call.callers;
+  if (!tellsItsCalls(tx, own.task, findAgent(tx, own))) return wasTold;
+  const isCommitted = own.step <= own.task.steps;
+  // The effects of a hand-written step are its own business.
+  if (own === call) return call.input === undefined ? wasTold : !isCommitted;
+  // The answer of a called agent comes with a report of its calls.
+  const hasAnswered = isAgentCall(own) && (own.state === "done" || own.state === "failed");
+  return wasTold || (hasLastingEffect(call) && !(isCommitted && hasAnswered));
+}
+
+function keepWatching(
+  { watched, task, isSettled }: Comparison,
+  { chat, events }: ConversationRecord,
+): readonly WatchedTask[] {
+  if (!isSettled) return [watched];
+  const isFinal = task.status !== "failed" && task.parent === undefined;
+  const told = isFinal ? {} : watched.told;
+  if (chat === undefined && Object.keys(told).length === 0) return [];
+  return [{ ...watched, told, settled: { seq: events, taskEvents: task.events, isFinal } }];
+}

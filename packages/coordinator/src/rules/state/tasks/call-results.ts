@@ -1,0 +1,46 @@
+/** The recorded result of a call, as a text for a model or for a person who approves. */
+import { type EffectOutcome, type Json, parsedJson } from "@triad/protocol";
+import type { Call } from "./call-states.ts";
+
+/** Values that JSON can't express, such as dates, are recorded in the format of this library. */
+const DEVALUE = "devalue ";
+/** A part may be used many times, and even inside itself. */
+const PARTS_MAX = 500;
+
+/** The result of a tool as JSON text. That of any other effect is hidden from models. */
+export function readToolResult({ input, state, effect: { outcome } }: Call): string | undefined {
+  if (input === undefined || state !== "done" || outcome?.kind !== "returned") return undefined;
+  return formatResult(outcome);
+}
+
+export function formatResult({
+  value,
+  body,
+}: Extract<EffectOutcome, { kind: "returned" }>): string {
+  if (body !== undefined) return `${body.head}…`;
+  const parts = value.startsWith(DEVALUE) ? parsedJson(value.slice(DEVALUE.length)) : undefined;
+  return Array.isArray(parts) ? JSON.stringify(resolveParts(parts)) : value;
+}
+
+/**
+ * devalue writes a list of parts that name each other by position. The rules can't use the library
+ * itself, because they must compute the same in every later release.
+ */
+function resolveParts(parts: readonly Json[]): Json {
+  let left = PARTS_MAX;
+  const resolve = (position: Json): Json => {
+    if (typeof position !== "number") return position;
+    if (--left < 0) return "…";
+    const part = parts[position] ?? null;
+    if (typeof part !== "object" || part === null) return part;
+    if (!Array.isArray(part)) {
+      const fields = Object.entries(part).slice(0, left + 1);
+      return Object.fromEntries(fields.map(([name, field]) => [name, resolve(field)]));
+    }
+    // Such as ["Date", "2026-12-01T09:30:00.000Z"].
+    const hasType = typeof part[0] === "string";
+    const items = part.slice(Number(hasType), left + 2).map(resolve);
+    return hasType && items.length === 1 ? (items[0] as Json) : items;
+  };
+  return resolve(0);
+}

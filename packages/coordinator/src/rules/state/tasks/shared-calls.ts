@@ -1,0 +1,91 @@
+/**
+ * With `once`, several called agents may rely on one call: one has made it, and the others have
+ * reused its result. Exactly one of their records has the `undo`. If that record's task fails, the
+ * undo moves to a task that still relies on the call. So the call is undone once, and only when
+ * nobody needs it.
+ *
+ * The record of a reuse is the lookup that the worker makes before each such call.
+ */
+
+import { kindOf } from "@triad/protocol";
+import type { EffectRecord, OpenStep, TaskRecord } from "../records/records.ts";
+import type { Application } from "../store/application.ts";
+import { withCallers } from "../store/callers.ts";
+import type { StateReader } from "../store/state-reader.ts";
+import { noteUndoable } from "../store/step-index.ts";
+import { rootOf } from "../store/version-choice.ts";
+import {
+  getAddress,
+  isSameEffect,
+  type PlacedEffect,
+  putEffect,
+  readList,
+  writeList,
+} from "./call-lists.ts";
+import { hasAsked } from "./call-states.ts";
+import { findWorkState } from "./work-states.ts";
+
+const getListName = (digest: string): string => `reused ${digest}`;
+
+export const isLookup = (effect: EffectRecord): boolean =>
+  kindOf(effect) === "note" && effect.equality !== undefined;
+
+/** A lookup without an outcome counts, because its worker may have read the result already. */
+const mayHaveResult = ({ outcome, undone }: EffectRecord): boolean =>
+  undone !== true && (outcome === null || (outcome.kind === "returned" && outcome.value !== ""));
+
+function listReuses(tx: StateReader, root: TaskRecord, digest: string): readonly PlacedEffect[] {
+  return readList(tx, root, getListName(digest)).filter(({ effect }) => mayHaveResult(effect));
+}
+
+export function noteLookup(app: Application, lookup: PlacedEffect, digest: string): void {
+  const root = rootOf(app.tx, lookup.task);
+  const others = listReuses(app.tx, root, digest).filter((one) => !isSameEffect(one, lookup));
+  writeList(app, root, getListName(digest), [...others, lookup]);
+}
+
+/** The other records of the call whose undo this one has. */
+function listSharers(tx: StateReader, owner: PlacedEffect): readonly PlacedEffect[] {
+  const { equality, undo, state } = owner.effect;
+  const isShared = isLookup(owner.effect) || (equality?.rule === "once" && state === "done");
+  if (equality === undefined || undo !== true || !isShared || hasAsked(owner.effect)) return [];
+  const root = rootOf(tx, owner.task);
+  const makers = readList(tx, root, equality.digest).filter(
+    ({ effect }) => effect.undoneBy !== undefined && effect.undone !== true,
+  );
+  return [...makers, ...listReuses(tx, root, equality.digest)].filter(
+    (one) => !isSameEffect(one, owner) && rootOf(tx, one.task).id === root.id,
+  );
+}
+
+function needsItsWork(tx: StateReader, task: TaskRecord): boolean {
+  const isAlive = ({ phase, status, keepsWork }: TaskRecord): boolean =>
+    phase !== "ended" || status === "completed" || keepsWork === true;
+  return findWorkState(tx, task) !== "undoing" && withCallers(tx, task).every(isAlive);
+}
+
+/** Call this before the step starts its undo. The task's record must say that it undoes its work. */
+export function passOnSharedUndos(app: Application, task: TaskRecord, step: OpenStep): void {
+  const { tx } = app;
+  if (task.parent === undefined) return;
+  const place = { task: task.id, step: step.n, member: step.members.length - 1 };
+  for (const effect of tx.effects(place.task, place.step, place.member)) {
+    const owner = { task, place, effect };
+    const sharers = effect.undone ? [] : listSharers(tx, owner);
+    const heir = sharers.find((one) => needsItsWork(tx, one.task));
+    if (heir === undefined) continue;
+    for (const one of [owner, ...sharers]) {
+      const { undo: _undo, undoneBy: _undoneBy, ...rest } = one.effect;
+      const duty = one === heir ? { undo: true as const } : { undoneBy: getAddress(heir) };
+      putEffect(app, { ...one, effect: { ...rest, ...duty } });
+    }
+    noteUndoable(tx, heir.place.task, heir.place.step);
+  }
+}
+
+/** The call was undone. A retry of the other tasks must not use its result again. */
+export function markSharersUndone(app: Application, owner: PlacedEffect): void {
+  for (const one of listSharers(app.tx, owner))
+    if (one.effect.outcome !== null)
+      putEffect(app, { ...one, effect: { ...one.effect, undone: true, again: true } });
+}
