@@ -33,8 +33,7 @@ export async function runUnrecorded(
     digestCall(name, [
       known,
       call.name,
-      call.id ?? null,
-      serializeInput(call.name, call.input).value,
+      call.id ?? serializeInput(call.name, call.input).value,
     ]);
   const enclosing: EnclosingTool = {
     name,

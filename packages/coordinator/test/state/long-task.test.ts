@@ -2,6 +2,7 @@
  * No command reads or writes more than a few thousand records, however long its task or its
  * conversation is.
  */
+import { CallSearch } from "../../src/rules/state/tasks/call-search.ts";
 import { type Command, limits } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -156,9 +157,8 @@ it.each([
       ["cancelled", 1],
       ["cancelled", undoable],
     ]);
-    expect(state.event("of-call", state.conversation("of-call")?.events ?? 0)?.text).toContain(
-      "alice called book(). This was undone.",
-    );
+    const calls = new CallSearch(state).find(state.task("called")!);
+    expect(calls.findLast(({ name }) => name === "book")?.state).toBe("undoing");
   },
 );
 
