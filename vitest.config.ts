@@ -66,7 +66,7 @@ const ORDER = [
     "agent-worker/test/main",
   ],
   // The project `processes`.
-  ...["large", "upgrade", "dashboard"],
+  ...["stories", "large", "upgrade", "dashboard"],
   ...["members", "orders", "cli/test/cluster"],
   ...["cluster", "effects", "worker", "dashboard-states"],
   ...["bad-input", "examples", "dashboard-questions", "access"],

@@ -143,6 +143,18 @@ const processes: Part = {
     }),
 };
 
+const stories: Part = {
+  name: "stories",
+  does: "only if named: plays COUNT random stories against real servers, and shrinks a failure; see docs/internals/stories.md",
+  onRequest: true,
+  async run(root) {
+    const packages = join(root, "packages");
+    await bundle(packages, process.env);
+    const NODE_OPTIONS = `${process.env["NODE_OPTIONS"] ?? ""} ${bundlesOption(packages)}`;
+    return passOrFail(process.execPath, ["test/stories/main.ts"], root, { NODE_OPTIONS });
+  },
+};
+
 const mutants: Part = {
   name: "mutants",
   does: "only if named: checks that the tests detect wrong changes of the code; takes some minutes",
@@ -218,6 +230,7 @@ export const PARTS: readonly Part[] = [
   adoption,
   existingApp,
   realModel,
+  stories,
   mutants,
   experiments,
   released,

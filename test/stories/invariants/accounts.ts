@@ -1,0 +1,47 @@
+/**
+ * Accounts: usage equals the provider's count, and budgets hold. There is no internal error, and
+ * no 5xx, which people/requests.ts checks.
+ */
+import type { Play } from "../play.ts";
+import { keepsWork } from "../task-list.ts";
+import { TOKENS_PER_RESPONSE } from "../world/contract.ts";
+import type { ModelRequest } from "../world/model.ts";
+
+const INTERNAL_ERROR =
+  /"level":(50|60|"error"|"fatal")|TRIAD_INTERNAL|TRIAD_EFFECT_MISMATCH|Cannot read prop/;
+
+export const listInternalErrors = (log: string): readonly string[] =>
+  log.split("\n").filter((line) => INTERNAL_ERROR.test(line));
+
+/** A response that was asked for again may have been lost with its worker. */
+const countDistinct = (requests: readonly ModelRequest[]): number =>
+  new Set(requests.map(({ task, step, agent, move }) => [task, step, agent, move.content].join()))
+    .size;
+
+export async function checkAccounts(play: Play): Promise<void> {
+  const { world, tasks, trace, client } = play;
+  const answered = world.model.requests.filter(({ answeredAt }) => answeredAt !== undefined);
+  // A cancellation, or the end of an ensemble, may cut off a response on its way.
+  const received = answered.filter(
+    ({ task }) =>
+      !play.isInEnsemble(task) &&
+      tasks.listChain(task).every((row) => keepsWork(row) || row.status === "failed"),
+  );
+  const counted = Math.floor((await client.usage()).total.tokensOut / TOKENS_PER_RESPONSE);
+  if (counted > answered.length || counted < countDistinct(received))
+    trace.fail(
+      "accounts/usage-differs",
+      `Triad counts ${counted} responses, the provider ${answered.length}`,
+    );
+
+  for (const [task, { budget }] of play.messages) {
+    if (budget === undefined || play.wasRetried(task)) continue;
+    const paid = answered.filter((request) => tasks.findRoot(request.task) === task);
+    // A call that has begun may exceed the budget. So each task or member may have one too many.
+    const slack = new Set(paid.map((request) => request.task + request.agent)).size;
+    if (countDistinct(paid) > budget + slack)
+      trace.fail("accounts/budget-overrun", `${paid.length} responses for ${budget}`);
+  }
+  // The view of a task that broke off is the most likely one to cause a 5xx.
+  for (const { task, status } of tasks.rows) if (status !== "completed") await client.task(task);
+}

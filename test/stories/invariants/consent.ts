@@ -1,0 +1,45 @@
+/** Consent: each payment that needs an approval has its own yes. A question takes one answer. */
+import type { Play } from "../play.ts";
+import { keepsWork, type Question } from "../task-list.ts";
+import { stands, type Try } from "../world/bank.ts";
+
+export function checkConsent(play: Play): void {
+  const unused = new Set(play.consents);
+  for (const { call, at } of listTriesThatNeedConsent(play)) {
+    const given = [...unused].filter((consent) => consent.at < at);
+    const mayBeTyped = play.story.tools[call.tool]?.approval !== "staff";
+    const consent =
+      given.find(({ tool }) => tool === call.tool) ??
+      given.find(({ tool }) => tool === undefined && mayBeTyped);
+    if (consent === undefined)
+      play.trace.fail("consent/paid-without-yes", `${call.tool} in line ${at}`);
+    else unused.delete(consent);
+  }
+}
+
+/** The first try of each call, and each further one that the tool's options don't allow. */
+function listTriesThatNeedConsent({ world, story, defaults }: Play): readonly Try[] {
+  const tries = world.bank.ledger.flatMap((payment) => payment.tries).sort((a, b) => a.at - b.at);
+  return tries.filter((attempt) => {
+    const { approval, onDoubt, readOnly, kind } = story.tools[attempt.call.tool]!;
+    const mayRepeat = defaults.repeatsApprovedCall || onDoubt || readOnly || kind === "workflow";
+    const isFirst = tries.find(({ call }) => call === attempt.call) === attempt;
+    return approval !== undefined && (isFirst || !mayRepeat);
+  });
+}
+
+/** An approval names the equal calls that have run for this user in the conversation. */
+export function checkApproval(
+  { world, tasks, trace }: Play,
+  { tool, row, earlierCalls }: Question,
+): void {
+  if (tool === undefined || earlierCalls !== undefined) return;
+  const conversation = tasks.listChain(row.task).at(-1)?.conversation;
+  for (const payment of world.bank.listPayments(tool.name)) {
+    if (payment.traits.readOnly || payment.traits.kind === "mcp" || payment.user !== row.user)
+      continue;
+    const chain = tasks.listChain(payment.call.task);
+    if (stands(payment) && chain.every(keepsWork) && chain.at(-1)?.conversation === conversation)
+      trace.fail("consent/earlier-call-hidden", payment.receipt);
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * The page: it equals the stored chat, and each call ends. people/chat-page.ts checks as it goes
+ * that each click is sent, and that an idle page sends nothing.
+ */
+import { getToolName, isTextUIPart, isToolUIPart, type UIMessage } from "ai";
+import type { OpenedChat } from "triad/client";
+import type { Play } from "../play.ts";
+
+/** Without these fields, the chat has no message yet. */
+export type StoredChat = Partial<
+  Pick<OpenedChat, "running" | "versions"> & { messages: UIMessage[] }
+>;
+
+/** What a reader sees of a message: its text, and its calls in any order. */
+export function describeMessage(message: UIMessage | undefined): string {
+  const parts = message?.parts ?? [];
+  const text = parts
+    .filter(isTextUIPart)
+    .map((part) => part.text)
+    .join("");
+  const calls = parts.filter(isToolUIPart).map((call) => {
+    const receipt = JSON.stringify(call.output ?? null).match(/receipt\d+/) ?? [];
+    return [getToolName(call), call.state, ...receipt].join(":");
+  });
+  return [text.replaceAll(/\s+/g, " "), ...calls.sort()].join(" | ");
+}
+
+/** The page has followed this answer to the model's last words. */
+const isFinished = (message: UIMessage | undefined): message is UIMessage =>
+  describeMessage(message).includes("Finished");
+
+export function checkShownMessages(play: Play, messages: readonly UIMessage[]): void {
+  const leak = messages.find((message) => JSON.stringify(message).includes("question-for-staff"));
+  if (leak) play.trace.fail("privacy/staff-question", describeMessage(leak));
+  const last = messages.at(-1);
+  if (isFinished(last)) checkCallsHaveEnded(play, last);
+}
+
+/** @param streamed the page's last message */
+export function checkStoredChat(
+  play: Play,
+  { messages = [], running }: StoredChat,
+  streamed: UIMessage | undefined,
+): void {
+  const { trace, tasks } = play;
+  checkShownMessages(play, messages);
+  const ids = messages.map(({ id }) => id);
+  if (running) trace.fail("page/still-running", "all tasks have ended");
+  if (new Set(ids).size < ids.length) trace.fail("page/id-twice", ids.join());
+  // A typed answer splits a task's message, and only its last piece goes on.
+  for (const { task } of tasks.rows)
+    checkCallsHaveEnded(
+      play,
+      messages.findLast(({ id }) => id.includes(task)),
+    );
+  if (!isFinished(streamed)) return;
+  const stored = describeMessage(messages.find(({ id }) => id === streamed.id));
+  if (stored !== describeMessage(streamed))
+    trace.fail("page/differs-from-stored", `${describeMessage(streamed)}, but stored: ${stored}`);
+}
+
+function checkCallsHaveEnded({ trace }: Play, message: UIMessage | undefined): void {
+  if (message?.parts.filter(isToolUIPart).some(({ state }) => !state.startsWith("output-")))
+    trace.fail("page/call-stays-open", describeMessage(message));
+}

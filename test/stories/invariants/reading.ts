@@ -1,0 +1,38 @@
+/** Reads a request as a model would. Only this file knows the words of Triad's notes. */
+import { readText } from "../world/chat-completions.ts";
+import type { ModelRequest, SimulatedModel, ToolCall } from "../world/model.ts";
+
+export type Claim = "done" | "not made" | "undone" | "open";
+
+/** The first that fits counts. */
+const CLAIMS: readonly (readonly [RegExp, Claim])[] = [
+  [/being undone|unknown|may have/, "open"],
+  [/was undone|(\(|: )undone/, "undone"],
+  [/not called|fetch failed|abort/i, "not made"],
+  [/receipt|(\(|: )done/, "done"],
+];
+
+export const readClaim = (statement: string): Claim =>
+  CLAIMS.find(([pattern]) => pattern.test(statement))?.[1] ?? "open";
+
+export function listResults(
+  model: SimulatedModel,
+  { body }: ModelRequest,
+): readonly { readonly call: ToolCall; readonly text: string }[] {
+  return body.messages.flatMap((message) => {
+    const call = model.calls.get(message.tool_call_id ?? "");
+    return call === undefined ? [] : [{ call, text: readText(message) }];
+  });
+}
+
+/** All that a request says about the calls of a tool, in results and notes, in order. */
+export function listStatements({ body }: ModelRequest, tool: string): readonly string[] {
+  const calls = body.messages.flatMap((message) => message.tool_calls ?? []);
+  const inNote = new RegExp(`${tool} \\([^)]*\\)|The use of ${tool}\\b.*`, "g");
+  return body.messages.slice(1).flatMap((message) => {
+    const isResult = calls.some(
+      (call) => call.id === message.tool_call_id && call.function.name === tool,
+    );
+    return isResult ? [readText(message)] : (readText(message).match(inNote) ?? []);
+  });
+}

@@ -1,0 +1,48 @@
+/**
+ * Undo: the work of a failed task is undone once, by its tool or by a person who is asked to. Work
+ * that a completed task relies on stays.
+ */
+import type { TaskRow } from "triad/client";
+import type { Play } from "../play.ts";
+import { keepsWork } from "../task-list.ts";
+import { type Payment, stands } from "../world/bank.ts";
+import { listResults } from "./reading.ts";
+
+export function checkUndo(play: Play): void {
+  for (const payment of play.world.bank.ledger)
+    if (payment.traits.undo) checkPayment(play, payment);
+}
+
+function checkPayment(play: Play, payment: Payment): void {
+  const { tasks, trace } = play;
+  const { receipt, undos, tries, traits, call } = payment;
+  if (new Set(undos.map(({ key }) => key)).size > 1) trace.fail("undo/twice", receipt);
+  if (tries.some(({ at }) => !stands(payment, at + 1)))
+    trace.fail("undo/key-used-afterwards", receipt);
+  // A repeat with a new key leaves the first payment behind, as its author has chosen.
+  if (traits.onDoubt === "repeat") return;
+
+  const chains = listHolders(play, payment).map((task) => tasks.listChain(task));
+  // A completed ensemble stops the agents that its slower members have called, but undoes nothing.
+  const isOnlyStopped = (row: TaskRow): boolean =>
+    play.isInEnsemble(row.task) && /step that called it/.test(row.error?.message ?? "");
+  const isReliedOn = chains.some(
+    (chain) => chain.length > 0 && chain.every((row) => keepsWork(row) || isOnlyStopped(row)),
+  );
+  if (isReliedOn && !stands(payment) && !play.wasRetried(call.task))
+    trace.fail("undo/of-completed-work", receipt);
+
+  // A task that was open at the deletion may have ended either way, unless it waited.
+  const hasFailed = (row: TaskRow): boolean =>
+    row.endedAt ? !keepsWork(row) : row.waitingFor !== undefined;
+  if (!isReliedOn && stands(payment) && chains.every((chain) => chain.some(hasFailed)))
+    trace.fail("undo/missing", receipt);
+}
+
+/** The tasks that have made a payment, or have got its result for an equal call of their own. */
+function listHolders({ world }: Play, { receipt, tries, call }: Payment): readonly string[] {
+  const borrowers = world.model.requests
+    .flatMap((request) => listResults(world.model, request))
+    .filter((result) => result.call.tool === call.tool && result.text.includes(receipt));
+  return [...new Set([...tries, ...borrowers].map((holder) => holder.call.task))];
+}

@@ -1,0 +1,102 @@
+/** Answers questions through the API. The staff looks into the ledger, and tells the truth. */
+import type { EffectView, EffectWord } from "triad/client";
+import type { Play } from "../play.ts";
+import type { ActionOptions } from "../script/story.ts";
+import type { Question } from "../task-list.ts";
+import { type Payment, stands } from "../world/bank.ts";
+import { unlessRefused } from "./requests.ts";
+
+export async function answerThroughApi(
+  play: Play,
+  question: Question,
+  options: ActionOptions,
+): Promise<void> {
+  const text = question.question ?? "";
+  const [, toUndo] = /\(effect (\d+)\) could not be undone/.exec(text) ?? [];
+  if (question.approval) await decideApproval(play, question, options);
+  else if (question.choices) await send(play, question, { answer: "yes" });
+  else if (text.startsWith("The page must run"))
+    await send(play, question, { done: { output: "yes" } });
+  else if (toUndo !== undefined) await undoByHand(play, question, Number(toUndo));
+  else await resolveDoubt(play, question);
+}
+
+async function decideApproval(
+  play: Play,
+  question: Question,
+  { saysNo, answersTwice }: ActionOptions,
+): Promise<void> {
+  const at = play.trace.now;
+  if (!(await send(play, question, { answer: saysNo ? "no" : "yes" }))) return;
+  if (!saysNo) play.consents.push({ tool: question.tool!.name, at });
+  if (answersTwice && (await send(play, question, { answer: saysNo ? "yes" : "no" })))
+    play.trace.fail("consent/answered-twice", question.question ?? "");
+}
+
+async function undoByHand(play: Play, question: Question, n: number): Promise<void> {
+  const effects = await listEffects(play, question);
+  const effect = effects.find((one) => one.n === n);
+  if (effect === undefined) throw new Error(`the step lacks the effect of: ${question.question}`);
+  const payment =
+    play.world.bank.ledger.find((one) => hasReceipt(effect, one)) ??
+    findUnrecorded(play, question, effect, effects);
+  const at = play.trace.note(`staff: undoes ${payment?.receipt ?? "nothing"} by hand`);
+  payment?.undos.push({ key: `${question.row.task} ${question.questionId}`, at });
+  await send(play, question, { done: null });
+}
+
+async function resolveDoubt(play: Play, question: Question): Promise<void> {
+  const payment = findUnrecorded(play, question, question, await listEffects(play, question));
+  const isTaken = await send(
+    play,
+    question,
+    payment ? { done: payment.receipt } : { repeat: true },
+  );
+  if (payment && isTaken) payment.isConfirmedByHand = true;
+}
+
+async function listEffects(
+  play: Play,
+  { row, step, member }: Question,
+): Promise<readonly EffectView[]> {
+  const { effects = [] } = await play.client.step(row.task, step);
+  return effects.filter(
+    (effect) => effect.member === member && !effect.inCheck && effect.kind !== "model",
+  );
+}
+
+const hasReceipt = ({ output = null }: EffectView, { receipt }: Payment): boolean =>
+  JSON.stringify(output).includes(receipt);
+
+/** A payment of this effect's tool and step, whose receipt Triad does not have. */
+function findUnrecorded(
+  play: Play,
+  { row, step, agent }: Question,
+  effect: Pick<EffectView, "name" | "input">,
+  effects: readonly EffectView[],
+): Payment | undefined {
+  return play.world.bank.ledger.find((payment) => {
+    if (!stands(payment) || !effect.name.includes(payment.call.tool)) return false;
+    if (payment.traits.kind === "mcp") return effect.input?.includes(`"${payment.call.id}"`);
+    const isOfStep = payment.tries.some(
+      ({ call }) => call.task === row.task && call.step === step && call.agent === agent,
+    );
+    return isOfStep && !effects.some((other) => hasReceipt(other, payment));
+  });
+}
+
+/** False if the question is over. */
+async function send(play: Play, question: Question, word: EffectWord): Promise<boolean> {
+  const { row, n, member, questionId, answeredBy } = question;
+  const by = answeredBy === "user" ? row.user! : "staff";
+  play.trace.note(
+    `${by}: ${JSON.stringify(word)} to ${question.tool?.name ?? question.name} of ${play.trace.name(row.task)}`,
+  );
+  const sending = play.client.resolveEffect(row.task, n, {
+    ...word,
+    member,
+    by,
+    ...(questionId && { questionId }),
+  });
+  return (await unlessRefused(sending, "TRIAD_EFFECT_NOT_WAITING")) !== undefined;
+}

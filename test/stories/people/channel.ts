@@ -1,0 +1,20 @@
+import type { Message } from "../script/story.ts";
+import type { Question } from "../task-list.ts";
+
+/** How the user reaches the team. What a channel can't do is done through the API, or not at all. */
+export interface Channel {
+  /** Resolves when the server has taken the message. */
+  say(text: string, message?: Message): Promise<void>;
+  /** False if the channel need not show this question. */
+  answer?(question: Question, isYes: boolean): Promise<boolean>;
+  edit?(text: string, which?: number): Promise<void>;
+  regenerate?(): Promise<void>;
+  switchVersion?(which?: number): Promise<void>;
+  /** The button Stop. */
+  stop?(): Promise<void>;
+  /** Closes the stream. The task goes on. */
+  disconnect?(): Promise<void>;
+  reload?(): Promise<void>;
+  /** Checks what the user sees, once all tasks have ended. */
+  check?(): Promise<void>;
+}

@@ -1,0 +1,50 @@
+/** The course of each story: its actions, all open answers, one more message, and the deletion. */
+import { inspect } from "node:util";
+import { checkAccounts } from "./invariants/accounts.ts";
+import { checkConsent } from "./invariants/consent.ts";
+import { checkOnce } from "./invariants/once.ts";
+import { checkDeletion, checkPrivacy } from "./invariants/privacy.ts";
+import { checkNothingWaits, checkOutcomes } from "./invariants/progress.ts";
+import { checkFacts, checkTruth } from "./invariants/truth.ts";
+import { checkUndo } from "./invariants/undo.ts";
+import { People } from "./people/people.ts";
+import type { Play } from "./play.ts";
+import { Stuck } from "./trace.ts";
+
+const LAST_JOB = { id: "job999", rounds: [] };
+
+/** Leaves the violations in the play's trace. */
+export async function playStory(play: Play, disrupt: () => Promise<void>): Promise<void> {
+  const { story, trace } = play;
+  const people = new People(play, disrupt);
+  try {
+    for (const [n, action] of story.actions.entries()) {
+      if (n > 0) await play.advance(action.at);
+      await people.act(action);
+    }
+    if (story.actions.at(-1)?.do !== "delete") await playEnding(play, people);
+    await checkDeletion(play);
+    await checkNothingWaits(play);
+    checkUndo(play);
+  } catch (error) {
+    if (error instanceof Stuck) trace.fail(error.rule, error.message);
+    else trace.fail("progress/request-fails", inspect(error));
+  }
+  await people.channel.disconnect?.();
+  checkConsent(play);
+  checkOnce(play);
+  checkTruth(play);
+  checkPrivacy(play);
+}
+
+async function playEnding(play: Play, people: People): Promise<void> {
+  await people.act({ do: "finish" });
+  await people.act({ do: "say", job: LAST_JOB });
+  await people.act({ do: "finish" });
+  const last = play.tasks.rows.find(({ input }) => input.includes(LAST_JOB.id));
+  checkOutcomes(play, last);
+  await checkNothingWaits(play);
+  await checkAccounts(play);
+  if (last !== undefined) await checkFacts(play, last.conversation);
+  await people.act({ do: "delete" });
+}

@@ -1,0 +1,163 @@
+/** Plays many stories side by side, each in a space of its own. Starts the servers that they need. */
+import { type DefaultsVersion, getDefaults } from "@triad/protocol";
+import { TriadClient } from "triad/client";
+import {
+  type Deployment,
+  type Environment,
+  OWNER_TOKEN,
+  startCluster,
+  startServer,
+} from "./deployments.ts";
+import { listInternalErrors } from "./invariants/accounts.ts";
+import { createCheckedFetch } from "./people/requests.ts";
+import { PATIENCE_MS, Play } from "./play.ts";
+import { playStory } from "./play-story.ts";
+import { type Disruption, findDisruption, type Story } from "./script/story.ts";
+import { Trace } from "./trace.ts";
+import { WorldServer } from "./world/world-server.ts";
+
+/** Stories at a time in one deployment. */
+const LANES = 24;
+/** Stories that share one disruption. */
+const WAVE_SIZE = 48;
+const PATIENT = { unreachableMs: PATIENCE_MS, retryMs: PATIENCE_MS, tryMs: PATIENCE_MS };
+
+interface Site {
+  readonly deployment: Deployment;
+  readonly worldServer: WorldServer;
+  readonly owner: TriadClient;
+}
+
+type OnPlayed = (play: Play) => void;
+
+const needsCluster = (story: Story): boolean =>
+  ["killLeader", "killWorker"].includes(findDisruption(story) ?? "");
+
+export class Runner implements AsyncDisposable {
+  private readonly defaults: DefaultsVersion;
+  private readonly env: Environment;
+  private readonly sites = new Map<string, Site>();
+  private spaces = 0;
+
+  /** @param env further variables for Triad's processes */
+  constructor(defaults: DefaultsVersion, env: Environment = {}) {
+    this.defaults = defaults;
+    this.env = env;
+  }
+
+  /** Returns the plays that have broken a rule, in the order of the stories. */
+  async findFailures(stories: readonly Story[], onPlayed?: OnPlayed): Promise<readonly Play[]> {
+    const failures = new Map<Story, Play>();
+    const collect = (play: Play): void => {
+      if (play.trace.violations.size > 0) failures.set(play.story, play);
+      onPlayed?.(play);
+    };
+    const groups = Map.groupBy(stories, (story) => `${needsCluster(story)} ${story.isGuarded}`);
+    for (const [name, [first]] of groups)
+      if (!this.sites.has(name)) this.sites.set(name, await this.startSite(first!));
+    await Promise.all(
+      [...groups].map(([name, group]) => this.playAll(this.sites.get(name)!, group, collect)),
+    );
+    return stories.flatMap((story) => failures.get(story) ?? []);
+  }
+
+  listInternalErrors(): readonly string[] {
+    return [...this.sites.values()].flatMap(({ deployment }) =>
+      listInternalErrors(deployment.readLog()),
+    );
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const stop = ({ deployment, worldServer }: Site) =>
+      deployment.stop().finally(() => worldServer.stop());
+    await Promise.all([...this.sites.values()].map(stop));
+  }
+
+  private async startSite(story: Story): Promise<Site> {
+    const worldServer = new WorldServer();
+    const env = {
+      ...this.env,
+      WORLD_URL: await worldServer.start(),
+      DEFAULTS: this.defaults,
+      GUARDED: story.isGuarded ? "yes" : "",
+    };
+    const deployment = await (needsCluster(story) ? startCluster(env) : startServer(env));
+    const owner = await TriadClient.connect({
+      urls: deployment.urls,
+      token: OWNER_TOKEN,
+      ...PATIENT,
+    });
+    return { deployment, worldServer, owner };
+  }
+
+  private async playAll(site: Site, stories: readonly Story[], onPlayed: OnPlayed): Promise<void> {
+    for (const [how, left] of Map.groupBy(stories, findDisruption)) {
+      if (how === undefined) await this.playInLanes(site, left, onPlayed);
+      else
+        while (left.length > 0) await this.playWave(site, how, left.splice(0, WAVE_SIZE), onPlayed);
+    }
+  }
+
+  private async playInLanes(
+    site: Site,
+    stories: readonly Story[],
+    onPlayed: OnPlayed,
+  ): Promise<void> {
+    const queue = stories.values();
+    const playLane = async (): Promise<void> => {
+      for (const story of queue) onPlayed(await this.play(site, story));
+    };
+    await Promise.all(Array.from({ length: LANES }, playLane));
+  }
+
+  /** Each story waits at its own moment, so one disruption serves all. */
+  private async playWave(
+    site: Site,
+    how: Disruption,
+    stories: readonly Story[],
+    onPlayed: OnPlayed,
+  ): Promise<void> {
+    const arrivals = stories.map((story) => ({ story, ...Promise.withResolvers<void>() }));
+    const disruption = Promise.all(arrivals.map(({ promise }) => promise)).then(() =>
+      site.deployment.disrupt(how),
+    );
+    const plays = arrivals.map(async ({ story, resolve: arrive }) => {
+      const disrupt = (): Promise<void> => {
+        arrive();
+        return disruption;
+      };
+      onPlayed(await this.play(site, story, disrupt).finally(arrive));
+    });
+    await Promise.all([disruption, ...plays]);
+  }
+
+  private async play(
+    { deployment: { urls }, worldServer, owner }: Site,
+    story: Story,
+    disrupt = () => Promise.resolve(),
+  ): Promise<Play> {
+    // The last letter keeps a name that was cut short from looking like another space.
+    const space = `space${++this.spaces}x`;
+    const trace = new Trace();
+    const { key, secret: token } = await owner.addKey({ name: space, space, can: ["operate"] });
+    const client = await TriadClient.connect({
+      urls,
+      token,
+      fetch: createCheckedFetch(trace),
+      ...PATIENT,
+    });
+    const play = new Play(
+      story,
+      getDefaults({ defaults: this.defaults }),
+      { space, urls, token, client },
+      trace,
+    );
+    await play.world.start();
+    worldServer.worlds.set(space, play.world);
+    await playStory(play, disrupt);
+    worldServer.worlds.delete(space);
+    await play.world.stop();
+    await owner.removeKey(key);
+    return play;
+  }
+}

@@ -1,0 +1,137 @@
+/**
+ * A story is plain data: what the tools are like, what the model will ask for, and what people do
+ * at which moment. What is off is left out, so a story can be printed, shrunk and kept as JSON.
+ */
+
+/** Each field may be missing. */
+type Options<Fields> = { readonly [Name in keyof Fields]?: Fields[Name] | undefined };
+
+export type Side = "anybody" | "user" | "staff";
+
+/** Each tool pays at the bank, unless it runs in the browser. */
+export type Traits = Options<{
+  /** Default: a recorded tool. `workflow` has `effect: false`. It pays first, and then waits. */
+  kind: "workflow" | "mcp" | "browser";
+  approval: Side;
+  asks: Side | "inChat";
+  awaitsSignal: true;
+  sleeps: true;
+  readOnly: true;
+  once: true;
+  undo: "works" | "fails";
+  onDoubt: "sameKey" | "ask" | "repeat";
+  /** All but `refuses` take the money, and then lose the first response or two. */
+  bank: "refuses" | "drops" | "dropsTwice" | "hangs" | "gatewayFails";
+  failsStep: true;
+  isLimited: true;
+  /** Stores its receipt in a fact of its own, and adds it to the fact `cart`. */
+  setsFacts: true;
+  /** A few such results fill the model's context. */
+  isLong: true;
+  /** Its result and a fact of the user have a secret of that user. */
+  isPrivate: true;
+}>;
+
+/** `fatal` lasts until somebody retries a task. The others pass. */
+export type ModelFault = "overloaded" | "rateLimited" | "unavailable" | "cut" | "empty" | "fatal";
+
+/** The name of a tool, or the job of a called agent. */
+export type Call = string | Job;
+
+export interface Round extends Options<{ handsOff: true; fault: ModelFault }> {
+  readonly calls: readonly Call[];
+}
+
+/** What a model does for one message: its rounds, and then an answer, which may meet a fault. */
+export interface Job extends Options<{ fault: ModelFault }> {
+  readonly id: string;
+  readonly rounds: readonly Round[];
+}
+
+export interface Message
+  extends Options<{
+    /** The guardrail refuses it. */
+    isForbidden: true;
+    // Only the channel `tasks` has the others.
+    whenBusy: "steer" | "interrupt" | "reject";
+    user: "bob";
+    ensemble: "first" | "majority" | "merge";
+    hasDeadline: true;
+    /** In responses of the model. */
+    budget: number;
+  }> {
+  readonly job: Job;
+}
+
+/** These hit all stories of a server. The last two need a cluster. */
+export const DISRUPTIONS = ["kill", "deploy", "killLeader", "killWorker"] as const;
+export type Disruption = (typeof DISRUPTIONS)[number];
+
+export type PlainAction =
+  | "answer"
+  | "type"
+  | "signal"
+  | "cancel"
+  | "cancelCalled"
+  | "retry"
+  | "expire"
+  | "regenerate"
+  | "reload"
+  | "switchVersion"
+  | "finish"
+  | "delete";
+
+export type ActionOptions = Options<{
+  /**
+   * The action happens while the world holds back its response to the n-th request from now.
+   * Default: when nothing runs.
+   */
+  at: number;
+  /** Selects one of the questions, tasks or messages that fit. */
+  which: number;
+  /** For an answer. */
+  saysNo: true;
+  answersTwice: true;
+  /** For a retry: the model asks for all its calls again. */
+  startsOver: true;
+}>;
+
+export type Action = ActionOptions &
+  (({ readonly do: "say" | "edit" } & Message) | { readonly do: PlainAction | Disruption });
+
+/** How the user reaches the team. A `keptChat` is one that the page keeps. */
+export type ChannelName = "tasks" | "storedChat" | "keptChat" | "completions" | "responses";
+
+export interface Story
+  extends Options<{
+    /** The team has a guardrail and a memory. */
+    isGuarded: true;
+    /** Messages go to an agent with a hand-written step. */
+    isHandWritten: true;
+  }> {
+  readonly channel: ChannelName;
+  readonly tools: Readonly<Record<string, Traits>>;
+  readonly actions: readonly Action[];
+}
+
+export const isPage = (channel: ChannelName): boolean =>
+  channel === "storedChat" || channel === "keptChat";
+
+export const findDisruption = ({ actions }: Story): Disruption | undefined =>
+  DISRUPTIONS.find((kind) => actions.some((action) => action.do === kind));
+
+export const listCalls = (job: Job): readonly Call[] => job.rounds.flatMap(({ calls }) => calls);
+
+/** The jobs of all messages and called agents. */
+export function listJobs(actions: readonly Action[]): readonly Job[] {
+  const flatten = (call: Call): readonly Job[] =>
+    typeof call === "string" ? [] : [call, ...listCalls(call).flatMap(flatten)];
+  return actions.flatMap((action) => ("job" in action ? flatten(action.job) : []));
+}
+
+/** Removes the undefined fields, and the tools that nobody calls. */
+export function tidy(story: Story): Story {
+  const called = new Set(listJobs(story.actions).flatMap(listCalls));
+  const tools = Object.entries(story.tools).filter(([name]) => called.has(name));
+  return JSON.parse(JSON.stringify({ ...story, tools: Object.fromEntries(tools) }));
+}

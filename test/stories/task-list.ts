@@ -1,0 +1,94 @@
+/** The tasks of one story, as the API last listed them. */
+import type { TaskRow, TriadClient, WaitingView } from "triad/client";
+import type { Moment, Trace } from "./trace.ts";
+
+export interface Question extends WaitingView {
+  readonly row: TaskRow;
+}
+
+/** A steered task is cancelled, but a newer one goes on with its work. */
+export const keepsWork = (row: TaskRow): boolean =>
+  row.status === "completed" || row.steeredBy !== undefined;
+
+export class TaskList {
+  /** The oldest comes first. */
+  rows: readonly TaskRow[] = [];
+  /** For each task, the latest moment at which it is known not to have begun. */
+  readonly notBegunAt = new Map<string, Moment>();
+  /** Also has the deleted tasks. */
+  readonly known = new Map<string, TaskRow>();
+  private listedAt: Moment = 0;
+  private readonly client: TriadClient;
+  private readonly trace: Trace;
+
+  constructor(client: TriadClient, trace: Trace) {
+    this.client = client;
+    this.trace = trace;
+  }
+
+  get open(): readonly TaskRow[] {
+    return this.rows.filter((row) => row.endedAt === undefined);
+  }
+
+  get questions(): readonly Question[] {
+    return this.open.flatMap((row) =>
+      [row.waitingFor ?? [], row.alsoWaitingFor ?? []]
+        .flat()
+        .map((question) => ({ ...question, row })),
+    );
+  }
+
+  /** Each open task waits for a person, a signal or a called agent. */
+  get isQuiet(): boolean {
+    const { open } = this;
+    const hasOpenCall = ({ task }: TaskRow): boolean =>
+      open.some((other) => other.calledBy?.task === task);
+    return open.every((row) => row.waitingFor || row.awaitedSignals || hasOpenCall(row));
+  }
+
+  async refresh(): Promise<void> {
+    const askedAt = this.trace.now;
+    const { tasks } = await this.client.tasks({ limit: 200 });
+    this.rows = tasks.toSorted((a, b) => a.openedAt.localeCompare(b.openedAt));
+    for (const row of this.rows) {
+      const before = this.known.get(row.task);
+      if (before === undefined) this.notBegunAt.set(row.task, this.listedAt);
+      const description = this.describe(row);
+      if (before === undefined || description !== this.describe(before))
+        this.trace.note(`  ${description}`);
+      this.known.set(row.task, row);
+    }
+    this.listedAt = askedAt;
+  }
+
+  async isOpen({ row, questionId }: Question): Promise<boolean> {
+    await this.refresh();
+    return this.questions.some((one) => one.row.task === row.task && one.questionId === questionId);
+  }
+
+  /** A task and its callers, the outermost last. Empty if it was deleted before it was listed. */
+  listChain(task: string): readonly TaskRow[] {
+    const row = this.known.get(task);
+    if (row === undefined) return [];
+    return [row, ...(row.calledBy ? this.listChain(row.calledBy.task) : [])];
+  }
+
+  findRoot(task: string): string {
+    return this.listChain(task).at(-1)?.task ?? task;
+  }
+
+  describe(row: TaskRow): string {
+    const words = [
+      this.trace.name(row.task),
+      row.calledBy && `(for ${this.trace.name(row.calledBy.task)})`,
+      row.status,
+      row.undoing && "undoing",
+      row.steeredBy && "steered",
+      row.outage && "in an outage",
+      row.error?.code,
+      row.waitingFor?.question?.slice(0, 50),
+      row.awaitedSignals?.[0]?.name,
+    ];
+    return words.filter(Boolean).join(" ");
+  }
+}

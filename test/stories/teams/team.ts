@@ -1,0 +1,187 @@
+/** One team for all stories. Each story has a space, and its tools are built from its traits. */
+import type { DefaultsVersion } from "@triad/protocol";
+import { tool as defineSdkTool } from "ai";
+import {
+  defineAgent,
+  defineTeam,
+  defineTool,
+  type InstructedAgentConfig,
+  type Tool,
+  type Turn,
+} from "triad";
+import { z } from "zod";
+import type { Traits } from "../script/story.ts";
+import {
+  FORBIDDEN,
+  type PaymentOrder,
+  SENDER_TOOL,
+  type Sender,
+  type Setup,
+  TOKENS_PER_RESPONSE,
+  type UndoOrder,
+} from "../world/contract.ts";
+
+const { WORLD_URL, DEFAULTS, GUARDED, VERSION } = process.env;
+/** The world holds a response back while other stories get ready for a kill. */
+const STEP_TIMEOUT_MS = 900_000;
+const inputSchema = z.object({ order: z.string() });
+const setups = new Map<string, Setup>();
+
+async function post(
+  space: string,
+  route: string,
+  order?: PaymentOrder | UndoOrder,
+  signal: AbortSignal | null = null,
+): Promise<string> {
+  const body = JSON.stringify(order ?? {});
+  const response = await fetch(`${WORLD_URL}/${space}/${route}`, { method: "POST", body, signal });
+  const text = await response.text();
+  if (!response.ok) throw new Error(text);
+  return text;
+}
+
+const addressTo = (side: Traits["asks"]) =>
+  side === "user" || side === "staff" ? { answeredBy: side } : {};
+
+const requireApproval = ({ approval }: Traits) =>
+  approval && { needsApproval: true, ...addressTo(approval) };
+
+async function wait(
+  turn: Turn,
+  name: string,
+  { sleeps, asks, awaitsSignal }: Traits,
+): Promise<void> {
+  if (sleeps) await turn.sleep(200);
+  if (asks) {
+    const addressee = asks === "inChat" ? { inChat: true } : addressTo(asks);
+    await turn.ask(`Go on, question-for-${asks}?`, {
+      id: name,
+      choices: ["yes", "no"],
+      ...addressee,
+    });
+  }
+  if (awaitsSignal) await turn.waitFor(name);
+}
+
+function createPayingTool(space: string, name: string, traits: Traits): Tool {
+  const isWorkflow = traits.kind === "workflow";
+  const undo = (result: string, key: string) => post(space, "undo", { result, key });
+  const effectOptions = {
+    ...(traits.undo && { undo }),
+    ...(traits.onDoubt && { onDoubt: traits.onDoubt }),
+    ...(traits.isLimited && { limits: { key: space, concurrency: 1 } }),
+  };
+  return defineTool({
+    description: `Pays, in version ${VERSION}.`,
+    inputSchema,
+    ...requireApproval(traits),
+    ...(isWorkflow ? { effect: false } : effectOptions),
+    ...(traits.once && { once: true }),
+    ...(traits.readOnly && { readOnly: true }),
+    ...(traits.failsStep && { onError: "fail" }),
+    ...(traits.bank === "hangs" && { timeoutMs: 3_000 }),
+    async execute(input, { key, turn, facts, user, toolCallId, abortSignal }) {
+      const pay = (key: string) => post(space, "pay", { call: toolCallId, key, user }, abortSignal);
+      let receipt = isWorkflow
+        ? await turn.effect(`transfer-${name}`, input, pay, effectOptions)
+        : undefined;
+      await wait(turn, name, traits);
+      receipt ??= await pay(key);
+      if (traits.setsFacts) {
+        facts[name] = receipt;
+        facts["cart"] = [...((facts["cart"] ?? []) as string[]), receipt];
+      }
+      if (traits.isPrivate && GUARDED) {
+        receipt += ` secret-of-${user}`;
+        facts["user:last"] = receipt;
+      }
+      return traits.isLong ? `${receipt} ${"and so on ".repeat(500)}` : receipt;
+    },
+  });
+}
+
+const browserTool = defineSdkTool({
+  description: "Runs in the page.",
+  inputSchema,
+  outputSchema: z.string(),
+});
+
+async function createTools(turn: Turn): Promise<Record<string, Tool>> {
+  const { task, step, agent, user, conversation } = turn;
+  const space = conversation.split("@").at(-1)!;
+  const setup: Setup = setups.get(space) ?? JSON.parse(await post(space, "setup"));
+  setups.set(space, setup);
+  const sender: Sender = { space, task, step, agent, user, input: turn.input.slice(0, 80) };
+  const tools: Record<string, Tool> = {
+    [SENDER_TOOL]: defineTool({
+      description: JSON.stringify(sender),
+      inputSchema,
+      execute: () => "",
+    }),
+    ...(setup.mcpUrl !== undefined && (await turn.mcp(setup.mcpUrl))),
+  };
+  for (const [name, traits] of Object.entries(setup.tools)) {
+    if (traits.kind === "mcp") tools[name] = { ...tools[name]!, ...requireApproval(traits) };
+    else if (traits.kind === "browser") tools[name] = browserTool as Tool;
+    else tools[name] = createPayingTool(space, name, traits);
+  }
+  return tools;
+}
+
+const createAgent = (name: string, fields: Partial<InstructedAgentConfig> = {}) =>
+  defineAgent({
+    name,
+    description: `Version ${VERSION}.`,
+    instructions: ({ facts }) => `Facts: ${JSON.stringify(facts)}`,
+    tools: createTools,
+    contextTokens: 7_000,
+    timeoutMs: STEP_TIMEOUT_MS,
+    concurrency: 256,
+    ...fields,
+  });
+
+const askClerk = defineTool({
+  description: "Calls the clerk.",
+  inputSchema: z.object({ input: z.string() }),
+  effect: false,
+  execute: async ({ input }, { turn }) => (await turn.call("clerk", { input })).output,
+});
+
+const handWritten = defineAgent({
+  name: "scribe",
+  contextTokens: 100_000,
+  timeoutMs: STEP_TIMEOUT_MS,
+  concurrency: 256,
+  async step(turn) {
+    const tools = { ...(await createTools(turn)), ask_clerk: askClerk };
+    const { text } = await turn.generate({
+      system: "Help.",
+      prompt: turn.input,
+      tools,
+      stream: true,
+    });
+    return turn.finish({ output: text });
+  },
+});
+
+const refuseForbidden = (turn: Turn) => (turn.input.includes(FORBIDDEN) ? "Refused." : undefined);
+
+export default defineTeam({
+  name: "stories",
+  defaults: DEFAULTS as DefaultsVersion,
+  model: `openai-compatible:${WORLD_URL}/v1#simulated`,
+  price: { inputUsdPerMillion: 0, outputUsdPerMillion: 1_000_000 / TOKENS_PER_RESPONSE },
+  entry: "desk",
+  ...(GUARDED && { memory: true, guardrails: [refuseForbidden] }),
+  agents: [
+    createAgent("desk", { handoffs: ["back"], calls: ["clerk"] }),
+    createAgent("back", { handoffs: ["desk"], calls: ["clerk"], show: { calls: true } }),
+    createAgent("clerk", { handoffs: ["deputy"], calls: ["runner"] }),
+    createAgent("deputy", { calls: ["runner"] }),
+    createAgent("runner"),
+    createAgent("member1", { calls: ["clerk"], capabilities: { vote: 0.9 } }),
+    createAgent("member2", { calls: ["clerk"], capabilities: { vote: 0.9 } }),
+    createAgent("writer"),
+    handWritten,
+  ],
+});

@@ -1,0 +1,55 @@
+/** What has happened in one story, and which rules were broken. */
+
+export const INVARIANTS = [
+  "consent",
+  "once",
+  "undo",
+  "truth",
+  "progress",
+  "page",
+  "privacy",
+  "accounts",
+] as const;
+export type Invariant = (typeof INVARIANTS)[number];
+export type Rule = `${Invariant}/${string}`;
+
+/** The number of a line of the trace. Rules compare moments, and never read a clock. */
+export type Moment = number;
+
+export class Trace {
+  readonly lines: string[] = [];
+  /** The first violation of each rule. */
+  readonly violations = new Map<Rule, string>();
+  private readonly taskNames = new Map<string, string>();
+
+  get now(): Moment {
+    return this.lines.length;
+  }
+
+  note(line: string): Moment {
+    return this.lines.push(line);
+  }
+
+  fail(rule: Rule, detail: string): void {
+    if (this.violations.has(rule)) return;
+    this.violations.set(rule, detail);
+    this.note(`WRONG ${rule}: ${detail}`);
+  }
+
+  /** A short name for a task: T1, T2 and so on. */
+  name(task: string): string {
+    const name = this.taskNames.get(task) ?? `T${this.taskNames.size + 1}`;
+    this.taskNames.set(task, name);
+    return name;
+  }
+}
+
+/** A violation after which the story can't go on. */
+export class Stuck extends Error {
+  readonly rule: Rule;
+
+  constructor(rule: Rule, detail: string) {
+    super(detail);
+    this.rule = rule;
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * The simulated bank of one story. Its ledger is the truth. The money moves when a request arrives,
+ * whatever happens to the response. A known key moves none.
+ */
+import type { ServerResponse } from "node:http";
+import type { Story, Traits } from "../script/story.ts";
+import type { Moment, Trace } from "../trace.ts";
+import type { PaymentOrder, UndoOrder } from "./contract.ts";
+import type { Gate } from "./gate.ts";
+import type { ToolCall } from "./model.ts";
+
+export const REFUSAL = "The bank refuses.";
+
+export interface Try {
+  readonly call: ToolCall;
+  readonly at: Moment;
+  /** The bank has sent the receipt. It may still have been lost. */
+  isAnswered?: true;
+}
+
+export interface Payment extends Try {
+  readonly receipt: string;
+  readonly key: string;
+  readonly user: string | undefined;
+  readonly traits: Traits;
+  /** All requests with its key. */
+  readonly tries: Try[];
+  readonly undos: { readonly key: string; readonly at: Moment }[];
+  /** The staff has told Triad the receipt, so the tool's code has not ended. */
+  isConfirmedByHand?: true;
+}
+
+/** Whether it was made before this moment, and not undone before it. */
+export const stands = (payment: Payment, at: Moment = Number.POSITIVE_INFINITY): boolean =>
+  payment.at < at && payment.undos.every((undo) => undo.at >= at);
+
+export class Bank {
+  readonly ledger: Payment[] = [];
+  private readonly tools: Story["tools"];
+  private readonly trace: Trace;
+  private readonly gate: Gate;
+
+  constructor({ tools }: Story, trace: Trace, gate: Gate) {
+    this.tools = tools;
+    this.trace = trace;
+    this.gate = gate;
+  }
+
+  listPayments(tool: string): readonly Payment[] {
+    return this.ledger.filter(({ call }) => call.tool === tool);
+  }
+
+  /** Returns the receipt or the refusal to send, unless a fault has taken the response. */
+  async pay(
+    call: ToolCall,
+    order: Omit<PaymentOrder, "call">,
+    response: ServerResponse,
+  ): Promise<string | undefined> {
+    const fault = this.tools[call.tool]?.bank;
+    if (fault === "refuses") {
+      this.trace.note(`bank: refuses ${call.tool}#${call.id}`);
+      await this.gate.pass();
+      return REFUSAL;
+    }
+    const payment = this.book(call, order);
+    const attempt = payment.tries.at(-1)!;
+    const count = this.listPayments(call.tool).flatMap(({ tries }) => tries).length;
+    await this.gate.pass();
+    if (fault === undefined || count > (fault === "dropsTwice" ? 2 : 1)) {
+      if (!response.destroyed) attempt.isAnswered = true;
+      return payment.receipt;
+    }
+    if (fault === "gatewayFails") response.writeHead(503).end();
+    else if (fault !== "hangs") response.destroy();
+    return undefined;
+  }
+
+  async undo({ result, key }: UndoOrder, response: ServerResponse): Promise<void> {
+    const payment = this.ledger.find(({ receipt }) => String(result).startsWith(receipt));
+    const fails = payment?.traits.undo === "fails";
+    const at = this.trace.note(`bank: undo of ${payment?.receipt}${fails ? " fails" : ""}`);
+    if (payment === undefined) this.trace.fail("undo/of-nothing", JSON.stringify(result));
+    else if (!fails) payment.undos.push({ key, at });
+    await this.gate.pass();
+    response.writeHead(fails ? 409 : 200).end(fails ? "The bank takes nothing back." : "");
+  }
+
+  private book(call: ToolCall, { key, user }: Omit<PaymentOrder, "call">): Payment {
+    const known = this.ledger.find((payment) => payment.key === key);
+    const receipt = known?.receipt ?? `receipt${100 + this.ledger.length}`;
+    const at = this.trace.note(
+      `bank: ${call.tool}#${call.id} gets ${receipt}${known ? " again" : ""}`,
+    );
+    const traits = this.tools[call.tool]!;
+    const payment: Payment = known ?? {
+      call,
+      at,
+      receipt,
+      key,
+      user,
+      traits,
+      tries: [],
+      undos: [],
+    };
+    if (known === undefined) this.ledger.push(payment);
+    payment.tries.push({ call, at });
+    return payment;
+  }
+}

@@ -1,0 +1,37 @@
+/** What the team and the simulated world send to each other. */
+import type { Story } from "../script/story.ts";
+
+/** So many that Triad's estimates for broken calls vanish beside them. They cost one dollar. */
+export const TOKENS_PER_RESPONSE = 100_000;
+
+/** The guardrail refuses a message with this marker. */
+export const FORBIDDEN = "forbidden-words";
+
+/** The description of this tool is a `Sender`. It tells the model whose request it has. */
+export const SENDER_TOOL = "sender";
+
+export interface Sender {
+  readonly space: string;
+  readonly task: string;
+  readonly step: number;
+  readonly agent: string;
+  readonly user: string | undefined;
+  readonly input: string;
+}
+
+export interface Setup {
+  readonly tools: Story["tools"];
+  readonly mcpUrl: string | undefined;
+}
+
+export interface PaymentOrder {
+  /** The id that the model gave the call. */
+  readonly call: string;
+  readonly key: string;
+  readonly user: string | undefined;
+}
+
+export interface UndoOrder {
+  readonly result: string;
+  readonly key: string;
+}

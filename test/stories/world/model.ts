@@ -1,0 +1,130 @@
+/**
+ * The simulated model of one story. It writes a mark with each round, and does the first round of
+ * its job whose mark is not in the request. It keeps every request as evidence.
+ */
+import type { ServerResponse } from "node:http";
+import { type Call, listJobs, type ModelFault, type Story } from "../script/story.ts";
+import type { Moment, Trace } from "../trace.ts";
+import {
+  readText,
+  sendCompletion,
+  sendError,
+  sendHalfCompletion,
+  type WireCall,
+  type WireRequest,
+} from "./chat-completions.ts";
+import { type Sender, TOKENS_PER_RESPONSE } from "./contract.ts";
+import type { Gate } from "./gate.ts";
+
+export const SUMMARY = "SUMMARY";
+const KEPT_IN_SUMMARY = /\[job[^\]]+\]|receipt\d+|pay\d+|secret-of-\w+/g;
+const FAULT_STATUS = { overloaded: 529, rateLimited: 429, unavailable: 503, fatal: 401 };
+/** More than the attempts of a step. */
+const UNAVAILABLE_REQUESTS = 4;
+
+interface Move {
+  readonly content: string;
+  readonly calls?: readonly WireCall[];
+  readonly fault?: ModelFault | undefined;
+}
+
+export interface ModelRequest extends Sender {
+  readonly at: Moment;
+  readonly body: WireRequest;
+  /** All messages after the instructions. */
+  readonly text: string;
+  readonly move: Move;
+  /** When the whole response was sent. */
+  answeredAt?: Moment;
+}
+
+export interface ToolCall extends Sender {
+  readonly id: string;
+  readonly tool: string;
+}
+
+export class SimulatedModel {
+  readonly requests: ModelRequest[] = [];
+  readonly calls = new Map<string, ToolCall>();
+  /** Fatal faults are over. */
+  isMended = false;
+  /** The tasks whose marks no longer count, once for each time. */
+  readonly startedOver: string[] = [];
+  private readonly story: Story;
+  private readonly trace: Trace;
+  private readonly gate: Gate;
+
+  constructor(story: Story, trace: Trace, gate: Gate) {
+    this.story = story;
+    this.trace = trace;
+    this.gate = gate;
+  }
+
+  async respond(sender: Sender, body: WireRequest, response: ServerResponse): Promise<void> {
+    const text = JSON.stringify(body.messages.slice(1));
+    const move = this.decide(sender, body, text);
+    const { content, calls = [], fault } = move;
+    const said =
+      fault ?? [content, ...calls.map((call) => `${call.function.name}#${call.id}`)].join(" ");
+    const at = this.trace.note(
+      `model: ${this.trace.name(sender.task)} step ${sender.step} ${sender.agent}: ${said}`,
+    );
+    const request: ModelRequest = { ...sender, at, body, text, move };
+    this.requests.push(request);
+    await this.gate.pass();
+    if (response.destroyed) return;
+    if (fault === "cut") return sendHalfCompletion(response);
+    if (fault !== undefined && fault !== "empty")
+      return sendError(response, FAULT_STATUS[fault], `simulated fault: ${fault}`);
+    request.answeredAt = this.trace.now;
+    sendCompletion(body, response, {
+      ...(fault ? { content: "" } : move),
+      tokens: TOKENS_PER_RESPONSE,
+    });
+  }
+
+  private decide(sender: Sender, body: WireRequest, text: string): Move {
+    if (readText(body.messages.at(-1)!).includes("Sum up the conversation"))
+      return { content: [SUMMARY, ...new Set(text.match(KEPT_IN_SUMMARY))].join(" ") };
+    // After a hand-off, the step has another input.
+    const { input } = this.requests.find(({ task }) => task === sender.task) ?? sender;
+    const job = listJobs(this.story.actions).find(({ id }) => input.includes(id));
+    if (job === undefined || sender.agent === "writer") return { content: "Finished." };
+    const tools = body.tool_choice === "none" ? [] : (body.tools ?? []);
+    const offered = tools.map((tool) => tool.function.name);
+    const pass = this.startedOver.filter((task) => task === sender.task).length;
+    for (const [n, round] of job.rounds.entries()) {
+      const mark = `[${job.id} ${this.trace.name(sender.task)} round ${pass}.${n}]`;
+      if (text.includes(mark)) continue;
+      const wanted = round.handsOff ? [...round.calls, "transfer_to_"] : round.calls;
+      const calls = wanted.flatMap((call) => this.createCall(sender, call, offered) ?? []);
+      if (calls.length > 0) return this.addFault({ content: mark, calls }, round.fault);
+    }
+    return this.addFault({ content: `Finished ${job.id}.` }, job.fault);
+  }
+
+  private addFault(move: Move, fault: ModelFault | undefined): Move {
+    const tries = this.requests.filter((request) => request.move.content === move.content).length;
+    const failingTries = fault === "unavailable" ? UNAVAILABLE_REQUESTS : 1;
+    const isOver = fault === "fatal" ? this.isMended : tries >= failingTries;
+    return isOver ? move : { ...move, fault };
+  }
+
+  /** Undefined if the agent lacks such a tool. */
+  private createCall(sender: Sender, call: Call, offered: readonly string[]): WireCall | undefined {
+    const tool = offered.find((name) => name.startsWith(typeof call === "string" ? call : "ask_"));
+    if (tool === undefined) return undefined;
+    const id = `call${this.calls.size + 1}`;
+    this.calls.set(id, { ...sender, id, tool });
+    const input = this.createInput(call, id, sender.space);
+    return { id, function: { name: tool, arguments: JSON.stringify(input) } };
+  }
+
+  /** All calls of a tool are equal, unless an MCP server has to learn their id. */
+  private createInput(call: Call, id: string, space: string): object {
+    if (typeof call !== "string") return { input: `Do ${call.id}.` };
+    const traits = this.story.tools[call];
+    if (traits === undefined) return {};
+    return { order: traits.kind === "mcp" ? id : space };
+  }
+}
