@@ -2,12 +2,13 @@
  * No command reads or writes more than a few thousand records, however long its task or its
  * conversation is.
  */
-import { CallSearch } from "../../src/rules/state/tasks/call-search.ts";
+
 import { type Command, limits } from "@triad/protocol";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { commandByType } from "../../../protocol/test/arbitraries.ts";
 import { keys } from "../../src/rules/state/records/keys.ts";
+import { CallSearch } from "../../src/rules/state/tasks/call-search.ts";
 import {
   AT,
   begun,

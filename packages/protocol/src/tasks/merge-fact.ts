@@ -29,9 +29,10 @@ export const isMergedElsewhere = (name: string): boolean => name.startsWith("tri
 export function isSameJson(a: Json, b: Json): boolean {
   if (isList(a) && isList(b)) return a.length === b.length && onlyAdds(a, b);
   if (!isFields(a) || !isFields(b)) return a === b;
-  return Object.keys({ ...a, ...b }).every((name) =>
-    isSameJson(getField(a, name), getField(b, name)),
-  );
+  const names = Object.keys(a);
+  const isSameField = (name: string): boolean =>
+    Object.hasOwn(b, name) && isSameJson(getField(a, name), getField(b, name));
+  return names.length === Object.keys(b).length && names.every(isSameField);
 }
 
 function onlyAdds(base: Json, changed: Json): boolean {
