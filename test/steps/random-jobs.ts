@@ -13,7 +13,7 @@ import {
   type Tool,
 } from "../../packages/agent-worker/src/index.ts";
 import type { ModelRequest } from "../../packages/agent-worker/src/model.ts";
-import { defineTestTeam, WITHOUT_DEFAULTS } from "../test-team.ts";
+import { defineTestTeam, drawDefaults } from "../test-team.ts";
 import type { Outside } from "./outside.ts";
 import { oneOf, type Random } from "./random-program.ts";
 
@@ -57,9 +57,13 @@ export function jobsOf(random: Random, message: number): readonly Job[] {
  * What the clerk does for a job. It has a name of its own, because the clerk hears what was said
  * before.
  */
-const partOf = (label: string): string => label.replace("job", "part");
+export const partOf = (label: string): string => label.replace("job", "part");
 
-export function teamOf(jobs: readonly (readonly Job[])[], outside: Outside): TeamDefinition {
+export function teamOf(
+  seed: number,
+  jobs: readonly (readonly Job[])[],
+  outside: Outside,
+): TeamDefinition {
   const byLabel = new Map(
     jobs
       .flat()
@@ -81,7 +85,7 @@ export function teamOf(jobs: readonly (readonly Job[])[], outside: Outside): Tea
   };
   const retry = { attempts: 2 };
   return defineTestTeam({
-    ...WITHOUT_DEFAULTS,
+    ...drawDefaults(seed),
     name: "test",
     model: "openai:simulated",
     entry: "desk",
@@ -144,13 +148,15 @@ export function refusalOf({ messages = [] }: ModelRequest): string | undefined {
   return undefined;
 }
 
+export const UNDONE = "was undone";
+
 export const lastWordOn = (label: string, lines: readonly string[]): string | undefined =>
   lines.findLast((line) => line.includes(label));
 
 function isOpen(label: string, lines: readonly string[]): boolean {
   const own = lines.filter((line) => line.includes(label));
   return own
-    .slice(own.findLastIndex((line) => line.includes("This was undone")) + 1)
+    .slice(own.findLastIndex((line) => line.includes(UNDONE)) + 1)
     .every((line) => line.includes("refused"));
 }
 

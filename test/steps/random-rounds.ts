@@ -14,6 +14,8 @@ import {
   linesOf,
   refusalOf,
   teamOf,
+  partOf,
+  UNDONE,
 } from "./random-jobs.ts";
 import { oneOf, type Random, randomOf } from "./random-program.ts";
 import { SmallCluster } from "./small-cluster.ts";
@@ -24,7 +26,7 @@ const RETRIES_MAX = 4;
 
 /** Returns what went wrong. */
 export function playedRounds(seed: number): Promise<readonly string[]> {
-  return new Play(randomOf(seed)).run();
+  return new Play(seed).run();
 }
 
 class Play {
@@ -40,9 +42,9 @@ class Play {
   private readonly faults: Record<"loss" | "cancel" | "outage", number>;
   private readonly losesWorkers: boolean;
   private retries = 0;
-  private lastRequest: ModelRequest | undefined;
 
-  constructor(random: Random) {
+  constructor(seed: number) {
+    const random = randomOf(seed);
     this.random = random;
     this.jobs = Array.from({ length: MESSAGES }, (_, message) => jobsOf(random, message));
     this.faults = {
@@ -51,7 +53,7 @@ class Play {
       outage: oneOf(random, [0, 0.3]),
     };
     this.losesWorkers = this.faults.loss > 0;
-    this.cluster = new SmallCluster(teamOf(this.jobs, this.outside), async (agent) =>
+    this.cluster = new SmallCluster(teamOf(seed, this.jobs, this.outside), async (agent) =>
       this.modelOf(agent),
     );
     this.cluster.onCommand = () => this.disturb();
@@ -68,17 +70,9 @@ class Play {
     this.tasks.push(last);
     if (!(await this.allEnded())) return ["it hangs without faults"];
     const { status, error } = cluster.task(last);
-    if (status !== "completed" || this.lastRequest === undefined)
-      return [`it fails without faults: ${error?.message}`];
-    const lines = linesOf(this.lastRequest);
-    const claimed = this.jobs
-      .flat()
-      .filter(({ label }) => lastWordOn(label, lines)?.includes('"paid') === true);
+    if (status !== "completed") return [`it fails without faults: ${error?.message}`];
     const isMissing = (label: string): boolean => !outside.done.includes(label);
     problems.push(...outside.repeated.map((label) => `paid twice: ${label}`));
-    problems.push(
-      ...claimed.flatMap(({ label }) => (isMissing(label) ? `the history claims ${label}` : [])),
-    );
     problems.push(
       ...Object.keys(cluster.facts(CHAT)).flatMap((label) =>
         isMissing(label) ? `a fact claims ${label}` : [],
@@ -135,6 +129,13 @@ class Play {
     const questions = cluster.questions();
     if (questions.length === 0) return false;
     const question = oneOf(random, questions);
+    const [, n] = /\(effect (\d+)\) could not be undone/.exec(question.text) ?? [];
+    if (n !== undefined) {
+      const effect = cluster.state.effect(question.task, question.step, 0, Number(n));
+      this.outside.undoesByHand(effect?.input);
+      cluster.answer(question, "null");
+      return true;
+    }
     if (!question.text.startsWith("May the tool"))
       this.problems.push(`a person is asked: ${question.text}`);
     cluster.answer(question, random() < 0.8 ? '"yes"' : '"no"');
@@ -153,17 +154,31 @@ class Play {
     return true;
   }
 
+  /** The last thing that a request says about each job must be true. */
+  private compareWithLedger(agent: string, lines: readonly string[]): void {
+    for (const job of this.jobs.flat()) {
+      // A called agent is not shown the calls of its caller.
+      const label = agent === "clerk" ? partOf(job.label) : job.label;
+      const word = lastWordOn(label, lines) ?? "";
+      const isPaid = this.outside.ledger.has(label);
+      if (word.includes(UNDONE) ? isPaid : word.includes('"paid') && !isPaid)
+        this.problems.push(
+          `${label} is ${isPaid ? "paid" : "not paid"}, but a model reads: ${word}`,
+        );
+    }
+  }
+
   private modelOf(agent: string): Model {
     const generate = async (request: ModelRequest): Promise<ModelAnswer> => {
       const refusal = refusalOf(request);
       if (refusal !== undefined)
         this.problems.push(`a provider would refuse a request: ${refusal}`);
+      this.compareWithLedger(agent, linesOf(request));
       if (this.random() < this.faults.outage)
         throw new TriadError("TRIAD_MODEL_FAILED", "the model is down", { retryable: true });
       if (this.paid.has(request.idempotencyKey) && !this.losesWorkers)
         this.problems.push("a model call was paid twice");
       this.paid.add(request.idempotencyKey);
-      if (agent !== "clerk") this.lastRequest = request;
       return answerOf(agent, request, this.jobs);
     };
     return fakeModel("simulated", generate);
