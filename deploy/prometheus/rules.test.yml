@@ -298,3 +298,12 @@ tests:
         exp_samples:
           - { labels: '{alertname="TriadToolFails",tool="broken"}', value: 1 }
           - { labels: '{alertname="TriadModelFails",model="away"}', value: 1 }
+
+  - name: a refused key raises an alert at once
+    interval: 1m
+    input_series:
+      - { series: 'triad_tasks_waiting{job="triad-coordinator",for="operator"}', values: 0 3 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing",alertname="TriadModelAccessRefused"})
+        eval_time: 1m
+        exp_samples: [{ labels: "{}", value: 1 }]

@@ -92,6 +92,12 @@ groups:
         annotations:
           summary: "{{ $value }} tasks wait for a worker"
           description: Start more workers, or more threads. If TriadLeaderBehind fires too, the leader holds these tasks back, and workers don't help.
+      - alert: TriadModelAccessRefused
+        expr: max by (cluster) (triad_tasks_waiting{job="triad-coordinator",for="operator"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} tasks wait because a provider refuses the key, the credit or the model"
+          description: The page at / and `triad status` have the provider's words. The tasks go on once a worker has access again.
       - alert: TriadTasksWaitForPeople
         expr: max by (cluster) (triad_tasks_waiting{job="triad-coordinator",for="person"}) > 0
         for: 10m

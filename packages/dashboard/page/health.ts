@@ -166,11 +166,13 @@ export function faultsOf(view: OverviewView): readonly Need[] {
 /** Tools and models that have failed lately, and services that tasks wait for. */
 export function listFailingCalls({ cluster }: OverviewView): readonly Need[] {
   const outages = (cluster.outages ?? []).map(
-    ({ services, tasks, since, reason }): Need => ({
+    ({ services, tasks, since, reason, needsOperator }): Need => ({
       key: `outage ${services}`,
       state: "bad",
       title: `${plural(tasks, "task")} waiting for ${services.join(" or ")} since ${clockTime(Date.parse(since))}`,
-      what: reason,
+      what: needsOperator
+        ? `Access is refused. Check the key, the credit and the model's name. ${reason}`
+        : reason,
       href: hrefs.tasks({ status: ["running"] }),
     }),
   );

@@ -3,6 +3,7 @@
  * here, unless users need it: what `index.ts` exports is promised for ever.
  */
 
+export { STRIKES_TO_BLAME, type Suspicion } from "./commands/outages.ts";
 export type { ToolEnded } from "./commands/tool-ended.ts";
 export { CALL_STATES, type CallState } from "./tasks/call-state.ts";
 export { getField, isMergedElsewhere, isSameJson, mergeFact } from "./tasks/merge-fact.ts";

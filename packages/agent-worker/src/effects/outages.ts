@@ -3,9 +3,14 @@
  * marks the error. The journal then suspends the step, whose code never gets that error.
  */
 import { type Dispatch, isStoreOutage, limits, messageOf, type Outage } from "@triad/protocol";
+import type { Suspicion } from "@triad/protocol/internal";
+import { countStrikes, isRequestsFault } from "../core/failures/fault.ts";
 import { callMarks } from "./call-marks.ts";
 
-type MarkedOutage = Omit<Outage, "reason" | "waitMs">;
+interface MarkedOutage extends Omit<Outage, "reason" | "waitMs"> {
+  /** The server has answered a control since. The calls of models count their strikes themselves. */
+  readonly strike?: { readonly isOverload: boolean };
+}
 
 const STORE_OUTAGE: MarkedOutage = {
   kind: "files",
@@ -14,6 +19,8 @@ const STORE_OUTAGE: MarkedOutage = {
 };
 
 const marked = new WeakMap<object, MarkedOutage>();
+/** The past waits whose call has ended. A start has several OutageWaits. */
+const settled = new WeakSet<object>();
 const serverCalls = new WeakSet<object>();
 
 /** The name under which the cluster knows a service. */
@@ -55,11 +62,30 @@ export class OutageWaits {
   /** 0 if the step waits for nothing. */
   readonly waitMs: number;
   readonly past: Dispatch["pastWaits"];
+  /** Below feature level 6, the cluster keeps no strikes. */
+  readonly hasControls: boolean;
 
   /** @param waitMs the agent's `outageWaitMs` */
-  constructor({ undoes, pastWaits }: Pick<Dispatch, "undoes" | "pastWaits">, waitMs: number) {
-    this.waitMs = undoes !== true ? waitMs : 0;
+  constructor(
+    { level = 0, undoes, pastWaits }: Pick<Dispatch, "level" | "undoes" | "pastWaits">,
+    waitMs: number,
+  ) {
+    this.waitMs = undoes === true ? 0 : waitMs;
     this.past = pastWaits;
+    this.hasControls = level >= 6;
+  }
+
+  findSuspicion(service: string): Suspicion {
+    const suspicions =
+      this.past === undefined || settled.has(this.past) ? [] : this.past.suspicions;
+    return (
+      suspicions?.find((one) => one.service === service) ?? { service, strikes: 0, paidUsd: 0 }
+    );
+  }
+
+  /** The awaited call has ended. The step's next call must not inherit its strikes. */
+  endSuspicions(): void {
+    if (this.past !== undefined) settled.add(this.past);
   }
 
   get hasExpired(): boolean {
@@ -81,6 +107,15 @@ export class OutageWaits {
       .slice(0, limits.OUTAGE_REASON_LENGTH_MAX)
       .replaceAll(/\s+/g, " ")
       .toWellFormed();
-    return { ...outage, services, reason, waitMs: this.waitMs };
+    const { strike, suspicions = [], ...fields } = outage;
+    const wait = { ...fields, services, reason, waitMs: this.waitMs };
+    if (!this.hasControls) return wait;
+    if (strike === undefined) return { ...wait, suspicions };
+
+    const past = this.findSuspicion(services[0] as string);
+    const strikes = countStrikes(past.strikes, "answered");
+    return isRequestsFault(strikes, strike)
+      ? undefined
+      : { ...wait, suspicions: [{ ...past, strikes }] };
   }
 }

@@ -13,7 +13,10 @@ let reports = 0;
 export function recordPaid(
   { task, step, member, fence }: Dispatch,
   recorder: EffectRecorder,
-  { model, ...paid }: Pick<CallPaid, "usage" | "effect"> & { readonly model: string | undefined },
+  {
+    model,
+    ...paid
+  }: Pick<CallPaid, "usage" | "effect" | "kind"> & { readonly model: string | undefined },
 ): void {
   const named = model === undefined ? {} : { model: model.slice(-MODEL_LENGTH_MAX).toWellFormed() };
   void recorder.record(

@@ -3,7 +3,7 @@
  * one. The policy for failures decides which is sent. The one whose answer counts is remembered
  * with its round, because the request of every later message would be refused too.
  */
-import type { LeftOut } from "@triad/protocol";
+import type { LeftOut, Selection } from "@triad/protocol";
 import type { HistoryCutter } from "../models/request-forms.ts";
 import type { BuildRequest, BuiltRequest } from "./build-request.ts";
 import type { Omissions } from "./fit.ts";
@@ -40,6 +40,8 @@ export class SmallerRequests {
       cut ?? this.buildWhole(model);
     return {
       shorten: async (cut, tokensMax) => this.shorten(model, await orWhole(cut), tokensMax),
+      summarize: async (cut) => this.summarize(model, await orWhole(cut)),
+      isOfSize: ({ plan }) => plan.less?.tokens !== undefined,
       reduce: async (cut) => this.reduce(model, await orWhole(cut)),
       // If the provider is down, the request without the summary fails too, and nothing is lost.
       isDispensable: async (cut) =>
@@ -58,6 +60,20 @@ export class SmallerRequests {
     return shorter.plan.request === refused.plan.request ? undefined : shorter;
   }
 
+  private async summarize(
+    model: ModelName,
+    refused: BuiltRequest,
+  ): Promise<BuiltRequest | undefined> {
+    for (const share of [0.5, SAFE_SHARE]) {
+      const tokens = Math.max(GUESSED_TOKENS_MIN, Math.floor(refused.tokens() * share));
+      const summary = await this.build(model, { events: [], tokens });
+      const isSmaller =
+        summary.plan.summaryUpTo !== undefined && summary.tokens() < refused.tokens();
+      if (isSmaller && countCuts(summary) <= countCuts(refused)) return summary;
+    }
+    return undefined;
+  }
+
   private async reduce(model: ModelName, refused: BuiltRequest): Promise<readonly BuiltRequest[]> {
     const seen = new Set([refused.plan.request]);
     const requests: BuiltRequest[] = [];
@@ -73,6 +89,10 @@ export class SmallerRequests {
     }
     return requests;
   }
+}
+
+function countCuts({ sent }: BuiltRequest): number {
+  return Object.keys((JSON.parse(sent.selection) as Selection).cuts ?? {}).length;
 }
 
 /** The smallest loss comes first. */

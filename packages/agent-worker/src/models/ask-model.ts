@@ -3,7 +3,7 @@
  * Runs inside an effect, so a recorded answer is never paid again. generate.ts and
  * recorded-model.ts decide what to ask.
  */
-import { TriadError } from "@triad/protocol";
+import { type CallPaid, TriadError } from "@triad/protocol";
 import {
   computeTokenCost,
   computeToolFees,
@@ -29,10 +29,13 @@ export interface Spent {
 export interface ModelPorts extends PausePorts, ToolPorts {
   readonly clock: ModelClock;
   readonly outages: OutageWaits;
+  readonly waitsForAccess: boolean;
   /** See SilenceLimits. */
   readonly limitsPausesInText: boolean;
   /** The pause that all calls of the model make after this error. Default: none. */
   sharePause?(error: unknown): number;
+  /** Learns of each request, and can estimate the tokens that a rate limit counts for it. */
+  onRequest?(estimate: () => number): void;
   random(): number;
   log(message: string): void;
   readonly price: Price;
@@ -51,7 +54,7 @@ export interface ModelPorts extends PausePorts, ToolPorts {
   /** Adds the cost of an answer to the step, even if an earlier start paid for it. */
   spend(spent: Spent): void;
   /** Counts a call that has no answer to record. */
-  paidApart(model: string, spent: Spent): void;
+  paidApart(model: string, spent: Spent, kind?: CallPaid["kind"]): void;
 }
 
 /**
@@ -67,7 +70,7 @@ export function checkBudget({ budgetLeftUsd: left, price, effects }: ModelPorts)
   throw new TriadError("TRIAD_BUDGET_EXCEEDED", message, { leftUsd: 0 });
 }
 
-const NOTHING: Spent = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
+export const NOTHING: Spent = { tokensIn: 0, tokensOut: 0, costUsd: 0 };
 
 /** What the cost of a response depends on. */
 export interface Billable {
@@ -166,12 +169,12 @@ async function waitForPlace<T>(
   { line, content, outputTokensMax = OUTPUT_TOKENS_GUESS }: CountedRequest<T>,
   ports: ModelPorts,
 ): Promise<((end: CallEnd) => void) | undefined> {
+  const estimate = (): number => estimateTokens(content) + outputTokensMax;
+  ports.onRequest?.(estimate);
   if (ports.turn === undefined) return undefined;
   const resumeClock = ports.pause();
   try {
-    return await ports.turn(line, ports.signal(), {
-      estimateTokens: () => estimateTokens(content) + outputTokensMax,
-    });
+    return await ports.turn(line, ports.signal(), { estimateTokens: estimate });
   } finally {
     resumeClock();
   }

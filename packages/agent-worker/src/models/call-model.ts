@@ -21,6 +21,7 @@ import {
   type Spent,
 } from "./ask-model.ts";
 import type { CallMeter } from "./call-meter.ts";
+import { createTextRoute } from "./controls.ts";
 import { assertHasText, hasFile } from "./early-end.ts";
 import {
   addFileReader,
@@ -111,6 +112,9 @@ async function requestResponse(
     model: { declared },
   } = current;
   const { request, isReduced = false } = order;
+  const isStreamed =
+    (order.stream || current.isTimed) && (request.stream ?? generation.settings?.stream) !== false;
+  current.setRoute(createTextRoute(model, isStreamed));
   const line = declared ?? model.label;
   const counted: CountedRequest<ModelResponse> = {
     label: model.label,

@@ -2,6 +2,8 @@
  * Runs `turn.embed`: asks the team's embedding model for the vector of a text. The call is an
  * effect, so a recorded vector is never paid again.
  */
+
+import { randomUUID } from "node:crypto";
 import { TriadError } from "@triad/protocol";
 import type { AgentDefinition } from "../authoring/define.ts";
 import { getModelLabel } from "../authoring/model-label.ts";
@@ -52,10 +54,11 @@ export async function embed(
 async function requestVector(
   text: string,
   key: string,
-  { model, ports, keySuffix }: ModelTry,
+  { model, ports, keySuffix, setRoute }: ModelTry,
 ): Promise<Candidate<object>> {
   const loaded = await model.load();
   const embedTexts = requireEmbedder(loaded);
+  setRoute({ model: loaded, send: (tiny, over) => embedTexts([tiny], randomUUID(), over) });
   const signal = ports.signal();
   const request: CountedRequest<Awaited<ReturnType<Embed>>> = {
     label: loaded.label,

@@ -3,7 +3,7 @@
  * It only carries out what core/failures/policy.ts decides.
  */
 import { limits, TriadError } from "@triad/protocol";
-import { decideNext, getLastFailure } from "../core/failures/policy.ts";
+import { decideNext, getLastFailure, lacksAccess } from "../core/failures/policy.ts";
 import { callMarks } from "../effects/call-marks.ts";
 import { markOutage } from "../effects/outages.ts";
 import { pauseStep } from "../effects/pause-step.ts";
@@ -46,6 +46,13 @@ export async function askModels<T, Cut = never>(
           await model.ask(decision.form, model !== last, state);
           previous = model;
           break;
+        case "control":
+          await model.control();
+          break;
+        case "blame":
+          ports.warn(`the model answers other requests, but not this one: ${model.error?.message}`);
+          await model.blame();
+          break;
         case "shorten":
           model.shorten();
           break;
@@ -61,11 +68,13 @@ export async function askModels<T, Cut = never>(
           break;
         }
         case "accept":
+          ports.outages.endSuspicions();
           markFailedModels(models.filter((other) => other !== model));
           return await model.accept(decision.form);
         case "suspend":
-          throw createOutageError(model, decision.awaited);
+          throw createOutageError(model, decision.awaited, models);
         case "fail":
+          ports.outages.endSuspicions();
           throw setRetryable(model.error as TriadError, decision.retryable);
       }
     }
@@ -93,11 +102,19 @@ function markFailedModels<T, Cut>(others: readonly ModelTries<T, Cut>[]): void {
 function createOutageError<T, Cut>(
   model: ModelTries<T, Cut>,
   awaited: readonly ModelTries<T, Cut>[],
+  all: readonly ModelTries<T, Cut>[],
 ): TriadError {
-  const reached = awaited.filter((one) => getLastFailure(one)?.provesAddress === true);
+  const reached = awaited.filter(
+    (one) => getLastFailure(one)?.isOverload === true || one.strikes > 0,
+  );
   const askedPausesMs = awaited.map((one) => getLastFailure(one)?.retryAfterMs ?? 0);
+  const suspicions = all
+    .map(({ suspect }) => suspect.suspicion)
+    .filter(({ strikes, paidUsd }) => strikes + paidUsd > 0);
   return markOutage(model.error as TriadError, {
     kind: "model",
+    suspicions,
+    ...(lacksAccess(model) && { needsOperator: true }),
     services: awaited.map(({ service }) => service),
     reached: reached.map(({ service }) => service),
     retryAfterMs: Math.ceil(Math.min(...askedPausesMs)),

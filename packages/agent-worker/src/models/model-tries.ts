@@ -2,6 +2,7 @@
 import { messageOf, type TriadError } from "@triad/protocol";
 import type { Price } from "../authoring/price.ts";
 import { classifyFailure, type Failure } from "../core/failures/classify.ts";
+import { needsSummary } from "../core/failures/fault.ts";
 import {
   type CallState,
   computeSharedPauseMs,
@@ -13,9 +14,11 @@ import {
 import { markReached, nameService } from "../effects/outages.ts";
 import type { Model } from "../model.ts";
 import { checkBudget, type ModelPorts, type Spent } from "./ask-model.ts";
+import type { ControlRoute } from "./controls.ts";
 import { type AdapterTry, adapterTry } from "./reductions.ts";
 import { type HistoryCutter, RequestForms } from "./request-forms.ts";
 import { SilenceWatch } from "./silence-watch.ts";
+import { SuspectRequest } from "./suspect-request.ts";
 
 export interface ListedModel {
   /** As declared by the agent. The model itself is loaded on the first call. */
@@ -38,6 +41,8 @@ export interface ModelTry<Cut = never> {
   readonly hasSpare: boolean;
   /** The answer must be streamed, because only a stream tells when a model has begun. */
   readonly isTimed: boolean;
+  /** Call this before the request is sent. Without a route, it gets no controls. */
+  setRoute(route: ControlRoute | undefined): void;
   /** Call this with each piece of the answer. */
   hear(isText: boolean): void;
   /** Passes a piece on to people. For a reduced request, that waits until its answer counts. */
@@ -58,12 +63,18 @@ export interface ListCall<T, Cut> {
   readonly mayRepeat?: ((error: unknown) => boolean) | undefined;
 }
 
+type FailedTry = Try & { readonly failure: Failure };
+
 const WHY_LENGTH_MAX = 300;
+/** Any limit of tokens has room for such a request now and then. */
+const SMALL_TOKENS_MAX = 2_048;
 
 export class ModelTries<T, Cut> implements ModelState {
   tries: Try[] = [];
   readonly service: string;
   readonly waiting: ModelState["waiting"];
+  readonly waitsForAccess: boolean;
+  readonly suspect: SuspectRequest;
   /** The latest error, except that the refusal of a reduced request does not replace one. */
   error: TriadError | undefined;
   /** The cost of a failed try was reported, so the usage has counted that try. */
@@ -71,6 +82,7 @@ export class ModelTries<T, Cut> implements ModelState {
   private readonly model: ListedModel;
   private readonly call: ListCall<T, Cut>;
   private readonly ports: ModelPorts;
+  private readonly controlPorts: ModelPorts;
   private readonly forms: RequestForms<Cut>;
   private readonly candidates = new Map<
     RequestForm,
@@ -78,16 +90,31 @@ export class ModelTries<T, Cut> implements ModelState {
   >();
   private why: string | undefined;
   private keyNumber = 1;
+  private estimateTokens = (): number => 0;
+  /** What the adapters have said of the last failed try. */
+  private adapters: AdapterTry | undefined;
 
   constructor(model: ListedModel, call: ListCall<T, Cut>, ports: ModelPorts) {
     this.model = model;
     this.call = call;
+    // Other calls would wait in this model's line, although its spare is free.
+    const sharePause = (error: unknown): number =>
+      model === call.models.at(-1) ? computePauseAfter(error, 0) : 0;
+    this.controlPorts = { ...ports, price: model.price, sharePause };
     this.ports = {
       ...ports,
       price: model.price,
       paidApart: (line, usage) => {
         this.isBilled = true;
         ports.paidApart(line, usage);
+        this.suspect.notePaid(usage.costUsd);
+      },
+      budgetLeftUsd: () => {
+        const leftUsd = ports.budgetLeftUsd();
+        return leftUsd === undefined ? undefined : leftUsd - this.suspect.chargedUsd;
+      },
+      onRequest: (estimate) => {
+        this.estimateTokens = estimate;
       },
     };
     this.service = nameService(model.declared ?? "the model");
@@ -95,6 +122,8 @@ export class ModelTries<T, Cut> implements ModelState {
     this.waiting = this.service.startsWith("local:")
       ? "declined"
       : ports.outages.judge(this.service);
+    this.waitsForAccess = ports.waitsForAccess && this.waiting === "allowed";
+    this.suspect = new SuspectRequest(this.service, ports);
     this.forms = new RequestForms(call.createCutter?.(model.declared));
   }
 
@@ -106,9 +135,34 @@ export class ModelTries<T, Cut> implements ModelState {
     return this.forms.canShorten;
   }
 
+  get summarizableForm(): number | undefined {
+    return this.forms.summarizableForm;
+  }
+
+  get hasControls(): boolean {
+    return this.ports.outages.hasControls && this.suspect.route !== undefined;
+  }
+
+  get strikes(): number {
+    return this.suspect.strikes;
+  }
+
+  get isBlamed(): boolean {
+    return this.suspect.blamedFor !== undefined;
+  }
+
+  /** The estimate does not count the pages of documents. */
+  get isLarge(): boolean {
+    return this.adapters?.shortened !== undefined || this.estimateTokens() > SMALL_TOKENS_MAX;
+  }
+
   /** @throws only errors that are not the model's */
-  async ask(form: RequestForm, hasSpare: boolean, { pauses, waitedMs }: CallState): Promise<void> {
-    const { model, ports, why } = this;
+  async ask(
+    form: RequestForm,
+    hasSpare: boolean,
+    { pauses, waitedMs, isProbe }: CallState,
+  ): Promise<void> {
+    const { model, ports, why, suspect } = this;
     checkBudget(ports);
     const { cut, reduction } = this.forms.get(form);
     const adapters: AdapterTry = { reduction, why, offered: [], onAccepted: [] };
@@ -121,11 +175,13 @@ export class ModelTries<T, Cut> implements ModelState {
     };
     const silence = new SilenceWatch(this.service, limits, ports.clock, ports.signal());
     const { signal } = silence;
+    const isFirstTry = !isProbe && this.error === undefined;
     const sharePause = (error: unknown): number => {
-      // Other calls would wait in this model's line, although its spare is free.
-      const failure = hasSpare ? undefined : classifyFailure(error);
-      return failure === undefined ? 0 : computeSharedPauseMs(failure, pauses);
+      // A request that fails again may be at fault. Its control pauses the others, if it fails too.
+      const isSuspect = !isFirstTry && this.hasControls && this.waiting !== "declined";
+      return hasSpare || isSuspect ? 0 : computePauseAfter(error, pauses);
     };
+    const beganAtMs = ports.nowMs();
     let isShown = false;
     const request: ModelTry<Cut> = {
       model,
@@ -135,9 +191,12 @@ export class ModelTries<T, Cut> implements ModelState {
       keySuffix: this.keyNumber === 1 ? "" : `-${this.keyNumber}`,
       hasSpare,
       isTimed: withinMs !== undefined,
+      setRoute(route) {
+        suspect.route = route;
+      },
       hear: (isText) => silence.hear(isText),
       show(what, pass) {
-        if (form !== "whole") adapters.onAccepted.push(pass);
+        if (form !== "whole" || suspect.isNearBlame) adapters.onAccepted.push(pass);
         else if (silence.failure === undefined) {
           isShown ||= what === "answer";
           pass();
@@ -150,12 +209,41 @@ export class ModelTries<T, Cut> implements ModelState {
       const candidate = await silence.run(() => adapterTry.run(adapters, this.call.send, request));
       this.candidates.set(form, { ...candidate, onAccepted: adapters.onAccepted });
       this.tries.push({ form, waitedMs });
+      if (isFirstTry) suspect.noteFirstTry("answered", beganAtMs);
     } catch (error) {
-      const failure = silence.failure ?? classifyFailure(error, this.waiting === "allowed");
+      const failure =
+        silence.failure ?? classifyFailure(error, this.waiting === "allowed", this.hasControls);
       if (failure === undefined || ports.signal().aborted || this.call.mayRepeat?.(error) === false)
         throw error;
-      await this.noteFailure({ form, waitedMs, isShown, failure }, error as TriadError, adapters);
+      if (isFirstTry && failure.isCertain !== true) suspect.noteFirstTry("failed", beganAtMs);
+      const ended = { form, waitedMs, isShown, failure: suspect.reclassify(failure) };
+      await this.noteFailure(ended, error as TriadError, adapters);
     }
+  }
+
+  /** Adds the result of a control to the last try. */
+  async control(): Promise<void> {
+    const last = this.tries.at(-1) as FailedTry;
+    const control = await this.suspect.control(
+      this.model.declared ?? this.service,
+      this.controlPorts,
+    );
+    this.tries = this.tries.with(-1, { ...last, control });
+    if (!needsSummary(this.strikes, last.failure)) return;
+    this.noteWhy();
+    await this.forms.planSummary();
+  }
+
+  /** The request counts as refused from now on. */
+  async blame(): Promise<void> {
+    const { failure, waitedMs } = this.tries.at(-1) as FailedTry;
+    this.suspect.blame(failure);
+    this.discardAnswers();
+    this.forms.forgetPlan();
+    this.tries = [];
+    const refusal = { form: "whole", waitedMs, failure: this.suspect.reclassify(failure) } as const;
+    await this.noteFailure(refusal, this.error as TriadError, this.adapters as AdapterTry);
+    await this.forms.planSummary();
   }
 
   shorten(): void {
@@ -180,11 +268,12 @@ export class ModelTries<T, Cut> implements ModelState {
   }
 
   private async noteFailure(
-    ended: Try & { readonly failure: Failure },
+    ended: FailedTry,
     error: TriadError,
     adapters: AdapterTry,
   ): Promise<void> {
     const { form, failure } = ended;
+    this.adapters = adapters;
     // Waiting loses nothing, so it comes before going on without a summary.
     const canWait = this.waiting === "allowed" && failure.kind !== "unknown";
     const mayBeRefusal =
@@ -195,7 +284,16 @@ export class ModelTries<T, Cut> implements ModelState {
     if (form === "whole" || !isRefusal(noted)) this.error = error;
     if (form !== "whole" || !isRefusal(noted)) return;
     this.keyNumber++;
-    this.why ??= messageOf(error).slice(0, WHY_LENGTH_MAX).toWellFormed();
+    this.noteWhy();
     await this.forms.plan(failure, adapters);
   }
+
+  private noteWhy(): void {
+    this.why ??= messageOf(this.error).slice(0, WHY_LENGTH_MAX).toWellFormed();
+  }
+}
+
+function computePauseAfter(error: unknown, pauses: number): number {
+  const failure = classifyFailure(error);
+  return failure === undefined ? 0 : computeSharedPauseMs(failure, pauses);
 }

@@ -28,6 +28,7 @@ import {
   type Spent,
 } from "./ask-model.ts";
 import { withinBudget } from "./compat/prompt-results.ts";
+import { createTextRoute } from "./controls.ts";
 import { askModels } from "./model-list.ts";
 import type { Candidate, ListedModel, ModelTry } from "./model-tries.ts";
 import type { ReadPrompt, SdkPrompts } from "./sdk-prompt.ts";
@@ -62,7 +63,7 @@ export function createRecordedModel(
     specificationVersion: "v4",
     ...about,
     doGenerate: async (options) => {
-      return callRecorded(options, ports, async (model, given) => {
+      return callRecorded(options, ports, "whole", async (model, given) => {
         const answer = await model.doGenerate(given);
         const spoken = (text: string): string =>
           isTyped(given) ? withoutFence(withoutThoughts(text)) : withoutThoughts(text);
@@ -77,7 +78,7 @@ export function createRecordedModel(
     doStream: async (options) => {
       const out = new AnswerStream();
       let isLive = false;
-      const answer = callRecorded(options, ports, async (model, given, onPart, show) => {
+      const answer = callRecorded(options, ports, "stream", async (model, given, onPart, show) => {
         isLive = true;
         const { stream } = await model.doStream(given);
         const pass = (part: LanguageModelV4StreamPart): void =>
@@ -117,6 +118,7 @@ async function* watchStream(
 async function callRecorded(
   options: LanguageModelV4CallOptions,
   given: RecordedModelPorts,
+  mode: "whole" | "stream",
   ask: Ask,
 ): Promise<RecordedResult> {
   given.checkTools();
@@ -133,7 +135,9 @@ async function callRecorded(
   const send = async (current: ModelTry, key: string): Promise<Candidate<RecordedResult>> => {
     const { model, ports, keySuffix } = current;
     const label = model.declared ?? given.label;
-    const { sdk, findsByResults } = await given.load(model);
+    const loaded = await given.load(model);
+    const { sdk, findsByResults } = loaded;
+    current.setRoute(createTextRoute(loaded, mode === "stream", options.headers));
     const prompt = findsByResults
       ? withinBudget(options, given.promptTokens).prompt
       : read.fitted();

@@ -10,6 +10,10 @@ import type { AdapterTry, Reduction } from "./reductions.ts";
 export interface HistoryCutter<Cut> {
   /** A request with fewer tokens, such as that for a summary. Undefined if there is none. */
   shorten(cut: Cut | undefined, tokensMax: number | undefined): Promise<Cut | undefined>;
+  /** A smaller request for a summary, which cuts no message. Undefined if there is none. */
+  summarize(cut: Cut | undefined): Promise<Cut | undefined>;
+  /** Whether an answer to this reduced request suggests that the whole one is too large. */
+  isOfSize(cut: Cut): boolean;
   /** Requests that each leave something out, the smallest loss first. */
   reduce(cut: Cut | undefined): Promise<readonly Cut[]>;
   /** Whether the task had better go on without this request than fail with it. */
@@ -42,6 +46,14 @@ export class RequestForms<Cut> {
     return this.shorter !== undefined;
   }
 
+  get summarizableForm(): number | undefined {
+    if (!this.canShorten || this.shortenings > 0) return undefined;
+    const form = this.reductions.findIndex(
+      ({ cut }) => cut !== undefined && this.cutter?.isOfSize(cut),
+    );
+    return form < 0 ? undefined : form;
+  }
+
   get(form: RequestForm): RequestShape<Cut> {
     return form === "whole" ? this.whole : (this.reductions[form] as RequestShape<Cut>);
   }
@@ -53,9 +65,20 @@ export class RequestForms<Cut> {
   /** The shorter request is the whole one from now on. */
   shorten(): void {
     this.whole = this.shorter ?? this.whole;
+    this.forgetPlan();
+    this.shortenings++;
+  }
+
+  forgetPlan(): void {
     this.shorter = undefined;
     this.reductions = [];
-    this.shortenings++;
+  }
+
+  /** Finds a shorter form for a request that may be too large, although nobody has said so. */
+  async planSummary(): Promise<void> {
+    if (this.shortenings >= SHORTENINGS_MAX) return;
+    const cut = await this.cutter?.summarize(this.whole.cut);
+    if (cut !== undefined) this.shorter = { ...this.whole, cut };
   }
 
   /** Finds the other forms, after the whole request was refused. */

@@ -346,13 +346,15 @@ export class TurnModels {
       spend: (spent) => this.spend(spent),
       clock,
       outages: ports.outages,
+      waitsForAccess: getDefaults(definition).waitsForAccess,
       limitsPausesInText: getDefaults(definition).limitsPausesInText,
       pause: () => clock.pause(),
       turn:
         turnAtModel &&
         ((line, signal, wish) =>
           turnAtModel(line, signal, { ...wish, party: hashParty(dispatch, ports.stepTurn) })),
-      paidApart: (model, usage) => recordPaid(dispatch, ports.recorder, { model, usage }),
+      paidApart: (model, usage, kind) =>
+        recordPaid(dispatch, ports.recorder, { model, usage, ...(kind && { kind }) }),
       sleep: ports.sleep,
     };
   }

@@ -13,6 +13,7 @@ import {
   type ChatRequest,
   type Fault,
   fail,
+  isControl,
   MCP_URL,
   type Move,
   refuse,
@@ -39,7 +40,12 @@ export interface Disturbance {
   readonly count: number;
 }
 
-export type Schedule = Partial<Record<"first" | "spare" | "mcp" | "files", readonly Disturbance[]>>;
+type Service = "first" | "spare" | "mcp" | "files";
+
+export interface Schedule extends Partial<Record<Service, readonly Disturbance[]>> {
+  /** For ten minutes, half of all requests to the models fail at random. */
+  readonly flaky?: { readonly fault: Fault; readonly seed: number } | undefined;
+}
 
 export interface Outcome {
   readonly replies: readonly { readonly status: string; readonly text: string }[];
@@ -49,6 +55,7 @@ export interface Outcome {
 }
 
 const GREETING = "Good day.";
+const FLAKY_MS = 600_000;
 const SMALL_LENGTH_MAX = 4_000;
 
 class Hotel {
@@ -88,10 +95,18 @@ class Hotel {
   );
 
   /** Returns the fault that this request meets. */
-  private countRequest(service: keyof Schedule): Disturbance["fault"] | undefined {
+  private countRequest(service: Service): Disturbance["fault"] | undefined {
     const n = this.requests.get(service) ?? 0;
     this.requests.set(service, n + 1);
     return this.schedule[service]?.find(({ from, count }) => n >= from && n < from + count)?.fault;
+  }
+
+  private tossCoin(model: Service): Fault | undefined {
+    const { flaky } = this.schedule;
+    if (flaky === undefined || clusterOf(this.chat).leader.skippedMs > FLAKY_MS) return undefined;
+    return hash("sha256", `${flaky.seed} ${model} ${this.requests.get(model)}`) < "8"
+      ? flaky.fault
+      : undefined;
   }
 
   private connectFileStore(): void {
@@ -108,7 +123,7 @@ class Hotel {
   }
 
   private async answer(model: "first" | "spare", request: ChatRequest): Promise<Move | Response> {
-    const fault = this.countRequest(model);
+    const fault = this.countRequest(model) ?? this.tossCoin(model);
     if (fault === "crash") return new Promise(() => clusterOf(this.chat).lose());
     if (fault !== undefined) return fail(fault as Fault, request.stream);
 
@@ -124,6 +139,7 @@ class Hotel {
     if (model === "spare" && this.setup === "keyless spare") return refuse(401);
     if (model === "spare" && this.setup === "picky spare" && text.includes(GREETING))
       return refuse(400);
+    if (isControl(request)) return "OK";
     this.lastRequest = [JSON.parse(text), tools];
     const digest = hash("sha256", text).slice(0, 12);
     if (text.includes("Sum up the conversation")) return `Summary ${digest}`;

@@ -19,16 +19,22 @@ const RULES: readonly Mutant[] = [
     replace: "models.slice(-1).filter(mayComeBack)",
   },
   {
-    name: "a refused request is repeated",
+    name: "a refusal is compared with a control",
     file: `${SOURCE}/core/failures/policy.ts`,
-    find: "if (mustRepeat)",
+    find: "if (isInDoubt(model))",
     replace: "if (false)",
   },
   {
-    name: "a reduced answer counts only after another refusal",
-    file: `${SOURCE}/core/failures/policy.ts`,
-    find: 'tries.at(-1)?.form === "whole"',
-    replace: "true",
+    name: "a failed control clears a request",
+    file: `${SOURCE}/core/failures/fault.ts`,
+    find: "before + 1 : 0",
+    replace: "before + 1 : before + 1",
+  },
+  {
+    name: "an unknown error is awaited",
+    file: `${SOURCE}/core/failures/classify.ts`,
+    find: "mayWait && hasControls &&",
+    replace: "false &&",
   },
   {
     name: "a spare gets no less while the first model may come back",

@@ -5,37 +5,38 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { virtualTime } from "../support/virtual-time.ts";
+import { anyFault } from "./any-fault.ts";
 import { type Disturbance, playConversation, type Script, SETUPS, WISHES } from "./hotel.ts";
 
 /** Longer than any step waits with its worker. */
 const OUTAGE_REQUESTS_MAX = 25;
 
 const disturbance = (
-  faults: readonly Disturbance["fault"][],
+  faults: fc.Arbitrary<Disturbance["fault"]>,
   countMax: number,
   fromMax: number,
 ): fc.Arbitrary<Disturbance> =>
   fc.record({
-    fault: fc.constantFrom(...faults),
+    fault: faults,
     from: fc.nat(fromMax),
     count: fc.integer({ min: 1, max: countMax }),
   });
 
 const modelFaults = fc.tuple(
-  // A fourth refusal in a row is no chance any more.
-  disturbance([400, 422], 3, 20),
-  disturbance(["silent", "stalls", "breaks", "crash"], 2, 20),
-  disturbance([429, 500, 502, 529, "unreachable"], OUTAGE_REQUESTS_MAX, 20),
+  disturbance(anyFault, 3, 20),
+  disturbance(fc.constantFrom("silent", "stalls", "breaks", "crash"), 2, 20),
+  disturbance(anyFault, OUTAGE_REQUESTS_MAX, 20),
 );
 
 const schedules = fc.record({
   first: modelFaults,
   spare: modelFaults,
+  flaky: fc.option(fc.record({ fault: anyFault, seed: fc.nat() }), { nil: undefined, freq: 2 }),
   mcp: fc.tuple(
-    disturbance(["no list"], 3, 10),
-    disturbance([429, 503, "unreachable"], OUTAGE_REQUESTS_MAX, 10),
+    disturbance(fc.constantFrom("no list"), 3, 10),
+    disturbance(fc.constantFrom(424, 429, 500, 502, 503, "unreachable"), OUTAGE_REQUESTS_MAX, 10),
   ),
-  files: fc.tuple(disturbance(["unreachable"], OUTAGE_REQUESTS_MAX, 2)),
+  files: fc.tuple(disturbance(fc.constantFrom("unreachable"), OUTAGE_REQUESTS_MAX, 2)),
 });
 
 const EVERYTHING = [...WISHES, "story", "story"] as const;

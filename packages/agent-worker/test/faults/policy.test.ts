@@ -162,7 +162,6 @@ describe.each([
 test.each([
   [401, "Wrong key."],
   [400, "Your credit balance is too low."],
-  [400, "Unknown parameter."],
   [429, "Request too large: too many tokens."],
 ])("the lasting refusal %i %j takes at most eight requests", async (status, words) => {
   const { chat, requests } = openDesk(() => refuse(status, words));

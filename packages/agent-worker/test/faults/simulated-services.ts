@@ -21,8 +21,17 @@ export interface ChatRequest {
 /** A text, or the call of a tool. */
 export type Move = string | { readonly tool: string; readonly input?: object };
 
+/** An error within a stream, by its code. `abort` comes as the reason of its end. */
+interface StreamFault {
+  readonly code: number | string;
+  readonly afterText: boolean;
+}
+
+export const isControl = ({ messages }: ChatRequest): boolean =>
+  messages.length === 1 && /^Reply with OK\. \(\d+\)$/.test(String(messages[0]?.content));
+
 /** A status, or what becomes of the connection. `breaks` and `stalls` come after two words. */
-export type Fault = number | "unreachable" | "silent" | "breaks" | "stalls";
+export type Fault = number | StreamFault | "unreachable" | "silent" | "breaks" | "stalls";
 
 const SSE = { headers: { "content-type": "text/event-stream" } };
 const toEvent = (choice: object): string => `data: ${JSON.stringify({ choices: [choice] })}\n\n`;
@@ -40,6 +49,7 @@ export function refuse(
 
 export async function fail(fault: Fault, isStream = false): Promise<Response> {
   if (typeof fault === "number") return refuse(fault);
+  if (typeof fault === "object") return failInAnswer(fault, isStream);
   if (fault === "unreachable") throw createNetworkError("ECONNREFUSED");
   if (fault === "breaks" && !isStream) throw createNetworkError("ECONNRESET");
   if (fault === "silent" || !isStream) return new Promise(() => undefined);
@@ -51,6 +61,17 @@ export async function fail(fault: Fault, isStream = false): Promise<Response> {
     },
   });
   return new Response(body, SSE);
+}
+
+function failInAnswer({ code, afterText }: StreamFault, isStream: boolean): Response {
+  const error = { code, message: "Purple teapots hum." };
+  if (!isStream) return Response.json({ error });
+  const text = afterText ? toEvent({ delta: { content: "Two words" } }) : "";
+  const end =
+    code === "abort"
+      ? toEvent({ delta: {}, finish_reason: code })
+      : `data: ${JSON.stringify({ error })}\n\n`;
+  return new Response(text + end, SSE);
 }
 
 /** @param decide returns a move, or a response of its own */

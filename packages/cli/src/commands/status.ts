@@ -13,7 +13,7 @@ import { describeUnusedPools } from "../cluster/unused-pools.ts";
 import { type ClusterFlags, connectCluster, dataFiles } from "../connect.ts";
 import { sizeText } from "../doctor/finding.ts";
 import { EXIT } from "../exit-code.ts";
-import { data, json, note, type Style, styled, table } from "../output.ts";
+import { data, json, note, type Style, shown, styled, table } from "../output.ts";
 import { showVersions } from "./versions.ts";
 
 const STYLES: Readonly<Record<HealthState, Style>> = { ok: "green", warn: "yellow", bad: "red" };
@@ -120,6 +120,13 @@ export async function runStatus(
       reason,
     ]);
     data(`\n${table(["SERVICE AWAY", "TASKS WAITING", "SINCE", "LAST FAILURE"], rows)}`);
+    for (const { services } of view.outages.filter(({ needsOperator }) => needsOperator))
+      data(
+        styled(
+          "yellow",
+          `access to ${shown(services.join(" or "))} is refused: check the key, the credit and the model's name`,
+        ),
+      );
   }
   if (view.models !== undefined) {
     const rows = view.models.map(({ model, calls, waiting }) => [model, calls, waiting]);

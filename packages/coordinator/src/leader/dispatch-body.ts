@@ -112,7 +112,10 @@ export function buildDispatch(
 function describePastWaits({ outage, endedWaits = [] }: Member): Pick<DispatchBody, "pastWaits"> {
   if (outage === undefined && endedWaits.length === 0) return {};
   const broken = outage?.brokenModel === undefined ? {} : { brokenModel: outage.brokenModel };
-  return { pastWaits: { isProbe: outage !== undefined, ended: [...endedWaits], ...broken } };
+  const suspected = outage?.suspicions && { suspicions: outage.suspicions };
+  return {
+    pastWaits: { isProbe: outage !== undefined, ended: [...endedWaits], ...broken, ...suspected },
+  };
 }
 
 function buildCheckFields(

@@ -272,6 +272,8 @@ export interface ClusterView {
     readonly services: readonly string[];
     readonly reason: string;
     readonly since: string;
+    /** It refuses the key, the credit or the model. */
+    readonly needsOperator?: boolean;
     readonly tasks: number;
   }[];
   /** Up to ten tools and models whose calls have failed in the last ten minutes, the worst first. */

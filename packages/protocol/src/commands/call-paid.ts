@@ -18,6 +18,11 @@ export const callPaid = z.object({
   model: optional(text(512)),
   /** For an answer that came too late: the effect that should have recorded it. */
   effect: optional(place),
+  /**
+   * `control`: the call was a control, and was answered. `blame`: no call, but the cost of reported
+   * tries that now counts against the budget. From feature level 6.
+   */
+  kind: optional(z.enum(["control", "blame"])),
 });
 /**
  * A call of a model has cost something, and no outcome says so. It counts although the step may be

@@ -14,6 +14,16 @@ import { list, optional, type Shape, text, whole } from "../wire/schema-parts.ts
 /** A model's name, the origin of an MCP server, or "file store". */
 export const serviceSchema = text(SERVICE_LENGTH_MAX);
 
+/**
+ * A request is at fault after so many failures in a row, each with an answered control. Whatever
+ * share of all requests fails at random, such a run has a chance of at most 1 in 65,536.
+ */
+export const STRIKES_TO_BLAME = 8;
+
+const suspicion = z.object({ service: serviceSchema, strikes: whole, paidUsd: z.number().min(0) });
+/** The failures of a request since its last failed control, and their cost. From feature level 6. */
+export interface Suspicion extends Shape<typeof suspicion> {}
+
 export const outageSchema = z.object({
   kind: z.enum(["model", "mcp", "files"]),
   /** The step can go on when any of them is back. */
@@ -27,6 +37,9 @@ export const outageSchema = z.object({
   retryAfterMs: optional(whole),
   /** The stream of this model broke after its first text. The next start begins with another. */
   brokenModel: optional(serviceSchema),
+  suspicions: optional(list(suspicion, SERVICES_MAX)),
+  /** The service refuses the key, the credit or the model. From feature level 6. */
+  needsOperator: optional(z.literal(true)),
 });
 /** Why a step gives its worker back. */
 export interface Outage extends Shape<typeof outageSchema> {}
@@ -43,6 +56,7 @@ export const pastWaitsSchema = z.object({
   /** This start tries whether a service is back. */
   isProbe: z.boolean(),
   brokenModel: optional(serviceSchema),
+  suspicions: optional(list(suspicion, SERVICES_MAX)),
   ended: list(endedWait, SERVICES_MAX),
 });
 

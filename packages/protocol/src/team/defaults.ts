@@ -168,6 +168,13 @@ const ROWS = {
     ],
     without: [false, "no guardrail reads it. So a team with guardrails gets no reason from a page"],
   }),
+  waitsForAccess: defineRow({
+    "0.7": [
+      true,
+      "a task [waits for the operator](failures.md) if a model that has worked refuses the key or the credit, and tries other workers",
+    ],
+    without: [false, "it fails, and its work is undone"],
+  }),
   takesEnvFileToken: defineRow({
     "0.7": [true, "`triad start` uses the token in [`.env`](configuration.md#the-file-env)"],
     without: [false, "it runs without that token, and the log warns"],

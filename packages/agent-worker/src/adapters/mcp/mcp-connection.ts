@@ -7,14 +7,16 @@
  * - M6: Every other lost answer is an error that tells the step's journal that the call may have
  *   happened. Then the tool's `onDoubt` decides.
  * - M10: The list of tools is the server's control. No status proves that a call was not made, so a
- *   call that can't be repeated is sent only after its control.
+ *   call that can't be repeated is sent only after its control. Any other call is at fault
+ *   if it fails again and again while its controls are answered.
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { InsufficientScopeError, ProtocolError } from "@modelcontextprotocol/client";
 import { withoutLogins } from "@triad/protocol";
 import { z } from "zod";
-import { markOutage, markReached, nameService } from "../../effects/outages.ts";
+import { isOverloadStatus } from "../../core/failures/classify.ts";
+import { markOutage, markReached, nameService, readOutage } from "../../effects/outages.ts";
 import { mayHaveHappened, neverArrived } from "../../effects/uncertain-outcome.ts";
 import type { Sleep } from "../../ports.ts";
 import type { ServerCommand } from "./command-transport.ts";
@@ -112,6 +114,22 @@ export class McpConnection {
     }
   }
 
+  /** M10. Marks the error of a call as a strike, if the server lists its tools. */
+  async controlAfter(
+    error: Error & { readonly isOverload?: boolean },
+    token: ServerToken | undefined,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const outage = readOutage(error);
+    const session = this.open?.ready;
+    // A rate limit may hold for calls alone.
+    if (outage === undefined || session === undefined || neverArrived(error)) return;
+    // If the control fails too, the call's own error says why.
+    const isAnswered = await askers.run({ token }, sendControl, session, signal).catch(() => false);
+    if (isAnswered)
+      markOutage(error, { ...outage, strike: { isOverload: error.isOverload === true } });
+  }
+
   async close(): Promise<void> {
     this.closing.abort(new Error("the step is over"));
     // What failed to open has been reported by the request that needed it.
@@ -172,7 +190,7 @@ export class McpConnection {
   private problem(what: string, error: unknown, code: "ECONNRESET" | "ECONNREFUSED"): Error {
     const problem = Object.assign(
       new Error(`MCP server ${this.label}: ${what}: ${withoutLogins(reasonOf(error))}`),
-      { code, isDenied: isDenied(error) },
+      { code, isDenied: isDenied(error), isOverload: isOverloadStatus(readStatus(error)) },
     );
     this.markIfAway(problem, error);
     return problem;

@@ -250,7 +250,13 @@ async function callTool(
     });
   };
   const result = markFiles(
-    await connection.request(call, { token, sleep: user?.sleep ?? sleepOnTimer }),
+    await connection
+      .request(call, { token, sleep: user?.sleep ?? sleepOnTimer })
+      .catch(async (error) => {
+        if (isHarmless(definition))
+          await connection.controlAfter(error, token, options.abortSignal);
+        throw error;
+      }),
   );
   if (result.isError === true)
     throw new Error(textOf(result) || `the tool "${definition.name}" failed`);

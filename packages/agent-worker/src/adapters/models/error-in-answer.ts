@@ -2,6 +2,7 @@
  * Reads the error objects of endpoints: in a response with status 200, or in the middle of a
  * stream.
  */
+import { isOutOfMoney } from "../../core/failures/classify.ts";
 
 export interface Problem {
   readonly message: string;
@@ -18,16 +19,17 @@ const STATUS_OF: readonly (readonly [RegExp, number])[] = [
   [/overload|unavailable/i, 503],
 ];
 
-/**
- * Limits that end only when somebody pays, raises them, or a month is over. Many providers report
- * them with the status of a rate limit: `insufficient_quota`, `credit_balance_exhausted`,
- * `project_spend_limit_exceeded`, `enforced_spend_limit_reached`, …
- */
-const OUT_OF_MONEY =
-  /"(?:code|type|error_code)"\s*:\s*"(?:insufficient_quota|exceeded_current_quota\w*|billing_\w+|credit_\w+|\w*(?:balance|spend_limit|usage_limit)\w*)"/;
+/** In these fields, providers quote the request or the answer. Their words say nothing of the error. */
+const QUOTING_FIELD =
+  /^(?:(?:flagged_)?input|failed_generation|prompt|messages|content|output|instructions|tools)$/;
+const BODY_LENGTH_MAX = 8_192;
 
-/** @param body the endpoint's error as JSON text */
-export const isOutOfMoney = (body: string): boolean => OUT_OF_MONEY.test(body);
+/** All that a provider says about an error. @param body as a text, or parsed */
+export function readWholeError(body: unknown): string {
+  const value = typeof body === "string" ? (parseBody(body) ?? body) : (body ?? "");
+  const text = JSON.stringify(value, (name, part) => (QUOTING_FIELD.test(name) ? undefined : part));
+  return text.slice(0, BODY_LENGTH_MAX);
+}
 
 /** Undefined if the text is an answer or can't be read. */
 export function findResponseError(text: string): Problem | undefined {

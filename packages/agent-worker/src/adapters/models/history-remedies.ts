@@ -11,6 +11,7 @@ import {
 import { BoundedMap } from "@triad/protocol";
 import type { LanguageModelMiddleware } from "ai";
 import { findThought, withoutThinking } from "./signed-thinking.ts";
+import { inlineStoredItems } from "./stored-items.ts";
 
 type Options = LanguageModelV4CallOptions;
 type Said = Extract<LanguageModelV4Message, { role: "assistant" }>;
@@ -18,6 +19,8 @@ type Said = Extract<LanguageModelV4Message, { role: "assistant" }>;
 interface Remedy {
   /** The words of the refusal. */
   readonly says: RegExp;
+  /** Beside the usual ones of a refusal. */
+  readonly status?: number;
   /** Returns the same request if it keeps the rule already. */
   mend(params: Options): Options;
   /** The fault is in this history, and says nothing about the model. */
@@ -41,6 +44,12 @@ const NO_FIELD =
   /unsupported|not (?:supported|permitted|allowed)|unknown|unrecognized|unexpected|extra/i;
 
 const REMEDIES: readonly Remedy[] = [
+  {
+    says: /\bitems?\b.*(?:not found|expired)/i,
+    status: 404,
+    isOnce: true,
+    mend: (params) => eachAnswer(params, inlineStoredItems),
+  },
   {
     says: /signature|thinking/i,
     isOnce: true,
@@ -138,11 +147,15 @@ export function historyRemedies(label: string): LanguageModelMiddleware {
           );
         return answer;
       } catch (error) {
-        if (!APICallError.isInstance(error) || !REFUSED.has(error.statusCode)) throw error;
+        if (!APICallError.isInstance(error)) throw error;
+        const { statusCode = 0 } = error;
         const refused = sent;
         const remedy = REMEDIES.find(
           (one) =>
-            !used.includes(one) && one.says.test(error.message) && one.mend(refused) !== refused,
+            (REFUSED.has(statusCode) || statusCode === one.status) &&
+            !used.includes(one) &&
+            one.says.test(error.message) &&
+            one.mend(refused) !== refused,
         );
         if (remedy === undefined) throw error;
         used.push(remedy);

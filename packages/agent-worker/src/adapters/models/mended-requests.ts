@@ -6,13 +6,14 @@
  * - The input of each tool is a plain object.
  * - OpenAI is not asked to store answers. Otherwise the next request only names them, and
  *   organisations with zero data retention get "not found". Tools that the provider runs itself are
- *   an exception: without the stored answers, their results would be lost.
+ *   an exception: without the stored answers, their results would be lost. See stored-items.ts.
  * - Anthropic caches a prompt only if it is asked to. One mark at the top of a request moves along
  *   with its end.
  */
 import type { LanguageModelV4CallOptions } from "@ai-sdk/provider";
 import type { LanguageModelMiddleware } from "ai";
 import type { CallOptions } from "../../model.ts";
+import { inlineEarlierAnswers } from "./stored-items.ts";
 import { fitsStrictMode } from "./strict-schema.ts";
 import { toObjectSchema } from "./tool-schema.ts";
 
@@ -26,8 +27,14 @@ export const mendedRequests: LanguageModelMiddleware = {
     const isStored = tools.some(({ type }) => type === "provider");
     const strict = schema === undefined ? {} : { strictJsonSchema: fitsStrictMode(schema) };
     const { anthropic, openai, openaiCompatible } = providerOptions;
+    const chosen = { ...openai, ...providerOptions["azure"] };
+    const isAuthorsStore = ["store", "conversation", "previousResponseId"].some(
+      (name) => name in chosen,
+    );
+    const namesItems = isStored && model.provider.endsWith(".responses") && !isAuthorsStore;
     return {
       ...params,
+      ...(namesItems && { prompt: inlineEarlierAnswers(params) }),
       ...(params.tools === undefined ? {} : { tools: tools.map(withPlainInput) }),
       providerOptions: {
         ...providerOptions,

@@ -4,11 +4,12 @@
  */
 import { limits, TriadError, withoutLogins } from "@triad/protocol";
 import { APICallError, UnsupportedFunctionalityError } from "ai";
+import { attachProviderBody, isOutOfMoney, NO_KEY } from "../../core/failures/classify.ts";
 import { mayHaveHappened } from "../../effects/uncertain-outcome.ts";
 import type { CutShort } from "../../model.ts";
 import { setKey } from "./declared-model.ts";
 import { EndpointRefusal } from "./endpoint-fetch.ts";
-import { findProblem, findResponseError, isOutOfMoney } from "./error-in-answer.ts";
+import { findProblem, findResponseError, readWholeError } from "./error-in-answer.ts";
 
 export interface Endpoint {
   readonly label: string;
@@ -60,14 +61,15 @@ export function asModelError(
     const unsupported = UnsupportedFunctionalityError.isInstance(error)
       ? { isUnsupported: true }
       : {};
-    return createModelError(
+    const failure = createModelError(
       message,
       { ...status, ...unsupported, retryable: problem?.retryable ?? true, ...partial },
       cause,
     );
+    return attachProviderBody(failure, readWholeError(sentBy(error)));
   }
   const headers = error.responseHeaders ?? {};
-  const body = isRefusal ? "" : (error.responseBody ?? "");
+  const body = error.responseBody ?? "";
   const retryAfterMs = readRetryAfter(headers, Date.now(), body);
   // The connection was lost, although the answer had a status.
   const isLost = !isRefusal && isGood(error) && mayHaveHappened(error);
@@ -82,7 +84,10 @@ export function asModelError(
     ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
     ...(FILTERED.test(body) ? { cutShort: "filter" as const } : {}),
   };
-  return createModelError(message, { status, retryable, ...more, ...partial }, cause);
+  const failure = createModelError(message, { status, retryable, ...more, ...partial }, cause);
+  // After a good status, the body may be the model's own text.
+  const isAnswer = !isRefusal && isGood(error) && findResponseError(body) === undefined;
+  return attachProviderBody(failure, isAnswer ? "" : readWholeError(body));
 }
 
 /** The provider's filter refused the prompt. */
@@ -114,7 +119,7 @@ function listKeys({ apiKey, keyVariable }: Endpoint): readonly string[] {
 
 /** The error if a required key is missing. */
 export function keyMissing(label: string, variable: string): TriadError {
-  return createModelError(`${label}: there is no key; ${setKey(variable)}`, { retryable: false });
+  return createModelError(`${label}: ${NO_KEY}; ${setKey(variable)}`, { retryable: false });
 }
 
 function readErrorText(error: APICallError, { apiKey, keyVariable }: Endpoint): string {

@@ -1,5 +1,8 @@
-/** Says what kind of failure a model's error is. policy.ts decides by that, and reads no error. */
-import { TriadError } from "@triad/protocol";
+/**
+ * Says what kind of failure a model's error is. policy.ts decides by that, and reads no error. The
+ * lists here are shortcuts. Unless a failure is certain, controls show whose fault it is (fault.ts).
+ */
+import { limits, TriadError } from "@triad/protocol";
 
 export type FailureKind =
   /** The service can't be reached, or is overloaded. Asking again costs nothing. */
@@ -11,7 +14,9 @@ export type FailureKind =
   | "tooLong"
   /** It does not take this request. That may be chance, or a part of the request. */
   | "refused"
-  /** No request will work, for example without a valid key. */
+  /** It refuses the key, the credit or the name of the model, or so it says. */
+  | "denied"
+  /** No request will work, for example with a wrong setting. */
   | "lasting"
   /** Anything else, such as an empty answer. It costs an attempt. */
   | "unknown";
@@ -22,18 +27,26 @@ export interface Failure {
   readonly retryAfterMs?: number | undefined;
   /** The account has reached a limit, so other calls would fail too. */
   readonly isOfAccount?: boolean;
-  /** A wrong address would not answer like this. */
-  readonly provesAddress?: boolean;
+  /** It lacks the capacity. A wrong address would not answer like this. */
+  readonly isOverload?: boolean;
   /** The size that the provider takes, if it says so. */
   readonly tokensMax?: number | undefined;
   /** The cause is known, so the failure is no chance. */
   readonly isCertain?: boolean;
+  /** The model has answered, but the answer is of no use. */
+  readonly isBadAnswer?: boolean;
+  /** Some providers deny a single request in this way, for a text or an item in it. */
+  readonly mayBeContent?: boolean;
 }
 
+export const NO_KEY = "there is no key";
 export const WEB_PAGE = "the endpoint answered with a web page";
 
 const REFUSED: ReadonlySet<unknown> = new Set([400, 413, 415, 422]);
+const DENIED: ReadonlySet<unknown> = new Set([401, 402, 403, 404]);
 const OVERLOADED: ReadonlySet<unknown> = new Set([429, 503, 529]);
+
+export const isOverloadStatus = (status: unknown): boolean => OVERLOADED.has(status);
 
 // Providers have no common codes for these, so their words decide.
 const TOO_LONG =
@@ -47,33 +60,69 @@ const NO_ACCESS =
 const BROKEN_STREAM = /without a finish reason|server.*error/i;
 
 /**
+ * Limits that end only when somebody pays, raises them, or a month is over. Many providers report
+ * them with the status of a rate limit: `insufficient_quota`, `credit_balance_exhausted`,
+ * `project_spend_limit_exceeded`, `enforced_spend_limit_reached`, …
+ */
+const OUT_OF_MONEY =
+  /"(?:code|type|error_code)"\s*:\s*"(?:insufficient_quota|exceeded_current_quota\w*|billing_\w+|credit_\w+|\w*(?:balance|spend_limit|usage_limit)\w*)"/;
+
+/** @param body the endpoint's error as JSON text */
+export const isOutOfMoney = (body: string): boolean => OUT_OF_MONEY.test(body);
+
+/** Not among an error's details, because those are stored and shown. */
+const providerBodies = new WeakMap<TriadError, string>();
+
+/** Says that the error comes from a provider, and what else that has written. */
+export function attachProviderBody(error: TriadError, body: string): TriadError {
+  providerBodies.set(error, body);
+  return error;
+}
+
+/**
  * Undefined if the error is not the model's, such as a spent budget or the end of the step.
  * @param mayWait the task waits for this service, if the cluster has ever reached it
+ * @param hasControls they would end that wait if the fault is the request's
  */
-export function classifyFailure(error: unknown, mayWait = false): Failure | undefined {
+export function classifyFailure(
+  error: unknown,
+  mayWait = false,
+  hasControls = false,
+): Failure | undefined {
   if (!(error instanceof TriadError) || !error.code.startsWith("TRIAD_MODEL_")) return undefined;
   if (error.code !== "TRIAD_MODEL_FAILED") return { kind: "lasting", isCertain: true };
   const details = (error.details ?? {}) as Readonly<Record<string, unknown>>;
   const { status, retryable, cutShort, isUnsupported, isBadSummary, isPartial } = details;
-  const words = error.message.replaceAll(/(?<=\d),(?=\d{3})/g, "");
+  const body = providerBodies.get(error);
+  const words = `${error.message}\n${body ?? ""}`.replaceAll(/(?<=\d),(?=\d{3})/g, "");
 
   const tokensMax = Number(LIMIT.exec(words)?.[1]) || undefined;
   const isAboveLimit = Number(REQUESTED.exec(words)?.[1]) > (tokensMax ?? Number.POSITIVE_INFINITY);
   if (TOO_LONG.test(words) || (status === 429 ? isAboveLimit : TOO_MANY_TOKENS.test(words)))
     return { kind: "tooLong", tokensMax, isCertain: true };
-  if (NO_ACCESS.test(words)) return { kind: "lasting", isCertain: true };
-  if (REFUSED.has(status) || isBadSummary === true) return { kind: "refused" };
+  if (body === undefined && words.includes(NO_KEY)) return { kind: "denied", isCertain: true };
+  if (NO_ACCESS.test(words) || (retryable === false && isOutOfMoney(words)))
+    return { kind: "denied" };
+  if (isBadSummary === true) return { kind: "refused", isBadAnswer: true };
   if (cutShort === "filter" || isUnsupported === true) return { kind: "refused", isCertain: true };
+  if (REFUSED.has(status)) return { kind: "refused" };
   // From an address that has worked, a web page is a notice of maintenance.
   if (mayWait && words.includes(WEB_PAGE)) return { kind: "away" };
-  if (retryable === false) return { kind: "lasting" };
 
+  const waitsInDoubt = mayWait && hasControls && body !== undefined;
   const retryAfterMs =
     typeof details["retryAfterMs"] === "number" ? details["retryAfterMs"] : undefined;
+  if (retryable === false) {
+    if (DENIED.has(status)) return { kind: "denied", mayBeContent: Number(status) >= 403 };
+    if (Number(retryAfterMs) > limits.RETRY_AFTER_MS_MAX) return { kind: "denied" };
+    if (!waitsInDoubt || Number(status) < 400) return { kind: "lasting" };
+  }
+
   const isOfAccount = status === 429 || retryAfterMs !== undefined;
+  const isOverload = isOverloadStatus(status);
   // The status null stands for a connection that failed.
   const isAway = isOfAccount || status === null || Number(status) >= 500;
-  if (isAway && isPartial !== true)
-    return { kind: "away", retryAfterMs, isOfAccount, provesAddress: OVERLOADED.has(status) };
-  return { kind: status !== undefined || BROKEN_STREAM.test(words) ? "interrupted" : "unknown" };
+  if (isAway && isPartial !== true) return { kind: "away", retryAfterMs, isOfAccount, isOverload };
+  const isInterrupted = waitsInDoubt || status !== undefined || BROKEN_STREAM.test(words);
+  return { kind: isInterrupted ? "interrupted" : "unknown", isOverload };
 }

@@ -8,9 +8,12 @@
  * - F4: The answer to a reduced request counts only if the whole one is refused again afterwards.
  * - F5: If the smallest request is refused too, no other reduction is tried.
  * - F6: While any model may come back, the call waits. It accepts no loss for a spare's sake then.
+ * - F7: A call that can wait neither loses nor fails until controls have shown the fault to be the
+ *   request's (fault.ts). From then on, its failures count as refusals.
  */
 import { computePauseMs } from "./backoff.ts";
 import type { Failure } from "./classify.ts";
+import { type ControlResult, isRequestsFault, needsSummary } from "./fault.ts";
 
 /** The whole request, or the index of one of its reductions. */
 export type RequestForm = "whole" | number;
@@ -23,6 +26,7 @@ export interface Try {
   readonly mayBeRefusal?: boolean;
   /** People have seen some of its text. Only a new start of the step can take that back. */
   readonly isShown?: boolean;
+  readonly control?: ControlResult;
   /** The call's `waitedMs` at that time. */
   readonly waitedMs: number;
 }
@@ -32,6 +36,15 @@ export interface ModelState {
   readonly tries: readonly Try[];
   readonly reductionCount: number;
   readonly canShorten: boolean;
+  /** The reduction that leaves out old messages, if a summary could keep them instead. */
+  readonly summarizableForm: number | undefined;
+  readonly hasControls: boolean;
+  /** Those of earlier starts count too. */
+  readonly strikes: number;
+  readonly isBlamed: boolean;
+  readonly isLarge: boolean;
+  /** The step would also wait until an operator mends the key or the credit. */
+  readonly waitsForAccess: boolean;
   /** Whether the cluster would let the step wait for this model, without a worker. */
   readonly waiting: "allowed" | "declined" | "expired";
 }
@@ -55,7 +68,7 @@ export type Decision<M> =
       readonly afterMs: number;
     }
   | { readonly action: "accept"; readonly model: M; readonly form: RequestForm }
-  | { readonly action: "shorten"; readonly model: M }
+  | { readonly action: "shorten" | "control" | "blame"; readonly model: M }
   /** The step keeps its worker. */
   | { readonly action: "pause"; readonly model: M; readonly ms: number }
   /** The step gives its worker back until one of `awaited` may be back. */
@@ -65,6 +78,8 @@ export type Decision<M> =
 
 /** Before the second, third and fourth request, so that a moment of refusals passes. */
 const REFUSAL_PAUSES_MS = [250, 750, 2_000];
+/** Before a refused request is repeated whose control was answered. */
+const STRIKE_PAUSE_MS = 250;
 /** A step that may be suspended keeps its worker only for so many pauses, within this time. */
 const QUICK_PAUSES_MAX = 2;
 const QUICK_MS_MAX = 3_000;
@@ -82,7 +97,7 @@ export function decideNext<M extends ModelState>(
   call: CallState,
 ): Decision<M> {
   const broken = models.find(({ tries }) => tries.at(-1)?.isShown === true);
-  if (broken !== undefined) return decideAfterShownText(broken, models);
+  if (broken !== undefined) return decideAfterShownText(broken, models, call);
 
   const unasked = [...models.slice(call.first), ...models].find(({ tries }) => tries.length === 0);
   const moves = models.flatMap((model) => findMove(model, call) ?? []);
@@ -91,7 +106,7 @@ export function decideNext<M extends ModelState>(
   const move =
     moves.find(({ action }) => action === "accept") ??
     (unasked && ask(unasked, "whole")) ?? // F1
-    moves.find((one) => one.action !== "ask" || one.form === "whole") ??
+    moves.find((one) => !leadsToLoss(one)) ??
     moves.find(({ model }) => mayLose(model)); // F6
   return move ?? decideToWait(models, call) ?? decideToFail(models);
 }
@@ -111,7 +126,32 @@ export function isRefusal({ failure, mayBeRefusal }: Try): boolean {
 
 export const getLastFailure = ({ tries }: ModelState): Failure | undefined => tries.at(-1)?.failure;
 
+/** Whether only a control can tell whose fault the last failure is. */
+function isInDoubt({ tries, hasControls, waiting }: ModelState): boolean {
+  const { form, failure } = tries.at(-1) ?? {};
+  if (!hasControls || form !== "whole" || failure === undefined) return false;
+  if (failure.isCertain === true || failure.isBadAnswer === true) return false;
+  if (waiting !== "allowed") return failure.mayBeContent === true;
+  return ["away", "interrupted", "refused", "denied"].includes(failure.kind);
+}
+
+/** Such a failure comes at once and costs nothing, so the step keeps its worker to judge it. */
+const isRejection = (one: Try): boolean => isRefusal(one) || one.failure?.kind === "denied";
+
+function leadsToLoss(move: Decision<ModelState>): boolean {
+  if (move.action === "control") return isRejection(move.model.tries.at(-1) as Try);
+  return move.action === "ask" && move.form !== "whole";
+}
+
+/** Whether the fault is the operator's. */
+export function lacksAccess({ tries }: ModelState): boolean {
+  const { failure, control } = tries.at(-1) ?? {};
+  return failure?.kind === "denied" && (control === "failed" || failure.isCertain === true);
+}
+
 function mayComeBack(model: ModelState): boolean {
+  if (lacksAccess(model)) return model.waitsForAccess;
+  if (model.tries.at(-1)?.control !== undefined) return true; // F7
   const kind = getLastFailure(model)?.kind;
   return kind === "away" || kind === "interrupted" || kind === "late";
 }
@@ -132,12 +172,29 @@ function findMove<M extends ModelState>(model: M, call: CallState): Decision<M> 
   const { form, failure } = last;
   if (failure === undefined && form === "whole") return { action: "accept", model, form };
   if (failure?.kind === "tooLong" && model.canShorten) return { action: "shorten", model }; // F2
-  const move = failure === undefined || isRefusal(last) ? findMoveAfterRefusal(model) : undefined;
+  let move: Decision<M> | undefined;
+  if (isInDoubt(model)) move = findMoveInDoubt(model, call);
+  else if (failure === undefined || isRefusal(last)) move = findMoveAfterRefusal(model);
   const isDue =
     failure?.kind === "away" &&
     call.waitedMs > last.waitedMs &&
     computeRestOfPause(model, call) === 0;
   return move ?? (isDue ? ask(model, "whole") : undefined);
+}
+
+/** Follows F7. */
+function findMoveInDoubt<M extends ModelState>(model: M, call: CallState): Decision<M> | undefined {
+  const last = model.tries.at(-1) as Try & { readonly failure: Failure };
+  const { control, failure } = last;
+  // Most other failures are over after the first wait.
+  if (control === undefined)
+    return isRejection(last) || call.isProbe ? { action: "control", model } : undefined;
+  if (control === "failed" || last.isShown === true) return undefined;
+  if (needsSummary(model.strikes, failure) && model.canShorten) return { action: "shorten", model };
+  if (isRequestsFault(model.strikes, failure, model.isLarge)) return { action: "blame", model };
+  return isRejection(last) && failure.isOverload !== true
+    ? ask(model, "whole", STRIKE_PAUSE_MS)
+    : undefined;
 }
 
 function findMoveAfterRefusal<M extends ModelState>(model: M): Decision<M> | undefined {
@@ -151,6 +208,7 @@ function findMoveAfterRefusal<M extends ModelState>(model: M): Decision<M> | und
   while (isRefused(best)) best++;
 
   if (isAnswered(best)) {
+    if (best === model.summarizableForm) return { action: "shorten", model }; // F2
     const isConfirmed = tries.at(-1)?.form === "whole"; // F4
     return isConfirmed ? { action: "accept", model, form: best } : ask(model, "whole");
   }
@@ -172,8 +230,11 @@ function decideToWait<M extends ModelState>(
 ): Decision<M> | undefined {
   const returning = models.filter(mayComeBack);
   // `withinMs` is for the sake of a spare. Without one, the model gets all the time.
-  const late = returning.filter((model) => getLastFailure(model)?.kind === "late");
-  if (late[0] !== undefined && late.length === returning.length) return ask(late[0], "whole");
+  const late = returning.find((model) => getLastFailure(model)?.kind === "late");
+  const hasSpare = returning.some(
+    (model) => getLastFailure(model)?.kind !== "late" && !lacksAccess(model),
+  );
+  if (late !== undefined && !hasSpare) return ask(late, "whole");
 
   const [soonest] = returning
     .filter((model) => isWorthPause(model, call))
@@ -207,12 +268,22 @@ function decideToFail<M extends ModelState>(models: readonly M[]): Decision<M> {
   const model = models.findLast(mayPass) ?? (models.at(-1) as M);
   const kind = getLastFailure(model)?.kind;
   const isFinal =
-    kind === "tooLong" || kind === "lasting" || (model.waiting === "expired" && mayComeBack(model));
+    kind === "tooLong" ||
+    kind === "lasting" ||
+    kind === "denied" ||
+    model.isBlamed ||
+    (model.waiting === "expired" && mayComeBack(model));
   return { action: "fail", model, ...(isFinal && { retryable: false }) };
 }
 
 /** The next start begins with the next model. */
-function decideAfterShownText<M extends ModelState>(model: M, models: readonly M[]): Decision<M> {
+function decideAfterShownText<M extends ModelState>(
+  model: M,
+  models: readonly M[],
+  call: CallState,
+): Decision<M> {
+  const control = isInDoubt(model) ? findMoveInDoubt(model, call) : undefined;
+  if (control !== undefined) return control;
   if (isAwaited(model)) return { action: "suspend", model, awaited: models };
   const hasSpare = models.some(({ tries }) => tries.length === 0);
   return hasSpare ? { action: "fail", model, retryable: true } : decideToFail([model]);

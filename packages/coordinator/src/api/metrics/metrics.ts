@@ -284,11 +284,11 @@ export class Metrics {
 
     this.tasksWaiting = new Gauge({
       name: "triad_tasks_waiting",
-      help: `Tasks that can't go on by themselves, by what they wait for: a worker, a person's answer, a signal, or a service that is away. ${FROM_LOG}`,
+      help: `Tasks that can't go on by themselves, by what they wait for: a worker, a person's answer, a signal, a service that is away, or an operator who mends a model's key or credit. ${FROM_LOG}`,
       labelNames: ["for"],
       registers: [this.registry],
     });
-    for (const what of ["worker", "person", "service", "signal"])
+    for (const what of ["worker", "person", "service", "operator", "signal"])
       this.tasksWaiting.set({ for: what }, 0);
 
     this.#tasks = this.#labelled(

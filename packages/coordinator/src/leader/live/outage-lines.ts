@@ -28,7 +28,8 @@ interface Line {
   hasHeldBack: boolean;
 }
 
-export interface LineSummary extends Pick<OutageWait, "kind" | "services" | "reason" | "since"> {
+export interface LineSummary
+  extends Pick<OutageWait, "kind" | "services" | "reason" | "since" | "needsOperator"> {
   readonly tasks: number;
 }
 
@@ -41,13 +42,19 @@ export class OutageLines {
     return this.lineNames.size;
   }
 
+  /** The tasks that only an operator can help. */
+  get sizeForOperator(): number {
+    return this.summaries.reduce((sum, line) => sum + (line.needsOperator ? line.tasks : 0), 0);
+  }
+
   /** The longest line first. */
   get summaries(): readonly LineSummary[] {
     return [...this.lines.values()]
-      .map(({ latest: { kind, services, reason }, since, tasks }) => ({
+      .map(({ latest: { kind, services, reason, needsOperator }, since, tasks }) => ({
         kind,
         services,
         reason,
+        ...(needsOperator && { needsOperator }),
         since,
         tasks: tasks.size,
       }))

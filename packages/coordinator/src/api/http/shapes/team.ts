@@ -303,6 +303,9 @@ export const clusterView = z
           services: z.array(z.string()),
           reason: z.string(),
           since: z.string(),
+          needsOperator: optional(z.boolean()).describe(
+            "It refuses the key, the credit or the model.",
+          ),
           tasks: whole,
         }),
       ),

@@ -28,6 +28,11 @@ export function callPaid(app: Application, command: CallPaid): CommandResult {
   if (reported.includes(report) || (effect?.fence === fence && effect.outcome !== null))
     return { outcome: "duplicate", task: task.id };
   putJournal(app, command, { ...journal, reported: [...reported, report].slice(-REPORTS_KEPT) });
+  if (command.kind === "blame") {
+    chargeBudgets(app, task.id, usage.costUsd);
+    app.putTask({ ...charged(task, usage), usage: task.usage ?? NO_USAGE });
+    return { ...ok, task: task.id };
+  }
   const open = [task.step, task.failedStep].find((one) => one?.n === step);
   const agent = open?.members[member]?.agent ?? tx.step(task.id, step)?.agent ?? null;
   const model = command.model?.replace(/^.*#/s, "") ?? modelName(effect?.input) ?? "";

@@ -89,9 +89,10 @@ export function addUsageOfUnrecorded(
   app: Application,
   member: Pick<Member, "agent">,
   model: string,
-  { task, usage, effect }: CallPaid,
+  { task, usage, effect, kind }: CallPaid,
 ): void {
-  const sums = { ...NO_SUMS, ...usage, calls: 1, failedCalls: effect === undefined ? 1 : 0 };
+  const isAnswered = effect !== undefined || kind === "control";
+  const sums = { ...NO_SUMS, ...usage, calls: 1, failedCalls: isAnswered ? 0 : 1 };
   addUsage(app, task, member, shortenName(model), sums);
 }
 

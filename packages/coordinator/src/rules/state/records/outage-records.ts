@@ -9,7 +9,11 @@ export interface ServicesRecord {
 /**
  * A step's wait for a service. It lasts over many starts, until a call of the step has a result.
  */
-export interface OutageWait extends Pick<Outage, "kind" | "services" | "reason" | "brokenModel"> {
+export interface OutageWait
+  extends Pick<
+    Outage,
+    "kind" | "services" | "reason" | "brokenModel" | "suspicions" | "needsOperator"
+  > {
   readonly since: number;
   /** The log time of the last try. */
   readonly until: number;

@@ -11,6 +11,7 @@ import {
   type Outage,
   type StepWaits,
 } from "@triad/protocol";
+import { STRIKES_TO_BLAME } from "@triad/protocol/internal";
 import { keys } from "../records/keys.ts";
 import type { OutageWait, ServicesRecord } from "../records/outage-records.ts";
 import type { Member, TaskRecord } from "../records/records.ts";
@@ -21,6 +22,8 @@ import type { Owned } from "./steps.ts";
 
 /** The last one repeats. It bounds how long a task still waits after the service's return. */
 const PAUSES_MS = [1_000, 2_000, 4_000, 8_000, 15_000, 20_000] as const;
+/** While the service answers others, a longer pause would only put off the verdict on a request. */
+const STRIKE_PAUSE_MS = 2_000;
 
 export function waitForService(
   app: Application,
@@ -28,7 +31,7 @@ export function waitForService(
   outage: Outage,
   picks: StepWaits["assign"],
 ): void {
-  const { kind, reason, waitMs, retryAfterMs = 0, brokenModel } = outage;
+  const { kind, reason, waitMs, retryAfterMs = 0, brokenModel, suspicions, needsOperator } = outage;
   for (const service of outage.reached ?? []) rememberService(app, service);
   const reached = readReachedServices(app);
   const services = outage.services.filter((service) => reached.includes(service));
@@ -48,7 +51,13 @@ export function waitForService(
   } else if (app.at >= until) {
     next = endWait(released, outage, "expired");
   } else {
-    const pauseMs = Math.max(retryAfterMs, PAUSES_MS[Math.min(tries, PAUSES_MS.length - 1)] ?? 0);
+    const answering = suspicions?.find(
+      ({ service, strikes }) =>
+        services.includes(service) && strikes > 0 && strikes < STRIKES_TO_BLAME,
+    );
+    if (answering !== undefined) app.emit({ kind: "reached", service: answering.service });
+    const backoffMs = PAUSES_MS[Math.min(tries, PAUSES_MS.length - 1)] ?? 0;
+    const pauseMs = Math.max(retryAfterMs, answering === undefined ? backoffMs : STRIKE_PAUSE_MS);
     const wait: OutageWait = {
       kind,
       services,
@@ -57,6 +66,8 @@ export function waitForService(
       until,
       tries: tries + 1,
       ...(brokenModel === undefined ? {} : { brokenModel }),
+      ...(suspicions && { suspicions }),
+      ...(needsOperator && { needsOperator }),
     };
     next = { ...released, outage: wait, retryAt: Math.min(until, app.at + pauseMs) };
   }

@@ -1,0 +1,64 @@
+/**
+ * Takes the ids of a provider's stored items out of a history. With them, the SDK sends an earlier
+ * answer as a reference, which fails once the provider has dropped it.
+ */
+import type { LanguageModelV4CallOptions, LanguageModelV4Message } from "@ai-sdk/provider";
+import { truncateText } from "@triad/protocol";
+
+type Answer = Extract<LanguageModelV4Message, { role: "assistant" }>;
+type Part = Answer["content"][number];
+
+const VALUE_LENGTH_MAX = 4_000;
+
+const hasItemId = ({ providerOptions = {} }: Part): boolean =>
+  Object.values(providerOptions).some((options) => "itemId" in options);
+
+/** Returns the same answer if it names no item. */
+export function inlineStoredItems(answer: Answer): Answer {
+  const isStored = answer.content.some((part) => hasItemId(part) || part.type === "tool-result");
+  return isStored ? { ...answer, content: answer.content.flatMap(inlinePart) } : answer;
+}
+
+/**
+ * Inlines the answers before the user's last message. Later ones keep their items, because only the
+ * provider has all that its tools have found. So does a picture, which the model may have to edit.
+ */
+export function inlineEarlierAnswers({
+  prompt,
+  tools = [],
+}: LanguageModelV4CallOptions): LanguageModelV4Message[] {
+  const lastOfUser = prompt.findLastIndex(({ role }) => role === "user");
+  const painter = tools.find(
+    (tool) => tool.type === "provider" && tool.id.endsWith(".image_generation"),
+  );
+  const isPicture = (part: Part): boolean =>
+    part.type === "tool-result" && part.toolName === painter?.name;
+  return prompt.map((message, i) =>
+    message.role === "assistant" && i < lastOfUser && !message.content.some(isPicture)
+      ? inlineStoredItems(message)
+      : message,
+  );
+}
+
+function inlinePart(part: Part): Part[] {
+  // Reasoning is bound to the item after it.
+  if (part.type === "reasoning") return [];
+  if (part.type === "tool-result")
+    return [
+      describe(`${part.toolName} gave`, "value" in part.output ? part.output.value : part.output),
+    ];
+  if (part.type === "tool-call" && part.providerExecuted === true)
+    return [describe(`${part.toolName} was called with`, part.input)];
+  if (part.type !== "text" && part.type !== "tool-call") return [part];
+  const options = Object.entries(part.providerOptions ?? {}).map(
+    ([provider, { itemId: _, ...others }]) => [provider, others],
+  );
+  return [{ ...part, providerOptions: Object.fromEntries(options) }];
+}
+
+function describe(what: string, value: unknown): Part {
+  return {
+    type: "text",
+    text: `[${what} ${truncateText(JSON.stringify(value ?? null), VALUE_LENGTH_MAX)}]`,
+  };
+}
