@@ -89,7 +89,7 @@ it("startTriad takes a token and a drain, and keeps the key in its own folder", 
 });
 
 it.each([
-  ["0.7", 401, false],
+  [NEWEST_DEFAULTS, 401, false],
   ["0.6", 200, true],
 ])(
   "triad start with a token in .env and the defaults %s answers %i",

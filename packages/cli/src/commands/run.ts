@@ -11,7 +11,7 @@ import { type ClusterFlags, connectCluster } from "../connect.ts";
 import { EXIT } from "../exit-code.ts";
 import { json, note, shown } from "../output.ts";
 import { watchAwaitedPeople } from "../run/awaited-people.ts";
-import { BATCH_BYTES_MAX, type Batch, readBatch } from "../run/batch-file.ts";
+import { BATCH_BYTES_MAX, type Batch, PROBLEMS_SHOWN_MAX, readBatch } from "../run/batch-file.ts";
 import { type BatchProgress, batchProgress, doneOf } from "../run/batch-progress.ts";
 import { type BatchCounts, type BatchOptions, BatchRunner } from "../run/batch-runner.ts";
 import { runOnStdout } from "../run/earlier-run.ts";
@@ -59,6 +59,10 @@ export async function runRun(file: string, flags: RunFlags): Promise<number> {
   const read = readBatch(name, await readInput(file), submitRefusal, columns);
   const batch = out === undefined || flags.fresh === true ? read : numberedAsBegun(out, read);
   if (batch.sameId !== undefined) note(shown(`warning: ${batch.sameId}; both run`));
+  for (const warning of read.warnings.slice(0, PROBLEMS_SHOWN_MAX))
+    note(shown(`warning: ${warning}; it runs as a task`));
+  if (read.warnings.length > PROBLEMS_SHOWN_MAX)
+    note(`warning: ${read.warnings.length} rows in all may be no tasks`);
   const client = await connectCluster(flags, PATIENCE);
   const results =
     out === undefined

@@ -57,6 +57,8 @@ export interface Batch {
    * apart by it.
    */
   readonly sameId?: string;
+  /** About rows that are probably no tasks. */
+  readonly warnings: readonly string[];
   /** `hash` and `writtenHash` of a file that had only these lines. */
   hashesOf(lines: readonly BatchLine[]): Pick<Batch, "hash" | "writtenHash">;
   /** Tells a task from other ones, like `hash`. */
@@ -75,7 +77,7 @@ export function readBatch(
   check: BodyCheck,
   fields: readonly string[] = ["input"],
 ): Batch {
-  const { bytes, unit, delimiter } = jsonLinesOf(name, file, fields);
+  const { bytes, unit, delimiter, warnings = [] } = jsonLinesOf(name, file, fields);
   const lines: BatchLine[] = [];
   const problems: string[] = [];
   const hash = createHash("sha256");
@@ -124,6 +126,7 @@ export function readBatch(
     writtenHash: hashOf(bytes, lines),
     fileHash: createHash("sha256").update(file).digest("hex"),
     lines,
+    warnings,
     ...(delimiter === undefined ? {} : { delimiter }),
     ...(sameId === undefined ? {} : { sameId }),
     task: (line) => {

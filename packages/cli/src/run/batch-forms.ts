@@ -9,6 +9,7 @@
  * another file could become paid tasks.
  */
 import { longNumberIn, longNumberProblem, TriadError } from "@triad/protocol/words";
+import { describeOddRow } from "./odd-rows.ts";
 import { findHeader, readTable, type TableRow } from "./table.ts";
 import { utf8Of } from "./text-bytes.ts";
 
@@ -18,6 +19,8 @@ export interface JsonLines {
   readonly unit: "line" | "task";
   /** The separator between cells, if the file is a table. */
   readonly delimiter?: string;
+  /** About rows that are probably no tasks. */
+  readonly warnings?: readonly string[];
 }
 
 const FORMS =
@@ -40,16 +43,23 @@ export function jsonLinesOf(name: string, file: Uint8Array, fields: readonly str
     return { bytes: asLines(tasksOfJson(name, text, first)), unit: "task" };
   const header = findHeader(text);
   if (header !== undefined) {
+    const rows = readTable(name, text, header, fields);
     return {
-      bytes: asLines(readTable(name, text, header, fields)),
+      bytes: asLines(rows),
+      warnings: rows.flatMap(({ warning = [] }) => warning),
       unit: "line",
       delimiter: header.delimiter,
     };
   }
   // One bad line among good ones is reported by its number, like any other problem.
   if (/^\s*\{/m.test(text)) return { bytes, unit: "line" };
-  if (/\.txt$/i.test(name) && !text.includes("\t"))
-    return { bytes: asLines(inputsOf(text)), unit: "line" };
+  if (/\.txt$/i.test(name) && !text.includes("\t")) {
+    const rows = inputsOf(text);
+    const warnings = rows.flatMap(
+      ({ line, task }) => describeOddRow({ line, cells: [String(task["input"])] }) ?? [],
+    );
+    return { bytes: asLines(rows), unit: "line", warnings };
+  }
   if (/\.(csv|tsv|tab)$/i.test(name) || text.includes("\t")) {
     const row = JSON.stringify(text.trimStart().split("\n", 1)[0]?.trim().slice(0, 100));
     throw new TriadError(

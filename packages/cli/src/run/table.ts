@@ -8,6 +8,7 @@
  */
 import { longNumberIn, TriadError } from "@triad/protocol/words";
 import { CsvError, parse } from "csv-parse/sync";
+import { describeOddRow } from "./odd-rows.ts";
 
 /** A title or empty rows may stand above the header. */
 const HEADER_LINES_MAX = 20;
@@ -22,6 +23,8 @@ export interface TableRow {
   /** The line where the row begins, from 1. */
   readonly line: number;
   readonly task: Readonly<Record<string, unknown>>;
+  /** Set if it is probably no task. */
+  readonly warning?: string | undefined;
 }
 
 interface Header {
@@ -63,6 +66,7 @@ export function readTable(
   const rows: TableRow[] = [];
   let last = header.line;
   let columns: readonly (readonly string[])[] | undefined;
+  let names: readonly string[] | undefined;
   const take = (cells: readonly string[], endLine: number): void => {
     const line = endLine - cells.reduce((sum, cell) => sum + cell.split("\n").length - 1, 0);
     last = endLine;
@@ -72,7 +76,13 @@ export function readTable(
     )
       return;
     if (columns === undefined) columns = columnsOf(name, cells, fields);
-    else rows.push({ line, task: taskOf(`${name}: line ${line}`, cells, columns) });
+    else
+      rows.push({
+        line,
+        task: taskOf(`${name}: line ${line}`, cells, columns),
+        warning: describeOddRow({ line, cells }, names),
+      });
+    names ??= cells;
   };
   try {
     parse(text.slice(header.start), {

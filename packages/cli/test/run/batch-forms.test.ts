@@ -134,3 +134,14 @@ describe("a file of tasks in another format", () => {
     expect(() => read(name, file)).toThrow(why);
   });
 });
+
+it.each([
+  ["a.csv", "input,euros\nTea,2\nTotal,2\n", ['line 3 looks like a total ("Total")']],
+  ["a.csv", "id;input\n1;Tea\nSumme:;1\n", ['line 3 looks like a total ("Summe:")']],
+  ["a.md", "```csv\ninput,euros\nTea,2\n```\n", ["line 4 looks like a Markdown fence"]],
+  ["a.txt", "Tea\n~~~\n", ["line 2 looks like a Markdown fence"]],
+  ["a.csv", "input\nTea\ninput\n", ["line 3 looks like another header"]],
+  ["a.csv", "input,kind\nTea,total\nTotal of my order?,sum\n", []],
+])("warns of the rows of %s that may be no tasks, and keeps them: %j", (name, file, warnings) => {
+  expect(read(name, file)).toMatchObject({ warnings, lines: [{}, {}] });
+});
