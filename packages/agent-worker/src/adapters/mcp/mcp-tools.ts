@@ -11,6 +11,7 @@ import type { McpServer, Tool, ToolCallOptions } from "../../authoring/turn.ts";
 import { markServerCall } from "../../effects/outages.ts";
 import { sleepOnTimer } from "../../effects/pause-step.ts";
 import type { McpLink, McpUser, ServerNews } from "../../ports.ts";
+import { assertNotRounded } from "../../tools/rounded-numbers.ts";
 import { hasAnswerForServer } from "../../tools/server-question.ts";
 import { followsServerQuestion, repeatsCall, resumesCall } from "../../tools/tool-question.ts";
 import { listOrUseLast, type ToolList } from "./last-lists.ts";
@@ -221,6 +222,7 @@ async function callTool(
   options: ToolCallOptions,
   { connection, label, lasting, user, token, tried, server }: Link,
 ): Promise<Called> {
+  assertNotRounded(input);
   const key = `${options.key} ${options.toolCallId} ${definition.name}`;
   if (resumesCall() && !isHarmless(definition) && connection.calls?.has(key) !== true) {
     const message = `MCP server ${label}: the answer was lost while a person was asked`;

@@ -17,6 +17,7 @@ import type {
 import { AISDKError, generateText, type ModelMessage } from "ai";
 import type { Asked, CallOptions, Model } from "../../model.ts";
 import { OWN_PROVIDER } from "../../models/compat/answering-model.ts";
+import { findRoundingProblem } from "../../tools/rounded-numbers.ts";
 import { asModelError } from "./sdk-error.ts";
 import { toSdkOptions } from "./sdk-options.ts";
 import { extractSpokenText } from "./spoken-text.ts";
@@ -127,6 +128,17 @@ function toToolCall({
     : { ...call, problem: problem instanceof Error ? problem.message : String(problem) };
 }
 
+function refuseRounded(
+  call: ToolCall,
+  content: LanguageModelV4GenerateResult["content"],
+): ToolCall {
+  const written = content
+    .filter((part) => part.type === "tool-call")
+    .find(({ toolCallId }) => toolCallId === call.id);
+  const problem = call.problem ?? findRoundingProblem(written?.input ?? "");
+  return problem === undefined ? call : { ...call, problem };
+}
+
 function toFinishReason(
   { unified, raw }: LanguageModelV4GenerateResult["finishReason"],
   hasToolCalls: boolean,
@@ -161,7 +173,8 @@ function toModelResponse(
 ): ModelResponse {
   const toolCalls = calls
     .filter(({ providerExecuted }) => providerExecuted !== true)
-    .map(toToolCall);
+    .map(toToolCall)
+    .map((call) => refuseRounded(call, content));
   const written = responseMessages.find(({ role }) => role === "assistant")?.content;
   const sources = content
     .filter(({ type }) => type === "source")

@@ -1,0 +1,28 @@
+/** Refuses a tool's input with an integer that has lost digits. A rounded id names another thing. */
+import { longNumberIn, longNumberProblem } from "@triad/protocol";
+
+/** An amount such as 25e17 has fewer significant digits, and a rounded id has more. */
+const ROUND_DIGITS_MAX = 12;
+
+const isUnsafe = (value: number): boolean => Math.abs(value) > Number.MAX_SAFE_INTEGER;
+
+/** @param json a valid input, as the model has written it */
+export function findRoundingProblem(json: string): string | undefined {
+  const long = longNumberIn(json);
+  if (long === undefined || !/^-?\d+$/.test(long.text)) return undefined;
+  return `The call was not made. ${long.path.join(".")}: ${longNumberProblem(long)}`;
+}
+
+/** For an input whose text is gone, because a provider's package or the AI SDK has parsed it. */
+export function assertNotRounded(input: unknown, name = "input"): void {
+  if (typeof input === "object" && input !== null)
+    for (const [field, value] of Object.entries(input)) assertNotRounded(value, field);
+  if (
+    typeof input === "number" &&
+    isUnsafe(input) &&
+    Number(input.toPrecision(ROUND_DIGITS_MAX)) !== input
+  )
+    throw new Error(
+      `The call was not made. ${name} has lost digits as a number; write the original as text, in quotes`,
+    );
+}
